@@ -8,15 +8,11 @@ local wording = require "reports.check.wording"
 local check_page = {}
 
 local STYLE = [[
-h3 { font-size: 1rem; margin: 1.25rem 0 0; } h3 .soft { font-weight: 400; font-size: .85rem; }
 section h2 { margin: 0 0 .75rem; overflow-wrap: anywhere; }
 summary { cursor: pointer; color: var(--soft); margin: .5rem 0; overflow-wrap: anywhere; }
-.rows { display: grid; grid-template-columns: 6rem minmax(0, 1fr); gap: .4rem .5rem; }
-.rows dt { color: var(--soft); } .rows dd { grid-column: 2; margin: 0; overflow-wrap: anywhere; }
-.rows pre { background: var(--ground); padding: .2rem .6rem; }
 td { min-width: 5rem; } td:nth-child(3) { white-space: nowrap; }
 @media screen and (max-width: 640px) {
-  .rows { display: block; } .rows dt, .rows dd + dd { margin-top: .5rem; }
+  section .rows { display: block; } section .rows dt, section dd + dd { margin-top: .5rem; }
   h3 .soft { display: block; } section h2 { font-size: 1rem; }
   /* Each operation becomes a block, so that no failing cell is scrolled out of sight. */
   thead { display: none; } tbody th, tbody td { border: 0; padding: 0; }
@@ -27,32 +23,11 @@ td { min-width: 5rem; } td:nth-child(3) { white-space: nowrap; }
 }
 ]]
 
---- Escapes a text, and keeps a browser from breaking a line inside the name of an option.
-local function with_whole_options(text)
-  return markup.raw((markup.escape(text):gsub("%-%-%a[%a-]*", '<span class="name">%0</span>')))
-end
-
----@param page html.Page
----@param rows check.Row[]
-local function put_rows(page, rows)
-  page:put('<dl class="rows">\n')
-  for _, row in ipairs(rows) do
-    if row[2][1] then
-      page:put(row[1] == "warning" and '<dt class="warn">%s</dt>' or "<dt>%s</dt>", row[1])
-      for _, text in ipairs(row.is_command and { table.concat(row[2], "\n") } or row[2]) do
-        page:put(row.is_command and "<dd><pre>%s</pre></dd>\n" or "<dd>%s</dd>\n",
-          with_whole_options(text))
-      end
-    end
-  end
-  page:put("</dl>\n")
-end
-
 local function put_finding(page, check, finding, number)
   page:put('<section id="finding-%d"><h2>%d. %s%s</h2>\n', number, number,
     finding.is_accepted and html.fragment('<span class="warn">Accepted:</span> ') or "",
     wording.sentence(check, finding))
-  put_rows(page, wording.details(check, finding))
+  page:rows(wording.details(check, finding))
   for _, patch in ipairs(finding.fix and finding.fix.patches or {}) do
     page:put("<details><summary>%s</summary><pre>%s</pre></details>\n", patch.file:match("[^/]*$"),
       table.concat(patch.lines, "\n"))
@@ -70,14 +45,12 @@ function check_page.write(check, output)
     page:put('td:nth-child(%d)::before { content: "%s"; }\n', index, operations.columns[index].text)
   end
   page:put("}\n</style>\n")
-  page:put('<h1>replisim check<span class="verdict %s">%s</span></h1>\n', check.verdict,
-    check.verdict)
-  page:paragraph("answer", wording.subject(check))
-  put_rows(page, wording.conditions(check))
+  page:header({ verdict = check.verdict, title = "replisim check", reason = wording.reason(check) },
+    { { "cluster", { wording.subject(check) } }, table.unpack(wording.conditions(check)) })
   grid.put(page, operations)
-  put_rows(page, wording.footnotes(check))
+  page:rows(wording.footnotes(check))
   for number, finding in ipairs(check.findings) do put_finding(page, check, finding, number) end
-  put_rows(page, wording.try_fixes(check))
+  page:rows(wording.try_fixes(check))
   local internal, violations = wording.internal(check)
   page:put("<h2>What was simulated</h2>\n")
   local abouts = {}
@@ -85,7 +58,7 @@ function check_page.write(check, output)
     abouts[#abouts + 1] = operation.about
       and operation.title .. ": " .. operation.about:gsub("`", "")
   end
-  put_rows(page, {
+  page:rows({
     { "command", { check.command }, is_command = true },
     { "operations", abouts },
     { "assumed", check.assumed },
@@ -93,7 +66,7 @@ function check_page.write(check, output)
   })
   if internal then
     page:put("<details><summary>%s</summary>\n", internal)
-    put_rows(page, violations)
+    page:rows(violations)
     page:put("</details>\n")
   end
   output.write("index.html", page:document(output.template(), "replisim check: " .. check.verdict))

@@ -1,15 +1,12 @@
 -- The texts and the table that all views of a check share. They come from the document of `check --json`.
 local format = require "sim.base.lua.format"
 local grid = require "reports.lag.grid"
+local list = require "sim.base.lua.list"
+local violations = require "reports.run.violations"
 local words = require "reports.lag.words"
 
 local counted = words.counted
 local wording = {}
-
----@class check.Row a labelled paragraph, or labelled commands
----@field [1] string the label
----@field [2] string[] paragraphs or commands; a row without any is not shown
----@field is_command? boolean
 
 local KINDS = {
   lost = "lost files", unregistered = "unregistered files", incomplete = "incomplete results",
@@ -23,6 +20,11 @@ local RESULTS = {
   error = { text = "ERROR", tone = "bad" },
   accepted = { text = "accepted", tone = "warn" },
   skipped = { text = "skipped" },
+}
+
+local OUTCOMES = {
+  { "error", "ended with an error" }, { "fail", "failed" }, { "pass", "passed" },
+  { "accepted", "failed as in the baseline" }, { "skipped", "skipped" },
 }
 
 --- Inserts a remark in brackets at the end of a text's first sentence.
@@ -54,6 +56,22 @@ function wording.subject(check)
     counted(#check.seeds, "seed"))
 end
 
+--- Returns the reason for the verdict: how many operations did not pass, and the worst finding that is not accepted.
+---@param check table
+---@return string
+function wording.reason(check)
+  local counts = {}
+  for _, operation in ipairs(check.operations) do
+    counts[operation.verdict] = (counts[operation.verdict] or 0) + 1
+  end
+  local parts = list.map(OUTCOMES, function(row)
+    return counts[row[1]] and counts[row[1]] .. " " .. row[2]
+  end)
+  local open = list.map(check.findings,
+    function(finding) return not finding.is_accepted and " " .. finding.sentence end)
+  return ("Operations: %s.%s"):format(table.concat(parts, ", "), open[1] or "")
+end
+
 --- Returns the options that were given, and those that have their defaults.
 local function load_options(load)
   local given, defaults = {}, {}
@@ -82,7 +100,7 @@ end
 
 --- Returns the rows between the verdict and the table: the conditions under which the verdict holds.
 ---@param check table
----@return check.Row[]
+---@return html.Row[]
 function wording.conditions(check)
   local given, defaults = load_options(check.load)
   local limits, values = strictest_limits(check), {}
@@ -163,7 +181,7 @@ end
 
 --- Returns the rows below the table: operations without a verdict, and symptoms that do not fail the check.
 ---@param check table
----@return check.Row[]
+---@return html.Row[]
 function wording.footnotes(check)
   local rows, limits, skipped, tolerated, resolved = {}, strictest_limits(check), {}, {}, {}
   for _, operation in ipairs(check.operations) do
@@ -212,7 +230,7 @@ local function further_symptoms(check, finding)
       end
     end
   end
-  for subject, list in pairs(titles) do parts[#parts + 1] = ("%s (%s)"):format(subject, list) end
+  for subject, text in pairs(titles) do parts[#parts + 1] = ("%s (%s)"):format(subject, text) end
   return parts[1] and table.concat(parts, "; "):gsub("^.", string.upper) .. "."
 end
 
@@ -226,7 +244,7 @@ end
 --- Returns the cause of a finding, its fix, and the commands.
 ---@param check table
 ---@param finding table
----@return check.Row[]
+---@return html.Row[]
 function wording.details(check, finding)
   local cause, fix, no_fix = finding.cause, finding.fix or {}, finding.no_fix or {}
   local advice = finding.advice or {}
@@ -247,7 +265,7 @@ end
 
 --- Returns the rows that say how to try all fixes without a cluster.
 ---@param check table
----@return check.Row[]
+---@return html.Row[]
 function wording.try_fixes(check)
   if not check.try_fixes then return {} end
   local verb = check.try_fixes:find(" %-$") and "Pipe your manifests into" or "Run"
@@ -260,24 +278,29 @@ end
 
 --- Returns one sentence about violations of internal properties, and rows with their details.
 ---@param check table
----@return string?, check.Row[]
+---@return string?, html.Row[]
 function wording.internal(check)
-  local rows, is_counted, count = {}, {}, 0
+  local rows, all = {}, {}
   for _, operation in ipairs(check.operations) do
     for _, violation in ipairs(operation.violations) do
-      count = count + (is_counted[violation.property] and 0 or 1)
-      is_counted[violation.property] = true
-      rows[#rows + 1] = { "property", { ("%s, in %s of %s: %s"):format(violation.property,
-        counted(violation.runs, "run"), operation.title, violation.detail) } }
-      rows[#rows + 1] = { "reproduce", { violation.reproduce }, is_command = true }
+      all[#all + 1] = setmetatable({ operation = operation.title }, { __index = violation })
     end
   end
+  local properties = list.group(violations.by_rank(all), function(item) return item.property end)
+  for _, items in ipairs(properties) do
+    local where = list.map(items,
+      function(item) return counted(item.runs, "run") .. " of " .. item.operation end)
+    rows[#rows + 1] = { "property", { ("%s, in %s: %s"):format(violations.title(items[1]),
+      table.concat(where, ", "), items[1].detail) } }
+    rows[#rows + 1] = { "reproduce", { items[1].reproduce }, is_command = true }
+  end
+  local count = #properties
   return count > 0 and ("Runs violate %d %s of the protocol. This does not decide the verdict.")
     :format(count, count == 1 and "property" or "properties") or nil, rows
 end
 
 --- Returns rows as plain text, with a line break before each.
----@param rows check.Row[]
+---@param rows html.Row[]
 ---@return string
 function wording.plain(rows)
   local lines = {}

@@ -144,7 +144,7 @@ static int check_query(const struct many_result_set *set, const struct many_quer
         has_window = has_window || set->groups[i].bin_count > 0;
     }
     if (set->run_count == 0) {
-        snprintf(note_out, REPORT_NOTE_BYTES, "%.300s: no run has ended with a result yet",
+        snprintf(note_out, REPORT_NOTE_BYTES, "%.300s: no run has finished with a result yet",
                  set->first_source_path);
     } else if (!has_value) {
         snprintf(note_out, REPORT_NOTE_BYTES, "--by %.60s: no parameter of that name; there %s%.*s",

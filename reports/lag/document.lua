@@ -3,6 +3,9 @@
 -- The document is that of `report --json` (docs/results.md), except that objects may have further members in `extra`,
 -- and that infinity is the largest finite number. After loading, those members are in the object itself, "never" is
 -- math.huge, and an unknown number is nil, or false in an array. An estimate is { value, low, high }.
+local list = require "sim.base.lua.list"
+local violations = require "reports.run.violations"
+
 local document = {}
 
 ---@class lag.Totals Sums over the runs of one scenario, or of all.
@@ -64,10 +67,7 @@ local function sum_scenario_totals(scenarios)
 end
 
 local function rank_scenarios_worst_first(scenarios)
-  local ranked = {}
-  for _, scenario in ipairs(scenarios) do
-    if scenario.copies > 0 then ranked[#ranked + 1] = scenario end
-  end
+  local ranked = list.map(scenarios, function(scenario) return scenario.copies > 0 and scenario end)
   table.sort(ranked, function(a, b)
     local a_s, b_s = math.max(a.slowest_s or 0, 0), math.max(b.slowest_s or 0, 0)
     if a.missing ~= b.missing then return a.missing > b.missing end
@@ -90,11 +90,28 @@ function document.load(report)
   report.totals = #scenarios == 1 and scenarios[1] or sum_scenario_totals(scenarios)
   report.ranked = rank_scenarios_worst_first(scenarios)
   report.is_side_by_side = has_traces and #scenarios > 1
-  report.exceeded = {}
-  for _, limit in ipairs(report.limits) do
-    if limit.exceeded then table.insert(report.exceeded, limit) end
-  end
+  report.exceeded = list.map(report.limits, function(limit) return limit.exceeded and limit end)
   return report
+end
+
+--- Returns the violated properties of some scenarios, worst first, each with its number of runs and one of them.
+---@param scenarios lag.Scenario[]
+---@return { property: string, rank: string?, runs: integer, reason: string?, repeat: string? }[]
+function document.violated(scenarios)
+  local rows, by_name = {}, {}
+  for _, scenario in ipairs(scenarios) do
+    for names, found in pairs(scenario.violations) do
+      for name, property, rank in names:gmatch("(([%l-]+)=([%l ]*))") do
+        if not by_name[name] then
+          by_name[name] = { property = property, rank = rank ~= "" and rank or nil, runs = 0,
+            reason = found.reason, ["repeat"] = found["repeat"] }
+          rows[#rows + 1] = by_name[name]
+        end
+        by_name[name].runs = by_name[name].runs + found.runs
+      end
+    end
+  end
+  return violations.by_rank(rows)
 end
 
 --- Returns the changes with the given outcomes, in that order.

@@ -24,7 +24,7 @@ static bool parse_percentage(const char *text, double *factor_out)
     return strcmp(end, "%") == 0 && isfinite(*factor_out);
 }
 
-#define SERVICE_REFUSAL "reports do not have this measure; limit it with run or sweep"
+#define SERVICE_REFUSAL "reports do not have this metric; limit it with run or sweep"
 
 static bool parse_absolute_limit(const char *text, struct many_regression_gate *gate_out,
                                  char why_out[SIM_LIMIT_NOTE_BYTES])

@@ -44,8 +44,8 @@ int many_limits_check(const struct many_result_set *set, const struct many_regre
                                             .limit = limits[i / set->group_count]};
         if (!check_limit_on_worst_run(set, limit)) {
             snprintf(note_out, REPORT_NOTE_BYTES,
-                     "--at-most %s: the results of %.100s do not say it; with --window only lag "
-                     "and missing copies are known, and older databases lack some figures",
+                     "--at-most %s: the results of %.100s lack this metric; with --window only lag "
+                     "and missing copies are known, and older databases lack some metrics",
                      sim_measure_name(limit->limit.measure), limit->group->scenario);
             return REPORT_ERR_READ;
         }

@@ -27,9 +27,10 @@ struct many_run {
     double values[SIM_MEASURE_COUNT];
     uint64_t copies; /* the number of file copies behind the lag quantiles, arrived or missing */
     double wall_s;
-    const char *repeat; /* the command that reproduces the run, or NULL */
-    const char *loss;   /* the first lost file and how it was lost, or NULL */
-    const char *reason; /* why the run failed, or NULL */
+    const char *repeat;   /* the command that reproduces the run, or NULL */
+    const char *loss;     /* the first lost file and how it was lost, or NULL */
+    const char *reason;   /* why the run failed, or NULL */
+    const char *violated; /* "property=rank,..." of a failed run, or NULL */
     size_t group;
     size_t source;           /* the index of the run's database, in the order of reading */
     const char *source_path; /* borrowed */

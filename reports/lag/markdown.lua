@@ -39,6 +39,7 @@ local function render_summary(report)
   add("%s", words.unfinished(report))
   for _, failure in ipairs(words.failures(report.scenarios)) do
     add("**%s", failure.text .. "** " .. inline(failure.reason, " ") .. inline(failure.command, ""))
+    add("Violated: %s.", failure.violated)
   end
   add("**%s**", words.limits(report))
   if report.comparison then
@@ -90,7 +91,7 @@ local function worst_command(report)
   local command = (report.ranked[1] or report.scenarios[1]).worst["repeat"]
   if not command or #command > COMMAND_MAX then return "" end
   local block = command:find("```", 1, true) and "~~~~~~~~\n%s\n~~~~~~~~\n" or "```sh\n%s\n```\n"
-  return "\nRepeat the worst run:\n\n" .. block:format(command)
+  return "\nReproduce the worst run:\n\n" .. block:format(command)
 end
 
 local function block(part, text)

@@ -40,11 +40,11 @@ end
 
 local FAMILIES = {
   { name = "replisim_lag_seconds", type = "histogram", unit = "seconds", add = add_histogram,
-    help = "From the commit of a file to its presence on a node." },
+    help = "Time from the commit of a file to its arrival on a node." },
   { name = "replisim_copies_missing", type = "gauge", help = "Copies that never arrived.",
     add = make_gauge_writer(function(node) return node.missing end) },
   { name = "replisim_staleness_max_seconds", type = "gauge", unit = "seconds",
-    help = "Greatest age of a committed file that the node lacked.",
+    help = "Maximum age of a committed file that the node was missing.",
     add = make_gauge_writer(function(node) return node.stalest end) },
   { name = "replisim_ready_behind_seconds", type = "gauge", unit = "seconds",
     help = "How long the node was ready and over a second behind, in all runs.",

@@ -4,6 +4,7 @@ local document = require "reports.lag.document"
 local gnuplot = require "reports.run.gnuplot"
 local grid = require "reports.lag.grid"
 local html = require "reports.run.html"
+local list = require "sim.base.lua.list"
 local plots = require "reports.lag.plots"
 local remarks = require "reports.run.remarks"
 local run_plots = require "reports.run.plots"
@@ -17,12 +18,39 @@ local function is_single_run(report)
   return report.totals.seeds == 1 and not report.comparison and not report.by
 end
 
+--- Returns the text that all scenarios have in common, or says that they differ.
+local function common_text(scenarios, text_of)
+  local groups = list.group(scenarios, function(scenario) return text_of(scenario) or "" end)
+  return #groups > 1 and "depends on the scenario" or text_of(scenarios[1])
+end
+
+local function write_header(page, report, scenarios, collected)
+  local verdict, reason = words.verdict(report, scenarios)
+  local title = #scenarios > 1 and #scenarios .. " scenarios" or scenarios[1].name
+  local failures = words.failures(scenarios)
+  page:header({ verdict = verdict, title = title, reason = reason, remarks = collected }, {
+    { "violated", list.map(failures, function(failure) return failure.violated end) },
+    { "configuration", { common_text(scenarios, function(scenario)
+      return remarks.settings(scenario.config) or not scenario.is_traced and "defaults" or nil
+    end) } },
+    { "parameters", { common_text(scenarios,
+      function(scenario) return scenario.params ~= "" and scenario.params or nil end) } },
+    { "window", { report.window and ('only files committed in "%s"'):format(report.window) } },
+  })
+end
+
 local function write_failures(page, scenarios)
   for _, failure in ipairs(words.failures(scenarios)) do
-    page:paragraph("bad", failure.text)
-    page:paragraph("soft", failure.reason)
-    if failure.command then page:put("<pre>%s</pre>\n", failure.command) end
+    page:put('<h2 class="bad">%s</h2>\n', failure.text)
+    page:rows {
+      { "example", { failure.reason } }, { "reproduce", { failure.command }, is_command = true },
+    }
   end
+end
+
+local function write_lag_plot(page, output, name)
+  gnuplot.put_figure(page, output, output.folder .. "/" .. name,
+    "Share of the copies that had arrived within a given lag. The tables below have the numbers.")
 end
 
 local function write_worst_run(page, report, scenario, output)
@@ -32,7 +60,7 @@ local function write_worst_run(page, report, scenario, output)
     if scenario.slowest_s == math.huge then
       page:put("<p>Some of its copies never arrived. ")
     elseif scenario.slowest_s then
-      page:put("<p>Its latest copy took %s. ", words.seconds(scenario.slowest_s))
+      page:put("<p>Its slowest copy took %s. ", words.seconds(scenario.slowest_s))
     else
       page:put("<p>It replicated no file. ")
     end
@@ -47,25 +75,24 @@ local function write_worst_run(page, report, scenario, output)
       run_plots.STALENESS_DESCRIPTION)
   end
   if scenario.seeds > 1 or not scenario.is_traced then
-    page:put("<p>%s:</p>\n<pre>%s</pre>\n", scenario.is_traced and "Report it alone" or "Repeat it",
+    page:put("<p>%s:</p>\n<pre>%s</pre>\n",
+      scenario.is_traced and "Report on it alone" or "Reproduce it",
       scenario.worst["repeat"] or "(not known)")
   end
 end
 
 local DETAILS = {
-  { make = tables.stages, about = 'Shares of the lag of all copies of a node. A long time "down" \z
-    asks for shorter restarts, one in the queue for more workers.' },
-  { make = tables.nodes, about = "Ready but behind, not ready and down: the mean of all runs." },
+  { make = tables.stages, about = 'Shares of the total lag of each node. Shorter restarts \z
+    reduce "node down", and more workers reduce "queued".' },
+  { make = tables.nodes, about = "Times spent in a state are the mean of all runs." },
   { make = tables.transfers, about = "Sums over all runs, the largest first." },
-  { make = tables.slow_copies, about = "Of all runs." },
+  { make = tables.slow_copies, about = "Over all runs." },
 }
 
 local function write_scenario_details(page, report, scenario, output)
   for _, note in ipairs(scenario.notes) do page:paragraph("soft", note) end
   write_worst_run(page, report, scenario, output)
-  page:put("<h2>How late copies were</h2>\n")
-  gnuplot.put_figure(page, output, output.folder .. "/lags-" .. scenario.index,
-    "Share of copies that had arrived within a given lag; the table below sums it up")
+  page:put("<h2>Replication lag</h2>\n")
   grid.put(page, tables.quantiles(scenario))
   for _, detail in ipairs(DETAILS) do
     local source = detail.make(scenario, report)
@@ -75,22 +102,25 @@ local function write_scenario_details(page, report, scenario, output)
       grid.put(page, source)
     end
   end
-  page:put("<h2>Where this comes from</h2>\n")
-  grid.put(page, tables.origin(scenario, report))
-  page:paragraph("soft", "A run is the unit, since the copies of one run share its faults. \z
-    Quantiles are by nearest rank, and copies that never arrived are infinitely late. The \z
-    interval of the median run comes from order statistics, that of all copies from how much runs \z
-    differ; no shape of a distribution is assumed.")
+  page:put("<h2>Source of these results</h2>\n")
+  page:rows {
+    { scenario.is_traced and "traces" or "scenario", { scenario.path } },
+    { report.by, { scenario.value } },
+    { "replisim", { scenario.program ~= "" and scenario.program or "not known" } },
+    { "runs", { words.count(scenario.seeds) } },
+  }
+  page:paragraph("soft", "Quantiles are by nearest rank, and a copy that never arrived has \z
+    infinite lag. Confidence intervals treat each run as one sample, because the copies of a run \z
+    share its faults. They assume no particular distribution.")
   if not is_single_run(report) then page:put('<p><a href="index.html">All scenarios</a></p>\n') end
 end
 
 local function scenario_page(report, scenario, output)
   local page = html.page()
-  page:put("<h1>%s</h1>\n", scenario.name)
-  remarks.put_first(page, scenario.remarks)
+  write_header(page, report, { scenario }, scenario.remarks)
+  write_lag_plot(page, output, "lags-" .. scenario.index)
+  page:paragraph("answer", words.answer(report, scenario))
   write_failures(page, { scenario })
-  remarks.put_rest(page, scenario.remarks)
-  page:paragraph(nil, words.answer(report, scenario))
   write_scenario_details(page, report, scenario, output)
   return page
 end
@@ -107,30 +137,27 @@ local function write_worst_scenarios(page, report)
   end
   page:put("</ul>")
   if #report.ranked > WORST_SCENARIOS_MAX then
-    page:put('<p class="soft">These are the latest; the table below has all.</p>')
+    page:put('<p class="soft">These are the slowest; the table below has all.</p>')
   end
   page:put("</section>\n")
 end
 
-local function write_comparison(page, report, output)
+local function write_comparison(page, report)
   page:put("<h2>What changed: %s</h2>\n", words.verdicts(report))
   page:put("<p>What differs: %s</p>\n", words.differences(report))
-  page:put('<p class="soft">A run is compared with the run of the same seed before. A verdict \z
-    needs an interval (95 %%) that lies wholly beyond the limit, and "cannot tell" is a \z
-    result.</p>\n')
-  gnuplot.put_figure(page, output, output.folder .. "/change",
-    "New by old with its interval, a line a scenario; the table below has the same")
+  page:paragraph("soft", 'Each run is compared with the earlier run of the same seed. A metric is \z
+    slower or faster only if its whole 95 % confidence interval lies beyond the limit.')
   grid.put(page, tables.changes(report))
-  page:paragraph("soft", words.wall_time(report.comparison) or "")
+  page:paragraph("soft", words.wall_time(report.comparison))
   page:paragraph("soft", words.unmatched(report.comparison))
 end
 
-local function write_overview(page, report, output)
-  if report.comparison then write_comparison(page, report, output) end
+local function write_overview(page, report)
+  if report.comparison then write_comparison(page, report) end
   if report.is_side_by_side then
     page:put("<h2>Side by side</h2>\n")
     grid.put(page, tables.side_by_side(report))
-    page:paragraph("soft", "Of the median run, and between which values all runs lie.")
+    page:paragraph("soft", "The median run, and the range of all runs.")
   end
   for _, by in ipairs(tables.by(report)) do
     page:put("<h2>%s by %s</h2>\n", by.heading, report.by)
@@ -138,28 +165,25 @@ local function write_overview(page, report, output)
   end
   page:put("<h2>Scenarios</h2>\n")
   grid.put(page, tables.scenarios(report, true))
-  page:paragraph("soft", "Lags over all copies of all runs, and in brackets where they would lie \z
-    with other seeds (95 %). What never arrived is infinitely late.")
+  page:paragraph("soft", "Lag over all copies of all runs, with 95 % confidence intervals in \z
+    brackets. A copy that never arrived has infinite lag.")
 end
 
 local function index_page(report, output)
   local page = html.page()
-  page:put("<h1>Replication lag%s</h1>\n", is_single_run(report) and "" or " of many runs")
-  if report.window then
-    page:put('<p class="soft">Only what was committed in the window "%s".</p>\n', report.window)
-  end
-  remarks.put_first(page, report.remarks)
-  page:paragraph("warn", words.unfinished(report))
+  write_header(page, report, report.scenarios, report.remarks)
+  gnuplot.put_figure(page, output, output.folder .. "/change",
+    "Ratio of new to old with its confidence interval. The table below has the numbers.")
+  write_lag_plot(page, output, "lags")
+  page:paragraph("answer", words.answer(report, report.totals))
   write_failures(page, report.scenarios)
   page:paragraph(#report.exceeded > 0 and "bad" or nil, words.limits(report))
   if #report.exceeded > 0 then grid.put(page, tables.exceeded_limits(report)) end
-  remarks.put_rest(page, report.remarks)
-  page:paragraph("answer", words.answer(report, report.totals))
   write_worst_scenarios(page, report)
   if is_single_run(report) then
     write_scenario_details(page, report, report.scenarios[1], output)
   else
-    write_overview(page, report, output)
+    write_overview(page, report)
   end
   return page
 end

@@ -62,7 +62,7 @@ int many_find_baseline_group(const struct many_result_set *old, const struct man
         return REPORT_OK;
     }
     snprintf(note_out, REPORT_NOTE_BYTES,
-             "%.60s can be compared with several of the results behind --against, such as those "
+             "%.60s can be compared with several of the results of --against, such as those "
              "with \"%.100s\" and with \"%.100s\"; name one of them",
              new->scenario, rival->value != NULL ? rival->value : rival->params,
              best->value != NULL ? best->value : best->params);
@@ -109,8 +109,8 @@ static int report_no_common_seeds(const struct many_metric_change *change,
     format_seed_range(old, change->old, before);
     format_seed_range(new, change->new, now);
     snprintf(note_out, REPORT_NOTE_BYTES,
-             "the two sides have no seed in common: %s here, and %s behind --against; sweep with "
-             "--seeds %s, which tells far more, or compare them as they are by --unpaired",
+             "the two sides have no seed in common: %s here, and %s in --against; sweep with "
+             "--seeds %s, which is far more sensitive, or compare them with --unpaired",
              now, before, before);
     return REPORT_ERR_READ;
 }
@@ -131,13 +131,13 @@ int many_check_comparable(const struct many_comparison *comparison,
     }
     if (comparison->count > 0) {
         snprintf(note_out, REPORT_NOTE_BYTES,
-                 "no run says %s on both sides: nothing was replicated, or an older replisim made "
-                 "the results; sweep again, or compare another figure",
+                 "no run has %s on both sides: nothing was replicated, or an older replisim made "
+                 "the results; sweep again, or compare another metric",
                  sim_measure_name(comparison->changes[0].gate.measure));
         return REPORT_ERR_READ;
     }
     snprintf(note_out, REPORT_NOTE_BYTES,
-             "the two sides have no scenario in common: %.100s here, and %.100s behind --against; "
+             "the two sides have no scenario in common: %.100s here, and %.100s in --against; "
              "sweep %.100s for both",
              new->groups[0].scenario, old->groups[0].scenario, new->groups[0].path);
     return REPORT_ERR_READ;

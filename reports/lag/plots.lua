@@ -1,17 +1,31 @@
--- The script for the plots of a report over many runs: "lags-N" for the Nth scenario, and "change" for a comparison.
+-- The script for the plots of a report over many runs: "lags" for the slowest scenarios, "lags-N" for the Nth one, and
+-- "change" for a comparison.
 local document = require "reports.lag.document"
 local gnuplot = require "reports.run.gnuplot"
+local list = require "sim.base.lua.list"
 
 local plots = {}
 
-local function add_lag_plot(script, scenario)
-  local band = scenario.band
+local CURVES_MAX = 8 -- the number of colours in style.gp
+
+--- Plots the median run of each of some scenarios. One scenario alone also gets the band of its runs.
+local function add_lag_plot(script, name, scenarios)
+  local low_s, high_s = math.huge, 0
   script:line("$lags << EOD")
-  for _, point in ipairs(band) do script:line("%.6g %.5g %.5g %.5g", table.unpack(point)) end
-  script:line("EOD\nlow_s = %.6g\nhigh_s = %.6g", band[1][1], band[#band][1] * 1.1)
-  script:line("seeds = %d", scenario.seeds)
-  script:draw("lags", "lags-" .. scenario.index, gnuplot.WIDE, 400)
-  script:draw("lags", "lags-" .. scenario.index, gnuplot.NARROW, 360)
+  for _, scenario in ipairs(scenarios) do
+    local band = scenario.band
+    for _, point in ipairs(band) do script:line("%.6g %.5g %.5g %.5g", table.unpack(point)) end
+    script:line("\n")
+    low_s, high_s = math.min(low_s, band[1][1]), math.max(high_s, band[#band][1] * 1.1)
+  end
+  script:line("EOD\nlow_s = %.6g\nhigh_s = %.6g", low_s, high_s)
+  script:line("seeds = %d\narray names[%d]", scenarios[1].seeds, #scenarios)
+  for index, scenario in ipairs(scenarios) do
+    script:line("names[%d] = %s", index, gnuplot.quote(scenario.name))
+  end
+  local legend_rows = #scenarios > 1 and #scenarios or 0
+  script:draw("lags", name, gnuplot.WIDE, 340 + 22 * ((legend_rows + 1) // 2))
+  script:draw("lags", name, gnuplot.NARROW, 300 + 20 * legend_rows)
 end
 
 local CHANGES_MAX = 40
@@ -62,8 +76,10 @@ end
 function plots.script(report, output)
   local script = gnuplot.script(output)
   for _, scenario in ipairs(report.scenarios) do
-    if scenario.band then add_lag_plot(script, scenario) end
+    if scenario.band then add_lag_plot(script, "lags-" .. scenario.index, { scenario }) end
   end
+  local slowest = list.map(report.ranked, function(scenario) return scenario.band and scenario end)
+  if slowest[1] then add_lag_plot(script, "lags", (list.head(slowest, CURVES_MAX))) end
   add_change_plot(script, report)
   return script
 end

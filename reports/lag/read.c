@@ -267,8 +267,9 @@ static void index_runs(struct many_reader *reader)
     }
     /* Sweeps and merges number runs without large gaps, so a huge run id means that the database is damaged. */
     if (reader->status == REPORT_OK && highest > 100 * (int64_t)set->run_count + 1000000) {
-        snprintf(reader->note, REPORT_NOTE_BYTES, "%.300s: is damaged: a run of number %lld",
-                 reader->source->path, (long long)highest);
+        snprintf(reader->note, REPORT_NOTE_BYTES,
+                 "%.300s: the database is damaged: it has a run with id %lld", reader->source->path,
+                 (long long)highest);
         reader->status = REPORT_ERR_READ;
     }
     if (reader->status != REPORT_OK) {

@@ -283,7 +283,7 @@ static void read_slow_copy_row(struct many_reader *reader, struct many_run *run,
 
 /* ---- Remarks ----------------------------------------------------------------------------------- */
 
-/* The columns are run, reason, releases, warnings and warnings_first. In older results these are null, and
+/* The columns are run, reason, releases, warnings, warnings_first and VIOLATED. In older results some are null, and
  * the run is assumed to have the release of its group. */
 static void read_run_warnings_row(struct many_reader *reader, struct many_run *run,
                                   sqlite3_stmt *row)
@@ -298,6 +298,7 @@ static void read_run_warnings_row(struct many_reader *reader, struct many_run *r
     json_decref(result);
     if (run->is_failed && run->reason == NULL) {
         run->reason = many_column_copy_or_null(reader, row, 1);
+        run->violated = many_column_copy_or_null(reader, row, 5);
     }
 }
 
@@ -306,14 +307,20 @@ static void read_run_warnings_row(struct many_reader *reader, struct many_run *r
     "CASE end WHEN 'fail' THEN (SELECT property || ': ' || detail FROM violation"                  \
     " WHERE violation.run = run.id AND NOT tolerated ORDER BY violation.number) END"
 
+#define VIOLATED                                                                                   \
+    "CASE end WHEN 'fail' THEN (SELECT group_concat(DISTINCT json_extract(value, '$.property')"    \
+    " || '=' || coalesce(json_extract(value, '$.rank'), '')) FROM document, json_each(result,"     \
+    " '$.violations') WHERE document.run = run.id AND NOT json_extract(value, '$.tolerated')) END"
+
 static void read_releases_and_warnings(struct many_reader *reader)
 {
     for_each_row_by_run(
         reader,
         many_has_column(reader, "remark", "run")
             ? "SELECT id, coalesce(reason, " FIRST_VIOLATION "), releases, warnings,"
-              " warnings_first FROM run LEFT JOIN remark ON remark.run = run.id ORDER BY id"
-            : "SELECT id, " FIRST_VIOLATION ", NULL, NULL, NULL FROM run ORDER BY id",
+              " warnings_first, " VIOLATED
+              " FROM run LEFT JOIN remark ON remark.run = run.id ORDER BY id"
+            : "SELECT id, " FIRST_VIOLATION ", NULL, NULL, NULL, " VIOLATED " FROM run ORDER BY id",
         NULL, read_run_warnings_row);
 }
 

@@ -194,6 +194,24 @@ static json_t *run_failures_to_json(const struct many_summary *summary)
     return failures;
 }
 
+/* Returns an object that has, for each distinct `violated`, the number of runs and the first of them. */
+static json_t *violations_to_json(const struct many_result_set *set,
+                                  const struct many_run_group *group)
+{
+    json_t *all = json_object();
+    for (size_t i = 0; i < group->run_count; i++) {
+        const struct many_run *run = &set->runs[group->first_run + i];
+        if (run->violated != NULL && json_object_get(all, run->violated) == NULL) {
+            json_object_set_new(
+                all, run->violated,
+                json_pack("{si ss? ss?}", "runs", 0, "repeat", run->repeat, "reason", run->reason));
+        }
+        json_t *runs = json_object_get(json_object_get(all, run->violated), "runs");
+        (void)json_integer_set(runs, json_integer_value(runs) + 1);
+    }
+    return all;
+}
+
 static json_t *scenario_extra_to_json(const struct many_report *report,
                                       const struct many_summary *summary)
 {
@@ -210,6 +228,15 @@ static json_t *scenario_extra_to_json(const struct many_report *report,
         "ready_stalest", number_to_json(summary->ready_stalest_s), "refill_p99",
         number_to_json(summary->refill_p99), "stage_sum_s", number_to_json(summary->stage_sum_s),
         "remarks", report_remarks_document(&group->remarks));
+    json_t *config = json_object();
+    for (size_t i = 0; i < group->setting_count; i++) {
+        if (group->settings[i].kind == MANY_CONFIG) {
+            json_object_set_new(config, group->settings[i].name,
+                                json_string(group->settings[i].value));
+        }
+    }
+    json_object_update_new(extra, json_pack("{so so}", "config", config, "violations",
+                                            violations_to_json(report->set, group)));
     free(base_name);
     return extra;
 }

@@ -2,6 +2,7 @@
 local document = require "reports.lag.document"
 local format = require "sim.base.lua.format"
 local grid = require "reports.lag.grid"
+local list = require "sim.base.lua.list"
 local words = require "reports.lag.words"
 
 local tables = {}
@@ -49,21 +50,21 @@ function tables.scenarios(report, has_pages)
     right("failed runs", failed_runs_cell),
     right("missing", member("missing", failure_count_cell)),
     right("ready but behind", behind_runs_cell),
-    right("worst", worst),
+    right("max", worst),
     right("p99", p99),
     right("p50", p50),
     right("copies", member("copies", words.count)),
     right("runs", member("seeds", words.count)),
   }
   if not has_pages then
-    table.insert(columns, 7, right("of run",
+    table.insert(columns, 7, right("in run",
       function(row) return row.copies > 0 and name(words.worst_run(row)) or " " end))
   end
   return grid.new("Scenarios", report.scenarios, columns)
 end
 
 local BY_ROWS = {
-  { "seeds", member("seeds", words.count) }, { "p50", p50 }, { "p99", p99 }, { "worst", worst },
+  { "seeds", member("seeds", words.count) }, { "p50", p50 }, { "p99", p99 }, { "max", worst },
   { "ready but behind", behind_runs_cell }, { "missing", member("missing", failure_count_cell) },
   { "lost files", lost_files_cell }, { "failed runs", failed_runs_cell },
 }
@@ -73,7 +74,7 @@ local BY_VALUES_MAX = 23
 ---@param report lag.Report
 ---@return { heading: string, grid: grid.Grid }[]
 function tables.by(report)
-  local list, scenarios, index = {}, report.scenarios, 1
+  local parts, scenarios, index = {}, report.scenarios, 1
   while report.by and scenarios[index] do
     local first, columns = scenarios[index], { left(report.by, function(row) return row[1] end) }
     repeat
@@ -85,10 +86,10 @@ function tables.by(report)
     until other.path ~= first.path or other.params ~= first.params or #columns > BY_VALUES_MAX
     for _, column in ipairs(columns) do column.is_name = true end
     local heading = first.base_name .. (first.params == "" and "" or " " .. first.params)
-    list[#list + 1] =
+    parts[#parts + 1] =
       { heading = heading:sub(1, 255), grid = grid.new(first.scenario, BY_ROWS, columns) }
   end
-  return list
+  return parts
 end
 
 --- Returns a table that compares real and simulated runs, each by their median and their range over all runs.
@@ -118,8 +119,8 @@ end
 local TONES = { slower = "bad", faster = "good", ["cannot tell"] = "warn" }
 
 local function verdict_cell(change)
-  local remark = change.closed and ": gate closed" or ""
-  if change.seeds_needed > 0 then remark = ("; %d seeds might"):format(change.seeds_needed) end
+  local remark = change.closed and ": gate failed" or ""
+  if change.seeds_needed > 0 then remark = ("; try %d seeds"):format(change.seeds_needed) end
   return { text = change.verdict .. remark, tone = TONES[change.outcome] }
 end
 
@@ -130,7 +131,7 @@ function tables.changes(report)
   local changes = document.changes(report, { "slower", "cannot tell", "faster", "same" })
   return grid.new("Changes", changes, {
     left("scenario", member("scenario", name)),
-    left("figure", member("figure", tostring)),
+    left("metric", member("figure", tostring)),
     left("verdict", verdict_cell),
     right("before", function(change) return words.value(change.before[1], change.gate.unit) end),
     right("now", function(change) return words.value(change.now[1], change.gate.unit) end),
@@ -145,49 +146,44 @@ end
 function tables.exceeded_limits(report)
   return grid.new("Limits exceeded", report.exceeded, {
     left("scenario", member("scenario", name)),
-    left("figure", member("figure", tostring)),
+    left("metric", member("figure", tostring)),
     right("at most", member("gate", words.gate)),
     right("worst run",
       function(limit) return bad_if(true, words.value(limit.worst, limit.gate.unit)) end),
-    left("to see it", function(limit) return name(limit["repeat"] or "") end),
+    left("reproduce", function(limit) return name(limit["repeat"] or "") end),
   })
 end
 
-local QUANTILES = {
-  { key = "p50", title = "half within" }, { key = "p90", title = "90 % within" },
-  { key = "p99", title = "99 % within" }, { key = "max", title = "latest" },
-}
+local QUANTILES = { "p50", "p90", "p99", "max" }
 
 ---@param scenario lag.Scenario
 ---@return grid.Grid
 function tables.quantiles(scenario)
   local columns = {
-    left("copies", member("title", tostring)),
+    left("lag", tostring),
     right("over all copies", function(row)
-      local is_known = scenario.is_distributed or row.key == "max" or scenario.seeds == 1
-      return is_known and words.estimate(scenario.lag[row.key]) or ""
+      local is_known = scenario.is_distributed or row == "max" or scenario.seeds == 1
+      return is_known and words.estimate(scenario.lag[row]) or ""
     end),
   }
   if scenario.seeds ~= 1 then
     columns[3] = right("in the median run",
-      function(row) return words.estimate(scenario.median_run["lag." .. row.key]) end)
+      function(row) return words.estimate(scenario.median_run["lag." .. row]) end)
     columns[4] = right("in the worst run",
-      function(row) return seconds(scenario.worst[row.key]) end)
+      function(row) return seconds(scenario.worst[row]) end)
   end
   return grid.new("Quantiles of lag", QUANTILES, columns)
 end
 
---- A page has at most 200 rows in a table. report.csv and --json have all.
-local function truncate_to_row_limit(items)
-  return table.move(items, 1, math.min(#items, 200), 1, {})
-end
+-- A page has at most this many rows in a table. report.csv and --json have all.
+local ROWS_MAX = 200
 
 ---@param scenario lag.Scenario
 ---@param report lag.Report
 ---@return grid.Grid
 function tables.stages(scenario, report)
   local rows, columns = {}, { left("node", member("node", name)) }
-  for _, node in ipairs(truncate_to_row_limit(scenario.nodes)) do
+  for _, node in ipairs((list.head(scenario.nodes, ROWS_MAX))) do
     local sum_s, copies = 0, 0.0
     for _, stage in ipairs(report.stages) do sum_s = sum_s + node.stages[stage.key] end
     for _, key in ipairs(report.ends) do copies = copies + node[key] end
@@ -211,16 +207,17 @@ function tables.nodes(scenario)
   local function mean_cell_getter(key)
     return function(node) return seconds(node.runs > 0 and node[key] and node[key] / node.runs) end
   end
-  return grid.new("Nodes", truncate_to_row_limit(scenario.nodes), {
+  return grid.new("Nodes", list.head(scenario.nodes, ROWS_MAX), {
     left("node", member("node", name)),
     right("ready but behind", mean_cell_getter("behind")),
-    right("longest at once", member("ready_stalest", seconds)),
-    right("latest", member("max", seconds)),
-    right("stalest", member("stalest", seconds)),
+    right("max staleness while ready", member("ready_stalest", seconds)),
+    right("max lag", member("max", seconds)),
+    right("max staleness", member("stalest", seconds)),
     right("missing", member("missing", failure_count_cell)),
     right("arrived", member("arrived", words.count)),
-    right("in the closing", member("after_story", words.count)),
-    right("replaced before", function(node) return words.count(node.superseded + node.deleted) end),
+    right("arrived in the final checks", member("after_story", words.count)),
+    right("replaced or deleted",
+      function(node) return words.count(node.superseded + node.deleted) end),
     right("not ready", mean_cell_getter("not_ready")),
     right("down", mean_cell_getter("down")),
   })
@@ -229,14 +226,14 @@ end
 ---@param scenario lag.Scenario
 ---@return grid.Grid
 function tables.transfers(scenario)
-  return grid.new("Who served whom", truncate_to_row_limit(scenario.transfers), {
+  return grid.new("Transfers between nodes", list.head(scenario.transfers, ROWS_MAX), {
     left("from", function(pair) return name(pair.server == "" and "all others" or pair.server) end),
     left("to", member("puller", name)),
     right("files", member("files", words.count)),
     right("bytes", member("bytes", format.bytes)),
     right("wasted", member("wasted_bytes", format.bytes)),
     right("refused", member("refused", words.count)),
-    right("broken", member("broken", words.count)),
+    right("aborted", member("broken", words.count)),
     right("retries", member("retries", words.count)),
   })
 end
@@ -259,22 +256,6 @@ function tables.slow_copies(scenario, report)
   table.insert(columns, left("last failure",
     function(copy) return name(format.fetch_failure(copy.last_code or "")) end))
   return grid.new("The slowest copies", scenario.slow_copies, columns)
-end
-
----@param scenario lag.Scenario
----@param report lag.Report
----@return grid.Grid
-function tables.origin(scenario, report)
-  local rows = { { scenario.is_traced and "traces" or "scenario", scenario.path } }
-  if not scenario.is_traced then
-    rows[2] = { "parameters", scenario.params ~= "" and scenario.params or "as in the scenario" }
-  end
-  if scenario.value then rows[#rows + 1] = { report.by, scenario.value } end
-  rows[#rows + 1] = { "replisim", scenario.program ~= "" and scenario.program or "not known" }
-  local runs = scenario.without_result > 0 and "%d, and %d more that ended without a result" or "%d"
-  rows[#rows + 1] = { "runs", runs:format(scenario.seeds, scenario.without_result) }
-  return grid.new("Where this comes from", rows,
-    { left("what", member(1, name)), left("value", member(2, name)) })
 end
 
 return tables

@@ -22,11 +22,11 @@ end
 
 local function print_lag(screen, scenario)
   local has_p99 = scenario.copies >= words.P99_COPIES_MIN
-  screen.line("  lag          p50 %s%s, worst %s (%s)", words.estimate(scenario.lag.p50),
+  screen.line("  lag          p50 %s%s, max %s (%s)", words.estimate(scenario.lag.p50),
     has_p99 and ", p99 " .. words.estimate(scenario.lag.p99) or "",
     words.seconds(scenario.slowest_s), words.worst_run(scenario))
   if not scenario.is_distributed and scenario.seeds > 1 then
-    screen.line("               of the median run: these results do not say how lags are spread")
+    screen.line("               of the median run: these results have no lag histograms")
   end
   if scenario.refill_p99 then
     screen.line("  refill       after a lost disk: p99 %s", words.seconds(scenario.refill_p99))
@@ -49,14 +49,14 @@ local function print_stages(screen, scenario, stages)
       parts[#parts + 1] = ("%s %.0f %%"):format(stages[ranked[rank].index].description, share)
     end
   end
-  screen.line("  why          %s of all lag", table.concat(parts, ", "))
+  screen.line("  lag stages   %s", table.concat(parts, ", "))
 end
 
 local function format_scenario_headline(screen, report, scenario)
   local parts = { ("%d %s%s"):format(scenario.seeds, scenario.is_traced and "run" or "seed",
     scenario.seeds == 1 and "" or "s") }
   if report.window then parts[2] = ('window "%s"'):format(report.window) end
-  parts[#parts + 1] = words.count(scenario.copies) .. " copies"
+  parts[#parts + 1] = scenario.copies == 1 and "1 copy" or words.count(scenario.copies) .. " copies"
   if scenario.missing > 0 then
     parts[#parts + 1] = screen.paint("bad", words.count(scenario.missing) .. " missing")
   end
@@ -84,9 +84,9 @@ local function print_scenario(screen, report, scenario)
     print_lag(screen, scenario)
     print_stages(screen, scenario, report.stages)
     if scenario.behind_runs > 0 then
-      screen.line("  ready        but over %s behind: a node in %s%s",
+      screen.line("  stale        a ready node was more than %s behind in %s%s",
         words.seconds(report.fresh_s), words.behind_runs(scenario),
-        scenario.ready_stalest and ", at most " .. words.seconds(scenario.ready_stalest) or "")
+        scenario.ready_stalest and ", by up to " .. words.seconds(scenario.ready_stalest) or "")
     end
     screen.line("  worst run    %s", scenario.worst["repeat"] or "not known")
   end
@@ -106,6 +106,7 @@ local function print_failures_and_limits(screen, report)
   if unfinished then screen.line("%s", screen.paint("warn", unfinished)) end
   for _, failure in ipairs(words.failures(report.scenarios)) do
     screen.line("%s", screen.paint("bad", failure.text))
+    if failure.violated then screen.line("  Violated: %s.", failure.violated) end
     if failure.reason then screen.line("  %s", failure.reason) end
     if failure.command then screen.line("  %s", failure.command) end
   end

@@ -1,6 +1,8 @@
 -- The quantities and sentences that all formats of a report over many runs share. Unknown numbers are formatted as "".
 local document = require "reports.lag.document"
 local format = require "sim.base.lua.format"
+local list = require "sim.base.lua.list"
+local violations = require "reports.run.violations"
 
 local words = {}
 
@@ -76,7 +78,7 @@ end
 ---@param within_s number `clocks_within_s` of a result
 ---@return string
 function words.clocks_agree(within_s)
-  return ("Clocks agree within %s, by what nodes say of the same fetches."):format(
+  return ("Clocks agree within %s, estimated from fetches that both nodes recorded."):format(
     words.clock_precision(within_s))
 end
 
@@ -132,7 +134,7 @@ function words.differences(report)
     parts[index] = report.differences[index].text:sub(1, 150)
   end
   if count > #parts then parts[#parts + 1] = ("and %d more"):format(count - #parts) end
-  return count > 0 and table.concat(parts, "; ") or "nothing that the results tell"
+  return count > 0 and table.concat(parts, "; ") or "nothing that the results record"
 end
 
 --- Counts the scenarios that could not be compared, if there are any.
@@ -142,7 +144,7 @@ function words.unmatched(comparison)
   local parts = {}
   if comparison.only_new > 0 then parts[1] = comparison.only_new .. " only here" end
   if comparison.only_old > 0 then
-    parts[#parts + 1] = comparison.only_old .. " only behind --against"
+    parts[#parts + 1] = comparison.only_old .. " only in --against"
   end
   return parts[1] and ("Scenarios without a counterpart: %s."):format(table.concat(parts, ", "))
 end
@@ -152,7 +154,7 @@ end
 ---@return string?
 function words.wall_time(comparison)
   if comparison.wall_before_s == 0 or comparison.wall_now_s == 0 then return nil end
-  return ("The simulator took %s a run, before %s; this depends on the machine."):format(
+  return ("The simulator took %s per run (before: %s); this depends on the host."):format(
     words.seconds(comparison.wall_now_s), words.seconds(comparison.wall_before_s))
 end
 
@@ -162,7 +164,7 @@ end
 function words.limits(report)
   local count = #report.limits
   if count == 0 then return nil end
-  if #report.exceeded == 0 then return "all limits kept" end
+  if #report.exceeded == 0 then return "all limits met" end
   return ("%d of %d limit%s exceeded"):format(#report.exceeded, count, count == 1 and "" or "s")
 end
 
@@ -171,9 +173,9 @@ end
 ---@return string?
 function words.unfinished(report)
   local parts = {}
-  if report.is_unfinished then parts[1] = "A sweep has not ended: these are its runs so far." end
+  if report.is_unfinished then parts[1] = "A sweep has not finished: these are its runs so far." end
   if report.comparison and report.comparison.is_unfinished then
-    parts[#parts + 1] = "Behind --against a sweep has not ended."
+    parts[#parts + 1] = "A sweep in --against has not finished."
   end
   return parts[1] and table.concat(parts, " ")
 end
@@ -191,18 +193,18 @@ local function readiness(totals, fresh_s)
   if totals.behind_runs == 0 then
     -- Do not report that all is well if a run failed, or if files were lost or never arrived.
     if totals.lost_files > 0 or totals.missing > 0 or totals.failed_runs > 0 then return "" end
-    return ("No node said that it was ready while behind for more than %s. "):format(
+    return ("No node reported ready while more than %s behind. "):format(
       format.seconds(fresh_s))
   end
   local how_far = format.seconds(totals.ready_stalest or fresh_s)
   for _, node in ipairs(totals.seeds == 1 and totals.nodes or {}) do
     if node.ready_stalest and node.ready_stalest == totals.ready_stalest then
-      return ("%s said that it was ready while behind for up to %s. "):format(
+      return ("%s reported ready while up to %s behind. "):format(
         node.node:sub(1, 100), how_far)
     end
   end
-  return ("In %s a node said that it was ready while behind for %s %s. "):format(
-    words.behind_runs(totals), totals.ready_stalest and "up to" or "over", how_far)
+  return ("In %s a node reported ready while %s %s behind. "):format(
+    words.behind_runs(totals), totals.ready_stalest and "up to" or "more than", how_far)
 end
 
 --- Sums up whether a ready node was behind, which copies are missing, and how late the others were.
@@ -219,7 +221,7 @@ function words.answer(report, totals)
     return ("%s%s of %s copies never arrived."):format(text, words.count(totals.missing),
       words.count(totals.copies))
   end
-  local lead_in = ", and the latest took "
+  local lead_in = ", and the slowest took "
   if totals.lost_files > 0 then
     text = text .. "Lag does not count the lost files"
     lead_in = "; the slowest copy of the others took "
@@ -239,9 +241,10 @@ local function describe_failure(key, files, runs)
 end
 
 --- Describes lost files, failed runs and runs without a result. Each entry has a sentence, and the reason and command
---- of an example. The example is from the first scenario, unless a later one lost more files than all before it.
+--- of an example. The example is from the first scenario, unless a later one lost more files than all before it or
+--- violated a property of a worse rank.
 ---@param scenarios lag.Scenario[]
----@return { text: string, reason: string?, command: string? }[]
+---@return { text: string, reason: string?, command: string?, violated: string? }[]
 function words.failures(scenarios)
   local failures = {}
   for _, key in ipairs({ "lost", "failed", "without_result" }) do
@@ -256,11 +259,49 @@ function words.failures(scenarios)
     end
     if example then
       local share = words.count(runs) .. " of " .. words.counted(run_count, "run")
+      local violated = key == "failed" and document.violated(scenarios) or {}
+      example = violated[1] or example
+      local titles = list.map(violated, function(row)
+        return violations.title(row) .. " in " .. words.counted(row.runs, "run")
+      end)
       failures[#failures + 1] = { text = describe_failure(key, files, share),
-        reason = example.reason, command = example["repeat"] }
+        reason = example.reason, command = example["repeat"],
+        violated = titles[1] and table.concat(titles, ", ") }
     end
   end
   return failures
+end
+
+--- Returns the verdict on some scenarios, and its reason. Traces of real nodes can fail a limit or a gate, but they
+--- never pass, because no property is checked in them.
+---@param report lag.Report
+---@param scenarios lag.Scenario[]
+---@return string, string
+function words.verdict(report, scenarios)
+  local has, runs, is_included = { unfinished = words.unfinished(report) }, 0, {}
+  for _, scenario in ipairs(scenarios) do
+    for key in pairs(scenario.troubles) do has[key] = true end
+    has.traces, is_included[scenario.name] = has.traces or scenario.is_traced, true
+    runs = runs + scenario.seeds
+  end
+  local parts = list.map(words.failures(scenarios), function(failure) return failure.text end)
+  local function add_count(rows, key, noun, verb)
+    local count = #list.map(rows, function(row) return is_included[row.scenario] and row[key] end)
+    parts[#parts + 1] = count > 0 and ("%s %s."):format(words.counted(count, noun), verb) or nil
+    return count > 0
+  end
+  local is_exceeded = add_count(report.limits, "exceeded", "limit", "exceeded")
+  local is_closed = add_count(report.changes, "closed", "gate", "failed")
+  local is_slower = not is_closed
+    and add_count(document.changes(report, { "slower" }), "outcome", "metric", "got worse")
+  if not (has.failed or has.without_result) then
+    parts[#parts + 1] = has.traces and "No properties are checked in traces of real nodes."
+      or runs == 1 and "The run passed." or ("All %s runs passed."):format(words.count(runs))
+  end
+  parts[#parts + 1] = has.unfinished
+  return (has.failed or is_exceeded or is_closed) and "fail" or has.without_result and "error"
+    or has.unfinished and "incomplete" or is_slower and "slower" or has.traces and "measured"
+    or "pass", table.concat(parts, " ")
 end
 
 return words

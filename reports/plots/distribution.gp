@@ -9,7 +9,7 @@ rows = node_count > 1 ? (node_count + columns) / columns : 0
 bottom = height - (4 + 1.7 * rows + 0.6 * (rows > 0)) * font
 set bmargin at screen y(bottom)
 set key at screen x(4.5 * font), y(height - 0.4 * font) left bottom horizontal Left reverse maxcols columns maxrows rows samplen (is_narrow ? 2 : 3)
-set label 2 'copies held (%)' at screen x(font), y(font) left textcolor rgb ink
+set label 2 'copies arrived (%)' at screen x(font), y(font) left textcolor rgb ink
 set label 3 'lag (logarithmic)' at screen x(right), y(bottom + 3.1 * font) right textcolor rgb soft
 set yrange [0:102]
 set ytics 0,20,100

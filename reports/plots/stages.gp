@@ -1,7 +1,7 @@
 # Where the time between commit and presence went: a bar for each group of copies, from fast to slow.
 load here.'/style.gp'
 array fill[6] = [0xc8372d, 0x8a4fa3, 0xb35900, 0x5f6c7b, 0x0b6fa4, 0x247a4e]
-array stages[6] = ['node was down', 'had not heard of it', 'in the queue', 'retrying', 'transfer', 'verify and store']
+array stages[6] = ['node down', 'commit propagation', 'queued', 'retrying', 'transfer', 'verify and store']
 columns = is_narrow ? 2 : 3
 left = is_narrow ? 0.6 * font : letters(14) + font
 lanes_top = (1.2 + 1.5 * (is_narrow ? 3 : 2)) * font

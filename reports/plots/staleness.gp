@@ -29,9 +29,9 @@ top = highest > 0 ? highest * 1.05 : 1
 set yrange [0:top]
 set format x ''
 set label 1 'Staleness ('.highest_unit.')' at screen x(left), y(font) left textcolor rgb ink
-grey = is_any_down ? 'grey: some node was down' : ''
+grey = is_any_down ? 'grey: a node was down' : ''
 bar = fault_count > 0 ? 'bar: '.(is_narrow ? 'a fault' : faults_text).(is_any_down ? '; ' : '') : ''
-set label 2 bar.(is_narrow && fault_count > 0 && is_any_down ? 'grey: a node was down' : grey) at screen x(right), y(font) right textcolor rgb soft
+set label 2 bar.grey at screen x(right), y(font) right textcolor rgb soft
 plot $down using 1:(0):1:2:(0):(top) with boxxyerror fillstyle solid 0.16 noborder linecolor rgb '#5f6c7b', \
      $faults using 1:(0):1:2:(top * 0.965):(top) with boxxyerror fillstyle solid 1 noborder linecolor rgb '#8a4fa3', \
      for [i = 1:curve_count] $curves index i-1 using 1:2 with lines linewidth 2 dashtype dash[i] linecolor rgb shade[i]
@@ -53,7 +53,7 @@ set tmargin at screen y(lanes_top)
 set bmargin at screen y(bottom)
 set yrange [lane_count - 0.5:-0.5]
 set format x '%g'
-set label 1 'time since the story began ('.end_unit.')' at screen x(right), y(bottom + 3.2 * font) right textcolor rgb soft
+set label 1 'time since the scenario began ('.end_unit.')' at screen x(right), y(bottom + 3.2 * font) right textcolor rgb soft
 unset ytics
 unset grid
 set grid xtics linecolor rgb grid linetype 1 linewidth 1

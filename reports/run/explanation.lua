@@ -14,7 +14,10 @@ local STYLE = "<style>main{max-width:none}\z
 ---@class explanation.Parts
 ---@field template string the text of reports/page.html.in
 ---@field title string
----@field subtitle string
+---@field verdict string
+---@field reason string
+---@field remarks remarks.Remarks
+---@field rows html.Row[]
 ---@field text string
 ---@field picture string HTML, which is not escaped; empty if there is no picture
 
@@ -22,8 +25,8 @@ local STYLE = "<style>main{max-width:none}\z
 ---@return string
 function explanation.page(parts)
   local page = html.page()
-  page:put("%s<h1>%s</h1>\n", markup.raw(STYLE), parts.title)
-  page:paragraph("soft", parts.subtitle)
+  page:put("%s", markup.raw(STYLE))
+  page:header(parts, parts.rows)
   page:put('<div class="beside">\n')
   if parts.picture ~= "" then
     page:put('<section class="picture">\n%s</section>\n', markup.raw(parts.picture))

@@ -1,5 +1,7 @@
 -- Builds an HTML page as one file, without scripts or external resources. Every string that goes into it is escaped.
+local list = require "sim.base.lua.list"
 local markup = require "sim.base.lua.markup"
+local remarks = require "reports.run.remarks"
 
 local html = {}
 
@@ -44,10 +46,55 @@ end
 
 --- Adds a paragraph unless `text` is nil.
 ---@param class? string
----@param text? string
+---@param text? html.Cell
 function Page:paragraph(class, text)
   if text and class then self:put('<p class="%s">%s</p>\n', class, text) end
   if text and not class then self:put("<p>%s</p>\n", text) end
+end
+
+--- Escapes a text, and keeps a browser from breaking a line inside the name of an option.
+local function with_whole_options(text)
+  return markup.raw((markup.escape(text):gsub("%-%-%a[%a-]*", '<span class="name">%0</span>')))
+end
+
+---@class html.Row a labelled paragraph, or labelled commands
+---@field [1] string the label
+---@field [2] string[] paragraphs or commands; a row without any is not shown
+---@field is_command? boolean
+
+---@param rows html.Row[]
+function Page:rows(rows)
+  self:put('<dl class="rows">\n')
+  for _, row in ipairs(rows) do
+    if row[2][1] then
+      self:put(row[1] == "warning" and '<dt class="warn">%s</dt>' or "<dt>%s</dt>", row[1])
+      for _, text in ipairs(row.is_command and { table.concat(row[2], "\n") } or row[2]) do
+        self:put(row.is_command and "<dd><pre>%s</pre></dd>\n" or "<dd>%s</dd>\n",
+          with_whole_options(text))
+      end
+    end
+  end
+  self:put("</dl>\n")
+end
+
+local VERDICT_CLASSES = { pass = "pass", fail = "fail", error = "fail" }
+
+--- Begins a page with its verdict, the reason, the release and further rows, such as the configuration.
+---@param header { verdict: string, title: string, reason: string?, remarks: remarks.Remarks? }
+---@param rows html.Row[]
+function Page:header(header, rows)
+  local collected = header.remarks
+  self:put('<h1><span class="verdict %s">%s</span> %s</h1>\n',
+    VERDICT_CLASSES[header.verdict] or "open", header.verdict, header.title)
+  for _, text in ipairs(collected and remarks.warnings(collected, true) or {}) do
+    self:paragraph("answer warn", text)
+  end
+  self:paragraph("answer", header.reason and with_whole_options(header.reason))
+  if collected then
+    table.insert(rows, 1, { "release", { remarks.release(collected) } })
+    table.insert(rows, { "warning", remarks.warnings(collected, false) })
+  end
+  self:rows(rows)
 end
 
 local CLASSES = {
@@ -91,7 +138,7 @@ end
 ---@param items any[]
 ---@param section html.Section
 function Page:section(items, section)
-  local rows = table.move(items, 1, math.min(#items, section.rows_max or #items), 1, {})
+  local rows = list.head(items, section.rows_max or #items)
   local total = section.total or #items
   self:put("<section>")
   self:table(section.label, section, rows)

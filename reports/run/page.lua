@@ -3,9 +3,11 @@ local columns = require "reports.run.columns"
 local format = require "sim.base.lua.format"
 local html = require "reports.run.html"
 local lag_sections = require "reports.run.lag_sections"
+local list = require "sim.base.lua.list"
 local plots = require "reports.run.plots"
 local read_result = require "reports.run.result".read
 local remarks = require "reports.run.remarks"
+local violations = require "reports.run.violations"
 
 local run_page = {}
 
@@ -14,7 +16,6 @@ local run_page = {}
 ---@field seed string
 ---@field arguments table? see sim/base/arguments.h
 ---@field remarks remarks.Remarks
----@field params { name: string, value: string }[]
 ---@field stages { key: string, label: string }[]
 ---@field faults { kind: string, node: string, detail: string, from_s: number, to_s: number }[]
 ---@field copy_count integer
@@ -24,16 +25,18 @@ local run_page = {}
 ---@field groups table[] see lag.h
 ---@field distribution table? see lag.h
 
-local function put_title_and_verdict(page, run, result)
-  local verdict = result.verdict or "error"
-  page:put('<h1>%s<span class="verdict %s">%s</span></h1>\n', result.scenario or "(no name)",
-    (verdict == "pass" or verdict == "fail") and verdict or "error", verdict)
-  remarks.put_first(page, run.remarks)
-  page:paragraph(verdict == "pass" and "answer warn" or "answer bad", result.reason)
-  remarks.put_rest(page, run.remarks)
-  page:put('<p class="soft">seed %s &middot; %s <code>%s</code></p>\n', run.seed,
-    result.live.driver and "real processes, driver" or "fingerprint",
-    result.live.driver or result.fingerprint)
+local function put_header(page, run, result)
+  page:header({
+    verdict = result.verdict or "error", title = result.scenario or "(no name)",
+    reason = result.reason, remarks = run.remarks,
+  }, {
+    { "configuration",
+      { remarks.settings(run.result.config) or run.result.config and "defaults" } },
+    { "parameters", { remarks.settings(run.result.params) } },
+    { "run", { ("seed %s, %s %s"):format(run.seed,
+      result.live.driver and "real processes, driver" or "simulated, fingerprint",
+      result.live.driver or result.fingerprint) } },
+  })
   page:paragraph("bad", result.error)
 end
 
@@ -47,16 +50,12 @@ end
 
 local function put_lost_files(page, lost, arguments)
   if lost.count <= 0 then return end
+  page:put('<h2 class="bad">Lost files (%.0f)</h2>\n', lost.count)
   -- The first loss is also described in a sentence, which a narrow screen shows in full.
-  local first = lost.files[1] or { time_s = 0, node = "", path = "?", reason = "" }
-  local is_one = lost.count == 1
-  page:put('<p class="answer bad">%.0f %s lost</p>\n', lost.count,
-    is_one and "file is" or "files are")
-  page:put("<p>%s %.3f s%s%s: <code>%s</code>. %s.</p>\n", is_one and "At" or "The first at",
-    first.time_s, first.node == "" and "" or " on ", first.node, first.path, first.reason)
-  page:put("<h2>Lost files (%.0f)</h2>\n", lost.count)
-  page:paragraph("soft",
-    "Nodes had accepted them, and no disk has them any more. To see what it took:")
+  for _, first in ipairs((list.head(lost.files, 1))) do
+    page:put("<p>The first was <code>%s</code>, at %.3f s: %s.</p>\n", first.path, first.time_s,
+      first.reason)
+  end
   put_explain_command(page, arguments)
   page:section(lost.files, {
     label = "Lost files", total = lost.count,
@@ -67,7 +66,7 @@ local function put_lost_files(page, lost, arguments)
       local separator = file.cluster == "" and "" or ": "
       return html.fragment("<code>%s%s%s</code>", file.cluster, separator, file.path)
     end),
-    columns.name("last copy on", "node"),
+    columns.name("last copy on", function(file) return violations.subject(file.node, file.pod) end),
     columns.bytes("size", "size_bytes"),
   })
 end
@@ -91,7 +90,7 @@ local function put_key_numbers(page, result)
     put_count_metric("copies never arrived", lag.unbounded, true)
   end
   put("median lag", format_lag_quantile("p50"))
-  put("99 % within", format_lag_quantile("p99"))
+  put("p99 lag", format_lag_quantile("p99"))
   put("slowest copy", format_lag_quantile("max"))
   put_count_metric("nodes", result.nodes)
   put_count_metric("files", result.files)
@@ -102,49 +101,39 @@ local function put_key_numbers(page, result)
 end
 
 local function no_violation_text(result)
-  if result.verdict ~= "pass" then return "None before the run ended without a verdict." end
+  if result.verdict ~= "pass" then return "No property was violated before the run ended." end
   if result.lost.count > 0 then
-    return "None. Files were lost, but a loss violates no property by itself."
+    return "No property was violated. A lost file is not a violation by itself."
   end
   if #result.without + #result.not_judged > 0 then
-    return "None among the properties that were checked."
+    return "None of the properties that were checked was violated."
   end
-  return "None: every property held."
+  return "Every property held."
 end
+
+local CAUSES_MAX = 100
 
 local function put_violations(page, result)
-  if #result.violations == 0 then
-    page:put("<h2>Violations</h2>\n<section>%s</section>\n", no_violation_text(result))
-    return
+  page:put("<h2>Violations (%d)</h2>\n<section>\n", #result.violations)
+  for _, causes in ipairs((list.head(violations.fold(result.violations), CAUSES_MAX))) do
+    local first, shown, rest = causes[1][1], list.head(causes, CAUSES_MAX)
+    page:put('<h3 class="%s">%s%s</h3>\n', first.tolerated and "warn" or "bad",
+      violations.title(first), first.tolerated and ", accepted" or "")
+    for _, cause in ipairs(shown) do
+      page:put('<p>%s<br><span class="soft">%.3f s; %s</span></p>\n',
+        violations.sentence(cause[1]), cause[1].time_s, violations.circumstances(cause))
+    end
+    page:paragraph("soft", rest > 0 and rest .. " more causes are in result.json." or nil)
   end
-  page:put("<h2>Violations (%d)</h2>\n", #result.violations)
-  page:section(result.violations, {
-    label = "Violations",
-    rows_max = 500, more = "The first %d of %d violations; result.json has all.",
-    columns.moment("time", "time_s"),
-    columns.text("property", function(violation)
-      return html.fragment(violation.tolerated and '<span class="warn">%s</span> (accepted)'
-        or '<span class="bad">%s</span>', violation.property)
-    end),
-    columns.sentence("what happened", "detail"),
-    columns.name("node", "node"),
-    columns.code("place", "place"),
-  })
-end
-
-local function put_params(page, params)
-  if #params == 0 then return end
-  page:put("<h2>Parameters</h2>\n")
-  page:section(params,
-    { label = "Parameters", columns.name("parameter", "name"), columns.text("value", "value") })
+  page:put("</section>\n")
 end
 
 local COUNTERS_MAX = 64
 
 --- The columns are the counters of the first node, since all nodes have the same ones.
-local function put_counters(page, nodes)
+local function put_counters(page, nodes, pods)
   if #nodes == 0 or #nodes[1].value == 0 then return end
-  local section = { label = "Counters of pullers", columns.name("node", "name") }
+  local section = { label = "Download counters", columns.node("node", "name", pods) }
   for _, node in ipairs(nodes) do
     node.counts = {}
     for _, counter in ipairs(node.value) do node.counts[counter.name] = counter.value end
@@ -153,7 +142,7 @@ local function put_counters(page, nodes)
     local name = nodes[1].value[index].name
     table.insert(section, columns.count(name, function(node) return node.counts[name] or 0 end))
   end
-  page:put("<h2>Pullers</h2>\n")
+  page:put("<h2>Download counters</h2>\n")
   page:section(nodes, section)
 end
 
@@ -170,19 +159,19 @@ end
 
 local function put_metrics(page, metrics)
   if #metrics == 0 then return end
-  page:put("<h2>The scenario's own metrics</h2>\n")
+  page:put("<h2>Metrics of the scenario</h2>\n")
   page:section(metrics, {
     label = "Metrics of the scenario",
     columns.name("metric", "name"),
     columns.count("samples", function(metric) return metric.value.count end),
     columns.real("last", function(metric) return metric.value.last end),
-    columns.real("greatest", function(metric) return metric.value.max end),
+    columns.real("maximum", function(metric) return metric.value.max end),
   })
 end
 
 local function put_reached_branches(page, names)
   if #names == 0 then return end
-  page:put("<h2>Reached</h2>\n<section>")
+  page:put("<h2>Conditions met (c:sometimes)</h2>\n<section>")
   for index, name in ipairs(names) do
     page:put(index == 1 and "<code>%s</code>" or " &middot; <code>%s</code>", name)
   end
@@ -195,18 +184,18 @@ end
 ---@return string?
 function run_page.write(run, output)
   local page, result = html.page(), read_result(run.result, run.stages)
-  local warning = plots.draw(run, output)
-  put_title_and_verdict(page, run, result)
+  local warning = plots.draw(run, result.pods, output)
+  put_header(page, run, result)
   put_lost_files(page, result.lost, run.arguments)
+  if #result.violations > 0 then put_violations(page, result) end
   lag_sections.put_answer(page, result)
   put_key_numbers(page, result)
-  put_violations(page, result)
+  if #result.violations == 0 then page:paragraph("soft", no_violation_text(result)) end
   put_comparison(page, result.live.compared)
   if warning then page:put("<section>%s</section>\n", warning) end
   lag_sections.put(page, run, result, output)
-  page:put("<h2>Repeat this run</h2>\n<pre>%s</pre>\n", result["repeat"])
-  put_params(page, run.params)
-  put_counters(page, result.counters)
+  page:put("<h2>Reproduce this run</h2>\n<pre>%s</pre>\n", result["repeat"])
+  put_counters(page, result.counters, result.pods)
   put_metrics(page, result.metrics)
   put_reached_branches(page, result.reached)
   plots.remove_narrow(output)

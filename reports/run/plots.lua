@@ -152,9 +152,13 @@ end
 
 --- Draws each plot that has data as NAME.svg, NAME-narrow.svg and NAME.png. Returns a warning if gnuplot could not.
 ---@param run run.Run
+---@param pods table<string, string|false> the pods of the nodes
 ---@param output report.Output
 ---@return string?
-function plots.draw(run, output)
+function plots.draw(run, pods, output)
+  for _, rows in ipairs { (run.staleness or {}).lanes or {}, (run.distribution or {}).nodes } do
+    for _, row in ipairs(rows) do row.node = pods[row.node] or row.node end
+  end
   local variants = { gnuplot.WIDE, gnuplot.NARROW, gnuplot.PNG }
   local script = begin_script(run, output, variants)
   if #run.groups > 0 then
@@ -183,6 +187,6 @@ function plots.remove_narrow(output)
 end
 
 plots.STALENESS_DESCRIPTION = "Staleness of nodes over time, and when each was down, not ready, \z
-  ready, or ready but behind. The table below has the figures."
+  ready, or ready but behind. The table below has the numbers."
 
 return plots

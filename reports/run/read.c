@@ -92,12 +92,12 @@ static int read_result(const char *folder, struct report_run *run, char note[REP
     free(text);
     if (!json_is_object(run->root)) {
         snprintf(note, REPORT_NOTE_BYTES, "%.300s:%d: %s", path, run->root ? 1 : error.line,
-                 run->root ? "is no object" : error.text);
+                 run->root ? "not a JSON object" : error.text);
         return REPORT_ERR_READ;
     }
     if (report_number(run->root, "version") > REPORT_RESULT_VERSION) {
-        snprintf(note, REPORT_NOTE_BYTES, "%.300s: is of version %.0f; this program reads %d", path,
-                 report_number(run->root, "version"), REPORT_RESULT_VERSION);
+        snprintf(note, REPORT_NOTE_BYTES, "%.300s: has version %.0f; this program reads version %d",
+                 path, report_number(run->root, "version"), REPORT_RESULT_VERSION);
         return REPORT_ERR_READ;
     }
     return 0;

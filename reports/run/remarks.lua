@@ -1,4 +1,6 @@
--- Formats the releases and warnings of any number of runs, which remarks.c collects.
+-- Formats what accompanies a verdict: the settings, and the releases and warnings that remarks.c collects.
+local json = require "sim.base.lua.json"
+
 local remarks = {}
 
 ---@class remarks.Remarks the result of report_remarks_document
@@ -39,23 +41,17 @@ function remarks.warnings(collected, is_first)
   return lines
 end
 
---- Adds the warnings that precede a verdict to a page.
----@param page html.Page
----@param collected remarks.Remarks
-function remarks.put_first(page, collected)
-  for _, text in ipairs(remarks.warnings(collected, true)) do
-    page:paragraph("answer warn", text)
+--- Returns parameters or configuration as "files=20 every=1s", or nil if there are none.
+---@param object any
+---@return string?
+function remarks.settings(object)
+  local parts = {}
+  for key, value in pairs(type(object) == "table" and object or {}) do
+    local text = type(value) == "table" and "{" .. (remarks.settings(value) or "") .. "}"
+      or math.type(value) == "float" and ("%.15g"):format(value) or tostring(value)
+    parts[#parts + 1] = json.is_array(object) and text or key .. "=" .. text
   end
-end
-
---- Adds the other warnings and the releases to a page.
----@param page html.Page
----@param collected remarks.Remarks
-function remarks.put_rest(page, collected)
-  for _, text in ipairs(remarks.warnings(collected, false)) do
-    page:put('<p><span class="warn">Warning:</span> %s</p>\n', text)
-  end
-  page:paragraph("soft", "release " .. remarks.release(collected))
+  return parts[1] and table.concat(parts, " ")
 end
 
 return remarks

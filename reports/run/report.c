@@ -1,36 +1,12 @@
 #include "reports/run/report.h"
 
-#include <stdlib.h>
-
 #include "reports/run/lag.h"
 #include "reports/run/remarks.h"
 #include "reports/run/render.h"
 #include "sim/base/arguments.h"
-#include "sim/base/memory.h"
 
 /* The page lists this many of the copies that never arrived. */
 #define MISSING_ROWS_MAX 200
-
-/* Returns each parameter with its value as text. */
-static json_t *make_params(json_t *params)
-{
-    json_t *list = json_array(), *value;
-    const char *name;
-    json_object_foreach(params, name, value)
-    {
-        char *text =
-            sim_must(json_dumps(value, JSON_ENCODE_ANY | JSON_COMPACT | JSON_REAL_PRECISION(15)));
-        size_t length = strlen(text);
-        /* Integers were read as reals; they are shown as they were written. */
-        if (json_is_real(value) && length > 2 && strcmp(text + length - 2, ".0") == 0) {
-            text[length - 2] = '\0';
-        }
-        const char *shown = json_is_string(value) ? json_string_value(value) : text;
-        json_array_append_new(list, json_pack("{ss ss}", "name", name, "value", shown));
-        free(text);
-    }
-    return list;
-}
 
 /* Returns the document that page.lua describes. Text from CSV files need not be UTF-8. */
 static json_t *make_document(const struct report_run *run)
@@ -61,11 +37,11 @@ static json_t *make_document(const struct report_run *run)
     struct report_coloured coloured;
     report_remarks_add(&remarks, "", run->root);
     json_t *document = json_pack(
-        "{sO ss so? so so so so so sI sI so?}", "result", run->root, "seed", run->seed, "arguments",
-        sim_arguments_of(run->root), "remarks", report_remarks_document(&remarks), "params",
-        make_params(json_object_get(run->root, "params")), "stages", stages, "faults", faults,
-        "missing", missing, "copy_count", (json_int_t)run->sample_count, "missing_count",
-        (json_int_t)run->unbounded_count, "staleness", report_staleness_reduce(run, &coloured));
+        "{sO ss so? so so so so sI sI so?}", "result", run->root, "seed", run->seed, "arguments",
+        sim_arguments_of(run->root), "remarks", report_remarks_document(&remarks), "stages", stages,
+        "faults", faults, "missing", missing, "copy_count", (json_int_t)run->sample_count,
+        "missing_count", (json_int_t)run->unbounded_count, "staleness",
+        report_staleness_reduce(run, &coloured));
     report_lag_reduce(run, &coloured, document);
     report_remarks_clear(&remarks);
     return document;

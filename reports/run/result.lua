@@ -58,9 +58,11 @@ function result.read(document, stages)
     without = list(TEXT), reached = list(text("?")), counters = map(map(NUMBER)),
     metrics = map(record { count = NUMBER, last = NUMBER, max = NUMBER }),
     violations = list(record { time_s = NUMBER, property = text("?"), tolerated = boolean(false),
-      detail = TEXT, node = TEXT, place = TEXT }),
+      detail = TEXT, node = TEXT, place = TEXT, rank = OPTIONAL_TEXT, pod = OPTIONAL_TEXT,
+      final_checks = boolean(false) }),
+    service = record { pods = list(record { name = TEXT, node = TEXT }) },
     lost = record { count = NUMBER, files = list(record { time_s = NUMBER, reason = TEXT,
-      cluster = TEXT, path = text("?"), node = TEXT, size_bytes = NUMBER }) },
+      cluster = TEXT, path = text("?"), node = TEXT, pod = OPTIONAL_TEXT, size_bytes = NUMBER }) },
     lag_seconds = record { count = NUMBER, arrived = NUMBER, after_story = NUMBER,
       unbounded = NUMBER, p50 = number(math.huge), p99 = number(math.huge),
       max = number(math.huge) },
@@ -76,12 +78,24 @@ function result.read(document, stages)
       compared = list(record { what = TEXT, simulated = TEXT, live = TEXT,
         agrees = boolean(false) }) },
   })(document)
+  read.pods = result.pods(read.service)
   -- Older results store the total number of copies as `count`. For newer results, compute it from the outcomes.
   local lag = read.lag_seconds
   for _, member in ipairs(map(NUMBER)(document.lag_seconds)) do
     if member.name == "arrived" then lag.count = lag.arrived + lag.after_story + lag.unbounded end
   end
   return read
+end
+
+--- Returns the name of each node's pod. A node that has run in several pods has none.
+---@param service { pods: { name: string, node: string }[] }? the member of a result
+---@return table<string, string|false>
+function result.pods(service)
+  local pods = {}
+  for _, pod in ipairs(service and service.pods or {}) do
+    pods[pod.node] = pods[pod.node] == nil and pod.name
+  end
+  return pods
 end
 
 return result

@@ -30,7 +30,7 @@ local BANDS = {
   { kind = "down", colour = "#8a939c", legend = "process is down" },
   { kind = "cut", colour = "#d9730d", legend = "network fault" },
   { kind = "disk", colour = "#8e4ec6", legend = "disk fault" },
-  { kind = "clock", colour = "#0b7285", legend = "wrong clock" },
+  { kind = "clock", colour = "#0b7285", legend = "clock skew" },
   { kind = "paused", colour = "#3e63dd", legend = "process is paused" },
   { kind = "hostile", colour = "#ad1457", legend = "sends forged data" },
 }
@@ -196,7 +196,7 @@ local function draw_quiet_intervals(svg, layout)
         or ("%.1f s"):format(row.gap_s)
       svg:put('<rect x="0" y="%.1f" width="%.1f" height="16" fill="#eef1f4"/>\n', y - 8,
         layout.width)
-      svg:put('<text class="quiet" x="8" y="%.1f">%s pass</text>\n', y + 4, length)
+      svg:put('<text class="quiet" x="8" y="%.1f">%s later</text>\n', y + 4, length)
     end
   end
 end

@@ -24,11 +24,11 @@
  * print the label, and reports of many runs the description. */
 #define SIM_LAG_STAGE_TABLE(X)                                                                     \
     X(SIM_LAG_DOWN, "down", "node down", "node down")                                              \
-    X(SIM_LAG_UNHEARD, "unheard", "not heard of", "had not heard of the commit")                   \
-    X(SIM_LAG_QUEUED, "queued", "queue", "in the queue")                                           \
+    X(SIM_LAG_UNHEARD, "unheard", "propagation", "commit propagation")                             \
+    X(SIM_LAG_QUEUED, "queued", "queued", "queued")                                                \
     X(SIM_LAG_FAILED, "failed", "retrying", "retrying")                                            \
     X(SIM_LAG_TRANSFER, "transfer", "transfer", "transfer")                                        \
-    X(SIM_LAG_VERIFY, "verify", "verify", "verify and publish")
+    X(SIM_LAG_VERIFY, "verify", "verify", "verify and store")
 
 #define SIM_LAG_ENUM(name, ...) name,
 enum sim_lag_end { SIM_LAG_OUTCOME_TABLE(SIM_LAG_ENUM) SIM_LAG_END_COUNT };

@@ -176,14 +176,15 @@ static void explain_clock_skew(struct sim_builder *text, const struct cause_grou
 static void explain_config_mismatch(struct sim_builder *text, const struct cause_group *group,
                                     const char *key)
 {
-    sim_builder_format(text, "%s had another %s than ", affected_node_of(group->worst)->node, key);
+    sim_builder_format(text, "%s had a different %s from ", affected_node_of(group->worst)->node,
+                       key);
     append_peer_names(text, group);
 }
 
 /* wire.md 8.1: Arc releases use different separator bytes between signed fields, so their MACs do not match. */
 static void explain_release_mismatch(struct sim_builder *text, const struct cause_group *group)
 {
-    sim_builder_format(text, "%s ran %s, which signs requests in another way than %s on ",
+    sim_builder_format(text, "%s ran %s, which signs requests differently from %s on ",
                        affected_node_of(group->worst)->node,
                        affected_node_of(group->worst)->release,
                        unreachable_peer_of(group->worst)->release);
@@ -198,7 +199,7 @@ static void explain_cause(struct sim_builder *text, const struct cause_group *gr
     case SIM_CUT_OFF_NAME: explain_config_mismatch(text, group, "cluster_name"); break;
     case SIM_CUT_OFF_CLOCK: explain_clock_skew(text, group); break;
     case SIM_CUT_OFF_UNKNOWN:
-        sim_builder_format(text, "%s was missing from the list of nodes of ",
+        sim_builder_format(text, "%s was missing from the member list of ",
                            affected_node_of(group->worst)->node);
         append_peer_names(text, group);
         break;

@@ -21,7 +21,7 @@
     X(SIM_TROUBLE_ROTATE, "rotate", "a pod is rescheduled: identity and volume vary", rotations,   \
       draw_rotation, set_replaced, false)                                                          \
     X(SIM_TROUBLE_PAUSE, "pause", "a process is frozen", pauses, name_targets, set_paused, false)  \
-    X(SIM_TROUBLE_CLOCK, "clock", "a wall clock is off, jumps or drifts", clocks, draw_clock,      \
+    X(SIM_TROUBLE_CLOCK, "clock", "a wall clock is skewed, jumps or drifts", clocks, draw_clock,   \
       set_clock, true)                                                                             \
     X(SIM_TROUBLE_DISK, "disk", "a disk fails, lies or is slow", disks, name_targets, set_disk,    \
       true)                                                                                        \
@@ -31,7 +31,7 @@
       set_hostile, false)                                                                          \
     X(SIM_TROUBLE_LINK, "link", "links lose, delay, corrupt or reset", links, name_targets,        \
       set_links, true)                                                                             \
-    X(SIM_TROUBLE_STOP, "stop", "a node is stopped in an orderly way, and starts again", stops,    \
+    X(SIM_TROUBLE_STOP, "stop", "a node is stopped gracefully, and starts again", stops,           \
       name_targets, set_replaced, false)                                                           \
     X(SIM_TROUBLE_REMOVE, "remove", "a stored file vanishes", removals, draw_file, set_damaged,    \
       true)                                                                                        \
@@ -40,26 +40,26 @@
       draw_consensus, set_snapshot, false)                                                         \
     X(SIM_TROUBLE_LEADER, "leader", "the leadership moves or is lost", leaders, draw_consensus,    \
       set_leader, false)                                                                           \
-    X(SIM_TROUBLE_SEGMENT, "segment", "connections deliver their bytes in other pieces", segments, \
-      draw_segment, set_links, true)                                                               \
-    X(SIM_TROUBLE_LATE, "late", "data and ends of connections arrive late", lates, name_targets,   \
+    X(SIM_TROUBLE_SEGMENT, "segment", "connections split their data into different segments",      \
+      segments, draw_segment, set_links, true)                                                     \
+    X(SIM_TROUBLE_LATE, "late", "data and disconnects arrive late", lates, name_targets,           \
       set_links, true)                                                                             \
     X(SIM_TROUBLE_REFUSE, "refuse", "connections to a node are refused or never answered",         \
       refusals, name_targets, set_inbound, true)                                                   \
-    X(SIM_TROUBLE_HANDLES, "handles", "connection handles are used again at once", handles,        \
+    X(SIM_TROUBLE_HANDLES, "handles", "connection handles are reused immediately", handles,        \
       name_targets, set_handles, true)                                                             \
-    X(SIM_TROUBLE_STALE_DNS, "stale_dns", "names of replaced pods lead to old addresses",          \
+    X(SIM_TROUBLE_STALE_DNS, "stale_dns", "names of replaced pods resolve to old addresses",       \
       stale_names, name_targets, set_stale_names, true)                                            \
     X(SIM_TROUBLE_BAD_SNAPSHOT, "bad_snapshot", "a stored snapshot of the manifest is damaged",    \
       bad_snapshots, name_targets, set_bad_snapshot, true)                                         \
     X(SIM_TROUBLE_STAT_ERROR, "stat_error",                                                        \
-      "a disk cannot tell which files it has, just when all are checked", stat_errors,             \
-      name_targets, set_stat_errors, true)                                                         \
-    X(SIM_TROUBLE_FLOOD, "flood", "a stranger floods a node with connections or refused requests", \
-      floods, name_targets, set_flood, false)                                                      \
-    X(SIM_TROUBLE_ROGUE, "rogue",                                                                  \
-      "a member signs fetches and commands of its own making, in any name", rogues, draw_rogue,    \
-      set_rogue, false)
+      "a disk fails to stat its files while the node checks them", stat_errors, name_targets,      \
+      set_stat_errors, true)                                                                       \
+    X(SIM_TROUBLE_FLOOD, "flood",                                                                  \
+      "an unauthenticated peer floods a node with connections or refused requests", floods,        \
+      name_targets, set_flood, false)                                                              \
+    X(SIM_TROUBLE_ROGUE, "rogue", "a member forges and signs fetches and commands in any name",    \
+      rogues, draw_rogue, set_rogue, false)
 
 #define SIM_TROUBLE_ENUM(name, text, about, variants, draw, set, is_undone) name,
 enum sim_trouble { SIM_TROUBLE_TABLE(SIM_TROUBLE_ENUM) SIM_TROUBLE_COUNT };

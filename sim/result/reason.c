@@ -36,42 +36,39 @@ static void append_excerpt(char *text, const char *quote, const char *stops)
     append(text, "%.*s%s", (int)length, quote, is_cut ? " [...]" : "");
 }
 
-static bool violation_fails_run(const struct sim_violation *violation)
+/* Orders violations by rank. Within a rank, the criteria that the user defined come first. Less is worse. */
+static int violation_order(const struct sim_violation *violation)
 {
-    return !violation->is_tolerated && !violation->is_awaited;
+    const int within_rank = sim_is_loss(violation->place)            ? 0
+                            : sim_limit_at(violation->place) != NULL ? 1
+                            : sim_is_judgement(violation->place)     ? 2
+                                                                     : 3;
+    return 4 * (int)sim_violation_rank(violation->property, violation->place) + within_rank;
 }
 
-/* Ranks violations for the summary. Criteria that the user defined rank highest, even if other violations came earlier.
- * Next come the built-in properties whose violation database users would notice, the worst first. */
-static int violation_priority(const struct sim_violation *violation)
+static bool is_named(const char *const *named, const char *property)
 {
-    static const enum sim_property NOTICED[] = {SIM_PROP_CONSENSUS_SAFE,  SIM_PROP_INTACT_BYTES,
-                                                SIM_PROP_NO_WRONG_DELETE, SIM_PROP_REGISTERS_ALL,
-                                                SIM_PROP_CONVERGES,       SIM_PROP_NO_RESURRECTION,
-                                                SIM_PROP_QUERY_COMPLETE,  SIM_PROP_ROWS_STAY};
-    const int count = (int)(sizeof NOTICED / sizeof *NOTICED);
-    int row = 0;
-    while (row < count && strcmp(violation->property, sim_property_name(NOTICED[row])) != 0) {
-        row += 1;
+    while (*named != NULL && strcmp(*named, property) != 0) {
+        named += 1;
     }
-    return sim_is_loss(violation->place)            ? 3
-           : sim_limit_at(violation->place) != NULL ? 2
-           : sim_is_judgement(violation->place)     ? 1
-                                                    : -row;
+    return *named != NULL;
 }
 
-/* Returns the earliest violation of the highest rank, or NULL. */
-static const struct sim_violation *find_primary_violation(const struct sim_result *result)
+/* Returns the earliest of the worst violations that fail the run, or NULL. It skips the properties in `named`, which
+ * ends with NULL. */
+static const struct sim_violation *find_worst_violation(const struct sim_result *result,
+                                                        const char *const *named)
 {
-    const struct sim_violation *cause = NULL;
+    const struct sim_violation *worst = NULL;
     for (size_t i = 0; i < result->violation_count; i++) {
         const struct sim_violation *violation = &result->violations[i];
-        if (violation_fails_run(violation) &&
-            (cause == NULL || violation_priority(violation) > violation_priority(cause))) {
-            cause = violation;
+        if (!violation->is_tolerated && !violation->is_awaited &&
+            !is_named(named, violation->property) &&
+            (worst == NULL || violation_order(violation) < violation_order(worst))) {
+            worst = violation;
         }
     }
-    return cause;
+    return worst;
 }
 
 const char *sim_result_no_leader(const struct sim_result *result)
@@ -120,14 +117,15 @@ static void append_primary_violation(const struct sim_violation *cause, char *te
     } else if (is_wait && strcmp(cause->place, "story/limit") == 0) {
         append(text, "the scenario ran out of time: ");
     } else if (is_wait && !is_rollout && strstr(cause->detail, " timed out") == NULL) {
-        append(text, "a wait timed out at %.3f s before this held: ", time_s);
+        append(text, "a wait timed out at %.3f s, waiting until: ", time_s);
     } else if (is_wait) {
         append(text, "a wait failed at %.3f s: ", time_s);
     } else if (sim_is_judgement(cause->place)) {
         append(text, "a check of the scenario failed at %.3f s: ", time_s);
     } else {
-        append(text, "the property %s was violated%s%.100s at %.3f s: ", cause->property,
-               cause->node[0] == '\0' ? "" : " on ", cause->node, time_s);
+        append(text, "the property %s was violated%s%.100s at %.3f s%s: ", cause->property,
+               cause->node[0] == '\0' ? "" : " on ", cause->pod != NULL ? cause->pod : cause->node,
+               time_s, cause->is_in_final_checks ? ", in the final checks" : "");
     }
     append_excerpt(text, sim_judgement_said(cause->place, cause->detail), is_wait ? ";\n" : "\n");
     const char *pod = is_rollout ? strstr(cause->detail, "; pod ") : NULL;
@@ -140,17 +138,10 @@ static void append_primary_violation(const struct sim_violation *cause, char *te
 static void append_other_violations(const struct sim_result *result,
                                     const struct sim_violation *cause, char *text)
 {
-    const char *named[OTHERS_NAMED_MAX + 1] = {cause->property};
+    const char *named[OTHERS_NAMED_MAX + 2] = {cause->property};
     size_t count = 1;
-    for (size_t i = 0; i < result->violation_count; i++) {
-        const struct sim_violation *violation = &result->violations[i];
-        size_t row = 0;
-        while (row < count && strcmp(named[row], violation->property) != 0) {
-            row += 1;
-        }
-        if (row < count || !violation_fails_run(violation)) {
-            continue;
-        }
+    for (const struct sim_violation *violation;
+         (violation = find_worst_violation(result, named)) != NULL;) {
         if (count > OTHERS_NAMED_MAX) {
             append(text, " and more");
             break;
@@ -200,7 +191,7 @@ static void explain_pass(const struct sim_result *result, char *text)
 
 void sim_result_reason(const struct sim_result *result, char text_out[SIM_REASON_BYTES])
 {
-    const struct sim_violation *cause = find_primary_violation(result);
+    const struct sim_violation *cause = find_worst_violation(result, (const char *[]){NULL});
     text_out[0] = '\0';
     if (result->verdict == SIM_VERDICT_ERROR || result->verdict == SIM_VERDICT_INCONCLUSIVE) {
         append(text_out, "the run ended without a verdict: ");

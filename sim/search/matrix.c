@@ -268,5 +268,13 @@ json_t *matrix_json(const struct matrix *matrix, bool for_view)
         json_array_append_new(rows, row_json(matrix, &matrix->rows.items[i], for_view));
     }
     json_object_set_new(document, "rows", rows);
+    if (for_view) {
+        json_t *ranks = json_object();
+        for (enum sim_property property = 0; property < SIM_PROPERTY_COUNT; property++) {
+            json_object_set_new(ranks, sim_property_name(property),
+                                json_string(sim_rank_name(sim_property_rank(property))));
+        }
+        json_object_set_new(document, "ranks", ranks);
+    }
     return document;
 }

@@ -47,7 +47,7 @@ expect 1 '' "a failure by name"
 mv out.txt first.txt
 mkdir bin other
 ln -s "$program" bin/replisim
-(cd other && PATH=$scratch/bin:$PATH sh -c "$(sed -n 's/^repeat: //p' ../first.txt) -q" >../second.txt) || true
+(cd other && PATH=$scratch/bin:$PATH sh -c "$(sed -n 's/^reproduce: //p' ../first.txt) -q" >../second.txt) || true
 cmp -s first.txt second.txt || fail "the printed command gives another run: $(cat second.txt)"
 
 # Every name is unique, and does not clash with a folder.

@@ -28,7 +28,7 @@ return { name = "one", about = "A file is copied.", network = { latency = "1ms",
 LUA
 run run one.lua --set machine.toml
 expect 0 '' "run --set FILE"
-repeat=$(sed -n 's/^  repeat: *replisim //p' out.txt)
+repeat=$(sed -n 's/^  reproduce: *replisim //p' out.txt)
 run run one.lua --json
 cp out.txt without.txt
 run run one.lua --json --set machine.toml

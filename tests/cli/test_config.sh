@@ -23,7 +23,7 @@ expect 0 '' "as the scenario says"
 # shellcheck disable=SC2086  # two words
 run run copy.lua --set wait=5s $off --config cluster.health_check_interval=2s --out out
 expect 1 '' "over what the scenario says"
-grep -q "^  repeat: replisim run copy.lua --seed 1 --set wait=5s $off --config cluster.health_check_interval=2s\$" out.txt ||
+grep -q "^  reproduce: replisim run copy.lua --seed 1 --set wait=5s $off --config cluster.health_check_interval=2s\$" out.txt ||
     fail "it is not in the line that repeats the run: $(cat out.txt)"
 grep -q "explain: replisim explain copy.lua --seed 1 --set wait=5s $off" out.txt || fail "explain: $(cat out.txt)"
 grep -q '"params":{"config.health_check_interval":"2s","config.replication_enabled":"false","wait":"5s"}' \
@@ -68,7 +68,7 @@ printf '\357\273\277[server]\r\nport = 8000\r\n[cluster]\r\nrole = "reader"\r\ns
 printf 'replication_enabled\t= false # off\r\nreplication_pull_workers = 2' >>arc.toml
 run run copy.lua --config arc.toml
 expect 1 '' "a file"
-grep -q "^  repeat: replisim run copy.lua --seed 1 $off --config replication_pull_workers=2\$" out.txt ||
+grep -q "^  reproduce: replisim run copy.lua --seed 1 $off --config replication_pull_workers=2\$" out.txt ||
     fail "the keys of the file are not in the line that repeats the run: $(cat out.txt)"
 run run copy.lua --config arc.toml --config replication_enabled=true
 expect 0 '' "a key behind the file"
@@ -101,7 +101,7 @@ for command in 'sweep copy.lua --seeds 1..2 --set release=arc' 'describe converg
     run $command --config lenient.toml
     expect 0 'lenient.toml:2: replication_fetch_timeout_ms: Arc reads "2s" as 0.*is simulated' "$command"
 done
-grep -q 'repeat: .* --config replication_fetch_timeout_ms=0 --config replication_pull_workers=2$' out.txt ||
+grep -q 'reproduce: .* --config replication_fetch_timeout_ms=0 --config replication_pull_workers=2$' out.txt ||
     fail "the values are not those that Arc reads: $(cat out.txt)"
 printf '[cluster]\nreplication_enabled = "yes"\n' >lenient.toml
 run run copy.lua --set release=arc --config lenient.toml
@@ -154,8 +154,8 @@ far=$(print_of --set network.latency=40ms)
 printf 'files = 3\n[storage]\nwrite = "1MB/s"\n' >files.toml
 run run one.lua --set files.toml
 expect 0 '' "a file with a parameter"
-grep -q '{"files":3,"storage.write":"1MB/s"}' out.txt || fail "the parameters are not told: $(cat out.txt)"
-grep -q 'repeat: replisim run one.lua --seed 1 --set files=3 --set storage.write=1MB/s$' out.txt ||
+grep -q '^  parameters   files=3 storage.write=1MB/s$' out.txt || fail "the parameters are not told: $(cat out.txt)"
+grep -q 'reproduce: replisim run one.lua --seed 1 --set files=3 --set storage.write=1MB/s$' out.txt ||
     fail "the file is needed to repeat the run: $(cat out.txt)"
 cat >again.lua <<'LUA'
 return { name = "again", about = "A node is restarted.", closing = "short", run = function(c)

@@ -11,7 +11,7 @@ count=': [1-9][0-9]* requests? (was|were) refused'
 
 run run "$sources/scenarios/mixed/cut_off.lua"
 expect 0 '' "the cluster that is cut in two"
-says "reader-2 ran phase3, which signs requests in another way than arc on writer-1$count" "the releases"
+says "reader-2 ran phase3, which signs requests differently from arc on writer-1$count" "the releases"
 
 run run "$sources/scenarios/mixed/cut_off.lua" --json
 grep -Eq '"cut_off":\[\{"nodes":\["reader-2","writer-1"\],"releases":\["phase3","arc"\],"refused":[1-9]' out.txt ||
@@ -20,7 +20,7 @@ grep -Eq '"cause":"release","odd":\["reader-2"\]' out.txt || fail "the result do
 
 run run "$sources/scenarios/rotation/to_arc_26_09_rolling.lua"
 expect 0 '' "a rolling upgrade that gets stuck"
-says "reader-1 ran arc-26.09, which signs requests in another way than arc on .*$count" "the releases of the upgrade"
+says "reader-1 ran arc-26.09, which signs requests differently from arc on .*$count" "the releases of the upgrade"
 
 # Nobody is cut off where all sign alike, whatever else they do not have in common.
 run run "$sources/scenarios/mixed/upgrade.lua" --json
@@ -36,10 +36,10 @@ LUA
 for key in shared_secret cluster_name; do
     run run differs.lua --set "key=$key"
     expect 0 '' "writer-1 with another $key"
-    says "writer-1 had another $key than reader-1 and reader-2$count" "writer-1 and its $key"
+    says "writer-1 had a different $key from reader-1 and reader-2$count" "writer-1 and its $key"
     run run differs.lua --set "key=$key" --set who=reader-2
     expect 0 '' "reader-2 with another $key"
-    says "reader-2 had another $key than writer-1 and reader-1$count" "reader-2 and its $key"
+    says "reader-2 had a different $key from writer-1 and reader-1$count" "reader-2 and its $key"
 done
 
 # What a writer that is cut off takes in cannot be registered, and that is no defect of it.
@@ -48,7 +48,7 @@ for who in writer-1 writer-2; do
     sed -i 's/writers = 1/writers = 2/' flushes.lua
     run run flushes.lua --set "who=$who"
     expect 0 '' "$who flushes while it is cut off"
-    says "$who had another shared_secret than .*$count" "$who, which flushed"
+    says "$who had a different shared_secret from .*$count" "$who, which flushed"
 done
 
 # Two halves with two secrets: neither can elect a leader, and no half is to blame.
@@ -62,8 +62,8 @@ return { name = "halves", about = "x", cluster = { writers = 2, readers = 2 }, c
 LUA
 run run halves.lua
 expect 0 '' "two halves"
-says "reader-1 had another shared_secret than writer-1 and writer-2$count" "reader-1"
-says "reader-2 had another shared_secret than writer-1 and writer-2$count" "reader-2"
+says "reader-1 had a different shared_secret from writer-1 and writer-2$count" "reader-1"
+says "reader-2 had a different shared_secret from writer-1 and writer-2$count" "reader-2"
 grep -q 'takes 3 of 4 voters, and 2 can vote, 2 have another shared_secret' out.txt ||
     fail "the summary does not say why nobody leads: $(cat out.txt)"
 
@@ -115,7 +115,7 @@ return { name = "left", about = "x", cluster = { writers = 2, readers = 1 }, clo
   end }
 LUA
 run run left.lua
-says "writer-2 was missing from the list of nodes of writer-1$count" "a node that was removed"
+says "writer-2 was missing from the member list of writer-1$count" "a node that was removed"
 
 cat >alone.lua <<'LUA'
 return { name = "alone", about = "x", params = { license = true, secret = "" }, closing = "short",

@@ -59,7 +59,7 @@ run merge both.db one.db two.db
 expect 0 '' "merge"
 sweep tiny.lua --db both.db --force
 says "^No single fault at any of $steps steps violates a property\.$" "merged shards"
-grep -q "$runs runs were in the database before" out.txt || fail "merged shards ran again"
+grep -q "$runs runs were already in the database" out.txt || fail "merged shards ran again"
 sqlite3 all.db "UPDATE run SET path = id WHERE path LIKE '%=stop:%'" 2>/dev/null && {
     sweep tiny.lua --db all.db --resume --budget 0
     says '^INCOMPLETE' "missing runs"

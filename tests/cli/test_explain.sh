@@ -36,14 +36,14 @@ grep -q '^next: replisim shrink deleted.lua --seed 1 --out small.lua$' out.txt |
 grep -q '^about the file, in that run:' out.txt || fail "nothing about the file: $(cat out.txt)"
 grep -Eq '^  [0-9.]+ s writer-1 learns that the file is deleted$' out.txt || fail "no deletion: $(cat out.txt)"
 grep -Eq '^  [0-9.]+ s reader-2 asks for the file -> writer-1 \(arrives at' out.txt || fail "no request: $(cat out.txt)"
-grep -Eq '^left out: [1-9][0-9]* other events' out.txt || fail "no count of the rest: $(cat out.txt)"
+grep -Eq '^not shown: [1-9][0-9]* other events' out.txt || fail "no count of the rest: $(cat out.txt)"
 if grep -q 's [a-z0-9-]* heartbeat' out.txt; then
     fail "heartbeats: $(cat out.txt)"
 fi
 
 # The page is self-contained, has the same text, and contains no markup from the scenario.
 for part in '<svg' 'cut off from all others' 'network fault' 'sends the file' 'a&lt;b&gt;&amp;&#39;c&#39;.parquet' \
-    'necessary faults (' 'repeat: replisim run deleted.lua'; do
+    'necessary faults (' 'reproduce: replisim run deleted.lua'; do
     grep -q "$part" cause/index.html || fail "the page lacks $part"
 done
 if grep -Eqi '<script|<b>&|(src|href)=|url\(["a-z]|@import' cause/index.html; then

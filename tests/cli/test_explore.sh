@@ -44,12 +44,12 @@ tail -n 1 one.txt | grep -q '"novelty":{"states":[0-9]*,"cells":{"none":{' || fa
 # The summary names what was found, and with --reach what faults never met.
 run sweep library --explore --seeds 1..6 -j 2 --curve curve.csv --reach
 expect 1 '' "--reach of so few"
-grep -q 'faults by protocol state' out.txt || fail "no table: $(cat out.txt)"
+grep -q 'combinations of fault and protocol state' out.txt || fail "no table: $(cat out.txt)"
 grep -Eq '^  none +[0-9]+ of [0-9]+; never: ' out.txt || fail "no empty cells: $(cat out.txt)"
 [ "$(wc -l <curve.csv)" -eq 13 ] || fail "curve: $(cat curve.csv)"
 run sweep library --explore --seeds 1..2
 expect 0 '' "an explored sweep in words"
-grep -Eq '^  states +[0-9]+ abstract ones' out.txt || fail "no states: $(cat out.txt)"
+grep -Eq '^  states +[0-9]+ abstract states' out.txt || fail "no states: $(cat out.txt)"
 run sweep library --seeds 1..2
 expect 0 '' "a plain sweep"
 grep -q 'abstract' out.txt && fail "states that nobody asked for: $(cat out.txt)"

@@ -29,7 +29,7 @@ expect 0 'mismatches: 0' "without the option"
 plain=$(grep '^  fingerprint' out.txt)
 run run one.lua --check-hashes
 expect 0 'mismatches: 0' "--check-hashes"
-grep -q '^  hashes  *2 compared with their bytes, 0 wrong$' out.txt || fail "no count: $(cat out.txt)"
+grep -q '^  hashes  *2 verified against the file contents, 0 wrong$' out.txt || fail "no count: $(cat out.txt)"
 [ "$(grep '^  fingerprint' out.txt)" = "$plain" ] || fail "another run with --check-hashes"
 
 # Hashes that are wrong in the same way on every node pass all checkers.

@@ -42,7 +42,7 @@ run run lost.lua --out out
 expect 0 '' "a loss by itself fails no run"
 has out.txt 'lost +1 file \(64.0 KiB\) is on no disk any more' summary
 has out.txt "$why" summary
-has out.txt 'why: replisim explain lost.lua --seed 1 --no-loss' summary
+has out.txt 'explain: replisim explain lost.lua --seed 1 --no-loss' summary
 lacks out.txt 'no recovery +db' "the loss is told once"
 has out/result.json '"lost":\{"count":1,"bytes":65536,"files":\[\{"path":"db/cpu/<b>' result.json
 has out/result.json '"cause":"volume"' result.json
@@ -62,9 +62,10 @@ lacks kept/index.html 'Lost files' "nothing lost"
 # ---- A loss fails the run ----
 run run lost.lua --no-loss
 expect 1 '' "--no-loss"
-has out.txt 'scenario-check.* at expect/lost-volume' "--no-loss"
+has out.txt 'violated scenario-check \(data lost\)' "--no-loss"
+has out.txt ' at expect/lost-volume' "--no-loss"
 has out.txt 'db/cpu/.* is lost: writer-1 .*\(1 file lost, none allowed\)' "--no-loss"
-has out.txt 'repeat: replisim run lost.lua --seed 1 --no-loss' "--no-loss"
+has out.txt 'reproduce: replisim run lost.lua --seed 1 --no-loss' "--no-loss"
 has out.txt 'explain: replisim explain lost.lua --seed 1 --no-loss' "--no-loss"
 run run none.lua
 expect 1 '' "expect = { lost = 0 }"
@@ -93,7 +94,7 @@ run run cut.lua
 expect 0 '' "unregistered files fail no run by themselves"
 has out.txt 'lost +2 files \(128 KiB\) are on no disk any more' "unregistered files"
 has out.txt 'writer-1 was killed and lost its volume before the file was registered' "unregistered files"
-has out.txt 'why: replisim explain cut.lua --seed 1 --no-loss' "unregistered files"
+has out.txt 'explain: replisim explain cut.lua --seed 1 --no-loss' "unregistered files"
 run run cut.lua -q --out cut
 has out.txt '^lost 2 files, the first: db/cpu.*registered$' "unregistered files, quiet"
 has cut/result.json '"committed_s":null,.*"node":"writer-1","cause":"unregistered"' "unregistered files, result.json"
@@ -126,9 +127,9 @@ expect 0 '' explain
 has out.txt 'necessary faults \(1 of 3\)' explain
 has out.txt 'volume = "lost"' explain
 lacks out.txt 'pause' "a fault that was not needed"
-has out.txt 'repeat: replisim run lost.lua --seed 1 --no-loss' explain
-has cause/index.html '<h1>1 file is lost</h1>' "the page of explain"
-has cause/index.html '^<p class="soft">db/cpu/.*: writer-1 was killed and lost its volume' "the page of explain"
+has out.txt 'reproduce: replisim run lost.lua --seed 1 --no-loss' explain
+has cause/index.html 'fail</span> 1 file is lost</h1>' "the page of explain"
+has cause/index.html '^<p class="answer">db/cpu/.*: writer-1 was killed and lost its volume' "the page of explain"
 has cause/index.html 'class="violated"[^>]*>db.cpu.*is lost: writer-1' "the page of explain"
 # If several files are lost, only the first is explained, although other faults lose another in the same way.
 cat >several.lua <<'LUA'
@@ -191,7 +192,7 @@ expect 0 '' "a sweep"
 has out.txt 'lost 3 files \(192 KiB\) in 3 runs' "a sweep"
 has out.txt 'lost: 3 files in 3 runs, seeds 1, 2, 3' "a sweep"
 has out.txt "$why" "a sweep"
-has out.txt 'why: replisim explain lost.lua --seed 1 --no-loss' "a sweep"
+has out.txt 'explain: replisim explain lost.lua --seed 1 --no-loss' "a sweep"
 lacks out.txt 'kept: ' "a scenario that lost nothing"
 has junit.xml '3 files were lost in 3 runs' JUnit
 has junit.xml 'seed 2: 1 lost, at .*&lt;b&gt;&quot;it.*&amp;\\x1b.parquet: writer-1 was killed' JUnit

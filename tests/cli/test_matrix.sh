@@ -44,7 +44,7 @@ story both '{ arc = "scenario-check" }' 'c:check(false, "always")'
 run matrix both.lua
 expect 1 '' "current must pass"
 grep -Eq '^both +current +nothing +WRONG +scenario-check x1$' out.txt || fail "the row: $(cat out.txt)"
-grep -q '^repeat: replisim run both.lua --seed 1 --set release=current$' out.txt || fail "no repeat line"
+grep -q '^reproduce: replisim run both.lua --seed 1 --set release=current$' out.txt || fail "no repeat line"
 grep -q '^  explain: replisim explain both.lua --seed 1 --set release=current$' out.txt || fail "no line that explains"
 
 # A release that does not break it is not as declared either.
@@ -87,11 +87,12 @@ row checks 'fail +scenario-check x1'
 row empty 'fail +converges x[0-9]+, .*scenario-check x1'
 row accepted 'fail +converges x[0-9]+.*'
 row unplayable 'error +all/unplayable\.lua:2: c:transfer_leader: the node does not vote'
-sum='6 scenarios as arc-26.09 with seed 1: 2 passed, 3 violated a property, 1 cannot be played in this release'
+sum='6 scenarios as arc-26.09 with seed 1: 2 passed, 3 violated a property, 1 cannot run with this release'
 grep -qx "$sum" out.txt || fail "the sum: $(cat out.txt)"
-sed '1,/^scenarios that violate$/d' out.txt >tallies.txt
-[ "$(grep -Ec '^ +2  (converges|scenario-check)$' tallies.txt)" -eq 2 ] || fail "tallies: $(cat tallies.txt)"
-sort -k1,1nr -s tallies.txt | cmp -s - tallies.txt || fail "not the most frequent first: $(cat tallies.txt)"
+sed '1,/^scenarios that violate each property$/d' out.txt >tallies.txt
+[ "$(grep -Ec '^ +2  (converges \(wrong results\)|scenario-check)$' tallies.txt)" -eq 2 ] || fail "tallies: $(cat tallies.txt)"
+sed 's/(data lost)/1/; s/(wrong results)/2/; s/scenario-check$/& 2/; s/(unavailable)/3/; s/(security)/4/; s/(protocol hygiene)/5/' tallies.txt |
+    sort -cs -k3,3n -k1,1nr || fail "not by rank, then by frequency: $(cat tallies.txt)"
 
 run matrix all --release arc-26.09 --json --jobs 2
 expect 0 '' "an older release as JSON"
@@ -109,7 +110,7 @@ run matrix crash.lua stuck.lua --release arc-26.09 --timeout 5
 expect 3 '' "a crash and a time-out"
 row crash 'crash +crashed: Aborted'
 row stuck 'timeout +timed out after 5 s of real time'
-grep -q '^repeat: replisim run stuck.lua --seed 1 --set release=arc-26.09$' out.txt || fail "no repeat line: $(cat out.txt)"
+grep -q '^reproduce: replisim run stuck.lua --seed 1 --set release=arc-26.09$' out.txt || fail "no repeat line: $(cat out.txt)"
 
 run matrix all --release arc-26.9
 expect 2 '--release arc-26\.9: unknown release; did you mean arc-26\.09' "a misspelt release"

@@ -61,7 +61,7 @@ expect 0 '' 'two of three shards'
     fail "two of three shards: $(sqlite3 part.db 'SELECT * FROM sweep')"
 run sweep scenarios --seeds 1..20 --resume --budget 0 --db part.db
 expect 1 '' 'the verdict of two shards'
-grep -q '^  not reached' out.txt || fail "two of three shards: $(cat out.txt)"
+grep -q '^  not run' out.txt || fail "two of three shards: $(cat out.txt)"
 run merge whole-again.db part.db shard-1.db
 expect 0 '' 'the third shard joined later'
 [ "$(sqlite3 whole-again.db 'SELECT shards, complete FROM sweep ORDER BY id DESC LIMIT 1')" = '1|1' ] ||

@@ -44,7 +44,7 @@ verdict()
 {
     case $2 in
     good*) [ "$1" -eq 0 ] && grep -q '^PASS  ' out.txt ;;
-    failing*) [ "$1" -eq 1 ] && grep -q '^FAIL  ' out.txt && grep -q '^    repeat: replisim run ' out.txt ;;
+    failing*) [ "$1" -eq 1 ] && grep -q '^FAIL  ' out.txt && grep -q '^    reproduce: replisim run ' out.txt ;;
     wrong*) [ "$1" -eq 2 ] && grep -q '; all other runs passed$' out.txt && grep -q '^  error .*typo.lua:3: ' out.txt ;;
     esac || fail "$2: exit code $1: $(cat out.txt err.txt)"
 }
@@ -97,7 +97,7 @@ if command -v sqlite3 >/dev/null 2>&1; then
     code=0
     PULL=7 "$shell" -e script.sh >out.txt 2>err.txt || code=$?
     [ "$code" -eq 1 ] || fail "a slower pull request: exit code $code"
-    grep -q 'gate closed' lag.md || fail "a slower pull request: $(cat lag.md)"
+    grep -q 'gate failed' lag.md || fail "a slower pull request: $(cat lag.md)"
     [ -e gh.txt ] || fail "a slower pull request has no comment"
 fi
 

@@ -42,7 +42,7 @@ says()
 # ---- The lags of a sweep stay aligned in columns, however long the names are ----
 sed 's/"one"/"a-scenario-with-quite-a-long-name"/' one.lua >long.lua
 run sweep one.lua long.lua --seeds 1
-[ "$(sed -n 's/ p50 .*/|/p' out.txt | awk '{ print length }' | uniq | wc -l)" -eq 1 ] ||
+[ "$(sed -n 's/ p50 [0-9].*/|/p' out.txt | awk '{ print length }' | uniq | wc -l)" -eq 1 ] ||
     fail "lags of a sweep are no columns: $(cat out.txt)"
 
 # ---- The summary; its command reproduces the worst run ----
@@ -50,7 +50,7 @@ run report a.db
 expect 0 '' "the summary"
 says '^one   12 seeds, 2,400 copies, none missing$' "the summary"
 worst=$(sqlite3 a.db 'SELECT seed FROM run ORDER BY lag_max DESC, seed LIMIT 1')
-says "worst .* \(seed $worst\)$" "the summary"
+says "max .* \(seed $worst\)$" "the summary"
 sed -n 's/^  worst run  *replisim \(run .*\)/\1/p' out.txt >command.txt
 # shellcheck disable=SC2046 # the words of a command
 run $(cat command.txt) --json
@@ -96,7 +96,7 @@ cp a.db slow.db
 sqlite3 slow.db 'UPDATE run SET lag_p99 = lag_p99 * 1.2; UPDATE lag SET p99 = p99 * 1.2'
 run report slow.db --against a.db --gate lag.p99=5%
 expect 1 '' "20 % slower"
-says '^one +lag.p99 +slower: gate closed .* \+20 % ' "20 % slower; the verdict is also seen on a narrow screen"
+says '^one +lag.p99 +slower: gate failed .* \+20 % ' "20 % slower; the verdict is also seen on a narrow screen"
 run report slow.db --against a.db --gate lag.p99=30
 expect 0 'warning: --gate lag.p99=30 allows a regression of 30 s; for 30 % write lag.p99=30%' "a limit without a unit"
 run report slow.db --against a.db --gate lag.p99=30s --gate missing=3
@@ -112,9 +112,9 @@ cp a.db missing.db
 sqlite3 missing.db 'UPDATE run SET lag_unbounded = 1, lag_max = NULL WHERE seed = 3'
 run report missing.db --against a.db --gate lag.p50=50%
 expect 1 '' "a missing copy"
-says 'missing +more: gate closed .* \+1 ' "a missing copy"
+says 'missing +more: gate failed .* \+1 ' "a missing copy"
 run report missing.db
-says 'worst never \(seed 3\)' "a missing copy is infinitely late"
+says 'max never \(seed 3\)' "a missing copy is infinitely late"
 run report missing.db --out missing
 ! grep -q 'took never' missing/scenario-one.html || fail "a copy that took never"
 
@@ -162,7 +162,7 @@ says '^What differs: release: current -> arc-26.09$' "another release"
 run sweep one.lua --seeds 1..12 --no-loss --without no-replay --db strict.db -q
 run report strict.db --against a.db
 expect 0 '' "other checks"
-says '^What differs: nothing that the results tell$' "other checks"
+says '^What differs: nothing that the results record$' "other checks"
 run run one.lua --no-loss --out strict -q
 run report strict --json
 says '"params":"",' "--no-loss in a folder is not a parameter"
@@ -174,11 +174,11 @@ expect 2 'several of the results .* "--config replication_pull_workers=1" and .*
 sed 's/"one"/"two"/' one.lua >two.lua
 run sweep two.lua --seeds 1 --set down=5s --db two.db -q
 run report a.db two.db --out both
-grep -m 1 '^<li>' both/index.html | grep -q '>two</a>: .* the latest took 5' || fail "the worst scenario is not first: $(cat both/index.html)"
+grep -m 1 '^<li>' both/index.html | grep -q '>two</a>: .* the slowest took 5' || fail "the worst scenario is not first: $(cat both/index.html)"
 run report a.db --against a.db --against two.db
-says '^Scenarios without a counterpart: 1 only behind --against\.$' "a scenario that is missing now"
+says '^Scenarios without a counterpart: 1 only in --against\.$' "a scenario that is missing now"
 run report two.db --against a.db
-expect 2 'no scenario in common: two here, and one behind --against; sweep two.lua for both' "another scenario"
+expect 2 'no scenario in common: two here, and one in --against; sweep two.lua for both' "another scenario"
 
 # ---- Two scenarios with the same name are distinguished by their paths ----
 mkdir copy
@@ -205,14 +205,14 @@ sqlite3 ready.db "UPDATE presence SET behind_seconds = 0, ready_stalest_seconds 
 cp a.db behind.db
 sqlite3 behind.db "UPDATE presence SET behind_seconds = 3, ready_stalest_seconds = 4 WHERE node = 'reader-1'"
 run report ready.db behind.db --out whole
-answer='In 12 of 13 runs a node said that it was ready while behind for up to 4 s\. No copy is missing, and the latest took 5'
+answer='In 12 of 13 runs a node reported ready while up to 4 s behind\. No copy is missing, and the slowest took 5'
 [ "$(head -n 1 out.txt | grep -c "^$answer")" -eq 1 ] || fail "not the answer over all scenarios: $(head -n 3 out.txt)"
 grep -q "$answer" whole/index.html || fail "the answer over all scenarios is not on the page"
 says '^report: whole/index.html$' "pages"
 run report behind.db --against a.db
-says '^Now: In 12 of 12 runs a node said that it was ready while behind for up to 4 s' "the answer beside a comparison"
+says '^Now: In 12 of 12 runs a node reported ready while up to 4 s behind' "the answer beside a comparison"
 run report behind.db --against a.db --markdown
-says '^Now: In 12 of 12 runs a node said that it was ready' "the answer beside a comparison in Markdown"
+says '^Now: In 12 of 12 runs a node reported ready' "the answer beside a comparison in Markdown"
 run report ready.db behind.db --markdown
 says "$answer" "the answer over all scenarios in Markdown"
 
@@ -222,15 +222,15 @@ sqlite3 half.db 'UPDATE sweep SET complete = 0'
 for form in '' --markdown; do
     # shellcheck disable=SC2086 # nothing, or one word
     run report half.db $form
-    head -n 1 out.txt | grep -q 'sweep has not ended: these are its runs so far' || fail "an unfinished sweep $form: $(head -n 2 out.txt)"
+    head -n 1 out.txt | grep -q 'sweep has not finished: these are its runs so far' || fail "an unfinished sweep $form: $(head -n 2 out.txt)"
 done
 run report a.db --against half.db
-head -n 1 out.txt | grep -q '^Behind --against a sweep has not ended' || fail "an unfinished sweep behind --against: $(head -n 2 out.txt)"
+head -n 1 out.txt | grep -q '^A sweep in --against has not finished' || fail "an unfinished sweep behind --against: $(head -n 2 out.txt)"
 
 # ---- Absolute limits, which need no baseline ----
 run report a.db --at-most lag.max=1h --at-most missing=0 --at-most lost=0
 expect 0 '' "limits"
-says '^all limits kept$' "limits"
+says '^all limits met$' "limits"
 run report a.db --at-most lag.max=1ms --at-most missing=0
 expect 1 '' "a limit that is exceeded"
 says '^1 of 2 limits exceeded$' "a limit that is exceeded"
@@ -372,7 +372,7 @@ expect 2 'empty: the folder has n.* result.json' "an empty folder"
 cp a.db none.db
 sqlite3 none.db 'DELETE FROM run'
 run report a.db --against none.db
-expect 2 'none.db: no run has ended with a result yet' "a sweep without results"
+expect 2 'none.db: no run has finished with a result yet' "a sweep without results"
 run report a.db --fresh 0
 expect 2 '--fresh 0: .*above 0' "no time at all"
 run report a.db --gate lag.p99=5%

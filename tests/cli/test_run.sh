@@ -68,8 +68,8 @@ expect 2 'unknown property' "--without of nothing"
 run run small.lua --check-determinism
 expect 0 '' "--check-determinism"
 grep -q '^PASS' out.txt || fail "summary: $(cat out.txt)"
-grep -q '^  determinism: a second run was the same' out.txt || fail "no word of the second run: $(cat out.txt)"
-grep -q 'repeat: replisim run small.lua --seed 1' out.txt || fail "no repeat line"
+grep -q '^  determinism: a second run had the same events' out.txt || fail "no word of the second run: $(cat out.txt)"
+grep -q 'reproduce: replisim run small.lua --seed 1' out.txt || fail "no repeat line"
 if grep -q "$(printf '\033')" out.txt; then
     fail "colours without a terminal"
 fi
@@ -85,11 +85,11 @@ grep -q 'one is not two' out-failing/index.html || fail "violation is not in the
 
 # It ends with the line that repeats it, and below that with the commands that lead to the cause.
 tail -n 3 out.txt >last.txt
-printf '  repeat: replisim run failing.lua --seed 1\n  explain: replisim explain failing.lua --seed 1\n' >there.txt
+printf '  reproduce: replisim run failing.lua --seed 1\n  explain: replisim explain failing.lua --seed 1\n' >there.txt
 printf '  shrink: replisim shrink failing.lua --seed 1 --out small.lua\n' >>there.txt
 cmp -s last.txt there.txt || fail "the end of a failing run: $(cat last.txt)"
 run run failing.lua -q
-[ "$(tail -n 1 out.txt)" = 'repeat: replisim run failing.lua --seed 1' ] || fail "-q of a failing run: $(cat out.txt)"
+[ "$(tail -n 1 out.txt)" = 'reproduce: replisim run failing.lua --seed 1' ] || fail "-q of a failing run: $(cat out.txt)"
 run run failing.lua --without converges
 grep -q 'explain:' out.txt && fail "explain does not take --without"
 
@@ -102,7 +102,7 @@ LUA
 run run "a b/it's.lua" --set "text=it's \$HOME; a \"b\""
 expect 1 '' "a value that needs quotes"
 cp out.txt odd.txt
-for word in repeat explain; do
+for word in reproduce explain; do
     line=$(sed -n "s/^  $word: replisim //p" odd.txt)
     code=0
     eval "\"\$program\" $line" >out.txt 2>err.txt || code=$?

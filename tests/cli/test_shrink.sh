@@ -167,7 +167,7 @@ expect 0 '' "an explanation"
 grep -q '^necessary faults (1 of 14):' out.txt || fail "no necessary faults: $(cat out.txt)"
 grep -A1 'c.net:refuse("writer-1")' out.txt | grep -q 'without it: the run passes' || fail "not left out: $(cat out.txt)"
 grep -q '^the rule: converges' out.txt || fail "no rule"
-grep -q '^repeat: replisim run planted.lua --seed 1 --set release=arc --set files=2' out.txt || fail "no repeat line"
+grep -q '^reproduce: replisim run planted.lua --seed 1 --set release=arc --set files=2' out.txt || fail "no repeat line"
 run explain planted.lua -q
 expect 2 'passes with seed 1' "nothing to explain"
 
@@ -241,7 +241,7 @@ cp two.lua "a b/it's.lua"
 # repeats FILE: runs the last such line in it.
 repeats()
 {
-    line=$(sed -n 's/^\(-- \)\{0,1\}\(shrunk from\|repeat\): replisim //p' "$1" | tail -n 1)
+    line=$(sed -n 's/^\(-- \)\{0,1\}\(shrunk from\|reproduce\): replisim //p' "$1" | tail -n 1)
     code=0
     (eval "\"$program\" $line -q") >repeated.txt 2>&1 || code=$?
     [ $code -eq 1 ] && grep -q 'reader-2 came too late' repeated.txt || fail "\"$line\" repeats nothing: $(cat repeated.txt)"
@@ -251,11 +251,11 @@ repeats out.txt
 run shrink "a b/it's.lua" --out "a b/small one.lua" -q
 repeats out.txt
 repeats "a b/small one.lua"
-sed -i '/^-- repeat/d' "a b/small one.lua"
+sed -i '/^-- reproduce/d' "a b/small one.lua"
 repeats "a b/small one.lua"
 cp two.lua ./-dash.lua
 run run -q -- -dash.lua
-grep -q '^repeat: replisim run \./-dash\.lua --seed 1$' out.txt || fail "a dash: $(cat out.txt)"
+grep -q '^reproduce: replisim run \./-dash\.lua --seed 1$' out.txt || fail "a dash: $(cat out.txt)"
 repeats out.txt
 run shrink --out=-small.lua -q -- -dash.lua
 expect 0 '' "names that begin with a dash"

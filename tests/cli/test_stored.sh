@@ -22,7 +22,7 @@ expect 1 '' "the sweep goes on"
 grep -q '"runs":4,' out.txt || fail "not all four runs: $(tail -n 1 out.txt)"
 grep -q '"repeat":"replisim run trouble.lua --seed 3"' out.txt || fail "the failure is lost: $(cat out.txt)"
 run sweep trouble.lua --seeds 1..4 --db sweep.db --resume --force
-grep -q '4 runs were in the database before' out.txt || fail "runs were repeated: $(cat out.txt)"
+grep -q '4 runs were already in the database' out.txt || fail "runs were repeated: $(cat out.txt)"
 
 run sweep trouble.lua --seeds 5..6 --db more.db -q
 run merge all.db sweep.db more.db --force
@@ -61,8 +61,8 @@ tar -xzf explored.tar.gz
 reproduce='run trouble.lua --seed 3 --decisions explored.db.decisions/stored-trouble-3.json'
 run sweep trouble.lua --explore --seeds 1..5 --db explored.db --resume --force
 expect 1 '' "explored: resume"
-grep -q '4 runs were in the database before' out.txt || fail "explored: runs were repeated: $(cat out.txt)"
-grep -q "repeat: replisim $reproduce" out.txt || fail "explored: the list is not named: $(cat out.txt)"
+grep -q '4 runs were already in the database' out.txt || fail "explored: runs were repeated: $(cat out.txt)"
+grep -q "reproduce: replisim $reproduce" out.txt || fail "explored: the list is not named: $(cat out.txt)"
 run report explored.db --json --out explored-report
 grep -q '"seeds":5,' out.txt || fail "explored: report: $(cat out.txt err.txt)"
 # shellcheck disable=SC2086 # The command is split into words on purpose.
@@ -73,8 +73,8 @@ expect 1 '' "explored: reproduce"
 cp sweep-3.db old-3.db
 run sweep trouble.lua --seeds 1..4 --db sweep-3.db --resume --force
 expect 1 '' "version 3: resume"
-grep -q '4 runs were in the database before' out.txt || fail "version 3: runs were repeated: $(cat out.txt)"
-grep -q 'repeat: replisim run trouble.lua --seed 3' out.txt || fail "version 3: the failure is lost: $(cat out.txt)"
+grep -q '4 runs were already in the database' out.txt || fail "version 3: runs were repeated: $(cat out.txt)"
+grep -q 'reproduce: replisim run trouble.lua --seed 3' out.txt || fail "version 3: the failure is lost: $(cat out.txt)"
 run report old-3.db --json --out sweep-report
 grep -q '"seeds":4,.*"copies":108,"missing":0,' out.txt || fail "version 3: report: $(cat out.txt err.txt)"
 run merge all-3.db old-3.db more.db --force

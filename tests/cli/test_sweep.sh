@@ -129,12 +129,12 @@ grep -q '^  also scenario-check at story/check: two.lua:4: two$' causes.xml || f
 [ "$(grep -c '^    explain: .* --seed 1 --property scenario-check$' out.txt)" -eq 2 ] || fail "commands: $(cat out.txt)"
 
 GITHUB_ACTIONS=true "$program" sweep bad --seeds 1..4 --set files=2 >out.txt 2>err.txt && fail "it passed"
-grep -q '^  fail scenario-check at story/check$' out.txt || fail "the group: $(cat out.txt)"
-grep -q '^    4 runs of fails, such as this:$' out.txt || fail "its runs: $(cat out.txt)"
+grep -q '^  violated scenario-check at story/check$' out.txt || fail "the group: $(cat out.txt)"
+grep -q '^    4 runs of fails, for example:$' out.txt || fail "its runs: $(cat out.txt)"
 grep -q '^    fails  *not-once$' out.txt || fail "a state: $(cat out.txt)"
 grep -q '^::error file=bad/fails.lua,line=3,title=scenario-check::' err.txt || fail "annotation: $(cat err.txt)"
 grep -q '^::error file=bad/broken.lua,line=3,title=error::' err.txt || fail "annotation: $(cat err.txt)"
-repeat=$(sed -n 's/^    repeat: replisim \(run bad\/fails.*\)$/\1/p' out.txt)
+repeat=$(sed -n 's/^    reproduce: replisim \(run bad\/fails.*\)$/\1/p' out.txt)
 explain=$(sed -n 's/^    explain: replisim \(explain bad\/fails.*\)$/\1/p' out.txt)
 shrink=$(sed -n 's/^    shrink: replisim \(shrink bad\/fails.*\)$/\1/p' out.txt)
 # shellcheck disable=SC2086 # command lines
@@ -261,7 +261,7 @@ expect 1 '' "an undisturbed sweep"
 summary out.txt >whole.txt
 rm out.txt
 
-"$program" sweep steps.lua --seeds 1..8 --jobs 1 --db cut.db --json >out.txt 2>err.txt &
+"$program" sweep steps.lua --seeds 1..8 --jobs 1 --db cut.db --junit cut.xml --json >out.txt 2>err.txt &
 parent=$!
 attempt=0
 while [ ! -s out.txt ] && [ $attempt -lt 600 ]; do
@@ -272,6 +272,8 @@ kill -INT $parent
 code=0
 wait $parent || code=$?
 expect 130 '' "an interrupted sweep"
+grep -q '<testsuites .* errors="1"' cut.xml && grep -q '<error message="The sweep was interrupted\.' cut.xml ||
+    fail "the JUnit report hides the interrupt: $(cat cut.xml)"
 tail -n 1 out.txt | grep -q '"not_reached":\[{.*"stop":"interrupted"' || fail "what was not reached: $(tail -n 1 out.txt)"
 "$program" sweep good --seeds 1..1000000 --jobs 1 >head.txt 2>err.txt &
 parent=$!
@@ -303,8 +305,8 @@ no_result()
     shift
     run sweep "$@"
     expect 3 '' "$name"
-    grep -q '^NO RESULT  ' out.txt && grep -q '^  runs  *none has ended' out.txt &&
-        grep -q '^  not reached: the time budget was over$' out.txt || fail "$name: $(cat out.txt)"
+    grep -q '^NO RESULT  ' out.txt && grep -q '^  runs  *none has finished' out.txt &&
+        grep -q '^  not run: the time budget ran out$' out.txt || fail "$name: $(cat out.txt)"
 }
 no_result "a budget shorter than a run" long.lua --seeds 1..3 --budget 0.3 --jobs 1
 no_result "a budget of 0" good --seeds 1..3 --budget 0
@@ -316,7 +318,7 @@ run sweep good --seeds 1..3 --db none-yet.db --resume -q
 expect 0 '' "the same sweep with time"
 run sweep good --seeds 1..3 --db none-yet.db --resume
 expect 0 '' "a resumed sweep with nothing left to do"
-grep -q '^PASS  ' out.txt && grep -q '6 runs were in the database before' out.txt || fail "nothing left: $(cat out.txt)"
+grep -q '^PASS  ' out.txt && grep -q '6 runs were already in the database' out.txt || fail "nothing left: $(cat out.txt)"
 run sweep good --seeds 1..3 --db none-yet.db --resume --budget 0
 expect 0 '' "a verdict on what is there"
 run sweep good --seeds 1..2 --shard 7/8
@@ -335,7 +337,7 @@ expect 2 '^broken\.lua:3: ' "only wrong files, judged later"
 # ---- What is said of it -------------------------------------------------------------------------------
 
 run sweep good --seeds 2
-grep -q '^PASS  2 scenarios, seed 2 alone (for seeds 1 to 2: --seeds 1\.\.2)$' out.txt || fail "one seed: $(cat out.txt)"
+grep -q '^PASS  2 scenarios, seed 2 only (for seeds 1 to 2: --seeds 1\.\.2)$' out.txt || fail "one seed: $(cat out.txt)"
 run sweep good --seeds 2..2
 grep -q '^PASS  2 scenarios, seed 2$' out.txt || fail "a range of one seed: $(cat out.txt)"
 grep -q 'states\|reach' out.txt && fail "counts of states without --reach: $(cat out.txt)"

@@ -85,10 +85,10 @@ lacks pages/scenario-plain.html 'Not reproduced' "the page of another scenario"
 own="current \(replisim(&#39;|')s own implementation, not Arc\)"
 run run plain.lua
 has out.txt "^  release +$own$" run
-has warned/index.html "release $own" "the page of a run"
+has warned/index.html "<dd>$own" "the page of a run"
 has step.md "^  release +$own$" sweep
 has warned.xml "<property name=\"release\" value=\"$own\"" JUnit
-has pages/index.html "release $own" "report --out"
+has pages/index.html "<dd>$own" "report --out"
 scenario upgrade 'c:node("reader-1"):replace{ release = "arc-26.09" }' 'expect = { accept = { "arc", "arc-26.09" } },'
 both='arc \(a model of Arc\), arc-26.09 \(a model of Arc\)$'
 run run upgrade.lua --set release=arc --trace upgrade.jsonl
@@ -112,7 +112,7 @@ fails()
     expect 1 '' "$name"
     line out.txt 2 "^  reason +$reason" "$name"
     grep -A 1 '<h1>' "$name/index.html" >head.html
-    line head.html 2 "answer bad\">$reason" "the page of $name"
+    line head.html 2 "answer\">$reason" "the page of $name"
     run sweep "$name.lua" --seeds 1 --junit "$name.xml" --db "$name.db" "$@"
     expect 1 '' "the sweep of $name"
     line out.txt 2 "^  reason +$reason" "the sweep of $name"
@@ -123,7 +123,7 @@ fails()
 
 scenario check 'c:sleep(2) c:check(false, "the sky is green")'
 fails check 'A check of the scenario failed at 2.000 s: the sky is green\.'
-lacks out.txt 'No copy is missing|had to be|No node said' "the report of a failed run"
+lacks out.txt 'No copy is missing|had to be|No node reported' "the report of a failed run"
 scenario leaderless 'c:leader():kill() c:wait(function() return false end, "5s", "a leader")' 'cluster = { writers = 2, readers = 0 },'
 fails leaderless 'The cluster has no leader \(.*voters.*\), and a wait timed out at 5.000 s'
 lose='c:node("reader-1"):stop{} c:flush{ path = "db/x.parquet" } c:sleep(1)
@@ -136,10 +136,55 @@ expect 0 '' "a loss alone"
 line out.txt 2 'reason +1 file was lost.*, which does not fail the run by itself' "a loss alone"
 run report lossy.db --out lossy-pages
 cat out.txt passed/index.html lossy-pages/*.html >all.txt
-lacks all.txt 'No copy is missing|none missing|had to be|every property held|No node (was|said)' "lost files"
+lacks all.txt 'No copy is missing|none missing|had to be|Every property held|No node reported' "lost files"
 scenario awaited 'c:check(false)' 'expect = { violates = "scenario-check" },'
 run run awaited.lua
 line out.txt 2 'reason +The run passes because the scenario expects' "an expected violation"
+
+# ---- Ranks
+
+# The wait fails first and the check next, but the files that arc never registers matter most.
+cat >ranks.lua <<'END'
+return { name = "ranks", closing = "short", cluster = { writers = 3, readers = 0, release = "arc" },
+  run = function(c)
+    c:statefulset{ name = "db", role = "writer" }
+    for n = 1, 3 do c:check(false, "number " .. n) end
+    c:leader():stop{}
+    for _, n in ipairs(c:nodes{ up = true }) do n:flush{} end
+    c:wait(function() return false end, "1s", "nothing")
+  end }
+END
+# in_order FILE NAME: the file names the three violated properties worst first.
+in_order()
+{
+    tr -d '\n' <"$1" >joined.txt
+    has joined.txt 'registers-all \(data lost\).*scenario-check.*liveness \(unavailable\)' "$2"
+}
+config='--config replication_pull_workers=3'
+# shellcheck disable=SC2086
+fails ranks 'The property registers-all was violated on db-[0-2] at .* s, in the final checks: ' $config
+in_order out.txt report
+in_order ranks.xml JUnit
+in_order ranks/index.html "the page of a run"
+has ranks/index.html '<dt>configuration</dt><dd>replication_pull_workers=3<' "the page of a run"
+has ranks/result.json '"tolerated":false,"rank":"data lost","final_checks":true,"pod":"db-' result.json
+has ranks/result.json '"rank":"unavailable","final_checks":false,"pod":null' result.json
+run run ranks.lua
+in_order out.txt run
+has out.txt ' s  db-[0-2] \(writer-[1-3]\): db/' "the pod of a violation"
+has out.txt '^ +2 violations on db-., db-.; in the final checks; at writer/' "repeated violations"
+has out.txt '^ +3 violations; at story/check$' "a repeated check"
+run sweep ranks.lua --seeds 1
+in_order out.txt sweep
+has out.txt 'for example in the final checks:' sweep
+run report ranks.db --out ranks-pages
+has ranks-pages/index.html '<h1><span class="verdict fail">' "the page of failed runs"
+has ranks-pages/index.html '<dd>replication_pull_workers=3<' "the page of failed runs"
+has pages/index.html '<h1><span class="verdict pass">' "the page of runs that passed"
+run report warned.db --at-most lag.max=1us --out exceeded
+has exceeded/index.html '<h1><span class="verdict fail">' "the page of an exceeded limit"
+run report upgrade.jsonl --out traced
+has traced/index.html '<h1><span class="verdict open">measured' "the page of a trace"
 
 # ---- Limits
 
@@ -175,7 +220,7 @@ awk '/^in a run/ { for (i = 1; i < NF; i++) if ($i == "at" && !failed) failed = 
     failed && /^  [0-9.]+ s / && $1 > failed + 0.001' out.txt >later.txt
 [ ! -s later.txt ] || fail "explain of a limit lists events after the failure: $(cat later.txt)"
 has out.txt 'warning +a "guess"' explain
-has cause/index.html "release +$own" explain
+has cause/index.html "<dd>$own" explain
 run shrink stale.lua --at-most stale.max=5s -q --out small.lua
 expect 0 '' "shrink of a limit"
 run run small.lua

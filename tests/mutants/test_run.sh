@@ -44,7 +44,7 @@ bench --no-unit hmac-replay-accepted
 expect 0 '' "a defect that a scenario finds"
 says 'found by no-replay in reference/fetch_replay, seed 1; run 1,' "the first run finds it"
 grep -q '^hmac-replay-accepted	2	library	reference/fetch_replay	1	1	' results/last.tsv || fail "the table lacks it"
-says 'repeat: .* --build --no-build hmac-replay-accepted. run scenarios/reference/fetch_replay.lua --seed 1' "the next command"
+says 'reproduce: .* --build --no-build hmac-replay-accepted. run scenarios/reference/fetch_replay.lua --seed 1' "the next command"
 grep -q 'difficulty 2 (1)' results/survival.svg || fail "the survival curve lacks it"
 
 sed -i 's/"runs": 1, "seconds": [0-9.e-]*}/"runs": 77, "seconds": 1}/' results/hmac-replay-accepted.json

@@ -228,7 +228,7 @@ TEST(strangers_are_not_compared)
     new.group.scenario = other;
     ck_assert_int_eq(many_compare(&old.set, &new.set, NULL, 0, true, &comparison, note),
                      REPORT_ERR_READ);
-    ck_assert_ptr_nonnull(strstr(note, "no scenario in common: b here, and a behind --against"));
+    ck_assert_ptr_nonnull(strstr(note, "no scenario in common: b here, and a in --against"));
     many_comparison_clear(&comparison);
     generate_runs(&new, 8, 1, 7);
     for (size_t i = 0; i < 8; i++) {

@@ -110,9 +110,9 @@ static const struct page_row page_rows[] = {
     {"a violation is shown with its place",
      "{\"violations\":[{\"property\":\"query-complete\",\"time_s\":12.5,\"node\":\"reader-2\","
      "\"place\":\"reader/walk-done\",\"detail\":\"2 < 3\"}]}",
-     "", "2 &lt; 3", "None: every property held", false},
+     "", "2 &lt; 3", "Every property held", false},
     {"violations of another shape", "{\"violations\":[1,null,{\"property\":7},[]]}", "",
-     "Violations (4)", "None: every", false},
+     "Violations (4)", "Every property", false},
     {"members of other kinds",
      "{\"scenario\":7,\"verdict\":[],\"params\":3,\"counters\":[1],\"metrics\":{\"a\":1},"
      "\"lag_seconds\":\"x\",\"reached\":{},\"repeat\":null,\"nodes\":\"many\"}",
@@ -199,15 +199,14 @@ static const struct {
     const char *name, *staleness, *shown;
 } answer_rows[] = {
     {"nobody was behind", "\"a\":{\"behind\":0,\"ready_max\":0.9}",
-     "No node was behind for more than a second while it said that it was ready."},
+     "No node reported ready while more than 1 s behind."},
     {"one was", "\"a\":{\"behind\":0,\"ready_max\":0.9},\"b<\":{\"behind\":0.5,\"ready_max\":1.5}",
-     "b&lt;</span> was behind for up to 1.5 s while it said that it was ready."},
+     "1 of 2 nodes reported ready while more than 1 s behind, b&lt; by up to 1.5 s."},
     {"many were",
      "\"a\":{\"behind\":3,\"ready_max\":1.2},\"b\":{\"behind\":2,\"ready_max\":300},\"c\":{"
      "\"behind\":0}",
-     "2 of 3 nodes said that they were ready while they had lacked a file for over a second, <span "
-     "class=\"name\">b</span> for up to 5 min 00 s."},
-    {"one for days", "\"a\":{\"behind\":3,\"ready_max\":190000}", "behind for up to 2 days 4 h"},
+     "2 of 3 nodes reported ready while more than 1 s behind, b by up to 5 min 00 s."},
+    {"one for days", "\"a\":{\"behind\":3,\"ready_max\":190000}", "by up to 2 days 4 h"},
 };
 
 /* The first sentence answers the first question. */
@@ -325,7 +324,7 @@ TEST(members_of_the_wrong_type_read_as_defaults)
     write_text("lag.csv", header);
     ck_assert_msg(report_run_write(folder, PLOTS, note) == 0, "%s", note);
     char *page = page_text();
-    ck_assert_ptr_nonnull(strstr(page, "<h1>(no name)<"));
+    ck_assert_ptr_nonnull(strstr(page, "</span> (no name)</h1>"));
     ck_assert_ptr_nonnull(strstr(page, "<dt>nodes</dt><dd>0</dd>"));
     ck_assert_ptr_nonnull(strstr(page, "<h2>Violations (2)</h2>"));
     ck_assert_ptr_nonnull(strstr(page, "The first 0 of 1 lost files."));
@@ -409,10 +408,10 @@ TEST(loss_comes_first)
     write_text("lag.csv", header);
     ck_assert_int_eq(report_run_write(folder, PLOTS, note), 0);
     char *page = page_text();
-    const char *loss = strstr(page, "2 files are lost");
+    const char *loss = strstr(page, "Lost files (2)");
     const char *first =
-        strstr(page, "The first at 5.083 s on w: <code>db/&lt;a&gt;</code>. w was killed.");
-    const char *lateness = strstr(page, "while it said that it was ready");
+        strstr(page, "The first was <code>db/&lt;a&gt;</code>, at 5.083 s: w was killed.");
+    const char *lateness = strstr(page, "reported ready while");
     ck_assert(loss != NULL && first != NULL && lateness != NULL);
     ck_assert(loss < first && first < lateness);
     free(page);
@@ -486,9 +485,9 @@ static const struct bad_row bad_rows[] = {
     {"an empty result", "", "", "result.json:1"},
     {"a cut result", "{\"scenario\":\"a\"", "", "result.json:1"},
     {"an error on line 2", "{\n\"scenario\":a}", "", "result.json:2"},
-    {"a list", "[]", "", "is no object"},
+    {"a list", "[]", "", "not a JSON object"},
     {"no UTF-8", "{\"scenario\":\"\xff\"}", "", "result.json:1"},
-    {"of a later version", "{\"version\":2}", "", "is of version 2"},
+    {"of a later version", "{\"version\":2}", "", "has version 2"},
     {"no lag", "{}", NULL, "lag.csv"},
     {"an empty lag", "{}", "", "row 1 is malformed"},
     {"no column of lags", "{}", "node,path,committed_s\n", "row 1 is malformed"},

@@ -71,8 +71,8 @@ TEST(later_is_lower_and_quiet_time_is_named)
     char *svg = render_diagram_svg(diagram);
     ck_assert_double_lt(find_label_y(svg, "first"), find_label_y(svg, "second"));
     ck_assert_double_lt(find_label_y(svg, "second"), find_label_y(svg, "third"));
-    ck_assert_double_lt(find_label_y(svg, "third"), find_label_y(svg, "600.0 s pass"));
-    ck_assert_double_lt(find_label_y(svg, "600.0 s pass"), find_label_y(svg, "back"));
+    ck_assert_double_lt(find_label_y(svg, "third"), find_label_y(svg, "600.0 s later"));
+    ck_assert_double_lt(find_label_y(svg, "600.0 s later"), find_label_y(svg, "back"));
     ck_assert_double_lt(find_label_y(svg, "back"), find_label_y(svg, "last"));
     ck_assert_double_lt(find_label_y(svg, "last"), find_label_y(svg, "converges"));
     ck_assert_uint_eq(count_substrings(svg, " pass</text>"), 1);

@@ -72,8 +72,8 @@ for scenario in "$@"; do
             echo "FAILED: $scenario with seed $seed${check:+ and $check}: exit code $code"
             cat "$said"
             # A crash has no chance to say it.
-            grep -q '^ *repeat: ' "$said" ||
-                echo "repeat: replisim run $scenario --seed $seed"
+            grep -q '^ *reproduce: ' "$said" ||
+                echo "reproduce: replisim run $scenario --seed $seed"
         fi
         seed=$((seed + 1))
     done

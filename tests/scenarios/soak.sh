@@ -136,7 +136,7 @@ END {
     printf "%d runs, %d failed, %d vacuous; %.2f s a run (longest %.1f s), %d s in all\n", runs, failed, vacuous, \
         runs == 0 ? 0 : wall / runs, longest, took
     for (i = 1; i <= cause_count; i++)
-        printf "%6d  %s\n        repeat: %s\n", hits[order[i]], order[i], repeat[order[i]]
+        printf "%6d  %s\n        reproduce: %s\n", hits[order[i]], order[i], repeat[order[i]]
     for (kind in fired) {
         count = split(listed[kind], names, " ")
         text = ""

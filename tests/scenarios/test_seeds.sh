@@ -33,9 +33,9 @@ seeds()
 seeds 0 '^3 runs passed, 0 failed$' "all pass" 1 3 good.lua
 seeds 0 '^fingerprint: good.lua 1 [0-9a-f]{32}$' "the fingerprint" --fingerprints 1 1 good.lua
 seeds 1 '^5 runs passed, 1 failed$' "one fails" 1 3 good.lua odd.lua
-seeds 1 'repeat: replisim run odd.lua --seed 2' "the repeat line" 2 2 odd.lua
+seeds 1 'reproduce: replisim run odd.lua --seed 2' "the repeat line" 2 2 odd.lua
 seeds 1 '^FAILED: broken.lua with seed 7: exit code 2$' "an error" 7 7 broken.lua
-seeds 1 'repeat: replisim run gone.lua --seed 1' "an absent scenario" 1 1 gone.lua
+seeds 1 'reproduce: replisim run gone.lua --seed 1' "an absent scenario" 1 1 gone.lua
 seeds 2 '^seeds.sh: usage' "no numbers" one 2 good.lua
 seeds 2 '^seeds.sh: usage' "the wrong way round" 2 1 good.lua
 

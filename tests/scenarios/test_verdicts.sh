@@ -22,7 +22,7 @@ loses='local path = c:flush{}[1] c:settle() for _, n in ipairs(c:nodes{}) do n:r
 
 judge 0 'passes: nothing happens' ''
 judge 1 'passes' "$once"
-grep -q 'repeat: replisim run it.lua --set release=arc --seed 2$' out.txt || fail "no way to repeat it: $(cat out.txt)"
+grep -q 'reproduce: replisim run it.lua --set release=arc --seed 2$' out.txt || fail "no way to repeat it: $(cat out.txt)"
 judge 0 'violates scenario-check' "$always"
 judge 1 'violates scenario-check' "$once"
 judge 0 'may violate scenario-check' "$once"

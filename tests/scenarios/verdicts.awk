@@ -95,7 +95,7 @@ $1 != story || $2 != release {
     passed += end == "pass"
     if (!is_as_said(end)) {
         unlike++
-        complain("the header says \"" verdict "\", the run: " $4 "\n  repeat: replisim run " story " --set release=" \
+        complain("the header says \"" verdict "\", the run: " $4 "\n  reproduce: replisim run " story " --set release=" \
             release " --seed " $3)
     }
 }

@@ -401,12 +401,14 @@ static void tell(const struct sweep_summary *summary, const struct sweep_driven 
     json_decref(document);
 }
 
-static bool write_junit(const struct sweep_junit *junit)
+static bool write_junit(const struct sweep_junit *junit, enum sweep_stop stop)
 {
     if (junit == NULL) {
         return true;
     }
-    cli_view(given.junit_file.file, "junit.sweep", sweep_junit_json(junit));
+    json_t *document = sweep_junit_json(junit);
+    json_object_set_new(document, "stop", json_string(cli_sweep_stop_name(stop)));
+    cli_view(given.junit_file.file, "junit.sweep", document);
     if (ferror(given.junit_file.file)) {
         cli_error("%s: cannot be written", given.junit_path);
         return false;
@@ -429,7 +431,7 @@ static int sum_up(struct sweep_db *db, const struct sweep_driven *driven)
         bool is_complete =
             driven->stop != SWEEP_STOP_INTERRUPTED && driven->stop != SWEEP_STOP_BROKEN;
         code = given.is_unjudged && is_complete ? CLI_EXIT_PASS : verdict;
-        if (!write_junit(junit) && code == CLI_EXIT_PASS) {
+        if (!write_junit(junit, driven->stop) && code == CLI_EXIT_PASS) {
             code = CLI_EXIT_WRONG;
         }
         tell(&summary, driven, verdict, code);

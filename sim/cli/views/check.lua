@@ -59,7 +59,7 @@ end
 
 ---@param out terminal.Output
 ---@param indent string
----@param rows check.Row[]
+---@param rows html.Row[]
 local function print_rows(out, indent, rows)
   for _, row in ipairs(rows) do
     local lead = indent .. row[1] .. (" "):rep(LABEL_WIDTH - #row[1])

@@ -40,9 +40,9 @@ function coverage.explored(out, sweep)
   local met = terminal.map(faults, function(fault)
     return fault.name ~= "none" and fault.met > 0 and fault.name .. " " .. fault.met
   end)
-  out.raw("  states       %d abstract ones", sweep.novelty.states)
-  out.raw("  faults met   %s of %d protocol states",
-    #met > 0 and table.concat(met, ", ") or "none", state_count)
+  out.raw("  states       %d abstract states", sweep.novelty.states)
+  out.raw("  coverage     protocol states in which each fault occurred, out of %d: %s",
+    state_count, #met > 0 and table.concat(met, ", ") or "none")
 end
 
 --- Prints the protocol states in which each fault kind never occurred. Kinds that were never active share one line.
@@ -52,7 +52,7 @@ function coverage.cells(out, novelty)
   local faults, state_count = count_states_per_fault(novelty.cells)
   local cell_count, inactive = 0, {}
   for _, fault in ipairs(faults) do cell_count = cell_count + fault.met end
-  out.raw("  states: %d abstract ones; faults by protocol state, %d cells:",
+  out.raw("  states: %d abstract states; %d combinations of fault and protocol state:",
     novelty.states, cell_count)
   for _, fault in ipairs(faults) do
     if fault.met > 0 then
@@ -70,8 +70,8 @@ end
 ---@param sweep sweep.Summary
 function coverage.reach(out, sweep)
   local below = #sweep.under_floor
-  out.raw("  reach        %d of %d checks, faults, states and ack codes came up often enough%s",
-    sweep.floor_count - below, sweep.floor_count, below > 0 and "; too seldom:" or "")
+  out.raw("  reach        %d of %d checks, faults, states and ack codes occurred often enough%s",
+    sweep.floor_count - below, sweep.floor_count, below > 0 and "; too rare:" or "")
   for _, row in ipairs(sweep.under_floor) do
     out.raw("    %-14s %-28s %d of %d", row.group, row.name, row.count, row.floor)
   end

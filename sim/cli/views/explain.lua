@@ -56,7 +56,8 @@ local function print_faults(out, explanation)
   print_fault_list(out, "contributing faults, whose removal alone does not make the run pass",
     explanation.contributing, fault_count)
   if untried_count > 0 then
-    out.raw("\nfaults not tried, so perhaps not necessary: %d of %d", untried_count, fault_count)
+    out.raw("\nfaults that were not tested, and may be unnecessary: %d of %d",
+      untried_count, fault_count)
   end
 end
 
@@ -74,7 +75,7 @@ local function print_reduced_run(out, explanation)
     for _, line in ipairs(section.lines) do out.line("  %s", line) end
   end
   if explanation.omitted_count > 0 then
-    out.raw("left out: %d other events, such as heartbeats", explanation.omitted_count)
+    out.raw("not shown: %d other events, such as heartbeats", explanation.omitted_count)
   end
 end
 
@@ -94,10 +95,10 @@ function explain.text(out, explanation)
     out.raw("  docs/invariants.md; replisim describe %s", property)
   end
   if explanation.is_cut_short then
-    out.raw("\nthe search was cut short: perhaps fewer faults are enough")
+    out.raw("\nthe search was stopped early: fewer faults may be enough")
   end
   out.write("\n")
-  out.line("repeat: replisim run %s", explanation.arguments.text)
+  out.line("reproduce: replisim run %s", explanation.arguments.text)
 end
 
 --- Prints the text and suggests a command: first to write the page, then to shrink the scenario if it can shrink.
@@ -119,15 +120,16 @@ end
 ---@param explanation explain.Document
 function explain.page(out, explanation)
   local failure, first, rule = explanation.failure, explanation.first, explanation.rule
-  local cause = failure.is_loss and first.lost .. " \u{2013} in "
-    or rule and rule.about .. " \u{2013} violated by " or ""
   out.write(explanation_page.page {
     template = explanation.template,
     title = failure.is_crash and "The program crashes"
       or failure.is_loss and terminal.count(first.lost_count, "file is", "files are") .. " lost"
       or failure.limit and ("The limit on %s is exceeded"):format(failure.limit)
-      or failure.property,
-    subtitle = ("%s%s, seed %s"):format(cause, explanation.path, explanation.seed),
+      or failure.property .. " is violated",
+    verdict = "fail", remarks = first.remarks,
+    reason = failure.is_crash and first.error or failure.is_loss and first.lost
+      or ("At %.3f s%s: %s"):format(first.time_s, node_suffix(first), first.detail),
+    rows = { { "rule", { rule and rule.about } }, { "run", { explanation.arguments.text } } },
     text = terminal.render { view = "explain.text", has_colour = false, document = explanation },
     picture = explanation.picture,
   })
@@ -149,9 +151,9 @@ function explain.shrunk(out, small)
   verdict.remarks(out, small.first)
   out.raw("faults left: %d of %d, after %s and %d runs%s", small.kept_count, small.fault_count,
     format.seconds(small.wall_s), small.run_count,
-    small.is_cut_short and "; the search was cut short" or "")
+    small.is_cut_short and "; the search was stopped early" or "")
   if small.out then
-    out.line("repeat: replisim run %s", small.own_arguments.text)
+    out.line("reproduce: replisim run %s", small.own_arguments.text)
     print_next_command(out, small, "explain", small.own_arguments, "--out cause")
   end
 end

@@ -29,7 +29,7 @@ end
 ---@param sweep sweep.Summary
 function github.annotations(out, sweep)
   local limit = #sweep.groups > ANNOTATIONS_MAX and ANNOTATIONS_MAX - 1 or ANNOTATIONS_MAX
-  local groups, rest = head(sweep.groups, limit)
+  local groups, rest = head(sweep_view.groups_by_rank(sweep), limit)
   for _, group in ipairs(groups) do
     local message = ("%s: %s\n%s\n%s"):format(group.place, group.detail, count(group.runs, "run"),
       group["repeat"])

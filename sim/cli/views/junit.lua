@@ -2,6 +2,7 @@
 local markup = require "sim.base.lua.markup"
 local remarks = require "reports.run.remarks"
 local terminal = require "sim.cli.views.terminal"
+local violations = require "reports.run.violations"
 local wording = require "reports.check.wording"
 local junit = {}
 
@@ -53,19 +54,19 @@ end
 --- Returns one line for each of `runs`, and a count of the runs out of `total` that are not listed.
 local function list_runs(runs, total, describe)
   return table.concat(terminal.map(runs, function(run)
-    return ("seed %s: %s\n  repeat: %s\n"):format(run.seed, describe(run), run["repeat"] or "-")
+    return ("seed %s: %s\n  reproduce: %s\n"):format(run.seed, describe(run), run["repeat"] or "-")
   end)) .. (total > #runs and ("and %d more\n"):format(total - #runs) or "")
 end
 
---- Returns one line for each cause of a failed run. `run.why` describes the first cause.
+--- Returns one line for each cause of a failed run, worst first, or how a run without a verdict ended.
 local function describe_failure(run)
-  local lines = {}
-  for _, cause in pairs(run.causes) do
-    lines[#lines + 1] = ("  also %s at %s: %s%s"):format(cause.property, cause.place,
-      cause.detail:sub(1, 200), cause.node == "" and "" or " (" .. cause.node .. ")")
-  end
-  lines[1] = run.why
-  return table.concat(lines, "\n")
+  local causes = {}
+  for _, cause in pairs(run.causes) do causes[#causes + 1] = cause end
+  local lines = terminal.map(violations.by_rank(causes), function(cause)
+    return ("%s %s: %s"):format(violations.title(cause), violations.circumstances({ cause }),
+      violations.sentence(cause):sub(1, 300))
+  end)
+  return lines[1] and table.concat(lines, "\n  also ") or run.why
 end
 
 local function describe_loss(run)
@@ -84,7 +85,7 @@ end
 
 local function system_out(case)
   local lines = ("%s%d runs, %d passed%s"):format(join_warnings(case, true, "warning %s\n"),
-    case.runs, case.passed, case.unreached ~= 0 and (", %s not begun"):format(case.unreached) or "")
+    case.runs, case.passed, case.unreached ~= 0 and (", %s not run"):format(case.unreached) or "")
   if case.runs > 0 then
     lines = lines .. join_warnings(case, false, "\nwarning %s")
       .. "\nrelease " .. remarks.release(case.remarks)
@@ -94,9 +95,14 @@ local function system_out(case)
     list_runs(case.losses, case.lost_runs, describe_loss))
 end
 
---- Prints a sweep, with one test case for each scenario.
+local STOPS = {
+  interrupted = "The sweep was interrupted.", broken = "The sweep stopped after an internal error.",
+}
+
+--- Prints a sweep, with one test case for each scenario. A sweep that was cut off gets a further test case with an
+--- error, so that CI cannot show it as passed.
 ---@param out terminal.Output
----@param sweep { name: string, remarks: remarks.Remarks, cases: table[] } see sweep_junit_json
+---@param sweep { name: string, remarks: remarks.Remarks, cases: table[], stop: string } see sweep_junit_json
 function junit.sweep(out, sweep)
   local suite = {
     name = sweep.name, is_root_named = true, failures = 0, errors = 0, skipped = 0, seconds = 0,
@@ -111,7 +117,7 @@ function junit.sweep(out, sweep)
     if case.passed < case.runs then
       outcome, total = failure_or_error_element(case), case.errors > 0 and "errors" or "failures"
     elseif case.runs == 0 then
-      outcome = tag('      <skipped message="none of %s runs was begun"/>\n', case.unreached)
+      outcome = tag('      <skipped message="none of its %s runs finished"/>\n', case.unreached)
       total = "skipped"
     end
     if total then suite[total] = suite[total] + 1 end
@@ -120,6 +126,12 @@ function junit.sweep(out, sweep)
         case.scenario, class_name(case.path), case.seconds)
       .. outcome .. "      <system-out>" .. text(system_out(case))
       .. "</system-out>\n    </testcase>"
+  end
+  if STOPS[sweep.stop] then
+    suite.errors = suite.errors + 1
+    table.insert(suite.cases, 1, tag('<testcase name="sweep" classname="replisim">\z
+      <error message="%s This report covers only the runs that had finished." type="%s"/>\z
+      </testcase>', STOPS[sweep.stop], sweep.stop))
   end
   print_suite(out, suite)
 end

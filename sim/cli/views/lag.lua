@@ -1,19 +1,21 @@
 -- Replication lag in the summaries of a run and of a sweep. A lag of nil is infinite.
 local format = require "sim.base.lua.format"
+local lag_sections = require "reports.run.lag_sections"
+local read_result = require "reports.run.result".read
 local terminal = require "sim.cli.views.terminal"
 local lag = {}
 
 local SCENARIOS_SHOWN = 6
 local UNUSUAL_ENDS = {
   { "missing", "red", "never arrived" },
-  { "after_story", "red", "only after the story" },
+  { "after_story", "red", "arrived only in the final checks" },
   { "superseded", "plain", "replaced before they arrived" },
   { "deleted", "plain", "deleted before they arrived" },
-  { "retired", "plain", "of nodes that were stopped for good" },
+  { "retired", "plain", "for nodes that were removed" },
 }
 local STAGES = {
-  { "down", "node down" }, { "unheard", "not heard of yet" }, { "queued", "in a queue" },
-  { "failed", "retrying" }, { "transfer", "transfer" }, { "verify", "verifying and storing" },
+  { "down", "node down" }, { "unheard", "commit propagation" }, { "queued", "queued" },
+  { "failed", "retrying" }, { "transfer", "transfer" }, { "verify", "verify and store" },
 }
 
 local function print_lag_quantiles(out, copies)
@@ -44,22 +46,7 @@ local function print_stages(out, stages)
     local share = 100 * (seconds[stage[1]] or 0) / total
     return share >= 1 and ("%s %.0f %%"):format(stage[2], share)
   end)
-  if total > 0 then out.raw("  time went to %s", table.concat(shares, ", ")) end
-end
-
---- Prints how long ready nodes served stale data.
-local function print_stale_ready_nodes(out, staleness)
-  local count, behind_count, worst = 0, 0, nil
-  for name, node in pairs(staleness) do
-    count = count + 1
-    if node.behind > 0 then
-      behind_count = behind_count + 1
-      if not worst or node.ready_max > staleness[worst].ready_max then worst = name end
-    end
-  end
-  if not worst then return end
-  out.raw("  behind       %d of %d nodes for over 1 s while ready, %s for up to %s",
-    behind_count, count, worst, format.seconds(staleness[worst].ready_max))
+  if total > 0 then out.raw("  lag stages   %s", table.concat(shares, ", ")) end
 end
 
 ---@param out terminal.Output
@@ -72,7 +59,8 @@ function lag.of_run(out, result)
   end
   print_lag_quantiles(out, result.lag_seconds)
   print_stages(out, result.stages)
-  print_stale_ready_nodes(out, result.staleness)
+  local stale = lag_sections.stale_nodes(read_result(result, {}))
+  if stale then out.line("  stale        %s", stale) end
 end
 
 --- Prints the slowest scenarios. Ties keep their order.
@@ -89,10 +77,10 @@ function lag.of_sweep(out, scenarios, has_one_seed)
   local shown, rest = terminal.head(scenarios, SCENARIOS_SHOWN)
   local width = 24
   for _, row in ipairs(shown) do width = math.max(width, math.min(#row.scenario, 60)) end
-  out.raw("  lag          of copies in the median run, and the worst copy of all%s",
-    rest > 0 and "; the latest scenarios" or "")
+  out.raw("  lag          p50 and p99 of the median run, max of all runs%s",
+    rest > 0 and "; the slowest scenarios" or "")
   for _, row in ipairs(shown) do
-    out.raw("    %-" .. width .. "s p50 %s, p99 %s, worst %s%s%s", row.scenario,
+    out.raw("    %-" .. width .. "s p50 %s, p99 %s, max %s%s%s", row.scenario,
       seconds(row.p50), seconds(row.p99), seconds(row.max),
       has_one_seed and "" or (" (seed %s)"):format(row.worst_seed),
       row.missing > 0 and ", " .. out.paint("red", row.missing .. " missing") or "")

@@ -1,14 +1,16 @@
 -- The summary of one run.
 local format = require "sim.base.lua.format"
 local lag = require "sim.cli.views.lag"
+local remarks = require "reports.run.remarks"
 local terminal = require "sim.cli.views.terminal"
 local verdict = require "sim.cli.views.verdict"
+local violations = require "reports.run.violations"
 local count, head, map = terminal.count, terminal.head, terminal.map
 local run = {}
 
 ---@alias run.Result table the members of result.json (docs/results.md), and those that summary.c adds
 
-local GROUPS_SHOWN, SAMPLES_SHOWN, CUT_OFFS_SHOWN, UNRECOVERABLE_SHOWN = 12, 3, 12, 5
+local CAUSES_SHOWN, SAMPLES_SHOWN, CUT_OFFS_SHOWN, UNRECOVERABLE_SHOWN = 5, 3, 12, 5
 
 local VERDICT_COLOURS = { pass = "green", inconclusive = "yellow" }
 
@@ -19,12 +21,12 @@ local function print_run_header(out, result)
     out.paint(VERDICT_COLOURS[result.verdict] or "red", result.verdict:upper()),
     out.paint("bold", result.scenario or ""), result.seed)
   verdict.remarks(out, result)
+  local config, params = remarks.settings(result.config), remarks.settings(result.params)
+  if config then out.line("  config       %s", config) end
   out.line("  scenario     %s", result.path)
-  if result.params_text and result.params_text ~= "{}" then
-    out.line("  parameters   %s", result.params_text)
-  end
+  if params then out.line("  parameters   %s", params) end
   if result.live then
-    out.line("  ran          live with the driver %s: %s of scenario, %s in all",
+    out.line("  ran          live with the driver %s: %s for the scenario, %s in total",
       result.live.driver, format.seconds(result.virtual_seconds),
       format.seconds(result.wall_seconds))
   else
@@ -45,10 +47,11 @@ local function print_lost_files(out, result)
     #undone > 0 and "in no manifest or " or "")
   for _, file in ipairs((head(lost.files, SAMPLES_SHOWN))) do
     out.line("    %10.3f s  %s%s", file.time_s, label_prefix(file.cluster), file.path)
-    out.line("%18s%s", "", file.reason)
+    out.line("%18s%s%s", "", file.reason, file.pod and file.pod ~= file.node
+      and (" (%s ran in pod %s)"):format(file.node, file.pod) or "")
   end
   if lost.count > SAMPLES_SHOWN then
-    out.raw("%18sand %d more: `lost` in the result (--json, --out)", "", lost.count - SAMPLES_SHOWN)
+    out.raw("%18sand %d more; --json lists them under `lost`", "", lost.count - SAMPLES_SHOWN)
   end
   if #map(result.violations, function(violation) return violation.is_loss end) == 0 then
     verdict.loss_command(out, result.arguments, (" "):rep(18))
@@ -60,7 +63,7 @@ local function print_cut_off_nodes(out, sentences)
   for _, sentence in ipairs(shown) do
     out.raw("  %s      %s", out.paint("yellow", "cut off"), terminal.escape(sentence))
   end
-  if rest > 0 then out.raw("%15sand %d more; the result (--json) has them all", "", rest) end
+  if rest > 0 then out.raw("%15sand %d more; --json lists all", "", rest) end
 end
 
 --- Prints the result's `unrecoverable` items, except the files that are already listed as lost.
@@ -75,11 +78,11 @@ local function print_unrecoverable(out, result)
     out.raw("  %s  %s", out.paint("yellow", "no recovery"), terminal.escape(text))
   end
   if rest > 0 then
-    out.raw("%15sand %d more; `unrecoverable` in the result (--json) has all", "", rest)
+    out.raw("%15sand %d more; --json lists them under `unrecoverable`", "", rest)
   end
   if #shown == 0 then return end
-  out.raw("%15sThe nodes that run cannot repair this. %s", "",
-    "By itself it fails no run; a wait for it does.")
+  out.raw("%15sThe running nodes cannot repair this. %s", "",
+    "It fails the run only if the scenario waits for the repair.")
 end
 
 --- Prints what the run exercised and checked.
@@ -104,12 +107,12 @@ local function print_coverage(out, result)
       table.concat(kinds, ", "))
   end
   if result.vacuous then
-    out.raw("  %s    c:nemesis caused no fault, or no file was fetched in the story: this run",
+    out.raw("  %s    c:nemesis caused no fault, or no file was fetched, so this run",
       out.paint("yellow", "no effect"))
     out.raw("               proves little. Give it more time or more files.")
   end
   if result.closing == "short" then
-    out.raw("  closing      short: the final checks ran once, without restarting the nodes")
+    out.raw("  final checks short: they ran once, without restarting the nodes")
   end
 end
 
@@ -125,46 +128,32 @@ local function print_comparison(out, rows)
   end
 end
 
---- Prints violations of one property at one place.
-local function print_violation_group(out, group, is_rule_shown)
-  local first = group[1]
+--- Prints the violations of one property, with one example and a count for each cause.
+local function print_property(out, causes)
+  local first, shown, rest = causes[1][1], head(causes, CAUSES_SHOWN)
   local label = first.tolerated and out.paint("yellow", "accepted") or out.paint("red", "violated")
-  out.write(("\n  %s %s"):format(label,
-    out.paint("bold", ("%s  at %s\n"):format(first.property, first.place))))
-  if first.rule and is_rule_shown then out.raw("    rule: %s", first.rule) end
+  out.raw("\n  %s %s", label, out.paint("bold", violations.title(first)))
+  if first.rule then out.raw("    rule: %s", first.rule) end
   if first.tolerated or first.is_expected then
     out.raw("    does not fail the run: %s", first.tolerated
-      and "older releases are known to break this rule" or "the scenario expects it")
+      and "this release is known to violate the property" or "the scenario expects it")
   end
-  local shown, rest = head(group, SAMPLES_SHOWN)
-  for _, violation in ipairs(shown) do
-    out.line("    %10.3f s  %s  %s", violation.time_s, violation.node, violation.detail)
+  for _, cause in ipairs(shown) do
+    out.line("    %10.3f s  %s", cause[1].time_s, violations.sentence(cause[1]))
+    out.line("%18s%s", "", violations.circumstances(cause))
   end
-  if rest > 0 then out.raw("    and %d more like these", rest) end
+  if rest > 0 then out.raw("%18sand %s; --json lists all", "", count(rest, "more cause")) end
 end
 
-local function print_violations(out, violations)
-  local groups, rest = head(terminal.group(violations, function(violation)
-    return ("%s %s %s"):format(violation.property, violation.tolerated, violation.place)
-  end), GROUPS_SHOWN)
-  local has_rule = {}
-  for _, group in ipairs(groups) do
-    print_violation_group(out, group, not has_rule[group[1].property])
-    has_rule[group[1].property] = true
-  end
-  if rest > 0 then
-    out.raw("\n  and more: `violations` in the result (--json) has all %d", #violations)
-  end
-end
-
---- Prints the `explain` and `shrink` commands for each failed property, because each may have its own cause.
+--- Prints an `explain` command for each failed property, because each may have its own cause.
 local function print_next_commands(out, result)
-  local groups = terminal.group(result.violations, function(violation)
+  local groups = terminal.group(violations.by_rank(result.violations), function(violation)
     return not violation.tolerated and violation.property
   end)
   if #groups <= 1 then return verdict.next_commands(out, result) end
-  for _, group in ipairs(groups) do
-    verdict.next_commands(out, { arguments = result.arguments, property = group[1].property })
+  for index, group in ipairs(groups) do
+    verdict.next_commands(out,
+      { arguments = result.arguments, property = group[1].property, is_further = index > 1 })
   end
 end
 
@@ -172,23 +161,23 @@ end
 ---@param result run.Result
 function run.summary(out, result)
   print_run_header(out, result)
-  lag.of_run(out, result)
   print_lost_files(out, result)
+  lag.of_run(out, result)
   print_cut_off_nodes(out, result.cut_off_sentences)
   print_unrecoverable(out, result)
   print_coverage(out, result)
   if not result.live then out.raw("  fingerprint  %s", result.fingerprint) end
   if result.live and result.live.compared then print_comparison(out, result.live.compared) end
-  print_violations(out, result.violations)
-  if result.verdict ~= "pass" then out.raw("") end
-  if result.is_repeated then out.raw("  determinism: a second run was the same, event by event") end
+  for _, causes in ipairs(violations.fold(result.violations)) do print_property(out, causes) end
+  if result.verdict ~= "pass" or result.violations[1] then out.raw("") end
+  if result.is_repeated then out.raw("  determinism: a second run had the same events") end
   if result.hashes_compared then
-    out.raw("  hashes       %d compared with their bytes, %d wrong",
+    out.raw("  hashes       %d verified against the file contents, %d wrong",
       result.hashes_compared, result.hashes_wrong)
   end
   if result.report then out.line("  report: %s/index.html", result.report) end
   out.raw("  version: %s", result.program)
-  out.line("  repeat: replisim run %s", result.arguments.text)
+  out.line("  reproduce: replisim run %s", result.arguments.text)
   if result.verdict == "fail" then print_next_commands(out, result) end
 end
 
@@ -198,11 +187,11 @@ end
 function run.quiet(out, result)
   local lost, is_loss_shown = result.lost, false
   if #result.remarks.warnings > 0 then verdict.remarks(out, { remarks = result.remarks }) end
-  for _, violation in ipairs(result.violations) do
-    if not violation.tolerated then
-      out.line("%s at %.3f s: %s%s%s: %s", violation.property, violation.time_s, violation.node,
-        violation.node == "" and "" or " ", violation.place, violation.detail)
-      is_loss_shown = is_loss_shown or violation.is_loss
+  for _, causes in ipairs(violations.fold(result.violations)) do
+    for _, cause in ipairs(causes[1][1].tolerated and {} or causes) do
+      out.line("%s at %.3f s: %s (%s)", violations.title(cause[1]), cause[1].time_s,
+        violations.sentence(cause[1]), violations.circumstances(cause))
+      is_loss_shown = is_loss_shown or cause[1].is_loss
     end
   end
   if lost.count > 0 and not is_loss_shown then
@@ -210,7 +199,7 @@ function run.quiet(out, result)
       lost.files[1].path, lost.files[1].reason)
   end
   if result.verdict == "fail" or lost.count > 0 then
-    out.line("repeat: replisim run %s", result.arguments.text)
+    out.line("reproduce: replisim run %s", result.arguments.text)
   end
 end
 

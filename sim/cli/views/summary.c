@@ -69,7 +69,6 @@ void cli_summary_print(const struct sim_result *result, const struct cli_summary
         {"cut_off_sentences", cut_off_sentences(result)},
         {"random_faults", random_faults(result)},
         {"path", json_string_nocheck(summary->path)},
-        {"params_text", json_string_nocheck(result->params_json)},
         {"report", json_string_nocheck(summary->report)},
         {"is_repeated", json_boolean(summary->is_repeated)},
         {"hashes_compared", hashes->is_on ? sim_json_count(hashes->compared_count) : NULL},

@@ -5,6 +5,7 @@ local format = require "sim.base.lua.format"
 local lag = require "sim.cli.views.lag"
 local terminal = require "sim.cli.views.terminal"
 local verdict = require "sim.cli.views.verdict"
+local violations = require "reports.run.violations"
 local count, head, map = terminal.count, terminal.head, terminal.map
 local view = {}
 
@@ -15,15 +16,15 @@ local GROUPS_SHOWN, ROWS_SHOWN, NAMES_SHOWN = 20, 12, 6
 local EXIT_PASS, EXIT_FAIL, EXIT_WRONG = 0, 1, 2
 local ENDS = {
   pass = "passed", fail = "failed", error = "had an error in the scenario",
-  broken = "ended with an error of replisim", crash = "crashed", timeout = "took too long",
+  broken = "ended with an internal error", crash = "crashed", timeout = "timed out",
   inconclusive = "were inconclusive",
   memory = "ran out of memory", sanitizer = "were stopped by a sanitizer",
   lost = "ended without a result",
 }
 local STOPS = {
-  budget = ": the time budget was over", interrupted = ": the sweep was interrupted",
+  budget = ": the time budget ran out", interrupted = ": the sweep was interrupted",
   ["fail-fast"] = ": --fail-fast stopped at the first failure",
-  broken = ": the sweep could not go on",
+  broken = ": the sweep could not continue",
 }
 
 --- Returns the verdict in its colour. An interrupted sweep without a failure has neither passed nor failed.
@@ -45,7 +46,7 @@ local function print_sweep_header(out, sweep)
   local first, last = table.unpack(sweep.seeds)
   local seeds = first == last and "seed " .. first or ("seeds %s..%s"):format(first, last)
   if sweep.is_seed_alone and not sweep.each_step and first ~= 0 and first ~= 1 then
-    seeds = ("%s alone (for seeds 1 to %s: --seeds 1..%s)"):format(seeds, first, first)
+    seeds = ("%s only (for seeds 1 to %s: --seeds 1..%s)"):format(seeds, first, first)
   end
   out.raw("%s  %s, %s%s", coloured_verdict(out, sweep), count(sweep.scenarios, "scenario"), seeds,
     sweep.shard[2] > 1 and (", shard %d/%d"):format(table.unpack(sweep.shard)) or "")
@@ -54,7 +55,7 @@ end
 local function print_runs(out, sweep)
   if sweep.runs == 0 then
     return out.raw("  runs         %s", #sweep.not_reached > 0
-      and "none has ended: give the sweep more time" or "none: there are fewer runs than shards")
+      and "none has finished: give the sweep more time" or "none: there are fewer runs than shards")
   end
   local ends, passed = {}, sweep.ends.pass
   for name, runs in pairs(sweep.ends) do
@@ -67,18 +68,18 @@ local function print_runs(out, sweep)
   end
   if sweep.vacuous > 0 then
     out.raw("  untested     %s with random faults: %s", count(sweep.vacuous, "run"),
-      "none struck, or no file was replicated meanwhile")
+      "no fault occurred, or no file was replicated")
   end
 end
 
 local function print_times(out, sweep)
-  local found, text = sweep.runs - sweep.ran, ", in which no run ended"
+  local found, text = sweep.runs - sweep.ran, ", in which no run finished"
   if sweep.ran > 0 then
-    text = (" with %s, %.3g runs a second"):format(count(sweep.jobs, "worker"),
+    text = (" with %s, %.3g runs per second"):format(count(sweep.jobs, "worker"),
       sweep.runs_per_second)
   end
   out.raw("  took         %s%s%s", format.seconds(sweep.wall_seconds), text,
-    found == 0 and "" or "; " .. count(found, "run was", "runs were") .. " in the database before")
+    found == 0 and "" or "; " .. count(found, "run was", "runs were") .. " already in the database")
 end
 
 --- Returns at most `limit` names, escaped, and "and 3 more" followed by `noun` for the others.
@@ -90,18 +91,30 @@ end
 
 --- Prints the failures that have one cause.
 local function print_failure_group(out, group)
-  local label, detail = out.paint("red", group["end"]), group.detail:match("[^\n]*")
   local runs = ("    %s of %s"):format(count(group.runs, "run"),
     list_names(group.scenarios[1] and group.scenarios or { group.scenario }, ROWS_SHOWN, ""))
+  local example = violations.sentence(group):match("[^\n]*")
   if group.property == "" then
-    out.raw("\n  %s %s\n%s", label, terminal.escape(detail), runs)
+    out.raw("\n  %s %s\n%s", out.paint("red", group["end"]), terminal.escape(example), runs)
   else
-    out.raw("\n  %s %s at %s", label, out.paint("bold", group.property), group.place)
-    out.raw("%s, such as this:", runs)
-    out.line("    %s%s%s", group.node, group.node == "" and "" or ": ", detail)
+    out.raw("\n  %s %s at %s", out.paint("red", "violated"),
+      out.paint("bold", violations.title(group)), group.place)
+    out.raw("%s, for example%s:", runs, group.final_checks and " in the final checks" or "")
+    out.line("    %s", example)
   end
-  out.line("    repeat: %s", group["repeat"])
+  out.line("    reproduce: %s", group["repeat"])
   if group["end"] == "fail" then verdict.next_commands(out, group, "    ") end
+end
+
+--- Returns the causes of failures: crashes and other internal errors, then violations by rank, then scenario errors.
+---@param sweep sweep.Summary
+---@return table[]
+function view.groups_by_rank(sweep)
+  local sorted = {}
+  for _, groups in ipairs(terminal.group(sweep.groups, function(group) return group["end"] end)) do
+    table.move(violations.by_rank(groups), 1, #groups, #sorted + 1, sorted)
+  end
+  return sorted
 end
 
 local function print_losses(out, sweep)
@@ -118,7 +131,7 @@ local function print_losses(out, sweep)
     out.line("      %s", loss.example)
     verdict.loss_command(out, loss.arguments, "      ")
   end
-  if rest > 0 then out.raw("    and in %d more scenarios; --json and --db have all", rest) end
+  if rest > 0 then out.raw("    and in %d more scenarios; --json and --db list all", rest) end
 end
 
 local function seeds_of(range)
@@ -130,7 +143,7 @@ end
 --- come first.
 local function print_not_reached(out, sweep)
   if #sweep.not_reached == 0 then return end
-  out.raw("\n  %s%s", out.paint("yellow", "not reached"), STOPS[sweep.stop] or "")
+  out.raw("\n  %s%s", out.paint("yellow", "not run"), STOPS[sweep.stop] or "")
   local groups, rows = terminal.group(sweep.not_reached, seeds_of), 0
   for _, has_run in ipairs { false, true } do
     for _, ranges in ipairs(groups) do
@@ -146,7 +159,7 @@ end
 
 local function print_unseen_states(out, states)
   local shown, rest = head(states, ROWS_SHOWN)
-  if #shown > 0 then out.raw("\n  never the case in any run (c:sometimes):") end
+  if #shown > 0 then out.raw("\n  conditions that no run met (c:sometimes):") end
   for _, state in ipairs(shown) do out.line("    %-24s %s", state.scenario, state.name) end
   if rest > 0 then out.raw("    and %d more; --json lists all", rest) end
 end
@@ -156,7 +169,7 @@ end
 ---@param group_limit? integer how many causes of failures are printed
 function view.summary(out, sweep, group_limit)
   if sweep.exit_code == EXIT_FAIL and sweep.ends.fail == 0 then
-    sweep.reason = "The runs reached some checks, faults or states too seldom (--reach)."
+    sweep.reason = "The runs reached some checks, faults or states too rarely (--reach)."
   end
   if not sweep.is_quiet then print_sweep_header(out, sweep) end
   if not sweep.is_quiet or sweep.reason or #sweep.warnings > 0 then verdict.remarks(out, sweep) end
@@ -167,10 +180,10 @@ function view.summary(out, sweep, group_limit)
     if sweep.is_explored then coverage.explored(out, sweep) end
   end
   if sweep.is_reach_listed then coverage.reach(out, sweep) end
-  local groups, rest = head(sweep.groups, group_limit or GROUPS_SHOWN)
-  for _, group in ipairs(groups) do print_failure_group(out, group) end
-  if rest > 0 then out.raw("\n  and %d more causes; --json, --junit and --db have all", rest) end
   print_losses(out, sweep)
+  local groups, rest = head(view.groups_by_rank(sweep), group_limit or GROUPS_SHOWN)
+  for _, group in ipairs(groups) do print_failure_group(out, group) end
+  if rest > 0 then out.raw("\n  and %d more causes; --json, --junit and --db list all", rest) end
   -- Neither of these two kinds of sweep works through a list of seeds.
   if not (sweep.is_explored or sweep.each_step) then print_not_reached(out, sweep) end
   if not sweep.is_quiet then print_unseen_states(out, sweep.never_reached_states) end

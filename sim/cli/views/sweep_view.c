@@ -103,11 +103,15 @@ void cli_progress_show(struct cli_progress *progress, const struct sweep_state *
 
 /* ---- The summary --------------------------------------------------------------------------------------- */
 
-static const char *const stop_names[] = {
-    [SWEEP_STOP_COMPLETE] = "complete",   [SWEEP_STOP_BUDGET] = "budget",
-    [SWEEP_STOP_FAIL_FAST] = "fail-fast", [SWEEP_STOP_INTERRUPTED] = "interrupted",
-    [SWEEP_STOP_BROKEN] = "broken",
-};
+const char *cli_sweep_stop_name(enum sweep_stop stop)
+{
+    static const char *const names[] = {
+        [SWEEP_STOP_COMPLETE] = "complete",   [SWEEP_STOP_BUDGET] = "budget",
+        [SWEEP_STOP_FAIL_FAST] = "fail-fast", [SWEEP_STOP_INTERRUPTED] = "interrupted",
+        [SWEEP_STOP_BROKEN] = "broken",
+    };
+    return names[stop];
+}
 
 json_t *cli_sweep_json(const struct sweep_summary *summary, const struct sweep_driven *driven,
                        uint32_t jobs, int code)
@@ -115,7 +119,7 @@ json_t *cli_sweep_json(const struct sweep_summary *summary, const struct sweep_d
     const struct sweep_state *state = &driven->state;
     const struct sim_json_member members[] = {
         {"exit_code", json_integer(code)},
-        {"stop", json_string(stop_names[driven->stop])},
+        {"stop", json_string(cli_sweep_stop_name(driven->stop))},
         {"jobs", json_integer(jobs)},
         {"ran", sim_json_count(state->ran)},
         {"wall_seconds", json_real(state->elapsed_s)},

@@ -26,6 +26,7 @@ struct cli_sweep_words {
     bool is_explored;     /* --explore */
     int verdict;          /* an exit code */
 };
+const char *cli_sweep_stop_name(enum sweep_stop stop);
 /* Returns the last line of --json; `code` is the exit code. The caller releases it. */
 json_t *cli_sweep_json(const struct sweep_summary *summary, const struct sweep_driven *driven,
                        uint32_t jobs, int code);

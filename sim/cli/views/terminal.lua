@@ -1,6 +1,7 @@
 -- Runs a view, and holds what all views need. A view is a function(out, document) that prints through `out`.
 local native = ...
-local terminal = {}
+local list = require "sim.base.lua.list"
+local terminal = { map = list.map, head = list.head, group = list.group }
 
 local COLOURS = {
   plain = "\27[0m", bold = "\27[1m", dim = "\27[2m",
@@ -59,43 +60,6 @@ function terminal.wrap(label, text, column)
   local indent = "\n" .. (" "):rep(column)
   local gap = label ~= "" and #label >= column and indent or (" "):rep(column - #label)
   return label .. gap .. table.concat(lines, indent)
-end
-
---- Returns the results of `convert` that are not nil or false.
----@param list any[]
----@param convert fun(item: any, index: integer): any
----@return any[]
-function terminal.map(list, convert)
-  local results = {}
-  for index, item in ipairs(list) do results[#results + 1] = convert(item, index) or nil end
-  return results
-end
-
---- Returns at most `limit` leading items of a list, and the number of the remaining ones.
----@generic T
----@param list T[]
----@param limit integer
----@return T[], integer
-function terminal.head(list, limit)
-  return table.move(list, 1, math.min(#list, limit), 1, {}), math.max(#list - limit, 0)
-end
-
---- Groups the items of a list by key, in order of first appearance. An item without a key is skipped.
----@generic T
----@param list T[]
----@param key_of fun(item: T): any
----@return T[][]
-function terminal.group(list, key_of)
-  local groups, by_key = {}, {}
-  for _, item in ipairs(list) do
-    local key = key_of(item)
-    if key and not by_key[key] then
-      by_key[key] = {}
-      groups[#groups + 1] = by_key[key]
-    end
-    if key then table.insert(by_key[key], item) end
-  end
-  return groups
 end
 
 return terminal

@@ -236,7 +236,8 @@ local function add_violations(result, seed, violations)
     local property = violation.property
     if violation.tolerated and not is_counted[property] then
       violations[property] = violations[property]
-        or { property = property, runs = 0, seed = seed, detail = violation.detail }
+        or { property = property, rank = violation.rank, runs = 0, seed = seed,
+          detail = violation.detail }
       violations[property].runs, is_counted[property] = violations[property].runs + 1, true
     end
   end

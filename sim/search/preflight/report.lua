@@ -2,6 +2,7 @@
 local native = ...
 local format = require "sim.base.lua.format"
 local kustomize = require "sim.search.preflight.kustomize"
+local map = require("sim.base.lua.list").map
 
 local report = {}
 
@@ -15,12 +16,6 @@ report.VERSION = 1
 ---@field arguments string the command line after "replisim check", quoted for a shell
 ---@field folder? string the directory that has OPERATION.lua and the patches: --out, or else a temporary one
 ---@field is_verbose? boolean
-
-local function map(list, convert)
-  local results = {}
-  for index, item in ipairs(list) do results[index] = convert(item) end
-  return results
-end
 
 --- Copies the named members of `source` into `target`. Only members that are named reach any output.
 local function pick(source, names, target)
@@ -92,7 +87,7 @@ local function describe_operation(source, outcome)
         { is_accepted = symptom.is_accepted or false })
     end),
     violations = map(outcome.violations, function(violation)
-      return pick(violation, "property runs detail",
+      return pick(violation, "property runs detail rank",
         { reproduce = run_command(source, outcome.name, violation.seed) })
     end),
   })

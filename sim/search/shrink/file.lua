@@ -57,7 +57,7 @@ function file.text(small)
     format_comment_line("shrunk from: replisim run %s", small.arguments.text),
     format_comment_line("faults left: %d of %d%s", small.kept_count, small.fault_count,
       small.is_cut_short and caveat or ""),
-    format_comment_line("repeat: replisim run %s", small.own_arguments.text),
+    format_comment_line("reproduce: replisim run %s", small.own_arguments.text),
     restore_warn_calls(small),
   }
 end

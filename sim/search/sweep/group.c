@@ -232,6 +232,8 @@ static void count_run(struct sweep_groups *groups, struct row *row, const struct
         group->node = keep(groups, cause->node);
         group->detail = keep(groups, cause->detail);
         group->time_s = cause->time_s;
+        group->pod = keep(groups, cause->pod);
+        group->is_in_final_checks = cause->is_in_final_checks;
     }
 }
 
@@ -252,8 +254,8 @@ void sweep_groups_add(struct sweep_groups *groups, const struct sweep_run *run)
         char kind[SWEEP_CAUSE_BYTES];
         const char *error = sim_json_get_text(run->result, "error");
         sweep_error_kind(error, kind);
-        cause =
-            (struct sweep_violation){.property = "", .place = kind, .node = "", .detail = error};
+        cause = (struct sweep_violation){
+            .property = "", .place = kind, .node = "", .detail = error, .pod = ""};
         count_run(groups, find_row(groups, run, &cause, false), run, &cause, true);
     }
 }

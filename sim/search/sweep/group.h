@@ -30,6 +30,8 @@ struct sweep_group {
     const char *node;   /* "" where there is none */
     const char *detail; /* of the violation, or the error as it was */
     double time_s;      /* virtual */
+    const char *pod;    /* "" where there is none */
+    bool is_in_final_checks;
 };
 
 struct sweep_groups;

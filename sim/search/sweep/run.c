@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/base/json_value.h"
+#include "sim/result/expect.h"
 #include "sim/base/memory.h"
 
 struct end_row {
@@ -52,12 +53,14 @@ bool sweep_run_violation(const struct sweep_run *run, size_t *at, struct sweep_v
         if (!json_is_object(row) || json_is_true(json_object_get(row, "tolerated"))) {
             continue;
         }
-        *out =
-            (struct sweep_violation){.property = sim_json_get_text(row, "property"),
-                                     .place = sim_json_get_text(row, "place"),
-                                     .node = sim_json_get_text(row, "node"),
-                                     .detail = sim_json_get_text(row, "detail"),
-                                     .time_s = json_number_value(json_object_get(row, "time_s"))};
+        *out = (struct sweep_violation){.property = sim_json_get_text(row, "property"),
+                                        .place = sim_json_get_text(row, "place"),
+                                        .node = sim_json_get_text(row, "node"),
+                                        .detail = sim_json_get_text(row, "detail"),
+                                        .time_s = json_number_value(json_object_get(row, "time_s")),
+                                        .pod = sim_json_get_text(row, "pod"),
+                                        .is_in_final_checks =
+                                            json_is_true(json_object_get(row, "final_checks"))};
         return true;
     }
     return false;
@@ -92,7 +95,13 @@ static const char *fault_at_of(const struct sweep_run *run)
 void sweep_reason_add(struct sweep_reason *reason, const struct sweep_run *run)
 {
     const json_t *lost = json_object_get(json_object_get(run->result, "lost"), "count");
-    int rank = 2 * sweep_end_gravity(run->end) + (json_number_value(lost) > 0);
+    int cost = json_number_value(lost) > 0 ? SIM_RANK_COUNT + 1 : 0;
+    struct sweep_violation next;
+    for (size_t at = 0; run->end == SWEEP_END_FAIL && sweep_run_violation(run, &at, &next);) {
+        const int own = (int)(SIM_RANK_COUNT - sim_violation_rank(next.property, next.place));
+        cost = own > cost ? own : cost;
+    }
+    int rank = (SIM_RANK_COUNT + 2) * sweep_end_gravity(run->end) + cost;
     const char *text = rank > reason->rank ? reason_of(run) : "";
     if (text[0] != '\0') {
         size_t length = strcspn(text, "\n");

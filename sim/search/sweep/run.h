@@ -63,6 +63,8 @@ struct sweep_run {
 struct sweep_violation {
     const char *property, *place, *node, *detail;
     double time_s;
+    const char *pod; /* "" if the node has none */
+    bool is_in_final_checks;
 };
 bool sweep_run_violation(const struct sweep_run *run, size_t *at, struct sweep_violation *out);
 

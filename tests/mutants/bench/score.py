@@ -64,7 +64,7 @@ def next_steps(row: Row, patch: str, counts: dict[str, int]) -> list[str]:
         return [f"next: sh tests/mutants/run.sh --no-unit {patch}"]
     program = f"$(sh tests/mutants/run.sh {'--build --sanitize' if row.stage == 'sanitized' else '--build'} {patch})"
     case = f"scenarios/{row.run}.lua --seed {row.seed}"
-    return [f"repeat: {program} run {case}", f"explain: {program} explain {case}"]
+    return [f"reproduce: {program} run {case}", f"explain: {program} explain {case}"]
 
 
 def sums(rows: list[Row], has_unit_tests: bool) -> str:

@@ -238,7 +238,7 @@ static char *write_valid(struct sweep_junit *junit)
     return text;
 }
 
-/* A sweep with each kind of case: held, failed, without a verdict, not begun. */
+/* A sweep with each kind of case: held, failed, without a verdict, not run. */
 TEST(junit_tells_each_scenario)
 {
     struct sweep_junit *junit = sweep_junit_new("sweep");
@@ -255,15 +255,15 @@ TEST(junit_tells_each_scenario)
     static const char *const parts[] = {
         "<testsuites name=\"sweep\" tests=\"4\" failures=\"1\" errors=\"1\" time=\"0.875\">",
         "<testcase name=\"held\" classname=\"scenarios.held\" time=\"0.250\">\n"
-        "      <system-out>2 runs, 2 passed, 3 not begun\nrelease not recorded</system-out>",
+        "      <system-out>2 runs, 2 passed, 3 not run\nrelease not recorded</system-out>",
         "<failure message=\"lacks a file (mixed, seed 1); 2 of 3 runs failed\" "
         "type=\"query-complete\">seed 1: "
-        "query-complete at reader/walk-done/pull-failed: lacks a file (reader-2)\n"
-        "  repeat: replisim run scenarios/mixed.lua --seed 1\nseed 18446744073709551615: ",
+        "query-complete (wrong results) at reader/walk-done/pull-failed: reader-2: lacks a file\n"
+        "  reproduce: replisim run scenarios/mixed.lua --seed 1\nseed 18446744073709551615: ",
         "--seed 18446744073709551615\n</failure>",
         "(worse, seed 2); 2 of 2 runs failed, 1 of them without a verdict\" type=\"crash\">",
-        "repeat: replisim run scenarios/worse.lua --seed 2",
-        "<skipped message=\"none of 5 runs was begun\"/>",
+        "reproduce: replisim run scenarios/worse.lua --seed 2",
+        "<skipped message=\"none of its 5 runs finished\"/>",
         "skipped=\"1\"",
     };
     for (int i = 0; i < ROWS(parts); i++) {
@@ -283,8 +283,8 @@ TEST(junit_tells_a_scenario_once)
     sweep_junit_unreached(junit, "scenarios/b.lua", "b", 4);
     char *text = write_valid(junit);
     ck_assert_msg(strstr(text, " tests=\"2\" failures=\"1\"") != NULL, "%s", text);
-    ck_assert_ptr_nonnull(strstr(text, "2 runs, 2 passed, 3 not begun"));
-    ck_assert_ptr_nonnull(strstr(text, "1 runs, 0 passed, 4 not begun"));
+    ck_assert_ptr_nonnull(strstr(text, "2 runs, 2 passed, 3 not run"));
+    ck_assert_ptr_nonnull(strstr(text, "1 runs, 0 passed, 4 not run"));
     free(text);
 }
 

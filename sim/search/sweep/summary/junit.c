@@ -6,6 +6,7 @@
 #include "sim/base/builder.h"
 #include "sim/base/json_value.h"
 #include "sim/base/memory.h"
+#include "sim/result/expect.h"
 #include "sim/search/sweep/group.h"
 #include "sim/search/sweep/summary/loss.h"
 
@@ -82,12 +83,15 @@ static json_t *causes_of(const struct sweep_run *run)
            sweep_run_violation(run, &cursor, &next)) {
         char kind[SWEEP_CAUSE_BYTES];
         sweep_judgement_kind(run->result, next.place, next.detail, kind);
+        const char *rank = sim_rank_name(sim_violation_rank(next.property, next.place));
         char *key = sim_format("%s\n%s\n%s", next.property, next.place, kind);
         if (json_object_get(causes, key) == NULL) {
-            json_object_set_new_nocheck(causes, key,
-                                        json_pack("{ss ss ss so}", "property", next.property,
-                                                  "place", next.place, "node", next.node, "detail",
-                                                  json_string_nocheck(next.detail)));
+            json_object_set_new_nocheck(
+                causes, key,
+                json_pack("{ss ss ss so ss ss? sb}", "property", next.property, "place", next.place,
+                          "node", next.node, "detail", json_string_nocheck(next.detail), "rank",
+                          rank, "pod", next.pod[0] != '\0' ? next.pod : NULL, "final_checks",
+                          next.is_in_final_checks));
         }
         free(key);
     }

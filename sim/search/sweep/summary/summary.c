@@ -5,6 +5,7 @@
 
 #include "sim/base/json_value.h"
 #include "sim/base/memory.h"
+#include "sim/result/expect.h"
 #include "sim/result/failure_message.h"
 
 struct build {
@@ -172,14 +173,17 @@ static json_t *make_group(const struct sweep_group *group)
     for (size_t i = 0; i < group->scenario_count; i++) {
         json_array_append_new(scenarios, sim_json_text(group->scenarios[i]));
     }
-    return json_pack("{ss ss so so so so so so so so ss ss ss sf}", "end",
+    const char *rank = sim_rank_name(sim_violation_rank(group->property, group->place));
+    return json_pack("{ss ss so so so so so so so so ss ss ss sf ss? sb ss?}", "end",
                      sweep_end_name(group->end), "property", group->property, "place",
                      sim_json_text(group->place), "message", sim_json_text(group->message), "runs",
                      sim_json_count(group->run_count), "first", sim_json_count(group->first_count),
                      "scenarios", scenarios, "path", sim_json_text(group->path), "scenario",
                      sim_json_text(group->scenario), "seed", sim_json_seed(group->seed), "repeat",
                      group->repeat, "node", group->node, "detail", group->detail, "time_s",
-                     group->time_s);
+                     group->time_s, "rank", group->property[0] != '\0' ? rank : NULL,
+                     "final_checks", group->is_in_final_checks, "pod",
+                     group->pod[0] != '\0' ? group->pod : NULL);
 }
 
 static json_t *make_groups(const struct sweep_summary *summary)

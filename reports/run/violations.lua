@@ -1,0 +1,85 @@
+-- Orders and folds violations in the same way for all summaries and pages. Older results have no `rank`, `pod` or
+-- `final_checks`, and their violations keep the order of time.
+local list = require "sim.base.lua.list"
+
+local violations = {}
+
+-- The names and the order are those of enum sim_rank.
+local RANKS = { ["data lost"] = 1, ["wrong results"] = 2, unavailable = 3, security = 4 }
+local NODES_NAMED = 4
+
+--- Returns a copy of a list in which the items that fail a run come first, and within them the worst rank. The sort is
+--- stable.
+---@generic T: { rank: string?, tolerated: boolean?, is_expected: boolean? }
+---@param items T[]
+---@return T[]
+function violations.by_rank(items)
+  local sorted, keys = {}, {}
+  for index, item in ipairs(items) do
+    local rank = (RANKS[item.rank] or 5) + ((item.tolerated or item.is_expected) and 5 or 0)
+    sorted[index], keys[item] = item, rank * #items + index
+  end
+  table.sort(sorted, function(left, right) return keys[left] < keys[right] end)
+  return sorted
+end
+
+--- Returns "last-copy (data lost)". The rank of a scenario's own check is a guess, so it is not shown.
+---@param item { property: string, rank: string? }
+---@return string
+function violations.title(item)
+  local is_guess = item.property == "scenario-check" and item.rank == "wrong results"
+  return item.property .. (item.rank and not is_guess and " (" .. item.rank .. ")" or "")
+end
+
+--- Returns "arc-0 (writer-1)" for a node in a pod of another name, and else the node.
+---@param node string
+---@param pod string?
+---@return string
+function violations.subject(node, pod)
+  return pod and pod ~= node and ("%s (%s)"):format(pod, node) or node
+end
+
+--- Returns the detail of a violation after the pod or node that it concerns.
+---@param item { node: string, pod: string?, detail: string }
+---@return string
+function violations.sentence(item)
+  return (item.node == "" and "" or violations.subject(item.node, item.pod) .. ": ") .. item.detail
+end
+
+--- Returns "3 violations on a, b, c; in the final checks; at PLACE" for the violations of one cause.
+---@param cause table[]
+---@return string
+function violations.circumstances(cause)
+  local names, is_named, late_count, parts = {}, { [""] = true }, 0, {}
+  for _, item in ipairs(cause) do
+    local name = item.pod or item.node
+    if not is_named[name] then names[#names + 1], is_named[name] = name, true end
+    late_count = late_count + (item.final_checks and 1 or 0)
+  end
+  if #names > NODES_NAMED then names = { #names .. " nodes" } end
+  if #cause > 1 then
+    parts[1] = #cause .. " violations" .. (names[1] and " on " .. table.concat(names, ", ") or "")
+  end
+  if late_count > 0 then
+    parts[#parts + 1] = (late_count < #cause and late_count .. " " or "") .. "in the final checks"
+  end
+  parts[#parts + 1] = "at " .. cause[1].place
+  return table.concat(parts, "; ")
+end
+
+--- All checks of a scenario share one place, so their line and their message without numbers tell them apart.
+local function cause_of(item)
+  if item.place ~= "story/check" then return item.place end
+  return (item.detail:match("^.-:%d+: ") or "") .. item.detail:gsub("%d+", "")
+end
+
+--- Folds a run's violations into a list for each property, worst first. Each holds a list of violations for each cause.
+---@param all table[]
+---@return table[][][]
+function violations.fold(all)
+  local properties = list.group(violations.by_rank(all),
+    function(item) return violations.title(item) .. tostring(item.tolerated) end)
+  return list.map(properties, function(items) return list.group(items, cause_of) end)
+end
+
+return violations

@@ -1,0 +1,41 @@
+-- Functions on sequences.
+local list = {}
+
+--- Returns the results of `convert` that are not nil or false.
+---@param items any[]
+---@param convert fun(item: any, index: integer): any
+---@return any[]
+function list.map(items, convert)
+  local results = {}
+  for index, item in ipairs(items) do results[#results + 1] = convert(item, index) or nil end
+  return results
+end
+
+--- Returns at most `limit` leading items of a list, and the number of the remaining ones.
+---@generic T
+---@param items T[]
+---@param limit integer
+---@return T[], integer
+function list.head(items, limit)
+  return table.move(items, 1, math.min(#items, limit), 1, {}), math.max(#items - limit, 0)
+end
+
+--- Groups the items of a list by key, in order of first appearance. An item without a key is skipped.
+---@generic T
+---@param items T[]
+---@param key_of fun(item: T): any
+---@return T[][]
+function list.group(items, key_of)
+  local groups, by_key = {}, {}
+  for _, item in ipairs(items) do
+    local key = key_of(item)
+    if key and not by_key[key] then
+      by_key[key] = {}
+      groups[#groups + 1] = by_key[key]
+    end
+    if key then table.insert(by_key[key], item) end
+  end
+  return groups
+end
+
+return list
