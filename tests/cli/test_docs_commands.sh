@@ -1,13 +1,13 @@
 #!/bin/sh
 # The commands of the README, the tutorial and the how-to pages work as typed, and print what the pages show.
 # usage: test_docs_commands.sh PROGRAM SOURCES BUILD [all]
-# Without "all", commands that take more than a few seconds are skipped.
+# Without "all", commands that take much CPU time, or need an idle host, are skipped.
 set -eu
 # shellcheck source=tests/cli/lib.sh
 . "$2/tests/cli/lib.sh"
 # shellcheck source=tests/cli/lib_page.sh
 . "$2/tests/cli/lib_page.sh"
-slow='replisim (check -.*--data|fuzz|calibrate|shrink)|machine\.toml|--each-step'
+slow='replisim (check -.*--data|fuzz|calibrate|shrink)|machine\.toml|--each-step|lag\.db|jump_back|nemesis'
 [ "${4:-}" != all ] || slow=
 
 # enter NAME: changes to an empty folder. Its quick start skips the build, and runs the rest of the real script.
@@ -43,7 +43,7 @@ done
 
 # ---- The pages ----
 enter readme
-run_page "$sources/README.md" 3 "tests/run.sh${slow:+|$slow}"
+run_page "$sources/README.md" 2 "tests/run.sh${slow:+|$slow}"
 [ "$(command -v replisim)" = "$PWD/build/release/sim/cli/replisim" ] || fail "the README does not set PATH"
 sh sim/quickstart.sh | grep -qF "export PATH=\"$PWD/build/release/sim/cli:" || fail "the quick start does not show PATH"
 
@@ -62,11 +62,17 @@ if [ -z "$slow" ]; then
     KUBECONFIG=/dev/null # kubectl only reads files here.
     export KUBECONFIG
     run_page "$sources/docs/check.md" 7
+
+    enter live
+    run_page "$sources/docs/live.md" 2
+
+    enter fuzzing
+    run_page "$sources/docs/fuzzing.md" 6
 fi
 
 enter running
 mock kubectl '[ "$*" = "create configmap replisim-scenarios --from-file=my-scenarios" ]'
-run_page "$sources/docs/running.md" 14 "$slow"
+run_page "$sources/docs/running.md" 12 "$slow"
 
 enter kubernetes
 mock kubectl "cat '$sources/tests/data/kubernetes/rolling_update.'\${2%,*}.json"
