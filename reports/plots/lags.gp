@@ -19,10 +19,12 @@ set key bottom right
 if (rows > 0) {
     set key at screen x(is_narrow ? font : 4.5 * font), y(height - 0.2 * font) left bottom vertical Left reverse maxrows rows
     plot for [i = 1:|names|] $lags index i-1 using 1:3 with steps linewidth 2 dashtype dash[i] linecolor rgb shade[i] title short(names[i], 38)
-} else if (seeds > 1) {
+}
+if (rows == 0 && seeds > 1) {
     plot $lags using 1:2:4 with filledcurves fillstyle solid 0.25 noborder linecolor rgb shade[1] title (seeds < 20 ? 'all runs' : '90 % of all runs'), \
          $lags using 1:3 with steps linewidth 2.5 linecolor rgb shade[1] title 'median run'
-} else {
+}
+if (rows == 0 && seeds <= 1) {
     plot $lags using 1:3 with steps linewidth 2.5 linecolor rgb shade[1] title 'the run'
 }
 unset label
