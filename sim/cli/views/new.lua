@@ -26,7 +26,7 @@ return {
     c:settle("1m")
 
     -- Inject a fault: replace a pod by one with an empty volume.
-    local reader = c:node("reader-1"):replace{ volume = "lost" }
+    local reader = c:node("reader-1"):replace{ identity = "stable", volume = "lost" }
     c:wait(function() return reader:ready() end, "5m", "the new reader never became ready")
 
     -- Every run checks all of `replisim list properties`. Add your own conditions with c:check.
