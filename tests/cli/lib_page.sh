@@ -6,7 +6,8 @@
 #               exit with 1 if one of these lines begins with FAIL, and otherwise with 0.
 #   ```lua      A block that begins with "-- NAME.lua" is saved as that file.
 #
-# A command that ends in "&" must start a node. The next command runs when that node is ready.
+# No command may print a warning or a hint. One that ends in "&" must start a node, and the next command runs when that
+# node is ready.
 # shellcheck disable=SC2154 # $program and $scratch come from lib.sh
 
 unset GITHUB_ACTIONS GITHUB_STEP_SUMMARY JOB_COMPLETION_INDEX REPLISIM_SHARDS
@@ -77,6 +78,7 @@ run_step()
         await_ready "$1.out" || code=1
     fi
     [ "$code" -eq "$(grep -c -m 1 '^FAIL' "$1.shown")" ] || fail "$page: $(cat "$1.sh"): exit code $code: $(cat "$1.out")"
+    ! grep -Eq '^(warning|hint):' "$1.out" || fail "$page: $(cat "$1.sh") warns: $(cat "$1.out")"
     missing=$(first_unprinted "$1.shown" "$1.out")
     [ -z "$missing" ] || fail "$page: $(cat "$1.sh") does not print '$missing': $(cat "$1.out")"
 }

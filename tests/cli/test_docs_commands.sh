@@ -25,6 +25,7 @@ enter planted
 cat >page.md <<'END'
 ```sh
 false
+echo warning: x
 ```
 ```console
 $ printf 'one\ntwo three\n'
@@ -36,8 +37,8 @@ $ echo FAIL
 FAIL
 ```
 END
-(run_page page.md 5) >found.txt
-for text in 'false: exit code 1' "print 'two ... four'" "print 'one'" 'echo FAIL: exit code 0' 'only 4 commands'; do
+(run_page page.md 6) >found.txt
+for text in 'false: exit code 1' 'x warns' "print 'two ... four'" "print 'one'" 'echo FAIL: exit code 0' 'only 5 commands'; do
     grep -qF "$text" found.txt || fail "the runner does not report \"$text\": $(cat found.txt)"
 done
 
