@@ -51,7 +51,7 @@ bool sim_endpoint_is_unanswered(const struct sim_endpoint *endpoint, rp_conn han
     const struct net_handle found = find_open(endpoint, handle);
     struct net_conn *conn = found.conn;
     return !conn->is_dialing && conn->links[0] != NULL &&
-           (net_would_cut(conn->net, conn->links[0]) || net_would_cut(conn->net, conn->links[1]) ||
+           (net_would_cut(conn->net, conn->links[found.side]) ||
             (conn->forgotten_ns != 0 && !conn->is_rejected) ||
             !net_is_answering(conn, 1u - found.side));
 }

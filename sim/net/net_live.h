@@ -20,7 +20,7 @@ enum sim_net_inbound sim_net_predict_dial(struct sim_net *net, const sim_site *s
 /* The following functions need the handle of an open connection. */
 
 bool sim_endpoint_is_consensus(const struct sim_endpoint *endpoint, rp_conn handle);
-/* Returns true if no packet of the connection is acknowledged now, because of a partition, a firewall or a lost host. */
+/* Returns true if the packets of this side reach nobody now, because of a partition, a firewall or a lost host. */
 bool sim_endpoint_is_unanswered(const struct sim_endpoint *endpoint, rp_conn handle);
 /* Completes a dial without waiting for its round trip, and without the event `connected`. Returns false if the dial is
  * refused or gets no answer. */

@@ -316,6 +316,19 @@ TEST(bytes_are_not_acknowledged_across_a_partition)
     ck_assert_mem_eq(bytes, "pingagain", 9);
 }
 
+TEST(bytes_pass_against_a_one_way_partition)
+{
+    char bytes[16];
+    int fd = dial_and_send(addresses.advertised_peer, rp_view_text("ping"));
+    run_for(100 * MS);
+    int accepted = accept(listener, NULL, NULL);
+    sim_net_partition(world->net, &server->site, 1, &client->site, 1, true, 0);
+    run_for(MS);
+    ck_assert_int_eq(send(fd, "again", 5, 0), 5);
+    run_for(100 * MS);
+    ck_assert_int_eq(recv(accepted, bytes, sizeof bytes, MSG_DONTWAIT), 9);
+}
+
 /* Arc gives up a handshake after 400 ms. A burst of such connections would block the consensus port of its peer. */
 TEST(consensus_dial_that_is_given_up_early_never_arrives, .end = 2)
 {
