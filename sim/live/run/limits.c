@@ -43,6 +43,8 @@ static const struct {
     {"network", " redial ", "a real process decides when it dials"},
     {"cluster", " limits license ", "it is compiled into a real program"},
     {"n:clock", " drift_ppm>5000 ", "libfaketime cannot make the timers of a process drift"},
+    {"a:flood", " connections>4096 ",
+     "a full real node drops its oldest idle connection, and a simulated one the newest"},
     {"c:nodes", " votes ", "a driver does not report the voters"},
     {NULL, " force_new_cluster ", "the judge cannot follow a forced cluster from outside"},
     {"attacker", " consensus ",
