@@ -15,12 +15,11 @@ end
 local function listen(c, saw)
   local liar, reader = c:node("writer-1"), c:node("reader-2")
   local a = c:attacker{ on_path = { liar, reader } }
-  c:go(function()
-    while not saw.is_over do
-      a:capture{ type = "FetchFile", from = reader, to = liar }
-      saw.asked = saw.asked + 1
-    end
-  end)
+  -- This rule drops nothing. A loop of a:capture would miss the second of two simultaneous requests.
+  a:drop{ type = "FetchFile", from = reader, to = liar, match = function()
+    saw.asked = saw.asked + (saw.is_over and 0 or 1)
+    return false
+  end }
   c:go(function()
     while not saw.is_over do
       local ack = a:capture{ type = "FetchFileAck", from = liar, to = reader }
