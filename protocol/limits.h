@@ -142,7 +142,7 @@
 /* The default of `shutdown_timeout`. */
 #define RP_SHUTDOWN_TIMEOUT_NS (25 * RP_NS_PER_S)
 
-/* invariants.md, stops-in-time */
+/* properties.md, stops-in-time */
 #define RP_STOP_LEAVE_NS (5 * RP_NS_PER_S)
 #define RP_STOP_TOTAL_NS (9 * RP_NS_PER_S)
 

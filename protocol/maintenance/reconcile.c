@@ -385,7 +385,7 @@ static enum rp_reconcile_end trigger(struct rp_reconcile *reconcile, enum rp_rec
 enum rp_reconcile_end rp_reconcile_trigger(struct rp_reconcile *reconcile, bool wants_act,
                                            rp_time_ns now_ns)
 {
-    /* invariants.md, reconcile-conservative: both must allow it. The reference lets a request
+    /* properties.md, reconcile-conservative: both must allow it. The reference lets a request
      * overrule the configuration. */
     bool is_allowed = !reconcile->settings.is_dry_run || reconcile->rules.request_overrules;
     return trigger(reconcile, RP_RECONCILE_BY_REQUEST, wants_act && is_allowed, now_ns);

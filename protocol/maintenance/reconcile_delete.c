@@ -1,7 +1,7 @@
 #include "protocol/maintenance/reconcile_internal.h"
 
 /* The two sweeps, in batches: entries first, files only after every entry's batch went well
- * (behaviour.md 12.3; invariants.md, reconcile-conservative).
+ * (behaviour.md 12.3; properties.md, reconcile-conservative).
  *
  *   entries:  [ASK each] -> STAT each -> PROPOSE the rest in one command -> next batch
  *   files:    REMOVE each that the manifest still does not know          -> next batch

@@ -1,6 +1,6 @@
 /* A flush writes a small state file (a note) if the next process could not tell from the flushed file alone that it
  * must be registered: the path was used before, or does not name the database and measurement
- * (behaviour.md 2, invariants.md registers-all).
+ * (behaviour.md 2, properties.md registers-all).
  *
  * JSON {"path","sha256","size_bytes","database","measurement","partition_time","known_index",
  * "rewrites","unregistered","request_id"}, one file per version in the node's store, under a name that cannot enter

@@ -1,4 +1,4 @@
-/* Property checkers (invariants.md): they watch from outside and report to the world. A cluster tells them
+/* Property checkers (properties.md): they watch from outside and report to the world. A cluster tells them
  * what happens through a port, and sim/run calls the rest. They see pods only through sim/cluster/pod.h and
  * rp_node_inspect, and truth through sim/cluster/truth.h. All state is here, none in the nodes. O(1) per
  * observation; scans only at rest. */

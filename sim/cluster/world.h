@@ -4,7 +4,7 @@
  *
  * A run: set-up (the cluster boots and joins before virtual time 0, by the ordinary handshakes), the
  * story (a scenario, or a C test), then closing: weak heal and rest, rolling restart and rest, stop
- * of everything, with the checks of invariants.md after each. */
+ * of everything, with the checks of properties.md after each. */
 #ifndef REPLISIM_SIM_CLUSTER_WORLD_H
 #define REPLISIM_SIM_CLUSTER_WORLD_H
 
@@ -100,7 +100,7 @@ struct sim_world_spec {
     bool is_without[SIM_PROPERTY_COUNT]; /* checkers that are off; for tests of checkers */
 };
 
-/* The defaults of scenario-api.md: 1 writer, 3 readers, raft, 5 voters, `current`, 200us..2ms,
+/* The defaults of calls.md: 1 writer, 3 readers, raft, 5 voters, `current`, 200us..2ms,
  * 10 Gbit/s, no loss, 2 GiB/s and 1 GiB/s, 50us..200us, 1 TiB. Owns its strings. */
 void sim_world_spec_init(struct sim_world_spec *spec);
 void sim_world_spec_clear(struct sim_world_spec *spec);

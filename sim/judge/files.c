@@ -20,7 +20,7 @@ void judge_tampered(struct check_pod *handle, struct rp_view path)
     copy->tampered_life = pod->process.is_running ? sim_pod_life(pod->pod) : 0;
 }
 
-/* invariants.md, Exemptions: damage by the scenario counts only after the node has started again. */
+/* invariants.md, Recoverability: damage by the scenario counts only after the node has started again. */
 bool judge_is_damage_unnoticed(const struct check_pod *handle, struct rp_view path)
 {
     const struct judge_pod *pod = (const struct judge_pod *)handle;

@@ -3,7 +3,7 @@
 #include "protocol/membership/peers.h"
 #include "sim/judge/state.h"
 
-/* These limits are those of invariants.md. */
+/* These limits are those of properties.md. */
 #define STOP_NS   (9 * RP_NS_PER_S)
 #define SPREAD_NS (30 * RP_NS_PER_S)
 /* A process that has answered no poll for this long counts as not ready. */

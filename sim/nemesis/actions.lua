@@ -565,7 +565,7 @@ action("host", "a Kubernetes Node loses power or the control plane, or is destro
   host:recover()
 end)
 
---- Lists the actions for `replisim describe nemesis`.
+--- Returns a line for each action, with its name and what it does.
 ---@return string
 function actions.describe()
   local lines = {}

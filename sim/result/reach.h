@@ -1,4 +1,4 @@
-/* What a run went through, counted: against vacuity (invariants.md, reach-floors). Each checker counts
+/* What a run went through, counted: against vacuity (properties.md, reach-floors). Each checker counts
  * when it judged something that could have been otherwise; each fault when it acted, not when it was
  * set; each state of the protocol and each ack code when it was entered, sent or received.
  *

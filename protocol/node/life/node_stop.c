@@ -53,7 +53,7 @@ static void stop_consensus(struct rp_node *node)
 /* ---- Drains first ------------------------------------------------------------------------------- */
 
 /* What must not be lost first, then what others hold, then consensus, each step with a limit of its
- * own, so that no peer can hold it up (behaviour.md 13.4, 7.9; invariants.md, stops-in-time). */
+ * own, so that no peer can hold it up (behaviour.md 13.4, 7.9; properties.md, stops-in-time). */
 
 _Static_assert(RP_REGISTRAR_DRAIN_NS + RP_STOP_LEAVE_NS + RP_NS_PER_S < RP_STOP_TOTAL_NS,
                "the limits of the steps fit a stop, besides the handing over");

@@ -5,7 +5,7 @@
 #include "protocol/node/files/node_files.h"
 #include "protocol/node/node_context.h"
 
-/* What earlier lives left on this disk (invariants.md, no-resurrection; trait deletion_memory).
+/* What earlier lives left on this disk (properties.md, no-resurrection; trait deletion_memory).
  *
  * A life that was killed leaves staging files that no list shows and no pull resumes. Each start
  * removes all of them, or they would fill the disk.

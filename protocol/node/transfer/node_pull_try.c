@@ -227,7 +227,7 @@ static void on_published(void *owner, int error)
     }
 }
 
-/* invariants.md, publish-current: the manifest is asked again right before the rename. */
+/* properties.md, publish-current: the manifest is asked again right before the rename. */
 static void publish(struct node_worker *worker)
 {
     struct rp_node *node = worker->node;

@@ -178,7 +178,7 @@ static void take_report(struct node_serve *serve)
 
 /* ---- Actions ---------------------------------------------------------------------------------- */
 
-/* invariants.md, serve-manifest-only: a version that the manifest has lost is not served any
+/* properties.md, serve-manifest-only: a version that the manifest has lost is not served any
  * further. In releases whose transfers cannot be cancelled it is (behaviour.md 5.1). */
 static bool may_go_on(const struct node_serve *serve)
 {

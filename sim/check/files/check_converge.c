@@ -258,7 +258,7 @@ static rp_time_ns absent_peer_wait_start_ns(const struct check_pod *pod)
     return since_ns;
 }
 
-/* invariants.md, becomes-ready: a node waits only a limited time for files that no node has. It asks for them
+/* properties.md, becomes-ready: a node waits only a limited time for files that no node has. It asks for them
  * when it has all others, and a failed pull of a merged file is followed by pulls of its sources. */
 static bool has_all_existing_files(struct check_pod *pod, const struct check_idle *idle)
 {

@@ -32,7 +32,7 @@ static void on_published(struct check_pod *pod, struct rp_view path,
     }
 }
 
-/* invariants.md, crash-durable: the medium is asked, and neither the port nor the node's traits. Older releases sync
+/* properties.md, crash-durable: the medium is asked, and neither the port nor the node's traits. Older releases sync
  * nothing, and are judged by what a crash really takes. */
 static void check_synced(struct check_pod *pod, struct rp_view path)
 {
@@ -61,7 +61,7 @@ static void on_publish_reported(struct check_pod *pod, const struct rp_observati
     }
 }
 
-/* invariants.md, crash-durable: failed syncs count as failed pulls. */
+/* properties.md, crash-durable: failed syncs count as failed pulls. */
 static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct check_path *record = check_path_find(pod, seen->path);
@@ -100,7 +100,7 @@ static bool is_recovered_over_rewrite(struct check_pod *pod, const struct sim_tr
     return file->version->was_recovered && shown->flushed_ns < file->commit_ns;
 }
 
-/* invariants.md, nothing-forgotten: whatever became of the life that made a rewrite, the version that it was made of does
+/* properties.md, nothing-forgotten: whatever became of the life that made a rewrite, the version that it was made of does
  * not come back over it. Only a note tells the next life of it, which older releases do not write and a disk that lies may
  * lose. */
 static void on_publish_begin(struct check_pod *pod, const struct rp_observation *seen)

@@ -71,7 +71,7 @@ static void on_removal_begins(struct check_pod *pod, const struct rp_observation
     }
 }
 
-/* invariants.md, no-wrong-delete: at the unlink itself, not when it was asked for. Whoever merges may give an output
+/* properties.md, no-wrong-delete: at the unlink itself, not when it was asked for. Whoever merges may give an output
  * up that waits: it holds no rows that are not in other files. */
 static void on_removed(struct check_pod *pod, struct rp_view path,
                        const struct sim_content *content)

@@ -189,7 +189,7 @@ bool check_store_holds(struct check_pod *pod, struct rp_view path, struct rp_vie
            sim_content_is(content, version->key, version->length_bytes);
 }
 
-/* invariants.md, outcome-accounting: pulled and present imply the right bytes, now. */
+/* properties.md, outcome-accounting: pulled and present imply the right bytes, now. */
 static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen)
 {
     bool is_here = seen->value == RP_PULL_PULLED || seen->value == RP_PULL_PRESENT;

@@ -44,7 +44,7 @@ static void on_published(struct check_pod *pod, const struct rp_observation *see
     }
 }
 
-/* invariants.md, refuses-alone: checks that a writer without a leader accepts no flush. The file could not be
+/* properties.md, refuses-alone: checks that a writer without a leader accepts no flush. The file could not be
  * registered, so it would exist on one disk only. Recovery queues files that an earlier process has accepted. */
 static void on_flush(struct check_pod *pod, const struct rp_observation *seen)
 {

@@ -174,7 +174,7 @@ static void check_told(struct check_pod *pod, const struct rp_manifest *manifest
     }
 }
 
-/* invariants.md, all-or-nothing and manifest-clean: a refusal changes nothing and is counted. */
+/* properties.md, all-or-nothing and manifest-clean: a refusal changes nothing and is counted. */
 static void check_refusal(struct check_pod *pod, const struct rp_manifest *manifest,
                           const struct rp_observation *seen, const char *what)
 {

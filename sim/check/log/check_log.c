@@ -69,7 +69,7 @@ void check_log_called(struct check_pod *pod, uint64_t raft_id)
     known->is_called = true;
 }
 
-/* invariants.md, no-vain-election. A candidate that had a reason to stand may continue in the following terms without a
+/* properties.md, no-vain-election. A candidate that had a reason to stand may continue in the following terms without a
  * new one, as libraft does until it hears of a leader. It makes no difference whether some of these terms were heard. */
 static void check_candidate(struct check_pod *pod, struct vote *candidate, uint64_t term)
 {
@@ -92,7 +92,7 @@ static void check_candidate(struct check_pod *pod, struct vote *candidate, uint6
     }
 }
 
-/* invariants.md, consensus-safe: an identity votes once a term, over all its lives. */
+/* properties.md, consensus-safe: an identity votes once a term, over all its lives. */
 static void on_voted(struct check_pod *pod, uint64_t raft_id, uint64_t term, uint64_t vote)
 {
     struct log *log = pod->checks->state[CHECK_LOG];
@@ -135,7 +135,7 @@ static void on_votes_forgotten(struct check_pod *pod)
 
 /* ---- Logs ------------------------------------------------------------------------------------- */
 
-/* invariants.md, consensus-safe: what is committed is in the log of every leader of a later term. Whatever
+/* properties.md, consensus-safe: what is committed is in the log of every leader of a later term. Whatever
  * a node has applied is committed. Votes that were long on their way may make a leader of a former
  * term beside the present one: it owes nothing, and can commit nothing. */
 static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
@@ -200,7 +200,7 @@ static bool has_majority(struct sim_world *world, uint64_t index, struct voters 
     return voters->durable_count * 2 > voters->count;
 }
 
-/* invariants.md, consensus-safe: nothing is acknowledged before it is durable: what is applied
+/* properties.md, consensus-safe: nothing is acknowledged before it is durable: what is applied
  * anywhere is on the disks of a majority. While the voters change, the leader may count by the new ones, and
  * some or all disks that have the entry tell of the old ones still: a majority of either will do. A volume
  * that was lost since takes its share along, so one missing disk is none. */
@@ -247,7 +247,7 @@ static void on_disk_moved(struct check_pod *pod, struct check_pod *successor)
     log->has_lost_disks |= successor == NULL;
 }
 
-/* invariants.md, consensus-safe: once a new cluster is forced, no other goes on beside it. Its own first snapshot does
+/* properties.md, consensus-safe: once a new cluster is forced, no other goes on beside it. Its own first snapshot does
  * not count for one that was forced in vain. */
 static void check_one_cluster(struct check_pod *pod, const struct rp_observation *seen)
 {
@@ -288,7 +288,7 @@ static bool must_be_recognised(const struct sim_checks *checks, const struct rp_
     return checks->releases == 1U << RP_RELEASE_CURRENT && version != NULL && version->is_known;
 }
 
-/* invariants.md, stays-deleted: a registration that was replaced or deleted is not committed again, however often
+/* properties.md, stays-deleted: a registration that was replaced or deleted is not committed again, however often
  * its sender repeats it, as long as the manifest remembers it. `identity` 0: the file is deleted. */
 static void note_latest(struct check_pod *pod, const struct rp_observation *seen, uint64_t identity)
 {
@@ -400,7 +400,7 @@ static struct rp_manifest *replayed(struct sim_checks *checks, enum rp_release r
     return fresh;
 }
 
-/* invariants.md, apply-deterministic: a fresh state machine is brought to the same state by the log
+/* properties.md, apply-deterministic: a fresh state machine is brought to the same state by the log
  * alone. Several releases in one run judge commands differently. */
 static void finish_all(struct sim_checks *checks)
 {

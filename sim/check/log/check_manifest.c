@@ -91,7 +91,7 @@ static void on_registered(struct check_pod *pod, const struct rp_observation *se
         seen->lsn > applied->registered_high ? seen->lsn : applied->registered_high;
 }
 
-/* invariants.md, manifest-agreement: the LSN is the index of the command that made the version. */
+/* properties.md, manifest-agreement: the LSN is the index of the command that made the version. */
 static void check_lsn(struct check_pod *pod, uint64_t index)
 {
     const struct applied *applied = pod->process_state[CHECK_MANIFEST];
@@ -298,7 +298,7 @@ static bool is_led_by_former_cluster(const struct check_pod *pod)
                                            rp_generation_of_index(applied->commit_index);
 }
 
-/* invariants.md, query-complete: W(n) is the manifest at the barrier's index, and that is not below
+/* properties.md, query-complete: W(n) is the manifest at the barrier's index, and that is not below
  * what was committed when this life began. */
 static void check_complete(struct check_pod *pod)
 {
@@ -329,7 +329,7 @@ static void check_complete(struct check_pod *pod)
     check_entries(pod, manifest, index, "ready/missing");
 }
 
-/* invariants.md, query-complete: also at each query that a ready node admits. */
+/* properties.md, query-complete: also at each query that a ready node admits. */
 static void on_query(struct check_pod *pod)
 {
     const struct rp_manifest *manifest = check_manifest_of(pod);

@@ -109,7 +109,7 @@ static void check_leaked_staging_files(struct check_pod *pod, const char *what, 
     }
 }
 
-/* invariants.md, atomic-publish: staging files must never appear in a listing. The check runs on an idle node, where
+/* properties.md, atomic-publish: staging files must never appear in a listing. The check runs on an idle node, where
  * a visible staging file would stay forever. */
 static void check_staging_hidden(struct check_pod *pod)
 {

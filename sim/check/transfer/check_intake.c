@@ -64,7 +64,7 @@ static void on_conn_closed(struct check_pod *pod, uint64_t conn, bool is_by_node
 
 /* ---- The body --------------------------------------------------------------------------------- */
 
-/* invariants.md, bounded-state: a body is written to the disk as it arrives. */
+/* properties.md, bounded-state: a body is written to the disk as it arrives. */
 static void check_buffered_bytes_limit(struct check_pod *pod, const struct fetch_connection *intake)
 {
     const struct check_pull *pull = check_pull_of(pod, intake->path);

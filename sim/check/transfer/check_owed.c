@@ -125,7 +125,7 @@ static void on_deleted(struct check_pod *pod, const struct rp_observation *seen)
     }
 }
 
-/* invariants.md, outcome-accounting: what counts as here has the right bytes. */
+/* properties.md, outcome-accounting: what counts as here has the right bytes. */
 static void on_found(struct check_pod *pod, const struct rp_observation *seen)
 {
     if (!is_judged(pod)) {

@@ -240,7 +240,7 @@ static uint32_t attempt_max(struct check_pod *pod)
     return max == 0 ? 3 : max;
 }
 
-/* invariants.md, retry-budget: exactly the configured attempts. A name that no store accepts may be given up
+/* properties.md, retry-budget: exactly the configured attempts. A name that no store accepts may be given up
  * before. */
 static void check_attempts_used(struct check_pod *pod, const struct rp_observation *seen)
 {
@@ -417,7 +417,7 @@ static void check_budget(struct check_pod *pod, struct check_pull *pull,
     }
 }
 
-/* invariants.md, retry-budget: nobody whom the registry does not hold healthy, but the origin, and who
+/* properties.md, retry-budget: nobody whom the registry does not hold healthy, but the origin, and who
  * sent the beginning that the try goes on with. The candidates are those of the attempt's beginning; after
  * a change since then nothing is said. */
 static void check_health(struct check_pod *pod, const struct check_pull *pull,

@@ -50,7 +50,7 @@ void check_queue_accepted(struct check_pod *pod, struct check_path *record)
     take_turn(pod, record);
 }
 
-/* invariants.md, no-starvation: of the pulls that began since, those that waited before it are no
+/* properties.md, no-starvation: of the pulls that began since, those that waited before it are no
  * overtakers. A new version may go to the end of the queue, but not again and again. */
 void check_queue_begins(struct check_pod *pod, struct check_path *record)
 {

@@ -50,7 +50,7 @@ static void on_absent(struct check_pod *pod, const struct rp_observation *seen)
     }
 }
 
-/* invariants.md, transfer-budget: present files cost nothing. Of what a hand did to the file, the
+/* properties.md, transfer-budget: present files cost nothing. Of what a hand did to the file, the
  * node may not know. */
 static void on_attempt(struct check_pod *pod, const struct rp_observation *seen)
 {

@@ -32,7 +32,7 @@ static void on_accepted(struct check_pod *pod, const struct rp_observation *seen
     }
 }
 
-/* invariants.md, auth-before-effect: each transfer has an accepted request of its own. */
+/* properties.md, auth-before-effect: each transfer has an accepted request of its own. */
 static void on_serve_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct auth *auth = pod->process_state[CHECK_AUTH];
@@ -50,7 +50,7 @@ static bool is_blank(const char *text)
     return text == NULL || text[strspn(text, " \t\r\n\v\f")] == '\0';
 }
 
-/* invariants.md, fail-closed-start: STARTED is seen of a node that takes part, not of a standalone
+/* properties.md, fail-closed-start: STARTED is seen of a node that takes part, not of a standalone
  * one. */
 static void on_started(struct check_pod *pod, const struct rp_observation *seen)
 {

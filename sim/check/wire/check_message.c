@@ -460,7 +460,7 @@ static void on_conn_closed(struct check_pod *pod, uint64_t number, bool is_by_no
     }
 }
 
-/* invariants.md, auth-before-effect: a refusal, and nothing else. */
+/* properties.md, auth-before-effect: a refusal, and nothing else. */
 static void take_effect(struct check_pod *pod, const char *what, const char *effect, uint64_t work)
 {
     struct call *call = call_of(pod);

@@ -270,7 +270,7 @@ static bool is_registered(struct check_pod *pod, const struct rp_observation *le
                               record->joined_unix_s > (int64_t)leave->value);
 }
 
-/* invariants.md, mac-binds-all: messages about a node's life act only on that life. Whether this one
+/* properties.md, mac-binds-all: messages about a node's life act only on that life. Whether this one
  * acts shows when the server is done with it (check_message.c). */
 static void look_at_goodbye(struct check_pod *pod, const struct rp_observation *seen)
 {
@@ -293,7 +293,7 @@ static bool is_recorded_unbound(struct check_pod *pod, struct rp_view id)
            !record->is_bound_fetch;
 }
 
-/* invariants.md, mac-binds-all. A request that binds its addressee was signed for this server, with
+/* properties.md, mac-binds-all. A request that binds its addressee was signed for this server, with
  * this offset; a server of an older release does not look at that. */
 static void check_binding(struct check_pod *pod, const struct rp_observation *seen)
 {
@@ -376,7 +376,7 @@ static bool is_open(struct check_pod *pod, const struct rp_join_request *join)
     return record == NULL || !record->is_bound_fetch || has_left(pod->checks, record, join);
 }
 
-/* invariants.md, mac-binds-all: role, addresses and raft id too, and for whom they were said. */
+/* properties.md, mac-binds-all: role, addresses and raft id too, and for whom they were said. */
 static void on_join_believed(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct rp_join_request *join = seen->join;
@@ -430,7 +430,7 @@ bool check_wire_is_heartbeat(const struct check_pod *pod, uint64_t said)
 
 /* ---- Freshness -------------------------------------------------------------------------------- */
 
-/* invariants.md, freshness-window: in whole seconds at receipt, bounds included. Differences are
+/* properties.md, freshness-window: in whole seconds at receipt, bounds included. Differences are
  * taken unsigned, so that no stamp wraps. */
 static uint64_t seconds_apart(const struct check_pod *pod, int64_t stamp_s)
 {

@@ -92,7 +92,7 @@ function explain.text(out, explanation)
   print_reduced_run(out, explanation)
   if rule then
     out.raw("\nthe rule: %s\n  %s\n  %s", property, rule.about, rule.judged)
-    out.raw("  docs/invariants.md; replisim describe %s", property)
+    out.raw("  docs/properties.md; replisim describe %s", property)
   end
   if explanation.is_cut_short then
     out.raw("\nthe search was stopped early: fewer faults may be enough")

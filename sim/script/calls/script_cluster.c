@@ -1,4 +1,4 @@
-/* The cluster's handle: nodes, manifest, workload and rotation (docs/scenario-api.md, The cluster). */
+/* The cluster's handle: nodes, manifest, workload and rotation (docs/calls.md). */
 #include "sim/cluster/truth.h"
 #include "sim/script/calls/calls.h"
 

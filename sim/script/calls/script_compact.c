@@ -1,4 +1,4 @@
-/* c:compact, n:rewrite and n:query (docs/scenario-api.md). */
+/* c:compact, n:rewrite and n:query (docs/calls.md). */
 #include "protocol/base/error.h"
 #include "protocol/node/node.h"
 #include "sim/cluster/truth.h"

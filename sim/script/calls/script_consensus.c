@@ -1,5 +1,5 @@
 /* Consensus at chosen points: c:snapshot, c:truncate_log, c:transfer_leader, c:force_election
- * (docs/scenario-api.md, The cluster). Each sleeps until it has happened. */
+ * (docs/calls.md). Each sleeps until it has happened. */
 #include "sim/script/calls/calls.h"
 
 #include "protocol/base/error.h"

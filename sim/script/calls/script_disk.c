@@ -1,4 +1,4 @@
-/* Calls about a node's disk and memory: faults, size, scrub and snapshots (docs/scenario-api.md). */
+/* Calls about a node's disk and memory: faults, size, scrub and snapshots (docs/calls.md). */
 #include "protocol/base/error.h"
 #include "sim/cluster/pod_memory.h"
 #include "sim/cluster/volume_snapshot.h"

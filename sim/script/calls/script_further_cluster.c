@@ -1,4 +1,4 @@
-/* c:cluster: further clusters in the same world (docs/scenario-api.md, The cluster). */
+/* c:cluster: further clusters in the same world (docs/calls.md). */
 #include "protocol/base/error.h"
 #include "sim/run/run.h"
 #include "sim/script/calls/calls.h"

@@ -1,4 +1,4 @@
-/* c:nemesis (docs/scenario-api.md, Random trouble). A nemesis with actions or events is scheduled by
+/* c:nemesis (docs/scenario-api.md, Random faults). A nemesis with actions or events is scheduled by
  * sim/nemesis/driver.lua, and this file gives that module what the ordinary calls do not offer. */
 #include "protocol/base/error.h"
 #include "sim/cluster/recover.h"

@@ -1,4 +1,4 @@
-/* c.net: partitions, links, refusals and how streams are cut (docs/scenario-api.md, The network). */
+/* c.net: partitions, links, refusals and how streams are cut (docs/calls.md). */
 #include "fault/link.h"
 #include "sim/net/net.h"
 #include "sim/script/calls/calls.h"

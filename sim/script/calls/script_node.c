@@ -1,4 +1,4 @@
-/* A node's handle: fields, life, clock, disk and what it sees (docs/scenario-api.md, A node). */
+/* A node's handle: fields, life, clock, disk and what it sees (docs/calls.md). */
 #include <jansson.h>
 
 #include "protocol/base/error.h"

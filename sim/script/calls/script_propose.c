@@ -1,5 +1,5 @@
 /* n:propose and c:delete: commands as a member with the secret may send them, and the answer that it
- * gets (docs/scenario-api.md, A node). */
+ * gets (docs/calls.md). */
 #include "protocol/base/error.h"
 #include "protocol/manifest/command.h"
 #include "protocol/manifest/manifest.h"

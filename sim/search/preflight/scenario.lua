@@ -102,7 +102,7 @@ end
 ]]
 
 local TEMPLATE = [[
--- Written by `replisim check`. docs/scenario-api.md describes the calls.
+-- Written by `replisim check`. docs/calls.md describes the calls.
 $FUNCTIONS
 $CONFIGS
 return {

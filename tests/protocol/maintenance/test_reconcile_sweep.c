@@ -1,4 +1,4 @@
-/* Reconciliation: what a run does about orphans (behaviour.md 12.3; invariants.md,
+/* Reconciliation: what a run does about orphans (behaviour.md 12.3; properties.md,
  * reconcile-conservative; reference-tests.md, Reconciliation: Sweeps). */
 #include "tests/lib/reconcile_bench.h"
 #include "tests/lib/test.h"
@@ -339,7 +339,7 @@ TEST(files_outside_of_the_layout_respect_their_flag, .end = 4)
 
 /* ---- Ages in `current` ------------------------------------------------------------------------------------ */
 
-/* invariants.md, reconcile-conservative: of known age. The first run of a life sees orphans, and acts
+/* properties.md, reconcile-conservative: of known age. The first run of a life sees orphans, and acts
  * on none; after one grace it does. */
 TEST(current_acts_one_grace_after_it_first_saw)
 {

@@ -1,5 +1,5 @@
 /* protocol/manifest*.c: deletions that are remembered, roles, and snapshots of both
- * (behaviour.md 1.1, 1.6; invariants.md, no-resurrection) */
+ * (behaviour.md 1.1, 1.6; properties.md, no-resurrection) */
 #include <stdio.h>
 #include <stdlib.h>
 

@@ -1,4 +1,4 @@
-/* protocol/registration/flush_note.c: the record that lets a flush survive a restart (invariants.md, registers-all) */
+/* protocol/registration/flush_note.c: the record that lets a flush survive a restart (properties.md, registers-all) */
 #include "protocol/registration/flush_note.h"
 
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-/* protocol/registration/registrar.c: behaviour.md 2, invariants.md registers-all */
+/* protocol/registration/registrar.c: behaviour.md 2, properties.md registers-all */
 #include <stdio.h>
 #include <stdlib.h>
 

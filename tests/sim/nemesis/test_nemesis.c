@@ -509,7 +509,7 @@ static const struct {
     {"none", "kinds=kill+stop+pause+rotate+link swarm=false max_down=0", 0},
 };
 
-/* docs/scenario-api.md: never more nodes down or frozen than asked for, and as many at some time. */
+/* docs/calls.md: never more nodes down or frozen than asked for, and as many at some time. */
 TEST(no_more_nodes_are_down_than_asked_for, .end = ROWS(bounds))
 {
     uint64_t sample_s[60];

@@ -145,7 +145,7 @@ static const struct range_row ranges[] = {
 
 /* ---- Tests ----------------------------------------------------------------------------------- */
 
-/* scenario-api, Literals: durations are exact to the nanosecond, or refused. */
+/* scenario-api, Values: durations are exact to the nanosecond, or refused. */
 TEST(durations_are_exact_or_refused, .end = ROWS(durations))
 {
     const struct duration_row *row = &durations[_i];
@@ -156,7 +156,7 @@ TEST(durations_are_exact_or_refused, .end = ROWS(durations))
                   (long long)duration_ns);
 }
 
-/* scenario-api, Literals: binary and decimal sizes, whole bytes only. */
+/* scenario-api, Values: binary and decimal sizes, whole bytes only. */
 TEST(sizes_are_whole_bytes, .end = ROWS(sizes))
 {
     uint64_t size = 0;
@@ -165,7 +165,7 @@ TEST(sizes_are_whole_bytes, .end = ROWS(sizes))
     ck_assert_msg(error != 0 || size == sizes[_i].expected, "row %d '%s'", _i, sizes[_i].text);
 }
 
-/* scenario-api, Literals: rates in bits or bytes a second, never zero. */
+/* scenario-api, Values: rates in bits or bytes a second, never zero. */
 TEST(rates_are_bytes_a_second, .end = ROWS(rates))
 {
     uint64_t rate = 0;
@@ -174,7 +174,7 @@ TEST(rates_are_bytes_a_second, .end = ROWS(rates))
     ck_assert_msg(error != 0 || rate == rates[_i].expected, "row %d '%s'", _i, rates[_i].text);
 }
 
-/* scenario-api, Literals: ranges in order, both ends in the same kind of unit. */
+/* scenario-api, Values: ranges in order, both ends in the same kind of unit. */
 TEST(ranges_have_ordered_ends_of_one_kind, .end = ROWS(ranges))
 {
     const struct range_row *row = &ranges[_i];

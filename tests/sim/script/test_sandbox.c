@@ -167,7 +167,7 @@ static const struct text_row values[] = {
 
 /* ---- Tests ----------------------------------------------------------------------------------- */
 
-/* scenario-api, limits: whatever the script does, it is stopped, with the line. */
+/* scenario-api, The sandbox: whatever the script does, it is stopped, with the line. */
 TEST(limits_stop_a_script_and_name_the_line, .end = ROWS(stops))
 {
     char text[SCRIPT_TEXT_MAX];
@@ -176,7 +176,7 @@ TEST(limits_stop_a_script_and_name_the_line, .end = ROWS(stops))
     ck_assert_msg(strstr(text, "the script was stopped") != NULL, "%s: '%s'", stops[_i].name, text);
 }
 
-/* scenario-api, the Lua a scenario sees: what is not there, and what is refused. */
+/* scenario-api, The sandbox: what is not there, and what is refused. */
 TEST(refused_calls_say_why, .end = ROWS(refusals))
 {
     char text[SCRIPT_TEXT_MAX];
