@@ -1,18 +1,18 @@
 #include "sim/search/fuzz.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "sim/base/failure.h"
 #include "sim/base/process/spawn.h"
-#include "sim/search/scenarios.h"
+#include "sim/base/process/atomic_file.h"
 
 #define LINE_BYTES_MAX 4096
 #define POLL_MS        200
@@ -166,49 +166,38 @@ static bool run_child_to_exit(struct fuzz_run *run, struct child_process *child)
 
 /* ---- Building and running -------------------------------------------------------------------- */
 
-static bool is_program_in_path_env(const char *program)
+/* Formats a string that lives as long as the run. */
+#define FORMAT(run, ...) keep(run, sim_format(__VA_ARGS__))
+
+static const char *keep(struct fuzz_run *run, char *text)
 {
-    const char *at = getenv("PATH");
-    while (at != NULL && *at != '\0') {
-        char path[FUZZ_PATH_BYTES];
-        size_t length = strcspn(at, ":");
-        (void)snprintf(path, sizeof path, "%.*s/%s", (int)length, at, program);
-        if (access(path, X_OK) == 0) {
+    return *SIM_APPEND(run->texts) = text;
+}
+
+static bool is_installed(struct fuzz_run *run, const char *program)
+{
+    for (const char *at = getenv("PATH"); at != NULL && *at != '\0';) {
+        const size_t length = strcspn(at, ":");
+        if (access(FORMAT(run, "%.*s/%s", (int)length, at, program), X_OK) == 0) {
             return true;
         }
         at += length + (at[length] == ':');
     }
-    return false;
-}
-
-static bool has_file(const char *folder, const char *name)
-{
-    char path[FUZZ_PATH_BYTES];
-    int length = snprintf(path, sizeof path, "%s/%s", folder, name);
-    return (size_t)length < sizeof path && access(path, R_OK) == 0;
-}
-
-static bool has_sources_and_build_tools(struct fuzz_run *run, const char *source)
-{
-    char file[128];
-    (void)snprintf(file, sizeof file, "tests/fuzz/fuzz_%s.c", run->target);
-    if (!has_file(source, "CMakePresets.json") || !has_file(source, file)) {
-        return sim_fail(
-            &run->error,
-            "%s does not contain the sources (%s is missing); name their folder with --source DIR",
-            source, file);
-    }
-    return (is_program_in_path_env("clang") && is_program_in_path_env("cmake")) ||
-           sim_fail(&run->error,
+    return sim_fail(&run->error,
                     "%s is not installed; the targets need cmake and clang with "
                     "libFuzzer (Debian: cmake ninja-build clang libclang-rt-14-dev)",
-                    is_program_in_path_env("clang") ? "cmake" : "clang");
+                    program);
 }
 
-static enum fuzz_result run_build_command(struct fuzz_run *run, const char *source,
-                                          const char *const *arguments, const char *what)
+static bool has_file(struct fuzz_run *run, const char *name)
 {
-    struct child_process child = {.spec = {.arguments = arguments, .folder = source}};
+    return access(FORMAT(run, "%s/%s", run->data, name), R_OK) == 0;
+}
+
+static enum fuzz_result run_build_command(struct fuzz_run *run, const char *const *arguments,
+                                          const char *what)
+{
+    struct child_process child = {.spec = {.arguments = arguments, .folder = run->data}};
     if (!run_child_to_exit(run, &child)) {
         return FUZZ_NOT_RUN;
     }
@@ -220,102 +209,68 @@ static enum fuzz_result run_build_command(struct fuzz_run *run, const char *sour
 }
 
 /* Builds the target in a checkout. This is quick if the build is up to date. */
-static enum fuzz_result build_fuzz_target(struct fuzz_run *run, const char *source)
+static enum fuzz_result build_fuzz_target(struct fuzz_run *run)
 {
-    char name[64];
-    (void)snprintf(name, sizeof name, "fuzz_%s", run->target);
+    const char *name = FORMAT(run, "fuzz_%s", run->target),
+               *file = FORMAT(run, "tests/fuzz/%s.c", name);
     const char *const configure[] = {"cmake", "--preset", "fuzz", NULL};
     const char *const compile[] = {"cmake", "--build", "--preset", "fuzz", "--target", name, NULL};
-    enum fuzz_result result = has_sources_and_build_tools(run, source)
-                                  ? run_build_command(run, source, configure, "cmake --preset fuzz")
-                                  : FUZZ_NOT_BUILT;
-    return result == FUZZ_DONE ? run_build_command(run, source, compile, "the build") : result;
+    if (!has_file(run, "CMakePresets.json") || !has_file(run, file)) {
+        sim_fail(
+            &run->error,
+            "%s does not contain the sources (%s is missing); name their folder with --source DIR",
+            run->data, file);
+        return FUZZ_NOT_BUILT;
+    }
+    const enum fuzz_result result = is_installed(run, "clang") && is_installed(run, "cmake")
+                                        ? run_build_command(run, configure, "cmake --preset fuzz")
+                                        : FUZZ_NOT_BUILT;
+    return result == FUZZ_DONE ? run_build_command(run, compile, "the build") : result;
 }
 
-static bool create_corpus_folder(struct fuzz_run *run)
+/* Uses `fallback` if the user named no corpus. */
+static enum fuzz_result create_corpus_folder(struct fuzz_run *run, const char *fallback)
 {
-    char part[FUZZ_PATH_BYTES];
-    for (size_t length = 1; length <= strlen(run->corpus); length++) {
-        (void)snprintf(part, sizeof part, "%.*s", (int)length, run->corpus);
-        bool is_folder = run->corpus[length] == '/' || run->corpus[length] == '\0';
-        if (is_folder && mkdir(part, 0777) != 0 && errno != EEXIST) {
-            run->line_count = 0;
-            return sim_fail(&run->error, "cannot create %s: %s", part, strerror(errno));
-        }
-    }
-    return true;
+    size_t existing_length = 0;
+    run->line_count = 0; /* An error must not be followed by the output of the build. */
+    run->corpus = run->corpus != NULL ? run->corpus : fallback;
+    const bool is_made =
+        run->corpus != NULL
+            ? atomic_folder_make(run->corpus, &existing_length, &run->error)
+            : sim_fail(&run->error, "HOME is not set; name a folder with --corpus DIR");
+    return is_made ? FUZZ_DONE : FUZZ_NOT_BUILT;
 }
 
-/* Concatenates three strings into `path_out`. Returns false if the path is too long. */
-static bool concat_path_parts(struct fuzz_run *run, char path_out[FUZZ_PATH_BYTES],
-                              const char *folder, const char *middle, const char *name)
-{
-    return snprintf(path_out, FUZZ_PATH_BYTES, "%s%s%s", folder, middle, name) < FUZZ_PATH_BYTES ||
-           sim_fail(&run->error, "the name of a folder is too long");
-}
-
-/* `folder` is a checkout or the installed data, which have the same layout. */
-static bool find_seeds_and_dictionary(struct fuzz_run *run, const char *folder)
-{
-    char dictionary[64];
-    (void)snprintf(dictionary, sizeof dictionary, "%s.dict", run->target);
-    if (!concat_path_parts(run, run->seeds, folder, "/tests/fuzz/corpus/", run->target) ||
-        !concat_path_parts(run, run->dictionary, folder, "/tests/fuzz/", dictionary)) {
-        return false;
-    }
-    if (!search_is_folder(run->seeds)) {
-        run->seeds[0] = '\0';
-    }
-    if (access(run->dictionary, R_OK) != 0) {
-        run->dictionary[0] = '\0';
-    }
-    return true;
-}
-
-/* An installation may be read-only, so the corpus is in the user's cache. */
-static bool choose_cache_corpus_folder(struct fuzz_run *run)
+/* An installation may be read-only, so its corpus is in the user's cache. Returns NULL if there is none. */
+static const char *cache_corpus_folder(struct fuzz_run *run)
 {
     const char *cache = getenv("XDG_CACHE_HOME"), *home = getenv("HOME");
     if (cache != NULL && cache[0] == '/') {
-        return concat_path_parts(run, run->corpus, cache, "/replisim/corpus/", run->target);
+        return FORMAT(run, "%s/replisim/corpus/%s", cache, run->target);
     }
     return home != NULL && home[0] != '\0'
-               ? concat_path_parts(run, run->corpus, home, "/.cache/replisim/corpus/", run->target)
-               : sim_fail(&run->error, "HOME is not set; name a folder with --corpus DIR");
-}
-
-static enum fuzz_result prepare_from_sources(struct fuzz_run *run, const char *source)
-{
-    char here[FUZZ_PATH_BYTES] = "", folder[FUZZ_PATH_BYTES];
-    bool is_ready =
-        (source[0] == '/' || getcwd(here, sizeof here) != NULL ||
-         sim_fail(&run->error, "the name of a folder is too long")) &&
-        concat_path_parts(run, folder, here, source[0] == '/' ? "" : "/", source) &&
-        find_seeds_and_dictionary(run, folder) &&
-        concat_path_parts(run, run->binary, folder, "/build/fuzz/tests/fuzz/fuzz_", run->target) &&
-        (run->corpus[0] != '\0' ||
-         concat_path_parts(run, run->corpus, folder, "/build/fuzz/corpus/", run->target));
-    enum fuzz_result result = is_ready ? build_fuzz_target(run, source) : FUZZ_NOT_BUILT;
-    return result == FUZZ_DONE && !create_corpus_folder(run) ? FUZZ_NOT_BUILT : result;
+               ? FORMAT(run, "%s/.cache/replisim/corpus/%s", home, run->target)
+               : NULL;
 }
 
 enum fuzz_result fuzz_prepare(struct fuzz_run *run, const char *installed, const char *data,
                               const char *source, const char *corpus)
 {
-    if (corpus != NULL &&
-        !(corpus[0] != '\0' ? concat_path_parts(run, run->corpus, corpus, "", "")
-                            : sim_fail(&run->error, "--corpus takes the name of a folder"))) {
-        return FUZZ_NOT_BUILT;
-    }
+    char here[PATH_MAX];
+    /* The paths are printed for later use, so they are absolute. */
+    const bool is_relative =
+        source != NULL && source[0] != '/' && getcwd(here, sizeof here) != NULL;
+    run->data = is_relative ? FORMAT(run, "%s/%s", here, source) : source != NULL ? source : data;
+    run->corpus = corpus;
     if (source == NULL && access(installed, F_OK) == 0) {
-        bool is_ready = concat_path_parts(run, run->binary, installed, "", "") &&
-                        find_seeds_and_dictionary(run, data) &&
-                        (corpus != NULL || choose_cache_corpus_folder(run)) &&
-                        create_corpus_folder(run);
-        return is_ready ? FUZZ_DONE : FUZZ_NOT_BUILT;
+        run->binary = installed;
+        return create_corpus_folder(run, cache_corpus_folder(run));
     }
-    if (source != NULL || has_file(data, "CMakePresets.json")) {
-        return prepare_from_sources(run, source != NULL ? source : data);
+    if (source != NULL || has_file(run, "CMakePresets.json")) {
+        run->binary = FORMAT(run, "%s/build/fuzz/tests/fuzz/fuzz_%s", run->data, run->target);
+        const char *fallback = FORMAT(run, "%s/build/fuzz/corpus/%s", run->data, run->target);
+        const enum fuzz_result result = build_fuzz_target(run);
+        return result == FUZZ_DONE ? create_corpus_folder(run, fallback) : result;
     }
     sim_fail(&run->error,
              "replisim was installed without the fuzz targets (%s is missing).\n"
@@ -330,11 +285,11 @@ enum fuzz_result fuzz_prepare(struct fuzz_run *run, const char *installed, const
 
 enum fuzz_result fuzz_run(struct fuzz_run *run)
 {
-    char seconds[48], prefix[128], dictionary[FUZZ_PATH_BYTES + 16];
-    (void)snprintf(seconds, sizeof seconds, "-max_total_time=%.0f",
-                   run->seconds < 1 ? 1.0 : run->seconds);
-    (void)snprintf(prefix, sizeof prefix, "-artifact_prefix=fuzz-%s-", run->target);
-    (void)snprintf(dictionary, sizeof dictionary, "-dict=%s", run->dictionary);
+    const char *seconds =
+        FORMAT(run, "-max_total_time=%.0f", run->seconds < 1 ? 1.0 : run->seconds);
+    const char *prefix = FORMAT(run, "-artifact_prefix=fuzz-%s-", run->target);
+    const char *dictionary = FORMAT(run, "%s/tests/fuzz/%s.dict", run->data, run->target);
+    const char *seeds = FORMAT(run, "%s/tests/fuzz/corpus/%s", run->data, run->target);
     /* An input that needs more time or memory than this is a finding. */
     const char *arguments[11] = {run->binary,
                                  seconds,
@@ -344,11 +299,11 @@ enum fuzz_result fuzz_run(struct fuzz_run *run)
                                  "-malloc_limit_mb=1024",
                                  "-rss_limit_mb=2048"};
     size_t count = 7;
-    if (run->dictionary[0] != '\0') {
-        arguments[count++] = dictionary;
+    if (access(dictionary, R_OK) == 0) {
+        arguments[count++] = FORMAT(run, "-dict=%s", dictionary);
     }
     arguments[count++] = run->corpus;
-    arguments[count] = run->seeds[0] != '\0' ? run->seeds : NULL;
+    arguments[count] = path_is_folder(seeds) ? seeds : NULL;
     struct child_process child = {.spec = {.arguments = arguments},
                                   .on_line = parse_libfuzzer_line};
     if (!run_child_to_exit(run, &child)) {

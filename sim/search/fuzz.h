@@ -3,8 +3,8 @@
 #define REPLISIM_SIM_SEARCH_FUZZ_H
 
 #include "sim/base/builder.h"
+#include "sim/base/process/path.h"
 
-#define FUZZ_PATH_BYTES 4096
 #define FUZZ_TAIL_LINES 12
 
 struct fuzz_target {
@@ -19,10 +19,10 @@ struct fuzz_run {
     double seconds;
     void (*on_progress)(const struct fuzz_run *run);
 
-    /* fuzz_prepare sets these paths. `seeds` and `dictionary` may be empty. */
-    char binary[FUZZ_PATH_BYTES], dictionary[FUZZ_PATH_BYTES];
-    char corpus[FUZZ_PATH_BYTES],
-        seeds[FUZZ_PATH_BYTES]; /* folders; the fuzzer adds new inputs to `corpus` */
+    /* fuzz_prepare sets these paths. The fuzzer adds new inputs to the folder `corpus`. */
+    const char *binary, *corpus;
+    const char *data;       /* a checkout or the installed data, which have the same layout */
+    struct path_list texts; /* owns the paths; the caller clears it */
 
     /* Statistics and findings, parsed from libFuzzer's output. */
     unsigned long long executions, per_second, edges, features, inputs;

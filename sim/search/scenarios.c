@@ -1,9 +1,7 @@
 #include "sim/search/scenarios.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <limits.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -18,22 +16,10 @@
 
 /* ---- Folders --------------------------------------------------------------------------------- */
 
-void search_scenarios_add(struct search_scenarios *scenarios, const char *path)
-{
-    *SIM_APPEND_IN(sim_libc_alloc(), scenarios->paths, scenarios->count, scenarios->capacity) =
-        sim_copy_text(path);
-}
-
 bool search_has_ending(const char *path, const char *ending)
 {
     size_t length = strlen(path), ending_length = strlen(ending);
     return length > ending_length && strcmp(path + length - ending_length, ending) == 0;
-}
-
-bool search_is_folder(const char *path)
-{
-    struct stat about;
-    return stat(path, &about) == 0 && S_ISDIR(about.st_mode);
 }
 
 bool search_is_missing(const char *path)
@@ -42,51 +28,31 @@ bool search_is_missing(const char *path)
     return lstat(path, &about) != 0 && (errno == ENOENT || errno == ENOTDIR);
 }
 
-static bool is_scenario_name(const char *name)
-{
-    return name[0] != '_' && search_has_ending(name, ".lua");
-}
-
-static bool walk(struct search_scenarios *scenarios, const char *folder, int depth,
+static bool walk(struct path_list *scenarios, const char *folder, int depth,
                  struct sim_builder *error_out)
 {
-    DIR *listing = opendir(folder);
-    if (listing == NULL) {
-        return error_out == NULL || sim_fail(error_out, "%s: %s", folder, strerror(errno));
-    }
-    bool is_good = true;
-    struct dirent *entry;
-    while (is_good && (entry = readdir(listing)) != NULL) {
-        char path[PATH_MAX];
-        struct stat about;
-        int length = snprintf(path, sizeof path, "%s/%s", folder, entry->d_name);
-        if (entry->d_name[0] == '.' || length >= (int)sizeof path || stat(path, &about) != 0) {
-            continue;
-        }
-        if (S_ISDIR(about.st_mode) && depth < DEPTH_MAX && entry->d_name[0] != '_') {
+    struct path_list entries;
+    bool is_good = path_list_folder(folder, &entries) || error_out == NULL ||
+                   sim_fail(error_out, "%s: %s", folder, strerror(errno));
+    for (size_t i = 0; is_good && i < entries.count; i++) {
+        const char *path = entries.items[i], *name = path_name(path);
+        const bool is_visible = name[0] != '.' && name[0] != '_';
+        if (is_visible && search_has_ending(name, ".lua") && path_is_file(path)) {
+            path_list_add(scenarios, path);
+        } else if (is_visible && depth < DEPTH_MAX && path_is_folder(path)) {
             is_good = walk(scenarios, path, depth + 1, error_out);
-        } else if (S_ISREG(about.st_mode) && is_scenario_name(entry->d_name)) {
-            search_scenarios_add(scenarios, path);
         }
     }
-    closedir(listing);
+    path_list_clear(&entries);
     return is_good;
 }
 
-static int order_of_paths(const void *left, const void *right)
-{
-    return strcmp(*(char *const *)left, *(char *const *)right);
-}
-
-bool search_scenarios_add_folder(struct search_scenarios *scenarios, const char *folder,
+bool search_scenarios_add_folder(struct path_list *scenarios, const char *folder,
                                  struct sim_builder *error_out)
 {
-    size_t before = scenarios->count;
-    bool is_good = walk(scenarios, folder, 0, error_out);
-    if (scenarios->count > before) {
-        qsort(scenarios->paths + before, scenarios->count - before, sizeof *scenarios->paths,
-              order_of_paths);
-    }
+    const size_t before = scenarios->count;
+    const bool is_good = walk(scenarios, folder, 0, error_out);
+    path_list_sort(scenarios, before);
     return is_good;
 }
 
@@ -95,9 +61,9 @@ bool search_scenarios_add_folder(struct search_scenarios *scenarios, const char 
 #define LIBRARY_COUNT 2 /* the local one, then the bundled one */
 
 struct library {
-    struct search_scenarios files;
-    struct search_scenarios names; /* one for each file; "" if it cannot be read */
-    size_t root_length;            /* of the folder and its slash, in every path */
+    struct path_list files;
+    struct path_list names; /* one for each file; "" if it cannot be read */
+    size_t root_length;     /* of the folder and its slash, in every path */
 };
 
 static void library_read(struct library *library, const char *root)
@@ -107,22 +73,16 @@ static void library_read(struct library *library, const char *root)
     for (size_t i = 0; i < library->files.count; i++) {
         struct script_about about;
         bool has_name =
-            script_read_about(library->files.paths[i], &about) == 0 && about.name != NULL;
-        search_scenarios_add(&library->names, has_name ? about.name : "");
+            script_read_about(library->files.items[i], &about) == 0 && about.name != NULL;
+        path_list_add(&library->names, has_name ? about.name : "");
         script_about_clear(&about);
     }
 }
 
 static void library_clear(struct library *library)
 {
-    search_scenarios_clear(&library->files);
-    search_scenarios_clear(&library->names);
-}
-
-static const char *base_name(const char *path)
-{
-    const char *slash = strrchr(path, '/');
-    return slash == NULL ? path : slash + 1;
+    path_list_clear(&library->files);
+    path_list_clear(&library->names);
 }
 
 /* Returns "clock" for both "scenarios/clock" and "clock". */
@@ -146,38 +106,38 @@ static bool is_stem_of(const char *stem, const char *path)
 }
 
 /* Adds the files whose scenario is named `word`, or else those that have this name without ".lua". */
-static void match_names(const char *root, const char *word, struct search_scenarios *matches)
+static void match_names(const char *root, const char *word, struct path_list *matches)
 {
     struct library library;
     library_read(&library, root);
     for (int is_by_file = 0; is_by_file < 2 && matches->count == 0; is_by_file++) {
         for (size_t i = 0; i < library.names.count; i++) {
-            const char *path = library.files.paths[i] + library.root_length;
-            bool is_match = is_by_file ? is_stem_of(word, base_name(path)) ||
+            const char *path = library.files.items[i] + library.root_length;
+            bool is_match = is_by_file ? is_stem_of(word, path_name(path)) ||
                                              is_stem_of(within_library(word), path)
-                                       : strcmp(word, library.names.paths[i]) == 0;
+                                       : strcmp(word, library.names.items[i]) == 0;
             if (is_match) {
-                search_scenarios_add(matches, library.files.paths[i]);
+                path_list_add(matches, library.files.items[i]);
             }
         }
     }
     library_clear(&library);
 }
 
-static void match_path(const char *root, const char *word, struct search_scenarios *matches)
+static void match_path(const char *root, const char *word, struct path_list *matches)
 {
     char path[PATH_MAX];
     const char *rest = within_library(word);
     int length = snprintf(path, sizeof path, "%s%s%s", root, rest[0] == '\0' ? "" : "/", rest);
     if (length < (int)sizeof path && !search_is_missing(path)) {
-        search_scenarios_add(matches, path);
+        path_list_add(matches, path);
     }
 }
 
 /* Adds what `word` stands for in the first library that knows it. A path with "." or ".." in it, an
  * absolute path and a bare "x.lua" mean the user's own file: if that is missing, a bundled scenario
  * must not pass in its place. */
-void search_scenarios_match(const char *word, const char *bundled, struct search_scenarios *matches)
+void search_scenarios_match(const char *word, const char *bundled, struct path_list *matches)
 {
     bool is_file = search_has_ending(word, ".lua");
     if (word[0] == '\0' || word[0] == '/' || word[0] == '.' || strstr(word, "/.") != NULL ||
@@ -198,15 +158,15 @@ char *search_scenarios_nearest(const char *word, const char *bundled)
 {
     struct library libraries[LIBRARY_COUNT];
     struct rp_nearest nearest;
-    const char *base = base_name(word), *meant = NULL;
+    const char *base = path_name(word), *meant = NULL;
     bool is_file = search_has_ending(word, ".lua"), is_exact = false;
     rp_nearest_init(&nearest, base);
     for (int kind = 0; kind < LIBRARY_COUNT; kind++) {
         const struct library *library = &libraries[kind];
         library_read(&libraries[kind], kind == 0 ? LIBRARY : bundled);
         for (size_t i = 0; i < library->names.count && !is_exact; i++) {
-            const char *path = library->files.paths[i] + library->root_length;
-            const char *candidate = is_file ? base_name(path) : library->names.paths[i];
+            const char *path = library->files.items[i] + library->root_length;
+            const char *candidate = is_file ? path_name(path) : library->names.items[i];
             rp_nearest_try(&nearest, candidate);
             is_exact = candidate[0] != '\0' && strcmp(candidate, base) == 0;
             if (is_exact || nearest.best == candidate) {
@@ -219,13 +179,4 @@ char *search_scenarios_nearest(const char *word, const char *bundled)
         library_clear(&libraries[kind]);
     }
     return copy;
-}
-
-void search_scenarios_clear(struct search_scenarios *scenarios)
-{
-    for (size_t i = 0; i < scenarios->count; i++) {
-        free(scenarios->paths[i]);
-    }
-    free(scenarios->paths);
-    memset(scenarios, 0, sizeof *scenarios);
 }

@@ -3,25 +3,17 @@
 #define REPLISIM_SIM_SEARCH_SCENARIOS_H
 
 #include "sim/base/builder.h"
-
-struct search_scenarios {
-    char **paths; /* owned */
-    size_t count, capacity;
-};
-void search_scenarios_add(struct search_scenarios *scenarios, const char *path);
-void search_scenarios_clear(struct search_scenarios *scenarios);
+#include "sim/base/process/path.h"
 
 /* Adds all *.lua below a folder in bytewise order, except names that start with "_" or ".". Without `error_out`, it skips
  * folders that cannot be read. */
-bool search_scenarios_add_folder(struct search_scenarios *scenarios, const char *folder,
+bool search_scenarios_add_folder(struct path_list *scenarios, const char *folder,
                                  struct sim_builder *error_out);
 /* Adds the files or the folder that `word` matches: a scenario name, or a path within ./scenarios or `bundled`. */
-void search_scenarios_match(const char *word, const char *bundled,
-                            struct search_scenarios *matches);
+void search_scenarios_match(const char *word, const char *bundled, struct path_list *matches);
 /* Returns the name or path that a misspelled word resembles, which the caller frees, or NULL. */
 char *search_scenarios_nearest(const char *word, const char *bundled);
 
-bool search_is_folder(const char *path);
 bool search_is_missing(const char *path);
 /* Returns true if the path is longer than `ending` and ends with it. */
 bool search_has_ending(const char *path, const char *ending);

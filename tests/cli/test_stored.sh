@@ -15,7 +15,7 @@ chmod u+w ./*
 # ---- The database: its summary is printed again, and nothing runs ----
 cp sweep.db old.db
 run sweep trouble.lua --seeds 1..4 --db sweep.db --json
-expect 2 'has 4 runs already' "a file that is refused"
+expect 2 'already has 4 runs' "a file that is refused"
 cmp -s sweep.db old.db || fail "a file that is refused was changed"
 run sweep trouble.lua --seeds 1..4 --db sweep.db --resume --force --json
 expect 1 '' "the sweep goes on"

@@ -215,7 +215,7 @@ limit_files()
     ) || code=$?
     case $code in
     1) ;;
-    3) is_told "$db: .*limit on the size" || fail "no word of the limit: $(head -n 3 err.txt)" ;;
+    3) is_told "$db: .*file size limit" || fail "no word of the limit: $(head -n 3 err.txt)" ;;
     *) fail "a limit on files gave $code: $(head -n 3 err.txt)" ;;
     esac
 }
@@ -262,7 +262,7 @@ second_sweep()
     second=$?
     if kill -0 "$parent" 2>/dev/null; then
         struck
-        [ "$second" -eq 2 ] && grep -q "another sweep writes to it (process $parent)" second.txt ||
+        [ "$second" -eq 2 ] && grep -q "another sweep is writing to it (process $parent)" second.txt ||
             fail "a second sweep gave $second: $(head -n 3 second.txt)"
     fi
     finish

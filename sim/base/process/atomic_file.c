@@ -1,6 +1,5 @@
 #include "sim/base/process/atomic_file.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,6 +8,7 @@
 
 #include "sim/base/failure.h"
 #include "sim/base/process/temporary.h"
+#include "sim/base/process/path.h"
 
 static bool fail(const char *path, const char *what, struct sim_builder *error_out)
 {
@@ -94,12 +94,6 @@ void atomic_file_drop(struct atomic_file *output)
 
 /* ---- A folder -------------------------------------------------------------------------------- */
 
-static bool is_folder(const char *path)
-{
-    struct stat about;
-    return stat(path, &about) == 0 && S_ISDIR(about.st_mode);
-}
-
 /* What is there of the path: itself, or the nearest name above it. Gives its length in the path. */
 static size_t find_existing(const char *path, char existing_out[ATOMIC_PATH_MAX])
 {
@@ -129,7 +123,7 @@ bool atomic_folder_check(const char *path, struct sim_builder *error_out)
     if (!copy_path(copy, path, error_out)) {
         return false;
     }
-    if (find_existing(copy, existing) == strlen(copy) && !is_folder(copy)) {
+    if (find_existing(copy, existing) == strlen(copy) && !path_is_folder(copy)) {
         return sim_fail(error_out, "%s: exists and is not a folder", path);
     }
     if (!make_within(existing, attempt)) {
@@ -189,7 +183,7 @@ bool atomic_folder_open(struct atomic_folder *folder, const char *path,
     if (!make_parents(folder->path)) {
         return fail(path, "cannot be created", error_out);
     }
-    folder->is_new = !is_folder(folder->path);
+    folder->is_new = !path_is_folder(folder->path);
     (void)snprintf(temporary, sizeof temporary, "%s.XXXXXX", folder->path);
     if (folder->is_new ? !process_temporary_folder(temporary)
                        : !make_within(folder->path, temporary)) {
@@ -202,20 +196,14 @@ bool atomic_folder_open(struct atomic_folder *folder, const char *path,
 
 static bool move_files(const struct atomic_folder *folder)
 {
-    DIR *listing = opendir(folder->temporary);
-    bool is_good = listing != NULL;
-    struct dirent *entry;
-    while (is_good && (entry = readdir(listing)) != NULL) {
-        char temporary[ATOMIC_PATH_MAX + 300], final[ATOMIC_PATH_MAX + 300];
-        if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0) {
-            snprintf(temporary, sizeof temporary, "%s/%s", folder->temporary, entry->d_name);
-            snprintf(final, sizeof final, "%s/%s", folder->path, entry->d_name);
-            is_good = rename(temporary, final) == 0;
-        }
+    struct path_list files;
+    bool is_good = path_list_folder(folder->temporary, &files);
+    for (size_t i = 0; is_good && i < files.count; i++) {
+        char *final = sim_format("%s/%s", folder->path, path_name(files.items[i]));
+        is_good = rename(files.items[i], final) == 0;
+        free(final);
     }
-    if (listing != NULL) {
-        closedir(listing);
-    }
+    path_list_clear(&files);
     return is_good;
 }
 

@@ -167,7 +167,9 @@ static int fuzz_command(void)
     const char *installed = cli_helper_path(cli_keep(sim_format("fuzz_%s", run.target)));
     enum fuzz_result result =
         fuzz_prepare(&run, installed, cli_data_path("."), given.source, given.corpus);
-    return result == FUZZ_DONE ? fuzz(&run) : exit_code(&run, result);
+    const int code = result == FUZZ_DONE ? fuzz(&run) : exit_code(&run, result);
+    path_list_clear(&run.texts);
+    return code;
 }
 
 static const struct cli_option option_rows[] = {

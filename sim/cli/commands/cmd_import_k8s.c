@@ -86,7 +86,7 @@ static bool open_files(struct import_request *request)
 {
     const char *const incident[] = {request->events, request->pods, NULL};
     for (const char *const *name = incident; *name != NULL; name += 1) {
-        *SIM_APPEND(request->inputs.paths) = sim_copy_text(*name);
+        path_list_add(&request->inputs.paths, *name);
     }
     return cli_inputs_open(&request->inputs, &request->manifests, "--out", request->out);
 }

@@ -40,20 +40,20 @@ static json_t *scenario_json(const char *path, const struct script_about *about)
  * row that has only its path, and does not keep the others from being listed. */
 static bool read_scenarios(const char *path, json_t *rows)
 {
-    struct search_scenarios scenarios = {0};
+    struct path_list scenarios = {0};
     const bool is_found = cli_scenarios_find(&scenarios, path);
     bool are_read = is_found;
     for (size_t index = 0; index < scenarios.count && is_found; index++) {
         struct script_about about;
-        const bool is_read = script_read_about(scenarios.paths[index], &about) == 0;
+        const bool is_read = script_read_about(scenarios.items[index], &about) == 0;
         if (!is_read) {
             cli_error("%s", about.error);
             are_read = false;
         }
-        json_array_append_new(rows, scenario_json(scenarios.paths[index], is_read ? &about : NULL));
+        json_array_append_new(rows, scenario_json(scenarios.items[index], is_read ? &about : NULL));
         script_about_clear(&about);
     }
-    search_scenarios_clear(&scenarios);
+    path_list_clear(&scenarios);
     return are_read;
 }
 

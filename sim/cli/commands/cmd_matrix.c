@@ -11,7 +11,7 @@
 
 static struct matrix given = {
     .seed = 1, .jobs = 1, .timeout_s = TIMEOUT_DEFAULT_S, .now = cli_watch_now};
-static struct search_scenarios scenarios;
+static struct path_list scenarios;
 static bool is_json;
 
 static bool take_path(const char *word)
@@ -27,11 +27,11 @@ static bool add_rows(struct matrix *matrix)
     for (size_t i = 0; is_read && i < scenarios.count; i++) {
         struct script_about about;
         cli_watch_alarm(matrix->timeout_s);
-        cli_watch_script(scenarios.paths[i]);
-        is_read = script_read_about(scenarios.paths[i], &about) == 0;
+        cli_watch_script(scenarios.items[i]);
+        is_read = script_read_about(scenarios.items[i], &about) == 0;
         cli_watch_end();
         if (is_read) {
-            matrix_add(matrix, scenarios.paths[i], &about);
+            matrix_add(matrix, scenarios.items[i], &about);
         } else {
             cli_error("%s", about.error);
         }

@@ -21,7 +21,7 @@
 #define MEMORY_MIB_MIN     64
 
 static struct {
-    struct search_scenarios files;
+    struct path_list files;
     struct sweep_inputs inputs;
     struct sweep_plan plan;
     struct cli_sets sets;
@@ -173,7 +173,7 @@ static bool read_scenarios(void)
 {
     struct sim_builder error = {0};
     for (size_t i = 0; i < given.files.count; i++) {
-        const char *path = given.files.paths[i];
+        const char *path = given.files.items[i];
         cli_watch_alarm(given.timeout_s);
         cli_watch_script(path);
         if (!sweep_inputs_add(&given.inputs,
@@ -491,7 +491,7 @@ static int sweep_command(void)
     }
     bool is_ready =
         take_environment() && check_options() &&
-        cli_sets_resolve(&given.sets, (const char *const *)given.files.paths, given.files.count) &&
+        cli_sets_resolve(&given.sets, (const char *const *)given.files.items, given.files.count) &&
         read_scenarios() && make_plan();
     int code = !is_ready ? CLI_EXIT_WRONG : given.is_each_step ? plan_steps() : CLI_EXIT_PASS;
     code = code == CLI_EXIT_PASS ? sweep_all() : code;

@@ -69,16 +69,16 @@ void cli_complete_limits(void)
 
 static void print_scenario_candidates(void)
 {
-    struct search_scenarios scenarios = {0};
+    struct path_list scenarios = {0};
     bool is_found = cli_scenarios_find(&scenarios, cli_find_folder("scenarios"));
     for (size_t i = 0; is_found && i < scenarios.count; i++) {
         struct script_about about;
-        if (script_read_about(scenarios.paths[i], &about) == 0) {
+        if (script_read_about(scenarios.items[i], &about) == 0) {
             print_candidate(about.name, about.about);
         }
         script_about_clear(&about);
     }
-    search_scenarios_clear(&scenarios);
+    path_list_clear(&scenarios);
 }
 
 void cli_complete_scenarios(void)

@@ -36,10 +36,35 @@ bool cli_is_same_file(const char *left, const char *right)
            first.st_dev == second.st_dev && first.st_ino == second.st_ino;
 }
 
-static bool is_directory(const char *path)
+/* Appends the manifests of a directory as `kubectl apply -f DIRECTORY` finds them: sorted, and without empty files and
+ * subdirectories. Returns NULL, or an error message. */
+static const char *list_directory(const char *directory, struct path_list *paths)
 {
-    struct stat about;
-    return strcmp(path, "-") != 0 && stat(path, &about) == 0 && S_ISDIR(about.st_mode);
+    struct path_list entries;
+    const size_t count_before = paths->count;
+    const char *error = path_list_folder(directory, &entries) ? NULL : strerror(errno);
+    for (size_t index = 0; index < entries.count && error == NULL; index += 1) {
+        const char *path = entries.items[index], *name = path_name(path);
+        const bool is_manifest = search_has_ending(path, ".yaml") ||
+                                 search_has_ending(path, ".yml") ||
+                                 search_has_ending(path, ".json");
+        struct stat about;
+        if (strcmp(name, "Chart.yaml") == 0) {
+            error = "is a Helm chart; render it first: helm template NAME CHART | replisim "
+                    "import-k8s -";
+        } else if (strcmp(name, "kustomization.yaml") == 0 ||
+                   strcmp(name, "kustomization.yml") == 0) {
+            error = "is a kustomization; render it first: kubectl kustomize DIRECTORY | replisim "
+                    "import-k8s -";
+        } else if (is_manifest &&
+                   (stat(path, &about) != 0 || (!S_ISDIR(about.st_mode) && about.st_size > 0))) {
+            path_list_add(paths, path);
+        }
+    }
+    path_list_clear(&entries);
+    return error != NULL || paths->count > count_before
+               ? error
+               : "has no file that ends in .yaml, .yml or .json; subdirectories are not read";
 }
 
 /* Returns NULL, or the reason why the file cannot be used. */
@@ -55,7 +80,7 @@ static const char *open_file(struct import_file *file, const char *output_option
         *file = (struct import_file){"standard input", stdin};
         return NULL;
     }
-    if (is_directory(file->name)) {
+    if (path_is_folder(file->name)) {
         return "is a directory; --events and --pods take one file each";
     }
     if (cli_is_same_file(file->name, output)) {
@@ -71,10 +96,10 @@ bool cli_inputs_open(struct cli_inputs *inputs, const struct cli_words *manifest
     const char *name = NULL, *cause = NULL;
     for (size_t index = 0; index < manifests->count && cause == NULL; index += 1) {
         name = manifests->items[index];
-        if (is_directory(name)) {
-            cause = import_list_directory(name, &inputs->paths);
+        if (strcmp(name, "-") != 0 && path_is_folder(name)) {
+            cause = list_directory(name, &inputs->paths);
         } else {
-            *SIM_APPEND(inputs->paths) = sim_copy_text(name);
+            path_list_add(&inputs->paths, name);
         }
     }
     inputs->files = sim_calloc(inputs->paths.count + 1, sizeof *inputs->files);
@@ -96,10 +121,7 @@ void cli_inputs_close(struct cli_inputs *inputs)
             (void)fclose(stream);
         }
     }
-    for (size_t index = 0; index < inputs->paths.count; index += 1) {
-        free(inputs->paths.items[index]);
-    }
-    free(inputs->paths.items);
+    path_list_clear(&inputs->paths);
     free(inputs->files);
     *inputs = (struct cli_inputs){.files = NULL};
 }

@@ -3,7 +3,6 @@
 #define REPLISIM_SIM_CLI_COMMANDS_IMPORT_COMMON_H
 
 #include "sim/cli/commands/commands.h"
-#include "sim/import/directory.h"
 #include "sim/import/import.h"
 
 /* The options that choose the pods and their release. */
@@ -39,7 +38,7 @@ bool cli_check_release(const char *value);
 /* clang-format on */
 
 struct cli_inputs {
-    import_paths paths;
+    struct path_list paths;
     struct import_file *files; /* owned; one for each path */
 };
 /* Appends the manifests to the paths, with the files of a directory in its place, and opens all paths. Refuses an input

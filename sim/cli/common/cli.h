@@ -137,7 +137,7 @@ bool cli_scenario_is_ambiguous(const char *word);
 const char *cli_scenario_nearest(const char *word);
 /* Locates `word` and adds that file, or all *.lua below that folder except those named "_...".
  * Returns false after printing an error. */
-bool cli_scenarios_find(struct search_scenarios *scenarios, const char *word);
+bool cli_scenarios_find(struct path_list *scenarios, const char *word);
 
 /* ---- Files that come with the program -------------------------------------------------------- */
 

@@ -38,5 +38,5 @@ const char *cli_helper_path(const char *name)
 
 const char *cli_find_folder(const char *name)
 {
-    return search_is_folder(name) ? name : cli_data_path(name);
+    return path_is_folder(name) ? name : cli_data_path(name);
 }

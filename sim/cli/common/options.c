@@ -8,6 +8,7 @@
 #include "protocol/base/panic.h"
 #include "protocol/base/quantity.h"
 #include "protocol/release_version.h"
+#include "sim/search/sweep/plan.h"
 
 #define ROW_COUNT_MAX 64
 #define SECONDS_MAX   1000000000
@@ -16,22 +17,8 @@
 
 bool cli_parse_u64(const char *text, uint64_t *value_out)
 {
-    uint64_t value = 0;
-    if (*text == '\0') {
-        return false;
-    }
-    for (; *text != '\0'; text++) {
-        if (*text < '0' || *text > '9') {
-            return false;
-        }
-        uint64_t digit = (uint64_t)(*text - '0');
-        if (value > (UINT64_MAX - digit) / 10) {
-            return false;
-        }
-        value = value * 10 + digit;
-    }
-    *value_out = value;
-    return true;
+    const char *end = sweep_read_number(text, value_out);
+    return end != NULL && *end == '\0';
 }
 
 bool cli_parse_seconds(const char *text, double *seconds_out)

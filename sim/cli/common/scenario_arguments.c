@@ -9,9 +9,9 @@
 #define RESULT_USE "; to read the result of the run in it, use replisim report"
 
 /* Returns the scenarios whose names match `word`. The caller clears the result. */
-static struct search_scenarios find_matching_scenarios(const char *word)
+static struct path_list find_matching_scenarios(const char *word)
 {
-    struct search_scenarios matches = {0};
+    struct path_list matches = {0};
     search_scenarios_match(word, cli_data_path("scenarios"), &matches);
     return matches;
 }
@@ -37,22 +37,22 @@ static const char *command_hint_for_folder(const char *path)
 /* Returns the path of the scenario that `word` matches if there is exactly one, or else `word` itself. */
 static const char *resolve_unique_scenario(const char *word)
 {
-    struct search_scenarios matches = find_matching_scenarios(word);
+    struct path_list matches = find_matching_scenarios(word);
     if (matches.count == 1) {
-        word = cli_keep(sim_copy_text(matches.paths[0]));
+        word = cli_keep(sim_copy_text(matches.items[0]));
     }
-    search_scenarios_clear(&matches);
+    path_list_clear(&matches);
     return word;
 }
 
 const char *cli_scenario_locate(const char *word)
 {
-    if (!search_is_folder(word)) {
+    if (!path_is_folder(word)) {
         return cli_scenarios_locate(word);
     }
     /* `run NAME --out NAME` leaves a folder of that name, which the next run must not take for the scenario. */
     const char *path = resolve_unique_scenario(word);
-    return search_is_folder(path) ? word : path;
+    return path_is_folder(path) ? word : path;
 }
 
 const char *cli_scenarios_locate(const char *word)
@@ -62,9 +62,9 @@ const char *cli_scenarios_locate(const char *word)
 
 bool cli_scenario_is_ambiguous(const char *word)
 {
-    struct search_scenarios matches = find_matching_scenarios(word);
+    struct path_list matches = find_matching_scenarios(word);
     bool is_ambiguous = matches.count > 1;
-    search_scenarios_clear(&matches);
+    path_list_clear(&matches);
     return is_ambiguous;
 }
 
@@ -73,30 +73,30 @@ bool cli_scenario_check(const char *path)
     if (!search_is_missing(path)) {
         return true;
     }
-    struct search_scenarios matches = find_matching_scenarios(path);
+    struct path_list matches = find_matching_scenarios(path);
     const char *meant = cli_scenario_nearest(path);
     if (matches.count > 1) {
         cli_error("%s: %zu scenarios have this name; give the path of one:", path, matches.count);
         for (size_t i = 0; i < matches.count; i++) {
-            cli_error("  %s", matches.paths[i]);
+            cli_error("  %s", matches.items[i]);
         }
     } else if (meant != NULL) {
         cli_error("%s: No such file or scenario; did you mean %s?", path, meant);
     } else {
         cli_error("%s: No such file or scenario; replisim list scenarios lists the names", path);
     }
-    search_scenarios_clear(&matches);
+    path_list_clear(&matches);
     return false;
 }
 
 void cli_scenario_error(const char *path, const char *error)
 {
     if (cli_scenario_check(path)) {
-        cli_error("%s%s", error, search_is_folder(path) ? command_hint_for_folder(path) : "");
+        cli_error("%s%s", error, path_is_folder(path) ? command_hint_for_folder(path) : "");
     }
 }
 
-bool cli_scenarios_find(struct search_scenarios *scenarios, const char *word)
+bool cli_scenarios_find(struct path_list *scenarios, const char *word)
 {
     struct stat about;
     size_t before = scenarios->count;
@@ -109,7 +109,7 @@ bool cli_scenarios_find(struct search_scenarios *scenarios, const char *word)
         return false;
     }
     if (!S_ISDIR(about.st_mode)) {
-        search_scenarios_add(scenarios, path);
+        path_list_add(scenarios, path);
         return true;
     }
     if (path != word) {
@@ -122,8 +122,8 @@ bool cli_scenarios_find(struct search_scenarios *scenarios, const char *word)
     }
     if (scenarios->count == before) {
         path = cli_scenario_locate(word);
-        if (!search_is_folder(path)) {
-            search_scenarios_add(scenarios, path);
+        if (!path_is_folder(path)) {
+            path_list_add(scenarios, path);
             return true;
         }
         cli_error("%s: contains no scenario (*.lua)%s", path,

@@ -19,7 +19,7 @@
 
 /* ---- The list ---------------------------------------------------------------------------------- */
 
-/* One setting, from a command-line option or from a key of a file. All strings are owned, and NULL if absent. */
+/* One setting, from a command-line option or from a key of a file. The strings live until the process ends, and are NULL if absent. */
 struct cli_set {
     const char *text;     /* the setting as replisim's own implementation reads it */
     const char *arc_text; /* the setting as Arc reads it */
@@ -29,19 +29,8 @@ struct cli_set {
     bool is_fatal_for_arc; /* `warning` is an error if an Arc release runs */
 };
 
-/* Returns a copy of the text, or NULL if it is absent or empty. */
-static const char *copy_or_null(const char *text)
-{
-    return text == NULL || text[0] == '\0' ? NULL : sim_copy_text(text);
-}
-
-/* Copies the texts of `set`. */
 static void append_setting(struct cli_sets *sets, struct cli_set set)
 {
-    set.text = copy_or_null(set.text);
-    set.arc_text = copy_or_null(set.arc_text);
-    set.warning = copy_or_null(set.warning);
-    set.refusal = copy_or_null(set.refusal);
     *SIM_APPEND_IN(sim_libc_alloc(), sets->entries, sets->entry_count, sets->entry_capacity) = set;
     if (set.text != NULL) {
         *SIM_APPEND_IN(sim_libc_alloc(), sets->list, sets->count, sets->capacity) = set.text;
@@ -80,11 +69,10 @@ static bool read_file(const char *option, const char *path, const char *example,
 /* Adds one entry of a TOML file as if it were given as --set KEY=VALUE. */
 static int add_toml_parameter(void *context, const struct rp_toml_entry *entry, char note_out[160])
 {
-    char text[PAIR_BYTES_MAX];
-    int length = snprintf(text, sizeof text, "%.*s=%.*s", (int)entry->key.length_bytes,
-                          (const char *)entry->key.bytes, (int)entry->value.length_bytes,
-                          (const char *)entry->value.bytes);
-    if (length >= (int)sizeof text || entry->kind == RP_TOML_NESTED) {
+    const char *text = cli_keep(
+        sim_format("%.*s=%.*s", (int)entry->key.length_bytes, (const char *)entry->key.bytes,
+                   (int)entry->value.length_bytes, (const char *)entry->value.bytes));
+    if (strlen(text) >= PAIR_BYTES_MAX || entry->kind == RP_TOML_NESTED) {
         (void)snprintf(note_out, 160, "%s",
                        entry->kind == RP_TOML_NESTED
                            ? "a parameter cannot be a list of lists or tables"
@@ -121,21 +109,19 @@ struct config_file_reader {
     struct rp_config scratch; /* used to validate each value while its line number is still known */
 };
 
-static bool format_config_setting(char text_out[PAIR_BYTES_MAX], const char *key,
-                                  struct rp_view value)
+static const char *config_setting(const char *key, struct rp_view value)
 {
-    return snprintf(text_out, PAIR_BYTES_MAX, SCRIPT_SET_CONFIG "%s=%.*s", key,
-                    (int)value.length_bytes, (const char *)value.bytes) < PAIR_BYTES_MAX;
+    return cli_keep(sim_format(SCRIPT_SET_CONFIG "%s=%.*s", key, (int)value.length_bytes,
+                               (const char *)value.bytes));
 }
 
-static void format_config_file_message(const struct config_file_reader *reading, uint32_t line,
-                                       const char *remark, char text_out[PAIR_BYTES_MAX])
+/* Returns NULL for an empty remark. */
+static const char *file_message(const struct config_file_reader *reading, uint32_t line,
+                                const char *remark)
 {
-    text_out[0] = '\0';
-    if (remark[0] != '\0') {
-        (void)snprintf(text_out, PAIR_BYTES_MAX, "--config %.2000s:%u: %s", reading->path, line,
-                       remark);
-    }
+    return remark[0] == '\0'
+               ? NULL
+               : cli_keep(sim_format("--config %s:%u: %s", reading->path, line, remark));
 }
 
 /* Stores the value as replisim and as Arc parse it, since the release is unknown until the scenario is read. */
@@ -144,30 +130,26 @@ static int add_config_file_key(void *context, const char *key, const struct rp_t
 {
     struct config_file_reader *reading = context;
     struct rp_arc_setting arc;
-    char text[PAIR_BYTES_MAX] = "", arc_text[PAIR_BYTES_MAX] = "", arc_note[160];
-    char warning[PAIR_BYTES_MAX], refusal[PAIR_BYTES_MAX];
+    char arc_note[160];
     bool is_arc_key = rp_arc_read_toml_entry(entry, &arc) && arc.key != NULL;
     int error = rp_config_file_set_key(&reading->scratch, key, entry, note_out);
     if (error != 0 && (!is_arc_key || rp_config_set_text(&reading->scratch, rp_view_text(arc.key),
                                                          arc.value, arc_note) != 0)) {
         return error;
     }
-    format_config_file_message(reading, entry->line, arc.warning, warning);
-    format_config_file_message(reading, entry->line, error == 0 ? "" : note_out, refusal);
-    if (!rp_config_is_of_one_node(rp_view_text(key)) &&
-        (!format_config_setting(text, key, entry->value) ||
-         (is_arc_key && !format_config_setting(arc_text, key, arc.value)))) {
-        (void)snprintf(note_out, 160, "%s: is too long", key);
-        return RP_ERR_TOO_LARGE;
-    }
+    const bool is_shared = !rp_config_is_of_one_node(rp_view_text(key));
     const struct cli_set set = {
-        .text = text,
-        .arc_text = arc_text,
-        .warning = warning,
-        .refusal = refusal,
+        .text = is_shared ? config_setting(key, entry->value) : NULL,
+        .arc_text = is_shared && is_arc_key ? config_setting(key, arc.value) : NULL,
+        .warning = file_message(reading, entry->line, arc.warning),
+        .refusal = file_message(reading, entry->line, error == 0 ? "" : note_out),
         .is_from_file = true,
         .is_warning_for_all = strstr(arc.warning, RP_SCHEDULE_ZONE_WARNING) != NULL,
     };
+    if (is_shared && strlen(set.text) >= PAIR_BYTES_MAX) {
+        (void)snprintf(note_out, 160, "%s: is too long", key);
+        return RP_ERR_TOO_LARGE;
+    }
     append_setting(reading->sets, set);
     return 0;
 }
@@ -175,16 +157,14 @@ static int add_config_file_key(void *context, const char *key, const struct rp_t
 static void flag_shared_storage_setting(void *context, const struct rp_arc_setting *arc)
 {
     struct config_file_reader *reading = context;
-    char warning[PAIR_BYTES_MAX];
     const char *key = arc->key == NULL ? "" : arc->key;
     bool is_local = arc->value.length_bytes == 5 &&
                     strncasecmp((const char *)arc->value.bytes, "local", 5) == 0;
     if ((strcmp(key, "storage.backend") == 0 && !is_local) ||
         (strcmp(key, "shared_storage_mode") == 0 && arc->value.bytes[0] == 't')) {
-        format_config_file_message(reading, arc->line,
-                                   "with shared storage, Arc's nodes do not copy files, so there "
-                                   "is no replication to simulate",
-                                   warning);
+        const char *warning = file_message(reading, arc->line,
+                                           "with shared storage, Arc's nodes do not copy files, so "
+                                           "there is no replication to simulate");
         append_setting(
             reading->sets,
             (struct cli_set){.warning = warning, .is_from_file = true, .is_fatal_for_arc = true});
@@ -222,8 +202,9 @@ static void warn_about_time_zone(const char *value)
 
 static bool parse_config_assignment(const char *value, struct cli_sets *sets)
 {
-    char text[PAIR_BYTES_MAX], error[SCRIPT_TEXT_MAX];
-    if (snprintf(text, sizeof text, SCRIPT_SET_CONFIG "%s", value) >= (int)sizeof text) {
+    char error[SCRIPT_TEXT_MAX];
+    const char *text = cli_keep(sim_format(SCRIPT_SET_CONFIG "%s", value));
+    if (strlen(text) >= PAIR_BYTES_MAX) {
         return cli_refuse("--config %.64s...: is too long", value);
     }
     if (script_check_config(text, error) != 0) {
@@ -369,11 +350,11 @@ bool cli_sets_resolve(struct cli_sets *sets, const char *const *paths, size_t pa
 bool cli_take_limit(const char *value, struct cli_sets *sets)
 {
     struct sim_limit limit;
-    char text[PAIR_BYTES_MAX], note[SIM_LIMIT_NOTE_BYTES];
+    char note[SIM_LIMIT_NOTE_BYTES];
     if (!sim_limit_parse(value, &limit, note)) {
         return cli_refuse("--at-most %.100s: %s", value, note);
     }
-    (void)snprintf(text, sizeof text, SCRIPT_SET_LIMIT "%s", value);
-    append_setting(sets, (struct cli_set){.text = text});
+    append_setting(sets,
+                   (struct cli_set){.text = cli_keep(sim_format(SCRIPT_SET_LIMIT "%s", value))});
     return true;
 }

@@ -246,8 +246,7 @@ void sweep_ranges_clear(struct sweep_ranges *ranges)
 
 /* ---- Reading ------------------------------------------------------------------------------------- */
 
-/* Reads digits up to `end`; gives where they end, or NULL when there are none or too many. */
-static const char *read_number(const char *text, uint64_t *value_out)
+const char *sweep_read_number(const char *text, uint64_t *value_out)
 {
     uint64_t value = 0;
     if (*text < '0' || *text > '9') {
@@ -267,13 +266,13 @@ static const char *read_number(const char *text, uint64_t *value_out)
 bool sweep_parse_seeds(const char *text, uint64_t *first_out, uint64_t *last_out,
                        char note_out[SWEEP_NOTE_BYTES])
 {
-    const char *end = read_number(text, first_out);
+    const char *end = sweep_read_number(text, first_out);
     if (end != NULL && *end == '\0') {
         *last_out = *first_out;
         return true;
     }
     if (end != NULL) {
-        end = strncmp(end, "..", 2) == 0 ? read_number(end + 2, last_out) : NULL;
+        end = strncmp(end, "..", 2) == 0 ? sweep_read_number(end + 2, last_out) : NULL;
     }
     if (end == NULL || *end != '\0') {
         snprintf(note_out, SWEEP_NOTE_BYTES,
@@ -293,8 +292,8 @@ bool sweep_parse_shard(const char *text, uint32_t *index_out, uint32_t *count_ou
                        char note_out[SWEEP_NOTE_BYTES])
 {
     uint64_t index = 0, count = 0;
-    const char *end = read_number(text, &index);
-    end = end != NULL && *end == '/' ? read_number(end + 1, &count) : NULL;
+    const char *end = sweep_read_number(text, &index);
+    end = end != NULL && *end == '/' ? sweep_read_number(end + 1, &count) : NULL;
     if (end == NULL || *end != '\0' || count == 0 || count > SWEEP_SHARD_MAX) {
         snprintf(note_out, SWEEP_NOTE_BYTES,
                  "--shard %.80s: not I/N (shard I of N, with N from 1 to %u), as in 0/4", text,

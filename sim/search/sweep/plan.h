@@ -100,5 +100,7 @@ bool sweep_parse_seeds(const char *text, uint64_t *first_out, uint64_t *last_out
 /* "i/n", i from 0 to n-1. False: the note tells. */
 bool sweep_parse_shard(const char *text, uint32_t *index_out, uint32_t *count_out,
                        char note_out[SWEEP_NOTE_BYTES]);
+/* Reads decimal digits, and returns what follows them. Returns NULL if there are none, or if they exceed 2^64-1. */
+const char *sweep_read_number(const char *text, uint64_t *value_out);
 
 #endif

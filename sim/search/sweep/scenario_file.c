@@ -4,7 +4,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <xxhash.h>
 
 #include "sim/base/memory.h"
@@ -20,15 +19,13 @@ struct reader {
     char *folder;                /* owned; with a slash at its end, or "" */
     char modules[FILES_MAX][MODULE_BYTES_MAX];
     size_t module_count;
-    size_t name_capacity;
 };
 
 /* NULL: cannot be read. */
 static char *read_text(const char *path, size_t *length_out)
 {
-    struct stat about;
     struct sim_text text = {.bytes = NULL};
-    if (stat(path, &about) == 0 && S_ISREG(about.st_mode) && sim_text_read(path, &text) == 0) {
+    if (path_is_file(path) && sim_text_read(path, &text) == 0) {
         *length_out = text.length_bytes;
     }
     return text.bytes;
@@ -91,8 +88,7 @@ static void note_names(struct reader *reader, const char *text)
         char name[SWEEP_NOTE_BYTES];
         const char *behind = read_word(at + strlen(call), name, sizeof name);
         if (behind != NULL && *skip_blanks(behind) == ',') {
-            *SIM_APPEND_IN(sim_libc_alloc(), reader->source->names, reader->source->name_count,
-                           reader->name_capacity) = sim_copy_text(name);
+            path_list_add(&reader->source->names, name);
         }
     }
 }
@@ -131,17 +127,10 @@ static void read_module(struct reader *reader, const char *module)
     free(text);
 }
 
-static int order_of_names(const void *left, const void *right)
-{
-    return strcmp(*(char *const *)left, *(char *const *)right);
-}
-
 static void read_all(struct reader *reader, const char *path)
 {
     size_t length = 0;
-    const char *slash = strrchr(path, '/');
-    reader->folder =
-        sim_copy_view(rp_view_make(path, slash == NULL ? 0 : (size_t)(slash - path) + 1));
+    reader->folder = sim_copy_view(rp_view_make(path, (size_t)(path_name(path) - path)));
     reader->source->path = sim_copy_text(path);
     reader->source->text = read_text(path, &length);
     XXH3_128bits_reset(reader->state);
@@ -171,9 +160,7 @@ void sweep_source_read(const char *path, struct sweep_source *source_out)
     XXH128_hash_t hash = XXH3_128bits_digest(reader->state);
     (void)snprintf(source_out->digest, sizeof source_out->digest, "%016llx%016llx",
                    (unsigned long long)hash.high64, (unsigned long long)hash.low64);
-    if (source_out->name_count > 1) {
-        qsort(source_out->names, source_out->name_count, sizeof *source_out->names, order_of_names);
-    }
+    path_list_sort(&source_out->names, 0);
     XXH3_freeState(reader->state);
     free(reader->folder);
     free(reader);
@@ -181,10 +168,7 @@ void sweep_source_read(const char *path, struct sweep_source *source_out)
 
 void sweep_source_clear(struct sweep_source *source)
 {
-    for (size_t i = 0; i < source->name_count; i++) {
-        free(source->names[i]);
-    }
-    free(source->names);
+    path_list_clear(&source->names);
     free(source->path);
     free(source->text);
     memset(source, 0, sizeof *source);

@@ -10,13 +10,13 @@
 #include <stddef.h>
 
 #include "sim/search/sweep/sweep.h"
+#include "sim/base/process/path.h"
 
 struct sweep_source {
-    char *path;      /* owned */
-    char *text;      /* owned; NULL: cannot be read as a text */
-    char digest[33]; /* hexadecimal */
-    char **names;    /* owned; of c:sometimes, sorted */
-    size_t name_count;
+    char *path;             /* owned */
+    char *text;             /* owned; NULL: cannot be read as a text */
+    char digest[33];        /* hexadecimal */
+    struct path_list names; /* of c:sometimes, sorted */
 };
 
 /* A file that cannot be read has no text and a digest of its path. */

@@ -8,6 +8,7 @@
 #include "sim/base/builder.h"
 #include "sim/base/memory.h"
 #include "sim/search/sweep/load/traces.h"
+#include "sim/base/process/path.h"
 
 _Static_assert(SWEEP_NOTE_BYTES >= REPORT_NOTE_BYTES, "error messages are passed on");
 
@@ -97,24 +98,24 @@ static int load_folder(const char *folder, struct sweep_db **db_out,
 
 bool sweep_load_is_traces(const char *path)
 {
-    return sweep_is_folder(path) ? !folder_has_result_json(path) : sim_traces_is_trace_file(path);
+    return path_is_folder(path) ? !folder_has_result_json(path) : sim_traces_is_trace_file(path);
 }
 
 int sweep_load(const char *path, const struct sim_traces_progress *progress,
                struct sweep_db **db_out, char note_out[SWEEP_NOTE_BYTES])
 {
-    const char *slash = strrchr(path, '/'), *name = slash != NULL ? slash + 1 : path;
+    const char *name = path_name(path);
     *db_out = NULL;
     if (sweep_load_is_traces(path)) {
         return sweep_traces_load(path, progress, db_out, note_out);
     }
     if (strcmp(name, "result.json") == 0) {
         char *folder = sim_copy_view(rp_view_make(path, (size_t)(name - path)));
-        const int status = load_folder(slash != NULL ? folder : ".", db_out, note_out);
+        const int status = load_folder(name != path ? folder : ".", db_out, note_out);
         free(folder);
         return status;
     }
-    if (sweep_is_folder(path)) {
+    if (path_is_folder(path)) {
         return load_folder(path, db_out, note_out);
     }
     return sweep_db_skim(path, db_out, note_out) == SWEEP_OK ? SWEEP_OK : SWEEP_ERR_READ;

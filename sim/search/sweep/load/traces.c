@@ -1,37 +1,30 @@
 #define _XOPEN_SOURCE 700 /* realpath */
 #include "sim/search/sweep/load/traces.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <math.h>
 #include <stdlib.h>
-#include <sys/stat.h>
 
 #include "sim/base/arguments.h"
 #include "sim/base/json_value.h"
 #include "sim/base/lua/host.h"
 #include "sim/base/memory.h"
 #include "sim/result/result.h"
+#include "sim/base/process/path.h"
 
 _Static_assert(SWEEP_NOTE_BYTES >= SIM_TRACE_NOTE_BYTES, "error messages are passed on");
 
 /* ---- Folders ----------------------------------------------------------------------------------- */
 
 struct folder_listing {
-    SIM_ARRAY(char *) files, folders; /* owned paths, sorted */
+    struct path_list files, folders;
 };
 
 static void folder_listing_clear(struct folder_listing *listing)
 {
-    for (size_t i = 0; i < listing->files.count; i++) {
-        free(listing->files.items[i]);
-    }
-    for (size_t i = 0; i < listing->folders.count; i++) {
-        free(listing->folders.items[i]);
-    }
-    free((void *)listing->files.items);
-    free((void *)listing->folders.items);
+    path_list_clear(&listing->files);
+    path_list_clear(&listing->folders);
 }
 
 static int report_path_error(const char *path, const char *cause, char note_out[SWEEP_NOTE_BYTES])
@@ -40,52 +33,26 @@ static int report_path_error(const char *path, const char *cause, char note_out[
     return SWEEP_ERR_READ;
 }
 
-bool sweep_is_folder(const char *path)
-{
-    struct stat about;
-    return stat(path, &about) == 0 && S_ISDIR(about.st_mode);
-}
-
-static int compare_dirent_names(const struct dirent **left, const struct dirent **right)
-{
-    return strcmp((*left)->d_name, (*right)->d_name);
-}
-
 /* Lists a folder without its hidden and special files. Any other path lists itself as the only file. */
 static int list_folder(const char *path, struct folder_listing *listing,
                        char note_out[SWEEP_NOTE_BYTES])
 {
-    if (!sweep_is_folder(path)) {
-        *SIM_APPEND(listing->files) = sim_copy_text(path);
+    struct path_list entries;
+    if (!path_is_folder(path)) {
+        path_list_add(&listing->files, path);
         return SWEEP_OK;
     }
-    struct dirent **entries = NULL;
-    const int count = scandir(path, &entries, NULL, compare_dirent_names);
-    if (count < 0) {
+    if (!path_list_folder(path, &entries)) {
         return report_path_error(path, strerror(errno), note_out);
     }
-    for (int i = 0; i < count; i++) {
-        const char *name = entries[i]->d_name;
-        char *inner = sim_format("%s%s%s", path, path[strlen(path) - 1] == '/' ? "" : "/", name);
-        struct stat about;
-        const bool is_visible = name[0] != '.' && stat(inner, &about) == 0;
-        if (is_visible && S_ISREG(about.st_mode)) {
-            *SIM_APPEND(listing->files) = inner;
-        } else if (is_visible && S_ISDIR(about.st_mode)) {
-            *SIM_APPEND(listing->folders) = inner;
-        } else {
-            free(inner);
+    for (size_t i = 0; i < entries.count; i++) {
+        const char *inner = entries.items[i];
+        if (path_name(inner)[0] != '.' && (path_is_file(inner) || path_is_folder(inner))) {
+            path_list_add(path_is_file(inner) ? &listing->files : &listing->folders, inner);
         }
-        free(entries[i]);
     }
-    free((void *)entries);
+    path_list_clear(&entries);
     return SWEEP_OK;
-}
-
-static const char *path_basename(const char *path)
-{
-    const char *slash = strrchr(path, '/');
-    return slash != NULL && slash[1] != '\0' ? slash + 1 : path;
 }
 
 /* ---- The result of one run --------------------------------------------------------------------- */
@@ -162,13 +129,11 @@ static json_t *max_clock_uncertainty_json(const struct sim_traces_metadata *abou
     return compared < 2 ? json_null() : sim_json_real(within_s);
 }
 
-/* Returns the `replisim report` command for this run alone. The path is quoted only if a shell would interpret it. */
+/* Returns the `replisim report` command for this run alone. */
 static json_t *report_command_json(const char *path)
 {
     json_t *arguments = sim_arguments_new("report", path);
-    char *line = strpbrk(path, " \t\n\r;&|<>()$`\"'*?[]{}~#!\\") != NULL
-                     ? sim_arguments_line(arguments)
-                     : sim_format("replisim report %s", path);
+    char *line = sim_arguments_line(arguments);
     json_t *repeat = sim_json_text(line);
     free(line);
     json_decref(arguments);
@@ -241,7 +206,7 @@ int sweep_traces_load(const char *path, const struct sim_traces_progress *progre
         sim_copy_view(rp_view_make(path, length - (length > 1 && path[length - 1] == '/')));
     char *absolute = realpath(path, NULL);
     struct sweep_run run = {.path = path,
-                            .scenario = path_basename(absolute != NULL ? absolute : path),
+                            .scenario = path_name(absolute != NULL ? absolute : path),
                             .end = SWEEP_END_PASS};
     for (run.seed = 1; run.seed <= identity.seed_last && status == SWEEP_OK; run.seed++) {
         const char *folder = is_one_run ? trimmed : listing.folders.items[run.seed - 1];
@@ -272,7 +237,7 @@ bool sweep_traces_write(const char *path, const char *folder)
     }
     if (is_written) {
         char *file = sim_format("%s/result.json", folder);
-        json_t *result = build_result_json(path, path_basename(path), 1, &cluster);
+        json_t *result = build_result_json(path, path_name(path), 1, &cluster);
         is_written = json_dump_file(result, file, JSON_COMPACT | JSON_REAL_PRECISION(15)) == 0;
         json_decref(result);
         free(file);

@@ -7,8 +7,6 @@
 #include "sim/live/traces/traces.h"
 #include "sim/search/sweep/db.h"
 
-bool sweep_is_folder(const char *path);
-
 /* Works like sweep_load, for traces. */
 SWEEP_MUST_USE int sweep_traces_load(const char *path, const struct sim_traces_progress *progress,
                                      struct sweep_db **db_out, char note_out[SWEEP_NOTE_BYTES]);

@@ -96,8 +96,8 @@ static bool has_run(void *context, const char *path, uint64_t seed)
 static void note_written_names(struct sweep_summary *summary, const struct sweep_source *sources)
 {
     for (size_t i = 0; i < summary->plan->scenario_count; i++) {
-        for (size_t k = 0; k < sources[i].name_count && summary->scenarios[i].runs > 0; k++) {
-            note_name(&summary->scenarios[i], sources[i].names[k], false);
+        for (size_t k = 0; k < sources[i].names.count && summary->scenarios[i].runs > 0; k++) {
+            note_name(&summary->scenarios[i], sources[i].names.items[k], false);
         }
     }
 }
