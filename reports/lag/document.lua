@@ -114,6 +114,18 @@ function document.violated(scenarios)
   return violations.by_rank(rows)
 end
 
+--- Returns the scenarios with lost files first, then by their worst violation, then the others.
+---@param report lag.Report
+---@return lag.Scenario[]
+function document.by_rank(report)
+  for _, scenario in ipairs(report.scenarios) do
+    local worst = document.violated({ scenario })[1] or {}
+    scenario.rank = scenario.lost_files > 0 and "data lost" or worst.rank
+    scenario.is_expected = next(scenario.troubles) == nil
+  end
+  return violations.by_rank(report.scenarios)
+end
+
 --- Returns the changes with the given outcomes, in that order.
 ---@param report lag.Report
 ---@param outcomes ("slower"|"faster"|"same"|"cannot tell")[]

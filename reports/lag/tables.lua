@@ -60,7 +60,7 @@ function tables.scenarios(report, has_pages)
     table.insert(columns, 7, right("in run",
       function(row) return row.copies > 0 and name(words.worst_run(row)) or " " end))
   end
-  return grid.new("Scenarios", report.scenarios, columns)
+  return grid.new("Scenarios", document.by_rank(report), columns)
 end
 
 local BY_ROWS = {

@@ -153,9 +153,8 @@ function terminal.render(source)
     screen.line("")
     screen.grid(tables.scenarios(report, false))
   end
-  for _, scenario in ipairs((is_long or report.by) and { report.ranked[1] } or report.scenarios) do
-    print_scenario(screen, report, scenario)
-  end
+  local described = (is_long or report.by) and { report.ranked[1] } or document.by_rank(report)
+  for _, scenario in ipairs(described) do print_scenario(screen, report, scenario) end
   return table.concat(screen.lines, "\n") .. "\n"
 end
 

@@ -76,6 +76,7 @@ done
 grep -q 'href="scenario-one.html"' pages/index.html || fail "the index does not lead to the scenario"
 grep -q 'replisim run one.lua --seed' pages/scenario-one.html || fail "the page does not tell how to repeat the worst run"
 if command -v gnuplot >/dev/null 2>&1; then
+    sed '/<h2/q' pages/index.html | grep -q '<svg.* aria-label="Share of the copies' || fail "no chart at the top: $(cat err.txt)"
     grep -q '<svg.* aria-label="Staleness of nodes' pages/scenario-one.html || fail "the worst run has no curves: $(cat err.txt)"
 fi
 
@@ -174,6 +175,8 @@ expect 2 'several of the results .* "--config replication_pull_workers=1" and .*
 sed 's/"one"/"two"/' one.lua >two.lua
 run sweep two.lua --seeds 1 --set down=5s --db two.db -q
 run report a.db two.db --out both
+! command -v gnuplot >/dev/null 2>&1 || sed '/<h2/q' both/index.html | grep -q '>two<.*</text>' ||
+    fail "the chart does not name the scenarios: $(cat err.txt)"
 grep -m 1 '^<li>' both/index.html | grep -q '>two</a>: .* the slowest took 5' || fail "the worst scenario is not first: $(cat both/index.html)"
 run report a.db --against a.db --against two.db
 says '^Scenarios without a counterpart: 1 only in --against\.$' "a scenario that is missing now"
