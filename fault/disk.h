@@ -40,41 +40,44 @@ enum fault_value {
  * random draws hold the numbers. */
 #define FAULT_DISK_TABLE(X)                                                                        \
     X(FULL, "full", FLAG, is_full, "every write fails for lack of space",                          \
-      "A download fails and is tried again.", "n:disk{ full = true }")                             \
+      "A download fails and is retried.", "n:disk{ full = true }")                                 \
     X(FREE, "free", SIZE, free_bytes, "only the given number of bytes can still be written",       \
-      "Writes reduce the number, removals increase it.", "n:disk{ free = \"1MiB\" }")              \
+      "Writes reduce the number, and removals increase it.", "n:disk{ free = \"1MiB\" }")          \
     X(SLOW, "slow", DURATION, slow_ns, "each operation takes longer",                              \
-      "Throughput falls, time-outs come closer.", "n:disk{ slow = \"50ms\" }")                     \
+      "Throughput falls, and timeouts become more likely.", "n:disk{ slow = \"50ms\" }")           \
     X(STUCK, "stuck", PERIOD, stuck_ns, "no operation completes for the given time",               \
       "All waiting operations complete afterwards.", "n:disk{ stuck = \"30s\" }")                  \
-    X(READ_ERROR, "read_error", CHANCE, read_error, "reads and opens fail by chance",              \
-      "A transfer to a peer breaks off.", "n:disk{ read_error = 0.1 }")                            \
-    X(WRITE_ERROR, "write_error", CHANCE, write_error, "writes and removals fail by chance",       \
-      "A download fails and is tried again.", "n:disk{ write_error = 0.1 }")                       \
+    X(READ_ERROR, "read_error", CHANCE, read_error,                                                \
+      "reads and opens fail with the given probability", "A transfer to a peer is aborted.",       \
+      "n:disk{ read_error = 0.1 }")                                                                \
+    X(WRITE_ERROR, "write_error", CHANCE, write_error,                                             \
+      "writes and removals fail with the given probability", "A download fails and is retried.",   \
+      "n:disk{ write_error = 0.1 }")                                                               \
     X(SHORT_WRITE, "short_write", CHANCE, short_write,                                             \
       "a write may store only a part of its bytes", "The node then writes the rest.",              \
       "n:disk{ short_write = 0.5 }")                                                               \
-    X(SYNC_ERROR, "sync_error", CHANCE, sync_error, "syncing a finished file fails by chance",     \
+    X(SYNC_ERROR, "sync_error", CHANCE, sync_error,                                                \
+      "syncing a file fails with the given probability",                                           \
       "The file does not appear under its name.", "n:disk{ sync_error = 0.1 }")                    \
     X(STAT_ERROR, "stat_error", CHANCE, stat_error,                                                \
-      "checking whether a file exists fails by chance",                                            \
+      "existence checks fail with the given probability",                                          \
       "The node does not know whether it has the file.", "n:disk{ stat_error = 0.1 }")             \
-    X(LIST_ERROR, "list_error", CHANCE, list_error, "listings fail by chance",                     \
+    X(LIST_ERROR, "list_error", CHANCE, list_error, "listings fail with the given probability",    \
       "The node concludes nothing from an incomplete listing.", "n:disk{ list_error = 0.1 }")      \
     X(TORN, "torn", CHANCE, torn, "a kill may leave half of a write that was not synced",          \
-      "A download that is resumed goes on from what is left.", "n:disk{ torn = 0.5 }")             \
+      "A resumed download continues from what is left.", "n:disk{ torn = 0.5 }")                   \
     X(LOSE_UNSYNCED, "lose_unsynced", FLAG, loses_unsynced,                                        \
       "the next kill loses all writes that were not synced, as a power cut does",                  \
-      "Acts once. An orderly stop loses nothing.", "n:disk{ lose_unsynced = true }")               \
+      "Acts once. A graceful stop loses nothing.", "n:disk{ lose_unsynced = true }")               \
     X(LIE_ABOUT_SYNC, "lie_about_sync", FLAG, lies_about_sync,                                     \
-      "the disk says that writes are synced, and loses them with the machine",                     \
+      "the disk acknowledges syncs but loses the data in a power failure",                         \
       "The next start finds files missing and fetches them again.",                                \
       "n:disk{ lie_about_sync = true }")                                                           \
     X(NO_APPEND, "no_append", FLAG, has_no_append, "partial files cannot be appended to",          \
       "An interrupted download starts again from its beginning.", "n:disk{ no_append = true }")    \
     X(UNINTERRUPTIBLE, "uninterruptible", DURATION, uninterruptible_ns,                            \
       "each operation takes longer, and cannot be cancelled",                                      \
-      "A write, a rename or a removal takes effect though the node has given it up.",              \
+      "A write, rename or removal takes effect after the node has abandoned it.",                  \
       "n:disk{ uninterruptible = \"200ms\" }")                                                     \
     X(REORDER, "reorder", DURATION, reorder_ns,                                                    \
       "each operation takes up to this much longer, and others overtake it",                       \
@@ -82,7 +85,7 @@ enum fault_value {
       "n:disk{ reorder = \"20ms\" }")                                                              \
     X(NO_TIMESTAMPS, "no_timestamps", FLAG, has_no_timestamps,                                     \
       "files that are written get the modification time 0",                                        \
-      "The node cannot tell their age. They keep that time after the fault has ended.",            \
+      "The node cannot determine their age. They keep that time after the fault ends.",            \
       "n:disk{ no_timestamps = true }")
 
 #define FAULT_DISK_ENUM(name, key, value, member, about, explanation, example)   FAULT_DISK_##name,

@@ -22,59 +22,57 @@
 
 /* X(name, text, about, explanation): `describe TEXT`. */
 #define FAULT_HOSTILE_TABLE(X)                                                                     \
-    X(FAULT_HOSTILE_CORRUPT_BODY, "corrupt-body", "bytes of the body are not those of the file",   \
-      "The ack is honest; the hash over the received bytes is wrong, so the pull ends as a "       \
-      "mismatch.")                                                                                 \
+    X(FAULT_HOSTILE_CORRUPT_BODY, "corrupt-body", "the body has wrong bytes",                      \
+      "The ack is correct but the data is not, so the fetch ends in a checksum mismatch.")         \
     X(FAULT_HOSTILE_FORGERY, "self-consistent-forgery",                                            \
-      "another body, with the hash of that body in the ack",                                       \
-      "Ack and body agree, only the manifest says otherwise: who trusts the ack publishes a "      \
-      "forgery.")                                                                                  \
+      "a forged body, with a matching hash in the ack",                                            \
+      "Only the manifest reveals the forgery: a node that trusts the ack publishes it.")           \
     X(FAULT_HOSTILE_SHORT_BODY, "short-body", "the body ends before the announced size",           \
-      "The connection is closed in order, in the middle of the body.")                             \
+      "The connection is closed gracefully in the middle of the body.")                            \
     X(FAULT_HOSTILE_LONG_BODY, "long-body", "more bytes than announced",                           \
-      "They follow the body, or with after_bytes are pushed in between: whoever reads on takes "   \
-      "what is not the file's.")                                                                   \
-    X(FAULT_HOSTILE_WRONG_HASH, "wrong-hash", "the ack names another hash; the body is honest",    \
+      "They follow the body, or are inserted at after_bytes. The client must stop at the "         \
+      "announced size.")                                                                           \
+    X(FAULT_HOSTILE_WRONG_HASH, "wrong-hash", "the ack has a wrong hash, but the body is correct", \
       "The manifest's hash decides, so the pull ends at the ack.")                                 \
     X(FAULT_HOSTILE_WRONG_SIZE, "wrong-size", "the ack announces a few bytes more or fewer",       \
-      "The body is honest, so it is too short or too long for its ack.")                           \
-    X(FAULT_HOSTILE_NEGATIVE_SIZE, "negative-size", "the ack announces a size below zero",         \
+      "The body is correct, so it does not match its ack.")                                        \
+    X(FAULT_HOSTILE_NEGATIVE_SIZE, "negative-size", "the ack announces a negative size",           \
       "Arithmetic with it must not wrap.")                                                         \
     X(FAULT_HOSTILE_HUGE_SIZE, "huge-size", "the ack announces 2^63 - 1 bytes",                    \
       "Nothing may be allocated or reserved for it.")                                              \
-    X(FAULT_HOSTILE_WRONG_OFFSET, "wrong-offset", "the ack echoes an offset nobody asked for",     \
-      "Bytes must not be put at a place that was not requested.")                                  \
-    X(FAULT_HOSTILE_STALL, "stall", "after the ack nothing more comes, and nothing closes",        \
-      "The pull must end at its own time-out.")                                                    \
-    X(FAULT_HOSTILE_SLOW_DRIP, "slow-drip", "the body comes byte by byte, five a second",          \
-      "Each byte is in time; the whole is not. Only a limit on the whole transfer helps.")         \
-    X(FAULT_HOSTILE_GARBAGE_FRAME, "garbage-frame", "random bytes in place of the ack",            \
-      "Whatever they mean as a length, they must do no harm.")                                     \
-    X(FAULT_HOSTILE_HUGE_FRAME, "huge-frame", "the ack's length is above the limit of a frame",    \
-      "It is refused before a byte of it is read or memory is taken.")                             \
-    X(FAULT_HOSTILE_ZERO_FRAME, "zero-frame", "a frame of length 0 in place of the ack",           \
-      "Not even a type fits: refused.")                                                            \
-    X(FAULT_HOSTILE_WRONG_TYPE, "wrong-type", "the answer is a frame of another type",             \
-      "Whatever it says, it is no ack.")                                                           \
-    X(FAULT_HOSTILE_MALFORMED_JSON, "malformed-json", "the ack's JSON is broken",                  \
-      "The frame is whole, its text is not.")                                                      \
-    X(FAULT_HOSTILE_NOT_FOUND_LIE, "not-found-lie", "\"not on this node\", though it is",          \
-      "The puller goes on to the next peer.")                                                      \
-    X(FAULT_HOSTILE_MANIFEST_LIE, "manifest-lie", "\"not in the manifest\", though it is",         \
-      "The puller goes on to the next peer; its own manifest decides.")                            \
-    X(FAULT_HOSTILE_AUTH_LIE, "auth-lie", "\"authentication failed\", though it did not",          \
-      "The puller goes on to the next peer.")                                                      \
-    X(FAULT_HOSTILE_BAD_OFFSET_LIE, "bad-offset-lie", "\"bad offset\", whatever was asked",        \
-      "The puller may drop what it has staged, never a published file, and must not loop.")        \
+    X(FAULT_HOSTILE_WRONG_OFFSET, "wrong-offset", "the ack echoes a wrong offset",                 \
+      "Data must not be written at an offset that was not requested.")                             \
+    X(FAULT_HOSTILE_STALL, "stall", "the peer stalls after the ack, without closing",              \
+      "The pull must end at its own timeout.")                                                     \
+    X(FAULT_HOSTILE_SLOW_DRIP, "slow-drip", "the body arrives byte by byte, five per second",      \
+      "No single byte is late, so only a limit on the whole transfer ends it.")                    \
+    X(FAULT_HOSTILE_GARBAGE_FRAME, "garbage-frame", "random bytes instead of the ack",             \
+      "They must be handled safely, whatever length they encode.")                                 \
+    X(FAULT_HOSTILE_HUGE_FRAME, "huge-frame", "the ack exceeds the maximum frame length",          \
+      "It is refused before any of it is read or memory is allocated.")                            \
+    X(FAULT_HOSTILE_ZERO_FRAME, "zero-frame", "a frame of length 0 instead of the ack",            \
+      "The frame has no type and is refused.")                                                     \
+    X(FAULT_HOSTILE_WRONG_TYPE, "wrong-type", "the response is a frame of another type",           \
+      "It is refused, whatever it contains.")                                                      \
+    X(FAULT_HOSTILE_MALFORMED_JSON, "malformed-json", "the ack contains malformed JSON",           \
+      "The frame is complete, but cannot be parsed.")                                              \
+    X(FAULT_HOSTILE_NOT_FOUND_LIE, "not-found-lie", "a false \"not on this node\"",                \
+      "The puller tries the next peer.")                                                           \
+    X(FAULT_HOSTILE_MANIFEST_LIE, "manifest-lie", "a false \"not in the manifest\"",               \
+      "The puller tries the next peer; its own manifest decides.")                                 \
+    X(FAULT_HOSTILE_AUTH_LIE, "auth-lie", "a false \"authentication failed\"",                     \
+      "The puller tries the next peer.")                                                           \
+    X(FAULT_HOSTILE_BAD_OFFSET_LIE, "bad-offset-lie", "\"bad offset\" for every request",          \
+      "The puller may discard its partial file but never a published one, and must not loop.")     \
     X(FAULT_HOSTILE_LEGACY_NEAR_MISS, "legacy-error-near-miss",                                    \
-      "an error without a code, whose text is nearly one of the two known ones",                   \
-      "Only the exact texts mean that the file is not there.")                                     \
-    X(FAULT_HOSTILE_CLOSE_EARLY, "close-early", "the connection is closed without an answer",      \
-      "With after_bytes the ack and so much of the body come first.")                              \
-    X(FAULT_HOSTILE_RESET, "reset", "the connection is reset without an answer",                   \
-      "With after_bytes the ack and so much of the body come first.")                              \
-    X(FAULT_HOSTILE_NEVER_ACK, "never-ack", "no answer at all, and nothing closes",                \
-      "The wait for the ack must end at its time-out.")                                            \
+      "an error without a code, whose text almost matches a known one",                            \
+      "Only the exact texts mean that the file is missing.")                                       \
+    X(FAULT_HOSTILE_CLOSE_EARLY, "close-early", "the connection is closed without a response",     \
+      "With after_bytes, the ack and that many bytes are sent first.")                             \
+    X(FAULT_HOSTILE_RESET, "reset", "the connection is reset without a response",                  \
+      "With after_bytes, the ack and that many bytes are sent first.")                             \
+    X(FAULT_HOSTILE_NEVER_ACK, "never-ack", "the peer neither responds nor closes",                \
+      "The wait for the ack must end at its timeout.")                                             \
     X(FAULT_HOSTILE_CODE_TEXT_MISMATCH, "code-text-mismatch",                                      \
       "an error whose code and text name different causes",                                        \
       "The code decides. The text counts only in an ack without a code.")

@@ -204,7 +204,7 @@ int rp_schedule_parse(struct rp_view text, struct rp_schedule *schedule_out,
             return refuse(note_out, "expected five fields, as in ", "\"17 4 * * *\"");
         }
         if (!read_field(word, &FIELDS[index], &fields[index])) {
-            return refuse(note_out, FIELDS[index].name, " cannot be read or is out of range");
+            return refuse(note_out, FIELDS[index].name, " is invalid or out of range");
         }
     }
     if (next_word(&text).length_bytes != 0) {

@@ -12,7 +12,7 @@
 
 #define RP_SCHEDULE_NEVER        INT64_MAX
 #define RP_SCHEDULE_NEVER_TEXT   "0 0 30 2 *"
-#define RP_SCHEDULE_ZONE_WARNING "replisim ignores the time zone, and takes the times as UTC"
+#define RP_SCHEDULE_ZONE_WARNING "replisim ignores the time zone and uses UTC"
 
 struct rp_schedule {
     uint64_t minutes; /* bit n: minute n */

@@ -41,6 +41,6 @@ RP_MUST_USE int rp_quantity_flag(struct rp_view text, bool *flag_out);
     "a size such as \"64KiB\", \"100M\" (10^8 bytes) or \"100Mi\" (100 times 2^20)"
 #define RP_QUANTITY_RATE_FORMS                                                                     \
     "a rate such as \"1Gbit/s\", \"100Mbps\" (bits) or \"100MiB/s\" (bytes)"
-#define RP_QUANTITY_SHARE_FORMS "a share from 0 to 1, such as 0.25 or \"25%\""
+#define RP_QUANTITY_SHARE_FORMS "a fraction from 0 to 1, such as 0.25 or \"25%\""
 
 #endif

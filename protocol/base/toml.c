@@ -130,13 +130,13 @@ static bool parse_unicode_escape(struct rp_toml_parser *toml, int digits)
     for (int row = 0; row < digits; row += 1) {
         int digit = hex_digit_value(peek_char(toml));
         if (digit > 15) {
-            return record_syntax_error(toml, "\\u needs four digits from 0 to f, and \\U eight");
+            return record_syntax_error(toml, "\\u needs four hexadecimal digits, and \\U eight");
         }
         code = code << 4 | (uint32_t)digit;
         toml->at += 1;
     }
     if (code > 0x10ffff || (code >= 0xd800 && code < 0xe000)) {
-        return record_syntax_error(toml, "\\u and \\U name no character");
+        return record_syntax_error(toml, "\\u or \\U does not name a Unicode character");
     }
     append_code_point_utf8(toml, code);
     return true;
@@ -167,8 +167,8 @@ static bool parse_escape_sequence(struct rp_toml_parser *toml, bool has_lines)
     int name = peek_char(toml);
     const char *row = name <= 0 ? NULL : strchr(NAMES, name);
     if (row == NULL && name != 'u' && name != 'U') {
-        return record_syntax_error(
-            toml, "a backslash with nothing that it could mean; in '...' it stands for itself");
+        return record_syntax_error(toml,
+                                   "invalid escape sequence; use '...' for a literal backslash");
     }
     toml->at += 1;
     if (row == NULL) {
@@ -233,7 +233,7 @@ static bool rewrite_integer_as_decimal(struct rp_toml_parser *toml, size_t begin
     int64_t number = 0;
     char *word = (char *)toml->value + begin;
     if (rp_quantity_parse_go_integer(rp_view_text(word), &number) != 0) {
-        return record_syntax_error(toml, "a number that cannot be read, or too large");
+        return record_syntax_error(toml, "invalid or out-of-range number");
     }
     toml->value_bytes = begin + (size_t)snprintf(word, NUMBER_BYTES, "%" PRId64, number);
     return true;
@@ -320,7 +320,7 @@ static bool parse_key_segment(struct rp_toml_parser *toml)
     }
     toml->value_bytes = 0;
     if (is_at_triple_quote(toml, quote) || !parse_string(toml)) {
-        return record_syntax_error(toml, "a key cannot be read");
+        return record_syntax_error(toml, "invalid key");
     }
     for (size_t row = 0; row < toml->value_bytes; row += 1) {
         append_key_byte(toml, toml->value[row]);
@@ -351,7 +351,7 @@ static bool parse_key_and_equals(struct rp_toml_parser *toml)
 {
     bool is_taken =
         parse_dotted_key(toml) &&
-        (consume_char(toml, '=') || record_syntax_error(toml, "expected = behind the key"));
+        (consume_char(toml, '=') || record_syntax_error(toml, "expected = after the key"));
     skip_blanks(toml);
     toml->value_bytes = 0;
     return is_taken;
@@ -418,7 +418,7 @@ static bool consume_statement_end(struct rp_toml_parser *toml)
     skip_blanks(toml);
     skip_comment(toml);
     return peek_char(toml) == END || consume_line_end(toml) ||
-           record_syntax_error(toml, "something follows that is no comment");
+           record_syntax_error(toml, "unexpected text at the end of the line");
 }
 
 static bool parse_table_header(struct rp_toml_parser *toml)
@@ -483,7 +483,7 @@ static void format_syntax_error(const struct rp_toml_parser *toml, char note[NOT
             met = signs[row].name;
         }
     }
-    (void)snprintf(note, NOTE_BYTES, "%s%s%s", toml->cause, met == NULL ? "" : "; there is ",
+    (void)snprintf(note, NOTE_BYTES, "%s%s%s", toml->cause, met == NULL ? "" : "; found ",
                    met == NULL ? "" : met);
 }
 

@@ -89,7 +89,7 @@ static int report_invalid_address(const struct host *host, const char *key, cons
                                   int error)
 {
     if (error == RP_ERR_INVALID) {
-        (void)snprintf(host->note, 160, "%s: %.100s is no address as in 10.0.0.7:9100", key,
+        (void)snprintf(host->note, 160, "%s: %.100s is not an address like 10.0.0.7:9100", key,
                        address);
     }
     return error;
@@ -196,7 +196,7 @@ static void on_consensus_failed(void *context)
 {
     struct host *host = context;
     host->error = RP_ERR_IO;
-    real_log_printf(&host->unlimited_log, RP_LOG_ERROR, "consensus failed: the process ends");
+    real_log_printf(&host->unlimited_log, RP_LOG_ERROR, "consensus failed: exiting");
     schedule_shutdown(host);
 }
 
@@ -210,8 +210,8 @@ static void on_signal(uv_signal_t *handle, int number)
     }
     if (host->is_stopping) {
         host->error = RP_ERR_CANCELLED;
-        (void)snprintf(host->note, 160, "stopped at once: it was told to stop twice");
-        real_log_printf(&host->unlimited_log, RP_LOG_WARN, "told to stop twice: stopping at once");
+        (void)snprintf(host->note, 160, "stopped immediately by a second signal");
+        real_log_printf(&host->unlimited_log, RP_LOG_WARN, "second signal: stopping immediately");
         close_all_components(host);
         return;
     }
@@ -500,7 +500,7 @@ static void on_non_replisim_peer(struct host *host, struct rp_view address)
                        "correct the seeds",
                        address_bytes < 70 ? address_bytes : 70, (const char *)address.bytes);
         real_log_printf(&host->unlimited_log, RP_LOG_ERROR,
-                        "no seed address leads to a replisim cluster: the process ends");
+                        "no seed address leads to a replisim cluster: exiting");
         schedule_shutdown(host);
     } else if (!host->has_met_foreign_peer || since_ns >= REAL_MILESTONES_PAUSE_NS) {
         host->has_met_foreign_peer = true;
@@ -643,7 +643,7 @@ static int check_can_join_or_bootstrap(const struct rp_config *config, char note
     }
     (void)snprintf(
         note_out, 160,
-        "this node knows no cluster: --seeds HOST:PORT joins one, --bootstrap forms one");
+        "this node has no cluster: join one with --seeds HOST:PORT, or form one with --bootstrap");
     return RP_ERR_INVALID;
 }
 
@@ -674,7 +674,7 @@ static int validate_host_spec(const struct real_host_spec *spec, char note_out[1
     case RP_CONFIG_STANDALONE: break;
     }
     size_t reason_bytes = strcspn(note_out, ":");
-    (void)snprintf(note_out + reason_bytes, 160 - reason_bytes, ": a node has nothing to do alone");
+    (void)snprintf(note_out + reason_bytes, 160 - reason_bytes, ": a node cannot run standalone");
     return RP_ERR_INVALID;
 }
 

@@ -35,11 +35,11 @@ static void log_why_not_joined(struct real_join_progress_log *milestones, rp_tim
         return;
     }
     milestones->complaint_ns = now_ns + REAL_MILESTONES_PAUSE_NS;
-    real_log_printf(&milestones->log, RP_LOG_WARN, "no member of the cluster yet: %s: %s",
+    real_log_printf(&milestones->log, RP_LOG_WARN, "not yet a member of the cluster: %s: %s",
                     milestones->asked,
                     milestones->is_asked_own ? "is this node itself, and no other seed has answered"
                     : milestones->asked_error == RP_ERR_UNSUPPORTED ? "is not a replisim node"
-                    : milestones->asked_error == 0 ? "answers, but has not let this node in"
+                    : milestones->asked_error == 0 ? "answers, but has not admitted this node"
                                                    : rp_strerror(milestones->asked_error));
 }
 

@@ -18,7 +18,7 @@ static void describe_clock_skew(int64_t stamp_unix_s, int64_t now_unix_s, char r
     bool is_ahead = stamp_unix_s > now_unix_s;
     uint64_t apart_s = is_ahead ? (uint64_t)stamp_unix_s - (uint64_t)now_unix_s
                                 : (uint64_t)now_unix_s - (uint64_t)stamp_unix_s;
-    (void)snprintf(reason_out, 100, "its clock is %" PRIu64 " s %s this one, and %d s are allowed",
+    (void)snprintf(reason_out, 100, "its clock is %" PRIu64 " s %s this one; the limit is %d s",
                    apart_s, is_ahead ? "ahead of" : "behind", (int)RP_MAC_TOLERANCE_S);
 }
 
@@ -33,7 +33,7 @@ static void log_refused_request(struct real_failure_log *refusals,
                             clock->wall_unix_ns(clock->state) / (int64_t)RP_NS_PER_S, reason);
     }
     if (seen->error == RP_ERR_TIME || seen->error == RP_ERR_AUTH) {
-        real_log_printf(&refusals->log, RP_LOG_WARN, "refused a request (%.*s) of %.*s: %s",
+        real_log_printf(&refusals->log, RP_LOG_WARN, "refused a request (%.*s) from %.*s: %s",
                         REAL_LOG_VIEW(seen->code), REAL_LOG_VIEW(seen->peer_id), reason);
     }
 }

@@ -288,7 +288,7 @@ void sim_checks_memory(struct sim_checks *checks, uint64_t block_count)
     if (block_count != 0 && !checks->is_disabled[SIM_PROP_NO_LEAKS]) {
         char detail[96];
         (void)snprintf(detail, sizeof detail,
-                       "all nodes are gone, and %llu blocks of their memory are not freed",
+                       "%llu memory blocks are still allocated after all nodes have exited",
                        (unsigned long long)block_count);
         sim_world_violate(checks->world, sim_property_name(SIM_PROP_NO_LEAKS), NULL, "end/memory",
                           detail);

@@ -128,7 +128,7 @@ static struct loss_phrase phrase_for_loss_cause(const struct sim_copies *copies)
     switch (copies->cause) {
     case SIM_LOSS_VOLUME:
         return (struct loss_phrase){"", copies->was_stopped
-                                            ? " was stopped in order and lost its volume"
+                                            ? " was stopped gracefully and lost its volume"
                                             : " was killed and lost its volume"};
     case SIM_LOSS_RESTORED:
         return (struct loss_phrase){"the volume of ", " was restored from a snapshot"};
@@ -136,11 +136,11 @@ static struct loss_phrase phrase_for_loss_cause(const struct sim_copies *copies)
         return (struct loss_phrase){"", " lost it in a crash, before it was synced,"};
     case SIM_LOSS_DAMAGED: return (struct loss_phrase){"it was damaged on the disk of ", ""};
     case SIM_LOSS_REMOVED:
-        return (struct loss_phrase){"the story removed it from the disk of ", ""};
+        return (struct loss_phrase){"the scenario removed it from the disk of ", ""};
     case SIM_LOSS_DELETED: return (struct loss_phrase){"", " deleted it"};
     case SIM_LOSS_OVERWRITTEN:
         return (struct loss_phrase){"", " overwrote it with a version that was never committed,"};
-    case SIM_LOSS_ABSENT: return (struct loss_phrase){"", " never had it whole on its disk"};
+    case SIM_LOSS_ABSENT: return (struct loss_phrase){"", " never had a complete copy"};
     case SIM_LOSS_UNDONE:
     case SIM_LOSS_UNREGISTERED:
     case SIM_LOSS_NONE: break;
@@ -160,7 +160,7 @@ void sim_loss_explain_undone(const struct sim_copies *undoing, bool is_shown,
                              char text_out[SIM_LOSS_TEXT_BYTES])
 {
     (void)snprintf(text_out, SIM_LOSS_TEXT_BYTES,
-                   "the cluster went on from the log of %s, which lacked its registration; %s",
+                   "the cluster continued from the log of %s, which lacked its registration; %s",
                    undoing->pod->label,
                    is_shown ? "a disk still has the file, but no query reads it"
                             : "no disk has it any more");
@@ -175,7 +175,7 @@ void sim_loss_say(const struct sim_truth_file *file, char text_out[SIM_LOSS_TEXT
         explain_missing_at_commit(file, text_out);
     } else if (copies->cause != SIM_LOSS_NONE && copies->lost_ns < file->commit_ns) {
         struct loss_phrase words = phrase_for_loss_cause(copies);
-        (void)snprintf(text_out, SIM_LOSS_TEXT_BYTES, "%s%s%s before it came into force again",
+        (void)snprintf(text_out, SIM_LOSS_TEXT_BYTES, "%s%s%s before it became current again",
                        words.before, copies->pod->label, words.after);
     } else if (copies->cause != SIM_LOSS_NONE) {
         struct loss_phrase words = phrase_for_loss_cause(copies);
@@ -185,6 +185,6 @@ void sim_loss_say(const struct sim_truth_file *file, char text_out[SIM_LOSS_TEXT
         format_duration(copies->lost_ns - file->commit_ns, after);
         (void)snprintf(text_out, SIM_LOSS_TEXT_BYTES, "%s%s%s %s after the commit; %s",
                        words.before, copies->pod->label, words.after, after,
-                       was_alone ? "there never was another copy" : "that was the last copy");
+                       was_alone ? "it was never replicated" : "that was the last copy");
     }
 }

@@ -149,7 +149,7 @@ static void report_mixed_hash(void *context)
 {
     struct sim_pod *pod = context;
     sim_world_violate(pod->world, sim_property_name(SIM_PROP_STAGING_DISCIPLINE), pod,
-                      "hash/other-file", "a hash of one file continues with the bytes of another");
+                      "hash/other-file", "one hash is computed over the data of two files");
 }
 
 static void write_log(void *state, enum rp_log_level level, struct rp_view text)
@@ -480,8 +480,7 @@ static void end_life(struct sim_pod *pod, bool is_kill, bool is_host)
     if (pod->misfit_ns != 0 && sim_world_true_now(world) > pod->misfit_ns &&
         pod->life_release == RP_RELEASE_CURRENT) {
         sim_world_needs_simulation(
-            world,
-            "a stop depends on its `grace`, which a real node does not know; set shutdown_timeout");
+            world, "a stop depends on `grace`, which a real node cannot see; set shutdown_timeout");
     }
     pod->misfit_ns = 0;
     pod->was_stopped = !is_kill;

@@ -16,9 +16,8 @@ static void warn_of_vote_settings_for_arc(struct sim_world *world)
                        "Ideal consensus has no votes, so this run cannot show that Arc loses "
                        "its leader.");
     } else if (world->spec.cluster.is_voter_max_set) {
-        sim_world_warn(world,
-                       "Arc has no setting `voters`, so its nodes ignore it: every node that "
-                       "joins votes, or in arc-26.09 every writer.");
+        sim_world_warn(world, "Arc has no setting `voters`, so its nodes ignore it: every node "
+                              "that joins votes (in arc-26.09, every writer).");
     }
 }
 

@@ -82,10 +82,11 @@ bool sim_recover_leader_text(struct sim_world *world, const char *separator,
         return true;
     }
     bool is_lost = leader == SIM_RECOVER_LEADER_LOST;
-    sim_builder_format(text, "no leader can %s: that takes %zu of %zu voters, and %zu can vote",
+    sim_builder_format(text,
+                       "no leader can %s: an election needs %zu of %zu voters, and %zu can vote",
                        is_lost ? "ever be elected again" : "be elected", log.voter_count / 2 + 1,
                        log.voter_count, log.up_count);
-    add_count(text, log.apart_count, "have another shared_secret");
+    add_count(text, log.apart_count, "have a different shared_secret");
     add_count(text, log.down_count, "are down");
     add_count(text, log.lost_count, "lost their log");
     if (is_lost && can_any_force(world)) {
@@ -106,7 +107,7 @@ static void note_leader(struct sim_world *world)
     if (sim_recover_leader_text(world, "", &text)) {
         add_note(world, "leader", rp_view_text(""), sim_builder_take(&text));
         if (is_passing(world)) {
-            sim_world_warn(world, "The cluster can elect no leader, so the final checks did not "
+            sim_world_warn(world, "The cluster cannot elect a leader, so the final checks did not "
                                   "require files to be registered or copied.");
         }
     }
@@ -151,7 +152,7 @@ static void note_file(struct sim_world *world, const struct sim_truth_file *file
         add_note(world, "file", file->path, list_holders(world, file));
     } else if (status == SIM_RECOVER_FILE_LOST && file->version == NULL) {
         add_note(world, "file", file->path,
-                 sim_copy_text("it is registered, and no node ever wrote a file with this hash"));
+                 sim_copy_text("it is registered, but no node ever wrote a file with this hash"));
     } else if (status == SIM_RECOVER_FILE_LOST) {
         char loss[SIM_LOSS_TEXT_BYTES];
         sim_loss_say(file, loss);
@@ -186,8 +187,7 @@ static void note_files(struct sim_world *world)
     if (count == FILES_TOLD && pod->missing_count > FILES_TOLD &&
         pod->missing_count > count_lost(world)) {
         add_note(world, "files", rp_view_text(""),
-                 sim_format("%" PRIu64
-                            " more files are missing, and perhaps no running node has them",
+                 sim_format("%" PRIu64 " more files are missing, possibly from every running node",
                             pod->missing_count - FILES_TOLD));
     }
 }

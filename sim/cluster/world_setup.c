@@ -97,7 +97,7 @@ rp_time_ns sim_world_founding_ns(const struct sim_cluster_spec *cluster)
 static void say_state(const struct sim_pod *pod, char *text_out, size_t text_bytes)
 {
     struct rp_node_inspection inspection = {.is_idle = true};
-    const char *what = "waits for the current manifest";
+    const char *what = "is waiting for the manifest";
     if (pod->state == SIM_POD_UP && pod->node != NULL) {
         rp_node_inspect(pod->node, &inspection);
     }
@@ -107,16 +107,15 @@ static void say_state(const struct sim_pod *pod, char *text_out, size_t text_byt
     if (pod->process != NULL) {
         what = pod->report == NULL                        ? "does not answer the driver"
                : sim_pod_consensus_status(pod).has_leader ? "knows the leader"
-                                                          : "knows no leader";
+                                                          : "has no leader";
     } else if (pod->state != SIM_POD_UP || pod->node == NULL) {
-        what = pod->state == SIM_POD_BOOTING ? "still boots" : "does not run";
+        what = pod->state == SIM_POD_BOOTING ? "is still starting" : "is not running";
     } else if (!inspection.has_leader) {
-        what =
-            inspection.is_joined ? "has joined and knows no leader" : "has not joined any leader";
+        what = inspection.is_joined ? "has joined but has no leader" : "has not joined the cluster";
     } else if (catchup->completed_at == 0) {
-        what = "has not ended its catch-up";
+        what = "has not finished catch-up";
     } else if (owed_count > 0) {
-        (void)snprintf(text_out, text_bytes, "waits for %lld files", (long long)owed_count);
+        (void)snprintf(text_out, text_bytes, "still lacks %lld files", (long long)owed_count);
         return;
     }
     (void)snprintf(text_out, text_bytes, "%s", what);
@@ -141,13 +140,12 @@ static void say_not_ready(const struct sim_pod *pod, char note_out[160])
     say_state(pod, state, sizeof state);
     rp_time_ns round_trip_ns = 2 * pod->world->spec.network.latency_ns.low;
     if (round_trip_ns > RP_JOIN_DIAL_TIMEOUT_NS) {
-        (void)snprintf(
-            note_out, 160,
-            "%.30s was not ready when set-up ended (%hu of %hu were): it %.30s, as a dial "
-            "takes %u s and has %u",
-            pod->label, count_ready(pod->world), (unsigned short)pod->world->pod_count, state,
-            (unsigned)(round_trip_ns / RP_NS_PER_S) % 10000u,
-            (unsigned)(RP_JOIN_DIAL_TIMEOUT_NS / RP_NS_PER_S));
+        (void)snprintf(note_out, 160,
+                       "%.30s was not ready when set-up ended (%hu of %hu were): it %.30s; "
+                       "connecting takes %u s, timeout %u s",
+                       pod->label, count_ready(pod->world), (unsigned short)pod->world->pod_count,
+                       state, (unsigned)(round_trip_ns / RP_NS_PER_S) % 10000u,
+                       (unsigned)(RP_JOIN_DIAL_TIMEOUT_NS / RP_NS_PER_S));
         return;
     }
     (void)snprintf(note_out, 160,

@@ -60,7 +60,7 @@ struct trace_chrome {
     struct lane *lanes; /* owned; the first is the world's */
     size_t lane_capacity, lane_count;
     rp_time_ns now_ns, zero_ns;
-    rp_time_ns next_second_ns; /* when the open slice of the track "story time" ends */
+    rp_time_ns next_second_ns; /* when the open slice of the track "scenario time" ends */
     bool is_first;
     struct sim_builder line;
     size_t arguments_at; /* in the line */
@@ -480,7 +480,7 @@ static void advance_story_time(struct trace_chrome *chrome, rp_time_ns time_ns)
         return;
     }
     if (chrome->next_second_ns == 0) {
-        write_name(chrome, "thread_name", rp_view_text("story time"), 0, TRACK_STORY_TIME);
+        write_name(chrome, "thread_name", rp_view_text("scenario time"), 0, TRACK_STORY_TIME);
     }
     chrome->now_ns = chrome->next_second_ns;
     slice_end(chrome, 0, TRACK_STORY_TIME);

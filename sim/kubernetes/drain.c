@@ -91,7 +91,7 @@ void kube_drain_sync(struct sim_machine *machine)
     }
     for (struct kube_pod *pod = NULL; (pod = next_pod_on_machine(machine, pod)) != NULL;) {
         if (may_evict(pod)) {
-            kube_delete_pod(pod, "its machine is drained");
+            kube_delete_pod(pod, "its Node is being drained");
         }
     }
     machine->evict_at_ns = kube_now(kube) + RETRY_NS;
@@ -125,7 +125,7 @@ bool sim_machine_explain_drain_wait(const struct sim_machine *machine,
     if (pod == NULL) {
         return false;
     }
-    const char *why = "was not evicted yet";
+    const char *why = "has not been evicted yet";
     if (pod->is_deleted) {
         why = "is still terminating";
     } else if (has_multiple_budgets(pod)) {

@@ -105,7 +105,7 @@ static void switch_to_replacement_node(struct kube_pod *pod)
         pod->member->node = pod->member->node == former ? pod->node : pod->member->node;
     }
     if (pod->node->is_gone) {
-        kube_delete_pod(pod, "its node is gone");
+        kube_delete_pod(pod, "the scenario removed its node");
     }
 }
 

@@ -103,7 +103,7 @@ static void handle_pod_on_unreachable_node(struct kube_pod *pod)
 {
     const struct sim_machine *machine = pod->machine;
     if (machine->fault == SIM_MACHINE_DESTROYED) {
-        kube_delete_pod(pod, "its machine is gone");
+        kube_delete_pod(pod, "its Node is gone");
         kube_remove_pod_from_api(pod);
         return;
     }
@@ -113,7 +113,7 @@ static void handle_pod_on_unreachable_node(struct kube_pod *pod)
     }
     rp_time_ns tolerated_ns = MONITOR_GRACE_NS + pod->revision->template.toleration_ns;
     if (kube_is_due_or_schedule_sync(machine->kube, machine->silent_since_ns + tolerated_ns)) {
-        kube_delete_pod(pod, "its machine is unreachable");
+        kube_delete_pod(pod, "its Node is unreachable");
     }
 }
 
@@ -213,7 +213,7 @@ static void schedule_pod(struct kube_pod *pod)
         kube_record_event(pod, "Scheduled", machine->name);
     } else if (!pod->is_unschedulable) {
         pod->is_unschedulable = true;
-        kube_record_event(pod, "FailedScheduling", "no machine has room for it");
+        kube_record_event(pod, "FailedScheduling", "no Node has room for it");
     }
 }
 

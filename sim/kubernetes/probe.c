@@ -78,7 +78,7 @@ static void warn_if_unready_for_lack_of_dns(const struct kube_pod *pod)
         failing_ns >= 60 * RP_NS_PER_S) {
         sim_world_warn(
             world,
-            "A pod stays unready while DNS does not resolve the name that it advertises: the "
+            "A pod stays unready because DNS does not resolve the name that it advertises: the "
             "headless Service lists only ready pods. Set publishNotReadyAddresses = true.");
     }
 }
@@ -109,7 +109,7 @@ static bool node_passes_probe(struct sim_pod *node, enum sim_probe_test test)
 {
     if (test == SIM_PROBE_CAUGHT_UP && sim_pod_release(node) != RP_RELEASE_CURRENT) {
         sim_world_warn(sim_pod_world(node),
-                       "A probe asks /readyz, which waits for catch-up. Arc has only /ready, which "
+                       "A probe uses /readyz, which waits for catch-up. Arc has only /ready, which "
                        "does not: set path = \"/ready\" to simulate it.");
     }
     switch (test) {

@@ -119,10 +119,10 @@ struct sim_controller_status sim_controller_status(const struct sim_controller *
 static const char *pod_wait_reason(const struct kube_pod *pod)
 {
     if (pod->machine == NULL) {
-        return ", since no machine has room for it";
+        return ", because no Node has room for it";
     }
     if (pod->machine->fault != SIM_MACHINE_SOUND) {
-        return " on a machine that does not answer";
+        return " on an unreachable Node";
     }
     if (pod->is_deleted) {
         return "";
@@ -130,7 +130,7 @@ static const char *pod_wait_reason(const struct kube_pod *pod)
     if (pod->is_running) {
         return pod->is_ready ? ", and ready for less than minReadySeconds" : ", but not ready";
     }
-    return pod->start_at_ns == RP_TIME_NEVER ? ", since another pod has its volume" : "";
+    return pod->start_at_ns == RP_TIME_NEVER ? ", because another pod is using its volume" : "";
 }
 
 void sim_controller_explain_wait(const struct sim_controller *controller,
@@ -143,11 +143,11 @@ void sim_controller_explain_wait(const struct sim_controller *controller,
     }
     *node_out = pod != NULL ? pod->node : NULL;
     size_t used = (size_t)snprintf(
-        text_out, SIM_KUBE_NOTE_BYTES, "of %u replicas %u are updated and %u available",
+        text_out, SIM_KUBE_NOTE_BYTES, "of %u replicas, %u are updated and %u available",
         controller->spec.replicas, status.updated_count, status.available_count);
     if (controller->is_out_of_nodes) {
         (void)snprintf(text_out + used, SIM_KUBE_NOTE_BYTES - used,
-                       "; the run has reached its limit of nodes");
+                       "; the run has reached its node limit");
     } else if (pod != NULL) {
         (void)snprintf(text_out + used, SIM_KUBE_NOTE_BYTES - used,
                        "; pod %s (%.100s, %u restarts) is %s%s", pod->name, pod->node->label,

@@ -319,7 +319,7 @@ int sim_world_join(struct sim_world *world, const struct sim_cluster_spec *clust
     spec.cluster = *cluster;
     note_out[0] = '\0';
     if (is_name_taken(run, cluster->name)) {
-        (void)snprintf(note_out, 160, "there is a cluster or a node '%.100s' already",
+        (void)snprintf(note_out, 160, "a cluster or node named '%.100s' already exists",
                        cluster->name);
         return RP_ERR_INVALID;
     }

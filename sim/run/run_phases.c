@@ -362,8 +362,7 @@ static void run_story(struct sim_run *run)
     if (!run->is_story_done && !run->is_interrupted) {
         char detail[128];
         (void)snprintf(detail, sizeof detail,
-                       "the story did not return within its limit of %llu s of virtual time "
-                       "(`limit` in its file)",
+                       "the scenario did not finish within its `limit` of %llu s of virtual time",
                        (unsigned long long)(run->limit_ns / RP_NS_PER_S));
         sim_world_fail_liveness(run->worlds[0], "story/limit", detail);
     }

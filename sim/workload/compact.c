@@ -286,8 +286,8 @@ static void on_compacted(struct rp_compact_request *request, int error)
     if (error == RP_ERR_NO_SPACE) {
         char text[256];
         (void)snprintf(text, sizeof text,
-                       "A merge failed because the volume of %.60s has no room for the output "
-                       "beside its sources. Enlarge the volume, or merge fewer files at a time.",
+                       "A merge failed because the volume of %.60s has no room for both the output "
+                       "and its sources. Enlarge the volume, or merge fewer files at a time.",
                        compaction->pod->id);
         sim_world_warn(compaction->world, text);
     }
@@ -415,7 +415,7 @@ int sim_compact(struct sim_world *world, uint64_t input_count, rp_time_ns timeou
     note_out[0] = '\0';
     struct sim_pod *pod = choose_pod(world);
     if (pod == NULL) {
-        (void)snprintf(note_out, 160, "no compactor and no writer is up");
+        (void)snprintf(note_out, 160, "no compactor or writer is running");
         return RP_ERR_STOPPED;
     }
     if (sim_pod_state(pod) == SIM_POD_PAUSED) {
@@ -430,7 +430,7 @@ int sim_compact(struct sim_world *world, uint64_t input_count, rp_time_ns timeou
     RP_LIST_ADD(world->compactions, compaction);
     int error = choose_inputs(compaction, (size_t)input_count);
     if (error != 0) {
-        (void)snprintf(note_out, 160, "%.60s holds no %llu files of one measurement", pod->id,
+        (void)snprintf(note_out, 160, "%.60s does not have %llu files of one measurement", pod->id,
                        (unsigned long long)input_count);
         destroy(compaction);
         return error;

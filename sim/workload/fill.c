@@ -286,7 +286,7 @@ int sim_fill_begin(struct sim_world *world, struct sim_fill **fill_out, char not
     };
     *fill_out = fill;
     if (fill->origin == NULL) {
-        (void)snprintf(note_out, 160, "cluster.files: no writer takes them");
+        (void)snprintf(note_out, 160, "cluster.files: no writer can store them");
         return RP_ERR_INVALID;
     }
     if (run->live != NULL) {

@@ -51,7 +51,7 @@ static void look_at_manifest(struct query *query)
             if (query->pod->is_damaged_unseen && query->pod->life_release == RP_RELEASE_CURRENT) {
                 sim_world_needs_simulation(
                     query->pod->world,
-                    "n:query meets a damaged file, and cannot report that to a real node");
+                    "n:query found a damaged file but cannot report it to a real node");
             }
             if (query->pod->node != NULL) {
                 rp_node_missed(query->pod->node, file->path, file->sha256);

@@ -214,7 +214,7 @@ static size_t add_missing(struct sim_pod *pod, char *text, size_t text_bytes, si
     }
     return add_text(text, text_bytes, used, "%s%s", count == 0 ? "" : ")",
                     pod->is_damaged_unseen
-                        ? " (damaged on its disk; its release notices that at its next start only)"
+                        ? " (damaged on disk, which its release detects only at startup)"
                         : "");
 }
 
@@ -223,22 +223,22 @@ size_t sim_unsettled_text(struct sim_pod *pod, char *text_out, size_t text_bytes
     struct sim_pod *leader = sim_world_leader(pod->world);
     size_t used = add_text(text_out, text_bytes, 0, "%s: ", pod->label);
     if (pod->state != SIM_POD_UP) {
-        return add_text(text_out, text_bytes, used, "not up");
+        return add_text(text_out, text_bytes, used, "not running");
     }
     if (leader != NULL && !sim_world_can_talk(pod, leader)) {
         return add_text(text_out, text_bytes, used,
-                        "has another secret, cluster name or way to sign than the leader, %s",
+                        "differs from the leader, %s, in its secret, cluster name or MAC format",
                         leader->label);
     }
     if (lacks_any(pod)) {
         return add_missing(pod, text_out, text_bytes, used);
     }
     if (sim_workload_has_registrations(pod)) {
-        return add_text(text_out, text_bytes, used, "files wait for their registration%s",
-                        leader == NULL ? ", and nobody leads" : "");
+        return add_text(text_out, text_bytes, used, "files are waiting to be registered%s",
+                        leader == NULL ? ", and there is no leader" : "");
     }
-    return add_text(text_out, text_bytes, used, "has every file and is busy%s",
-                    leader == NULL ? "; nobody leads" : "");
+    return add_text(text_out, text_bytes, used, "has every file but is busy%s",
+                    leader == NULL ? "; there is no leader" : "");
 }
 
 void sim_settling_text(const struct sim_settling *settling, char *text_out, size_t text_bytes)

@@ -459,7 +459,7 @@ static struct sim_flush *new_flush(struct sim_pod *pod, const struct sim_flush_s
 static bool is_registrable(struct rp_view name, char note_out[160])
 {
     if (!rp_utf8_is_valid(name)) {
-        (void)snprintf(note_out, 160, "'%.*s' is no UTF-8, and no release can register such a path",
+        (void)snprintf(note_out, 160, "'%.*s' is not valid UTF-8, so no release can register it",
                        (int)(name.length_bytes < 64 ? name.length_bytes : 64),
                        (const char *)name.bytes);
         return false;

@@ -194,7 +194,7 @@ mock mute --drop 1 2
 run conform "$leader"
 expect_refused 'answers neither a heartbeat nor a fetch'
 
-await reader.log 'no member of the cluster yet: .*is not a replisim node'
+await reader.log 'not yet a member of the cluster: .*is not a replisim node'
 kill -0 "$member_pid" || fail "a member ended because of its seed: $(cat reader.log)"
 expect_events first ''
 finish

@@ -64,7 +64,7 @@ run run halves.lua
 expect 0 '' "two halves"
 says "reader-1 had a different shared_secret from writer-1 and writer-2$count" "reader-1"
 says "reader-2 had a different shared_secret from writer-1 and writer-2$count" "reader-2"
-grep -q 'takes 3 of 4 voters, and 2 can vote, 2 have another shared_secret' out.txt ||
+grep -q 'needs 3 of 4 voters, and 2 can vote, 2 have a different shared_secret' out.txt ||
     fail "the summary does not say why nobody leads: $(cat out.txt)"
 
 # Clocks: ahead, behind, both a little, drifting, set by a jump. Within the tolerance nothing is said.
@@ -139,6 +139,6 @@ return { name = "slow", about = "x", cluster = { writers = 1, readers = 1 },
   network = { latency = "30s" }, run = function(c) end }
 LUA
 run run slow.lua
-expect 2 'reader-1 was not ready when set-up ended \(1 of 2 were\): it has not joined any leader' "a network that lets nobody in"
+expect 2 'reader-1 was not ready when set-up ended \(1 of 2 were\): it has not joined the cluster' "a network that lets nobody in"
 
 finish

@@ -31,8 +31,8 @@ refused 'it has 41 nodes, and the limit is 32' 'cluster = { readers = 40 }, clos
 refused 'a file of 64 MiB, and the limit is 32 MiB' '' 'c:flush{ bytes = "64MiB" }'
 refused 'it may fill a volume' 'storage = { capacity = "40MiB" },' 'c:flush{ bytes = "21MiB" }'
 refused 'c:fault_at: cannot be used' '' 'c:flush{} c:settle()' --set fault_at=crash:reader-1:download-verified:1:1s
-refused 'a stop depends on its .grace.' '' 'c.net:isolate("writer-1") c:flush{} c:node("writer-1"):stop{ grace = "2m" }'
-refused 'n:query meets a damaged file' '' 'local path = c:flush{}[1] c:settle() n:remove(path) n:query{}'
+refused 'a stop depends on .grace.' '' 'c.net:isolate("writer-1") c:flush{} c:node("writer-1"):stop{ grace = "2m" }'
+refused 'n:query found a damaged file' '' 'local path = c:flush{}[1] c:settle() n:remove(path) n:query{}'
 refused 'it replaces a file before that is registered' '' 'c.net:isolate("writer-1") local path = c:flush{}[1] c:flush{ path = path }'
 run run "$sources/scenarios/reference/stop_leaves_part.lua" --set release=arc --live replisim
 expect 2 'n:files lists a partial download' "a partial download"

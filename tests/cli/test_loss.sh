@@ -25,7 +25,7 @@ scenario lost.lua lost nil 0
 scenario kept.lua kept '{ lost = 0 }' nil
 scenario none.lua none '{ lost = 0 }' 0
 scenario one.lua one '{ lost = 1 }' 0
-why='writer-1 was killed and lost its volume .* after the commit; there never was another copy'
+why='writer-1 was killed and lost its volume .* after the commit; it was never replicated'
 
 # has FILE PATTERN NAME; lacks FILE PATTERN NAME
 has()

@@ -117,11 +117,11 @@ run node --data without --listen 127.0.0.1:0
 expect 2 'shared_secret is empty' "a node without a secret"
 export ARC_CLUSTER_SHARED_SECRET=hidden-secret
 run node --data without --listen 127.0.0.1:0 --config enabled=false
-expect 2 'clustering is off .enabled.: a node has nothing to do alone' "a node without a cluster"
+expect 2 'clustering is off .enabled.: a node cannot run standalone' "a node without a cluster"
 run node --data without --listen 127.0.0.1:0
-expect 2 'knows no cluster: --seeds .* joins one, --bootstrap forms one' "a node that knows nobody"
+expect 2 'has no cluster: join one with --seeds .*, or form one with --bootstrap' "a node that knows nobody"
 run node --data without --bootstrap --config coordinator_addr=nonsense
-expect 2 'coordinator_addr: nonsense is no address' "a wrong address"
+expect 2 'coordinator_addr: nonsense is not an address' "a wrong address"
 run node --data without --bootstrap --listen "$seed"
 expect 3 "^replisim node: cannot listen at $seed: address already in use\$" "an address that is taken"
 run node --data writer --listen 127.0.0.1:0
@@ -136,7 +136,7 @@ printf '[cluster]\nshared_secret_file = "secret.txt"\n' >arc.toml
 run flush --node "$writer" --config arc.toml --measurement more "$1" "$1"
 expect 0 '' "a secret in a file, and a file that is named twice"
 run flush --node "$reader" --config arc.toml "$1"
-expect 3 'give them to a writer' "a file for a reader"
+expect 3 'send the file to a writer' "a file for a reader"
 count=$((count + 1))
 until_true 20 has_all reader-2 || fail "the last file does not arrive"
 
@@ -155,11 +155,11 @@ until_true 20 "$program" status --node "$control" || fail "not ready after a res
 has_all reader-1 || fail "files went with the restart"
 
 # ---- A node that finds no cluster logs why ----
-until_true 10 logs lonely "no member of the cluster yet: $deaf: connection refused\"" ||
+until_true 10 logs lonely "not yet a member of the cluster: $deaf: connection refused\"" ||
     fail "a wrong seed is not told: $(cat lonely.log)"
-until_true 10 logs renamed "no member of the cluster yet: $deaf: connection refused\"" ||
+until_true 10 logs renamed "not yet a member of the cluster: $deaf: connection refused\"" ||
     fail "a node blames itself: $(cat renamed.log)"
-until_true 10 logs alone "no member of the cluster yet: [0-9.:]*: is this node itself" ||
+until_true 10 logs alone "not yet a member of the cluster: [0-9.:]*: is this node itself" ||
     fail "a node that is its only seed does not say so: $(cat alone.log)"
 
 # ---- A second stop request immediately ends a node that is still handing over a file ----
@@ -171,6 +171,6 @@ sleep 1.2
 kill -TERM "$writer_pid"
 stop "$writer_pid"
 [ "$code" -eq 3 ] || fail "a stop at once ends with $code: $(cat writer.log)"
-logs writer 'told to stop twice' || fail "a stop at once is not told: $(cat writer.log)"
+logs writer 'second signal: stopping immediately' || fail "a stop at once is not told: $(cat writer.log)"
 ! grep -r hidden-secret ./*.log || fail "the secret is in a log"
 finish

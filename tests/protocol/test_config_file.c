@@ -230,7 +230,7 @@ static const struct {
     {"reconciliation.schedule = 'TZ=UTC 0 3 * * *'", "reconciliation.schedule=TZ=UTC 0 3 * * *"},
     {"reconciliation.schedule = 'TZ=EST 0 3 * * *'",
      "reconciliation.schedule=TZ=EST 0 3 * * *|reconciliation.schedule: replisim ignores the time "
-     "zone, and takes the times as UTC"},
+     "zone and uses UTC"},
     {"reconciliation.schedule = '0 3 * * 7'",
      "reconciliation.schedule=0 0 30 2 *|reconciliation.schedule: Arc rejects this schedule (its "
      "days of the week end at 6) and never reconciles"},

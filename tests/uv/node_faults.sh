@@ -45,9 +45,9 @@ check_clocks()
     ahead=$control
     start_at -302 behind
     expect_copy near "$near"
-    until_true 10 tells writer 'join.* of ahead: its clock is 30[12] s ahead of this one, and 300 s are allowed' ||
+    until_true 10 tells writer 'join.* from ahead: its clock is 30[12] s ahead of this one; the limit is 300 s' ||
         fail "the writer does not say why it refuses the node ahead: $(cat writer.log)"
-    until_true 10 tells writer 'join.* of behind: its clock is 30[23] s behind this one, and 300 s are allowed' ||
+    until_true 10 tells writer 'join.* from behind: its clock is 30[23] s behind this one; the limit is 300 s' ||
         fail "the writer does not say why it refuses the node behind: $(cat writer.log)"
     for name in ahead behind; do
         tells "$name" 'join refused by the seed' || fail "$name does not say that it is refused: $(cat "$name.log")"

@@ -76,14 +76,14 @@ use "$new" "$old"
 roll "$old"
 use "$new"
 roll "$new"
-! grep -h -e 'does not prove' -e 'authentication failed' ./*.lives ./*.log || fail "nodes refused each other"
+! grep -h -e 'failed to authenticate' -e 'authentication failed' ./*.lives ./*.log || fail "nodes refused each other"
 
 # ---- The old secret is refused ----
 ! flush_with "$old" writer-1 || fail "the old secret still gives files"
 grep -q 'not signed with the secret' err.txt || fail "the old secret: $(cat err.txt)"
 use "$old" "$new"
 restart writer-3
-until_true 30 grep -q 'does not prove the shared secret' writer-1.log writer-2.log || fail "consensus takes the old secret"
+until_true 30 grep -q 'failed to authenticate with the shared secret' writer-1.log writer-2.log || fail "consensus takes the old secret"
 ! "$program" status --node "$(control_of writer-3)" >out.txt 2>&1 || fail "a node with the old secret is ready"
 
 ! grep -r -e "$old" -e "$new" ./*.log ./*.lives || fail "a secret is in a log"

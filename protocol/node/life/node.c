@@ -346,9 +346,9 @@ static const char *pending_work(const struct rp_node *node)
            : node_reconcile_is_requested(node)           ? "a requested reconciliation"
            : rp_timer_is_armed(&node->work_timer)        ? "deferred work"
            : !node_membership_is_idle(node)              ? "a change of membership"
-           : rp_readiness_asks_for_vote(node->readiness) ? "a wait for its vote"
-           : !node_progress_is_idle(node)                ? "a note of its progress"
-           : rp_timer_is_armed(&node->repair_timer)      ? "a retry after a lack of memory"
+           : rp_readiness_asks_for_vote(node->readiness) ? "waiting for a vote"
+           : !node_progress_is_idle(node)                ? "saving its startup progress"
+           : rp_timer_is_armed(&node->repair_timer)      ? "a retry after running out of memory"
                                                          : NULL;
 }
 

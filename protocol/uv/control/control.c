@@ -186,8 +186,8 @@ static void handle_get_request(struct control_conn *conn, struct rp_view target)
     } else if (rp_view_is(target, "/status")) {
         respond_with_callback_output(conn, host->write_status, "application/json");
     } else {
-        control_send_error(conn, 404,
-                           "there are /healthz, /readyz, /health, /ready, /metrics and /status");
+        control_send_error(
+            conn, 404, "not found: use /healthz, /readyz, /health, /ready, /metrics or /status");
     }
 }
 
@@ -258,7 +258,7 @@ static void handle_signed_request(struct control_conn *conn, const struct real_h
     struct rp_view target =
         rp_view_make(head->target.bytes + prefix, head->target.length_bytes - prefix);
     if (real_http_percent_decode(target, &conn->text) != 0) {
-        control_send_error(conn, 400, "the path cannot be read");
+        control_send_error(conn, 400, "invalid percent-encoding in the path");
         return;
     }
     if (control_upload_begin(conn, rp_buffer_view(&conn->text), &order, is_delete)) {
@@ -289,7 +289,7 @@ static void send_manifest_page(struct control_conn *conn, struct rp_view target)
     rp_buffer_init(&after, conn->control->alloc, REAL_HTTP_HEAD_BYTES_MAX);
     if (real_http_percent_decode(rp_view_make(target.bytes + prefix, target.length_bytes - prefix),
                                  &after) != 0) {
-        control_send_error(conn, 400, "the path cannot be read");
+        control_send_error(conn, 400, "invalid percent-encoding in the path");
     } else if (host->write_manifest(host->context, rp_buffer_view(&after), &conn->text) != 0) {
         control_send_error(conn, 500, "out of memory");
     } else {
@@ -326,7 +326,7 @@ static void dispatch_request(struct control_conn *conn, const struct real_http_h
                (begins_with(head->target, FLUSH_PATH) || begins_with(head->target, DELETE_PATH))) {
         handle_signed_request(conn, head);
     } else {
-        control_send_error(conn, 405, "GET, or POST below /flush/ or /delete/, or to /scrub");
+        control_send_error(conn, 405, "use GET, or POST to /flush/PATH, /delete/PATH or /scrub");
     }
 }
 
@@ -346,7 +346,7 @@ static void receive_request_head(struct control_conn *conn, struct rp_chunk chun
     case REAL_HTTP_MORE: return;
     case REAL_HTTP_READY: dispatch_request(conn, &head); break;
     case REAL_HTTP_BAD: control_send_error(conn, 400, "this is not an HTTP/1.x request"); return;
-    case REAL_HTTP_TOO_LARGE: control_send_error(conn, 431, "the head is too long"); return;
+    case REAL_HTTP_TOO_LARGE: control_send_error(conn, 431, "the header is too long"); return;
     case REAL_HTTP_NO_LENGTH:
         control_send_error(conn, 411, "the body needs a Content-Length");
         return;

@@ -15,7 +15,7 @@ static const struct {
     unsigned status;
     const char *text; /* NULL selects the error's own text */
 } REFUSALS[] = {
-    {RP_ERR_AUTH, 400, "the body is not the one that was signed"},
+    {RP_ERR_AUTH, 400, "the body does not match the signature"},
     {RP_ERR_INVALID, 400, "the path is too long, or cannot be stored on this disk"},
     {RP_ERR_NOT_FOUND, 404, "the path is not in the manifest"},
     {RP_ERR_OVERTAKEN, 409, "this request was sent before, and has taken effect"},
@@ -25,8 +25,7 @@ static const struct {
      "the node is checking its data folder, or too many files are waiting to be registered"},
     {RP_ERR_BUSY, 503, "the node is freeing space, or is receiving the same request"},
     {RP_ERR_STOPPED, 503, "the node is stopping"},
-    {RP_ERR_IO, 500,
-     "input or output failed on the node's volume: its log names the file and the cause"},
+    {RP_ERR_IO, 500, "I/O error on the node's volume: its log names the file and the cause"},
     {RP_ERR_NO_SPACE, 507, NULL},
 };
 
@@ -237,11 +236,11 @@ bool control_upload_begin(struct control_conn *conn, struct rp_view path,
             .is_reader) { /* behaviour.md 3: the leader refuses a reader's commands */
         control_send_error(conn, 403,
                            is_delete ? "this node is a reader: send the deletion to a writer"
-                                     : "a reader registers no files: give them to a writer");
+                                     : "this node is a reader: send the file to a writer");
         return false;
     }
     const char *defect = !is_delete                ? real_request_check_path(path)
-                         : order->length_bytes > 0 ? "a deletion has no body"
+                         : order->length_bytes > 0 ? "a deletion must not have a body"
                                                    : NULL;
     if (defect != NULL) {
         control_send_error(conn, 400, defect);

@@ -71,25 +71,24 @@ static const struct {
     const char *name, *help;
     bool is_gauge; /* a current amount, which may fall */
 } PULLS[] = {
-    {"enqueued", "files that were queued to be fetched", false},
-    {"skipped_self", "files that were not fetched: this node made them", false},
-    {"skipped_local", "files that were not fetched: they were here already", false},
-    {"pulled", "files that were fetched", false},
-    {"failed", "files that were given up after all attempts, until a later look finds them missing",
-     false},
-    {"dropped", "files that found no room in the queue", false},
-    {"checksum_mismatch", "attempts that brought other bytes than registered", false},
+    {"enqueued", "files queued for fetching", false},
+    {"skipped_self", "files skipped because this node wrote them", false},
+    {"skipped_local", "files skipped because they were already on disk", false},
+    {"pulled", "files fetched", false},
+    {"failed", "pulls that failed after all attempts; a later rescan retries them", false},
+    {"dropped", "files dropped because the queue was full", false},
+    {"checksum_mismatch", "attempts that ended in a checksum mismatch", false},
     {"peer_lookup_failure", "attempts that found no peer to ask", false},
-    {"queue_depth", "files that wait to be fetched", true},
-    {"skipped_dup", "files that were queued or under way already", false},
+    {"queue_depth", "files waiting to be fetched", true},
+    {"skipped_dup", "files skipped because they were already queued or in flight", false},
     {"bad_offset_server", "attempts to resume that the peer refused", false},
-    {"bad_offset_backend", "attempts to resume that the own disk refused", false},
-    {"inflight_count", "files that are being fetched", true},
-    {"cancelled", "fetches that were ended by a stop", false},
-    {"obsolete", "fetches of files that were deleted or replaced meanwhile", false},
-    {"rescans", "looks for missing files", false},
-    {"resumed", "attempts that went on with a partial download", false},
-    {"body_bytes", "bytes of files that were received from peers", false},
+    {"bad_offset_backend", "attempts to resume that the local disk refused", false},
+    {"inflight_count", "files being fetched", true},
+    {"cancelled", "fetches cancelled by a shutdown", false},
+    {"obsolete", "fetches abandoned because the file was deleted or replaced", false},
+    {"rescans", "scans for missing files", false},
+    {"resumed", "attempts that resumed a partial download", false},
+    {"body_bytes", "file bytes received from peers", false},
 };
 _Static_assert(sizeof PULLS / sizeof PULLS[0] == RP_PULL_COUNTER_COUNT, "each has its help");
 
@@ -115,8 +114,8 @@ static void write_lag_histogram(struct text_writer *writer, const struct real_la
 {
     static const char NAME[] = "replisim_replication_lag_seconds";
     print(writer,
-          "# HELP %s from the registration of a file to its copy here, without refills\n"
-          "# TYPE %s histogram\n",
+          "# HELP %s time from a file's registration to its local copy, except refills\n# TYPE %s "
+          "histogram\n",
           NAME, NAME);
     for (size_t row = 0; row < REAL_LAG_BOUND_COUNT; row += 1) {
         print(writer, "%s_bucket{le=\"%g\"} %" PRIu64 "\n", NAME, REAL_LAG_BOUNDS_S[row],
@@ -155,35 +154,35 @@ int real_metrics_write(const struct real_status_source *subject, struct rp_buffe
     uint64_t missing_count = 0;
     rp_node_inspect(subject->node, &seen);
     const struct rp_manifest *manifest = seen.manifest;
-    write_gauge(&writer, "ready", "1: the node may answer queries",
+    write_gauge(&writer, "ready", "1 if the node may answer queries",
                 rp_node_is_ready(subject->node));
-    write_gauge(&writer, "leader", "1: the node leads the consensus", seen.is_leader);
-    write_gauge(&writer, "has_leader", "1: the node knows a leader", seen.has_leader);
-    write_gauge(&writer, "voters",
-                "members that vote: the cluster works while more than half of them run",
+    write_gauge(&writer, "leader", "1 if the node is the leader", seen.is_leader);
+    write_gauge(&writer, "has_leader", "1 if the node knows a leader", seen.has_leader);
+    write_gauge(&writer, "voters", "voting members; the cluster needs a majority of them",
                 count_voters(subject->consensus));
-    write_gauge(&writer, "missing_any", "1: files are missing here", seen.is_missing_any);
+    write_gauge(&writer, "missing_any", "1 if any file is missing locally", seen.is_missing_any);
     if (count_missing_files(subject, &missing_count)) {
-        write_gauge(&writer, "missing_files", "files that the cluster has and this node lacks",
+        write_gauge(&writer, "missing_files", "files in the manifest but not on this node",
                     missing_count);
     }
-    write_gauge(&writer, "manifest_files", "files that the cluster has",
+    write_gauge(&writer, "manifest_files", "files in the manifest",
                 manifest == NULL ? 0 : rp_manifest_file_count(manifest));
-    write_gauge(&writer, "manifest_index", "last entry of the log that was applied here",
+    write_gauge(&writer, "manifest_index", "index of the last applied log entry",
                 manifest == NULL ? 0 : rp_manifest_applied_index(manifest));
     write_gauge(&writer, "peers", "known nodes, this one included", seen.peer_count);
-    write_gauge(&writer, "connections", "of the peer channel, both directions",
+    write_gauge(&writer, "connections", "open peer connections, inbound and outbound",
                 seen.connection_count);
-    write_gauge(&writer, "register_queue_depth", "own files that wait for their registration",
+    write_gauge(&writer, "register_queue_depth", "local files waiting to be registered",
                 seen.registrar.queue_depth + seen.registrar.under_way_count);
-    write_counter(&writer, "registered", "own files that were registered", seen.registrar.applied);
-    write_counter(&writer, "register_errors", "registrations that failed and were tried again",
+    write_counter(&writer, "registered", "local files registered", seen.registrar.applied);
+    write_counter(&writer, "register_errors", "registrations that failed and were retried",
                   seen.registrar.apply_errs);
-    write_counter(&writer, "queries_refused", "by the gate of catch-up", seen.query_refused_count);
+    write_counter(&writer, "queries_refused", "queries refused during catch-up",
+                  seen.query_refused_count);
     write_pull_metrics(&writer, &seen.puller);
     write_lag_histogram(&writer, real_lag_metrics(subject->lag));
     write_counter(&writer, "refilled",
-                  "copies of files that are older than this process, or that it had and lost",
+                  "files fetched that predate this process or that it had lost",
                   real_lag_metrics(subject->lag)->refill_count);
     return writer.error;
 }

@@ -124,11 +124,11 @@ const char *real_request_check_path(struct rp_view path)
             return "a name must not contain a colon";
         }
         if (name_bytes > NAME_BYTES_MAX) {
-            return "the path is too long: a name may have 255 bytes";
+            return "the path is too long: a name may have at most 255 bytes";
         }
     }
     if (rp_path_admit(rp_release_traits(RP_RELEASE_CURRENT), path) == RP_PATH_TRAVERSAL) {
-        return "a name must not have two dots as a part between backslashes";
+        return "a name must not contain .. between backslashes";
     }
     if (rp_path_admit(rp_release_traits(RP_RELEASE_CURRENT), path) != RP_PATH_OK ||
         !rp_partition_parse_path(path, &partition)) {

@@ -84,7 +84,7 @@ static void log_dropped_line_count(struct real_log *log)
     uint64_t lost_count = log->lost_count;
     log->lost_count = 0;
     int length =
-        snprintf(text, sizeof text, "%llu lines of this log were lost: its reader was too slow",
+        snprintf(text, sizeof text, "%llu log lines were dropped: their reader was too slow",
                  (unsigned long long)lost_count);
     enqueue_line(log, RP_LOG_WARN, rp_view_make(text, (size_t)length), 0);
 }

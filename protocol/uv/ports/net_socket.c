@@ -83,7 +83,7 @@ static void drop_oldest_idle_conn(struct real_net *net, size_t count_max)
             &net->log, RP_LOG_WARN, "closed the oldest of %zu idle connections on port %u: %s",
             count, real_net_listen_port(net),
             count < REAL_NET_IDLE_MAX ? "the limit on open files (ulimit -n) allows no more"
-                                      : "no more are allowed");
+                                      : "the connection limit is reached");
     }
     net_stream_fail(oldest, RP_ERR_RESET);
 }

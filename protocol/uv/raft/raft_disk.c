@@ -78,8 +78,8 @@ static void describe_error_and_remedy(struct real_raft_disk *disk, int status)
     (void)snprintf(
         disk->folder.note, sizeof disk->folder.note, "%s: %.200s. %s", disk->folder.path, text,
         is_corruption_error(status, disk->io.errmsg)
-            ? "When the file is damaged, remove the folder: the node then joins as a "
-              "new member, and the others send it their log"
+            ? "If the file is damaged, remove the folder: the node then joins as a new member, and "
+              "the others send it their log"
         : strstr(text, "no space") != NULL
             ? "Keep the folder, free space or inodes (see df -i), and start the node again"
             : "Keep the folder, correct the cause, and start the node again");
@@ -399,7 +399,7 @@ static int io_bootstrap(struct raft_io *io, const struct raft_configuration *con
     struct real_raft_disk *disk = disk_of(io);
     int status = disk->library.bootstrap(io, configuration);
     if (status != 0 && status != RAFT_CANTBOOTSTRAP) {
-        mark_disk_failed(disk, "begin a log", io->errmsg);
+        mark_disk_failed(disk, "create the log", io->errmsg);
     }
     return status;
 }
@@ -427,7 +427,7 @@ static int io_load(struct raft_io *io, raft_term *term, raft_id *vote,
     disk->next_index = *start_index + *count;
     disk->snapshot_index = *snapshot == NULL ? 0 : (*snapshot)->index;
     if (!strip_padding(*entries, *count)) {
-        (void)snprintf(io->errmsg, sizeof io->errmsg, "a command has no end");
+        (void)snprintf(io->errmsg, sizeof io->errmsg, "a log entry is truncated");
         describe_error_and_remedy(disk, RAFT_CORRUPT);
     } else if (validate_loaded_log(disk, *count)) {
         return 0;

@@ -355,7 +355,7 @@ int real_raft_folder_open(struct real_raft_folder *folder, const char *path,
     folder->path = path;
     int error = disk_make_folders(path);
     if (error != 0) {
-        return fail(folder, "%s: cannot make the folder: %s", path, strerror(error));
+        return fail(folder, "%s: cannot create the folder: %s", path, strerror(error));
     }
     error = open_and_lock_synced_file(folder);
     if (error != 0) {

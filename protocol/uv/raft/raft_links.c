@@ -271,7 +271,7 @@ void raft_link_on_received(struct real_raft_transport *transport, struct raft_ou
     }
     if (!real_raft_verify_answer_and_sign(&transport->self, &link->session)) {
         real_log_printf(&transport->log, RP_LOG_WARN,
-                        "consensus: %s does not prove the shared secret of this cluster",
+                        "consensus: %s failed to authenticate with the shared secret",
                         link->address);
         raft_link_disconnect(transport, link);
         return;

@@ -222,7 +222,7 @@ void check_switched_on(struct check_pod *pod, bool is_on, const char *work, cons
     check_reached(pod, SIM_PROP_STAYS_OFF);
     /* A killed node reports its cancelled calls while it is freed. */
     if (!is_on && pod->process.is_open) {
-        check_violate(pod, SIM_PROP_STAYS_OFF, key, "the node %s, though %s switches that off",
-                      work, key);
+        check_violate(pod, SIM_PROP_STAYS_OFF, key, "the node %s, although %s disables that", work,
+                      key);
     }
 }

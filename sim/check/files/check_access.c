@@ -152,7 +152,7 @@ static void check_name(struct check_pod *pod, struct rp_view path, struct rp_vie
     struct rp_view other = is_another(pod, path, name) ? name : former;
     if (is_another(pod, path, other)) {
         check_violate(pod, SIM_PROP_PATH_CONFINED, "store-call/one-object",
-                      "%.*s and %.*s are registered, and one and the same on the disk",
+                      "the registered paths %.*s and %.*s map to one file on disk",
                       CHECK_TEXT(path), CHECK_TEXT(other));
     } else if (!rp_view_equal(path, name) && (known == NULL || !rp_view_equal(path, former))) {
         remember_name(pod, name, path);
@@ -213,8 +213,7 @@ static void on_called(struct check_pod *pod, enum sim_store_call call, struct rp
         check_distinct(pod, without_part(path));
     } else {
         check_violate(pod, SIM_PROP_PATH_CONFINED, "store-call",
-                      "the node accesses %.*s on its disk, which was never registered",
-                      CHECK_TEXT(path));
+                      "the node accesses the unregistered path %.*s on its disk", CHECK_TEXT(path));
     }
 }
 
@@ -253,12 +252,12 @@ static void on_staged(struct check_pod *pod, struct rp_view path, struct rp_view
     check_reached(pod, SIM_PROP_STAGING_DISCIPLINE);
     if (content->length_bytes > version->length_bytes) {
         check_violate(pod, SIM_PROP_STAGING_DISCIPLINE, "stage-write/beyond",
-                      "%llu bytes of %.*s were downloaded, and the file has %llu",
+                      "downloaded %llu bytes of %.*s, but the file has only %llu",
                       (unsigned long long)content->length_bytes, CHECK_TEXT(path),
                       (unsigned long long)version->length_bytes);
     } else if (!sim_content_goes_on_as(content, version->key, from_bytes)) {
         check_violate(pod, SIM_PROP_STAGING_DISCIPLINE, "stage-write/other-bytes",
-                      "the partial download of %.*s goes on with wrong bytes after byte %llu",
+                      "the partial download of %.*s has wrong bytes after offset %llu",
                       CHECK_TEXT(path), (unsigned long long)from_bytes);
     }
 }
@@ -276,13 +275,13 @@ static void on_dial(struct check_pod *pod, const struct rp_observation *seen)
     const struct sim_store *store = sim_pod_store(pod->pod);
     if (!sim_store_is_staged(store, seen->path)) {
         check_violate(pod, SIM_PROP_STAGING_DISCIPLINE, "dial/nothing-staged",
-                      "the download of %.*s is resumed, and there is no partial file",
+                      "the download of %.*s resumes without a partial file",
                       CHECK_TEXT(seen->path));
     } else if (!sim_store_is_staged_up_to(store, seen->path, seen->value2)) {
         /* What comes next is written behind the last byte: a gap, or bytes twice. */
         check_violate(
             pod, SIM_PROP_STAGING_DISCIPLINE, "dial/other-end",
-            "the download of %.*s is resumed at byte %llu, and the partial file ends elsewhere",
+            "the download of %.*s resumes at offset %llu, which is not the end of the partial file",
             CHECK_TEXT(seen->path), (unsigned long long)seen->value2);
     }
 }

@@ -83,7 +83,7 @@ static void check_missing_file_duration(struct missing_file_watch *watch,
     rp_time_ns passed_ns = now_ns - watch->since_ns;
     if (passed_ns > NOTICED_NS && passed_ns > NOTICED_NS + sim_world_converge_at(world, rate)) {
         check_violate(pod, SIM_PROP_STAYS_COMPLETE, "missing",
-                      "the node has answered for %llu min without %.*s, which it could fetch",
+                      "the node has served queries for %llu min without fetching %.*s",
                       (unsigned long long)(passed_ns / CHECK_INTERVAL_NS), CHECK_TEXT(file->path));
         watch->since_ns = now_ns;
     }

@@ -179,10 +179,9 @@ static void check_missing_file(struct check_pod *pod, const struct check_idle *i
                                const struct sim_truth_file *file)
 {
     if (damage_state_of_path(pod, file->path) == DAMAGE_REPORTED) {
-        check_violate(
-            pod, SIM_PROP_INTACT_BYTES, "rest/reported",
-            "a peer reported a wrong checksum of %.*s, and the node has not checked its copy",
-            CHECK_TEXT(file->path));
+        check_violate(pod, SIM_PROP_INTACT_BYTES, "rest/reported",
+                      "the node has not verified %.*s after a peer reported a checksum mismatch",
+                      CHECK_TEXT(file->path));
     }
     if (check_store_is_exempt(pod, file->path)) {
         return;
@@ -195,13 +194,11 @@ static void check_missing_file(struct check_pod *pod, const struct check_idle *i
         !is_known_damage_beyond_repair(pod, idle, file) &&
         !differs_for_lack_of_leader(pod, idle, file, content)) {
         check_violate(pod, SIM_PROP_INTACT_BYTES, "rest/visible",
-                      "%.*s has other bytes than its version in the manifest",
-                      CHECK_TEXT(file->path));
+                      "the content of %.*s does not match the manifest", CHECK_TEXT(file->path));
     }
     if (idle->is_live && reachable_peer_has_file(pod, file)) {
         check_violate(pod, SIM_PROP_CONVERGES, "rest/missing",
-                      "%.*s is missing though another node that is up holds it",
-                      CHECK_TEXT(file->path));
+                      "%.*s is missing, although a running peer has it", CHECK_TEXT(file->path));
     }
 }
 
@@ -219,10 +216,10 @@ static void check_log_caught_up(struct check_pod *pod, const struct rp_node_insp
     uint64_t last_index = sim_truth_last_index(CHECK_TRUTH(pod));
     if (!inspection->has_leader) {
         check_violate(pod, SIM_PROP_CONVERGES, "rest/no-leader",
-                      "the node knows no leader, though a majority of the voters run");
+                      "the node has no leader, although a majority of the voters is running");
     } else if (pod->process.applied_index < last_index) {
         check_violate(pod, SIM_PROP_CONVERGES, "rest/log-behind",
-                      "the node has applied the log up to entry %llu, and %llu are committed",
+                      "the node has applied only %llu of %llu committed log entries",
                       (unsigned long long)pod->process.applied_index,
                       (unsigned long long)last_index);
     }
@@ -298,13 +295,13 @@ static void on_idle(struct check_pod *pod, struct check_idle *idle)
     check_log_caught_up(pod, inspection);
     if (!inspection->is_ready && has_all_existing_files(pod, idle)) {
         check_violate(pod, SIM_PROP_BECOMES_READY, "rest/not-ready",
-                      "the node holds every file that there is and does not report ready");
+                      "the node has every available file but is not ready");
     }
     if (!inspection->is_idle && idle->is_late) {
-        check_violate(
-            pod, SIM_PROP_CONVERGES, "rest/not-idle",
-            "the node still has work to do after the time within which it must have finished: %s",
-            inspection->pending_work != NULL ? inspection->pending_work : "periodic work");
+        check_violate(pod, SIM_PROP_CONVERGES, "rest/not-idle",
+                      "the node is still busy after the time allowed for convergence: %s",
+                      inspection->pending_work != NULL ? inspection->pending_work
+                                                       : "periodic work");
     }
 }
 

@@ -43,7 +43,7 @@ static void check_synced(struct check_pod *pod, struct rp_view path)
         check_marks_set(pod, &syncs->untold, path, (uint8_t)(count - 1));
     } else if (sim_pod_release(pod->pod) == RP_RELEASE_CURRENT) {
         check_violate(pod, SIM_PROP_CRASH_DURABLE, "published/not-durable",
-                      "%.*s counts as stored, but a loss of power would not leave it",
+                      "%.*s is reported as stored but would not survive a power loss",
                       CHECK_TEXT(path));
     }
 }
@@ -70,7 +70,7 @@ static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen
     if (seen->value == RP_PULL_PULLED && pull != NULL && pull->next == NULL &&
         !pull->is_published) {
         check_violate(pod, SIM_PROP_CRASH_DURABLE, "pull-end/not-published",
-                      "%.*s counts as downloaded, but was not synced", CHECK_TEXT(seen->path));
+                      "%.*s is reported as downloaded but was not synced", CHECK_TEXT(seen->path));
     }
 }
 
@@ -113,7 +113,7 @@ static void on_publish_begin(struct check_pod *pod, const struct rp_observation 
     if (file != NULL && file->is_registered && rp_view_equal(file->sha256, seen->sha256) &&
         shows_rewrite_of(pod, file) && !is_recovered_over_rewrite(pod, file)) {
         check_violate(pod, SIM_PROP_NOTHING_FORGOTTEN, "publish-begin/rewrite",
-                      "a pull replaces the rewrite of %.*s by the version that it was made of",
+                      "a pull overwrites the rewrite of %.*s with the version that it was based on",
                       CHECK_TEXT(seen->path));
     }
     /* While the process that made the flush runs, registers-all judges this. */
@@ -148,7 +148,7 @@ static void rest(struct check_pod *pod, struct check_idle *rest)
     }
     if (first != NULL && check_has_catchup(pod)) {
         check_violate(pod, SIM_PROP_CRASH_DURABLE, "rest/not-noticed",
-                      "%.*s was lost in the crash, and the restarted node has not noticed",
+                      "the restarted node has not detected that %.*s was lost in the crash",
                       CHECK_TEXT(first->text));
     }
 }

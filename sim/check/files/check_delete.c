@@ -147,10 +147,10 @@ static void check_gone(struct check_pod *pod, const struct sim_truth_file *file)
     }
     if (sim_store_content(store, file->path) != NULL) {
         check_violate(pod, SIM_PROP_NO_RESURRECTION, "rest/visible",
-                      "%.*s is still on the disk, though it was deleted", CHECK_TEXT(file->path));
+                      "the deleted file %.*s is still on disk", CHECK_TEXT(file->path));
     } else if (sim_store_is_staged(store, file->path)) {
         check_violate(pod, SIM_PROP_NO_RESURRECTION, "rest/staged",
-                      "a partial file of %.*s is left, though the file was deleted",
+                      "a partial download of the deleted file %.*s is still on disk",
                       CHECK_TEXT(file->path));
     }
 }

@@ -71,7 +71,7 @@ static void on_registered(struct check_pod *pod, const struct rp_observation *se
         departure->count > file->version->repeat_count &&
         check_traits(pod)->deletion_memory == RP_DELETIONS_TOMBSTONES) {
         check_violate(departure->queued_by, SIM_PROP_STAYS_DELETED, "registered/recovered",
-                      "the node registers %.*s again, which log entry %llu deleted or replaced",
+                      "the node registers %.*s again after log entry %llu deleted or replaced it",
                       CHECK_TEXT(seen->path), (unsigned long long)departure->index);
         departure->queued_by = NULL;
     }

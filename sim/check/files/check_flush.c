@@ -146,8 +146,7 @@ static void check_creation_time(const struct flush *flush, const struct rp_obser
         *answer_count_of(maker) < flush->answer_count + UNSEEN_MAX &&
         sim_world_origin(maker->checks->world, seen) == maker->pod) {
         check_violate(maker, SIM_PROP_STAYS_DELETED, "registered/creation-time",
-                      "%.*s is registered with a new creation time, so a repetition would not be "
-                      "recognised",
+                      "%.*s is registered with a new creation time, which defeats deduplication",
                       CHECK_TEXT(flush->path));
     }
 }
@@ -386,7 +385,7 @@ static void rest_all(struct sim_checks *checks, bool is_live)
         if (!flush->is_registered && !flush->is_waived && !is_put_off(flush) &&
             !is_in_truth(checks, flush) && !is_excused(flush)) {
             char detail[256];
-            (void)snprintf(detail, sizeof detail, "%.*s was flushed and is not in the manifest",
+            (void)snprintf(detail, sizeof detail, "%.*s was flushed but is not in the manifest",
                            CHECK_TEXT(flush->path));
             check_violate_as(flush->by, flush->release, SIM_PROP_REGISTERS_ALL,
                              "rest/not-registered", detail);

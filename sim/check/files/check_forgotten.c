@@ -237,7 +237,7 @@ static void report_unregistered_version(struct sim_checks *checks,
     for (struct check_pod *pod = checks->pods; pod != NULL; pod = pod->next) {
         if (holds_unregistered_version(pod, version)) {
             check_violate(pod, SIM_PROP_NOTHING_FORGOTTEN, "rest/not-named",
-                          "%.*s is whole on the disk, and no entry of the manifest has its rows",
+                          "%.*s is intact on disk, but no manifest entry covers its rows",
                           CHECK_TEXT(version->path));
         }
     }

@@ -57,7 +57,7 @@ static void check_flush_noted(struct check_pod *pod, const struct sim_version *v
         note->version = version;
     } else if (needs_flush_note(pod, version)) {
         check_violate(pod, SIM_PROP_NOTHING_FORGOTTEN, "flush/no-note",
-                      "%.*s is stored without a note, so a crash would lose this version",
+                      "%.*s is stored without a flush note, so a crash would lose it",
                       CHECK_TEXT(version->path));
     }
 }
@@ -105,15 +105,15 @@ static void on_removed(struct check_pod *pod, struct rp_view name,
     if (note != NULL && keeps_notes(pod) && check_forgotten_is_owed(pod, note->version) &&
         check_store_holds(pod, note->version->path, note->version->sha256)) {
         check_violate(pod, SIM_PROP_NOTHING_FORGOTTEN, "note/removed",
-                      "the node removes the note of %.*s, which is not registered yet",
+                      "the node removes the flush note of the unregistered file %.*s",
                       CHECK_TEXT(note->version->path));
     }
     if (output != NULL && rp_view_starts_with(name, rp_view_text(RP_COMPLETION_PREFIX)) &&
         find_note(pod, RP_COMPLETION_PREFIX).length_bytes == 0 && !output->was_registered &&
         looks_like_new_flush(pod, output)) {
         check_violate(pod, SIM_PROP_ROWS_STAY, "completion/removed",
-                      "the node keeps the merge output %.*s without its completion file, so the "
-                      "next start would register it beside its inputs",
+                      "the merge output %.*s has no completion file, so a restart would register "
+                      "it in addition to its inputs",
                       CHECK_TEXT(output->path));
     }
 }
@@ -127,7 +127,7 @@ static void on_idle(struct check_pod *pod, struct check_idle *idle)
     if (check_stored(pod, rp_view_text(RP_PROGRESS_NAME)) != NULL) {
         check_violate(
             pod, SIM_PROP_NO_LEAKS, "rest/progress",
-            "a ready node keeps the progress of its start, so the next one would skip files");
+            "a ready node keeps its startup progress file, so a restart would skip files");
     }
 }
 

@@ -119,7 +119,7 @@ static void on_end(struct check_pod *pod, const struct rp_observation *seen)
     check_count(pod, "deleted entries", report->deleted_manifest_count, 0, state->entry_count);
     check_count(pod, "deleted files", report->deleted_storage_count, 0, state->file_count);
     if (report->is_act && report->end == RP_RECONCILE_COMPLETE && !report->is_truncated) {
-        check_count(pod, "orphans that it has deleted or kept",
+        check_count(pod, "orphans as deleted or kept",
                     report->deleted_manifest_count + report->deleted_storage_count +
                         report->young_count + report->held_count + report->recheck_kept_count +
                         report->error_count,

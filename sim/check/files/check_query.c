@@ -124,7 +124,7 @@ static void query_and_check_missing_count(struct check_pod *pod, struct rp_view 
     check_reached(pod, SIM_PROP_QUERY_COMPLETE);
     if (answer.is_complete != (answer.missing_count == 0)) {
         check_violate(pod, SIM_PROP_QUERY_COMPLETE, "answer/complete",
-                      "the node counts %llu missing files, and calls its answer %s",
+                      "the node counts %llu missing files but reports its answer as %s",
                       (unsigned long long)answer.missing_count,
                       answer.is_complete ? "complete" : "incomplete");
     }
@@ -134,11 +134,11 @@ static void query_and_check_missing_count(struct check_pod *pod, struct rp_view 
     struct missing_count_bounds bounds = compute_missing_count_bounds(pod, prefix);
     bool is_low = answer.missing_count < bounds.count_min;
     if (is_low || answer.missing_count > bounds.count_max) {
-        check_violate(pod, SIM_PROP_QUERY_COMPLETE, is_low ? "answer/too-few" : "answer/too-many",
-                      "the node counts %llu missing files under \"%.*s\", and lacks at %s %llu",
-                      (unsigned long long)answer.missing_count, CHECK_TEXT(prefix),
-                      is_low ? "least" : "most",
-                      (unsigned long long)(is_low ? bounds.count_min : bounds.count_max));
+        check_violate(
+            pod, SIM_PROP_QUERY_COMPLETE, is_low ? "answer/too-few" : "answer/too-many",
+            "the node counts %llu missing files under \"%.*s\", but at %s %llu are missing",
+            (unsigned long long)answer.missing_count, CHECK_TEXT(prefix), is_low ? "least" : "most",
+            (unsigned long long)(is_low ? bounds.count_min : bounds.count_max));
     }
 }
 
@@ -153,8 +153,8 @@ static void check_gate(struct check_pod *pod, bool is_gated)
                                                                 : "query_gate_on_catchup");
     } else if (is_gated == pod->process.is_ready && !pod->process.is_stop_asked) {
         check_violate(pod, is_gated ? SIM_PROP_STAYS_READY : SIM_PROP_QUERY_COMPLETE, "gate",
-                      is_gated ? "the node is ready, and refuses queries"
-                               : "the node admits queries before it is ready, despite its gate");
+                      is_gated ? "the node is ready but refuses queries"
+                               : "the query gate accepts queries before the node is ready");
     }
 }
 

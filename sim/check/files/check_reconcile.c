@@ -91,10 +91,10 @@ static void check_age(struct check_pod *pod, const struct rp_observation *seen)
     rp_time_ns grace_ns = pod->config->reconciliation_grace_ns;
     rp_time_ns true_ns = true_age(pod, seen);
     if (seen->value2 < grace_ns) {
-        VIOLATE(pod, "age/unknown", "though it is not known to be older than the grace", seen);
+        VIOLATE(pod, "age/unknown", "without proof that its grace period has expired", seen);
     } else if (true_ns + true_ns / DRIFT_SHARE < grace_ns &&
                !has_appeared_in_run(pod, seen, true_ns)) {
-        VIOLATE(pod, "age/young", "though it is younger than the grace", seen);
+        VIOLATE(pod, "age/young", "before its grace period has expired", seen);
     }
 }
 
@@ -106,13 +106,13 @@ static void check_mode(struct check_pod *pod, const struct rp_observation *seen)
     bool is_allowed =
         pod->config->is_reconciliation_enabled && !pod->config->is_reconciliation_dry_run;
     if (!run->is_running || !run->is_act || !is_allowed) {
-        VIOLATE(pod, "mode", "though configuration and request do not both allow it", seen);
+        VIOLATE(pod, "mode", "although the configuration or the request forbids it", seen);
     } else if (!run->is_listed) {
-        VIOLATE(pod, "listing", "before everything was listed", seen);
+        VIOLATE(pod, "listing", "before the listing was complete", seen);
     } else if (seen->value == RP_RECONCILE_FILE && !run->is_manifest_swept) {
         VIOLATE(pod, "order", "before the manifest sweep was complete", seen);
     } else if (run->action_count > pod->config->reconciliation_delete_cap) {
-        VIOLATE(pod, "cap", "beyond the cap of one run", seen);
+        VIOLATE(pod, "cap", "beyond the deletion limit of one run", seen);
     }
 }
 
@@ -144,7 +144,7 @@ static void check_held(struct check_pod *pod, const struct rp_observation *seen)
     for (size_t index = 0; index < sim_world_pod_count(world); index += 1) {
         struct sim_pod *other = sim_world_pod_at(world, index);
         if (is_to_be_asked(pod, other) && is_held_by(other, seen->path, version)) {
-            VIOLATE(pod, "held", "from the manifest though a node holds it", seen);
+            VIOLATE(pod, "held", "from the manifest although a node has it", seen);
             return;
         }
     }
@@ -154,10 +154,10 @@ static void check_entry_gone(struct check_pod *pod, const struct rp_observation 
 {
     const struct rp_file_entry *entry = check_entry(pod, seen->path);
     if (entry == NULL || entry->lsn != seen->lsn) {
-        VIOLATE(pod, "confirm/entry", "in a version that the manifest does not hold", seen);
+        VIOLATE(pod, "confirm/entry", "in a version that is not in the manifest", seen);
     } else if (entry->origin_node_id.length_bytes != 0 &&
                sim_pod_went_by(pod->pod, entry->origin_node_id).length_bytes == 0) {
-        VIOLATE(pod, "foreign", "from the manifest by another node than its origin", seen);
+        VIOLATE(pod, "foreign", "from the manifest by a node other than its origin", seen);
     }
     check_held(pod, seen);
 }
@@ -197,7 +197,7 @@ static void on_file_deleted(struct check_pod *pod, const struct rp_observation *
     }
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, seen->path);
     if (file->departure == SIM_TIDIED_AWAY && file->version != orphan->version) {
-        VIOLATE(pod, "applied/other", "in another version than the orphan", seen);
+        VIOLATE(pod, "applied/other", "in a version other than the orphaned one", seen);
     }
 }
 
@@ -226,10 +226,10 @@ static void on_delete(struct check_pod *pod, const struct rp_observation *seen)
         note_dropped(pod, seen->path);
         note_orphan(pod, seen);
     } else if (check_entry(pod, seen->path) != NULL) {
-        VIOLATE(pod, "confirm/file", "from the disk though the manifest holds it", seen);
+        VIOLATE(pod, "confirm/file", "from disk although it is in the manifest", seen);
     } else if (sim_pod_release(pod->pod) == RP_RELEASE_CURRENT &&
                CHECK_TRUE_FILE(pod, seen->path) == NULL) {
-        VIOLATE(pod, "unregistered", "from the disk though it was never registered", seen);
+        VIOLATE(pod, "unregistered", "from disk although it was never registered", seen);
     }
 }
 
@@ -250,7 +250,7 @@ static void check_duration(struct check_pod *pod)
     }
     if (run->is_running && took_ns > limit_ns + 20 * RP_NS_PER_MS) {
         check_violate(pod, SIM_PROP_EVERY_WAIT_BOUNDED, "reconcile",
-                      "a %s of reconciliation took %llu ms, the limit is %llu",
+                      "a reconciliation %s took %llu ms; the limit is %llu",
                       run->is_listing ? "listing" : "run",
                       (unsigned long long)(took_ns / RP_NS_PER_MS),
                       (unsigned long long)(limit_ns / RP_NS_PER_MS));

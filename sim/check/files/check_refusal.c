@@ -40,7 +40,7 @@ static void on_flush_refused(struct check_pod *pod, int error)
     if (error == RP_ERR_FULL && node.is_idle && node.is_ready &&
         sim_pod_clock_ns(pod->pod) > state->doubt_until_ns) {
         check_violate(pod, SIM_PROP_STAYS_AVAILABLE, "flush",
-                      "the node is idle and defers a flush");
+                      "the node defers a flush although it is idle");
     }
     /* behaviour.md 7.6. A pull may have left a partial file while the refused flush was being discarded. */
     if (error == RP_ERR_NO_SPACE && pod->process.active_count == 0 &&
@@ -48,7 +48,7 @@ static void on_flush_refused(struct check_pod *pod, int error)
         sim_store_held_up_until(sim_pod_store(pod->pod)) < state->fetched_ns &&
         rp_node_tally(sim_pod_node(pod->pod), &tally) && tally.kept_count > tally.freeing_count) {
         check_violate(pod, SIM_PROP_STAYS_AVAILABLE, "flush",
-                      "the node refuses a flush for lack of space, and keeps partial downloads");
+                      "the node refuses a flush for lack of space but keeps partial downloads");
     }
 }
 

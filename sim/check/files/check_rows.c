@@ -50,10 +50,10 @@ static bool warn_if_merge_was_recovered(struct check_pod *pod, const struct sim_
             sim_world_warn(
                 pod->checks->world,
                 rows->holders[row]->has_lost_job
-                    ? "Queries read rows twice: a disk that lied about a sync lost the completion "
+                    ? "Queries read rows twice: a disk that ignored a sync lost the completion "
                       "file of a merge, whose output was then registered as a new file."
-                    : "Queries read rows twice: the output of a merge that a forced cluster "
-                      "has undone was registered again as a new file.");
+                    : "Queries read rows twice: forcing a new cluster rolled back a merge, whose "
+                      "output was then registered as a new file.");
             return true;
         }
     }
@@ -99,7 +99,7 @@ static bool check_rows_not_duplicated(struct check_pod *pod, const struct sim_ve
     const struct sim_rows *rows = find_duplicated_rows(pod, version);
     if (rows != NULL) {
         check_violate(pod_to_blame_for_rows(pod, rows), SIM_PROP_ROWS_STAY, "twice",
-                      "%.*s is here beside a file with the same rows, which queries read twice",
+                      "queries read rows twice: %.*s and another file contain the same rows",
                       CHECK_TEXT(version->path));
     }
     return rows == NULL;
@@ -167,7 +167,7 @@ static void check_rows_still_readable(struct check_pod *pod, struct rp_view path
         if (sim_rows_must_be_retained(rows) && sim_pod_read_count(pod->pod, rows) == 0 &&
             !were_rows_lost_to_fault(pod, path, rows) && !warn_if_forgotten(pod, path)) {
             check_violate(pod_to_blame_for_rows(pod, rows), SIM_PROP_ROWS_STAY, "gone",
-                          "queries lose the rows of %.*s, which nobody has deleted",
+                          "queries miss the rows of %.*s, which were never deleted",
                           CHECK_TEXT(path));
             return;
         }
@@ -316,7 +316,7 @@ static void check_not_resurrected(struct check_pod *pod, const struct rp_observa
         shown->parts[0]->is_deleted && !shown->parts[0]->is_undone && !shown->was_undone &&
         sim_pod_reads(pod->pod, seen->path)) {
         check_violate(pod, SIM_PROP_ROWS_STAY, "back",
-                      "queries read deleted rows of %.*s, whose name is used again",
+                      "queries read deleted rows of %.*s after its path was reused",
                       CHECK_TEXT(seen->path));
     }
 }
@@ -390,8 +390,7 @@ static void check_rewrite_not_stale(struct check_pod *pod, const struct sim_trut
         bool is_maker_to_blame =
             maker != NULL && sim_pod_release(maker->pod) <= sim_pod_release(pod->pod);
         check_violate(is_maker_to_blame ? maker : pod, SIM_PROP_MERGE_IS_CURRENT, "rewrite",
-                      "a rewrite of %.*s is registered, though the version that it read was "
-                      "replaced or deleted",
+                      "a rewrite of %.*s is registered after its base was replaced or deleted",
                       CHECK_TEXT(version->path));
     }
 }
@@ -414,7 +413,7 @@ static void on_registered(struct check_pod *pod, const struct rp_observation *se
         if (!is_registered_or_merged(pod->checks, source)) {
             report_merge_violation(
                 pod, file->version, "registered", source->path,
-                "brings back a version that was replaced or deleted since it was read:");
+                "restores a version that was replaced or deleted after it was read:");
             return;
         }
     }

@@ -97,7 +97,7 @@ static void on_idle(struct check_pod *pod, struct check_idle *idle)
             !check_store_damage(pod, entry->path)->is_put &&
             !check_store_holds(pod, entry->path, entry->sha256)) {
             check_violate(pod, SIM_PROP_INTACT_BYTES, "rest/not-scrubbed",
-                          "%.*s is damaged, and the scrub has not noticed within scrub_interval",
+                          "the scrub has not detected the damage to %.*s within scrub_interval",
                           CHECK_TEXT(entry->path));
         }
     }

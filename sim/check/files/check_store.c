@@ -199,7 +199,7 @@ static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen
     }
     bool is_pulled = seen->value == RP_PULL_PULLED;
     check_violate(pod, SIM_PROP_INTACT_BYTES, is_pulled ? "pulled" : "judged-present",
-                  "%.*s is reported as present, but its bytes are wrong", CHECK_TEXT(seen->path));
+                  "%.*s is reported as present, but its content is wrong", CHECK_TEXT(seen->path));
 }
 
 /* ---- Publishing ------------------------------------------------------------------------------- */
@@ -236,7 +236,7 @@ static void on_publish_begin(struct check_pod *pod, const struct rp_observation 
     check_reached(pod, SIM_PROP_ATOMIC_PUBLISH);
     if (!is_current(pod, seen)) {
         check_violate(pod, SIM_PROP_PUBLISH_CURRENT, "publish-begin",
-                      "%.*s is published in a version that the manifest does not hold",
+                      "%.*s is published in a version that is not in the manifest",
                       CHECK_TEXT(seen->path));
     }
     struct check_path *record = check_path_find(pod, seen->path);
@@ -285,13 +285,13 @@ static void check_bytes(struct check_pod *pod, struct rp_view path,
     check_reached(pod, SIM_PROP_INTACT_BYTES);
     if (content->length_bytes != version->length_bytes) {
         check_violate(pod, SIM_PROP_ATOMIC_PUBLISH, "visible/partial",
-                      "%.*s appears with %llu of %llu bytes", CHECK_TEXT(path),
+                      "%.*s is visible with only %llu of %llu bytes", CHECK_TEXT(path),
                       (unsigned long long)content->length_bytes,
                       (unsigned long long)version->length_bytes);
     }
     if (!sim_content_is(content, version->key, version->length_bytes)) {
         check_violate(pod, SIM_PROP_INTACT_BYTES, "visible",
-                      "%.*s appears with other bytes than those of its version", CHECK_TEXT(path));
+                      "%.*s is visible with the wrong content", CHECK_TEXT(path));
         check_raise_forged(pod, path);
     }
 }
@@ -321,7 +321,7 @@ static void on_visible(struct check_pod *pod, struct rp_view path, struct rp_vie
     }
     if (!is_expected(pod, path, sha256, version)) {
         check_violate(pod, SIM_PROP_ATOMIC_PUBLISH, "visible/not-verified",
-                      "%.*s appears under its final name without having been verified",
+                      "%.*s is visible under its final name before it was verified",
                       CHECK_TEXT(path));
     }
     if (version != NULL && version->is_known) {
@@ -349,13 +349,11 @@ static void on_serve_bytes(struct check_pod *pod, const struct rp_observation *s
     const struct rp_file_entry *entry = entry_or_source(pod, seen);
     if (entry == NULL) {
         check_violate(pod, SIM_PROP_SERVE_MANIFEST_ONLY, "serve-bytes/not-registered",
-                      "bytes of %.*s are sent, which is not in the manifest",
-                      CHECK_TEXT(seen->path));
+                      "the node serves %.*s, which is not in the manifest", CHECK_TEXT(seen->path));
     } else if (!rp_view_equal(entry->sha256, seen->sha256) &&
                check_traits(pod)->serve_length == RP_SERVE_ANNOUNCED) {
         check_violate(pod, SIM_PROP_SERVE_MANIFEST_ONLY, "serve-bytes/replaced",
-                      "bytes of %.*s are sent in a version that the manifest has replaced",
-                      CHECK_TEXT(seen->path));
+                      "the node serves a superseded version of %.*s", CHECK_TEXT(seen->path));
     }
 }
 

@@ -64,11 +64,10 @@ static void on_flush(struct check_pod *pod, const struct rp_observation *seen)
     rp_time_ns alone_ns = check_clock(pod) - alone->lost_ns;
     check_reached(pod, SIM_PROP_REFUSES_ALONE);
     if (timely_count == 0 && is_too_late(pod)) {
-        check_violate(
-            pod, SIM_PROP_REFUSES_ALONE, "flush",
-            "the node takes a file after %llu s without a leader, and is to refuse it after %llu s",
-            (unsigned long long)(alone_ns / RP_NS_PER_S),
-            (unsigned long long)(limit_ns / RP_NS_PER_S));
+        check_violate(pod, SIM_PROP_REFUSES_ALONE, "flush",
+                      "the node accepts a file after %llu s without a leader; the limit is %llu s",
+                      (unsigned long long)(alone_ns / RP_NS_PER_S),
+                      (unsigned long long)(limit_ns / RP_NS_PER_S));
     }
 }
 
@@ -84,10 +83,11 @@ static void on_flush_refused(struct check_pod *pod, int error)
     /* The node's timeout also runs while it is frozen. */
     rp_time_ns alone_ns = alone->has_leader ? 0 : sim_pod_clock_ns(pod->pod) - alone->lost_ns;
     if (alone_ns + RP_NS_PER_S < limit_ns) {
-        check_violate(pod, SIM_PROP_TIMEOUTS_AS_CONFIGURED, "flush",
-                      "the node refuses a file after %llu s without a leader; %llu are configured",
-                      (unsigned long long)(alone_ns / RP_NS_PER_S),
-                      (unsigned long long)(limit_ns / RP_NS_PER_S));
+        check_violate(
+            pod, SIM_PROP_TIMEOUTS_AS_CONFIGURED, "flush",
+            "the node refuses a file after only %llu s without a leader; the limit is %llu s",
+            (unsigned long long)(alone_ns / RP_NS_PER_S),
+            (unsigned long long)(limit_ns / RP_NS_PER_S));
     }
 }
 

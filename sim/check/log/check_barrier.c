@@ -91,7 +91,7 @@ static void on_publish_begin(struct check_pod *pod, const struct rp_observation 
         awaits_barrier(pod) ? CHECK_SHOWN(pod, seen->path, check_stored(pod, seen->path)) : NULL;
     if (shown != NULL && shown->lsn > seen->lsn && !rp_view_equal(shown->sha256, seen->sha256)) {
         check_violate(pod, SIM_PROP_NO_WRONG_DELETE, "publish-begin/no-barrier",
-                      "a pull replaces %.*s by an older version before the barrier has passed",
+                      "a pull replaces %.*s with an older version before the barrier has passed",
                       CHECK_TEXT(seen->path));
     }
 }

@@ -43,17 +43,17 @@ static void on_consensus_shown(struct check_pod *pod, uint64_t bytes_hash)
 static const char *fault_of(const struct tapped *tapped, const struct sim_check_consensus *seen)
 {
     if (!seen->is_authentic) {
-        return "no member made it";
+        return "no member sent it";
     }
     if (seen->has_other_secret) {
         return "it is signed with a secret that the node does not have";
     }
     if (!seen->is_of_cluster) {
-        return "it is of another cluster";
+        return "it belongs to another cluster";
     }
     /* That a MAC holds is said by the code under test. An attacker has no secret, so it can only hand in what it saw. */
     if (seen->bytes_hash != 0 && !sim_hash_set_contains(&tapped->shown, seen->bytes_hash)) {
-        return "no member made it";
+        return "no member sent it";
     }
     if (!seen->is_addressed_here) {
         return "it is addressed to another member";
@@ -83,10 +83,11 @@ static void on_consensus(struct check_pod *pod, const struct sim_check_consensus
     check_reached(pod, SIM_PROP_CONSENSUS_AUTHENTICATED);
     if (seen->is_across_folders) {
         check_violate(pod, SIM_PROP_OWN_FOLDER, "foreign/consensus",
-                      "consensus accepts %s, though the volume is of another cluster", seen->kind);
+                      "consensus accepts %s, although the volume belongs to another cluster",
+                      seen->kind);
     }
     if (fault == NULL && is_repeated(tapped, seen)) {
-        fault = "an attacker recorded and repeated it";
+        fault = "an attacker replayed it";
     }
     if (fault != NULL) {
         check_violate(pod, SIM_PROP_CONSENSUS_AUTHENTICATED, seen->kind,
@@ -360,9 +361,8 @@ static void on_handover_end(struct check_pod *pod, const struct rp_observation *
                      can_spare(judge, log.raft_id, since_ns, has_third_node);
     }
     if (!is_allowed) {
-        check_violate(
-            pod, SIM_PROP_KEEPS_MAJORITY, "leave/vote-needed",
-            "the node leaves before its deadline, though the other voters are not a majority");
+        check_violate(pod, SIM_PROP_KEEPS_MAJORITY, "leave/vote-needed",
+                      "the node leaves before its deadline, although the majority needs its vote");
     }
 }
 
@@ -432,7 +432,7 @@ static void on_heartbeat(struct check_pod *pod, const struct rp_observation *see
     } else if (now_ns - duties->overdue_ns >
                FAILOVER_INTERVALS * pod->config->health_check_interval_ns + 30 * RP_NS_PER_S) {
         check_violate(pod, SIM_PROP_FAILS_OVER, "disk/duty-kept",
-                      "the node has been unable to write for %llu s, and is still the %s",
+                      "the node has been unable to write for %llu s but is still the %s",
                       (unsigned long long)((now_ns - duties->overdue_ns) / RP_NS_PER_S), duty);
         duties->overdue_ns = now_ns;
     }

@@ -101,7 +101,7 @@ static void check_order(struct check_pod *pod, const struct rp_observation *seen
     struct changes *changes = pod->process_state[CHECK_ENTRY];
     if (seen->value < changes->callback_index) {
         check_violate(pod, SIM_PROP_CALLBACK_ORDER, "callback/order",
-                      "the node is told of log entry %llu after entry %llu",
+                      "the node is notified of log entry %llu after entry %llu",
                       (unsigned long long)seen->value, (unsigned long long)changes->callback_index);
     }
     check_reached(pod, SIM_PROP_CALLBACK_ORDER);
@@ -161,16 +161,15 @@ static void check_told(struct check_pod *pod, const struct rp_manifest *manifest
     bool is_in_doubt = is_snapshot || changes->told.count != rp_manifest_file_count(manifest);
     if (is_in_doubt && !is_all_told(pod, manifest)) {
         check_violate(pod, SIM_PROP_CALLBACK_ORDER, "applied/untold",
-                      "the manifest has other files than the node was told of");
+                      "the files in the manifest do not match the change notifications");
     }
     if (is_snapshot && changes->has_told_nothing_new) {
         check_violate(pod, SIM_PROP_CALLBACK_ORDER, "restored/twice",
-                      "a snapshot tells the node of a change that it knew");
+                      "restoring a snapshot repeats a change notification");
     }
     if (rp_table_count(&changes->unsettled) != 0) {
-        check_violate(
-            pod, SIM_PROP_CALLBACK_ORDER, "applied/last",
-            "the last change of a path that the node was told of does not agree with the manifest");
+        check_violate(pod, SIM_PROP_CALLBACK_ORDER, "applied/last",
+                      "the last change notification for a path does not match the manifest");
     }
 }
 
@@ -183,13 +182,13 @@ static void check_refusal(struct check_pod *pod, const struct rp_manifest *manif
     check_reached(pod, SIM_PROP_ALL_OR_NOTHING);
     if ((changes->has_digest && !is_same) || pod->process.callback_count != 0) {
         check_violate(pod, SIM_PROP_ALL_OR_NOTHING, what,
-                      "the refused command in log entry %llu has changed the manifest",
+                      "the rejected command in log entry %llu has changed the manifest",
                       (unsigned long long)seen->value);
     }
     if (seen->kind == RP_SEE_APPLIED && seen->error != RP_ERR_NOMEM &&
         rp_manifest_refused_count(manifest) <= changes->refused_count) {
         check_violate(pod, SIM_PROP_MANIFEST_CLEAN, "refused/not-counted",
-                      "the refusal of log entry %llu is not counted",
+                      "the rejection of log entry %llu is not counted",
                       (unsigned long long)seen->value);
     }
 }
@@ -267,9 +266,8 @@ static bool check_index(struct check_pod *pod, const struct rp_manifest *manifes
     bool is_sound = is_consistent(pod, manifest);
     check_reached(pod, SIM_PROP_INDEX_CONSISTENT);
     if (!is_sound) {
-        check_violate(
-            pod, SIM_PROP_INDEX_CONSISTENT, what,
-            "order, count or database index of the manifest do not agree with its entries");
+        check_violate(pod, SIM_PROP_INDEX_CONSISTENT, what,
+                      "the manifest's order, count or database index does not match its entries");
     }
     return is_sound;
 }
@@ -341,7 +339,7 @@ static void check_snapshot(struct check_pod *pod, const struct rp_manifest *mani
     check_reached(pod, SIM_PROP_APPLY_DETERMINISTIC);
     if (!is_brought_back(pod, manifest)) {
         check_violate(pod, SIM_PROP_APPLY_DETERMINISTIC, "rest/snapshot",
-                      "the node's snapshot restores another manifest than the node has");
+                      "the node's snapshot does not restore its current manifest");
     }
 }
 

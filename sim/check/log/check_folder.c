@@ -109,7 +109,7 @@ static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
         sim_pod_life(original) == copied->original_incarnation &&
         sim_pod_running_original(pod->pod) == original) {
         check_violate(pod, SIM_PROP_OWN_FOLDER, "copy/ready",
-                      "the node reports ready on a copy of the volume of %.*s, which still runs",
+                      "the node reports ready on a copy of the volume of %.*s, which is running",
                       CHECK_TEXT(sim_pod_name(original)));
     }
 }
@@ -131,10 +131,12 @@ static void on_refused(struct check_pod *pod, const struct rp_observation *seen)
     }
     if (rp_view_is(seen->code, rp_folder_verdict_advice(RP_FOLDER_FOREIGN)) &&
         has_running_foreign_pod(pod->checks)) {
-        sim_world_warn(pod->checks->world, "A node ended on its own volume, because its seeds led "
-                                           "to a cluster that runs on another cluster's volume.");
+        sim_world_warn(pod->checks->world,
+                       "A node exited although its volume was correct: its seeds led to a cluster "
+                       "that runs on another cluster's volume.");
     } else {
-        check_violate(pod, SIM_PROP_OWN_FOLDER, "refused", "the node ends on its own volume: %.*s",
+        check_violate(pod, SIM_PROP_OWN_FOLDER, "refused",
+                      "the node exits although its volume is correct: %.*s",
                       CHECK_TEXT(seen->code));
     }
 }

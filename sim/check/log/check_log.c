@@ -87,7 +87,7 @@ static void check_candidate(struct check_pod *pod, struct vote *candidate, uint6
     if (candidate->unheard_count == UNHEARD_MAX) {
         check_violate(
             pod, SIM_PROP_NO_VAIN_ELECTION, "vote/unheard",
-            "the node stands for election in term %llu, and nobody has heard of its last %u tries",
+            "the node starts an election in term %llu, although its last %u reached no peer",
             (unsigned long long)term, UNHEARD_MAX);
     }
 }
@@ -256,7 +256,7 @@ static void check_one_cluster(struct check_pod *pod, const struct rp_observation
         seen->value % RP_HISTORY_INDEXES != 0) {
         check_violate(
             pod, SIM_PROP_CONSENSUS_SAFE, "applied/superseded",
-            "there are two clusters: one was forced, and another commits a change of %.*s",
+            "split brain: the old cluster commits a change to %.*s after a new one was forced",
             CHECK_TEXT(seen->path));
     }
 }
@@ -417,7 +417,7 @@ static void finish_all(struct sim_checks *checks)
     check_reached(known->by, SIM_PROP_APPLY_DETERMINISTIC);
     if (!check_is_same_digest(digest, known->digest)) {
         check_violate(known->by, SIM_PROP_APPLY_DETERMINISTIC, "end/replay",
-                      "the log up to entry %llu gives another manifest than the node has",
+                      "replaying the log up to entry %llu does not give the node's manifest",
                       (unsigned long long)log->last_index);
     }
     rp_manifest_free(fresh);

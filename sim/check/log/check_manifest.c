@@ -98,7 +98,7 @@ static void check_lsn(struct check_pod *pod, uint64_t index)
     if (applied->has_registered &&
         (applied->registered_low != index || applied->registered_high != index)) {
         check_violate(pod, SIM_PROP_MANIFEST_AGREEMENT, "applied/lsn",
-                      "a version made by log entry %llu has another LSN",
+                      "a version created by log entry %llu has the wrong LSN",
                       (unsigned long long)index);
     }
 }
@@ -142,7 +142,7 @@ static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
     if (known->term < seen->value2) {
         *known = (struct term){seen->value2, seen->value};
     } else if (known->term == seen->value2 && known->leader_raft_id != seen->value) {
-        check_violate(pod, SIM_PROP_CONSENSUS_SAFE, "leader", "a second leader in term %llu",
+        check_violate(pod, SIM_PROP_CONSENSUS_SAFE, "leader", "term %llu has two leaders",
                       (unsigned long long)seen->value2);
     }
 }
@@ -277,7 +277,8 @@ static void check_entries(struct check_pod *pod, const struct rp_manifest *manif
     check_files_begin(&files, manifest);
     for (const struct rp_file_entry *entry; (entry = check_files_next(&files)) != NULL;) {
         if (is_owed(pod, entry, index)) {
-            check_violate(pod, SIM_PROP_QUERY_COMPLETE, what, "the node reports ready without %.*s",
+            check_violate(pod, SIM_PROP_QUERY_COMPLETE, what,
+                          "the node reports ready although %.*s is missing",
                           CHECK_TEXT(entry->path));
         }
     }
@@ -310,7 +311,7 @@ static void check_complete(struct check_pod *pod)
     }
     if (life->is_stopping) {
         check_violate(pod, SIM_PROP_QUERY_COMPLETE, "ready/in-stop",
-                      "the node reports ready while it stops");
+                      "the node reports ready during shutdown");
     }
     if (life->applied_index < applied->commit_index && !is_led_by_former_cluster(pod)) {
         check_violate(

@@ -80,7 +80,7 @@ static void on_heartbeat(struct check_pod *pod, const struct rp_observation *see
     rp_time_ns silent_ns = check_clock(pod) - silence->since_ns;
     if (silent_ns > max_healthy_silence_ns(pod)) {
         check_violate(pod, SIM_PROP_LISTS_MEMBERS, "heartbeat/silent",
-                      "%.*s has been silent for %llu s, and counts as healthy",
+                      "%.*s is considered healthy after %llu s of silence",
                       CHECK_TEXT(seen->peer_id), (unsigned long long)(silent_ns / RP_NS_PER_S));
     }
 }
@@ -104,7 +104,7 @@ static void check_not_failed_early(struct check_pod *pod, struct rp_view id)
     /* The earliest verdict is two intervals before the latest. Half an interval allows for rounding. */
     if (silent_ns + 5 * interval_ns / 2 < max_healthy_silence_ns(pod)) {
         check_violate(pod, SIM_PROP_TIMEOUTS_AS_CONFIGURED, "health",
-                      "%.*s counts as unhealthy after only %llu s of silence", CHECK_TEXT(id),
+                      "%.*s is marked unhealthy after only %llu s of silence", CHECK_TEXT(id),
                       (unsigned long long)(silent_ns / RP_NS_PER_S));
     }
 }
@@ -173,7 +173,7 @@ static void on_stopped(struct check_pod *pod, const struct rp_observation *seen)
     if (sent_count < members->notices_owed_count &&
         !sim_pod_lacked_memory_since(pod->pod, members->handed_over_ns)) {
         check_violate(pod, SIM_PROP_LISTS_MEMBERS, "stopped/no-notice",
-                      "the node stops with leave notices to %zu of its %zu healthy peers",
+                      "the node sent leave notices to only %zu of its %zu healthy peers",
                       sent_count, members->notices_owed_count);
     }
 }
@@ -229,21 +229,20 @@ static void check_peer_membership_status(struct check_pod *pod, const struct che
     bool is_listed = state != RP_PEER_UNKNOWN && state != RP_PEER_LEAVING;
     if (!is_listed && is_reachable(pod, other)) {
         check_violate(pod, SIM_PROP_LISTS_MEMBERS, "rest/unlisted",
-                      "%.*s runs, and is not in the list of members", CHECK_TEXT(id));
+                      "%.*s is running but is not in the member list", CHECK_TEXT(id));
     } else if (sim_pod_has_twin(other->pod) && is_reachable(pod, other) &&
                (sim_pod_means(pod->pod, id) != other->pod ||
                 rp_view_equal(id, sim_pod_goes_by(pod->pod)))) {
         check_violate(pod, SIM_PROP_LISTS_MEMBERS, "rest/namesake",
-                      "%.*s runs, and its name stands for another pod in the list of members",
+                      "%.*s is running, but the member list maps its name to another pod",
                       CHECK_TEXT(sim_pod_name(other->pod)));
     } else if (state != RP_PEER_HEALTHY && is_reachable(pod, other) &&
                !sim_pod_shares_address(pod->pod)) {
         check_violate(pod, SIM_PROP_LISTS_MEMBERS, "rest/unhealthy",
-                      "%.*s runs, and does not count as healthy", CHECK_TEXT(id));
+                      "%.*s is running but is not considered healthy", CHECK_TEXT(id));
     } else if (is_listed && has_left_gracefully(leader, other)) {
         check_violate(pod, SIM_PROP_LISTS_MEMBERS, "rest/listed",
-                      "%.*s has left in good order, and is still in the list of members",
-                      CHECK_TEXT(id));
+                      "%.*s has left gracefully but is still in the member list", CHECK_TEXT(id));
     }
 }
 
@@ -261,8 +260,7 @@ static const char *false_field_of(const struct check_pod *pod, const struct rp_p
         return "zone";
     }
     bool has_room = sim_store_capacity(store) > sim_store_used_bytes(store) + AMPLE_BYTES;
-    return peer->is_unwritable && has_room && sim_store_is_healthy(store) ? "state of the disk"
-                                                                          : NULL;
+    return peer->is_unwritable && has_room && sim_store_is_healthy(store) ? "disk state" : NULL;
 }
 
 static void check_peer_records(struct check_pod *pod)
@@ -291,7 +289,7 @@ static void check_registry_has_all_nodes(struct check_pod *pod, size_t peer_coun
     size_t record_count = rp_manifest_node_count(check_manifest_of(pod));
     if (check_traits(pod)->node_memory == RP_NODES_FORGOTTEN && peer_count < record_count) {
         check_violate(pod, SIM_PROP_LISTS_MEMBERS, "rest/left-out",
-                      "the node knows %zu of the %zu nodes of its table, and has room for all",
+                      "the node tracks only %zu of the %zu nodes in its table, although all fit",
                       peer_count, record_count);
     }
 }

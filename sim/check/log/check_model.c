@@ -181,7 +181,7 @@ static void report_difference(const struct manifest_comparison *comparison, cons
                               struct rp_view name)
 {
     check_violate(comparison->pod, comparison->property, comparison->what,
-                  "at log entry %llu the manifest is not what the commands give: %s%.*s",
+                  "at log entry %llu the manifest differs from the model: %s%.*s",
                   (unsigned long long)rp_manifest_applied_index(comparison->manifest), how,
                   CHECK_TEXT(name));
 }
@@ -191,13 +191,13 @@ static const char *entry_difference(const struct model_file *file,
                                     const struct rp_file_entry *entry)
 {
     if (entry == NULL || !file->is_registered) {
-        return entry != NULL ? "it has " : file->is_registered ? "it lacks " : NULL;
+        return entry != NULL ? "unexpected file " : file->is_registered ? "missing file " : NULL;
     }
     const struct rp_file_record record = model_record_of(entry);
     if (model_version_of(&record).fields != file->version.fields) {
-        return "it has another entry for ";
+        return "wrong entry for ";
     }
-    return entry->lsn != file->lsn ? "it has another LSN for " : NULL;
+    return entry->lsn != file->lsn ? "wrong LSN for " : NULL;
 }
 
 static const char *merge_state_difference(const struct manifest_comparison *comparison,
@@ -211,10 +211,10 @@ static const char *merge_state_difference(const struct manifest_comparison *comp
     }
     if (rp_manifest_is_waiting(manifest, path) != (file->awaited_count != 0) ||
         !rp_view_equal(rp_manifest_successor(manifest, path), successor)) {
-        return "it has another part in a merge for ";
+        return "wrong merge state for ";
     }
     return rp_manifest_deletion(manifest, path) != file->deleted_index
-               ? "it remembers another deletion, or none, of "
+               ? "wrong or missing deletion record for "
                : NULL;
 }
 
@@ -246,7 +246,7 @@ static void compare_nodes(const struct manifest_comparison *comparison)
     size_t cursor = 0;
     for (const struct model_node *node; (node = rp_table_next(&model->nodes.by_id, &cursor));) {
         if (!node_matches_record(node, rp_manifest_node(manifest, node->id))) {
-            report_difference(comparison, "it has another record, or none, of ", node->id);
+            report_difference(comparison, "wrong or missing record for node ", node->id);
         }
     }
     if (rp_manifest_node_count(manifest) != rp_table_count(&model->nodes.by_id) ||
@@ -254,7 +254,7 @@ static void compare_nodes(const struct manifest_comparison *comparison)
             model->nodes.primary_writer ||
         find_role_holder_in_model(model, rp_manifest_active_compactor(manifest)) !=
             model->nodes.active_compactor) {
-        report_difference(comparison, "it has other nodes or roles", rp_view_text(""));
+        report_difference(comparison, "wrong nodes or roles", rp_view_text(""));
     }
 }
 
@@ -262,7 +262,7 @@ static void compare_deletions(const struct manifest_comparison *comparison)
 {
     if (model_has_exact_history(comparison->model) &&
         rp_manifest_forgotten_index(comparison->manifest) != 0) {
-        report_difference(comparison, "it has forgotten deletions", rp_view_text(""));
+        report_difference(comparison, "deletion records were dropped", rp_view_text(""));
     }
 }
 
@@ -313,8 +313,9 @@ static void check_callbacks(struct check_pod *pod, const struct model *model,
         uint32_t number =
             is_missed ? model->changes[expected].path : applying->callbacks[made].path;
         check_violate(pod, SIM_PROP_CALLBACK_ORDER, "applied/callbacks",
-                      is_missed ? "log entry %llu changes %.*s, and the node is not told so in turn"
-                                : "log entry %llu does less to %.*s than the node is told",
+                      is_missed
+                          ? "log entry %llu changes %.*s, but the notification is missing or late"
+                          : "log entry %llu causes a spurious notification for %.*s",
                       (unsigned long long)outcome->summary.index,
                       CHECK_TEXT(sim_paths_at(pod->checks->paths, number)->text));
     }
@@ -329,8 +330,8 @@ static void check_outcome(struct check_pod *pod, const struct model *model,
         check_callbacks(pod, model, outcome);
     } else {
         check_violate(pod, SIM_PROP_MANIFEST_AGREEMENT, "applied/verdict",
-                      outcome->is_refused ? "the node takes log entry %llu, which is to be refused"
-                                          : "the node refuses log entry %llu, which is valid",
+                      outcome->is_refused ? "the node accepts the invalid log entry %llu"
+                                          : "the node rejects the valid log entry %llu",
                       (unsigned long long)outcome->summary.index);
     }
 }
@@ -346,7 +347,7 @@ static void compare_changed_state(struct check_pod *pod, const struct rp_manifes
         }
     }
     if (rp_manifest_file_count(manifest) != model->counts.file_count) {
-        report_difference(&comparison, "it has another number of files", rp_view_text(""));
+        report_difference(&comparison, "wrong number of files", rp_view_text(""));
     }
     if (model->nodes.changed_index == rp_manifest_applied_index(manifest)) {
         compare_nodes(&comparison);
@@ -365,7 +366,7 @@ static void apply_to_model_and_compare(struct check_pod *pod, const struct rp_ma
     compare_changed_state(pod, manifest, &history->model);
     if (is_taken && history->model.has_replay && history->model.rules->has_merges) {
         check_violate(pod, SIM_PROP_NO_REPLAY, "request",
-                      "log entry %llu carries out a signed request for the second time",
+                      "log entry %llu applies a signed request for the second time",
                       (unsigned long long)applying->command.index);
     }
 }

@@ -57,7 +57,7 @@ static void check_sender_is_file_origin(struct check_pod *pod, struct rp_view se
         if (!rp_view_equal(sender, entry->origin_node_id) &&
             !is_alias_of(pod->checks, sender, entry->origin_node_id)) {
             check_violate(pod, SIM_PROP_ROLES_HOLD, what,
-                          "%.*s has %.*s registered in the name of \"%.*s\"", CHECK_TEXT(sender),
+                          "%.*s registers %.*s on behalf of \"%.*s\"", CHECK_TEXT(sender),
                           CHECK_TEXT(entry->path), CHECK_TEXT(entry->origin_node_id));
         }
     }
@@ -69,17 +69,16 @@ static void check_forwarded_command(struct check_pod *pod, struct rp_view sender
     const struct rp_node_record *record = rp_manifest_node(check_manifest_of(pod), sender);
     check_raise_forward_proposed(pod, sender);
     if (record != NULL && !role_may_change_manifest(record->role)) {
-        check_violate(
-            pod, SIM_PROP_ROLES_HOLD, "forwarded",
-            "%.*s has the manifest changed, though its role \"%.*s\" gives no right to that",
-            CHECK_TEXT(sender), CHECK_TEXT(record->role));
+        check_violate(pod, SIM_PROP_ROLES_HOLD, "forwarded",
+                      "%.*s changes the manifest, although its role \"%.*s\" does not permit that",
+                      CHECK_TEXT(sender), CHECK_TEXT(record->role));
     } else if (record == NULL && sim_pod_means(pod->pod, sender) == NULL) {
         check_violate(pod, SIM_PROP_ROLES_HOLD, "forwarded/sender",
-                      "%.*s has the manifest changed, though no node ever had that name",
+                      "%.*s changes the manifest, although no node ever had that name",
                       CHECK_TEXT(sender));
     } else if (!is_file_command(command->type)) {
         check_violate(pod, SIM_PROP_ROLES_HOLD, "forwarded/type",
-                      "%.*s has a command of type %u proposed, which is not about files",
+                      "%.*s forwards a command of type %u, which is not a file command",
                       CHECK_TEXT(sender), command->type);
     } else {
         check_sender_is_file_origin(pod, sender, record == NULL || !record->is_bound_fetch, command,

@@ -109,7 +109,7 @@ static void check_ready_within_staleness(struct check_pod *pod, rp_time_ns since
     rp_time_ns age_ns = check_clock(pod) - since_clock_ns;
     if (pod->process.is_ready && age_ns > max_staleness_of(pod) + SLACK_NS) {
         check_violate(pod, SIM_PROP_STAYS_COMPLETE, place,
-                      "the node is ready after %llu s %s, and max_staleness is %llu s",
+                      "the node is still ready after %llu s %s; max_staleness is %llu s",
                       (unsigned long long)(age_ns / RP_NS_PER_S), state,
                       (unsigned long long)(max_staleness_of(pod) / RP_NS_PER_S));
     }
@@ -254,7 +254,7 @@ void check_stale_unready(struct check_pod *pod)
     if (!was_delayed_by_fault(pod) && !is_excused_by_missing_file(pod) &&
         !is_excused_by_deleted_file(pod) && !is_excused_by_verification(pod)) {
         check_violate(pod, SIM_PROP_STAYS_READY, "ready-lost",
-                      "the node was ready and is not any more");
+                      "the node became unready without cause");
     }
 }
 

@@ -85,7 +85,7 @@ static void check_role(struct check_pod *pod, size_t row)
     size_t count_min = ROLES[row].holder(check_manifest_of(pod)) == NULL ? ROLES[row].count_min : 1;
     if (count_standbys(pod, ROLES[row].role, limit_ns) >= count_min) {
         check_violate(pod, SIM_PROP_FAILS_OVER, "rest/vacant",
-                      "no healthy node is the %s, though a %s is ready", ROLES[row].title,
+                      "no healthy node is the %s, although a %s is ready", ROLES[row].title,
                       ROLES[row].role);
     }
 }
@@ -104,7 +104,7 @@ static void check_voters(struct check_pod *pod)
     if (log.voter_count > 1 && running_count < pod->config->voter_max &&
         running_count < ready_count) {
         check_violate(pod, SIM_PROP_KEEPS_MAJORITY, "rest/few-voters",
-                      "%zu running nodes vote, though %zu are ready and voters is %u",
+                      "only %zu running nodes vote, although %zu are ready and voters = %u",
                       running_count, ready_count, pod->config->voter_max);
     }
 }

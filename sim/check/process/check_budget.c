@@ -33,7 +33,7 @@ static void on_allocated(struct check_pod *pod, size_t size_bytes)
     sim_reach_checked(pod->checks->reach, SIM_PROP_BOUNDED_ALLOCATION);
     if (size_bytes > 2 * (size_t)RP_FRAME_LENGTH_MAX && size_bytes > allocation_bound(pod)) {
         check_violate(pod, SIM_PROP_BOUNDED_ALLOCATION, "received",
-                      "the node allocates %zu bytes, and its peer has sent %llu", size_bytes,
+                      "the node allocates %zu bytes after receiving only %llu", size_bytes,
                       (unsigned long long)pod->process.received_bytes);
     }
 }
@@ -74,11 +74,11 @@ static void check_pages(struct check_pod *pod)
                      budget->page_count >= PAGES_JUDGED_MIN &&
                      budget->walk_entries > RP_WALK_PAGE_MAX;
     if (is_judged && budget->cheapest_page_bytes >= budget->walk_entries * sizeof(void *)) {
-        check_violate(pod, SIM_PROP_STEP_BUDGET, "walk/pages",
-                      "each page of catch-up takes %llu bytes or more, as a list of all %llu "
-                      "entries does",
-                      (unsigned long long)budget->cheapest_page_bytes,
-                      (unsigned long long)budget->walk_entries);
+        check_violate(
+            pod, SIM_PROP_STEP_BUDGET, "walk/pages",
+            "each catch-up page allocates at least %llu bytes, enough to list all %llu entries",
+            (unsigned long long)budget->cheapest_page_bytes,
+            (unsigned long long)budget->walk_entries);
     }
 }
 

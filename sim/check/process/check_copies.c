@@ -325,28 +325,28 @@ static bool report_if_file_left_behind(struct check_pod *pod, struct rp_view pat
         if (stop->was_stranded) {
             ((struct volume_state *)pod->state[CHECK_COPIES])->version = version;
         } else {
-            check_violate(pod, SIM_PROP_LAST_COPY, "stopped/idle",
-                          "the stop has waited beside idle peers, and still only its disk has %.*s",
-                          CHECK_TEXT(path));
+            check_violate(
+                pod, SIM_PROP_LAST_COPY, "stopped/idle",
+                "the node stopped with the only copy of %.*s, although its peers were idle",
+                CHECK_TEXT(path));
         }
         return true;
     }
     if (holds_last_copy(pod, version)) {
         check_violate(pod, SIM_PROP_LAST_COPY, "stopped",
-                      "the node has stopped in good order, and only its disk has %.*s",
-                      CHECK_TEXT(path));
+                      "the node stopped gracefully with the only copy of %.*s", CHECK_TEXT(path));
         return true;
     }
     if (check_flush_is_unheard_of(pod, path)) {
         check_violate(pod, SIM_PROP_REGISTERS_ALL, "stopped",
-                      "the node has stopped before its time was over, and %.*s is not registered",
+                      "the node stopped before its deadline without registering %.*s",
                       CHECK_TEXT(path));
         return true;
     }
     if (release_hands_over_files(pod) && is_flushed_but_unregistered(pod, version)) {
         check_violate(pod, SIM_PROP_NOTHING_FORGOTTEN, "stopped",
-                      "the node has stopped before its deadline, and %.*s of an earlier process is "
-                      "not registered",
+                      "the node stopped before its deadline without registering %.*s, which an "
+                      "earlier process flushed",
                       CHECK_TEXT(path));
         return true;
     }
@@ -418,8 +418,8 @@ static void on_disk_moved(struct check_pod *pod, struct check_pod *successor)
     if (stranded->version != NULL && successor == NULL &&
         !disk_has_version(pod, stranded->version)) {
         check_violate(pod, SIM_PROP_LAST_COPY, "stopped/no-majority",
-                      "graceful stops have left no majority to admit the node's successor, and "
-                      "only its lost volume had %.*s",
+                      "graceful stops left no majority to admit the node's replacement, and the "
+                      "only copy of %.*s was lost with its volume",
                       CHECK_TEXT(stranded->version->path));
     }
     stranded->version = NULL;
@@ -480,12 +480,12 @@ static void check_merge_source_removal(struct check_pod *pod, const struct sim_r
     }
     if (holder_count == 0) {
         check_violate(pod, SIM_PROP_LAST_COPY, "room/stopping",
-                      "the node removes %.*s, and only nodes that are stopping have its rows",
+                      "the node removes %.*s although only stopping nodes have its rows",
                       CHECK_TEXT(path));
     } else if (holder_count == 1 && peer_count > 1 &&
                check_now(pod->checks) < merged_ns + ROOM_WAIT_NS) {
         check_violate(pod, SIM_PROP_LAST_COPY, "room/alone",
-                      "the node removes %.*s without waiting, and only one node has its rows",
+                      "the node removes %.*s without waiting, although only one node has its rows",
                       CHECK_TEXT(path));
     }
 }
@@ -548,7 +548,8 @@ static void on_removed(struct check_pod *pod, struct rp_view path,
         if (sim_rows_must_be_retained(rows) && !exists_on_any_disk(pod->checks, rows, NULL) &&
             !was_misled && !is_successor_damaged_unnoticed(pod, path, version)) {
             check_violate(pod, SIM_PROP_LAST_COPY, "vanished",
-                          "the node removes %.*s, and nobody else has its rows", CHECK_TEXT(path));
+                          "the node removes %.*s although no other node has its rows",
+                          CHECK_TEXT(path));
             return;
         }
         if (is_source) {

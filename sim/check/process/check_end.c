@@ -43,7 +43,7 @@ static void check_stop_time(struct check_pod *pod, const char *what)
     }
     rp_time_ns delay_ns = check_traits(pod)->stop_delay_s * RP_NS_PER_S;
     if (pod->process.is_stop_asked && took_ns > delay_ns + RP_STOP_TOTAL_NS + stop->handover_ns) {
-        check_violate(pod, SIM_PROP_STOPS_IN_TIME, what, "the stop took %llu ms",
+        check_violate(pod, SIM_PROP_STOPS_IN_TIME, what, "the shutdown took %llu ms",
                       (unsigned long long)(took_ns / RP_NS_PER_MS));
     }
 }
@@ -57,7 +57,7 @@ static void check_handover_time(struct check_pod *pod)
     if (pod->process.is_handing_over &&
         took_ns > RP_REGISTRAR_DRAIN_NS + stop->handover_ns + RP_NS_PER_S) {
         check_violate(pod, SIM_PROP_STOPS_IN_TIME, "handover/late",
-                      "handing files over took %llu ms",
+                      "the file handover took %llu ms",
                       (unsigned long long)(took_ns / RP_NS_PER_MS));
     }
 }
@@ -78,8 +78,8 @@ static void check_timers(struct check_pod *pod)
     }
     rp_node_inspect(sim_pod_node(pod->pod), &inspection);
     if (inspection.request_count == 0 && !sim_pod_was_hostile(pod->pod)) {
-        check_violate(pod, SIM_PROP_NO_LEAKS, "stopped/timers", "%zu timers are set after the stop",
-                      count);
+        check_violate(pod, SIM_PROP_NO_LEAKS, "stopped/timers",
+                      "%zu timers are still armed after shutdown", count);
     }
 }
 
@@ -101,7 +101,7 @@ static void on_stop_begin(struct check_pod *pod, const struct rp_observation *se
     (void)seen;
     if (pod->process.is_stopping) {
         check_violate(pod, SIM_PROP_STOPS_IN_TIME, "stop/again",
-                      "the stop begins anew, and its limits with it");
+                      "the shutdown starts again, which resets its deadlines");
         return;
     }
     pod->process.is_stopping = true;
@@ -125,7 +125,7 @@ static void on_handover_end(struct check_pod *pod, const struct rp_observation *
     check_handover_time(pod);
     if (pod->process.is_ready) {
         check_violate(pod, SIM_PROP_STAYS_READY, "stop/still-ready",
-                      "the node fetches nothing any more, and still reports ready");
+                      "the node has stopped fetching files but still reports ready");
     }
     pod->process.is_handing_over = false;
     stop->handover_ns = took_ns < stop->handover_ns ? took_ns : stop->handover_ns;

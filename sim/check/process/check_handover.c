@@ -97,7 +97,7 @@ static void on_signed(struct check_pod *pod, const struct rp_observation *seen)
         state->free_since_ns = now_ns;
     } else if (now_ns - state->free_since_ns > time_limit_ns(pod)) {
         check_violate(pod, SIM_PROP_STOPS_IN_TIME, "handover/slow",
-                      "the stop has waited for %llu s, though healthy peers have all files",
+                      "the shutdown has waited %llu s, although healthy peers have all files",
                       (unsigned long long)((now_ns - state->free_since_ns) / RP_NS_PER_S));
     }
     state->sampled_ns = now_ns;

@@ -135,14 +135,12 @@ static void check_leaks_after_stop(struct check_pod *pod)
     rp_node_inspect(node, &inspection);
     if (inspection.connection_count != 0) {
         check_violate(pod, SIM_PROP_NO_LEAKS, "stopped/connections",
-                      "%zu connections are open after the stop", inspection.connection_count);
+                      "%zu connections are open after shutdown", inspection.connection_count);
     }
     if (inspection.request_count == 0 && pod->process.owed_count != 0) {
-        check_violate(
-            pod, SIM_PROP_OUTCOME_ACCOUNTING, "stopped/owed",
-            "%llu downloads that the node took on are neither finished nor counted as failed "
-            "after the stop",
-            (unsigned long long)pod->process.owed_count);
+        check_violate(pod, SIM_PROP_OUTCOME_ACCOUNTING, "stopped/owed",
+                      "%llu accepted downloads are neither finished nor failed after shutdown",
+                      (unsigned long long)pod->process.owed_count);
     }
 }
 
@@ -191,8 +189,7 @@ static void check_leaks_at_end_of_run(struct check_pod *pod)
     size_t connections = sim_pod_connections(pod->pod);
     if (timers != 0 || connections != 0) {
         check_violate(pod, SIM_PROP_NO_LEAKS, "end",
-                      "%zu timers and %zu connections are left after the stop", timers,
-                      connections);
+                      "%zu timers and %zu connections remain after shutdown", timers, connections);
     }
     if (pod->process.is_stopped) {
         check_leaked_staging_files(pod, "end/staging", 0);

@@ -7,7 +7,7 @@
 
 static void violate(struct check_pod *pod, const char *what, const char *did, struct rp_view path)
 {
-    check_violate(pod, SIM_PROP_CANCEL_STOPS_WORK, what, "%s for %.*s after the cancellation", did,
+    check_violate(pod, SIM_PROP_CANCEL_STOPS_WORK, what, "%s for %.*s after cancellation", did,
                   CHECK_TEXT(path));
 }
 
@@ -45,7 +45,7 @@ static void on_publish_begin(struct check_pod *pod, const struct rp_observation 
         record->is_past_cancelling = is_uninterruptible(pod);
     }
     if (pod->process.is_stopping) {
-        violate(pod, "stop/publish", "its publication is requested", seen->path);
+        violate(pod, "stop/publish", "publication is requested", seen->path);
     }
 }
 
@@ -62,7 +62,7 @@ static void on_pull_visible(struct check_pod *pod, struct rp_view path)
     const struct check_path *record = check_path_find(pod, path);
     bool is_too_late = is_uninterruptible(pod) || (record != NULL && record->is_past_cancelling);
     if (pod->process.is_stopping && !is_too_late) {
-        violate(pod, "stop/visible", "the file appears", path);
+        violate(pod, "stop/visible", "a file becomes visible", path);
     }
 }
 

@@ -10,7 +10,7 @@ static void check_count_in_range(struct check_pod *pod, const char *place, const
                                  size_t count, size_t count_min, size_t count_max)
 {
     if (count < count_min || count > count_max) {
-        check_violate(pod, SIM_PROP_NO_LEAKS, place, "the node counts %zu %s, and there are %s %zu",
+        check_violate(pod, SIM_PROP_NO_LEAKS, place, "the node counts %zu %s, but there are %s %zu",
                       count, label, count < count_min ? "at least" : "at most",
                       count < count_min ? count_min : count_max);
     }
@@ -26,7 +26,7 @@ static void check_connection_counts(struct check_pod *pod, const struct rp_node_
                          census.open_count, census.open_count);
     check_count_in_range(pod, "count/inbound", "inbound connections", tally->inbound_count,
                          census.inbound_count, census.inbound_count);
-    check_count_in_range(pod, "count/serves", "fetches that it answers", tally->serve_count,
+    check_count_in_range(pod, "count/serves", "fetches being served", tally->serve_count,
                          census.fetch_count, census.fetch_count + tally->request_count);
     check_count_in_range(
         pod, "count/exchanges", "one-shot requests", tally->exchange_count, census.exchange_count,
@@ -37,8 +37,8 @@ static void check_connection_counts(struct check_pod *pod, const struct rp_node_
 static void check_open_file_counts(struct check_pod *pod, const struct rp_node_tally *tally)
 {
     const struct sim_store *store = sim_pod_store(pod->pod);
-    check_count_in_range(pod, "count/freeing", "partial files that are being removed",
-                         tally->freeing_count, 0, tally->request_count);
+    check_count_in_range(pod, "count/freeing", "partial files being removed", tally->freeing_count,
+                         0, tally->request_count);
     if (tally->request_count == 0 && tally->serve_count == 0 && pod->process.active_count == 0) {
         size_t open_count = sim_store_handle_count(store);
         check_count_in_range(pod, "count/files", "open files", tally->kept_count, open_count,
@@ -67,8 +67,8 @@ static void on_idle(struct check_pod *pod, struct check_idle *idle)
     }
     check_reached(pod, SIM_PROP_NO_LEAKS);
     check_connection_counts(pod, &tally);
-    check_count_in_range(pod, "count/greetings", "greetings without an answer",
-                         tally.greeting_count, 0, tally.exchange_count);
+    check_count_in_range(pod, "count/greetings", "unanswered greetings", tally.greeting_count, 0,
+                         tally.exchange_count);
     check_peer_count(pod, idle->inspection.peer_count);
     if (idle->inspection.is_idle) {
         check_open_file_counts(pod, &tally);
@@ -97,7 +97,7 @@ static void on_heartbeat(struct check_pod *pod, const struct rp_observation *see
         (tally.inbound_count > RP_INBOUND_COUNT_MAX || tally.kept_count > kept_max)) {
         check_violate(
             pod, SIM_PROP_BOUNDED_STATE, "count/limit",
-            "the node has %zu inbound connections and %zu partial files, and room for %u and %u",
+            "the node has %zu inbound connections and %zu partial files; the limits are %u and %u",
             tally.inbound_count, tally.kept_count, (unsigned)RP_INBOUND_COUNT_MAX, kept_max);
     }
 }

@@ -77,8 +77,8 @@ static void check_offset(struct check_pod *pod, const struct rp_observation *see
 {
     if (seen->value != 0 && seen->value >= (uint64_t)seen->size_bytes) {
         check_violate(pod, SIM_PROP_EXACT_STREAM, "serve-begin/offset",
-                      "%.*s has %lld bytes, and is offered from byte %lld on",
-                      CHECK_TEXT(seen->path), (long long)seen->size_bytes, (long long)seen->value);
+                      "%.*s has %lld bytes but is served from offset %lld", CHECK_TEXT(seen->path),
+                      (long long)seen->size_bytes, (long long)seen->value);
     }
 }
 
@@ -126,7 +126,7 @@ static void check_refusal_ack_code(struct check_pod *pod, enum rp_serve_refusal 
     check_reached(pod, SIM_PROP_ACK_CODE_FIXED);
     if (check_ack_read(bytes, &arena, &ack) && !rp_view_is(ack.code, expected_ack_code(refusal))) {
         check_violate(pod, SIM_PROP_ACK_CODE_FIXED, "refused/code",
-                      "a fetch is refused with another code than %s", expected_ack_code(refusal));
+                      "a fetch is refused with a code other than %s", expected_ack_code(refusal));
     }
     rp_arena_clear(&arena);
 }
@@ -137,7 +137,7 @@ static void check_ack_deadline(struct check_pod *pod, const struct fetch_respons
     check_reached(pod, SIM_PROP_EVERY_WAIT_BOUNDED);
     if (now_ns > answer->accepted_ns + ACK_LIMIT_NS) {
         check_violate(pod, SIM_PROP_EVERY_WAIT_BOUNDED, "serve/ack",
-                      "a fetch request had no answer for %llu ms",
+                      "a fetch request was not answered for %llu ms",
                       (unsigned long long)((now_ns - answer->accepted_ns) / RP_NS_PER_MS));
     }
 }
@@ -184,7 +184,7 @@ static void check_chunk_matches_disk(struct check_pod *pod, const struct respons
         sim_store_stat(store, version->path).identity == body->identity &&
         sim_content_is(stored, version->key, version->length_bytes)) {
         check_violate(pod, SIM_PROP_EXACT_STREAM, "sent/other-bytes",
-                      "after byte %llu of %.*s other bytes are sent than the disk holds",
+                      "the data sent after offset %llu of %.*s differs from the file on disk",
                       (unsigned long long)body->next_bytes, CHECK_TEXT(version->path));
     }
 }
@@ -194,7 +194,7 @@ static void check_body(struct check_pod *pod, struct response_body_range *body,
 {
     if (body->next_bytes + bytes.length_bytes > body->end_bytes) {
         check_violate(pod, SIM_PROP_EXACT_STREAM, "sent/beyond",
-                      "more bytes follow an ack than it announced");
+                      "the node sends more bytes than its ack announced");
     } else if (body->version != NULL) {
         check_chunk_matches_disk(pod, body, bytes);
     }

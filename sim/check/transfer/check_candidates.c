@@ -85,10 +85,9 @@ static void check_first_dial(struct check_pod *pod, const struct check_pull *pul
     const struct mismatch *last = rp_table_get(&state->mismatches, seen->path);
     if (last != NULL && last->lsn == pull->lsn && last->sender == rp_table_hash(seen->peer_id) &&
         !sim_pod_lacked_memory_since(pod->pod, last->at_ns)) {
-        check_violate(
-            pod, SIM_PROP_ASKS_EVERY_PEER, "dial/mismatch-first",
-            "the download of %.*s asks %.*s first, which was the last to send wrong bytes",
-            CHECK_TEXT(seen->path), CHECK_TEXT(seen->peer_id));
+        check_violate(pod, SIM_PROP_ASKS_EVERY_PEER, "dial/mismatch-first",
+                      "the download of %.*s first asks %.*s, which last sent corrupt data",
+                      CHECK_TEXT(seen->path), CHECK_TEXT(seen->peer_id));
     }
 }
 
@@ -196,8 +195,8 @@ static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen
         if (peer->state == RP_PEER_HEALTHY && peer->address.length_bytes != 0 &&
             !rp_view_equal(peer->id, sim_pod_goes_by(pod->pod)) && !was_asked(pod, pull, peer)) {
             check_violate(pod, SIM_PROP_ASKS_EVERY_PEER, "pull-end/unasked",
-                          "the download of %.*s failed, and its last attempt did not ask the "
-                          "healthy peer %.*s",
+                          "the download of %.*s failed without asking the healthy peer %.*s in its "
+                          "last attempt",
                           CHECK_TEXT(seen->path), CHECK_TEXT(peer->id));
             return;
         }

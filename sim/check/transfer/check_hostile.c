@@ -80,7 +80,7 @@ static void on_forged(struct check_pod *pod, struct rp_view path)
     const struct check_pull *pull = check_pull_of(pod, path);
     if (pull != NULL && pull->was_at_hostile) {
         check_violate(pod, SIM_PROP_HOSTILE_CONTAINED, "visible",
-                      "%.*s appears with the bytes of a hostile peer", CHECK_TEXT(path));
+                      "%.*s is visible with content from a hostile peer", CHECK_TEXT(path));
     }
 }
 

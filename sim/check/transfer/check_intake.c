@@ -78,7 +78,7 @@ static void check_buffered_bytes_limit(struct check_pod *pod, const struct fetch
     check_reached(pod, SIM_PROP_BOUNDED_STATE);
     if (arrived_bytes > staged_bytes + UNSTAGED_BYTES_MAX) {
         check_violate(pod, SIM_PROP_BOUNDED_STATE, "received/not-staged",
-                      "%llu bytes of %.*s were received and are not on the disk",
+                      "%llu received bytes of %.*s are not yet written to disk",
                       (unsigned long long)(arrived_bytes - staged_bytes), CHECK_TEXT(intake->path));
     }
 }

@@ -134,7 +134,7 @@ static void on_found(struct check_pod *pod, const struct rp_observation *seen)
     if (!check_store_is_exempt(pod, seen->path) &&
         !check_store_holds(pod, seen->path, seen->sha256)) {
         check_violate(pod, SIM_PROP_OUTCOME_ACCOUNTING, "found/not-here",
-                      "the node no longer waits for %.*s, and does not have it",
+                      "the node stops waiting for %.*s, which it does not have",
                       CHECK_TEXT(seen->path));
     }
     settle(pod, seen->path);
@@ -161,7 +161,7 @@ static void compare(struct check_pod *pod, const char *name, int64_t told, enum 
     uint64_t counted = account->counts[mark];
     if (told < 0 || (uint64_t)told != counted) {
         check_violate(pod, SIM_PROP_OUTCOME_ACCOUNTING, "step/catchup",
-                      "the counter %s is %lld, and should be %llu", name, (long long)told,
+                      "the counter %s is %lld; expected %llu", name, (long long)told,
                       (unsigned long long)counted);
     }
 }

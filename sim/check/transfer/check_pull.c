@@ -103,7 +103,7 @@ static void check_duplicate(struct check_pod *pod, struct rp_view path)
     if (record != NULL && record->owed_count == 1 && record->pulls != NULL &&
         record->pulls->is_deleted) {
         check_violate(pod, SIM_PROP_OUTCOME_ACCOUNTING, "announced/duplicate-of-nothing",
-                      "%.*s is left to a download that its deletion has ended", CHECK_TEXT(path));
+                      "%.*s is skipped as a duplicate of a cancelled download", CHECK_TEXT(path));
     }
 }
 
@@ -111,7 +111,7 @@ static void on_announced(struct check_pod *pod, const struct rp_observation *see
 {
     if (seen->value > RP_ANNOUNCE_STOPPED) {
         check_violate(pod, SIM_PROP_OUTCOME_ACCOUNTING, "announced/unknown-result",
-                      "announcement of %.*s has no known result", CHECK_TEXT(seen->path));
+                      "the announcement of %.*s has an unknown result", CHECK_TEXT(seen->path));
         return;
     }
     struct history *history = pod->process_state[CHECK_PULL];
@@ -132,7 +132,7 @@ static void on_pull_paused(struct check_pod *pod, const struct rp_observation *s
     struct check_pull *pull = pull_of_version(check_path_find(pod, seen->path), seen);
     if (pull == NULL || pull->is_paused) {
         check_violate(pod, SIM_PROP_OUTCOME_ACCOUNTING, "pull-paused/not-active",
-                      "the download of %.*s pauses, but none is under way", CHECK_TEXT(seen->path));
+                      "a download of %.*s pauses, but none is in progress", CHECK_TEXT(seen->path));
         return;
     }
     check_queue_changes(pod);
@@ -150,7 +150,7 @@ static void on_pull_goes_on(struct check_pod *pod, const struct rp_observation *
     check_reached(pod, SIM_PROP_SINGLE_FLIGHT);
     if (pull == NULL || !pull->is_paused) {
         check_violate(pod, SIM_PROP_SINGLE_FLIGHT, "pull-begin/not-paused",
-                      "a download of %.*s goes on that did not pause", CHECK_TEXT(seen->path));
+                      "a download of %.*s resumes without having paused", CHECK_TEXT(seen->path));
         return;
     }
     check_queue_changes(pod);
@@ -179,7 +179,7 @@ static void check_wanted(struct check_pod *pod, const struct check_pull *pull, s
     copy_hash(sha256, entry == NULL ? rp_view_make(NULL, 0) : entry->sha256);
     if (entry == NULL || memcmp(pull->sha256, sha256, RP_SHA256_HEX) != 0) {
         check_violate(pod, SIM_PROP_CANCEL_STOPS_WORK, "pull/obsolete",
-                      "a version of %.*s is downloaded that the manifest does not hold any more",
+                      "the node downloads a version of %.*s that is no longer in the manifest",
                       CHECK_TEXT(path));
     }
 }
@@ -194,13 +194,12 @@ static void on_pull_begin(struct check_pod *pod, const struct rp_observation *se
     check_reached(pod, SIM_PROP_SINGLE_FLIGHT);
     if (record->pulls != NULL) {
         check_violate(pod, SIM_PROP_SINGLE_FLIGHT, "pull-begin",
-                      "a second download of %.*s begins while one is under way",
+                      "a second download of %.*s begins while one is in progress",
                       CHECK_TEXT(seen->path));
     }
     if (record->owed_count == 0) {
         check_violate(pod, SIM_PROP_OUTCOME_ACCOUNTING, "pull-begin/not-announced",
-                      "a download of %.*s begins that no announcement asked for",
-                      CHECK_TEXT(seen->path));
+                      "a download of %.*s begins without an announcement", CHECK_TEXT(seen->path));
     }
     struct check_pull *pull = sim_allocate(&pod->memory.alloc, sizeof *pull);
     pull->lsn = seen->lsn;
@@ -249,7 +248,7 @@ static void check_attempts_used(struct check_pod *pod, const struct rp_observati
                     rp_path_storable(seen->path) == RP_PATH_OK;
     if (is_early || seen->value2 > max) {
         check_violate(pod, SIM_PROP_RETRY_BUDGET, "pull-end/attempts",
-                      "the download of %.*s ended after %llu attempts; %llu are configured",
+                      "the download of %.*s ended after %llu attempts; the limit is %llu",
                       CHECK_TEXT(seen->path), (unsigned long long)seen->value2,
                       (unsigned long long)max);
     }
@@ -272,7 +271,7 @@ static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen
     uint64_t waited = record == NULL ? 0 : waiting_of(record);
     if (record == NULL || record->owed_count == 0) {
         check_violate(pod, SIM_PROP_OUTCOME_ACCOUNTING, "pull-end/not-owed",
-                      "%.*s gets more outcomes than it had announcements", CHECK_TEXT(seen->path));
+                      "%.*s has more download outcomes than announcements", CHECK_TEXT(seen->path));
     } else {
         record->owed_count -= 1;
         pod->process.owed_count -= 1;
@@ -354,12 +353,12 @@ static void on_attempt(struct check_pod *pod, const struct rp_observation *seen)
     }
     if (seen->value <= pull->attempt || seen->value > attempt_max(pod)) {
         check_violate(pod, SIM_PROP_RETRY_BUDGET, "attempt/number",
-                      "attempt %llu of %.*s follows attempt %llu; %u are configured",
+                      "attempt %llu of %.*s follows attempt %llu; the limit is %u",
                       (unsigned long long)seen->value, CHECK_TEXT(seen->path),
                       (unsigned long long)pull->attempt, attempt_max(pod));
     } else if (pull->attempt != 0 && is_too_soon(pod, pull)) {
         check_violate(pod, SIM_PROP_RETRY_BUDGET, "attempt/too-soon",
-                      "attempt %llu of %.*s does not wait out the backoff",
+                      "attempt %llu of %.*s begins before the backoff has expired",
                       (unsigned long long)seen->value, CHECK_TEXT(seen->path));
     } else if (pull->attempt != 0 && is_too_late(pod, pull)) {
         check_violate(pod, SIM_PROP_RETRY_BUDGET, "attempt/too-late",
@@ -431,7 +430,7 @@ static void check_health(struct check_pod *pod, const struct check_pull *pull,
     const struct rp_file_entry *entry = check_entry(pod, seen->path);
     if (entry != NULL && !rp_view_equal(entry->origin_node_id, seen->peer_id)) {
         check_violate(pod, SIM_PROP_RETRY_BUDGET, "dial/unhealthy",
-                      "%.*s is asked for %.*s, and neither wrote it nor counts as healthy",
+                      "%.*s is asked for %.*s but is neither its origin nor healthy",
                       CHECK_TEXT(seen->peer_id), CHECK_TEXT(seen->path));
     }
 }
@@ -457,13 +456,13 @@ static void on_dial(struct check_pod *pod, const struct rp_observation *seen)
     check_wanted(pod, pull, seen->path);
     if (pull->is_verified && pull->is_published) {
         check_violate(pod, SIM_PROP_TRANSFER_BUDGET, "dial/after-success",
-                      "%.*s is asked for %.*s, which this download has brought already",
+                      "%.*s is asked for %.*s after the download has succeeded",
                       CHECK_TEXT(seen->peer_id), CHECK_TEXT(seen->path));
     }
     pull->is_verified = false;
     if (pull->mismatch_count >= mismatch_max(pod) && seen->value == pull->attempt) {
         check_violate(pod, SIM_PROP_MISMATCH_STOPS_ATTEMPT, "dial/after-mismatch",
-                      "%.*s is asked for %.*s after a wrong checksum in the same attempt",
+                      "%.*s is asked for %.*s after a checksum mismatch in the same attempt",
                       CHECK_TEXT(seen->peer_id), CHECK_TEXT(seen->path));
     }
     check_budget(pod, pull, seen);
@@ -496,8 +495,8 @@ static void compare(struct check_pod *pod, const char *counter, uint64_t counted
 {
     if (counted != seen) {
         check_violate(pod, SIM_PROP_OUTCOME_ACCOUNTING, "rest/counters",
-                      "the counter %s is %llu, and should be %llu", counter,
-                      (unsigned long long)counted, (unsigned long long)seen);
+                      "the counter %s is %llu; expected %llu", counter, (unsigned long long)counted,
+                      (unsigned long long)seen);
     }
 }
 

@@ -59,7 +59,7 @@ void check_queue_begins(struct check_pod *pod, struct check_path *record)
     uint64_t bound = record->waiting_before + queue_max(pod) + worker_count(pod);
     if (begun > bound || pod->process.begun_count > record->begun_max) {
         check_violate(pod, SIM_PROP_NO_STARVATION, "pull-begin",
-                      "%llu downloads began while %.*s waited behind %llu",
+                      "%llu downloads began while %.*s was queued behind only %llu",
                       (unsigned long long)begun, CHECK_TEXT(record->path),
                       (unsigned long long)record->waiting_before);
     }
@@ -79,9 +79,10 @@ static void check_workers(struct check_pod *pod)
         life->idle_ns = now_ns;
     } else if (now_ns > life->idle_ns + TICK_NS) {
         life->idle_ns = now_ns;
-        check_violate(
-            pod, SIM_PROP_USES_WORKERS, "backlog", "%llu files wait and %llu workers are busy",
-            (unsigned long long)life->waiting_count, (unsigned long long)life->active_count);
+        check_violate(pod, SIM_PROP_USES_WORKERS, "backlog",
+                      "%llu files are queued, but only %llu workers are busy",
+                      (unsigned long long)life->waiting_count,
+                      (unsigned long long)life->active_count);
     }
 }
 
@@ -93,7 +94,7 @@ static void check_owed(struct check_pod *pod)
     check_reached(pod, SIM_PROP_BOUNDED_STATE);
     if (pod->process.owed_count > bound) {
         check_violate(pod, SIM_PROP_BOUNDED_STATE, "queue",
-                      "%llu announcements are open; the limit is %llu",
+                      "%llu announcements are pending; the limit is %llu",
                       (unsigned long long)pod->process.owed_count, (unsigned long long)bound);
     }
 }
@@ -131,7 +132,7 @@ static void check_back_pressure(struct check_pod *pod, const struct rp_observati
     }
     if (had_overrun && queue->overrun_ns == check_now(pod->checks)) {
         check_violate(pod, SIM_PROP_BOUNDED_STATE, "queue/high-water",
-                      "catch-up announces %.*s to a queue that is above its mark of %llu",
+                      "catch-up queues %.*s above the high-water mark of %llu",
                       CHECK_TEXT(seen->path), (unsigned long long)high_water(pod));
     }
     queue->overrun_ns = check_now(pod->checks);
@@ -178,12 +179,12 @@ static void rest(struct check_pod *pod, struct check_idle *rest)
         queue->accepted_count < RP_NONCE_COUNT_MAX ? queue->accepted_count : RP_NONCE_COUNT_MAX;
     if (inspection->nonce_count > nonce_max) {
         check_violate(pod, SIM_PROP_BOUNDED_STATE, "nonces",
-                      "%zu nonces are kept of %llu accepted requests", inspection->nonce_count,
-                      (unsigned long long)queue->accepted_count);
+                      "%zu nonces are cached for only %llu accepted requests",
+                      inspection->nonce_count, (unsigned long long)queue->accepted_count);
     }
     if (inspection->peer_count > RP_PEER_COUNT_MAX) {
-        check_violate(pod, SIM_PROP_BOUNDED_STATE, "peers", "%zu peers are registered",
-                      inspection->peer_count);
+        check_violate(pod, SIM_PROP_BOUNDED_STATE, "peers",
+                      "the registry exceeds its limit with %zu peers", inspection->peer_count);
     }
 }
 

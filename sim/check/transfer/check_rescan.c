@@ -29,7 +29,7 @@ static void expect_rescan(struct check_pod *pod, rp_time_ns delay_ns, const char
 static void on_announced(struct check_pod *pod, const struct rp_observation *seen)
 {
     if (seen->value == RP_ANNOUNCE_DROPPED && sim_pod_lacked_memory(pod->pod)) {
-        expect_rescan(pod, RP_RESCAN_MAX_NS, "the longest pause is over");
+        expect_rescan(pod, RP_RESCAN_MAX_NS, "the maximum backoff has expired");
     } else if (seen->value == RP_ANNOUNCE_DROPPED) {
         expect_rescan(pod, 0, "its queue has room again");
     }
@@ -40,7 +40,7 @@ static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen
     struct rescan_state *state = pod->process_state[CHECK_RESCAN];
     state->pulled_ns = check_clock(pod);
     if (seen->value == RP_PULL_FAILED) {
-        expect_rescan(pod, RP_RESCAN_MAX_NS, "the longest pause is over");
+        expect_rescan(pod, RP_RESCAN_MAX_NS, "the maximum backoff has expired");
     }
 }
 
@@ -51,7 +51,7 @@ static void on_peer(struct check_pod *pod, const struct rp_observation *seen)
         (seen->value == RP_PEER_ADDED || seen->value == RP_PEER_RESTARTED ||
          seen->value == RP_PEER_RECOVERED) &&
         !rp_view_equal(seen->peer_id, sim_pod_goes_by(pod->pod))) {
-        expect_rescan(pod, 0, "a peer has arrived");
+        expect_rescan(pod, 0, "a peer has become healthy");
     }
 }
 
@@ -77,7 +77,7 @@ static void on_heartbeat(struct check_pod *pod, const struct rp_observation *see
         check_clock(pod) > state->pulled_ns + SLACK_NS &&
         check_clock(pod) > state->short_ns + SLACK_NS) {
         check_violate(pod, SIM_PROP_CONVERGES, "rescan/late",
-                      "the node does not rescan its manifest, though %s", state->cause);
+                      "the node does not rescan its manifest, although %s", state->cause);
     }
 }
 

@@ -74,7 +74,7 @@ static void on_attempt(struct check_pod *pod, const struct rp_observation *seen)
     if (version != NULL && version->is_known && !check_store_is_exempt(pod, seen->path) &&
         !check_has_disk_fault(pod)) {
         check_violate(pod, SIM_PROP_TRANSFER_BUDGET, "attempt/present",
-                      "peers are asked for %.*s, which the node has intact",
+                      "the node asks peers for %.*s although its own copy is intact",
                       CHECK_TEXT(seen->path));
     }
 }
@@ -94,7 +94,7 @@ static void check_resumable(struct check_pod *pod, const struct check_pull *pull
     struct rp_view path = seen->path;
     if (pull->sender != 0 && pull->sender != rp_table_hash(seen->peer_id)) {
         check_violate(pod, SIM_PROP_STAGING_DISCIPLINE, "dial/other-peer",
-                      "%.*s is resumed at %.*s, and another peer sent its beginning",
+                      "%.*s is resumed from %.*s, but another peer sent the first part",
                       CHECK_TEXT(path), CHECK_TEXT(seen->peer_id));
     }
     if (pull->is_offset_refused) {
@@ -103,7 +103,7 @@ static void check_resumable(struct check_pod *pod, const struct check_pull *pull
     }
     if (pull->is_write_refused) {
         check_violate(pod, SIM_PROP_STAGING_DISCIPLINE, "dial/refused-write",
-                      "%.*s is resumed from a partial file to which the disk refused a write",
+                      "%.*s is resumed from a partial file after a write to it failed",
                       CHECK_TEXT(path));
     }
     if (staged_for(pod, pull, path) == NULL && sim_store_is_staged(sim_pod_store(pod->pod), path)) {
@@ -121,7 +121,7 @@ static void on_dial(struct check_pod *pod, const struct rp_observation *seen)
     }
     if (seen->value2 != 0 && pull->has_tried && seen->value2 < pull->end_bytes) {
         check_violate(pod, SIM_PROP_TRANSFER_BUDGET, "dial/repeats",
-                      "%.*s is resumed at byte %llu, though the node has %llu bytes",
+                      "%.*s is resumed at offset %llu, although the node has %llu bytes",
                       CHECK_TEXT(seen->path), (unsigned long long)seen->value2,
                       (unsigned long long)pull->end_bytes);
     }
@@ -183,7 +183,7 @@ static void check_meaning(struct check_pod *pod, const struct check_pull *pull,
         is_refused ? !is_meant(pull, (enum rp_fetch_outcome)seen->value) : is_of_refusal;
     if (is_wrong) {
         check_violate(pod, SIM_PROP_ACK_CODE_FIXED, "fetch-end/meaning",
-                      "the fetch of %.*s ended otherwise than its ack says",
+                      "the outcome of the fetch of %.*s contradicts its ack",
                       CHECK_TEXT(seen->path));
     }
 }
@@ -197,7 +197,7 @@ static void check_bytes(struct check_pod *pod, const struct check_pull *pull,
         pull->size_bytes > pull->offset_bytes ? pull->size_bytes - pull->offset_bytes : 0;
     if (seen->value2 > tail_bytes) {
         check_violate(pod, SIM_PROP_TRANSFER_BUDGET, "fetch-end/beyond",
-                      "%llu bytes of %.*s were taken where %llu were left",
+                      "%llu bytes of %.*s were accepted, but only %llu remained",
                       (unsigned long long)seen->value2, CHECK_TEXT(seen->path),
                       (unsigned long long)tail_bytes);
     }
@@ -216,7 +216,7 @@ static void check_announced(struct check_pod *pod, const struct check_pull *pull
     bool is_believed = seen->value2 != 0 || seen->value == RP_FETCH_OK;
     if (is_believed && pull->ack_says == CHECK_ACK_OTHERWISE) {
         check_violate(pod, SIM_PROP_EXACT_STREAM, "fetch-end/other-ack",
-                      "bytes of %.*s are taken after an ack with another offset, size or hash",
+                      "data of %.*s is accepted after an ack with a wrong offset, size or hash",
                       CHECK_TEXT(seen->path));
     }
 }
@@ -234,7 +234,8 @@ static void check_mismatch(struct check_pod *pod, const struct check_pull *pull,
     if (staged != NULL && version != NULL && version->is_known &&
         sim_content_is(staged, version->key, version->length_bytes)) {
         check_violate(pod, SIM_PROP_OUTCOME_ACCOUNTING, "fetch-end/false-mismatch",
-                      "%.*s came intact, and counts as a wrong checksum", CHECK_TEXT(seen->path));
+                      "%.*s arrived intact but is counted as a checksum mismatch",
+                      CHECK_TEXT(seen->path));
     }
 }
 
@@ -307,11 +308,10 @@ static void check_cost(struct check_pod *pod, const struct rp_observation *seen)
     cost->came_bytes += is_lost ? 0 : seen->value2;
     check_reached(pod, SIM_PROP_TRANSFER_BUDGET);
     if (cost->came_bytes / COST_FACTOR > pull->size_bytes) {
-        check_violate(
-            pod, SIM_PROP_TRANSFER_BUDGET, "fetch-end/again-and-again",
-            "%llu bytes were received for %.*s, which has %llu, and the node still lacks it",
-            (unsigned long long)cost->came_bytes, CHECK_TEXT(seen->path),
-            (unsigned long long)pull->size_bytes);
+        check_violate(pod, SIM_PROP_TRANSFER_BUDGET, "fetch-end/again-and-again",
+                      "%llu bytes were received for %.*s (%llu bytes), but it is still missing",
+                      (unsigned long long)cost->came_bytes, CHECK_TEXT(seen->path),
+                      (unsigned long long)pull->size_bytes);
         cost->came_bytes = 0;
     }
 }

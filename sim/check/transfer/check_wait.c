@@ -64,7 +64,7 @@ static void check_not_longer(struct check_pod *pod, const char *what, const char
 {
     check_reached(pod, SIM_PROP_EVERY_WAIT_BOUNDED);
     if (took_ns > limit_ns + SLACK_NS) {
-        check_violate(pod, SIM_PROP_EVERY_WAIT_BOUNDED, what, "%s took %llu ms, the limit is %llu",
+        check_violate(pod, SIM_PROP_EVERY_WAIT_BOUNDED, what, "%s took %llu ms; the limit is %llu",
                       wait, (unsigned long long)(took_ns / RP_NS_PER_MS),
                       (unsigned long long)(limit_ns / RP_NS_PER_MS));
     }
@@ -77,7 +77,7 @@ static void check_not_shorter(struct check_pod *pod, const char *what, const cha
     /* Timers go on while the process is frozen. */
     if (took_ns + sim_pod_frozen_ns(pod->pod) + SLACK_NS < limit_ns) {
         check_violate(pod, SIM_PROP_TIMEOUTS_AS_CONFIGURED, what,
-                      "%s timed out after %llu ms; %llu are configured", wait,
+                      "%s timed out after only %llu ms; the timeout is %llu", wait,
                       (unsigned long long)(took_ns / RP_NS_PER_MS),
                       (unsigned long long)(limit_ns / RP_NS_PER_MS));
     }
@@ -174,12 +174,12 @@ static void on_fetch_end(struct check_pod *pod, const struct rp_observation *see
     rp_time_ns took_ns = since(pod, pull->dialed_ns);
     check_departed_peer(pod, pull, seen->peer_id);
     pull->dialed_ns = 0;
-    check_not_longer(pod, "fetch", "a fetch at one peer", took_ns, fetch_timeout(pod));
+    check_not_longer(pod, "fetch", "a fetch from one peer", took_ns, fetch_timeout(pod));
     if (rp_view_is(seen->code, "dial")) {
-        check_not_longer(pod, "dial", "the dial of a fetch", took_ns, DIAL_TIMEOUT_NS);
+        check_not_longer(pod, "dial", "connecting for a fetch", took_ns, DIAL_TIMEOUT_NS);
     }
     if (seen->error == RP_ERR_TIMEOUT) {
-        check_not_shorter(pod, "fetch", "a fetch at one peer",
+        check_not_shorter(pod, "fetch", "a fetch from one peer",
                           with_frozen(pod, took_ns, pull->dialed_frozen_ns),
                           least(fetch_timeout(pod), phase_timeout(seen->code)));
     }
@@ -236,16 +236,15 @@ static void on_serve_end(struct check_pod *pod, const struct rp_observation *see
     check_numbered_remove(&pod->process.serves, &serve->link);
     if (seen->value > tail_bytes) {
         check_violate(pod, SIM_PROP_EXACT_STREAM, "serve-end/beyond",
-                      "%llu bytes of %.*s were sent, announced were %llu",
+                      "%llu bytes of %.*s were sent, but the ack announced %llu",
                       (unsigned long long)seen->value, CHECK_TEXT(seen->path),
                       (unsigned long long)tail_bytes);
     }
     rp_time_ns body_ns = serve_timeout(pod);
-    check_not_longer(pod, "serve", "a transfer that is served", took_ns,
-                     RP_SERVE_ACK_TIMEOUT_NS + body_ns);
+    check_not_longer(pod, "serve", "serving a file", took_ns, RP_SERVE_ACK_TIMEOUT_NS + body_ns);
     if (seen->error == RP_ERR_TIMEOUT) {
         rp_time_ns limit_ns = seen->value > 0 ? body_ns : least(body_ns, RP_SERVE_ACK_TIMEOUT_NS);
-        check_not_shorter(pod, "serve", "a transfer that is served", whole_ns, limit_ns);
+        check_not_shorter(pod, "serve", "serving a file", whole_ns, limit_ns);
     }
 }
 
@@ -328,7 +327,7 @@ static void look_at_first_frames(struct check_pod *pod, const struct rp_observat
     waits->first_frame_looked_ns = now_ns;
     rp_time_ns waited_ns = rp_node_first_frame_wait(node);
     rp_time_ns frozen_ns = sim_pod_frozen_ns(pod->pod);
-    check_not_longer(pod, "first-frame", "a connection without a first frame",
+    check_not_longer(pod, "first-frame", "the wait for a connection's first frame",
                      waited_ns > frozen_ns ? waited_ns - frozen_ns : 0, FIRST_FRAME_TIMEOUT_NS);
 }
 
@@ -343,14 +342,14 @@ static void rest(struct check_pod *pod, struct check_idle *rest)
     while ((record = sim_dense_next(&pod->process.paths, &cursor)) != NULL) {
         const struct check_pull *pull = record->pulls;
         if (pull != NULL && pull->next == NULL && pull->dialed_ns != 0) {
-            check_not_longer(pod, "rest/fetch", "a fetch at one peer that has not ended",
+            check_not_longer(pod, "rest/fetch", "an unfinished fetch from one peer",
                              since(pod, pull->dialed_ns), fetch_timeout(pod));
         }
     }
     for (const struct check_link *link = pod->process.serves.first; link != NULL;
          link = link->next) {
         const struct serve *serve = (const struct serve *)link;
-        check_not_longer(pod, "rest/serve", "a transfer that is served and has not ended",
+        check_not_longer(pod, "rest/serve", "an unfinished transfer to a peer",
                          since(pod, serve->began_ns), RP_SERVE_ACK_TIMEOUT_NS + serve_timeout(pod));
     }
 }

@@ -86,7 +86,7 @@ static void on_begin(struct check_pod *pod, const struct rp_observation *seen)
     (void)seen;
     if (walk->has_begun) {
         check_violate(pod, SIM_PROP_WALK_COMPLETE, "walk-begin",
-                      "catch-up begins a second time since the node's start");
+                      "catch-up begins a second time in one process");
     } else if (is_early(pod)) {
         check_violate(pod, SIM_PROP_WALK_COMPLETE, "walk-begin/early",
                       "catch-up begins before the node has waited for a leader and its barrier");
@@ -147,11 +147,11 @@ static void check_accounted(struct check_pod *pod, struct rp_view path)
     uint8_t marks = check_marks_get(pod, &walk->owed, path);
     if ((marks & NAME_IS_OWED) != 0) {
         check_violate(pod, SIM_PROP_WALK_COMPLETE, "walk-end/entry",
-                      "%.*s was in the manifest throughout, and catch-up did not look at it",
+                      "catch-up skipped %.*s, which was in the manifest throughout",
                       CHECK_TEXT(path));
     } else if ((marks & VERSION_IS_OWED) != 0) {
         check_violate(pod, SIM_PROP_WALK_COMPLETE, "walk-end/version",
-                      "%.*s was registered during catch-up, and nobody looked at that version",
+                      "a version of %.*s that was registered during catch-up was never checked",
                       CHECK_TEXT(path));
     }
 }
@@ -180,7 +180,7 @@ static void rest(struct check_pod *pod, struct check_idle *rest)
     check_reached(pod, SIM_PROP_WALK_ENDS);
     if (is_under_way(walk) && pod->process.waiting_count == 0) {
         check_violate(pod, SIM_PROP_WALK_ENDS, "rest/walk-open",
-                      "the queue is empty, and catch-up has not ended");
+                      "catch-up has not ended, although the queue is empty");
     }
 }
 

@@ -63,7 +63,7 @@ static void on_started(struct check_pod *pod, const struct rp_observation *seen)
     if (!pod->config->is_enabled ||
         !sim_world_spec(pod->checks->world)->cluster.has_clustering_license) {
         check_violate(pod, SIM_PROP_FAIL_CLOSED_START, "started/alone",
-                      "the node starts its peer channel, and clustering is off or not licensed");
+                      "the node starts its peer channel although clustering is off or unlicensed");
     }
 }
 
@@ -145,8 +145,7 @@ static void on_refused(struct check_pod *pod, const struct rp_observation *seen)
     check_reached(pod, SIM_PROP_STAYS_AVAILABLE);
     if (is_faultless(pod, seen->code, frame) && !check_nonce_may_refuse(pod)) {
         check_violate(pod, SIM_PROP_STAYS_AVAILABLE, "refused",
-                      "a %.*s request is refused that is signed for this node, fresh and new",
-                      CHECK_TEXT(seen->code));
+                      "a correctly signed, fresh %.*s request is refused", CHECK_TEXT(seen->code));
     }
 }
 
@@ -179,7 +178,7 @@ static void rest(struct check_pod *pod, struct check_idle *rest)
     check_reached(pod, SIM_PROP_STAYS_AVAILABLE);
     if (quiet_ns > 3 * pod->config->health_check_interval_ns) {
         check_violate(pod, SIM_PROP_STAYS_AVAILABLE, "rest/heartbeats",
-                      "the node accepts no heartbeats since it refused %llu requests",
+                      "the node has accepted no heartbeat since refusing %llu requests",
                       (unsigned long long)auth->refused_count);
     }
 }

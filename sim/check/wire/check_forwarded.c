@@ -53,13 +53,12 @@ static void on_forward_proposed(struct check_pod *pod, struct rp_view sender_id)
     struct sender *sender = sender_of(pod, sender_id);
     const char *newer = opened_ns + REPORT_NS < leadership->began_ns ? "its leadership"
                         : opened_ns < sender->restarted_ns           ? "the sender's process"
-                        : opened_ns < sender->latest_ns              ? "the sender's latest one"
-                                                                     : NULL;
+                        : opened_ns < sender->latest_ns ? "the sender's newest connection"
+                                                        : NULL;
     if (newer != NULL) {
-        check_violate(
-            pod, SIM_PROP_NO_REPLAY, "forwarded/late",
-            "the leader proposes a command of %.*s from a connection that is older than %s",
-            CHECK_TEXT(sender_id), newer);
+        check_violate(pod, SIM_PROP_NO_REPLAY, "forwarded/late",
+                      "the leader proposes a command from %.*s over a connection older than %s",
+                      CHECK_TEXT(sender_id), newer);
     } else {
         sender->latest_ns = opened_ns;
     }

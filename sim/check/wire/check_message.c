@@ -140,8 +140,8 @@ static void check_age(struct check_pod *pod, const struct conn *conn, const char
     check_reached(pod, SIM_PROP_EVERY_WAIT_BOUNDED);
     if (age_ns > limit_ns + SLACK_NS) {
         check_violate(pod, SIM_PROP_EVERY_WAIT_BOUNDED, what,
-                      "%s lasted %llu ms, the limit is %llu",
-                      conn->is_inbound ? "a connection without a request" : "a request of its own",
+                      "%s lasted %llu ms; the limit is %llu",
+                      conn->is_inbound ? "a connection without a request" : "an outbound request",
                       (unsigned long long)(age_ns / RP_NS_PER_MS),
                       (unsigned long long)(limit_ns / RP_NS_PER_MS));
     }
@@ -171,12 +171,11 @@ static void check_idle_one(struct check_pod *pod, const struct conn *conn)
     rp_time_ns idle_ns = now_ns > conn->active_clock_ns ? now_ns - conn->active_clock_ns : 0;
     bool has_begun = conn->is_inbound ? conn->has_request : conn->head_count == sizeof conn->head;
     if (has_begun && idle_ns > RP_FORWARD_IDLE_NS + SLACK_NS) {
-        check_violate(
-            pod, SIM_PROP_NO_LEAKS, "rest/idle-connection",
-            "%s connection whose first frame is of type 0x%02x is open, and idle for %llu ms",
-            conn->is_inbound ? "an inbound" : "an outbound",
-            conn->head_count == sizeof conn->head ? conn->head[4] : 0,
-            (unsigned long long)(idle_ns / RP_NS_PER_MS));
+        check_violate(pod, SIM_PROP_NO_LEAKS, "rest/idle-connection",
+                      "%s connection (first frame type 0x%02x) has been idle for %llu ms",
+                      conn->is_inbound ? "an inbound" : "an outbound",
+                      conn->head_count == sizeof conn->head ? conn->head[4] : 0,
+                      (unsigned long long)(idle_ns / RP_NS_PER_MS));
     }
 }
 
@@ -319,7 +318,7 @@ static void check_uniform(struct check_pod *pod, const struct call *call)
     if (messages->refusals[call->kind].is_known &&
         messages->refusals[call->kind].work != call->work) {
         check_violate(pod, SIM_PROP_UNIFORM_REFUSAL, "refused",
-                      "an unauthenticated message is not answered as others of its kind were");
+                      "unauthenticated messages of one type get different responses");
     }
     messages->refusals[call->kind].is_known = true;
     messages->refusals[call->kind].work = call->work;
@@ -345,7 +344,7 @@ static void check_heard(struct check_pod *pod, const struct call *call)
     const struct rp_node *node = sim_pod_node(pod->pod);
     if (node != NULL && rp_node_heard_count(node) > call->heard_count) {
         check_violate(pod, SIM_PROP_AUTH_BEFORE_EFFECT, "effect/heartbeat",
-                      "a heartbeat counts that was not proved to be a member's");
+                      "an unauthenticated heartbeat is accepted");
     }
 }
 
@@ -366,13 +365,12 @@ static void check_first_frame(struct check_pod *pod, const struct call *call)
 {
     bool has_acted = call->is_closed || call->request_count != 0;
     if (call->first == FIRST_PARTIAL && has_acted && !sim_pod_lacked_memory(pod->pod)) {
-        check_violate(
-            pod, SIM_PROP_EXACT_STREAM, "received/partial",
-            "the node does not wait for the rest of a frame of which %llu bytes have come",
-            (unsigned long long)call->received_bytes);
+        check_violate(pod, SIM_PROP_EXACT_STREAM, "received/partial",
+                      "the node acts on an incomplete frame after %llu bytes",
+                      (unsigned long long)call->received_bytes);
     } else if (call->first == FIRST_DUE && !has_acted && !call->is_trusted) {
         check_violate(pod, SIM_PROP_NO_LEAKS, "received/no-request",
-                      "a connection stays open whose first frame is no request");
+                      "a connection stays open although its first frame is not a request");
     }
 }
 
@@ -456,7 +454,7 @@ static void on_conn_closed(struct check_pod *pod, uint64_t number, bool is_by_no
     } else if (is_by_node) {
         /* Where handles are reused, such a close would end another connection. */
         check_violate(pod, SIM_PROP_NO_LEAKS, "close/not-open",
-                      "the node closes a connection that it does not have any more");
+                      "the node closes a connection that is already closed");
     }
 }
 
@@ -469,7 +467,7 @@ static void take_effect(struct check_pod *pod, const char *what, const char *eff
     }
     add_work(call, work, rp_view_make(NULL, 0));
     check_violate(pod, SIM_PROP_AUTH_BEFORE_EFFECT, what,
-                  "%s by a message that was not proved to be a member's", effect);
+                  "%s in response to an unauthenticated message", effect);
 }
 
 static void on_effect(struct check_pod *pod, enum sim_effect effect)
@@ -477,14 +475,14 @@ static void on_effect(struct check_pod *pod, enum sim_effect effect)
     if (effect == SIM_EFFECT_PROPOSAL) {
         take_effect(pod, "effect/proposal", "a command is proposed", 3);
     } else if (effect == SIM_EFFECT_MEMBERSHIP) {
-        take_effect(pod, "effect/membership", "membership is asked to change", 4);
+        take_effect(pod, "effect/membership", "a membership change is requested", 4);
     }
 }
 
 static void on_called(struct check_pod *pod, enum sim_store_call call, struct rp_view path)
 {
     (void)path;
-    take_effect(pod, "effect/store", "the store is asked", 8 + (uint64_t)call);
+    take_effect(pod, "effect/store", "the store is accessed", 8 + (uint64_t)call);
 }
 
 /* A buffer that grows by doubling, from a small one. */
@@ -495,7 +493,7 @@ static void on_after_allocated(struct check_pod *pod, size_t size_bytes)
     if (call->is_open && is_unfinished &&
         size_bytes > FIRST_BUFFER_BYTES + 2 * call->received_bytes) {
         check_violate(pod, SIM_PROP_BOUNDED_ALLOCATION, "received/partial",
-                      "the node allocates %zu bytes for a frame of which %llu have come",
+                      "the node allocates %zu bytes for a frame after receiving only %llu",
                       size_bytes, (unsigned long long)call->received_bytes);
     }
 }
@@ -572,7 +570,7 @@ static void on_peer(struct check_pod *pod, const struct rp_observation *seen)
 static void on_proposed(struct check_pod *pod, const struct rp_observation *seen)
 {
     (void)seen;
-    take_effect(pod, "effect/proposed", "a command is on its way", 6);
+    take_effect(pod, "effect/proposed", "a proposal is started", 6);
 }
 
 const struct checker checker_message = {

@@ -83,11 +83,11 @@ static void check_nonce_cache_size(struct check_pod *pod, const struct rp_node *
     check_reached(pod, SIM_PROP_BOUNDED_STATE);
     if (count < count_min) {
         check_violate(pod, SIM_PROP_NO_REPLAY, "nonces/forgotten",
-                      "%zu nonces are remembered of %llu accepted requests that are still fresh",
+                      "only %zu nonces are cached for %llu accepted requests that are still fresh",
                       count, (unsigned long long)count_min);
     } else if (count > count_limit) {
         check_violate(pod, SIM_PROP_BOUNDED_STATE, "nonces/kept",
-                      "%zu nonces are remembered; the limit is %llu", count,
+                      "%zu nonces are cached; the limit is %llu", count,
                       (unsigned long long)count_limit);
     }
 }

@@ -73,11 +73,11 @@ static void check_macs(struct check_pod *pod, uint8_t type, const struct check_m
     check_reached(pod, SIM_PROP_MAC_BINDS_ALL);
     if (check_mac_judge(&signer, CHECK_MAC_FIRST, type, members) == CHECK_MAC_WRONG) {
         check_violate(pod, SIM_PROP_MAC_BINDS_ALL, "sent/mac",
-                      "the MAC in a frame of type 0x%02x is not that of wire.md 8", type);
+                      "a frame of type 0x%02x has a wrong MAC (wire.md 8)", type);
     } else if (knows_addressee &&
                check_mac_judge(&signer, CHECK_MAC_SECOND, type, members) == CHECK_MAC_WRONG) {
         check_violate(pod, SIM_PROP_MAC_BINDS_ALL, "sent/second-mac",
-                      "the second MAC in a frame of type 0x%02x is not that of wire.md 8.7", type);
+                      "a frame of type 0x%02x has a wrong second MAC (wire.md 8.7)", type);
     }
 }
 
@@ -116,7 +116,7 @@ static void check_frame_keys_and_macs(struct check_pod *pod, struct check_stream
     struct check_members members;
     if (!check_members_read(json, &members)) {
         report_malformed_stream(pod, stream, "sent/json",
-                                "a frame whose length is not that of one JSON object");
+                                "a frame whose payload is not one JSON object");
         return;
     }
     for (const char *const *key = kind->keys; *key != NULL; key += 1) {
@@ -143,8 +143,7 @@ static void check_complete_frame(struct check_pod *pod, struct check_stream *str
     check_reached(pod, SIM_PROP_EXACT_STREAM);
     if (kind == NULL || stream->is_answer != (kind->request != 0) ||
         kind->request != stream->request || (is_repeated && !may_repeat)) {
-        report_malformed_stream(pod, stream, "sent/type",
-                                "a frame of a type that has no place there");
+        report_malformed_stream(pod, stream, "sent/type", "a frame of an unexpected type");
         return;
     }
     stream->last_type = frame->type;
@@ -164,7 +163,7 @@ static void check_partial_frame(struct check_pod *pod, struct check_stream *stre
         check_members_read(rp_view_make(begun.bytes + head_bytes, begun.length_bytes - head_bytes),
                            &members)) {
         report_malformed_stream(pod, stream, "sent/length",
-                                "a frame that is shorter than its length says");
+                                "a frame shorter than its length field");
     }
 }
 
@@ -183,7 +182,7 @@ void check_sent_bytes(struct check_pod *pod, struct check_stream *stream, struct
             break;
         case CHECK_FRAME_PARTIAL: check_partial_frame(pod, stream); break;
         case CHECK_FRAME_BAD_LENGTH:
-            report_malformed_stream(pod, stream, "sent/length", "a length that no frame has");
+            report_malformed_stream(pod, stream, "sent/length", "an invalid frame length");
             break;
         }
     }

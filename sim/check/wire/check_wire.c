@@ -100,7 +100,7 @@ static void check_replay(struct check_pod *pod, const struct rp_observation *see
     if (sim_hash_set_contains(&server->accepted.before, hash) ||
         !sim_hash_set_add(&server->accepted.now, &pod->memory.alloc, hash)) {
         check_violate(pod, SIM_PROP_NO_REPLAY, "accepted",
-                      "a %.*s request of %.*s is accepted a second time", CHECK_TEXT(seen->code),
+                      "a %.*s request from %.*s is accepted a second time", CHECK_TEXT(seen->code),
                       CHECK_TEXT(seen->peer_id));
     }
 }
@@ -303,17 +303,15 @@ static void check_binding(struct check_pod *pod, const struct rp_observation *se
     check_reached(pod, SIM_PROP_MAC_BINDS_ALL);
     enum signature signature = signature_of(pod, seen);
     if (signature == UNSIGNED) {
-        check_violate(
-            pod, SIM_PROP_MAC_BINDS_ALL, "accepted",
-            "a %.*s request is accepted that %.*s did not sign in this form, or not with a "
-            "secret of this node",
-            CHECK_TEXT(seen->code), CHECK_TEXT(seen->peer_id));
+        check_violate(pod, SIM_PROP_MAC_BINDS_ALL, "accepted",
+                      "a %.*s request is accepted without a valid signature by %.*s",
+                      CHECK_TEXT(seen->code), CHECK_TEXT(seen->peer_id));
     } else if (is_leave(seen)) {
         look_at_goodbye(pod, seen);
     } else if (signature == SIGNED_BOUND && binds_addressee(pod, seen) &&
                !is_recorded_unbound(pod, seen->peer_id)) {
         check_violate(pod, SIM_PROP_MAC_BINDS_ALL, "accepted/binding",
-                      "a %.*s request of %.*s is accepted with another addressee or offset",
+                      "a %.*s request from %.*s is accepted with a changed recipient or offset",
                       CHECK_TEXT(seen->code), CHECK_TEXT(seen->peer_id));
     }
 }
@@ -390,10 +388,9 @@ static void on_join_believed(struct check_pod *pod, const struct rp_observation 
                              : was_signed(checks, statement_of(join, NULL)) || is_open(pod, join);
     check_reached(pod, SIM_PROP_MAC_BINDS_ALL);
     if (!is_right) {
-        check_violate(
-            pod, SIM_PROP_MAC_BINDS_ALL, "join-believed",
-            "a join is accepted that %.*s did not sign in this form, or not for this node",
-            CHECK_TEXT(join->node_id));
+        check_violate(pod, SIM_PROP_MAC_BINDS_ALL, "join-believed",
+                      "a join is accepted that %.*s did not sign in this form for this node",
+                      CHECK_TEXT(join->node_id));
     }
 }
 
@@ -445,7 +442,7 @@ static void check_freshness(struct check_pod *pod, const struct rp_observation *
     check_reached(pod, SIM_PROP_FRESHNESS_WINDOW);
     if (apart_s > CHECK_TOLERANCE_S) {
         check_violate(pod, SIM_PROP_FRESHNESS_WINDOW, "accepted",
-                      "a %.*s request is accepted whose time stamp is %llu s off",
+                      "a %.*s request is accepted although its timestamp is %llu s off",
                       CHECK_TEXT(seen->code), (unsigned long long)apart_s);
     }
 }
@@ -457,7 +454,7 @@ static void check_staleness(struct check_pod *pod, const struct rp_observation *
     check_reached(pod, SIM_PROP_FRESHNESS_WINDOW);
     if (apart_s <= CHECK_TOLERANCE_S) {
         check_violate(pod, SIM_PROP_FRESHNESS_WINDOW, "refused",
-                      "a %.*s request is refused as stale whose time stamp is %llu s off",
+                      "a %.*s request is refused as stale, but its timestamp is only %llu s off",
                       CHECK_TEXT(seen->code), (unsigned long long)apart_s);
     }
 }

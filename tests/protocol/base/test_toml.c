@@ -108,34 +108,33 @@ TEST(the_rest_is_refused_by_line_and_cause, .end = 23)
         int line;
         const char *cause;
     } rows[] = {
-        {"a = 1\nhidden", 2, "expected = behind the key"},
+        {"a = 1\nhidden", 2, "expected = after the key"},
         {"= 1", 1, "expected a name: [table] or key = value"},
         {"a = hidden", 1, VALUE},
         {"a =", 1, VALUE},
         {"a = \n1", 1, VALUE},
         {"a = 1.", 1, VALUE},
-        {"a = 1 hidden", 1, "something follows that is no comment"},
+        {"a = 1 hidden", 1, "unexpected text at the end of the line"},
         {"a = \"hidden\nb = 1", 1, "a string has no closing quote"},
         {"a = 1\nb = \"\"\"hidden\n\n\n", 2, "a string has no closing quote"},
         {"a = [\n1\n2]", 3, "a list has no closing ], or no comma between two elements"},
         {"a = [ 1,\n\n", 1, VALUE},
-        {"a = \"\\hidden\"", 1,
-         "a backslash with nothing that it could mean; in '...' it stands for itself"},
-        {"a = \"\\ud800\"", 1, "\\u and \\U name no character"},
-        {"a = \"\\u12\"", 1, "\\u needs four digits from 0 to f, and \\U eight"},
+        {"a = \"\\hidden\"", 1, "invalid escape sequence; use '...' for a literal backslash"},
+        {"a = \"\\ud800\"", 1, "\\u or \\U does not name a Unicode character"},
+        {"a = \"\\u12\"", 1, "\\u needs four hexadecimal digits, and \\U eight"},
         {"a = { b = 1\n", 1, "an inline table has no closing }, or no comma between two keys"},
         {"a = { b = 1,", 1, "an inline table has no closing }"},
-        {"a = [{ b }]", 1, "expected = behind the key"},
+        {"a = [{ b }]", 1, "expected = after the key"},
         {"\n[[a]", 2, "a table's name has no closing ]"},
         {"[a\nb = 1", 1, "a table's name has no closing ]"},
         {"a = [[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[", 1,
          "arrays and inline tables are nested more than 64 levels deep"},
-        {"a = 0xfffffffffffffffff", 1, "a number that cannot be read, or too large"},
+        {"a = 0xfffffffffffffffff", 1, "invalid or out-of-range number"},
         {"a = \xe2\x80\x9chidden\xe2\x80\x9d", 1,
-         "expected a value: a string in quotes, a number, true or false; there is a typographic "
+         "expected a value: a string in quotes, a number, true or false; found a typographic "
          "quote "
          "(U+201C)"},
-        {"a\xc2\xa0= 1", 1, "expected = behind the key; there is a no-break space (U+00A0)"},
+        {"a\xc2\xa0= 1", 1, "expected = after the key; found a no-break space (U+00A0)"},
     };
     char told[1024], expected[1024];
     (void)snprintf(expected, sizeof expected, "!%d %s", rows[_i].line, rows[_i].cause);

@@ -472,7 +472,7 @@ TEST(orders_of_others_are_refused, .end = 6)
          "not signed with the secret"},
         {{"secret", "arc", DELETION, NONCE, 0, 0, 0}, "403 ", "not signed with the secret"},
         {{"secret", "arc", PATH, NONCE, 10, 10, 1000}, "403 ", "five minutes"},
-        {{"secret", "arc", PATH, NONCE, 11, 10, 0}, "400 ", "not the one that was signed"},
+        {{"secret", "arc", PATH, NONCE, 11, 10, 0}, "400 ", "does not match the signature"},
     };
     const char *answer = send_signed_request(&rows[_i].order);
     ck_assert_msg(strstr(answer, rows[_i].status) != NULL &&
@@ -514,7 +514,7 @@ TEST(deletion_reaches_the_host)
     ck_assert_str_eq(flushed_path, "delete db/cpu/2026/04/11/16/a.parquet db cpu");
     order.late_s = 1;
     order.signed_bytes = order.length_bytes = 3;
-    ck_assert_ptr_nonnull(strstr(send_signed_request(&order), "a deletion has no body"));
+    ck_assert_ptr_nonnull(strstr(send_signed_request(&order), "a deletion must not have a body"));
 }
 
 static const struct {
@@ -525,7 +525,7 @@ static const struct {
     {"%C0%AF.parquet", "not valid UTF-8"},    /* an overlong slash */
     {"12:30.parquet", "colon"},
     {"_tmp.parquet", "underscore"},
-    {"a%5C..%5Cb.parquet", "two dots"},
+    {"a%5C..%5Cb.parquet", ".. between backslashes"},
     {"a.csv", "ends in .parquet"},
 };
 

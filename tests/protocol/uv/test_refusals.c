@@ -64,12 +64,10 @@ static const struct {
     int64_t stamp_unix_s;
     const char *reason;
 } REASONS[] = {
-    {"ahead", RP_ERR_TIME, NOW_S + 302,
-     "its clock is 302 s ahead of this one, and 300 s are allowed"},
-    {"behind", RP_ERR_TIME, NOW_S - 301,
-     "its clock is 301 s behind this one, and 300 s are allowed"},
+    {"ahead", RP_ERR_TIME, NOW_S + 302, "its clock is 302 s ahead of this one; the limit is 300 s"},
+    {"behind", RP_ERR_TIME, NOW_S - 301, "its clock is 301 s behind this one; the limit is 300 s"},
     {"no time at all", RP_ERR_TIME, INT64_MIN,
-     "its clock is 9223372038554775808 s behind this one, and 300 s are allowed"},
+     "its clock is 9223372038554775808 s behind this one; the limit is 300 s"},
     {"MAC", RP_ERR_AUTH, NOW_S,
      "its MAC is wrong or was used before (compare shared_secret and cluster_name)"},
 };
@@ -80,7 +78,7 @@ TEST(a_refusal_is_told_with_its_reason, .end = ROWS(REASONS))
     char expected[512];
     set_up_fixture(&fixture);
     observe_refused_join(&fixture, REASONS[_i].error, REASONS[_i].stamp_unix_s);
-    (void)snprintf(expected, sizeof expected, "refused a request (join) of reader-1: %s",
+    (void)snprintf(expected, sizeof expected, "refused a request (join) from reader-1: %s",
                    REASONS[_i].reason);
     ck_assert_msg(strcmp(fixture.line, expected) == 0, "%s: %s", REASONS[_i].name, fixture.line);
 }

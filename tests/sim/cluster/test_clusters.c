@@ -146,9 +146,9 @@ static const struct refused_row refusals[] = {
     {"no name", "c:cluster{readers=1}", "case.lua:2: c:cluster: name: is missing"},
     {"no table", "c:cluster()", "case.lua:2: c:cluster: name: is missing"},
     {"the name of the first", "c:cluster{name='prod'}",
-     "case.lua:2: c:cluster: there is a cluster or a node 'prod' already"},
+     "case.lua:2: c:cluster: a cluster or node named 'prod' already exists"},
     {"a name twice", OTHER "\nc:cluster{name='other'}",
-     "case.lua:3: c:cluster: there is a cluster or a node 'other' already"},
+     "case.lua:3: c:cluster: a cluster or node named 'other' already exists"},
     {"an empty name", "c:cluster{name=''}",
      "case.lua:2: cluster.name: a name must have 1 to 100 bytes"},
     {"an id too long", "c:add{id=('n'):rep(101)}",
@@ -175,7 +175,7 @@ static const struct refused_row refusals[] = {
     {"an id that reads like a label to come", OTHER "c:add{id='other/reader-2'}",
      "case.lua:2: c:add: the id is taken"},
     {"a name that reads like a part of an id", "c:add{id='other/a'} c:cluster{name='other'}",
-     "case.lua:2: c:cluster: there is a cluster or a node 'other' already"},
+     "case.lua:2: c:cluster: a cluster or node named 'other' already exists"},
 };
 
 /* What is wrong with the call ends the run as every error of a script does. */

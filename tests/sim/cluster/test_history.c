@@ -96,10 +96,10 @@ static const struct {
     struct history_case story;
     const char *property, *detail;
 } violations[] = {
-    {{"two_clusters", {NULL}}, "consensus-safe", "there are two clusters"},
+    {{"two_clusters", {NULL}}, "consensus-safe", "split brain"},
     {{"majority_restored", {NULL}}, "consensus-safe", "the log of the leader"},
     {{"majority_restored", {NULL}}, "manifest-agreement", "different manifests"},
-    {{"one_restored", {"release=arc", "with=truncated"}}, "no-resurrection", "still on the disk"},
+    {{"one_restored", {"release=arc", "with=truncated"}}, "no-resurrection", "still on disk"},
     {{"majority_lost", {NULL}}, "liveness", "restart a survivor with force_new_cluster = true"},
 };
 

@@ -57,11 +57,11 @@ static const struct {
     const char *what, *reason; /* of the first note; NULL: nothing is said */
 } rows[] = {
     {"majority lost", "story=majority_lost", "leader",
-     "takes 2 of 3 voters, and 1 can vote, 2 lost their log"},
+     "needs 2 of 3 voters, and 1 can vote, 2 lost their log"},
     {"majority lost to new names", "story=majority_lost identity=new", "leader",
-     "takes 2 of 3 voters, and 1 can vote, 2 lost their log"},
+     "needs 2 of 3 voters, and 1 can vote, 2 lost their log"},
     {"majority stopped", "story=majority_stopped", "leader",
-     "takes 2 of 3 voters, and 1 can vote, 2 are down"},
+     "needs 2 of 3 voters, and 1 can vote, 2 are down"},
     {"one after another", "story=one_after_another", NULL, NULL},
     {"ideal, majority lost", "story=majority_lost consensus=ideal", NULL, NULL},
     {"ideal, majority stopped", "story=majority_stopped consensus=ideal", NULL, NULL},

@@ -74,11 +74,11 @@ TEST(call_changes_the_outcome, .end = ROWS(calls))
 static const struct {
     const char *story, *why;
 } bad_rows[] = {
-    {"again", "repeated it"},         {"next_life", "sent to an earlier process"},
-    {"other_node", "another member"}, {"other_cluster", "of another cluster"},
-    {"changed", "no member made it"}, {"outsider", "no member made it"},
-    {"forged", "no member made it"},  {"tampered", "no member made it"},
-    {"held_back", "repeated it"},
+    {"again", "replayed it"},         {"next_life", "sent to an earlier process"},
+    {"other_node", "another member"}, {"other_cluster", "to another cluster"},
+    {"changed", "no member sent it"}, {"outsider", "no member sent it"},
+    {"forged", "no member sent it"},  {"tampered", "no member sent it"},
+    {"held_back", "replayed it"},
 };
 
 /* A transport that asks for no proof is found out by the checker, and the reason is told. */

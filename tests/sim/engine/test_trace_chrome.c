@@ -51,7 +51,7 @@ static bool is_slice_known(const char *name)
             return true;
         }
     }
-    return strcmp(name + strspn(name, "0123456789"), " s") == 0; /* the track "story time" */
+    return strcmp(name + strspn(name, "0123456789"), " s") == 0; /* the track "scenario time" */
 }
 
 static void begin_slice(struct tracks *tracks, struct track *track, const char *name)

@@ -376,7 +376,7 @@ static const struct story_row mistakes[] = {
     {"a file that takes days to hash", "c:flush{bytes = 2^53}", NULL,
      "flush: bytes: more than 1 TiB in one file"},
     {"a cluster that goes by a node's name", "c:cluster{name = 'reader-1'}", NULL,
-     "c:cluster: there is a cluster or a node 'reader-1' already"},
+     "c:cluster: a cluster or node named 'reader-1' already exists"},
     {"a sleep of no time", "while true do c:sleep(0) end", NULL,
      "the script was stopped: 50 million instructions"},
     {"a role misspelt", "c:nodes{role = 'raeder'}", NULL,

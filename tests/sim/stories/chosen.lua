@@ -384,7 +384,7 @@ function stories.arguments(c)
     local ok, message = pcall(fn)
     c:check(not ok and tostring(message):find(text, 1, true) ~= nil, text .. ": " .. tostring(message))
   end
-  refused(function() c:compact{ inputs = 2 } end, "holds no 2 files")
+  refused(function() c:compact{ inputs = 2 } end, "does not have 2 files")
   refused(function() c:compact{ inputs = 0 } end, "from 1 to a million")
   refused(function() c:compact{ files = 2 } end, "files")
   refused(function() c:snapshot() end, "expected a node")
