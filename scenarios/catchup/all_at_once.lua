@@ -3,8 +3,8 @@
 -- reader refuses queries until it has all files.
 return {
   name = "catchup-all-at-once",
-  about = "Many readers that lost their disks at once fetch from each other: all become ready, none before it "
-    .. "is complete.",
+  about = "Several readers lose their disks at once and refill from their peers. All become ready, and none "
+    .. "answers a query before it has every file.",
   phase = 3,
   params = { readers = 8, files = 60 },
   cluster = function(params)
@@ -30,7 +30,7 @@ return {
       return true
     end, { every = "100ms" })
     for _, reader in ipairs(fresh) do
-      c:wait(function() return reader:ready() end, "5m", reader.id .. " never became ready")
+      c:wait(function() return reader:ready() end, "5m", reader.id .. " is ready")
     end
     c:settle("1m")
   end,

@@ -4,8 +4,8 @@
 -- and has to pass its own barrier.
 return {
   name = "catchup-barrier-timeout",
-  about = "Catch-up begins although its barrier timed out, but the reader is not ready before a later barrier "
-    .. "passes: its manifest may be old.",
+  about = "A reader restarts while isolated, so its barrier times out. Catch-up runs anyway, but the reader "
+    .. "is not ready until a later barrier succeeds.",
   phase = 3,
   params = { files = 20 },
   cluster = {
@@ -25,14 +25,14 @@ return {
     reader:start{}
     c:sleep("40s") -- it waits 30 s for a leader, then starts the barrier
     c:check(reader:up(), "the reader did not survive the wait")
-    c:check(reader:status().completed_at ~= 0, "the walk did not go on after the time-out")
-    c:check(not reader:ready(), "ready with a view that nobody confirmed")
+    c:check(reader:status().completed_at ~= 0, "catch-up did not continue after the timeout")
+    c:check(not reader:ready(), "the reader is ready with an unconfirmed manifest")
     c.net:heal()
-    c:wait(function() return reader:ready() end, "3m", "a later barrier did not make it ready")
-    c:check(reader:holds_all(), "ready without the files written while it was down")
+    c:wait(function() return reader:ready() end, "3m", "the reader is ready after a later barrier")
+    c:check(reader:holds_all(), "the reader is ready without the files written while it was down")
 
     writer:restart{}
-    c:wait(function() return writer:ready() end, "3m", "the former leader did not become ready")
+    c:wait(function() return writer:ready() end, "3m", "the former leader is ready")
     c:settle("2m")
   end,
 }

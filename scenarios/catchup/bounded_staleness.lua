@@ -3,7 +3,7 @@
 -- it lacks does not reset the time. A file whose last copy is lost keeps no node unready.
 return {
   name = "catchup-bounded-staleness",
-  about = "A node is unready while it has been behind, or without a leader, for longer than `max_staleness`.",
+  about = "A node becomes unready when it has been behind, or without a leader, for longer than `max_staleness`, and ready again when it has caught up.",
   cluster = { writers = 1, readers = 2, config = { max_staleness = "30s" } },
   expect = { lost = 1 },
 
@@ -19,7 +19,7 @@ return {
       end
       c:check(not is_ready() and other:ready(), "the reader alone should be unready when it is " .. what)
       finish()
-      c:wait(is_ready, "30s", "the reader stays unready after it was " .. what)
+      c:wait(is_ready, "30s", "the reader is ready again after it was " .. what)
       c:check(reader:query{}.complete, "the reader is ready and incomplete after it was " .. what)
     end
 

@@ -3,7 +3,7 @@
 -- fetches new and changed files, removes deleted ones, and becomes ready.
 return {
   name = "catchup-by-snapshot",
-  about = "A reader that missed the end of the log learns of new, changed and deleted files from a snapshot.",
+  about = "A reader misses the end of the log and receives a snapshot instead. It fetches the new and changed files and removes the deleted ones.",
   phase = 4,
   params = { files = 30 },
   cluster = { writers = 1, readers = 2 },
@@ -20,9 +20,9 @@ return {
     c:settle("1m")
     c:truncate_log()
     reader:start{}
-    c:wait(function() return reader:ready() end, "2m", "it never became ready")
-    for _, path in ipairs(new) do c:check(reader:has(path), "ready without " .. path) end
-    for row = 11, 15 do c:check(reader:sha256(old[row]) == writer:sha256(old[row]), "an old version of " .. old[row]) end
+    c:wait(function() return reader:ready() end, "2m", "the reader is ready")
+    for _, path in ipairs(new) do c:check(reader:has(path), "the reader is ready without " .. path) end
+    for row = 11, 15 do c:check(reader:sha256(old[row]) == writer:sha256(old[row]), "the reader has an old version of " .. old[row]) end
     c:settle("1m")
     for row = 1, 10 do c:check(not reader:sha256(old[row]), old[row] .. " was deleted and is still there") end
   end,

@@ -3,8 +3,8 @@
 -- deleted files. In the end the reader's files match the manifest.
 return {
   name = "catchup-changes-during-walk",
-  about = "Catch-up ends once, and the reader then has every file, although files and leaders change "
-    .. "meanwhile.",
+  about = "Files are added, rewritten and deleted during catch-up, and the leader changes twice. Catch-up "
+    .. "finishes, and the reader's files match the manifest.",
   phase = 4,
   params = { files = 200 },
   network = { bandwidth = "50Mbit/s" },
@@ -18,8 +18,8 @@ return {
     c:settle("5m")
     reader:kill{}
     reader = reader:replace{ identity = "stable", volume = "lost", grace = 0 }
-    c:wait(function() return reader:up() and #reader:files() > 5 end, "2m", "it pulls nothing")
-    c:check(not reader:ready(), "ready before the walk is over")
+    c:wait(function() return reader:up() and #reader:files() > 5 end, "2m", "the reader has pulled some files")
+    c:check(not reader:ready(), "the reader is ready before catch-up has finished")
     local gone, changed = {}, {}
     for row, path in ipairs(c.rng:shuffle(paths)) do
       if row <= c.params.files // 4 then
@@ -32,11 +32,11 @@ return {
       if row == 20 or row == 45 then c:force_election() end
     end
     c:flush{ files = 10 }
-    c:wait(function() return reader:ready() end, "5m", "the walk never ended")
+    c:wait(function() return reader:ready() end, "5m", "catch-up has finished")
     c:settle("5m")
     for _, path in ipairs(reader:files()) do c:check(not gone[path], path .. " was deleted, and pulled afterwards") end
     for _, path in ipairs(changed) do
-      c:check(reader:sha256(path) == c:node("writer-1"):sha256(path), "an old version of " .. path .. " was pulled")
+      c:check(reader:sha256(path) == c:node("writer-1"):sha256(path), "the reader has an old version of " .. path)
     end
   end,
 }

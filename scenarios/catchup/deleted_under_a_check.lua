@@ -3,7 +3,7 @@
 -- while its copy is being removed.
 return {
   name = "deleted-under-a-check",
-  about = "A late catch-up does not report files as present while their deletion is removing them.",
+  about = "Files are deleted while a restarted reader verifies them on a slow disk. It does not report a file as present while removing it.",
   phase = 3,
   params = { files = 40, slow = "20ms" },
   cluster = {
@@ -20,13 +20,13 @@ return {
     c:wait(function()
       local status = reader:status()
       return status and status.enqueued > 0
-    end, "1m", "no walk began")
+    end, "1m", "catch-up has begun")
     for _, path in ipairs(paths) do
       c:go(function() c:delete(path) end)
     end
     c:sleep("5s")
     reader:disk{}
-    c:wait(function() return reader:ready() end, "1m", "the reader is not ready")
+    c:wait(function() return reader:ready() end, "1m", "the reader is ready")
     c:settle("5m")
   end,
 }

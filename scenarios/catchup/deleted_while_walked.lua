@@ -15,10 +15,10 @@ return {
     c:settle("5m")
     reader:kill{}
     reader:replace{ identity = "stable", volume = "lost", grace = 0 }
-    c:wait(function() return reader:up() and #reader:files() > 0 end, "2m", "it pulls nothing")
-    c:check(not reader:ready(), "ready before the walk is over")
+    c:wait(function() return reader:up() and #reader:files() > 0 end, "2m", "the reader has pulled some files")
+    c:check(not reader:ready(), "the reader is ready before catch-up has finished")
     for row = #paths, #paths // 3, -1 do c:delete(paths[row]) end
-    c:wait(function() return reader:ready() end, "5m", "it never became ready")
+    c:wait(function() return reader:ready() end, "5m", "the reader is ready")
     c:settle("5m")
   end,
 }

@@ -11,10 +11,10 @@ return {
   run = function(c)
     local function fresh_is_ready(what)
       local fresh = c:add{ role = "reader" }
-      c:wait(function() return fresh:up() end, "1m", "it never came up")
-      c:wait(function() return fresh:ready() end, "10s", "not ready with " .. what)
-      c:check(fresh:status().completed_at ~= 0, "ready without a walk, with " .. what)
-      c:check(fresh:status().entries_walked == 0, "entries walked where there is none, with " .. what)
+      c:wait(function() return fresh:up() end, "1m", "the reader is running")
+      c:wait(function() return fresh:ready() end, "10s", "the new reader is ready with " .. what)
+      c:check(fresh:status().completed_at ~= 0, "the reader is ready without catch-up, with " .. what)
+      c:check(fresh:status().entries_walked == 0, "catch-up visited entries of an empty manifest, with " .. what)
       local answer = fresh:query{}
       c:check(answer.complete and not answer.gated, "a query is refused with " .. what)
       return fresh

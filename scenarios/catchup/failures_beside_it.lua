@@ -3,7 +3,7 @@
 -- has the older files, and catch-up counts no failure.
 return {
   name = "catchup-failures-beside-it",
-  about = "Pulls of new files that fail during catch-up are no failures of catch-up, and do not delay readiness.",
+  about = "Pulls of newly registered files fail during catch-up. They are not counted as catch-up failures and do not delay readiness.",
   phase = 3,
   params = { files = 2, bytes = "2MiB" },
   cluster = { writers = 1, readers = 0 },
@@ -15,12 +15,12 @@ return {
     c:settle("1m")
     local fresh = c:add{ role = "reader" }
     c.net:link(writer, fresh, { bandwidth = "2Mbit/s" })
-    c:wait(function() return fresh:status().completed_at ~= 0 end, "1m", "the walk never ended")
+    c:wait(function() return fresh:status().completed_at ~= 0 end, "1m", "catch-up has finished")
     for number = 1, 3 do writer:propose{ type = "RegisterFile", path = "db/cpu/nowhere-" .. number .. ".parquet" } end
-    c:wait(function() return fresh:stats().failed > 0 end, "1m", "no pull fails")
-    c:check(not fresh:has(paths[1]), "catch-up was over before the first failure: nothing is shown")
-    for _, path in ipairs(paths) do c:wait(function() return fresh:has(path) end, "5m", path .. " does not come") end
-    c:wait(function() return fresh:ready() end, "1s", "the reader has what catch-up owes, and is not ready")
-    c:check(fresh:status().catchup_failed == 0, "a failure is charged to catch-up")
+    c:wait(function() return fresh:stats().failed > 0 end, "1m", "a pull has failed")
+    c:check(not fresh:has(paths[1]), "catch-up was over before the first failure, so the run proves nothing")
+    for _, path in ipairs(paths) do c:wait(function() return fresh:has(path) end, "5m", "the new reader has " .. path) end
+    c:wait(function() return fresh:ready() end, "1s", "the reader is ready once it has the older files")
+    c:check(fresh:status().catchup_failed == 0, "a failure is counted against catch-up")
   end,
 }

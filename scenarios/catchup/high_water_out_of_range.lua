@@ -4,7 +4,7 @@ local marks = { 0, -1, 1, 7, 0 / 0, 0.001 }
 
 return {
   name = "catchup-high-water-out-of-range",
-  about = "With a high-water mark that is no share of the queue, catch-up ends and does not overrun the queue.",
+  about = "The queue's high-water mark is set to extreme and invalid values. Catch-up still finishes without overflowing the queue.",
   params = { files = 30, queue = 5 },
   cluster = { writers = 1, readers = 1 },
   closing = "short",
@@ -16,7 +16,7 @@ return {
       local reader = c:add{
         config = { replication_queue_size = c.params.queue, replication_catchup_queue_high_water = mark },
       }
-      c:wait(function() return reader:ready() end, "1m", "catch-up ends with a mark of " .. mark)
+      c:wait(function() return reader:ready() end, "1m", "catch-up finishes with a high-water mark of " .. mark)
       local status = reader:status()
       c:check(status.enqueued + status.skipped_local == status.entries_walked,
               "catch-up overran the queue with a mark of " .. mark)

@@ -3,7 +3,7 @@
 -- nothing to wait for, and stays open.
 return {
   name = "catchup-kill-switch",
-  about = "With catch-up switched off a reader still fetches the files that the log announces.",
+  about = "With catch-up disabled, a reader is ready without walking the manifest and still fetches the files that the log announces.",
   phase = 3,
   params = { files = 20 },
   cluster = { writers = 1, readers = 2 },
@@ -18,10 +18,10 @@ return {
     off:start{ config = { replication_catchup_enabled = false, query_gate_on_catchup = true } }
     on:start{}
     c:settle("5m")
-    c:check(off:status().started_at == 0, "a walk began though catch-up is off")
-    c:check(off:status().entries_walked == 0, "entries were walked though catch-up is off")
-    c:check(on:status().completed_at ~= 0, "the other reader did not walk")
-    c:check(off:ready(), "without catch-up a reader that is up is ready")
+    c:check(off:status().started_at == 0, "catch-up began although it is off")
+    c:check(off:status().entries_walked == 0, "catch-up visited entries although it is off")
+    c:check(on:status().completed_at ~= 0, "the other reader did not catch up")
+    c:check(off:ready(), "a running reader without catch-up is not ready")
     c:check(not off:query{}.gated, "a gate without catch-up refuses queries")
   end,
 }

@@ -4,8 +4,8 @@
 -- would never become ready again.
 return {
   name = "catchup-large-file-after-restart",
-  about = "A restarted node finds its own large file intact, although reading it takes longer than a fetch may "
-    .. "take.",
+  about = "A restarted node needs longer than the fetch timeout to verify its own large file. It finds the "
+    .. "file intact and becomes ready.",
   phase = 3,
   params = { size = "80MiB", read = "1MiB/s" },
   cluster = { writers = 1, readers = 0 },
@@ -19,9 +19,9 @@ return {
     c:settle("10m")
     writer:restart{ down = "1s" }
     local began = c:now()
-    c:wait(function() return writer:ready() end, "5m", "the file is on the disk, intact, and its node is never ready")
+    c:wait(function() return writer:ready() end, "5m", "the writer is ready with its large file")
     c:metric("ready_after_s", c:now() - began)
     c:check(writer:has(path), "the file is gone")
-    c:check(c:now() - began > 60, "the file was read within a fetch time-out: nothing is shown")
+    c:check(c:now() - began > 60, "the file was read within the fetch timeout, so the run proves nothing")
   end,
 }

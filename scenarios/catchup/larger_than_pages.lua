@@ -3,8 +3,8 @@
 -- is skipped, and a restarted node that has all files is ready quickly.
 return {
   name = "catchup-larger-than-pages",
-  about = "Catch-up reads a manifest of several pages to its end with a small queue, and fetches each file "
-    .. "once.",
+  about = "A new reader with a small queue catches up on a manifest of several pages. It fetches every file "
+    .. "exactly once.",
   phase = 4,
   params = { files = 2300 },
   cluster = { writers = 1, readers = 1,
@@ -18,20 +18,20 @@ return {
     c:settle("30m")
     local fresh = c:add{ role = "reader" }
     c:go(function()
-      c:wait(function() return fresh:status().entries_walked > 0 or fresh:ready() end, "30m", "the walk never began")
+      c:wait(function() return fresh:status().entries_walked > 0 or fresh:ready() end, "30m", "catch-up has begun")
       fresh:query{} -- its own count of what it lacks goes over all pages
     end)
     c:flush{ files = 5, every = "500ms" }
-    c:wait(function() return fresh:ready() end, "30m", "the walk never ended")
+    c:wait(function() return fresh:ready() end, "30m", "catch-up has finished")
     local status, stats = fresh:status(), fresh:stats()
     c:check(status.entries_walked >= c.params.files, "only " .. status.entries_walked .. " entries were walked")
-    c:check(fresh:holds_all(), "ready, and files are missing")
+    c:check(fresh:holds_all(), "the reader is ready, but files are missing")
     c:check(stats.pulled <= c.params.files + 5, "files were pulled twice")
     c:check(status.catchup_dropped == 0, "the walk overran its own queue by " .. status.catchup_dropped)
     fresh:restart{ down = "1s" }
     local began_s = c:now()
-    c:wait(function() return fresh:ready() end, "5m", "not ready after a restart with everything there")
+    c:wait(function() return fresh:ready() end, "5m", "the restarted reader is ready")
     c:metric("ready-after-restart", c:now() - began_s)
-    c:check(fresh:stats().pulled == stats.pulled, "what is there was pulled again")
+    c:check(fresh:stats().pulled == stats.pulled, "files already on disk were pulled again")
   end,
 }

@@ -2,8 +2,8 @@
 -- The rescan must not wait for its regular turn a minute later while the workers are idle.
 return {
   name = "catchup-more-than-the-queue",
-  about = "A burst of more files than the queue holds arrives: files that did not fit are looked for as soon "
-    .. "as there is room.",
+  about = "A burst of files overflows the pull queue. The reader fetches the dropped files as soon as the "
+    .. "queue has room.",
   phase = 3,
   params = { queue = 100, files = 300, seconds = 10 },
   cluster = function(p)
@@ -19,7 +19,7 @@ return {
     c.net:heal()
     local flushed = c:now()
     c:settle("10m")
-    c:check(c:node("reader-1"):stats().dropped > 0, "the queue took the whole burst: nothing is shown")
+    c:check(c:node("reader-1"):stats().dropped > 0, "the queue took the whole burst, so the run proves nothing")
     c:check(c:now() - flushed < c.params.seconds, "the burst took " .. c:now() - flushed .. " s")
   end,
 }

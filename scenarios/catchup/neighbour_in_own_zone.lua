@@ -3,8 +3,8 @@
 -- origin has them. `--set zones=false` shows the same cluster without zone awareness.
 return {
   name = "catchup-neighbour-in-own-zone",
-  about = "A reader that lost its disk fetches its files from the neighbour in its own zone, not over the slow "
-    .. "line to the distant writer.",
+  about = "A reader that lost its disk refills from a peer in its own zone, not over the slow link "
+    .. "to the writer.",
   phase = 3,
   params = { files = 100, bytes = "256KiB", latency = "50ms", bandwidth = "50Mbit/s", zones = true },
   cluster = function(params)
@@ -28,11 +28,11 @@ return {
     c:window("refill")
     reader:kill{}
     reader:replace{ identity = "stable", volume = "lost", grace = 0 }
-    c:wait(function() return reader:up() end, "1m", "the reader does not start")
+    c:wait(function() return reader:up() end, "1m", "the reader is running")
     local started_at = c:now()
-    c:wait(function() return reader:ready() and reader:holds_all() end, "5m", "the reader never became ready")
+    c:wait(function() return reader:ready() and reader:holds_all() end, "5m", "the reader is ready")
     local took = c:now() - started_at
     c:metric("refill, s", took)
-    c:check(not c.params.zones or took < 3, "the refill took " .. took .. " s, as if it came from far away")
+    c:check(not c.params.zones or took < 3, "the refill took " .. took .. " s, as if it had crossed zones")
   end,
 }

@@ -3,7 +3,7 @@
 -- unbounded rather than ignored.
 return {
   name = "catchup-no-peer-has-file",
-  about = "A reader gives up a file that no peer has, leaves no partial file, and becomes ready without it.",
+  about = "A registered file is on no disk. A new reader gives up on it, leaves no partial file, and becomes ready without it.",
   phase = 3,
   params = { files = 3, bytes = "64KiB" },
   cluster = { writers = 1, readers = 2 },
@@ -20,7 +20,7 @@ return {
 
     local fresh = c:add{ role = "reader" }
     c:wait(function() return fresh:up() and fresh:stats().failed >= 1 end, "5m",
-           "the fresh reader never gave up on the lost file")
+           "the new reader has given up on the lost file")
     c:check(not fresh:has(lost), "the lost file appeared from nowhere")
     for index = 2, #paths do
       c:check(fresh:has(paths[index]), "the lost file held up " .. paths[index])
@@ -30,8 +30,8 @@ return {
       visible[path] = true
     end
     c:check(not visible[lost], "something half-written is visible under the final name")
-    c:check(#fresh:files() == c.params.files - 1, "unknown files on the fresh reader's disk")
-    c:wait(function() return fresh:ready() end, "1m", "one file that nobody has keeps the reader unready")
-    c:check(fresh:status().catchup_failed == 1, "the reader does not tell that it lacks a file")
+    c:check(#fresh:files() == c.params.files - 1, "unknown files on the new reader's disk")
+    c:wait(function() return fresh:ready() end, "1m", "the reader is ready without the lost file")
+    c:check(fresh:status().catchup_failed == 1, "the reader does not report the missing file")
   end,
 }

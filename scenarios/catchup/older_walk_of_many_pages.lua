@@ -2,7 +2,7 @@
 -- page ended: an off-by-one error would visit a file twice or skip one.
 return {
   name = "catchup-older-walk-of-many-pages",
-  about = "The walk of `arc` looks at each file of a manifest of several pages once.",
+  about = "Catch-up in `arc` visits each file of a manifest of several pages exactly once.",
   params = { files = 2100 },
   cluster = function(p)
     return { writers = 1, readers = 0, release = "arc", files = { count = p.files, bytes = 100 } }

@@ -3,7 +3,7 @@
 -- answer shows that a copy exists.
 return {
   name = "catchup-one-of-the-lost-is-not",
-  about = "A node stays unready while one of the files that it lacks still has a holder, however many others are lost.",
+  about = "A new reader lacks several lost files and one that a peer cannot read for now. It stays unready until it has fetched that one.",
   params = { files = 12 },
   cluster = { writers = 1, readers = 0 },
   closing = "short",
@@ -19,7 +19,7 @@ return {
     c:sleep("2m")
     c:check(not fresh:ready(), "ready without a file that the writer has")
     writer:disk{}
-    c:wait(function() return fresh:ready() end, "5m", "not ready although all that it lacks is lost")
-    c:check(fresh:has(kept) and fresh:status().catchup_failed == #paths, "it does not tell how many files it lacks")
+    c:wait(function() return fresh:ready() end, "5m", "the reader is ready without the lost files")
+    c:check(fresh:has(kept) and fresh:status().catchup_failed == #paths, "the reader does not report how many files are missing")
   end,
 }

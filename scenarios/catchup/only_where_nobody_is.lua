@@ -3,8 +3,8 @@
 -- wait for a destroyed host. So it waits five minutes, and pulls the file whenever it reappears.
 return {
   name = "catchup-only-where-nobody-is",
-  about = "A fresh reader waits five minutes for a file that only a stopped node may have, and pulls it when that "
-    .. "node is back.",
+  about = "The only copy of a file is on a stopped node. A new reader waits five minutes before it is ready "
+    .. "without the file, and fetches it when that node returns.",
   params = { files = 10 },
   cluster = { writers = 1, readers = 3 },
   closing = "short",
@@ -22,21 +22,21 @@ return {
         if node:up() and node:has(only) then node:remove(only) end
       end
       local fresh, began = c:add{ role = "reader" }, c:now()
-      c:wait(function() return fresh:ready() or c:now() - began >= away_s end, "1h", "a clock that stands still")
+      c:wait(function() return fresh:ready() or c:now() - began >= away_s end, "1h", "the reader is ready, or the holder is due back")
       if not fresh:ready() then holder:start() end
-      c:wait(function() return fresh:ready() end, "2m", "the reader is not ready, whoever is back")
+      c:wait(function() return fresh:ready() end, "2m", "the new reader is ready")
       return fresh, c:now() - began
     end
 
     local fresh, took_s = fresh_pod(180)
-    c:check(took_s >= 180 and fresh:has(only), "ready after " .. took_s .. " s without a file that was only away")
+    c:check(took_s >= 180 and fresh:has(only), "ready after " .. took_s .. " s without a file whose holder was only down")
 
     fresh, took_s = fresh_pod(3600)
     c:metric("ready without it after, s", took_s)
     c:check(took_s > 290 and took_s < 420, "ready after " .. took_s .. " s")
-    c:check(fresh:status().catchup_failed == 1, "the reader does not tell that it lacks a file")
+    c:check(fresh:status().catchup_failed == 1, "the reader does not report the missing file")
     holder:start()
-    c:wait(function() return fresh:has(only) end, "5m", "the file is back, and nobody pulls it")
+    c:wait(function() return fresh:has(only) end, "5m", "the reader has pulled the file from the restarted holder")
     c:check(fresh:status().catchup_failed == 0, "the reader has the file and counts it as missing")
   end,
 }

@@ -5,7 +5,7 @@ local PAUSES_S = { 60, 120, 240, 240 }
 
 return {
   name = "catchup-pauses-of-rescans",
-  about = "A node that lacks a file looks for it again after 60 s, doubling to 4 minutes, and from 60 s the next time.",
+  about = "A node that lacks a file rescans after 60 s, with a backoff that doubles up to 4 minutes. The backoff is reset once it has all files.",
   cluster = { writers = 1, readers = 1, files = { count = 1100, bytes = 100 } },
   closing = "short",
   limit = "2h",
@@ -27,9 +27,9 @@ return {
       end
       c:sleep("10s")
       writer:disk{}
-      c:wait(function() return reader:has(path) end, "4m", "no rescan brings the file")
+      c:wait(function() return reader:has(path) end, "4m", "a rescan has fetched the file")
       next_rescan() -- this rescan finds nothing missing
-      c:check(next_rescan() > 300, "rescans go on although nothing is missing")
+      c:check(next_rescan() > 300, "rescans continue although nothing is missing")
     end
   end,
 }

@@ -3,8 +3,8 @@
 -- could never open, so it is ignored.
 return {
   name = "catchup-query-gate",
-  about = "A reader that lost its disk refuses queries until it has caught up, instead of answering them "
-    .. "incompletely.",
+  about = "With the query gate on, a reader that lost its disk refuses queries until it has caught up. With "
+    .. "the gate off, it returns incomplete answers.",
   phase = 3,
   params = { files = 40 },
   network = { bandwidth = "20Mbit/s" },
@@ -26,17 +26,17 @@ return {
     for _, reader in ipairs{ gated, open } do
       reader:kill{}
       reader:replace{ identity = "stable", volume = "lost", grace = 0 }
-      c:wait(function() return reader:up() and #reader:files() > 0 end, "2m", "it pulls nothing")
+      c:wait(function() return reader:up() and #reader:files() > 0 end, "2m", "the reader has pulled some files")
       local answer = reader:query{}
       c:check(not reader:ready(), reader.id .. " is ready with " .. #reader:files() .. " files")
       if reader == gated then
         c:check(answer.gated, "the gate is open before catch-up is done")
-        c:check(answer.missing == 0 and not answer.complete, "a refused query shows something")
+        c:check(answer.missing == 0 and not answer.complete, "a refused query returns data")
       else
-        c:check(not answer.gated, "refused, with the gate off")
-        c:check(not answer.complete and answer.missing > 0, "complete, with files missing")
+        c:check(not answer.gated, "a query is refused although the gate is off")
+        c:check(not answer.complete and answer.missing > 0, "a query is reported as complete although files are missing")
       end
-      c:wait(function() return reader:ready() end, "5m", reader.id .. " never became ready")
+      c:wait(function() return reader:ready() end, "5m", reader.id .. " is ready")
       answer = reader:query{}
       c:check(not answer.gated and answer.complete, reader.id .. " is ready and does not answer")
     end

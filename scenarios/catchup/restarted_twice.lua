@@ -3,8 +3,8 @@
 -- staged files are abandoned. Only the third process finishes the walk and becomes ready.
 return {
   name = "catchup-restarted-twice",
-  about = "After two restarts during catch-up a reader keeps the files that it had, and is ready only at the "
-    .. "end.",
+  about = "A reader is restarted twice during catch-up. It keeps the files that it has fetched, and is "
+    .. "ready only when it has all of them.",
   phase = 3,
   params = { files = 120 },
   network = { bandwidth = "50Mbit/s" },
@@ -21,7 +21,7 @@ return {
     reader = reader:replace{ identity = "stable", volume = "lost", grace = 0 }
     local held = 0
     for life = 1, 2 do
-      c:wait(function() return reader:up() and #reader:files() > held + 10 end, "2m", "life " .. life .. " pulls nothing")
+      c:wait(function() return reader:up() and #reader:files() > held + 10 end, "2m", "process " .. life .. " has pulled files")
       c:check(not reader:ready(), "ready with " .. #reader:files() .. " files")
       if life == 1 then reader:kill{ host = false } else reader:stop{} end
       held = #reader:files()
@@ -29,10 +29,10 @@ return {
       c:sleep("1s..5s")
       reader:start{}
     end
-    c:wait(function() return reader:ready() end, "5m", "the third life is not ready")
-    c:check(reader:holds_all(), "ready, and files are missing")
+    c:wait(function() return reader:ready() end, "5m", "the third process is ready")
+    c:check(reader:holds_all(), "the reader is ready, but files are missing")
     local stats = reader:stats()
-    c:check(stats.body_bytes - before <= (c.params.files + 2 * 2) * 65536, "what was there was fetched again")
+    c:check(stats.body_bytes - before <= (c.params.files + 2 * 2) * 65536, "files already on disk were fetched again")
     c:check(reader:status().entries_walked == c.params.files, "walked " .. reader:status().entries_walked .. " entries")
   end,
 }

@@ -3,7 +3,7 @@
 -- stays the same, and other readers do not wait for it.
 return {
   name = "catchup-slow-disk",
-  about = "A reader with a slow disk catches up late, but applies the log in time and delays no other node.",
+  about = "A reader with a slow disk catches up late, but neither delays other readers nor causes an election.",
   phase = 3,
   params = { files = 60, slow = "300ms" },
   cluster = { writers = 1, readers = 3 },
@@ -16,14 +16,14 @@ return {
     reader:kill{}
     reader = reader:replace{ identity = "stable", volume = "lost", grace = 0 }
     reader:disk{ slow = c.params.slow }
-    c:wait(function() return reader:up() end, "5m", "it never came up")
+    c:wait(function() return reader:up() end, "5m", "the reader is running")
     c:every("15s", function() reader:disk{ stuck = "6s" } end)
     local paths = c:flush{ files = 20, every = "500ms" }
     c:sleep("5s")
     for _, path in ipairs(paths) do c:check(other:has(path), "another reader waits for " .. path) end
-    c:wait(function() return reader:ready() end, "15m", "the slow reader never became ready")
-    c:check(c:now() > 20, "the disk was not slow: nothing is shown")
-    for _, path in ipairs(old) do c:check(reader:has(path), "ready without " .. path) end
+    c:wait(function() return reader:ready() end, "15m", "the reader is ready")
+    c:check(c:now() > 20, "the disk was not slow, so the run proves nothing")
+    for _, path in ipairs(old) do c:check(reader:has(path), "the reader is ready without " .. path) end
     c:check(c:leader() == leader, "the leader changed because a reader's disk is slow")
   end,
 }

@@ -3,8 +3,8 @@
 -- gets every file, without a restart or manual intervention.
 return {
   name = "clock-all-set-one-by-one",
-  about = "While the clocks of a cluster are set forward one by one, its nodes refuse each other; afterwards "
-    .. "it recovers by itself.",
+  about = "The clocks of a cluster jump forward one by one, so its nodes refuse each other. The cluster "
+    .. "recovers by itself once all clocks agree.",
   phase = 3,
   params = { by = "30m" },
   cluster = { writers = 1, readers = 4 },
@@ -18,11 +18,11 @@ return {
       c:sleep("1m..3m")
       for _, other in ipairs(c:nodes()) do refused = refused or not other:has(path) end
     end
-    c:check(refused, "nobody was shut out while the clocks disagreed")
+    c:check(refused, "no node was refused while the clocks disagreed")
     local paths = c:flush{ files = 2 }
     c:settle("15m")
     for _, node in ipairs(c:nodes()) do
-      c:check(node:has(paths[1]), node.id .. " lacks a file though all clocks agree")
+      c:check(node:has(paths[1]), node.id .. " lacks a file although all clocks agree")
     end
   end,
 }

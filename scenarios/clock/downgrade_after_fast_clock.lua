@@ -4,7 +4,7 @@
 -- dated in the future has to join again.
 return {
   name = "clock-downgrade-after-fast-clock",
-  about = "A pod that joined with a fast clock can still be rolled back to `arc` once its clock is right.",
+  about = "A pod that joined with a fast clock can still be rolled back to `arc` after its clock is corrected.",
   params = { fast = "4m" },
   cluster = { writers = 2, readers = 2, release = "current" },
   closing = "short",
@@ -16,7 +16,7 @@ return {
     c:settle("1m")
     reader:clock{ skew = c.params.fast }
     reader:restart{ down = "2s" }
-    c:wait(function() return reader:ready() end, "1m", "the reader came back")
+    c:wait(function() return reader:ready() end, "1m", "the reader is ready again")
     c:sleep("30s")
     reader:clock{}
     c:sleep("10s")
@@ -24,6 +24,6 @@ return {
     c:sleep("10s")
     local path = c:flush{ files = 1 }[1]
     c:sleep("1m")
-    c:check(reader:has(path), "the older pod is kept out")
+    c:check(reader:has(path), "the downgraded pod is not admitted")
   end,
 }

@@ -4,7 +4,7 @@
 -- visible effect on the cluster.
 return {
   name = "clock-drift-within",
-  about = "Clocks that run 2000 ppm apart cost no peer, no leader and no pull.",
+  about = "Every clock drifts by up to 2000 ppm. No peer becomes unhealthy, no election starts, and no pull fails.",
   phase = 3,
   params = { rounds = 20 },
   cluster = { writers = 2, readers = 3 },
@@ -21,7 +21,7 @@ return {
       c:settle("1m")
       for _, node in ipairs(c:nodes()) do
         for id, state in pairs(node:members()) do
-          c:check(state == "healthy", node.id .. " takes " .. id .. " for " .. state)
+          c:check(state == "healthy", node.id .. " lists " .. id .. " as " .. state)
         end
       end
     end

@@ -3,8 +3,8 @@
 -- recover by itself, and fetch every file that was written meanwhile.
 return {
   name = "clock-drifts-out",
-  about = "A reader whose clock drifts is refused from 300 s on, not before; once its clock is right it "
-    .. "catches up without a restart.",
+  about = "A reader whose clock drifts is refused once it is more than 300 s off, and not before. After a "
+    .. "correction it catches up without a restart.",
   phase = 3,
   params = { drift_ppm = 50000 },
   cluster = { writers = 1, readers = 3 },

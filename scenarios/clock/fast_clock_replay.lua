@@ -4,8 +4,8 @@
 -- file again, permanently, although no node has its content.
 return {
   name = "clock-fast-clock-replay",
-  about = "A nonce is remembered as long as its time stamp could be accepted, also one from the future, so a "
-    .. "replay registers no deleted file again.",
+  about = "An attacker replays a registration from a writer with a fast clock. The nonce is remembered as "
+    .. "long as its timestamp is valid, so the deleted file stays deleted.",
   phase = 4,
   params = { fast = "240s" },
   cluster = { writers = 2, readers = 2 },
@@ -24,12 +24,12 @@ return {
     if not cap then return end
     c:delete(path)
     local soon = a:replay(cap, { to = leader, after = "1m" })
-    c:check(soon and soon.status == "error" and soon.code == "auth", "repeated within a minute, and accepted")
+    c:check(soon and soon.status == "error" and soon.code == "auth", "a replay within a minute was accepted")
     c:sleep("5m")
     fast:flush{ files = 1 } -- the nonce cache is swept only while a request is handled
     c:settle("1m")
     local late = a:replay(cap, { to = leader })
-    c:check(late and late.status == "error" and late.code == "auth", "repeated after six minutes, and accepted")
+    c:check(late and late.status == "error" and late.code == "auth", "a replay after six minutes was accepted")
     c:sleep("1s")
     for _, entry in ipairs(c:manifest()) do
       c:check(entry.path ~= path, "the deleted file is registered again")

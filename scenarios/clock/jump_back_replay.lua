@@ -3,7 +3,7 @@
 -- request twice. One that tracks up to which timestamp it has dropped nonces does not.
 return {
   name = "clock-jump-back-replay",
-  about = "After a server's clock was set back it still refuses requests that it has answered before.",
+  about = "A server's clock is set back, so an old request looks fresh again. The server still refuses a replay of that request.",
   phase = 3,
   params = { back = "10m" },
   cluster = { writers = 1, readers = 1 },
@@ -17,17 +17,17 @@ return {
     c:go(function() cap = a:capture{ type = "FetchFile", from = reader, to = writer } end)
     local paths = c:flush{ files = 1, bytes = "100KiB" }
     c:settle("1m")
-    c:check(cap ~= nil, "no fetch passed")
+    c:check(cap ~= nil, "no fetch was captured")
     if not cap then return end
     c:sleep("10m")
     c:flush{ files = 2 } -- triggers the sweep in nonce caches that are swept only during a request
     c:settle("1m")
     local stale = a:replay(cap, { to = writer })
-    c:check(stale and stale.status ~= "ok", "a request ten minutes old was not refused for its time")
+    c:check(stale and stale.status ~= "ok", "a request that is ten minutes old was not refused")
     writer:clock{ jump = "-" .. c.params.back }
     local again = a:replay(cap, { to = writer })
     c:check(again and again.status ~= "ok", "the clock went back, and the used request was served again")
-    c:check(again and again.body_bytes == 0, "body bytes for a used request")
+    c:check(again and again.body_bytes == 0, "a replayed request received file data")
     writer:clock{ jump = c.params.back }
     c:settle("5m")
     c:check(reader:has(paths[1]), "the file is gone")

@@ -3,7 +3,7 @@
 -- twice. Requests that are made while the clock is wrong are refused.
 return {
   name = "clock-jump-during-pull",
-  about = "A clock that jumps during a transfer neither ends the transfer nor prolongs its time-out.",
+  about = "Wall clocks jump by up to an hour during transfers. Each transfer finishes, and no byte is fetched twice.",
   phase = 2,
   params = { bytes = "8MiB" },
   cluster = { writers = 1, readers = 1 },
@@ -16,12 +16,12 @@ return {
       local jumped, jump_s = jump[1], jump[2]
       local before = reader:stats().body_bytes
       local path = writer:flush{ files = 1, bytes = c.params.bytes }[1]
-      c:wait(function() return reader:stats().inflight_count > 0 end, "10s", "no pull began")
+      c:wait(function() return reader:stats().inflight_count > 0 end, "10s", "a pull has begun")
       c:sleep("1s..4s")
-      c:check(not reader:has(path), "the file was there before the jump: nothing is shown")
+      c:check(not reader:has(path), "the file was there before the jump, so the run proves nothing")
       jumped:clock{ jump = jump_s }
-      c:wait(function() return reader:has(path) end, "1m", "a jump by " .. jump_s .. " s cost the transfer")
-      c:check(reader:stats().body_bytes - before == 8 * 1024 * 1024, "bytes came twice")
+      c:wait(function() return reader:has(path) end, "1m", "the file arrives after a clock jump of " .. jump_s .. " s")
+      c:check(reader:stats().body_bytes - before == 8 * 1024 * 1024, "bytes were transferred twice")
       jumped:clock{ jump = -jump_s }
       c:settle("5m")
     end

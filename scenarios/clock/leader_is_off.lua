@@ -4,8 +4,8 @@
 -- leadership, so that the wrong clock costs one pod, not the cluster.
 return {
   name = "clock-leader-is-off",
-  about = "A leader whose clock is wrong is refused by all others and hands over within 20 s; joins and "
-    .. "registrations go on.",
+  about = "The leader's clock jumps, so all peers refuse it. It hands over leadership within about 20 s, "
+    .. "and joins and registrations continue.",
   phase = 3,
   params = { jump = "10m" },
   cluster = { writers = 2, readers = 3 },
@@ -19,9 +19,9 @@ return {
     off:clock{ jump = c.params.jump }
     local path = writer:flush{ files = 1 }[1]
     local fresh = c:node("reader-3"):replace{ identity = "new", volume = "lost" }
-    c:wait(function() return c:leader() and c:leader() ~= off end, "21s", "all turn the leader away, and it leads on")
-    c:wait(function() return c:node("reader-1"):has(path) end, "30s", "another writer's file is not registered")
-    c:wait(function() return fresh:ready() end, "2m", "a new pod does not get in")
+    c:wait(function() return c:leader() and c:leader() ~= off end, "21s", "another node is the leader")
+    c:wait(function() return c:node("reader-1"):has(path) end, "30s", "the other writer's file is replicated")
+    c:wait(function() return fresh:ready() end, "2m", "the new pod is ready")
     local heir = c:leader()
     c:sleep("10m")
     c:check(c:leader() == heir, "leadership moved on without a reason")

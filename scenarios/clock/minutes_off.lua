@@ -3,7 +3,7 @@
 -- the clock is right it fetches what it missed, without a restart.
 return {
   name = "clock-minutes-off",
-  about = "A reader whose clock is six minutes off gets no file until the clock is set right.",
+  about = "A reader whose clock is six minutes off gets no files. It catches up once the clock is corrected.",
   params = { skew = "-6m", files = 3 },
   cluster = { writers = 1, readers = 2 },
   closing = "short",

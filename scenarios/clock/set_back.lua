@@ -4,8 +4,8 @@
 -- process has not accepted any timestamp yet.
 return {
   name = "clock-set-back",
-  about = "After its clock was set back, a node refuses time stamps whose nonces it may have forgotten, until "
-    .. "time has passed or it restarts.",
+  about = "All clocks are set back. Nodes refuse timestamps whose nonces they may have forgotten, until "
+    .. "the clocks catch up or the nodes restart.",
   phase = 3,
   params = { by = "30m", restart = true },
   cluster = { writers = 1, readers = 3 },
@@ -23,7 +23,7 @@ return {
     local path = c:flush{ files = 1 }[1]
     c:sleep("5m")
     for _, reader in ipairs(c:readers()) do
-      c:check(not reader:has(path), reader.id .. " was served under a stamp that may have been used before")
+      c:check(not reader:has(path), reader.id .. " was served with a timestamp that may have been used before")
     end
     if c.params.restart then
       for _, node in ipairs(c:nodes()) do node:restart{ down = "1s" } end

@@ -3,8 +3,8 @@
 -- must accept such requests too.
 return {
   name = "clock-slow-server",
-  about = "A server with a slow clock answers requests that seem to come from the future, up to the limit and "
-    .. "once each, also after a restart.",
+  about = "A server's clock is 299 s slow, so requests seem to come from the future. It serves each once "
+    .. "and refuses replays, also after a restart.",
   phase = 2,
   params = {},
   cluster = { writers = 1, readers = 1 },
@@ -21,15 +21,15 @@ return {
       local path = c:flush{ files = 1, bytes = "100KiB" }[1]
       c:settle("1m")
       c:check(reader:has(path), "the file did not come in round " .. round)
-      c:check(cap ~= nil, "no fetch passed")
+      c:check(cap ~= nil, "no fetch was captured")
       if not cap then return end
       -- Replay it until shortly before its timestamp expires, about 598 s after it was sent.
       for _, after in ipairs{ 1, 299, 290 } do
         local reply = a:replay(cap, { to = writer, after = after })
-        c:check(reply and reply.code == "auth" and reply.body_bytes == 0, "served again, in round " .. round)
+        c:check(reply and reply.code == "auth" and reply.body_bytes == 0, "a replay was served in round " .. round)
       end
       writer:restart{ down = "2s" }
-      c:wait(function() return writer:ready() end, "1m", "the writer did not come back")
+      c:wait(function() return writer:ready() end, "1m", "the writer is ready again")
     end
   end,
 }

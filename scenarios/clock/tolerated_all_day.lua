@@ -3,7 +3,7 @@
 -- timestamp must never lock out an honest peer.
 return {
   name = "clock-tolerated-all-day",
-  about = "Members whose clocks are 295 s off, ahead or behind, work normally for hours and over restarts.",
+  about = "Two members have clocks that are 295 s ahead and behind. They replicate normally for hours and across restarts.",
   phase = 3,
   params = { hours = 3 },
   cluster = { writers = 1, readers = 4 },
@@ -18,7 +18,7 @@ return {
       c:settle("1m")
       local restarted = c.rng:pick{ ahead, behind, c:node("reader-3"), c:node("writer-1") }
       restarted:restart{ down = "1s..20s" }
-      c:wait(function() return restarted:ready() end, "2m", restarted.id .. " is not ready after its restart")
+      c:wait(function() return restarted:ready() end, "2m", restarted.id .. " is ready after its restart")
       c:flush{ files = 2 }
       c:settle("2m")
       c:sleep("45m")

@@ -21,14 +21,14 @@ return {
       local ack
       c:go(function() ack = a:capture{ type = "FetchFileAck", from = writer, to = reader } end)
       local path = writer:flush{ files = 1 }[1]
-      c:wait(function() return ack ~= nil end, "10s", "no fetch was answered at " .. skew_s .. " s")
+      c:wait(function() return ack ~= nil end, "10s", "a fetch is answered at a skew of " .. skew_s .. " s")
       c:sleep("100ms")
       if math.abs(skew_s) <= 300 then
         c:check(ack.fields.status == "ok", skew_s .. " s: refused: " .. ack.fields.error)
         c:check(reader:has(path), skew_s .. " s: the file did not come")
       else
         c:check(ack.fields.code == "auth", skew_s .. " s: answered " .. ack.fields.status)
-        c:check(not reader:has(path), skew_s .. " s: the file came all the same")
+        c:check(not reader:has(path), skew_s .. " s: the file arrived anyway")
       end
       writer:clock{ skew = 0 }
       c:settle("5m")

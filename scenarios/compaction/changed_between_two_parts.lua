@@ -3,7 +3,7 @@
 -- file has outdated rows, yet it would hold the only copy of the deleted inputs.
 return {
   name = "compaction-changed-between-two-parts",
-  about = "A merge whose files are named in several commands takes effect as a whole, or not at all.",
+  about = "An input is rewritten during a merge that needs several commands. The merge takes effect completely or not at all.",
   params = { inputs = 600, after = "1s..4s" },
   cluster = { writers = 1, readers = 1, compactors = 1 },
   closing = "short",
@@ -21,7 +21,7 @@ return {
     end)
     c:sleep(c.params.after)
     if #c:manifest() > 1 then writer:rewrite(paths[#paths], { bytes = "2KiB" }) end
-    c:wait(function() return is_over end, "5m", "the merge is over")
+    c:wait(function() return is_over end, "5m", "the merge has ended")
     c:settle("5m")
     c:sometimes("taken-back", output == nil)
     local left = output == nil and c.params.inputs or 1

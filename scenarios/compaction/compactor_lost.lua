@@ -3,7 +3,7 @@
 -- the merged file, so another node must have it.
 return {
   name = "compaction-compactor-lost",
-  about = "The compactor is lost with its disk before or after its merge comes into force, and no row goes with it.",
+  about = "The compactor is lost with its disk, before or after its merge is committed. No row is lost.",
   params = { files = 4, bytes = "400KiB", lost = "before" }, -- or "after"
   cluster = { writers = 1, readers = 2, compactors = 1 },
   closing = "short",
@@ -18,7 +18,7 @@ return {
     if c.params.lost == "before" then
       c:sleep("6s")
     else
-      c:wait(function() return #c:manifest() == 1 end, "2m", "the merge is in force")
+      c:wait(function() return #c:manifest() == 1 end, "2m", "the merge is committed")
     end
     compactor:kill()
     compactor:replace{ identity = "new", volume = "lost" }

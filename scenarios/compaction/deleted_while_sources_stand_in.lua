@@ -3,7 +3,7 @@
 -- name: they must be removed together with the merged file.
 return {
   name = "compaction-deleted-while-sources-stand-in",
-  about = "Deleting a merged file also deletes its rows where only the files that it was made of have arrived.",
+  about = "A merged file is deleted while a reader still has only its sources. The reader removes the sources too.",
   params = { files = 3, bytes = "500KiB" },
   cluster = { writers = 1, readers = 2, compactors = 1 },
   closing = "short",

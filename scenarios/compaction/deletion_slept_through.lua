@@ -4,8 +4,8 @@
 -- manifest and in its snapshots.
 return {
   name = "compaction-deletion-slept-through",
-  about = "A reader that was down during deletions and restarts from a snapshot removes those files too; older "
-    .. "releases keep them and count their rows.",
+  about = "A reader that was down during deletions catches up from a snapshot and removes those files. "
+    .. "Arc's releases keep them, and queries read their rows.",
   params = { files = 12, deleted = 8 },
   cluster = { writers = 1, readers = 3 },
   closing = "short",

@@ -3,7 +3,7 @@
 -- third time, listing the disk fails for a while.
 return {
   name = "compaction-deletions-missed-again",
-  about = "After each snapshot a node removes the copies of deleted files, among many files and in spite of disk errors.",
+  about = "A reader installs three snapshots. After each it removes its copies of deleted files, even among many files and with disk errors.",
   cluster = { writers = 1, readers = 2, files = { count = 1100, bytes = 100 } },
   closing = "short",
 

@@ -3,7 +3,7 @@
 -- rows at the start, so no single loss may destroy any of them.
 return {
   name = "compaction-everybody-rotated-after-a-merge",
-  about = "Rows survive when all nodes lose their disks one after another, the one that merged them first.",
+  about = "Right after a merge, every node loses its disk in turn, starting with the compactor. No row is lost.",
   params = { files = 5, bytes = "500KiB", bandwidth = "8Mbit/s" },
   cluster = { writers = 1, readers = 1, compactors = 1 },
   network = { latency = "1ms..3ms" },

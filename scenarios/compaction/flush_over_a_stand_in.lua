@@ -3,7 +3,7 @@
 -- with each rescan. The new file is not registered yet and has no other copy, so the source must not replace it.
 return {
   name = "compaction-flush-over-a-stand-in",
-  about = "A source that is fetched for a lost merge does not overwrite an unregistered flush of the same name.",
+  about = "A merged file is lost, so nodes fetch its sources again. A fetched source does not overwrite an unregistered flush of the same path.",
   cluster = { writers = 1, compactors = 1, readers = 1 },
   closing = "short",
 

@@ -3,7 +3,7 @@
 -- it and completes the compaction.
 return {
   name = "compaction-full-of-beginnings",
-  about = "Partial downloads on a full disk do not keep a node from compacting.",
+  about = "A node's disk is full of partial downloads. The node removes them to make room for a compaction.",
   phase = 3,
   cluster = { writers = 2, readers = 1, consensus = { kind = "ideal", delay = "5ms..50ms" } },
   closing = "short",
@@ -20,10 +20,10 @@ return {
     c:sleep("4m")
     holder:kill()
     c:sleep("5m")
-    c:check(writer:stats().body_bytes > 7000000, "little came: nothing is shown")
+    c:check(writer:stats().body_bytes > 7000000, "too little was downloaded, so the run proves nothing")
     writer:disk{ free = "100B" }
     local output, why = c:compact{ inputs = 2 }
-    c:check(output ~= nil, "the beginning of another node's file kept a writer from compacting: " .. tostring(why))
+    c:check(output ~= nil, "a partial download kept a writer from compacting: " .. tostring(why))
     writer:disk{}
     holder:start()
     c:settle("20m")

@@ -4,8 +4,8 @@
 -- compaction uses the files as they are now.
 return {
   name = "compaction-input-changed",
-  about = "A compaction is given up when one of its inputs is rewritten or deleted: else new rows are lost and "
-    .. "deleted ones return.",
+  about = "An input is rewritten or deleted during a compaction. The compaction is abandoned, so no new "
+    .. "row is lost and no deleted row returns.",
   params = { inputs = 6, change = "delete" }, -- or "rewrite"
   cluster = { writers = 1, readers = 1, compactors = 1 },
   closing = "short",
@@ -22,13 +22,13 @@ return {
     end)
     c:sleep("10ms")
     if c.params.change == "rewrite" then writer:rewrite(paths[3], { bytes = "20KiB" }) else c:delete(paths[3]) end
-    c:wait(function() return is_over end, "1m", "the compaction is over")
+    c:wait(function() return is_over end, "1m", "the compaction has ended")
     c:settle("1m")
-    c:check(output == nil, "an output was registered that is made of what an input no longer is")
+    c:check(output == nil, "an output with outdated rows was registered")
     local left = c.params.change == "rewrite" and c.params.inputs or c.params.inputs - 1
     c:check(#c:manifest() == left, "the manifest has " .. #c:manifest() .. " files instead of the " .. left .. " left")
     if output == nil then
-      c:check(c:compact{ inputs = left } ~= nil, "what is left cannot be compacted")
+      c:check(c:compact{ inputs = left } ~= nil, "the remaining files cannot be compacted")
       c:settle("1m")
     end
   end,

@@ -4,8 +4,8 @@
 -- not conclude that the job is obsolete and remove the only copy of the output.
 return {
   name = "compaction-job-unreadable-at-start",
-  about = "A restarted compactor finishes its merge though its disk fails while it looks for completion files, "
-    .. "or its manifest is behind.",
+  about = "A compactor restarts during a merge, with disk errors or an outdated manifest. It still "
+    .. "finishes the merge.",
   cluster = { writers = 1, readers = 1, compactors = 1 },
   closing = "short",
 
@@ -20,7 +20,7 @@ return {
       c:sleep("1s")
       compactor:kill{ host = false }
       c.net:heal()
-      c:check(#c:manifest() == count, "the merge is in force already: nothing is shown")
+      c:check(#c:manifest() == count, "the merge is already committed, so the run proves nothing")
       if fault == "partition" then c.net:isolate(compactor) else compactor:disk{ [fault] = 1 } end
       compactor:start()
       c:sleep("10s")

@@ -4,8 +4,8 @@
 -- and sends the registration first.
 return {
   name = "compaction-large-batch",
-  about = "A compaction whose batch exceeds a frame is sent in several batches; in `arc` it always fails, and "
-    .. "its inputs are never deleted.",
+  about = "The commands of a compaction exceed one frame. `current` sends several batches; in `arc` the "
+    .. "compaction never completes.",
   params = { inputs = 800 },
   cluster = { writers = 1, readers = 1, compactors = 1 },
   closing = "short",
@@ -17,8 +17,8 @@ return {
     c:settle("10m")
     local output
     c:go(function() output = c:compact{ inputs = c.params.inputs } end)
-    c:wait(function() return output ~= nil end, "2m", "the compaction gets through")
+    c:wait(function() return output ~= nil end, "2m", "the compaction has succeeded")
     c:settle("10m")
-    c:check(#c:manifest() == 1, "all that is left is the output")
+    c:check(#c:manifest() == 1, "the manifest has files other than the output")
   end,
 }

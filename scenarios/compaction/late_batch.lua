@@ -4,8 +4,8 @@
 -- partition of seven seconds would destroy all their rows.
 return {
   name = "compaction-late-batch",
-  about = "A compaction that was given up keeps its output as long as its delayed batch may still be "
-    .. "committed: else all inputs are lost.",
+  about = "A compaction is abandoned while its batch is delayed in the network. The output is kept as long "
+    .. "as that batch can still commit, so no row is lost.",
   params = { inputs = 5, blip = "7s", change = "delete" }, -- or "rewrite"
   cluster = { writers = 1, readers = 1, compactors = 1 },
   closing = "short",
@@ -25,7 +25,7 @@ return {
     end)
     c:sleep("2s")
     if c.params.change == "rewrite" then writer:rewrite(paths[3], { bytes = "20KiB" }) else c:delete(paths[3]) end
-    c:wait(function() return is_over end, "2m", "the compaction is over")
+    c:wait(function() return is_over end, "2m", "the compaction has ended")
     c:sleep("30s") -- TCP retransmits with a growing backoff
     for _, file in ipairs(c:manifest()) do
       c:check(writer:has(file.path), "nobody has " .. file.path .. ", which the manifest names")

@@ -3,8 +3,8 @@
 -- that out when it reconnects, or when it restarts after a crash.
 return {
   name = "compaction-late-rewrite",
-  about = "A rewrite that is registered after its file was merged or deleted is refused, so no row is there twice and none "
-    .. "comes back.",
+  about = "An isolated writer rewrites files that others merge or delete. The late rewrites are refused, "
+    .. "so no row is duplicated or restored.",
   params = { dies = false },
   cluster = { writers = 2, readers = 1, compactors = 1 },
 
@@ -24,7 +24,7 @@ return {
     end
     c.net:heal()
     c:sleep("1m")
-    c:check(#c:manifest() == 1, "the manifest has " .. #c:manifest() .. " files beside the merged one")
+    c:check(#c:manifest() == 1, "the manifest has " .. #c:manifest() .. " files instead of only the merged one")
     c:check(not late:has(deleted) and not late:has(merged[2]), "a late version is still on the disk")
   end,
 }

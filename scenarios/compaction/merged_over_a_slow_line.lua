@@ -3,7 +3,7 @@
 -- sources or the merged file, no answer may lack rows or count them twice.
 return {
   name = "compaction-merged-over-a-slow-line",
-  about = "Readers answer completely, and count no row twice, while a merged file is on its way to them.",
+  about = "Readers fetch a merged file over a slow link. Meanwhile their queries neither miss rows nor count them twice.",
   params = { files = 10, bytes = "200KiB", bandwidth = "400kbit/s" },
   cluster = { writers = 1, readers = 3, compactors = 1 },
   closing = "short",

@@ -3,7 +3,7 @@
 -- the six files until the merged file arrives; then the six are removed.
 return {
   name = "compaction-merged-twice-meanwhile",
-  about = "A reader that missed two merges in a row reads its old files until the last merged one has arrived.",
+  about = "A reader misses two consecutive merges. Its queries read the old files until the final merged file arrives.",
   params = { files = 6, bytes = "300KiB", bandwidth = "500kbit/s" },
   cluster = { writers = 1, readers = 2, compactors = 1 },
   closing = "short",
@@ -30,6 +30,6 @@ return {
     c:check(wrong == 0, wrong .. " answers lacked rows, or had them twice")
     c:settle("5m")
     c:sleep("5s")
-    c:check(#reader:files() == 1, "old files are left beside the merged one")
+    c:check(#reader:files() == 1, "old files remain after the merge")
   end,
 }

@@ -3,7 +3,7 @@
 -- snapshot. Neither may read an old copy beside the merged file, or show the deleted rows again.
 return {
   name = "compaction-name-reused",
-  about = "The old copy of a merged or deleted file is not read again when its name is used for a new file.",
+  about = "The paths of a merged and a deleted file are reused for new files. Queries never read the old copies again.",
   cluster = { writers = 1, readers = 2 },
   closing = "short",
 

@@ -2,7 +2,7 @@
 -- sources on the reader are the last copy of their rows, so it must keep them, whatever the holders believe.
 return {
   name = "compaction-no-room-and-a-damaged-merge",
-  about = "A node keeps the sources of a merge unless it has verified a peer's copy of the merged file.",
+  about = "A reader has no room for both a merged file and its sources, and every copy of that file is damaged. The reader keeps the sources.",
   cluster = { writers = 1, compactors = 1, readers = 1, capacities = { ["reader-1"] = "1MiB" } },
 
   run = function(c)
@@ -17,6 +17,6 @@ return {
     end
     c.net:heal()
     c:sleep("2m")
-    c:check(reader:ready() and reader:query{}.missing == 0, "the reader has given up rows")
+    c:check(reader:ready() and reader:query{}.missing == 0, "the reader has lost rows")
   end,
 }

@@ -3,7 +3,7 @@
 -- writer must keep the sources.
 return {
   name = "compaction-no-room-and-a-stopping-holder",
-  about = "A node does not remove the sources of a merge while the holder of the merged file is stopping.",
+  about = "A node has no room for both a merged file and its sources, and the only holder of that file is stopping. The node keeps the sources.",
   cluster = { writers = 1, compactors = 1, readers = 0, voters = 1, capacities = { ["writer-1"] = "1MiB" } },
   network = { bandwidth = "110KiB/s" },
 

@@ -3,7 +3,7 @@
 -- meanwhile follow. A damaged copy makes room for its repair in the same way.
 return {
   name = "compaction-no-room-beside-the-sources",
-  about = "A merged file that does not fit beside its sources takes their place, and the node is unready meanwhile.",
+  about = "Readers have no room for both a merged file and its sources. Each removes the sources, fetches the file, and is unready meanwhile.",
   cluster = {
     writers = 1, compactors = 1, readers = 2,
     capacities = { ["reader-1"] = "1MiB", ["reader-2"] = "1MiB" },
@@ -18,11 +18,11 @@ return {
     c:settle("1m")
     local output = c:compact{ inputs = 7 }
     c:flush{ files = 2, bytes = "100KiB" }
-    c:wait(function() return is_done(output) end, "3m", "a reader lacks the merged file")
+    c:wait(function() return is_done(output) end, "3m", "both readers are ready with the merged file")
     c:settle("3m")
 
     readers[1]:corrupt(output)
     readers[1]:scrub()
-    c:wait(function() return is_done(output) end, "3m", "a damaged copy keeps the intact one out")
+    c:wait(function() return is_done(output) end, "3m", "the damaged copy is repaired")
   end,
 }

@@ -3,7 +3,7 @@
 -- With `peers = 1` there is no second copy to wait for, and with `down = true` it never appears.
 return {
   name = "compaction-no-room-on-any-node",
-  about = "Nodes that make room for a merged file leave its rows on two nodes at all times.",
+  about = "Several nodes must remove the sources of a merge to make room for its output. The rows stay on at least two nodes at all times.",
   params = { peers = 3, down = false },
   cluster = function(params)
     local capacities = { ["writer-1"] = "1MiB" }
@@ -26,6 +26,6 @@ return {
         if not (node:has(output) and node:ready()) then return false end
       end
       return true
-    end, "8m", "a node lacks the merged file")
+    end, "8m", "every node is ready with the merged file")
   end,
 }

@@ -2,7 +2,7 @@
 -- merged. The merged file takes seconds to arrive, and until then queries on the reader keep reading the old copy.
 return {
   name = "compaction-old-copy-stands-in",
-  about = "A reader that slept through a rewrite and a merge goes on reading its old copy until the merged file is there.",
+  about = "A reader misses a rewrite and a merge. Its queries read the old copy until the merged file arrives.",
   cluster = { writers = 1, readers = 2, compactors = 1 },
 
   run = function(c)

@@ -2,7 +2,7 @@
 -- is stored, loses an input, and cannot be removed for a while. Neither job leaves files behind; a third one succeeds.
 return {
   name = "compaction-output-not-stored",
-  about = "A compaction whose output cannot be stored, or later not be removed, leaves nothing behind.",
+  about = "A compactor first cannot store its output, and then cannot remove an abandoned one. Neither job leaves files behind.",
   cluster = { writers = 1, readers = 1, compactors = 1 },
   closing = "short",
 
@@ -25,6 +25,6 @@ return {
     c.net:heal()
     c:settle("1m")
     c:wait(function() return #compactor:files() == 3 end, "30s", "the compactor has removed the output")
-    c:check(c:compact{ inputs = 3 } ~= nil, "what is left cannot be compacted")
+    c:check(c:compact{ inputs = 3 } ~= nil, "the remaining files cannot be compacted")
   end,
 }

@@ -4,8 +4,8 @@
 -- which also removes all inputs.
 return {
   name = "compaction-output-rewritten",
-  about = "The output of a compaction shows when all of its inputs are gone, however many commands that takes, and may be "
-    .. "rewritten at once.",
+  about = "A compaction needs several commands, and its output is rewritten at once. The output appears in "
+    .. "the manifest only when all inputs are gone.",
   params = { inputs = 800 },
   cluster = { writers = 1, readers = 1, compactors = 1 },
   closing = "short",
@@ -23,9 +23,9 @@ return {
       end
       return output and writer:sha256(output) ~= nil
     end, "2m", "the output is registered")
-    c:check(#c:manifest() == 1, (#c:manifest() - 1) .. " inputs are left beside the output")
+    c:check(#c:manifest() == 1, (#c:manifest() - 1) .. " inputs remain after the merge")
     writer:rewrite(output, { bytes = "900KiB" })
     c:sleep("2m")
-    c:check(#c:manifest() == 1, (#c:manifest() - 1) .. " inputs are back beside the output")
+    c:check(#c:manifest() == 1, (#c:manifest() - 1) .. " inputs have reappeared after the merge")
   end,
 }

@@ -4,8 +4,8 @@
 -- manifest whether the job is done.
 return {
   name = "compaction-restart-registers-once",
-  about = "A restarted compactor does not register an output that was deleted meanwhile; `arc` registers it, "
-    .. "although no node has the file.",
+  about = "A compactor restarts after its output was registered and deleted. It does not register the output "
+    .. "again; `arc` does, although no node has the file.",
   params = { inputs = 4 },
   cluster = { writers = 1, readers = 1, compactors = 1 },
   network = { latency = "2ms..3ms" },

@@ -3,8 +3,8 @@
 -- longer has. `current` removes its copies only when the log deletes them.
 return {
   name = "compaction-sources-before-the-log",
-  about = "A compactor keeps its inputs until the manifest has dropped them; `arc` removes them first, and "
-    .. "queries miss rows.",
+  about = "A compactor is cut off before it registers its output. It keeps the inputs until the manifest "
+    .. "drops them; `arc` removes them first, and queries miss rows.",
   params = { inputs = 3 },
   cluster = { writers = 1, readers = 2, compactors = 1 },
   closing = "short",

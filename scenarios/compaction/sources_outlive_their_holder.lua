@@ -2,7 +2,7 @@
 -- are the last copies of the rows. Its pod is replaced with a new volume as soon as it is back, or later.
 return {
   name = "compaction-sources-outlive-their-holder",
-  about = "Sources that stand in for a lost merge are handed over like any last copy, and all nodes fetch them.",
+  about = "A merged file is lost, and the only node with its sources is replaced. It hands the sources over, and all nodes fetch them.",
   params = { delay = "0s..2s" },
   cluster = { writers = 1, compactors = 1, readers = 1, consensus = "ideal" },
   expect = { lost = 0 },

@@ -70,7 +70,7 @@ return function(way)
     c.net:partition(writer, leader, { oneway = true })
     local path, latest = ways[way](c, leader, writer)
     c:sleep("1m") -- longer than TCP's retransmission interval at this point
-    c:check(lsn(c, path) == latest, "an older registration came after all")
+    c:check(lsn(c, path) == latest, "a late registration replaced a newer one")
     c:settle("2m")
   end
 end

@@ -3,8 +3,8 @@
 -- twice, or spend all its time on elections.
 return {
   name = "consensus-a-fifth-lost",
-  about = "With 20 % of packets lost each file is still registered once, and the cluster has a leader most of "
-    .. "the time.",
+  about = "With 20% packet loss, each file is still registered exactly once, and the cluster has a leader "
+    .. "most of the time.",
   phase = 3,
   params = { loss = 0.2, files = 60 },
   cluster = { writers = 2, readers = 3 },
@@ -17,7 +17,7 @@ return {
     c:go(function() c:flush{ files = c.params.files, bytes = "10KiB", every = "1s" } end)
     c:sleep("90s")
     c:metric("led_of_the_time", with / (with + without))
-    c:check(with > 4 * without, ("led %d times of %d"):format(with, with + without))
+    c:check(with > 4 * without, ("there was a leader in %d of %d samples"):format(with, with + without))
     c:check(#c:manifest() >= c.params.files * 0.9, ("only %d files are registered"):format(#c:manifest()))
     c.net:heal()
     c:settle("2m")

@@ -2,7 +2,7 @@
 -- many at once again: at one per round trip, a high-latency link would need minutes for the backlog.
 return {
   name = "consensus-backlog-after-an-outage",
-  about = "Files that were flushed without a leader are registered many at a time once there is one.",
+  about = "A writer flushes 300 files while there is no leader. Once there is one, it registers the backlog within seconds.",
   params = { files = 300 },
   cluster = { writers = 1, readers = 2 },
   network = { latency = "50ms" },

@@ -2,8 +2,8 @@
 -- the same raft id, so peers would ignore the original as soon as the copy sent a message.
 return {
   name = "consensus-copy-of-a-volume",
-  about = "A copy of a running node's volume is refused. It is accepted once that node has ended, and the node is "
-    .. "refused when it returns.",
+  about = "A pod that starts on a copy of a running node's volume is refused. It is accepted once the "
+    .. "original is unresponsive, and the original exits when it returns.",
   phase = 3,
   params = { voters = 3 },
   cluster = function(params) return { writers = 2, readers = 2, voters = params.voters } end,
@@ -36,8 +36,8 @@ return {
     if c.params.voters == 1 then copy:restore_volume(original:snapshot_volume(), { from = original }) end
     c:sleep("5s")
     copy:start()
-    c:wait(function() return copy:ready() end, "100s", "the copy takes the place of the original")
-    c:wait(function() return not original:up() end, "3m", "the original ends")
+    c:wait(function() return copy:ready() end, "100s", "the copy has replaced the original")
+    c:wait(function() return not original:up() end, "3m", "the original has exited")
     c:flush{ files = 2, bytes = "1KiB" }
     c:settle("1m")
   end,

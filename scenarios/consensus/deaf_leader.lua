@@ -3,7 +3,7 @@
 -- step down, or ingest stops until an operator intervenes.
 return {
   name = "consensus-deaf-leader",
-  about = "A leader that can send but not receive is replaced within seconds, and registrations go on.",
+  about = "A leader that can send but not receive is replaced within seconds, and registrations continue.",
   phase = 3,
   params = { cut = "40s", within = 15, mute = false },
   cluster = { writers = 2, readers = 3 },
@@ -21,13 +21,13 @@ return {
       c.net:partition(others, leader, { oneway = true, for_ = c.params.cut })
     end
     local began = c:now()
-    c:wait(function() return c:leader() and c:leader() ~= leader end, "30s", "another one leads")
-    c:check(c:now() - began < c.params.within, ("nobody led for %.1f s"):format(c:now() - began))
+    c:wait(function() return c:leader() and c:leader() ~= leader end, "30s", "another node is the leader")
+    c:check(c:now() - began < c.params.within, ("there was no leader for %.1f s"):format(c:now() - began))
     c:metric("leaderless_s", c:now() - began)
     local paths = other:flush{ files = 5, bytes = "10KiB" }
-    c:wait(function() return #c:manifest() == 10 end, "15s", "files are registered while the old leader is deaf")
+    c:wait(function() return #c:manifest() == 10 end, "15s", "files are registered while the old leader is cut off")
     c:sleep(c.params.cut)
     c:settle("2m")
-    for _, path in ipairs(paths) do c:check(leader:has(path), "the old leader has not " .. path) end
+    for _, path in ipairs(paths) do c:check(leader:has(path), "the old leader lacks " .. path) end
   end,
 }

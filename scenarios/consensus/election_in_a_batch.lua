@@ -3,7 +3,7 @@
 -- part, or twice, a query would see the same rows twice or not at all.
 return {
   name = "consensus-election-in-a-batch",
-  about = "Elections during batched commands leave each batch whole: carried out once, or not at all.",
+  about = "The leader changes while compaction batches are in flight. Each batch is applied exactly once and completely, or not at all.",
   phase = 4,
   params = { rounds = 6, inputs = 6 },
   cluster = { writers = 2, readers = 3, compactors = 1 },
@@ -21,7 +21,7 @@ return {
       end)
       c:sleep("0ms..3ms")
       c:force_election()
-      c:wait(function() return is_over end, "1m", "the compaction ends")
+      c:wait(function() return is_over end, "1m", "the compaction has ended")
     end
     c:settle("2m")
     c:check(done > 0, "no compaction was done at all")

@@ -3,7 +3,7 @@
 -- reconnect. The election is late, and nothing else is affected.
 return {
   name = "consensus-firewall-forgets-followers",
-  about = "A firewall has forgotten the connections between followers: the next election is late, but succeeds.",
+  about = "A firewall drops the idle connections between followers, and the leader dies. The election is late, but succeeds.",
   params = { idle = "20s", action = "drop" },
   cluster = { writers = 3, readers = 0 },
   closing = "short",

@@ -2,8 +2,8 @@
 -- option is still set at the next rolling restart. The result must be one cluster, which never splits.
 return {
   name = "consensus-force-left-in-the-manifest",
-  about = "Survivors that are all forced at once end in one cluster, and an option that stays in the manifest forces "
-    .. "nothing again.",
+  about = "Two survivors start with --force-new-cluster at once and form one cluster. The option has no "
+    .. "effect on later restarts.",
   phase = 3,
   cluster = { writers = 2, readers = 3, release = "current" },
   expect = { lost = 0 },

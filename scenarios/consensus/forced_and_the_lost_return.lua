@@ -2,7 +2,7 @@
 -- cluster, with entries that the forced cluster never had. They must neither run as a second cluster nor overwrite it.
 return {
   name = "consensus-forced-and-the-lost-return",
-  about = "A lost majority that returns with its old disks joins the forced cluster, and brings its files along.",
+  about = "A lost majority returns with its old disks after a new cluster was forced. It joins that cluster, and its files are registered there.",
   phase = 3,
   cluster = { writers = 2, readers = 3, release = "current" },
   expect = { lost = 0 },

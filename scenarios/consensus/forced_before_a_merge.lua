@@ -3,7 +3,7 @@
 -- pending again or gone, and fetch the sources.
 return {
   name = "consensus-forced-before-a-merge",
-  about = "A survivor is notified when a forced cluster undoes a finished merge, and fetches the sources again.",
+  about = "Forcing a new cluster rolls back a merge that a survivor had applied. The survivor fetches the sources again.",
   params = { has_output = true },
   cluster = { writers = 1, compactors = 1, readers = 3 },
   closing = "short",
@@ -23,7 +23,7 @@ return {
     for _, id in ipairs{ "compactor-1", "reader-1", "reader-3" } do c:node(id):kill{} end
     writer:start{ force_new_cluster = true }
     c:sleep("30s")
-    c:check(#c:manifest() == 3, "the merge is still in force")
+    c:check(#c:manifest() == 3, "the merge was not rolled back")
     c:check(survivor:query{}.missing == 0, "the survivor lacks a source")
   end,
 }

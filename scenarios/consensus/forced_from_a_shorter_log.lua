@@ -3,8 +3,8 @@
 -- the files missing from it, and register them again. A deletion that the chosen log lacks is undone.
 return {
   name = "consensus-forced-from-a-shorter-log",
-  about = "A survivor that knew more than the forced node follows it, and registers again the files that the new "
-    .. "manifest lacks.",
+  about = "A new cluster is forced from a node with a short log. A survivor with a longer log follows it, "
+    .. "and registers the missing files again.",
   phase = 3,
   params = { restart = false },
   cluster = { writers = 3, readers = 2, release = "current" },
@@ -31,7 +31,7 @@ return {
     c.net:heal()
     ahead:start()
     c:settle("3m")
-    c:check(#c:manifest() == 10, "files that only writer-3 knew of are not registered again")
+    c:check(#c:manifest() == 10, "files that only writer-3 knew were not registered again")
     c:check(chosen:has(newer[1]) and ahead:has(old[1]), "the survivors have not exchanged their files")
   end,
 }

@@ -3,7 +3,7 @@
 -- time there are no later entries.
 return {
   name = "consensus-forced-from-a-snapshot",
-  about = "A cluster that is forced from a snapshot, with or without entries behind it, keeps its manifest and its members.",
+  about = "A new cluster is forced from a snapshot, with and without later log entries. It keeps its manifest and its members.",
   cluster = { writers = 1, readers = 2 },
   closing = "short",
   expect = { lost = 0 },
@@ -14,7 +14,7 @@ return {
       local before = c:manifest()
       for _, n in ipairs(c:nodes{}) do n:kill{ host = false } end
       survivor:start{ force_new_cluster = true }
-      c:wait(function() return survivor:ready() end, "30s", "the survivor goes on alone")
+      c:wait(function() return survivor:ready() end, "30s", "the survivor is ready on its own")
       c:check(#c:manifest() == #before, "the forced cluster has " .. #c:manifest() .. " files of " .. #before)
       for _, n in ipairs(c:nodes{ up = false }) do n:start() end
       c:wait(function() return #c:nodes{ votes = true } == 3 end, "1m", "the others vote again")

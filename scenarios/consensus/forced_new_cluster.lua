@@ -3,8 +3,8 @@
 -- must follow it automatically and become voters: in the end the cluster works without both survivors.
 return {
   name = "consensus-forced-new-cluster",
-  about = "After the majority is lost for good, a cluster that is forced from a survivor keeps all files, and the "
-    .. "others get their votes back.",
+  about = "The majority is lost permanently, and a new cluster is forced from a survivor. It keeps all "
+    .. "files, and the other nodes become voters again.",
   phase = 3,
   cluster = { writers = 2, readers = 3, release = "current" },
   expect = { lost = 0 },
@@ -18,7 +18,7 @@ return {
     local survivor = c:node("writer-2")
     survivor:flush{ files = 3, bytes = "10KiB" }
     c:sleep("20s")
-    c:check(c:leader() == nil, "somebody leads without a majority")
+    c:check(c:leader() == nil, "there is a leader without a majority")
 
     survivor:stop()
     survivor:start{ force_new_cluster = 2 }
@@ -27,7 +27,7 @@ return {
     survivor:start{ force_new_cluster = 2 }
     for _, n in ipairs(c:nodes()) do c:wait(function() return n:ready() end, "2m", n.id .. " is ready") end
     c:settle("2m")
-    c:check(#c:manifest() == 13, "files of before, or of the time without a leader, are not in the manifest")
+    c:check(#c:manifest() == 13, "files flushed before or during the outage are not in the manifest")
 
     survivor:kill()
     c:node("reader-3"):kill()

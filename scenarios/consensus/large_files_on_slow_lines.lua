@@ -3,7 +3,7 @@
 -- connections, do not wait behind files.
 return {
   name = "consensus-large-files-on-slow-lines",
-  about = "Large files that keep slow links busy for a quarter of the time do not cost the cluster its leader.",
+  about = "File transfers keep slow links busy for a quarter of the time. The leader does not change.",
   params = { files = 1, bytes = "200KiB", every = "20s", bandwidth = "1500kbit/s", rounds = 9 },
   cluster = { writers = 2, readers = 4 },
   network = function(p) return { bandwidth = p.bandwidth, latency = "5ms..20ms" } end,
@@ -25,7 +25,7 @@ return {
       c:check(c:leader() == leader, leader.id .. " has lost the leadership")
     end
     c:metric("leaderless_s", without)
-    c:check(without < 10, "nobody led for " .. without .. " s")
+    c:check(without < 10, "there was no leader for " .. without .. " s")
     c:settle("5m")
   end,
 }

@@ -4,7 +4,7 @@
 -- permanently differ from the manifest.
 return {
   name = "consensus-late-forward",
-  about = "A forwarded registration that its sender gave up long ago does not undo later registrations.",
+  about = "A forwarded registration arrives long after its sender timed out. It does not undo later registrations.",
   phase = 3,
   cluster = { writers = 2, readers = 2 },
   breaks = { arc = "intact-bytes" },

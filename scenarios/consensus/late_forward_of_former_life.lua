@@ -3,7 +3,7 @@
 -- the old registration arrives. If it were accepted, the manifest would list content that no disk holds.
 return {
   name = "consensus-late-forward-of-former-life",
-  about = "Commands that a node forwarded before it was killed are refused once the restarted node has joined.",
+  about = "A command that a node forwarded before it was killed arrives after its restart. The leader refuses it.",
   phase = 3,
   cluster = { writers = 2, readers = 2 },
   run = require("_late_forward")("life"),

@@ -3,8 +3,8 @@
 -- is its sender's latest message, but accepting it would register content that no node has any more.
 return {
   name = "consensus-late-twin",
-  about = "A forwarded registration that arrives twice is carried out once: the second one does not undo "
-    .. "changes made between them.",
+  about = "A forwarded registration arrives twice, and the file is rewritten or deleted in between. The "
+    .. "duplicate does not undo that change.",
   cluster = { writers = 2, readers = 3, voters = 5 },
   closing = "short",
 
@@ -14,7 +14,7 @@ return {
     local function twice(change)
       c.net:late(leader, writer, "7s")
       local path = writer:flush{ bytes = "10KiB" }[1]
-      c:wait(function() return other:sha256(path) ~= nil end, "1m", "the registration is heard of")
+      c:wait(function() return other:sha256(path) ~= nil end, "1m", "the other writer has the file")
       c:sleep("2s")
       change(path)
       c:sleep("30s")

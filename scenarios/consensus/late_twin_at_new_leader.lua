@@ -4,8 +4,8 @@
 -- manifest would accept it, and the deleted file would be back.
 return {
   name = "consensus-late-twin-at-new-leader",
-  about = "A new leader applies its whole log before it decides whether a registration was carried out "
-    .. "already.",
+  about = "A repeated registration of a deleted file reaches a new leader that has not applied its whole "
+    .. "log yet. The file stays deleted.",
   params = { distance = "260ms" },
   cluster = { writers = 4, readers = 0, voters = 3 },
   closing = "short",

@@ -3,8 +3,8 @@
 -- When the link is back, all three are committed together, and the last one would win.
 return {
   name = "consensus-late-twin-uncommitted",
-  about = "A registration that is repeated while the first one waits for a majority does not undo changes made "
-    .. "between them.",
+  about = "A registration is retried while the first attempt is uncommitted, and another writer replaces "
+    .. "the file in between. The newest version wins.",
   params = { deaf = "5500ms" },
   cluster = { writers = 5, readers = 1, voters = 3, config = { raft_election_timeout = 8000 } },
   closing = "short",

@@ -4,7 +4,7 @@
 -- query, and its loss would go unnoticed.
 return {
   name = "consensus-leader-isolated",
-  about = "A leader that is cut off while it flushes loses its office, but none of its files.",
+  about = "The leader is cut off while it flushes files. It loses leadership, and all its files are registered after the partition heals.",
   phase = 3,
   params = { files = 40, bytes = "64KiB", cut = "15s" },
   cluster = { writers = 2, readers = 3 },
@@ -23,6 +23,6 @@ return {
     c:settle("2m")
     local is_registered = {}
     for _, row in ipairs(c:manifest()) do is_registered[row.path] = true end
-    for _, path in ipairs(paths) do c:check(is_registered[path], path .. " was flushed and is in no manifest") end
+    for _, path in ipairs(paths) do c:check(is_registered[path], path .. " was flushed but is not in the manifest") end
   end,
 }

@@ -2,7 +2,7 @@
 -- voters changes while the leader's disk is behind, so that change is not on its disk either.
 return {
   name = "consensus-leader-with-slow-disk",
-  about = "Files are registered and voters change while the leader's disk is seconds behind.",
+  about = "The leader's disk is seconds behind while the set of voters changes. Every file is still registered.",
   cluster = { writers = 3, readers = 3 },
   closing = "short",
   run = function(c)

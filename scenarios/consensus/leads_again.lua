@@ -2,7 +2,7 @@
 -- members since its first term. That must not count against them: a voter whose first answer is late keeps its vote.
 return {
   name = "consensus-leads-again",
-  about = "A node that leads for a second time counts the silence of members from then on, and moves no vote.",
+  about = "A node becomes the leader for a second time. It does not count earlier silence against the voters, so all keep their votes.",
   cluster = { writers = 3, readers = 1, voters = 3 },
   closing = "short",
 

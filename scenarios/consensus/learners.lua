@@ -3,7 +3,7 @@
 -- becomes ready like any other node.
 return {
   name = "consensus-learners",
-  about = "Nodes without a vote catch up from a snapshot, and never decide who leads.",
+  about = "Nodes without a vote catch up from a snapshot and become ready. None of them ever becomes the leader.",
   phase = 3,
   params = { readers = 8, files = 40 },
   cluster = function(params) return { writers = 1, readers = params.readers, voters = 3 } end,
@@ -28,7 +28,7 @@ return {
     for _ = 1, elections do
       c:force_election()
       local id = c:leader().id
-      c:check(id == "writer-1" or id == "reader-1" or id == "reader-2", id .. " leads, and has no vote")
+      c:check(id == "writer-1" or id == "reader-1" or id == "reader-2", id .. " is the leader but has no vote")
     end
     c:flush{ files = 5, bytes = "10KiB" }
     c:settle("1m")

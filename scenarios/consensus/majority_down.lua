@@ -4,8 +4,8 @@
 -- everything that was stored meanwhile.
 return {
   name = "consensus-majority-down",
-  about = "Without a majority of voters nothing is registered and nothing is lost; with a majority again the "
-    .. "cluster goes on by itself.",
+  about = "A majority of the voters loses power. Nothing is registered or lost meanwhile, and the cluster "
+    .. "recovers by itself when they return.",
   phase = 3,
   params = { down = "30s" },
   cluster = { writers = 2, readers = 3 },
@@ -21,11 +21,11 @@ return {
     local paths = left:flush{ files = 10, bytes = "10KiB" }
     c:sleep(c.params.down)
     c:check(#c:manifest() == before, "something was registered without a majority")
-    c:check(c:leader() == nil, "somebody leads without a majority")
-    c:check(c:node("reader-3"):holds_all(), "a reader has lost what it had")
+    c:check(c:leader() == nil, "there is a leader without a majority")
+    c:check(c:node("reader-3"):holds_all(), "a reader has lost files")
     for _, n in ipairs(rooms) do n:start() c:sleep("0s..5s") end
     c:settle("3m")
-    c:check(#c:manifest() == before + 10, "files of the dark are not in the manifest")
+    c:check(#c:manifest() == before + 10, "files flushed during the outage are not in the manifest")
     for _, path in ipairs(paths) do c:check(rooms[2]:has(path), path .. " did not arrive") end
   end,
 }

@@ -21,7 +21,7 @@ return {
     c:wait(function() return c:leader() and c:leader() ~= small[1] end, "10s", "the majority elects a leader")
     large[1]:flush{ files = 10, bytes = "10KiB" }
     c:wait(function() return #c:manifest() == before + 10 end, "15s", "the majority registers what it flushed")
-    c:check(large[2]:query{}.missing == 0 or not large[2]:holds_all(), "the majority stands still")
+    c:check(large[2]:query{}.missing == 0 or not large[2]:holds_all(), "a query on the majority side misses files")
     c:sleep(c.params.cut)
     c:settle("2m")
     c:check(#c:manifest() == before + 20, "files of one side are not in the manifest")

@@ -87,7 +87,7 @@ end
 
 return {
   name = "consensus-random-commands",
-  about = "Random commands change the manifest of each node as its model says, also across snapshots.",
+  about = "The leader receives hundreds of random, conflicting commands. Every node's manifest matches the model, also across snapshots.",
   params = { commands = 600 },
   cluster = { writers = 1, readers = 2 },
 

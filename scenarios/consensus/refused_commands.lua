@@ -45,8 +45,8 @@ end
 
 return {
   name = "consensus-refused-commands",
-  about = "A command with an invalid path, hash, size or time is refused by all nodes, and so is the whole batch "
-    .. "around it.",
+  about = "Commands with an invalid path, hash, size or time are refused, and so is any batch that "
+    .. "contains one.",
   cluster = { writers = 1, readers = 2 },
 
   run = function(c)
@@ -57,8 +57,8 @@ return {
     for row, command in ipairs(bad_commands()) do
       local ops = { file_command("RegisterFile", {}), { type = "DeleteFile", path = kept[1] } }
       table.insert(ops, c.rng:int(1, 3), command)
-      c:check(leader:propose(command).status ~= "ok", "bad command " .. row .. " was taken")
-      c:check(leader:propose{ type = "BatchFileOps", ops = ops }.status ~= "ok", "batch " .. row .. " was taken")
+      c:check(leader:propose(command).status ~= "ok", "bad command " .. row .. " was accepted")
+      c:check(leader:propose{ type = "BatchFileOps", ops = ops }.status ~= "ok", "batch " .. row .. " was accepted")
     end
     c:check(#c:manifest() == #kept, "the manifest has changed")
 

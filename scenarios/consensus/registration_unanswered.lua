@@ -5,7 +5,7 @@ local ANSWER_S, FIRST_S, LONGEST_S = 5, 0.5, 10
 
 return {
   name = "consensus-registration-unanswered",
-  about = "A registration that gets no answer is repeated after pauses that double from 500 ms to 10 s.",
+  about = "A registration gets no answer for minutes. The writer retries with a backoff that doubles from 500 ms to 10 s.",
   cluster = { writers = 2, readers = 1 },
   network = { latency = "20ms" },
   closing = "short",

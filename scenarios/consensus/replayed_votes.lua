@@ -3,7 +3,7 @@
 -- another term, two nodes would lead at once.
 return {
   name = "consensus-replayed-votes",
-  about = "Recorded and forged votes, log entries and hand-overs decide no election.",
+  about = "An attacker replays and forges votes, log entries and leadership transfers. None of them changes the leader.",
   phase = 3,
   params = { rounds = 5 },
   cluster = { writers = 2, readers = 3 },
@@ -30,7 +30,7 @@ return {
       a:send(y, { type = "RequestVoteResult", term = term + 1, as = x })
       a:send(x, { type = "TimeoutNow", term = term, as = y })
       c:sleep("1s")
-      c:check(c:leader() == leader, "a recording moved the leader")
+      c:check(c:leader() == leader, "a replayed message changed the leader")
     end
     is_over = true
     c:check(#caps > 10, "nothing was recorded")

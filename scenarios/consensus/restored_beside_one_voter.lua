@@ -2,7 +2,7 @@
 -- to, so it has to step down and be elected again, and must do so again after a second restore.
 return {
   name = "consensus-restored-beside-one-voter",
-  about = "A reader whose volume is restored twice catches up each time, although nobody can take over from the leader.",
+  about = "A reader's volume is restored twice in a cluster with a single voter. The reader catches up each time.",
   cluster = { writers = 1, readers = 1, voters = 1 },
   closing = "short",
 

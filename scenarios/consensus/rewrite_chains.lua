@@ -53,12 +53,12 @@ local function play(c, case, label, restarts)
   c.net:heal()
   c:sleep("20s")
   c:check(committed(c, path) == expected, label .. ": the manifest has the wrong version")
-  c:check(maker:sha256(path) == expected, label .. ": the maker has the wrong version")
+  c:check(maker:sha256(path) == expected, label .. ": the writer has the wrong version")
 end
 
 return {
   name = "consensus-rewrite-chains",
-  about = "A chain of unregistered rewrites replaces only a version that it was made of, also across crashes.",
+  about = "An isolated writer rewrites a file repeatedly, with and without crashes. Its last version replaces only a version that it was derived from.",
   cluster = { writers = 3, readers = 0 },
   closing = "short",
 

@@ -3,8 +3,8 @@
 -- above all after the last one, the manifest would list content that no node has.
 return {
   name = "consensus-rewritten-while-cut-off",
-  about = "Of the versions that a writer stores while it is cut off only the last is registered, and all nodes "
-    .. "get it.",
+  about = "An isolated writer rewrites its files several times. After it reconnects, the manifest and all "
+    .. "nodes have the last versions.",
   phase = 3,
   params = { files = 3 },
   cluster = { writers = 2, readers = 1 },
@@ -22,11 +22,11 @@ return {
       c:sleep("2s")
     end
     for _, path in ipairs(paths) do
-      c:check(reader:sha256(path) ~= writer:sha256(path), "a rewrite got out of the isolation")
+      c:check(reader:sha256(path) ~= writer:sha256(path), "a rewrite left the isolated writer")
     end
     c.net:heal()
     c:settle("3m")
-    c:check(#c:manifest() == before, "the manifest has other files than before")
+    c:check(#c:manifest() == before, "the number of files in the manifest has changed")
     for _, entry in ipairs(c:manifest()) do
       c:check(entry.sha256 == writer:sha256(entry.path), "the manifest names a version that is gone")
     end

@@ -5,7 +5,7 @@ local AGAIN_AFTER = { "1s", "5.2s" } -- a try takes 5 s, and the pause after it 
 
 return {
   name = "consensus-rewritten-while-proposed",
-  about = "A registration that has failed is not repeated once its file has been written anew.",
+  about = "A registration is lost, and the writer flushes the same path again. The outdated registration is not retried.",
   cluster = { writers = 2, readers = 1 },
   closing = "short",
 

@@ -5,7 +5,7 @@ local snapshot = require "_snapshot"
 
 return {
   name = "consensus-snapshot-damaged-on-arrival",
-  about = "A running node that cannot restore its leader's snapshot changes nothing, and ends.",
+  about = "A running node receives a damaged snapshot from its leader. It exits without changing its manifest, and recovers at its next start.",
   phase = 3,
   cluster = { writers = 2, readers = 1 },
 
@@ -19,7 +19,7 @@ return {
       late:corrupt_snapshot{ kind = kind, incoming = true }
       late:start()
       c:sleep("1s")
-      c:wait(function() return not late:up() end, "30s", "the node ends after the damage " .. kind)
+      c:wait(function() return not late:up() end, "30s", "the node exits on a snapshot with damage of kind " .. kind)
       late:start()
       c:wait(function() return late:ready() end, "1m", "the node is ready")
     end

@@ -3,8 +3,8 @@
 -- which files to pull, which to pull again, and which to delete.
 return {
   name = "consensus-snapshot-for-the-late",
-  about = "A reader that missed the log installs a snapshot, and its disk follows: new, changed and deleted "
-    .. "files.",
+  about = "A reader that missed the log installs a snapshot. It fetches the new and changed files and "
+    .. "removes the deleted ones.",
   phase = 3,
   params = { files = 30 },
   cluster = { writers = 1, readers = 3 },
@@ -31,6 +31,6 @@ return {
     c:settle("2m")
     c:sleep("30s") -- the grace period before deleted files are removed
     for at = 1, n // 3 do c:check(not late:has(paths[at]), "its copy of a deleted file stays: " .. paths[at]) end
-    c:check(late:holds_all() and late:query{}.complete, "it has not what it should have")
+    c:check(late:holds_all() and late:query{}.complete, "the reader lacks files")
   end,
 }

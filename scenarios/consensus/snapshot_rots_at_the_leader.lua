@@ -5,7 +5,7 @@ local snapshot = require "_snapshot"
 
 return {
   name = "consensus-snapshot-rots-at-the-leader",
-  about = "A leader whose stored snapshot is damaged sends a new one instead.",
+  about = "The leader's stored snapshot is damaged when a lagging node needs it. The leader takes a new one and sends that.",
   phase = 3,
   cluster = { writers = 2, readers = 1 },
 

@@ -5,7 +5,7 @@ local snapshot = require "_snapshot"
 
 return {
   name = "consensus-snapshot-unreadable",
-  about = "A node whose stored snapshot cannot be read ends at its start, and changes nothing.",
+  about = "A node's stored snapshot is damaged. The node exits at startup without changing its files.",
   phase = 3,
   params = { rounds = 4 },
   cluster = { writers = 2, readers = 1 },
@@ -20,7 +20,7 @@ return {
         c:check(node:corrupt_snapshot{ kind = kind }, "the node has no snapshot")
         node:start()
         c:sleep("1s")
-        c:check(not node:up(), "the node runs on after a snapshot with the damage " .. kind)
+        c:check(not node:up(), "the node keeps running on a snapshot with damage of kind " .. kind)
         c:check(#node:files() == files, "its files have changed")
       end
     end

@@ -5,7 +5,7 @@ local snapshot = require "_snapshot"
 
 return {
   name = "consensus-snapshot-with-bad-entries",
-  about = "A node that starts from a snapshot with bad entries leaves them out, and keeps the good ones.",
+  about = "A node starts from a snapshot with invalid entries. It skips them, keeps the valid ones, and becomes ready.",
   phase = 3,
   cluster = { writers = 2, readers = 1 },
 
@@ -18,7 +18,7 @@ return {
       c:wait(function() return node:ready() end, "1m", "the node is ready after " .. kind)
       c:flush{ bytes = "2KiB" }
       c:settle("1m")
-      c:check(node:holds_all(), "a good entry went with the bad ones")
+      c:check(node:holds_all(), "a valid entry was dropped with the invalid ones")
     end
   end,
 }

@@ -33,7 +33,7 @@ end
 
 return {
   name = "consensus-spelled-commands",
-  about = "Times in any zone, escaped letters and large numbers in a command mean what JSON and RFC 3339 say.",
+  about = "Commands contain times in any zone, escaped characters and large numbers. Nodes decode them as JSON and RFC 3339 specify.",
   cluster = { writers = 1, readers = 1 },
   closing = "short",
 
@@ -50,13 +50,13 @@ return {
         take(path, path, SIZES[column % #SIZES + 1], any_time(c.rng, date, zone))
       end
     end
-    for _, time in ipairs(NO_TIMES) do c:check(not register(c, "db/undated", 1, time), time .. " was taken") end
+    for _, time in ipairs(NO_TIMES) do c:check(not register(c, "db/undated", 1, time), time .. " was accepted") end
 
     c:truncate_log()
     c:node("reader-1"):restart{ down = "1s" }
     c:sleep("1s")
     for _, file in ipairs(c:manifest()) do
-      c:check(file.size_bytes == sizes[file.path], ("%q has not been registered so"):format(file.path))
+      c:check(file.size_bytes == sizes[file.path], ("%q is registered with the wrong path or size"):format(file.path))
       c:delete(file.path)
     end
   end,

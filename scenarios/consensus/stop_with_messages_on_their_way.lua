@@ -3,7 +3,7 @@
 -- it has begun to free its memory.
 return {
   name = "consensus-stop-with-messages-on-their-way",
-  about = "Consensus messages that arrive while a node closes its log are dropped.",
+  about = "Consensus messages keep arriving while a stopping node closes its log. The node drops them and stops cleanly.",
   phase = 3,
   params = { rounds = 4 },
   cluster = { writers = 2, readers = 2 },

@@ -23,11 +23,11 @@ return {
     c:check(c:now() - began < 30, ("the stop took %.1f s"):format(c:now() - began))
     c.net:heal()
     c:sleep("10s")
-    c:check(#c:manifest() == before, "what was given up is in the manifest")
+    c:check(#c:manifest() == before, "files were registered without a majority")
     writer:start()
     c:settle("3m")
-    c:check(#writer:files() == before + #paths, "the bytes of what was given up are gone")
-    c:check(#c:manifest() == before + #paths, "what was left by the stop is not in the manifest")
+    c:check(#writer:files() == before + #paths, "the unregistered files are gone from the disk")
+    c:check(#c:manifest() == before + #paths, "files left unregistered by the shutdown are not in the manifest")
     for _, path in ipairs(paths) do c:check(c:node("reader-1"):has(path), path .. " did not arrive") end
   end,
 }

@@ -3,8 +3,8 @@
 -- gap must be proposed again, and be registered exactly once.
 return {
   name = "consensus-transfer-under-load",
-  about = "Leadership passes through all voters under load: each file is registered once, and without long "
-    .. "delays.",
+  about = "Leadership is transferred through all voters under load. Each transfer is quick, and each file "
+    .. "is registered exactly once.",
   phase = 3,
   params = { rounds = 10, lag = 2 },
   cluster = { writers = 2, readers = 3 },
@@ -22,7 +22,7 @@ return {
       local began = c:now()
       c:transfer_leader(heir)
       worst = math.max(worst, c:now() - began)
-      c:check(c:leader() == heir, "another leads than was asked for")
+      c:check(c:leader() == heir, "leadership moved to the wrong node")
       c:sleep("1s")
     end
     is_over = true

@@ -4,7 +4,7 @@
 -- a voter that can be dialled, not to the other blocked writer.
 return {
   name = "consensus-undialled-leader",
-  about = "A leader to which its peers can no longer connect hands over, and pods with empty disks join again.",
+  about = "Peers can no longer connect to the leader. It hands over leadership, so that new pods can join and other writers can register files.",
   phase = 3,
   params = { how = "refuse", files = 10 },
   cluster = { writers = 3, readers = 3 },
@@ -19,12 +19,12 @@ return {
     c:go(function() writer:flush{ files = c.params.files, bytes = "50KiB" } end)
     local emptied = c:node("reader-1"):replace{ identity = "stable", volume = "lost" }
     local fresh = c:add{ role = "reader" }
-    c:wait(function() return c:leader() and c:leader() ~= old end, "25s", "nobody reaches the leader, and it leads on")
+    c:wait(function() return c:leader() and c:leader() ~= old end, "25s", "another node is the leader")
     c:metric("undialled_s", c:now() - began)
     local heir = c:leader()
-    c:check(heir ~= fellow, "the next leader cannot be dialled either")
-    c:wait(function() return emptied:ready() and fresh:ready() end, "3m", "peers have every file, and nobody joins")
-    c:wait(function() return #c:manifest() == 2 * c.params.files end, "1m", "another writer's files are not registered")
+    c:check(heir ~= fellow, "the new leader is unreachable too")
+    c:wait(function() return emptied:ready() and fresh:ready() end, "3m", "the new and the emptied pod are ready")
+    c:wait(function() return #c:manifest() == 2 * c.params.files end, "1m", "the other writer's files are registered")
     c:sleep("2m")
     c:check(c:leader() == heir, "leadership moved on without a reason")
     c.net:heal()

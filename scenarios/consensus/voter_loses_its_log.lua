@@ -4,8 +4,8 @@
 -- vote back when it has caught up.
 return {
   name = "consensus-voter-loses-its-log",
-  about = "Voters that lose their volumes one after the other return as new members, and no committed entry is "
-    .. "lost.",
+  about = "Voters lose their volumes one after another and return as new members. No committed "
+    .. "entry is lost.",
   phase = 3,
   params = { files = 20 },
   cluster = { writers = 2, readers = 3, voters = 5 },

@@ -2,7 +2,7 @@
 -- file or connection must not occupy a slot, and every slot must be free again afterwards.
 return {
   name = "fetch-all-places-taken",
-  about = "More partial files and more inbound connections than a node has places for leave none of them taken.",
+  about = "A node runs out of slots for partial files and for inbound connections. It rejects the excess and leaks no slot.",
   cluster = { writers = 1, readers = 1 },
   closing = "short",
 
@@ -18,9 +18,9 @@ return {
     local a = c:attacker{}
     a:flood(reader, { connections = 4200, rate = 4200 })
     c:sleep("7s")
-    c:check(a:send(reader, { type = "FetchFile", path = "db/any" }) == nil, "a place was free: nothing is shown")
+    c:check(a:send(reader, { type = "FetchFile", path = "db/any" }) == nil, "a connection slot was free, so the run proves nothing")
     a:stop()
     c:sleep("15s")
-    c:check(a:send(reader, { type = "FetchFile", path = "db/any" }) ~= nil, "no place is free after the flood")
+    c:check(a:send(reader, { type = "FetchFile", path = "db/any" }) ~= nil, "no connection slot is free after the flood")
   end,
 }

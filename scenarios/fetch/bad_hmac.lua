@@ -2,7 +2,7 @@
 -- not reveal whether the requested path exists.
 return {
   name = "fetch-bad-hmac",
-  about = "A fetch with a wrong MAC gets no byte, and the refusal does not tell whether the path exists.",
+  about = "A fetch with a wrong MAC gets no data, and the refusal does not reveal whether the path exists.",
   phase = 2,
   params = {},
   cluster = { writers = 1, readers = 2 },
@@ -14,7 +14,7 @@ return {
     c:go(function() cap = a:capture{ type = "FetchFile", from = reader, to = writer } end)
     local paths = c:flush{ files = 3 }
     c:settle("2m")
-    c:check(cap ~= nil, "no fetch passed between reader and writer")
+    c:check(cap ~= nil, "no fetch was captured between reader and writer")
     if not cap then return end
 
     local forged = string.rep("0", 64)
@@ -26,11 +26,11 @@ return {
     local unknown = try{ nonce = string.rep("b", 64), path = "db/cpu/no-such-file.parquet" }
     for name, reply in pairs{ known = known, unknown = unknown } do
       c:check(reply.status == "error", "a forged MAC was accepted for a path that is " .. name)
-      c:check(reply.body_bytes == 0, "body bytes for a forged MAC")
+      c:check(reply.body_bytes == 0, "a request with a forged MAC received file data")
     end
     c:check(known and unknown, "there was no answer")
-    c:check((known and known.code) == (unknown and unknown.code), "the code tells if a path exists")
-    c:check((known and known.error) == (unknown and unknown.error), "the text tells if a path exists")
+    c:check((known and known.code) == (unknown and unknown.code), "the error code reveals whether a path exists")
+    c:check((known and known.error) == (unknown and unknown.error), "the error text reveals whether a path exists")
 
     -- Honest nodes keep working.
     c:flush{ files = 1 }

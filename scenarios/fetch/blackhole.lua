@@ -4,8 +4,8 @@
 -- automatically once the firewall is fixed.
 return {
   name = "fetch-blackhole",
-  about = "While connections to the origin are never answered, files come from peers after one time-out; files "
-    .. "that only the origin has come later.",
+  about = "Connections to the origin hang. Files arrive from other peers after a timeout, and those that "
+    .. "only the origin has arrive when it is reachable again.",
   phase = 3,
   params = { files = 4 },
   cluster = { writers = 2, readers = 1 },
@@ -20,14 +20,14 @@ return {
     c.net:blackhole(writer)
     local began = c:now()
     local fresh = c:add{ role = "reader" }
-    c:wait(function() return fresh:holds_all() end, "2m", "peers have every file, and the fresh reader has not")
+    c:wait(function() return fresh:holds_all() end, "2m", "the new reader has all files")
     c:metric("behind_blackhole_s", c:now() - began)
     local only = writer:flush{ files = 1, bytes = "50KiB" }[1]
     c:sleep("1m")
     c:check(not fresh:has(only), "the file came through a blackhole")
-    c:check(writer:up() and writer:holds_all(), "the origin suffered from what others could not dial")
+    c:check(writer:up() and writer:holds_all(), "the unreachable origin is down or lacks files")
     c.net:heal()
-    c:wait(function() return fresh:has(only) end, "12m", "with an origin that answers, the file is still missing")
+    c:wait(function() return fresh:has(only) end, "12m", "the file arrives once the origin is reachable")
     c:settle("5m")
   end,
 }

@@ -3,7 +3,7 @@
 -- when complete, and lose no byte between header and body.
 return {
   name = "fetch-byte-by-byte",
-  about = "Files arrive intact however the byte stream is cut into pieces.",
+  about = "Every stream is split into single bytes, split at odd places, or coalesced. The files arrive intact each time.",
   phase = 2,
   params = {},
   cluster = { writers = 1, readers = 2 },
@@ -23,7 +23,7 @@ return {
       c:check(c:events("reader-1") - before > pieces_min[row], "the stream came in larger pieces")
       for _, reader in ipairs(c:readers()) do
         for _, path in ipairs(paths) do c:check(reader:has(path), reader.id .. " lacks " .. path) end
-        c:check(reader:stats().failed == 0, reader.id .. " failed because of how bytes arrive")
+        c:check(reader:stats().failed == 0, reader.id .. " failed a pull because the stream was split")
       end
       c.net:heal()
     end

@@ -3,7 +3,7 @@
 -- does not answer. Each of the two may cost the reader a second of silence, not a full timeout.
 return {
   name = "fetch-bytes-after-a-goodbye",
-  about = "A try at a peer that has said goodbye ends soon, also if bytes follow the goodbye or the try begins after it.",
+  about = "A reader fetches from peers that have sent a leave notice and gone silent. It abandons each within seconds instead of waiting for a timeout.",
   cluster = {
     writers = 1,
     readers = 4,
@@ -26,8 +26,8 @@ return {
     reader:disk{ stuck = "800ms" }
     c:sleep("300ms")
     writer:replace{ identity = "new", volume = "keep", start_delay = "20s" }
-    c:wait(function() return reader:members()[writer.id] == "leaving" end, "1s", "the goodbye was lost")
-    c:wait(function() return reader:has(path) end, "10s", "the reader waits for peers that have said goodbye")
+    c:wait(function() return reader:members()[writer.id] == "leaving" end, "1s", "the reader has received the leave notice")
+    c:wait(function() return reader:has(path) end, "10s", "the reader gets the file without waiting for departed peers")
     c.net:heal()
     neighbour:start()
   end,

@@ -3,7 +3,7 @@
 -- of the ack stages wrong bytes.
 return {
   name = "fetch-coalesced",
-  about = "Bytes of a body that arrive in one piece with the ack are neither lost nor doubled.",
+  about = "The first bytes of a file arrive in the same segment as the ack. They are neither lost nor duplicated.",
   phase = 2,
   params = { files = 30 },
   cluster = { writers = 1, readers = 2 },
@@ -19,7 +19,7 @@ return {
     local bytes = 0
     for _, entry in ipairs(c:manifest()) do bytes = bytes + entry.size_bytes end
     for _, reader in ipairs(c:readers()) do
-      c:check(reader:stats().body_bytes == bytes, reader.id .. " took other than the bodies' bytes")
+      c:check(reader:stats().body_bytes == bytes, reader.id .. " received a wrong number of file bytes")
       c:check(reader:stats().checksum_mismatch == 0, reader.id .. " found a wrong hash")
     end
   end,

@@ -3,7 +3,7 @@
 -- until after the rename: none may be published after its deletion, and none may remain.
 return {
   name = "fetch-deleted-behind-the-last-byte",
-  about = "A file that is deleted after its last byte was sent is not published, or is removed again.",
+  about = "Files are deleted at each stage of a pull, after their last byte was sent. None is published after its deletion, and none stays on disk.",
   phase = 3,
   params = { slow = "400ms" },
   cluster = { writers = 1, readers = 1, consensus = "ideal" },
@@ -20,6 +20,6 @@ return {
       c:check(not reader:sha256(path), "deleted after " .. step * 200 .. " ms, and still there")
     end
     local stats = reader:stats()
-    c:check(stats.obsolete > 0 and stats.pulled > 0, "the deletions do not cover a whole pull: nothing is shown")
+    c:check(stats.obsolete > 0 and stats.pulled > 0, "the deletions do not cover a whole pull, so the run proves nothing")
   end,
 }

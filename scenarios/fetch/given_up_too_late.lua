@@ -24,7 +24,7 @@ end
 
 return {
   name = "fetch-given-up-too-late",
-  about = "A write or rename that takes effect after its pull was given up leaves the right bytes, or none.",
+  about = "A write or rename takes effect after its pull was cancelled. The disk still ends up matching the manifest.",
   cluster = { writers = 1, readers = 1, consensus = "ideal", config = { replication_fetch_timeout_ms = 2000 } },
   closing = "short",
 
@@ -34,7 +34,7 @@ return {
 
     local large = c:flush{ bytes = "3MiB" }[1]
     c:wait(function() return reader:has(large) end, "1m", "the reader has the large file")
-    c:check(reader:stats().resumed > 0, "no try ran out of time: nothing is shown")
+    c:check(reader:stats().resumed > 0, "no attempt timed out, so the run proves nothing")
 
     at_each_moment(c, "deleted", function(path) c:delete(path) end)
     at_each_moment(c, "written anew", function(path) writer:flush{ path = path, bytes = "2KiB" } end)

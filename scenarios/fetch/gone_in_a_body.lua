@@ -2,7 +2,7 @@
 -- reader would download them to the end, so the server has to stop sending.
 return {
   name = "fetch-gone-in-a-body",
-  about = "A server sends no more of a version that has left its manifest, also if the reader still wants it.",
+  about = "Files are deleted or rewritten during their transfer. The server stops sending them, even though the reader has not learned of the change.",
   cluster = { writers = 1, readers = 2, config = { raft_election_timeout = 20000 } },
   closing = "short",
 
@@ -16,7 +16,7 @@ return {
     c:delete(paths[1])
     writer:rewrite(paths[2], { bytes = "1KiB" })
     c:sleep("10s")
-    c:check(reader:stats().body_bytes > 0, "no body was on its way: nothing is shown")
+    c:check(reader:stats().body_bytes > 0, "no transfer was in progress, so the run proves nothing")
     c:check(reader:stats().pulled == 0, "a version was sent to its end after it had left the manifest")
     c:settle("2m")
   end,

@@ -8,7 +8,7 @@ local BYTES_PER_S = 12500000
 
 return {
   name = "fetch-huge-sparse",
-  about = "A file of more than 4 GiB is copied whole, and resumed beyond 2 and 4 GiB; small files do not wait behind it.",
+  about = "A file of more than 4 GiB is replicated, and resumed at offsets beyond 2 and 4 GiB. Small files do not wait behind it.",
   phase = 2,
   params = { bytes = "4160MiB" },
   cluster = { writers = 1, readers = 2,
@@ -19,7 +19,7 @@ return {
     local whole, broken = c:node("reader-1"), c:node("reader-2")
     for _, reader in ipairs(c:readers()) do c.net:link("writer-1", reader, { bandwidth = BYTES_PER_S }) end
     local huge = c:flush{ path = "db/huge.parquet", bytes = c.params.bytes }[1]
-    c:wait(function() return #c:manifest() == 1 end, "10s", "the huge file is not registered")
+    c:wait(function() return #c:manifest() == 1 end, "10s", "the huge file is registered")
     local began_s, size = c:now(), c:manifest()[1].size_bytes
 
     local small = c:flush{ files = 10, bytes = "64KiB" }
@@ -41,7 +41,7 @@ return {
       c.net:link("writer-1", broken, { bandwidth = BYTES_PER_S })
       offset = requests:capture{ type = "FetchFile", from = broken }.fields.byte_offset
       began_s = c:now()
-      c:check(offset > (share - 0.005) * size, "the fetch goes on at byte " .. offset .. " of " .. size)
+      c:check(offset > (share - 0.005) * size, "the fetch resumes at offset " .. offset .. " of " .. size)
     end
 
     -- Sleep, since a failed wait would start the final checks, which would refetch and hash a corrupt file many times.
@@ -49,10 +49,10 @@ return {
     for _, reader in ipairs(c:readers()) do
       c:check(reader:has(huge), "the huge file has not arrived at " .. reader.id)
       local stats = reader:stats()
-      c:check(stats.failed == 0, "a pull was given up in between")
+      c:check(stats.failed == 0, "a pull failed during the transfer")
       c:check(stats.body_bytes == size + 10 * 65536, reader.id .. " has received " .. stats.body_bytes .. " bytes")
     end
-    c:check(whole:stats().resumed == 0, "a try was given up in between")
+    c:check(whole:stats().resumed == 0, "an attempt failed during the transfer")
     broken:restart{ down = "1s" }
     c:sleep("30s")
     c:check(broken:ready(), "the reader does not find its huge file intact")

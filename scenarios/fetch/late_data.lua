@@ -3,8 +3,8 @@
 -- belong to a handle number that a new connection now has.
 return {
   name = "fetch-late-data",
-  about = "Bytes that arrive after a reader gave up a fetch never reach another file, also when the "
-    .. "connection's handle is used again.",
+  about = "Data arrives after its fetch has timed out and the connection handle was reused. It never ends "
+    .. "up in another file.",
   phase = 3,
   params = { rounds = 5 },
   cluster = { writers = 1, readers = 3, config = { replication_fetch_timeout_ms = 2000 } },
@@ -28,7 +28,7 @@ return {
       local stats = reader:stats()
       c:check(stats.queue_depth > 0 and stats.pulled > before.pulled, "the workers are not busy with other files")
       c:sleep("5s")
-      c:check(reader:has(paths[1]), "no other peer was asked after the time-out")
+      c:check(reader:has(paths[1]), "no other peer was asked after the timeout")
       c.net:heal()
       c:settle("2m")
       c:check(reader:stats().checksum_mismatch == 0, "late bytes got into another file")

@@ -4,7 +4,7 @@
 -- for the stall keeps switching peers, and never gets the file.
 return {
   name = "fetch-line-that-pauses",
-  about = "A large file arrives over a slow link that pauses each minute, in the time that its size takes.",
+  about = "A large file crosses a slow link that stalls for half of every minute. It arrives in less than twice the ideal transfer time.",
   phase = 3,
   params = { size = 4000000, rate = 25000, up = 30, pause = 31 },
   cluster = { writers = 1, readers = 2 },
@@ -28,8 +28,8 @@ return {
     while not reader:has(path) and c:now() < 2 * due do c:sleep("5s") end
     is_over = true
     c:metric("times as long as its size takes", c:now() / due)
-    c:check(reader:has(path), "after twice the time that its size takes the file is not there")
-    c:check(reader:stats().body_bytes < 2 * p.size, "most of it came more than once")
+    c:check(reader:has(path), "the file is missing after twice the expected transfer time")
+    c:check(reader:stats().body_bytes < 2 * p.size, "most of the file was transferred more than once")
     c:sleep("1m")
   end,
 }

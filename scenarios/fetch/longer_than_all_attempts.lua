@@ -4,8 +4,8 @@
 -- The node's counters `resumed` and `body_bytes` show which is the case.
 return {
   name = "fetch-longer-than-all-attempts",
-  about = "A file whose transfer takes longer than all attempts of a pull together still arrives, and each "
-    .. "byte is sent once.",
+  about = "A transfer takes longer than all attempts of one pull. The next pull resumes it, so the file "
+    .. "arrives without starting over.",
   phase = 3,
   params = { size = "30MiB", bandwidth = "1200kbit/s" },
   cluster = { writers = 1, readers = 1 },
@@ -20,10 +20,10 @@ return {
       c.net:link(slow, fresh, { bandwidth = c.params.bandwidth })
     end
     local began = c:now()
-    c:wait(function() return fresh:ready() end, "10m", "two holders, steady links, and the new reader never has the file")
+    c:wait(function() return fresh:ready() end, "10m", "the new reader is ready")
     local stats = fresh:stats()
     c:metric("ready_after_s", c:now() - began)
-    c:check(stats.failed > 0, "one pull was enough: nothing is shown")
+    c:check(stats.failed > 0, "one pull was enough, so the run proves nothing")
     c:check(stats.body_bytes < 31 * 1024 * 1024, "received " .. stats.body_bytes .. " bytes for a file of 30 MiB")
   end,
 }

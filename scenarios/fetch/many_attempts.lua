@@ -13,12 +13,12 @@ local function keeps_nothing(c, seconds)
   c:sleep(seconds - warm_s)
   local grown = c:allocations() - before
   c:metric("blocks kept", grown)
-  c:check(grown < SWING, "the nodes hold " .. grown .. " blocks of memory more than some attempts ago")
+  c:check(grown < SWING, "the nodes hold " .. grown .. " more memory blocks than before these attempts")
 end
 
 return {
   name = "fetch-many-attempts",
-  about = "A pull of hundreds of attempts keeps its pace and its count, finds new peers, and fetches no byte twice.",
+  about = "A pull makes hundreds of attempts. It keeps its backoff and count, finds new peers, leaks no memory, and fetches no byte twice.",
   phase = 3,
   params = { attempts = 300 },
   cluster = function(params)
@@ -42,11 +42,11 @@ return {
     reader:start{}
     keeps_nothing(c, pauses_s - 1)
     c:check(reader:stats().failed == 0, "the pull gave up before its attempts were used")
-    c:wait(function() return reader:stats().failed == 1 end, "30s", "the pull does not end with its last attempt")
+    c:wait(function() return reader:stats().failed == 1 end, "30s", "the pull fails after its last attempt")
 
     c:sleep("10m")
     holder:replace{ identity = "new", volume = "keep" }
-    c:wait(function() return reader:has(path) end, "90s", "the pull does not ask a holder that has joined since it began")
+    c:wait(function() return reader:has(path) end, "90s", "the pull gets the file from a holder that joined later")
     writer:disk{}
     c:settle("5m")
 
@@ -54,9 +54,9 @@ return {
     c.net:link("all", reader, { bandwidth = "20kB/s" })
     path = writer:flush{ bytes = "4MB" }[1]
     keeps_nothing(c, 2900)
-    c:wait(function() return reader:has(path) end, "2h", "the file behind the slow line does not come")
+    c:wait(function() return reader:has(path) end, "2h", "the file arrives over the slow link")
     local stats = reader:stats()
-    c:check(stats.resumed - before.resumed > 64, "it was resumed " .. stats.resumed .. " times only: nothing is shown")
+    c:check(stats.resumed - before.resumed > 64, "it was resumed " .. stats.resumed .. " times only, so the run proves nothing")
     c:check(stats.body_bytes - before.body_bytes == 4000000, "bytes were fetched twice")
   end,
 }

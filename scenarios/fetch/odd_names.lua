@@ -3,7 +3,7 @@
 -- survive JSON, the MAC, the manifest's order, the file system, and a restart.
 return {
   name = "fetch-odd-names",
-  about = "Files with odd but valid paths are signed, registered, stored and replicated like all others.",
+  about = "Files with unusual but valid paths are registered, stored and replicated like any others.",
   phase = 4,
   params = {},
   cluster = { writers = 1, readers = 2 },
@@ -24,7 +24,7 @@ return {
     c:check(#c:manifest() == #names, "the manifest has " .. #c:manifest() .. " of " .. #names)
     for _, reader in ipairs(c:readers()) do
       for _, name in ipairs(names) do c:check(reader:has(name), reader.id .. " lacks " .. string.format("%q", name)) end
-      c:check(#reader:files() == #names, reader.id .. " has other names than these")
+      c:check(#reader:files() == #names, reader.id .. " has unexpected files")
     end
     c:node("reader-1"):restart{ down = "1s" }
     c:delete(names[1])

@@ -3,7 +3,7 @@
 -- the node, not even for a request whose MAC is right.
 return {
   name = "fetch-off-manifest",
-  about = "Files on disk that are not in the manifest are neither served nor replicated.",
+  about = "Files that are on disk but not in the manifest are neither served nor replicated.",
   phase = 2,
   params = {},
   cluster = { writers = 1, readers = 2 },
@@ -11,7 +11,7 @@ return {
   run = function(c)
     local writer, member = c:node("writer-1"), c:attacker{ member = "reader-1" }
     local function is_refused(path)
-      c:check(writer:sha256(path) ~= nil, path .. " is not on the disk: nothing is shown")
+      c:check(writer:sha256(path) ~= nil, path .. " is not on the disk, so the run proves nothing")
       local reply = member:send(writer, { type = "FetchFile", path = path })
       return reply and reply.status == "error" and reply.code ~= "auth" and reply.body_bytes == 0
     end
@@ -23,7 +23,7 @@ return {
     for _, node in ipairs(c:readers()) do
       c:check(not node:has(stray), node.id .. " pulled a file that nobody registered")
     end
-    c:check(writer:query{}.duplicated == 0, "the stray file was compacted into nothing, and counts as a copy")
+    c:check(writer:query{}.duplicated == 0, "the unregistered file is counted as a duplicate")
     c:check(is_refused(stray), "a file that nobody registered was served, or nobody answered")
 
     local deleted = c:delete(path)

@@ -3,7 +3,7 @@
 -- than wait a minute for the timeout while they report ready.
 return {
   name = "fetch-origin-restarts",
-  about = "A transfer from a node that has restarted is given up at once, and goes on where it stopped.",
+  about = "A writer loses power during a transfer and restarts. Its readers retry as soon as it rejoins, instead of waiting for the timeout.",
   params = { within = 15 },
   cluster = { writers = 1, readers = 2 },
   closing = "short",

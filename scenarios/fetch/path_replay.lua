@@ -2,7 +2,7 @@
 -- fetch that was already served. Every release must refuse the first; Arc accepts the second.
 return {
   name = "fetch-path-replay",
-  about = "A captured fetch request is refused when it is repeated, for the same path or another one.",
+  about = "An attacker replays a captured fetch request, for the same path and for another one. Neither gets any data.",
   phase = 2,
   params = {},
   cluster = { writers = 1, readers = 2 },
@@ -20,8 +20,8 @@ return {
     -- The writer has not seen this nonce, so only the MAC can expose the forgery.
     a:drop{ type = "FetchFile", from = reader, to = writer, for_ = "1s" }
     local moved = a:replay(next_request(), { to = writer, fields = { path = served.fields.path } })
-    c:check(moved and moved.status == "error", "the MAC of one path opened another, or nobody answered")
-    c:check(moved and moved.body_bytes == 0, "body bytes for a moved MAC")
+    c:check(moved and moved.status == "error", "the MAC of one path was accepted for another, or there was no answer")
+    c:check(moved and moved.body_bytes == 0, "a request with another path's MAC received file data")
 
     local again = a:replay(served, { to = writer, after = "1s" })
     c:sometimes("replayed-fetch-refused", not again or again.status ~= "ok")

@@ -3,7 +3,7 @@
 -- are present, and few bytes were sent twice.
 return {
   name = "fetch-reset-in-the-middle",
-  about = "Connections that are reset during transfers cost retries, but no file and no wrong byte.",
+  about = "Connections are reset during transfers. Readers resume them, and every file arrives intact.",
   phase = 4,
   params = { reset = 0.1, files = 20 },
   cluster = { writers = 1, readers = 2 },
@@ -25,12 +25,12 @@ return {
     for _ = 1, 20 do
       c:sleep("500ms")
       for _, reader in ipairs(c:readers()) do
-        for _, path in ipairs(reader:files()) do c:check(reader:has(path), reader.id .. " shows a part of " .. path) end
+        for _, path in ipairs(reader:files()) do c:check(reader:has(path), reader.id .. " has a visible partial copy of " .. path) end
       end
     end
     c.net:heal()
     c:settle("15m")
-    c:check(goes_on > 0, "no body was reset in its middle, so none had to go on there")
+    c:check(goes_on > 0, "no transfer was reset and resumed, so the run proves nothing")
     local bytes = 0
     for _, entry in ipairs(c:manifest()) do bytes = bytes + entry.size_bytes end
     for _, reader in ipairs(c:readers()) do

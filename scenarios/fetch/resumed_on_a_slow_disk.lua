@@ -2,7 +2,7 @@
 -- the last staged byte, so that write must have finished or failed before the staged bytes are counted.
 return {
   name = "fetch-resumed-on-a-slow-disk",
-  about = "A fetch that times out during a write is resumed exactly behind the bytes that reached the disk.",
+  about = "A fetch times out during a disk write. The next attempt resumes exactly after the bytes that reached the disk.",
   cluster = { writers = 1, readers = 1, config = { replication_fetch_timeout_ms = 2000 } },
   closing = "short",
 
@@ -13,7 +13,7 @@ return {
     c:wait(function() return reader:has(path) end, "2m", "the reader has the file")
     c:settle("1m")
     local stats = reader:stats()
-    c:check(stats.resumed > 0, "one try was enough: nothing is shown")
+    c:check(stats.resumed > 0, "one attempt was enough, so the run proves nothing")
     c:check(stats.checksum_mismatch == 0 and stats.body_bytes == size, "bytes were staged twice, or not counted")
   end,
 }

@@ -3,8 +3,8 @@
 -- here, so each number is reused often.
 return {
   name = "fetch-reused-handles",
-  about = "When handles of connections are used again at once, no event of an old connection acts on the new "
-    .. "one.",
+  about = "Connections are reset often, and their handles are reused at once. No event of an old connection "
+    .. "affects a new one.",
   phase = 2,
   params = { reset = 0.02 },
   cluster = { writers = 1, readers = 3, config = { replication_pull_workers = 8 } },
@@ -16,7 +16,7 @@ return {
     c:flush{ files = 60, bytes = "1KiB..400KiB", every = "50ms" }
     c:sleep("10s")
     for _, node in ipairs(c:nodes()) do
-      for _, path in ipairs(node:files()) do c:check(node:has(path), node.id .. " shows other bytes under " .. path) end
+      for _, path in ipairs(node:files()) do c:check(node:has(path), node.id .. " has the wrong content in " .. path) end
     end
     c.net:heal()
     c:settle("15m")

@@ -2,7 +2,7 @@
 -- file is rewritten with a larger size. The peer and the path are the same, but the content is not.
 return {
   name = "fetch-rewritten-between-two-pulls",
-  about = "The partial download of one version is never the beginning of the next one.",
+  about = "A file is rewritten after a pull has left a partial download. The next pull does not resume from the old version's data.",
   cluster = { writers = 1, readers = 1 },
   closing = "short",
 
@@ -15,12 +15,12 @@ return {
     c:wait(function() return reader:stats().failed > 1 end, "30s", "the next pull fails too")
     c.net:refuse(writer, false)
     local before = reader:stats()
-    c:check(before.resumed > 0, "no part was kept: nothing is shown")
+    c:check(before.resumed > 0, "no part was kept, so the run proves nothing")
     writer:hostile(nil)
     writer:rewrite(path, { bytes = "2MiB" })
     c:settle("1m")
     local after = reader:stats()
-    c:check(after.resumed == before.resumed, "the new version went on behind bytes of the old one")
-    c:check(after.checksum_mismatch == 0, "an honest peer was taken for a liar")
+    c:check(after.resumed == before.resumed, "the new version resumed a partial download of the old one")
+    c:check(after.checksum_mismatch == 0, "an honest peer's data was counted as a checksum mismatch")
   end,
 }

@@ -3,8 +3,8 @@
 -- forever: one table that is compacted very often would keep all other tables from reaching the readers.
 return {
   name = "fetch-rewritten-files-wait-their-turn",
-  about = "Files that are rewritten faster than they can be fetched do not starve the others: each new version "
-    .. "goes to the end of the queue.",
+  about = "Some files are rewritten faster than a reader can fetch them. Each new version goes to the end "
+    .. "of the queue, so other files still arrive.",
   phase = 3,
   params = { rewritten = 4, every = 0.5, write = "300ms", files = 20 },
   cluster = { writers = 1, readers = 1 },
@@ -22,8 +22,8 @@ return {
     c:sleep("3s")
     local others = writer:flush{ files = c.params.files, bytes = "1KiB" }
     for _, path in ipairs(others) do
-      c:wait(function() return reader:has(path) end, "1m", "a file that nobody rewrites has not come")
+      c:wait(function() return reader:has(path) end, "1m", "a file that is not being rewritten arrives")
     end
-    c:check(reader:stats().obsolete > 0, "no pull was overtaken by a new version: nothing is shown")
+    c:check(reader:stats().obsolete > 0, "no pull was overtaken by a new version, so the run proves nothing")
   end,
 }

@@ -4,8 +4,8 @@
 -- file, so that the reader asks another holder.
 return {
   name = "rewritten-not-registered",
-  about = "A writer does not send new bytes as the old version while a rewrite waits for its registration; "
-    .. "readers ask the next peer.",
+  about = "A writer has a rewrite that is not registered yet. It does not serve the new data as the old "
+    .. "version, and the reader asks another peer.",
   phase = 3,
   params = { bytes = "256KiB" },
   cluster = { writers = 3, readers = 1 },
@@ -17,12 +17,12 @@ return {
     local writer = leader.id == "writer-2" and c:node("writer-3") or c:node("writer-2")
     reader:kill()
     local path = writer:flush{ files = 1, bytes = c.params.bytes }[1]
-    c:wait(function() return leader:has(path) end, "20s", "somebody else has the file")
+    c:wait(function() return leader:has(path) end, "20s", "the leader has the file")
     c.net:partition(writer, leader, { oneway = true }) -- the registration does not get out
     writer:rewrite(path, {})
     reader:start()
     c:wait(function() return reader:has(path) end, "20s", "the reader gets the version that is registered")
-    c:check(reader:sha256(path) == leader:sha256(path), "the reader has other bytes than the manifest names")
+    c:check(reader:sha256(path) == leader:sha256(path), "the reader's copy does not match the manifest")
     c:check(reader:stats().checksum_mismatch == 0, "new bytes were sent as the old version")
     c.net:heal()
     c:settle("3m")

@@ -3,7 +3,7 @@
 -- build with sanitizers would detect.
 return {
   name = "fetch-rewritten-while-opened",
-  about = "A version that is replaced while the server's disk opens it is not sent, and the new one arrives.",
+  about = "A file is replaced while the server is opening it. The old version is not sent, and the new one arrives.",
   -- The ideal consensus keeps no log on the disk, so the server learns of the rewrite although its disk is stuck.
   cluster = { writers = 2, readers = 1, consensus = "ideal" },
   closing = "short",
@@ -22,8 +22,8 @@ return {
     other:rewrite(path, { bytes = "1KiB" })
     c:sleep("4s")
     c:settle("1m")
-    c:check(reader:stats().obsolete > before.obsolete, "no fetch was overtaken: nothing is shown")
-    c:check(reader:stats().body_bytes - before.body_bytes == 1024, "bytes of the old version were taken")
+    c:check(reader:stats().obsolete > before.obsolete, "no fetch was overtaken, so the run proves nothing")
+    c:check(reader:stats().body_bytes - before.body_bytes == 1024, "bytes of the old version were accepted")
 
     -- A node keeps the entry of a file that it has verified. After its own rewrite, only the manifest has the old one.
     path = server:flush{}[1]

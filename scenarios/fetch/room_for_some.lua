@@ -3,7 +3,7 @@
 -- reader that kept all four partial files for resuming would have a full disk and no file.
 return {
   name = "fetch-room-for-some",
-  about = "When downloads fill the disk together, the one that is refused gives its room to the others.",
+  about = "Four downloads fill a disk that has room for three. The one that runs out of space is discarded, so the others can finish.",
   cluster = { writers = 1, readers = 1, capacities = { ["reader-1"] = "7MiB" } },
   closing = "short",
 

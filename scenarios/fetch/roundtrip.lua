@@ -3,7 +3,7 @@
 -- implementations have treated specially.
 return {
   name = "fetch-roundtrip",
-  about = "Files of ordinary and odd sizes are replicated intact from the writer to every reader.",
+  about = "Files of ordinary and edge-case sizes are replicated intact from the writer to every reader.",
   phase = 2,
   params = { readers = 2 },
   cluster = function(params)

@@ -3,8 +3,8 @@
 -- must not discard the partial download. Otherwise the file would be transferred forever and never arrive.
 return {
   name = "fetch-same-size-below",
-  about = "A large file arrives over a slow link with each byte sent once, although an older version or a "
-    .. "damaged copy has its name.",
+  about = "A reader has an outdated or damaged copy of a large file, with the right size. The replacement "
+    .. "arrives over a slow link without starting over.",
   phase = 3,
   params = { size = 8000000, bandwidth = "300kbit/s" },
   cluster = { writers = 1, readers = 1 },
@@ -20,14 +20,14 @@ return {
 
     local function arrives(what)
       local before = reader:stats()
-      c:check(not is_there(), what .. ": the reader has it already: nothing is shown")
+      c:check(not is_there(), what .. ": the reader has it already, so the run proves nothing")
       for _ = 1, 60 do -- a wait would hash both copies at each event
         if is_there() then break end
         c:sleep("10s")
       end
       c:check(is_there(), what .. " does not arrive")
       local after = reader:stats()
-      c:check(after.failed > before.failed, what .. " came in one pull: nothing is shown")
+      c:check(after.failed > before.failed, what .. " came in one pull, so the run proves nothing")
       c:check(after.body_bytes - before.body_bytes < 1.1 * c.params.size, what .. " came more than once")
     end
     writer:rewrite(path, { bytes = c.params.size })
@@ -36,6 +36,6 @@ return {
     reader:corrupt(path, {})
     reader:scrub()
     c:sleep("2s")
-    arrives("what was damaged")
+    arrives("the damaged file")
   end,
 }

@@ -3,8 +3,8 @@
 -- that would finish within the attempts of a pull counts as slow, not as stalled.
 return {
   name = "fetch-slow-is-not-stalled",
-  about = "Files that take longer than one time-out still arrive over slow links: a retry resumes at the same "
-    .. "peer instead of starting again at another.",
+  about = "Transfers over slow links outlast the fetch timeout. Each retry resumes at the same peer, so no "
+    .. "byte is fetched twice.",
   phase = 3,
   params = { files = 2, size = "30MiB", bandwidth = "3Mbit/s" },
   cluster = { writers = 1, readers = 2 },
@@ -19,10 +19,10 @@ return {
     for _, slow in ipairs{ c:node("reader-1"), c:node("reader-2") } do
       c.net:link(slow, fresh, { bandwidth = c.params.bandwidth })
     end
-    c:wait(function() return fresh:ready() end, "1h", "two slow peers have every file, and the new reader has not")
-    c:check(fresh:stats().resumed > 0, "no body went on where it broke off: nothing is shown")
+    c:wait(function() return fresh:ready() end, "1h", "the new reader is ready")
+    c:check(fresh:stats().resumed > 0, "no transfer was resumed, so the run proves nothing")
     local bytes = 0
     for _, entry in ipairs(c:manifest()) do bytes = bytes + entry.size_bytes end
-    c:check(fresh:stats().body_bytes == bytes, "what a slow peer had sent was fetched again from the other one")
+    c:check(fresh:stats().body_bytes == bytes, "data from one slow peer was fetched again from the other")
   end,
 }

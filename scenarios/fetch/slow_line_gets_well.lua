@@ -3,7 +3,7 @@
 -- messages queue up for the link.
 return {
   name = "slow-line-gets-well",
-  about = "When a slow or stalled network recovers, a node that fell behind has all files seconds later.",
+  about = "A node falls behind on a slow or stalled network. It has all files within seconds after the network recovers.",
   cluster = { writers = 1, readers = 2, voters = 3 },
   closing = "short",
 

@@ -18,7 +18,7 @@ return {
       c:wait(holds, "1m", what)
       c:metric(what .. ", s", c:now() - began)
       c:check(c:now() - began < c.params.within, ("%s takes %.1f s"):format(what, c:now() - began))
-      c:check(not reader:has(large), "the large file is there too early to tell: " .. what)
+      c:check(not reader:has(large), "the large file arrived too early to test " .. what)
     end
     local small = busy:flush{ bytes = c.params.small }[1]
     quickly("a small file", function() return reader:has(small) end)

@@ -3,7 +3,7 @@
 -- timeout starts a new five minutes.
 return {
   name = "fetch-stall-is-forgiven",
-  about = "A peer at which a pull timed out is asked last for five minutes, and then in its old place.",
+  about = "After a pull times out at a peer, that peer is asked last for five minutes, and then in its usual order again.",
   cluster = { writers = 1, readers = 2, config = { replication_fetch_timeout_ms = 2000 } },
   closing = "short",
 

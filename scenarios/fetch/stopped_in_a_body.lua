@@ -2,7 +2,7 @@
 -- transfer is cut, and the reader asks that node. Continuing it would keep a connection open beyond the stop.
 return {
   name = "fetch-stopped-in-a-body",
-  about = "A node that stops cuts the transfers that it serves, and their readers ask another peer at once.",
+  about = "A node stops while it serves a large file. It aborts the transfer, and the reader asks another peer at once.",
   cluster = { writers = 1, readers = 2 },
   closing = "short",
 
@@ -11,9 +11,9 @@ return {
     c.net:link(writer, slow, { bandwidth = "100kB/s" })
     local path = writer:flush{ bytes = "4MiB" }[1]
     c:sleep("2s")
-    c:check(quick:has(path) and not slow:has(path), "no body is on its way: nothing is shown")
+    c:check(quick:has(path) and not slow:has(path), "no transfer is in progress, so the run proves nothing")
     writer:stop{}
-    c:wait(function() return slow:has(path) end, "5s", "the reader has the file from the other one")
+    c:wait(function() return slow:has(path) end, "5s", "the reader has the file from the other reader")
     writer:start()
   end,
 }

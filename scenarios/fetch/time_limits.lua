@@ -3,8 +3,8 @@
 -- the server's disk 5 s, whatever the timeout of the body.
 return {
   name = "fetch-time-limits",
-  about = "The body of a fetch has the configured time, long or short; the waits for the request, the ack and "
-    .. "the server's disk keep their own limits.",
+  about = "The configured timeouts apply only to the body of a fetch. The waits for the request, the ack "
+    .. "and the server's disk have their own limits.",
   cluster = { writers = 1, readers = 1,
     config = { replication_fetch_timeout_ms = 600000, replication_serve_timeout_ms = 600000 } },
   closing = "short",
@@ -26,7 +26,7 @@ return {
     c:sleep("15s")
     a:stop()
     arrives(path)
-    c:check(reader:stats().resumed == 0, "a body of four minutes was broken off")
+    c:check(reader:stats().resumed == 0, "a transfer of four minutes was aborted")
     c.net:heal()
 
     writer:hostile{ kind = "never-ack" }
@@ -52,6 +52,6 @@ return {
     reader:disk{ stuck = "30s" }
     c:sleep("30s")
     arrives(path)
-    c:check(reader:stats().resumed > 0, "the server waited half a minute for a reader that took nothing")
+    c:check(reader:stats().resumed > 0, "the server waited half a minute for a stalled reader")
   end,
 }

@@ -3,7 +3,7 @@
 -- the link is back, and the file would only arrive with the next rescan, a minute later.
 return {
   name = "writer-hears-last",
-  about = "Others know that a file is registered before its writer does, and get it at once.",
+  about = "Peers request a file before its writer has learned that it is registered. The writer serves it anyway.",
   phase = 3,
   cluster = { writers = 2, readers = 1, leader = "writer-1" },
   run = function(c)
@@ -12,6 +12,6 @@ return {
     c.net:partition(c:node("writer-1"), c:node("writer-2"), { oneway = true, for_ = "4s" })
     c:node("writer-2"):flush{ files = 1, bytes = "64KiB" }
     c:sleep("20s")
-    c:check(c:node("reader-1"):holds_all() and #c:manifest() == 2, "the reader has the file")
+    c:check(c:node("reader-1"):holds_all() and #c:manifest() == 2, "the reader lacks the file")
   end,
 }

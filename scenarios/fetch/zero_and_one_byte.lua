@@ -3,7 +3,7 @@
 -- so never serves an empty file.
 return {
   name = "fetch-zero-and-one-byte",
-  about = "Files of zero and of one byte are fetched, counted and found again at a start like all others.",
+  about = "Empty files and files of one byte are replicated like any others, and are not fetched again after a restart.",
   phase = 2,
   params = {},
   cluster = { writers = 1, readers = 2 },
@@ -18,11 +18,11 @@ return {
       c:check(reader:stats().failed == 0, reader.id .. " counts failed pulls")
     end
     local fresh = c:add{ role = "reader" }
-    c:wait(function() return fresh:ready() end, "1m", "an empty file keeps a fresh reader from being ready")
-    c:check(fresh:holds_all(), "ready without the empty files")
+    c:wait(function() return fresh:ready() end, "1m", "the new reader is ready despite the empty files")
+    c:check(fresh:holds_all(), "the reader is ready without the empty files")
     local before = fresh:stats().body_bytes
     fresh:restart{ down = "1s" }
-    c:wait(function() return fresh:ready() end, "1m", "an empty file keeps a restarted reader from being ready")
-    c:check(fresh:stats().body_bytes == before, "what is there was fetched again at the start")
+    c:wait(function() return fresh:ready() end, "1m", "the restarted reader is ready despite the empty files")
+    c:check(fresh:stats().body_bytes == before, "files already on disk were fetched again at startup")
   end,
 }

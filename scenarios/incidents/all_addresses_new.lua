@@ -20,12 +20,12 @@ return {
     for _, node in ipairs(c:nodes{}) do
       node:replace{ identity = "stable", volume = "keep", grace = 0 }
     end
-    c:wait(function() return c:leader() ~= nil end, "3m", "the three find each other at their new addresses")
+    c:wait(function() return c:leader() ~= nil end, "3m", "the pods elect a leader at their new addresses")
     for _, node in ipairs(c:nodes{}) do
       c:check(node.addr ~= before[node.id], node.id .. " kept its address")
     end
     c:flush{ files = 1 }
     c:settle("3m")
-    c:check(#c:manifest() == c.params.files + 1, "the manifest lost something")
+    c:check(#c:manifest() == c.params.files + 1, "the manifest lost a file")
   end,
 }

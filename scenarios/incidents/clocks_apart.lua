@@ -7,8 +7,8 @@
 -- up by itself, without a restart and without abandoning any file.
 return {
   name = "incident-clocks-apart",
-  about = "A node whose clock is 15 hours behind is refused, disturbs no other node, and catches up by itself "
-    .. "when its clock is set.",
+  about = "A node whose clock is 15 hours behind is refused without affecting the others. It catches up by "
+    .. "itself when its clock is corrected.",
   params = { behind = "-15h", wrong = "10m" },
   cluster = { writers = 1, readers = 3 },
   closing = "short",
@@ -21,10 +21,10 @@ return {
     behind:clock{ skew = c.params.behind }
     local paths = c:flush{ files = 10, every = "5s" }
     c:sleep(c.params.wrong)
-    c:check(other:holds_all(), "the others are not disturbed")
+    c:check(other:holds_all(), "the other reader lacks files")
     c:check(not behind:has(paths[1]), "a request 15 hours old was served")
     behind:clock{ skew = 0 }
     c:settle("10m")
-    c:check(behind:holds_all(), "it came back by itself")
+    c:check(behind:holds_all(), "the reader did not catch up after its clock was corrected")
   end,
 }

@@ -25,7 +25,7 @@ return {
     c:sleep(c.params.down)
     c:truncate_log()
     sleeper:start{}
-    c:wait(function() return sleeper:ready() end, "5m", "it came back")
+    c:wait(function() return sleeper:ready() end, "5m", "the reader is ready again")
     c:reconcile(sleeper, { act = true })
     c:sleep("15m")
     for index = 1, c.params.files / 2 do
@@ -33,6 +33,6 @@ return {
         c:check(not node:has(paths[index]), paths[index] .. " is back on " .. node.id)
       end
     end
-    c:check(#c:manifest() == c.params.files / 2 + 5, "the manifest has other entries than it should")
+    c:check(#c:manifest() == c.params.files / 2 + 5, "the manifest has the wrong number of entries")
   end,
 }

@@ -7,8 +7,8 @@
 -- the leader's host fails. Two of three are up, and that has to be enough.
 return {
   name = "incident-goodbye-for-good",
-  about = "A pod that was stopped in an orderly way votes again when it returns, so that the cluster survives "
-    .. "one more failure.",
+  about = "Pods are stopped gracefully and return. They become voters again, so the cluster survives the "
+    .. "loss of its leader.",
   params = { down = "30s" },
   cluster = { writers = 2, readers = 1 },
   closing = "short",
@@ -18,13 +18,13 @@ return {
     c:settle("1m")
     for _, id in ipairs{ "reader-1", "writer-2" } do
       c:node(id):restart{ down = c.params.down }
-      c:wait(function() return c:node(id):ready() end, "2m", id .. " came back")
+      c:wait(function() return c:node(id):ready() end, "2m", id .. " is ready again")
     end
     c:sleep("19m")
     c:node("writer-1"):kill{ host = true }
     c:wait(function() return c:leader() ~= nil end, "1m", "two of three agree on a leader")
     local paths = c:node("writer-2"):flush{ files = 3 }
     c:settle("2m")
-    c:check(#c:manifest() == 5 + #paths, "what was flushed after the failure is registered")
+    c:check(#c:manifest() == 5 + #paths, "files flushed after the failure are not registered")
   end,
 }

@@ -36,7 +36,7 @@ return {
     reader:start{}
     reader:disk{}
     c:settle("10m")
-    c:check(reader:holds_all(), "something is in the way of the next attempt")
-    c:check(#reader:files() == #c:manifest(), "something was left behind under a name of its own")
+    c:check(reader:holds_all(), "a leftover blocks the next attempt")
+    c:check(#reader:files() == #c:manifest(), "a partial file was left behind")
   end,
 }

@@ -8,8 +8,8 @@
 -- so names matter only when a pod asks to join: for the last pod all names are stale, and it has to retry.
 return {
   name = "incident-name-unknown-for-a-moment",
-  about = "A pod whose DNS name leads to its old address for a while is found again, also across a change of "
-    .. "leader.",
+  about = "A rescheduled pod's DNS name resolves to its old address for a while. The pod rejoins, even if "
+    .. "the leader changes meanwhile.",
   params = { stale = "70s" },
   cluster = { writers = 1, readers = 2 },
   closing = "short",
@@ -25,9 +25,9 @@ return {
         c:transfer_leader(c:nodes{ votes = true }[1])
       end
       c:flush{ files = 5 }
-      c:wait(function() return pod:ready() end, "5m", id .. " was found again")
+      c:wait(function() return pod:ready() end, "5m", id .. " is ready again")
       c:settle("3m")
     end
-    c:check(#c:manifest() == 25, "every file is registered")
+    c:check(#c:manifest() == 25, "a file is not registered")
   end,
 }

@@ -8,7 +8,7 @@
 -- presence of a name is not enough.
 return {
   name = "incident-power-cut-leaves-a-name",
-  about = "Files that a power cut left short or empty are found at the next start and fetched again.",
+  about = "A reader loses power repeatedly in the middle of downloads. After each start it is ready only when every file is intact.",
   params = { cuts = 5, bytes = "256KiB" },
   cluster = { writers = 1, readers = 2 },
   closing = "short",
@@ -32,7 +32,7 @@ return {
       reader:kill{ host = true }
       c:sleep("5s")
       reader:start{}
-      c:wait(function() return reader:ready() end, "5m", "the reader came back")
+      c:wait(function() return reader:ready() end, "5m", "the reader is ready again")
     end
     is_over = true
     c:check(cut_short > 0, "the power never failed in the middle of a file")

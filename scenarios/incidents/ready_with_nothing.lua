@@ -9,8 +9,8 @@
 -- lost its disk, the majority would be lost too, which is a different scenario.
 return {
   name = "incident-ready-with-nothing",
-  about = "A new replica is not ready before it has all files, so that the only other replica can be replaced "
-    .. "after it.",
+  about = "The only replica is replaced as soon as a new one is ready. No file is lost, because the new "
+    .. "replica is ready only when it has all of them.",
   params = { files = 15, bytes = "10MiB", bandwidth = "10Mbit/s" },
   cluster = { writers = 1, readers = 0, consensus = { kind = "ideal", delay = "5ms..50ms" } },
   closing = "short",
@@ -23,12 +23,12 @@ return {
     local began = c:now()
     local fresh = c:add{ role = "reader" }
     c.net:link("all", "all", { bandwidth = c.params.bandwidth })
-    c:wait(function() return fresh:ready() end, "20m", "the fresh reader became ready")
+    c:wait(function() return fresh:ready() end, "20m", "the new reader is ready")
     c:metric("ready after, s", c:now() - began)
     writer:replace{ identity = "stable", volume = "lost", grace = "30s" }
     c:settle("15m")
     for _, path in ipairs(paths) do
-      c:check(fresh:has(path), path .. " was lost between the two of them")
+      c:check(fresh:has(path), path .. " was lost when the writer was replaced")
     end
   end,
 }

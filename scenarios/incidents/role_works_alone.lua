@@ -6,7 +6,7 @@
 -- compact. When the network heals, it joins and then does its work.
 return {
   name = "incident-role-works-alone",
-  about = "A compactor that cannot join the cluster is not ready and compacts nothing, until it has joined.",
+  about = "A compactor that cannot reach the cluster is not ready, answers no queries and compacts nothing until it has joined.",
   params = { alone = "10m", files = 12 },
   cluster = { writers = 1, readers = 2, config = { query_gate_on_catchup = true } },
   closing = "short",
@@ -27,14 +27,14 @@ return {
     end)
     c:sleep(c.params.alone)
     watch = false
-    c:check(watched > 60, "it was up in " .. watched .. " of the seconds only: nothing is shown")
-    c:check(was_ready == 0, "it called itself ready, alone, in " .. was_ready .. " of the seconds")
-    c:check(answered == 0, "it answered queries, alone, in " .. answered .. " of the seconds")
-    c:check(#c:manifest() == c.params.files, "somebody compacted")
+    c:check(watched > 60, "it was up in " .. watched .. " samples only, so the run proves nothing")
+    c:check(was_ready == 0, "the isolated compactor was ready in " .. was_ready .. " samples")
+    c:check(answered == 0, "the isolated compactor answered queries in " .. answered .. " samples")
+    c:check(#c:manifest() == c.params.files, "files were compacted while the compactor was isolated")
     c.net:heal()
-    c:wait(function() return compactor:ready() end, "5m", "it joins when it can")
+    c:wait(function() return compactor:ready() end, "5m", "the compactor joins once the network has healed")
     c:compact{ inputs = c.params.files }
     c:settle("2m")
-    c:check(#c:manifest() == 1, "it does its work as a member")
+    c:check(#c:manifest() == 1, "the compactor did not merge the files after joining")
   end,
 }

@@ -7,7 +7,7 @@
 -- puller is the watcher: changes that come with the snapshot have to be announced like any others.
 return {
   name = "incident-snapshot-bypasses-watch",
-  about = "A node that was cut off fetches the files that a snapshot adds, and removes those that it drops.",
+  about = "An isolated node catches up from a snapshot. It fetches the files that were added and removes those that were deleted.",
   params = { cut = "1h", files = 120 },
   cluster = { writers = 1, readers = 2 },
   closing = "short",
@@ -26,8 +26,8 @@ return {
     c:sleep("25m")
     c:truncate_log()
     c:sleep("15m")
-    for index = 1, 10 do c:check(reader:has(old[index]), "the cut node heard of a deletion") end
-    c:check(#reader:files() == #old, "the cut node heard of a file")
+    for index = 1, 10 do c:check(reader:has(old[index]), "the isolated node learned of a deletion") end
+    c:check(#reader:files() == #old, "the isolated node learned of a new file")
     local installed
     for _, peer in ipairs(c:nodes()) do
       if peer ~= reader then

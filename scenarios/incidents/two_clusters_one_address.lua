@@ -8,8 +8,8 @@
 -- The clusters must stay separate.
 return {
   name = "incident-two-clusters-one-address",
-  about = "A pod that connects to an old address reaches another cluster, and neither cluster accepts anything "
-    .. "from the other.",
+  about = "Stale DNS names lead pods to another cluster with the same secret. Neither cluster accepts "
+    .. "anything from the other.",
   params = { stale = "60s", files = 15 },
   cluster = { name = "blue", writers = 1, readers = 2 },
   closing = "short",
@@ -24,7 +24,7 @@ return {
     for _, id in ipairs{ "reader-1", "reader-2", "writer-1" } do
       for _, cluster in ipairs{ c, green } do
         local pod = cluster:node(id):replace{ identity = "stable", volume = "keep", grace = "5s" }
-        cluster:wait(function() return pod:ready() end, "5m", id .. " came back")
+        cluster:wait(function() return pod:ready() end, "5m", id .. " is ready again")
       end
     end
     c:flush{ files = 5, database = "blue" }

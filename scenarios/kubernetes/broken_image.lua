@@ -16,8 +16,8 @@ local load = require("_load")
 
 return {
   name = "kubernetes-broken-image",
-  about = "A pod that was in a crash loop until a forced rollback gets the files that it missed, and drops those that "
-    .. "were deleted.",
+  about = "A pod is in a crash loop until a manual rollback. It then fetches the files that it missed and "
+    .. "removes those that were deleted.",
   params = { noticed = "5m", every = "10s" },
   cluster = { writers = 3, readers = 0, config = { shutdown_timeout = "5s" } },
   closing = "short",

@@ -15,8 +15,8 @@ local load, watch = require("_load"), require("_watch")
 
 return {
   name = "kubernetes-evicted-for-its-disk",
-  about = "A pod whose files outgrow its emptyDir is evicted again and again, until it has a larger one; the others "
-    .. "are not disturbed.",
+  about = "A pod's files outgrow its emptyDir, so it is evicted repeatedly until the limit is raised. The "
+    .. "other pods keep registering files.",
   params = { small = "500kB", large = "2MB", files = 16 },
   cluster = { writers = 3, readers = 0 },
   closing = "short",

@@ -19,8 +19,8 @@ local load = require("_load")
 
 return {
   name = "kubernetes-forced-deletion",
-  about = "A pod on a machine that is cut off from the control plane is deleted by force; two pods have one identity, "
-    .. "and no file is lost.",
+  about = "A pod on a Node that has lost the control plane is force-deleted, so two pods run with one "
+    .. "identity. No file is lost.",
   params = { both = "90s", every = "10s" },
   cluster = { writers = 3, readers = 0 },
   closing = "short",

@@ -16,7 +16,7 @@ local load = require("_load")
 
 return {
   name = "kubernetes-forgetful-firewall",
-  about = "Behind a firewall that forgets idle connections every file is registered, and a rolling update ends.",
+  about = "A firewall silently drops idle connections. Every file is still registered, and a rolling update completes.",
   params = { idle = "20s", pause = "25s" },
   cluster = { writers = 3, readers = 0 },
   closing = "short",

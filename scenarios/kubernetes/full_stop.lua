@@ -16,8 +16,8 @@ local load, watch = require("_load"), require("_watch")
 
 return {
   name = "kubernetes-full-stop",
-  about = "After a stop of all pods OrderedReady waits for a pod that waits for the others; with another probe the "
-    .. "cluster returns whole, though DNS lags.",
+  about = "After all pods are deleted, OrderedReady deadlocks on a pod that needs its peers. With another "
+    .. "readiness probe the cluster recovers with all files, despite slow DNS.",
   params = { noticed = "5m", dns = 30 },
   cluster = { writers = 3, readers = 0 },
   closing = "short",

@@ -16,7 +16,7 @@ local load = require("_load")
 
 return {
   name = "kubernetes-killed-while-catching-up",
-  about = "A liveness probe kills a new pod during its catch-up, again and again, until a startup probe gives it time.",
+  about = "A liveness probe repeatedly kills a new pod during catch-up. With a startup probe the pod finishes and becomes ready.",
   params = { bytes = "1MiB" },
   cluster = function(params) return { writers = 1, readers = 0, files = { count = 1, bytes = params.bytes } } end,
   network = { bandwidth = "100kbit/s" },

@@ -15,7 +15,7 @@ local load = require("_load")
 
 return {
   name = "kubernetes-last-survivor",
-  about = "Two of three machines are lost with their volumes; a cluster that is forced from the third keeps all files.",
+  about = "Two of three Nodes are destroyed with their volumes. A new cluster is forced from the third pod and keeps all files.",
   params = { files = 20, noticed = "2m" },
   cluster = { writers = 3, readers = 0 },
   closing = "short",

@@ -17,7 +17,7 @@ local load, watch = require("_load"), require("_watch")
 local OLD, NEW = "this-year", "next-year"
 
 local function leader_last(c, nodes)
-  c:wait(function() return c:leader() ~= nil end, "1m", "somebody leads")
+  c:wait(function() return c:leader() ~= nil end, "1m", "the cluster has a leader")
   local ordered = { c:leader() }
   for _, node in ipairs(nodes) do
     if node ~= c:leader() then table.insert(ordered, 1, node) end
@@ -27,7 +27,7 @@ end
 
 return {
   name = "kubernetes-new-secret",
-  about = "The secret is changed pod by pod under load, the leader last, in three rounds of updates OnDelete.",
+  about = "The shared secret is changed under load in three rounds of OnDelete updates, with the leader last. Every file reaches every pod.",
   params = { every = "2s" },
   cluster = { writers = 3, readers = 0, config = { shared_secret = OLD } },
   closing = "short",

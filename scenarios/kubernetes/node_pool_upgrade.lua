@@ -19,8 +19,8 @@ local load, watch = require("_load"), require("_watch")
 
 return {
   name = "kubernetes-node-pool-upgrade",
-  about = "Three machines are drained in turn; the disruption budget holds the third drain up, and the cluster takes "
-    .. "files all the while.",
+  about = "Three Nodes are drained in turn, and the disruption budget delays the third drain. The cluster "
+    .. "keeps registering files throughout.",
   params = { pending = "2m", every = "5s" },
   cluster = { writers = 3, readers = 0 },
   closing = "short",
@@ -41,7 +41,7 @@ return {
     c:check(second:drain{}, "the second drain failed")
 
     local registered = #c:manifest()
-    c:check(not third:drain{ timeout = c.params.pending }, "the budget let a second pod go")
+    c:check(not third:drain{ timeout = c.params.pending }, "the disruption budget allowed a second eviction")
     c:check(#c:manifest() > registered, "two of three pods registered nothing")
     first:uncordon()
     set:wait()

@@ -19,8 +19,8 @@ local function partition(ordinal) return { rollingUpdate = { partition = ordinal
 
 return {
   name = "kubernetes-partition-canary",
-  about = "An update is staged by a partition, one pod at a time, and each pod has all files before the next one's "
-    .. "turn.",
+  about = "A partitioned rolling update replaces one pod at a time under load. Every file "
+    .. "reaches every pod.",
   params = { every = "2s", soak = "20s" },
   cluster = { writers = 3, readers = 0, config = { shutdown_timeout = "55s" } },
   closing = "short",

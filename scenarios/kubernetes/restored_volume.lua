@@ -15,7 +15,7 @@ local load = require("_load")
 
 return {
   name = "kubernetes-restored-volume",
-  about = "A pod gets the same older snapshot of its volume twice, and catches up each time.",
+  about = "A pod's volume is restored twice from the same old snapshot. The pod catches up each time.",
   params = { files = 20 },
   cluster = { writers = 3, readers = 0 },
   closing = "short",
@@ -39,7 +39,7 @@ return {
     for _ = 1, 2 do
       set:scale(2)
       node:restore_volume(snapshot)
-      c:check(node:has(deleted[1]) and not node:has(newer[1]), "the volume has not gone back")
+      c:check(node:has(deleted[1]) and not node:has(newer[1]), "the volume was not restored")
       set:scale(3)
       load.arrives(c, load.registered(c))
     end

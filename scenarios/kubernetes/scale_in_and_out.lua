@@ -18,7 +18,7 @@ local load = require("_load")
 
 return {
   name = "kubernetes-scale-in-and-out",
-  about = "A StatefulSet goes from three pods to one, which has no quorum, and back to three on their old volumes.",
+  about = "A StatefulSet is scaled from three pods to one, which has no quorum, and back to three on the old volumes. No file is lost, and deleted files stay deleted.",
   params = { claims = "Retain", alone = "1m" },
   cluster = { writers = 3, readers = 0 },
   closing = "short",
@@ -43,7 +43,7 @@ return {
     local paths = c:flush{ files = 10, bytes = "4KiB" }
     c:sleep(c.params.alone)
     c:check(#c:nodes{ up = true } == 1, "the last pod is not alone")
-    c:check((c:leader() == nil) == (set:pod(0).release == "current"), "the last pod leads in other releases than told")
+    c:check((c:leader() == nil) == (set:pod(0).release == "current"), "the last pod's leadership is not as expected for its release")
 
     set:scale(3)
     load.arrives(c, paths)

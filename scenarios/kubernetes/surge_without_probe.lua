@@ -18,8 +18,8 @@ local load, watch = require("_load"), require("_watch")
 
 return {
   name = "kubernetes-surge-without-probe",
-  about = "A Deployment on scratch volumes without a readiness probe ends old pods too early, and these hand their "
-    .. "files over within their grace.",
+  about = "A Deployment on scratch volumes has no readiness probe, so a rollout stops the old pods too "
+    .. "early. They hand over their files within the grace period.",
   params = { files = 20, probe = false },
   cluster = function(params)
     return {
@@ -39,9 +39,9 @@ return {
       readinessProbe = c.params.probe and { initialDelaySeconds = 30, timeoutSeconds = 10 },
     }
     data:rollout{ wait = false }
-    c:wait(function() return #watch.events(data, "Terminating") == 2 end, "5m", "both old pods are told to stop")
+    c:wait(function() return #watch.events(data, "Terminating") == 2 end, "5m", "both old pods are terminating")
     local is_copied = c:node("writer-3"):holds_all() or c:node("writer-4"):holds_all()
-    c:check(is_copied == c.params.probe, "without a probe, and only then, the last old pod is stopped too early")
+    c:check(is_copied == c.params.probe, "the last old pod should stop before the copy ends only if there is no probe")
     data:wait()
     load.arrives(c, paths)
   end,

@@ -18,7 +18,7 @@ local load, watch = require("_load"), require("_watch")
 
 return {
   name = "kubernetes-two-at-a-time",
-  about = "Five pods on scratch volumes are updated two at a time under load, and keep their quorum and their files.",
+  about = "Five pods on scratch volumes are updated two at a time under load. The cluster keeps its quorum and all files.",
   params = { files = 20, every = "1s", unavailable = 2 },
   cluster = { writers = 1, readers = 4 },
   closing = "short",

@@ -17,9 +17,9 @@ return function(writer_release, seeker)
     local reader = c:node(seeker)
     reader:stop{ volume = "lost" }
     writer:remove(paths[2])
-    c:check(#reader:files() == 0, "the reader has kept its files: nothing is shown")
+    c:check(#reader:files() == 0, "the reader has kept its files, so the run proves nothing")
     reader:start()
     within(c, 60, "the reader gets files from a " .. writer_release, function() return reader:has(paths[1]) end)
-    within(c, 60, "what the origin has lost is found elsewhere", function() return reader:has(paths[2]) end)
+    within(c, 60, "the file that the origin lost is fetched from another peer", function() return reader:has(paths[2]) end)
   end
 end

@@ -2,7 +2,7 @@
 -- only the first. So the leader has to keep the other out of the log.
 return {
   name = "mixed-concurrent-rewrites",
-  about = "A `current` leader keeps stale rewrites out of the log while a node of an older release would apply them.",
+  about = "Two writers rewrite a file concurrently. The `current` leader keeps the stale rewrite out of the log, because an `arc` reader would apply it.",
   cluster = { writers = 3, readers = 1, releases = { ["reader-1"] = "arc" } },
   closing = "short",
   expect = { accept = { "arc" } },

@@ -3,8 +3,8 @@
 -- send operators looking for a network fault that does not exist.
 return {
   name = "mixed-cut-off",
-  about = "A phase 3 reader and `arc` nodes refuse each other's MACs; the others go on, and the result names "
-    .. "the nodes that are cut off.",
+  about = "A `phase3` reader and `arc` nodes refuse each other's MACs. The others keep working, and the "
+    .. "result names the node that is cut off.",
   params = { files = 5 },
   cluster = { writers = 1, readers = 2, release = "arc", releases = { ["reader-2"] = "phase3" } },
   closing = "short",
@@ -15,8 +15,8 @@ return {
     c:flush{ files = c.params.files }
     c:settle("1m")
     c:check(near:holds_all(), "the reader of the writer's own release lacks files")
-    c:check(not far:ready(), "a reader that was never let in says that it is ready")
-    c:check(#far:files() == 0, "a reader that was never let in has files")
+    c:check(not far:ready(), "a reader that was never admitted reports ready")
+    c:check(#far:files() == 0, "a reader that was never admitted has files")
     -- (Half a minute on, phase 3 gives up waiting for a leader, walks its empty manifest and says that it
     -- is ready: see reference/ready_without_leader.lua.)
   end,

@@ -3,7 +3,7 @@
 -- first start and at all later ones. Files that are flushed after the upgrade are recovered as usual.
 return {
   name = "mixed-deleted-before-the-upgrade",
-  about = "Files that were deleted under an older release do not come back after an upgrade.",
+  about = "Files that were deleted under `phase3` stay on disk. After an upgrade they are not registered again.",
   params = { files = 6 },
   cluster = { writers = 1, readers = 2, release = "phase3" },
   closing = "short",
@@ -17,7 +17,7 @@ return {
     c:sleep("5s")
     c:truncate_log()
     c:sleep("5s")
-    c:check(#writer:files() == #paths, "the copies are gone: nothing is shown")
+    c:check(#writer:files() == #paths, "the copies are gone, so the run proves nothing")
     for _, node in ipairs(c:nodes{}) do node:restart{ release = "current" } end
     c:sleep("1m")
     c:truncate_log()

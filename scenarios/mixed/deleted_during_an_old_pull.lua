@@ -3,7 +3,7 @@
 -- vain, and report a failure although nothing is missing.
 return {
   name = "mixed-deleted-during-an-old-pull",
-  about = "A node of `arc-26.09` gives up the pull of a deleted file before the next attempt, and counts no failure.",
+  about = "A file is deleted while a node of `arc-26.09` pulls it. The node makes no further attempt and counts no failure.",
   cluster = { writers = 1, readers = 1, release = "arc-26.09" },
   network = { bandwidth = "100KiB/s" },
   closing = "short",
@@ -15,7 +15,7 @@ return {
     c:sleep("2s")
     c:delete(path)
     c:sleep("30s")
-    c:check(reader:stats().body_bytes == 1024 * 1024, "the pull was cut short: nothing is shown")
+    c:check(reader:stats().body_bytes == 1024 * 1024, "the pull was cut short, so the run proves nothing")
     c:check(#reader:files() == 0, "the deleted file stays")
     c:check(reader:stats().failed == 0, "the pull counts as failed")
   end,

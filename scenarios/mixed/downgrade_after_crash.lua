@@ -16,8 +16,8 @@ end
 
 return {
   name = "mixed-downgrade-after-crash",
-  about = "A `current` node that crashed and restarts as `arc` is refused until it was stopped in an orderly "
-    .. "way, or its record was removed.",
+  about = "A `current` node crashes and restarts as `arc`. It is refused until it is stopped gracefully or "
+    .. "its member record is removed.",
   params = { refused_for = "30s" },
   cluster = { writers = 1, readers = 4, release = "current" },
   closing = "short",
@@ -34,13 +34,13 @@ return {
     emptied = emptied:replace{ identity = "stable", volume = "lost", grace = "0s", release = "arc" }
     writer:flush{ files = 2 }
     c:sleep(c.params.refused_for)
-    c:check(not kept:holds_all(), "a node that nobody knows as older was served as one")
-    c:check(not emptied:holds_all(), "an empty node that nobody knows as older was let in")
+    c:check(not kept:holds_all(), "a downgraded node was served without a leave notice")
+    c:check(not emptied:holds_all(), "an empty downgraded node was admitted without a leave notice")
     -- `arc` stops asking once it knows a leader, so its only join must not go to the other locked-out node.
     emptied:kill{ host = false }
     kept:restart{ down = "1s" }
     check_let_in(c, writer, kept)
-    c:check(writer:propose{ type = "RemoveNode", node_id = emptied.id }.status == "ok", "the record stays")
+    c:check(writer:propose{ type = "RemoveNode", node_id = emptied.id }.status == "ok", "the member record was not removed")
     emptied:start()
     check_let_in(c, writer, emptied)
   end,

@@ -3,7 +3,7 @@
 -- and output would both stay, and queries would count every row twice.
 return {
   name = "mixed-old-compactor-unheard",
-  about = "A `current` leader carries out a batch that an `arc` compactor repeats with further commands in it.",
+  about = "An `arc` compactor resends a registration in a batch with further commands. The `current` leader applies the batch instead of dropping it as a duplicate.",
   params = { inputs = 10 },
   cluster = { writers = 1, readers = 1, compactors = 1, releases = { ["compactor-1"] = "arc" } },
   closing = "short",
@@ -29,6 +29,6 @@ return {
 
     local registered = {}
     for _, file in ipairs(c:manifest()) do registered[file.path] = true end
-    for _, path in ipairs(sources) do c:check(not registered[path], path .. " is there beside the output") end
+    for _, path in ipairs(sources) do c:check(not registered[path], path .. " is still registered after the merge") end
   end,
 }

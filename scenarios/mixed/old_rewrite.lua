@@ -4,7 +4,7 @@ local within = require("_within")
 
 return {
   name = "mixed-old-rewrite",
-  about = "A `current` leader registers the rewrite of an `arc` writer, which names another node as the origin.",
+  about = "An `arc` writer rewrites a file and keeps another node as its origin. The `current` leader registers the rewrite.",
   params = {},
   cluster = { writers = 2, readers = 1, releases = { ["writer-2"] = "arc" } },
   closing = "short",

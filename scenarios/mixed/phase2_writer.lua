@@ -4,8 +4,8 @@ local exchange = require("_exchange")
 
 return {
   name = "mixed-phase2-writer",
-  about = "Phase 3 readers fetch from a phase 2 writer, whose refusals have a text but no code, so nodes can "
-    .. "be upgraded one by one.",
+  about = "Readers of `phase3` fetch from a `phase2` writer, whose refusals have no error code. They find "
+    .. "a file that the writer has lost on another peer.",
   params = { files = 5 },
   cluster = { writers = 1, readers = 3, release = "phase2",
               releases = { ["reader-1"] = "phase3", ["reader-2"] = "phase3" } },

@@ -4,8 +4,8 @@ local exchange = require("_exchange")
 
 return {
   name = "mixed-phase3-writer",
-  about = "Readers of phases 2 and 3 fetch from a phase 3 writer and from each other, although phase 2 does "
-    .. "not know the ack codes.",
+  about = "Readers of `phase2` and `phase3` fetch from a `phase3` writer and from each other, although "
+    .. "`phase2` has no ack codes.",
   params = { files = 5 },
   cluster = { writers = 1, readers = 3, release = "phase3",
               releases = { ["reader-2"] = "phase2", ["reader-3"] = "phase2" } },

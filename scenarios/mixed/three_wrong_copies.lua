@@ -3,7 +3,7 @@
 -- that went on from file to file would soon end every attempt at the origin.
 return {
   name = "mixed-three-wrong-copies",
-  about = "A node of `arc-26.09` gets each file from the second peer when the first has damaged copies of all.",
+  about = "All files on the origin are damaged. A new node of `arc-26.09` fetches each of them from the second peer.",
   params = { files = 30 },
   cluster = { writers = 1, readers = 1, release = "arc-26.09" },
   closing = "short",

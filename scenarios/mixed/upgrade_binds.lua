@@ -3,8 +3,8 @@
 -- Until then, stripping the second MAC from their requests would go unnoticed.
 return {
   name = "mixed-upgrade-binds",
-  about = "After a rolling upgrade the second MAC is required of every node, also of those that joined while "
-    .. "an older node led.",
+  about = "After a rolling upgrade every node must send the second MAC, including nodes that joined under "
+    .. "an `arc` leader.",
   params = {},
   cluster = { writers = 1, readers = 3, release = "arc" },
   closing = "short",

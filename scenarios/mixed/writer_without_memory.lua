@@ -3,8 +3,8 @@
 -- done", the writer's manifest never shows it, and without a way out the writer would retry forever.
 return {
   name = "mixed-writer-without-memory",
-  about = "A `current` writer that got its manifest from an `arc` leader does not repeat its registrations for "
-    .. "ever.",
+  about = "A `current` writer gets a snapshot from an `arc` leader, which has no record of its registration. "
+    .. "The writer does not retry forever.",
   cluster = { writers = 2, readers = 3, voters = 5, releases = { ["writer-1"] = "arc" } },
   closing = "short",
   expect = { accept = { "arc" } },

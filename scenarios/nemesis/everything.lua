@@ -14,7 +14,7 @@ end
 
 return {
   name = "nemesis-everything",
-  about = "The seed draws the cluster, its configuration, the workload, operators' actions, faults and attackers.",
+  about = "The random seed chooses the cluster, its configuration, the workload, operator actions, faults and attackers. All properties are checked.",
   -- `mixed` and `kubernetes` are the shares of the seeds with nodes of Arc's releases, and with controllers.
   -- `faults` replaces the swarm by a fixed list of kinds, as in --set faults=kill,twin.
   params = { mixed = 0.125, kubernetes = 0.2, faults = "everything" },

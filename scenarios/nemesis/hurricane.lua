@@ -4,7 +4,7 @@ local load = require "_load"
 
 return {
   name = "nemesis-hurricane",
-  about = "Five minutes of dense random faults with small queues; up to two nodes are down at a time.",
+  about = "Seven nodes with small queues undergo five minutes of frequent random faults, with up to two down at a time. All properties are checked.",
   phase = 3,
   params = { bytes = "1B..400KiB", flush_every = "400ms", release = "current" },
   limit = "3h",

@@ -53,8 +53,8 @@ end
 
 return {
   name = "nemesis-operations",
-  about = "Rollouts and drains of a StatefulSet and a Deployment, under merges, deletions, rewrites, partitions and "
-    .. "slow disks, lose neither a file nor the majority.",
+  about = "A StatefulSet and a Deployment are rolled out and drained during merges, deletions, rewrites, "
+    .. "partitions and slow disks. No file is lost, and the cluster ends with a leader.",
   params = { bytes = "1KiB..20KiB", flush_every = "6s", seconds = 240 },
   limit = "3h",
   cluster = { writers = 2, compactors = 1, readers = 0, config = { shutdown_timeout = "280s" } },

@@ -5,7 +5,7 @@ local load = require "_load"
 
 return {
   name = "nemesis-storm",
-  about = "Three minutes of random faults under load; afterwards every file reaches every node.",
+  about = "A cluster under load undergoes three minutes of random faults. Afterwards every file reaches every node.",
   phase = 3,
   params = { bytes = "1B..200KiB", flush_every = "600ms", release = "current" },
   limit = "2h",

@@ -5,7 +5,7 @@ local load = require "_load"
 
 return {
   name = "nemesis-turnover",
-  about = "Two minutes of merges, rewrites and deletions while pods rotate, die and are cut off; no row is lost.",
+  about = "Files are merged, rewritten and deleted for two minutes while pods are rotated, killed and cut off. No row is lost or duplicated.",
   phase = 3,
   params = { bytes = "1KiB..20KiB", flush_every = "700ms", release = "current" },
   limit = "2h",

@@ -1,7 +1,7 @@
 -- A reader refills an empty volume. Files of different folders, whose names have the same length, arrive together.
 return {
   name = "ports-refill-of-many-folders",
-  about = "Files of many measurements that arrive together are each stored in their own folder.",
+  about = "A reader refills an empty volume with files of many measurements at once. Each file is stored in the right folder.",
   cluster = { writers = 1, readers = 2, config = { replication_pull_workers = 16 } },
   closing = "short",
 

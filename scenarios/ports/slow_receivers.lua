@@ -2,7 +2,7 @@
 -- must continue to send whenever the socket has room, and must survive writing to the closed connection.
 return {
   name = "ports-slow-receivers",
-  about = "A large file reaches a slow reader at the link's rate, while another reader dies in its transfer.",
+  about = "A large file is sent to two slow readers, and one is killed during the transfer. The other receives it at the link's rate.",
   cluster = { writers = 1, readers = 2 },
   closing = "short",
 

@@ -2,7 +2,7 @@
 -- has to read more than one page of 1,000 names for that.
 return {
   name = "ports-unregistered-on-a-later-page",
-  about = "A file that a killed writer left unregistered is found behind more than a page of other files.",
+  about = "A killed writer has an unregistered file on the second page of its disk listing. It finds and registers the file.",
   cluster = { writers = 1, readers = 1, files = { count = 1050, bytes = 100 } },
   closing = "short",
 

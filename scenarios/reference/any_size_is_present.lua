@@ -2,8 +2,8 @@
 -- name exists, whatever its size.
 return {
   name = "reference-any-size-is-present",
-  about = "Phases 2 and 3 accept any file of the right name, so a truncated one answers queries; `current` "
-    .. "compares the content.",
+  about = "In `phase2` and `phase3`, a truncated file counts as present and is read by queries. `current` "
+    .. "verifies the content.",
   params = {},
   cluster = { writers = 1, readers = 1 },
   closing = "short",
@@ -16,7 +16,7 @@ return {
     reader:stop{}
     reader:corrupt(paths[2], { kind = "truncate" })
     reader:start{}
-    c:wait(function() return reader:ready() end, "2m", "the reader never became ready")
+    c:wait(function() return reader:ready() end, "2m", "the reader is ready")
     c:sleep("1m")
   end,
 }

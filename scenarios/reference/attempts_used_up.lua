@@ -2,8 +2,8 @@
 -- Older releases do not retry such a pull until a restart, although every peer is healthy afterwards.
 return {
   name = "reference-attempts-used-up",
-  about = "After a short outage older releases never fetch the missing files before a restart; `current` tries "
-    .. "again.",
+  about = "After a short outage, Arc before 26.09 does not retry failed pulls until a restart. `current` "
+    .. "retries them.",
   params = { files = 4 },
   cluster = { writers = 1, readers = 2 },
   closing = "short",

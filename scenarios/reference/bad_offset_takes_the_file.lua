@@ -2,7 +2,7 @@
 -- requested. Arc reacts by deleting the published file.
 return {
   name = "reference-bad-offset-takes-the-file",
-  about = "In `arc` a peer that refuses an offset makes a reader delete its own intact copy; `current` deletes "
+  about = "In `arc`, a reader deletes its own intact copy when a peer refuses an offset. `current` deletes "
     .. "only partial files.",
   params = {},
   cluster = { writers = 1, readers = 2 },

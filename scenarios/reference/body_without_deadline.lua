@@ -3,8 +3,8 @@
 -- although another peer has the file.
 return {
   name = "reference-body-without-deadline",
-  about = "In older releases a body that stops arriving blocks its worker for ever, and a few of them end "
-    .. "replication; `current` limits the whole fetch.",
+  about = "In Arc before 26.09, a stalled transfer blocks its worker forever. `current` has a timeout "
+    .. "for the whole fetch.",
   params = { bytes = "8MiB" },
   cluster = { writers = 1, readers = 2, config = { replication_pull_workers = 1 } },
   closing = "short",

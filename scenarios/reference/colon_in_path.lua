@@ -2,8 +2,8 @@
 -- different requests have the same signed text: the MAC for that file is valid for another file too.
 return {
   name = "reference-colon-in-path",
-  about = "Phases 2 and 3 separate signed fields by a colon, so one MAC fits several requests; later releases "
-    .. "use a byte that no field can contain.",
+  about = "In `phase2` and `phase3`, signed fields are separated by a colon, so one MAC is valid for several "
+    .. "requests. Later releases use a byte that no field can contain.",
   params = {},
   cluster = { name = "prod", writers = 1, readers = 1 },
   closing = "short",
@@ -21,6 +21,6 @@ return {
     c:sleep("30s")
     if not cap then return end -- the path was refused
     local reply = a:replay(cap, { to = writer, fields = { node_id = "reader-1:prod:db/x", path = other } })
-    c:check(not reply or reply.body_bytes == 0, "a file was served that nobody asked for")
+    c:check(not reply or reply.body_bytes == 0, "a file was served for another path's MAC")
   end,
 }

@@ -3,7 +3,7 @@
 -- that one arrives in that window.
 return {
   name = "reference-crash-before-stream",
-  about = "In phases 2 and 3 a fetch that arrives before consensus has started crashes the node.",
+  about = "In `phase2` and `phase3`, a node crashes if a fetch arrives before it has joined the cluster.",
   params = { files = 40 },
   cluster = { writers = 2, readers = 2,
               config = { raft_snapshot_threshold = 10, raft_snapshot_interval = 1 } },
@@ -16,13 +16,13 @@ return {
     local cap
     c:go(function() cap = a:capture{ type = "FetchFile", from = reader, to = origin } end)
     origin:flush{ files = c.params.files, bytes = "1KiB", every = "100ms" }
-    c:wait(function() return reader:holds_all() end, "2m", "the reader lacks files")
+    c:wait(function() return reader:holds_all() end, "2m", "the reader has all files")
     c:sleep("5s")
-    c:check(cap ~= nil, "no fetch passed between reader and origin")
+    c:check(cap ~= nil, "no fetch was captured between reader and origin")
     if not cap then return end
     -- The origin restarts from its own snapshot, so it knows the files, but it cannot reach the new leader.
     origin:kill{}
-    c:wait(function() return c:leader() ~= nil and c:leader() ~= origin end, "30s", "no new leader")
+    c:wait(function() return c:leader() ~= nil and c:leader() ~= origin end, "30s", "another node is the leader")
     c.net:partition(origin, c:leader())
     origin:start{}
     for _ = 1, 40 do

@@ -14,6 +14,6 @@ return {
       c:node(id):replace{ identity = "new", volume = "lost", grace = 0, start_delay = "10s" }
       c:sleep("1m")
     end
-    c:wait(function() return c:leader() ~= nil end, "2m", "three writers run, and none of them leads")
+    c:wait(function() return c:leader() ~= nil end, "2m", "the cluster has a leader")
   end,
 }

@@ -2,7 +2,7 @@
 -- elect another leader, and files that are flushed in that moment have to wait.
 return {
   name = "reference-cut-off-voter-returns",
-  about = "In older releases a writer that was cut off costs the cluster its leader when it comes back.",
+  about = "In Arc, a writer that returns from a partition deposes the leader and causes a needless election.",
   params = {},
   cluster = { writers = 3, readers = 1 },
   closing = "short",

@@ -2,7 +2,7 @@
 -- costs a new reader a dial timeout before another peer is asked.
 return {
   name = "reference-dead-origin-first",
-  about = "Older releases first connect to an origin that is known to be dead, ten seconds for each file; "
+  about = "Arc connects first to an origin that is known to be dead, which costs ten seconds per file. "
     .. "`current` asks healthy peers first.",
   params = { files = 20 },
   cluster = { writers = 1, readers = 2, config = { replication_pull_workers = 1 } },
@@ -15,6 +15,6 @@ return {
     c:node("writer-1"):kill{ host = true }
     c:sleep("1m")
     local fresh = c:add{ role = "reader" }
-    c:wait(function() return fresh:holds_all() end, "90s", "a dead origin holds up a fresh reader")
+    c:wait(function() return fresh:holds_all() end, "90s", "the new reader has all files")
   end,
 }

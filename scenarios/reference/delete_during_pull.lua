@@ -2,8 +2,8 @@
 -- afterwards, and nothing ever removes it.
 return {
   name = "reference-delete-during-pull",
-  about = "In older releases a pull that ends after the deletion leaves a file for ever; `current` checks the "
-    .. "manifest again before it publishes.",
+  about = "In Arc, a pull that finishes after the file was deleted still publishes it. `current` checks "
+    .. "the manifest before it publishes.",
   params = { bytes = "8MiB" },
   cluster = { writers = 1, readers = 1 },
   closing = "short",

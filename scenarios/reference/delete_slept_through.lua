@@ -2,8 +2,8 @@
 -- compares the disk with the manifest, so the file stays forever.
 return {
   name = "reference-delete-slept-through",
-  about = "In `arc` a deletion never reaches the disk of a node that was down, and its rows return; `current` "
-    .. "remembers deletions.",
+  about = "In `arc`, a node that was down during a deletion keeps the file, and queries read its rows. "
+    .. "`current` remembers deletions.",
   params = {},
   cluster = {
     writers = 1, readers = 2,

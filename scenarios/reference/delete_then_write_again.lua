@@ -3,8 +3,8 @@
 -- origin, so no copy is left anywhere.
 return {
   name = "reference-delete-then-write-again",
-  about = "In `arc` a late deletion removes the file that was written under the same name since; `current` "
-    .. "checks again before it deletes.",
+  about = "In `arc`, a delayed deletion removes a new file with the same path. `current` checks the manifest "
+    .. "again before it deletes.",
   params = {},
   cluster = { writers = 1, readers = 1 },
   closing = "short",

@@ -2,7 +2,7 @@
 -- Arc triggers no deletion for them: they stay on the reader's disk, and its queries keep reading them.
 return {
   name = "reference-deleted-by-snapshot",
-  about = "In `arc` a node keeps files that were deleted while it was cut off, if a snapshot brings it up to date.",
+  about = "In `arc`, a node that catches up from a snapshot keeps the files that were deleted while it was cut off.",
   params = {},
   cluster = {
     writers = 1, readers = 2,

@@ -2,8 +2,8 @@
 -- still current: the output is registered, and brings the deleted rows back.
 return {
   name = "reference-deleted-rows-in-a-merge",
-  about = "In older releases a merge brings back rows that were deleted while it ran; `current` replaces only what it "
-    .. "has read.",
+  about = "In Arc, a merge restores rows that were deleted while it ran. `current` abandons the merge if "
+    .. "an input has changed.",
   params = { bytes = "2MiB" },
   cluster = { writers = 1, readers = 1, compactors = 1 },
   closing = "short",

@@ -2,7 +2,7 @@
 -- up, and anything that reads the folder sees deleted rows.
 return {
   name = "reference-deletes-only-logged",
-  about = "In phases 2 and 3 deleted files stay on every disk, so that disks fill up in spite of retention.",
+  about = "In `phase2` and `phase3`, deleted files stay on every disk, so retention frees no space.",
   params = {},
   cluster = { writers = 1, readers = 1 },
   closing = "short",

@@ -3,8 +3,8 @@
 -- from the manifest, but the files stay.
 return {
   name = "reference-deletes-overflow",
-  about = "In `arc` deletions that do not fit into the queue are lost, and their files stay; `current` loses "
-    .. "none.",
+  about = "In `arc`, deletions that overflow their queue are dropped, and the files stay on disk. `current` "
+    .. "drops none.",
   params = { files = 1200 },
   cluster = { writers = 1, readers = 2 },
   closing = "short",

@@ -2,8 +2,8 @@
 -- pull alive for hours, while an honest peer has the same file.
 return {
   name = "reference-drip",
-  about = "In older releases a body that arrives very slowly occupies its worker without a limit; in `current` "
-    .. "progress does not extend the time-out.",
+  about = "In Arc before 26.09, a peer that sends very slowly occupies a worker indefinitely. In "
+    .. "`current`, progress does not extend the timeout.",
   params = {},
   cluster = { writers = 1, readers = 2, config = { replication_pull_workers = 1 } },
   closing = "short",
@@ -16,6 +16,6 @@ return {
     c:settle("1m")
     writer:hostile{ kind = "slow-drip" }
     reader:start{}
-    c:wait(function() return reader:holds_all() end, "10m", "a drip holds up the reader")
+    c:wait(function() return reader:holds_all() end, "10m", "the reader has all files")
   end,
 }

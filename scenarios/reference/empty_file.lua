@@ -3,8 +3,8 @@
 -- intact. (Phases 2 and 3 serve it.)
 return {
   name = "reference-empty-file",
-  about = "`arc` registers an empty file and cannot serve it, so no reader gets ready; `current` treats it "
-    .. "like any other file.",
+  about = "Arc registers an empty file but cannot serve it, so no reader gets it. `current` treats it like "
+    .. "any other file.",
   params = {},
   cluster = { writers = 1, readers = 1 },
   closing = "short",

@@ -3,8 +3,8 @@
 -- are never visited, and the walk is reported as complete.
 return {
   name = "reference-empty-page",
-  about = "In `arc` a manifest page whose files are all deleted ends catch-up early, and the following files "
-    .. "are never fetched.",
+  about = "In `arc`, catch-up ends early at a manifest page whose files were all deleted, and skips the "
+    .. "remaining files.",
   params = { files = 2500 },
   cluster = { writers = 2, readers = 1, voters = 1,
               config = { replication_queue_size = 8, replication_pull_workers = 1 } },
@@ -21,7 +21,7 @@ return {
     c:sleep("1s")
     c.net:link(leader, "all", { latency = "20ms" })
     leader:start{}
-    c:wait(function() return c:leader() ~= nil end, "1m", "nobody leads")
+    c:wait(function() return c:leader() ~= nil end, "1m", "the cluster has a leader")
     for index = 1001, 2000 do c:delete(paths[index]) end
     c:sleep("5m")
   end,

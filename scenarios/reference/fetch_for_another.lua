@@ -2,8 +2,8 @@
 -- does not cover the recipient, so any holder of the file serves it to whoever replays the request.
 return {
   name = "reference-fetch-for-another",
-  about = "In older releases a fetch request that was signed for one node is accepted by the others, so a "
-    .. "captured one can be used everywhere.",
+  about = "In Arc, a fetch request that was signed for one node is accepted by any other, so an attacker "
+    .. "can replay it anywhere.",
   params = {},
   cluster = { writers = 1, readers = 2 },
   closing = "short",
@@ -17,7 +17,7 @@ return {
     c:go(function() cap = a:capture{ type = "FetchFile", from = reader, to = writer } end)
     c:flush{ files = 1 }
     c:settle("1m")
-    c:check(cap ~= nil, "no fetch passed between reader and writer")
+    c:check(cap ~= nil, "no fetch was captured between reader and writer")
     if not cap then return end
     local reply = a:replay(cap, { to = other })
     c:check(not reply or reply.body_bytes == 0, "a reader served a fetch that was not meant for it")

@@ -2,8 +2,8 @@
 -- minutes each copy of the request gets the whole file.
 return {
   name = "reference-fetch-replay",
-  about = "In older releases a captured fetch request can be repeated for five minutes, until its time stamp "
-    .. "is too old.",
+  about = "In Arc, a captured fetch request can be replayed for five minutes, until its "
+    .. "timestamp expires.",
   params = {},
   cluster = { writers = 1, readers = 1 },
   closing = "short",
@@ -16,7 +16,7 @@ return {
     c:go(function() cap = a:capture{ type = "FetchFile", from = reader, to = writer } end)
     c:flush{ files = 1 }
     c:settle("1m")
-    c:check(cap ~= nil, "no fetch passed between reader and writer")
+    c:check(cap ~= nil, "no fetch was captured between reader and writer")
     if cap then a:replay(cap, { to = writer }) end
   end,
 }

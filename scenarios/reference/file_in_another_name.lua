@@ -2,7 +2,7 @@
 -- nodes ask for the file where it never was. Both should be refused.
 return {
   name = "reference-file-in-another-name",
-  about = "In `arc` and `arc-26.09` a writer can register a file in the name of any other node.",
+  about = "In `arc` and `arc-26.09`, a writer can register a file with any other node as its origin.",
   params = {},
   cluster = { writers = 2, readers = 1 },
   closing = "short",

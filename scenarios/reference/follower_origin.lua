@@ -2,8 +2,8 @@
 -- node ever learns of this writer's files.
 return {
   name = "reference-follower-origin",
-  about = "In phases 2 and 3 a writer that does not lead registers nothing and reports success, so no other "
-    .. "node gets its files.",
+  about = "In `phase2` and `phase3`, a writer that is not the leader reports success but registers nothing, "
+    .. "so its files are never replicated.",
   params = { files = 3 },
   cluster = { writers = 1, readers = 2, leader = "reader-1" },
   closing = "short",

@@ -2,7 +2,7 @@
 -- asking it for files, and a joining reader finds no peer that has them.
 return {
   name = "reference-forged-heartbeat",
-  about = "Phase 3 heartbeats have no MAC, so anyone who reaches the port can mark healthy nodes as unhealthy.",
+  about = "In `phase2` and `phase3`, heartbeats have no MAC, so anyone who can reach the port can mark a healthy node as dead.",
   params = { files = 3 },
   cluster = { writers = 1, readers = 2 },
   closing = "short",
@@ -16,6 +16,6 @@ return {
     local json = '{"node_id":"reader-2","state":"dead","is_leader":false,"timestamp":"2026-04-11T16:00:00Z"}'
     local frame = string.pack(">I4B", #json + 1, 4) .. json
     local reply = a:send(reader, frame)
-    c:check(not reply, "a heartbeat that nobody signed was answered")
+    c:check(not reply, "an unsigned heartbeat was answered")
   end,
 }

@@ -5,8 +5,8 @@
 -- only the files in its snapshot.)
 return {
   name = "reference-gate-after-delete",
-  about = "In `arc` a node whose pull of a file failed never becomes ready, not even after that file was "
-    .. "deleted.",
+  about = "In `arc`, a node that failed to pull a file stays unready, even after that "
+    .. "file is deleted.",
   params = {},
   cluster = { writers = 2, readers = 1 },
   closing = "short",
@@ -22,7 +22,7 @@ return {
     for _, node in ipairs(c:nodes{}) do node:remove(paths[2]) end
     reader:start{}
     c:sleep("1m")
-    c:check(reader:status().catchup_failed == 1, "it does not tell that it lacks a file")
+    c:check(reader:status().catchup_failed == 1, "the reader does not report the missing file")
     c:delete(paths[2])
     c:sleep("2m")
   end,

@@ -2,7 +2,7 @@
 -- 400 ms for it. The reader joins, never receives the log, and reports ready after 30 s without a file.
 return {
   name = "reference-handshake-too-slow",
-  about = "In `arc` and `arc-26.09` a node that is more than 100 ms away from the leader never receives the log.",
+  about = "In `arc` and `arc-26.09`, a node with more than 100 ms of latency to the leader never receives the log.",
   params = { latency = "120ms" },
   cluster = { writers = 3, readers = 0 },
   closing = "short",
@@ -13,6 +13,6 @@ return {
     c:settle("1m")
     local reader = c:add{ role = "reader" }
     c.net:link(reader, c:writers(), { latency = c.params.latency })
-    c:wait(function() return reader:holds_all() end, "10m", "the distant reader has no files")
+    c:wait(function() return reader:holds_all() end, "10m", "the distant reader has all files")
   end,
 }

@@ -3,8 +3,8 @@
 -- for corruption, and deletes the version that it had.
 return {
   name = "reference-header-of-another-version",
-  about = "In `arc` a reader deletes its own copy when a peer's ack announces a newer version, at every update "
-    .. "that spreads slowly.",
+  about = "In `arc`, a reader deletes its own copy of a file when a peer's ack announces "
+    .. "a newer version.",
   params = {},
   cluster = { writers = 1, readers = 2 },
   closing = "short",

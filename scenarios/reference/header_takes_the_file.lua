@@ -3,8 +3,8 @@
 -- name, which is the intact copy.
 return {
   name = "reference-header-takes-the-file",
-  about = "In older releases an ack with a wrong hash makes a reader delete its own intact copy before a byte "
-    .. "has arrived.",
+  about = "In Arc before 26.09, an ack with a wrong hash makes a reader delete its own intact copy "
+    .. "before any data has arrived.",
   params = {},
   cluster = { writers = 1, readers = 2 },
   closing = "short",

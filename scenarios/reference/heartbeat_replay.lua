@@ -2,8 +2,8 @@
 -- for five minutes the dead node looks healthy to its peers, which keep asking it for files.
 return {
   name = "reference-heartbeat-replay",
-  about = "In `arc` a dead node counts as healthy while someone repeats its last heartbeat, and its peers go "
-    .. "on asking it for files.",
+  about = "In `arc`, a dead node stays healthy while an attacker replays its last heartbeat, so peers keep "
+    .. "asking it for files.",
   params = {},
   cluster = { writers = 1, readers = 2 },
   closing = "short",
@@ -18,7 +18,7 @@ return {
     c:settle("1m")
     c:sleep("10s")
     reader:kill{}
-    c:check(cap ~= nil, "no heartbeat passed")
+    c:check(cap ~= nil, "no heartbeat was captured")
     if not cap then return end
     for _ = 1, 5 do
       a:send(writer, cap.bytes)

@@ -3,8 +3,8 @@
 -- where it is lost, since Arc never retries.
 return {
   name = "reference-idle-forward",
-  about = "In `arc` the first registration after a pause is sent into a connection that the leader has closed, "
-    .. "and is lost.",
+  about = "In `arc`, the first registration after an idle period is sent over a connection that the leader "
+    .. "has closed, and is lost.",
   params = {},
   cluster = { writers = 1, readers = 2, leader = "reader-1" },
   closing = "short",

@@ -3,8 +3,8 @@
 -- attacker's address for that reader.
 return {
   name = "reference-join-rewritten",
-  about = "In older releases a captured join can be sent again with another address, and all nodes then "
-    .. "connect to that address.",
+  about = "In Arc before 26.09, an attacker can replay a captured join with another address, and all "
+    .. "nodes then connect to that address.",
   params = {},
   cluster = { writers = 1, readers = 2 },
   closing = "short",
@@ -20,7 +20,7 @@ return {
     reader:stop{}
     reader:start{}
     c:settle("1m")
-    c:check(cap ~= nil, "no join passed")
+    c:check(cap ~= nil, "no join was captured")
     if not cap then return end
     local address = reader.addr
     local other = address:gsub("^%d%d", "99") -- The length of the frame must not change.

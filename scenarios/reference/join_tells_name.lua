@@ -2,7 +2,7 @@
 -- first and report that it is wrong, so anyone who can connect can guess it. `current` always gives the same answer.
 return {
   name = "reference-join-tells-name",
-  about = "Older releases tell a stranger whether the name of the cluster was right before they check the MAC.",
+  about = "Arc before 26.09 checks the cluster name before the MAC, so an unauthenticated peer can guess the name.",
   params = {},
   cluster = { writers = 1, readers = 1 },
   closing = "short",
@@ -17,7 +17,7 @@ return {
       local reply = a:send(writer, { type = "JoinRequest", node_id = "reader-9", cluster_name = name,
         coord_addr = "10.9.9.9:9100", auth_nonce = string.rep("0", 64), auth_timestamp = 1775923200,
         auth_hmac = string.rep("0", 64) })
-      c:check(reply ~= nil and not reply.fields.success, "a stranger was let in")
+      c:check(reply ~= nil and not reply.fields.success, "an unauthenticated peer was admitted")
     end
     c:flush{ files = 1 }
     c:settle("1m")

@@ -2,8 +2,8 @@
 -- it restarts, but older releases never register them.
 return {
   name = "reference-killed-before-it-registered",
-  about = "Older releases never register files that a killed process left on the disk; `current` does at the next "
-    .. "start.",
+  about = "Arc never registers files that a killed process left on disk. `current` registers them at "
+    .. "the next start.",
   params = { files = 2 },
   cluster = { writers = 2, readers = 1 },
   closing = "short",

@@ -2,7 +2,7 @@
 -- for which Arc keeps working. They are registered, and on no other disk: if the volume does not come back, they are lost.
 return {
   name = "reference-last-copy-leaves",
-  about = "Older releases stop with files that only they have; `current` hands them over first.",
+  about = "In Arc, a node stops while it has the only copy of its files. `current` hands them over first.",
   params = { files = 5 },
   cluster = { writers = 2, readers = 1 },
   network = { bandwidth = "5Mbit/s" },

@@ -6,8 +6,8 @@ local signal_stop = require "_stop"
 
 return {
   name = "reference-last-flush",
-  about = "In older releases files that a writer flushes while it stops are never registered, so each rolling "
-    .. "update loses the last files.",
+  about = "In Arc before 26.09, files that a writer flushes during shutdown are never registered, so "
+    .. "each rolling update loses the last files.",
   params = { files = 400 },
   cluster = { writers = 2, readers = 1 },
   closing = "short",

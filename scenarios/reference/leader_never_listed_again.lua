@@ -3,7 +3,7 @@
 -- lists when its leave notice arrived, so no node fetches from it.
 return {
   name = "reference-leader-never-listed-again",
-  about = "In `arc` a leader that is restarted in good order stays out of the others' lists of members, so nobody "
+  about = "In `arc`, a leader that restarts gracefully is never added back to the member lists, so no peer "
     .. "fetches files from it.",
   params = {},
   cluster = { writers = 2, readers = 0 },

@@ -2,8 +2,8 @@
 -- process that sent it, so the others apply it to the node that has just returned.
 return {
   name = "reference-leave-of-a-former-life",
-  about = "In older releases a leave notice that arrives after its sender has restarted counts for the new life; "
-    .. "`current` tells the two apart.",
+  about = "In Arc, a leave notice that arrives after its sender has restarted removes the new process. "
+    .. "`current` ignores it.",
   params = {},
   cluster = { writers = 1, readers = 2 },
   closing = "short",

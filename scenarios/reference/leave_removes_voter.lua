@@ -3,8 +3,8 @@
 -- of three nodes are up with all their data.
 return {
   name = "reference-leave-removes-voter",
-  about = "In `arc` an orderly stop shrinks the quorum to two nodes, and the loss of one then stops the cluster; "
-    .. "`current` keeps voters that return.",
+  about = "In Arc, a graceful stop removes one of three voters, so one more failure costs the majority. "
+    .. "`current` lets the returning node vote.",
   params = {},
   cluster = { writers = 3, readers = 0 },
   closing = "short",
@@ -19,6 +19,6 @@ return {
     far:kill{ host = true }
     c:sleep("10s")
     near:start{}
-    c:wait(function() return c:leader() ~= nil end, "2m", "two of three nodes are up, and nobody leads")
+    c:wait(function() return c:leader() ~= nil end, "2m", "the two running nodes elect a leader")
   end,
 }

@@ -3,8 +3,8 @@
 -- that node learns of no new files.
 return {
   name = "reference-leave-replay",
-  about = "In older releases a captured leave notice can be repeated, and removes a healthy node that then "
-    .. "hears of no new files.",
+  about = "In Arc before 26.09, a replayed leave notice removes a healthy node, which then receives "
+    .. "no new files.",
   params = {},
   cluster = { writers = 1, readers = 2 },
   closing = "short",
@@ -19,7 +19,7 @@ return {
     c:go(function() cap = a:capture{ type = "LeaveNotify", from = reader, to = writer } end)
     reader:restart{ down = "5s" }
     c:settle("1m")
-    c:check(cap ~= nil, "no goodbye passed")
+    c:check(cap ~= nil, "no leave notice was captured")
     if cap then a:replay(cap, { to = writer }) end
     c:flush{ files = 2 }
     c:sleep("1m")

@@ -2,7 +2,7 @@
 -- triggers no callbacks for changes in a snapshot, so that node keeps listing the one that left.
 return {
   name = "reference-left-while-cut-off",
-  about = "In `arc` a node that restores a snapshot goes on listing nodes that left meanwhile, and asks them for files.",
+  about = "In `arc`, a node that catches up from a snapshot keeps listing members that left meanwhile.",
   params = {},
   cluster = {
     writers = 1, readers = 3,

@@ -2,8 +2,8 @@
 -- the merged file and its sources: sums are too high and counts are doubled, without any warning.
 return {
   name = "reference-merge-beside-its-sources",
-  about = "In older releases queries read rows twice while a merge replaces its sources; `current` reads by its "
-    .. "manifest.",
+  about = "In Arc, queries read rows twice while a merged file replaces its sources. `current` reads only "
+    .. "what its manifest lists.",
   params = {},
   cluster = { writers = 1, readers = 2, compactors = 1 },
   closing = "short",

@@ -3,8 +3,8 @@
 -- another reader has the file intact.
 return {
   name = "reference-mismatch-burns-attempts",
-  about = "In phase 3 and `arc` all attempts go to the one peer whose copy is damaged; `current` asks another "
-    .. "peer in the second attempt.",
+  about = "In `phase3` and `arc`, every attempt goes to the one peer whose copy is damaged. `current` asks "
+    .. "another peer in the second attempt.",
   params = {},
   cluster = { writers = 1, readers = 1 },
   closing = "short",

@@ -2,7 +2,7 @@
 -- starts, and can delete files from the manifest. It should refuse to start.
 return {
   name = "reference-misspelt-role",
-  about = "In `arc` a node whose configuration misspells its role starts all the same, and may then change the manifest.",
+  about = "In `arc`, a node with a misspelled role starts anyway, and may change the manifest. `current` refuses to start.",
   params = {},
   cluster = { writers = 1, readers = 2, configs = { ["reader-2"] = { role = "raeder" } } },
   closing = "short",

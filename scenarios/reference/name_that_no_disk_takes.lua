@@ -3,7 +3,7 @@
 -- ready until the entry is deleted.
 return {
   name = "reference-name-that-no-disk-takes",
-  about = "In `arc-26.09` one entry with a name that no disk takes keeps every restarted node from being ready; "
+  about = "In `arc-26.09`, one entry with a path that cannot be stored keeps every restarted node unready. "
     .. "`current` refuses the entry.",
   params = {},
   cluster = { writers = 1, readers = 1 },

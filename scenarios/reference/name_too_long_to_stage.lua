@@ -3,8 +3,8 @@
 -- file is registered but can never be replicated.
 return {
   name = "reference-name-too-long-to-stage",
-  about = "In `arc` the name of a partial file is longer than that of the file, so files with long names are "
-    .. "never replicated.",
+  about = "In `arc`, the suffix of a partial file pushes a long name over the file system's limit, so the "
+    .. "file is never replicated.",
   params = { length = 253 },
   cluster = { writers = 1, readers = 2 },
   closing = "short",

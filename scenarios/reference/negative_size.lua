@@ -3,8 +3,8 @@
 -- refuses it or can never verify it.
 return {
   name = "reference-negative-size",
-  about = "The manifest of older releases accepts negative sizes and invalid hashes: entries that no pull can "
-    .. "ever satisfy.",
+  about = "Arc's manifest accepts negative sizes and invalid hashes, so it can hold entries that no "
+    .. "node can fetch.",
   params = {},
   cluster = { writers = 1, readers = 1 },
   closing = "short",

@@ -3,8 +3,8 @@
 -- another reader has all of them.
 return {
   name = "reference-no-catchup",
-  about = "Phase 2 has no catch-up and asks no other peers, so a reader that joins later never gets the old "
-    .. "files.",
+  about = "In `phase2`, there is no catch-up and only the origin is asked, so a reader that joins after "
+    .. "the origin is gone never gets the old files.",
   params = { files = 5 },
   cluster = { writers = 1, readers = 2 },
   closing = "short",
@@ -14,7 +14,7 @@ return {
     c:flush{ files = c.params.files }
     c:settle("1m")
     c:node("writer-1"):kill{}
-    c:wait(function() return c:leader() ~= nil end, "1m", "no leader without the writer")
+    c:wait(function() return c:leader() ~= nil end, "1m", "a leader is elected without the writer")
     c:add{ role = "reader" }
     c:sleep("2m")
   end,

@@ -2,7 +2,7 @@
 -- the file is served as if the reader had asked for it.
 return {
   name = "reference-offset-not-bound",
-  about = "In `arc` no MAC covers the offset of a fetch, so an attacker on the path can change it.",
+  about = "In Arc, no MAC covers the offset of a fetch, so an on-path attacker can change it.",
   params = {},
   cluster = { writers = 1, readers = 1 },
   closing = "short",
@@ -15,9 +15,9 @@ return {
     c:go(function() cap = a:capture{ type = "FetchFile", from = reader, to = writer } end)
     c:flush{ files = 1 }
     c:settle("1m")
-    c:check(cap ~= nil, "no fetch passed between reader and writer")
+    c:check(cap ~= nil, "no fetch was captured between reader and writer")
     if not cap then return end
     local reply = a:replay(cap, { to = writer, fields = { byte_offset = 7 } })
-    c:check(not reply or reply.status ~= "ok", "an offset that nobody signed was served")
+    c:check(not reply or reply.status ~= "ok", "an unsigned offset was served")
   end,
 }

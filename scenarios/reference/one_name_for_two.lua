@@ -2,8 +2,8 @@
 -- map to one file, which has the content that was written last.
 return {
   name = "reference-one-name-for-two",
-  about = "The store of older releases maps two different paths to one file, so that each overwrites the "
-    .. "other.",
+  about = "In Arc before 26.09, two different paths can map to one file on disk and overwrite "
+    .. "each other.",
   params = {},
   cluster = { writers = 1, readers = 1 },
   closing = "short",

@@ -2,8 +2,8 @@
 -- wrote itself: the writer reports ready, and its queries miss the file forever.
 return {
   name = "reference-own-file-lost",
-  about = "In older releases a node never fetches a lost file back that it has written itself; `current` "
-    .. "fetches every missing file.",
+  about = "In Arc before 26.09, a node never fetches a lost file that it wrote itself. `current` fetches "
+    .. "every missing file.",
   params = {},
   cluster = { writers = 1, readers = 2 },
   closing = "short",

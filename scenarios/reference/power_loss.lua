@@ -2,7 +2,7 @@
 -- never sync what they pulled, so the files that every reader had published are on no disk any more.
 return {
   name = "reference-power-loss",
-  about = "Older releases never sync downloaded files, so a power loss of all readers takes the last copies.",
+  about = "Arc never syncs downloaded files, so a power loss on all readers destroys the last copies.",
   params = { files = 3 },
   cluster = { writers = 1, readers = 2 },
   closing = "short",

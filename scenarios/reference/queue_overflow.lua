@@ -3,8 +3,8 @@
 -- keeps reporting that it is ready.
 return {
   name = "reference-queue-overflow",
-  about = "In older releases files that do not fit into the pull queue are not fetched before a restart; "
-    .. "`current` finds them by a rescan.",
+  about = "In Arc before 26.09, files that overflow the pull queue are not fetched until a restart. "
+    .. "`current` finds them with a rescan.",
   params = { files = 60 },
   cluster = function(params)
     return { writers = 1, readers = 1,

@@ -2,8 +2,8 @@
 -- end of the walk is all that readiness asks for: queries are admitted while files are on their way.
 return {
   name = "reference-ready-before-pulls",
-  about = "In phases 2 and 3 a fresh reader reports ready while its files still wait in the queue, and answers "
-    .. "queries incompletely.",
+  about = "In `phase2` and `phase3`, a new reader reports ready while its pulls are still queued, and "
+    .. "returns incomplete answers.",
   params = { files = 20, bytes = "1MiB" },
   cluster = { writers = 1, readers = 2 },
   closing = "short",
@@ -15,6 +15,6 @@ return {
     local reader = c:node("reader-1")
     c.net:link(reader, "all", { bandwidth = "20Mbit/s" })
     reader = reader:replace{ identity = "stable", volume = "lost", grace = "30s" }
-    c:wait(function() return reader:ready() end, "5m", "the reader never became ready")
+    c:wait(function() return reader:ready() end, "5m", "the reader is ready")
   end,
 }

@@ -3,8 +3,8 @@
 -- nothing had ever been written.
 return {
   name = "reference-ready-without-leader",
-  about = "In phase 3 and `arc` a reader that finds no leader for half a minute reports ready without any "
-    .. "file.",
+  about = "In Arc, a reader that finds no leader for half a minute reports ready with an "
+    .. "empty manifest.",
   params = { files = 5 },
   cluster = { writers = 1, readers = 2 },
   closing = "short",

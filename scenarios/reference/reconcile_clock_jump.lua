@@ -4,8 +4,8 @@
 -- files that wait for registration.
 return {
   name = "reference-reconcile-clock-jump",
-  about = "In `arc` fresh files look old after a clock jump, and reconciliation deletes the only copies; "
-    .. "`current` measures their age by a monotonic clock.",
+  about = "In Arc, a clock jump makes new files look old, and reconciliation deletes their only copies. "
+    .. "`current` measures age with a monotonic clock.",
   params = {},
   cluster = {
     writers = 2,

@@ -4,8 +4,8 @@
 -- an entry if any node has the file.
 return {
   name = "reference-reconcile-deletes-held-entry",
-  about = "In `arc` reconciliation deletes the entry of a file when only the origin lost its copy; `current` "
-    .. "first asks who else has it.",
+  about = "In Arc, reconciliation deletes a file's entry when only the origin has lost its copy. `current` "
+    .. "first asks whether a peer has it.",
   params = { readers = 2 },
   cluster = function(params)
     return {

@@ -3,8 +3,8 @@
 -- file. Phase 2 asks only the origin.
 return {
   name = "reference-refusals-fall-through",
-  about = "When the origin refuses every fetch, phase 2 never gets the file; later releases fetch it from "
-    .. "another peer, whatever the code was.",
+  about = "When the origin refuses every fetch, `phase2` never gets the files. Later releases fetch them "
+    .. "from another peer.",
   params = { files = 3 },
   cluster = { writers = 1, readers = 2 },
   closing = "short",
@@ -17,6 +17,6 @@ return {
     c:settle("1m")
     writer:hostile{ kind = "auth-lie" }
     reader:start{}
-    c:wait(function() return reader:holds_all() end, "2m", "what the origin refuses was not found elsewhere")
+    c:wait(function() return reader:holds_all() end, "2m", "the reader gets the files from another peer")
   end,
 }

@@ -3,8 +3,8 @@
 -- query on any reader will see them.
 return {
   name = "reference-registered-once",
-  about = "In `arc` files that are flushed while the leader is unreachable are never registered; `current` "
-    .. "repeats a registration until its manifest has it.",
+  about = "In Arc, files that are flushed while the leader is unreachable are never registered. `current` "
+    .. "retries until they are in the manifest.",
   params = { files = 5 },
   cluster = { writers = 1, readers = 2, leader = "reader-1" },
   closing = "short",

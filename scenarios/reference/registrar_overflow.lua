@@ -2,8 +2,8 @@
 -- is dropped with a counter, and never registered.
 return {
   name = "reference-registrar-overflow",
-  about = "In `arc` a long outage fills the queue of registrations, and further files are never registered; "
-    .. "`current` registers them all.",
+  about = "In Arc, a long outage overflows the registration queue, and the dropped files are never registered. "
+    .. "`current` registers every file that it accepts.",
   params = { files = 4200 },
   cluster = { writers = 2, readers = 1 },
   closing = "short",

@@ -3,7 +3,7 @@
 -- counted as catch-up, and the reader is ready with most files missing.
 return {
   name = "reference-replay-overflow",
-  about = "In phase 3 and `arc` an empty reader that replays the log overflows its pull queue, and the dropped "
+  about = "In `phase3` and `arc`, replaying the log overflows an empty reader's pull queue, and the dropped "
     .. "files are never fetched.",
   params = { files = 60 },
   cluster = { writers = 1, readers = 2,
@@ -16,7 +16,7 @@ return {
     c:settle("2m")
     c.net:link("reader-1", "all", { latency = "80ms" })
     local reader = c:node("reader-1"):replace{ identity = "stable", volume = "lost", grace = "30s" }
-    c:wait(function() return reader:ready() end, "5m", "the reader never became ready")
+    c:wait(function() return reader:ready() end, "5m", "the reader is ready")
     c:sleep("1m")
   end,
 }

@@ -2,8 +2,8 @@
 -- present, the reader as ready, and queries read the damaged data.
 return {
   name = "reference-same-size-is-present",
-  about = "In phase 3 and `arc` a damaged file of the right size counts as present at the next start; "
-    .. "`current` compares hashes.",
+  about = "In Arc, a damaged file of the right size counts as present at the next start. `current` "
+    .. "compares hashes.",
   params = {},
   cluster = { writers = 1, readers = 1 },
   closing = "short",
@@ -16,7 +16,7 @@ return {
     reader:stop{}
     reader:corrupt(paths[2], { kind = "flip" })
     reader:start{}
-    c:wait(function() return reader:ready() end, "2m", "the reader never became ready")
+    c:wait(function() return reader:ready() end, "2m", "the reader is ready")
     c:sleep("1m")
   end,
 }

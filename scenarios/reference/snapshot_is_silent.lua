@@ -2,8 +2,8 @@
 -- its new files are not announced to the puller, and the manifest is not walked again.
 return {
   name = "reference-snapshot-is-silent",
-  about = "In older releases files that a running node learns of from a snapshot are never fetched; `current` "
-    .. "treats them as if the log had announced them.",
+  about = "In Arc, a snapshot does not announce its new files to a running node, so releases before 26.09 "
+    .. "never fetch them. `current` fetches them at once.",
   params = { files = 60 },
   cluster = {
     writers = 1, readers = 2,

@@ -3,8 +3,8 @@
 -- and its queries miss the files that it has not learned of.
 return {
   name = "reference-stale-walk",
-  about = "In phase 3 and `arc` a reader that lags behind the log catches up with an old manifest and reports "
-    .. "ready; `current` first asks the leader for the end of the log.",
+  about = "In `phase3` and `arc`, a lagging reader catches up with an outdated manifest and reports ready. "
+    .. "`current` first asks the leader for the end of the log.",
   params = { files = 60 },
   cluster = { writers = 1, readers = 2 },
   closing = "short",
@@ -19,6 +19,6 @@ return {
     c:settle("1m")
     c.net:link(reader, "all", { latency = "50ms" })
     reader:start{}
-    c:wait(function() return reader:ready() end, "5m", "the reader never became ready")
+    c:wait(function() return reader:ready() end, "5m", "the reader is ready")
   end,
 }

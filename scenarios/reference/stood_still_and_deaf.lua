@@ -2,7 +2,7 @@
 -- seems fine and answers queries, but learns of no new file until it is restarted.
 return {
   name = "reference-stood-still-and-deaf",
-  about = "In older releases a node that stood still for 12 s hears of no new file until its restart.",
+  about = "In Arc, a node that was frozen for 20 s receives no new files until it restarts.",
   params = { pause = "20s" },
   cluster = { writers = 2, readers = 2 },
   closing = "short",

@@ -4,7 +4,7 @@ local signal_stop = require "_stop"
 
 return {
   name = "reference-stop-during-retention",
-  about = "In `arc` a stop hangs when a file is deleted meanwhile, and the pod is killed at the end of its grace.",
+  about = "In `arc`, a deletion during shutdown causes a deadlock, and the pod is killed at the end of its grace period.",
   params = { files = 3000 },
   cluster = function(params)
     return { writers = 1, readers = 3, files = { count = params.files, bytes = "10KiB" } }

@@ -2,8 +2,8 @@
 -- under their final names, so the partial download stays on the disk.
 return {
   name = "reference-stop-leaves-part",
-  about = "In `arc` a partial file stays for ever when its node stops during the pull and the file is then "
-    .. "deleted.",
+  about = "In `arc`, a partial file stays on disk forever if its node is killed during the pull and the "
+    .. "file is then deleted.",
   params = { bytes = "8MiB" },
   cluster = { writers = 1, readers = 2 },
   closing = "short",
@@ -20,7 +20,7 @@ return {
     reader:start{}
     c:sleep("2m")
     for _, name in ipairs(reader:files()) do
-      c:check(name:sub(1, #path) ~= path, name .. " is left of a deleted file")
+      c:check(name:sub(1, #path) ~= path, name .. " remains of a deleted file")
     end
   end,
 }

@@ -2,8 +2,8 @@
 -- body has ended: the pod is killed at the end of its grace period instead of leaving gracefully.
 return {
   name = "reference-stop-waits-for-body",
-  about = "In older releases an orderly stop waits for a slow transfer until the pod is killed; `current` "
-    .. "waits for no peer.",
+  about = "In Arc before 26.09, a graceful stop waits for a slow download until the pod is killed. "
+    .. "`current` cancels the download.",
   params = { bytes = "20MiB" },
   cluster = { writers = 1, readers = 2 },
   closing = "short",

@@ -13,7 +13,7 @@ return {
     for _ = 1, 2 do
       c:leader():replace{ identity = "new", volume = "lost", start_delay = "10s" }
       c:sleep("1m")
-      c:wait(function() return c:leader() ~= nil end, "2m", "three writers run, and none of them leads")
+      c:wait(function() return c:leader() ~= nil end, "2m", "the cluster has a leader")
     end
   end,
 }

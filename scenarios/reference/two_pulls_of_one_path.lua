@@ -2,8 +2,8 @@
 -- the path at once, and write to the same file.
 return {
   name = "reference-two-pulls-of-one-path",
-  about = "In phase 2 a file that is announced twice is fetched twice at the same time, and both write to one "
-    .. "file.",
+  about = "In `phase2`, a path that is announced twice is fetched by two workers at once, and both write "
+    .. "to the same file.",
   params = { bytes = "4MiB" },
   cluster = { writers = 1, readers = 1 },
   closing = "short",

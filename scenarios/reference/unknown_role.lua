@@ -3,8 +3,8 @@
 -- manifest. It should have no more rights than a reader.
 return {
   name = "reference-unknown-role",
-  about = "In `arc` a node with an unknown role may change the manifest, so a typing error in a configuration "
-    .. "grants the right to write.",
+  about = "In `arc`, a node with an unknown role may change the manifest, so a typo in its configuration "
+    .. "grants write access.",
   params = {},
   cluster = { writers = 1, readers = 2 },
   closing = "short",

@@ -3,7 +3,7 @@
 -- content that the writer has replaced.
 return {
   name = "reference-update-not-forwarded",
-  about = "In `arc` a change of a file on a writer that does not lead is never registered, and readers keep "
+  about = "In Arc, a rewrite on a writer that is not the leader is never registered, so readers keep "
     .. "the old version.",
   params = {},
   cluster = { writers = 1, readers = 2, leader = "reader-1" },

@@ -3,8 +3,8 @@
 -- other side closes the connection.
 return {
   name = "reference-whole-object-served",
-  about = "In older releases a server sends more bytes than it has announced; `current` sends exactly the "
-    .. "announced part.",
+  about = "In Arc, a server whose copy has grown sends more bytes than it announced. `current` sends only "
+    .. "the announced size.",
   params = {},
   cluster = { writers = 1, readers = 1 },
   closing = "short",

@@ -2,7 +2,7 @@
 -- The first node cannot know about it, and is stopped while it has the only copy of a file.
 return {
   name = "rotation-alone-until-it-stops",
-  about = "A node that is stopped before a second one has joined waits for it, and hands its files over.",
+  about = "The only node is stopped before a second one has joined. It waits for that node and hands over its files.",
   cluster = { writers = 1, readers = 0 },
   closing = "short",
   expect = { lost = 0 },

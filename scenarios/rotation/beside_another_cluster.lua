@@ -4,8 +4,8 @@
 -- cluster, which must not be disturbed.
 return {
   name = "beside-another-cluster",
-  about = "A rotation succeeds while the old addresses of its pods pass to another cluster, and does not "
-    .. "disturb that cluster.",
+  about = "Pods are rotated while their old addresses are reassigned to another cluster. The rotation "
+    .. "succeeds without affecting that cluster.",
   phase = 3,
   params = { files = 30, stale = "20s" },
   cluster = { readers = 3 },

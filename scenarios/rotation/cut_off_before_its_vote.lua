@@ -3,7 +3,7 @@
 -- unreachable and does not even know that it votes.
 return {
   name = "rotation-cut-off-before-its-vote",
-  about = "A voter keeps its vote until its successor has confirmed its own, so registrations go on when that one is cut off.",
+  about = "A node is cut off just before it takes over a vote. The old voter keeps its vote meanwhile, so registrations continue.",
   cluster = { writers = 1, readers = 1, voters = 2 },
   closing = "short",
 
@@ -16,6 +16,6 @@ return {
     first:flush{}
     c:wait(function() return #c:manifest() == 1 end, "5s", "a file is registered without the second writer")
     c.net:heal()
-    c:wait(function() return #c:nodes{ role = "reader", votes = true } == 0 end, "30s", "the vote moves at last")
+    c:wait(function() return #c:nodes{ role = "reader", votes = true } == 0 end, "30s", "the vote moves to the second writer")
   end,
 }

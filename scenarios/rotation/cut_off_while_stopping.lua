@@ -2,7 +2,7 @@
 -- the others are not even registered. The partition outlasts the health checks, but not the grace period.
 return {
   name = "rotation-cut-off-while-stopping",
-  about = "A stopping node outlasts a partition, then registers its files and hands them over.",
+  about = "A node is stopped during a partition. It waits for the partition to heal, registers its files, and hands them over.",
   params = { outage = "5s..80s" },
   cluster = { writers = 2, readers = 2 },
   network = { bandwidth = "1Mbit/s" },

@@ -49,7 +49,7 @@ end
 
 return {
   name = "rotation-graceful-in-any-order",
-  about = "Overlapping graceful restarts and replacements, with nodes cut off, never cost the majority.",
+  about = "Graceful restarts and replacements overlap at random while nodes are cut off. The cluster has a leader after every round.",
   params = { writers = 2, readers = 3, voters = 5, rounds = 8 },
   cluster = function(p) return { writers = p.writers, readers = p.readers, voters = p.voters } end,
   closing = "short",

@@ -3,7 +3,7 @@
 -- be elected without it, although a reader is available.
 return {
   name = "rotation-heir-is-lost",
-  about = "The only voter that stops passes its vote to a node that still answers, not to one that has just fallen silent.",
+  about = "The only voter stops just after its likely successor has crashed. The vote goes to a node that is still running.",
   params = { silence = "400ms..1500ms" },
   cluster = { writers = 2, readers = 1, voters = 1 },
   closing = "short",

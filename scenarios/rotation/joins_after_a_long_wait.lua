@@ -2,7 +2,7 @@
 -- attempts grows, but not beyond five seconds. The same holds later, when it is cut off until the leader removes it.
 return {
   name = "rotation-joins-after-a-long-wait",
-  about = "A node that could not join for minutes does so within seconds when the way is free, also the second time.",
+  about = "A node cannot reach the cluster for minutes, twice. Each time it joins within seconds after the network heals.",
   cluster = { writers = 1, readers = 0, voters = 1 },
   closing = "short",
 

@@ -16,8 +16,8 @@ end
 
 return {
   name = "rotation-last-holders-stop-together",
-  about = "A stopping node does not rely on the copy of a peer that is stopping too, and waits for one that keeps "
-    .. "running.",
+  about = "The only two holders of a file stop at once. Neither relies on the other's copy; both wait until "
+    .. "a remaining node has it.",
   cluster = { writers = 2, readers = 3, configs = { ["reader-3"] = { replication_enabled = false } } },
   closing = "short",
   expect = { lost = 0 },
@@ -30,12 +30,12 @@ return {
     c:wait(function() return holders[2]:has(path) end, "10s", "there is a second copy")
     c:at(c:now() + 2, function() writer:disk{} end)
     stop_together(c, holders, "lost")
-    c:check(writer:has(path), "the file went with the two volumes")
+    c:check(writer:has(path), "the file was lost with the two volumes")
 
     local successor
     c:at(c:now() + 12, function() successor = c:add{ role = "writer" } end)
     local took = stop_together(c, { writer, reader }, "lost")
     c:check(successor and successor:has(path), "the last holders left before the new pod had the file")
-    c:check(took < 20, "the stop went on after the files were safe")
+    c:check(took < 20, "the shutdown continued after the files were handed over")
   end,
 }

@@ -5,7 +5,7 @@ local GIVEN, TAKEN = "\4", "\5" -- wire.md 9
 
 return {
   name = "rotation-leave-of-a-former-leader",
-  about = "A voter that stops takes the permission to leave only from its present leader, and then tells all.",
+  about = "A stopping voter ignores a former leader's permission to leave. It waits for the current leader's, and then notifies all members.",
   cluster = { writers = 2, readers = 1 },
   closing = "short",
 
@@ -24,9 +24,9 @@ return {
     is_held_up = false
     line:replay(permission)
     c:sleep("100ms")
-    c:check(voter:up() and told_count == 0, "the voter goes on the word of a former leader")
-    c:wait(function() return not voter:up() end, "2s", "the voter goes on the word of the present leader")
-    c:check(told_count == 2, "the voter told " .. told_count .. " of two members that it goes")
+    c:check(voter:up() and told_count == 0, "the voter leaves with a former leader's permission")
+    c:wait(function() return not voter:up() end, "2s", "the voter leaves with the current leader's permission")
+    c:check(told_count == 2, "the voter sent a leave notice to " .. told_count .. " of two members")
     voter:start()
   end,
 }

@@ -3,7 +3,7 @@
 -- may vanish at any moment, and let the old leader leave, the remaining nodes would have no majority.
 return {
   name = "rotation-let-go-and-still-speaking",
-  about = "A new leader does not count on a voter that the leader before it has let go.",
+  about = "A voter that was allowed to leave still answers when the leader stops too. The new leader does not count on that vote, so the majority survives.",
   cluster = { writers = 3, readers = 1, voters = 3 },
   closing = "short",
 
@@ -16,10 +16,10 @@ return {
     c:sleep("200ms")
     c:go(function() leader:stop() end)
     line:capture{ type = "Leave", from = heir, to = leader } -- the permission
-    c:check(voter:up(), "the voter is gone already: nothing is shown")
+    c:check(voter:up(), "the voter is gone already, so the run proves nothing")
     voter:kill{ host = false }
     c:wait(function() return not leader:up() end, "10s", "the former leader has stopped")
     heir:flush{ bytes = "1KiB" }
-    c:wait(function() return #c:manifest() == 1 end, "30s", "the two that stay register a file")
+    c:wait(function() return #c:manifest() == 1 end, "30s", "the two remaining nodes register a file")
   end,
 }

@@ -2,8 +2,8 @@
 -- fills its disk and is rescheduled, and in the end every requested file exists.
 return {
   name = "rotation-load-goes-on",
-  about = "A flush of two minutes goes on after five kinds of faults at the only writer, and stores all its "
-    .. "files.",
+  about = "The only writer suffers five kinds of faults during a two-minute flush. Every file is still "
+    .. "stored and replicated.",
   phase = 4,
   params = { files = 120 },
   cluster = { writers = 1, readers = 2 },
@@ -26,7 +26,7 @@ return {
     writer:disk{}
     c:sleep("15s")
     writer:replace{ identity = "stable", volume = "keep" }
-    c:wait(function() return paths end, "5m", "the flush never ended")
+    c:wait(function() return paths end, "5m", "the flush has ended")
     c:check(#paths == c.params.files, #paths .. " files were stored")
     c:settle("5m")
     for _, path in ipairs(paths) do

@@ -2,7 +2,7 @@
 -- answers short, and the stopping node must not conclude that they have the files that were cut off.
 return {
   name = "rotation-long-names-handed-over",
-  about = "A node hands over all its files although their paths do not fit into one answer.",
+  about = "A stopping node hands over all its files, although their paths do not fit into one message.",
   params = { files = 400 },
   cluster = { writers = 1, readers = 0 },
   network = { latency = "50ms" },

@@ -4,7 +4,7 @@
 -- silence counts in the next outage.
 return {
   name = "rotation-lost-without-a-word",
-  about = "A silent node counts as unhealthy and then as dead, and as healthy again when it is heard.",
+  about = "A silent node is marked unhealthy and then dead. It is marked healthy again when its heartbeats resume.",
   cluster = { writers = 1, readers = 4, config = { health_check_interval = 2, unhealthy_threshold = 5 } },
   closing = "short",
 
@@ -20,12 +20,12 @@ return {
       lost:kill{ host = true }
       c.net:isolate(cut_off)
       c:sleep("11900ms") -- the last heartbeat counts for three intervals, then five checks have to fail
-      c:check(count_as("healthy")(), "a node counts as unhealthy too soon")
-      c:wait(count_as("unhealthy"), "5s", "both count as unhealthy")
-      c:wait(count_as("dead"), "11s", "both count as dead")
+      c:check(count_as("healthy")(), "a node is marked unhealthy too soon")
+      c:wait(count_as("unhealthy"), "5s", "both nodes are marked unhealthy")
+      c:wait(count_as("dead"), "11s", "both nodes are marked dead")
       c.net:heal()
       lost:start{}
-      c:wait(count_as("healthy"), "20s", "both count as healthy again")
+      c:wait(count_as("healthy"), "20s", "both nodes are marked healthy again")
     end
   end,
 }

@@ -3,7 +3,7 @@
 -- sometimes stalls for a second would seem to have been silent all along.
 return {
   name = "rotation-many-under-one-leader",
-  about = "A leader that has seen more than sixty members come and go still knows when its voters answered last.",
+  about = "More than sixty members join and leave under one leader. It still tracks when each voter last answered, so no vote moves.",
   params = { pods = 64 },
   cluster = { writers = 3, readers = 1, voters = 3 },
   closing = "short",

@@ -17,6 +17,6 @@ return {
       "the successors join")
     c:go(function() old:stop{ grace = "2m", volume = "lost" } end)
     c:wait(function() return new:stats().pulled == c.params.files end, "1m", "the successor gets every file")
-    c:wait(function() return not old:up() end, "2s", "the stop ends when all is handed over")
+    c:wait(function() return not old:up() end, "2s", "the shutdown ends after the handover")
   end,
 }

@@ -2,7 +2,7 @@
 -- moment apart. The second must stay until another node has a vote, or the three logs that remain are no majority.
 return {
   name = "rotation-needed-voter-waits",
-  about = "A voter that the majority needs delays its graceful stop until another node can take the vote.",
+  about = "A voter that the majority needs delays its graceful stop until another node can take over its vote.",
   params = { gap = "0ms..3s" },
   cluster = { writers = 3, readers = 2 },
   closing = "short",

@@ -3,7 +3,7 @@
 -- their entries stay in the manifest.
 return {
   name = "rotation-nobody-takes-over",
-  about = "A writer leaves while the disks of all readers are full: it ends in time, and its last files are lost.",
+  about = "A writer stops and loses its volume while all readers' disks are full. It exits within its grace period, and its last files are lost.",
   phase = 4,
   params = { files = 5, bytes = "64KiB", grace = "20s" },
   cluster = { writers = 1, readers = 2 },
@@ -16,7 +16,7 @@ return {
     local began = c:now()
     writer:stop{ grace = c.params.grace }
     c:metric("stop, s", c:now() - began)
-    c:check(c:now() - began < 20, "the stop was killed at the end of its grace")
+    c:check(c:now() - began < 20, "the writer was killed at the end of its grace period")
     writer:replace{ identity = "stable", volume = "lost" }
     c:sleep("1m")
     for _, node in ipairs(c:nodes{}) do

@@ -3,7 +3,7 @@
 -- Searching for the lost file must not slow down the other files either.
 return {
   name = "rotation-one-file-is-lost",
-  about = "A rolling update onto fresh volumes goes through although nobody has one of the files any more.",
+  about = "A registered file is on no disk. A rolling update onto empty volumes still completes.",
   params = { files = 60, bytes = 10000 },
   cluster = { writers = 2, readers = 2 },
   closing = "short",
@@ -20,7 +20,7 @@ return {
     c:metric("rollout, s", c:now() - began)
     for _, node in ipairs(c:nodes{}) do
       c:check(node:ready(), node.id .. " is not ready")
-      c:check(node:status().catchup_failed == 1, node.id .. " does not tell that it lacks a file")
+      c:check(node:status().catchup_failed == 1, node.id .. " does not report the missing file")
       c:check(node:stats().body_bytes <= 2 * p.files * p.bytes, node.id .. " fetched files more than once for a volume")
     end
   end,

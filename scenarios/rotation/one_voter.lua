@@ -6,8 +6,8 @@
 -- lost, nothing ever will be. So in a cluster of several nodes, leave `voters` at five.
 return {
   name = "one-voter",
-  about = "In a cluster with one voter the vote passes on at each stop, so a rotation to pods with empty disks "
-    .. "loses nothing.",
+  about = "A cluster with one voter is rotated onto empty disks. The vote moves at each graceful stop, so "
+    .. "nothing is lost.",
   phase = 3,
   params = { writers = 2, readers = 2 },
   cluster = function(p) return { writers = p.writers, readers = p.readers, voters = 1 } end,
@@ -20,6 +20,6 @@ return {
     local before = #c:manifest()
     c:flush{ files = 5, bytes = "64KiB" }
     c:settle("1m")
-    c:check(before == 5 and #c:manifest() == 10, "the manifest lost files, or took none")
+    c:check(before == 5 and #c:manifest() == 10, "the manifest lost files, or registered no new ones")
   end,
 }

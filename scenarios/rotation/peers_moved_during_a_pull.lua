@@ -3,7 +3,7 @@
 -- current addresses: each dial to an old one would take ten seconds.
 return {
   name = "peers-moved-during-a-pull",
-  about = "A reader finds peers at their new addresses although their pods were replaced while its pull was under way.",
+  about = "A reader's peers get new addresses while its pull is stalled. The next attempt uses the new addresses.",
   params = { bytes = "20MiB" },
   cluster = { writers = 1, readers = 4 },
 
@@ -17,6 +17,6 @@ return {
     end
     c:sleep("3s")
     c:node("writer-1"):kill{ host = true }
-    c:wait(function() return reader:holds_all() end, "55s", #paths .. " files wait for old addresses")
+    c:wait(function() return reader:holds_all() end, "55s", "the reader gets " .. #paths .. " files from the new addresses")
   end,
 }

@@ -3,7 +3,7 @@
 -- to come from its peers, and it must not answer queries before it has them.
 return {
   name = "pod-rotation",
-  about = "The writer loses its volume while a fresh reader joins: the reader fetches the files from other "
+  about = "The writer loses its volume while a new reader joins. The reader fetches the files from other "
     .. "peers and becomes ready.",
   phase = 3,
   params = { readers = 3, files = 100, bytes = "64KiB" },
@@ -19,16 +19,16 @@ return {
 
     local successor = writer:replace{ identity = "new", volume = "lost", grace = "30s" }
     local fresh = c:add{ role = "reader" }
-    c:check(successor ~= writer, "a new identity is the same node")
+    c:check(successor ~= writer, "the replacement has the old identity")
 
     local joined_at = c:now()
-    c:wait(function() return fresh:ready() end, "5m", "the fresh reader never became ready")
+    c:wait(function() return fresh:ready() end, "5m", "the new reader is ready")
     c:metric("fresh reader ready after, s", c:now() - joined_at)
-    c:check(fresh:holds_all(), "the fresh reader is ready without all files")
-    c:check(fresh:query{}.complete, "a query on the fresh reader is incomplete")
+    c:check(fresh:holds_all(), "the new reader is ready without all files")
+    c:check(fresh:query{}.complete, "a query on the new reader is incomplete")
     c:sometimes("ready-without-origin", not writer:up())
 
-    c:wait(function() return successor:ready() end, "5m", "the new writer never became ready")
+    c:wait(function() return successor:ready() end, "5m", "the new writer is ready")
     c:settle("5m")
     c:check(not writer:up(), "the replaced writer runs again")
     c:check(#c:manifest() == c.params.files, "the manifest lost files in the rotation")

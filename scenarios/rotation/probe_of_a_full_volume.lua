@@ -3,8 +3,8 @@
 -- finally gets ready. Meanwhile a file that the first process verified is corrupted, which is detected soon after.
 return {
   name = "rotation-probe-of-a-full-volume",
-  about = "A pod that is killed while it checks its files goes on where it was, and finds damage that came "
-    .. "meanwhile.",
+  about = "A pod is killed repeatedly while it verifies its files. Each start resumes the verification, "
+    .. "and damage that occurred meanwhile is repaired.",
   params = { files = 40, bytes = "256KiB", probe = 22, lives = 5 },
   cluster = { writers = 1, readers = 2 },
   storage = { read = "256KiB/s" },
@@ -25,8 +25,8 @@ return {
       lives = lives + 1
     end
     c:metric("lives", lives)
-    c:check(pod:ready(), "not ready after " .. lives .. " lives")
-    c:check(lives > 1, "it was ready in its first life: nothing is shown")
+    c:check(pod:ready(), "not ready after " .. lives .. " starts")
+    c:check(lives > 1, "the pod was ready after its first start, so the run proves nothing")
     c:settle("5m")
     c:check(pod:has(paths[1]), "the damaged file is still there")
   end,

@@ -2,7 +2,7 @@
 -- them, and not by waiting for a pod that has just left and that newer pods still consider healthy.
 return {
   name = "rotation-quick-farewell",
-  about = "Every pod of a cluster at rest stops once its small files are verified, also one that has just taken the place of another.",
+  about = "Pods of an idle cluster have nothing to hand over. Each stops within half a second, including one that has just replaced another.",
   phase = 4,
   params = { files = 500 },
   cluster = { writers = 1, readers = 3 },
@@ -12,7 +12,7 @@ return {
     c:flush{ files = c.params.files, bytes = "1KiB" }
     c:settle("1m")
     local fresh = c:node("writer-1"):replace{ identity = "new", volume = "lost" } -- the first in every list
-    c:wait(function() return fresh:ready() end, "1m", "the fresh pod is ready")
+    c:wait(function() return fresh:ready() end, "1m", "the new pod is ready")
     c:settle("1m")
     for _, node in ipairs{ fresh, c:node("reader-2"), c:node("reader-1") } do
       local began = c:now()

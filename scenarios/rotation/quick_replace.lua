@@ -3,8 +3,8 @@
 -- votes to pods that no longer run.
 return {
   name = "quick-replace",
-  about = "Every pod is replaced within seconds, faster than a time-out would show: votes pass on at each "
-    .. "orderly stop, and the quorum is kept.",
+  about = "Every pod is replaced faster than a timeout could detect it. Votes move at each graceful stop, "
+    .. "so the cluster keeps its quorum.",
   phase = 3,
   params = { rounds = 2, files = 3, leaderless = 5 },
   cluster = { writers = 2, readers = 3 },
@@ -25,7 +25,7 @@ return {
       for _, node in ipairs(c:nodes{ up = true }) do
         c:settle("5m") -- the only copy of a file must not go with its volume
         local successor = node:replace{ identity = "new", volume = "lost", grace = "30s" }
-        c:wait(function() return successor:ready() end, "2m", successor.id .. " never became ready")
+        c:wait(function() return successor:ready() end, "2m", successor.id .. " is ready")
         c:check(successor:holds_all(), successor.id .. " is ready without all files")
       end
     end
@@ -34,7 +34,7 @@ return {
     c:check(#more == c.params.files, "the last writer stored only " .. #more .. " files")
     c:settle("5m")
     c:check(#c:manifest() == 2 * c.params.files, "the manifest has " .. #c:manifest() .. " files")
-    c:check(samples > 20, "the leader was looked for only " .. samples .. " times")
+    c:check(samples > 20, "the leader was sampled only " .. samples .. " times")
     c:check(longest <= c.params.leaderless, "no leader for " .. longest .. " s")
     c:metric("longest without a leader, s", longest)
   end,

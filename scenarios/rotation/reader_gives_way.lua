@@ -2,7 +2,7 @@
 -- when the writer is back the reader has to hand over leadership first. All this happens twice in the same process.
 return {
   name = "rotation-reader-gives-way",
-  about = "A reader that leads hands over when the writer returns whose vote it has, and does so again the next time.",
+  about = "A reader takes over a stopped writer's vote and becomes the leader. It gives up both when the writer returns, twice in a row.",
   cluster = { writers = 3, readers = 1, voters = 3 },
   closing = "short",
 

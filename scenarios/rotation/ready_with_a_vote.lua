@@ -18,6 +18,6 @@ return {
     local before = #c:manifest()
     c:flush{ files = 2, bytes = "64KiB" }
     c:settle("5m")
-    c:check(#c:manifest() == before + 2, "what was flushed afterwards is registered")
+    c:check(#c:manifest() == before + 2, "files flushed afterwards are not registered")
   end,
 }

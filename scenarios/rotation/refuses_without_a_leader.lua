@@ -3,8 +3,8 @@
 -- the files that it had accepted, and accepts files again as soon as there is a leader.
 return {
   name = "rotation-refuses-without-a-leader",
-  about = "With `flush_leader_timeout` a writer without a majority refuses new files after that time, and "
-    .. "registers those that it had accepted.",
+  about = "A writer without a leader refuses new files after `flush_leader_timeout`. It later registers "
+    .. "those that it had accepted.",
   params = { limit = "30s" },
   cluster = function(p)
     return { writers = 1, readers = 2, config = { flush_leader_timeout = p.limit } }
@@ -20,10 +20,10 @@ return {
     c:check(#early == 4 and fine == nil, "files were refused at once")
     c:sleep(c.params.limit)
     local late, why = writer:flush{ files = 4, bytes = "8KiB" }
-    c:check(#late == 0 and why == "no leader known", "taken in all the same: " .. tostring(why))
+    c:check(#late == 0 and why == "no leader known", "a file was accepted without a leader: " .. tostring(why))
     for _, reader in ipairs(readers) do reader:start() end
     c:sleep("10s")
-    c:check(#writer:flush{ bytes = "8KiB" } == 1, "still refused, though there is a leader")
+    c:check(#writer:flush{ bytes = "8KiB" } == 1, "files are still refused although there is a leader")
     c:settle("2m")
     c:check(#c:manifest() == 5, "the manifest has " .. #c:manifest() .. " files, and not 5")
   end,

@@ -3,7 +3,7 @@
 -- wait for the registration, and then for a peer to fetch the file.
 return {
   name = "rotation-registered-while-stopping",
-  about = "A stop that begins while nothing can be registered waits until the last files are, and hands them over.",
+  about = "A writer is stopped while the leader cannot commit. It waits until its last file is registered, and hands it over.",
   cluster = { writers = 4, readers = 1, voters = 3, config = { raft_election_timeout = 4000 } },
 
   run = function(c)

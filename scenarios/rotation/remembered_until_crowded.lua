@@ -2,7 +2,7 @@
 -- may return with the last copy of a file. Only in a crowded node table is it dropped after ten minutes of silence.
 return {
   name = "rotation-remembered-until-crowded",
-  about = "The record of a lost node outlasts ten minutes of silence, unless the node table is crowded.",
+  about = "A lost node's record is kept after ten minutes of silence, and dropped only when the node table is nearly full.",
   params = { records = 750 },
   cluster = { writers = 1, readers = 1, voters = 1 },
   closing = "short",

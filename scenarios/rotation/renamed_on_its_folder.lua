@@ -5,7 +5,7 @@
 -- the order in the log is reliable.
 return {
   name = "renamed-on-its-folder",
-  about = "A pod returns under another name on its old volume and leads; registrations go to the new name.",
+  about = "A pod returns on its old volume under a new name and becomes the leader. Other writers send their registrations to the new pod.",
   params = { files = 5, skew = "4m" },
   cluster = { writers = 2, readers = 2 },
 
@@ -13,14 +13,14 @@ return {
     local old = c:node("writer-1")
     old:clock{ skew = c.params.skew }
     old:restart{ down = "2s" } -- it joins again with the fast clock
-    c:wait(function() return old:ready() end, "1m", "the old pod is not ready")
+    c:wait(function() return old:ready() end, "1m", "the old pod is ready")
     c:flush{ files = c.params.files }
     c:settle("1m")
     old:kill{}
-    c:wait(function() return c:leader() ~= nil and c:leader().id ~= old.id end, "1m", "nobody else leads")
+    c:wait(function() return c:leader() ~= nil and c:leader().id ~= old.id end, "1m", "another node is the leader")
     local new = old:replace{ identity = "new", volume = "keep", grace = "0s" }
     new:clock{}
-    c:wait(function() return new:ready() end, "2m", "the new pod is not ready")
+    c:wait(function() return new:ready() end, "2m", "the new pod is ready")
     c:transfer_leader(new)
     c:node("writer-2"):flush{ files = c.params.files }
     c:settle("2m")

@@ -3,7 +3,7 @@
 -- waited for it would block the rotation forever.
 return {
   name = "replaced-meanwhile",
-  about = "The scenario replaces pods during a rotation, which goes on with their successors.",
+  about = "Pods are replaced under new names during a rotation. The rotation continues with their successors.",
   phase = 2,
   params = { files = 20 },
   cluster = { writers = 1, readers = 4 },
@@ -20,7 +20,7 @@ return {
     end)
     c:rotate{ nodes = c:readers(), start_delay = "5s..10s", ready_timeout = "1m" }
     c:settle("5m")
-    c:check(replaced == 2, "both pods were replaced in the midst of the rotation")
-    c:check(#c:nodes{ up = true } == 5, "as many nodes as before")
+    c:check(replaced == 2, "not both pods were replaced during the rotation")
+    c:check(#c:nodes{ up = true } == 5, "the number of running nodes has changed")
   end,
 }

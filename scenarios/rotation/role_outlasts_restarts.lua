@@ -3,7 +3,7 @@
 -- successor may miss its very first check: the failed checks of its predecessor do not count against it.
 return {
   name = "rotation-role-outlasts-restarts",
-  about = "A role stays with a holder that is often away for a moment, and moves for good when it is away for longer.",
+  about = "The primary writer keeps its role through repeated short restarts. After a longer outage the role moves and does not move back.",
   cluster = { writers = 3, readers = 1, leader = "reader-1" },
   closing = "short",
 
@@ -24,12 +24,12 @@ return {
     end
 
     first:kill()
-    c:wait(function() return c:leader():members()[first.id] == "unhealthy" end, "1m", "a check finds the holder absent")
+    c:wait(function() return c:leader():members()[first.id] == "unhealthy" end, "1m", "the primary writer is marked unhealthy")
     c:sleep("6s") -- a second after the next check
     local heir = primary()
     heir:restart{ down = "4500ms" }
     first:start()
     c:sleep("15s")
-    c:check(primary() == heir, "the role has not stayed with the heir")
+    c:check(primary() == heir, "the role did not stay with the successor")
   end,
 }

@@ -3,7 +3,7 @@
 -- pod would become ready, and the rollout would be stuck.
 return {
   name = "rotation-rollout-on-a-slow-network",
-  about = "A rollout onto new scratch volumes under load keeps every file, though the network is slow.",
+  about = "Pods are rolled onto empty scratch volumes under load, on a slow network. No file is lost.",
   phase = 4,
   params = { every = "500ms", bytes = "128KiB" },
   cluster = { writers = 2, readers = 2 },

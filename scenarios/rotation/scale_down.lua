@@ -5,8 +5,8 @@
 -- An orchestrator waits longer between two pods; `--set gap=2s` models that.
 return {
   name = "scale-down",
-  about = "Ten readers of twelve nodes are stopped for good, one right after another; the remaining two have a "
-    .. "quorum.",
+  about = "Ten of twelve nodes are stopped permanently in quick succession. The remaining two keep a quorum "
+    .. "and register new files.",
   phase = 3,
   params = { readers = 10, gap = "0s" },
   cluster = { writers = 1, readers = 1 },
@@ -24,11 +24,11 @@ return {
       c:sleep(c.params.gap)
     end
     c:metric("longest stop, s", longest)
-    c:check(longest <= 9, "a stop took longer than it may")
-    c:wait(function() return c:leader() ~= nil end, "1m", "somebody leads those that stay")
+    c:check(longest <= 9, "a shutdown exceeded its time limit")
+    c:wait(function() return c:leader() ~= nil end, "1m", "the remaining nodes have a leader")
     local before = #c:manifest()
     c:flush{ files = 5, bytes = "10KiB" }
     c:settle("2m")
-    c:check(#c:manifest() == before + 5, "what was flushed afterwards is not registered")
+    c:check(#c:manifest() == before + 5, "files flushed afterwards are not registered")
   end,
 }

@@ -3,7 +3,7 @@
 -- node before it exits. The second pod also holds the files that the first one handed over.
 return {
   name = "rotation-scratch-scale-in",
-  about = "Of three writers on scratch volumes two are removed right after a flush, and come back: every file stays.",
+  about = "Two of three writers on scratch volumes are removed right after a flush, and return later. No file is lost.",
   phase = 4,
   params = { files = 12, bytes = "256KiB" },
   cluster = { writers = 3, readers = 0, voters = 1 },
@@ -16,10 +16,10 @@ return {
       local writer = c:node(id)
       for _, path in ipairs(writer:flush{ files = c.params.files, bytes = c.params.bytes }) do paths[#paths + 1] = path end
       writer:replace{ identity = "stable", volume = "lost", start_delay = "10m" }
-      c:wait(function() return not writer:up() end, "30s", id .. " has ended")
+      c:wait(function() return not writer:up() end, "30s", id .. " has stopped")
     end
     c:sleep("1m")
-    for _, path in ipairs(paths) do c:check(kept:has(path), path .. " left with its writer") end
-    c:wait(function() return c:node("writer-3"):ready() and c:node("writer-2"):ready() end, "20m", "both are back")
+    for _, path in ipairs(paths) do c:check(kept:has(path), path .. " was lost with its writer") end
+    c:wait(function() return c:node("writer-3"):ready() and c:node("writer-2"):ready() end, "20m", "both writers are ready again")
   end,
 }

@@ -2,7 +2,7 @@
 -- that vote from then on, while the new pod's log does not say yet that it has one.
 return {
   name = "rotation-second-pod-cut-off",
-  about = "A second node that is cut off as it gets its vote helps to elect a leader when it is back.",
+  about = "A second node is cut off just as it gets its vote. When it reconnects, the two nodes elect a leader.",
   cluster = { writers = 1, readers = 0 },
   closing = "short",
 

@@ -2,7 +2,7 @@
 -- with all data still queued for the link. Only the leave notice informs the reader, so it must not be lost too.
 return {
   name = "rotation-source-leaves-for-good",
-  about = "The goodbye of a pod whose address goes with it arrives, and transfers from it go on elsewhere in seconds.",
+  about = "A pod is replaced while it serves a file, and its address disappears. The reader gets its leave notice and finishes from another peer within seconds.",
   cluster = { writers = 1, readers = 2 },
   network = { bandwidth = "1Mbit/s" },
   closing = "short",
@@ -14,12 +14,12 @@ return {
     c:transfer_leader(c:node("reader-1")) -- otherwise the handover would give the leave notice time to arrive
     local reader = c:add{}
     c:sleep("1s..3s")
-    c:check(not reader:has(path), "the copy is not under way any more")
+    c:check(not reader:has(path), "the transfer has already finished")
     source:replace{ identity = "new", volume = "keep" }
-    c:wait(function() return not source:up() end, "1m", "the old pod ends")
+    c:wait(function() return not source:up() end, "1m", "the old pod has stopped")
     local ended = c:now()
     c:sleep("500ms") -- check before the leader reports the departure too, seconds later
-    c:check(reader:members()[source.id] == "leaving", "the goodbye was lost")
+    c:check(reader:members()[source.id] == "leaving", "the leave notice was lost")
     c:wait(function() return reader:has(path) end, "5m", "the reader has the file")
     c:check(c:now() - ended < 15, "the copy took another " .. (c:now() - ended) .. " s")
   end,

@@ -3,8 +3,8 @@
 -- that they do not fall into step with the heartbeats.
 return {
   name = "stateful-set",
-  about = "Three nodes are restarted in turn, as a StatefulSet updates them, while files come at a steady rate: every "
-    .. "file reaches every node.",
+  about = "Three nodes are restarted in turn under steady load, as in a StatefulSet update. Every file "
+    .. "reaches every node.",
   phase = 3,
   params = { files = 300, bytes = "64KiB", every = "50ms..150ms", down = "2s", calm = "3s" },
   cluster = { writers = 1, readers = 2 },

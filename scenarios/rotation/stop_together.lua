@@ -26,11 +26,11 @@ return {
         running = running - 1
       end)
     end
-    c:wait(function() return running == 0 end, "10s", "all nodes of before are gone")
+    c:wait(function() return running == 0 end, "10s", "all old nodes have stopped")
     c:metric("longest stop, s", longest)
     local before = #c:manifest()
     c:flush{ files = 5, bytes = "10KiB" }
     c:settle("1m")
-    c:check(#c:manifest() == before + 5, "what was flushed afterwards is not registered")
+    c:check(#c:manifest() == before + 5, "files flushed afterwards are not registered")
   end,
 }

@@ -3,7 +3,7 @@
 -- on its disk are the only copies.
 return {
   name = "rotation-stopped-after-a-crash",
-  about = "A writer is evicted right after its restart, and hands over the files that an earlier life stored.",
+  about = "A writer is evicted right after it restarts from a crash. It hands over the files that its previous process stored.",
   phase = 4,
   params = { files = 8, bytes = "256KiB", bandwidth = "4Mbit/s" },
   cluster = { writers = 1, readers = 2 },
@@ -22,6 +22,6 @@ return {
     c:sleep("500ms")
     writer:replace{ identity = "stable", volume = "lost", grace = "1m", start_delay = "5m" }
     c:sleep("4m")
-    for _, path in ipairs(paths) do c:check(c:node("reader-1"):has(path), path .. " left with its writer") end
+    for _, path in ipairs(paths) do c:check(c:node("reader-1"):has(path), path .. " was lost with its writer") end
   end,
 }

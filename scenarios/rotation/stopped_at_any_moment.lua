@@ -4,8 +4,8 @@
 -- work in progress must end with the stop, and no new work may begin.
 return {
   name = "rotation-stopped-at-any-moment",
-  about = "A node is told twice to stop, at many moments of its start and under load: it ends in time and leaves "
-    .. "nothing running.",
+  about = "A node gets two stop requests at many points of its startup, under load. It always stops in time "
+    .. "and leaves no work running.",
   params = { lives = 16, step = 0.06 },
   cluster = { writers = 2, readers = 1 },
   closing = "short",

@@ -2,7 +2,7 @@
 -- leave notice that overtook the join would be forgotten when the join is applied.
 return {
   name = "rotation-stopped-while-joining",
-  about = "A node that is stopped while its join is being committed counts as having left, not as dead.",
+  about = "A node is stopped while its join is being committed. The leader lists it as leaving, not as dead.",
   cluster = { writers = 1, readers = 2, consensus = { kind = "ideal", delay = "5ms..50ms" } },
   closing = "short",
 
@@ -15,7 +15,7 @@ return {
       c:sleep("0ms..20ms")
       node:stop()
       c:sleep("2s")
-      c:check(leader:members()[node.id] == "leaving", "the leader has forgotten the goodbye")
+      c:check(leader:members()[node.id] == "leaving", "the leader has forgotten the leave notice")
       node:start()
       c:settle("1m")
     end

@@ -2,7 +2,7 @@
 -- only copies, on a volume that is lost with it. The log is kept outside the nodes ("ideal").
 return {
   name = "rotation-successor-joins-late",
-  about = "A node whose last peer has just left waits for a successor, and hands its files over to it.",
+  about = "A node is stopped just after its last peer has left. It waits for a successor and hands over its files.",
   cluster = { writers = 2, readers = 0, consensus = "ideal" },
   closing = "short",
   expect = { lost = 0 },

@@ -3,8 +3,8 @@
 -- exists. This is the purpose of the membership protocol.
 return {
   name = "ten-times",
-  about = "Every pod is replaced ten times by one with an empty disk: no file is lost, and the cluster is "
-    .. "without a leader for moments only.",
+  about = "Every pod is replaced ten times by one with an empty disk. No file is lost, and the cluster is "
+    .. "never without a leader for more than five seconds.",
   phase = 3,
   params = { rounds = 10, bytes = "32KiB", every = "1s", leaderless = 5, sample = "100ms" },
   cluster = { writers = 2, readers = 3 },
@@ -65,7 +65,7 @@ return {
     c:settle("5m")
 
     c:metric("longest without a leader, s", longest)
-    c:check(samples > c:now(), "the leader was looked for only " .. samples .. " times")
+    c:check(samples > c:now(), "the leader was sampled only " .. samples .. " times")
     c:check(longest <= c.params.leaderless, "without a leader for " .. longest .. " s")
     c:check(#c:nodes{} == 5, "the cluster has " .. #c:nodes{} .. " nodes")
     local listed = {}

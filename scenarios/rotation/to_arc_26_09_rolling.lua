@@ -2,8 +2,8 @@
 -- leader admits no new pod, so the rollout gets stuck, and the summary names the releases.
 return {
   name = "rotation-to-arc-26-09-rolling",
-  about = "A rolling upgrade from `arc` to `arc-26.09` gets stuck at its first pod, because the releases make "
-    .. "different MACs.",
+  about = "A rolling upgrade from `arc` to `arc-26.09` gets stuck at its first pod, because the two releases "
+    .. "compute MACs differently.",
   params = {},
   cluster = { writers = 1, readers = 2, release = "arc" },
   closing = "short",

@@ -14,7 +14,7 @@ return {
     local nodes = c:nodes{}
     for i = #nodes, 1, -1 do nodes[i]:stop{ grace = "30s" } end
     for _, node in ipairs(nodes) do node:start{ release = "arc-26.09" } end
-    c:wait(function() return c:leader() ~= nil end, "2m", "a node leads")
+    c:wait(function() return c:leader() ~= nil end, "2m", "the cluster has a leader")
     -- Arc tries a registration once (reference/registered_once.lua), so the writer first joins again.
     c:sleep("30s")
     c:flush{ files = 5 }

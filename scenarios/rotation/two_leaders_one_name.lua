@@ -2,7 +2,7 @@
 -- leader of the same name to admit it. Both flush files. Then the new one dies, and the old one carries on.
 return {
   name = "two-leaders-one-name",
-  about = "A second pod joins with the name of the leader, which runs on; both write, and either may end.",
+  about = "A second pod joins with the name of the running leader. Files from both are registered, also after the second one crashes.",
   params = { files = 5 },
   cluster = { writers = 1, readers = 2 },
   breaks = { phase2 = "converges", phase3 = "converges", arc = "converges", ["arc-26.09"] = "converges" },
@@ -16,8 +16,8 @@ return {
     old:flush{ files = c.params.files }
     new:flush{ files = c.params.files }
     c:settle("2m")
-    c:check(c:leader() == old, "the first pod leads on")
-    c:check(new.goes_by == old.id and old.goes_by ~= old.id, "the second pod has the name")
+    c:check(c:leader() == old, "the first pod is no longer the leader")
+    c:check(new.goes_by == old.id and old.goes_by ~= old.id, "the second pod has not taken over the name")
 
     new:kill()
     old:flush{ files = c.params.files }

@@ -3,7 +3,7 @@
 -- stopped, and its leave notice must not be applied to the new one.
 return {
   name = "two-readers-one-name",
-  about = "A reader runs on behind a partition while a second pod of its name starts; both stay members.",
+  about = "A reader keeps running behind a partition while a second pod starts with its name. Both remain members, the old one under an alias.",
   params = { files = 5, cut = "1m" },
   cluster = { writers = 1, readers = 2 },
   closing = "short",
@@ -24,8 +24,8 @@ return {
     local writer = c:node("writer-1")
     c:always("the writer lists reader-2", function() return writer:members()["reader-2"] == "healthy" end)
     c:sleep("30s")
-    c:check(new.goes_by == "reader-2", "the second pod keeps the name")
-    c:check(old.goes_by ~= "reader-2" and writer:members()[old.goes_by] == "healthy", "both pods are listed")
+    c:check(new.goes_by == "reader-2", "the second pod has lost the name")
+    c:check(old.goes_by ~= "reader-2" and writer:members()[old.goes_by] == "healthy", "the first pod is not listed under an alias")
     old:stop()
     c:flush{ files = c.params.files }
     c:settle("1m")

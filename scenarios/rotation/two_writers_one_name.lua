@@ -2,7 +2,7 @@
 -- alias. Its queued registrations still have the old name as their origin, and the leader has to accept them.
 return {
   name = "two-writers-one-name",
-  about = "A writer that lost its name behind a partition has the files registered that it took there.",
+  about = "An isolated writer flushes files while a second pod takes its name. It rejoins under an alias and registers those files.",
   params = { files = 3 },
   cluster = { writers = 2, readers = 2 },
   closing = "short",

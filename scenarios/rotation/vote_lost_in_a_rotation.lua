@@ -4,8 +4,8 @@
 -- leader could ever be elected again.
 return {
   name = "vote-lost-in-a-rotation",
-  about = "A reader loses its disk, and so its vote, while another is restarted: the remaining voters are "
-    .. "still a majority.",
+  about = "One reader loses its disk, and with it its vote, while another restarts. The remaining voters "
+    .. "keep their majority.",
   phase = 3,
   params = { files = 5, gap = "180ms" },
   cluster = { writers = 1, readers = 2 },

@@ -7,7 +7,7 @@
 -- With `--set calm=0s` the readers are reclaimed right after the update, while they still have the votes.
 return {
   name = "votes-return",
-  about = "After a rolling update the writers vote again, so the cluster survives the loss of all readers.",
+  about = "After a rolling update the writers get their votes back, so the cluster survives the loss of all readers.",
   phase = 3,
   params = { away = "5s..15s", calm = "1m" },
   cluster = { writers = 3, readers = 6 },
@@ -18,10 +18,10 @@ return {
     c:rotate{ nodes = c:writers(), start_delay = c.params.away }
     c:sleep(c.params.calm)
     for _, reader in ipairs(c:readers()) do reader:kill{} end
-    c:wait(function() return c:leader() ~= nil end, "1m", "all writers are up, and nobody leads")
+    c:wait(function() return c:leader() ~= nil end, "1m", "the writers elect a leader")
     local before = #c:manifest()
     c:flush{ files = 5, bytes = "64KiB" }
     c:settle("5m") -- a pull may try each reader first, since their failure is not yet detected
-    c:check(#c:manifest() == before + 5, "what was flushed afterwards is not registered")
+    c:check(#c:manifest() == before + 5, "files flushed afterwards are not registered")
   end,
 }

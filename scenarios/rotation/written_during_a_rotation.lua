@@ -3,8 +3,8 @@
 -- without a persistent volume they are lost with the pod. Pausing writes ten seconds before avoids the loss.
 return {
   name = "rotation-written-during-a-rotation",
-  about = "Files that are written during a rotation reach all nodes; in older releases some stay where they were "
-    .. "written, or are lost.",
+  about = "Files that are written during a rotation reach all nodes. In Arc some are never registered, and "
+    .. "are lost if the volume is.",
   params = { writers = 3, readers = 2, volume = "keep", writing = true },
   cluster = function(p) return { writers = p.writers, readers = p.readers, voters = p.writers } end,
   network = { bandwidth = "200Mbit/s" },

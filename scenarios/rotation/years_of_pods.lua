@@ -5,8 +5,8 @@
 -- a day, or sooner when it is crowded.
 return {
   name = "years-of-pods",
-  about = "After a thousand pods that came and went a new writer registers its files, also when every node was "
-    .. "restarted.",
+  about = "The node table holds a thousand departed pods. A new writer's files are still registered and "
+    .. "replicated, also after all nodes restart.",
   phase = 4,
   params = { names = 1000, files = 2 },
   cluster = { writers = 1, readers = 2 },
@@ -20,7 +20,7 @@ return {
         address = "", state = "healthy", version = "x", core_count = 1 } }
     end
     local new = c:add{ role = "writer" }
-    c:wait(function() return new:ready() end, "1m", "the new writer is not ready")
+    c:wait(function() return new:ready() end, "1m", "the new writer is ready")
     new:flush{ files = c.params.files }
     c:settle("2m")
     c:check(#c:manifest() == c.params.files, "the new writer's files are not registered")

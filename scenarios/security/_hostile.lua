@@ -33,7 +33,7 @@ local function round(c, kind, options)
   liar:hostile(nil)
   reader:stop{}
   local paths = liar:flush{ files = c.params.files, bytes = "100KiB..300KiB" }
-  c:wait(function() return honest:has(paths[#paths]) and honest:holds_all() end, "1m", "nobody has honest copies")
+  c:wait(function() return honest:has(paths[#paths]) and honest:holds_all() end, "1m", "the honest reader has the files")
   local how, before = { kind = kind }, reader:stats()
   for key, value in pairs(options or {}) do how[key] = value end
   liar:hostile(how)
@@ -41,15 +41,15 @@ local function round(c, kind, options)
   listen(c, saw)
   reader:start{}
   c:wait(function() return reader:up() and reader:has(paths[#paths]) and reader:holds_all() end, "5m",
-    kind .. ": the reader lacks files that an honest peer has")
+    kind .. ": the reader gets the files from the honest peer")
   saw.is_over, saw.took_s, saw.size_bytes = true, c:now() - saw.began_s, sum_of(c, paths)
   for name, value in pairs(reader:stats()) do saw[name] = value - (before[name] or 0) end
   for _, path in ipairs(reader:files()) do
     c:check(reader:has(path), kind .. ": forged bytes are visible under " .. path)
   end
   c:check(#reader:files() == #c:manifest(), kind .. ": there are files that nobody registered")
-  c:check(saw.failed == 0, kind .. ": " .. saw.failed .. " pulls failed beside an honest peer")
-  c:wait(function() return reader:ready() end, "1m", kind .. ": the reader holds all and is not ready")
+  c:check(saw.failed == 0, kind .. ": " .. saw.failed .. " pulls failed although an honest peer has the files")
+  c:wait(function() return reader:ready() end, "1m", kind .. ": the reader is ready")
   return saw
 end
 
@@ -60,7 +60,7 @@ function M.ask(c, kind, options)
     local saw = round(c, kind, options)
     if saw.asked > 0 then return saw end
   end
-  c:check(false, kind .. ": the liar was never asked")
+  c:check(false, kind .. ": the hostile peer was never asked")
   return round(c, kind, options)
 end
 

@@ -2,7 +2,7 @@
 -- attacker who guesses it gets nothing.
 return {
   name = "security-blank-second-secret",
-  about = "A second secret of blanks counts as none: requests that are signed with it are refused.",
+  about = "A second secret that consists of whitespace is treated as unset. Requests that are signed with it are refused.",
   cluster = { writers = 1, readers = 1, config = { second_shared_secret = " " } },
   closing = "short",
 

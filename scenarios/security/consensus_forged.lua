@@ -2,7 +2,7 @@
 -- None of them may reach the consensus library: the leader stays, and ingest continues.
 return {
   name = "security-consensus-forged",
-  about = "Forged consensus messages of an attacker without the secret change no term and no leader.",
+  about = "An attacker without the secret sends forged consensus messages. The leader does not change.",
   phase = 3,
   params = { times = 20 },
   cluster = { writers = 2, readers = 3 },
@@ -20,7 +20,7 @@ return {
       end
       c:sleep("100ms..500ms")
     end
-    c:check(c:leader() == leader, "the leader lost its place to somebody without the secret")
+    c:check(c:leader() == leader, "an attacker without the secret deposed the leader")
     c:settle("2m")
   end,
 }

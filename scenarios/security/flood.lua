@@ -2,8 +2,8 @@
 -- second. Each may hold a slot for ten seconds. Ingest continues, and afterwards no resource is leaked.
 return {
   name = "security-flood",
-  about = "Thousands of silent, garbage or slow connections of a stranger slow registrations down for a while, "
-    .. "and leave nothing behind.",
+  about = "An unauthenticated peer floods a node with idle, garbage and slow connections. Replication "
+    .. "continues, and no resource is leaked.",
   phase = 2,
   params = { connections = 300, rate = 300 },
   cluster = { writers = 1, readers = 2 },

@@ -3,7 +3,7 @@
 -- wait. No refusal may leak a connection, slot, buffer or table entry.
 return {
   name = "security-flood-refused",
-  about = "Floods of requests that are refused for all kinds of reasons leave nothing behind.",
+  about = "Nodes are flooded with every kind of request that they refuse. No refusal leaks a connection, buffer or table entry.",
   params = { rate = 60, length = "5s" },
   cluster = { writers = 2, readers = 1 },
   closing = "short",

@@ -3,7 +3,7 @@
 -- asking until a real one arrives.
 return {
   name = "security-forged-farewell",
-  about = "An attacker tells a stopping writer that the others have its files; it stays until they do.",
+  about = "An attacker forges the confirmation that peers have a stopping writer's files. The writer waits for the real one, so no file is lost.",
   phase = 4,
   params = { files = 6, bytes = "256KiB" },
   cluster = { writers = 1, readers = 2 },
@@ -17,6 +17,6 @@ return {
     local paths = writer:flush{ files = c.params.files, bytes = c.params.bytes }
     writer:replace{ identity = "stable", volume = "lost", start_delay = "2m" }
     c:sleep("1m")
-    for _, path in ipairs(paths) do c:check(c:node("reader-1"):has(path), path .. " left with its writer") end
+    for _, path in ipairs(paths) do c:check(c:node("reader-1"):has(path), path .. " was lost with its writer") end
   end,
 }

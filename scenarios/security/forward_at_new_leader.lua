@@ -3,7 +3,7 @@
 -- registered again, although no node has it.
 return {
   name = "security-forward-at-new-leader",
-  about = "A forwarded command that the old leader has carried out is not carried out again by the next one.",
+  about = "An attacker replays a forwarded command to the next leader. It is refused, so a deleted file is not registered again.",
   phase = 4,
   params = {},
   cluster = { writers = 2, readers = 3 },
@@ -24,7 +24,7 @@ return {
     c:delete(path)
     c:transfer_leader(heir)
     local reply = a:replay(cap, { to = heir })
-    c:check(reply and reply.status ~= "ok", "the next leader carried it out again")
+    c:check(reply and reply.status ~= "ok", "the next leader applied the command again")
     c:sleep("5s")
     for _, entry in ipairs(c:manifest()) do c:check(entry.path ~= path, "the deleted file is registered again") end
   end,

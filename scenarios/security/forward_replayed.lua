@@ -3,7 +3,7 @@
 -- would be back in the manifest, and no query would ever be complete again.
 return {
   name = "security-forward-replayed",
-  about = "A forwarded command is carried out once: a replay is refused, and registers no deleted file again.",
+  about = "An attacker replays a forwarded command to the leader. It is refused, so a deleted file is not registered again.",
   phase = 4,
   params = {},
   cluster = { writers = 2, readers = 2 },
@@ -21,11 +21,11 @@ return {
     c:delete(path)
     for _, after in ipairs{ 0, 0, 1, 100 } do
       local reply = a:replay(cap, { to = leader, after = after })
-      c:check(reply and reply.status == "error" and reply.code == "auth", "the command was taken a second time")
+      c:check(reply and reply.status == "error" and reply.code == "auth", "the command was accepted a second time")
       c:check(reply and reply.error == "nonce replay", "refused as '" .. tostring(reply and reply.error) .. "'")
     end
     local changed = a:replay(cap, { to = leader, fields = { command_json = '{"type":8,"payload":"e30="}' } })
-    c:check(changed and changed.error == "authentication failed", "another command under the same MAC")
+    c:check(changed and changed.error == "authentication failed", "another command with the same MAC was not refused")
     c:sleep("1s")
     for _, entry in ipairs(c:manifest()) do c:check(entry.path ~= path, "the deleted file is registered again") end
   end,

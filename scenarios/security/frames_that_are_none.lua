@@ -12,7 +12,7 @@ local function frame(type, json) return head(1 + #json, type) .. json end
 
 return {
   name = "security-frames-that-are-none",
-  about = "A frame with an impossible length, an unknown type or broken JSON ends its connection at once.",
+  about = "A node closes the connection at once when a frame has an invalid length, an unknown type or malformed JSON.",
   phase = 2,
   params = {},
   cluster = { writers = 1, readers = 1 },

@@ -3,8 +3,8 @@
 -- phases 2 and 3 sign joins and leave notices alike, without a type label.
 return {
   name = "security-heartbeat-as-leave",
-  about = "The MAC of a heartbeat or join is not valid for a leave notice; in phases 2 and 3 it is, and "
-    .. "removes the node.",
+  about = "An attacker reuses the MAC of a heartbeat or join in a leave notice. It is refused; in `phase2` "
+    .. "and `phase3` it removes the node.",
   phase = 3,
   params = {},
   cluster = { writers = 1, readers = 1 },
@@ -21,9 +21,9 @@ return {
     c:settle("1m")
     c:sleep("15s")
     reader:restart{ down = "2s" }
-    c:wait(function() return reader:up() and reader:holds_all() end, "1m", "the reader came back")
+    c:wait(function() return reader:up() and reader:holds_all() end, "1m", "the reader is ready again")
     c:sleep("2s")
-    c:check(beat and join, "no heartbeat or no join passed")
+    c:check(beat and join, "no heartbeat or no join was captured")
     if not (beat and join) then return end
     for _, cap in ipairs{ beat, join } do
       local f = cap.fields
@@ -35,7 +35,7 @@ return {
     local paths = c:flush{ files = 2 }
     c:sleep("2s")
     for _, path in ipairs(paths) do
-      c:check(reader:has(path), "the reader was put out by a message that was no goodbye")
+      c:check(reader:has(path), "the reader was removed by a forged leave notice")
     end
   end,
 }

@@ -4,8 +4,8 @@
 -- really leaves sends a signed leave notice.
 return {
   name = "security-heartbeat-reworded",
-  about = "An attacker who changes the heartbeats of the primary writer cannot take it out of service; in "
-    .. "`arc` this works.",
+  about = "An attacker changes the state in the primary writer's heartbeats. The writer keeps its role; in "
+    .. "`arc` it loses it.",
   phase = 4,
   params = { state = "leaving" },
   cluster = { writers = 2, readers = 2 },
@@ -17,7 +17,7 @@ return {
     c:transfer_leader(c:nodes{ votes = true }[2]) -- the leader is neither end of the tapped link
     c:sleep("20s")
     local leader = c:leader()
-    c:check(leader ~= writer and leader ~= reader, "the story lost its point: the leader is on the link")
+    c:check(leader ~= writer and leader ~= reader, "the leader is on the tapped link, so the run proves nothing")
     local before = c:flush{ files = 1 }[1]
     c:settle("1m")
     local a = c:attacker{ on_path = { writer, reader } }
@@ -30,7 +30,7 @@ return {
         shown = shown + 1
       end
     end)
-    c:wait(function() return shown == 10 end, "2m", "ten heartbeats were shown to the leader")
+    c:wait(function() return shown == 10 end, "2m", "ten heartbeats were relayed to the leader")
     local after = c:flush{ files = 1 }[1]
     c:check(before:match("writer%-%d") == after:match("writer%-%d"), "the role went from " .. before .. " to " .. after)
   end,

@@ -3,8 +3,8 @@
 -- from and however soon it follows.
 return {
   name = "security-held-back-once",
-  about = "A request that an attacker held back is answered at most once while it is fresh, however often it "
-    .. "is delivered.",
+  about = "An attacker delays a request and delivers it several times while it is still fresh. It is "
+    .. "served only once.",
   phase = 2,
   params = {},
   cluster = { writers = 1, readers = 1 },
@@ -19,7 +19,7 @@ return {
     a:drop{ type = "FetchFile", from = reader, to = writer, for_ = "5s" }
     c:flush{ files = 1, bytes = "100KiB" }
     c:sleep("1s")
-    c:check(cap ~= nil, "no fetch passed")
+    c:check(cap ~= nil, "no fetch was captured")
     if not cap then return end
     local served, done = 0, 0
     for row = 1, 8 do
@@ -30,7 +30,7 @@ return {
         done = done + 1
       end)
     end
-    c:wait(function() return done == 8 end, "5m", "a delivery was not answered")
+    c:wait(function() return done == 8 end, "5m", "every delivery is answered")
     c:check(served == 1, "one request was served " .. served .. " times")
     c:settle("5m")
   end,

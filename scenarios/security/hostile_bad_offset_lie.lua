@@ -2,8 +2,8 @@
 -- The puller may discard what it has staged. It must not loop, nor touch a published file.
 return {
   name = "security-hostile-bad-offset-lie",
-  about = "A member that falsely refuses offsets costs a reader at most a partial file: published files stay, "
-    .. "and the reader does not loop.",
+  about = "A hostile member falsely refuses offsets. Readers discard at most a partial file, keep their "
+    .. "published files, and do not loop.",
   phase = 3,
   params = {},
   cluster = { writers = 1, readers = 2 },
@@ -18,12 +18,12 @@ return {
     c:sleep("5s")
     for _, reader in ipairs(c:readers()) do
       for _, path in ipairs(reader:files()) do
-        c:check(reader:has(path), reader.id .. " shows a part of " .. path)
+        c:check(reader:has(path), reader.id .. " has a visible partial copy of " .. path)
       end
     end
     local lied_to = 0
     for _, reader in ipairs(c:readers()) do lied_to = lied_to + reader:stats().bad_offset_server end
-    c:check(lied_to > 0, "nobody asked for a rest, so nobody was lied to")
+    c:check(lied_to > 0, "no transfer was resumed, so the run proves nothing")
     writer:hostile(nil)
     c:settle("10m")
   end,

@@ -4,8 +4,8 @@
 local hostile = require "_hostile"
 return {
   name = "security-hostile-bodies",
-  about = "Bodies with wrong bytes are recognised by their hash and discarded, and the same pull finds an "
-    .. "intact copy.",
+  about = "A hostile member sends corrupt, forged, short and long bodies. The reader publishes no wrong "
+    .. "data and gets every file within seconds.",
   phase = 3,
   params = { files = 3 },
   cluster = { writers = 1, readers = 2 },
@@ -15,16 +15,16 @@ return {
   run = function(c)
     for _, kind in ipairs{ "corrupt-body", "self-consistent-forgery" } do
       local saw = hostile.ask(c, kind)
-      c:check(saw.ack.status == "ok", kind .. ": the ack was no good, so the body was not the lie")
-      c:check(saw.checksum_mismatch >= 1, kind .. ": no hash was found wrong")
+      c:check(saw.ack.status == "ok", kind .. ": the ack was an error, so the body was not tested")
+      c:check(saw.checksum_mismatch >= 1, kind .. ": no checksum mismatch was counted")
       c:check(saw.took_s < 5, kind .. ": it took " .. saw.took_s .. " s to find honest copies")
     end
     local saw = hostile.ask(c, "short-body", { after_bytes = "1KiB..90KiB" })
-    c:check(saw.ack.status == "ok" and saw.checksum_mismatch == 0, "short-body: a length is no hash")
-    c:check(saw.body_bytes <= saw.size_bytes + saw.asked * 90 * 1024, "short-body: more came than it sent")
+    c:check(saw.ack.status == "ok" and saw.checksum_mismatch == 0, "short-body: the ack failed, or a checksum mismatch was counted")
+    c:check(saw.body_bytes <= saw.size_bytes + saw.asked * 90 * 1024, "short-body: more bytes were counted than sent")
     c:check(saw.took_s < 5, "short-body: it took " .. saw.took_s .. " s to find honest copies")
     saw = hostile.ask(c, "long-body")
-    c:check(saw.ack.status == "ok" and saw.checksum_mismatch == 0, "long-body: what follows the body is no part of it")
-    c:check(saw.body_bytes == saw.size_bytes, "long-body: bytes beyond the end were taken")
+    c:check(saw.ack.status == "ok" and saw.checksum_mismatch == 0, "long-body: the ack failed, or a checksum mismatch was counted")
+    c:check(saw.body_bytes == saw.size_bytes, "long-body: bytes beyond the end were accepted")
   end,
 }

@@ -3,8 +3,8 @@
 -- must find an honest copy within its attempts.
 return {
   name = "security-hostile-corrupt-body",
-  about = "A member that serves wrong bytes costs retries, but no file; older releases ask it until they give "
-    .. "up.",
+  about = "A hostile member serves corrupt data. A new reader fetches the files from other peers; `phase3` "
+    .. "and `arc` keep asking that member until they give up.",
   phase = 3,
   params = { files = 6 },
   cluster = { writers = 1, readers = 2 },

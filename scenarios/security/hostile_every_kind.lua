@@ -2,8 +2,8 @@
 -- new reader must get every file, whatever answer it got first; nothing may stay open or staged at the end.
 return {
   name = "security-hostile-every-kind",
-  about = "A hostile member answers in every wrong way, one after another, and each new reader still gets "
-    .. "every file from the honest one.",
+  about = "A hostile member sends every kind of invalid response in turn. Each new reader still "
+    .. "gets every file.",
   phase = 3,
   params = { files = 2 },
   cluster = { writers = 1, readers = 2, config = { replication_fetch_timeout_ms = 5000 } },
@@ -34,11 +34,11 @@ return {
             end
           end)
         end
-        c:wait(function() return fresh:holds_all() and fresh:ready() end, "5m", kind .. ": the new reader lacks files")
+        c:wait(function() return fresh:holds_all() and fresh:ready() end, "5m", kind .. ": the new reader is ready with all files")
         fresh:stop{}
         -- Bytes after a body are never read, so that lie causes no second request.
         if kind == "long-body" or asked > #c:manifest() then break end
-        c:check(try < 5, kind .. ": the liar was believed, or never asked")
+        c:check(try < 5, kind .. ": the hostile peer was believed, or never asked")
       end
     end
   end,

@@ -3,8 +3,8 @@
 -- publish the forgery, which would then spread from reader to reader.
 return {
   name = "security-hostile-forgery",
-  about = "A forged body with a matching hash in its ack is not published, because only the hash in the "
-    .. "manifest counts.",
+  about = "A hostile member sends a forged body with a matching hash in its ack. It is not published, "
+    .. "because the reader verifies it against the manifest.",
   phase = 3,
   params = { files = 20 },
   cluster = { writers = 1, readers = 3 },
@@ -22,7 +22,7 @@ return {
     for _, path in ipairs(fresh:files()) do
       c:check(fresh:has(path), "a forged " .. path .. " is visible")
     end
-    c:check(fresh:stats().checksum_mismatch > 0, "the liar was never asked")
+    c:check(fresh:stats().checksum_mismatch > 0, "the hostile peer was never asked")
     writer:start()
     c:settle("10m")
   end,

@@ -4,8 +4,8 @@
 local hostile = require "_hostile"
 return {
   name = "security-hostile-frames",
-  about = "An answer that is no valid frame or ack ends the fetch at once, and the same attempt asks the next "
-    .. "peer.",
+  about = "A hostile member responds with an invalid frame or ack. The reader ends the fetch at once and "
+    .. "asks the next peer.",
   phase = 3,
   params = { files = 3 },
   cluster = { writers = 1, readers = 2 },
@@ -14,9 +14,9 @@ return {
   run = function(c)
     for _, kind in ipairs{ "garbage-frame", "huge-frame", "zero-frame", "wrong-type", "malformed-json" } do
       local saw = hostile.ask(c, kind)
-      c:check(not saw.ack or saw.ack.status == nil, kind .. ": a good ack came")
-      c:check(saw.body_bytes == saw.size_bytes, kind .. ": bytes were taken from the liar")
-      c:check(saw.checksum_mismatch + saw.bad_offset_server == 0, kind .. ": counted as what it is not")
+      c:check(not saw.ack or saw.ack.status == nil, kind .. ": a valid ack arrived")
+      c:check(saw.body_bytes == saw.size_bytes, kind .. ": data from the hostile peer was accepted")
+      c:check(saw.checksum_mismatch + saw.bad_offset_server == 0, kind .. ": the wrong counter was increased")
       c:check(saw.took_s < 2, kind .. ": it took " .. saw.took_s .. " s to ask the next peer")
     end
   end,

@@ -3,7 +3,7 @@
 -- that ends in silence must be enough to mark the peer as stalled.
 return {
   name = "security-hostile-half-then-silence",
-  about = "A member that stops sending in the middle of each body delays a new reader by one time-out.",
+  about = "A hostile member stalls in the middle of every transfer. It delays a new reader by only one timeout.",
   phase = 4,
   params = { files = 100, size = "24KiB", after = "16KiB" },
   cluster = { writers = 1, readers = 3 },
@@ -16,8 +16,8 @@ return {
     c:node("reader-1"):hostile{ kind = "stall", after_bytes = c.params.after }
     c:node("writer-1"):stop{}
     local began, fresh = c:now(), c:add{ role = "reader" }
-    c:wait(function() return fresh:ready() end, "3m", "the member that falls silent holds up the new reader file by file")
+    c:wait(function() return fresh:ready() end, "3m", "the new reader is ready")
     c:metric("ready_after_s", c:now() - began)
-    c:check(c:now() - began > 30, "the hostile member was never asked: nothing is shown")
+    c:check(c:now() - began > 30, "the hostile member was never asked, so the run proves nothing")
   end,
 }

@@ -4,7 +4,7 @@
 local hostile = require "_hostile"
 return {
   name = "security-hostile-headers",
-  about = "An ack that disagrees with the manifest ends the fetch before the first byte of the body.",
+  about = "A hostile member's ack contradicts the manifest or the request. The reader ends the fetch before it accepts any data.",
   phase = 3,
   params = { files = 3 },
   cluster = { writers = 1, readers = 2 },
@@ -15,8 +15,8 @@ return {
     for _, kind in ipairs{ "wrong-hash", "wrong-size", "negative-size", "huge-size", "wrong-offset" } do
       local saw = hostile.ask(c, kind)
       c:check(saw.ack.status == "ok", kind .. ": the ack said " .. saw.ack.status)
-      c:check(saw.body_bytes == saw.size_bytes, kind .. ": bytes were taken from the liar")
-      c:check((saw.checksum_mismatch > 0) == (kind == "wrong-hash"), kind .. ": counted as what it is not")
+      c:check(saw.body_bytes == saw.size_bytes, kind .. ": data from the hostile peer was accepted")
+      c:check((saw.checksum_mismatch > 0) == (kind == "wrong-hash"), kind .. ": the wrong counter was increased")
       c:check(saw.took_s < 5, kind .. ": it took " .. saw.took_s .. " s to find honest copies")
     end
   end,

@@ -4,8 +4,8 @@
 local hostile = require "_hostile"
 return {
   name = "security-hostile-lies",
-  about = "After a false refusal, whatever its code, a reader asks the next peer, so that it costs one "
-    .. "request.",
+  about = "A hostile member falsely refuses fetches, with various error codes. The reader asks the next "
+    .. "peer at once.",
   phase = 3,
   params = { files = 3 },
   cluster = { writers = 1, readers = 2 },
@@ -20,9 +20,9 @@ return {
       local saw = hostile.ask(c, kind)
       c:check(saw.ack.status == "error", kind .. ": the ack said " .. saw.ack.status)
       c:check(saw.ack.code == code, kind .. ": the code was '" .. saw.ack.code .. "'")
-      c:check((saw.bad_offset_server > 0) == (code == "bad_offset"), kind .. ": counted as what it is not")
-      c:check(saw.checksum_mismatch == 0, kind .. ": a refusal has no hash")
-      c:check(saw.body_bytes == saw.size_bytes, kind .. ": bytes were taken from the liar")
+      c:check((saw.bad_offset_server > 0) == (code == "bad_offset"), kind .. ": the wrong counter was increased")
+      c:check(saw.checksum_mismatch == 0, kind .. ": a refusal was counted as a checksum mismatch")
+      c:check(saw.body_bytes == saw.size_bytes, kind .. ": data from the hostile peer was accepted")
       c:check(saw.took_s < 2, kind .. ": it took " .. saw.took_s .. " s to ask the next peer")
     end
   end,

@@ -4,8 +4,8 @@
 -- 18 minutes. It may lose one timeout in total.
 return {
   name = "security-hostile-one-of-six",
-  about = "One silent member delays a new reader by one time-out, however many files it needs, because peers "
-    .. "that stalled are asked last.",
+  about = "One of six members stalls after every ack. It delays a new reader by only one timeout, because "
+    .. "stalled peers are asked last.",
   phase = 4,
   params = { files = 400 },
   cluster = { writers = 2, readers = 4 },
@@ -18,8 +18,8 @@ return {
     c:node("reader-1"):hostile{ kind = "stall" }
     c:node("writer-1"):stop{}
     local began, fresh = c:now(), c:add{ role = "reader" }
-    c:wait(function() return fresh:ready() end, "3m", "one silent member holds up the new reader file by file")
+    c:wait(function() return fresh:ready() end, "3m", "the new reader is ready")
     c:metric("ready_after_s", c:now() - began)
-    c:check(c:now() - began > 30, "the silent member was never asked: nothing is shown")
+    c:check(c:now() - began > 30, "the silent member was never asked, so the run proves nothing")
   end,
 }

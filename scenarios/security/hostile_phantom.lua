@@ -3,8 +3,8 @@
 -- and the forged bytes stay on its disk under a visible name. No forged data may remain anywhere.
 return {
   name = "security-hostile-phantom",
-  about = "A forged body leaves no file behind; in `arc` it stays as a visible partial file that counts as "
-    .. "present.",
+  about = "A forged body leaves no file behind. In `arc` it stays as a visible partial file that "
+    .. "counts as present.",
   phase = 4,
   params = {},
   cluster = { writers = 1, readers = 2 },
@@ -21,13 +21,13 @@ return {
     liar:hostile{ kind = "corrupt-body" }
     reader:start{}
     c:sleep("20s")
-    c:check(reader:stats().checksum_mismatch > 0, "no forged body came: nothing is shown")
-    c:check(#reader:files() == 0, (reader:files()[1] or "") .. " is visible, and there is only a liar to have it from")
+    c:check(reader:stats().checksum_mismatch > 0, "no forged body came, so the run proves nothing")
+    c:check(#reader:files() == 0, (reader:files()[1] or "") .. " is visible, although only the hostile peer offers it")
     honest:start{}
     c:sleep("5m")
     for _, path in ipairs(paths) do
-      c:check(reader:has(path), path .. " is missing though an honest peer has it")
+      c:check(reader:has(path), path .. " is missing although an honest peer has it")
     end
-    c:check(#reader:files() == #paths, "something is visible that is no file of the manifest")
+    c:check(#reader:files() == #paths, "a file that is not in the manifest is visible")
   end,
 }

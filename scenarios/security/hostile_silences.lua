@@ -4,8 +4,8 @@
 local hostile = require "_hostile"
 return {
   name = "security-hostile-silences",
-  about = "A peer that stops sending, or sends very slowly, costs one time-out for each fetch, and blocks no "
-    .. "worker for ever.",
+  about = "A hostile member stalls, sends very slowly, or closes the connection. Each stall costs one "
+    .. "timeout, and no worker is blocked forever.",
   phase = 3,
   params = { files = 3, timeout_s = 5 },
   cluster = function(params)
@@ -17,16 +17,16 @@ return {
   run = function(c)
     for _, kind in ipairs{ "never-ack", "stall", "slow-drip" } do
       local saw = hostile.ask(c, kind)
-      c:check(saw.took_s > c.params.timeout_s, kind .. ": the honest peer was asked before the time-out")
+      c:check(saw.took_s > c.params.timeout_s, kind .. ": the honest peer was asked before the timeout")
       -- An attempt that starts before any other peer has answered ends at this peer, and so may the next.
       c:check(saw.took_s < 2 * c.params.timeout_s + 2, kind .. ": it took " .. saw.took_s .. " s")
-      c:check(saw.checksum_mismatch == 0, kind .. ": silence has no hash")
+      c:check(saw.checksum_mismatch == 0, kind .. ": a stall was counted as a checksum mismatch")
     end
     for _, kind in ipairs{ "close-early", "reset" } do
       for _, after in ipairs{ 0, "1KiB..90KiB" } do
         local saw = hostile.ask(c, kind, { after_bytes = after })
-        c:check(saw.took_s < 2, kind .. ": it took " .. saw.took_s .. " s to go on elsewhere")
-        c:check(saw.body_bytes <= saw.size_bytes + saw.asked * 90 * 1024, kind .. ": more came than was sent")
+        c:check(saw.took_s < 2, kind .. ": it took " .. saw.took_s .. " s to switch to another peer")
+        c:check(saw.body_bytes <= saw.size_bytes + saw.asked * 90 * 1024, kind .. ": more bytes were counted than sent")
       end
     end
   end,

@@ -2,7 +2,7 @@
 -- all of them lost the reader replicates nothing any more, also not from honest peers.
 return {
   name = "security-hostile-stall",
-  about = "A peer that stops sending a body blocks a worker for one time-out only, so files of other peers "
+  about = "A peer stalls after its ack. It blocks a worker for only one timeout, so files from other peers "
     .. "still arrive.",
   phase = 3,
   params = { workers = 2 },

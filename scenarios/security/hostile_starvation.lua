@@ -3,8 +3,8 @@
 -- later files are queued forever. In `current` a worker is free again after one timeout.
 return {
   name = "security-hostile-starvation",
-  about = "Two members that stop sending bodies block all workers for one time-out; in older releases they end "
-    .. "replication.",
+  about = "Two stalling members block all of a reader's workers for one timeout. In `arc` they stop "
+    .. "replication permanently.",
   phase = 4,
   params = { timeout_s = 10 },
   cluster = function(params)
@@ -24,12 +24,12 @@ return {
     end
     c:sleep("1s")
     for _, paths in ipairs(withheld) do
-      for _, path in ipairs(paths) do c:check(not reader:has(path), "no liar lied: " .. path .. " came at once") end
+      for _, path in ipairs(paths) do c:check(not reader:has(path), "the hostile peers did not stall: " .. path .. " came at once") end
     end
     local paths = c:node("writer-1"):flush{ files = 20, every = "500ms" }
     c:sleep(6 * c.params.timeout_s)
     for _, path in ipairs(paths) do
-      c:check(reader:has(path), "every worker waits for a liar: " .. path .. " is missing after a minute")
+      c:check(reader:has(path), "every worker waits for a hostile peer: " .. path .. " is missing after a minute")
     end
   end,
 }

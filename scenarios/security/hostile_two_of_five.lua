@@ -4,8 +4,8 @@
 -- seconds, and no forged byte may ever be visible.
 return {
   name = "security-hostile-two-of-five",
-  about = "With two of five nodes hostile under load the others go on replicating, without a forged byte and "
-    .. "without long delays.",
+  about = "Two of five nodes are hostile under load. The others replicate each file within 15 s, and no "
+    .. "forged data becomes visible.",
   phase = 3,
   params = { rounds = 6 },
   cluster = { writers = 2, readers = 3,
@@ -44,6 +44,6 @@ return {
       end
       c:sleep("30s")
     end
-    c:check(late > 0, "what the liars wrote came at once everywhere: none of them lied")
+    c:check(late > 0, "no hostile peer delayed a file, so the run proves nothing")
   end,
 }

@@ -10,8 +10,8 @@ local CHANGES = {
 
 return {
   name = "security-join-at-leader",
-  about = "No leader accepts a join that was captured on its way to a follower; older releases take role and "
-    .. "addresses from it.",
+  about = "An attacker changes a captured join and sends it to the leader. It is refused; `arc` accepts "
+    .. "the changed role and addresses.",
   phase = 4,
   params = {},
   cluster = { writers = 2, readers = 3 },
@@ -52,6 +52,6 @@ return {
     reader:restart{ down = "1s" }
     c:flush{ files = 2 }
     c:settle("1m")
-    c:check(reader:holds_all(), "the reader is not where the cluster looks for it")
+    c:check(reader:holds_all(), "the cluster has a wrong address for the reader")
   end,
 }

@@ -3,7 +3,7 @@
 -- fetch captured at one server would be served by any other.
 return {
   name = "security-join-stripped",
-  about = "A captured join without its second MAC does not lift the requirement of second MACs from a node.",
+  about = "An attacker replays a join without its second MAC. That node's fetches still require a second MAC.",
   phase = 4,
   params = {},
   -- Joins go to a follower first, where they can be captured.
@@ -23,7 +23,7 @@ return {
     reader:kill()
     c:sleep("2s")
     reader:start()
-    c:wait(function() return reader:ready() and #joins > 0 end, "2m", "the reader came back")
+    c:wait(function() return reader:ready() and #joins > 0 end, "2m", "the reader is ready again")
     c:go(function() fetch = a:capture{ type = "FetchFile", from = reader, to = leader } end)
     c:flush{ files = 1, bytes = "100KiB" }
     c:settle("1m")

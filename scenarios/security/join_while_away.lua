@@ -4,7 +4,7 @@
 -- node sees its forged record in the log, and corrects it as soon as it gets through.
 return {
   name = "security-join-while-away",
-  about = "A node that left corrects a forged record of itself within seconds of its next join.",
+  about = "An attacker forges the member record of a node that has left. The node corrects the record within seconds of rejoining.",
   phase = 4,
   params = {},
   -- Joins go to a follower first, where they can be captured.
@@ -30,14 +30,14 @@ return {
     local lie = captured[1]
     local fields = { bound_fetch = false, bound_hmac = "", coord_addr = "10.9.9.9:9100" }
     local reply = a:replay(lie, { to = leader, fields = fields })
-    c:check(reply and reply.type == "JoinResponse" and reply.status == "ok", "the story lost its point: the lie is refused")
+    c:check(reply and reply.type == "JoinResponse" and reply.status == "ok", "the forged join was refused, so the run proves nothing")
     c:sleep("20s")
     for _, join in ipairs(captured) do
       local later = a:replay(join, { to = leader, fields = fields })
-      c:check(not (later and later.type == "JoinResponse" and later.status == "ok"), "the lie is believed again")
+      c:check(not (later and later.type == "JoinResponse" and later.status == "ok"), "the forged join was accepted again")
     end
     c:flush{ files = 2 }
     c:settle("1m")
-    c:check(reader:holds_all(), "the cluster still looks for the reader elsewhere")
+    c:check(reader:holds_all(), "the cluster still has the forged address for the reader")
   end,
 }

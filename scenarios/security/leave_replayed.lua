@@ -3,8 +3,8 @@
 -- it refers to a process that has ended.
 return {
   name = "security-leave-replayed",
-  about = "A captured leave notice removes no node after its restart; in older releases it removes a healthy "
-    .. "one.",
+  about = "An attacker replays a node's leave notice after its restart. It is ignored; Arc before 26.09 "
+    .. "removes the healthy node.",
   phase = 3,
   params = {},
   cluster = { writers = 1, readers = 2 },
@@ -19,13 +19,13 @@ return {
     c:flush{ files = 1 }
     c:settle("1m")
     reader:restart{ down = "3s" }
-    c:wait(function() return reader:ready() end, "1m", "the reader came back")
-    c:check(cap ~= nil, "no goodbye passed")
+    c:wait(function() return reader:ready() end, "1m", "the reader is ready again")
+    c:check(cap ~= nil, "no leave notice was captured")
     if not cap then return end
     a:replay(cap, { to = writer })
     a:replay(cap, { to = other, after = "1s" })
     c:flush{ files = 2 }
     c:sleep("30s")
-    c:check(reader:holds_all(), "the reader was put out by its own old goodbye")
+    c:check(reader:holds_all(), "the reader was removed by a replay of its old leave notice")
   end,
 }

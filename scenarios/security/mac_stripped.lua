@@ -3,7 +3,7 @@
 -- another node. If that were accepted, the second MAC would protect nothing.
 return {
   name = "security-mac-stripped",
-  about = "A fetch without its second MAC is refused when its sender is known to sign with one.",
+  about = "An attacker strips the second MAC from a fetch. It is refused, because its sender is known to send one.",
   phase = 4,
   params = {},
   cluster = { writers = 1, readers = 3 },
@@ -19,7 +19,7 @@ return {
     c:go(function() cap = a:capture{ type = "FetchFile", from = reader, to = writer } end)
     a:drop{ type = "FetchFile", from = reader, to = writer, for_ = "5s" }
     c:flush{ files = 1, bytes = "100KiB" }
-    c:wait(function() return c:node("reader-2"):holds_all() and cap ~= nil end, "10s", "no fetch passed")
+    c:wait(function() return c:node("reader-2"):holds_all() and cap ~= nil end, "10s", "a fetch is captured")
     for _, offset in ipairs{ 0, 1, 50000 } do
       for _, node in ipairs{ writer, c:node("reader-2") } do
         local reply = a:replay(cap, { to = node, fields = { byte_offset = offset, bound_hmac = "" } })

@@ -17,7 +17,7 @@ local about_nodes = {
 
 return {
   name = "security-member-commands",
-  about = "A member cannot remove or demote others, or register files in their name, by forwarding a command.",
+  about = "A member forwards crafted commands. It cannot remove or demote other nodes, or register files whose origin differs from the sender.",
   params = {},
   cluster = { writers = 2, compactors = 1, readers = 1 },
   closing = "short",

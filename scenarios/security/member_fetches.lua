@@ -4,7 +4,7 @@ local SIZE = 1000
 
 return {
   name = "security-member-fetches",
-  about = "Well signed fetches of unregistered files, ill-formed paths and offsets outside of a file are refused.",
+  about = "Correctly signed fetches are refused if the file is unregistered, the path is malformed, or the offset is out of range.",
   params = {},
   cluster = { writers = 1, readers = 2 },
   closing = "short",

@@ -3,7 +3,7 @@
 -- then accepts every join, heartbeat and leave notice.
 return {
   name = "security-no-secret-no-start",
-  about = "A cluster without a secret does not start, and a second cluster beside it is not disturbed.",
+  about = "A cluster without a shared secret refuses to start. Another cluster on the same network is not affected.",
   phase = 4,
   params = { files = 5 },
   cluster = { name = "prod", readers = 2 },

@@ -3,7 +3,7 @@
 -- instead, until old timestamps expire; then the remaining files arrive.
 return {
   name = "security-nonce-memory-full",
-  about = "A node whose memory of nonces is full refuses new requests for a while, and still refuses replays.",
+  about = "A node whose nonce cache is full refuses new requests until old nonces expire, and still refuses replays.",
   phase = 4,
   params = { nonces = 150, files = 160 },
   cluster = function(p) return { writers = 1, readers = 1, config = { nonce_memory_size = p.nonces } } end,
@@ -18,7 +18,7 @@ return {
     c:sleep("2s")
     local reply = a:replay(first)
     c:check(reply and reply.code == "auth", "the first fetch is served again")
-    c:check(not reader:holds_all(), "more requests were accepted than the memory holds")
+    c:check(not reader:holds_all(), "more requests were accepted than the nonce cache holds")
     c:settle("20m")
   end,
 }

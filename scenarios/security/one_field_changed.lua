@@ -38,8 +38,8 @@ end
 
 return {
   name = "security-one-field-changed",
-  about = "A request of any kind is refused when one signed field or one digit of a MAC is changed, and the true "
-    .. "request is still accepted.",
+  about = "A request of any kind is refused if one signed field or one digit of a MAC is changed. The "
+    .. "original request is still accepted.",
   phase = 4,
   params = {},
   cluster = { writers = 2, readers = 1 },
@@ -53,12 +53,12 @@ return {
       a:drop{ type = kind, from = other, to = leader }
       c:go(function() held = a:capture{ type = kind, from = other, to = leader } end)
       cause()
-      c:wait(function() return held ~= nil end, "1m", "no " .. kind .. " passed")
+      c:wait(function() return held ~= nil end, "1m", "a " .. kind .. " is captured")
       a:stop()
       for row, change in ipairs(changes_of(kind, held.fields)) do
         c:check(is_refused(a:replay(held, { fields = change })), kind .. ": change " .. row .. " is accepted")
       end
-      c:check(kind == "LeaveNotify" or not is_refused(a:replay(held)), kind .. ": the true request is refused")
+      c:check(kind == "LeaveNotify" or not is_refused(a:replay(held)), kind .. ": the original request is refused")
     end
     try("Heartbeat", function() end)
     try("FetchFile", function() leader:flush{ files = 1 } end)

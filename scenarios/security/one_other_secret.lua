@@ -3,8 +3,8 @@
 -- With the old secret it rejoins.
 return {
   name = "security-one-other-secret",
-  about = "A node that restarts with another secret is refused while the others go on, and rejoins with the "
-    .. "right one.",
+  about = "A node that restarts with another secret is refused while the others keep working. It rejoins "
+    .. "with the right secret.",
   params = { who = "writer-1", files = 5 },
   cluster = { writers = 2, readers = 2, config = { shared_secret = "this-year" } },
 

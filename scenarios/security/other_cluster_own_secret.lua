@@ -5,7 +5,7 @@ local watch = require "_crossing"
 
 return {
   name = "security-other-cluster-own-secret",
-  about = "Two clusters that swap addresses while DNS is stale refuse each other, and lose no file.",
+  about = "Two clusters with different secrets swap addresses while DNS is stale. They refuse each other, and no file is lost.",
   phase = 3,
   params = { files = 10 },
   cluster = { name = "prod", readers = 2 },
@@ -36,7 +36,7 @@ return {
     c:check(out.Heartbeat > 0 and back.Heartbeat > 0, "the clusters never met")
     c:sometimes("a node asks the other cluster to let it in", out.JoinRequest + back.JoinRequest > 0)
     c:sometimes("consensus reaches the other cluster", out.AppendEntries + back.AppendEntries > 0)
-    c:check(#c:manifest() == 2 * c.params.files, "files of prod")
-    c:check(#o:manifest() == 2 * c.params.files, "files of the partner")
+    c:check(#c:manifest() == 2 * c.params.files, "the manifest of prod has the wrong number of files")
+    c:check(#o:manifest() == 2 * c.params.files, "the manifest of partner has the wrong number of files")
   end,
 }

@@ -26,7 +26,7 @@ return {
     c:settle("1m")
     o:settle("1m")
     reader:restart{ down = "2s" }
-    c:wait(function() return reader:ready() end, "1m", "the reader came back")
+    c:wait(function() return reader:ready() end, "1m", "the reader is ready again")
     c:sleep("6s")
 
     for _, kind in ipairs(KINDS) do
@@ -37,7 +37,7 @@ return {
     local function say(kind, target, fields)
       local reply = a:replay(caps[kind], { to = target, fields = fields })
       c:check(not reply or reply.status == "error", kind .. " of prod is believed by " .. target.id)
-      c:check(not reply or (reply.body_bytes or 0) == 0, target.id .. " gave bytes away")
+      c:check(not reply or (reply.body_bytes or 0) == 0, target.id .. " sent file data")
     end
     for _, target in ipairs(o:nodes()) do
       for kind in pairs(caps) do
@@ -47,6 +47,6 @@ return {
     end
     o:flush{ files = 3 }
     o:settle("1m")
-    c:check(#o:nodes{ up = true } == 3, "a node of staging was put out")
+    c:check(#o:nodes{ up = true } == 3, "a node of staging is down")
   end,
 }

@@ -7,7 +7,7 @@ local watch = require "_crossing"
 
 return {
   name = "security-other-cluster-same-secret",
-  about = "Nodes that reach another cluster with the same secret are refused, whatever they send.",
+  about = "Stale DNS leads nodes to another cluster with the same secret. That cluster refuses all their messages.",
   phase = 3,
   params = { files = 20, stale = "20s" },
   cluster = { name = "prod", readers = 3, config = { replication_pull_workers = 4 } },
@@ -30,7 +30,7 @@ return {
       c:sometimes("reaches the other cluster: " .. kind, count > 0)
     end
     c:check(seen.Heartbeat > 0 and seen.FetchFile > 0, "the clusters never met")
-    c:check(#c:nodes() == 4 and #o:nodes() == 3, "a node changed sides")
-    c:check(#o:manifest() == c.params.files, "an entry changed sides")
+    c:check(#c:nodes() == 4 and #o:nodes() == 3, "a node joined the other cluster")
+    c:check(#o:manifest() == c.params.files, "an entry was registered in the other cluster")
   end,
 }

@@ -2,8 +2,8 @@
 -- whether the timestamp or the MAC was wrong. All refusals are the same frame, and none is sent sooner than the others.
 return {
   name = "security-refusals-alike",
-  about = "All requests that fail authentication get the same answer, whatever their path and whatever is "
-    .. "wrong.",
+  about = "All fetch requests that fail authentication get the same response, whatever the path "
+    .. "or the defect.",
   phase = 2,
   params = {},
   cluster = { writers = 1, readers = 1 },
@@ -35,10 +35,10 @@ return {
       local said = { reply.type, reply.status, reply.code, reply.error, reply.size_bytes, reply.sha256, reply.body_bytes }
       first = first or said
       for field, value in ipairs(said) do
-        c:check(value == first[field], "try " .. row .. " was told " .. tostring(value) .. ", not " .. tostring(first[field]))
+        c:check(value == first[field], "try " .. row .. " was answered with " .. tostring(value) .. ", not " .. tostring(first[field]))
       end
     end
-    c:check(first[2] == "error" and first[7] == 0, "a stranger was served")
+    c:check(first[2] == "error" and first[7] == 0, "an unauthenticated peer was served")
     c:flush{ files = 1 }
     c:settle("1m")
   end,

@@ -3,8 +3,8 @@
 -- server, which forgets all nonces, changes nothing.
 return {
   name = "security-replay-after-window",
-  about = "A request that an attacker held back for more than 300 s is refused, also by a restarted node that "
-    .. "remembers no nonces.",
+  about = "An attacker delays a request for more than 300 s. It is refused, also by a restarted node with "
+    .. "an empty nonce cache.",
   phase = 2,
   params = {},
   cluster = { writers = 1, readers = 1 },
@@ -18,16 +18,16 @@ return {
     a:drop{ type = "FetchFile", from = reader, to = writer, for_ = "5s" }
     c:flush{ files = 1, bytes = "100KiB" }
     c:sleep("1s")
-    c:check(cap ~= nil, "no fetch passed")
+    c:check(cap ~= nil, "no fetch was captured")
     c:check(#reader:files() == 0, "the request was not held back")
     if not cap then return end
     c:settle("5m")
     c:sleep(302 - c:now())
     local late = a:replay(cap, { to = writer })
     c:check(late and late.status == "error" and late.error == "authentication failed", "an old request was served")
-    c:check(late and late.body_bytes == 0, "body bytes for an old request")
+    c:check(late and late.body_bytes == 0, "an expired request received file data")
     writer:restart{ down = "1s" }
-    c:wait(function() return writer:ready() end, "1m", "the writer did not come back")
+    c:wait(function() return writer:ready() end, "1m", "the writer is ready again")
     local later = a:replay(cap, { to = writer })
     c:check(later and later.status == "error", "a restarted server served an old request")
   end,

@@ -2,7 +2,7 @@
 -- an attacker who saw one request can read the file from any offset.
 return {
   name = "security-replay-offset-changed",
-  about = "A captured fetch request with another offset gets no byte; in `arc` it gets the rest of the file.",
+  about = "An attacker replays a fetch request with another offset. It gets no data; in `arc` it gets the rest of the file.",
   phase = 3,
   params = {},
   cluster = { writers = 1, readers = 1 },
@@ -16,7 +16,7 @@ return {
     c:go(function() cap = a:capture{ type = "FetchFile", from = reader, to = writer } end)
     c:flush{ files = 1, bytes = "100KiB" }
     c:settle("1m")
-    c:check(cap ~= nil, "no fetch passed")
+    c:check(cap ~= nil, "no fetch was captured")
     if not cap then return end
     for _, offset in ipairs{ 1, 7, 50000, 102399 } do
       local reply = a:replay(cap, { to = writer, fields = { byte_offset = offset } })

@@ -2,8 +2,8 @@
 -- nonce. Only a MAC that covers the recipient lets reader-2 detect that the request was meant for another node.
 return {
   name = "security-replay-other-node",
-  about = "A captured fetch request is accepted only by the node that it was signed for; in older releases by "
-    .. "every node that has the file.",
+  about = "An attacker replays a fetch request to another node. It is refused; in Arc any node with the "
+    .. "file serves it.",
   phase = 2,
   params = {},
   cluster = { writers = 1, readers = 3 },
@@ -17,7 +17,7 @@ return {
     c:go(function() cap = a:capture{ type = "FetchFile", from = reader, to = writer } end)
     c:flush{ files = 1, bytes = "100KiB" }
     c:settle("1m")
-    c:check(cap ~= nil, "no fetch passed")
+    c:check(cap ~= nil, "no fetch was captured")
     if not cap then return end
     for _, other in ipairs(c:readers()) do
       local reply = a:replay(cap, { to = other })

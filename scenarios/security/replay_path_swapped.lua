@@ -2,8 +2,8 @@
 -- MAC covers the path in every release.
 return {
   name = "security-replay-path-swapped",
-  about = "The MAC of a captured fetch request is not valid for another path, even when the request never "
-    .. "arrived.",
+  about = "An attacker intercepts a fetch request and uses its MAC for another path. The "
+    .. "request is refused.",
   phase = 2,
   params = {},
   cluster = { writers = 1, readers = 1 },
@@ -19,13 +19,13 @@ return {
     a:drop{ type = "FetchFile", from = reader, to = writer, for_ = "5s" }
     c:flush{ files = 1, bytes = "100KiB" }
     c:sleep("1s")
-    c:check(cap ~= nil, "no fetch passed")
+    c:check(cap ~= nil, "no fetch was captured")
     if not cap then return end
     c:check(not reader:has(cap.fields.path), "the request was not stopped")
     for _, path in ipairs(paths) do
       local reply = a:replay(cap, { to = writer, fields = { path = path } })
-      c:check(reply and reply.status == "error", "the MAC of " .. cap.fields.path .. " opened " .. path)
-      c:check(reply and reply.body_bytes == 0, "body bytes for a moved MAC")
+      c:check(reply and reply.status == "error", "the MAC of " .. cap.fields.path .. " was accepted for " .. path)
+      c:check(reply and reply.body_bytes == 0, "a request with another path's MAC received file data")
     end
     c:settle("5m")
   end,

@@ -2,7 +2,7 @@
 -- long as its timestamp is fresh. A request that was answered once must not be answered again.
 return {
   name = "security-replay-same-node",
-  about = "A fetch request is answered once, and a replay gets no byte; older releases answer each replay.",
+  about = "An attacker replays a fetch request that was already served. It gets no data; Arc serves every replay.",
   phase = 2,
   params = { times = 5 },
   cluster = { writers = 1, readers = 1 },
@@ -16,7 +16,7 @@ return {
     c:go(function() cap = a:capture{ type = "FetchFile", from = reader, to = writer } end)
     c:flush{ files = 1, bytes = "100KiB" }
     c:settle("1m")
-    c:check(cap ~= nil, "no fetch passed")
+    c:check(cap ~= nil, "no fetch was captured")
     if not cap then return end
     for row = 1, c.params.times do
       local reply = a:replay(cap, { to = writer, after = "1s..60s" })

@@ -3,7 +3,7 @@
 -- file. The same holds for a request that a writer accepted without a leader, just before it was killed.
 return {
   name = "security-request-repeated",
-  about = "A signed flush or deletion takes effect once, whichever writer receives it.",
+  about = "Signed flushes and deletions are repeated at other writers and after restarts. Each takes effect only once.",
   cluster = {
     writers = 3,
     readers = 0,

@@ -5,7 +5,7 @@ local OLD, NEW = "this-year", "next-year"
 
 return {
   name = "security-secret-changed-pod-by-pod",
-  about = "With a second accepted secret, three rollouts change the secret under load; then the old one is refused.",
+  about = "Three rollouts change the shared secret under load, using `second_shared_secret`. No file is lost, and the old secret is then refused.",
   params = { volume = "keep" },
   cluster = { writers = 2, readers = 3, config = { shared_secret = OLD } },
   expect = { lost = 0 },
@@ -41,6 +41,6 @@ return {
     c:sleep("30s")
     c:check(not late:ready() and #late:files() == 0, "the dropped secret is still accepted")
     late:restart{ config = { shared_secret = NEW } }
-    c:wait(function() return late:ready() and late:holds_all() end, "1m", "the new secret lets it in")
+    c:wait(function() return late:ready() and late:holds_all() end, "1m", "the pod joins with the new secret")
   end,
 }

@@ -3,7 +3,7 @@
 -- standalone, and a stop has no cluster work to finish. With replication off it is a member and fetches nothing.
 return {
   name = "security-stays-out-by-its-configuration",
-  about = "A node with a blank secret does not start, and one without clustering or its license takes no part.",
+  about = "A node with a blank secret does not start. One without clustering or a license runs, but does not join the cluster.",
   cluster = { writers = 1, readers = 1 },
   closing = "short",
 

@@ -2,8 +2,8 @@
 -- every published file has the manifest's hash, and all files arrive once the attacker is gone.
 return {
   name = "security-tamper-ack",
-  about = "Acks that an attacker changes cost retries, but no wrong byte becomes visible: acks have no MAC, "
-    .. "and the manifest decides.",
+  about = "An attacker changes acks, which have no MAC. That causes retries, but no wrong data "
+    .. "becomes visible.",
   phase = 3,
   params = {},
   cluster = { writers = 1, readers = 1 },
@@ -21,7 +21,7 @@ return {
       a:tamper{ type = "FetchFileAck", fields = change }
       local path = c:flush{ files = 1, bytes = "1KiB..100KiB" }[1]
       c:sleep("500ms")
-      c:check(not reader:has(path), "a changed answer changed nothing")
+      c:check(not reader:has(path), "a tampered ack had no effect")
       a:stop()
     end
     c:settle("10m")

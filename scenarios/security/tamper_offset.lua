@@ -3,8 +3,8 @@
 -- like any forged one, and the file arrives once the attacker is gone.
 return {
   name = "security-tamper-offset",
-  about = "A fetch request whose offset was changed on its way is refused; `arc` answers it with a part of the "
-    .. "file.",
+  about = "An attacker changes the offset of fetch requests in flight. They are refused; `arc` serves a "
+    .. "part of the file.",
   phase = 3,
   params = {},
   cluster = { writers = 1, readers = 1 },
@@ -20,7 +20,7 @@ return {
     c:flush{ files = 1, bytes = "100KiB" }
     c:sleep("5s")
     c:check(ack ~= nil, "no fetch was answered")
-    c:check(not ack or ack.fields.status ~= "ok", "the writer served an offset that nobody signed")
+    c:check(not ack or ack.fields.status ~= "ok", "the writer served an unsigned offset")
     a:stop()
     c:settle("5m")
   end,

@@ -2,7 +2,7 @@
 -- replay, change or selectively drop.
 return {
   name = "security-tls-blind",
-  about = "With TLS an attacker on the path can neither read nor change messages.",
+  about = "With TLS, an on-path attacker can neither read nor change messages.",
   phase = 2,
   params = {},
   cluster = { writers = 1, readers = 1, tls = true },

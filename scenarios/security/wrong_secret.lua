@@ -3,8 +3,8 @@
 -- secret, it works like any other reader.
 return {
   name = "security-wrong-secret",
-  about = "A node with a wrong secret gets no file and disturbs no other node; with the right one it joins at "
-    .. "once.",
+  about = "A node with a wrong secret gets no files and does not affect other nodes. A node with the right "
+    .. "secret joins normally.",
   phase = 3,
   params = {},
   cluster = { writers = 1, readers = 2 },
@@ -17,9 +17,9 @@ return {
       for _, path in ipairs(paths) do c:check(node:has(path), node.id .. " lacks " .. path) end
     end
     c:check(#stranger:files() == 0, "a node with another secret was served")
-    c:check(not stranger:ready(), "a node that nobody lets in calls itself ready")
+    c:check(not stranger:ready(), "a node that was never admitted reports ready")
     stranger:stop{}
     local proper = c:add{ role = "reader" }
-    c:wait(function() return proper:ready() and proper:holds_all() end, "2m", "with the right secret it did not join")
+    c:wait(function() return proper:ready() and proper:holds_all() end, "2m", "the reader joins with the right secret")
   end,
 }

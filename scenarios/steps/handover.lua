@@ -2,7 +2,7 @@
 -- files and serve them to its peers before its volume is lost.
 return {
   name = "steps-handover",
-  about = "A writer on a scratch volume hands over its latest files, and a new pod replaces it.",
+  about = "A writer on a scratch volume is replaced right after a flush. It hands over its files, and the new pod becomes ready.",
   breaks = { ["arc-26.09"] = "keeps-majority" },
   cluster = { writers = 2, readers = 1 },
 

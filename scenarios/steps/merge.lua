@@ -2,7 +2,7 @@
 -- replaces its sources.
 return {
   name = "steps-merge",
-  about = "A compactor merges two files, and all nodes replace them by the output.",
+  about = "A compactor merges two files, and all nodes replace them with the output. No query misses rows or reads them twice.",
   breaks = { arc = "rows-stay", ["arc-26.09"] = "rows-stay" },
   cluster = { writers = 1, readers = 1, compactors = 1, files = { count = 2, bytes = "4KiB" } },
 

@@ -2,7 +2,7 @@
 -- trusts its old file manifest becomes ready without them.
 return {
   name = "steps-rotation",
-  about = "A reader and then the leading writer are rescheduled while files arrive.",
+  about = "A reader and then the leader are rescheduled while files arrive. Neither becomes ready without those files.",
   breaks = { arc = "query-complete" },
   cluster = { writers = 2, readers = 1 },
 

@@ -3,7 +3,7 @@
 -- snapshots is lost, and nothing else may be.
 return {
   name = "storage-all-volumes-restored",
-  about = "A cluster whose volumes are all restored goes on from the snapshots; the newer files are counted as lost.",
+  about = "All volumes are restored from snapshots. The cluster continues from that state, and only the newer files are lost.",
   phase = 3,
   cluster = { writers = 1, readers = 2 },
   expect = { lost = 3 },
@@ -27,6 +27,6 @@ return {
     c:check(#c:manifest() == 5 and c:node("reader-1"):has(paths[1]), "the manifest is not that of the snapshots")
     c:flush{ files = 4, bytes = "10KiB" }
     c:settle("1m")
-    c:check(#c:manifest() == 9, "the cluster does not go on")
+    c:check(#c:manifest() == 9, "the cluster does not register new files")
   end,
 }

@@ -3,8 +3,8 @@
 -- the first is still pending. A node that treated this as an internal error would crash.
 return {
   name = "storage-beginning-taken-while-stuck",
-  about = "A node does not crash when a stuck disk still has to remove one partial file while another one is "
-    .. "resumed.",
+  about = "Two files with partial downloads are deleted while the reader's disk hangs. The overlapping "
+    .. "removals do not crash the node.",
   phase = 3,
   cluster = {
     writers = 1,
@@ -21,7 +21,7 @@ return {
     local kept = c:flush{ files = 1, bytes = "8MB" }[1]
     c:sleep("50s")
     local held = c:flush{ files = 1, bytes = "8MB" }[1]
-    c:wait(function() return reader:stats().failed == 1 end, "2m", "the first file came in one pull: nothing is shown")
+    c:wait(function() return reader:stats().failed == 1 end, "2m", "the first pull runs out of attempts")
     c:sleep("18s")
     reader:disk{ stuck = "5m" }
     c:sleep("1s")
@@ -30,8 +30,8 @@ return {
     c:sleep("24s") -- the disk check of the first file times out, and its holder is dialled
     c:delete(kept)
     c:sleep("10s")
-    c:check(reader:up(), "the reader ended")
-    c:check(reader:stats().obsolete == 2, "the pulls of what was deleted did not end")
+    c:check(reader:up(), "the reader crashed")
+    c:check(reader:stats().obsolete == 2, "the pulls of the deleted files did not end")
     c.net:heal()
     reader:disk{}
     c:settle("5m")

@@ -3,7 +3,7 @@
 -- nowhere else: the partial download is removed, and the flush is stored.
 return {
   name = "storage-beginnings-make-room",
-  about = "Partial downloads on a full disk do not keep a writer from storing its own files.",
+  about = "A partial download fills a writer's disk. The writer removes it to make room for its own flush.",
   phase = 3,
   cluster = { writers = 2, readers = 1, consensus = { kind = "ideal", delay = "5ms..50ms" } },
   storage = { capacity = "20MB" },
@@ -19,9 +19,9 @@ return {
     c:sleep("4m")
     holder:kill()
     c:sleep("5m")
-    c:check(writer:stats().body_bytes > 7000000, "little came: nothing is shown")
+    c:check(writer:stats().body_bytes > 7000000, "too little was downloaded, so the run proves nothing")
     local stored = writer:flush{ files = 1, bytes = "14MB" }
-    c:check(#stored == 1, "the beginning of another node's file kept a writer from writing")
+    c:check(#stored == 1, "a partial download kept a writer from flushing")
     c:delete(stored[1]) -- the disks have no room for both
     holder:start()
     c:settle("20m")

@@ -3,7 +3,7 @@
 -- queries from them. So the node hashes its files at startup, pulls the damaged ones again, and then is ready.
 return {
   name = "storage-corrupt-at-start",
-  about = "Damaged files are found at the next start by their content, and replaced before the node is ready.",
+  about = "Files are damaged while a node is down. It detects them by their hashes at startup, and replaces them before it is ready.",
   phase = 4,
   params = { files = 12 },
   cluster = { writers = 1, readers = 2 },
@@ -17,12 +17,12 @@ return {
       node:stop{}
       for row, kind in ipairs{ "flip", "truncate", "zero", "swap" } do
         node:corrupt(paths[row], { kind = kind })
-        c:check(not node:has(paths[row]), kind .. " left the file intact: nothing is shown")
+        c:check(not node:has(paths[row]), kind .. " left the file intact, so the run proves nothing")
       end
       node:remove(paths[5])
       local before = node:stats().body_bytes
       node:start{}
-      c:wait(function() return node:ready() end, "2m", node.id .. " never became ready")
+      c:wait(function() return node:ready() end, "2m", node.id .. " is ready")
       for row = 1, #paths do c:check(node:has(paths[row]), node.id .. " is ready with a damaged " .. paths[row]) end
       c:check(node:stats().body_bytes - before <= 6 * 65536, node.id .. " fetched more than was damaged")
       c:settle("1m")

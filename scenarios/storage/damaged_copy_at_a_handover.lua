@@ -2,7 +2,7 @@
 -- `--set readers=2` the second reader is down, so it cannot vouch for its copy.
 return {
   name = "storage-damaged-copy-at-a-handover",
-  about = "The only remaining holder verifies its copies before a stopping node relies on them, and repairs a damaged one.",
+  about = "A writer stops while its only peer has a damaged copy. The peer verifies its copies and fetches that file again before the writer exits.",
   params = { readers = 1, files = 40 },
   cluster = function(p) return { writers = 1, readers = p.readers, consensus = "ideal" } end,
   closing = "short",
@@ -18,7 +18,7 @@ return {
     c:sleep("10ms..2s")
     local began = c:now()
     c:node("writer-1"):stop{ volume = "lost" }
-    c:check(c:now() - began < 10, "the stop went on after the copies were verified")
+    c:check(c:now() - began < 10, "the shutdown continued after the copies were verified")
     c:check(reader:stats().pulled == #paths + 1, "the damaged copy was not fetched again")
   end,
 }

@@ -12,7 +12,7 @@ end
 
 return {
   name = "storage-damaged-on-both-peers",
-  about = "A stop waits briefly for peers to verify their copies, and for all of them once one was found damaged.",
+  about = "A stopping node waits briefly for peers to verify their copies. Once a damaged copy is found, it waits until all are verified.",
   cluster = { writers = 1, readers = 2, consensus = "ideal" },
   storage = { read = "256KiB/s" },
   closing = "short",
@@ -27,7 +27,7 @@ return {
     local paths = c:flush{ files = 4, bytes = "4KiB" }
     c:settle("1m")
     damage(c.rng:pick(paths))
-    c:check(timed_restart(c, writer) < 2, "the stop went on after the copies were repaired")
+    c:check(timed_restart(c, writer) < 2, "the shutdown continued after the copies were repaired")
 
     for _, path in ipairs(c:flush{ files = 64, bytes = "64KiB" }) do paths[#paths + 1] = path end
     c:settle("2m")

@@ -35,7 +35,7 @@ return {
     c:sleep("2s")
     c.net:heal()
     c:sleep("3m")
-    c:check(was_committed, "nothing was committed behind the writer's back: nothing is shown")
+    c:check(was_committed, "the registration was not committed, so the run proves nothing")
     c:check(not is_listed(), "the file that retention deleted is registered again")
   end,
 }

@@ -3,7 +3,7 @@
 -- data that can never be requested.
 return {
   name = "deleted-while-staged",
-  about = "The partial file of a killed pull is removed when the file turns out to be deleted.",
+  about = "A reader is killed during a pull, and the file is deleted. The reader removes the partial file after its restart.",
   phase = 3,
   params = { bytes = "2MiB" },
   cluster = { writers = 1, readers = 2 },
@@ -18,7 +18,7 @@ return {
     c:delete(path)
     c.net:heal()
     reader:start()
-    c:wait(function() return reader:ready() end, "1m", "the reader did not come back")
+    c:wait(function() return reader:ready() end, "1m", "the reader is ready again")
     c:settle("5m")
   end,
 }

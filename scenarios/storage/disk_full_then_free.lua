@@ -3,8 +3,8 @@
 -- fetches the missing files, without any restart.
 return {
   name = "storage-disk-full-then-free",
-  about = "A reader whose disk was full catches up by itself when there is space again, and never shows a "
-    .. "partial file.",
+  about = "A reader's disk is full for ten minutes. No partial file becomes visible, and the reader catches "
+    .. "up by itself when there is space.",
   phase = 4,
   params = { files = 40 },
   cluster = { writers = 1, readers = 2 },
@@ -18,12 +18,12 @@ return {
     local paths = c:flush{ files = c.params.files, bytes = "64KiB", every = "200ms" }
     c:sleep("5s")
     c:check(other:holds_all(), "the other reader was held up by a full disk")
-    c:check(not reader:holds_all(), "the disk was never full: nothing is shown")
+    c:check(not reader:holds_all(), "the disk was never full, so the run proves nothing")
     c:check(reader:stats().failed > 0, "no pull failed on a full disk")
-    for _, path in ipairs(reader:files()) do c:check(reader:has(path), "a half file is visible: " .. path) end
+    for _, path in ipairs(reader:files()) do c:check(reader:has(path), "a partial file is visible: " .. path) end
     c:sleep("10m")
     reader:disk{}
-    c:wait(function() return reader:holds_all() end, "12m", "with space again, files are still missing")
+    c:wait(function() return reader:holds_all() end, "12m", "the reader catches up once there is space")
     for _, path in ipairs(paths) do c:check(reader:has(path), path .. " is missing") end
     c:settle("5m")
   end,

@@ -3,7 +3,7 @@
 -- `fault` can also be `sync_error` or `full`.
 return {
   name = "storage-duties-leave-a-bad-disk",
-  about = "A node that cannot write gives up leadership and its role, unless no other node can write either.",
+  about = "A node that cannot write to its disk gives up leadership and its role, unless no other node can write either.",
   params = { fault = "write_error" },
   cluster = { writers = 2, compactors = 2, readers = 1 },
   closing = "short",
@@ -22,7 +22,7 @@ return {
     flush_for(20)
     first:disk(fault)
     flush_for(150)
-    c:check(c:leader() ~= first and flush_for(10) == 1, "the writer that cannot write has kept a duty")
+    c:check(c:leader() ~= first and flush_for(10) == 1, "the writer that cannot write is still the leader or primary")
 
     second:disk(fault)
     flush_for(40)

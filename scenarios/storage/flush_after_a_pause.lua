@@ -3,7 +3,7 @@
 -- counted from the last change of leader would refuse them.
 return {
   name = "storage-flush-after-a-pause",
-  about = "A short pause does not make a writer refuse files for lack of a leader.",
+  about = "A writer with `flush_leader_timeout` is frozen for a few seconds. It still accepts files when it resumes.",
   phase = 3,
   cluster = { writers = 3, readers = 0, config = { flush_leader_timeout = 30 } },
   closing = "short",

@@ -3,8 +3,8 @@
 -- again, the writer works normally.
 return {
   name = "storage-full-at-the-writer",
-  about = "A file that did not fit on the writer's disk is not registered, so every entry of the manifest has "
-    .. "a file.",
+  about = "A flush fails because the writer's disk is full. Only the files that were stored "
+    .. "are registered.",
   phase = 1,
   params = { files = 20 },
   cluster = { writers = 1, readers = 2 },
@@ -14,9 +14,9 @@ return {
     local before = c:flush{ files = 5 }
     writer:disk{ free = "300KiB" }
     local stored = writer:flush{ files = c.params.files, bytes = "64KiB" }
-    c:check(#stored < c.params.files, "the disk was never full: nothing is shown")
+    c:check(#stored < c.params.files, "the disk was never full, so the run proves nothing")
     c:sleep("2m")
-    c:check(#c:manifest() == #before + #stored, "the manifest has " .. #c:manifest() .. " entries, stored were "
+    c:check(#c:manifest() == #before + #stored, "the manifest has " .. #c:manifest() .. " entries, but the number of stored files is "
       .. #before + #stored)
     for _, path in ipairs(stored) do
       for _, node in ipairs(c:nodes()) do c:check(node:has(path), node.id .. " lacks a file that was stored: " .. path) end

@@ -3,7 +3,7 @@
 -- and every download of the next large file would fail.
 return {
   name = "half-written-by-a-former-life",
-  about = "Partial files of a killed process take no space after its restart, also when their version is gone.",
+  about = "A reader is killed during a pull, and the file is rewritten. After the restart, the obsolete partial file takes up no space.",
   phase = 3,
   params = { bytes = "5MB" },
   cluster = { writers = 1, readers = 1 },

@@ -4,7 +4,7 @@
 -- would bring the deleted rows back, and remove the new ones.
 return {
   name = "storage-killed-after-a-rewrite",
-  about = "New versions of files that a writer had stored when it was killed are registered after its restart.",
+  about = "A writer is killed with new versions of files that it has not registered. It registers them after its restart.",
   params = { down = "90s" },
   cluster = { writers = 2, readers = 2 },
   closing = "short",
@@ -29,7 +29,7 @@ return {
     c:settle("2m")
     for _, path in ipairs{ over, again } do
       for _, node in ipairs(c:nodes{}) do
-        c:check(node:sha256(path) == new[path], node.id .. " has not what was written last to " .. path)
+        c:check(node:sha256(path) == new[path], node.id .. " lacks the newest version of " .. path)
       end
     end
   end,

@@ -2,8 +2,8 @@
 -- That makes no difference: the next process keeps the new version, is ready with it, and registers it.
 return {
   name = "killed-after-its-list",
-  about = "What a stopping writer could not register is registered after its restart, even if the stop ended in "
-    .. "a kill.",
+  about = "An isolated writer is killed at the end of its grace period with an unregistered rewrite. It "
+    .. "registers the rewrite after its restart.",
   params = { grace = "2500ms" },
   cluster = { writers = 2, readers = 3, voters = 5 },
   closing = "short",

@@ -3,8 +3,8 @@
 -- list. The first has to be registered, and the second must not come back.
 return {
   name = "storage-killed-beside-a-deletion",
-  about = "A restarted writer registers what it had stored last, and brings back nothing that was deleted "
-    .. "meanwhile.",
+  about = "A killed writer has an unregistered file and one that is deleted while it is down. After its "
+    .. "restart it registers only the first.",
   params = { down = "5m" },
   cluster = { writers = 2, readers = 2 },
   closing = "short",
@@ -29,6 +29,6 @@ return {
     for _, entry in ipairs(c:manifest()) do is_listed[entry.path] = true end
     c:check(is_listed[new], "the file that was stored last is not registered")
     c:check(not is_listed[old], "the deleted file is registered again")
-    c:check(c:node("reader-2"):has(new) and not writer:has(old), "the disks do not show it")
+    c:check(c:node("reader-2"):has(new) and not writer:has(old), "the new file is missing from a disk, or the deleted one is still there")
   end,
 }

@@ -3,8 +3,8 @@
 -- synced, and no other node has its rows.
 return {
   name = "storage-killed-between-disk-and-log",
-  about = "Files that were on the disk when a writer was killed are registered after its restart, and "
-    .. "reconciliation removes none of them.",
+  about = "A writer is killed between storing and registering files. They are registered after its restart, "
+    .. "and reconciliation removes none of them.",
   params = { lives = 4 },
   cluster = {
     writers = 2,

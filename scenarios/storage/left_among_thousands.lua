@@ -4,7 +4,7 @@
 -- whether the manifest is current.
 return {
   name = "storage-left-among-thousands",
-  about = "Files that a killed writer left behind a page of others are registered, although its disk fails at first.",
+  about = "A killed writer has unregistered files among more than a thousand others. It finds and registers them, although its disk fails at first.",
   params = { files = 1010 },
   cluster = function(p) return { writers = 2, readers = 1, files = { count = p.files, bytes = 100 } } end,
   closing = "short",

@@ -3,8 +3,8 @@
 -- Meanwhile it must not follow the log and remove the first file, or fetch the old version of the second.
 return {
   name = "storage-list-read-late",
-  about = "Files of an earlier process are neither removed nor overwritten while its notes of unregistered "
-    .. "files cannot be read.",
+  about = "A restarted writer cannot read its notes of unregistered files for a while. Meanwhile it neither "
+    .. "removes nor overwrites those files.",
   params = { unreadable = "10s" },
   cluster = { writers = 1, readers = 2 },
   closing = "short",
@@ -32,7 +32,7 @@ return {
     c:settle("5m")
     for _, path in ipairs{ again, over } do
       for _, node in ipairs(c:nodes{}) do
-        c:check(node:sha256(path) == new[path], node.id .. " has not what was written last to " .. path)
+        c:check(node:sha256(path) == new[path], node.id .. " lacks the newest version of " .. path)
       end
     end
   end,

@@ -3,8 +3,8 @@
 -- files are used, since notes are read in the order of their hashes.
 return {
   name = "storage-list-read-while-stopping",
-  about = "When two earlier processes of a writer left versions of one file unregistered, the later one is "
-    .. "registered.",
+  about = "Two successive processes of a writer leave unregistered versions of the same files. The next "
+    .. "process registers the later versions.",
   params = { drained = "2.1s" }, -- a little more than a stop waits for registrations
   cluster = { writers = 1, readers = 2 },
   closing = "short",
@@ -27,7 +27,7 @@ return {
     c:go(function() writer:stop{ grace = "30s" } end)
     c:sleep(c.params.drained)
     writer:disk{ read_error = false }
-    c:wait(function() return not writer:up() end, "1m", "the writer did not stop")
+    c:wait(function() return not writer:up() end, "1m", "the writer has stopped")
     for _, reader in ipairs(c:readers()) do reader:start() end
     writer:start()
     c:settle("5m")

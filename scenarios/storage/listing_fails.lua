@@ -28,26 +28,26 @@ return {
     for _, path in ipairs(orphans) do c:delete(path) end
     c:sleep("5s")
     for _, path in ipairs(orphans) do other:put(path, "1KiB") end
-    c:check(c:reconcile(other, { act = true }).deleted == 0, "deleted at an unknown age")
+    c:check(c:reconcile(other, { act = true }).deleted == 0, "an orphan of unknown age was deleted")
     c:sleep("2h") -- longer than the grace period, so a run without errors would remove them
 
     other:disk{ list_error = 1 }
     local blind = c:reconcile(other, { act = true })
-    c:check(blind.errors > 0, "a listing that failed is not told of")
-    c:check(blind.deleted == 0, "something was deleted by half a listing")
-    c:check(blind.orphan_manifest == 0, "files were thought to be gone that could not be listed")
+    c:check(blind.errors > 0, "a failed listing is not reported")
+    c:check(blind.deleted == 0, "something was deleted after a failed listing")
+    c:check(blind.orphan_manifest == 0, "files that could not be listed were counted as missing")
     c:check(#c:manifest() == c.params.files, "the manifest lost an entry")
     c:check(#other:files() == c.params.files + 2, "the disk lost a file")
 
     writer:disk{ list_error = 1 }
-    c:check(c:reconcile(writer, { act = true }).orphan_manifest == 0, "the origin takes its own files for lost")
+    c:check(c:reconcile(writer, { act = true }).orphan_manifest == 0, "the origin counts its own files as lost")
     writer:disk{ list_error = false }
 
     other:disk{ list_error = false }
     c:sleep("2h")
     local sound = c:reconcile(other, { act = true })
-    c:check(sound.errors == 0 and sound.deleted == 2, "with a sound listing the orphans stayed")
+    c:check(sound.errors == 0 and sound.deleted == 2, "the orphans were kept after a successful listing")
     c:check(#other:files() == c.params.files, "an orphan is still there")
-    c:check(other:holds_all() and writer:holds_all(), "a file went that the manifest names")
+    c:check(other:holds_all() and writer:holds_all(), "a registered file was removed")
   end,
 }

@@ -3,7 +3,7 @@
 -- can also be `write_error` or `sync_error`.
 return {
   name = "storage-log-on-a-stuck-disk",
-  about = "While the disk of the only voter is stuck nothing is committed; afterwards everything is.",
+  about = "Nothing is committed while the only voter's disk is stuck. All pending files are registered when it recovers.",
   phase = 3,
   params = { fault = "stuck" },
   cluster = { writers = 2, readers = 1, voters = 1 },
@@ -17,7 +17,7 @@ return {
     voter:disk{ [c.params.fault] = c.params.fault == "stuck" and "1h" or 1 }
     other:flush{ files = 5 }
     c:sleep("1m")
-    c:check(#c:manifest() == 2, #c:manifest() - 2 .. " files were committed to a disk that takes nothing")
+    c:check(#c:manifest() == 2, #c:manifest() - 2 .. " files were committed although the voter cannot write")
     voter:kill{ host = false }
     voter:start()
     c:sleep("1m")

@@ -3,7 +3,7 @@
 -- `fault` can also be `sync_error`.
 return {
   name = "storage-log-that-cannot-be-written",
-  about = "A voter that cannot write its log does not count for a majority; healed, it catches up.",
+  about = "A voter that cannot write its log does not count toward a majority. It catches up when its disk recovers.",
   phase = 3,
   params = { fault = "write_error" },
   cluster = { writers = 3, voters = 3 },

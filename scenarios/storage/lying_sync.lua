@@ -3,8 +3,8 @@
 -- missing or damaged, and fetches those from peers with working disks.
 return {
   name = "storage-lying-sync",
-  about = "After a disk that lied about syncs, the next start finds every lost file and fetches it before the "
-    .. "node is ready.",
+  about = "A reader's disk ignores syncs and loses power. The reader detects every lost file at startup "
+    .. "and fetches it before it is ready.",
   phase = 4,
   params = { files = 30 },
   cluster = { writers = 1, readers = 3 },
@@ -20,11 +20,11 @@ return {
     c:sleep("2s")
     local lost = 0
     for _, path in ipairs(paths) do lost = lost + (reader:has(path) and 0 or 1) end
-    c:check(lost > 0, "nothing was lost: nothing is shown")
+    c:check(lost > 0, "nothing was lost, so the run proves nothing")
     reader:disk{}
     reader:start{}
-    c:wait(function() return reader:ready() end, "5m", "it never became ready")
-    for _, path in ipairs(paths) do c:check(reader:has(path), "ready without " .. path) end
+    c:wait(function() return reader:ready() end, "5m", "the reader is ready")
+    for _, path in ipairs(paths) do c:check(reader:has(path), "the reader is ready without " .. path) end
     c:settle("5m")
   end,
 }

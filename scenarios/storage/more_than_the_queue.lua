@@ -3,8 +3,8 @@
 -- flushes it when there is room.
 return {
   name = "storage-more-than-the-queue",
-  about = "Files that a writer flushed while it was cut off are registered later, however many; files without "
-    .. "room in the queue are refused.",
+  about = "An isolated writer's registration queue fills up, so it refuses further flushes. Every file that "
+    .. "it accepted is registered later.",
   params = { files = 4300 },
   cluster = { writers = 2, readers = 1 },
   closing = "short",
@@ -15,7 +15,7 @@ return {
     c.net:isolate(writer, { for_ = "30s" })
     local paths = writer:flush{ files = c.params.files, bytes = 16 }
     c:sleep("2m")
-    c:check(#paths == #writer:files(), #paths .. " files were taken, and " .. #writer:files() .. " stored")
+    c:check(#paths == #writer:files(), #paths .. " files were accepted, and " .. #writer:files() .. " stored")
     c:check(#c:manifest() == #writer:files(), #writer:files() .. " files on the disk, " .. #c:manifest()
       .. " in the manifest")
   end,

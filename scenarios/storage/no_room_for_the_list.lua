@@ -2,7 +2,7 @@
 -- flush nor record that on disk. The next process has to discover the file itself.
 return {
   name = "storage-no-room-for-the-list",
-  about = "A file that a writer flushed before it stopped without a leader and with a full disk is registered "
+  about = "A writer stops with an unregistered file, no leader and a full disk. It registers the file "
     .. "after its restart.",
   cluster = { writers = 2, readers = 3 },
   closing = "short",
@@ -19,6 +19,6 @@ return {
     writer:disk{}
     writer:start{}
     c:settle("2m")
-    c:check(c:node("reader-1"):has(path), "the file is known to nobody")
+    c:check(c:node("reader-1"):has(path), "the file was not replicated")
   end,
 }

@@ -3,7 +3,7 @@
 -- too, then after a crash the next process would overwrite the new version with the old one.
 return {
   name = "storage-note-of-a-flush-under-way",
-  about = "A new version that is stored while the notes of an earlier process are read survives the next crash.",
+  about = "A writer stores a new version while it reads the notes of its previous process, and then crashes. The new version survives.",
   cluster = { writers = 2, readers = 1 },
   storage = { write = "1MiB/s" },
   closing = "short",
@@ -25,7 +25,7 @@ return {
     writer:start()
     c:settle("2m")
     for _, node in ipairs(c:nodes{}) do
-      c:check(node:sha256(path) == newest, node.id .. " has not what was written last")
+      c:check(node:sha256(path) == newest, node.id .. " lacks the newest version")
     end
   end,
 }

@@ -3,7 +3,7 @@
 -- without the notes; otherwise it would never get a new file.
 return {
   name = "storage-notes-never-listed",
-  about = "A writer that cannot read its notes holds pulls back for ten minutes, and no longer.",
+  about = "A restarted writer cannot read its notes of unregistered files. It delays its pulls for ten minutes, and then continues.",
   cluster = { writers = 2, readers = 1 },
   closing = "short",
 

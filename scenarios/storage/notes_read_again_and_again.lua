@@ -3,7 +3,7 @@
 -- would be full within minutes, and new files would be refused.
 return {
   name = "storage-notes-read-again-and-again",
-  about = "Notes that are read many times take one place each in the queue of registrations.",
+  about = "Disk errors make a writer reread its notes of unregistered files many times. Each file is queued only once, so new flushes are still accepted.",
   params = { files = 150 },
   cluster = function(p) return { writers = 2, readers = 1, files = { count = p.files, bytes = 100 } } end,
   closing = "short",

@@ -3,8 +3,8 @@
 -- that were registered, every new reader would wait for it forever.
 return {
   name = "storage-older-list-after-a-crash",
-  about = "A version that an earlier process left unregistered is not registered when the file was rewritten "
-    .. "since.",
+  about = "A writer has notes of unregistered versions that it has since overwritten. After a crash it "
+    .. "registers only the versions on its disk.",
   cluster = { writers = 1, readers = 2 },
   closing = "short",
 
@@ -33,6 +33,6 @@ return {
     for _, entry in ipairs(c:manifest()) do
       c:check(writer:sha256(entry.path) == entry.sha256, entry.path .. " is registered, and its bytes are gone")
     end
-    c:check(c:node("fresh"):has(kept), "what was not written over is not registered")
+    c:check(c:node("fresh"):has(kept), "the file that was not overwritten is not registered")
   end,
 }

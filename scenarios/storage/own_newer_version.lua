@@ -3,8 +3,8 @@
 -- this very node for a majority, is committed: the manifest would list content that no node has.
 return {
   name = "storage-own-newer-version",
-  about = "A restarted node keeps its files until its manifest is known to be current, because they may be "
-    .. "newer versions.",
+  about = "A writer crashes while a rewrite is being registered. After its restart it does not overwrite "
+    .. "that file until its manifest is current.",
   params = { distance = "150ms" },
   cluster = { writers = 2, readers = 2, voters = 3 },
   closing = "short",

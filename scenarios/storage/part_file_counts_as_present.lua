@@ -3,8 +3,8 @@
 -- again, and the reader reports ready.
 return {
   name = "storage-part-file-counts-as-present",
-  about = "After a corrupt body `arc` takes a partial file of the right size for the file; `current` fetches "
-    .. "it from another peer.",
+  about = "After a corrupt transfer, `arc` counts the partial file as present because its size is right. "
+    .. "`current` fetches the file from another peer.",
   params = {},
   cluster = { writers = 1, readers = 2 },
   closing = "short",

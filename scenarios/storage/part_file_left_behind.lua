@@ -3,8 +3,8 @@
 -- deletion nor a restart removes it.
 return {
   name = "storage-part-file-left-behind",
-  about = "In `arc` an interrupted pull leaves a visible partial file for ever; `current` keeps partial files "
-    .. "private and removes them.",
+  about = "In `arc`, an interrupted pull leaves a visible partial file forever. `current` hides partial "
+    .. "files and removes them.",
   params = { bytes = "8MiB" },
   cluster = { writers = 1, readers = 2 },
   closing = "short",

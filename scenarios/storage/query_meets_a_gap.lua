@@ -3,7 +3,7 @@
 -- those that the query did not touch.
 return {
   name = "storage-query-meets-a-gap",
-  about = "A file that a query finds missing or damaged is pulled again at once, and so is what else vanished.",
+  about = "A query finds a file missing or damaged. The node pulls it again at once, along with any other missing files.",
   params = { files = 12 },
   cluster = { writers = 1, readers = 2 },
   closing = "short",
@@ -17,12 +17,12 @@ return {
     reader:remove(paths[9])
     reader:corrupt(paths[5], { kind = "flip" })
     c:sleep("20s")
-    c:check(not reader:has(paths[2]), "the node noticed by itself: nothing is shown")
-    c:check(reader:query{ prefix = paths[2] }.missing == 1, "the query misses nothing: nothing is shown")
-    c:check(reader:query{ prefix = paths[5] }.missing == 1, "damaged bytes make sense")
+    c:check(not reader:has(paths[2]), "the node noticed by itself, so the run proves nothing")
+    c:check(reader:query{ prefix = paths[2] }.missing == 1, "the query misses nothing, so the run proves nothing")
+    c:check(reader:query{ prefix = paths[5] }.missing == 1, "the query did not detect the damaged file")
     c:sleep("2s")
     for _, row in ipairs{ 2, 5, 9 } do
-      c:check(reader:has(paths[row]), paths[row] .. " is missing two seconds after a query met a gap")
+      c:check(reader:has(paths[row]), paths[row] .. " is missing two seconds after a query found a missing file")
     end
   end,
 }

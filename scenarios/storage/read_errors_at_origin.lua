@@ -3,7 +3,7 @@
 -- fault lasts, and arrives when the disk has recovered.
 return {
   name = "storage-read-errors-at-origin",
-  about = "An origin that cannot read its files sends no wrong byte, and other peers serve them instead.",
+  about = "The origin's disk fails to read files. It sends no wrong data, and readers fetch from other peers.",
   phase = 3,
   params = { files = 20, read_error = 0.5 },
   cluster = { writers = 1, readers = 3 },
@@ -16,8 +16,8 @@ return {
     c:settle("1m")
     writer:disk{ read_error = c.params.read_error }
     local fresh = c:add{ role = "reader" }
-    c:wait(function() return fresh:ready() end, "5m", "peers have every file, and the fresh reader is not ready")
-    c:check(fresh:holds_all(), "ready, and files are missing")
+    c:wait(function() return fresh:ready() end, "5m", "the new reader is ready")
+    c:check(fresh:holds_all(), "the reader is ready, but files are missing")
     c:check(fresh:stats().checksum_mismatch == 0, "wrong bytes were served in place of unreadable ones")
 
     writer:disk{ read_error = 1 }
@@ -28,7 +28,7 @@ return {
       c:check(fresh:sha256(path) == nil, "something is visible under " .. path)
     end
     writer:disk{}
-    c:wait(function() return fresh:holds_all() end, "12m", "with a disk that is well, files are still missing")
+    c:wait(function() return fresh:holds_all() end, "12m", "the remaining files arrive once the disk has recovered")
     c:settle("5m")
   end,
 }

@@ -5,8 +5,8 @@
 -- an orphan: it may be the only copy of its rows.
 return {
   name = "reconcile-act",
-  about = "Reconciliation deletes entries without a file and copies of deleted files after a grace period, and "
-    .. "keeps what any node holds and what was never registered.",
+  about = "After a grace period, reconciliation deletes entries without a file and copies of deleted files. "
+    .. "It keeps entries whose file any node has, and files that were never registered.",
   params = { readers = 2, files = 8 },
   cluster = function(params)
     return {
@@ -44,7 +44,7 @@ return {
 
     local first = reconcile_without_second()
     c:check(first.acted and not first.aborted, "the first run did not act")
-    c:check(first.orphan_manifest == 2 and first.deleted == 0, "deleted at an unknown age")
+    c:check(first.orphan_manifest == 2 and first.deleted == 0, "an orphan of unknown age was deleted")
     c:check(c:reconcile(other, { act = true }).deleted == 0, "a young file was deleted")
 
     -- A node that does not answer may hold a copy: nothing is deleted on a guess.
@@ -53,21 +53,21 @@ return {
     away:stop{}
     c:sleep("1m")
     local doubt = reconcile_without_second()
-    c:check(doubt.deleted == 0 and doubt.held == 2, "an entry went that reader-2 might hold")
+    c:check(doubt.deleted == 0 and doubt.held == 2, "an entry was deleted although reader-2 might have the file")
     away:start()
     c:sleep("75s") -- between two attempts to pull the lost file, since reconciliation skips a file that is being pulled
 
     local second = reconcile_without_second()
-    c:check(second.deleted == 1 and second.held == 1, "not exactly the entry that nobody holds")
+    c:check(second.deleted == 1 and second.held == 1, "the run did not delete exactly the entry of the lost file")
     c:sleep("5s")
-    c:check(#c:manifest() == c.params.files - 2, "the manifest does not show it")
+    c:check(#c:manifest() == c.params.files - 2, "the manifest has the wrong number of entries")
     for _, entry in ipairs(c:manifest()) do
       c:check(entry.path ~= paths[1], "the lost file is still in the manifest")
     end
     c:check(reader:has(paths[2]), "the copy of the other file is gone")
 
     local swept = c:reconcile(other, { act = true })
-    c:check(swept.orphan_storage == 2 and swept.deleted == 1, "not exactly the copy of the deleted file")
+    c:check(swept.orphan_storage == 2 and swept.deleted == 1, "the run did not remove exactly the copy of the deleted file")
     local is_there = {}
     for _, path in ipairs(other:files()) do is_there[path] = true end
     c:check(not is_there[deleted], "the copy of the deleted file is still there")
@@ -78,6 +78,6 @@ return {
     local third = reconcile_without_second()
     c:check(third.deleted == 0 and third.orphan_manifest == 1, "a later run deleted more")
     local at_reader = c:reconcile(reader, { act = true })
-    c:check(at_reader.deleted == 0, "a reader deleted what is not its own")
+    c:check(at_reader.deleted == 0, "a reader deleted another node's entry or file")
   end,
 }

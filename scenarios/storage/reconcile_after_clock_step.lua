@@ -4,7 +4,7 @@ local reconcile = require("_reconcile")
 
 return {
   name = "storage-reconcile-after-clock-step",
-  about = "A step of the wall clock does not end the grace of an orphan.",
+  about = "The wall clock jumps forward by a day. Reconciliation still waits for the full grace period before it deletes an orphan.",
   cluster = reconcile.cluster,
   closing = "short",
 
@@ -13,11 +13,11 @@ return {
     reconcile.orphans(c, writer)
     writer:clock{ jump = "1d" }
     local early = c:reconcile(writer, { act = true })
-    c:check(early.young == 2 and early.deleted == 0, "the step has aged an orphan")
+    c:check(early.young == 2 and early.deleted == 0, "the clock step has aged an orphan")
     writer:clock{}
     c:sleep("110s")
-    c:check(c:reconcile(writer, { act = true }).deleted == 0, "an orphan went before its grace was over")
+    c:check(c:reconcile(writer, { act = true }).deleted == 0, "an orphan was deleted before its grace period expired")
     c:sleep("30s")
-    c:check(c:reconcile(writer, { act = true }).deleted == 2, "the orphans stayed")
+    c:check(c:reconcile(writer, { act = true }).deleted == 2, "the orphans were not deleted")
   end,
 }

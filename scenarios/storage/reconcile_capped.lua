@@ -6,7 +6,7 @@ reconcile.cluster.config["reconciliation.max_deletes_per_run"] = 1
 
 return {
   name = "storage-reconcile-capped",
-  about = "A run of reconciliation deletes no more than its limit, of entries and files together.",
+  about = "A reconciliation run stops at its deletion limit, which counts entries and files together. The next run continues.",
   cluster = reconcile.cluster,
   closing = "short",
 
@@ -15,6 +15,6 @@ return {
     reconcile.ripe_orphans(c, writer)
     local first = c:reconcile(writer, { act = true })
     c:check(first.deleted_manifest == 1 and first.deleted_storage == 0, "the first run did not stop at its limit")
-    c:check(c:reconcile(writer, { act = true }).deleted_storage == 1, "the next run did not go on")
+    c:check(c:reconcile(writer, { act = true }).deleted_storage == 1, "the next run did not delete the remaining orphan")
   end,
 }

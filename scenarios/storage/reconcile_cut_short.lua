@@ -12,7 +12,7 @@ end
 
 return {
   name = "storage-reconcile-cut-short",
-  about = "A run of reconciliation ends at its time limits or at a stop, and the next one does its work.",
+  about = "Reconciliation runs are ended by timeouts and by a shutdown. They delete nothing, and do not block the next run.",
   cluster = reconcile.cluster,
   closing = "short",
 

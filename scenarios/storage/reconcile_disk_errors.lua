@@ -4,7 +4,7 @@ local reconcile = require("_reconcile")
 
 return {
   name = "storage-reconcile-disk-errors",
-  about = "Reconciliation keeps an entry whose file it cannot look for, and counts a failed removal as an error.",
+  about = "Reconciliation keeps an entry if a disk error prevents checking its file, and counts a failed removal as an error.",
   cluster = reconcile.cluster,
   closing = "short",
 
@@ -13,7 +13,7 @@ return {
     reconcile.ripe_orphans(c, writer)
     writer:disk{ stat_error = 1, write_error = 1 }
     local ill = c:reconcile(writer, { act = true })
-    c:check(ill.deleted_manifest == 0, "an entry went though its file could not be looked for")
+    c:check(ill.deleted_manifest == 0, "an entry was deleted although its file could not be checked")
     c:check(ill.deleted_storage == 0, "a removal that failed counts as done")
     c:check(ill.errors == 2, "the report has " .. ill.errors .. " errors instead of 2")
     writer:disk{ list_error = 1 }

@@ -42,7 +42,7 @@ return {
 
     -- A reader's copies of the writer's files are not orphans.
     local copies = c:reconcile(reader)
-    c:check(copies.orphan_manifest + copies.orphan_storage == 0, "copies were taken for orphans")
+    c:check(copies.orphan_manifest + copies.orphan_storage == 0, "replicas were counted as orphans")
     c:check(#c:manifest() == c.params.files, "the manifest lost an entry")
     c:check(reader:holds_all(), "a reader lost a file")
   end,

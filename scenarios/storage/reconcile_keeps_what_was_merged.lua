@@ -3,7 +3,7 @@
 -- the entry, the readers would remove the sources, which are the only copies of these rows.
 return {
   name = "storage-reconcile-keeps-what-was-merged",
-  about = "A reconciliation that finds a merged file nowhere leaves the files alone that it was made of.",
+  about = "A merged file is lost while readers still have its sources. Reconciliation keeps its entry, so the sources are not removed.",
   cluster = { writers = 1, readers = 3, compactors = 1,
     config = {
       ["reconciliation.enabled"] = true,
@@ -21,7 +21,7 @@ return {
       c.net:link(reader, "all", { bandwidth = "50kbit/s" })
     end
     c:go(function() c:compact{ inputs = 4, timeout = "1m" } end)
-    c:wait(function() return #c:manifest() == 1 end, "2m", "the merge is in force")
+    c:wait(function() return #c:manifest() == 1 end, "2m", "the merge is committed")
     compactor:kill()
     writer:kill()
     compactor:replace{ identity = "stable", volume = "lost" }

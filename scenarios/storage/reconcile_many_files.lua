@@ -12,7 +12,7 @@ local LOST, DELETED = { 1, 2, 999, 1001, 1002, 1003, 1099 }, { 3, 1050, 1100 }
 
 return {
   name = "storage-reconcile-many-files",
-  about = "Reconciliation finds exactly the orphans among more files than a page holds, and in several databases.",
+  about = "Reconciliation finds exactly the orphans in a manifest of several pages, and in several databases.",
   cluster = cluster,
   closing = "short",
 
@@ -28,7 +28,7 @@ return {
     for _, row in ipairs(LOST) do reconcile.lose(c, files[row].path) end
 
     local first = c:reconcile(writer, { act = true })
-    c:check(first.orphan_manifest == #LOST, first.orphan_manifest .. " entries are taken for orphans")
+    c:check(first.orphan_manifest == #LOST, first.orphan_manifest .. " entries are counted as orphans")
     c:sleep("3m")
     local second = c:reconcile(writer, { act = true })
     c:check(second.deleted_manifest == #LOST, second.deleted_manifest .. " entries were deleted")

@@ -7,7 +7,7 @@ reconcile.cluster.configs = { ["writer-1"] = { ["reconciliation.manifest_only_dr
 
 return {
   name = "storage-reconcile-on-schedule",
-  about = "Reconciliation runs again and again by its schedule, and deletes only where it is configured to.",
+  about = "Reconciliation runs repeatedly on its schedule, and deletes orphans only on nodes that are not configured for dry runs.",
   cluster = reconcile.cluster,
   closing = "short",
 
@@ -20,7 +20,7 @@ return {
     for round = 1, 2 do
       acting:put(deleted, "1KiB")
       c:sleep("5m")
-      c:check(#acting:files() == 1, "the orphan went with the first run that saw it, in round " .. round)
+      c:check(#acting:files() == 1, "the first run that saw the orphan deleted it, in round " .. round)
       c:sleep("5m")
       c:check(#acting:files() == 0, "the orphan has outlasted two runs, in round " .. round)
     end

@@ -7,12 +7,12 @@ local function check_grace(c, writer, count)
   local early = c:reconcile(writer, { act = true })
   c:check(early.young == count and early.deleted == 0, "an orphan has the age of an earlier one")
   c:sleep("3m")
-  c:check(c:reconcile(writer, { act = true }).deleted == count, "an orphan has outlasted its own grace")
+  c:check(c:reconcile(writer, { act = true }).deleted == count, "an orphan was kept after its grace period")
 end
 
 return {
   name = "storage-reconcile-orphan-again",
-  about = "The grace of an orphan begins anew with each version, and after a run that found it to be none.",
+  about = "A path becomes an orphan more than once, with a new version or after it was repaired. Its grace period starts over each time.",
   cluster = reconcile.cluster,
   closing = "short",
 
@@ -29,7 +29,7 @@ return {
     local path = writer:flush{}[1]
     c:settle("1m")
     writer:remove(path)
-    c:check(c:reconcile(writer).orphan_manifest == 1, "the file was not missed")
+    c:check(c:reconcile(writer).orphan_manifest == 1, "the missing file was not detected")
     c:settle("1m")
     c:sleep("3m")
     c:check(c:reconcile(writer).orphan_manifest == 0, "the file has not come back")

@@ -5,7 +5,7 @@ local reconcile = require("_reconcile")
 
 return {
   name = "storage-reconcile-overtaken",
-  about = "Reconciliation deletes neither an entry nor a file that was registered anew after its listing.",
+  about = "Orphaned paths are flushed again during a reconciliation run. It deletes neither the new entry nor the new file.",
   cluster = reconcile.cluster,
   closing = "short",
 
@@ -21,8 +21,8 @@ return {
       other:flush{ path = lost, bytes = "2KiB" }
     end)
     local run = c:reconcile(writer, { act = true })
-    c:check(run.orphan_manifest == 1 and run.orphan_storage == 1, "the listing came too late: nothing is shown")
-    c:check(run.deleted == 0, "something was deleted on the word of the listing")
+    c:check(run.orphan_manifest == 1 and run.orphan_storage == 1, "the listing came too late, so the run proves nothing")
+    c:check(run.deleted == 0, "something was deleted because of an outdated listing")
     c:check(writer:has(deleted), "the new file is not there")
     writer:disk{}
     c:settle("10m")

@@ -4,7 +4,7 @@ local reconcile = require("_reconcile")
 
 return {
   name = "storage-reconcile-removal-overtaken",
-  about = "Reconciliation calls back the removal of a file whose name is registered meanwhile.",
+  about = "A path is flushed again while reconciliation removes its orphaned copy. The removal is cancelled.",
   cluster = reconcile.cluster,
   closing = "short",
 
@@ -20,8 +20,8 @@ return {
     writer:disk{ slow = "2s" }
     c:at(c:now() + 7, function() other:flush{ path = deleted, bytes = "2KiB" } end)
     local run = c:reconcile(writer, { act = true })
-    c:check(run.orphan_storage == 1, "the listing came too late: nothing is shown")
-    c:check(run.deleted_storage == 0 and run.errors == 0, "the removal was not called back")
+    c:check(run.orphan_storage == 1, "the listing came too late, so the run proves nothing")
+    c:check(run.deleted_storage == 0 and run.errors == 0, "the removal was not cancelled")
     writer:disk{}
     c:sleep("5s")
     c:check(writer:has(deleted), "the new file is not there")

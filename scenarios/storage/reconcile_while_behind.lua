@@ -4,7 +4,7 @@ local reconcile = require("_reconcile")
 
 return {
   name = "storage-reconcile-while-behind",
-  about = "Reconciliation leaves the entries of other nodes alone, however long their files have not arrived.",
+  about = "Nodes with full disks lack another writer's files for longer than the grace period. Their reconciliation does not treat those entries as orphans.",
   cluster = reconcile.cluster,
   closing = "short",
 
@@ -15,9 +15,9 @@ return {
     for _, pause in ipairs{ "30s", "3m" } do
       c:sleep(pause)
       for _, node in ipairs(behind) do
-        c:check(not node:has(paths[1]), node.id .. " is not behind: nothing is shown")
+        c:check(not node:has(paths[1]), node.id .. " is not behind, so the run proves nothing")
         local run = c:reconcile(node, { act = true })
-        c:check(run.reason == "complete" and run.orphan_manifest == 0, node.id .. " takes others' entries for orphans")
+        c:check(run.reason == "complete" and run.orphan_manifest == 0, node.id .. " counts other nodes' entries as orphans")
       end
     end
     for _, node in ipairs(behind) do node:disk{} end

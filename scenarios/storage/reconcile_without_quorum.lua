@@ -5,7 +5,7 @@ local reconcile = require("_reconcile")
 
 return {
   name = "storage-reconcile-without-quorum",
-  about = "A reconciliation whose deletion of entries is not committed removes no file.",
+  about = "Reconciliation cannot commit the deletion of an entry. The run ends without removing any file.",
   cluster = reconcile.cluster,
   closing = "short",
 
@@ -15,10 +15,10 @@ return {
     for _, node in ipairs(others) do node:disk{ write_error = 1 } end
     local failed = c:reconcile(writer, { act = true })
     c:check(failed.reason == "propose_failed", "the run ended as " .. failed.reason)
-    c:check(writer:sha256(deleted), "a file was removed though the manifest could not be changed")
+    c:check(writer:sha256(deleted), "a file was removed although the manifest could not be changed")
 
     for _, node in ipairs(others) do node:disk{} end
     c:sleep("1m")
-    c:check(c:reconcile(writer, { act = true }).deleted_storage == 1, "with a quorum the file stayed")
+    c:check(c:reconcile(writer, { act = true }).deleted_storage == 1, "the file was not removed although there is a quorum")
   end,
 }

@@ -3,8 +3,8 @@
 -- until then would still find the deleted rows.
 return {
   name = "removal-fails-once",
-  about = "A deletion that fails on the disk is repeated when the disk has recovered: else queries find "
-    .. "deleted rows.",
+  about = "A reader's disk fails to remove deleted files. The reader retries, and removes them when the "
+    .. "disk recovers.",
   params = { files = 10 },
   cluster = { writers = 1, readers = 2 },
 

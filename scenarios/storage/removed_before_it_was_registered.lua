@@ -3,7 +3,7 @@
 -- each new reader would wait for it.
 return {
   name = "storage-removed-before-it-was-registered",
-  about = "A file that vanished from its writer's disk before it could be registered is not announced.",
+  about = "A file is removed from its writer's disk while it waits to be registered. It is never registered.",
   params = { waits = "20s" },
   cluster = { writers = 1, readers = 2 },
   closing = "short",

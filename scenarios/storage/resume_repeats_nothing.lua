@@ -3,8 +3,8 @@
 -- enough; one that resumes transfers no byte twice.
 return {
   name = "storage-resume-repeats-nothing",
-  about = "An interrupted transfer is resumed at the same peer where it stopped, so large files get through "
-    .. "unreliable links.",
+  about = "A large transfer is interrupted repeatedly. Each attempt resumes where the last one stopped, so "
+    .. "no byte is sent twice.",
   params = { bytes = "8MiB", cuts = 2 },
   cluster = { writers = 1, readers = 1, config = { replication_retry_max_attempts = 10 } },
 
@@ -15,14 +15,14 @@ return {
     local path = writer:flush{ files = 1, bytes = c.params.bytes }[1]
     for _ = 1, c.params.cuts do
       c:sleep("1200ms")
-      c:check(not reader:has(path), "the file arrived before the cut: nothing is shown")
+      c:check(not reader:has(path), "the file arrived before the cut, so the run proves nothing")
       writer:pause("61s")
       c:sleep("61s")
     end
-    c:wait(function() return reader:has(path) end, "5m", "the file never arrived")
+    c:wait(function() return reader:has(path) end, "5m", "the file arrives")
     c:settle("1m")
     local stats = reader:stats()
-    c:check(stats.resumed >= 1, "no try went on where another stopped")
+    c:check(stats.resumed >= 1, "no attempt was resumed")
     c:check(stats.body_bytes - before == 8 * 1024 * 1024,
             "received " .. (stats.body_bytes - before) .. " bytes for a file of 8 MiB")
   end,

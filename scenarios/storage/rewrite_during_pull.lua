@@ -3,8 +3,8 @@
 -- start to fetch it, and then no node would have it.
 return {
   name = "rewrite-during-pull",
-  about = "A file that is rewritten on a node while that node fetches the former version keeps its new "
-    .. "content.",
+  about = "A node rewrites a file while it is fetching the previous version. The pull does not overwrite "
+    .. "the new content.",
   phase = 3,
   params = { rounds = 4 },
   network = { bandwidth = "20Mbit/s" },
@@ -24,11 +24,11 @@ return {
       c:wait(function()
         local now = second:stats()
         return now.obsolete + now.pulled > before.obsolete + before.pulled
-      end, "20s", "the pull comes to its end")
+      end, "20s", "the pull has ended")
       c.net:heal()
       c:settle("5m")
       for _, node in ipairs(c:nodes{}) do
-        c:check(node:sha256(path) == new, node.id .. " has other bytes in round " .. round)
+        c:check(node:sha256(path) == new, node.id .. " has the wrong content in round " .. round)
       end
     end
   end,

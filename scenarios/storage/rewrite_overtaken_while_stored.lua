@@ -2,7 +2,7 @@
 -- writer-2, the only node with room, has that version. The large rewrite is stale, and must not overwrite the last copy.
 return {
   name = "rewrite-overtaken-while-stored",
-  about = "A rewrite that becomes stale while it is stored does not overwrite the current version.",
+  about = "Another writer replaces a file while a large rewrite of it is being stored. The stale rewrite does not overwrite the current version.",
   cluster = { writers = 3, readers = 0 },
   storage = { write = "1MiB/s" },
   closing = "short",

@@ -3,8 +3,8 @@
 -- succeeds. If they were registered, they would replace the newest version, although no disk has them.
 return {
   name = "storage-rewritten-while-its-note-is-checked",
-  about = "A version that an earlier process left unregistered is not registered when the file is rewritten while "
-    .. "that version is being read.",
+  about = "A file is rewritten while a restarted writer verifies an unregistered version of it. The manifest "
+    .. "ends up with the newest version.",
   cluster = { writers = 2, readers = 1 },
   storage = { read = "512KiB/s", sync = "1s" },
   closing = "short",
@@ -29,7 +29,7 @@ return {
     c:check(newest ~= noted, "the flush did not end during the memory fault")
     c.net:heal()
     c:sleep("1m")
-    c:check(c:manifest()[1].sha256 == newest, "what was written last is not what is registered")
+    c:check(c:manifest()[1].sha256 == newest, "the newest version is not the registered one")
     writer:restart{ config = { replication_enabled = true } }
     c:settle("5m")
   end,

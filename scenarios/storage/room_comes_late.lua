@@ -4,7 +4,7 @@
 -- room even for the note that records it.
 return {
   name = "storage-room-comes-late",
-  about = "Flushes and rewrites that a full disk has refused go on when the last partial download is gone.",
+  about = "Flushes and a rewrite run out of space on a disk with partial downloads. They succeed once those are removed.",
   phase = 3,
   cluster = { writers = 3, readers = 0, consensus = { kind = "ideal", delay = "5ms..50ms" } },
   closing = "short",
@@ -39,7 +39,7 @@ return {
     end
     c:sleep("2300ms") -- each has opened its file and failed to write
     c:delete(deleted)
-    c:wait(function() return #stored == 3 end, "20s", "room was made, and not all flushes are stored")
+    c:wait(function() return #stored == 3 end, "20s", "all flushes are stored once there is room")
     writer:disk{}
     c.net:heal()
     away:start()
@@ -49,7 +49,7 @@ return {
     local former = writer:sha256(stored[1])
     writer:disk{ free = "0B" }
     writer:rewrite(stored[1], { bytes = "10kB" })
-    c:check(writer:sha256(stored[1]) ~= former, "the beginning of another node's file kept a writer from rewriting")
+    c:check(writer:sha256(stored[1]) ~= former, "a partial download kept a writer from rewriting")
     writer:disk{}
     c.net:heal()
     away:start()

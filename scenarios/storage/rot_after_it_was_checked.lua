@@ -3,7 +3,7 @@
 -- fetched again. The next process must not rely on the recorded verification.
 return {
   name = "storage-rot-after-it-was-checked",
-  about = "Damage that a node finds before it is ready is not forgotten when it is killed.",
+  about = "A node finds damage in a file that it had verified, and is killed before it can repair it. The next process repairs the file.",
   cluster = { writers = 1, readers = 2, config = { scrub_interval = 60, replication_pull_workers = 1 } },
 
   run = function(c)

@@ -4,7 +4,7 @@
 -- make a holder read more bytes than it has sent.
 return {
   name = "storage-rot-is-reported",
-  about = "A holder that receives a report of a checksum mismatch repairs its copy, or admits the loss.",
+  about = "A reader reports a checksum mismatch. The holder verifies its copy and repairs it, or stops offering it if the file is lost.",
   cluster = { writers = 1, readers = 1 },
   expect = { lost = 1 },
 
@@ -22,14 +22,14 @@ return {
     writer:corrupt(paths[1])
     local first = c:add{}
     c.net:partition(first, reader, { for_ = "5s" }) -- so that the origin is asked first
-    c:wait(function() return first:ready() and writer:has(paths[1]) end, "1m", "the origin's copy is not repaired")
+    c:wait(function() return first:ready() and writer:has(paths[1]) end, "1m", "the origin's copy is repaired")
 
     for _, node in ipairs{ writer, reader, first } do
       node:corrupt(paths[2])
     end
     local second = c:add{}
     local began = c:now()
-    c:wait(function() return second:ready() end, "7m", "the new reader waits for a file that is lost")
+    c:wait(function() return second:ready() end, "7m", "the new reader is ready without the lost file")
     c:check(c:now() - began < 120, "the new reader took minutes to learn of the loss")
     c:check(second:query{}.missing == 1, "the new reader does not lack exactly the lost file")
   end,

@@ -25,7 +25,7 @@ return {
       node:corrupt(paths[3], { kind = "flip" })
       node:corrupt(paths[7], { kind = "truncate" })
       node:remove(paths[9])
-      c:check(not node:has(paths[3]) and not node:has(paths[7]), "nothing was damaged: nothing is shown")
+      c:check(not node:has(paths[3]) and not node:has(paths[7]), "nothing was damaged, so the run proves nothing")
     end
     off:corrupt(paths[11], { kind = "flip" })
     c:sleep(2 * c.params.minutes * 60)
@@ -36,6 +36,6 @@ return {
       c:check(node:ready(), node.id .. " is not ready any more")
     end
     c:check(reader:stats().body_bytes - before == 3 * 65536, "more was fetched than was damaged")
-    c:check(not off:has(paths[11]), "with the scrub switched off somebody mended a file")
+    c:check(not off:has(paths[11]), "a file was repaired although the scrub is off")
   end,
 }

@@ -3,7 +3,7 @@
 -- of the list, and find nothing.
 return {
   name = "storage-scrub-while-files-come",
-  about = "A scrub finds a removed file although new files are registered before it in the list.",
+  about = "New files are registered during a scrub. The scrub still reaches the end of the manifest and finds a missing file.",
   cluster = { writers = 2, readers = 1 },
   closing = "short",
   breaks = { arc = "scenario-check" },
@@ -17,7 +17,7 @@ return {
     c:go(function() first:flush{ files = 20, bytes = "4KiB", every = "2ms" } end)
     reader:scrub()
     c:sleep("10s")
-    c:check(#c:manifest() == 63, "the new files came too late: nothing is shown")
+    c:check(#c:manifest() == 63, "the new files came too late, so the run proves nothing")
     c:check(reader:has(last), "the scrub has read every file, and " .. last .. " is still missing")
   end,
 }

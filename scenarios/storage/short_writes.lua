@@ -3,7 +3,7 @@
 -- and a failed sync must fail the pull.
 return {
   name = "storage-short-writes",
-  about = "Short writes and failed syncs never leave a visible file with wrong bytes.",
+  about = "Writes are short and syncs fail at random. No file with wrong content ever becomes visible.",
   phase = 2,
   params = { short_write = 0.5, sync_error = 0.2 },
   cluster = { writers = 1, readers = 2 },
@@ -18,7 +18,7 @@ return {
     for _ = 1, 20 do
       c:sleep("500ms")
       for _, node in ipairs(c:nodes()) do
-        for _, path in ipairs(node:files()) do c:check(node:has(path), node.id .. " shows other bytes under " .. path) end
+        for _, path in ipairs(node:files()) do c:check(node:has(path), node.id .. " has the wrong content in " .. path) end
       end
     end
     for _, node in ipairs(c:nodes()) do node:disk{} end

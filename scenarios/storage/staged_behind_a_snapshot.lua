@@ -3,8 +3,8 @@
 -- name. It must be removed anyway, and the other file is pulled again.
 return {
   name = "staged-behind-a-snapshot",
-  about = "The partial file of a killed pull is removed when a snapshot, instead of the log, shows that the "
-    .. "file was deleted.",
+  about = "A reader is killed during a pull, and learns from a snapshot that the file was deleted. It "
+    .. "removes the partial file.",
   phase = 3,
   params = { bytes = "2MiB" },
   cluster = { writers = 1, readers = 2 },
@@ -20,7 +20,7 @@ return {
     c:truncate_log()
     c.net:heal()
     reader:start()
-    c:wait(function() return reader:ready() end, "1m", "the reader did not come back")
+    c:wait(function() return reader:ready() end, "1m", "the reader is ready again")
     c:settle("5m")
     c:check(reader:has(paths[2]), "the other file did not come")
   end,

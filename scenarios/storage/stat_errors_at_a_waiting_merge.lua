@@ -5,7 +5,7 @@ local REGISTRATION = [[{"replaces":1,"file":{"path":%q,"sha256":%q,"size_bytes":
 
 return {
   name = "storage-stat-errors-at-a-waiting-merge",
-  about = "The output of a merge that is not in force does not keep a node unready when its check fails.",
+  about = "A disk error hides the output of an uncommitted merge. The reader does not wait for that file to become ready.",
   phase = 3,
   cluster = { writers = 1, readers = 1, voters = 1 },
 

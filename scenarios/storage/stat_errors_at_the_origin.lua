@@ -2,7 +2,7 @@
 -- error is not the same as "not found": the reader must keep waiting, and not become ready without the files.
 return {
   name = "storage-stat-errors-at-the-origin",
-  about = "A reader waits for files whose only holder fails to look them up.",
+  about = "The only holder of some files has disk errors. A starting reader waits for those files instead of treating them as lost.",
   phase = 3,
   cluster = { writers = 1, readers = 1, voters = 1 },
 

@@ -3,7 +3,7 @@
 -- forget them forever, and continuing with an empty result would register an empty file.
 return {
   name = "storage-stat-errors-before-registration",
-  about = "Files that wait for their registration get it, although the writer's disk fails to look them up.",
+  about = "A writer's disk fails to stat files that are waiting to be registered. They are registered when the disk recovers.",
   phase = 3,
   cluster = { writers = 2, readers = 1 },
 

@@ -2,7 +2,7 @@
 -- exist, and that check fails with a disk error. It must wait for peers to copy them anyway.
 return {
   name = "storage-stat-errors-in-a-stop",
-  about = "A node that stops hands over files that its disk fails to look up for a moment.",
+  about = "A stopping node's disk briefly fails to stat its files. The node still hands them over before its volume is lost.",
   phase = 3,
   cluster = { writers = 2, readers = 1 },
   expect = { lost = 0 },
@@ -18,7 +18,7 @@ return {
     end)
     writer:stop{ grace = "30s", volume = "lost" }
     for _, path in ipairs(paths) do
-      c:check(c:node("writer-1"):has(path) or c:node("reader-1"):has(path), path .. " went with the volume")
+      c:check(c:node("writer-1"):has(path) or c:node("reader-1"):has(path), path .. " was lost with the volume")
     end
   end,
 }

@@ -3,7 +3,7 @@
 -- it would remove an intact copy, although no other may be reachable.
 return {
   name = "storage-stat-errors-while-pulling",
-  about = "A disk that fails to tell whether it has a file makes the node neither skip that file nor remove it.",
+  about = "A reader's disk fails to stat files. The reader neither skips a missing file nor removes an intact one.",
   phase = 3,
   params = { files = 6 },
   cluster = { writers = 2, readers = 1 },
@@ -25,7 +25,7 @@ return {
     c.net:isolate(reader)
     reader:scrub()
     c:sleep("10s")
-    c:check(reader:holds_all(), "a file went that could not be looked at")
+    c:check(reader:holds_all(), "a file that could not be checked was removed")
     c.net:heal()
     reader:disk{}
     c:settle("3m")

@@ -2,7 +2,7 @@
 -- registered, although the node accepts no new ones. This happens in every rolling update under ingest.
 return {
   name = "storage-stop-while-storing",
-  about = "A file that a writer is storing when its stop begins is registered.",
+  about = "A writer is stopped while it stores a large file. The file is stored completely and registered.",
   params = { bytes = "64MiB", after = "30ms" },
   cluster = { writers = 2, readers = 2 },
   closing = "short",
@@ -16,7 +16,7 @@ return {
     writer:stop{ grace = "30s" }
     writer:start{}
     c:sleep("2m")
-    c:check(#paths == 1, "the flush failed: nothing is shown")
-    c:check(#writer:files() == #c:manifest(), "a file lies on the disk that no manifest knows")
+    c:check(#paths == 1, "the flush failed, so the run proves nothing")
+    c:check(#writer:files() == #c:manifest(), "a file on disk is not in the manifest")
   end,
 }

@@ -3,8 +3,8 @@
 -- Its next process registers them.
 return {
   name = "storage-stop-without-leader",
-  about = "Files that a writer flushed before an orderly stop without a leader are registered after its "
-    .. "restart.",
+  about = "A writer is stopped gracefully while there is no leader. Its last files are registered "
+    .. "after its restart.",
   params = { files = 5 },
   cluster = { writers = 2, readers = 3 },
   closing = "short",

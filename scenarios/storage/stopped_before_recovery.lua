@@ -2,7 +2,7 @@
 -- later, before the new process has looked at its disk. The volume goes with the pod.
 return {
   name = "storage-stopped-before-recovery",
-  about = "A node that is stopped right after a restart first registers the files that its earlier process left.",
+  about = "A writer is stopped right after it restarts from a crash. It first registers and hands over the file that its previous process left.",
   cluster = { writers = 2, readers = 1 },
   closing = "short",
   expect = { lost = 0 },

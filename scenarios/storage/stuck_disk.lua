@@ -4,7 +4,7 @@
 -- while its own log cannot be written.
 return {
   name = "storage-stuck-disk",
-  about = "A stuck disk delays its own node only: peers fetch elsewhere, and an orderly stop is still in time.",
+  about = "A stuck disk delays only its own node. Peers fetch from other nodes, and a graceful stop still finishes in time.",
   phase = 3,
   params = { stuck = "1m" },
   cluster = { writers = 1, readers = 3, config = { replication_fetch_timeout_ms = 5000 } },
@@ -15,7 +15,7 @@ return {
     reader:disk{ stuck = c.params.stuck }
     local paths = c:flush{ files = 10, bytes = "10KiB..100KiB", every = "100ms" }
     c:sleep("5s")
-    c:check(not reader:has(paths[10]), "the disk was not stuck: nothing is shown")
+    c:check(not reader:has(paths[10]), "the disk was not stuck, so the run proves nothing")
     for _, path in ipairs(paths) do c:check(other:has(path), "another reader waits for " .. path) end
     c:settle("5m")
 
@@ -25,8 +25,8 @@ return {
     c:transfer_leader(other)
     writer:disk{ stuck = "2m" }
     reader:start{}
-    c:wait(function() return reader:ready() end, "90s", "it waits for the stuck origin though others have the files")
-    for _, path in ipairs(late) do c:check(reader:has(path), "ready without " .. path) end
+    c:wait(function() return reader:ready() end, "90s", "the reader is ready despite the stuck origin")
+    for _, path in ipairs(late) do c:check(reader:has(path), "the reader is ready without " .. path) end
 
     other:disk{ stuck = "5m" }
     c:sleep("1s")

@@ -3,7 +3,7 @@
 -- Every confirmed file must survive.
 return {
   name = "storage-sync-fails",
-  about = "A flush or download whose sync failed is no success, and a loss of power takes nothing that was one.",
+  about = "Syncs fail at random, and then the hosts lose power. Every flush and download that was reported as successful survives.",
   phase = 3,
   params = { files = 12, chance = 0.4 },
   cluster = { writers = 2, readers = 3 },

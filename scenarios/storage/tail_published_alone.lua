@@ -19,10 +19,10 @@ return {
     reader:stop{}
     reader:corrupt(path, { kind = "truncate" })
     reader:start{}
-    c:wait(function() return reader:up() end, "1m", "the reader never came up")
+    c:wait(function() return reader:up() end, "1m", "the reader is running")
     c:sleep("1s")
     c.net:heal()
     c:sleep("5m")
-    c:check(reader:sha256(path) == writer:sha256(path), "the file has other bytes than its origin's")
+    c:check(reader:sha256(path) == writer:sha256(path), "the file differs from the origin's copy")
   end,
 }

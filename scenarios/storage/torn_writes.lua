@@ -3,7 +3,7 @@
 -- any other file is missing afterwards, and is fetched again.
 return {
   name = "storage-torn-writes",
-  about = "Files that a power loss left half-written are never taken for whole ones, on readers and writers.",
+  about = "Readers and writers lose power while they write files. A torn file is never treated as complete.",
   phase = 2,
   params = { rounds = 4 },
   cluster = { writers = 2, readers = 3 },
@@ -21,16 +21,16 @@ return {
         c:go(function() victim:flush{ files = 5, bytes = "10KiB..2MiB", every = "50ms" } end)
       end
       c:sleep("100ms..700ms")
-      c:wait(function() return victim:stats().inflight_count > 0 end, "10s", "nothing is under way: nothing is shown")
+      c:wait(function() return victim:stats().inflight_count > 0 end, "10s", "a pull is in progress")
       c:sleep("1ms..5ms")
       victim:kill{ host = true }
       c:sleep("1s..5s")
       victim:disk{}
       victim:start{}
-      c:wait(function() return victim:ready() end, "5m", victim.id .. " never became ready")
+      c:wait(function() return victim:ready() end, "5m", victim.id .. " is ready")
       for _, entry in ipairs(c:manifest()) do
         if victim:sha256(entry.path) then
-          c:check(victim:has(entry.path) or not victim:ready(), victim.id .. " calls torn bytes a file: " .. entry.path)
+          c:check(victim:has(entry.path) or not victim:ready(), victim.id .. " is ready with a torn file: " .. entry.path)
         end
       end
       c:sleep("2m")

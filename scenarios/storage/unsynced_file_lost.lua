@@ -21,7 +21,7 @@ return {
     c:sleep("1s")
     c.net:heal()
     writer:start{}
-    c:wait(function() return writer:up() end, "1m", "the writer never came up")
+    c:wait(function() return writer:up() end, "1m", "the writer is running")
     c:sleep("2m")
     for _, path in ipairs(paths) do
       c:check(writer:has(path), path .. " is gone from its origin")

@@ -3,7 +3,7 @@
 -- holds, and a listing may fail. None of this may end this comparison, or prevent later ones.
 return {
   name = "storage-vanished-among-thousands",
-  about = "Files that vanish from a running node are pulled again wherever they stand in a manifest of several pages.",
+  about = "Files are removed from a running node's disk. It fetches them again, wherever they are in a manifest of several pages.",
   params = { files = 2100 },
   cluster = function(p)
     return { writers = 1, readers = 1, files = { count = p.files, bytes = 100 },
@@ -20,7 +20,7 @@ return {
       c:check(reader:holds_all(), "files are still missing " .. when)
     end
 
-    vanish({ 1001, 2000, 2001, #files }, "behind the first page")
+    vanish({ 1001, 2000, 2001, #files }, "after the first page")
     vanish({ 1, 1000, 1001, 1002 }, "at the end of a page")
 
     local many = {}
@@ -28,7 +28,7 @@ return {
     vanish(many, "when more are gone than the queue takes")
 
     for row = 1, 10 do reader:put(files[row].path .. ".bak", 100) end
-    vanish({ 992, 1000, 1995, #files }, "beside files that nobody registered")
+    vanish({ 992, 1000, 1995, #files }, "among unregistered files")
 
     reader:disk{ list_error = 1 }
     c:sleep("5m")

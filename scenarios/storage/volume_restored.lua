@@ -24,7 +24,7 @@ return {
     for _, n in ipairs(c.rng:shuffle(c:nodes())) do
       n:kill()
       n:restore_volume("monday")
-      c:check(n:has(paths[1]) and not n:has(paths[2]) and not n:has(newer[1]), n.id .. " has not gone back")
+      c:check(n:has(paths[1]) and not n:has(paths[2]) and not n:has(newer[1]), n.id .. " was not restored")
       c:sleep("0s..10s")
       n:start()
       c:wait(function() return n:ready() end, "30s", n.id .. " is ready again")

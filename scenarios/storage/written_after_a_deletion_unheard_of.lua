@@ -3,8 +3,8 @@
 -- version, the registration would be cancelled and the only copy of the new rows removed.
 return {
   name = "storage-written-after-a-deletion-unheard-of",
-  about = "A file that is written right after a restart survives a deletion of its former version that the "
-    .. "node hears of later.",
+  about = "A restarted writer flushes a path before it learns that the old version was deleted. The new "
+    .. "file is kept and registered.",
   cluster = { writers = 2, readers = 2 },
   closing = "short",
 
