@@ -394,7 +394,7 @@ static void start_library(struct rp_bridge *bridge)
         rp_bridge_fail(bridge, "consensus cannot start from this log");
     } else if (bridge->restored_index != bridge->raft.trail.snapshot.index) {
         bridge->is_started = false;
-        rp_bridge_fail(bridge, "the snapshot of the manifest is not that of its log entry");
+        rp_bridge_fail(bridge, "the manifest snapshot does not match its log index");
     } else if (rp_bridge_is_leader(bridge) && is_superseded(&bridge->raft)) {
         rp_guards_step_down(&bridge->guards); /* an only voter leads without an election */
     }

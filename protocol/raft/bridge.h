@@ -51,7 +51,7 @@ struct rp_bridge_force {
     uint32_t generation; /* generation.h; 0: none. Ignored if the cluster has reached it */
     const struct rp_traits *traits; /* by which the log is read; borrowed for life */
 };
-#define RP_FORCE_NO_LOG_TEXT     "this node has no log to go on from; choose a survivor that has one"
+#define RP_FORCE_NO_LOG_TEXT     "this node has no log to recover from; choose a survivor with a log"
 #define RP_FORCE_NO_ABILITY_TEXT "this release cannot force a new cluster; only current can"
 
 struct rp_bridge_params {

@@ -23,7 +23,7 @@ start second --role writer --seeds "$seed" --config node_id=writer
 second=$control
 until_true 20 "$program" status --node "$second" || fail "the second process is not ready: $(cat second.log)"
 
-grep -q 'another process has joined with the name of this node, which goes on as writer~' writer.log ||
+grep -q "another process has joined with this node's name; continuing with alias writer~" writer.log ||
     fail "the log does not name the alias: $(cat writer.log)"
 run status --node "$first"
 grep -Eq '^  alias    writer~[0-9a-f]{8}: ' out.txt || fail "the status has no alias: $(cat out.txt)"

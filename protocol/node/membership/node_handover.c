@@ -522,7 +522,7 @@ void node_handover_end(struct rp_node *node)
     }
     if (is_late) {
         node_log(node, RP_LOG_WARN,
-                 "shutdown_timeout is over: this node may hold the last intact copy of files, so "
+                 "shutdown_timeout expired: this node may hold the last intact copy of files, so "
                  "keep its volume");
     }
     NODE_SEE(node, .kind = RP_SEE_HANDOVER_END, .value = alone_count,

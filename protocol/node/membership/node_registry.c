@@ -119,7 +119,7 @@ void node_registry_take(struct rp_node *node, const struct rp_node_record *recor
     }
     if (!node->membership->has_unregistered) {
         node_log(node, RP_LOG_WARN,
-                 "the node table is full: nodes that are gone are left out of the registry");
+                 "the node table is full: departed nodes are omitted from the registry");
     }
     node->membership->has_unregistered = node->membership->has_new_unregistered = true;
     if (make_room(node, record)) {
@@ -308,8 +308,9 @@ static void log_alias(struct rp_node *node)
 {
     struct rp_buffer text;
     rp_buffer_init(&text, node->ports.alloc, RP_FRAME_LENGTH_MAX);
-    rp_ignore(rp_buffer_append_text(&text, "another process has joined with the name of this node, "
-                                           "which goes on as ")); /* no memory: a shorter text */
+    rp_ignore(rp_buffer_append_text(&text,
+                                    "another process has joined with this node's name; "
+                                    "continuing with alias ")); /* no memory: a shorter text */
     rp_ignore(rp_buffer_append(&text, node->alias));
     if (node->ports.log.write != NULL) {
         node->ports.log.write(node->ports.log.state, RP_LOG_WARN, rp_buffer_view(&text));
