@@ -532,15 +532,15 @@
 ---@field free? replisim.Size|false only the given number of bytes can still be written
 ---@field slow? replisim.Duration|false each operation takes longer
 ---@field stuck? replisim.Duration|false no operation completes for the given time
----@field read_error? replisim.Probability|false reads and opens fail by chance
----@field write_error? replisim.Probability|false writes and removals fail by chance
+---@field read_error? replisim.Probability|false reads and opens fail with the given probability
+---@field write_error? replisim.Probability|false writes and removals fail with the given probability
 ---@field short_write? replisim.Probability|false a write may store only a part of its bytes
----@field sync_error? replisim.Probability|false syncing a finished file fails by chance
----@field stat_error? replisim.Probability|false checking whether a file exists fails by chance
----@field list_error? replisim.Probability|false listings fail by chance
+---@field sync_error? replisim.Probability|false syncing a file fails with the given probability
+---@field stat_error? replisim.Probability|false existence checks fail with the given probability
+---@field list_error? replisim.Probability|false listings fail with the given probability
 ---@field torn? replisim.Probability|false a kill may leave half of a write that was not synced
 ---@field lose_unsynced? boolean the next kill loses all writes that were not synced, as a power cut does
----@field lie_about_sync? boolean the disk says that writes are synced, and loses them with the machine
+---@field lie_about_sync? boolean the disk acknowledges syncs but loses the data in a power failure
 ---@field no_append? boolean partial files cannot be appended to
 ---@field uninterruptible? replisim.Duration|false each operation takes longer, and cannot be cancelled
 ---@field reorder? replisim.Duration|false each operation takes up to this much longer, and others overtake it
