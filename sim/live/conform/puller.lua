@@ -146,6 +146,7 @@ function puller.list() return suite.list(ITEMS) end
 function puller.run()
   local report, record = suite.begin(ITEMS)
   local status = membership.run(function(member, failure)
+    member.checks_requests = true
     local reason = "the node has nothing to fetch"
     if record_request(member, record, JOIN, "the join", failure) and run_files(member, record) then
       judge_requests(member, record)

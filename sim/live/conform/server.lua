@@ -20,20 +20,21 @@ local node = client.new()
 -- A check returns if the item holds, and otherwise ends by raising its verdict. "weak" is the opposite of the right
 -- answer, which some releases are known to give. Any other misbehaviour fails in every release.
 local function demand(condition, note, verdict)
-  if condition then return end
-  if type(note) == "table" then
-    note, verdict = client.describe(note), note.type == "unsupported" and "skipped" or verdict
-  end
-  error({ verdict = verdict or "failed", note = note })
+  if not condition then error({ verdict = verdict or "failed", note = note }) end
+end
+
+local function demand_of(answer, condition, verdict)
+  demand(answer.type ~= "unsupported", client.describe(answer), "skipped")
+  demand(condition, client.describe(answer), verdict)
 end
 
 local function expect(name, answer)
-  demand(answer.type == name, answer)
+  demand_of(answer, answer.type == name)
   return answer
 end
 
 local function expect_close(answer)
-  demand(answer.type == "closed", answer, answer.frame_bytes and "weak")
+  demand_of(answer, answer.type == "closed", answer.frame_bytes and "weak")
 end
 
 local function heartbeat(...) return node:ask({ ... }, client.HEARTBEAT) end
@@ -47,7 +48,7 @@ local function is_refusal(code, answer)
 end
 
 local function expect_refusal(code, answer)
-  demand(is_refusal(code, expect("FetchFileAck", answer)), answer, "weak")
+  demand_of(answer, is_refusal(code, expect("FetchFileAck", answer)), "weak")
   return answer
 end
 
@@ -87,7 +88,7 @@ end
 -- The sender is the node itself, so that the wrong MAC is the only reason to refuse the command.
 local function check_command_mac()
   local answer = expect("ForwardApplyAck", node:ask({ "forge ForwardApply", "set node_id $PEER" }))
-  demand(answer.code == "auth", answer)
+  demand_of(answer, answer.code == "auth")
 end
 
 local function check_heartbeat_replay()
@@ -98,9 +99,9 @@ end
 
 local function check_fetch_replay()
   local first, sent = fetch(ABSENT)
-  demand(is_refusal("manifest", first), first)
+  demand_of(first, is_refusal("manifest", first))
   local second = expect("FetchFileAck", node:exchange(sent))
-  demand(client.refusal(second) ~= "manifest", second, "weak")
+  demand_of(second, client.refusal(second) ~= "manifest", "weak")
 end
 
 -- A release without second MACs gets one all the same, to show that it ignores the key (wire.md 8.7).
@@ -114,7 +115,7 @@ end
 -- Returns the ack, and the hashes of the body and of its second half.
 local function fetch_body(offset)
   local ack = expect("FetchFileAck", fetch("set byte_offset " .. offset))
-  demand(ack.status == "ok" and ack.size_bytes >= 0 and #ack.sha256 == 64, ack)
+  demand_of(ack, ack.status == "ok" and ack.size_bytes >= 0 and #ack.sha256 == 64)
   local whole, tail = native.hash(""), native.hash("")
   demand(node:read_body(ack.size_bytes, function(piece, at)
     native.hash(piece, whole)
@@ -154,7 +155,7 @@ local function check_cluster_name_hidden()
   demand(is_refusal("manifest", fetch(ABSENT)) and is_refusal("auth", fetch(ABSENT, FORGED)),
     "the node may have no secret, and would then accept the join that this item sends", "skipped")
   local right = expect("JoinResponse", node:ask({ "forge JoinRequest" }))
-  demand(not right.success, right)
+  demand_of(right, not right.success)
   local wrong = expect("JoinResponse",
     node:ask({ "forge JoinRequest", "set cluster_name replisim-conform-other" }))
   demand(right.error == wrong.error, "a wrong cluster name gets a different error", "weak")
@@ -162,7 +163,7 @@ end
 
 local function check_file_names_hidden()
   local absent, present = fetch(ABSENT, FORGED), fetch(FORGED)
-  demand(present.frame_bytes, present)
+  demand_of(present, present.frame_bytes)
   demand(client.describe(absent) == client.describe(present),
     "existing files get a different error")
 end
@@ -183,7 +184,7 @@ end
 -- Sends a frame at one byte per second. The node's timeout must still expire.
 local function check_first_frame_timeout()
   local frame = assert(request.build(node, {}, native.wall_unix_s(), client.HEARTBEAT))[1].bytes
-  demand(node:send({ bytes = "", pauses = {} }), { type = "unreachable" })
+  demand_of({ type = "unreachable" }, node:send({ bytes = "", pauses = {} }) ~= nil)
   local due_ns = native.now_ns() + native.FIRST_FRAME_TIMEOUT_NS
   for byte in frame:gmatch(".") do
     native.send(node.member, node.connection, byte)

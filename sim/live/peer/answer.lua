@@ -44,8 +44,11 @@ local parse = steps.parser(answer.STEPS)
 ---@param ending? string
 ---@return peer.Answer
 function answer.correct(ending)
-  local correct = { ending = ending or "close" }
-  for _, kind in ipairs(answer.STEPS) do correct[kind[1]:match("^(%S+) N$") or ""] = 0 end
+  local correct = { ending = ending or "close" } ---@type peer.Answer
+  for _, kind in ipairs(answer.STEPS) do
+    local name = kind[1]:match("^(%S+) N$")
+    if name then correct[name] = 0 end
+  end
   return correct
 end
 
@@ -96,7 +99,7 @@ function answer.build(flaws, probe, offset)
   }
   -- wire.md 3: an offset of 0 is omitted.
   local fields = variables.offset == 0 and answer.FIELDS:match("(.*),") or answer.FIELDS
-  local json = steps.expand(flaws.ack or '{"status":"ok",' .. fields .. "}", variables)
+  local json = steps.expand(flaws.ack or ('{"status":"ok",%s}'):format(fields), variables)
     .. (" "):rep(flaws.padding_bytes)
   local head =
     (">I4B"):pack((#json + 1 + flaws.length_delta) & 0xffffffff, (0x21 + flaws.type_delta) & 0xff)

@@ -59,7 +59,8 @@ local CODES_OF_TEXTS = {
   ["file not in manifest"] = "manifest", ["file not found on local backend"] = "not_found",
 }
 
---- Returns why a fetch was refused: the code, or that of a known text (wire.md 7), or "". Nil is no FetchFileAck.
+--- Returns why a fetch was refused: the code, or that of a known text (wire.md 7), or "".
+--- Returns nil if the answer is not a FetchFileAck.
 ---@param answer peer.Message
 ---@return string?
 function client.refusal(answer)
@@ -78,9 +79,10 @@ end
 ---@param answer peer.Message
 ---@return string
 function client.describe(answer)
-  local code, text =
-    client.printable(answer.code or "", 79), client.printable(answer.error or "", 79)
-  return NO_MESSAGE[answer.type] or "the node answered with " .. answer.type
+  if NO_MESSAGE[answer.type] then return NO_MESSAGE[answer.type] end
+  local code = client.printable(answer.code or "", 79)
+  local text = client.printable(answer.error or "", 79)
+  return "the node answered with " .. answer.type
     .. (code ~= "" and " " .. code or "") .. (text ~= "" and ": " .. text or "")
 end
 

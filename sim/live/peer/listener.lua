@@ -33,6 +33,7 @@ local ANSWER_PATIENCE_NS = 20 * client.SECOND
 ---@field is_cancelled? boolean
 ---@field note string the reason for the last refusal, or the leader's address
 ---@field lag_ns integer the longest delay of this process, or of an answer from the node; users may reset it
+---@field checks_requests? boolean fills the next two members
 ---@field nonces table<string, boolean> those of the node's fetches
 ---@field problems table<"mac"|"time"|"nonce"|"binding", string> what was wrong with them
 local Listener = {}
@@ -73,7 +74,7 @@ end
 local function serve_fetch(self, link, fetch)
   local found
   if fetch.node_id == self.node.peer_id then
-    check_authentication(self, fetch)
+    if self.checks_requests then check_authentication(self, fetch) end
     for _, file in ipairs(self.probes) do
       if file.path == fetch.path and file.stage ~= "withdrawn" then found = file end
     end
