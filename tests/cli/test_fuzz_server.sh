@@ -71,6 +71,12 @@ expect 2 '--seed needs --peer' "an option of --peer"
 run fuzz frame --peer "$peers"
 expect 2 'takes no target' "a target with --peer"
 
+# A case may hold a message that the node's release lacks.
+# shellcheck disable=SC2016 # a variable of steps
+steps '"forge ForwardApply", "resize nonce 70 $PEER"'
+run fuzz --peer "$old_peers" --release phase2 --replay case.json
+expect 0 '' "a forwarded command for phase2"
+
 # A node of `phase2` does not notice that its copy is damaged, and serves it.
 printf X | dd of="phase2/files/$old_file" bs=1 seek=100 conv=notrunc 2>/dev/null
 run fuzz --peer "$old_peers" --release phase2 --file "$old_file" --cases 1

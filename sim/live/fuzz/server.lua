@@ -286,12 +286,13 @@ end
 
 ---@return { status: peer.Status, report: table }
 function server.run()
-  local _, problem = request.build(node, options.replay or {}, native.wall_unix_s())
-  if problem then stop("invalid", "--replay: " .. problem) else learn() end
+  learn()
+  node.encoding = "current" -- A node must ignore the keys that it does not know.
+  local _, problem = request.build(node, options.replay or {}, node_unix_s())
+  if problem and status == "ok" then stop("invalid", "--replay: " .. problem) end
   if not options.file.path then
     table.insert(run.notes, "Bodies and offsets were not tested: name a file with --file.")
   end
-  node.encoding = "current" -- A node must ignore the keys that it does not know.
   if #run.findings == 0 then search() end
   node:close()
   return run.result(status)
