@@ -9,18 +9,18 @@
 /* Host names, and the addresses that they resolve to in this test. */
 static const struct test_host {
     const char *host, *first, *second;
-    enum peer_result found;
+    const char *problem; /* a part of the error; NULL if the name is accepted */
 } NAMES[] = {
-    {"own.test", "127.0.0.1", NULL, PEER_FOUND},
-    {"far-end.test", "127.255.0.9", "::1", PEER_FOUND},
-    {"mapped.test", "::ffff:127.0.0.1", NULL, PEER_FOUND},
-    {"foreign.test", "192.0.2.1", NULL, PEER_FOREIGN},
-    {"foreign-ipv6.test", "2001:db8::1", NULL, PEER_FOREIGN},
-    {"foreign-mapped.test", "::ffff:192.0.2.1", NULL, PEER_FOREIGN},
-    {"mixed.test", "127.0.0.1", "198.51.100.1", PEER_FOREIGN},
-    {"mixed-ipv6.test", "::1", "2001:db8::1", PEER_FOREIGN},
-    {"any.test", "0.0.0.0", NULL, PEER_UNKNOWN},
-    {"any-ipv6.test", "::", NULL, PEER_UNKNOWN},
+    {"own.test", "127.0.0.1", NULL, NULL},
+    {"far-end.test", "127.255.0.9", "::1", NULL},
+    {"mapped.test", "::ffff:127.0.0.1", NULL, NULL},
+    {"foreign.test", "192.0.2.1", NULL, "--i-own-this-peer"},
+    {"foreign-ipv6.test", "2001:db8::1", NULL, "--i-own-this-peer"},
+    {"foreign-mapped.test", "::ffff:192.0.2.1", NULL, "--i-own-this-peer"},
+    {"mixed.test", "127.0.0.1", "198.51.100.1", "--i-own-this-peer"},
+    {"mixed-ipv6.test", "::1", "2001:db8::1", "--i-own-this-peer"},
+    {"any.test", "0.0.0.0", NULL, "wildcard"},
+    {"any-ipv6.test", "::", NULL, "wildcard"},
 };
 #define NAME_COUNT ((int)(sizeof NAMES / sizeof NAMES[0]))
 
@@ -51,12 +51,13 @@ TEST(only_loopback_is_found, .end = NAME_COUNT)
 {
     const struct test_host *name = &NAMES[_i];
     struct peer_target peer;
-    char address[64], note[PEER_NOTE_BYTES] = "";
+    char address[64];
     (void)snprintf(address, sizeof address, "%s:9100", name->host);
-    ck_assert_msg(peer_resolve(address, false, fake_getaddrinfo, &peer, note) == name->found, "%s",
-                  name->host);
-    ck_assert_int_eq(peer.addresses != NULL, name->found == PEER_FOUND);
-    ck_assert_int_eq(strstr(note, "--i-own-this-peer") != NULL, name->found == PEER_FOREIGN);
+    const char *problem = peer_resolve(address, false, fake_getaddrinfo, &peer);
+    ck_assert_msg(name->problem == NULL ? problem == NULL
+                                        : problem != NULL && strstr(problem, name->problem) != NULL,
+                  "%s", name->host);
+    ck_assert_int_eq(peer.addresses != NULL, name->problem == NULL);
     peer_target_clear(&peer);
 }
 
@@ -66,10 +67,8 @@ TEST(what_is_no_address_is_told)
                                         "own.test:", "own.test:99999", "unheard-of.test:9100"};
     for (size_t i = 0; i < sizeof WRONG / sizeof WRONG[0]; i++) {
         struct peer_target peer;
-        char note[PEER_NOTE_BYTES] = "";
-        ck_assert_msg(peer_resolve(WRONG[i], true, fake_getaddrinfo, &peer, note) == PEER_UNKNOWN,
-                      "%s", WRONG[i]);
+        ck_assert_msg(peer_resolve(WRONG[i], true, fake_getaddrinfo, &peer) != NULL, "%s",
+                      WRONG[i]);
         ck_assert_ptr_null(peer.addresses);
-        ck_assert_str_ne(note, "");
     }
 }

@@ -109,9 +109,8 @@ static bool load_certificates(struct real_tls_context **context_out)
 static bool resolve_permitted_address(const char *option, const char *address,
                                       struct peer_target *peer_out)
 {
-    char note[PEER_NOTE_BYTES];
-    return peer_resolve(address, cli_peer.is_own, getaddrinfo, peer_out, note) == PEER_FOUND ||
-           cli_refuse("%s\"%s\": %s", option, address, note);
+    const char *problem = peer_resolve(address, cli_peer.is_own, getaddrinfo, peer_out);
+    return problem == NULL || cli_refuse("%s\"%s\": %s", option, address, problem);
 }
 
 static bool has_no_vote(void)
@@ -126,12 +125,12 @@ static bool add_voters(void)
         const size_t length = strcspn(rest, ",");
         const char *address = cli_keep(sim_copy_view(rp_view_make(rest, length)));
         struct peer_target *voter = sim_calloc(1, sizeof *voter);
-        *SIM_APPEND(opened.ports) = (struct peer_port){.state = voter};
-        if (!resolve_permitted_address("--voters ", address, voter)) {
+        const bool is_permitted = resolve_permitted_address("--voters ", address, voter);
+        voter->tls = opened.node.tls;
+        *SIM_APPEND(opened.ports) = peer_target_port(voter);
+        if (!is_permitted) {
             return false;
         }
-        voter->tls = opened.node.tls;
-        opened.ports.items[opened.ports.count - 1] = peer_target_port(voter);
         json_array_append_new(opened.addresses, json_string_nocheck(address));
         rest = rest[length] == '\0' ? NULL : rest + length + 1;
     }

@@ -19,78 +19,58 @@
 
 /* ---- Addresses ------------------------------------------------------------------------------- */
 
-static bool is_loopback(const struct sockaddr *address)
+/* Maps an IPv4 address to IPv6. Any other family becomes the unspecified address. */
+static struct in6_addr as_ipv6(const struct addrinfo *address)
 {
-    if (address->sa_family == AF_INET) {
+    struct sockaddr_in6 ipv6 = {0};
+    if (address->ai_family == AF_INET6) {
+        memcpy(&ipv6, address->ai_addr, sizeof ipv6);
+    } else if (address->ai_family == AF_INET) {
         struct sockaddr_in ipv4;
-        memcpy(&ipv4, address, sizeof ipv4);
-        return ntohl(ipv4.sin_addr.s_addr) >> 24 == 127;
+        memcpy(&ipv4, address->ai_addr, sizeof ipv4);
+        memset(&ipv6.sin6_addr.s6_addr[10], ipv4.sin_addr.s_addr == INADDR_ANY ? 0 : 0xff, 2);
+        memcpy(&ipv6.sin6_addr.s6_addr[12], &ipv4.sin_addr, sizeof ipv4.sin_addr);
     }
-    struct sockaddr_in6 ipv6;
-    if (address->sa_family != AF_INET6) {
-        return false;
-    }
-    memcpy(&ipv6, address, sizeof ipv6);
-    return IN6_IS_ADDR_LOOPBACK(&ipv6.sin6_addr) ||
-           (IN6_IS_ADDR_V4MAPPED(&ipv6.sin6_addr) && ipv6.sin6_addr.s6_addr[12] == 127);
+    return ipv6.sin6_addr;
 }
 
-/* A process can listen at "0.0.0.0" or "::", but peers cannot dial these addresses. */
-static bool is_wildcard(const struct sockaddr *address)
-{
-    struct sockaddr_in ipv4;
-    struct sockaddr_in6 ipv6;
-    if (address->sa_family == AF_INET) {
-        memcpy(&ipv4, address, sizeof ipv4);
-        return ipv4.sin_addr.s_addr == 0;
-    }
-    if (address->sa_family != AF_INET6) {
-        return false;
-    }
-    memcpy(&ipv6, address, sizeof ipv6);
-    return IN6_IS_ADDR_UNSPECIFIED(&ipv6.sin6_addr);
-}
-
-static bool is_all_loopback(const struct addrinfo *list)
+static const char *check_addresses(const struct addrinfo *list, bool is_own)
 {
     for (; list != NULL; list = list->ai_next) {
-        if (!is_loopback(list->ai_addr)) {
-            return false;
+        const struct in6_addr address = as_ipv6(list);
+        const bool is_loopback = IN6_IS_ADDR_LOOPBACK(&address) ||
+                                 (IN6_IS_ADDR_V4MAPPED(&address) && address.s6_addr[12] == 127);
+        if (IN6_IS_ADDR_UNSPECIFIED(&address)) {
+            return "a wildcard address cannot be connected to";
+        }
+        if (!is_loopback && !is_own) {
+            return "not a loopback address; this command sends invalid requests, so it needs "
+                   "--i-own-this-peer for other hosts";
         }
     }
-    return true;
+    return NULL;
 }
 
-enum peer_result peer_resolve(const char *address, bool is_own, peer_resolver resolve,
-                              struct peer_target *peer_out, char note_out[PEER_NOTE_BYTES])
+const char *peer_resolve(const char *address, bool is_own, peer_resolver resolve,
+                         struct peer_target *peer_out)
 {
     const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
     struct real_address parts;
     *peer_out = (struct peer_target){0};
     if (real_address_parse(rp_view_text(address), &parts) != 0 || parts.host[0] == '\0') {
-        (void)snprintf(note_out, PEER_NOTE_BYTES, "expected an address such as 127.0.0.1:9100");
-        return PEER_UNKNOWN;
+        return "expected an address such as 127.0.0.1:9100";
     }
     (void)snprintf(peer_out->host, sizeof peer_out->host, "%s", parts.host);
-    int status = resolve(parts.host, parts.port, &hints, &peer_out->addresses);
+    const int status = resolve(parts.host, parts.port, &hints, &peer_out->addresses);
     if (status != 0) {
         peer_out->addresses = NULL;
-        (void)snprintf(note_out, PEER_NOTE_BYTES, "%s", gai_strerror(status));
-        return PEER_UNKNOWN;
+        return gai_strerror(status);
     }
-    if (is_wildcard(peer_out->addresses->ai_addr)) {
+    const char *problem = check_addresses(peer_out->addresses, is_own);
+    if (problem != NULL) {
         peer_target_clear(peer_out);
-        (void)snprintf(note_out, PEER_NOTE_BYTES, "a wildcard address cannot be connected to");
-        return PEER_UNKNOWN;
     }
-    if (!is_own && !is_all_loopback(peer_out->addresses)) {
-        peer_target_clear(peer_out);
-        (void)snprintf(note_out, PEER_NOTE_BYTES,
-                       "not a loopback address; this command sends invalid requests, so it needs "
-                       "--i-own-this-peer for other hosts");
-        return PEER_FOREIGN;
-    }
-    return PEER_FOUND;
+    return problem;
 }
 
 void peer_target_clear(struct peer_target *peer)

@@ -12,8 +12,6 @@
 #include "sim/base/memory.h"
 #include "sim/live/peer/host.h"
 
-#define PEER_NOTE_BYTES 256
-
 /* Has the contract of getaddrinfo; the result is released with freeaddrinfo. */
 typedef int (*peer_resolver)(const char *host, const char *port, const struct addrinfo *hints,
                              struct addrinfo **list_out);
@@ -26,12 +24,10 @@ struct peer_target {
     SIM_ARRAY(struct real_tls *) sessions; /* owned; indexed by the socket */
 };
 
-enum peer_result { PEER_FOUND, PEER_UNKNOWN, PEER_FOREIGN };
-
-/* Resolves an address such as "localhost:9100" or "[::1]:9100", without dialling it. The result is FOREIGN if any
- * address is not loopback and `is_own` is false. `note_out` explains each result but FOUND. */
-enum peer_result peer_resolve(const char *address, bool is_own, peer_resolver resolve,
-                              struct peer_target *peer_out, char note_out[PEER_NOTE_BYTES]);
+/* Resolves an address such as "localhost:9100" or "[::1]:9100", without dialling it. Returns NULL, or why it is
+ * refused. Unless `is_own` is set, all its addresses must be loopback addresses. */
+const char *peer_resolve(const char *address, bool is_own, peer_resolver resolve,
+                         struct peer_target *peer_out);
 void peer_target_clear(struct peer_target *peer);
 
 #define PEER_ADDRESS_BYTES 80
