@@ -13,94 +13,94 @@
 
 ---@class (exact) replisim.Scenario.cluster.consensus
 ---@field kind "raft"|"ideal"
----@field delay? replisim.Duration commit time of ideal consensus
+---@field delay? replisim.Duration # commit time of ideal consensus
 
 ---@class (exact) replisim.Scenario.cluster.license
----@field clustering? boolean with false, nodes run standalone
+---@field clustering? boolean # with false, nodes run standalone
 
 ---@class (exact) replisim.Scenario.cluster.files
 ---@field count replisim.Count
 ---@field bytes? replisim.Size
 
 ---@class (exact) replisim.Scenario.cluster.limits
----@field deletion_memory? replisim.Count deletions, former registrations and requests that the manifest remembers
----@field page_size? replisim.Count entries in one page of the manifest or of a listing
----@field registrar_queue? replisim.Count files that wait for their registration
----@field registrar_window? replisim.Count registrations that are proposed concurrently
----@field registrar_batch? replisim.Count registrations in one command of a stopping Arc node
----@field rewrite_chain? replisim.Count versions that an unregistered rewrite may descend from
----@field merge_batch? replisim.Count files that one command of a merge replaces
----@field forward_queue? replisim.Count commands that wait to be forwarded to the leader
----@field delete_queue? replisim.Count local copies that wait for their removal in Arc's releases
----@field partial_files? replisim.Count partial downloads that are kept for a later attempt
----@field handover_files? replisim.Count files that one message of a hand-over names
----@field crowded_nodes? replisim.Count records from which the node table forgets absent nodes early
+---@field deletion_memory? replisim.Count # deletions, former registrations and requests that the manifest remembers
+---@field page_size? replisim.Count # entries in one page of the manifest or of a listing
+---@field registrar_queue? replisim.Count # files that wait for their registration
+---@field registrar_window? replisim.Count # registrations that are proposed concurrently
+---@field registrar_batch? replisim.Count # registrations in one command of a stopping Arc node
+---@field rewrite_chain? replisim.Count # versions that an unregistered rewrite may descend from
+---@field merge_batch? replisim.Count # files that one command of a merge replaces
+---@field forward_queue? replisim.Count # commands that wait to be forwarded to the leader
+---@field delete_queue? replisim.Count # local copies that wait for their removal in Arc's releases
+---@field partial_files? replisim.Count # partial downloads that are kept for a later attempt
+---@field handover_files? replisim.Count # files that one message of a hand-over names
+---@field crowded_nodes? replisim.Count # records from which the node table forgets absent nodes early
 
 ---@class (exact) replisim.Scenario.cluster
 ---@field name? string
 ---@field writers? replisim.Count
 ---@field readers? replisim.Count
 ---@field compactors? replisim.Count
----@field consensus? "raft"|"ideal"|replisim.Scenario.cluster.consensus|fun(params: table, drawn: table): any "ideal" is a simple log, for very large clusters
----@field voters? replisim.Count writers vote first, then compactors, then readers. Arc's releases ignore this key: all nodes vote, or in `arc-26.09` all writers
----@field config? replisim.Config|fun(params: table, drawn: table): any [configuration keys](config.md); a plain number is in the key's unit. `--config` overrides them
----@field release? string or a version of Arc, such as "26.09.4"
----@field releases? table<string, string>|fun(params: table, drawn: table): any by node id
----@field configs? table<string, replisim.Config>|fun(params: table, drawn: table): any by node id
----@field zones? table<string, string>|fun(params: table, drawn: table): any the key `zone`, by node id
----@field tls? boolean hides messages from attackers
+---@field consensus? "raft"|"ideal"|replisim.Scenario.cluster.consensus|fun(params: table, drawn: table): any # "ideal" is a simple log, for very large clusters
+---@field voters? replisim.Count # writers vote first, then compactors, then readers. Arc's releases ignore this key: all nodes vote, or in `arc-26.09` all writers
+---@field config? replisim.Config|fun(params: table, drawn: table): any # [configuration keys](config.md); a plain number is in the key's unit. `--config` overrides them
+---@field release? string # or a version of Arc, such as "26.09.4"
+---@field releases? table<string, string>|fun(params: table, drawn: table): any # by node id
+---@field configs? table<string, replisim.Config>|fun(params: table, drawn: table): any # by node id
+---@field zones? table<string, string>|fun(params: table, drawn: table): any # the key `zone`, by node id
+---@field tls? boolean # hides messages from attackers
 ---@field license? replisim.Scenario.cluster.license|fun(params: table, drawn: table): any
----@field leader? string the first leader, which must be a voter
----@field files? replisim.Scenario.cluster.files|fun(params: table, drawn: table): any files that all nodes have at the start, which cause no lag. Contents repeat after 256 MiB, counting at most 1 MiB a file. In `current`, `leader` must be a writer
----@field restart? replisim.Duration time that a process takes to exit and start, added to `down` and `start_delay`
----@field capacities? table<string, replisim.Size>|fun(params: table, drawn: table): any volume sizes by node id
----@field seeds? any[]|fun(params: table, drawn: table): any nodes whose DNS names are the seed addresses; by default the headless Service, and in Arc's releases first the writers
----@field bootstrap? any[]|fun(params: table, drawn: table): any nodes that have `raft_bootstrap = true` at every start
----@field advertise? "address"|"name" a pod's IP address, or its DNS name as in Arc's charts
----@field env? replisim.Config|fun(params: table, drawn: table): any configuration keys as variables of the pods. They override `config` and `--config FILE`, but not `--config KEY=VALUE`
----@field limits? replisim.Scenario.cluster.limits|fun(params: table, drawn: table): any lowers compiled-in limits, so that a short run reaches them. `deletion_memory` must cover the inputs of the largest merge
+---@field leader? string # the first leader, which must be a voter
+---@field files? replisim.Scenario.cluster.files|fun(params: table, drawn: table): any # files that all nodes have at the start, which cause no lag. Contents repeat after 256 MiB, counting at most 1 MiB a file. In `current`, `leader` must be a writer
+---@field restart? replisim.Duration # time that a process takes to exit and start, added to `down` and `start_delay`
+---@field capacities? table<string, replisim.Size>|fun(params: table, drawn: table): any # volume sizes by node id
+---@field seeds? any[]|fun(params: table, drawn: table): any # nodes whose DNS names are the seed addresses; by default the headless Service, and in Arc's releases first the writers
+---@field bootstrap? any[]|fun(params: table, drawn: table): any # nodes that have `raft_bootstrap = true` at every start
+---@field advertise? "address"|"name" # a pod's IP address, or its DNS name as in Arc's charts
+---@field env? replisim.Config|fun(params: table, drawn: table): any # configuration keys as variables of the pods. They override `config` and `--config FILE`, but not `--config KEY=VALUE`
+---@field limits? replisim.Scenario.cluster.limits|fun(params: table, drawn: table): any # lowers compiled-in limits, so that a short run reaches them. `deletion_memory` must cover the inputs of the largest merge
 
 ---@class (exact) replisim.Scenario.network
 ---@field latency? replisim.Duration
----@field bandwidth? replisim.Rate of each node in each direction, shared equally by its connections
+---@field bandwidth? replisim.Rate # of each node in each direction, shared equally by its connections
 ---@field loss? replisim.Probability
----@field redial? replisim.Duration wait before consensus redials a member that refused
+---@field redial? replisim.Duration # wait before consensus redials a member that refused
 
 ---@class (exact) replisim.Scenario.storage
 ---@field read? replisim.Rate
 ---@field write? replisim.Rate
----@field latency? replisim.Duration of each operation
----@field sync? replisim.Duration extra time to make a file, a removal or log entries durable; syncs overlap
----@field hash? replisim.Rate speed of hashing, which blocks the simulated node (not a real one). Without it, writes take 1 s longer for each 1.75 GB
+---@field latency? replisim.Duration # of each operation
+---@field sync? replisim.Duration # extra time to make a file, a removal or log entries durable; syncs overlap
+---@field hash? replisim.Rate # speed of hashing, which blocks the simulated node (not a real one). Without it, writes take 1 s longer for each 1.75 GB
 ---@field capacity? replisim.Size
----@field pieces? "coarse"|"fine" "fine" moves large files in pieces of 256 KiB, as a real node does
+---@field pieces? "coarse"|"fine" # "fine" moves large files in pieces of 256 KiB, as a real node does
 
 ---@class (exact) replisim.Scenario.expect
----@field violates? string the run passes only if this property is violated, and no other except known violations of the release
----@field accept? any[] releases whose known violations do not fail the run
----@field judge? "all"|"current" "current" limits a run with Arc's releases to what nodes of `current` cause by themselves
----@field lost? replisim.Count how many accepted files may end up on no disk
----@field at_most? table<string, number|string> limits on metrics, with the names and values of `--at-most`
----@field lag_tolerance? replisim.Duration how long a pod may answer without new rows before `incomplete` counts
----@field properties? "fail"|"report" "report" tolerates violations; only limits, the scenario's checks and timed-out waits fail the run
+---@field violates? string # the run passes only if this property is violated, and no other except known violations of the release
+---@field accept? any[] # releases whose known violations do not fail the run
+---@field judge? "all"|"current" # "current" limits a run with Arc's releases to what nodes of `current` cause by themselves
+---@field lost? replisim.Count # how many accepted files may end up on no disk
+---@field at_most? table<string, number|string> # limits on metrics, with the names and values of `--at-most`
+---@field lag_tolerance? replisim.Duration # how long a pod may answer without new rows before `incomplete` counts
+---@field properties? "fail"|"report" # "report" tolerates violations; only limits, the scenario's checks and timed-out waits fail the run
 
 ---@class (exact) replisim.Scenario
----@field name string a-z, 0-9 and "-"; unique in its folder
----@field about? string one sentence on what the scenario shows
----@field phase? replisim.Count a number for your own use
----@field params? table<string, number|string|boolean> parameters, which `--set` overrides
----@field draw? table|fun(params: table, rng: replisim.Rng): table draws the set-up from the seed
+---@field name string # a-z, 0-9 and "-"; unique in its folder
+---@field about? string # one sentence on what the scenario shows
+---@field phase? replisim.Count # a number for your own use
+---@field params? table<string, number|string|boolean> # parameters, which `--set` overrides
+---@field draw? table|fun(params: table, rng: replisim.Rng): table # draws the set-up from the seed
 ---@field cluster? replisim.Scenario.cluster|fun(params: table, drawn: table): any
 ---@field network? replisim.Scenario.network|fun(params: table, drawn: table): any
 ---@field storage? replisim.Scenario.storage|fun(params: table, drawn: table): any
----@field closing? "full"|"short"|fun(params: table, drawn: table): any "short" skips the rolling restart of the final checks
----@field limit? replisim.Duration|fun(params: table, drawn: table): any virtual time that `run` may take
+---@field closing? "full"|"short"|fun(params: table, drawn: table): any # "short" skips the rolling restart of the final checks
+---@field limit? replisim.Duration|fun(params: table, drawn: table): any # virtual time that `run` may take
 ---@field expect? replisim.Scenario.expect|fun(params: table, drawn: table): any
----@field breaks? table<string, string> by release, the property that it must violate; `replisim matrix` checks this
+---@field breaks? table<string, string> # by release, the property that it must violate; `replisim matrix` checks this
 ---@field run fun(c: replisim.Cluster)
 
 ---@class (exact) replisim.Cluster.always
----@field every? replisim.Duration checks at this interval instead
+---@field every? replisim.Duration # checks at this interval instead
 
 ---@class (exact) replisim.Cluster.wait_event
 ---@field node? replisim.NodeOrId
@@ -110,11 +110,11 @@
 ---@class (exact) replisim.Cluster.fault_at
 ---@field node string
 ---@field kind "crash"|"power-cut"|"stop"|"partition"|"pause"|"kill"
----@field count? replisim.Count which occurrence
+---@field count? replisim.Count # which occurrence
 ---@field for_? replisim.Duration
 
 ---@class (exact) replisim.Cluster.warn
----@field first? boolean makes it the first sentence of the verdict
+---@field first? boolean # makes it the first sentence of the verdict
 
 ---@class (exact) replisim.Cluster.nodes
 ---@field role? "writer"|"reader"|"compactor"
@@ -134,103 +134,103 @@
 
 ---@class (exact) replisim.Cluster.rotate
 ---@field nodes? replisim.Nodes
----@field max_unavailable? replisim.Count pods at a time; a percentage is rounded up
+---@field max_unavailable? replisim.Count # pods at a time; a percentage is rounded up
 ---@field grace? replisim.Duration
 ---@field identity? "new"|"stable"
 ---@field volume? "lost"|"keep"
 ---@field start_delay? replisim.Duration
 ---@field release? string
 ---@field config? replisim.Config
----@field ready_timeout? replisim.Duration time that each pod may take to become ready
+---@field ready_timeout? replisim.Duration # time that each pod may take to become ready
 ---@field address? "keep"|"new"
 
 ---@class (exact) replisim.Cluster.flush
 ---@field files? replisim.Count
----@field bytes? replisim.Size size of each file
----@field every? replisim.Duration time between two files
+---@field bytes? replisim.Size # size of each file
+---@field every? replisim.Duration # time between two files
 ---@field database? string
 ---@field measurement? string
----@field from? string flushes the files of this folder beside the scenario
----@field path? string the whole path of a single file
----@field sparse? boolean the content repeats one piece of 256 KiB
----@field request_id? replisim.Count with `path`, identifies a signed request: flushes with equal id and size have equal contents, and `current` registers only the first
+---@field from? string # flushes the files of this folder beside the scenario
+---@field path? string # the whole path of a single file
+---@field sparse? boolean # the content repeats one piece of 256 KiB
+---@field request_id? replisim.Count # with `path`, identifies a signed request: flushes with equal id and size have equal contents, and `current` registers only the first
 
 ---@class (exact) replisim.Cluster.compact
 ---@field inputs? replisim.Count
 ---@field timeout? replisim.Duration
 
 ---@class (exact) replisim.Cluster.reconcile
----@field act? boolean also deletes orphans
+---@field act? boolean # also deletes orphans
 
 ---@class (exact) replisim.Cluster.snapshot
----@field wait? boolean with false, asks once and returns whether the request was accepted
+---@field wait? boolean # with false, asks once and returns whether the request was accepted
 
 ---@class (exact) replisim.Cluster.truncate_log
----@field wait? boolean with false, asks once and returns whether the request was accepted
+---@field wait? boolean # with false, asks once and returns whether the request was accepted
 
 ---@class (exact) replisim.Cluster.transfer_leader
----@field wait? boolean with false, asks once and returns whether the request was accepted
+---@field wait? boolean # with false, asks once and returns whether the request was accepted
 
 ---@class (exact) replisim.Cluster.force_election
----@field wait? boolean with false, asks once and returns whether the request was accepted
+---@field wait? boolean # with false, asks once and returns whether the request was accepted
 
 ---@class (exact) replisim.Cluster.cluster.consensus
 ---@field kind "raft"|"ideal"
----@field delay? replisim.Duration commit time of ideal consensus
+---@field delay? replisim.Duration # commit time of ideal consensus
 
 ---@class (exact) replisim.Cluster.cluster.license
----@field clustering? boolean with false, nodes run standalone
+---@field clustering? boolean # with false, nodes run standalone
 
 ---@class (exact) replisim.Cluster.cluster.limits
----@field deletion_memory? replisim.Count deletions, former registrations and requests that the manifest remembers
----@field page_size? replisim.Count entries in one page of the manifest or of a listing
----@field registrar_queue? replisim.Count files that wait for their registration
----@field registrar_window? replisim.Count registrations that are proposed concurrently
----@field registrar_batch? replisim.Count registrations in one command of a stopping Arc node
----@field rewrite_chain? replisim.Count versions that an unregistered rewrite may descend from
----@field merge_batch? replisim.Count files that one command of a merge replaces
----@field forward_queue? replisim.Count commands that wait to be forwarded to the leader
----@field delete_queue? replisim.Count local copies that wait for their removal in Arc's releases
----@field partial_files? replisim.Count partial downloads that are kept for a later attempt
----@field handover_files? replisim.Count files that one message of a hand-over names
----@field crowded_nodes? replisim.Count records from which the node table forgets absent nodes early
+---@field deletion_memory? replisim.Count # deletions, former registrations and requests that the manifest remembers
+---@field page_size? replisim.Count # entries in one page of the manifest or of a listing
+---@field registrar_queue? replisim.Count # files that wait for their registration
+---@field registrar_window? replisim.Count # registrations that are proposed concurrently
+---@field registrar_batch? replisim.Count # registrations in one command of a stopping Arc node
+---@field rewrite_chain? replisim.Count # versions that an unregistered rewrite may descend from
+---@field merge_batch? replisim.Count # files that one command of a merge replaces
+---@field forward_queue? replisim.Count # commands that wait to be forwarded to the leader
+---@field delete_queue? replisim.Count # local copies that wait for their removal in Arc's releases
+---@field partial_files? replisim.Count # partial downloads that are kept for a later attempt
+---@field handover_files? replisim.Count # files that one message of a hand-over names
+---@field crowded_nodes? replisim.Count # records from which the node table forgets absent nodes early
 
 ---@class (exact) replisim.Cluster.cluster
 ---@field name? string
 ---@field writers? replisim.Count
 ---@field readers? replisim.Count
 ---@field compactors? replisim.Count
----@field consensus? "raft"|"ideal"|replisim.Cluster.cluster.consensus|fun(params: table, drawn: table): any "ideal" is a simple log, for very large clusters
----@field voters? replisim.Count writers vote first, then compactors, then readers. Arc's releases ignore this key: all nodes vote, or in `arc-26.09` all writers
----@field config? replisim.Config|fun(params: table, drawn: table): any [configuration keys](config.md); a plain number is in the key's unit. `--config` overrides them
----@field release? string or a version of Arc, such as "26.09.4"
----@field releases? table<string, string>|fun(params: table, drawn: table): any by node id
----@field configs? table<string, replisim.Config>|fun(params: table, drawn: table): any by node id
----@field zones? table<string, string>|fun(params: table, drawn: table): any the key `zone`, by node id
----@field tls? boolean hides messages from attackers
+---@field consensus? "raft"|"ideal"|replisim.Cluster.cluster.consensus|fun(params: table, drawn: table): any # "ideal" is a simple log, for very large clusters
+---@field voters? replisim.Count # writers vote first, then compactors, then readers. Arc's releases ignore this key: all nodes vote, or in `arc-26.09` all writers
+---@field config? replisim.Config|fun(params: table, drawn: table): any # [configuration keys](config.md); a plain number is in the key's unit. `--config` overrides them
+---@field release? string # or a version of Arc, such as "26.09.4"
+---@field releases? table<string, string>|fun(params: table, drawn: table): any # by node id
+---@field configs? table<string, replisim.Config>|fun(params: table, drawn: table): any # by node id
+---@field zones? table<string, string>|fun(params: table, drawn: table): any # the key `zone`, by node id
+---@field tls? boolean # hides messages from attackers
 ---@field license? replisim.Cluster.cluster.license|fun(params: table, drawn: table): any
----@field leader? string the first leader, which must be a voter
----@field share_secret? boolean uses the secret of `c`
----@field capacities? table<string, replisim.Size>|fun(params: table, drawn: table): any volume sizes by node id
----@field seeds? any[]|fun(params: table, drawn: table): any nodes whose DNS names are the seed addresses; by default the headless Service, and in Arc's releases first the writers
----@field bootstrap? any[]|fun(params: table, drawn: table): any nodes that have `raft_bootstrap = true` at every start
----@field advertise? "address"|"name" a pod's IP address, or its DNS name as in Arc's charts
----@field env? replisim.Config|fun(params: table, drawn: table): any configuration keys as variables of the pods. They override `config` and `--config FILE`, but not `--config KEY=VALUE`
----@field limits? replisim.Cluster.cluster.limits|fun(params: table, drawn: table): any lowers compiled-in limits, so that a short run reaches them. `deletion_memory` must cover the inputs of the largest merge
+---@field leader? string # the first leader, which must be a voter
+---@field share_secret? boolean # uses the secret of `c`
+---@field capacities? table<string, replisim.Size>|fun(params: table, drawn: table): any # volume sizes by node id
+---@field seeds? any[]|fun(params: table, drawn: table): any # nodes whose DNS names are the seed addresses; by default the headless Service, and in Arc's releases first the writers
+---@field bootstrap? any[]|fun(params: table, drawn: table): any # nodes that have `raft_bootstrap = true` at every start
+---@field advertise? "address"|"name" # a pod's IP address, or its DNS name as in Arc's charts
+---@field env? replisim.Config|fun(params: table, drawn: table): any # configuration keys as variables of the pods. They override `config` and `--config FILE`, but not `--config KEY=VALUE`
+---@field limits? replisim.Cluster.cluster.limits|fun(params: table, drawn: table): any # lowers compiled-in limits, so that a short run reaches them. `deletion_memory` must cover the inputs of the largest merge
 
 ---@class (exact) replisim.Cluster.nemesis
----@field faults? string[] see [faults.md](faults.md#random-faults)
----@field events? string[] protocol events that trigger further faults, mostly on the same node
----@field every? replisim.Duration time between two faults
----@field heal? replisim.Duration duration of each fault
----@field until_? replisim.Duration virtual time at which it stops
----@field max_down? replisim.Count nodes that may be down, frozen, cut off or unready at a time
----@field recoverable? boolean destroys nothing that the cluster cannot recover
----@field swarm? boolean each seed uses only some of the kinds
+---@field faults? string[] # see [faults.md](faults.md#random-faults)
+---@field events? string[] # protocol events that trigger further faults, mostly on the same node
+---@field every? replisim.Duration # time between two faults
+---@field heal? replisim.Duration # duration of each fault
+---@field until_? replisim.Duration # virtual time at which it stops
+---@field max_down? replisim.Count # nodes that may be down, frozen, cut off or unready at a time
+---@field recoverable? boolean # destroys nothing that the cluster cannot recover
+---@field swarm? boolean # each seed uses only some of the kinds
 
 ---@class (exact) replisim.Cluster.attacker
----@field on_path? replisim.Nodes[]|"all" two nodes, or "all", whose messages it sees unless `tls` is set
----@field member? replisim.NodeOrId a node whose secret and clock it has, even while that node is down
+---@field on_path? replisim.Nodes[]|"all" # two nodes, or "all", whose messages it sees unless `tls` is set
+---@field member? replisim.NodeOrId # a node whose secret and clock it has, even while that node is down
 
 ---@class (exact) replisim.Cluster.statefulset.updateStrategy.rollingUpdate
 ---@field maxUnavailable? replisim.Count
@@ -241,17 +241,17 @@
 ---@field rollingUpdate? replisim.Cluster.statefulset.updateStrategy.rollingUpdate
 
 ---@class (exact) replisim.Cluster.statefulset.volumeClaimTemplates
----@field storage? replisim.Size overrides `capacities`
----@field pinned? boolean a local volume, which ties the pod to its machine
+---@field storage? replisim.Size # overrides `capacities`
+---@field pinned? boolean # a local volume, which ties the pod to its machine
 
 ---@class (exact) replisim.Cluster.statefulset.persistentVolumeClaimRetentionPolicy
 ---@field whenScaled? "Retain"|"Delete"
 
 ---@class (exact) replisim.Cluster.statefulset.emptyDir
----@field sizeLimit? replisim.Size above it the pod is evicted
+---@field sizeLimit? replisim.Size # above it the pod is evicted
 
 ---@class (exact) replisim.Cluster.statefulset.startupProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready" "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -259,7 +259,7 @@
 ---@field failureThreshold? replisim.Count
 
 ---@class (exact) replisim.Cluster.statefulset.readinessProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready" "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -267,7 +267,7 @@
 ---@field failureThreshold? replisim.Count
 
 ---@class (exact) replisim.Cluster.statefulset.livenessProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready" "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -281,8 +281,8 @@
 
 ---@class (exact) replisim.Cluster.statefulset
 ---@field name string
----@field role? "writer"|"compactor"|"reader" of the nodes to adopt and of new pods. Without it a Deployment adopts the readers and a StatefulSet all nodes, and new pods are readers
----@field nodes? replisim.Nodes the nodes to adopt instead, by ordinal
+---@field role? "writer"|"compactor"|"reader" # of the nodes to adopt and of new pods. Without it a Deployment adopts the readers and a StatefulSet all nodes, and new pods are readers
+---@field nodes? replisim.Nodes # the nodes to adopt instead, by ordinal
 ---@field replicas? replisim.Count
 ---@field updateStrategy? replisim.Cluster.statefulset.updateStrategy
 ---@field podManagementPolicy? "OrderedReady"|"Parallel"
@@ -291,20 +291,20 @@
 ---@field persistentVolumeClaimRetentionPolicy? replisim.Cluster.statefulset.persistentVolumeClaimRetentionPolicy
 ---@field emptyDir? replisim.Cluster.statefulset.emptyDir
 ---@field terminationGracePeriodSeconds? replisim.Duration
----@field preStop? replisim.Duration a sleep before SIGTERM, within the grace period
+---@field preStop? replisim.Duration # a sleep before SIGTERM, within the grace period
 ---@field startupProbe? replisim.Cluster.statefulset.startupProbe|false
 ---@field readinessProbe? replisim.Cluster.statefulset.readinessProbe|false
 ---@field livenessProbe? replisim.Cluster.statefulset.livenessProbe|false
----@field podAntiAffinity? boolean allows one pod on each machine
----@field tolerationSeconds? replisim.Duration how long a pod stays on a machine that is not ready
+---@field podAntiAffinity? boolean # allows one pod on each machine
+---@field tolerationSeconds? replisim.Duration # how long a pod stays on a machine that is not ready
 ---@field release? string
----@field config? replisim.Config overrides the cluster's keys, and replaces those of earlier revisions
----@field crash_after? replisim.Duration|false a broken image: the process dies this long after each start
----@field podDisruptionBudget? replisim.Cluster.statefulset.podDisruptionBudget|table[]|false a list means several budgets, which makes evictions fail
----@field publishNotReadyAddresses? boolean of the headless Service
----@field start_delay? replisim.Duration from scheduling to the start of the container
----@field dns_delay? replisim.Duration how far endpoints and DNS lag behind
----@field machines? string[] names of the machines that the pods may use
+---@field config? replisim.Config # overrides the cluster's keys, and replaces those of earlier revisions
+---@field crash_after? replisim.Duration|false # a broken image: the process dies this long after each start
+---@field podDisruptionBudget? replisim.Cluster.statefulset.podDisruptionBudget|table[]|false # a list means several budgets, which makes evictions fail
+---@field publishNotReadyAddresses? boolean # of the headless Service
+---@field start_delay? replisim.Duration # from scheduling to the start of the container
+---@field dns_delay? replisim.Duration # how far endpoints and DNS lag behind
+---@field machines? string[] # names of the machines that the pods may use
 
 ---@class (exact) replisim.Cluster.deployment.strategy.rollingUpdate
 ---@field maxUnavailable? replisim.Count
@@ -318,10 +318,10 @@
 ---@field storage? replisim.Size
 
 ---@class (exact) replisim.Cluster.deployment.emptyDir
----@field sizeLimit? replisim.Size above it the pod is evicted
+---@field sizeLimit? replisim.Size # above it the pod is evicted
 
 ---@class (exact) replisim.Cluster.deployment.startupProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready" "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -329,7 +329,7 @@
 ---@field failureThreshold? replisim.Count
 
 ---@class (exact) replisim.Cluster.deployment.readinessProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready" "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -337,7 +337,7 @@
 ---@field failureThreshold? replisim.Count
 
 ---@class (exact) replisim.Cluster.deployment.livenessProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready" "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -351,29 +351,29 @@
 
 ---@class (exact) replisim.Cluster.deployment
 ---@field name string
----@field role? "writer"|"compactor"|"reader" of the nodes to adopt and of new pods. Without it a Deployment adopts the readers and a StatefulSet all nodes, and new pods are readers
----@field nodes? replisim.Nodes the nodes to adopt instead, by ordinal
+---@field role? "writer"|"compactor"|"reader" # of the nodes to adopt and of new pods. Without it a Deployment adopts the readers and a StatefulSet all nodes, and new pods are readers
+---@field nodes? replisim.Nodes # the nodes to adopt instead, by ordinal
 ---@field replicas? replisim.Count
 ---@field strategy? replisim.Cluster.deployment.strategy
 ---@field minReadySeconds? replisim.Duration
 ---@field progressDeadlineSeconds? replisim.Duration
----@field persistentVolumeClaim? replisim.Cluster.deployment.persistentVolumeClaim one volume; a pod waits while another uses it
+---@field persistentVolumeClaim? replisim.Cluster.deployment.persistentVolumeClaim # one volume; a pod waits while another uses it
 ---@field emptyDir? replisim.Cluster.deployment.emptyDir
 ---@field terminationGracePeriodSeconds? replisim.Duration
----@field preStop? replisim.Duration a sleep before SIGTERM, within the grace period
+---@field preStop? replisim.Duration # a sleep before SIGTERM, within the grace period
 ---@field startupProbe? replisim.Cluster.deployment.startupProbe|false
 ---@field readinessProbe? replisim.Cluster.deployment.readinessProbe|false
 ---@field livenessProbe? replisim.Cluster.deployment.livenessProbe|false
----@field podAntiAffinity? boolean allows one pod on each machine
----@field tolerationSeconds? replisim.Duration how long a pod stays on a machine that is not ready
+---@field podAntiAffinity? boolean # allows one pod on each machine
+---@field tolerationSeconds? replisim.Duration # how long a pod stays on a machine that is not ready
 ---@field release? string
----@field config? replisim.Config overrides the cluster's keys, and replaces those of earlier revisions
----@field crash_after? replisim.Duration|false a broken image: the process dies this long after each start
----@field podDisruptionBudget? replisim.Cluster.deployment.podDisruptionBudget|table[]|false a list means several budgets, which makes evictions fail
----@field publishNotReadyAddresses? boolean of the headless Service
----@field start_delay? replisim.Duration from scheduling to the start of the container
----@field dns_delay? replisim.Duration how far endpoints and DNS lag behind
----@field machines? string[] names of the machines that the pods may use
+---@field config? replisim.Config # overrides the cluster's keys, and replaces those of earlier revisions
+---@field crash_after? replisim.Duration|false # a broken image: the process dies this long after each start
+---@field podDisruptionBudget? replisim.Cluster.deployment.podDisruptionBudget|table[]|false # a list means several budgets, which makes evictions fail
+---@field publishNotReadyAddresses? boolean # of the headless Service
+---@field start_delay? replisim.Duration # from scheduling to the start of the container
+---@field dns_delay? replisim.Duration # how far endpoints and DNS lag behind
+---@field machines? string[] # names of the machines that the pods may use
 
 ---@class (exact) replisim.Cluster
 ---@field params table
@@ -469,28 +469,28 @@
 ---@field machine fun(self: replisim.Cluster, name_or_node: replisim.NodeOrId): replisim.Machine
 
 ---@class (exact) replisim.Node.stop
----@field grace? replisim.Duration time until SIGKILL
+---@field grace? replisim.Duration # time until SIGKILL
 ---@field volume? "lost"|"keep"
 
 ---@class (exact) replisim.Node.kill
----@field host? boolean a power loss, which may lose unsynced writes
+---@field host? boolean # a power loss, which may lose unsynced writes
 
 ---@class (exact) replisim.Node.start
 ---@field release? string
 ---@field config? replisim.Config
----@field force_new_cluster? boolean|integer the node continues from its own log as the only voter; a number is the `--generation`. Needs `current`, a log and Raft
+---@field force_new_cluster? boolean|integer # the node continues from its own log as the only voter; a number is the `--generation`. Needs `current`, a log and Raft
 
 ---@class (exact) replisim.Node.restart
 ---@field down? replisim.Duration
----@field grace? replisim.Duration time until SIGKILL
+---@field grace? replisim.Duration # time until SIGKILL
 ---@field release? string
 ---@field config? replisim.Config
----@field force_new_cluster? boolean|integer the node continues from its own log as the only voter; a number is the `--generation`. Needs `current`, a log and Raft
+---@field force_new_cluster? boolean|integer # the node continues from its own log as the only voter; a number is the `--generation`. Needs `current`, a log and Raft
 
 ---@class (exact) replisim.Node.replace
----@field identity? "new"|"stable" "stable" keeps the name, as a StatefulSet does
----@field volume? "lost"|"keep" "lost" models `emptyDir` or a local disk
----@field grace? replisim.Duration time for a graceful stop, until SIGKILL
+---@field identity? "new"|"stable" # "stable" keeps the name, as a StatefulSet does
+---@field volume? "lost"|"keep" # "lost" models `emptyDir` or a local disk
+---@field grace? replisim.Duration # time for a graceful stop, until SIGKILL
 ---@field address? "keep"|"new"
 ---@field release? string
 ---@field config? replisim.Config
@@ -512,14 +512,14 @@
 
 ---@class (exact) replisim.Node.flush
 ---@field files? replisim.Count
----@field bytes? replisim.Size size of each file
----@field every? replisim.Duration time between two files
+---@field bytes? replisim.Size # size of each file
+---@field every? replisim.Duration # time between two files
 ---@field database? string
 ---@field measurement? string
----@field from? string flushes the files of this folder beside the scenario
----@field path? string the whole path of a single file
----@field sparse? boolean the content repeats one piece of 256 KiB
----@field request_id? replisim.Count with `path`, identifies a signed request: flushes with equal id and size have equal contents, and `current` registers only the first
+---@field from? string # flushes the files of this folder beside the scenario
+---@field path? string # the whole path of a single file
+---@field sparse? boolean # the content repeats one piece of 256 KiB
+---@field request_id? replisim.Count # with `path`, identifies a signed request: flushes with equal id and size have equal contents, and `current` registers only the first
 
 ---@class (exact) replisim.Node.rewrite
 ---@field bytes? replisim.Size
@@ -528,41 +528,41 @@
 ---@field prefix? string
 
 ---@class (exact) replisim.Node.disk
----@field full? boolean every write fails for lack of space
----@field free? replisim.Size|false only the given number of bytes can still be written
----@field slow? replisim.Duration|false each operation takes longer
----@field stuck? replisim.Duration|false no operation completes for the given time
----@field read_error? replisim.Probability|false reads and opens fail with the given probability
----@field write_error? replisim.Probability|false writes and removals fail with the given probability
----@field short_write? replisim.Probability|false a write may store only a part of its bytes
----@field sync_error? replisim.Probability|false syncing a file fails with the given probability
----@field stat_error? replisim.Probability|false existence checks fail with the given probability
----@field list_error? replisim.Probability|false listings fail with the given probability
----@field torn? replisim.Probability|false a kill may leave half of a write that was not synced
----@field lose_unsynced? boolean the next kill loses all writes that were not synced, as a power cut does
----@field lie_about_sync? boolean the disk acknowledges syncs but loses the data in a power failure
----@field no_append? boolean partial files cannot be appended to
----@field uninterruptible? replisim.Duration|false each operation takes longer, and cannot be cancelled
----@field reorder? replisim.Duration|false each operation takes up to this much longer, and others overtake it
----@field no_timestamps? boolean files that are written get the modification time 0
+---@field full? boolean # every write fails for lack of space
+---@field free? replisim.Size|false # only the given number of bytes can still be written
+---@field slow? replisim.Duration|false # each operation takes longer
+---@field stuck? replisim.Duration|false # no operation completes for the given time
+---@field read_error? replisim.Probability|false # reads and opens fail with the given probability
+---@field write_error? replisim.Probability|false # writes and removals fail with the given probability
+---@field short_write? replisim.Probability|false # a write may store only a part of its bytes
+---@field sync_error? replisim.Probability|false # syncing a file fails with the given probability
+---@field stat_error? replisim.Probability|false # existence checks fail with the given probability
+---@field list_error? replisim.Probability|false # listings fail with the given probability
+---@field torn? replisim.Probability|false # a kill may leave half of a write that was not synced
+---@field lose_unsynced? boolean # the next kill loses all writes that were not synced, as a power cut does
+---@field lie_about_sync? boolean # the disk acknowledges syncs but loses the data in a power failure
+---@field no_append? boolean # partial files cannot be appended to
+---@field uninterruptible? replisim.Duration|false # each operation takes longer, and cannot be cancelled
+---@field reorder? replisim.Duration|false # each operation takes up to this much longer, and others overtake it
+---@field no_timestamps? boolean # files that are written get the modification time 0
 
 ---@class (exact) replisim.Node.memory
 ---@field fail? replisim.Probability
 ---@field for_? replisim.Duration
 
 ---@class (exact) replisim.Node.restore_volume
----@field from? replisim.NodeOrId restores the snapshot of another node, of any cluster
+---@field from? replisim.NodeOrId # restores the snapshot of another node, of any cluster
 
 ---@class (exact) replisim.Node.corrupt_snapshot
 ---@field kind? "flip"|"truncate"|"unfinished"|"bad_path"|"null_entry"|"bad_field"
----@field incoming? boolean damages the next snapshot that the node receives, in memory only
+---@field incoming? boolean # damages the next snapshot that the node receives, in memory only
 
 ---@class (exact) replisim.Node.hostile
 ---@field kind "corrupt-body"|"self-consistent-forgery"|"short-body"|"long-body"|"wrong-hash"|"wrong-size"|"negative-size"|"huge-size"|"wrong-offset"|"stall"|"slow-drip"|"garbage-frame"|"huge-frame"|"zero-frame"|"wrong-type"|"malformed-json"|"not-found-lie"|"manifest-lie"|"auth-lie"|"bad-offset-lie"|"legacy-error-near-miss"|"close-early"|"reset"|"never-ack"|"code-text-mismatch"
----@field p? replisim.Probability probability for each fetch
+---@field p? replisim.Probability # probability for each fetch
 ---@field for_? replisim.Duration
----@field paths? string[]|string a list of paths, or one Lua pattern
----@field after_bytes? replisim.Size correct bytes before the body changes: by default 0, random for `short-body`, and all for `long-body`
+---@field paths? string[]|string # a list of paths, or one Lua pattern
+---@field after_bytes? replisim.Size # correct bytes before the body changes: by default 0, random for `short-body`, and all for `long-body`
 
 ---@class (exact) replisim.Node.delete_pod
 ---@field grace? replisim.Duration
@@ -571,7 +571,7 @@
 ---@class (exact) replisim.Node.evict
 ---@field reason? "DiskPressure"|"MemoryPressure"
 ---@field grace? replisim.Duration
----@field for_? replisim.Duration how long the machine accepts no pods
+---@field for_? replisim.Duration # how long the machine accepts no pods
 
 ---@class (exact) replisim.Node
 ---@field id string
@@ -654,7 +654,7 @@
 ---@field evict fun(self: replisim.Node, options?: replisim.Node.evict)
 
 ---@class (exact) replisim.Net.partition
----@field oneway? boolean only from a to b
+---@field oneway? boolean # only from a to b
 ---@field for_? replisim.Duration
 
 ---@class (exact) replisim.Net.isolate
@@ -670,19 +670,19 @@
 ---@field jitter? replisim.Duration
 ---@field loss? replisim.Probability
 ---@field bandwidth? replisim.Rate
----@field reset? replisim.Probability a packet resets its connection at both ends
----@field corrupt? replisim.Probability a bit of a packet flips, and the checksum of TCP misses it
----@field reorder? replisim.Probability a consensus message is overtaken
----@field duplicate? replisim.Probability a consensus message arrives twice
----@field stall? replisim.Duration a time in which no data passes
----@field oneway? boolean only from a to b
+---@field reset? replisim.Probability # a packet resets its connection at both ends
+---@field corrupt? replisim.Probability # a bit of a packet flips, and the checksum of TCP misses it
+---@field reorder? replisim.Probability # a consensus message is overtaken
+---@field duplicate? replisim.Probability # a consensus message arrives twice
+---@field stall? replisim.Duration # a time in which no data passes
+---@field oneway? boolean # only from a to b
 
 ---@class (exact) replisim.Net.segment
 ---@field sizes? replisim.Size[]|replisim.Size
 ---@field coalesce? boolean
 
 ---@class (exact) replisim.Net.stale_dns
----@field reuse? boolean a pod of another cluster, or else the next new pod, has the old address
+---@field reuse? boolean # a pod of another cluster, or else the next new pod, has the old address
 
 ---@class (exact) replisim.Net
 --- Drops all packets between a and b.
@@ -723,7 +723,7 @@
 ---@class (exact) replisim.Attacker.replay
 ---@field to? replisim.NodeOrId
 ---@field after? replisim.Duration
----@field fields? table fields to change; a `type` among them converts the message
+---@field fields? table # fields to change; a `type` among them converts the message
 
 ---@class (exact) replisim.Attacker.capture
 ---@field type? string
@@ -735,7 +735,7 @@
 ---@field from? replisim.NodeOrId
 ---@field to? replisim.NodeOrId
 ---@field fields table
----@field match? function selects messages by their fields
+---@field match? function # selects messages by their fields
 ---@field for_? replisim.Duration
 ---@field p? replisim.Probability
 
@@ -743,13 +743,13 @@
 ---@field type? string
 ---@field from? replisim.NodeOrId
 ---@field to? replisim.NodeOrId
----@field match? function selects messages by their fields
+---@field match? function # selects messages by their fields
 ---@field for_? replisim.Duration
 ---@field p? replisim.Probability
 
 ---@class (exact) replisim.Attacker.flood
----@field connections? replisim.Count open at a time
----@field rate? replisim.Count new connections a second
+---@field connections? replisim.Count # open at a time
+---@field rate? replisim.Count # new connections a second
 ---@field kind? "connect"|"garbage"|"slow-frame"|"refused"|"fetches"|"commands"
 ---@field for_? replisim.Duration
 
@@ -786,8 +786,8 @@
 ---@field rollingUpdate? replisim.Controller.rollout.strategy.rollingUpdate
 
 ---@class (exact) replisim.Controller.rollout.volumeClaimTemplates
----@field storage? replisim.Size overrides `capacities`
----@field pinned? boolean a local volume, which ties the pod to its machine
+---@field storage? replisim.Size # overrides `capacities`
+---@field pinned? boolean # a local volume, which ties the pod to its machine
 
 ---@class (exact) replisim.Controller.rollout.persistentVolumeClaim
 ---@field storage? replisim.Size
@@ -796,10 +796,10 @@
 ---@field whenScaled? "Retain"|"Delete"
 
 ---@class (exact) replisim.Controller.rollout.emptyDir
----@field sizeLimit? replisim.Size above it the pod is evicted
+---@field sizeLimit? replisim.Size # above it the pod is evicted
 
 ---@class (exact) replisim.Controller.rollout.startupProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready" "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -807,7 +807,7 @@
 ---@field failureThreshold? replisim.Count
 
 ---@class (exact) replisim.Controller.rollout.readinessProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready" "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -815,7 +815,7 @@
 ---@field failureThreshold? replisim.Count
 
 ---@class (exact) replisim.Controller.rollout.livenessProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready" "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -837,24 +837,24 @@
 ---@field minReadySeconds? replisim.Duration
 ---@field progressDeadlineSeconds? replisim.Duration
 ---@field volumeClaimTemplates? replisim.Controller.rollout.volumeClaimTemplates
----@field persistentVolumeClaim? replisim.Controller.rollout.persistentVolumeClaim one volume; a pod waits while another uses it
+---@field persistentVolumeClaim? replisim.Controller.rollout.persistentVolumeClaim # one volume; a pod waits while another uses it
 ---@field persistentVolumeClaimRetentionPolicy? replisim.Controller.rollout.persistentVolumeClaimRetentionPolicy
 ---@field emptyDir? replisim.Controller.rollout.emptyDir
 ---@field terminationGracePeriodSeconds? replisim.Duration
----@field preStop? replisim.Duration a sleep before SIGTERM, within the grace period
+---@field preStop? replisim.Duration # a sleep before SIGTERM, within the grace period
 ---@field startupProbe? replisim.Controller.rollout.startupProbe|false
 ---@field readinessProbe? replisim.Controller.rollout.readinessProbe|false
 ---@field livenessProbe? replisim.Controller.rollout.livenessProbe|false
----@field podAntiAffinity? boolean allows one pod on each machine
----@field tolerationSeconds? replisim.Duration how long a pod stays on a machine that is not ready
+---@field podAntiAffinity? boolean # allows one pod on each machine
+---@field tolerationSeconds? replisim.Duration # how long a pod stays on a machine that is not ready
 ---@field release? string
----@field config? replisim.Config overrides the cluster's keys, and replaces those of earlier revisions
----@field crash_after? replisim.Duration|false a broken image: the process dies this long after each start
----@field podDisruptionBudget? replisim.Controller.rollout.podDisruptionBudget|table[]|false a list means several budgets, which makes evictions fail
----@field publishNotReadyAddresses? boolean of the headless Service
----@field start_delay? replisim.Duration from scheduling to the start of the container
----@field dns_delay? replisim.Duration how far endpoints and DNS lag behind
----@field machines? string[] names of the machines that the pods may use
+---@field config? replisim.Config # overrides the cluster's keys, and replaces those of earlier revisions
+---@field crash_after? replisim.Duration|false # a broken image: the process dies this long after each start
+---@field podDisruptionBudget? replisim.Controller.rollout.podDisruptionBudget|table[]|false # a list means several budgets, which makes evictions fail
+---@field publishNotReadyAddresses? boolean # of the headless Service
+---@field start_delay? replisim.Duration # from scheduling to the start of the container
+---@field dns_delay? replisim.Duration # how far endpoints and DNS lag behind
+---@field machines? string[] # names of the machines that the pods may use
 
 ---@class (exact) replisim.Controller.patch.updateStrategy.rollingUpdate
 ---@field maxUnavailable? replisim.Count
@@ -873,8 +873,8 @@
 ---@field rollingUpdate? replisim.Controller.patch.strategy.rollingUpdate
 
 ---@class (exact) replisim.Controller.patch.volumeClaimTemplates
----@field storage? replisim.Size overrides `capacities`
----@field pinned? boolean a local volume, which ties the pod to its machine
+---@field storage? replisim.Size # overrides `capacities`
+---@field pinned? boolean # a local volume, which ties the pod to its machine
 
 ---@class (exact) replisim.Controller.patch.persistentVolumeClaim
 ---@field storage? replisim.Size
@@ -883,10 +883,10 @@
 ---@field whenScaled? "Retain"|"Delete"
 
 ---@class (exact) replisim.Controller.patch.emptyDir
----@field sizeLimit? replisim.Size above it the pod is evicted
+---@field sizeLimit? replisim.Size # above it the pod is evicted
 
 ---@class (exact) replisim.Controller.patch.startupProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready" "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -894,7 +894,7 @@
 ---@field failureThreshold? replisim.Count
 
 ---@class (exact) replisim.Controller.patch.readinessProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready" "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -902,7 +902,7 @@
 ---@field failureThreshold? replisim.Count
 
 ---@class (exact) replisim.Controller.patch.livenessProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready" "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -922,24 +922,24 @@
 ---@field minReadySeconds? replisim.Duration
 ---@field progressDeadlineSeconds? replisim.Duration
 ---@field volumeClaimTemplates? replisim.Controller.patch.volumeClaimTemplates
----@field persistentVolumeClaim? replisim.Controller.patch.persistentVolumeClaim one volume; a pod waits while another uses it
+---@field persistentVolumeClaim? replisim.Controller.patch.persistentVolumeClaim # one volume; a pod waits while another uses it
 ---@field persistentVolumeClaimRetentionPolicy? replisim.Controller.patch.persistentVolumeClaimRetentionPolicy
 ---@field emptyDir? replisim.Controller.patch.emptyDir
 ---@field terminationGracePeriodSeconds? replisim.Duration
----@field preStop? replisim.Duration a sleep before SIGTERM, within the grace period
+---@field preStop? replisim.Duration # a sleep before SIGTERM, within the grace period
 ---@field startupProbe? replisim.Controller.patch.startupProbe|false
 ---@field readinessProbe? replisim.Controller.patch.readinessProbe|false
 ---@field livenessProbe? replisim.Controller.patch.livenessProbe|false
----@field podAntiAffinity? boolean allows one pod on each machine
----@field tolerationSeconds? replisim.Duration how long a pod stays on a machine that is not ready
+---@field podAntiAffinity? boolean # allows one pod on each machine
+---@field tolerationSeconds? replisim.Duration # how long a pod stays on a machine that is not ready
 ---@field release? string
----@field config? replisim.Config overrides the cluster's keys, and replaces those of earlier revisions
----@field crash_after? replisim.Duration|false a broken image: the process dies this long after each start
----@field podDisruptionBudget? replisim.Controller.patch.podDisruptionBudget|table[]|false a list means several budgets, which makes evictions fail
----@field publishNotReadyAddresses? boolean of the headless Service
----@field start_delay? replisim.Duration from scheduling to the start of the container
----@field dns_delay? replisim.Duration how far endpoints and DNS lag behind
----@field machines? string[] names of the machines that the pods may use
+---@field config? replisim.Config # overrides the cluster's keys, and replaces those of earlier revisions
+---@field crash_after? replisim.Duration|false # a broken image: the process dies this long after each start
+---@field podDisruptionBudget? replisim.Controller.patch.podDisruptionBudget|table[]|false # a list means several budgets, which makes evictions fail
+---@field publishNotReadyAddresses? boolean # of the headless Service
+---@field start_delay? replisim.Duration # from scheduling to the start of the container
+---@field dns_delay? replisim.Duration # how far endpoints and DNS lag behind
+---@field machines? string[] # names of the machines that the pods may use
 
 ---@class (exact) replisim.Controller.undo
 ---@field wait? boolean
@@ -979,7 +979,7 @@
 
 ---@class (exact) replisim.Machine.disconnect
 ---@field for_? replisim.Duration
----@field peers? boolean false also cuts its pods off from all other pods
+---@field peers? boolean # false also cuts its pods off from all other pods
 
 ---@class (exact) replisim.Machine
 ---@field name string

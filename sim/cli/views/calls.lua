@@ -238,7 +238,7 @@ local function add_option_class(classes, class, options)
     local nested = class .. "." .. option.key
     add_option_class(classes, nested, option.options)
     lines[#lines + 1] = ("---@field %s%s %s%s"):format(option.key, option.required and "" or "?",
-      type_of(option, nested), option.summary and " " .. option.summary or "")
+      type_of(option, nested), option.summary and " # " .. option.summary or "")
   end
   classes[#classes + 1] = table.concat(lines, "\n") .. "\n"
 end
