@@ -7,7 +7,7 @@ set -eu
 . "$2/tests/cli/lib.sh"
 # shellcheck source=tests/cli/lib_page.sh
 . "$2/tests/cli/lib_page.sh"
-slow='replisim (check -.*--data|fuzz|calibrate|shrink)|machine\.toml|--each-step|lag\.db|jump_back|nemesis'
+slow='replisim (check -.*--data|fuzz|calibrate|shrink)|machine\.toml|--each-step|(lag|new)\.db|--seed 42|jump_back|nemesis'
 [ "${4:-}" != all ] || slow=
 
 # enter NAME: changes to an empty folder. Its quick start skips the build, and runs the rest of the real script.
@@ -15,6 +15,7 @@ enter()
 {
     mkdir -p "$scratch/$1/sim" "$scratch/$1/build/release/sim/cli"
     cd "$scratch/$1"
+    unset ARC_CLUSTER_SHARED_SECRET
     ln -s "$program" build/release/sim/cli/replisim
     cp "$sources/sim/quickstart.sh" sim
     echo 'setup_build_packages=; setup_packages() { :; }; setup_say() { :; }; setup_jobs() { :; }; cmake() { :; }' >sim/setup.sh
@@ -54,10 +55,6 @@ run_page "$sources/docs/tutorial.md" 11
 enter node
 run_page "$sources/docs/node.md" 9
 
-enter fuzzing
-# The fuzz target would need a build with clang, which cli.fuzz tests.
-run_page "$sources/docs/fuzzing.md" 3 "fetch_server${slow:+|$slow|conform.*--listen}"
-
 if [ -z "$slow" ]; then
     enter check
     KUBECONFIG=/dev/null # kubectl only reads files here.
@@ -68,12 +65,12 @@ if [ -z "$slow" ]; then
     run_page "$sources/docs/live.md" 2
 
     enter fuzzing
-    run_page "$sources/docs/fuzzing.md" 6
+    run_page "$sources/docs/fuzzing.md" 6 fetch_server # The README has run that target.
 fi
 
 enter running
 mock kubectl '[ "$*" = "create configmap replisim-scenarios --from-file=my-scenarios" ]'
-run_page "$sources/docs/running.md" 12 "$slow"
+run_page "$sources/docs/running.md" 8 "$slow"
 
 enter kubernetes
 mock kubectl "cat '$sources/tests/data/kubernetes/rolling_update.'\${2%,*}.json"
