@@ -5,6 +5,8 @@ replisim_library(replisim_sim
     FOLDERS engine lag result store consensus net cluster workload attack check check/* judge kubernetes nemesis run
         live/traces
     DEPENDS replisim_base replisim_fault replisim_raft PkgConfig::XXHASH)
+# Results have sentences that Lua modules write. The simulator needs no Lua headers for that.
+target_link_libraries(replisim_sim INTERFACE $<LINK_ONLY:replisim_lua>)
 replisim_library(replisim_script FOLDERS script script/* DEPENDS replisim_sim replisim_lua)
 replisim_library(replisim_import FOLDERS import import/* DEPENDS replisim_sim PRIVATE PkgConfig::YAML)
 

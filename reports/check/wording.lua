@@ -68,8 +68,8 @@ function wording.reason(check)
     return counts[row[1]] and counts[row[1]] .. " " .. row[2]
   end)
   local open = list.map(check.findings,
-    function(finding) return not finding.is_accepted and " " .. finding.sentence end)
-  return ("Operations: %s.%s"):format(table.concat(parts, ", "), open[1] or "")
+    function(finding) return not finding.is_accepted and finding.sentence .. " " end)
+  return ("%sOperations: %s."):format(open[1] or "", table.concat(parts, ", "))
 end
 
 --- Returns the options that were given, and those that have their defaults.

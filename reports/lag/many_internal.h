@@ -79,7 +79,4 @@ RP_MUST_USE int many_check_comparable(const struct many_comparison *comparison,
                                       const struct many_result_set *new,
                                       char note_out[REPORT_NOTE_BYTES]);
 
-/* Calls a function of words.lua with `argument`, which it releases. The caller frees the result. */
-char *many_format_with_lua(const char *function, json_t *argument);
-
 #endif

@@ -34,7 +34,7 @@ local function write_header(page, report, scenarios, collected)
       return remarks.settings(scenario.config) or not scenario.is_traced and "defaults" or nil
     end) } },
     { "parameters", { common_text(scenarios,
-      function(scenario) return scenario.params ~= "" and scenario.params or nil end) } },
+      function(scenario) return scenario.params:gsub("%-%-config %S+ ?", ""):match(".+") end) } },
     { "window", { report.window and ('only files committed in "%s"'):format(report.window) } },
   })
 end
@@ -129,17 +129,13 @@ local WORST_SCENARIOS_MAX = 5
 
 local function write_worst_scenarios(page, report)
   if #report.scenarios == 1 or #report.ranked == 0 then return end
-  page:put("<section><ul>\n")
+  page:put("<h2>The slowest scenarios</h2>\n<section><ul>\n")
   for rank = 1, math.min(#report.ranked, WORST_SCENARIOS_MAX) do
     local scenario = report.ranked[rank]
     page:put('<li><a href="%s">%s</a>: %s</li>\n', scenario.page, scenario.name,
       words.answer(report, scenario))
   end
-  page:put("</ul>")
-  if #report.ranked > WORST_SCENARIOS_MAX then
-    page:put('<p class="soft">These are the slowest; the table below has all.</p>')
-  end
-  page:put("</section>\n")
+  page:put("</ul></section>\n")
 end
 
 local function write_comparison(page, report)

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "reports/lag/many_internal.h"
+#include "sim/base/lua/host.h"
 #include "sim/base/builder.h"
 
 /* ---- Rows -------------------------------------------------------------------------------------- */
@@ -321,7 +322,8 @@ static void read_clock_skew_row(struct many_reader *reader, sqlite3_stmt *row)
 {
     struct many_run_group *group = reader->group;
     if (sqlite3_column_type(row, 0) != SQLITE_NULL) {
-        char *note = many_format_with_lua("clocks_agree", json_real(sqlite3_column_double(row, 0)));
+        char *note = sim_lua_text("reports.lag.words", "clocks_agree",
+                                  json_real(sqlite3_column_double(row, 0)));
         *SIM_APPEND_IN(sim_libc_alloc(), group->notes, group->note_count, group->note_capacity) =
             many_copy_printable(reader->set, note);
         free(note);

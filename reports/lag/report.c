@@ -405,24 +405,9 @@ static json_t *copy_as_public_json(json_t *value)
     return copy;
 }
 
-static char *render_with_lua(const char *module, const char *function, json_t *argument)
-{
-    struct sim_builder text = {0};
-    if (sim_lua_render(module, function, argument, &text) != 0) {
-        rp_panic(__FILE__, __LINE__, text.bytes);
-    }
-    json_decref(argument);
-    return sim_builder_take(&text);
-}
-
-char *many_format_with_lua(const char *function, json_t *argument)
-{
-    return render_with_lua("reports.lag.words", function, argument);
-}
-
 char *many_gate_text(const struct many_regression_gate *gate)
 {
-    return many_format_with_lua("gate", gate_to_json(gate));
+    return sim_lua_text("reports.lag.words", "gate", gate_to_json(gate));
 }
 
 void many_report_print(const struct many_report *report, enum many_form form,
@@ -450,7 +435,7 @@ void many_report_print(const struct many_report *report, enum many_form form,
                             json_pack("{ss ss ss ss}", "plain", colours->plain, "good",
                                       colours->good, "bad", colours->bad, "warn", colours->warn));
     }
-    char *text = render_with_lua(forms[form].module, "render", document);
+    char *text = sim_lua_text(forms[form].module, "render", document);
     (void)fputs(text, file);
     free(text);
 }

@@ -8,7 +8,7 @@ set tmargin at screen y(2.2 * font)
 rows = |names| == 1 ? 0 : is_narrow ? |names| : (|names| + 1) / 2
 bottom = height - (4 + 1.55 * rows) * font
 set bmargin at screen y(bottom)
-set label 2 'copies arrived (%)' at screen x(font), y(font) left textcolor rgb ink
+set label 2 (rows > 0 ? 'copies arrived in the median run (%)' : 'copies arrived (%)') at screen x(font), y(font) left textcolor rgb ink
 set label 3 'lag (logarithmic)' at screen x(right), y(bottom + 3.1 * font) right textcolor rgb soft
 set yrange [0:102]
 set ytics 0,20,100

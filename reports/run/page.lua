@@ -33,9 +33,8 @@ local function put_header(page, run, result)
     { "configuration",
       { remarks.settings(run.result.config) or run.result.config and "defaults" } },
     { "parameters", { remarks.settings(run.result.params) } },
-    { "run", { ("seed %s, %s %s"):format(run.seed,
-      result.live.driver and "real processes, driver" or "simulated, fingerprint",
-      result.live.driver or result.fingerprint) } },
+    { "run", { ("seed %s, %s"):format(run.seed,
+      result.live.driver and "real processes, driver " .. result.live.driver or "simulated") } },
   })
   page:paragraph("bad", result.error)
 end
@@ -195,6 +194,7 @@ function run_page.write(run, output)
   if warning then page:put("<section>%s</section>\n", warning) end
   lag_sections.put(page, run, result, output)
   page:put("<h2>Reproduce this run</h2>\n<pre>%s</pre>\n", result["repeat"])
+  page:paragraph("soft", not result.live.driver and "fingerprint " .. result.fingerprint or nil)
   put_counters(page, result.counters, result.pods)
   put_metrics(page, result.metrics)
   put_reached_branches(page, result.reached)

@@ -6,6 +6,8 @@ local violations = {}
 
 -- The names and the order are those of enum sim_rank.
 local RANKS = { ["data lost"] = 1, ["wrong results"] = 2, unavailable = 3, security = 4 }
+-- Within a rank, the criteria that the user defined come first.
+local ORIGINS = { ["expect/lost"] = 1, ["expect/at"] = 2, ["story/check"] = 3, ["story/wait"] = 3 }
 local NODES_NAMED = 4
 
 --- Returns a copy of a list in which the items that fail a run come first, and within them the worst rank. The sort is
@@ -17,7 +19,8 @@ function violations.by_rank(items)
   local sorted, keys = {}, {}
   for index, item in ipairs(items) do
     local rank = (RANKS[item.rank] or 5) + ((item.tolerated or item.is_expected) and 5 or 0)
-    sorted[index], keys[item] = item, rank * #items + index
+    local origin = ORIGINS[(item.place or ""):match("^%l+/%l*")] or 4
+    sorted[index], keys[item] = item, (rank * 4 + origin) * #items + index
   end
   table.sort(sorted, function(left, right) return keys[left] < keys[right] end)
   return sorted
@@ -39,10 +42,19 @@ function violations.subject(node, pod)
   return pod and pod ~= node and ("%s (%s)"):format(pod, node) or node
 end
 
+--- Returns whether the detail of a violation is only the condition that a scenario waited for.
+---@param item { property: string, place: string, detail: string }
+---@return boolean
+function violations.is_condition(item)
+  return item.property == "liveness" and item.place ~= "story/limit"
+    and not (item.detail:find(" timed out") or item.detail:find("^the rollout of "))
+end
+
 --- Returns the detail of a violation after the pod or node that it concerns.
----@param item { node: string, pod: string?, detail: string }
+---@param item { property: string, place: string, node: string, pod: string?, detail: string }
 ---@return string
 function violations.sentence(item)
+  if violations.is_condition(item) then return "timed out waiting until: " .. item.detail end
   return (item.node == "" and "" or violations.subject(item.node, item.pod) .. ": ") .. item.detail
 end
 

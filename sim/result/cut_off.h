@@ -1,11 +1,8 @@
-/* Explains what kept nodes from talking to each other, for the summary of a run and for the message of a wait that
- * timed out. */
+/* Lists the nodes that could not talk to each other. cut_off.lua explains why. */
 #ifndef REPLISIM_SIM_RESULT_CUT_OFF_H
 #define REPLISIM_SIM_RESULT_CUT_OFF_H
 
 #include "sim/result/result.h"
-
-#define SIM_CUT_OFF_TEXT_MAX 512
 
 struct sim_cut_off_list {
     struct sim_cut_off *rows; /* owned, including their names */
@@ -14,9 +11,9 @@ struct sim_cut_off_list {
 
 void sim_cut_off_list_clear(struct sim_cut_off_list *list);
 
-/* Writes the next sentence of the explanation, which covers all rows with the same node and cause, and advances
- * `*cursor`, which must start at 0. Returns false at the end. */
-bool sim_cut_off_next_text(const struct sim_cut_off *rows, size_t count, size_t *cursor,
-                           char text_out[SIM_CUT_OFF_TEXT_MAX]);
+/* Returns the member `cut_off` of result.json, or else `alone`. The caller releases it. */
+struct json_t *sim_cut_offs_json(const struct sim_cut_off *rows, size_t count, bool is_of_pairs);
+/* Returns a sentence for each node and cause, each after "; ". The caller frees the text. */
+char *sim_cut_off_explain(const struct sim_cut_off_list *list);
 
 #endif

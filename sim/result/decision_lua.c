@@ -35,41 +35,6 @@ static void say_nodes(struct sim_builder *text, const struct sim_decision *decis
 
 /* ---- Words ------------------------------------------------------------------------------------ */
 
-static void say_left(struct sim_builder *text, const struct sim_decision *decision)
-{
-    say_nodes(text, decision, 0, sim_decision_left(decision));
-}
-
-static void say_right(struct sim_builder *text, const struct sim_decision *decision)
-{
-    say_nodes(text, decision, sim_decision_left(decision), decision->node_count);
-}
-
-static void say_duration(struct sim_builder *text, const struct sim_decision *decision)
-{
-    say_ms(text, (int64_t)(decision->duration_ns / RP_NS_PER_MS));
-}
-
-static void say_number(struct sim_builder *text, const struct sim_decision *decision)
-{
-    sim_builder_format(text, "%" PRId64, decision->values[0]);
-}
-
-static void say_next(struct sim_builder *text, const struct sim_decision *decision)
-{
-    sim_builder_format(text, "%" PRId64, decision->values[1]);
-}
-
-static void say_value_ms(struct sim_builder *text, const struct sim_decision *decision)
-{
-    say_ms(text, decision->values[0]);
-}
-
-static void say_back_ms(struct sim_builder *text, const struct sim_decision *decision)
-{
-    say_ms(text, -decision->values[0]);
-}
-
 /* A multiple of 1/1024 as a decimal fraction, exactly. */
 static void say_chance(struct sim_builder *text, const struct sim_decision *decision)
 {
@@ -86,38 +51,30 @@ static void say_chance(struct sim_builder *text, const struct sim_decision *deci
     sim_builder_format(text, "0.%.*s", (int)length, digits);
 }
 
-static void say_after(struct sim_builder *text, const struct sim_decision *decision)
+static void say_word(struct sim_builder *text, const struct sim_decision *decision,
+                     const char *word)
 {
-    if (decision->values[1] >= 0) {
-        sim_builder_format(text, ", after_bytes = %" PRId64, decision->values[1]);
+    const int64_t *values = decision->values;
+    if (strcmp(word, "node") == 0 || strcmp(word, "left") == 0) {
+        say_nodes(text, decision, 0, sim_decision_left(decision));
+    } else if (strcmp(word, "right") == 0) {
+        say_nodes(text, decision, sim_decision_left(decision), decision->node_count);
+    } else if (strcmp(word, "time") == 0) {
+        say_ms(text, (int64_t)(decision->duration_ns / RP_NS_PER_MS));
+    } else if (strcmp(word, "ms") == 0 || strcmp(word, "back") == 0) {
+        say_ms(text, word[0] == 'b' ? -values[0] : values[0]);
+    } else if (strcmp(word, "number") == 0 || strcmp(word, "next") == 0) {
+        sim_builder_format(text, "%" PRId64, values[strcmp(word, "next") == 0]);
+    } else if (strcmp(word, "chance") == 0) {
+        say_chance(text, decision);
+    } else if (strcmp(word, "path") == 0) {
+        sim_literal_string(text, rp_view_text(decision->path));
+    } else {
+        RP_ASSERT(strcmp(word, "after") == 0);
+        if (values[1] >= 0) {
+            sim_builder_format(text, ", after_bytes = %" PRId64, values[1]);
+        }
     }
-}
-
-static void say_path(struct sim_builder *text, const struct sim_decision *decision)
-{
-    sim_literal_string(text, rp_view_text(decision->path));
-}
-
-static const struct {
-    const char *word;
-    void (*say)(struct sim_builder *text, const struct sim_decision *decision);
-} WORDS[] = {
-    {"node", say_left},     {"left", say_left},   {"right", say_right}, {"time", say_duration},
-    {"number", say_number}, {"next", say_next},   {"ms", say_value_ms}, {"back", say_back_ms},
-    {"chance", say_chance}, {"after", say_after}, {"path", say_path},
-};
-
-/* Returns what follows the word. */
-static const char *say_word(struct sim_builder *text, const struct sim_decision *decision,
-                            const char *word)
-{
-    size_t length = strspn(word, "abcdefghijklmnopqrstuvwxyz"), row = 0;
-    while (strlen(WORDS[row].word) != length || memcmp(WORDS[row].word, word, length) != 0) {
-        row += 1;
-        RP_ASSERT(row < sizeof WORDS / sizeof WORDS[0]);
-    }
-    WORDS[row].say(text, decision);
-    return word + length;
 }
 
 static void say_call(struct sim_builder *text, const struct sim_decision *decision)
@@ -127,7 +84,13 @@ static void say_call(struct sim_builder *text, const struct sim_decision *decisi
         size_t length = strcspn(lua, "$");
         sim_builder_append(text, rp_view_make(lua, length));
         lua += length;
-        lua = *lua == '$' ? say_word(text, decision, lua + 1) : lua;
+        if (*lua == '$') {
+            char word[8];
+            length = strspn(lua + 1, "abcdefghijklmnopqrstuvwxyz");
+            (void)snprintf(word, sizeof word, "%.*s", (int)length, lua + 1);
+            say_word(text, decision, word);
+            lua += 1 + length;
+        }
     }
 }
 

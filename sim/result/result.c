@@ -6,13 +6,13 @@
 #include <stdlib.h>
 
 #include "protocol/base/error.h"
-#include "protocol/limits.h"
 #include "sim/base/arguments.h"
 #include "sim/base/json_value.h"
+#include "sim/base/lua/host.h"
 #include "sim/base/memory.h"
 #include "sim/base/printable.h"
+#include "sim/result/cut_off.h"
 #include "sim/result/expect.h"
-#include "sim/result/reason.h"
 
 struct sim_violation *sim_result_add_violation(struct sim_result *result)
 {
@@ -113,63 +113,6 @@ static json_t *make_counters(const struct sim_result *result)
         json_object_set_new(nodes, node->node, counters);
     }
     return nodes;
-}
-
-static const char *cause_name(enum sim_cut_off_cause cause)
-{
-    static const char *const names[SIM_CUT_OFF_CAUSE_COUNT] = {
-        [SIM_CUT_OFF_RELEASE] = "release",         [SIM_CUT_OFF_SECRET] = "secret",
-        [SIM_CUT_OFF_NAME] = "cluster-name",       [SIM_CUT_OFF_CLOCK] = "clock",
-        [SIM_CUT_OFF_UNKNOWN] = "unknown-node",    [SIM_CUT_OFF_STANDALONE] = "standalone",
-        [SIM_CUT_OFF_NOT_STARTED] = "not-started",
-    };
-    return names[cause];
-}
-
-/* Adds what `cut_off` says of one of the nodes. */
-static void add_cut_off_side(json_t *row, const struct sim_cut_off_side *side)
-{
-    json_array_append_new(json_object_get(row, "nodes"), sim_json_text(side->node));
-    json_array_append_new(json_object_get(row, "releases"), sim_json_text(side->release));
-    if (side->is_odd) {
-        json_array_append_new(json_object_get(row, "odd"), sim_json_text(side->node));
-    }
-}
-
-static json_t *make_cut_off(const struct sim_cut_off *pair)
-{
-    json_t *row =
-        json_pack("{s[] s[] so ss s[]}", "nodes", "releases", "refused",
-                  sim_json_count(pair->refused_count), "cause", cause_name(pair->cause), "odd");
-    add_cut_off_side(row, &pair->colon);
-    add_cut_off_side(row, &pair->nul);
-    if (pair->cause == SIM_CUT_OFF_CLOCK) {
-        json_object_set_new(row, "clock_off_s",
-                            json_pack("[oo]", sim_json_real(pair->colon.clock_off_s),
-                                      sim_json_real(pair->nul.clock_off_s)));
-        json_object_set_new(row, "tolerance_s", json_integer(RP_MAC_TOLERANCE_S));
-    }
-    return row;
-}
-
-static json_t *make_alone(const struct sim_cut_off *node)
-{
-    return json_pack("{so so ss so}", "node", sim_json_text(node->colon.node), "release",
-                     sim_json_text(node->colon.release), "cause", cause_name(node->cause), "note",
-                     sim_json_text(node->note));
-}
-
-/* Pairs of nodes, or the nodes that take part in no cluster: programs take each pair apart into two. */
-static json_t *make_cut_offs(const struct sim_result *result, bool is_of_pairs)
-{
-    json_t *list = json_array();
-    for (size_t i = 0; i < result->cut_off_count; i++) {
-        const struct sim_cut_off *row = &result->cut_offs[i];
-        if ((row->nul.node != NULL) == is_of_pairs) {
-            json_array_append_new(list, is_of_pairs ? make_cut_off(row) : make_alone(row));
-        }
-    }
-    return list;
 }
 
 /* Returns NULL for an empty text, which omits its member from json_pack's "so*". */
@@ -318,14 +261,33 @@ static void write_members(FILE *file, json_t *members)
     json_decref(members);
 }
 
+static json_t *make_reason(const struct sim_result *result)
+{
+    if (result->verdict == SIM_VERDICT_PASS &&
+        result->violation_count + result->lost_count + result->unrecoverable_count == 0) {
+        return json_null();
+    }
+    json_t *violations = make_violations(result);
+    for (size_t i = 0; i < result->violation_count; i++) {
+        json_object_set_new(json_array_get(violations, i), "is_expected",
+                            json_boolean(result->violations[i].is_awaited));
+    }
+    char *text = sim_lua_text(
+        "sim.result.reason", "text",
+        json_pack("{ss so so so so}", "verdict", sim_verdict_name(result->verdict), "error",
+                  sim_json_text(result->error), "violations", violations, "lost", make_lost(result),
+                  "no_leader", sim_json_text(sim_result_no_leader(result))));
+    json_t *reason = sim_json_text(text[0] != '\0' ? text : NULL);
+    free(text);
+    return reason;
+}
+
 json_t *sim_result_members(const struct sim_result *result)
 {
-    char reason[SIM_REASON_BYTES];
-    sim_result_reason(result, reason);
     json_t *object = sim_lag_report_json(&result->lag);
     json_object_update_new(object, sim_result_remarks(result));
     const struct sim_json_member members[] = {
-        {"reason", sim_json_text(reason[0] != '\0' ? reason : NULL)},
+        {"reason", make_reason(result)},
         {"virtual_seconds", sim_json_real(result->virtual_seconds)},
         {"wall_seconds", sim_json_real(result->wall_seconds)},
         {"events", sim_json_count(result->events)},
@@ -344,8 +306,8 @@ json_t *sim_result_members(const struct sim_result *result)
         {"repeat", json_null()}, /* sim_arguments_store sets it. */
         {"counters", make_counters(result)},
         {"metrics", make_metrics(result)},
-        {"cut_off", make_cut_offs(result, true)},
-        {"alone", make_cut_offs(result, false)},
+        {"cut_off", sim_cut_offs_json(result->cut_offs, result->cut_off_count, true)},
+        {"alone", sim_cut_offs_json(result->cut_offs, result->cut_off_count, false)},
         {"unrecoverable", make_unrecoverable(result)},
         {"lost", make_lost(result)},
         {"service", json_incref(result->service)},

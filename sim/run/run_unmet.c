@@ -1,6 +1,7 @@
 /* The message of `liveness` when a wait timed out: the other properties that do not hold at that moment
  * (invariants.md, Recoverability), and what keeps nodes from talking to each other. */
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "sim/base/builder.h"
 #include "sim/cluster/recover.h"
@@ -56,15 +57,13 @@ static void find_unmet(struct sim_world *world, struct sim_unmet unmet[SIM_UNMET
 static void append_cut_offs(struct sim_run *run, char *text, size_t text_bytes)
 {
     struct sim_cut_off_list list = {0};
-    char sentence[SIM_CUT_OFF_TEXT_MAX];
-    size_t cursor = 0;
     for (size_t row = 0; row < run->world_count; row += 1) {
         sim_world_list_cut_offs(run->worlds[row], &list);
     }
-    while (sim_cut_off_next_text(list.rows, list.count, &cursor, sentence)) {
-        size_t used = strlen(text);
-        (void)snprintf(text + used, text_bytes - used, "; %s", sentence);
-    }
+    char *sentences = sim_cut_off_explain(&list);
+    const size_t used = strlen(text);
+    (void)snprintf(text + used, text_bytes - used, "%s", sentences);
+    free(sentences);
     sim_cut_off_list_clear(&list);
 }
 

@@ -228,3 +228,13 @@ int sim_lua_render(const char *module, const char *function, json_t *document,
     struct render_request rendering = {module, function, document, text_out};
     return sim_lua_run(call_render_function, &rendering, text_out);
 }
+
+char *sim_lua_text(const char *module, const char *function, json_t *document)
+{
+    struct sim_builder text = {0};
+    if (sim_lua_render(module, function, document, &text) != 0) {
+        rp_panic(__FILE__, __LINE__, text.bytes);
+    }
+    json_decref(document);
+    return sim_builder_take(&text);
+}

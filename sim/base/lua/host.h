@@ -18,6 +18,9 @@ struct lua_State;
 RP_MUST_USE int sim_lua_render(const char *module, const char *function, json_t *document,
                                struct sim_builder *text_out);
 
+/* Returns the text of sim_lua_render, which the caller frees, and releases the document. A Lua error is a bug. */
+char *sim_lua_text(const char *module, const char *function, json_t *document);
+
 /* Calls `body` in protected mode in a new Lua state, and closes the state.
  * Errors: RP_ERR_INVALID for any Lua error, whose message is appended to `error_out`. */
 RP_MUST_USE int sim_lua_run(void (*body)(struct lua_State *lua, void *context), void *context,

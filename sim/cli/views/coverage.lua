@@ -2,8 +2,6 @@
 local terminal = require "sim.cli.views.terminal"
 local coverage = {}
 
-local COLUMNS_MAX = 98
-
 --- Returns a row for each fault kind: the number of protocol states in which it occurred, and the names of the states
 --- in which it did not.
 local function count_states_per_fault(cells)
@@ -16,20 +14,6 @@ local function count_states_per_fault(cells)
     faults[#faults + 1] = fault
   end
   return faults, faults[1].met + #faults[1].never
-end
-
---- Prints the prefix `start`, which ends at `column`, followed by `words` with line wrapping.
-local function print_wrapped(out, start, column, words)
-  out.write(start)
-  for _, word in ipairs(words) do
-    if column + #word + 1 > COLUMNS_MAX then
-      column = 14
-      out.write("\n" .. (" "):rep(column))
-    end
-    out.write(" " .. word)
-    column = column + #word + 1
-  end
-  out.write("\n")
 end
 
 --- Prints the summary lines for the --explore option.
@@ -56,13 +40,16 @@ function coverage.cells(out, novelty)
     novelty.states, cell_count)
   for _, fault in ipairs(faults) do
     if fault.met > 0 then
-      print_wrapped(out, ("  %-10s %2d of %d%s"):format(fault.name, fault.met, state_count,
-        #fault.never > 0 and "; never:" or ""), 31, fault.never)
+      local never = #fault.never > 0 and "; never: " .. table.concat(fault.never, " ") or ""
+      out.raw("%s", terminal.wrap("  " .. fault.name,
+        ("%d of %d%s"):format(fault.met, state_count, never), 16))
     else
       inactive[#inactive + 1] = fault.name
     end
   end
-  if #inactive > 0 then print_wrapped(out, "  never active:", 15, inactive) end
+  if #inactive > 0 then
+    out.raw("%s", terminal.wrap("  never active:", table.concat(inactive, " "), 16))
+  end
 end
 
 --- Prints the summary lines for the --reach option.

@@ -1,8 +1,11 @@
 -- The text and the page of `replisim explain`, and the summary of `replisim shrink`.
-local explanation_page = require "reports.run.explanation"
 local format = require "sim.base.lua.format"
+local html = require "reports.run.html"
+local markup = require "sim.base.lua.markup"
+local remarks = require "reports.run.remarks"
 local terminal = require "sim.cli.views.terminal"
 local verdict = require "sim.cli.views.verdict"
+local violations = require "reports.run.violations"
 
 local explain = {}
 
@@ -11,7 +14,8 @@ local explain = {}
 ---@field template string the text of reports/page.html.in
 
 local function node_suffix(run)
-  return run.node ~= "" and " on " .. run.node or ""
+  return (run.node ~= "" and " on " .. violations.subject(run.node, run.pod) or "")
+    .. (run.final_checks and ", in the final checks" or "")
 end
 
 local function print_next_command(out, small, command, arguments, rest)
@@ -119,20 +123,25 @@ end
 ---@param out terminal.Output
 ---@param explanation explain.Document
 function explain.page(out, explanation)
-  local failure, first, rule = explanation.failure, explanation.first, explanation.rule
-  out.write(explanation_page.page {
-    template = explanation.template,
-    title = failure.is_crash and "The program crashes"
-      or failure.is_loss and terminal.count(first.lost_count, "file is", "files are") .. " lost"
-      or failure.limit and ("The limit on %s is exceeded"):format(failure.limit)
-      or failure.property .. " is violated",
-    verdict = "fail", remarks = first.remarks,
-    reason = failure.is_crash and first.error or failure.is_loss and first.lost
-      or ("At %.3f s%s: %s"):format(first.time_s, node_suffix(first), first.detail),
-    rows = { { "rule", { rule and rule.about } }, { "run", { explanation.arguments.text } } },
-    text = terminal.render { view = "explain.text", has_colour = false, document = explanation },
-    picture = explanation.picture,
+  local failure, first, page = explanation.failure, explanation.first, html.page()
+  local title = failure.is_crash and "The program crashes"
+    or failure.is_loss and terminal.count(first.lost_count, "file is", "files are") .. " lost"
+    or failure.limit and ("The limit on %s is exceeded"):format(failure.limit)
+    or failure.property .. " is violated"
+  local reason = failure.is_crash and first.error or failure.is_loss and first.lost
+    or ("At %.3f s%s: %s"):format(first.time_s, node_suffix(first), first.detail)
+  local faults = terminal.map(explanation.necessary, function(tried) return tried.fault end)
+  page:header({ verdict = "fail", title = title, reason = reason, remarks = first.remarks }, {
+    { "configuration", { remarks.settings(first.config) or first.config and "defaults" } },
+    { "run", { explanation.arguments.text } },
+    { "caused by", faults, is_command = true },
   })
+  if explanation.picture ~= "" then
+    page:put("<section>\n%s</section>\n", markup.raw(explanation.picture))
+  end
+  page:put("<h2>Explanation</h2>\n<pre>%s</pre>\n",
+    terminal.render { view = "explain.text", has_colour = false, document = explanation })
+  out.write(page:document(explanation.template, title))
 end
 
 ---@class explain.Shrunk: shrink.Written

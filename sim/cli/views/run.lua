@@ -1,4 +1,5 @@
 -- The summary of one run.
+local cut_off = require "sim.result.cut_off"
 local format = require "sim.base.lua.format"
 local lag = require "sim.cli.views.lag"
 local remarks = require "reports.run.remarks"
@@ -145,15 +146,14 @@ local function print_property(out, causes)
   if rest > 0 then out.raw("%18sand %s; --json lists all", "", count(rest, "more cause")) end
 end
 
---- Prints an `explain` command for each failed property, because each may have its own cause.
+--- Prints the `explain` and `shrink` commands for each failed property, because each may have its own cause.
 local function print_next_commands(out, result)
   local groups = terminal.group(violations.by_rank(result.violations), function(violation)
     return not violation.tolerated and violation.property
   end)
   if #groups <= 1 then return verdict.next_commands(out, result) end
-  for index, group in ipairs(groups) do
-    verdict.next_commands(out,
-      { arguments = result.arguments, property = group[1].property, is_further = index > 1 })
+  for _, group in ipairs(groups) do
+    verdict.next_commands(out, { arguments = result.arguments, property = group[1].property })
   end
 end
 
@@ -163,7 +163,7 @@ function run.summary(out, result)
   print_run_header(out, result)
   print_lost_files(out, result)
   lag.of_run(out, result)
-  print_cut_off_nodes(out, result.cut_off_sentences)
+  print_cut_off_nodes(out, cut_off.sentences(result))
   print_unrecoverable(out, result)
   print_coverage(out, result)
   if not result.live then out.raw("  fingerprint  %s", result.fingerprint) end

@@ -5,7 +5,6 @@
 #include "sim/cli/common/cli.h"
 #include "sim/cli/views/view.h"
 #include "sim/nemesis/nemesis.h"
-#include "sim/result/cut_off.h"
 #include "sim/result/expect.h"
 
 static void annotate_violations(const struct sim_result *result, json_t *violations)
@@ -19,17 +18,6 @@ static void annotate_violations(const struct sim_result *result, json_t *violati
                                          "is_loss", sim_is_loss(violation->place), "rule",
                                          has_rule ? sim_property_about(property) : NULL));
     }
-}
-
-static json_t *cut_off_sentences(const struct sim_result *result)
-{
-    json_t *sentences = json_array();
-    char text[SIM_CUT_OFF_TEXT_MAX];
-    size_t cursor = 0;
-    while (sim_cut_off_next_text(result->cut_offs, result->cut_off_count, &cursor, text)) {
-        json_array_append_new(sentences, json_string_nocheck(text));
-    }
-    return sentences;
 }
 
 /* Returns the number of random faults by kind, or NULL if the run drew none. */
@@ -66,7 +54,6 @@ void cli_summary_print(const struct sim_result *result, const struct cli_summary
         {"program", json_string(cli_version())},
         {"arguments", json_incref(result->arguments)},
         {"remarks", report_remarks_document(&remarks)},
-        {"cut_off_sentences", cut_off_sentences(result)},
         {"random_faults", random_faults(result)},
         {"path", json_string_nocheck(summary->path)},
         {"report", json_string_nocheck(summary->report)},

@@ -33,16 +33,14 @@ local function options_if_reproducible(arguments)
 end
 
 --- Prints the `explain` and `shrink` commands for a failed run. Without a property, they use the first violation.
---- A further failure of the same run or property gets only `explain`.
 ---@param out terminal.Output
----@param failure { arguments: verdict.Arguments?, property: string?, is_further: boolean? }
+---@param failure { arguments: verdict.Arguments?, property: string? }
 ---@param indent? string
 function verdict.next_commands(out, failure, indent)
   if not options_if_reproducible(failure.arguments) then return end
   local text = failure.arguments.text
   if failure.property then text = text .. " --property " .. failure.property end
   out.line("%sexplain: replisim explain %s", indent or "  ", text)
-  if failure.is_further then return end
   out.line("%sshrink: replisim shrink %s --out small.lua", indent or "  ", text)
 end
 

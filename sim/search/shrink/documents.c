@@ -33,16 +33,18 @@ static json_t *remarks_json(const struct shrink_report *report)
 json_t *shrink_report_json(const struct shrink_report *report)
 {
     return json_pack(
-        "{sb sb sb so? sf so so so so sf so so so so so}", "is_complete", report->is_complete,
-        "is_script_error", report->end == SCRIPT_END_ERROR, "has_target", report->has_target,
-        "failure", report->has_failure ? failure_json(&report->failure) : NULL, "time_s",
-        report->time_s, "node", json_string_nocheck(report->node), "detail",
+        "{sb sb sb so? sf so so so so sf so so so so so so sb so?}", "is_complete",
+        report->is_complete, "is_script_error", report->end == SCRIPT_END_ERROR, "has_target",
+        report->has_target, "failure", report->has_failure ? failure_json(&report->failure) : NULL,
+        "time_s", report->time_s, "node", json_string_nocheck(report->node), "detail",
         json_string_nocheck(report->detail), "message",
         json_string_nocheck(sim_judgement_said(report->failure.place, report->detail)),
         "lost_count", sim_json_count(report->lost_count), "lost_s", report->lost_s, "lost",
         json_string_nocheck(report->lost), "no_leader", json_string_nocheck(report->no_leader),
         "error", json_string_nocheck(report->error), "at_most",
-        json_string_nocheck(report->at_most), "remarks", remarks_json(report));
+        json_string_nocheck(report->at_most), "remarks", remarks_json(report), "pod",
+        json_string_nocheck(report->pod), "final_checks", report->is_in_final_checks, "config",
+        json_loads(report->config, 0, NULL));
 }
 
 json_t *shrink_arguments(const struct shrink_request *request, const char *small_path)

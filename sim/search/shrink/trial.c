@@ -8,8 +8,8 @@
 #include "protocol/base/error.h"
 #include "sim/base/process/pool.h"
 #include "sim/engine/trace.h"
+#include "sim/result/expect.h"
 #include "sim/result/failure_message.h"
-#include "sim/result/reason.h"
 #include "sim/run/run.h"
 #include "sim/script/script.h"
 #include "sim/search/shrink/passes.h"
@@ -106,7 +106,10 @@ static void tell_violation(struct shrink_report *report, const struct sim_violat
 {
     report->time_s = (double)violation->time_ns / 1e9;
     (void)snprintf(report->node, sizeof report->node, "%s", violation->node);
+    (void)snprintf(report->pod, sizeof report->pod, "%s",
+                   violation->pod != NULL ? violation->pod : violation->node);
     (void)snprintf(report->detail, sizeof report->detail, "%s", violation->detail);
+    report->is_in_final_checks = violation->is_in_final_checks;
 }
 
 /* The first that fails the run and was asked for; who asks for losses means one, if there is any. NULL: none. */
@@ -161,6 +164,8 @@ static void find_target_loss(const struct shrink_failure *target, const struct s
         if (row > 0) {
             report->time_s = lost->time_s;
             (void)snprintf(report->node, sizeof report->node, "%s", lost->node);
+            (void)snprintf(report->pod, sizeof report->pod, "%s",
+                           lost->pod != NULL ? lost->pod : lost->node);
             (void)snprintf(report->detail, sizeof report->detail, "%s is lost: %s", lost->path,
                            lost->reason);
         }
@@ -219,6 +224,8 @@ static void note_remarks(const struct sim_result *result, struct shrink_report *
         (void)json_array_remove(warnings, json_array_size(warnings) - 1);
     }
     (void)json_dumpb(remarks, report->remarks, sizeof report->remarks - 1, JSON_COMPACT);
+    (void)snprintf(report->config, sizeof report->config, "%s",
+                   result->config_json != NULL ? result->config_json : "");
     json_decref(remarks);
 }
 

@@ -33,7 +33,8 @@ struct shrink_report {
     bool has_failure;
     struct shrink_failure failure;
     double time_s; /* virtual; of the failure that was asked for, else of the first */
-    char node[SHRINK_NAME_MAX];
+    char node[SHRINK_NAME_MAX], pod[SHRINK_NAME_MAX]; /* `pod` equals `node` if there is no pod. */
+    bool is_in_final_checks;
     char detail[1024];
     double virtual_s;
     uint64_t record_count;  /* events and observations */
@@ -45,6 +46,7 @@ struct shrink_report {
     char error[1024];
     char at_most[128];   /* the exceeded limit as a field of `expect.at_most`, or "" */
     char remarks[16384]; /* sim_result_remarks as JSON; only a run that is recorded has them */
+    char config[4096];   /* `config` of result.json, likewise */
 };
 
 /* What a run says about the target; the higher, the better. */

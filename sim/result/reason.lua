@@ -1,0 +1,95 @@
+-- The first sentence of a verdict: why the run failed, or why it passed although something went wrong.
+local list = require "sim.base.lua.list"
+local violations = require "reports.run.violations"
+
+local reason = {}
+
+local QUOTE_BYTES_MAX, OTHERS_NAMED_MAX = 300, 5
+
+--- Returns the first line of a text without its final period. A long one is truncated at a character boundary.
+local function excerpt(text)
+  local line = text:match("[^\n]*")
+  local is_cut = #line > QUOTE_BYTES_MAX
+  if is_cut then line = line:sub(1, QUOTE_BYTES_MAX + 1):match("^(.*)[^\128-\191]") or "" end
+  return line:gsub("%.+$", "") .. (is_cut and " [...]" or "")
+end
+
+--- Describes lost files and a missing leader, which are reported even if the run passed.
+local function describe_damage(result)
+  local count, parts = result.lost.count, {}
+  if count > 0 then parts[1] = count .. (count == 1 and " file was lost" or " files were lost") end
+  if result.no_leader then
+    local why = result.no_leader:match(": (.*)") or result.no_leader
+    parts[#parts + 1] = ("the cluster has no leader (%s)"):format(excerpt(why:match("[^;]*")))
+  end
+  return parts[1] and table.concat(parts, " and ")
+end
+
+local function describe_wait(cause)
+  local detail, lead = cause.detail, ("a wait failed at %.3f s: "):format(cause.time_s)
+  local pod = detail:match("^the rollout of .-; (pod [^;]*)") -- This pod blocks the rollout.
+  if cause.place == "story/limit" then
+    lead = "the scenario ran out of time: "
+  elseif violations.is_condition(cause) then
+    lead = ("a wait timed out at %.3f s, waiting until: "):format(cause.time_s)
+  end
+  return lead .. excerpt(detail:match("[^;]*")) .. (pod and "; " .. excerpt(pod) or "")
+end
+
+local function describe_violation(cause)
+  local place, detail = cause.place, cause.detail
+  if place:find("^expect/at%-most%-") then return "a limit was exceeded: " .. excerpt(detail) end
+  if place == "expect/not-seen" then return "the scenario " .. excerpt(detail) end
+  if cause.property == "liveness" then return describe_wait(cause) end
+  if place:find("^story/") then
+    local message = place == "story/check" and detail:match(":%d+: (.*)") or detail
+    return ("a check of the scenario failed at %.3f s: %s"):format(cause.time_s, excerpt(message))
+  end
+  return ("the property %s was violated%s at %.3f s%s: %s"):format(cause.property,
+    cause.node == "" and "" or " on " .. (cause.pod or cause.node):sub(1, 100), cause.time_s,
+    cause.final_checks and ", in the final checks" or "", excerpt(detail))
+end
+
+local function explain_failure(result, failures)
+  local damage, text = describe_damage(result), describe_violation(failures[1])
+  if failures[1].place:find("^expect/lost%-") then
+    text = ("%s. The %sfile is gone because %s"):format(damage,
+      result.lost.count == 1 and "" or "first ", excerpt(result.lost.files[1].reason))
+  elseif damage then
+    text = damage .. ", and " .. text
+  end
+  local groups = list.group(failures, function(failure) return failure.property end)
+  local others, rest = list.head(
+    list.map(groups, function(group, index) return index > 1 and group[1].property end),
+    OTHERS_NAMED_MAX)
+  if #others == 0 then return text .. "." end
+  return ("%s. Also violated: %s%s."):format(text, table.concat(others, ", "),
+    rest > 0 and " and more" or "")
+end
+
+local function explain_pass(result)
+  local damage, parts, excuse = describe_damage(result), {}, nil
+  parts[1] = damage and ("%s, which does not fail the run by itself%s."):format(damage,
+    result.lost.count > 0 and " (--no-loss makes a loss fail it)" or "")
+  for _, violation in ipairs(result.violations) do
+    excuse = violation.is_expected and "expects the violation of " .. violation.property
+      or excuse or violation.tolerated and "accepts the known defects of its release" or nil
+  end
+  parts[#parts + 1] = excuse and ("The run passes because the scenario %s."):format(excuse)
+  return table.concat(parts, " ")
+end
+
+--- Returns the reason in one line, or "" for a pass that needs no explanation.
+---@param result table some members of result.json, `no_leader`, and `is_expected` in each violation
+---@return string
+function reason.text(result)
+  local failures = list.map(violations.by_rank(result.violations),
+    function(item) return not (item.tolerated or item.is_expected) and item end)
+  local text = result.verdict ~= "pass" and result.verdict ~= "fail"
+      and ("the run ended without a verdict: %s."):format(excerpt(result.error or ""))
+    or result.verdict == "fail" and failures[1] and explain_failure(result, failures)
+    or explain_pass(result)
+  return (text:gsub("^%l", string.upper))
+end
+
+return reason
