@@ -75,7 +75,7 @@ TEST(later_is_lower_and_quiet_time_is_named)
     ck_assert_double_lt(find_label_y(svg, "600.0 s later"), find_label_y(svg, "back"));
     ck_assert_double_lt(find_label_y(svg, "back"), find_label_y(svg, "last"));
     ck_assert_double_lt(find_label_y(svg, "last"), find_label_y(svg, "converges"));
-    ck_assert_uint_eq(count_substrings(svg, " pass</text>"), 1);
+    ck_assert_uint_eq(count_substrings(svg, " later</text>"), 1);
     free(svg);
 }
 
