@@ -16,7 +16,7 @@ expect 2 'name a target' 'no target'
 run fuzz fram
 expect 2 'did you mean frame' 'a slip'
 run fuzz frame --time 0
-expect 2 'seconds above 0' 'no time'
+expect 2 'positive number of seconds' 'no time'
 run fuzz frame --source "$scratch"
 expect 2 'does not contain the sources' 'no sources'
 
