@@ -32,7 +32,7 @@ function calibrate.summary(out, document)
   end
   warn(out, "\n", document)
   if document.out then
-    out.raw("\nwritten: %s\nnext: replisim run pod-rotation --set %s", document.out, document.out)
+    out.raw("\nwritten: %s\nnext: replisim run FILE.lua --set %s", document.out, document.out)
   else
     out.raw("\nnext: replisim calibrate --out machine.toml   saves them for `--set machine.toml`")
   end
