@@ -15,6 +15,7 @@ return {
     c:settle("1m")
     reader:stop{}
     reader:corrupt(paths[2], { kind = "truncate" })
+    c:sleep("1s") -- No real process is back before its leave notice has arrived.
     reader:start{}
     c:wait(function() return reader:ready() end, "2m", "the reader is ready")
     c:sleep("1m")

@@ -14,7 +14,7 @@ return {
     c:settle("2m")
     local reader = c:node("reader-1")
     c.net:link(reader, "all", { bandwidth = "20Mbit/s" })
-    reader = reader:replace{ identity = "stable", volume = "lost", grace = "30s" }
+    reader = reader:replace{ identity = "stable", volume = "lost", grace = "30s", start_delay = "1s" }
     c:wait(function() return reader:ready() end, "5m", "the reader is ready")
   end,
 }
