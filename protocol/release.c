@@ -58,6 +58,7 @@
     .member_identity = RP_MEMBER_IS_NODE_ID,                                                       \
     .trailing_log_count = 10240,                                                                   \
     .handshake_limit_ms = 0,                                                                       \
+    .is_log_late = false,                                                                          \
     .candidacy = RP_CANDIDACY_AT_ONCE,                                                             \
     .lost_majority = RP_LOST_MAJORITY_FINAL,                                                       \
     .stalled_port = RP_STALLED_PORT_OPEN,                                                          \
@@ -114,6 +115,7 @@
     .follower_proposals = RP_FOLLOWER_FORWARDS,                                                    \
     .forwarded_commands = RP_FORWARDED(7) | RP_FORWARDED(8) | RP_FORWARDED(10),                    \
     .handshake_limit_ms = 400,                                                                     \
+    .is_log_late = true,                                                                           \
     .stalled_port = RP_STALLED_PORT_BLOCKED,                                                       \
     .local_deletes = RP_DELETES_QUEUED,                                                            \
     .resume = RP_RESUME_PART,                                                                      \
@@ -221,6 +223,7 @@ static const struct rp_traits TRAITS[RP_RELEASE_COUNT] = {
             .member_identity = RP_MEMBER_IS_LOG_FOLDER,
             .trailing_log_count = 0,
             .handshake_limit_ms = 0,
+            .is_log_late = false,
             .candidacy = RP_CANDIDACY_ASKS_FIRST,
             .lost_majority = RP_LOST_MAJORITY_FORCED,
             .stalled_port = RP_STALLED_PORT_OPEN,

@@ -287,6 +287,7 @@ struct rp_traits {
     enum rp_member_identity member_identity;
     uint32_t trailing_log_count; /* entries kept behind a snapshot; 0: the snapshot threshold */
     uint32_t handshake_limit_ms; /* of a new consensus connection; 0: none */
+    bool is_log_late; /* a starting follower may know the leader before it has applied the log */
     enum rp_candidacy candidacy;
     enum rp_lost_majority lost_majority;
     enum rp_stalled_port stalled_port;

@@ -149,6 +149,7 @@ void sim_pod_receive_message(void *context, const struct sim_net_arrival *arriva
         return;
     }
     follow_foreign_leader(pod, holder->message);
+    sim_pod_delay_log(pod, holder->message, arrival->from);
     struct sim_raft_arrival told = {holder->is_authentic, arrival->is_resent, arrival->session};
     if (sim_consensus_raft_deliver(pod->raft, holder->message, &told,
                                    pod->world->run->is_consensus_trusting)) {

@@ -208,7 +208,9 @@ static void note_raft(void *context, enum sim_raft_note note, const uint64_t det
     const uint64_t words[6] = {pod->number, (uint64_t)note, detail[0],
                                detail[1],   detail[2],      detail[3]};
     sim_trace_note_words(pod->world->trace, "raft", words, 6);
-    if (note == SIM_RAFT_NOTE_VOTE) {
+    if (note == SIM_RAFT_NOTE_TERM) {
+        pod->term_began_ns = sim_world_true_now(pod->world);
+    } else if (note == SIM_RAFT_NOTE_VOTE) {
         pod->world->check->voted(pod->checked, sim_raft_folder_raft_id(pod->folder), detail[0],
                                  detail[1]);
     }
@@ -484,6 +486,7 @@ static void end_life(struct sim_pod *pod, bool is_kill, bool is_host)
     }
     pod->misfit_ns = 0;
     pod->was_stopped = !is_kill;
+    pod->life_ended_ns = sim_world_true_now(world);
     sim_clock_detach(pod->clock);
     if (pod->keeper == NULL) {
         sim_pod_publish(pod, "");

@@ -46,6 +46,12 @@ void sim_pod_prepare_member(struct sim_pod *pod)
             world->check->votes_forgotten(pod->checked);
         }
     }
+    const struct sim_pod *leader = sim_world_leader(world);
+    pod->was_member =
+        leader != NULL && leader->raft != NULL &&
+        leader->ports.consensus.is_member(leader->ports.consensus.state, pod->member_id);
+    pod->is_log_late = traits->is_log_late && world->is_formed;
+    pod->deaf_at_ns = 0;
     memset(pod->connections, 0, sizeof pod->connections);
     sim_rng_init(&pod->handshake_random, world->spec.seed, "raft-handshake", sim_pod_label(pod),
                  pod->life);
@@ -88,6 +94,23 @@ static const struct sim_pod *pod_at_site(const struct sim_world *world, sim_site
     return NULL;
 }
 
+/* Arc accepts one connection at a time, and sleeps for up to 1 s after a failed handshake. A leader dials more often, so
+ * once a queue has formed, each connection is abandoned before its turn. The accepting side needs only one of the two
+ * round trips. If that fits the limit, it fails only when dials overlap, and a queue forms much later. */
+static void note_leader_handshake(struct sim_pod *pod, rp_time_ns duration_ns, rp_time_ns limit_ns)
+{
+    const struct sim_range soon_s = {2, 6}, late_s = {20, 300};
+    const struct sim_range range_s = duration_ns / 2 > limit_ns ? soon_s : late_s;
+    const rp_time_ns now_ns = sim_world_true_now(pod->world);
+    if (duration_ns <= limit_ns) {
+        pod->deaf_at_ns = 0;
+    } else if (pod->deaf_at_ns == 0) {
+        pod->deaf_at_ns = now_ns + sim_rng_range(&pod->handshake_random, range_s) * RP_NS_PER_S;
+    } else {
+        pod->is_deaf = now_ns >= pod->deaf_at_ns;
+    }
+}
+
 bool sim_pod_accepts_connection(struct sim_pod *pod, const struct sim_raft_message *message,
                                 sim_site from)
 {
@@ -107,12 +130,50 @@ bool sim_pod_accepts_connection(struct sim_pod *pod, const struct sim_raft_messa
         connection->outbound_until_ns = now_ns + CONNECTION_TIMEOUT_NS;
         return true;
     }
-    if (now_ns >= connection->inbound_until_ns && limit_ns != 0 && world->is_formed &&
-        random_handshake_duration(pod, from) > limit_ns) {
+    const bool is_new = now_ns >= connection->inbound_until_ns && limit_ns != 0 && world->is_formed;
+    const rp_time_ns handshake_ns = is_new ? random_handshake_duration(pod, from) : 0;
+    if (sim_raft_message_kind(message) == RP_RAFT_APPEND) {
+        note_leader_handshake(pod, handshake_ns, limit_ns);
+    }
+    if (handshake_ns > limit_ns) {
         return false;
     }
     connection->inbound_until_ns = now_ns + CONNECTION_TIMEOUT_NS;
     return true;
+}
+
+/* Returns how long the leader still waits before it sends its log to a member that was down. Unlike its heartbeats, it
+ * retries the log after 50 to 100 ms plus a backoff that doubles from 10 ms to 10.24 s. A join does not end that wait. */
+static rp_time_ns random_backoff(struct sim_pod *pod, const struct sim_pod *leader)
+{
+    const struct sim_range idle_ms = {50, 100};
+    const rp_time_ns now_ns = sim_world_true_now(pod->world);
+    rp_time_ns at_ns =
+        pod->life_ended_ns > leader->term_began_ns ? pod->life_ended_ns : leader->term_began_ns;
+    for (unsigned power = 0; pod->was_member && at_ns < pod->life_began_ns; power += power < 10) {
+        at_ns += (sim_rng_range(&pod->handshake_random, idle_ms) + (10U << power)) * RP_NS_PER_MS;
+    }
+    return at_ns > now_ns ? at_ns - now_ns : 0;
+}
+
+void sim_pod_delay_log(struct sim_pod *pod, const struct sim_raft_message *message, sim_site from)
+{
+    const struct sim_pod *leader = pod->is_log_late ? pod_at_site(pod->world, from) : NULL;
+    if (leader == NULL || leader->is_gone || sim_raft_message_kind(message) != RP_RAFT_APPEND) {
+        return;
+    }
+    pod->is_log_late = false;
+    /* Applying an entry takes 50 us. A busy host adds up to 2 ms for each of the first 100. */
+    const uint64_t end = sim_raft_folder_last_index(leader->folder);
+    const uint64_t restored = sim_raft_folder_snapshot_index(pod->folder);
+    const uint64_t count = end > restored ? end - restored : 0;
+    const struct sim_range apply_us = {50 * count, 50 * count + 2000 * (count < 100 ? count : 100)};
+    rp_time_ns delay_ns = random_backoff(pod, leader);
+    delay_ns += sim_rng_range(&pod->handshake_random, apply_us) * RP_NS_PER_US;
+    /* Any delay lasts until a later heartbeat, so one within a poll of the catch-up is ignored. */
+    if (delay_ns > RP_WALK_LEADER_POLL_NS) {
+        sim_consensus_raft_delay_log(pod->raft, sim_raft_message_term(message), delay_ns);
+    }
 }
 
 /* A terminating pod loses its DNS name, but keeps its connections. `current` dials again when a member's address changes. */

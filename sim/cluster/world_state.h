@@ -136,6 +136,10 @@ struct sim_pod {
     rp_time_ns misfit_ns;
     struct sim_rng random[RP_RANDOM_PURPOSE_COUNT];
     struct sim_rng handshake_random;
+    rp_time_ns life_ended_ns, term_began_ns; /* of the previous process; of the node's Raft term */
+    bool was_member;       /* the leader had the node as a member when this process started */
+    bool is_log_late;      /* the release's trait, until this process receives an AppendEntries */
+    rp_time_ns deaf_at_ns; /* when failing handshakes will have blocked the port; 0 if none fail */
     struct sim_raft_connection connections[SIM_RAFT_CONNECTION_MAX];
     struct sim_hasher hasher;
     struct rp_ports ports;

@@ -48,6 +48,7 @@ struct sim_consensus_raft {
     struct held_messages unsent, unheard;    /* of a member that is held up */
     struct held_messages snapshots;          /* those that were sent lately */
     rp_time_ns held_up_since_ns, held_up_ns; /* the last time; all earlier times */
+    uint64_t delayed_term, delayed_until_ns; /* see sim_consensus_raft_delay_log */
     struct sent *sent_first, *sent_last;
     const struct sim_raft_message *receiving; /* its blocks are shared with what is appended */
     struct rp_raft_routes routes;
@@ -637,6 +638,23 @@ static bool is_welcome(struct sim_consensus_raft *member, const struct sim_raft_
            (arrival->is_resent || rp_raft_guard_take(&member->guard, &envelope));
 }
 
+void sim_consensus_raft_delay_log(struct sim_consensus_raft *member, uint64_t term, rp_time_ns ns)
+{
+    member->delayed_term = term;
+    member->delayed_until_ns = now_of(member) + ns;
+}
+
+static void withhold_delayed_log(const struct sim_consensus_raft *member,
+                                 struct raft_append_entries *request)
+{
+    if (request->term == member->delayed_term && now_of(member) < member->delayed_until_ns) {
+        raft_free(request->n_entries > 0 ? request->entries[0].batch : NULL);
+        raft_free(request->entries);
+        request->entries = NULL;
+        request->leader_commit = request->n_entries = 0;
+    }
+}
+
 static void hear(struct sim_consensus_raft *member, struct sim_raft_message *message)
 {
     complete_sends(member, 0);
@@ -652,6 +670,7 @@ static void hear(struct sim_consensus_raft *member, struct sim_raft_message *mes
             raft_folder_damage_incoming(member->folder, &copy.install_snapshot.data);
         }
         if (message->wire.kind == RP_RAFT_APPEND) {
+            withhold_delayed_log(member, &copy.append_entries);
             lend_received_commands(member, message, &copy.append_entries);
         }
         member->receiving = message;

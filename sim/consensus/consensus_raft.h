@@ -174,6 +174,8 @@ struct rp_consensus_port sim_consensus_raft_port(struct sim_consensus_raft *memb
  * `is_trusting` is for tests of the checkers: a member that asks none of this. */
 bool sim_consensus_raft_deliver(struct sim_consensus_raft *member, struct sim_raft_message *message,
                                 const struct sim_raft_arrival *arrival, bool is_trusting);
+/* For this long, AppendEntries of `term` reach the member without their entries and commit index. */
+void sim_consensus_raft_delay_log(struct sim_consensus_raft *member, uint64_t term, rp_time_ns ns);
 /* The process died, with or without its host: no event, no `done` any more. Frees the member. Not
  * from inside one of its events. NULL is fine. */
 void sim_consensus_raft_kill(struct sim_consensus_raft *member, bool is_power_loss);

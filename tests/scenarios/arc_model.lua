@@ -216,6 +216,51 @@ fact("a fresh reader has replayed a short log when it becomes ready", LATE, SMAL
   assert(#reader:files() == 10, #reader:files())
 end)
 
+fact("a restart after a crash waits for the leader's backoff", LATE, SMALL, function(c)
+  local reader = c:node("reader-1")
+  reader:kill{ host = false }
+  local path = c:flush{}[1]
+  c:sleep("15s")
+  reader:start{}
+  c:sleep("5s")
+  assert(not reader:has(path) and reader:ready() == (reader.release == "arc"))
+  c:sleep("2s")
+  assert(reader:has(path) and reader:ready())
+end)
+
+fact("catch-up begins before a log of 64 files is applied, but not always", "arc", SMALL, function(c)
+  local reader, early_count = c:node("reader-1"), 0
+  c:flush{ files = 64 }
+  for _ = 1, 12 do
+    reader:stop{}
+    c:sleep("1s")
+    reader:start{}
+    c:wait(function() return reader:ready() end, "1m")
+    if reader:status().entries_walked < 64 then early_count = early_count + 1 end
+  end
+  assert(early_count > 0 and early_count < 12, early_count)
+end)
+
+fact("failed handshakes block the port after the link has recovered", LATE, SMALL, function(c)
+  local function restart_behind(latency)
+    return function(reader)
+      restart_with_latency(c, latency)(reader)
+      c:sleep("15s")
+      c.net:heal()
+    end
+  end
+  assert(keeps_up(c, restart_behind("150ms")))
+  assert(not keeps_up(c, restart_behind("250ms")))
+end)
+
+fact("a promotion does not list a primary that has left", ALL, { writers = 3, readers = 0 }, function(c)
+  c:leader():stop{}
+  for _ = 1, 30 do
+    c:sleep("1s")
+    assert(c:node("writer-2"):members()["writer-1"] == nil)
+  end
+end)
+
 return {
   name = "arc-model",
   about = "The models of Arc's releases do what was measured in Arc or read in its source.",

@@ -120,7 +120,13 @@ static void on_node_changed(void *context, const struct rp_node_record *record,
 {
     struct rp_node *node = context;
     node_folder_take(node, record, true);
-    node_registry_take(node, record);
+    /* In Arc, a promotion does not revive a former primary that has left or is unhealthy. */
+    const bool is_promotion = replaced != NULL && record->writer_state.length_bytes != 0 &&
+                              !rp_view_equal(record->writer_state, replaced->writer_state) &&
+                              rp_view_equal(record->address, replaced->address);
+    if (!is_promotion || node->traits->leave_rule != RP_LEAVE_REMOVES) {
+        node_registry_take(node, record);
+    }
     if (replaced != NULL && is_state_change(record, replaced)) {
         return; /* a route would tell consensus that the member is back */
     }
