@@ -5,9 +5,9 @@ return {
   name = "reference-empty-page",
   about = "In `arc`, catch-up ends early at a manifest page whose files were all deleted, and skips the "
     .. "remaining files.",
-  params = { files = 2500 },
-  cluster = { writers = 2, readers = 1, voters = 1,
-              config = { replication_queue_size = 8, replication_pull_workers = 1 } },
+  params = { files = 25 }, -- Arc would begin its walk before it has applied a much longer log.
+  cluster = { writers = 2, readers = 1, voters = 1, limits = { page_size = 10 },
+              config = { replication_queue_size = 2, replication_pull_workers = 1 } },
   closing = "short",
   breaks = { arc = "walk-complete" },
 
@@ -21,8 +21,8 @@ return {
     c:sleep("1s")
     c.net:link(leader, "all", { latency = "20ms" })
     leader:start{}
-    c:wait(function() return c:leader() ~= nil end, "1m", "the cluster has a leader")
-    for index = 1001, 2000 do c:delete(paths[index]) end
+    c:wait(function() return c:leader() ~= nil and leader:status().entries_walked > 0 end, "1m", "the walk has begun")
+    for index = 11, 20 do c:delete(paths[index]) end
     c:sleep("5m")
   end,
 }
