@@ -78,13 +78,13 @@ static void check_download(struct judge_pod *pod, const struct sim_version *vers
         judge_suspect(
             pod, version->path,
             (struct judge_suspicion){SIM_PROP_PUBLISH_CURRENT, "publish-begin",
-                                     "is published in a version that the manifest does not hold",
+                                     "is published in a version that is not in the manifest",
                                      .is_confirmed = is_still_obsolete});
     }
     judge_check(pod, SIM_PROP_STAYS_OFF,
                 !pod->process.is_running || pod->process.config.is_replication_enabled,
                 "replication_enabled",
-                "the node downloads a file, though replication_enabled switches that off");
+                "the node downloads a file, although replication_enabled is false");
 }
 
 void judge_visible(struct check_pod *handle, struct rp_view path, struct rp_view sha256,
@@ -111,7 +111,7 @@ void judge_visible(struct check_pod *handle, struct rp_view path, struct rp_view
                 JUDGE_TEXT(path), (unsigned long long)content->length_bytes);
     version = sim_truth_shown(truth, path, content);
     judge_check(pod, SIM_PROP_INTACT_BYTES, version != NULL, "visible",
-                "%.*s appears with other bytes than those of its version", JUDGE_TEXT(path));
+                "%.*s is visible with the wrong content", JUDGE_TEXT(path));
     if (version != NULL) {
         (is_flushed_by(pod, version) ? check_flush : check_download)(pod, version);
     }
@@ -142,7 +142,7 @@ void judge_vanished(struct check_pod *handle, struct rp_view path,
         judge_suspect(
             pod, path,
             (struct judge_suspicion){SIM_PROP_NO_WRONG_DELETE, "unlink",
-                                     "is removed, though it is intact and in the manifest",
+                                     "is removed, although it is intact and in the manifest",
                                      judge_is_still_listed, .version = version});
     }
 }
@@ -192,7 +192,8 @@ void judge_files_at_ready(struct judge_pod *pod)
                     !is_listed || sim_store_content(sim_pod_store(pod->pod), file->path) != NULL ||
                         judge_is_damage_unnoticed((struct check_pod *)pod, file->path) ||
                         !was_available(pod, file),
-                    "ready/missing", "the node reports ready without %.*s", JUDGE_TEXT(file->path));
+                    "ready/missing", "the node reports ready although %.*s is missing",
+                    JUDGE_TEXT(file->path));
     }
 }
 
@@ -243,10 +244,9 @@ static void check_missing_files(struct judge_pod *pod)
             peer_has_file(pod, files[row])) {
             judge_check(pod, SIM_PROP_INTACT_BYTES,
                         sim_store_content(sim_pod_store(pod->pod), path) == NULL, "rest/visible",
-                        "%.*s has other bytes than its version in the manifest", JUDGE_TEXT(path));
+                        "the content of %.*s does not match the manifest", JUDGE_TEXT(path));
             judge_check(pod, SIM_PROP_CONVERGES, false, "rest/missing",
-                        "%.*s is missing though another node that is up holds it",
-                        JUDGE_TEXT(path));
+                        "%.*s is missing, although a running peer has it", JUDGE_TEXT(path));
         }
     }
 }
@@ -266,11 +266,10 @@ static void check_deleted_files(struct judge_pod *pod)
                              judge_copy_of(pod, file->path)->tampered_ns < file->delete_ns &&
                              !judge_lists(pod, file->path, NULL) && !judge_may_have_forgotten(pod);
         pod->judge->has_finding |= is_left;
-        judge_check(pod, SIM_PROP_NO_RESURRECTION,
-                    !is_left ||
-                        judge_now(pod) < file->delete_ns + RP_DELETE_GRACE_NS + JUDGE_SLACK_NS,
-                    "rest/visible", "%.*s is still on the disk, though it was deleted",
-                    JUDGE_TEXT(file->path));
+        judge_check(
+            pod, SIM_PROP_NO_RESURRECTION,
+            !is_left || judge_now(pod) < file->delete_ns + RP_DELETE_GRACE_NS + JUDGE_SLACK_NS,
+            "rest/visible", "the deleted file %.*s is still on disk", JUDGE_TEXT(file->path));
     }
 }
 
@@ -293,7 +292,7 @@ static void check_registered(struct judge_pod *pod, const struct judge_copy *cop
         judge_violate_as(&(struct judge_suspicion){
             was_killed ? SIM_PROP_NOTHING_FORGOTTEN : SIM_PROP_REGISTERS_ALL,
             was_killed ? "rest/not-named" : "rest/not-registered",
-            "was flushed and is not in the manifest", .pod = pod, .path = copy->path,
+            "was flushed but is not in the manifest", .pod = pod, .path = copy->path,
             .release = copy->release});
     }
 }
@@ -309,7 +308,7 @@ static void check_log(struct judge_pod *pod)
         judge_check(pod, pod->process.is_leader ? SIM_PROP_CONSENSUS_SAFE : SIM_PROP_CONVERGES,
                     judge_lists(pod, file->path, NULL),
                     pod->process.is_leader ? "leader/log" : "rest/log-behind",
-                    "%.*s is committed, and is not in the node's manifest", JUDGE_TEXT(file->path));
+                    "%.*s is committed but is not in the node's manifest", JUDGE_TEXT(file->path));
     }
     for (size_t cursor = 0;
          pod->process.is_leader && (file = sim_truth_deleted(truth, &cursor)) != NULL;) {
@@ -317,7 +316,7 @@ static void check_log(struct judge_pod *pod)
                     file->departure != SIM_UNDONE || pod->judge->was_rolled_back ||
                         file->commit_ns < pod->process.began_ns ||
                         rp_table_get(&pod->process.entries, file->path) != NULL,
-                    "leader/log", "%.*s was committed, and the leader never had it",
+                    "leader/log", "%.*s was committed, but the leader never had it",
                     JUDGE_TEXT(file->path));
     }
 }

@@ -73,7 +73,7 @@ static void check_readiness(struct judge_pod *pod, const struct sim_report *repo
                     process->stop_ns != 0 || process->config.max_staleness_ns != 0 ||
                         pod->had_disk_fault ||
                         sim_store_capacity(store) < sim_store_used_bytes(store) + AMPLE_BYTES,
-                    "ready-lost", "the node was ready and is not any more");
+                    "ready-lost", "the node became unready without cause");
     }
     if (report->is_ready && !process->was_ready && judge_is_member(pod) &&
         process->config.is_replication_enabled && process->config.is_replication_catchup_enabled) {
@@ -94,13 +94,13 @@ static void check_leadership(struct judge_pod *pod, const struct sim_report *rep
             &pod->judge->leaders, rp_view_make(&report->term, sizeof report->term), sizeof *term);
         term->leader = term->leader != NULL ? term->leader : pod;
         judge_check(pod, SIM_PROP_CONSENSUS_SAFE, term->leader == pod, "leader",
-                    "a second leader in term %llu", (unsigned long long)report->term);
+                    "term %llu has two leaders", (unsigned long long)report->term);
     }
     if (has_leader) {
         judge_check(pod, SIM_PROP_FAIL_CLOSED_START, secret[strspn(secret, " \t\r\n")] != '\0',
                     "started", "the node joins a cluster with an empty secret");
         judge_check(pod, SIM_PROP_FAIL_CLOSED_START, may_join(pod), "started/alone",
-                    "the node joins a cluster, and clustering is off or not licensed");
+                    "the node joins a cluster, although clustering is off or not licensed");
         process->leaderless_ns = 0;
     } else if (process->leaderless_ns == 0 ||
                report->asked_ns > process->answered_ns + JUDGE_SLACK_NS / 4) {
@@ -181,17 +181,17 @@ void judge_stop_ends(struct judge_pod *pod, bool is_killed)
     const bool is_early = took_ns < grace_ns / 2 && took_ns < timeout_ns * 9 / 10;
     const bool was_paused = sim_pod_state(pod->pod) == SIM_POD_PAUSED ||
                             sim_pod_frozen_ns(pod->pod) != process->stop_frozen_ns;
-    judge_check(pod, SIM_PROP_STOPS_IN_TIME,
-                was_paused || took_ns <= STOP_NS + JUDGE_SLACK_NS +
-                                             traits->stop_delay_s * RP_NS_PER_S +
-                                             (hands_over ? handover_max_ns : 0),
-                "stop/late", "the stop took %llu ms", (unsigned long long)(took_ns / RP_NS_PER_MS));
+    judge_check(
+        pod, SIM_PROP_STOPS_IN_TIME,
+        was_paused || took_ns <= STOP_NS + JUDGE_SLACK_NS + traits->stop_delay_s * RP_NS_PER_S +
+                                     (hands_over ? handover_max_ns : 0),
+        "stop/late", "the shutdown took %llu ms", (unsigned long long)(took_ns / RP_NS_PER_MS));
     const rp_time_ns idle_ns = judge_now(pod) - process->hindered_ns;
     judge_check(
         pod, SIM_PROP_STOPS_IN_TIME,
         !hands_over || was_paused || !may_stop_at_once(pod) ||
             idle_ns <= STOP_NS + 4 * process->config.raft_election_timeout_ns + JUDGE_SLACK_NS,
-        "handover/slow", "the stop has waited for %llu s, though healthy peers have all files",
+        "handover/slow", "the shutdown has waited %llu s, although healthy peers have all files",
         (unsigned long long)(idle_ns / RP_NS_PER_S));
     pod->judge->was_forced |= hands_over && !is_early;
     if (!is_killed && process->had_taker && process->config.is_replication_enabled &&
@@ -231,19 +231,19 @@ static void check_member(struct judge_pod *pod, const struct judge_pod *leader,
         JUDGE_SLACK_NS;
     if (judge_are_peers(pod, other)) {
         judge_check(pod, SIM_PROP_LISTS_MEMBERS, member != NULL && member->is_healthy,
-                    member == NULL ? "rest/unlisted" : "rest/unhealthy", "%.*s runs, and %s",
+                    member == NULL ? "rest/unlisted" : "rest/unhealthy", "%.*s is running but %s",
                     JUDGE_TEXT(id),
-                    member == NULL ? "is not in the list of members" : "does not count as healthy");
+                    member == NULL ? "is not in the member list" : "is not considered healthy");
     } else if (member != NULL && judge_now(pod) - pod->process.began_ns > silence_max_ns) {
         judge_check(pod, SIM_PROP_LISTS_MEMBERS,
                     !member->is_healthy || pod->judge->has_accepted_attacker ||
                         absence_ns(other) < silence_max_ns + sim_pod_frozen_ns(pod->pod),
-                    "heartbeat/silent", "%.*s has been down for %llu s, and counts as healthy",
+                    "heartbeat/silent", "%.*s has been down for %llu s but is considered healthy",
                     JUDGE_TEXT(id), (unsigned long long)(absence_ns(other) / RP_NS_PER_S));
         judge_check(pod, SIM_PROP_LISTS_MEMBERS,
                     absence_ns(other) < SPREAD_NS || other->killed_ns == other->ended_ns ||
                         !leader->process.has_members || find_member(leader, other) != NULL,
-                    "rest/listed", "%.*s has left gracefully, and is still in the list of members",
+                    "rest/listed", "%.*s has left gracefully but is still in the member list",
                     JUDGE_TEXT(id));
     }
 }
@@ -253,13 +253,12 @@ static void check_node(struct judge_pod *pod, const struct judge_pod *leader)
     const struct judge_process *process = &pod->process;
     const bool is_silent = process->answered_ns + SILENCE_NS < judge_now(pod);
     judge_check(pod, SIM_PROP_CONVERGES, process->leaderless_ns == 0, "rest/no-leader",
-                "the node knows no leader, though %.*s leads",
+                "the node knows no leader, although %.*s is the leader",
                 JUDGE_TEXT(sim_pod_label(leader->pod)));
     judge_check(pod, SIM_PROP_BECOMES_READY,
                 (process->is_ready && !is_silent) ||
                     sim_truth_missing_count(judge_truth(pod), pod->pod) > 0,
-                "rest/not-ready",
-                "the node holds every file that there is and does not report ready");
+                "rest/not-ready", "the node has every available file but is not ready");
     for (struct judge_pod *other = pod->judge->pods; other != NULL; other = other->next) {
         if (other != pod && process->has_members && !sim_pod_has_twin(other->pod) &&
             !sim_pod_has_twin(pod->pod)) {
@@ -272,7 +271,7 @@ static void check_node(struct judge_pod *pod, const struct judge_pod *leader)
             judge_check(
                 pod, SIM_PROP_FAILS_OVER,
                 absence_ns(other) < limit_ns || judge_now(pod) < process->began_ns + limit_ns,
-                "rest/vacant", "no healthy node is the primary writer, though a writer is ready");
+                "rest/vacant", "no healthy node is the primary writer, although a writer is ready");
         }
     }
 }
@@ -294,14 +293,15 @@ static void check_lack_of_leader(struct judge *judge)
     }
     if (intact_count == count) {
         judge_check(first, SIM_PROP_CONVERGES, false, "rest/no-leader",
-                    "no node leads, though all nodes run");
+                    "there is no leader, although all nodes are running");
     } else if (2 * intact_count > count && !judge->was_forced && !judge->was_rolled_back) {
         judge_check(first, SIM_PROP_KEEPS_MAJORITY, false, "stop/vote-needed",
-                    "no node leads after graceful stops, though %zu of %zu nodes run on their logs",
+                    "there is no leader after graceful stops, although %zu of %zu nodes are "
+                    "running with their logs",
                     intact_count, count);
     } else {
         sim_world_warn(judge->world,
-                       "No node led at the final checks, and a majority of the voters "
+                       "There was no leader in the final checks, and a majority of the voters "
                        "may have been lost, so convergence was not judged.");
     }
 }

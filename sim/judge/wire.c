@@ -123,7 +123,7 @@ static void check_fetch(struct judge_pod *pod, const struct exchange *exchange)
         judge_suspect(
             pod, path,
             (struct judge_suspicion){SIM_PROP_TRANSFER_BUDGET, "attempt/present",
-                                     "is requested from a peer, though the node has it intact",
+                                     "is requested from a peer, although the node has it intact",
                                      judge_is_still_listed, .version = version});
     }
 }
@@ -151,7 +151,7 @@ static void check_repeated_leave(struct judge_pod *pod, struct rp_view id, bool 
         judge_suspect(pod, id,
                       (struct judge_suspicion){
                           was_other_kind ? SIM_PROP_MAC_BINDS_ALL : SIM_PROP_NO_REPLAY, "accepted",
-                          "is removed from the list of members by a replayed request",
+                          "is removed from the member list by a replayed request",
                           .is_confirmed = has_dropped_member});
     }
 }
@@ -185,7 +185,7 @@ static void on_request(struct exchange *exchange, const struct check_frame *fram
     if (sim_pod_release(client->pod) == RP_RELEASE_CURRENT) {
         judge_check(client, SIM_PROP_MAC_BINDS_ALL,
                     verify(client, exchange, CHECK_MAC_FIRST) != CHECK_MAC_WRONG, "sent/mac",
-                    "the MAC in a frame of type 0x%02x is not that of wire.md 8", frame->type);
+                    "a frame of type 0x%02x has a wrong MAC (wire.md 8)", frame->type);
     }
     if (frame->type == CHECK_FETCH) {
         check_fetch(client, exchange);
@@ -222,8 +222,9 @@ static void check_accepted(struct judge_pod *pod, const struct exchange *exchang
                 "a request of type 0x%02x from %.*s is accepted with a wrong second MAC", type,
                 JUDGE_TEXT(sender));
     judge_check(pod, SIM_PROP_FRESHNESS_WINDOW, apart_s <= RP_MAC_TOLERANCE_S + CLOCK_SLACK_S,
-                "accepted", "a request of type 0x%02x is accepted whose timestamp is %llu s off",
-                type, (unsigned long long)apart_s);
+                "accepted",
+                "a request of type 0x%02x is accepted although its timestamp is %llu s off", type,
+                (unsigned long long)apart_s);
     judge_check(pod, SIM_PROP_NO_REPLAY,
                 sim_hash_set_add(&pod->process.accepted, &pod->memory.alloc, identity_of(exchange)),
                 "accepted", "a request of type 0x%02x from %.*s is accepted a second time", type,
@@ -263,7 +264,7 @@ static void check_refused(struct judge_pod *pod, const struct exchange *exchange
                     "a fetch is refused with the unknown code \"%.*s\"", JUDGE_TEXT(code));
         judge_check(pod, SIM_PROP_STAYS_AVAILABLE,
                     !rp_view_is(code, "auth") || !must_accept(pod, exchange), "refused",
-                    "a fetch is refused that is signed for this node, fresh and new");
+                    "a correctly signed, fresh fetch request is refused");
     }
     if (verify(pod, exchange, CHECK_MAC_FIRST) == CHECK_MAC_WRONG) {
         const uint64_t hash =
@@ -272,7 +273,7 @@ static void check_refused(struct judge_pod *pod, const struct exchange *exchange
             judge_record(&pod->process.refusals, rp_view_make(&exchange->type, 1), sizeof *first);
         first->hash = first->hash != 0 ? first->hash : hash;
         judge_check(pod, SIM_PROP_UNIFORM_REFUSAL, hash == first->hash, "refused",
-                    "an unauthenticated message is not answered as others of its kind were");
+                    "unauthenticated messages of one type get different responses");
     }
 }
 
@@ -297,7 +298,7 @@ static void check_served(struct judge_pod *pod, const struct exchange *exchange)
         judge_suspect(pod, path,
                       (struct judge_suspicion){SIM_PROP_SERVE_MANIFEST_ONLY,
                                                "serve-bytes/not-registered",
-                                               "is sent to a peer, and is not in the manifest",
+                                               "is sent to a peer but is not in the manifest",
                                                .is_confirmed = is_still_unlisted});
     }
 }
@@ -310,7 +311,7 @@ static void on_answer(struct exchange *exchange, const struct check_frame *frame
     struct check_members answer;
     const bool is_redirect = exchange->type == CHECK_JOIN && frame->type == CHECK_LEADER_INFO;
     judge_check(pod, SIM_PROP_EXACT_STREAM, frame->type == exchange->type + 1 || is_redirect,
-                "sent/type", "the node sends a frame of a type that has no place there");
+                "sent/type", "the node sends a frame of an unexpected type");
     if (frame->type != exchange->type + 1 || !check_members_read(frame->json, &answer)) {
         exchange->is_ignored = true;
         return;
@@ -345,7 +346,7 @@ static void read_frames(struct exchange *exchange, const struct sim_net_passage 
         const enum check_frame_step step = check_frame_read_next(begun, &input, &frame);
         if (step == CHECK_FRAME_BAD_LENGTH) {
             judge_check(exchange->server, SIM_PROP_EXACT_STREAM, passage->is_from_dialer,
-                        "sent/length", "the node sends a length that no frame has");
+                        "sent/length", "the node sends an invalid frame length");
             exchange->is_ignored = true;
         } else if (step == CHECK_FRAME_WHOLE && passage->is_from_dialer) {
             on_request(exchange, &frame);
@@ -357,7 +358,7 @@ static void read_frames(struct exchange *exchange, const struct sim_net_passage 
     }
     if (exchange->end_bytes != 0 && !passage->is_from_dialer) {
         judge_check(exchange->server, SIM_PROP_EXACT_STREAM, end_bytes <= exchange->end_bytes,
-                    "sent/beyond", "more bytes follow an ack than it announced");
+                    "sent/beyond", "the node sends more bytes than its ack announced");
     }
 }
 
