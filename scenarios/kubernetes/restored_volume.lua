@@ -8,7 +8,7 @@
 -- Verdicts, with seeds 1 to 20:
 --   current    passes
 --   arc-26.09  passes
---   arc        passes
+--   arc        may violate query-complete: the pod may be ready before it has applied the log
 --   phase3     violates no-resurrection, liveness: the pod keeps the deleted files
 --   phase2     violates no-resurrection, query-complete, liveness: likewise, and it is ready with its old manifest
 local load = require("_load")
