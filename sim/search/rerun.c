@@ -56,23 +56,22 @@ static bool is_report_command(const json_t *arguments)
            json_array_size(json_object_get(arguments, "options")) == 0;
 }
 
-/* Returns whether the job's run can be reproduced. If not, writes the reason into the job's note. */
-static bool can_rerun_job(struct rerun_job *job)
+/* Records why the job yields no plots. Returns false. */
+static bool give_up(const struct rerun_job *job, const char *subject, const char *reason)
 {
-    if (!is_safe_run_command(job->arguments) && !is_report_command(job->arguments)) {
-        snprintf(job->again->note, sizeof job->again->note,
-                 "No plots: the results do not say how to reproduce the run.");
-        return false;
-    }
+    snprintf(job->again->note, sizeof job->again->note, "No plots: %.150s%s", subject, reason);
+    job->again->folder[0] = '\0';
+    return false;
+}
+
+static bool can_rerun_job(const struct rerun_job *job)
+{
     const char *path = report_text(job->arguments, "path", "");
-    if (access(path, R_OK) != 0) {
-        snprintf(job->again->note, sizeof job->again->note,
-                 "No plots: %.150s was not found. Create the report in the folder where the runs "
-                 "were made.",
-                 path);
-        return false;
+    if (!is_safe_run_command(job->arguments) && !is_report_command(job->arguments)) {
+        return give_up(job, "the results", " do not say how to reproduce the run.");
     }
-    return true;
+    return access(path, R_OK) == 0 ||
+           give_up(job, path, " was not found. Create the report where the sweep ran.");
 }
 
 /* ---- Running ----------------------------------------------------------------------------------- */
@@ -121,8 +120,7 @@ static bool check_rerun_fingerprint(void *context, const struct process_ended *e
     (void)context;
     if (ended->is_signalled || ended->code > SCRIPT_END_FAIL ||
         report_read(again->folder, &run, note) != REPORT_OK) {
-        snprintf(again->note, sizeof again->note, "No plots: the run could not be reproduced.");
-        again->folder[0] = '\0';
+        give_up(job, "the run", " could not be reproduced.");
     } else if (strcmp(report_text(run.root, "fingerprint", ""), job->run->fingerprint) != 0) {
         snprintf(again->note, sizeof again->note,
                  "The plots show a different run than the tables: replisim or the scenario has "
@@ -146,8 +144,7 @@ static void run_jobs(struct search_reruns *reruns, struct rerun_job *jobs, size_
             (void)process_pool_wait(pool, 1);
         }
         if (process_pool_start(pool, &jobs[i], note) != 0) {
-            snprintf(jobs[i].again->note, sizeof jobs[i].again->note, "No plots: %.200s", note);
-            jobs[i].again->folder[0] = '\0';
+            give_up(&jobs[i], note, "");
         }
     }
     while (process_pool_running(pool) > 0) {

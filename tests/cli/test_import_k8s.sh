@@ -150,7 +150,7 @@ for wrong in '--role arc' '--volume some' '--since 09:30' '--events again' manif
     expect 2 '^replisim import-k8s: ' "$wrong"
 done
 run import-k8s
-expect 2 'name a manifest' "no file"
+expect 2 'give either manifests or --events' "no file"
 run import-k8s --events - --pods - </dev/null
 expect 2 'only one of the files' "standard input twice"
 run import-k8s --events "$data"

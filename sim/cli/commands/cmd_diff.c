@@ -150,21 +150,13 @@ static int diff_runs(void)
     return code;
 }
 
-static FILE *open_trace(const char *path)
-{
-    struct sim_builder error = {0};
-    FILE *trace = search_trace_open(path, &error);
-    if (trace == NULL) {
-        cli_fail_with(&error);
-    }
-    return trace;
-}
-
 static int diff_traces(void)
 {
-    FILE *first = open_trace(given.words[0]);
-    FILE *second = first == NULL ? NULL : open_trace(given.words[1]);
+    struct sim_builder error = {0};
+    FILE *first = search_trace_open(given.words[0], &error);
+    FILE *second = first == NULL ? NULL : search_trace_open(given.words[1], &error);
     if (second == NULL) {
+        cli_fail_with(&error);
         if (first != NULL) {
             fclose(first);
         }

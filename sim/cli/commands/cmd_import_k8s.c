@@ -11,16 +11,10 @@ struct import_request {
 
 static struct import_request given;
 
-static bool require_valid_option(bool is_valid, const char *option, const char *value,
-                                 const char *expected)
-{
-    return is_valid || cli_refuse("%s %s: expected %s", option, value, expected);
-}
-
 static bool parse_time_option(const char *option, const char *value, int64_t *unix_s_out)
 {
-    return require_valid_option(import_parse_time(value, unix_s_out) && *unix_s_out > 0, option,
-                                value, "a time such as 2026-03-14T09:30:00Z");
+    return (import_parse_time(value, unix_s_out) && *unix_s_out > 0) ||
+           cli_refuse("%s %s: expected a time such as 2026-03-14T09:30:00Z", option, value);
 }
 
 static bool parse_since_option(const char *value)
@@ -40,35 +34,26 @@ static bool parse_now_option(const char *value)
 
 static bool parse_replicas_option(const char *value)
 {
-    return require_valid_option(import_is_replicas_rule(value), "--replicas", value,
-                                "N or NAME=N, with N from 1 to 1000");
+    return import_is_replicas_rule(value) ||
+           cli_refuse("--replicas %s: expected N or NAME=N, with N from 1 to 1000", value);
 }
 
 static bool parse_volume_option(const char *value)
 {
     bool is_kept = strcmp(value, "keep") == 0;
     given.choice.options.volume = is_kept ? IMPORT_VOLUME_KEPT : IMPORT_VOLUME_LOST;
-    return require_valid_option(is_kept || strcmp(value, "lost") == 0, "--volume", value,
-                                "keep or lost");
-}
-
-/* Returns a message if the options conflict, or NULL. */
-static const char *find_option_conflict(const struct import_request *request)
-{
-    if (request->events != NULL) {
-        return request->manifests.count > 0 ? "give either manifests or --events, not both" : NULL;
-    }
-    if (request->needs_events) {
-        return "--pods, --replicas, --volume, --since, --until and --now need --events";
-    }
-    return request->manifests.count == 0 ? "name a manifest, or give --events FILE" : NULL;
+    return is_kept || strcmp(value, "lost") == 0 ||
+           cli_refuse("--volume %s: expected keep or lost", value);
 }
 
 /* Returns false after printing an error. */
 static bool validate_and_fill_request(struct import_request *request)
 {
-    if (find_option_conflict(request) != NULL) {
-        return cli_refuse("%s; see replisim import-k8s --help", find_option_conflict(request));
+    if ((request->events == NULL) == (request->manifests.count == 0)) {
+        return cli_refuse("give either manifests or --events FILE; see replisim import-k8s --help");
+    }
+    if (request->events == NULL && request->needs_events) {
+        return cli_refuse("--pods, --replicas, --volume, --since, --until and --now need --events");
     }
     if (request->out != NULL && strcmp(request->out, "-") == 0) {
         request->out = NULL;

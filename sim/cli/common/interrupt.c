@@ -107,10 +107,7 @@ static void on_interrupt(int signal_number)
 
 static void handle(int signal_number, void (*handler)(int))
 {
-    struct sigaction action;
-    memset(&action, 0, sizeof action);
-    action.sa_handler = handler;
-    action.sa_flags = SA_RESTART;
+    struct sigaction action = {.sa_handler = handler, .sa_flags = SA_RESTART};
     sigemptyset(&action.sa_mask);
     sigaction(signal_number, &action, NULL);
 }
@@ -120,13 +117,10 @@ void cli_watch_alarm(double timeout_s)
     watch.is_timed_out = 0;
     watch.overdue_s = 0;
     if (timeout_s > 0) {
-        struct itimerval timer = {.it_interval = {.tv_sec = RUN_GRACE_S}};
-        timer.it_value.tv_sec = (time_t)timeout_s;
-        timer.it_value.tv_usec =
-            (suseconds_t)((timeout_s - (double)timer.it_value.tv_sec) * 1e6) + 1;
-        if (timer.it_value.tv_usec >= 1000000) {
-            timer.it_value.tv_usec = 999999;
-        }
+        const int64_t timeout_us =
+            (int64_t)(timeout_s * 1e6) + 1; /* Zero would disarm the timer. */
+        const struct itimerval timer = {.it_interval = {.tv_sec = RUN_GRACE_S},
+                                        .it_value = {timeout_us / 1000000, timeout_us % 1000000}};
         handle(SIGALRM, on_alarm);
         setitimer(ITIMER_REAL, &timer, NULL);
     }
@@ -162,9 +156,7 @@ void cli_watch_world(struct sim_world *world)
 
 void cli_watch_end(void)
 {
-    struct itimerval none;
-    memset(&none, 0, sizeof none);
-    setitimer(ITIMER_REAL, &none, NULL);
+    setitimer(ITIMER_REAL, &(struct itimerval){0}, NULL);
     cli_watch_world(NULL);
 }
 

@@ -27,13 +27,6 @@ static bool is_run_output_folder(const char *folder)
     return !search_is_missing(cli_keep(sim_format("%s/result.json", folder)));
 }
 
-/* Suggests the command that was probably meant for a folder. */
-static const char *command_hint_for_folder(const char *path)
-{
-    return is_run_output_folder(path) ? RESULT_USE
-                                      : "; replisim sweep runs the scenarios of a folder";
-}
-
 /* Returns the path of the scenario that `word` matches if there is exactly one, or else `word` itself. */
 static const char *resolve_unique_scenario(const char *word)
 {
@@ -91,8 +84,10 @@ bool cli_scenario_check(const char *path)
 
 void cli_scenario_error(const char *path, const char *error)
 {
+    const char *hint =
+        is_run_output_folder(path) ? RESULT_USE : "; replisim sweep runs the scenarios of a folder";
     if (cli_scenario_check(path)) {
-        cli_error("%s%s", error, path_is_folder(path) ? command_hint_for_folder(path) : "");
+        cli_error("%s%s", error, path_is_folder(path) ? hint : "");
     }
 }
 

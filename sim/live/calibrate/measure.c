@@ -59,10 +59,9 @@ static double quantile(const double *sorted, size_t count, double share)
 
 static struct calibrate_statistics compute_percentiles(const double *values, size_t count)
 {
-    static const struct calibrate_statistics none;
     double sorted[CALIBRATE_SAMPLE_MAX];
     if (count == 0) {
-        return none;
+        return (struct calibrate_statistics){0};
     }
     memcpy(sorted, values, count * sizeof *sorted);
     qsort(sorted, count, sizeof *sorted, compare_doubles);

@@ -13,15 +13,6 @@ static uint64_t rounds_last(const struct sweep_plan *plan)
     return plan->seed_last - plan->seed_first;
 }
 
-static uint64_t slot_count(const struct sweep_plan *plan)
-{
-    uint64_t count = 0;
-    for (size_t i = 0; i < plan->scenario_count; i++) {
-        count += plan->scenarios[i].weight;
-    }
-    return count;
-}
-
 static uint64_t first_slot(const struct sweep_plan *plan, size_t scenario)
 {
     uint64_t slot = 0;
@@ -29,6 +20,11 @@ static uint64_t first_slot(const struct sweep_plan *plan, size_t scenario)
         slot += plan->scenarios[i].weight;
     }
     return slot;
+}
+
+static uint64_t slot_count(const struct sweep_plan *plan)
+{
+    return first_slot(plan, plan->scenario_count);
 }
 
 static uint64_t seed_of(const struct sweep_plan *plan, size_t scenario, uint64_t round,
