@@ -50,6 +50,9 @@ static int write_files(const char *path, const char *name, const char *settings)
                  "Created %s, which enables completion in editors that use lua-language-server.",
                  settings);
     }
+    if (!path_is_folder(types)) {
+        cli_refuse("warning: completion needs the share folder of the installation");
+    }
     puts("\nNext:");
     cli_line(stdout, "  %s", cli_run_line(path));
     return CLI_EXIT_PASS;
