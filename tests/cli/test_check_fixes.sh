@@ -80,9 +80,9 @@ s#--data, /data#--data=/srv#; /volumeMounts/,$d|delete-all|lost|ordinal 0.*mount
 /SHARED_SECRET/,+1d|scale|cannot_start|Create the Secret
 /CONTROL_ADDR/d|scale|cannot_start|Set ARC_CLUSTER_CONTROL_ADDR
 s#--data, /data#&, --listen, "0.0.0.0:9100"#|scale|cannot_start|has --listen
-s#/readyz#/redy#|scale|cannot_start|request /readyz
+s#/readyz#/redy#|scale|cannot_start|readinessProbe of db at /readyz
 s#/healthz, port: 9300#/healthz, port: "9300"#|scale|cannot_start|Set port: 9300 in the livenessProbe
-s#/readyz#/metrics#|scale|incomplete|request /readyz
+s#/readyz#/metrics#|scale|incomplete|readinessProbe of db at /readyz
 s/9300/9400/; /readinessProbe/,+2d|scale|incomplete|port: 9400
 END
 
@@ -99,7 +99,7 @@ seed=$(json rare/check.json 'report["findings"][0]["seed"]')
 limit=$(json rare/check.json 'int(report["operations"][0]["no_leader_s"] * 1000) - 1')
 run check "$@" --seeds "$seed..$seed" --at-most "no_leader=${limit}ms"
 expect 1 '' "a rare symptom"
-[ "$(json rare/check.json '[("fix" in each, "luck" in each["no_fix"]["text"]) for each in report["findings"]]')" = \
+[ "$(json rare/check.json '[("fix" in each, "too few to verify" in each["no_fix"]["text"]) for each in report["findings"]]')" = \
     "[(False, True)]" ] || fail "a rare symptom gets a fix: $(cat out.txt)"
 
 # Each defect that a finding can name has a scenario that fails with Arc's latest release.
