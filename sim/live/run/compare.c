@@ -32,14 +32,15 @@ static bool fails_by(const struct sim_result *result, const char *property)
     return false;
 }
 
-/* Returns "pass", or the failed properties. */
-static char *describe_verdict(const struct sim_result *result)
+/* Returns "pass", or the failed properties. Those that the live run cannot judge are marked. */
+static char *describe_verdict(const struct sim_result *result, const struct sim_result *live)
 {
     struct sim_builder text = {0};
     for (enum sim_property property = 0; property < SIM_PROPERTY_COUNT; property += 1) {
         if (fails_by(result, sim_property_name(property))) {
-            sim_builder_format(&text, "%s%s", text.length_bytes == 0 ? "fail: " : ", ",
-                               sim_property_name(property));
+            sim_builder_format(&text, "%s%s%s", text.length_bytes == 0 ? "fail: " : ", ",
+                               sim_property_name(property),
+                               live->is_not_judged[property] ? " (not judged live)" : "");
         }
     }
     sim_builder_text(&text, text.length_bytes == 0 ? "pass" : "");
@@ -134,7 +135,7 @@ json_t *live_compare(const struct script_options *options, const struct script_o
     const struct sim_pod *left_leader = simulated->world->run->last_leader;
     const struct sim_pod *right_leader = live->world->run->last_leader;
     json_t *rows = json_array();
-    add_row(rows, "verdict", describe_verdict(left), describe_verdict(right),
+    add_row(rows, "verdict", describe_verdict(left, right), describe_verdict(right, right),
             do_verdicts_agree(left, right));
     /* Which files are lost in a crash, and who wins an election, is a matter of milliseconds. */
     add_row(rows, "lost", sim_format("%llu", (unsigned long long)left->lost_count),
