@@ -31,7 +31,8 @@ local function write_header(page, report, scenarios, collected)
   page:header({ verdict = verdict, title = title, reason = reason, remarks = collected }, {
     { "violated", list.map(failures, function(failure) return failure.violated end) },
     { "configuration", { common_text(scenarios, function(scenario)
-      return remarks.settings(scenario.config) or not scenario.is_traced and "defaults" or nil
+      local is_known = next(scenario.config) or scenario.releases[1] and not scenario.is_traced
+      return remarks.configuration(is_known and scenario.config or nil)[2][1]
     end) } },
     { "parameters", { common_text(scenarios,
       function(scenario) return scenario.params:gsub("%-%-config %S+ ?", ""):match(".+") end) } },

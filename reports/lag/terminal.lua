@@ -1,6 +1,7 @@
 -- The summary of a report over many runs on the terminal. The conclusion comes first.
 local document = require "reports.lag.document"
 local grid = require "reports.lag.grid"
+local list = require "sim.base.lua.list"
 local remarks = require "reports.run.remarks"
 local tables = require "reports.lag.tables"
 local words = require "reports.lag.words"
@@ -33,22 +34,13 @@ local function print_lag(screen, scenario)
   end
 end
 
---- Prints the three stages with the largest shares of all lag.
+--- Prints the stages that took at least 1 % of all lag, as the summary of a run does.
 local function print_stages(screen, scenario, stages)
   if (scenario.stage_sum_s or 0) <= 0 then return end
-  local ranked, parts = {}, {}
-  for index, stage in ipairs(stages) do
-    ranked[index] = { index = index, seconds = scenario.stages[stage.key] }
-  end
-  table.sort(ranked, function(a, b)
-    return a.seconds > b.seconds or (a.seconds == b.seconds and a.index < b.index)
+  local parts = list.map(stages, function(stage)
+    local share = 100 * scenario.stages[stage.key] / scenario.stage_sum_s
+    return share >= 1 and ("%s %.0f %%"):format(stage.description, share)
   end)
-  for rank = 1, 3 do
-    local share = 100 * ranked[rank].seconds / scenario.stage_sum_s
-    if rank == 1 or share >= 1 then
-      parts[#parts + 1] = ("%s %.0f %%"):format(stages[ranked[rank].index].description, share)
-    end
-  end
   screen.line("  lag stages   %s", table.concat(parts, ", "))
 end
 

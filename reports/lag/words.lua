@@ -115,12 +115,10 @@ end
 ---@param report lag.Report
 ---@return string
 function words.verdicts(report)
-  local parts = {}
-  for _, outcome in ipairs({ "slower", "faster", "cannot tell", "same" }) do
+  return table.concat(list.map({ "slower", "faster", "cannot tell", "same" }, function(outcome)
     local count = #document.changes(report, { outcome })
-    if count > 0 then parts[#parts + 1] = count .. " " .. outcome end
-  end
-  return table.concat(parts, ", ")
+    return count > 0 and count .. " " .. outcome
+  end), ", ")
 end
 
 local DIFFERENCES_MAX = 6

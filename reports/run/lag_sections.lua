@@ -2,6 +2,7 @@
 local columns = require "reports.run.columns"
 local format = require "sim.base.lua.format"
 local gnuplot = require "reports.run.gnuplot"
+local list = require "sim.base.lua.list"
 local plots = require "reports.run.plots"
 local violations = require "reports.run.violations"
 
@@ -101,10 +102,7 @@ local KINDS = { lag = "new files", fill = "older than the node", refill = "lost 
 
 --- Shows each node's lag over the whole run. The lag within time windows is only in result.json.
 local function put_lag_by_node(page, result)
-  local parts = {}
-  for _, part in ipairs(result.lag_parts) do
-    if part.window == "" then parts[#parts + 1] = part end
-  end
+  local parts = list.map(result.lag_parts, function(part) return part.window == "" and part end)
   if #parts == 0 then return end
   local function lag_quantile_getter(key)
     return function(part) return part[key] or part.missing > 0 and math.huge end

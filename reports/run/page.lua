@@ -26,12 +26,14 @@ local run_page = {}
 ---@field distribution table? see lag.h
 
 local function put_header(page, run, result)
+  local is_complete = #result.without + #result.not_judged == 0
+  local held = #result.violations + result.lost.count == 0
+    and (is_complete and "Every property held." or "The properties that were checked held.")
   page:header({
     verdict = result.verdict or "error", title = result.scenario or "(no name)",
-    reason = result.reason, remarks = run.remarks,
+    reason = result.reason or result.verdict == "pass" and held or nil, remarks = run.remarks,
   }, {
-    { "configuration",
-      { remarks.settings(run.result.config) or run.result.config and "defaults" } },
+    remarks.configuration(run.result.config),
     { "parameters", { remarks.settings(run.result.params) } },
     { "run", { ("seed %s, %s"):format(run.seed,
       result.live.driver and "real processes, driver " .. result.live.driver or "simulated") } },
@@ -99,17 +101,6 @@ local function put_key_numbers(page, result)
   page:put("</dl>\n")
 end
 
-local function no_violation_text(result)
-  if result.verdict ~= "pass" then return "No property was violated before the run ended." end
-  if result.lost.count > 0 then
-    return "No property was violated. A lost file is not a violation by itself."
-  end
-  if #result.without + #result.not_judged > 0 then
-    return "None of the properties that were checked was violated."
-  end
-  return "Every property held."
-end
-
 local CAUSES_MAX = 100
 
 local function put_violations(page, result)
@@ -168,15 +159,6 @@ local function put_metrics(page, metrics)
   })
 end
 
-local function put_reached_branches(page, names)
-  if #names == 0 then return end
-  page:put("<h2>Conditions met (c:sometimes)</h2>\n<section>")
-  for index, name in ipairs(names) do
-    page:put(index == 1 and "<code>%s</code>" or " &middot; <code>%s</code>", name)
-  end
-  page:put("</section>\n")
-end
-
 --- Writes the plots and the page. Returns a warning if gnuplot is missing or failed.
 ---@param run run.Run
 ---@param output report.Output
@@ -189,7 +171,6 @@ function run_page.write(run, output)
   if #result.violations > 0 then put_violations(page, result) end
   lag_sections.put_answer(page, result)
   put_key_numbers(page, result)
-  if #result.violations == 0 then page:paragraph("soft", no_violation_text(result)) end
   put_comparison(page, result.live.compared)
   if warning then page:put("<section>%s</section>\n", warning) end
   lag_sections.put(page, run, result, output)
@@ -197,7 +178,7 @@ function run_page.write(run, output)
   page:paragraph("soft", not result.live.driver and "fingerprint " .. result.fingerprint or nil)
   put_counters(page, result.counters, result.pods)
   put_metrics(page, result.metrics)
-  put_reached_branches(page, result.reached)
+  page:rows { { "conditions met", result.reached } }
   plots.remove_narrow(output)
   local title = ("%s, seed %s"):format(result.scenario or "run", run.seed)
   output.write("index.html", page:document(output.template(), title))

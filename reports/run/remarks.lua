@@ -41,7 +41,8 @@ function remarks.warnings(collected, is_first)
   return lines
 end
 
---- Returns parameters or configuration as "files=20 every=1s", or nil if there are none.
+--- Returns parameters or configuration as "files=20 every=1s", or nil if there are none. Parameters repeat the keys of
+--- --config, which are skipped.
 ---@param object any
 ---@return string?
 function remarks.settings(object)
@@ -49,9 +50,17 @@ function remarks.settings(object)
   for key, value in pairs(type(object) == "table" and object or {}) do
     local text = type(value) == "table" and "{" .. (remarks.settings(value) or "") .. "}"
       or math.type(value) == "float" and ("%.15g"):format(value) or tostring(value)
-    parts[#parts + 1] = json.is_array(object) and text or key .. "=" .. text
+    parts[#parts + 1] = json.is_array(object) and text
+      or not key:find("^config%.") and key .. "=" .. text or nil
   end
   return parts[1] and table.concat(parts, " ")
+end
+
+--- Returns the row of a page for `config` of a result, which older results lack. Single nodes may have further keys.
+---@param config any
+---@return html.Row
+function remarks.configuration(config)
+  return { "configuration", { remarks.settings(config) or config and "no cluster-wide settings" } }
 end
 
 return remarks

@@ -130,11 +130,12 @@ function explain.page(out, explanation)
     or failure.property .. " is violated"
   local reason = failure.is_crash and first.error or failure.is_loss and first.lost
     or ("At %.3f s%s: %s"):format(first.time_s, node_suffix(first), first.detail)
-  local faults = terminal.map(explanation.necessary, function(tried) return tried.fault end)
+  local faults = terminal.map(explanation.necessary[1] and explanation.necessary
+    or explanation.contributing, function(tried) return tried.fault end)
   page:header({ verdict = "fail", title = title, reason = reason, remarks = first.remarks }, {
-    { "configuration", { remarks.settings(first.config) or first.config and "defaults" } },
+    remarks.configuration(first.config),
     { "run", { explanation.arguments.text } },
-    { "caused by", faults, is_command = true },
+    { "faults", faults, is_command = true },
   })
   if explanation.picture ~= "" then
     page:put("<section>\n%s</section>\n", markup.raw(explanation.picture))
