@@ -24,7 +24,7 @@ local RESULTS = {
 
 local OUTCOMES = {
   { "error", "ended with an error" }, { "fail", "failed" }, { "pass", "passed" },
-  { "accepted", "failed as in the baseline" }, { "skipped", "skipped" },
+  { "accepted", "accepted by the baseline" }, { "skipped", "skipped" },
 }
 
 --- Inserts a remark in brackets at the end of a text's first sentence.

@@ -4,27 +4,26 @@ load here.'/style.gp'
 set lmargin at screen x(4.5 * font)
 set rmargin at screen x(right)
 set tmargin at screen y(2.2 * font)
-# The legend of several scenarios is below the axis, where it hides no curve.
-rows = |names| == 1 ? 0 : is_narrow ? |names| : (|names| + 1) / 2
+# The legend is below the axis, where it hides no curve.
+rows = |names| == 1 ? 1 : is_narrow ? |names| : (|names| + 1) / 2
 bottom = height - (4 + 1.55 * rows) * font
 set bmargin at screen y(bottom)
-set label 2 (rows > 0 ? 'copies arrived in the median run (%)' : 'copies arrived (%)') at screen x(font), y(font) left textcolor rgb ink
+set label 2 (|names| > 1 ? 'copies arrived in the median run (%)' : 'copies arrived (%)') at screen x(font), y(font) left textcolor rgb ink
 set label 3 'lag (logarithmic)' at screen x(right), y(bottom + 3.1 * font) right textcolor rgb soft
 set yrange [0:102]
 set ytics 0,20,100
 set logscale x
 set xrange [low_s:high_s]
 eval 'set xtics ('.time_tics.')'
-set key bottom right
-if (rows > 0) {
-    set key at screen x(is_narrow ? font : 4.5 * font), y(height - 0.2 * font) left bottom vertical Left reverse maxrows rows
+set key at screen x(is_narrow ? font : 4.5 * font), y(height - 0.2 * font) left bottom vertical Left reverse maxrows rows
+if (|names| > 1) {
     plot for [i = 1:|names|] $lags index i-1 using 1:3 with steps linewidth 2 dashtype dash[i] linecolor rgb shade[i] title short(names[i], 38)
-}
-if (rows == 0 && seeds > 1) {
-    plot $lags using 1:2:4 with filledcurves fillstyle solid 0.25 noborder linecolor rgb shade[1] title (seeds < 20 ? 'all runs' : '90 % of all runs'), \
-         $lags using 1:3 with steps linewidth 2.5 linecolor rgb shade[1] title 'median run'
-}
-if (rows == 0 && seeds <= 1) {
-    plot $lags using 1:3 with steps linewidth 2.5 linecolor rgb shade[1] title 'the run'
+} else {
+    if (seeds > 1) {
+        plot $lags using 1:2:4 with filledcurves fillstyle solid 0.25 noborder linecolor rgb shade[1] title (seeds < 20 ? 'all runs' : '90 % of all runs'), \
+             $lags using 1:3 with steps linewidth 2.5 linecolor rgb shade[1] title 'median run'
+    } else {
+        plot $lags using 1:3 with steps linewidth 2.5 linecolor rgb shade[1] title 'the run'
+    }
 }
 unset label

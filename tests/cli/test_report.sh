@@ -175,7 +175,7 @@ expect 2 'several of the results .* "--config replication_pull_workers=1" and .*
 sed 's/"one"/"two"/' one.lua >two.lua
 run sweep two.lua --seeds 1 --set down=5s --db two.db -q
 run report a.db two.db --out both
-! command -v gnuplot >/dev/null 2>&1 || sed '/<h2/q' both/index.html | grep -q '>two<.*</text>' ||
+! command -v gnuplot >/dev/null 2>&1 || sed '/<h2/q' both/index.html | grep -q '>two</t' ||
     fail "the chart does not name the scenarios: $(cat err.txt)"
 grep -m 1 '^<li>' both/index.html | grep -q '>two</a>: .* the slowest took 5' || fail "the worst scenario is not first: $(cat both/index.html)"
 run report a.db --against a.db --against two.db
