@@ -36,7 +36,7 @@ function lag_sections.put_answer(page, result)
   local text = lag_sections.stale_nodes(result)
     or is_sound and "No node reported ready while more than 1 s behind"
   page:put("<h2>Replication</h2>\n")
-  page:paragraph(nil, text and text .. ".")
+  if text then page:paragraph(nil, text .. ".") end
 end
 
 local function put_node_staleness_section(page, result, output)

@@ -11,7 +11,7 @@ local matrix = {}
 ---@field ranks table<string, string> by property
 ---@field release string only with --release, as are the next two
 ---@field ends table<string, integer>
----@field properties { property: string, scenarios: integer }[]
+---@field properties { property: string, scenarios: integer, rank: string? }[]
 
 local ENDS = {
   pass = "passed",
