@@ -105,10 +105,10 @@ const char *rp_readiness_staleness(const struct rp_readiness *readiness)
         return "the leader contradicts its log";
     }
     if (readiness->away_count > 0) {
-        return "it has removed files to make room for their replacement";
+        return "it has removed files to make room for the one that replaces them";
     }
     return readiness->outdated == NULL && readiness->overdue_count > 0
-               ? "files have been missing for longer than max_staleness"
+               ? "it has lacked files for longer than max_staleness"
                : readiness->outdated;
 }
 
