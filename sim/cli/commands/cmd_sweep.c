@@ -7,12 +7,14 @@
 
 #include "protocol/base/quantity.h"
 #include "sim/base/csv.h"
+#include "sim/base/json_value.h"
 #include "sim/base/process/pool.h"
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/common/version.h"
 #include "sim/cli/views/sweep_view.h"
 #include "sim/cli/views/view.h"
 #include "sim/search/sweep/each_step.h"
+#include "sim/search/sweep/summary/summary.h"
 #include "sim/search/sweep_inputs.h"
 
 #define SEED_LAST_DEFAULT  100
@@ -359,56 +361,72 @@ static bool drive(struct sweep_db *db, struct sweep_driven *driven)
 
 /* ---- Afterwards -------------------------------------------------------------------------------------------- */
 
-/* A sweep that did not come to its end is judged by that, else by its runs. */
-static int judge(const struct sweep_summary *summary, const struct sweep_driven *driven)
+static const char *const stop_names[] = {
+    [SWEEP_STOP_COMPLETE] = "complete",   [SWEEP_STOP_BUDGET] = "budget",
+    [SWEEP_STOP_FAIL_FAST] = "fail-fast", [SWEEP_STOP_INTERRUPTED] = "interrupted",
+    [SWEEP_STOP_BROKEN] = "broken",
+};
+
+static bool has_rows(const json_t *summary, const char *key)
 {
-    int verdict = sweep_summary_code(summary);
-    if (driven->stop == SWEEP_STOP_INTERRUPTED) {
-        return CLI_EXIT_INTERRUPTED;
-    }
-    if (driven->stop == SWEEP_STOP_BROKEN) {
-        return CLI_EXIT_BROKEN;
-    }
-    if (given.is_reach_demanded && sweep_summary_short_count(summary) > 0 &&
-        (verdict == CLI_EXIT_PASS || verdict == CLI_EXIT_WRONG)) {
-        return CLI_EXIT_FAIL;
-    }
-    return verdict;
+    return json_array_size(json_object_get(json_object_get(summary, "line"), key)) > 0;
 }
 
-static void tell(const struct sweep_summary *summary, const struct sweep_driven *driven,
-                 int verdict, int code)
+/* A sweep that did not come to its end is judged by that, else by its runs. */
+static int judge(const json_t *summary, enum sweep_stop stop)
 {
-    struct cli_sweep_words words = {
-        .jobs = given.jobs,
-        .is_quiet = given.is_quiet,
-        .is_reach_listed = given.is_reach_demanded,
-        .is_seed_alone = given.is_seed_alone,
-        .is_explored = given.is_explored,
-        .verdict = verdict,
+    const int verdict = (int)sim_json_get_count(summary, "exit_code");
+    if (stop == SWEEP_STOP_INTERRUPTED || stop == SWEEP_STOP_BROKEN) {
+        return stop == SWEEP_STOP_BROKEN ? CLI_EXIT_BROKEN : CLI_EXIT_INTERRUPTED;
+    }
+    const bool is_too_rare = given.is_reach_demanded && has_rows(summary, "under_floor");
+    return is_too_rare && verdict != CLI_EXIT_BROKEN ? CLI_EXIT_FAIL : verdict;
+}
+
+static double runs_per_second(const struct sweep_state *state)
+{
+    return state->elapsed_s > 0 ? (double)state->ran / state->elapsed_s : 0;
+}
+
+/* Adds the members that describe this invocation. Returns the object. */
+static json_t *add_outcome(json_t *object, const struct sweep_driven *driven, int code)
+{
+    const struct sim_json_member members[] = {
+        {"exit_code", json_integer(code)},
+        {"stop", json_string(stop_names[driven->stop])},
+        {"jobs", json_integer(given.jobs)},
+        {"ran", sim_json_count(driven->state.ran)},
+        {"wall_seconds", json_real(driven->state.elapsed_s)},
+        {"runs_per_second", json_real(runs_per_second(&driven->state))},
+        {0},
     };
-    json_t *document = cli_sweep_document(summary, driven, &words);
-    json_t *line = given.is_json ? cli_sweep_json(summary, driven, given.jobs, code) : NULL;
-    if (line == NULL) {
+    return sim_json_set(object, members);
+}
+
+static void print_summary(json_t *summary, const struct sweep_driven *driven, int verdict, int code)
+{
+    json_t *document = add_outcome(json_object_get(summary, "document"), driven, verdict);
+    json_t *line = add_outcome(json_object_get(summary, "line"), driven, code);
+    json_object_update_new(document,
+                           json_pack("{ss sb sb sb sb}", "program", cli_version(), "is_quiet",
+                                     given.is_quiet, "is_reach_listed", given.is_reach_demanded,
+                                     "is_explored", given.is_explored, "is_seed_alone",
+                                     given.is_seed_alone));
+    if (!given.is_json) {
         cli_view(stdout, "sweep.summary", json_incref(document));
-    } else if (cli_print_json(line, JSON_COMPACT | JSON_ENSURE_ASCII | JSON_REAL_PRECISION(15)) !=
-               CLI_EXIT_PASS) {
+    } else if (cli_print_json(json_incref(line), JSON_COMPACT | JSON_ENSURE_ASCII |
+                                                     JSON_REAL_PRECISION(15)) != CLI_EXIT_PASS) {
         cli_refuse("the summary could not be printed");
     }
     if (!given.is_unjudged) {
         cli_print_github("github.annotations", "github.page", document);
     }
-    json_decref(document);
 }
 
-static bool write_junit(const struct sweep_junit *junit, enum sweep_stop stop)
+static bool write_junit(json_t *document, enum sweep_stop stop)
 {
-    if (junit == NULL) {
-        return true;
-    }
-    json_t *document = sweep_junit_json(junit);
-    json_object_set_new(document, "stop", json_string(cli_sweep_stop_name(stop)));
-    cli_view(given.junit_file.file, "junit.sweep", document);
+    json_object_set_new(document, "stop", json_string(stop_names[stop]));
+    cli_view(given.junit_file.file, "junit.sweep", json_incref(document));
     if (ferror(given.junit_file.file)) {
         cli_error("%s: cannot be written", given.junit_path);
         return false;
@@ -418,33 +436,28 @@ static bool write_junit(const struct sweep_junit *junit, enum sweep_stop stop)
 
 static int sum_up(struct sweep_db *db, const struct sweep_driven *driven)
 {
-    char note[SWEEP_NOTE_BYTES] = "out of memory";
-    struct sweep_summary summary;
-    const struct sweep_state *state = &driven->state;
-    struct sweep_junit *junit = given.junit_path == NULL ? NULL : sweep_junit_new("replisim");
-    int code = CLI_EXIT_BROKEN;
-    if (sweep_summary_build(&given.plan, given.inputs.sources.items, db, junit, &summary, note) !=
-        SWEEP_OK) {
+    char note[SWEEP_NOTE_BYTES];
+    const enum sweep_stop stop = driven->stop;
+    json_t *summary = sweep_summarize(&given.plan, given.inputs.sources.items, db, note);
+    if (summary == NULL) {
         cli_refuse("%s", note);
-    } else {
-        int verdict = judge(&summary, driven);
-        bool is_complete =
-            driven->stop != SWEEP_STOP_INTERRUPTED && driven->stop != SWEEP_STOP_BROKEN;
-        code = given.is_unjudged && is_complete ? CLI_EXIT_PASS : verdict;
-        if (!write_junit(junit, driven->stop) && code == CLI_EXIT_PASS) {
-            code = CLI_EXIT_WRONG;
-        }
-        tell(&summary, driven, verdict, code);
-        double rate = state->elapsed_s > 0 ? (double)state->ran / state->elapsed_s : 0;
-        if (driven->stop != SWEEP_STOP_BROKEN &&
-            sweep_db_finish(db, state->elapsed_s, rate, summary.missing.count == 0, note) !=
-                SWEEP_OK) {
-            cli_refuse("%s", note);
-            code = CLI_EXIT_BROKEN;
-        }
+        return CLI_EXIT_BROKEN;
     }
-    sweep_summary_clear(&summary);
-    sweep_junit_free(junit);
+    const int verdict = judge(summary, stop);
+    const bool is_complete = stop != SWEEP_STOP_INTERRUPTED && stop != SWEEP_STOP_BROKEN;
+    int code = given.is_unjudged && is_complete ? CLI_EXIT_PASS : verdict;
+    if (given.junit_path != NULL && !write_junit(json_object_get(summary, "junit"), stop) &&
+        code == CLI_EXIT_PASS) {
+        code = CLI_EXIT_WRONG;
+    }
+    print_summary(summary, driven, verdict, code);
+    if (stop != SWEEP_STOP_BROKEN &&
+        sweep_db_finish(db, driven->state.elapsed_s, runs_per_second(&driven->state),
+                        !has_rows(summary, "not_reached"), note) != SWEEP_OK) {
+        cli_refuse("%s", note);
+        code = CLI_EXIT_BROKEN;
+    }
+    json_decref(summary);
     return code;
 }
 

@@ -54,15 +54,14 @@ end
 --- Returns one line for each of `runs`, and a count of the runs out of `total` that are not listed.
 local function list_runs(runs, total, describe)
   return table.concat(terminal.map(runs, function(run)
-    return ("seed %s: %s\n  reproduce: %s\n"):format(run.seed, describe(run), run["repeat"] or "-")
+    local command = run["repeat"] ~= "" and run["repeat"] or "-"
+    return ("seed %s: %s\n  reproduce: %s\n"):format(run.seed, describe(run), command)
   end)) .. (total > #runs and ("and %d more\n"):format(total - #runs) or "")
 end
 
 --- Returns one line for each cause of a failed run, worst first, or how a run without a verdict ended.
 local function describe_failure(run)
-  local causes = {}
-  for _, cause in pairs(run.causes) do causes[#causes + 1] = cause end
-  local lines = terminal.map(violations.by_rank(causes), function(cause)
+  local lines = terminal.map(violations.by_rank(run.causes), function(cause)
     return ("%s %s: %s"):format(violations.title(cause), violations.circumstances({ cause }),
       violations.sentence(cause):sub(1, 300))
   end)
@@ -102,7 +101,7 @@ local STOPS = {
 --- Prints a sweep, with one test case for each scenario. A sweep that was cut off gets a further test case with an
 --- error, so that CI cannot show it as passed.
 ---@param out terminal.Output
----@param sweep { name: string, remarks: remarks.Remarks, cases: table[], stop: string } see sweep_junit_json
+---@param sweep { name: string, remarks: remarks.Remarks, cases: table[], stop: string } see summary.Result
 function junit.sweep(out, sweep)
   local suite = {
     name = sweep.name, is_root_named = true, failures = 0, errors = 0, skipped = 0, seconds = 0,

@@ -10,7 +10,7 @@ local count, head, map = terminal.count, terminal.head, terminal.map
 local view = {}
 
 --- A seed is an integer, or a string if it exceeds 2^63-1.
----@alias sweep.Summary table the last line of `sweep --json` (docs/results.md), and what sweep_view.c adds
+---@alias sweep.Summary table the `document` of a summary.Result, and what cmd_sweep.c adds
 
 local GROUPS_SHOWN, ROWS_SHOWN, NAMES_SHOWN = 20, 12, 6
 local EXIT_PASS, EXIT_FAIL, EXIT_WRONG = 0, 1, 2

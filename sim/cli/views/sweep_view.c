@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/base/json_value.h"
 #include "sim/cli/common/cli.h"
 #include "sim/cli/views/view.h"
 
@@ -101,90 +100,7 @@ void cli_progress_show(struct cli_progress *progress, const struct sweep_state *
     }
 }
 
-/* ---- The summary --------------------------------------------------------------------------------------- */
-
-const char *cli_sweep_stop_name(enum sweep_stop stop)
-{
-    static const char *const names[] = {
-        [SWEEP_STOP_COMPLETE] = "complete",   [SWEEP_STOP_BUDGET] = "budget",
-        [SWEEP_STOP_FAIL_FAST] = "fail-fast", [SWEEP_STOP_INTERRUPTED] = "interrupted",
-        [SWEEP_STOP_BROKEN] = "broken",
-    };
-    return names[stop];
-}
-
-json_t *cli_sweep_json(const struct sweep_summary *summary, const struct sweep_driven *driven,
-                       uint32_t jobs, int code)
-{
-    const struct sweep_state *state = &driven->state;
-    const struct sim_json_member members[] = {
-        {"exit_code", json_integer(code)},
-        {"stop", json_string(cli_sweep_stop_name(driven->stop))},
-        {"jobs", json_integer(jobs)},
-        {"ran", sim_json_count(state->ran)},
-        {"wall_seconds", json_real(state->elapsed_s)},
-        {"runs_per_second",
-         json_real(state->elapsed_s > 0 ? (double)state->ran / state->elapsed_s : 0)},
-        {0},
-    };
-    return sim_json_set(sweep_summary_json(summary), members);
-}
-
-static void add_to_row(json_t *rows, size_t index, const char *key, json_t *value)
-{
-    json_object_set_new(json_array_get(rows, index), key, value);
-}
-
-/* Adds what the views need to the rows of the JSON summary. */
-static void annotate_rows(const struct sweep_summary *summary, json_t *document)
-{
-    for (size_t index = 0; index < sweep_groups_count(summary->groups); index++) {
-        add_to_row(json_object_get(document, "groups"), index, "arguments",
-                   json_incref(sweep_groups_at(summary->groups, index)->arguments));
-    }
-    for (size_t index = 0; index < summary->losses.count; index++) {
-        add_to_row(json_object_get(json_object_get(document, "lost"), "scenarios"), index,
-                   "arguments", json_incref(summary->losses.list[index].arguments));
-    }
-    for (size_t index = 0; index < summary->lags.count; index++) {
-        add_to_row(json_object_get(document, "lag"), index, "worst_seed",
-                   sim_json_seed(summary->lags.list[index].worst_seed));
-    }
-    json_t *ranges = json_object_get(document, "not_reached");
-    for (size_t index = 0; index < summary->missing.count; index++) {
-        const struct sweep_range *range = &summary->missing.ranges[index];
-        add_to_row(ranges, index, "runs",
-                   sim_json_seed(range->count)); /* It may exceed INT64_MAX. */
-        add_to_row(ranges, index, "has_run",
-                   json_boolean(summary->scenarios[range->scenario].runs > 0));
-    }
-}
-
-json_t *cli_sweep_document(const struct sweep_summary *summary, const struct sweep_driven *driven,
-                           const struct cli_sweep_words *words)
-{
-    json_t *document = cli_sweep_json(summary, driven, words->jobs, words->verdict);
-    annotate_rows(summary, document);
-    size_t wrong_count = 0, floor_count = 0;
-    for (size_t index = 0; index < summary->plan->scenario_count; index++) {
-        wrong_count += summary->scenarios[index].wrong_runs > 0;
-    }
-    for (enum sim_reach_group group = 0; group < SIM_REACH_GROUP_COUNT; group++) {
-        floor_count += sim_reach_row_count(group);
-    }
-    const struct sim_json_member members[] = {
-        {"program", json_string(cli_version())},
-        {"remarks", report_remarks_document(&summary->remarks)},
-        {"wrong_scenarios", sim_json_count(wrong_count)},
-        {"floor_count", sim_json_count(floor_count)},
-        {"is_quiet", json_boolean(words->is_quiet)},
-        {"is_reach_listed", json_boolean(words->is_reach_listed)},
-        {"is_explored", json_boolean(words->is_explored)},
-        {"is_seed_alone", json_boolean(words->is_seed_alone)},
-        {0},
-    };
-    return sim_json_set(document, members);
-}
+/* ---- GitHub Actions ------------------------------------------------------------------------------------ */
 
 void cli_print_github(const char *annotations_view, const char *page_view, json_t *document)
 {

@@ -1,10 +1,10 @@
-/* What people and CI systems see of a sweep: progress, the summary, annotations. */
+/* What people and CI systems see of a sweep: progress and annotations. */
 #ifndef REPLISIM_SIM_CLI_VIEWS_SWEEP_VIEW_H
 #define REPLISIM_SIM_CLI_VIEWS_SWEEP_VIEW_H
 
 #include <stdio.h>
 
-#include "sim/search/sweep/summary/summary.h"
+#include "sim/search/sweep/runner.h"
 
 /* On standard error: a bar that moves on a terminal, else a line now and then. */
 struct cli_progress {
@@ -18,21 +18,6 @@ void cli_progress_show(struct cli_progress *progress, const struct sweep_state *
 /* Clears the bar away, so that something else may be printed. */
 void cli_progress_clear(struct cli_progress *progress);
 
-struct cli_sweep_words {
-    uint32_t jobs;
-    bool is_quiet;        /* groups and what was not reached only */
-    bool is_reach_listed; /* all rows below their floor, and states by fault */
-    bool is_seed_alone;   /* --seeds N, which some take for N seeds */
-    bool is_explored;     /* --explore */
-    int verdict;          /* an exit code */
-};
-const char *cli_sweep_stop_name(enum sweep_stop stop);
-/* Returns the last line of --json; `code` is the exit code. The caller releases it. */
-json_t *cli_sweep_json(const struct sweep_summary *summary, const struct sweep_driven *driven,
-                       uint32_t jobs, int code);
-/* Returns the document for the views of sweep.lua and github.lua. The caller releases it. */
-json_t *cli_sweep_document(const struct sweep_summary *summary, const struct sweep_driven *driven,
-                           const struct cli_sweep_words *words);
 /* Under GitHub Actions, prints one view as annotations and appends the other to the page of the job. */
 void cli_print_github(const char *annotations_view, const char *page_view, json_t *document);
 

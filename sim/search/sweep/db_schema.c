@@ -84,7 +84,7 @@ static const char views[] =
     " WHERE violation.tolerated = 0 AND run.end = 'fail'"
     " UNION ALL SELECT run.id, run.end, coalesce(run.error_kind, ''), '', run.error, '' FROM run"
     " WHERE run.end NOT IN ('pass', 'fail');"
-    /* The example of a group is its smallest run, as in sim/search/sweep/group.c. With one min() the other columns come
+    /* The example of a group is its smallest run, as in summary/groups.lua. With one min() the other columns come
      * from its row: SQLite's word, not SQL's. So the key has to tell any two rows apart. */
     "CREATE VIEW failure_group AS SELECT property, place, message, runs, scenarios, events,"
     " scenario, seed, repeat, detail FROM (SELECT failure.property AS property,"

@@ -1,8 +1,8 @@
 #include <stdlib.h>
 
 #include "sim/base/json_value.h"
+#include "sim/search/sweep/cause.h"
 #include "sim/search/sweep/db_internal.h"
-#include "sim/search/sweep/group.h"
 
 /* ---- The rows of one run ----------------------------------------------------------------------- */
 

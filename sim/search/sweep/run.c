@@ -1,12 +1,9 @@
 #include "sim/search/sweep/run.h"
 
-#include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/json_value.h"
-#include "sim/result/expect.h"
 #include "sim/base/memory.h"
 
 struct end_row {
@@ -39,12 +36,6 @@ int sweep_end_code(enum sweep_end end)
     return ends[end].code;
 }
 
-int sweep_end_gravity(enum sweep_end end)
-{
-    static const int gravity_of_code[] = {0, 2, 1, 3};
-    return gravity_of_code[ends[end].code];
-}
-
 bool sweep_run_violation(const struct sweep_run *run, size_t *at, struct sweep_violation *out)
 {
     const json_t *list = json_object_get(run->result, "violations");
@@ -64,53 +55,6 @@ bool sweep_run_violation(const struct sweep_run *run, size_t *at, struct sweep_v
         return true;
     }
     return false;
-}
-
-/* Results of older programs have no `reason`. */
-static const char *reason_of(const struct sweep_run *run)
-{
-    struct sweep_violation first;
-    size_t at = 0;
-    const char *reason = sim_json_get_text(run->result, "reason");
-    if (reason[0] != '\0') {
-        return reason;
-    }
-    bool is_violated = run->end == SWEEP_END_FAIL && sweep_run_violation(run, &at, &first);
-    return is_violated ? first.detail : sim_json_get_text(run->result, "error");
-}
-
-/* Returns the argument "fault_at=..." of the run, or "". The runs of --each-step differ only in that. */
-static const char *fault_at_of(const struct sweep_run *run)
-{
-    const json_t *options = json_object_get(json_object_get(run->result, "arguments"), "options");
-    for (size_t index = 0; index < json_array_size(options); index += 1) {
-        const char *word = json_string_value(json_array_get(json_array_get(options, index), 1));
-        if (word != NULL && strncmp(word, "fault_at=", strlen("fault_at=")) == 0) {
-            return word;
-        }
-    }
-    return "";
-}
-
-void sweep_reason_add(struct sweep_reason *reason, const struct sweep_run *run)
-{
-    const json_t *lost = json_object_get(json_object_get(run->result, "lost"), "count");
-    int cost = json_number_value(lost) > 0 ? SIM_RANK_COUNT + 1 : 0;
-    struct sweep_violation next;
-    for (size_t at = 0; run->end == SWEEP_END_FAIL && sweep_run_violation(run, &at, &next);) {
-        const int own = (int)(SIM_RANK_COUNT - sim_violation_rank(next.property, next.place));
-        cost = own > cost ? own : cost;
-    }
-    int rank = (SIM_RANK_COUNT + 2) * sweep_end_gravity(run->end) + cost;
-    const char *text = rank > reason->rank ? reason_of(run) : "";
-    if (text[0] != '\0') {
-        size_t length = strcspn(text, "\n");
-        const char *fault = fault_at_of(run);
-        reason->rank = rank;
-        (void)snprintf(reason->text, sizeof reason->text, "%.*s (%.200s, seed %" PRIu64 "%s%.120s)",
-                       (int)(length < 1024 ? length : 1024), text, run->scenario, run->seed,
-                       fault[0] == '\0' ? "" : ", ", fault);
-    }
 }
 
 /* Jansson's integers are signed: a seed beyond them is read as 0. No text holds `"seed":`, whose

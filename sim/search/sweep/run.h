@@ -42,8 +42,6 @@ enum sweep_end { SWEEP_END_TABLE(SWEEP_END_ENUM) SWEEP_END_COUNT };
 const char *sweep_end_name(enum sweep_end end);
 bool sweep_end_parse(const char *name, enum sweep_end *end_out);
 int sweep_end_code(enum sweep_end end);
-/* Ranks the ends by their exit codes, the gravest highest: 3, then 1, then 2, then 0. */
-int sweep_end_gravity(enum sweep_end end);
 
 /* One run that ended. Borrowed by whoever is called with it, for the call. */
 struct sweep_run {
@@ -67,16 +65,6 @@ struct sweep_violation {
     bool is_in_final_checks;
 };
 bool sweep_run_violation(const struct sweep_run *run, size_t *at, struct sweep_violation *out);
-
-/* The reason of the worst run so far, which stands for a sweep or a test case. Start with zeros. */
-#define SWEEP_REASON_BYTES 1400
-struct sweep_reason {
-    int rank;
-    char text
-        [SWEEP_REASON_BYTES]; /* the run's `reason`, then its scenario and seed; "": there is none */
-};
-/* Keeps the first run with the gravest exit code, and of those one that lost files. */
-void sweep_reason_add(struct sweep_reason *reason, const struct sweep_run *run);
 
 /* The object of a line of `run --json`, with or without its end. A seed beyond 2^63-1, which Jansson has
  * no number for, is 0 in it. NULL: no JSON. */

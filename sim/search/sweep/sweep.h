@@ -8,8 +8,7 @@
  *   plan.h    which runs there are, in which order, which of them belong to this shard
  *   run.h     what one run gave; the border between the workers (sim/base/process/pool.h) and everything that follows
  *   db.h      the database of results: resume, merge, query
- *   group.h   failures by cause
- *   summary/  the summary and the JUnit report of a whole sweep */
+ *   summary/  the summary of a whole sweep, its failures by cause, and its JUnit report */
 #ifndef REPLISIM_SIM_SEARCH_SWEEP_SWEEP_H
 #define REPLISIM_SIM_SEARCH_SWEEP_SWEEP_H
 

@@ -1,0 +1,106 @@
+-- Describes one run of a sweep. A stored result is untrusted: the members that summary.c copies may hold anything.
+local runs = {}
+
+---@class summary.Violation one that fails its run
+---@field property string
+---@field place string
+---@field message string the general form of the message of a scenario's own check (cause.h), or ""
+---@field node string
+---@field pod? string
+---@field detail string
+---@field time_s number
+---@field final_checks boolean
+---@field is_own_check boolean
+---@field rank string
+---@field severity integer from 1; higher is worse
+
+---@alias summary.Run table see run_json in summary.c
+
+--- Ranks the exit codes of runs. A higher number is worse.
+runs.GRAVITY = { [0] = 0, [2] = 1, [1] = 2, [3] = 3 }
+
+local function table_or_empty(value) return type(value) == "table" and value or {} end
+local function text_or_empty(value) return type(value) == "string" and value or "" end
+local function count(value) return math.type(value) == "integer" and math.max(value, 0) or 0 end
+local function real(value, default) return type(value) == "number" and value + 0.0 or default end
+
+--- Returns at most `limit` bytes, without a partial character at the end.
+local function cut(text, limit)
+  return #text <= limit and text or text:sub(1, utf8.offset(text, 0, limit + 1) - 1)
+end
+
+--- Returns the run's lag metrics, or nil if no copy has a lag. The lag of a copy that never arrived is infinite.
+---@param run summary.Run
+---@return { p50: number, p99: number, max: number, missing: integer }?
+function runs.lag(run)
+  local lag = table_or_empty(run.lag)
+  local copies = lag.arrived and count(lag.arrived) + count(lag.after_story) + count(lag.missing)
+    or count(lag.count) -- Older databases have only this member.
+  local missing = count(lag.unbounded)
+  return copies > 0 and {
+    p50 = real(lag.p50, math.huge), p99 = real(lag.p99, math.huge), missing = missing,
+    max = missing == 0 and real(lag.max) or math.huge,
+  } or nil
+end
+
+--- Returns how much the run lost, and its first lost file. Returns nil if it lost nothing.
+---@param run summary.Run
+---@return table?
+function runs.loss(run)
+  local lost = table_or_empty(run.lost)
+  if count(lost.count) == 0 then return nil end
+  local first = table_or_empty(table_or_empty(lost.files)[1])
+  return {
+    seed = run.seed, ["repeat"] = run["repeat"], files = lost.count, bytes = count(lost.bytes),
+    path = text_or_empty(first.path), reason = text_or_empty(first.reason),
+    time_s = real(first.time_s, 0.0),
+  }
+end
+
+--- Returns ", fault_at=..." for a run of --each-step, or "".
+local function fault_suffix(run)
+  for _, option in ipairs(run.arguments and run.arguments.options or {}) do
+    if (option[2] or ""):find("^fault_at=") then return ", " .. cut(option[2], 120) end
+  end
+  return ""
+end
+
+--- Sets `totals.reason` to the reason of the first run with the worst exit code. Among such runs, a loss comes first,
+--- and then the most severe violation.
+---@param totals { reason: string?, reason_weight: integer? }
+---@param run summary.Run
+function runs.keep_worst_reason(totals, run)
+  local severity = runs.loss(run) and 99 or 0
+  for _, violation in ipairs(run.violations) do
+    severity = math.max(severity, violation.severity)
+  end
+  local weight = 100 * runs.GRAVITY[run.exit_code] + severity
+  local text = run.reason -- Older results have none.
+  if text == "" then text = run.violations[1] and run.violations[1].detail or run.error end
+  if weight > (totals.reason_weight or 0) and text ~= "" then
+    totals.reason_weight = weight
+    totals.reason = ("%s (%s, seed %s%s)"):format(cut(text:match("[^\n]*"), 1024),
+      cut(run.scenario, 200), run.seed, fault_suffix(run))
+  end
+end
+
+--- Returns how a run without a violation ended, with the first line of its error.
+---@param run summary.Run
+---@return string
+function runs.describe_end(run)
+  return run["end"] .. (run.error == "" and "" or ": " .. cut(run.error:match("[^\r\n]*"), 400))
+end
+
+--- Returns the first violation of each cause, in order.
+---@param run summary.Run
+---@return summary.Violation[]
+function runs.causes(run)
+  local causes, is_known = {}, {}
+  for _, violation in ipairs(run.violations) do
+    local key = table.concat({ violation.property, violation.place, violation.message }, "\0")
+    if not is_known[key] then causes[#causes + 1], is_known[key] = violation, true end
+  end
+  return causes
+end
+
+return runs
