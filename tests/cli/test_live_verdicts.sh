@@ -69,8 +69,21 @@ has differs/writer-1.log 'ready'
 ! grep -q 'replisim explain' differs.txt || fail "explain cannot repeat a live run"
 
 ! wait "$broken" || fail "a run with an error passes"
-has broken/result.json '"verdict":"error"'
+[ ! -e broken/result.json ] || fail "a run with an error leaves a result"
 has broken/writer-1.log 'ready'
+
+# A program that does not start leaves its output, and the next run may use the same folder.
+cat >mute.lua <<'END'
+local function nothing() return nil, "unused" end
+return { releases = { "current" }, files = "files", report = nothing, manifest = nothing, flush = nothing,
+  start = function() return { "sh", "-c", "echo bad option; exit 127" } end }
+END
+for _ in 1 2; do
+    ! "$program" run broken.lua --live ./mute.lua --out mute >mute.txt 2>&1 || fail "a run without nodes passes"
+    has mute.txt 'cannot run sh'
+    has mute/writer-1.log 'bad option'
+    [ "$(wc -l <mute.txt)" -eq 2 ] || fail "more than one error: $(cat mute.txt)"
+done
 
 [ -z "$(ls tmp)" ] || fail "files outlive their runs: $(ls tmp)"
 left=$(find /proc/[0-9]*/cwd -maxdepth 0 -lname "$scratch/tmp/*" 2>/dev/null) || true

@@ -238,9 +238,14 @@ static bool write_folder(const struct run *run, bool *has_page_out)
     if (!cli_folder_open(&folder, given.out)) {
         return false;
     }
-    if (!write_result_files(&folder, run) || !write_logs(&folder, run->outcome.logs)) {
+    const bool has_result = run->outcome.is_run && run->outcome.end != SCRIPT_END_ERROR;
+    if ((has_result && !write_result_files(&folder, run)) ||
+        !write_logs(&folder, run->outcome.logs)) {
         atomic_folder_drop(&folder);
         return false;
+    }
+    if (!has_result) {
+        return cli_folder_commit(&folder);
     }
     int error = given.write_report(folder.temporary, cli_data_path("reports/plots"), note);
     *has_page_out = error == 0;
@@ -341,8 +346,8 @@ static int write_and_print(const struct run *run, struct atomic_file *trace, int
 {
     bool is_written = true, has_page = false;
     /* A wrong scenario leaves nothing that could be taken for a result, but the logs of real processes explain errors. */
-    const bool has_logs = run->outcome.logs != NULL && run->outcome.result != NULL;
-    if (run->outcome.is_run && (run->outcome.end != SCRIPT_END_ERROR || has_logs)) {
+    if (run->outcome.logs != NULL ||
+        (run->outcome.is_run && run->outcome.end != SCRIPT_END_ERROR)) {
         is_written = write_trace(run, trace);
         is_written = (given.out == NULL || write_folder(run, &has_page)) && is_written;
     }
