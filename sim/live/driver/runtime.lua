@@ -383,6 +383,7 @@ end
 
 --- Fetches the manifest. Returns the applied index to which it belongs, if the driver knows that.
 local function update_manifest(process)
+  process.polled = "manifest"
   local entries, applied_index = invoke("manifest", process.node)
   local is_valid = type(entries) == "table" and (#entries > 0 or next(entries) == nil)
   expect(is_valid and kind_of(applied_index or 0) == "integer", "manifest",
@@ -425,6 +426,7 @@ end
 --- Returns a report in the shape that C reads. It is the previous table if nothing has changed.
 local function make_report(process)
   local node = process.node
+  process.polled = "report" -- names the function in an error
   local answer = invoke("report", node)
   if answer == "unchanged" and process.answer then
     answer = process.answer
@@ -459,9 +461,9 @@ local function watch_failures(process, outcome, value)
   elseif outcome == FAILED and not (has_reported and value:find("^no answer")) then
     process.failure_count = process.failure_count + 1
     if process.failure_count >= FAILED_REPORTS_MAX then
-      local line = debug.getinfo(driver.report, "S").linedefined
-      return DRIVER_ERROR, ("%s:%d: report or manifest has failed %d times in a row for %s: %s")
-        :format(file_name, line, FAILED_REPORTS_MAX, process.node.id, value)
+      local line = debug.getinfo(driver[process.polled], "S").linedefined
+      return DRIVER_ERROR, ("%s:%d: %s has failed %d times in a row for %s: %s")
+        :format(file_name, line, process.polled, FAILED_REPORTS_MAX, process.node.id, value)
     end
   end
   return outcome, value

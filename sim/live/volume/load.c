@@ -102,9 +102,12 @@ static const struct sim_version *flushed_version(const struct call *call)
     if (world->run->live_volumes->naming == LIVE_NAMING_BY_SCENARIO) {
         const struct sim_version *given = sim_truth_version(
             world->truth, call->path, rp_view_make(call->request->sha256, RP_SHA256_HEX));
-        const bool has_appeared = sim_store_content(call->pod->store, call->path) != NULL ||
-                                  (given != NULL && given->was_registered);
-        return has_appeared ? given : NULL;
+        /* A registered file may be gone already. But if no file was ever seen, the driver names the wrong folder. */
+        const bool is_on_disk = sim_store_content(call->pod->store, call->path) != NULL;
+        bool *has_seen_flush = &world->run->live_volumes->has_seen_flush;
+        *has_seen_flush = *has_seen_flush || is_on_disk;
+        return is_on_disk || (*has_seen_flush && given != NULL && given->was_registered) ? given
+                                                                                         : NULL;
     }
     const struct sim_version *found = NULL, *version;
     for (size_t cursor = call->version_count;
@@ -140,7 +143,8 @@ static void check_flush(void *context, uint64_t argument)
         return;
     } else if (call->error == 0) {
         call->error = RP_ERR_IO;
-        fail_run(call, "the node accepted the data, but no new file appeared within 30 s");
+        fail_run(call, "the node accepted the data, but no new file appeared in the driver's "
+                       "folder `files` within 30 s");
     }
     const int error = call->error;
     sim_world_let_go(pod->world, call);

@@ -31,6 +31,7 @@ struct live_volumes {
     SIM_ARRAY(struct live_volume *) list;
     int folder_count; /* of volumes and snapshots; it numbers their folders */
     enum live_naming naming;
+    bool has_seen_flush; /* a flushed file has appeared under its given name */
 
     int inotify_fd;        /* negative if inotify is unavailable */
     bool is_watch_missing; /* inotify has refused a folder, so each poll scans all volumes */

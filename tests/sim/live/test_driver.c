@@ -274,7 +274,7 @@ TEST(reports_that_keep_failing_are_an_error)
         live_process_refresh(process);
     }
     ck_assert_pstr_eq(live_driver_error(driver),
-                      "d.lua:2: report or manifest has failed 600 times in a row for writer-1: no "
+                      "d.lua:2: report has failed 600 times in a row for writer-1: no "
                       "answer: connection refused");
 }
 

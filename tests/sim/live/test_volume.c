@@ -357,8 +357,9 @@ TEST(refusal_without_a_simulated_cause_ends_the_run, .end = ROWS(refusals))
     ck_assert_str_eq(world->run->result.error, refusals[_i].error);
 }
 
-/* The driver confirms a flush, but nothing is stored. The run must not pass with a file that is merely lost. */
-TEST(confirmed_flush_without_a_file_ends_the_run)
+/* The driver confirms a flush, but nothing is stored. The run must not pass with a file that is merely lost. In the
+ * second round the file is registered, as when the driver names the wrong folder. */
+TEST(confirmed_flush_without_a_file_ends_the_run, .end = 2)
 {
     int error = 0;
     char note[160];
@@ -366,6 +367,9 @@ TEST(confirmed_flush_without_a_file_ends_the_run)
     const struct sim_flush_wait wait = {on_flush_failed, &error};
     ck_assert_int_eq(sim_workload_flush(writer, &spec, &wait, note), 0);
     run_for(MS);
+    if (_i == 1) {
+        report(writer, true, 5, sim_truth_older(world->truth, rp_view_text(PATH), NULL));
+    }
     answer(json_string(PATH));
     run_for(31000 * MS);
     ck_assert_int_ne(error, 0);
