@@ -12,6 +12,7 @@
 ---@field limit? string the measure whose limit was exceeded
 
 ---@class shrink.Report see struct shrink_report
+---@field config? table the member of result.json
 ---@field is_complete boolean
 ---@field is_script_error boolean
 ---@field has_target boolean
