@@ -134,7 +134,7 @@ TEST(empty_cells_are_listed)
     sweep_seen_add(seen, &bare, &new_states);
     ck_assert_uint_eq(new_states, 0);
     char *text = render_view("coverage.cells", sweep_seen_json(seen));
-    ck_assert_ptr_nonnull(strstr(text, "  kill        1 of "));
+    ck_assert_ptr_nonnull(strstr(text, "  kill          1 of "));
     ck_assert_ptr_nonnull(strstr(text, " pull.attempt"));
     ck_assert_ptr_null(strstr(text, " pull.begun"));
     ck_assert_ptr_nonnull(strstr(text, "  never active: none partition isolate"));
