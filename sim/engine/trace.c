@@ -33,8 +33,10 @@ struct sim_trace {
     size_t listener_count;
     struct sim_trace_listener mark_listener;
     rp_time_ns zero_ns;
-    rp_time_ns heard_ns;     /* of the latest record, while anybody listens */
-    struct trace_sink *sink; /* owned */
+    rp_time_ns heard_ns;         /* of the latest record, while anybody listens */
+    FILE *sink;                  /* borrowed; NULL if no text is written */
+    struct trace_chrome *chrome; /* owned; NULL if the sink gets lines */
+    struct sim_builder line;
     /* The listeners' records are reused, since clearing one would cost more than most listeners do. */
     struct sim_trace_record event_record, observation_record, note_record;
 };
@@ -57,7 +59,8 @@ void sim_trace_free(struct sim_trace *trace)
     if (trace == NULL) {
         return;
     }
-    trace_sink_free(trace->sink);
+    trace_chrome_free(trace->chrome);
+    sim_builder_clear(&trace->line);
     XXH3_freeState(trace->hash);
     rp_release(trace->alloc, trace);
 }
@@ -292,22 +295,41 @@ void sim_trace_unlisten(struct sim_trace *trace, const void *context)
     trace->listener_count = kept_count;
 }
 
+static void write_record(void *context, const struct sim_trace_record *record)
+{
+    struct sim_trace *trace = context;
+    if (trace->chrome != NULL) {
+        trace_chrome_record(trace->chrome, record);
+        return;
+    }
+    sim_trace_line_set(&trace->line, record);
+    sim_builder_text(&trace->line, "\n");
+    (void)fwrite(trace->line.bytes, 1, trace->line.length_bytes, trace->sink);
+}
+
 void sim_trace_sink(struct sim_trace *trace, FILE *file, enum sim_trace_format format)
 {
     RP_ASSERT(trace->sink == NULL);
-    trace->sink = trace_sink_new(file, format);
-    const struct sim_trace_listener listener = {trace->sink, trace_sink_record};
-    sim_trace_listen(trace, &listener);
+    trace->sink = file;
+    trace->chrome = format == SIM_TRACE_CHROME ? trace_chrome_new(file) : NULL;
+    sim_trace_listen(trace, &(struct sim_trace_listener){trace, write_record});
 }
 
 int sim_trace_sink_end(struct sim_trace *trace)
 {
-    if (trace->sink == NULL) {
+    FILE *file = trace->sink;
+    if (file == NULL) {
         return 0;
     }
-    sim_trace_unlisten(trace, trace->sink);
-    int error = trace_sink_end(trace->sink);
-    trace_sink_free(trace->sink);
+    sim_trace_unlisten(trace, trace);
+    if (trace->chrome != NULL) {
+        trace_chrome_end(trace->chrome);
+        trace_chrome_free(trace->chrome);
+    }
     trace->sink = NULL;
-    return error;
+    trace->chrome = NULL;
+    if (ferror(file) != 0) { /* One more write sets errno to the cause again. */
+        (void)fputc('\n', file);
+    }
+    return fflush(file) != 0 || ferror(file) != 0 ? RP_ERR_IO : 0;
 }

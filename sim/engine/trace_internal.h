@@ -5,13 +5,7 @@
 #include "sim/base/builder.h"
 #include "sim/engine/trace.h"
 
-/* trace_line.c: what is written of a run, and to where. */
-struct trace_sink;
-struct trace_sink *trace_sink_new(FILE *file /* borrowed */, enum sim_trace_format format);
-void trace_sink_free(struct trace_sink *sink); /* NULL is fine */
-void trace_sink_record(void *sink, const struct sim_trace_record *record);
-RP_MUST_USE int trace_sink_end(struct trace_sink *sink);
-
+/* trace_line.c */
 /* Appends ,"name":number to a line. */
 void trace_put_count(struct sim_builder *line, const char *name, uint64_t number);
 /* Appends `time_s`: seconds since `zero_ns`, negative before it. Appends nothing if `zero_ns` is 0. */

@@ -1,14 +1,10 @@
 /* One JSON object a record (docs/results.md, Traces). All that the fingerprint holds is in these lines:
  * two runs whose lines are equal have the same one. Numbers are written by hand, since a run has millions
  * of them. */
-#include <stdlib.h>
-
 #define XXH_STATIC_LINKING_ONLY
 #include <xxhash.h>
 
-#include "protocol/base/error.h"
 #include "sim/base/builder.h"
-#include "sim/base/memory.h"
 #include "sim/base/printable.h"
 #include "sim/engine/fault_record.h"
 #include "sim/engine/trace_internal.h"
@@ -203,52 +199,4 @@ void sim_trace_line_set(struct sim_builder *line, const struct sim_trace_record 
         put_fault(line, record->fault);
     }
     sim_builder_text(line, "}");
-}
-
-/* ---- Sinks ------------------------------------------------------------------------------------- */
-
-struct trace_sink {
-    FILE *file;                  /* borrowed */
-    struct trace_chrome *chrome; /* owned; NULL: lines */
-    struct sim_builder line;
-};
-
-struct trace_sink *trace_sink_new(FILE *file, enum sim_trace_format format)
-{
-    struct trace_sink *sink = sim_calloc(1, sizeof *sink);
-    sink->file = file;
-    sink->chrome = format == SIM_TRACE_CHROME ? trace_chrome_new(file) : NULL;
-    return sink;
-}
-
-void trace_sink_free(struct trace_sink *sink)
-{
-    if (sink != NULL) {
-        trace_chrome_free(sink->chrome);
-        sim_builder_clear(&sink->line);
-        free(sink);
-    }
-}
-
-void trace_sink_record(void *context, const struct sim_trace_record *record)
-{
-    struct trace_sink *sink = context;
-    if (sink->chrome != NULL) {
-        trace_chrome_record(sink->chrome, record);
-        return;
-    }
-    sim_trace_line_set(&sink->line, record);
-    sim_builder_text(&sink->line, "\n");
-    (void)fwrite(sink->line.bytes, 1, sink->line.length_bytes, sink->file);
-}
-
-int trace_sink_end(struct trace_sink *sink)
-{
-    if (sink->chrome != NULL) {
-        trace_chrome_end(sink->chrome);
-    }
-    if (ferror(sink->file) != 0) { /* One more write sets errno to the cause again. */
-        (void)fputc('\n', sink->file);
-    }
-    return fflush(sink->file) != 0 || ferror(sink->file) != 0 ? RP_ERR_IO : 0;
 }
