@@ -3,19 +3,15 @@
 #define XXH_STATIC_LINKING_ONLY
 #include <xxhash.h>
 
-#include "protocol/base/panic.h"
-#include "protocol/base/table.h"
 #include "protocol/replication/puller.h"
-#include "sim/base/memory.h"
+#include "sim/base/arena.h"
+#include "sim/base/hash_set.h"
 #include "sim/engine/fault_record.h"
-#include "sim/result/decision.h"
 
-#define SLOT_COUNT    16384u /* a power of two, above twice SIM_NOVELTY_STATE_MAX */
-#define ACTIVE_MAX    512u
-#define WORKER_MAX    256u
-#define LINGER_NS     (10 * RP_NS_PER_S) /* of what is done at once */
-#define CLASS_SEED    7u
-#define NODE_NAME_MAX 256u
+#define ACTIVE_MAX 512u
+#define WORKER_MAX 256u
+#define LINGER_NS  (10 * RP_NS_PER_S) /* of what is done at once */
+#define CLASS_SEED 7u
 
 /* What a pull is doing. */
 enum phase {
@@ -36,8 +32,7 @@ struct pull {
 
 /* What is known of a node from what was seen of it. */
 struct node {
-    char name[NODE_NAME_MAX];
-    size_t name_bytes;
+    struct rp_view name;
     uint64_t class_hash;
     unsigned life, role, join, walk;
     bool is_ready, is_stopping, is_paused, is_barrier;
@@ -58,7 +53,8 @@ struct active {
 
 struct sim_novelty {
     const struct rp_alloc *alloc;
-    struct rp_table nodes; /* name -> owned node */
+    struct rp_arena arena; /* owns the nodes */
+    struct rp_table nodes; /* by name */
     struct node *latest;   /* the node of the previous observation, or NULL */
     struct active actives[ACTIVE_MAX];
     size_t active_count;
@@ -66,7 +62,7 @@ struct sim_novelty {
     uint32_t faults; /* a bit a kind */
     struct sim_reach scratch;
     uint64_t cells[SIM_NOVELTY_FAULT_COUNT][SIM_REACH_STATE_COUNT];
-    uint64_t slots[SLOT_COUNT]; /* 0: empty */
+    struct sim_hash_set known; /* the members of `states` */
     uint64_t states[SIM_NOVELTY_STATE_MAX];
     size_t state_count;
 };
@@ -101,18 +97,10 @@ bool sim_novelty_fault_parse(struct rp_view name, enum sim_novelty_fault *fault_
 static void add_state(struct sim_novelty *novelty, uint64_t state)
 {
     state += state == 0;
-    size_t slot = (size_t)state & (SLOT_COUNT - 1);
-    while (novelty->slots[slot] != 0) {
-        if (novelty->slots[slot] == state) {
-            return;
-        }
-        slot = (slot + 1) & (SLOT_COUNT - 1);
+    if (novelty->state_count < SIM_NOVELTY_STATE_MAX &&
+        sim_hash_set_add(&novelty->known, novelty->alloc, state)) {
+        novelty->states[novelty->state_count++] = state;
     }
-    if (novelty->state_count == SIM_NOVELTY_STATE_MAX) {
-        return;
-    }
-    novelty->slots[slot] = state;
-    novelty->states[novelty->state_count++] = state;
 }
 
 static uint64_t mix(uint64_t word)
@@ -165,35 +153,22 @@ static void take_state(struct sim_novelty *novelty, struct node *node)
 
 /* ---- Faults ----------------------------------------------------------------------------------- */
 
-static void count_active(struct sim_novelty *novelty)
+/* Drops the faults that have ended by `now_ns`, and sums up the others. With 0, only those marked as ended go. */
+static void update_active(struct sim_novelty *novelty, rp_time_ns now_ns)
 {
     novelty->faults = 0;
     novelty->next_end_ns = RP_TIME_NEVER;
-    for (size_t index = 0; index < novelty->active_count; index += 1) {
-        const struct active *active = &novelty->actives[index];
+    for (size_t index = novelty->active_count; index > 0; index -= 1) {
+        struct active *active = &novelty->actives[index - 1];
+        if (active->until_ns <= now_ns) {
+            *active = novelty->actives[--novelty->active_count];
+            continue;
+        }
         novelty->faults |= UINT32_C(1) << active->fault;
         if (active->until_ns < novelty->next_end_ns) {
             novelty->next_end_ns = active->until_ns;
         }
     }
-}
-
-static void forget(struct sim_novelty *novelty, size_t index)
-{
-    novelty->actives[index] = novelty->actives[--novelty->active_count];
-}
-
-static void expire(struct sim_novelty *novelty, rp_time_ns now_ns)
-{
-    if (now_ns < novelty->next_end_ns) {
-        return;
-    }
-    for (size_t index = novelty->active_count; index > 0; index -= 1) {
-        if (novelty->actives[index - 1].until_ns <= now_ns) {
-            forget(novelty, index - 1);
-        }
-    }
-    count_active(novelty);
 }
 
 static uint64_t key_of(struct rp_view node, struct rp_view text)
@@ -206,8 +181,8 @@ static void end_fault(struct sim_novelty *novelty, enum sim_novelty_fault fault,
 {
     for (size_t index = 0; index < novelty->active_count; index += 1) {
         if (novelty->actives[index].fault == fault && novelty->actives[index].key == key) {
-            forget(novelty, index);
-            count_active(novelty);
+            novelty->actives[index].until_ns = 0;
+            update_active(novelty, 0);
             return;
         }
     }
@@ -222,7 +197,7 @@ static void begin_fault(struct sim_novelty *novelty, enum sim_novelty_fault faul
     }
     if (novelty->active_count < ACTIVE_MAX) {
         novelty->actives[novelty->active_count++] = (struct active){key, until_ns, fault};
-        count_active(novelty);
+        update_active(novelty, 0);
     }
 }
 
@@ -232,10 +207,10 @@ static void heal_net(struct sim_novelty *novelty)
         enum sim_novelty_fault fault = novelty->actives[index - 1].fault;
         if (fault == SIM_NOVELTY_PARTITION || fault == SIM_NOVELTY_ISOLATE ||
             fault == SIM_NOVELTY_LINK || fault == SIM_NOVELTY_REFUSE) {
-            forget(novelty, index - 1);
+            novelty->actives[index - 1].until_ns = 0;
         }
     }
-    count_active(novelty);
+    update_active(novelty, 0);
 }
 
 /* Maps the kinds of fault records. A brief fault has no end of its own, and lingers for a while. */
@@ -319,14 +294,10 @@ static uint64_t class_of(struct rp_view name)
 static struct node *node_of(struct sim_novelty *novelty, struct rp_view name)
 {
     struct node *node = rp_table_get(&novelty->nodes, name);
-    if (node != NULL || name.length_bytes == 0 || name.length_bytes >= NODE_NAME_MAX) {
-        return node;
+    if (node == NULL && name.length_bytes != 0) {
+        node = sim_arena_record(&novelty->arena, &novelty->nodes, name, sizeof *node);
+        node->class_hash = class_of(name);
     }
-    node = sim_allocate(novelty->alloc, sizeof *node);
-    memcpy(node->name, name.bytes, name.length_bytes);
-    node->name_bytes = name.length_bytes;
-    node->class_hash = class_of(name);
-    sim_table_put(&novelty->nodes, rp_view_make(node->name, name.length_bytes), node);
     return node;
 }
 
@@ -337,11 +308,7 @@ static void life_changes(struct sim_novelty *novelty, struct rp_view name, bool 
     if (node == NULL) {
         return;
     }
-    struct node fresh = {
-        .name_bytes = node->name_bytes, .class_hash = node->class_hash, .word = node->word};
-    memcpy(fresh.name, node->name, sizeof fresh.name);
-    *node = fresh;
-    node->life = is_begun ? 1 : 0;
+    *node = (struct node){node->name, node->class_hash, .life = is_begun, .word = node->word};
     end_fault(novelty, SIM_NOVELTY_PAUSE, key_of(name, none));
     if (is_begun) {
         end_fault(novelty, SIM_NOVELTY_STOP, key_of(name, none));
@@ -492,15 +459,16 @@ static void on_record(void *context, const struct sim_trace_record *record)
     if (record->sort == SIM_TRACE_EVENT) {
         return;
     }
-    expire(novelty, record->time_ns);
+    if (record->time_ns >= novelty->next_end_ns) {
+        update_active(novelty, record->time_ns);
+    }
     if (record->sort == SIM_TRACE_NOTE) {
         see_note(novelty, record);
     } else if (record->sort == SIM_TRACE_MARK) {
         see_mark(novelty, record);
     } else {
         struct node *node = novelty->latest;
-        if (node == NULL ||
-            !rp_view_equal(rp_view_make(node->name, node->name_bytes), record->node_id)) {
+        if (node == NULL || !rp_view_equal(node->name, record->node_id)) {
             node = novelty->latest = node_of(novelty, record->node_id);
         }
         if (node != NULL && see_node(node, &record->observation)) {
@@ -515,6 +483,7 @@ struct sim_novelty *sim_novelty_new(const struct rp_alloc *alloc)
     struct sim_novelty *novelty = sim_allocate(alloc, sizeof *novelty);
     novelty->alloc = alloc;
     novelty->next_end_ns = RP_TIME_NEVER;
+    rp_arena_init(&novelty->arena, alloc);
     rp_table_init(&novelty->nodes, alloc);
     return novelty;
 }
@@ -524,11 +493,8 @@ void sim_novelty_free(struct sim_novelty *novelty)
     if (novelty == NULL) {
         return;
     }
-    size_t cursor = 0;
-    for (void *node = rp_table_next(&novelty->nodes, &cursor); node != NULL;
-         node = rp_table_next(&novelty->nodes, &cursor)) {
-        rp_release(novelty->alloc, node);
-    }
+    sim_hash_set_clear(&novelty->known, novelty->alloc);
+    rp_arena_clear(&novelty->arena);
     rp_table_clear(&novelty->nodes);
     rp_release(novelty->alloc, novelty);
 }
