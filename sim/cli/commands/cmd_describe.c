@@ -117,22 +117,28 @@ static bool describe_command(const char *name)
 
 static int describe_nothing(const char *name)
 {
+    static const char *const topics[] = {CLI_DESCRIBED_TABLES};
+    json_t *tables = cli_tables_json();
     struct rp_nearest nearest;
     const char *scenario = cli_scenario_nearest(name);
     rp_nearest_init(&nearest, name);
-    for (enum cli_topic topic = 0; topic < CLI_TOPIC_COUNT; topic++) {
-        for (size_t i = 0; i < cli_term_count(topic); i++) {
-            rp_nearest_try(&nearest, cli_term_at(topic, i).name);
+    for (size_t topic = 0; topic < sizeof topics / sizeof topics[0]; topic++) {
+        const json_t *rows = json_object_get(tables, topics[topic]);
+        for (size_t i = 0; i < json_array_size(rows); i++) {
+            rp_nearest_try(&nearest, sim_json_get_text(json_array_get(rows, i), "name"));
         }
     }
     rp_nearest_try(&nearest, "limits");
     if (scenario != NULL) {
         rp_nearest_try(&nearest, scenario);
     }
-    return nearest.best != NULL
-               ? cli_error("replisim describe: there is no \"%s\"; did you mean %s?", name,
-                           nearest.best)
-               : cli_error("replisim describe: there is no \"%s\"; see replisim list", name);
+    if (nearest.best != NULL) {
+        cli_refuse("there is no \"%s\"; did you mean %s?", name, nearest.best);
+    } else {
+        cli_refuse("there is no \"%s\"; see replisim list", name);
+    }
+    json_decref(tables);
+    return CLI_EXIT_WRONG;
 }
 
 static struct {

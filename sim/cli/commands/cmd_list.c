@@ -3,14 +3,11 @@
 #include <unistd.h>
 
 #include "protocol/base/nearest.h"
-#include "protocol/config.h"
 #include "protocol/release.h"
-#include "sim/base/builder.h"
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/commands/describe.h"
 #include "sim/cli/commands/import_common.h"
 #include "sim/cli/views/view.h"
-#include "sim/cluster/protocol_event.h"
 #include "sim/result/property.h"
 #include "sim/script/api.h"
 #include "sim/script/script.h"
@@ -101,47 +98,6 @@ static int list_scenarios(void)
     return is_listed ? CLI_EXIT_PASS : CLI_EXIT_WRONG;
 }
 
-static int list_terms(enum cli_topic topic)
-{
-    for (size_t i = 0; i < cli_term_count(topic); i++) {
-        printf("%-24s %s\n", cli_term_at(topic, i).name, cli_term_at(topic, i).about);
-    }
-    return CLI_EXIT_PASS;
-}
-
-static int list_properties(void)
-{
-    cli_view(stdout, "reference.list_properties", cli_tables_json());
-    return CLI_EXIT_PASS;
-}
-
-static int list_fields(void)
-{
-    cli_view(stdout, "reference.list_fields", NULL);
-    return CLI_EXIT_PASS;
-}
-
-static int list_config(void)
-{
-    for (size_t i = 0; i < rp_config_key_count(); i++) {
-        const struct rp_config_key *key = rp_config_key_at(i);
-        char value[64];
-        (void)snprintf(value, sizeof value, "%s%s%s",
-                       key->default_text[0] == '\0' ? "\"\"" : key->default_text,
-                       key->unit[0] == '\0' ? "" : " ", key->unit);
-        printf("%-40s %-12s %s\n", key->name, value, key->about);
-    }
-    return CLI_EXIT_PASS;
-}
-
-static int list_events(void)
-{
-    for (size_t event = 0; event < SIM_PROTOCOL_EVENT_COUNT; event++) {
-        printf("%-24s %s\n", sim_protocol_event_name(event), sim_protocol_event_about(event));
-    }
-    return CLI_EXIT_PASS;
-}
-
 static int list_calls(void)
 {
     if (arguments.count > 1 || (is_markdown && is_lua)) {
@@ -154,29 +110,29 @@ static int list_calls(void)
 
 static const struct {
     const char *name;
-    int (*list)(void); /* If it is NULL, `terms` are listed. */
-    enum cli_topic terms;
     const char *page; /* the view of --markdown */
 } topics[] = {
-    {"scenarios", .list = list_scenarios},
-    {"faults", .terms = CLI_FAULTS, .page = "reference.faults"},
-    {"properties", .list = list_properties, .page = "reference.properties"},
-    {"config", .list = list_config, .page = "reference.config"},
-    {"releases", .terms = CLI_RELEASES},
-    {"codes", .terms = CLI_CODES},
-    {"events", .list = list_events},
-    {"fields", .list = list_fields, .page = "reference.fields"},
+    {"scenarios", NULL},
+    {"faults", "reference.faults"},
+    {"properties", "reference.properties"},
+    {"config", "reference.config"},
+    {"releases", NULL},
+    {"codes", NULL},
+    {"events", NULL},
+    {"fields", "reference.fields"},
 };
 
 #define TOPIC_COUNT (sizeof topics / sizeof topics[0])
 
 static int list_row(size_t row)
 {
-    if (is_markdown && topics[row].page != NULL) {
-        cli_view(stdout, topics[row].page, cli_tables_json());
-        return CLI_EXIT_PASS;
+    if (strcmp(topics[row].name, "scenarios") == 0) {
+        return list_scenarios();
     }
-    return topics[row].list != NULL ? topics[row].list() : list_terms(topics[row].terms);
+    json_t *tables = cli_tables_json();
+    json_object_set_new(tables, "topic", json_string(topics[row].name));
+    cli_view(stdout, is_markdown ? topics[row].page : "reference.list", tables);
+    return CLI_EXIT_PASS;
 }
 
 static int list_everything(void)
@@ -196,7 +152,7 @@ static int list_topic(const char *name)
     struct rp_nearest nearest;
     rp_nearest_init(&nearest, name);
     for (size_t i = 0; i < TOPIC_COUNT; i++) {
-        bool takes_words = topics[i].list == list_scenarios;
+        bool takes_words = strcmp(name, "scenarios") == 0;
         rp_nearest_try(&nearest, topics[i].name);
         if (strcmp(name, topics[i].name) == 0) {
             return takes_words || (arguments.count == 1 && (!is_markdown || topics[i].page != NULL))

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/json_value.h"
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/commands/describe.h"
 #include "sim/script/script.h"
@@ -44,27 +45,34 @@ void cli_complete_lua_files(void)
     puts(":lua");
 }
 
-static void print_topic_candidates(const char *prefix, enum cli_topic topic, const char *suffix)
+static void print_topic_candidates(const char *prefix, const char *table, const char *suffix)
 {
-    for (size_t i = 0; i < cli_term_count(topic); i++) {
-        const struct cli_term term = cli_term_at(topic, i);
-        print_candidate(cli_keep(sim_format("%s%s%s", prefix, term.name, suffix)), term.about);
+    json_t *tables = cli_tables_json();
+    const json_t *rows = json_object_get(tables, table);
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        const json_t *row = json_array_get(rows, i);
+        const char *name = sim_json_get_text(row, "name");
+        print_candidate(cli_keep(sim_format("%s%s%s", prefix, name, suffix)),
+                        sim_json_get_text(row, "about"));
     }
+    json_decref(tables);
 }
 
 void cli_complete_releases(void)
 {
-    print_topic_candidates("", CLI_RELEASES, "");
+    print_topic_candidates("", "releases", "");
 }
 
 void cli_complete_properties(void)
 {
-    print_topic_candidates("", CLI_PROPERTIES, "");
+    for (enum sim_property property = 0; property < SIM_PROPERTY_COUNT; property++) {
+        print_candidate(sim_property_name(property), sim_property_about(property));
+    }
 }
 
 void cli_complete_limits(void)
 {
-    print_topic_candidates("", CLI_METRICS, "=");
+    print_topic_candidates("", "measures", "=");
 }
 
 static void print_scenario_candidates(void)
@@ -89,8 +97,9 @@ void cli_complete_scenarios(void)
 
 void cli_complete_described(void)
 {
-    for (enum cli_topic topic = 0; topic < CLI_SWEEP_PROPERTIES; topic++) {
-        print_topic_candidates("", topic, "");
+    static const char *const topics[] = {CLI_DESCRIBED_TABLES};
+    for (size_t topic = 0; topic < sizeof topics / sizeof topics[0]; topic++) {
+        print_topic_candidates("", topics[topic], "");
     }
     print_scenario_candidates();
 }
@@ -127,10 +136,10 @@ static void print_option_value_candidates(const struct cli_option *row, int word
 {
     bool is_config = row->config != NULL || (row->settings != NULL && row->key == NULL);
     if (row->parameters != NULL) {
-        print_topic_candidates("release=", CLI_RELEASES, "");
+        print_topic_candidates("release=", "releases", "");
         print_parameter_candidates(word_count, words);
     } else if (is_config) {
-        print_topic_candidates("", CLI_CONFIG_KEYS, "=");
+        print_topic_candidates("", "config", "=");
     } else if (row->release != NULL) {
         cli_complete_releases();
     } else if (row->properties != NULL) {

@@ -2,7 +2,6 @@
 #include <string.h>
 
 #include "fault/catalog.h"
-#include "protocol/base/panic.h"
 #include "protocol/config_file.h"
 #include "protocol/replication/fetch_client.h"
 #include "sim/base/config_use.h"
@@ -55,8 +54,6 @@ static const struct {
      "local a = c:attacker{ on_path = { x, y } }"},
 };
 #define GROUP_COUNT (sizeof groups / sizeof groups[0])
-
-/* ---- The document ---------------------------------------------------------------------------- */
 
 static void add_row(json_t *tables, const char *table, const char *name, const char *about,
                     json_t *row)
@@ -169,38 +166,4 @@ json_t *cli_tables_json(void)
                           measure >= SIM_MEASURE_SERVICE_FIRST));
     }
     return tables;
-}
-
-/* ---- All names ------------------------------------------------------------------------------- */
-
-size_t cli_term_count(enum cli_topic topic)
-{
-    const size_t counts[CLI_TOPIC_COUNT] = {[CLI_PROPERTIES] = SIM_PROPERTY_COUNT,
-                                            [CLI_RELEASES] = RP_RELEASE_COUNT,
-                                            [CLI_CONFIG_KEYS] = rp_config_key_count(),
-                                            [CLI_METRICS] = SIM_MEASURE_COUNT,
-                                            [CLI_FAULTS] = fault_catalog_count(),
-                                            [CLI_CODES] = CODE_COUNT,
-                                            [CLI_FAULT_GROUPS] = GROUP_COUNT,
-                                            [CLI_SWEEP_PROPERTIES] = sim_sweep_property_count()};
-    return counts[topic];
-}
-
-struct cli_term cli_term_at(enum cli_topic topic, size_t index)
-{
-    RP_ASSERT(index < cli_term_count(topic));
-    const unsigned at = (unsigned)index;
-    switch (topic) {
-    case CLI_PROPERTIES: return (struct cli_term){sim_property_name(at), sim_property_about(at)};
-    case CLI_RELEASES: return (struct cli_term){rp_release_name(at), rp_release_about(at)};
-    case CLI_CONFIG_KEYS:
-        return (struct cli_term){rp_config_key_at(at)->name, rp_config_key_at(at)->about};
-    case CLI_METRICS: return (struct cli_term){sim_measure_name(at), sim_measure_about(at)};
-    case CLI_FAULTS:
-        return (struct cli_term){fault_catalog_at(at)->name, fault_catalog_at(at)->about};
-    case CLI_CODES: return (struct cli_term){rp_ack_code_name(codes[at].code), codes[at].about};
-    case CLI_FAULT_GROUPS: return (struct cli_term){groups[at].name, ""};
-    default:
-        return (struct cli_term){sim_sweep_property_at(at)->name, sim_sweep_property_at(at)->about};
-    }
 }

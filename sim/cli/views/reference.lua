@@ -215,21 +215,26 @@ local function by_rank(tables)
   return ranks
 end
 
---- Prints a line for each property, worst rank first.
+--- Prints a line for each row of the table `tables.topic`. Properties come worst rank first.
 ---@param out terminal.Output
 ---@param tables table
-function reference.list_properties(out, tables)
-  for _, rows in ipairs(by_rank(tables)) do
-    for _, row in ipairs(rows) do out.raw("%-24s %s (%s)", row.name, row.about, row.rank) end
-  end
-end
-
---- Prints the names of the result fields.
----@param out terminal.Output
-function reference.list_fields(out)
-  for _, section in ipairs(FIELDS) do
-    local names = table.concat(map(field_rows(section), function(row) return row.names end), ", ")
-    out.raw("%s", terminal.wrap(section[1], (names:gsub("`", "")), 25))
+function reference.list(out, tables)
+  if tables.topic == "properties" then
+    for _, rows in ipairs(by_rank(tables)) do
+      for _, row in ipairs(rows) do out.raw("%-24s %s (%s)", row.name, row.about, row.rank) end
+    end
+  elseif tables.topic == "fields" then
+    for _, section in ipairs(FIELDS) do
+      local names = map(field_rows(section), function(row) return row.names:gsub("`", "") end)
+      out.raw("%s", terminal.wrap(section[1], table.concat(names, ", "), 25))
+    end
+  elseif tables.topic == "config" then
+    for _, row in ipairs(tables.config) do
+      local value = (row.default == "" and '""' or row.default) .. row.unit:gsub(".+", " %0")
+      out.raw("%-40s %-12s %s", row.name, value, row.about)
+    end
+  else
+    for _, row in ipairs(tables[tables.topic]) do out.raw("%-24s %s", row.name, row.about) end
   end
 end
 
