@@ -10,7 +10,6 @@
 #include "sim/script/scheduler/script_event.h"
 #include "sim/script/scheduler/script_memo.h"
 #include "sim/script/scheduler/script_step.h"
-#include "sim/script/values/kubernetes_hints.h"
 
 /* The API documentation lists the calls of each object in this order. */
 static const struct script_call *const tables[] = {
@@ -121,7 +120,7 @@ static int dispatch_method_call(lua_State *lua)
 /* Suggests the counterpart of a kubectl verb, or the same call of another object, or the nearest method name. */
 static const char *suggest_method(lua_State *lua, const char *name, int methods)
 {
-    const char *hint = script_kubernetes_call_hint(name);
+    const char *hint = script_kubernetes_hint(lua, name, true);
     if (hint != NULL) {
         return lua_pushfstring(lua, " (%s)", hint);
     }

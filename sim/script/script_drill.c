@@ -5,11 +5,11 @@
 #include <stdlib.h>
 
 #include "protocol/base/error.h"
+#include "sim/base/literal.h"
 #include "sim/script/api.h"
 #include "sim/script/tables.h"
 #include "sim/script/calls/calls.h"
 #include "sim/script/declare/script_declare.h"
-#include "sim/script/record/script_record_text.h"
 
 #define DRILL_KEY "script.drill" /* The registry holds the struct script_drill under this name. */
 
@@ -117,7 +117,11 @@ static void add_disk_step(lua_State *lua, enum fault_disk_kind kind,
     } else if (change.is_set && row->value == FAULT_VALUE_CHANCE) {
         sim_builder_text(&text, " = ");
         (void)script_get(lua, 2, row->key);
-        (void)record_put_value(lua, -1, 0, NULL, &text);
+        if (lua_type(lua, -1) == LUA_TSTRING) {
+            sim_literal_string(&text, script_view(lua, -1));
+        } else {
+            script_literal_put_number(&text, lua_tonumber(lua, -1));
+        }
         lua_pop(lua, 1);
     } else if (change.is_set && row->value != FAULT_VALUE_FLAG) {
         append_duration(&text, " = ", (int64_t)change.value);

@@ -12,6 +12,7 @@
 #define COMMAND_BYTES_MAX ((size_t)16 << 20)
 #define BATCH_DEPTH_MAX   4
 #define CALL_TEXT_BYTES   40
+#define EMPTY_SHA256      "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"
 
 /* ---- Answers -------------------------------------------------------------------------------------- */
 
@@ -75,7 +76,8 @@ struct command_name {
     const char *const *keys;
 };
 
-#define COMMON "type", "payload"
+#define COMMON       "type", "payload"
+#define COMMON_COUNT 2
 static const char *const file_keys[] = {COMMON,           "path",        "sha256", "size_bytes",
                                         "database",       "measurement", "tier",   "origin_node_id",
                                         "partition_time", "created_at",  NULL};
@@ -200,32 +202,6 @@ static void append_value(struct payload *payload, const char *key)
     }
 }
 
-/* What a registration needs and the scenario left out. */
-static void append_default(struct payload *payload, const char *key)
-{
-    static const struct {
-        const char *key, *value;
-    } defaults[] = {
-        {"sha256", "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"},
-        {"database", "db"},
-        {"measurement", "cpu"},
-        {"tier", "hot"},
-    };
-    for (size_t row = 0; row < sizeof defaults / sizeof defaults[0]; row += 1) {
-        if (strcmp(key, defaults[row].key) == 0) {
-            append_key(payload, key);
-            append_string(payload, rp_view_text(defaults[row].value));
-        }
-    }
-    if (strcmp(key, "origin_node_id") == 0) {
-        append_key(payload, key);
-        append_string(payload, sim_pod_goes_by(payload->pod));
-    } else if (is_time_key(key)) {
-        append_key(payload, key);
-        append_time(payload, sim_pod_wall_s(payload->pod));
-    }
-}
-
 /* What the sender knows of the node that the fields name; NULL: nothing. */
 static const struct rp_node_record *known_record(const struct payload *payload, int fields)
 {
@@ -240,66 +216,59 @@ static const struct rp_node_record *known_record(const struct payload *payload, 
     return record;
 }
 
-/* A record replaces the one before as a whole: what the scenario left out stays as it is. */
-static void append_known(struct payload *payload, const struct rp_node_record *record,
-                         const char *key)
+/* Pushes the values of the fields that a scenario may omit. A node's record replaces the previous one as a whole, so
+ * its omitted fields keep their values. */
+static void push_defaults(const struct payload *payload, const struct command_name *command,
+                          const struct rp_node_record *record)
 {
-    const struct {
-        const char *key;
-        struct rp_view text;
-    } texts[] = {
-        {"name", record->name},
-        {"role", record->role},
-        {"address", record->address},
-        {"cluster_name", record->cluster_name},
-        {"api_address", record->api_address},
-        {"state", record->state},
-        {"version", record->version},
-        {"writer_state", record->writer_state},
-        {"raft_address", record->raft_address},
-    };
-    for (size_t row = 0; row < sizeof texts / sizeof texts[0]; row += 1) {
-        if (strcmp(key, texts[row].key) == 0) {
-            append_key(payload, key);
-            append_string(payload, texts[row].text);
-        }
+    lua_State *lua = payload->lua;
+    lua_newtable(lua);
+    if (command->kind == PAYLOAD_FILE) {
+        script_set_text(lua, "sha256", EMPTY_SHA256);
+        script_set_text(lua, "database", "db");
+        script_set_text(lua, "measurement", "cpu");
+        script_set_text(lua, "tier", "hot");
+        script_set_view(lua, "origin_node_id", sim_pod_goes_by(payload->pod));
+        script_set_integer(lua, "partition_time", (uint64_t)sim_pod_wall_s(payload->pod));
+        script_set_integer(lua, "created_at", (uint64_t)sim_pod_wall_s(payload->pod));
+    } else if (record != NULL) {
+        script_set_view(lua, "name", record->name);
+        script_set_view(lua, "role", record->role);
+        script_set_view(lua, "address", record->address);
+        script_set_view(lua, "cluster_name", record->cluster_name);
+        script_set_view(lua, "api_address", record->api_address);
+        script_set_view(lua, "state", record->state);
+        script_set_view(lua, "version", record->version);
+        script_set_view(lua, "writer_state", record->writer_state);
+        script_set_view(lua, "raft_address", record->raft_address);
     }
-    if (strcmp(key, "raft_id") == 0) {
-        append_key(payload, key);
-        check_fits(payload, rp_json_append_uint(payload->json, record->raft_id));
-    }
-}
-
-/* Keys that no scenario writes. */
-static void append_rest(struct payload *payload, const struct rp_node_record *record)
-{
-    append_key(payload, "joined_unix_s");
-    check_fits(payload, rp_json_append_int(payload->json, record->joined_unix_s));
-    append_key(payload, "bound_fetch");
-    append(payload, record->is_bound_fetch ? "true" : "false");
 }
 
 static void append_fields(struct payload *payload, int fields, const struct command_name *command)
 {
+    lua_State *lua = payload->lua;
     const struct rp_node_record *record =
         command->kind == PAYLOAD_NODE ? known_record(payload, fields) : NULL;
-    for (const char *const *key = command->keys; *key != NULL; key += 1) {
-        if (strcmp(*key, "type") == 0 || strcmp(*key, "payload") == 0) {
-            continue;
-        }
-        if (script_get(payload->lua, fields, *key)) {
+    push_defaults(payload, command, record);
+    const int defaults = lua_gettop(lua);
+    for (const char *const *key = command->keys + COMMON_COUNT; *key != NULL; key += 1) {
+        if (script_get(lua, fields, *key) || script_get(lua, defaults, *key)) {
             append_key(payload, *key);
             append_value(payload, *key);
-        } else if (command->kind == PAYLOAD_FILE) {
-            append_default(payload, *key);
-        } else if (record != NULL) {
-            append_known(payload, record, *key);
         }
-        lua_pop(payload->lua, 1);
+        lua_settop(lua, defaults);
     }
-    if (record != NULL) {
-        append_rest(payload, record);
+    if (record == NULL) {
+        return;
     }
+    if (!script_get(lua, fields, "raft_id")) { /* It may be too large for a Lua integer. */
+        append_key(payload, "raft_id");
+        check_fits(payload, rp_json_append_uint(payload->json, record->raft_id));
+    }
+    append_key(payload, "joined_unix_s");
+    check_fits(payload, rp_json_append_int(payload->json, record->joined_unix_s));
+    append_key(payload, "bound_fetch");
+    append(payload, record->is_bound_fetch ? "true" : "false");
 }
 
 static void append_command(const struct payload *outer, int fields);

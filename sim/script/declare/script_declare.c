@@ -4,7 +4,7 @@
 
 #include <stdlib.h>
 
-#include "sim/script/declare/key_line.h"
+#include "sim/base/lua/host.h"
 #include "sim/script/record/script_record.h"
 #include "sim/script/scheduler/script_story.h"
 
@@ -38,6 +38,35 @@ static int open_protected(lua_State *lua)
 
 /* ---- Places of errors ---------------------------------------------------------------------------- */
 
+/* Returns whether --set gave the key that is the argument. */
+static int is_set_key(lua_State *lua)
+{
+    (void)script_push_setting(lua, "sections");
+    lua_pushboolean(lua, script_get(lua, -1, lua_touserdata(lua, 1)));
+    return 1;
+}
+
+/* Returns " (line 7)", " (of --set)" or "", which the caller frees. */
+static char *locate_key(struct script *script, char *key)
+{
+    lua_pushcfunction(script->lua, is_set_key);
+    lua_pushlightuserdata(script->lua, key);
+    const bool is_set = lua_pcall(script->lua, 1, 1, 0) == LUA_OK && lua_toboolean(script->lua, -1);
+    lua_pop(script->lua, 1);
+    if (is_set) {
+        return sim_copy_text(" (of --set)");
+    }
+    struct sim_text file = {.bytes = NULL};
+    struct rp_view source = rp_view_text(script->text == NULL ? "" : script->text);
+    if (script->text == NULL && sim_text_read(script->path, &file) == 0) {
+        source = rp_view_make(file.bytes, file.length_bytes);
+    }
+    json_t *text = json_stringn_nocheck((const char *)source.bytes, source.length_bytes);
+    sim_text_clear(&file);
+    return sim_lua_text("sim.script.declare.key_line", "describe",
+                        json_pack("{so so}", "text", text, "key", json_string_nocheck(key)));
+}
+
 void script_add_key_line(struct script *script)
 {
     size_t path_length = strlen(script->path);
@@ -51,27 +80,12 @@ void script_add_key_line(struct script *script)
         strcmp(message + key_length, ": is missing") == 0) {
         return;
     }
-    struct rp_view key = rp_view_make(message, key_length);
-    if (script_is_section_key(script->lua, key)) {
-        size_t end = strlen(script->error);
-        (void)snprintf(script->error + end, sizeof script->error - end, " (of --set)");
-        return;
-    }
-    static const char top[] = "scenario.";
-    if (strncmp(message, top, sizeof top - 1) == 0) {
-        key = rp_view_make(message + sizeof top - 1, key_length - (sizeof top - 1));
-    }
-    struct sim_text file = {.bytes = NULL};
-    struct rp_view source = rp_view_text(script->text == NULL ? "" : script->text);
-    if (script->text == NULL && sim_text_read(script->path, &file) == 0) {
-        source = rp_view_make(file.bytes, file.length_bytes);
-    }
-    size_t line = script_key_line(source, key);
-    sim_text_clear(&file);
-    size_t used = strlen(script->error);
-    if (line > 0) {
-        (void)snprintf(script->error + used, sizeof script->error - used, " (line %zu)", line);
-    }
+    char *key = sim_copy_view(rp_view_make(message, key_length));
+    char *place = locate_key(script, key);
+    const size_t used = strlen(script->error);
+    (void)snprintf(script->error + used, sizeof script->error - used, "%s", place);
+    free(place);
+    free(key);
 }
 
 /* Calls `function` with the declaration and copies of the `count` values on top of the stack. */
@@ -179,9 +193,9 @@ static int declare_head(lua_State *lua)
         }
     }
     (void)script_get(lua, 2, "params");
-    script_push_params(lua, lua_gettop(lua), declaration->sets, declaration->set_count);
+    declaration->params_json =
+        script_push_params(lua, lua_gettop(lua), declaration->sets, declaration->set_count);
     script_record_section(lua, "params");
-    declaration->params_json = script_params_json(lua, lua_gettop(lua));
     return 1;
 }
 
@@ -408,7 +422,8 @@ static void declare_cluster(lua_State *lua, struct sim_cluster_spec *cluster)
 {
     if (!get_section(lua, "cluster")) {
         /* The command line can change a cluster that the file does not mention. */
-        const bool is_changed = script_push_command_config(lua) || script_of(lua)->release != NULL;
+        const bool is_changed =
+            script_push_setting(lua, "config") || script_of(lua)->release != NULL;
         lua_newtable(lua);
         if (is_changed) {
             script_record_section(lua, "cluster");

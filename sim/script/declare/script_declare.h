@@ -35,23 +35,18 @@ enum { SCRIPT_OWN_CLUSTER = 1, SCRIPT_FURTHER_CLUSTER = 2 };
 void script_declare_cluster(lua_State *lua, int index, unsigned variant,
                             struct sim_cluster_spec *cluster);
 
-/* For script_params.c. Stack: the defaults; pushes the parameters. Raises. A `release` that is no parameter
- * is kept in the script. */
-void script_push_params(lua_State *lua, int defaults, const char *const *sets, size_t set_count);
-/* These functions return one JSON object in key order, which the caller frees. The first has the parameters, the keys
- * of --config as "config.KEY", and those of sections. The second has the fields of the flat table on top. */
-char *script_params_json(lua_State *lua, int params);
-char *script_table_json(lua_State *lua);
-
-/* For script_sections.c. Keeps a key such as "storage.write" that the command line sets; false: it is in no such section. */
-bool script_keep_section_key(lua_State *lua, const char *key, const char *value);
-bool script_is_section_key(lua_State *lua, struct rp_view key); /* was it kept? */
 /* Appends the line of the key to an error of the form "scenario.lua: network.latency: ...". */
 void script_add_key_line(struct script *script);
-/* Adds all that were kept, by their whole names, to the table on top of the stack. */
-void script_add_section_keys(lua_State *lua);
-/* Applies the kept keys of this section to the scenario's table, or nil, on top of the stack. Functions
- * in place of inner tables are called with the parameters at `params`. */
+
+/* ---- script_params.c. These functions raise errors. ---- */
+
+/* Pushes the parameters, which are the defaults with the sets applied, and keeps the other sets. Returns the parameters
+ * as script_table_json does, with the keys of sections, and those of --config as "config.KEY". */
+char *script_push_params(lua_State *lua, int defaults, const char *const *sets, size_t set_count);
+/* Returns the flat table on top of the stack as a JSON object in key order, which the caller frees. */
+char *script_table_json(lua_State *lua);
+/* Applies sets such as "storage.write" to the section on top of the stack. Functions in place of inner tables are
+ * called with the parameters at `params`. */
 void script_join_section(lua_State *lua, const char *section, int params);
 
 #endif

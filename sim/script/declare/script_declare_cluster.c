@@ -4,7 +4,6 @@
 #include <stdlib.h>
 
 #include "sim/script/declare/script_declare.h"
-#include "sim/script/values/node_names.h"
 
 #define CLUSTER(member) SCRIPT_MEMBER(struct sim_cluster_spec, member)
 
@@ -44,31 +43,21 @@ static void read_voters(const struct script_value *value)
     *(uint32_t *)value->target = count == 0 ? 1 : (uint32_t)count;
 }
 
-/* One of the nodes that the counts make: those that are added later take keys of their own. */
-static void check_declared(lua_State *lua, const struct sim_cluster_spec *cluster, const char *what,
-                           const char *id)
-{
-    static const char *const roles[] = {"writer", "compactor", "reader"};
-    const uint32_t counts[] = {cluster->writer_count, cluster->compactor_count,
-                               cluster->reader_count};
-    struct script_node_names names = {.range_count = 0};
-    char id_role[SCRIPT_NAME_BYTES_MAX + 1];
-    uint64_t number = 0;
-    const bool is_numbered = script_split_node_name(id, id_role, &number);
-    for (size_t role = 0; role < 3; role += 1) {
-        if (is_numbered && strcmp(id_role, roles[role]) == 0 && number <= counts[role]) {
-            return;
-        }
-        script_node_names_add_role(&names, roles[role], 1, counts[role]);
-    }
-    const char *problem = lua_pushfstring(lua, "%s: there is no node '%s'", what, id);
-    (void)script_refuse_node(lua, problem, id, &names);
-}
-
+/* Reads the id of one of the nodes that the counts make. Nodes that are added later take keys of their own. */
 static const char *take_declared_id(const struct script_value *value, int index)
 {
-    const char *id = script_take_text(value->lua, index, value->what);
-    check_declared(value->lua, value->table->target, value->what, id);
+    lua_State *lua = value->lua;
+    const struct sim_cluster_spec *cluster = value->table->target;
+    const char *id = script_take_text(lua, index, value->what);
+    lua_pushstring(lua, id);
+    lua_pushinteger(lua, cluster->writer_count);
+    lua_pushinteger(lua, cluster->compactor_count);
+    lua_pushinteger(lua, cluster->reader_count);
+    script_call_helper(lua, &script_node_names, "explain_undeclared", 4, 1);
+    if (!lua_isnil(lua, -1)) {
+        luaL_error(lua, "%s: there is no node '%s'%s", value->what, id, lua_tostring(lua, -1));
+    }
+    lua_pop(lua, 1);
     return id;
 }
 
@@ -189,7 +178,7 @@ static void declare_config(const struct script_table *table, struct sim_cluster_
     }
     script_take_command_config(lua, &cluster->config);
     if (table->variant == SCRIPT_OWN_CLUSTER) {
-        const bool has_command_config = script_push_command_config(lua);
+        const bool has_command_config = script_push_setting(lua, "config");
         lua_pushvalue(lua, all);
         if (has_command_config) {
             add_public_keys(lua, all + 1);

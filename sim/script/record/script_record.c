@@ -3,17 +3,17 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "sim/base/literal.h"
 #include "sim/cluster/recover.h"
 #include "sim/run/run.h"
-#include "sim/script/record/script_record_text.h"
 
 struct script_record {
     FILE *file;
     uint64_t number;         /* of calls */
-    uint64_t name_count;     /* of objects */
     bool has_call;           /* what is drawn belongs to the latest call */
     bool is_ended;           /* the story is over */
     struct sim_builder text; /* of the latest call */
+    struct sim_builder scratch;
 };
 
 __attribute__((format(printf, 2, 3))) static void write_line(const struct script *script,
@@ -38,78 +38,73 @@ static bool is_method(lua_State *lua, const char *method)
     return strcmp(script_call_method(script_running_call(lua)), method) == 0;
 }
 
-/* ---- Words ------------------------------------------------------------------------------------ */
-
-/* The variable that holds a cluster: `c`, or `c_` and its name. */
-static void put_cluster_name(struct sim_world *world, struct sim_world *first,
-                             struct sim_builder *text)
+/* Returns the variable that holds a cluster: `c`, or `c_` and its name. It is valid until the next use of `scratch`. */
+static const char *cluster_variable(const struct script *script, struct sim_world *world)
 {
-    sim_builder_text(text, "c");
-    if (world == NULL || world == first) {
-        return;
+    struct sim_builder *variable = &script->record->scratch;
+    if (world == NULL || world == script->world) {
+        return "c";
     }
-    sim_builder_text(text, "_");
-    for (const char *at = sim_world_spec(world)->cluster.name; *at != '\0'; at += 1) {
-        bool is_plain = strchr("-.", *at) == NULL;
-        sim_builder_append(text, rp_view_make(is_plain ? at : "_", 1));
+    sim_builder_truncate(variable, 0);
+    sim_builder_format(variable, "c_%s", sim_world_spec(world)->cluster.name);
+    for (char *at = variable->bytes; (at = strpbrk(at, "-.")) != NULL;) {
+        *at = '_';
     }
+    return variable->bytes;
 }
 
-static bool put_receiver(lua_State *lua, struct sim_builder *text)
+static const char *quote(lua_State *lua, int index)
 {
-    const struct script_binding *binding = lua_touserdata(lua, lua_upvalueindex(1));
-    const enum script_object object = binding->object;
-    struct sim_world *world = script_world(lua);
-    if (object == SCRIPT_OBJECT_ATTACKER) {
-        return record_put_value(lua, 1, 0, world, text);
-    }
-    put_cluster_name(world, script_of(lua)->world, text);
-    if (object == SCRIPT_OBJECT_CLUSTER || object == SCRIPT_OBJECT_NET) {
-        sim_builder_text(text, object == SCRIPT_OBJECT_NET ? ".net" : "");
-        return true;
-    }
-    const bool is_node = object == SCRIPT_OBJECT_NODE;
-    if (is_node ? script_to_handle(lua, 1, object) == NULL : script_self_name(lua) == NULL) {
-        return false;
-    }
-    sim_builder_text(text, is_node                           ? ":node("
-                           : object == SCRIPT_OBJECT_MACHINE ? ":machine("
-                                                             : ":controller(");
-    sim_literal_string(text, is_node ? sim_pod_name(script_self(lua))
-                                     : rp_view_text(script_self_name(lua)));
-    sim_builder_text(text, ")");
-    return true;
+    struct sim_builder *quoted = &script_of(lua)->record->scratch;
+    sim_builder_truncate(quoted, 0);
+    sim_literal_string(quoted, script_view(lua, index));
+    return quoted->bytes;
 }
 
-static bool put_arguments(lua_State *lua, struct sim_builder *text)
+/* ---- Native functions of call_text.lua --------------------------------------------------------- */
+
+static int native_quote(lua_State *lua)
 {
-    struct sim_world *world = script_world(lua);
-    const int top = lua_gettop(lua);
-    const bool is_cluster = is_method(lua, "cluster");
-    int count = top;
-    while (count > 1 && lua_isnil(lua, count) && !is_method(lua, "hostile")) {
-        count -= 1;
-    }
-    if (is_cluster) {
-        (void)lua_getfield(lua, 1, "params");
-    }
-    const size_t opening = text->length_bytes;
-    sim_builder_text(text, "(");
-    bool is_good = true;
-    for (int index = 2; index <= count && is_good; index += 1) {
-        sim_builder_text(text, index > 2 ? ", " : "");
-        is_good = is_cluster ? record_put_cluster(lua, index, top + 1, world, text)
-                             : record_put_value(lua, index, 0, world, text);
-    }
-    /* "f({ a = 1 })" is "f{ a = 1 }"; a table that has a name keeps its brackets. */
-    if (count == 2 && text->bytes[opening + 1] == '{') {
-        memmove(text->bytes + opening, text->bytes + opening + 1, text->length_bytes-- - opening);
-    } else {
-        sim_builder_text(text, ")");
-    }
-    lua_settop(lua, top);
-    return is_good;
+    lua_pushstring(lua, quote(lua, 1));
+    return 1;
 }
+
+/* Calls a function with the parameters. What it draws was, or will be, drawn by the run. */
+static int native_compute(lua_State *lua)
+{
+    const struct sim_rng rng = script_of(lua)->math_rng;
+    lua_pushvalue(lua, 1);
+    script_compute(lua, 2);
+    script_of(lua)->math_rng = rng;
+    return 1;
+}
+
+/* Returns the label of a node and the variable of its cluster, or nothing for any other value. */
+static int native_locate_node(lua_State *lua)
+{
+    const struct script_handle *node = script_to_handle(lua, 1, SCRIPT_OBJECT_NODE);
+    if (node == NULL) {
+        return 0;
+    }
+    (void)script_push_label(lua, node->subject);
+    lua_pushstring(lua, cluster_variable(script_of(lua), node->world));
+    return 2;
+}
+
+static int native_overrides(lua_State *lua)
+{
+    (void)script_push_setting(lua, "release");
+    (void)script_push_setting(lua, "config");
+    return 2;
+}
+
+static const luaL_Reg natives[] = {{"quote", native_quote},
+                                   {"compute", native_compute},
+                                   {"locate_node", native_locate_node},
+                                   {"overrides", native_overrides},
+                                   {"merged", script_native_merged},
+                                   {NULL, NULL}};
+static const struct script_helper call_text = {"sim.script.record.call_text", natives};
 
 /* ---- Calls ------------------------------------------------------------------------------------ */
 
@@ -130,68 +125,66 @@ static enum script_call_kind recorded_kind(const struct script_call *call)
     return is_recorded ? call->kind : SCRIPT_CALL_UNKNOWN;
 }
 
+/* Pushes the text of the running call, or nil if it cannot be written. */
+static const char *push_call_text(lua_State *lua, enum script_call_kind kind)
+{
+    const struct script_binding *binding = lua_touserdata(lua, lua_upvalueindex(1));
+    const int count = lua_gettop(lua);
+    const bool is_polled = script_of(lua)->is_condition && kind != SCRIPT_CALL_LOOK;
+    if (is_polled || script_to_handle(lua, 1, binding->object) == NULL) {
+        return lua_pushstring(lua, NULL);
+    }
+    lua_newtable(lua);
+    script_set_text(lua, "object", script_objects[binding->object].prefix);
+    script_set_text(lua, "method", script_call_method(binding->call));
+    script_set_text(lua, "cluster", cluster_variable(script_of(lua), script_world(lua)));
+    /* The function of a wait cannot be written, but the fact that the scenario waited can. */
+    script_set_flag(lua, "has_arguments", kind != SCRIPT_CALL_JUDGE);
+    for (int index = 1; index <= count; index += 1) {
+        lua_pushvalue(lua, index);
+    }
+    script_call_helper(lua, &call_text, "call", 1 + count, 1);
+    return lua_tostring(lua, -1);
+}
+
 static void write_call(lua_State *lua)
 {
-    const struct script_call *call = script_running_call(lua);
     struct script *script = script_of(lua);
     struct script_record *record = script->record;
-    struct sim_builder *text = &record->text;
-    sim_builder_truncate(text, 0);
-    const enum script_call_kind kind = recorded_kind(call);
-    const bool is_polled = script->is_condition && kind != SCRIPT_CALL_LOOK;
-    bool is_good = !is_polled && lua_gettop(lua) >= 1 && put_receiver(lua, text);
-    sim_builder_format(text, ":%s", script_call_method(call));
-    /* A function cannot be told; that somebody waited can. */
-    record->has_call = is_good && (kind == SCRIPT_CALL_JUDGE || put_arguments(lua, text));
+    const enum script_call_kind kind = recorded_kind(script_running_call(lua));
+    const char *text = push_call_text(lua, kind);
+    record->has_call = text != NULL;
     record->number += 1;
     if (record->has_call) {
+        sim_builder_truncate(&record->text, 0);
+        sim_builder_text(&record->text, text);
         write_line(script, "C\t%" PRIu64 "\t%" PRIu64 "\t%" PRIu64 "\t%s\t%s", record->number,
-                   now_of(script), script->task_number, script_call_text(kind), text->bytes);
+                   now_of(script), script->task_number, script_call_text(kind), text);
     }
-}
-
-/* Gives the first result a name, by which later calls refer to it. */
-static void name_result(lua_State *lua, const char *prefix, struct sim_builder *name)
-{
-    sim_builder_format(name, "%s%" PRIu64, prefix, ++script_of(lua)->record->name_count);
-    (void)luaL_getsubtable(lua, LUA_REGISTRYINDEX, SCRIPT_RECORD_NAMES);
-    lua_pushvalue(lua, 1);
-    lua_pushstring(lua, name->bytes);
-    lua_rawset(lua, -3);
     lua_pop(lua, 1);
-}
-
-static void write_path(lua_State *lua, int index, uint64_t number, lua_Integer row)
-{
-    struct sim_builder *path = &script_of(lua)->record->text;
-    sim_builder_truncate(path, 0);
-    sim_literal_string(path, script_view(lua, index));
-    write_line(script_of(lua), "P\t%" PRIu64 "\t%lld\t%s", number, (long long)row, path->bytes);
 }
 
 /* Writes the end of a call, whose results are on the stack. Later calls refer to new files by their paths. */
 static void write_end(lua_State *lua, uint64_t number)
 {
     struct script *script = script_of(lua);
-    struct sim_builder *name = &script->record->text;
-    sim_builder_truncate(name, 0);
-    if (is_method(lua, "attacker")) {
-        name_result(lua, "attacker_", name);
-    } else if (is_method(lua, "capture") && lua_istable(lua, 1)) {
-        name_result(lua, "capture_", name);
-    } else if (is_method(lua, "cluster")) {
-        put_cluster_name(script_world(lua), script->world, name);
+    const int top = lua_gettop(lua);
+    const char *name = is_method(lua, "cluster") ? cluster_variable(script, script_world(lua)) : "";
+    if (is_method(lua, "attacker") || (is_method(lua, "capture") && lua_istable(lua, 1))) {
+        lua_pushvalue(lua, 1);
+        lua_pushstring(lua, script_call_method(script_running_call(lua)));
+        script_call_helper(lua, &call_text, "name", 2, 1);
+        name = lua_tostring(lua, -1);
     }
-    write_line(script, "E\t%" PRIu64 "\t%" PRIu64 "\t%s", number, now_of(script), name->bytes);
+    write_line(script, "E\t%" PRIu64 "\t%" PRIu64 "\t%s", number, now_of(script), name);
     if (is_method(lua, "compact") && lua_type(lua, 1) == LUA_TSTRING) {
-        write_path(lua, 1, number, 0);
+        write_line(script, "P\t%" PRIu64 "\t0\t%s", number, quote(lua, 1));
     } else if (is_method(lua, "flush") && lua_istable(lua, 1)) {
-        for (lua_Integer row = 1; lua_rawgeti(lua, 1, row) == LUA_TSTRING; row += 1) {
-            write_path(lua, -1, number, row);
-            lua_pop(lua, 1);
+        for (int row = 1; lua_rawgeti(lua, 1, row) == LUA_TSTRING; lua_pop(lua, 1), row += 1) {
+            write_line(script, "P\t%" PRIu64 "\t%d\t%s", number, row, quote(lua, -1));
         }
-        lua_pop(lua, 1);
     }
+    lua_settop(lua, top);
 }
 
 static int recorded_end(lua_State *lua, int status, lua_KContext number)
@@ -209,7 +202,7 @@ static int recorded_end(lua_State *lua, int status, lua_KContext number)
 static int recorded_call(lua_State *lua)
 {
     int count = lua_gettop(lua);
-    luaL_checkstack(lua, 16, NULL);
+    luaL_checkstack(lua, count + 16, NULL);
     write_call(lua);
     const lua_KContext number = (lua_KContext)script_of(lua)->record->number;
     lua_pushvalue(lua, lua_upvalueindex(2));
@@ -234,13 +227,16 @@ void script_record_section(lua_State *lua, const char *section)
     if (script->record == NULL || lua_isnil(lua, -1)) {
         return;
     }
-    struct sim_builder *text = &script->record->text;
-    sim_builder_truncate(text, 0);
-    const int params = 3; /* as sections are read: declaration, table, parameters */
-    if (strcmp(section, "cluster") == 0 ? record_put_cluster(lua, -1, params, NULL, text)
-                                        : record_put_value(lua, -1, 0, NULL, text)) {
-        write_line(script, "D\t%s\t%s", section, text->bytes);
+    const bool is_cluster = strcmp(section, "cluster") == 0;
+    lua_pushvalue(lua, -1);
+    if (is_cluster) {
+        lua_pushvalue(lua, 3); /* as sections are read: declaration, table, parameters */
     }
+    script_call_helper(lua, &call_text, "section", is_cluster ? 2 : 1, 1);
+    if (lua_isstring(lua, -1)) {
+        write_line(script, "D\t%s\t%s", section, lua_tostring(lua, -1));
+    }
+    lua_pop(lua, 1);
 }
 
 /* The first such string of the call is replaced: ranges are drawn from in the order of their keys, and
@@ -248,9 +244,9 @@ void script_record_section(lua_State *lua, const char *section)
 static void replace_range(lua_State *lua, int index, int64_t value, bool is_duration)
 {
     struct script_record *record = script_of(lua)->record;
-    struct sim_builder quoted = {0}, changed = {0};
-    sim_literal_string(&quoted, script_view(lua, index));
-    const char *at = record->has_call ? strstr(record->text.bytes, quoted.bytes) : NULL;
+    struct sim_builder changed = {0};
+    const char *quoted = quote(lua, index);
+    const char *at = record->has_call ? strstr(record->text.bytes, quoted) : NULL;
     if (at != NULL) {
         sim_builder_append(&changed,
                            rp_view_make(record->text.bytes, (size_t)(at - record->text.bytes)));
@@ -259,12 +255,11 @@ static void replace_range(lua_State *lua, int index, int64_t value, bool is_dura
         } else {
             sim_builder_format(&changed, "%" PRId64, value);
         }
-        sim_builder_text(&changed, at + quoted.length_bytes);
+        sim_builder_text(&changed, at + strlen(quoted));
         sim_builder_clear(&record->text);
         record->text = changed;
         write_line(script_of(lua), "R\t%" PRIu64 "\t%s", record->number, changed.bytes);
     }
-    sim_builder_clear(&quoted);
 }
 
 void script_record_rest(struct script *script)
@@ -303,20 +298,13 @@ static void on_decided(void *context, struct sim_world *world, const struct sim_
     struct script *script = context;
     char *lua = decision->is_applied ? sim_decision_lua(decision) : NULL;
     const char *body = lua == NULL ? NULL : strstr(lua, opening);
-    if (body == NULL) {
-        free(lua);
-        return;
+    if (body != NULL) {
+        const bool is_own = world == script->world;
+        body += sizeof opening - 1;
+        write_line(script, "N\t%" PRIu64 "\t%.*s%s%s%s%s", decision->at_ns, (int)(body - lua), lua,
+                   is_own ? "" : "local c = ", is_own ? "" : cluster_variable(script, world),
+                   is_own ? "" : " ", body);
     }
-    struct sim_builder text = {.bytes = NULL};
-    body += sizeof opening - 1;
-    sim_builder_append(&text, rp_view_make(lua, (size_t)(body - lua)));
-    if (world != script->world) {
-        sim_builder_text(&text, "local c = ");
-        put_cluster_name(world, script->world, &text);
-        sim_builder_text(&text, " ");
-    }
-    write_line(script, "N\t%" PRIu64 "\t%s%s", decision->at_ns, text.bytes, body);
-    sim_builder_clear(&text);
     free(lua);
 }
 
@@ -342,6 +330,7 @@ void script_record_free(struct script_record *record)
 {
     if (record != NULL) {
         sim_builder_clear(&record->text);
+        sim_builder_clear(&record->scratch);
         free(record);
     }
 }

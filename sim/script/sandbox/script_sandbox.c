@@ -15,6 +15,7 @@
 #include "protocol/base/error.h"
 #include "sim/base/lua/host.h"
 #include "sim/base/printable.h"
+#include "sim/script/sandbox/helper.h"
 
 #define NEMESIS_MODULES                                                                            \
     "sim.nemesis." /* the prefix of the embedded modules that run in the sandbox */
@@ -533,6 +534,7 @@ static int open_sandbox(lua_State *lua)
     open_libraries(lua);
     script_open_pairs(lua);
     script_open_libraries(lua);
+    script_open_helpers(lua);
     return 0;
 }
 

@@ -2,7 +2,6 @@
 
 #include "sim/cluster/live_port.h"
 #include "sim/kubernetes/kubernetes.h"
-#include "sim/script/values/node_names.h"
 
 #define HANDLES_KEY "script.handles" /* The registry maps C pointers to their Lua objects. */
 
@@ -171,6 +170,29 @@ const char *script_push_label(lua_State *lua, const struct sim_pod *pod)
 
 /* ---- Nodes as arguments ------------------------------------------------------------------------ */
 
+static bool is_top_name_less(lua_State *lua)
+{
+    return script_compare_ids(script_view(lua, -1), script_view(lua, -2)) < 0;
+}
+
+static void raise_unknown_node(lua_State *lua, const char *what, const char *name)
+{
+    struct sim_world *world = script_world(lua);
+    lua_Integer count = 0;
+    luaL_checkstack(lua, LUA_MINSTACK, NULL);
+    lua_pushstring(lua, name);
+    lua_newtable(lua);
+    for (size_t index = 0; index < sim_world_pod_count(world); index += 1) {
+        if (!sim_pod_is_gone(sim_world_pod_at(world, index))) {
+            script_push_view(lua, sim_pod_name(sim_world_pod_at(world, index)));
+            lua_rawseti(lua, -2, ++count);
+        }
+    }
+    script_sort(lua, count, 1, is_top_name_less);
+    script_call_helper(lua, &script_node_names, "explain", 2, 1);
+    luaL_error(lua, "%s: unknown node '%s'%s", what, name, lua_tostring(lua, -1));
+}
+
 /* Finds a node by its id in the cluster of `self`, or else by label ("other/reader-1"), or else by pod name. */
 static struct sim_pod *require_node_by_name(lua_State *lua, int index, const char *what)
 {
@@ -183,9 +205,7 @@ static struct sim_pod *require_node_by_name(lua_State *lua, int index, const cha
     pod = pod == NULL ? sim_world_labelled(world, name) : pod;
     pod = pod == NULL ? sim_kube_node_by_pod_name(world, name) : pod;
     if (pod == NULL) {
-        const char *id = lua_tostring(lua, index);
-        const char *problem = lua_pushfstring(lua, "%s: unknown node '%s'", what, id);
-        (void)script_raise_unknown_cluster_node(lua, problem, id, world);
+        raise_unknown_node(lua, what, lua_tostring(lua, index));
     }
     return pod;
 }

@@ -2,9 +2,6 @@
 #include "protocol/base/error.h"
 #include "sim/script/values/handles.h"
 
-/* The registry keeps the keys of --config, with their values as strings, under this name. */
-#define COMMAND_KEY "script.config"
-
 /* ---- One key ----------------------------------------------------------------------------------- */
 
 struct rp_view script_plain_config_key(struct rp_view key)
@@ -116,55 +113,17 @@ const struct rp_config *script_take_scratch_config(lua_State *lua, const char *w
 
 /* ---- The command line -------------------------------------------------------------------------- */
 
-/* Removes all aliases of a key from the table on top of the stack, so that the last setting wins. */
-static void remove_aliases(lua_State *lua, struct rp_view name)
+bool script_push_setting(lua_State *lua, const char *member)
 {
-    const struct rp_config_key *key = rp_config_key_find(name);
-    for (size_t row = 0; key != NULL && rp_config_alias_at(row) != NULL; row += 1) {
-        const char *alias = rp_config_alias_at(row);
-        if (rp_config_key_find(rp_view_text(alias)) == key) {
-            lua_pushnil(lua);
-            lua_setfield(lua, -2, alias);
-            lua_pushnil(lua);
-            lua_setfield(lua, -2, key->name);
-        }
-    }
-}
-
-bool script_keep_command_config(lua_State *lua, const char *set)
-{
-    static const char prefix[] = SCRIPT_SET_CONFIG;
-    size_t length = sizeof prefix - 1;
-    if (strncmp(set, prefix, length) != 0) {
-        return false;
-    }
-    const char *key = set + length, *equals = strchr(key, '=');
-    if (equals == NULL || equals == key) {
-        return luaL_error(lua, "%s: expected key=value", set) != 0;
-    }
-    struct rp_view name = script_plain_config_key(rp_view_make(key, (size_t)(equals - key)));
-    if (rp_config_is_secret(name)) {
-        /* The secret would appear in results, databases and logs. */
-        return luaL_error(lua, "--config %s: a secret can be set only in the scenario",
-                          rp_config_key_find(name)->name) != 0;
-    }
-    (void)luaL_getsubtable(lua, LUA_REGISTRYINDEX, COMMAND_KEY);
-    remove_aliases(lua, name);
-    script_push_view(lua, name);
-    (void)lua_pushstring(lua, equals + 1);
-    lua_rawset(lua, -3);
-    lua_pop(lua, 1);
-    return true;
-}
-
-bool script_push_command_config(lua_State *lua)
-{
-    return lua_getfield(lua, LUA_REGISTRYINDEX, COMMAND_KEY) == LUA_TTABLE;
+    (void)lua_getfield(lua, LUA_REGISTRYINDEX, SCRIPT_SETTINGS_KEY);
+    const bool is_set = script_get(lua, -1, member);
+    lua_remove(lua, -2);
+    return is_set;
 }
 
 void script_take_command_config(lua_State *lua, struct rp_config *config)
 {
-    if (script_push_command_config(lua)) {
+    if (script_push_setting(lua, "config")) {
         apply_config_table(lua, lua_gettop(lua), SCRIPT_SET_CONFIG, config);
     }
     lua_pop(lua, 1);

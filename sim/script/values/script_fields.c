@@ -352,6 +352,13 @@ void script_push_merged(lua_State *lua, int base, int changes)
     }
 }
 
+int script_native_merged(lua_State *lua)
+{
+    lua_settop(lua, 2);
+    script_push_merged(lua, 1, 2);
+    return 1;
+}
+
 void *script_push_block(lua_State *lua, size_t size_bytes, lua_CFunction finalize)
 {
     void *block = memset(lua_newuserdatauv(lua, size_bytes, 2), 0, size_bytes);

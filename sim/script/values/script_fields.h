@@ -7,6 +7,7 @@
 
 #include "protocol/base/buffer.h"
 #include "protocol/base/nearest.h"
+#include "sim/script/sandbox/helper.h"
 #include "sim/script/sandbox/script_state.h"
 #include "sim/script/values/script_literal.h"
 
@@ -59,6 +60,7 @@ void script_set_integer(lua_State *lua, const char *key, uint64_t number);
 void script_set_flag(lua_State *lua, const char *key, bool flag);
 /* Pushes a new table with the fields of `base`, overridden by those of `changes`. Ignores what is not a table. */
 void script_push_merged(lua_State *lua, int base, int changes);
+int script_native_merged(lua_State *lua); /* the same for helpers: merged(base, changes) */
 /* Pushes a zeroed userdata with two user values. `finalize` is its __gc, and may be NULL. */
 void *script_push_block(lua_State *lua, size_t size_bytes, lua_CFunction finalize);
 /* Pushes an empty buffer that Lua's collector frees, so that an error cannot leak it. */
@@ -72,11 +74,11 @@ void script_finish_buffer(lua_State *lua, struct rp_buffer *buffer);
 void script_take_config(lua_State *lua, int index, const char *what, struct rp_config *config);
 /* Returns the cluster's configuration with the keys of the table on top applied. It is valid until the next call. */
 const struct rp_config *script_take_scratch_config(lua_State *lua, const char *what);
-/* Stores a setting that begins with SCRIPT_SET_CONFIG for all clusters. Returns false for any other setting. */
-bool script_keep_command_config(lua_State *lua, const char *set);
-/* Pushes the table of the stored keys. Pushes nil and returns false if there are none. */
-bool script_push_command_config(lua_State *lua);
-/* Applies the stored keys to `config`. */
+/* Pushes a member of the command line's settings (declare/settings.lua). Pushes nil and returns false if it is absent.
+ * The member "config" has the keys of --config, with their values as strings. */
+bool script_push_setting(lua_State *lua, const char *member);
+#define SCRIPT_SETTINGS_KEY "script.settings" /* The registry keeps them under this name. */
+/* Applies the keys of --config to `config`. */
 void script_take_command_config(lua_State *lua, struct rp_config *config);
 /* Returns why a scenario cannot set this key, or NULL if it can. */
 const char *script_config_key_refusal(const char *name);
@@ -87,7 +89,10 @@ struct rp_view script_plain_config_key(struct rp_view key);
 
 /* " (did you mean 'x'?)", or what a name from Kubernetes is called here; kept by the stack; or "". */
 const char *script_nearest_text(lua_State *lua, const struct rp_nearest *nearest);
-/* The same for a word that is none of a NULL-terminated list, which is told when nothing comes near. */
+/* Returns the hint for a field from Kubernetes or for a kubectl verb, which the stack keeps, or NULL. */
+const char *script_kubernetes_hint(lua_State *lua, const char *name, bool is_call);
+extern const struct script_helper script_node_names; /* node_names.lua */
+/* Works like script_nearest_text for a NULL-terminated list of words, and shows the list if none is near. */
 const char *script_known_text(lua_State *lua, const char *word, const char *const *words);
 /* Returns the index of a word in a NULL-terminated list, or else that of the NULL. */
 size_t script_find_word(const char *const *words, const char *word);

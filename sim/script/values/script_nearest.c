@@ -1,10 +1,22 @@
 /* What a misspelt word was probably meant to be. */
-#include "sim/script/values/kubernetes_hints.h"
 #include "sim/script/values/script_fields.h"
+
+const struct script_helper script_node_names = {"sim.script.values.node_names", NULL};
+
+const char *script_kubernetes_hint(lua_State *lua, const char *name, bool is_call)
+{
+    static const struct script_helper hints = {"sim.script.values.kubernetes_hints", NULL};
+    luaL_checkstack(lua, LUA_MINSTACK, NULL);
+    lua_pushstring(lua, name);
+    lua_pushboolean(lua, is_call);
+    lua_pushliteral(lua, RP_RELEASE_NAMES);
+    script_call_helper(lua, &hints, "find", 3, 1);
+    return lua_tostring(lua, -1);
+}
 
 const char *script_nearest_text(lua_State *lua, const struct rp_nearest *nearest)
 {
-    const char *hint = script_kubernetes_hint(nearest->word);
+    const char *hint = script_kubernetes_hint(lua, nearest->word, false);
     if (hint != NULL) {
         return lua_pushfstring(lua, " (%s)", hint);
     }
