@@ -10,7 +10,6 @@
 #include "sim/cluster/live_port.h"
 #include "sim/cluster/truth.h"
 #include "sim/script/attacker/script_message.h"
-#include "sim/script/attacker/script_raft.h"
 #include "sim/script/calls/calls.h"
 
 #define REPLY_TIMEOUT_NS (30 * RP_NS_PER_S)
@@ -199,12 +198,10 @@ static int begin_exchange(lua_State *lua, struct script_attacker *attacker, stru
     rp_frame_reader_init(&exchange->reader, sim_libc_alloc());
     rp_buffer_init(&exchange->payload, sim_libc_alloc(), RP_FRAME_LENGTH_MAX);
     exchange->reference = luaL_ref(lua, LUA_REGISTRYINDEX);
-    uint8_t *copy = NULL;
-    sim_must_succeed(rp_block_new(sim_libc_alloc(), bytes.length_bytes, &exchange->request, &copy));
+    sim_must_succeed(rp_block_copy(sim_libc_alloc(), bytes, &exchange->request));
     if (sim_attacker_attach(attacker->self, &exchange->endpoint) != 0) {
         return luaL_error(lua, "a:send: out of memory");
     }
-    (void)rp_view_place(&copy, bytes);
     struct rp_net_events events = handlers;
     events.context = exchange;
     sim_endpoint_events(exchange->endpoint, &events);
@@ -223,10 +220,7 @@ static int begin_exchange(lua_State *lua, struct script_attacker *attacker, stru
 /* Pushes a copy of the table without `type`, and gives the type of that name. */
 static uint8_t push_fields(lua_State *lua, const char *name, int fields, const char *what)
 {
-    uint8_t type = 0;
-    if (!script_message_type(name, &type)) {
-        (void)script_refuse_message_type(lua, what, name);
-    }
+    const uint8_t type = script_require_message_type(lua, what, name);
     script_push_merged(lua, fields, fields);
     lua_pushnil(lua);
     lua_setfield(lua, -2, "type");
@@ -351,10 +345,7 @@ static void push_changed(lua_State *lua, int changes)
     int fields = lua_gettop(lua);
     if (script_get(lua, changes, "type")) {
         name = script_take_text(lua, -1, "a:replay: fields.type");
-        if (!script_message_type(name, &type)) {
-            (void)script_refuse_message_type(lua, "a:replay", name);
-        }
-        script_push_known_fields(lua, type, fields);
+        script_push_known_fields(lua, script_require_message_type(lua, "a:replay", name), fields);
         fields = lua_gettop(lua);
     }
     script_push_merged(lua, fields, changes);

@@ -3,7 +3,7 @@
  *   script_attacker.c  the object; send, replay, and the exchange behind them
  *   script_rule.c      on the path: capture, tamper, drop, whatever kind of message it is about
  *   script_tap.c       what passes: frames, found in streams
- *   script_tap_raft.c  what passes: consensus messages
+ *   script_raft.c      consensus messages: as tables, on the path, and sent by hand
  *   script_flood.c     the options of floods */
 #ifndef REPLISIM_SIM_SCRIPT_ATTACKER_SCRIPT_ATTACKER_H
 #define REPLISIM_SIM_SCRIPT_ATTACKER_SCRIPT_ATTACKER_H
@@ -11,15 +11,19 @@
 #include "protocol/base/table.h"
 #include "sim/attack/attacker.h"
 #include "sim/consensus/consensus_raft.h"
+#include "sim/consensus/raft_wire.h"
 #include "sim/net/net.h"
 #include "sim/script/scheduler/script_story.h"
 
 struct script_stream;
 
+/* The type of a message is its byte on the peer channel, or this flag with the kind of a consensus message. */
+#define SCRIPT_RAFT_TYPE 0x100u
+
 /* Selects the messages that a capture or a rule concerns. */
 struct script_selector {
     sim_site from, to; /* SIM_SITE_NONE selects any. */
-    uint16_t type;     /* script_any_type */
+    uint16_t type;
     bool has_type;
 };
 
@@ -69,13 +73,10 @@ extern const struct script_call script_attacker_calls[], script_rule_calls[], sc
 struct script_passing {
     struct script_attacker *attacker;
     const struct sim_net_passage *passage;
-    uint16_t type; /* script_any_type */
-    /* Each pushes one value: its bytes, its fields, and the bytes with the changes of the table. */
-    void (*push_bytes)(lua_State *lua, const struct script_passing *passing);
-    void (*push_fields)(lua_State *lua, const struct script_passing *passing);
-    void (*push_changed)(lua_State *lua, const struct script_passing *passing, int changes);
-    /* A capture takes it; NULL: nobody has to know. */
-    void (*kept)(const struct script_passing *passing);
+    uint16_t type;
+    struct rp_view frame;    /* only on the peer channel */
+    struct rp_chunk message; /* only for consensus */
+    struct sim_pod *sender;  /* only for consensus */
 };
 
 /* Gives it to those who wait for such a one. */
@@ -93,8 +94,16 @@ void script_rules_stop(struct script_attacker *attacker); /* no rule any more */
 void script_tap_begin(struct script_attacker *attacker);
 void script_tap_end(struct script_attacker *attacker); /* it sees nothing any more */
 
-/* ---- script_tap_raft.c ------------------------------------------------------------------------- */
+/* ---- script_raft.c ----------------------------------------------------------------------------- */
 
+/* Pushes the fields of a consensus message (sim/consensus/raft_wire.h): numbers and flags by name, `entries` of
+ * AppendEntries, `data` of InstallSnapshot and ReadIndex. */
+void script_push_raft_fields(lua_State *lua, struct rp_view bytes);
+/* Pushes these bytes with the fields of the table changed, under the MAC that they came with. */
+void script_push_raft_changed(lua_State *lua, struct rp_view bytes, int changes, const char *what);
+/* Raises an error unless a message of that kind can take these changes. Pushes one value. */
+void script_check_raft_changes(lua_State *lua, enum rp_raft_kind kind, int changes,
+                               const char *what);
 /* A datagram passes. */
 void script_tap_datagram(struct script_attacker *attacker, const struct sim_net_passage *passage,
                          struct rp_chunk *chunk);

@@ -5,6 +5,7 @@
 #include "protocol/wire/message.h"
 #include "protocol/wire/message_table.h"
 #include "sim/base/alloc.h"
+#include "sim/consensus/raft_wire.h"
 
 #define FRAME_BYTES_MAX (RP_FRAME_LENGTH_MAX + 4)
 #define LIST_LENGTH_MAX RP_JOIN_NODES_MAX
@@ -19,6 +20,32 @@ bool script_message_type(const char *name, uint8_t *type_out)
         }
     }
     return false;
+}
+
+uint8_t script_require_message_type(lua_State *lua, const char *what, const char *name)
+{
+    struct rp_nearest nearest;
+    uint8_t found = 0;
+    if (script_message_type(name, &found)) {
+        return found;
+    }
+    rp_nearest_init(&nearest, name);
+    for (unsigned type = 0; type < 256; type += 1) {
+        if (rp_message_kind_find((uint8_t)type) != NULL) {
+            rp_nearest_try(&nearest, rp_message_type_name((uint8_t)type));
+        }
+    }
+    for (int kind = RP_RAFT_APPEND; kind <= RP_RAFT_LEAVE; kind += 1) {
+        rp_nearest_try(&nearest, rp_raft_kind_name((enum rp_raft_kind)kind));
+    }
+    return (uint8_t)luaL_error(lua, "%s: there is no message type '%s'%s", what, name,
+                               script_nearest_text(lua, &nearest));
+}
+
+struct rp_view script_frame_payload(struct rp_view frame)
+{
+    return rp_view_make(frame.bytes + SCRIPT_HEADER_BYTES,
+                        frame.length_bytes - SCRIPT_HEADER_BYTES);
 }
 
 /* `,"key":` */

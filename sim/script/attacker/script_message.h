@@ -15,8 +15,10 @@ struct rp_view script_take_field_bytes(lua_State *lua, const char *what, const c
 
 /* The type byte of that name (wire.md 2: "FetchFile"). False: there is none. */
 bool script_message_type(const char *name, uint8_t *type_out);
-/* Raises the error for such a name, with the nearest that there is (script_rule.c). */
-int script_refuse_message_type(lua_State *lua, const char *what, const char *name);
+/* Returns the same, or raises an error that suggests the nearest type of either kind. */
+uint8_t script_require_message_type(lua_State *lua, const char *what, const char *name);
+#define SCRIPT_HEADER_BYTES 5 /* the length and the type of a frame */
+struct rp_view script_frame_payload(struct rp_view frame);
 /* Pushes the fields of a frame's payload; an empty table for what does not decode. */
 void script_push_message(lua_State *lua, uint8_t type, struct rp_view payload);
 /* Pushes the bytes of a frame of that type, with the fields of the table. Raises an error for unknown

@@ -1,11 +1,8 @@
 /* Captures take a copy of what passes, rules change or drop it (docs/scenario-api.md, attackers). What
  * it is, a frame or a consensus message, its own file knows. */
 #include "protocol/wire/message.h"
-#include "protocol/wire/message_table.h"
-#include "sim/base/alloc.h"
 #include "sim/script/attacker/script_attacker.h"
 #include "sim/script/attacker/script_message.h"
-#include "sim/script/attacker/script_raft.h"
 
 /* Does it concern this passage, whatever its type? */
 static bool is_between(const struct script_selector *selector,
@@ -13,6 +10,28 @@ static bool is_between(const struct script_selector *selector,
 {
     return (selector->from == SIM_SITE_NONE || passage->from == selector->from) &&
            (selector->to == SIM_SITE_NONE || passage->to == selector->to);
+}
+
+static struct rp_view push_bytes(lua_State *lua, const struct script_passing *passing)
+{
+    if (passing->type < SCRIPT_RAFT_TYPE) {
+        script_push_view(lua, passing->frame);
+    } else {
+        struct rp_buffer *bytes = script_push_buffer(lua, SIZE_MAX / 2);
+        sim_pod_raft_bytes(passing->sender, passing->message, passing->passage->session, bytes);
+        script_finish_buffer(lua, bytes);
+    }
+    return script_view(lua, -1);
+}
+
+static void push_fields(lua_State *lua, const struct script_passing *passing)
+{
+    if (passing->type < SCRIPT_RAFT_TYPE) {
+        script_push_message(lua, (uint8_t)passing->type, script_frame_payload(passing->frame));
+    } else {
+        script_push_raft_fields(lua, push_bytes(lua, passing));
+        lua_remove(lua, -2);
+    }
 }
 
 /* ---- Captures ---------------------------------------------------------------------------------- */
@@ -30,9 +49,9 @@ static int push_capture(lua_State *lua)
     const struct script_passing *passing = lua_touserdata(lua, 1);
     const struct sim_net *net = sim_world_net(script_of(lua)->world);
     lua_createtable(lua, 0, 5);
-    passing->push_bytes(lua, passing);
+    (void)push_bytes(lua, passing);
     lua_setfield(lua, -2, "bytes");
-    passing->push_fields(lua, passing);
+    push_fields(lua, passing);
     lua_setfield(lua, -2, "fields");
     script_set_view(lua, "from", sim_net_site_id(net, passing->passage->from));
     script_set_view(lua, "to", sim_net_site_id(net, passing->passage->to));
@@ -57,8 +76,8 @@ void script_give_captures(const struct script_passing *passing)
             continue;
         }
         capture->is_over = true;
-        if (passing->kept != NULL) {
-            passing->kept(passing);
+        if (passing->sender != NULL) {
+            sim_pod_note_recording(passing->sender, sim_pod_raft_message(passing->message));
         }
         script_task_complete(capture->task, push_capture, passing);
     }
@@ -78,33 +97,17 @@ static int capture_ended(lua_State *lua, int status, lua_KContext context)
     return 1;
 }
 
-int script_refuse_message_type(lua_State *lua, const char *what, const char *name)
-{
-    struct rp_nearest nearest;
-    rp_nearest_init(&nearest, name);
-    for (unsigned type = 0; type < 256; type += 1) {
-        const struct rp_message_kind *kind = rp_message_kind_find((uint8_t)type);
-        if (kind != NULL) {
-            rp_nearest_try(&nearest, kind->name);
-        }
-    }
-    for (int kind = RP_RAFT_APPEND; kind <= RP_RAFT_LEAVE; kind += 1) {
-        rp_nearest_try(&nearest, rp_raft_kind_name((enum rp_raft_kind)kind));
-    }
-    return luaL_error(lua, "%s: there is no message type '%s'%s", what, name,
-                      script_nearest_text(lua, &nearest));
-}
-
 static void read_type(const struct script_value *value)
 {
     struct script_selector *selector = value->target;
     const char *name = script_take_text(value->lua, -1, value->what);
-    selector->has_type = script_any_type(name, &selector->type);
-    if (!selector->has_type) {
-        (void)script_refuse_message_type(value->lua, value->what, name);
-    }
-    if ((selector->type & SCRIPT_RAFT_TYPE) != 0) {
+    enum rp_raft_kind kind = RP_RAFT_AUX;
+    selector->has_type = true;
+    if (rp_raft_kind_parse(name, &kind)) {
+        selector->type = (uint16_t)(SCRIPT_RAFT_TYPE | (unsigned)kind);
         script_check_live(value->lua, "attacker", "consensus");
+    } else {
+        selector->type = script_require_message_type(value->lua, value->what, name);
     }
 }
 
@@ -168,7 +171,7 @@ static int judge(lua_State *lua)
     lua_rawgeti(lua, LUA_REGISTRYINDEX, rule->reference);
     if (rule->has_match) {
         (void)lua_getiuservalue(lua, 3, 2);
-        passing->push_fields(lua, passing);
+        push_fields(lua, passing);
         lua_call(lua, 1, 1);
         if (!lua_toboolean(lua, -1)) {
             lua_pushnil(lua);
@@ -180,7 +183,14 @@ static int judge(lua_State *lua)
         return 1;
     }
     (void)lua_getiuservalue(lua, 3, 1);
-    passing->push_changed(lua, passing, lua_gettop(lua));
+    const int changes = lua_gettop(lua);
+    if (passing->type < SCRIPT_RAFT_TYPE) {
+        push_fields(lua, passing);
+        script_push_merged(lua, -1, changes);
+        script_push_frame(lua, (uint8_t)passing->type, -1, "a:tamper");
+    } else {
+        script_push_raft_changed(lua, push_bytes(lua, passing), changes, "a:tamper");
+    }
     return 1;
 }
 
@@ -231,10 +241,7 @@ static void read_changes(const struct script_value *value)
     if (type < SCRIPT_RAFT_TYPE) {
         script_push_frame(lua, (uint8_t)type, fields, what);
     } else {
-        struct sim_raft_message **slot = script_push_raft_slot(lua);
-        *slot = sim_raft_message_forge(sim_libc_alloc(),
-                                       (enum rp_raft_kind)(type - SCRIPT_RAFT_TYPE), 1, 1, "", "");
-        script_set_raft_fields(lua, *slot, fields, what, NULL);
+        script_check_raft_changes(lua, (enum rp_raft_kind)(type - SCRIPT_RAFT_TYPE), fields, what);
     }
     lua_pop(lua, 1);
     lua_setiuservalue(lua, 3, 1);

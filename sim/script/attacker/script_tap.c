@@ -15,10 +15,9 @@
 #include "sim/cluster/live_port.h"
 #include "sim/script/attacker/script_attacker.h"
 #include "sim/script/attacker/script_message.h"
-#include "sim/script/attacker/script_raft.h"
 
 #define PREFIX_BYTES 4
-#define HEADER_BYTES 5 /* length and type of a frame */
+#define HEADER_BYTES SCRIPT_HEADER_BYTES
 
 enum stream_mode {
     STREAM_FRAMES,
@@ -111,37 +110,6 @@ static enum stream_mode mode_after(struct rp_view frame)
 
 /* ---- Frames --------------------------------------------------------------------------------------- */
 
-/* One frame, as it is now. */
-struct passing_frame {
-    struct script_passing passing;
-    struct rp_view bytes;
-};
-
-static struct rp_view bytes_of(const struct script_passing *passing)
-{
-    return ((const struct passing_frame *)(const void *)passing)->bytes;
-}
-
-static void push_bytes(lua_State *lua, const struct script_passing *passing)
-{
-    script_push_view(lua, bytes_of(passing));
-}
-
-static void push_fields(lua_State *lua, const struct script_passing *passing)
-{
-    struct rp_view bytes = bytes_of(passing);
-    script_push_message(
-        lua, (uint8_t)passing->type,
-        rp_view_make(bytes.bytes + HEADER_BYTES, bytes.length_bytes - HEADER_BYTES));
-}
-
-static void push_changed(lua_State *lua, const struct script_passing *passing, int changes)
-{
-    push_fields(lua, passing);
-    script_push_merged(lua, lua_gettop(lua), changes);
-    script_push_frame(lua, (uint8_t)passing->type, lua_gettop(lua), "a:tamper");
-}
-
 /* A frame that has only begun may come to be changed: it cannot be passed on yet. */
 static bool is_awaited(const struct script_attacker *attacker,
                        const struct sim_net_passage *passage, struct rp_view begin)
@@ -165,12 +133,6 @@ struct passing {
     bool is_changed;
 };
 
-static void set_frame(struct passing_frame *frame, struct rp_view bytes)
-{
-    frame->bytes = bytes;
-    frame->passing.type = bytes.length_bytes == 0 ? 0 : bytes.bytes[PREFIX_BYTES];
-}
-
 /* Real nodes probe a peer before they join it, and simulated ones do not. Attackers ignore probes and their answers,
  * so that a scenario captures and drops the same joins in both kinds of run. */
 static bool is_probe(const struct script_attacker *attacker, struct rp_view frame)
@@ -180,8 +142,7 @@ static bool is_probe(const struct script_attacker *attacker, struct rp_view fram
         (type != RP_MSG_JOIN_REQUEST && type != RP_MSG_JOIN_RESPONSE)) {
         return false;
     }
-    const struct rp_view payload =
-        rp_view_make(frame.bytes + HEADER_BYTES, frame.length_bytes - HEADER_BYTES);
+    const struct rp_view payload = script_frame_payload(frame);
     struct rp_arena arena;
     struct rp_message message;
     rp_arena_init(&arena, sim_libc_alloc());
@@ -200,27 +161,21 @@ static void pass_frame(struct passing *passing, struct rp_view bytes, bool is_ou
     struct script_attacker *attacker = passing->attacker;
     lua_State *lua = attacker->script->lua;
     int top = lua_gettop(lua);
-    struct passing_frame frame = {
-        .passing = {.attacker = attacker,
-                    .passage = passing->passage,
-                    .push_bytes = push_bytes,
-                    .push_fields = push_fields,
-                    .push_changed = push_changed},
-    };
-    set_frame(&frame, bytes);
+    struct script_passing seen = {attacker, passing->passage, bytes.bytes[PREFIX_BYTES],
+                                  .frame = bytes};
     const bool is_seen = !is_probe(attacker, bytes);
     if (is_seen) {
-        script_give_captures(&frame.passing);
+        script_give_captures(&seen);
     }
     const struct script_rule *rule = is_seen ? attacker->rules : NULL;
-    for (; rule != NULL && !is_out && frame.bytes.length_bytes > 0; rule = rule->next) {
-        if (!script_story_is_dropped(attacker->script) && script_rule_acts(rule, &frame.passing)) {
-            set_frame(&frame, script_view(lua, -1)); /* kept by the stack */
+    for (; rule != NULL && !is_out && seen.frame.length_bytes > 0; rule = rule->next) {
+        if (!script_story_is_dropped(attacker->script) && script_rule_acts(rule, &seen)) {
+            seen.frame = script_view(lua, -1); /* kept by the stack */
             passing->is_changed = true;
         }
     }
     if (!is_out) {
-        sim_builder_append(&passing->out, frame.bytes);
+        sim_builder_append(&passing->out, seen.frame);
     }
     lua_settop(lua, top);
 }
@@ -319,13 +274,11 @@ static void go_through(struct passing *passing, struct rp_view bytes)
 static void replace(struct rp_chunk *chunk, struct rp_view bytes)
 {
     struct rp_block *block = NULL;
-    uint8_t *copy = NULL;
     if (bytes.length_bytes == 0) {
         chunk->length_bytes = 0;
         return;
     }
-    sim_must_succeed(rp_block_new(sim_libc_alloc(), bytes.length_bytes, &block, &copy));
-    memcpy(copy, bytes.bytes, bytes.length_bytes);
+    sim_must_succeed(rp_block_copy(sim_libc_alloc(), bytes, &block));
     *chunk = rp_chunk_of(block);
 }
 

@@ -216,9 +216,7 @@ void script_declare_drawn(lua_State *lua, int table, int params)
         (void)script_push_object(lua, rng, sizeof rng);
         lua_call(lua, 2, 1);
     }
-    if (!lua_istable(lua, -1)) {
-        luaL_error(lua, "draw: expected a table, got %s", luaL_typename(lua, -1));
-    }
+    script_take_table(lua, -1, "draw");
     lua_setfield(lua, LUA_REGISTRYINDEX, SCRIPT_DRAWN_KEY);
 }
 
@@ -340,23 +338,10 @@ static void read_accept(const struct script_value *value)
     }
 }
 
-static void read_properties(const struct script_value *value)
-{
-    const char *word = script_take_text(value->lua, -1, value->what);
-    if (strcmp(word, "fail") != 0 && strcmp(word, "report") != 0) {
-        luaL_error(value->lua, "%s: '%s' is neither \"fail\" nor \"report\"", value->what, word);
-    }
-    *(bool *)value->target = word[0] == 'r';
-}
-
 static void read_judge(const struct script_value *value)
 {
-    const char *word = script_take_text(value->lua, -1, value->what);
-    if (strcmp(word, "all") != 0 && strcmp(word, "current") != 0) {
-        luaL_error(value->lua, "%s: '%s' is neither \"all\" nor \"current\"", value->what, word);
-    }
-    *(bool *)value->target = word[0] == 'c';
-    script_of(value->lua)->spec.is_judging_current_only = word[0] == 'c';
+    script_read_value(value);
+    script_of(value->lua)->spec.is_judging_current_only = *(bool *)value->target;
 }
 
 static void read_lag_tolerance(const struct script_value *value)
@@ -373,8 +358,8 @@ static const struct script_option expect_options[] = {
                 "violations of the release"},
     {"accept", SCRIPT_LIST, .given = EXPECT(is_accepting), .read = read_accept, .pass = 1,
      .summary = "releases whose known violations do not fail the run"},
-    {"judge", SCRIPT_TEXT, .to = EXPECT(is_judging_current_only), .read = read_judge,
-     .annotation = "\"all\"|\"current\"", .by_default = "all",
+    {"judge", SCRIPT_EITHER, .to = EXPECT(is_judging_current_only), .read = read_judge,
+     .words = SCRIPT_WORDS("all", "current"), .by_default = "all",
      .summary = "\"current\" limits a run with Arc's releases to what nodes of `current` cause by "
                 "themselves"},
     {"lost", SCRIPT_COUNT, .read = read_lost, .max = SCRIPT_FILE_COUNT_MAX,
@@ -383,8 +368,8 @@ static const struct script_option expect_options[] = {
      .summary = "limits on metrics, with the names and values of `--at-most`"},
     {"lag_tolerance", SCRIPT_DURATION, .read = read_lag_tolerance, .by_default = "10s",
      .summary = "how long a pod may answer without new rows before `incomplete` counts"},
-    {"properties", SCRIPT_TEXT, .to = EXPECT(is_reporting_properties), .read = read_properties,
-     .annotation = "\"fail\"|\"report\"", .by_default = "fail",
+    {"properties", SCRIPT_EITHER, .to = EXPECT(is_reporting_properties),
+     .words = SCRIPT_WORDS("fail", "report"), .by_default = "fail",
      .summary = "\"report\" tolerates violations; only limits, the scenario's checks and timed-out "
                 "waits fail the run"},
     {0},

@@ -104,9 +104,7 @@ static void read_exceptions(const struct script_value *value)
     lua_State *lua = value->lua;
     struct sim_cluster_spec *cluster = value->target;
     const int table = lua_gettop(lua);
-    if (!lua_istable(lua, table)) {
-        luaL_error(lua, "%s: expected a table, got %s", value->what, luaL_typename(lua, table));
-    }
+    script_take_table(lua, table, value->what);
     for (lua_pushnil(lua); script_next(lua, table); lua_settop(lua, table + 1)) {
         struct sim_node_spec *node = node_exception(cluster, take_declared_id(value, -2));
         const char *what = lua_pushfstring(lua, "%s.%s", value->what, node->id);

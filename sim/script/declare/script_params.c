@@ -79,9 +79,7 @@ static const struct script_helper settings = {"sim.script.declare.settings", nat
 
 static void check_defaults(lua_State *lua, int defaults)
 {
-    if (!lua_istable(lua, defaults)) {
-        luaL_error(lua, "params: expected a table, got %s", luaL_typename(lua, defaults));
-    }
+    script_take_table(lua, defaults, "params");
     for (lua_pushnil(lua); lua_next(lua, defaults) != 0; lua_pop(lua, 1)) {
         if (lua_type(lua, -2) != LUA_TSTRING) {
             luaL_error(lua, "params: expected string keys, got a key of type %s",

@@ -94,9 +94,7 @@ static void apply_config_table(lua_State *lua, int table, const char *prefix,
 void script_take_config(lua_State *lua, int index, const char *what, struct rp_config *config)
 {
     index = lua_absindex(lua, index);
-    if (!lua_istable(lua, index)) {
-        luaL_error(lua, "%s: expected a table, got %s", what, luaL_typename(lua, index));
-    }
+    script_take_table(lua, index, what);
     apply_config_table(lua, index, lua_pushfstring(lua, "%s.", what), config);
     lua_pop(lua, 1);
 }

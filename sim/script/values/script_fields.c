@@ -9,9 +9,7 @@
 void script_check_keys(lua_State *lua, int index, const char *what, const char *const *keys)
 {
     index = lua_absindex(lua, index);
-    if (!lua_istable(lua, index)) {
-        luaL_error(lua, "%s: expected a table, got %s", what, luaL_typename(lua, index));
-    }
+    script_take_table(lua, index, what);
     const char *first = NULL;
     lua_pushnil(lua);
     while (lua_next(lua, index) != 0) {
@@ -245,6 +243,13 @@ bool script_take_bool(lua_State *lua, int index, const char *what)
         refuse(lua, index, what, "true or false");
     }
     return lua_toboolean(lua, index) != 0;
+}
+
+void script_take_table(lua_State *lua, int index, const char *what)
+{
+    if (!lua_istable(lua, index)) {
+        luaL_error(lua, "%s: expected a table, got %s", what, luaL_typename(lua, index));
+    }
 }
 
 void script_take_function(lua_State *lua, int index, const char *call)

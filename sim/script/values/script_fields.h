@@ -33,6 +33,7 @@ uint64_t script_take_rate(lua_State *lua, int index, const char *what);
 uint64_t script_take_count(lua_State *lua, int index, const char *what, uint64_t max);
 sim_chance script_take_chance(lua_State *lua, int index, const char *what);
 bool script_take_bool(lua_State *lua, int index, const char *what);
+void script_take_table(lua_State *lua, int index, const char *what);
 void script_take_function(lua_State *lua, int index, const char *call);
 const char *script_take_text(lua_State *lua, int index, const char *what);
 /* A text of 1 to SCRIPT_NAME_BYTES_MAX bytes. */
