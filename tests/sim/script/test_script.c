@@ -120,6 +120,11 @@ static const struct wrong_row wrongs[] = {
     {"error in a function of parameters",
      "return {name = 'x',\n cluster = function(p) return p.none.at_all end" RUN, "case.lua:2: "},
     {"bad parameter", "return {name = 'x', params = {list = {}}" RUN, "case.lua: params.list: "},
+    {"helpers do not use the scenario's libraries",
+     "string.match, string.find, ipairs, getmetatable('').__index = nil\n"
+     "return {name = 'x', cluster = {leader = 'reader-9'}" RUN,
+     "case.lua: cluster.leader: there is no node 'reader-9'; known names: writer-1, reader-1 to"},
+    {"helpers cannot be required", "require 'sim.script.declare.settings'", "case.lua:1: require"},
     {"require from elsewhere", "require '../lib'\nreturn {name = 'x'" RUN, "case.lua:1: require"},
 };
 
