@@ -15,44 +15,43 @@ local function token_end(text, at)
     or at + 1
 end
 
---- Lists the assignments NAME = and ["NAME"] = , each with its position and the number of open braces.
-local function list_keys(text)
-  local keys, depth = {}, 0
-  local name, name_at, is_quoted
-  local at = text:find("%S")
-  while at do
-    local after = token_end(text, at)
-    local token = text:sub(at, after - 1)
-    if token == "=" and name and not is_quoted then
-      keys[#keys + 1], name = { name = name, at = name_at, depth = depth }, nil
-    elseif token == "]" and is_quoted then
-      is_quoted = false
-    elseif not token:find("^%-%-") then
-      is_quoted = token:find("^[\"']") ~= nil
-      name, name_at = is_quoted and token:sub(2, -2) or token:match("^[%w_]+"), at
-      depth = depth + (token == "{" and 1 or token == "}" and -1 or 0)
+--- Iterates over the assignments NAME = and ["NAME"] = . Yields the name, its position and the number of open braces.
+local function assignments(text)
+  local at, depth = text:find("%S"), 0
+  return function()
+    local name, name_at, is_quoted
+    while at do
+      local token_at, after = at, token_end(text, at)
+      local token = text:sub(at, after - 1)
+      at = text:find("%S", after)
+      if token == "=" and name and not is_quoted then return name, name_at, depth end
+      if token == "]" and is_quoted then
+        is_quoted = false
+      elseif not token:find("^%-%-") then
+        is_quoted = token:find("^[\"']") ~= nil
+        name, name_at = is_quoted and token:sub(2, -2) or token:match("^[%w_]+"), token_at
+        depth = depth + (token == "{" and 1 or token == "}" and -1 or 0)
+      end
     end
-    at = text:find("%S", after)
   end
-  return keys
 end
 
 --- Follows the parts of a path through nested tables. The last key may contain dots itself.
-local function find_nested(keys, path)
-  local depth = 0
-  for _, key in ipairs(keys) do
-    if key.depth < depth then return nil end -- The table of the previous part has ended.
-    if key.name == path then return key end
+local function find_nested(text, path)
+  local table_depth = 0
+  for name, at, depth in assignments(text) do
+    if depth < table_depth then return nil end -- The table of the previous part has ended.
+    if name == path then return at end
     local part, rest = path:match("^([^.]*)%.(.*)")
-    if key.name == part then path, depth = rest, key.depth end
+    if name == part then path, table_depth = rest, depth end
   end
 end
 
-local function find_unique(keys, name)
+local function find_unique(text, wanted)
   local found
-  for _, key in ipairs(keys) do
-    if key.name == name and found then return nil end
-    if key.name == name then found = key end
+  for name, at in assignments(text) do
+    if name == wanted and found then return nil end
+    if name == wanted then found = at end
   end
   return found
 end
@@ -61,10 +60,10 @@ end
 ---@param request { text: string, key: string }
 ---@return string
 function key_line.describe(request)
-  local keys, path = list_keys(request.text), request.key:gsub("^scenario%.", "")
-  local key = find_nested(keys, path) or find_unique(keys, path:match("[^.]*$"))
-  if not key then return "" end
-  local _, line_ends = request.text:sub(1, key.at):gsub("\n", "")
+  local text, path = request.text, request.key:gsub("^scenario%.", "")
+  local at = find_nested(text, path) or find_unique(text, path:match("[^.]*$"))
+  if not at then return "" end
+  local _, line_ends = text:sub(1, at):gsub("\n", "")
   return (" (line %d)"):format(line_ends + 1)
 end
 
