@@ -212,29 +212,6 @@ static json_t *make_object(const char *json)
     return object != NULL ? object : json_object();
 }
 
-/* Writes `"key":value` and releases the value. The caller checks the stream for errors. */
-static void write_member(FILE *file, char before, const char *key, json_t *value)
-{
-    fprintf(file, "%c\"%s\":", before, key);
-    (void)json_dumpf(sim_must(value), file,
-                     JSON_COMPACT | JSON_ENCODE_ANY | JSON_ENSURE_ASCII | JSON_REAL_PRECISION(15));
-    json_decref(value);
-}
-
-/* Jansson's integers are signed; a seed is any unsigned 64-bit number, so it is written here. */
-static void write_head(const struct sim_result *result, FILE *file)
-{
-    char fingerprint[33];
-    sim_fingerprint_text(result->fingerprint, fingerprint);
-    write_member(file, '{', "scenario", sim_json_text(result->scenario));
-    fprintf(file, ",\"seed\":%" PRIu64, result->seed);
-    fprintf(file, ",\"verdict\":\"%s\"", sim_verdict_name(result->verdict));
-    if (result->error != NULL) {
-        write_member(file, ',', "error", sim_json_text(result->error));
-    }
-    fprintf(file, ",\"fingerprint\":\"%s\"", fingerprint);
-}
-
 json_t *sim_result_remarks(const struct sim_result *result)
 {
     json_t *releases = json_array();
@@ -247,18 +224,6 @@ json_t *sim_result_remarks(const struct sim_result *result)
     return json_pack("{so so so}", "releases", releases, "warnings",
                      make_names(result->warnings.texts, result->warnings.count), "warnings_first",
                      sim_json_count(result->warnings.first_count));
-}
-
-/* Writes all members of the object and releases it. */
-static void write_members(FILE *file, json_t *members)
-{
-    const char *key;
-    json_t *value;
-    json_object_foreach(members, key, value)
-    {
-        write_member(file, ',', key, json_incref(value));
-    }
-    json_decref(members);
 }
 
 static json_t *make_reason(const struct sim_result *result)
@@ -329,10 +294,27 @@ json_t *sim_result_members(const struct sim_result *result)
     return object;
 }
 
+/* Writes the members of the object without its braces, and releases it. The caller checks the stream for errors. */
+static void write_members(FILE *file, json_t *object)
+{
+    (void)json_dumpf(sim_must(object), file,
+                     JSON_EMBED | JSON_COMPACT | JSON_ENSURE_ASCII | JSON_REAL_PRECISION(15));
+    json_decref(object);
+}
+
 int sim_result_write_json(const struct sim_result *result, FILE *file)
 {
-    write_head(result, file);
-    write_members(file, sim_result_members(result));
+    char fingerprint[33];
+    sim_fingerprint_text(result->fingerprint, fingerprint);
+    json_t *members = json_pack(
+        "{ss so* ss}", "verdict", sim_verdict_name(result->verdict), "error",
+        result->error != NULL ? sim_json_text(result->error) : NULL, "fingerprint", fingerprint);
+    json_object_update_new(members, sim_result_members(result));
+    fputc('{', file);
+    write_members(file, json_pack("{so}", "scenario", sim_json_text(result->scenario)));
+    /* Jansson's integers are signed, and a seed is any unsigned 64-bit number. */
+    fprintf(file, ",\"seed\":%" PRIu64 ",", result->seed);
+    write_members(file, members);
     fputs("}\n", file);
     return fflush(file) == 0 && !ferror(file) ? 0 : RP_ERR_IO;
 }
