@@ -59,6 +59,7 @@ _Static_assert(SIM_REACH_FETCH_CANCELLED - SIM_REACH_FETCH_OK == RP_FETCH_CANCEL
                "order of outcomes");
 _Static_assert(SIM_REACH_REGISTER_ABANDONED - SIM_REACH_REGISTER_DONE == RP_REGISTER_ABANDONED,
                "order of outcomes");
+_Static_assert(RP_RECONCILE_ENTRY == 0, "order of kinds");
 
 static uint64_t place_of_kind(struct rp_view code)
 {
@@ -110,8 +111,9 @@ static void see_ack(struct sim_reach *reach, const struct rp_observation *seen)
     reach->acks_received[code] += 1;
 }
 
-/* The state that an observation enters depends on one of its fields. */
-enum field { NO_STATE, ALWAYS, BY_ERROR, BY_VALUE, BY_VALUE2 };
+/* The state that an observation enters depends on one of its fields. With IN_RANGE, `value` counts the states from
+ * `if_zero` up to `otherwise`. */
+enum field { NO_STATE, ALWAYS, BY_ERROR, BY_VALUE, BY_VALUE2, IN_RANGE };
 static const struct {
     enum field field;
     enum sim_reach_state if_zero, otherwise;
@@ -146,6 +148,14 @@ static const struct {
     [RP_SEE_RECONCILE_SWEPT] = {ALWAYS, .if_zero = SIM_REACH_RECONCILE_SWEPT},
     [RP_SEE_RECONCILE_END] = {ALWAYS, .if_zero = SIM_REACH_RECONCILE_ENDED},
     [RP_SEE_COMPACTION] = {ALWAYS, .if_zero = SIM_REACH_COMPACTION},
+    [RP_SEE_ANNOUNCED] = {IN_RANGE, SIM_REACH_ANNOUNCE_QUEUED, SIM_REACH_ANNOUNCE_STOPPED},
+    [RP_SEE_PULL_END] = {IN_RANGE, SIM_REACH_PULL_PULLED, SIM_REACH_PULL_NO_PEERS},
+    [RP_SEE_FETCH_END] = {IN_RANGE, SIM_REACH_FETCH_OK, SIM_REACH_FETCH_CANCELLED},
+    [RP_SEE_REGISTER_DONE] = {IN_RANGE, SIM_REACH_REGISTER_DONE, SIM_REACH_REGISTER_ABANDONED},
+    [RP_SEE_PEER] = {IN_RANGE, SIM_REACH_PEER_ADDED, SIM_REACH_PEER_DIED},
+    [RP_SEE_WALK_END] = {BY_VALUE2, SIM_REACH_WALK_CANCELLED, SIM_REACH_WALK_COMPLETED},
+    [RP_SEE_READY] = {BY_VALUE, SIM_REACH_GATE_SHUT, SIM_REACH_GATE_READY},
+    [RP_SEE_RECONCILE_DELETE] = {BY_VALUE, SIM_REACH_RECONCILE_ENTRY, SIM_REACH_RECONCILE_FILE},
 };
 
 static void apply_rule(struct sim_reach *reach, const struct rp_observation *seen)
@@ -154,7 +164,9 @@ static void apply_rule(struct sim_reach *reach, const struct rp_observation *see
     const bool is_set = (field == BY_ERROR && seen->error != 0) ||
                         (field == BY_VALUE && seen->value != 0) ||
                         (field == BY_VALUE2 && seen->value2 != 0);
-    if (field != NO_STATE) {
+    if (field == IN_RANGE) {
+        enter_of(reach, rules[seen->kind].if_zero, rules[seen->kind].otherwise, seen->value);
+    } else if (field != NO_STATE) {
         enter(reach, is_set ? rules[seen->kind].otherwise : rules[seen->kind].if_zero);
     }
 }
@@ -163,9 +175,6 @@ void sim_reach_observe(struct sim_reach *reach, const struct rp_observation *see
 {
     apply_rule(reach, seen);
     switch (seen->kind) {
-    case RP_SEE_ANNOUNCED:
-        enter_of(reach, SIM_REACH_ANNOUNCE_QUEUED, SIM_REACH_ANNOUNCE_STOPPED, seen->value);
-        break;
     case RP_SEE_PULL_BEGIN:
         if (seen->value2 == 0) {
             enter(reach, SIM_REACH_PULL_BEGUN);
@@ -175,12 +184,8 @@ void sim_reach_observe(struct sim_reach *reach, const struct rp_observation *see
         enter(reach, seen->value > 1 ? SIM_REACH_PULL_RETRY : SIM_REACH_PULL_ATTEMPT);
         reach->states[SIM_REACH_PULL_WITHOUT_PEERS] += seen->value2 == 0;
         break;
-    case RP_SEE_PULL_END:
-        enter_of(reach, SIM_REACH_PULL_PULLED, SIM_REACH_PULL_NO_PEERS, seen->value);
-        break;
     case RP_SEE_ACK: see_ack(reach, seen); break;
     case RP_SEE_FETCH_END:
-        enter_of(reach, SIM_REACH_FETCH_OK, SIM_REACH_FETCH_CANCELLED, seen->value);
         reach->states[SIM_REACH_FETCH_TIMED_OUT] += seen->error == RP_ERR_TIMEOUT;
         break;
     case RP_SEE_REQUEST_ACCEPTED:
@@ -190,26 +195,10 @@ void sim_reach_observe(struct sim_reach *reach, const struct rp_observation *see
     case RP_SEE_REQUEST_REFUSED: see_refused(reach, seen); break;
     case RP_SEE_SERVE_BEGIN: reach->acks_sent[RP_ACK_CODE_NONE] += 1; break;
     case RP_SEE_PROPOSE_END: reach->states[SIM_REACH_PROPOSE_FAILED] += seen->error != 0; break;
-    case RP_SEE_REGISTER_DONE:
-        enter_of(reach, SIM_REACH_REGISTER_DONE, SIM_REACH_REGISTER_ABANDONED, seen->value);
-        break;
-    case RP_SEE_WALK_END:
-        enter(reach, seen->value2 == 1 ? SIM_REACH_WALK_COMPLETED : SIM_REACH_WALK_CANCELLED);
-        break;
-    case RP_SEE_READY:
-        enter(reach, seen->value == 1 ? SIM_REACH_GATE_READY : SIM_REACH_GATE_SHUT);
-        break;
-    case RP_SEE_PEER:
-        enter_of(reach, SIM_REACH_PEER_ADDED, SIM_REACH_PEER_DIED, seen->value);
-        break;
     case RP_SEE_LEADER:
         enter(reach, seen->value2 != 0  ? SIM_REACH_ROLE_LEADS
                      : seen->value != 0 ? SIM_REACH_ROLE_FOLLOWS
                                         : SIM_REACH_ROLE_LEADERLESS);
-        break;
-    case RP_SEE_RECONCILE_DELETE:
-        enter(reach, seen->value == RP_RECONCILE_ENTRY ? SIM_REACH_RECONCILE_ENTRY
-                                                       : SIM_REACH_RECONCILE_FILE);
         break;
     default: break;
     }
