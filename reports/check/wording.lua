@@ -202,7 +202,8 @@ function wording.footnotes(check)
   rows[#rows + 1] = { "skipped", skipped }
   rows[#rows + 1] = { "tolerated", tolerated }
   rows[#rows + 1] = { "resolved", { resolved[1]
-    and table.concat(resolved, ", ") .. ". Renew the baseline, or these can return unnoticed." } }
+    and table.concat(resolved, ", ") .. ". These findings of the baseline are gone. Replace the \z
+      baseline with the new check.json, or they can return unnoticed." } }
   return rows
 end
 
@@ -216,7 +217,7 @@ function wording.sentence(check, finding)
     #finding.failed_seeds .. " of " .. counted(#check.seeds, "seed"))
 end
 
---- Lists the further symptoms of a finding by kind: "Lost files (node drain, node loss); no leader (pod crash)."
+--- Lists the further symptoms of a finding by kind: "lost files (node drain, node loss); no leader (pod crash)".
 local function further_symptoms(check, finding)
   local is_further, titles, parts = {}, {}, {}
   for index, id in ipairs(finding.symptoms) do is_further[id] = index > 1 end
@@ -231,7 +232,7 @@ local function further_symptoms(check, finding)
     end
   end
   for subject, text in pairs(titles) do parts[#parts + 1] = ("%s (%s)"):format(subject, text) end
-  return parts[1] and table.concat(parts, "; "):gsub("^.", string.upper) .. "."
+  return parts[1] and "This finding includes: " .. table.concat(parts, "; ") .. "."
 end
 
 --- Returns the versions of Arc that run in the operation of a finding.
@@ -268,10 +269,10 @@ end
 ---@return html.Row[]
 function wording.try_fixes(check)
   if not check.try_fixes then return {} end
-  local verb = check.try_fixes:find(" %-$") and "Pipe your manifests into" or "Run"
+  local verb = check.try_fixes:find(" %-$") and "Pipe your input into" or "Run"
   return {
-    { "try", { verb .. " this command, and check what it prints: the manifests with all fixes. \z
-      With Helm, make the same changes in your values." } },
+    { "try", { verb .. " this command to print the manifests with all fixes applied. Then run \z
+      replisim check on them. With Helm, make the same changes in your values." } },
     { "", { check.try_fixes }, is_command = true },
   }
 end
@@ -295,8 +296,8 @@ function wording.internal(check)
     rows[#rows + 1] = { "reproduce", { items[1].reproduce }, is_command = true }
   end
   local count = #properties
-  return count > 0 and ("Runs violate %d %s of the protocol. This does not decide the verdict.")
-    :format(count, count == 1 and "property" or "properties") or nil, rows
+  return count > 0 and ("The runs violated %d internal %s of the protocol, which does not affect \z
+    the verdict."):format(count, count == 1 and "property" or "properties") or nil, rows
 end
 
 --- Returns rows as plain text, with a line break before each.

@@ -145,6 +145,7 @@ local function write_comparison(page, report)
   page:paragraph("soft", 'Each run is compared with the earlier run of the same seed. A metric is \z
     slower or faster only if its whole 95 % confidence interval lies beyond the limit.')
   grid.put(page, tables.changes(report))
+  page:paragraph("soft", words.COMPARED_VALUES)
   page:paragraph("soft", words.wall_time(report.comparison))
   page:paragraph("soft", words.unmatched(report.comparison))
 end
@@ -163,7 +164,7 @@ local function write_overview(page, report)
   page:put("<h2>Scenarios</h2>\n")
   grid.put(page, tables.scenarios(report, true))
   page:paragraph("soft", "Lag over all copies of all runs, with 95 % confidence intervals in \z
-    brackets. A copy that never arrived has infinite lag.")
+    parentheses if there are enough seeds. A copy that never arrived has infinite lag.")
 end
 
 local function index_page(report, output)

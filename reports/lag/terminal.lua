@@ -117,7 +117,8 @@ local function print_changes(screen, report)
   screen.line("Replication lag: %s", words.verdicts(report))
   screen.line("What differs: %s\n", words.differences(report))
   screen.grid(tables.changes(report))
-  screen.line("%s", wall_time and "\n" .. wall_time or "")
+  screen.line("\n%s", words.COMPARED_VALUES)
+  if wall_time then screen.line("%s", wall_time) end
   if unmatched then screen.line("%s", unmatched) end
 end
 

@@ -156,6 +156,10 @@ function words.wall_time(comparison)
     words.seconds(comparison.wall_now_s), words.seconds(comparison.wall_before_s))
 end
 
+--- Explains why a comparison's quantiles differ from those of a scenario's summary.
+words.COMPARED_VALUES = "Lags under before and now are medians of the runs. The other quantiles \z
+  cover all copies of all runs."
+
 --- Returns "2 of 5 limits exceeded", or nil if there are no limits.
 ---@param report lag.Report
 ---@return string?

@@ -50,11 +50,11 @@ static void add_note(struct sim_world *world, const char *what, struct rp_view p
 
 /* ---- The log --------------------------------------------------------------------------------- */
 
-/* Appends ", 2 DOES" when there are any. */
-static void add_count(struct sim_builder *text, size_t count, const char *does)
+/* Appends the number of voters that cannot vote for this reason, unless it is zero. */
+static void add_count(struct sim_builder *text, size_t count, const char *reason)
 {
     if (count != 0) {
-        sim_builder_format(text, ", %zu %s", count, does);
+        sim_builder_format(text, "; %zu %s %s", count, count == 1 ? "voter" : "voters", reason);
     }
 }
 
@@ -82,13 +82,12 @@ bool sim_recover_leader_text(struct sim_world *world, const char *separator,
         return true;
     }
     bool is_lost = leader == SIM_RECOVER_LEADER_LOST;
-    sim_builder_format(text,
-                       "no leader can %s: an election needs %zu of %zu voters, and %zu can vote",
+    sim_builder_format(text, "no leader can %s: an election needs %zu of %zu voters, but has %zu",
                        is_lost ? "ever be elected again" : "be elected", log.voter_count / 2 + 1,
                        log.voter_count, log.up_count);
-    add_count(text, log.apart_count, "have a different shared_secret");
-    add_count(text, log.down_count, "are down");
-    add_count(text, log.lost_count, "lost their log");
+    add_count(text, log.apart_count, "had a different shared_secret");
+    add_count(text, log.down_count, "stayed down");
+    add_count(text, log.lost_count, "lost the Raft log");
     if (is_lost && can_any_force(world)) {
         sim_builder_text(text, "; restart a survivor with force_new_cluster = true");
     }

@@ -26,10 +26,10 @@ const char *sim_judgement_said(const char *place, const char *detail)
 }
 
 /* As sim/script/scheduler/script_story.c and sim/run/run_unmet.c put it together: "settle timed out: reader-1 lacks 3 files;
- * not held: converges; no majority ...". */
+ * failing properties: converges; no majority ...". */
 static void take_wait(const char *detail, char *text_out, size_t text_bytes)
 {
-    static const char late[] = " timed out: ", unmet[] = "; not held: ";
+    static const char late[] = " timed out: ", unmet[] = "; failing properties: ";
     const char *missing = strstr(detail, late), *held = strstr(detail, unmet);
     size_t length = missing != NULL ? (size_t)(missing - detail) + strlen(" timed out")
                     : held != NULL  ? (size_t)(held - detail)

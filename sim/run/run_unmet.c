@@ -76,7 +76,7 @@ void sim_world_fail_liveness(struct sim_world *world, const char *place, const c
     find_unmet(world, unmet);
     for (size_t row = 0; row < SIM_UNMET_COUNT; row += 1) {
         if (unmet[row].releases != 0) {
-            sim_builder_text(&reasons, reasons.length_bytes == 0 ? "; not held: " : ", ");
+            sim_builder_text(&reasons, reasons.length_bytes == 0 ? "; failing properties: " : ", ");
             sim_builder_text(&reasons, sim_property_name(unmet[row].property));
         }
     }

@@ -278,7 +278,8 @@ enum fuzz_result fuzz_prepare(struct fuzz_run *run, const char *installed, const
              "  cmake --preset package && cmake --build build/package\n"
              "  cmake --install build/package --prefix PREFIX\n"
              "The packages of sim/package/make.sh contain them. To fuzz without installing:\n"
-             "  replisim fuzz %s --source CHECKOUT",
+             "  replisim fuzz %s --source CHECKOUT\n"
+             "To fuzz a running node instead, use --peer HOST:PORT.",
              installed, run->target);
     return FUZZ_NOT_BUILT;
 }

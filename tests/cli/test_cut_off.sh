@@ -64,7 +64,7 @@ run run halves.lua
 expect 0 '' "two halves"
 says "reader-1 had a different shared_secret from writer-1 and writer-2$count" "reader-1"
 says "reader-2 had a different shared_secret from writer-1 and writer-2$count" "reader-2"
-grep -q 'needs 3 of 4 voters, and 2 can vote, 2 have a different shared_secret' out.txt ||
+grep -q 'needs 3 of 4 voters, but has 2; 2 voters had a different shared_secret' out.txt ||
     fail "the summary does not say why nobody leads: $(cat out.txt)"
 
 # Clocks: ahead, behind, both a little, drifting, set by a jump. Within the tolerance nothing is said.

@@ -221,7 +221,8 @@ static int compare_and_report(const struct many_result_set *set)
                         : 0;
     if (needed > 0) {
         cli_refuse(
-            "warning: with this few seeds, only missing copies can fail a gate; run at least %zu",
+            "warning: there are too few seeds to detect a slowdown, so only missing copies can "
+            "fail a gate; run at least %zu seeds",
             needed);
     }
     int code = status == REPORT_OK ? write_report(set, &comparison) : print_error(status, note);

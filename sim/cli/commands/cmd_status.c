@@ -43,7 +43,7 @@ const struct cli_command cli_status_command = {
     .summary = "shows the files, peers and lag of a running node",
     .usage = "[OPTION...]",
     .prose = "Shows the status of a running node: how many files it has and is missing, its peers, "
-             "its replication lag, and its catch-up progress.\n",
+             "its replication lag, and its catch-up progress. It needs no secret.\n",
     .options = option_rows,
     .epilogue = "exit codes:\n"
                 "  0  the node is ready\n"

@@ -17,9 +17,11 @@ extern struct cli_signed_options cli_signed;
 #define CLI_SIGNED_OPTIONS \
     CLI_NODE_OPTION(.text = &cli_signed.node), \
     {"--config", "FILE", .settings = &cli_signed.settings, \
-     .help = "reads the cluster's secret and name from the node's configuration file"}
+     .help = "reads the cluster's secret and name from the node's configuration file; " \
+             "also accepts KEY=VALUE"}
 #define CLI_SIGNED_PROSE \
-    "Requests are signed with the cluster's secret, from ARC_CLUSTER_SHARED_SECRET or --config.\n"
+    "Requests are signed with the cluster's secret, from ARC_CLUSTER_SHARED_SECRET or --config. " \
+    "To read the secret from a file, use `--config shared_secret_file=FILE`.\n"
 /* clang-format on */
 
 /* Checks the options and reads the secret. `noun` names one argument. Returns false after printing an error. */

@@ -112,7 +112,7 @@ local function next_steps(check)
   end
   local file = format.shell_word((check.folder or "OUT") .. "/check.json")
   return {
-    { "next", { "To accept the findings as they are, check again with:" } },
+    { "next", { "To accept these findings and fail only on new ones, add this option:" } },
     { "", { "--baseline " .. file }, is_command = true },
   }
 end
@@ -130,7 +130,7 @@ function view.findings(out, check)
     out.raw("")
   end
   local internal, violations = wording.internal(check)
-  if internal and not check.is_verbose then internal = internal:gsub("%.$", " (--verbose).") end
+  if internal and not check.is_verbose then internal = internal .. " --verbose has the details." end
   print_rows(out, "", wording.footnotes(check))
   print_rows(out, "", {
     { "assumed", first_notes(check, check.assumed) },

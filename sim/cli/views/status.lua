@@ -28,7 +28,7 @@ function status.summary(out, node)
   local catchup, has_leader = object(node.catchup), node.has_leader == true
   out.raw("%s  %s of %s, %s%s", node.ready == true and "READY    " or "NOT READY",
     text(node.node_id), text(node.cluster_name), text(node.role),
-    node.leader == true and ", leads" or has_leader and "" or ", knows no leader")
+    node.leader == true and ", leader" or has_leader and "" or ", knows no leader")
   if type(node.stale) == "string" then out.raw("  stale    %s", node.stale) end
   if type(node.alias) == "string" then
     out.raw("  alias    %s: another process has joined with its name", node.alias)
@@ -45,8 +45,8 @@ function status.summary(out, node)
     out.raw("  lag      %d copies, the last after %s, the slowest after %s",
       lag.copies, seconds(lag.last), seconds(lag.worst))
   end
-  out.raw("  catch-up %s, %d files under way",
-    integer(catchup.completed_at) ~= 0 and "looked through the manifest" or "under way",
+  out.raw("  catch-up %s, %d files in progress",
+    integer(catchup.completed_at) ~= 0 and "has scanned the file manifest" or "is running",
     integer(catchup.catchup_inflight))
 end
 

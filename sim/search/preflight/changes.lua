@@ -170,7 +170,7 @@ local function seeds(site)
   end
   if #addresses == 0 or not site.workload.settings.ARC_CLUSTER_SEEDS then return end
   return set(site, "SEEDS", table.concat(addresses, ","),
-    "The seed addresses of @ do not lead to every pod that can admit a restarted one.")
+    "The seed addresses of @ omit pods that a restarted pod may need in order to rejoin.")
 end
 
 -- Returns the workload's first problem whose field matches the pattern, and the pattern's captures.
@@ -216,7 +216,7 @@ end
 
 local function readiness_probe(site)
   return probe(site, "readinessProbe", site.model.is_arc and "/ready" or "/readyz",
-    not site.container.readinessProbe and "Without a readinessProbe, a pod of @ is ready at once."
+    not site.container.readinessProbe and "Without a readinessProbe, the pods of @ are ready immediately."
     or site.model.is_arc and "The readinessProbe of @ does not request Arc's /ready."
     or "The readinessProbe of @ does not wait for catch-up.")
 end
@@ -235,11 +235,11 @@ local function grace(wanted_s)
     local timeout_s = tonumber((setting(site, "SHUTDOWN_TIMEOUT") or ""):match("^(%d+)s?$")) or 25
     local timeout = not site.model.is_arc and timeout_s < seconds - 2 * STOP_S
       and set(site, "SHUTDOWN_TIMEOUT", seconds - STOP_S,
-        ("A pod of @ waits only %d s for its peers to copy its last files."):format(timeout_s))
+        ("Pods of @ wait only %d s for peers to copy their last files."):format(timeout_s))
     if grace_s(site) >= seconds then return timeout or nil end
     local field = "terminationGracePeriodSeconds"
     return { at = "spec.template.spec." .. field,
-      cause = ("A pod of @ is killed %d s after its deletion, before it has handed over its work.")
+      cause = ("Pods of @ are killed %d s after deletion, before they finish shutting down.")
         :format(grace_s(site)),
       text = ("Set %s: %d in @.%s"):format(field, seconds, timeout and " " .. timeout.text or ""),
       spec = patch.merge(timeout and timeout.spec, pod_patch { [field] = seconds }, true) }
@@ -249,7 +249,7 @@ end
 local function pre_stop(site)
   if (site.container.lifecycle or {}).preStop then return end
   local hook = { lifecycle = { preStop = { exec = { command = { "sleep", "15" } } } } }
-  return { cause = "A pod of @ receives SIGTERM as soon as it is removed from the Service.",
+  return { cause = "Pods of @ receive SIGTERM as soon as they are removed from the Service.",
     at = site.at .. ".lifecycle",
     text = "Give @ a preStop hook that sleeps for 15 s, and a grace period that is 15 s longer.",
     spec = container_patch(site, hook, { terminationGracePeriodSeconds = grace_s(site) + 15 }) }
@@ -476,7 +476,7 @@ row(2, "disruption-budget", "lost stuck no_reader no_leader", budget)
 row(2, "raft-bootstrap", "cannot_start " .. ANY, function(site)
   if not is_on(site, "RAFT_BOOTSTRAP") then return end
   local proposal = set(site, "RAFT_BOOTSTRAP", false,
-    "With raft_bootstrap, a pod of @ that starts on an empty volume can form a second cluster.")
+    "With raft_bootstrap, pods of @ that start on an empty volume can form a second cluster.")
   proposal.caution = "Apply this only after the cluster has formed."
   return proposal
 end)
@@ -485,11 +485,11 @@ row(2, "grace-period", "lost unregistered no_leader", grace(45))
 row(2, "query-gate", "incomplete", function(site)
   if is_on(site, "QUERY_GATE_ON_CATCHUP") or not site.model.is_arc then return end
   return set(site, "QUERY_GATE_ON_CATCHUP", true,
-    "A pod of @ answers queries while it catches up, because /ready does not wait for that.")
+    "Pods of @ answer queries while they catch up, because /ready does not wait for that.")
 end)
 row(2, "max-staleness", "incomplete", function(site)
   if site.model.is_arc then return end
-  return set(site, "MAX_STALENESS", "1m", "A pod of @ stays ready too long while it is behind.")
+  return set(site, "MAX_STALENESS", "1m", "Pods of @ stay ready too long while they are behind.")
 end)
 row(2, "longer-max-staleness", "no_reader", function(site)
   return setting(site, "MAX_STALENESS") and set(site, "MAX_STALENESS", "5m",
@@ -497,17 +497,17 @@ row(2, "longer-max-staleness", "no_reader", function(site)
 end)
 row(2, "reconciliation-interval", "stuck incomplete",
   tune("REPLICATION_RECONCILIATION_INTERVAL_SECONDS", 300, 10,
-    "A pod of @ looks for files that it missed only every %d s."))
+    "Pods of @ look for missed files only every %d s."))
 changes[#changes].is_slow = true -- Each round examines every file.
 row(2, "fetch-timeout", "lost stuck incomplete", tune("REPLICATION_FETCH_TIMEOUT_MS", 60000,
-  transfer_ms, "A pod of @ abandons the download of a file after %d ms."))
+  transfer_ms, "Pods of @ abandon the download of a file after %d ms."))
 row(2, "serve-timeout", "lost stuck incomplete", tune("REPLICATION_SERVE_TIMEOUT_MS", 120000,
-  function(site) return 2 * transfer_ms(site) end, "A pod of @ stops sending a file after %d ms."))
+  function(site) return 2 * transfer_ms(site) end, "Pods of @ stop sending a file after %d ms."))
 row(3, "pull-queue", "stuck incomplete", tune("REPLICATION_QUEUE_SIZE", 1024,
   function(site) return site.model.is_arc and math.max(1024, 2 * site.load.file_count) or 1024 end,
-  "A pod of @ drops downloads when more than %d are waiting."))
+  "Pods of @ drop downloads when more than %d are waiting."))
 row(3, "pull-workers", "incomplete", tune("REPLICATION_PULL_WORKERS", 4, 16,
-  "A pod of @ downloads too few files in parallel (%d)."))
+  "Pods of @ download too few files in parallel (%d)."))
 row(3, "pre-stop", "lost unregistered", pre_stop)
 row(3, "min-ready", "lost unregistered no_reader no_leader", min_ready(30))
 row(4, "pod-management", "unregistered stuck no_reader no_leader", parallel)

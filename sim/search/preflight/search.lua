@@ -31,7 +31,7 @@ local search = {}
 ---@field caution? string what else to do, as where Kubernetes refuses the change in place
 ---@field seeds integer the number of fresh seeds that were run for the first symptom
 ---@field failed_seeds integer how many of them still show it
----@field evidence string says what was run, such as "With it, 0 of 10 fresh seeds fail."
+---@field evidence string says what was run, and how often the finding remained
 ---@field service? table the member `service` of a run after the fix: the operation and seed of the first symptom
 
 ---@class preflight.NoFix
@@ -262,10 +262,10 @@ local function describe_failure(state, symptom, candidates, has_fixes)
   end
   local control = symptom.control
   if control and not control.is_enough then
-    return { is_cut_short = true, is_rare = true, text = ("%s%d of %d fresh seeds show this, \z
-      which is too few to verify a fix. Check again with --only %s --seeds %d."):format(
-      has_fixes and "With the fixes above, " or "", control.failures, control.seeds,
-      symptom.operation, 4 * control.seeds) }
+    return { is_cut_short = true, is_rare = true, text = ("%s finding appeared in only %d of \z
+      %d runs with new random seeds. That is too rare to verify a fix. Check again with --only %s \z
+      --seeds %d."):format(has_fixes and "With the fixes above, the" or "The",
+      control.failures, control.seeds, symptom.operation, 4 * control.seeds) }
   end
   local singles = filter(candidates, function(tried) return #tried.steps == 1 end)
   local both = filter(candidates, function(tried) return #tried.steps == 2 end)
@@ -361,11 +361,12 @@ local function adopt(state, fixed, first, number)
   job.seeds = trial.fresh_seeds(fixed, first)
   local left = trial.failures(state, job)[first.id]
   fix.seeds, fix.failed_seeds = #job.seeds, left and #left.failed_seeds or 0
-  fix.evidence = ("With it%s, %s%s.%s"):format(
+  fix.evidence = ("With this fix%s, %s.%s%s"):format(
     number == 1 and "" or number == 2 and " and fix 1" or " and the fixes above",
-    not first.seed and "the manifests no longer show this" or ("%d of %s %s this"):format(
-      fix.failed_seeds, words.counted(fix.seeds, "fresh seed"), left and "still show" or "show"),
-    still[first.id] and ("; seed %d, the worst, still does"):format(first.seed) or "",
+    not first.seed and "the manifests no longer have this mistake"
+      or ("the finding appeared in %d of %s with new random seeds"):format(fix.failed_seeds,
+        words.counted(fix.seeds, "run")),
+    still[first.id] and (" The fix is incomplete: seed %d still fails."):format(first.seed) or "",
     fixed.uncovered and " It uncovers a lesser problem: " .. fixed.uncovered.sentence or "")
   finding.cause = first.cause and { text = first.cause, file = first.file, line = first.line }
     or cause

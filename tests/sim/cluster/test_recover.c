@@ -57,11 +57,11 @@ static const struct {
     const char *what, *reason; /* of the first note; NULL: nothing is said */
 } rows[] = {
     {"majority lost", "story=majority_lost", "leader",
-     "needs 2 of 3 voters, and 1 can vote, 2 lost their log"},
+     "needs 2 of 3 voters, but has 1; 2 voters lost the Raft log"},
     {"majority lost to new names", "story=majority_lost identity=new", "leader",
-     "needs 2 of 3 voters, and 1 can vote, 2 lost their log"},
+     "needs 2 of 3 voters, but has 1; 2 voters lost the Raft log"},
     {"majority stopped", "story=majority_stopped", "leader",
-     "needs 2 of 3 voters, and 1 can vote, 2 are down"},
+     "needs 2 of 3 voters, but has 1; 2 voters stayed down"},
     {"one after another", "story=one_after_another", NULL, NULL},
     {"ideal, majority lost", "story=majority_lost consensus=ideal", NULL, NULL},
     {"ideal, majority stopped", "story=majority_stopped consensus=ideal", NULL, NULL},

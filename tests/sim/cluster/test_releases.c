@@ -144,7 +144,8 @@ TEST(wait_in_vain_names_what_is_owed)
     struct script_outcome outcome;
     run_row(&row, &outcome);
     ck_assert_uint_ge(outcome.result->violation_count, 1);
-    ck_assert_str_eq(outcome.result->violations[0].detail, "the moon; not held: converges");
+    ck_assert_str_eq(outcome.result->violations[0].detail,
+                     "the moon; failing properties: converges");
     script_outcome_clear(&outcome);
 }
 

@@ -12,13 +12,15 @@ static const struct {
     {"a colon in the file's name", "story/check", "a:b.lua:9: late", "late"},
     {"a check without a place", "story/check", "late", "late"},
     {"always", "story/always", "b:9: holds", "b:9: holds"},
-    {"a settle", "story/wait", "settle timed out: reader-1 lacks 3 files; not held: converges",
-     "settle timed out; not held: converges"},
+    {"a settle", "story/wait",
+     "settle timed out: reader-1 lacks 3 files; failing properties: converges",
+     "settle timed out; failing properties: converges"},
     {"another settle", "story/wait",
-     "settle timed out: reader-1 is not ready; not held: becomes-ready, registers-all; no leader",
-     "settle timed out; not held: becomes-ready, registers-all"},
-    {"a wait", "story/wait", "reader-1: no file; not held: converges",
-     "reader-1: no file; not held: converges"},
+     "settle timed out: reader-1 is not ready; failing properties: becomes-ready, registers-all; "
+     "no leader",
+     "settle timed out; failing properties: becomes-ready, registers-all"},
+    {"a wait", "story/wait", "reader-1: no file; failing properties: converges",
+     "reader-1: no file; failing properties: converges"},
     {"none of the script's", "reader/idle", "b.lua:9: late", ""},
 };
 

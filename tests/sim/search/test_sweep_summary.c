@@ -170,9 +170,10 @@ static const struct {
     {"a", "story/check", "a.lua:12: reader-2 lacks 14 files"},
     {"a", "story/check", "a.lua:9: reader-1 restarted too fast"},
     {"b", "story/check", "b.lua:9: reader-1 lacks 3 files"},
-    {"b", "story/wait", "settle timed out: reader-1 lacks 3 files; not held: converges"},
-    {"b", "story/wait", "settle timed out: reader-2 is not ready; not held: converges"},
-    {"b", "story/wait", "settle timed out: reader-2 is not ready; not held: becomes-ready"},
+    {"b", "story/wait", "settle timed out: reader-1 lacks 3 files; failing properties: converges"},
+    {"b", "story/wait", "settle timed out: reader-2 is not ready; failing properties: converges"},
+    {"b", "story/wait",
+     "settle timed out: reader-2 is not ready; failing properties: becomes-ready"},
 };
 
 TEST(judgements_are_parted_by_scenario_and_message)
@@ -186,10 +187,10 @@ TEST(judgements_are_parted_by_scenario_and_message)
     }
     expect_rows(summarize("groups", 0, ROWS(judged)), KEYS("scenario", "message", "runs"),
                 "a|a node lacks # files|2\n"
-                "b|settle timed out; not held: converges|2\n"
+                "b|settle timed out; failing properties: converges|2\n"
                 "b|a node lacks # files|1\n"
                 "a|a node restarted too fast|1\n"
-                "b|settle timed out; not held: becomes-ready|1\n");
+                "b|settle timed out; failing properties: becomes-ready|1\n");
 }
 
 static const struct {
