@@ -43,7 +43,9 @@ end
 local function render_finding(check, finding, number)
   local blocks = { ("**%d.%s** %s"):format(number, finding.is_accepted and " Accepted:" or "",
     prose(wording.sentence(check, finding))) }
-  if finding.is_accepted then return blocks[1] end
+  if finding.is_accepted then
+    return table.concat(add_rows(blocks, { wording.also(check, finding) }), "\n\n")
+  end
   local patches = {}
   for index, patch in ipairs(finding.fix and finding.fix.patches or {}) do
     patches[index] = grid.code(patch.file) .. "\n" .. code_block("yaml", patch.lines)

@@ -235,6 +235,15 @@ local function further_symptoms(check, finding)
   return parts[1] and "This finding includes: " .. table.concat(parts, "; ") .. "."
 end
 
+--- Returns the row that lists the further symptoms of a finding. Even the short form of an accepted finding needs it,
+--- because the finding's sentence describes only one operation and one workload.
+---@param check table
+---@param finding table
+---@return html.Row
+function wording.also(check, finding)
+  return { "also", { further_symptoms(check, finding) } }
+end
+
 --- Returns the versions of Arc that run in the operation of a finding.
 local function releases_of(check, finding)
   local old = check.release_title
@@ -251,7 +260,7 @@ function wording.details(check, finding)
   local advice = finding.advice or {}
   local place = cause and cause.file and ("%s:%d"):format(cause.file, cause.line or 1)
   return {
-    { "also", { further_symptoms(check, finding) } },
+    wording.also(check, finding),
     { "cause", { place and with_remark(cause.text, place) or cause and cause.text } },
     { "fix", { fix.text and fix.text .. " " .. fix.evidence } },
     { "no fix", { no_fix.text } },

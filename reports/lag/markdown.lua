@@ -47,6 +47,7 @@ local function render_summary(report)
     add("What differs: %s", grid.code(words.differences(report)))
     add("%s", words.unmatched(report.comparison))
     add("Now: %s", answer)
+    add("%s", words.COMPARED_VALUES)
   else
     add("**Replication lag.** %s", answer)
   end

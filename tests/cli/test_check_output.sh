@@ -156,6 +156,17 @@ for damaged in '' '{"version": 1, "find' '[]' '{"version": 1}' '{"version": 2, "
     [ "$(cat out.txt err.txt | wc -l)" -eq 1 ] || fail "$title of $damaged: $(cat out.txt err.txt)"
 done
 
+title='an accepted finding with several symptoms'
+several='sound.yaml --data 4MiB --file-size 1MiB --seeds 1 --only node-loss,pod-crash --at-most no_leader=0s --no-fixes'
+# shellcheck disable=SC2086 # several options
+run check $several --out several
+expect 1 '' "$title"
+# shellcheck disable=SC2086 # several options
+GITHUB_STEP_SUMMARY=several.md GITHUB_ACTIONS=true run check $several --baseline several/check.json
+expect 0 '^::notice ' "$title"
+has out.txt '1. Accepted: ' 'This finding includes: no leader ('
+has several.md '**1. Accepted:**' 'This finding includes: no leader ('
+
 title='the workflow'
 sed -n '/^        run: |$/,/^      - /s/^          //p' "$sources/docs/ci/check.yml" >step.sh
 # shellcheck disable=SC2016 # for the mocks

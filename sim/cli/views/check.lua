@@ -124,9 +124,9 @@ function view.findings(out, check)
     local lead = number .. ". "
     local text = (finding.is_accepted and "Accepted: " or "") .. wording.sentence(check, finding)
     print_hanging(out, lead, wrap_text(text, WIDTH - #lead), "bold")
-    if check.is_verbose or not finding.is_accepted then
-      print_rows(out, (" "):rep(#lead), wording.details(check, finding))
-    end
+    local is_short = finding.is_accepted and not check.is_verbose
+    print_rows(out, (" "):rep(#lead),
+      is_short and { wording.also(check, finding) } or wording.details(check, finding))
     out.raw("")
   end
   local internal, violations = wording.internal(check)
