@@ -157,8 +157,8 @@ function words.wall_time(comparison)
 end
 
 --- Explains why a comparison's quantiles differ from those of a scenario's summary.
-words.COMPARED_VALUES = "Lags under before and now are medians of the runs. The other quantiles \z
-  cover all copies of all runs."
+words.COMPARED_VALUES = "Lags in before and now are medians of the runs, and can differ from \z
+  quantiles over all copies."
 
 --- Returns "2 of 5 limits exceeded", or nil if there are no limits.
 ---@param report lag.Report
