@@ -103,7 +103,7 @@ expect 0 '' "side by side"
 says '^real .* 3  *real *$' "side by side"
 says '^one .* 3  *simulated *$' "side by side"
 says '^real   3 runs, ' "several runs"
-says ', worst .* \(night-[123]\)$' "the worst run by its name"
+says ', max .* \(night-[123]\)$' "the worst run by its name"
 grep -q 'Side by side' pages/index.html || fail "the pages do not set them side by side"
 if command -v gnuplot >/dev/null 2>&1; then
     grep -q '<svg.* aria-label="Staleness of nodes' pages/scenario-real.html || fail "the worst run has no curves: $(cat err.txt)"
