@@ -216,7 +216,7 @@ end
 
 local function readiness_probe(site)
   return probe(site, "readinessProbe", site.model.is_arc and "/ready" or "/readyz",
-    not site.container.readinessProbe and "Without a readinessProbe, the pods of @ are ready immediately."
+    not site.container.readinessProbe and "Without a readinessProbe, pods of @ are ready at once."
     or site.model.is_arc and "The readinessProbe of @ does not request Arc's /ready."
     or "The readinessProbe of @ does not wait for catch-up.")
 end
