@@ -1,4 +1,4 @@
--- Selects, from the events that witness.c recorded, those that explain a failure, and describes them in words.
+-- Selects, from the events that witness.lua recorded, those that explain a failure, and describes them in words.
 local evidence = {}
 
 local LINES_MAX = 20
@@ -6,24 +6,24 @@ local OTHER_LINES_MAX = 6 -- the most lines about unrelated events, if more rele
 local SMALL_CLUSTER_NODES = 6
 local WIDESPREAD_NODES_MIN = 3
 
----@class explain.Event see struct witness_event
+---@class explain.Event something that a node did, or a message from `node` to `peer`; unknown texts are ""
 ---@field number integer
 ---@field time_s number
 ---@field arrived_s? number nil unless it is a message that arrived
 ---@field is_message boolean
----@field is_origin boolean
----@field is_arrival boolean
----@field changes_copy boolean
----@field is_failure boolean
+---@field is_origin? boolean the node created the file or decided to delete it
+---@field is_arrival? boolean the node learned of the file or received it
+---@field changes_copy? boolean the node's disk gained or lost a copy of the file
+---@field is_failure? boolean a message about the file was lost or refused, or a node gave up
 ---@field node string
 ---@field peer string
 ---@field path string
 ---@field description string
----@field version integer
----@field count integer
----@field last_s number
+---@field version integer which version of the failure's file the event concerns, from 1; 0 if none
+---@field count integer equal events in a row are merged
+---@field last_s? number the time of the last of them
 
----@class explain.Fault see struct fault_interval
+---@class explain.Fault one fault on one node
 ---@field kind string a kind of band in the diagram, or "instant"
 ---@field node string
 ---@field description string
@@ -34,7 +34,7 @@ local WIDESPREAD_NODES_MIN = 3
 
 ---@alias explain.Relevance "file"|"property"|"other"|"routine"
 
----@class explain.Evidence the result of witness_json, completed by evidence.prepare
+---@class explain.Evidence the result of witness.lua, completed by evidence.prepare
 ---@field events table<explain.Relevance, explain.Event[]> the latest events, oldest first
 ---@field event_count integer includes the events that were not kept
 ---@field faults explain.Fault[]
@@ -49,10 +49,13 @@ local WIDESPREAD_NODES_MIN = 3
 ---@field was_active table<string, boolean> the node did something relevant after set-up
 ---@field has_direct_message boolean two involved nodes exchanged a message about the file
 
---- Matches whole names: "reader-1" is not in "reader-12".
-local function text_mentions_name(text, name)
-  local pattern = "[^%w_/-]" .. name:gsub("%p", "%%%0") .. "[^%w_/-]"
-  return name ~= "" and (" " .. text .. " "):find(pattern) ~= nil
+--- Matches whole names and paths: "reader-1" is not in "reader-12".
+---@param text string
+---@param name string
+---@return boolean
+function evidence.mentions(text, name)
+  if name == "" or not text:find(name, 1, true) then return false end
+  return (" " .. text .. " "):find("[^%w_/-]" .. name:gsub("%p", "%%%0") .. "[^%w_/-]") ~= nil
 end
 
 --- Returns the path of the latest failed event whose file no node received or learned of afterwards, or "".
@@ -83,7 +86,7 @@ end
 local function find_involved_nodes(faults, run)
   local degraded_count = {} -- by the time at which the links degraded
   local is_involved = setmetatable({ [run.node] = true }, {
-    __index = function(_, node) return text_mentions_name(run.detail, node) end,
+    __index = function(_, node) return evidence.mentions(run.detail, node) end,
   })
   for _, fault in ipairs(faults) do
     local count = degraded_count[fault.begin_s] or 0
@@ -152,7 +155,7 @@ end
 --- of the file being explained, or a change to the copies of a lost file.
 local function is_priority_event(seen, relevance, event)
   return event.is_failure or seen.failure.is_loss and event.changes_copy
-    or event.is_origin and relevance ~= "file" and is_about_subject_file(seen, event)
+    or event.is_origin and relevance ~= "file" and is_about_subject_file(seen, event) or false
 end
 
 --- Returns the decisive events and then the latest ones, up to `count_max`, in the order of time.

@@ -33,16 +33,9 @@ static int run_scenario_trial(lua_State *lua)
 static int run_with_event_recorder(lua_State *lua)
 {
     const struct explanation *explanation = shrink_lua_context(lua);
-    struct shrink_report report = explanation->small->last;
-    report.failure = explanation->small->failure; /* It may not be the run's first violation. */
-    struct witness *witness = witness_new(&report);
-    const struct shrink_observer observer = {witness, witness_begin_recording,
-                                             witness_end_recording};
-    const struct shrink_job job = {explanation->small->text, .is_cut = true, .observer = &observer};
-    (void)shrink_trial_run(&explanation->trials, job, &report);
+    struct shrink_report report;
+    witness_run(lua, &explanation->trials, explanation->small, &report);
     push_json_and_release(lua, shrink_report_json(&report));
-    push_json_and_release(lua, witness_json(witness));
-    witness_free(witness);
     return 2;
 }
 

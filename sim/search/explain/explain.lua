@@ -6,12 +6,13 @@ local guards = require "sim.search.shrink.guards"
 local picture = require "sim.search.explain.picture"
 local recording = require "sim.search.shrink.recording"
 local units = require "sim.search.shrink.units"
+local witness = require "sim.search.explain.witness"
 
 local explain = {}
 
 ---@class explain.Trials
 ---@field run fun(text: string): shrink.Report
----@field witness fun(): shrink.Report, explain.Evidence? runs the reduced scenario; a crash leaves no evidence
+---@field witness fun(witness: explain.Witness): string, shrink.Report runs the reduced scenario (witness.h)
 ---@field is_interrupted fun(): boolean
 
 ---@class explain.Tried
@@ -131,7 +132,9 @@ function explain.run(small, trials)
   found.necessary, found.contributing = rerun_without_each_fault(small, record, trials)
   found.untried_count = #small.replay.kept - #found.necessary - #found.contributing
   found.majority_lost = describe_majority_loss(small, record)
-  local run, seen = trials.witness()
+  local chunk, run = trials.witness(witness.new(small))
+  local read_evidence = load(chunk, "=evidence", "t", {})
+  local seen = read_evidence and read_evidence() -- A crash leaves no evidence.
   -- Recording stops at the loss, so files that are rescued later would count as lost. Use the full run's report.
   if small.failure.is_loss then run = small.last end
   found.reduced = run.has_target and run or nil

@@ -1,352 +1,332 @@
-#define _DEFAULT_SOURCE /* MAP_ANONYMOUS */
+#define _GNU_SOURCE /* memfd_create, memmem */
+#include "sim/search/explain/witness.h"
 
-#include <ctype.h>
-#include <string.h>
+#include <lauxlib.h>
+#include <stdlib.h>
 #include <sys/mman.h>
+#include <unistd.h>
 
-#include "sim/base/json_value.h"
+#include "protocol/limits.h"
+#include "sim/base/lua/host.h"
+#include "sim/base/process/pool.h"
+#include "sim/cluster/loss.h"
+#include "sim/cluster/pod.h"
+#include "sim/cluster/world.h"
+#include "sim/consensus/raft_wire.h"
+#include "sim/engine/fault_record.h"
+#include "sim/net/net.h"
 #include "sim/result/expect.h"
 #include "sim/run/run.h"
 #include "sim/search/explain/topics.h"
-#include "sim/search/explain/witness_internal.h"
 
-#define MERGE_WINDOW                                                                               \
-    16 /* A new event is compared with this many recent events, to merge duplicates. */
+#define NONCE_OFFSET_MAX 4096
+#define NO_SITE          UINT64_MAX
 
-static const struct {
-    const char *name;
-    size_t capacity;
-} relevances[RELEVANCE_COUNT] = {
-    [RELEVANCE_FILE] = {"file", 1024},
-    [RELEVANCE_PROPERTY] = {"property", WITNESS_EVENTS_MAX},
-    [RELEVANCE_OTHER] = {"other", 1024},
-    [RELEVANCE_ROUTINE] = {"routine", 64},
+struct raft_message {
+    struct rp_block *block; /* owned reference */
+    sim_site to;
+    lua_Integer serial;
 };
 
-/* ---- Names ------------------------------------------------------------------------------------ */
+struct witness {
+    lua_State *lua;
+    const struct shrink_small *small;
+    unsigned topics; /* the topics of the property that failed */
+    int output;
+    struct sim_world *world; /* borrowed */
+    struct sim_net_tap tap;
+    SIM_ARRAY(struct raft_message) in_flight;
+    lua_Integer raft_count, event_count;
+    /* The time of the running simulator event, and its destination if it delivers a Raft message. */
+    double event_s;
+    uint64_t message_site;
+};
 
-void witness_copy_text(char *target, size_t size, struct rp_view view)
+/* ---- Records ---------------------------------------------------------------------------------- */
+
+static void set_text(lua_State *lua, const char *key, struct rp_view text)
 {
-    size_t length = view.length_bytes < size - 1 ? view.length_bytes : size - 1;
-    rp_view_copy(target, rp_view_make(view.bytes, length));
-    target[length] = '\0';
+    lua_pushlstring(lua, (const char *)text.bytes, text.length_bytes);
+    lua_setfield(lua, -2, key);
 }
 
-static bool is_name_byte(char byte)
+static void set_integer(lua_State *lua, const char *key, lua_Integer value)
 {
-    return isalnum((unsigned char)byte) || byte == '_' || byte == '-' || byte == '/';
+    lua_pushinteger(lua, value);
+    lua_setfield(lua, -2, key);
 }
 
-/* Returns whether the failure message contains this path as a whole, not as part of a longer one. */
-static bool failure_mentions_path(const struct witness *witness, const char *path)
+static void set_flag(lua_State *lua, const char *key, bool value)
 {
-    const char *text = witness->known.detail;
-    size_t length = strlen(path);
-    for (const char *at = text; length > 0 && (at = strstr(at, path)) != NULL; at += 1) {
-        if ((at == text || !is_name_byte(at[-1])) && !is_name_byte(at[length])) {
-            return true;
-        }
+    lua_pushboolean(lua, value);
+    lua_setfield(lua, -2, key);
+}
+
+static void append_text(lua_State *lua, struct rp_view text)
+{
+    lua_pushlstring(lua, (const char *)text.bytes, text.length_bytes);
+    lua_rawseti(lua, -2, (lua_Integer)lua_rawlen(lua, -2) + 1);
+}
+
+/* Pushes a function of witness.lua and its arguments: the witness, and a new record with the time. */
+static lua_State *begin_call(const struct witness *witness, const char *function, double time_s)
+{
+    lua_State *lua = witness->lua;
+    sim_lua_push_function(lua, "sim.search.explain.witness", function);
+    lua_pushvalue(lua, 1);
+    lua_createtable(lua, 0, 16);
+    lua_pushnumber(lua, time_s);
+    lua_setfield(lua, -2, "time_s");
+    return lua;
+}
+
+/* A Lua error must not unwind the simulator. */
+static void end_call(lua_State *lua, int result_count)
+{
+    if (lua_pcall(lua, 2, result_count, 0) != LUA_OK) {
+        rp_panic(__FILE__, __LINE__, lua_tostring(lua, -1));
     }
-    return false;
 }
 
-uint64_t witness_hash_text(struct rp_view text)
+static void set_relevance(const struct witness *witness, unsigned topics)
 {
-    return text.length_bytes == 0 ? 0 : rp_table_hash(text);
+    set_text(witness->lua, "relevance",
+             rp_view_text((topics & TOPIC_ROUTINE) != 0     ? "routine"
+                          : (topics & witness->topics) != 0 ? "property"
+                                                            : "other"));
 }
 
-unsigned witness_file_version_number(struct witness *witness, const char *path,
-                                     struct rp_view sha256)
+/* ---- The network ------------------------------------------------------------------------------ */
+
+static lua_State *begin_passage(const struct witness *witness, const char *function,
+                                const struct sim_net_passage *passage)
 {
-    if (witness->first_file[0] == '\0') {
-        witness_copy_text(witness->first_file, sizeof witness->first_file, rp_view_text(path));
+    const double now_s = sim_world_seconds(witness->world, sim_world_true_now(witness->world));
+    lua_State *lua = begin_call(witness, function, now_s);
+    set_text(lua, "node", sim_net_site_id(sim_world_net(witness->world), passage->from));
+    return lua;
+}
+
+/* A request is a JSON frame with a unique nonce. */
+static void on_bytes(const struct witness *witness, const struct sim_net_passage *passage,
+                     struct rp_view sent)
+{
+    static const char key[] = "\"nonce\":\"";
+    const size_t room = sent.length_bytes > RP_NONCE_HEX ? sent.length_bytes - RP_NONCE_HEX : 0;
+    const char *found = room == 0
+                            ? NULL
+                            : memmem(sent.bytes, room < NONCE_OFFSET_MAX ? room : NONCE_OFFSET_MAX,
+                                     key, sizeof key - 1);
+    if (found != NULL) {
+        lua_State *lua = begin_passage(witness, "frame_sent", passage);
+        set_text(lua, "nonce", rp_view_make(found + sizeof key - 1, RP_NONCE_HEX));
+        end_call(lua, 0);
     }
-    witness->has_several_files |= strcmp(witness->first_file, path) != 0;
-    uint64_t digest = witness_hash_text(sha256);
-    unsigned version = 0;
-    if (digest == 0) {
-        return 0;
-    }
-    while (version < witness->version_count && witness->versions[version] != digest) {
-        version += 1;
-    }
-    if (version == witness->version_count && version < WITNESS_VERSIONS_MAX) {
-        witness->versions[witness->version_count++] = digest;
-    }
-    return version + 1;
 }
 
-/* ---- Events ----------------------------------------------------------------------------------- */
-
-static size_t ring_kept_event_count(const struct witness_ring *ring)
+/* Returns NULL for the messages that an idle cluster sends too. */
+static const char *describe_raft_message(const struct sim_raft_message *message)
 {
-    return ring->count < ring->capacity ? (size_t)ring->count : ring->capacity;
-}
-
-/* Returns the array index of the `age`-th most recent event in the ring. The newest has age 1. */
-static size_t ring_index_at_age(const struct witness_ring *ring, size_t age)
-{
-    RP_ASSERT(age >= 1 && age <= ring_kept_event_count(ring));
-    return (size_t)((ring->count - age) % ring->capacity);
-}
-
-enum relevance witness_event_relevance(const struct witness *witness, const char *path,
-                                       unsigned topics)
-{
-    if ((topics & TOPIC_ROUTINE) != 0) {
-        return RELEVANCE_ROUTINE;
+    switch (sim_raft_message_kind(message)) {
+    case RP_RAFT_APPEND: return sim_raft_entry_count(message) > 0 ? "sends log entries" : NULL;
+    case RP_RAFT_VOTE: return "asks for a vote";
+    case RP_RAFT_VOTE_RESULT: return "sends its vote";
+    case RP_RAFT_SNAPSHOT: return "sends a snapshot";
+    case RP_RAFT_TIMEOUT_NOW: return "transfers leadership";
+    default: return NULL;
     }
-    if (failure_mentions_path(witness, path)) {
-        return RELEVANCE_FILE;
-    }
-    if (witness->is_loss) {
-        return RELEVANCE_ROUTINE;
-    }
-    return (topics & witness->topics) != 0 ? RELEVANCE_PROPERTY : RELEVANCE_OTHER;
 }
 
-static bool is_same_event_repeated(const struct witness_event *left,
-                                   const struct witness_event *right)
+static void on_network_send(void *context, const struct sim_net_passage *passage,
+                            struct rp_chunk *chunk)
 {
-    return left->is_message == right->is_message && left->is_lost == right->is_lost &&
-           strcmp(left->node, right->node) == 0 && strcmp(left->peer, right->peer) == 0 &&
-           strcmp(left->description, right->description) == 0 &&
-           strcmp(left->path, right->path) == 0;
-}
-
-/* Returns an earlier, equal event to merge `event` into, or NULL. Nothing else may have happened since then on the
- * event's node (for a message, its recipient). Requests are never merged, because each may get a different answer. */
-static struct witness_event *find_mergeable_event(struct witness_ring *ring,
-                                                  const struct witness_event *event)
-{
-    const char *reached = event->is_message ? event->peer : event->node;
-    for (size_t age = 1; age <= MERGE_WINDOW && age <= ring->count && event->request == 0;
-         age += 1) {
-        struct witness_event *before = &ring->events[ring_index_at_age(ring, age)];
-        if (is_same_event_repeated(before, event)) {
-            return before;
-        }
-        if (strcmp(before->node, reached) == 0 || strcmp(before->peer, reached) == 0) {
-            return NULL;
-        }
-    }
-    return NULL;
-}
-
-/* A scenario's limits are checked only at the end, so the run continues after exceeding one. Later events do not
- * explain the failure. */
-static bool is_after_limit_violation(const struct witness *witness, double time_s)
-{
-    return sim_limit_at(witness->known.failure.place) != NULL && time_s > witness->known.time_s;
-}
-
-void witness_add_event(struct witness *witness, enum relevance relevance,
-                       const struct witness_event *event)
-{
-    if (is_after_limit_violation(witness, event->time_s)) {
+    struct witness *witness = context;
+    if (passage->connection != 0) {
+        on_bytes(witness, passage, rp_chunk_view(*chunk));
         return;
     }
-    struct witness_ring *ring = &witness->rings[relevance];
-    witness->event_number += 1;
-    struct witness_event *repeated = find_mergeable_event(ring, event);
-    if (repeated != NULL) {
-        repeated->count += 1;
-        repeated->last_s = event->time_s;
+    const struct sim_raft_message *message = sim_pod_raft_message(*chunk);
+    const char *description = message != NULL ? describe_raft_message(message) : NULL;
+    if (description == NULL) {
         return;
     }
-    ring->count += 1;
-    struct witness_event *added = &ring->events[ring_index_at_age(ring, 1)];
-    *added = *event;
-    added->number = witness->event_number;
-    added->count = 1;
-}
-
-struct witness_event witness_event_from_record(const struct witness *witness,
-                                               const struct sim_trace_record *record)
-{
-    struct witness_event event = {.time_s = sim_world_seconds(witness->world, record->time_ns)};
-    witness_copy_text(event.node, sizeof event.node, record->node_id);
-    witness_copy_text(event.path, sizeof event.path, record->observation.path);
-    return event;
-}
-
-/* Drops the writer's "has the file" event, which the flush event at the same instant makes redundant. */
-static void drop_redundant_has_file_event(struct witness_ring *ring,
-                                          const struct witness_event *flush)
-{
-    const struct witness_event *last =
-        ring->count > 0 ? &ring->events[ring_index_at_age(ring, 1)] : NULL;
-    if (last != NULL && last->time_s == flush->time_s && strcmp(last->node, flush->node) == 0 &&
-        strcmp(last->path, flush->path) == 0) {
-        ring->count -= 1;
+    const bool is_append = sim_raft_message_kind(message) == RP_RAFT_APPEND;
+    const bool has_data = is_append || sim_raft_message_kind(message) == RP_RAFT_SNAPSHOT;
+    *SIM_APPEND(witness->in_flight) =
+        (struct raft_message){rp_block_retain(chunk->block), passage->to, ++witness->raft_count};
+    lua_State *lua = begin_passage(witness, "raft_sent", passage);
+    set_text(lua, "peer", sim_net_site_id(sim_world_net(witness->world), passage->to));
+    set_text(lua, "description", rp_view_text(description));
+    set_integer(lua, "serial", witness->raft_count);
+    set_flag(lua, "is_append", is_append);
+    set_relevance(witness, TOPIC_CONSENSUS | (has_data ? TOPIC_CATCH_UP : 0));
+    for (size_t entry = 0; entry < sim_raft_entry_count(message); entry += 1) {
+        append_text(lua, sim_raft_entry_at(message, entry).bytes);
     }
+    end_call(lua, 0);
 }
 
-void witness_add_observation(struct witness *witness, const struct sim_trace_record *record)
+/* A Raft message has been delivered or lost once the network has released its reference to it. */
+static void find_ended_raft_messages(struct witness *witness)
+{
+    size_t kept = 0;
+    for (size_t at = 0; at < witness->in_flight.count; at += 1) {
+        const struct raft_message message = witness->in_flight.items[at];
+        if (message.block->reference_count > 1) {
+            witness->in_flight.items[kept++] = message;
+            continue;
+        }
+        lua_State *lua = begin_call(witness, "raft_ended", witness->event_s);
+        set_integer(lua, "serial", message.serial);
+        set_flag(lua, "is_at_recipient", witness->message_site == message.to);
+        end_call(lua, 0);
+        rp_block_release(message.block);
+    }
+    witness->in_flight.count = kept;
+}
+
+/* ---- The trace -------------------------------------------------------------------------------- */
+
+static void on_observation(const struct witness *witness, const struct sim_trace_record *record,
+                           double now_s)
 {
     const struct rp_observation *seen = &record->observation;
-    const bool is_flush = seen->kind == RP_SEE_FLUSH_QUEUED;
-    struct witness_event event = witness_event_from_record(witness, record);
-    enum relevance relevance =
-        witness_event_relevance(witness, event.path, observation_topics(seen));
-    (void)snprintf(event.description, sizeof event.description, "%s", observation_describe(seen));
-    event.is_origin =
-        is_flush || seen->kind == RP_SEE_COMPACTION || seen->kind == RP_SEE_RECONCILE_DELETE;
-    event.changes_copy = is_flush || (seen->kind == RP_SEE_PUBLISHED && seen->error == 0);
-    event.is_failure = observation_is_final_failure(seen);
-    event.is_arrival = seen->kind == RP_SEE_FILE_REGISTERED || seen->kind == RP_SEE_PUBLISHED;
-    if (relevance == RELEVANCE_FILE) {
-        event.version = witness_file_version_number(witness, event.path, seen->sha256);
-    }
-    if (is_flush) {
-        witness->last_flush = event;
-        drop_redundant_has_file_event(&witness->rings[relevance], &event);
-    }
-    witness_add_event(witness, relevance, &event);
+    lua_State *lua = begin_call(witness, "observation", now_s);
+    set_text(lua, "kind", rp_view_text(rp_observation_name(seen->kind)));
+    set_text(lua, "description", rp_view_text(observation_describe(seen)));
+    set_text(lua, "node", record->node_id);
+    set_text(lua, "peer", seen->peer_id);
+    set_text(lua, "path", seen->path);
+    set_text(lua, "hash", seen->sha256);
+    set_text(lua, "code", seen->code);
+    set_integer(lua, "value", (lua_Integer)seen->value);
+    set_integer(lua, "lsn", (lua_Integer)seen->lsn);
+    set_flag(lua, "has_error", seen->error != 0);
+    set_flag(lua, "is_stale", seen->error == RP_ERR_TIME);
+    set_flag(lua, "is_failure", observation_is_final_failure(seen));
+    set_relevance(witness, observation_topics(seen));
+    end_call(lua, 0);
 }
 
-/* ---- The run ---------------------------------------------------------------------------------- */
-
-static void on_observation(struct witness *witness, const struct sim_trace_record *record)
+static void on_fault(const struct witness *witness, const struct sim_fault_record *fault,
+                     double now_s)
 {
-    switch (record->observation.kind) {
-    case RP_SEE_SIGNED: witness_request_sent(witness, record); break;
-    case RP_SEE_REQUEST_ACCEPTED:
-    case RP_SEE_REQUEST_REFUSED: witness_request_received(witness, record); break;
-    case RP_SEE_SERVE_BEGIN: witness_response_sent(witness, record); break;
-    case RP_SEE_ACK: witness_response_received(witness, record); break;
-    default: witness_add_observation(witness, record); break;
+    lua_State *lua = begin_call(witness, "fault", now_s);
+    const bool is_heal = fault->kind == SIM_FAULT_NETWORK;
+    set_text(lua, "mark", rp_view_text(is_heal ? "" : sim_fault_mark(fault->kind, false)));
+    set_text(lua, "node", fault->node);
+    set_text(lua, "text", fault->text);
+    set_integer(lua, "id", (lua_Integer)fault->id);
+    set_integer(lua, "event_number", witness->event_count);
+    set_flag(lua, "is_end", fault->is_end);
+    set_flag(lua, "is_oneway", fault->is_oneway);
+    lua_pushnumber(lua, witness->event_s);
+    lua_setfield(lua, -2, "event_s");
+    for (size_t row = 0; row < fault->setting_count; row += 1) {
+        append_text(lua, fault->settings[row].key);
+        append_text(lua, fault->settings[row].value);
+    }
+    for (int side = 0; side < 2; side += 1) {
+        lua_newtable(lua);
+        for (size_t row = 0; row < fault->sides[side].count; row += 1) {
+            append_text(lua, fault->sides[side].nodes[row]);
+        }
+        lua_setfield(lua, -2, side == 0 ? "first_side" : "second_side");
+    }
+    end_call(lua, 0);
+}
+
+/* Passes on the note or mark if its name starts with `prefix`. */
+static void pass_on(const struct witness *witness, const struct sim_trace_record *record,
+                    const char *prefix, const char *function, double now_s)
+{
+    if (strncmp(record->name, prefix, strlen(prefix)) == 0) {
+        lua_State *lua = begin_call(witness, function, now_s);
+        set_text(lua, "name", rp_view_text(record->name + strlen(prefix)));
+        set_text(lua, "node", record->node_id);
+        set_text(lua, "text", record->data);
+        end_call(lua, 0);
     }
 }
 
 static void on_trace_record(void *context, const struct sim_trace_record *record)
 {
     struct witness *witness = context;
+    const char *place = witness->small->failure.place;
     const double now_s = sim_world_seconds(witness->world, record->time_ns);
-    if (witness->is_loss && now_s > witness->known.time_s) {
-        /* Stop early: later events cannot explain the file loss, and an interrupted run still reports it. */
+    const bool is_late = now_s > witness->small->last.time_s;
+    if (is_late && sim_is_loss(place)) {
+        /* Later events cannot explain the loss, and an interrupted run still reports it. */
         sim_world_interrupt(witness->world);
-        return;
-    }
-    if (is_after_limit_violation(witness, now_s)) {
-        return;
-    }
-    switch (record->sort) {
-    case SIM_TRACE_EVENT: /* This event is about to run, so the previous one has ended. */
-        witness_record_raft_deliveries(witness);
-        witness_end_healed_partitions(witness);
+    } else if (is_late && sim_limit_at(place) != NULL) {
+        return; /* Limits are checked only at the end, so the run must continue. */
+    } else if (record->sort == SIM_TRACE_EVENT) { /* The previous event has ended. */
+        find_ended_raft_messages(witness);
         witness->event_s = now_s;
-        witness->message_site = record->event_kind == SIM_EVENT_RAFT_MESSAGE
-                                    ? record->argument & UINT32_MAX
-                                    : WITNESS_NO_SITE;
-        break;
-    case SIM_TRACE_OBSERVATION: on_observation(witness, record); break;
-    case SIM_TRACE_NOTE: witness_on_trace_note(witness, record); break;
-    case SIM_TRACE_MARK: witness_on_trace_mark(witness, record); break;
+        witness->event_count += 1;
+        witness->message_site =
+            record->event_kind == SIM_EVENT_RAFT_MESSAGE ? record->argument & UINT32_MAX : NO_SITE;
+    } else if (record->sort == SIM_TRACE_OBSERVATION) {
+        on_observation(witness, record, now_s);
+    } else if (record->sort == SIM_TRACE_NOTE) {
+        pass_on(witness, record, "life-", "process_changed", witness->event_s);
+    } else if (record->fault != NULL) {
+        on_fault(witness, record->fault, now_s);
+    } else {
+        pass_on(witness, record, "phase", "phase", now_s);
+        pass_on(witness, record, SIM_LOSS_MARK, "copy_lost", now_s);
     }
 }
 
-struct witness *witness_new(const struct shrink_report *known)
-{
-    struct witness *witness =
-        mmap(NULL, sizeof *witness, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    if (witness == MAP_FAILED) {
-        sim_out_of_memory();
-    }
-    witness->known = *known;
-    witness->is_loss = sim_is_loss(known->failure.place);
-    witness->topics = property_topics(known->failure.property);
-    witness->message_site = WITNESS_NO_SITE;
-    for (size_t relevance = 0; relevance < RELEVANCE_COUNT; relevance += 1) {
-        witness->rings[relevance].capacity = relevances[relevance].capacity;
-    }
-    return witness;
-}
+/* ---- The run ---------------------------------------------------------------------------------- */
 
-void witness_free(struct witness *witness)
-{
-    (void)munmap(witness, sizeof *witness);
-}
-
-void witness_begin_recording(void *context, struct sim_world *world)
+static void begin_recording(void *context, struct sim_world *world)
 {
     struct witness *witness = context;
-    const struct sim_trace_listener listener = {witness, on_trace_record};
     witness->world = world;
     witness->tap = (struct sim_net_tap){.context = witness,
                                         .left = SIM_SITE_NONE,
                                         .right = SIM_SITE_NONE,
-                                        .passes = witness_on_network_send,
+                                        .passes = on_network_send,
                                         .is_passive = true};
-    sim_trace_listen(sim_world_trace(world), &listener);
+    sim_trace_listen(sim_world_trace(world),
+                     &(struct sim_trace_listener){witness, on_trace_record});
     sim_net_tap(sim_world_net(world), &witness->tap);
 }
 
-void witness_end_recording(void *context)
+static void end_recording(void *context)
 {
     struct witness *witness = context;
-    const struct witness_ring *routine = &witness->rings[RELEVANCE_ROUTINE];
-    RP_ASSERT(!witness->is_complete);
-    /* Even a routine event matters if the failing node handled the file at the moment of the failure. */
-    for (size_t age = ring_kept_event_count(routine); age > 0; age -= 1) {
-        const struct witness_event *event = &routine->events[ring_index_at_age(routine, age)];
-        if (event->time_s == witness->known.time_s &&
-            strcmp(event->node, witness->known.node) == 0 &&
-            failure_mentions_path(witness, event->path)) {
-            witness_add_event(witness, RELEVANCE_FILE, event);
-        }
-    }
-    witness_record_raft_deliveries(witness);
-    witness_add_overdue_messages(witness);
-    witness->node_count = witness->world == NULL ? 0 : sim_world_node_count(witness->world);
-    witness->is_complete = true;
+    end_call(begin_call(witness, "failure_reached", witness->event_s), 0);
+    find_ended_raft_messages(witness);
+    lua_State *lua = begin_call(witness, "finish", witness->event_s);
+    set_integer(lua, "event_number", witness->event_count);
+    set_integer(lua, "node_count",
+                witness->world == NULL ? 0 : (lua_Integer)sim_world_node_count(witness->world));
+    end_call(lua, 1);
+    process_report(witness->output, lua_tostring(lua, -1), lua_rawlen(lua, -1));
 }
 
-/* ---- The result ------------------------------------------------------------------------------- */
-
-static json_t *event_json(const struct witness_event *event)
+void witness_run(lua_State *lua, const struct shrink_trials *trials,
+                 const struct shrink_small *small, struct shrink_report *report_out)
 {
-    const bool has_arrived = event->is_message && !event->is_lost;
-    return json_pack(
-        "{so sf so? sb sb sb sb sb so so so so si si sf}", "number", sim_json_count(event->number),
-        "time_s", event->time_s, "arrived_s", has_arrived ? json_real(event->arrived_s) : NULL,
-        "is_message", event->is_message, "is_origin", event->is_origin, "is_arrival",
-        event->is_arrival, "changes_copy", event->changes_copy, "is_failure", event->is_failure,
-        "node", json_string_nocheck(event->node), "peer", json_string_nocheck(event->peer), "path",
-        json_string_nocheck(event->path), "description", json_string_nocheck(event->description),
-        "version", (int)event->version, "count", (int)event->count, "last_s", event->last_s);
-}
-
-static json_t *fault_json(const struct fault_interval *fault)
-{
-    return json_pack("{ss so so sf so sb}", "kind", fault->band, "node",
-                     json_string_nocheck(fault->node), "description",
-                     json_string_nocheck(fault->description), "begin_s", fault->begin_s, "end_s",
-                     sim_json_real(fault->end_s), "is_link", fault->link_count > 0);
-}
-
-json_t *witness_json(const struct witness *witness)
-{
-    if (!witness->is_complete) {
-        return NULL;
+    struct witness witness = {.lua = lua,
+                              .small = small,
+                              .topics = property_topics(small->failure.property),
+                              .output = memfd_create("witness", MFD_CLOEXEC),
+                              .message_site = NO_SITE};
+    if (witness.output < 0) {
+        sim_out_of_memory();
     }
-    json_t *events = json_object(), *faults = json_array();
-    uint64_t event_count = 0;
-    for (size_t relevance = 0; relevance < RELEVANCE_COUNT; relevance += 1) {
-        const struct witness_ring *ring = &witness->rings[relevance];
-        json_t *kept = json_array();
-        for (size_t age = ring_kept_event_count(ring); age > 0; age -= 1) {
-            (void)json_array_append_new(kept,
-                                        event_json(&ring->events[ring_index_at_age(ring, age)]));
-        }
-        (void)json_object_set_new(events, relevances[relevance].name, kept);
-        event_count += ring->count;
-    }
-    for (size_t index = 0; index < witness->fault_count; index += 1) {
-        (void)json_array_append_new(faults, fault_json(&witness->faults[index]));
-    }
-    return json_pack("{so so so so sb si}", "events", events, "event_count",
-                     sim_json_count(event_count), "faults", faults, "node_count",
-                     sim_json_count(witness->node_count), "has_several_files",
-                     witness->has_several_files, "version_count", (int)witness->version_count);
+    lua_settop(lua, 1);
+    set_flag(lua, "is_about_files", (witness.topics & TOPIC_FILES) != 0);
+    const struct shrink_observer observer = {&witness, begin_recording, end_recording};
+    const struct shrink_job job = {small->text, .is_cut = true, .observer = &observer};
+    (void)shrink_trial_run(trials, job, report_out);
+    const size_t size_bytes = (size_t)lseek(witness.output, 0, SEEK_END);
+    char *text = sim_calloc(size_bytes + 1, 1);
+    const ssize_t read_bytes = pread(witness.output, text, size_bytes, 0);
+    lua_pushlstring(lua, text, read_bytes > 0 ? (size_t)read_bytes : 0);
+    free(text);
+    (void)close(witness.output);
 }
