@@ -36,9 +36,9 @@ static int write_folder(const char *out, json_t *explanation)
     return cli_folder_commit(&folder) ? CLI_EXIT_PASS : CLI_EXIT_WRONG;
 }
 
-static int explain(const struct shrink_small *found)
+static int explain(json_t *explanation)
 {
-    json_t *explanation = explain_failure(&cli_small.request, found);
+    explain_failure(&cli_small.request, explanation);
     cli_small_end_line();
     int code = CLI_EXIT_PASS;
     if (cli_small.out != NULL) {
@@ -51,7 +51,6 @@ static int explain(const struct shrink_small *found)
     } else if (code == CLI_EXIT_PASS) {
         cli_view(stdout, "explain.summary", json_incref(explanation));
     }
-    json_decref(explanation);
     return cli_watch_is_interrupted() ? CLI_EXIT_INTERRUPTED : code;
 }
 

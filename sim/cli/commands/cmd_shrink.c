@@ -1,9 +1,5 @@
 /* replisim shrink: the small scenario, with a heading, checked by a process of its own. */
 
-#include <stdlib.h>
-
-#include "sim/base/arguments.h"
-#include "sim/base/json_value.h"
 #include "sim/cli/commands/shrink_common.h"
 #include "sim/cli/views/view.h"
 #include "sim/search/shrink/passes.h"
@@ -18,7 +14,7 @@ static int refuse_file(void)
     return CLI_EXIT_BROKEN;
 }
 
-static int write_file(const struct shrink_small *found, const char *text)
+static int write_file(const json_t *failure, const char *text)
 {
     struct atomic_file file = {.file = NULL};
     if (!cli_file_open(&file, cli_small.out)) {
@@ -26,60 +22,42 @@ static int write_file(const struct shrink_small *found, const char *text)
     }
     (void)fputs(text, file.file);
     (void)fflush(file.file);
-    if (!shrink_fails_alone(file.temporary, cli_small.request.seed, &found->failure)) {
+    if (!shrink_fails_alone(file.temporary, cli_small.request.seed, failure)) {
         atomic_file_drop(&file);
         return refuse_file();
     }
     return cli_file_commit(&file) ? CLI_EXIT_PASS : CLI_EXIT_WRONG;
 }
 
-static int write_output(const struct shrink_small *found, const char *text)
+static int write_output(const json_t *failure, const char *text)
 {
-    if (!shrink_text_fails_alone(text, cli_small.request.seed, &found->failure)) {
+    if (!shrink_text_fails_alone(text, cli_small.request.seed, failure)) {
         return refuse_file();
     }
     (void)fputs(text, stdout);
     return CLI_EXIT_PASS;
 }
 
-static int print_json(const struct shrink_small *found, const json_t *document)
+static int write_result(json_t *document)
 {
-    const json_t *remarks = json_object_get(json_object_get(document, "first"), "remarks");
-    char *repeat = sim_arguments_line(json_object_get(document, "own_arguments"));
-    json_t *object = json_pack(
-        "{ss ss sb sI sI sI sI sf sb ss ss sO sO}", "property", found->failure.property, "place",
-        found->failure.place, "crash", (int)found->failure.is_crash, "decisions",
-        (json_int_t)found->fault_count, "kept", (json_int_t)found->kept_count, "trials",
-        (json_int_t)found->try_count, "runs", (json_int_t)found->run_count, "wall_seconds",
-        found->wall_s, "cut_short", (int)(found->end == SHRINK_CUT_SHORT), "out", cli_small.out,
-        "repeat", repeat, "releases", json_object_get(remarks, "releases"), "warnings",
-        json_object_get(remarks, "warnings"));
-    int code = cli_print_json(object, JSON_COMPACT | JSON_ENSURE_ASCII | JSON_REAL_PRECISION(6));
-    free(repeat);
-    return code;
-}
-
-static int write_result(const struct shrink_small *found)
-{
-    bool is_cut = cli_watch_is_interrupted();
-    json_t *document = shrink_small_json(&cli_small.request, found);
-    (void)json_object_update_new(
-        document, json_pack("{so so? sf so}", "own_arguments",
-                            shrink_arguments(&cli_small.request,
-                                             cli_small.out == NULL ? "FILE" : cli_small.out),
-                            "out", json_string_nocheck(cli_small.out), "wall_s", found->wall_s,
-                            "run_count", sim_json_count(found->run_count)));
+    const bool is_cut = cli_watch_is_interrupted();
+    const json_t *failure = json_object_get(document, "failure");
+    const char *path = cli_small.out == NULL ? "FILE" : cli_small.out;
+    (void)json_object_update_new(document, json_pack("{so so?}", "own_arguments",
+                                                     shrink_arguments(&cli_small.request, path),
+                                                     "out", json_string_nocheck(cli_small.out)));
     json_t *text = shrink_lua_call("sim.search.shrink.file", "text", json_incref(document), NULL);
-    int code = cli_small.out == NULL ? write_output(found, json_string_value(text))
-                                     : write_file(found, json_string_value(text));
+    int code = cli_small.out == NULL ? write_output(failure, json_string_value(text))
+                                     : write_file(failure, json_string_value(text));
     cli_small_end_line();
     if (code == CLI_EXIT_PASS && cli_small.is_json) {
-        code = print_json(found, document);
+        code = cli_print_json(
+            shrink_lua_call("sim.search.shrink.file", "summary", json_incref(document), NULL),
+            JSON_COMPACT | JSON_ENSURE_ASCII | JSON_REAL_PRECISION(6));
     } else if (code == CLI_EXIT_PASS && (!cli_small.is_quiet || cli_small.out != NULL)) {
         cli_view(cli_small.out == NULL ? stderr : stdout, "explain.shrunk", json_incref(document));
     }
     json_decref(text);
-    json_decref(document);
     return code == CLI_EXIT_PASS && is_cut ? CLI_EXIT_INTERRUPTED : code;
 }
 

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "sim/base/json_value.h"
 #include "sim/result/property.h"
 
 #define TRIES_DEFAULT 3000
@@ -51,13 +52,13 @@ void cli_small_end_line(void)
 #define RUNS_OF_EXPLAIN 20
 #define RUNS_OF_SHRINK  150
 
-static void tell_length(const struct shrink_trials *trials)
+static void tell_length(const struct shrink_progress *progress)
 {
     char run[32], all[32];
     unsigned runs = cli_small.request.is_faults_only ? RUNS_OF_EXPLAIN : RUNS_OF_SHRINK;
     is_length_told = true;
-    cli_format_seconds(trials->run_s, run);
-    cli_format_seconds(trials->run_s * runs / cli_small.request.jobs, all);
+    cli_format_seconds(progress->run_s, run);
+    cli_format_seconds(progress->run_s * runs / cli_small.request.jobs, all);
     (void)fprintf(stderr,
                   "One run takes %s. A search typically needs %u runs, %u in parallel: about %s in "
                   "total. Ctrl-C stops it and keeps the result so far.\n",
@@ -65,16 +66,16 @@ static void tell_length(const struct shrink_trials *trials)
 }
 
 /* One line that is written over. */
-static void on_progress(const struct shrink_trials *trials)
+static void on_progress(const struct shrink_progress *progress)
 {
     if (!is_told()) {
         return;
     }
-    if (!is_length_told && trials->run_s > 0) {
-        tell_length(trials);
+    if (!is_length_told && progress->run_s > 0) {
+        tell_length(progress);
     }
-    (void)fprintf(stderr, "\r\x1b[K%s (faults left: %zu, runs: %llu)", trials->phase,
-                  trials->fault_count, (unsigned long long)trials->run_count);
+    (void)fprintf(stderr, "\r\x1b[K%s (faults left: %zu, runs: %llu)", progress->phase,
+                  progress->fault_count, (unsigned long long)progress->run_count);
     is_line_open = true;
 }
 
@@ -102,36 +103,22 @@ bool cli_small_begin(const char *plan)
 }
 
 /* Prints why there is no small scenario, and returns the exit code. */
-static int refuse(const struct shrink_small *found)
+static int refuse(const json_t *failed)
 {
-    const char *path = cli_small.request.path;
-    unsigned long long seed = (unsigned long long)cli_small.request.seed;
     cli_small_end_line();
     if (cli_watch_is_interrupted()) {
         return CLI_EXIT_INTERRUPTED;
     }
-    if (found->end == SHRINK_PASSES) {
-        return cli_error("%s: passes with seed %llu: there is no failure to %s%s", path, seed,
-                         cli_command_name(),
-                         found->first.lost_count > 0
-                             ? ", but files are lost; --no-loss makes that a failure"
-                             : "");
-    }
-    if (found->end == SHRINK_ERROR) {
-        return cli_error("%s", found->error);
-    }
-    cli_error("%s: %s at %s with seed %llu: %s", path, found->failure.property,
-              found->failure.place, seed, found->error);
-    return CLI_EXIT_BROKEN;
+    cli_error("%s", sim_json_get_text(failed, "error"));
+    return (int)sim_json_get_count(failed, "exit_code");
 }
 
-int cli_small_search(int (*finish)(const struct shrink_small *found))
+int cli_small_search(int (*finish)(json_t *small))
 {
-    struct shrink_small found;
     cli_watch_begin(0);
-    shrink_make_small(&cli_small.request, &found);
-    int code = found.text != NULL ? finish(&found) : refuse(&found);
+    json_t *small = shrink_make_small(&cli_small.request);
+    int code = json_object_get(small, "text") != NULL ? finish(small) : refuse(small);
     cli_watch_end();
-    shrink_small_clear(&found);
+    json_decref(small);
     return code;
 }

@@ -44,7 +44,7 @@ bool cli_small_take_property(const char *value);
 /* Completes the request after parsing, and announces `plan` on a terminal. Returns false after printing an error. */
 bool cli_small_begin(const char *plan);
 /* Searches, and passes the small scenario to `finish`, or prints why there is none. Returns the exit code. */
-int cli_small_search(int (*finish)(const struct shrink_small *found));
+int cli_small_search(int (*finish)(json_t *small));
 /* Ends the line of the progress, if one is open. */
 void cli_small_end_line(void);
 

@@ -9,7 +9,7 @@ local MERGE_WINDOW = 16 -- A new event is compared with this many recent events,
 local VERSIONS_MAX = 8
 local ORIGINS = { ["flush-queued"] = true, compaction = true, ["reconcile-delete"] = true }
 
----@alias explain.Record table what witness.c passes on; it always has `time_s`
+---@alias explain.Record table what explain.c passes on; it always has `time_s`
 ---@alias explain.Ring { capacity: integer, count: integer, [integer]: table } keeps the latest of `count` items
 
 ---@param ring explain.Ring

@@ -5,8 +5,7 @@
 
 #include "sim/search/shrink/shrink.h"
 
-/* Returns the explanation as JSON (explain.Explanation in explain.lua), which the caller owns. `small`, the shrunk
- * scenario, must have its source text. */
-json_t *explain_failure(const struct shrink_request *request, const struct shrink_small *small);
+/* Completes the result of shrink_make_small to an explain.Explanation (explain.lua). */
+void explain_failure(const struct shrink_request *request, json_t *small);
 
 #endif

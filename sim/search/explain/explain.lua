@@ -1,19 +1,16 @@
 -- Explains a failure. The search has found a few faults that suffice to cause it. This module repeats the whole run
 -- without each of them, and records the events of the reduced run.
+local Trials = require "sim.search.shrink.trials"
 local edit = require "sim.search.shrink.edit"
 local evidence = require "sim.search.explain.evidence"
 local guards = require "sim.search.shrink.guards"
 local picture = require "sim.search.explain.picture"
 local recording = require "sim.search.shrink.recording"
+local report = require "sim.search.shrink.report"
 local units = require "sim.search.shrink.units"
 local witness = require "sim.search.explain.witness"
 
 local explain = {}
-
----@class explain.Trials
----@field run fun(text: string): shrink.Report
----@field witness fun(witness: explain.Witness): string, shrink.Report runs the reduced scenario (witness.h)
----@field is_interrupted fun(): boolean
 
 ---@class explain.Tried
 ---@field fault string
@@ -35,12 +32,9 @@ local explain = {}
 local function describe_trial_outcome(target, run)
   local failure = run.failure
   if not run.is_complete and not failure then return "did not finish: " .. run.error end
-  local is_crash = failure and failure.is_crash
-  if run.has_target or is_crash and target.is_crash and failure.signal == target.signal then
-    return "fails in the same way"
-  end
-  if is_crash then return "crashes: " .. run.error end
-  if run.is_script_error then return "is inconclusive, because the scenario "
+  if report.is_alike(run, target) then return "fails in the same way" end
+  if failure and failure.is_crash then return "crashes: " .. run.error end
+  if run.ending == "error" then return "is inconclusive, because the scenario "
     .. "stops: " .. run.error end
   if not failure then return "passes" end
   if failure.place == target.place and target.file ~= "" then
@@ -58,8 +52,9 @@ local function rerun_without_each_fault(small, record, trials)
   local faults = units.faults(units.analyze(text))
   for _, index in ipairs(small.replay.kept) do
     local fault = faults[index]
-    local run = not trials.is_interrupted() and trials.run(edit.apply(text, { fault }))
-    if trials.is_interrupted() then break end
+    local run = not trials.system.is_interrupted()
+      and trials:run(function() return trials:simulate(edit.apply(text, { fault })) end)
+    if trials.system.is_interrupted() then break end
     local one_line = text:sub(fault.node.first, fault.node.last):gsub("[ \t\n]+", " ")
     local without = describe_trial_outcome(small.failure, run)
     table.insert(without == "passes" and necessary or contributing, {
@@ -122,19 +117,34 @@ local function explanation_to_json(explanation)
   }
 end
 
+--- Runs the reduced scenario up to its failure. Returns the report and the evidence; a crash leaves no evidence.
+local function run_with_witness(small, trials)
+  local recorder, failure = witness.new(small), small.failure
+  local run = trials:run(function()
+    local run = trials:simulate(small.text, true, function(job)
+      local time_s = small.last.time_s
+      return trials.system.witness(recorder, failure.property, failure.place, time_s, job)
+    end)
+    run.evidence = recorder.evidence
+    return run
+  end)
+  local seen = run.evidence
+  run.evidence = nil
+  return run, seen
+end
+
 --- Explains the failure of a shrunk scenario. Returns the explain.Explanation fields to set on the shrinker's result.
 ---@param small explain.Explanation
----@param trials explain.Trials
+---@param system shrink.System
 ---@return table
-function explain.run(small, trials)
+function explain.run(small, system)
+  local trials = Trials.new(small, system)
   local found = { sections = {}, omitted_count = 0, picture = "" }
   local record = recording.read(small.record)
   found.necessary, found.contributing = rerun_without_each_fault(small, record, trials)
   found.untried_count = #small.replay.kept - #found.necessary - #found.contributing
   found.majority_lost = describe_majority_loss(small, record)
-  local chunk, run = trials.witness(witness.new(small))
-  local read_evidence = load(chunk, "=evidence", "t", {})
-  local seen = read_evidence and read_evidence() -- A crash leaves no evidence.
+  local run, seen = run_with_witness(small, trials)
   -- Recording stops at the loss, so files that are rescued later would count as lost. Use the full run's report.
   if small.failure.is_loss then run = small.last end
   found.reduced = run.has_target and run or nil
@@ -143,7 +153,7 @@ function explain.run(small, trials)
     found.sections, found.omitted_count = evidence.sections(seen)
     found.picture = picture(seen, small.message)
   end
-  found.is_cut_short = small.is_cut_short or trials.is_interrupted()
+  found.is_cut_short = small.is_cut_short or system.is_interrupted()
   for key, value in pairs(found) do small[key] = value end
   found.json = explanation_to_json(small)
   return found

@@ -1,4 +1,4 @@
--- Records what happens in a run before it fails. witness.c calls these functions in the process of the run, each with
+-- Records what happens in a run before it fails. explain.c calls these functions in the process of the run, each with
 -- the witness and an explain.Record. evidence.lua selects among the events afterwards.
 local events = require "sim.search.explain.events"
 local evidence = require "sim.search.explain.evidence"
@@ -56,18 +56,9 @@ function on.failure_reached(witness)
   end
 end
 
---- Returns the value as a Lua expression. Unlike JSON, that can hold any bytes.
-local function serialize(value)
-  if type(value) ~= "table" then return ("%q"):format(value) end
-  local fields = {}
-  for key, item in next, value do fields[#fields + 1] = ("[%q]=%s"):format(key, serialize(item)) end
-  return "{" .. table.concat(fields, ",") .. "}"
-end
-
---- Returns a chunk that returns the explain.Evidence.
+--- Sets `witness.evidence` to the explain.Evidence.
 ---@param witness explain.Witness
 ---@param last explain.Record the last simulator event
----@return string
 function on.finish(witness, last)
   messages.add_overdue(witness, last.time_s)
   local seen = {
@@ -81,7 +72,7 @@ function on.finish(witness, last)
     -- A partition that heals in the failing event is shown as active.
     if fault.healed_in == last.event_number then fault.end_s = nil end
   end
-  return "return " .. serialize(seen)
+  witness.evidence = seen
 end
 
 return on

@@ -2,7 +2,7 @@
 --
 -- A scenario's check can also fail because the shrinker removed a step that the check needs. It then fails even without
 -- faults, or on a correct implementation. Control runs test these cases: each control run of a shrunk candidate must
--- end no worse than the same control run of the original scenario (trial.c).
+-- end no worse than the same control run of the original scenario (trials.lua).
 local edit = require "sim.search.shrink.edit"
 local lua_tree = require "sim.search.shrink.lua_tree"
 local native = require "sim.search.shrink.native"

@@ -43,6 +43,7 @@ end
 
 ---@class shrink.Written: shrink.Small
 ---@field own_arguments {text: string} the arguments that run the written file
+---@field out? string its path
 
 ---@param small shrink.Written
 ---@return string
@@ -60,6 +61,23 @@ function file.text(small)
     format_comment_line("reproduce: replisim run %s", small.own_arguments.text),
     restore_warn_calls(small),
   }
+end
+
+--- Returns the output of --json. The metatable gives the order of its members (sim/base/lua/json.lua).
+---@param small shrink.Written
+---@return table
+function file.summary(small)
+  local failure, remarks = small.failure, small.first.remarks
+  return setmetatable({
+    property = failure.property, place = failure.place, crash = failure.is_crash,
+    decisions = small.fault_count, kept = small.kept_count, trials = small.try_count,
+    runs = small.run_count, wall_seconds = small.wall_s, cut_short = small.is_cut_short,
+    out = small.out, ["repeat"] = "replisim run " .. small.own_arguments.text,
+    releases = remarks.releases, warnings = remarks.warnings,
+  }, {
+    "property", "place", "crash", "decisions", "kept", "trials", "runs", "wall_seconds",
+    "cut_short", "out", "repeat", "releases", "warnings",
+  })
 end
 
 return file

@@ -1,20 +1,23 @@
 ---@meta
--- Declares what C provides: the records of shrink.c, and the functions that passes.c registers as this module.
+-- Declares the records of a search, the callbacks of shrink.c, and the functions of this module (passes.c).
 
----@class shrink.Failure see struct shrink_failure
+---@class shrink.Failure how a run failed; two runs that fail alike have the same cause, as far as one can tell
 ---@field is_crash boolean
----@field signal integer
+---@field signal integer 0 unless a signal ended the run
 ---@field property string
 ---@field place string
 ---@field check string the message of a failed check of the script, or ""
----@field file string
----@field is_loss boolean
+---@field file string the file that must be lost, or "" for any
+---@field is_loss? boolean
 ---@field limit? string the measure whose limit was exceeded
 
----@class shrink.Report see struct shrink_report
+---@class shrink.Report how a run ended; it describes the target if the run has it, and else its first failure
+---@field is_complete boolean the run ended by itself
+---@field ending? "pass"|"fail"|"error"|"broken"|"inconclusive"
+---@field virtual_s number
+---@field record_count integer the number of events
+---@field control_count integer the controls that ran too
 ---@field config? table the member of result.json
----@field is_complete boolean
----@field is_script_error boolean
 ---@field has_target boolean
 ---@field failure? shrink.Failure
 ---@field time_s number
@@ -29,12 +32,19 @@
 ---@field at_most string
 ---@field remarks remarks.Remarks
 
----@class shrink.Small see shrink_small_json; the search's input, and later its result
+---@class shrink.Small the search's input, and later its result
 ---@field path string
 ---@field seed string
 ---@field arguments {text: string} the arguments that reproduce the original run (sim/base/arguments.h)
 ---@field property? string the value of --property
 ---@field is_faults_only boolean
+---@field is_no_loss boolean
+---@field timeout_s number see struct shrink_request, as for the next two
+---@field budget_s number
+---@field tries_max integer
+---@field try_count integer
+---@field run_count integer
+---@field wall_s number
 ---@field failure shrink.Failure
 ---@field first shrink.Report the original run
 ---@field record string the record of the original run
@@ -49,6 +59,24 @@
 ---@class shrink.Replay
 ---@field text string the whole original run as a scenario
 ---@field kept integer[] the faults of that text (indexes in units.faults) that the small scenario still has
+
+---@alias shrink.Job table the argument of shrink_simulate in trial.c
+---@alias shrink.Facts table its result
+
+--- `is_needed` is asked once before each job starts, `work` runs it in a worker, and `ended` gets what that returned.
+--- `is_dropped` kills a job, and `is_stopped` all of them. `start_error` is set if a process cannot be started.
+---@alias shrink.Pool table
+
+---@class shrink.System
+---@field run_pool fun(pool: shrink.Pool, count: integer, timeout_s: number): boolean returns false if it was stopped
+---@field simulate fun(job: shrink.Job): shrink.Facts
+---@field witness fun(witness: table, property: string, place: string, time_s: number, job: shrink.Job): shrink.Facts
+---@field open_record fun(): string? records runs from now on, or returns an error
+---@field close_record fun(): string
+---@field hash fun(text: string): integer
+---@field now fun(): number
+---@field is_interrupted fun(): boolean
+---@field show_progress fun(phase: string, fault_count: integer, run_count: integer, run_s: number)
 
 ---@class shrink.Native
 ---@field call_kind fun(method: string): "fault"|"work"|"wait"|"time"|"judge"|"look"|"random"|"unknown"

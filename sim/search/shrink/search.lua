@@ -1,4 +1,4 @@
--- Searches for the smallest scenario that fails like the original. shrink.c runs the candidates.
+-- Searches for the smallest scenario that fails like the original. trials.lua runs the candidates.
 --
 -- The search starts from the recorded run, rewritten call by call. If that does not fail in the same way, for example
 -- because the failure is a check of the script, it starts from the flattened source. It then removes faults, other
@@ -11,6 +11,7 @@ local lua_tree = require "sim.search.shrink.lua_tree"
 local nodes = require "sim.search.shrink.nodes"
 local recording = require "sim.search.shrink.recording"
 local reduce = require "sim.search.shrink.reduce"
+local report = require "sim.search.shrink.report"
 local retell = require "sim.search.shrink.retell"
 local tidy = require "sim.search.shrink.tidy"
 local units = require "sim.search.shrink.units"
@@ -22,28 +23,19 @@ local DEPTH_MAX = 12
 local PLACES_MAX = 400
 local ROUNDS_MAX = 4
 
----@class shrink.Trials
----@field first_failing fun(texts: string[]): integer? returns the first text that fails like the original
----@field is_over fun(): boolean returns true after an interrupt, or when time or tries have run out
----@field begin_phase fun(name: string)
----@field set_fault_count fun(count: integer) updates the progress line
----@field accept_any_file fun(): boolean returns true if the failure required the loss of one file until now
----@field add_controls fun(text: string)
----@field confirm fun(text: string): string? runs a text to its end, and returns the record if it fails alike
-
 --- The state of a search: `trials` runs the candidates, and `tree` is the smallest failing scenario so far.
 local Search = {}
 Search.__index = Search
 
 function Search:keep(text)
   self.tree = units.analyze(text)
-  self.trials.set_fault_count(#units.faults(self.tree))
+  self.trials.fault_count = #units.faults(self.tree)
 end
 
 --- Keeps the first candidate that fails. Returns false if none does.
 function Search:try(candidates)
-  if self.tree and self.trials.is_over() then return false end
-  local text = candidates[self.trials.first_failing(candidates)]
+  if self.tree and self.trials:is_over() then return false end
+  local text = candidates[self.trials:first_failing(candidates)]
   if text then self:keep(text) end
   return text ~= nil
 end
@@ -73,20 +65,20 @@ function Search:remove(removable, how)
   local kept = reduce(groups, function(parts)
     local candidates = {}
     for index, part in ipairs(parts) do candidates[index] = keeping(part) end
-    return self.trials.first_failing(candidates)
-  end, self.trials.is_over, not how.is_thorough)
+    return self.trials:first_failing(candidates)
+  end, function() return self.trials:is_over() end, not how.is_thorough)
   if #kept < #groups then self:keep(keeping(kept)) end
   return kept
 end
 
 function Search:remove_faults(how)
-  self.trials.begin_phase("removing faults")
+  self.trials:show("removing faults")
   return self:remove(units.faults(self.tree), how)
 end
 
 function Search:weaken_each(variants_at)
   for number = 1, PLACES_MAX do
-    local variants = not self.trials.is_over() and variants_at(self.tree, number)
+    local variants = not self.trials:is_over() and variants_at(self.tree, number)
     if not variants then return end
     self:try(variants)
   end
@@ -105,24 +97,22 @@ function Search:try_closing(text)
 end
 
 function Search:remove_parts(how)
-  local begin_phase = self.trials.begin_phase
-  begin_phase("removing calls")
+  self.trials:show("removing calls")
   for depth = 0, DEPTH_MAX - 1 do self:remove(units.statements(self.tree, depth), how) end
   self:try { fold.sleeps(self.tree) }
-  begin_phase("removing settings")
+  self.trials:show("removing settings")
   for depth = 0, DEPTH_MAX - 1 do self:remove(units.fields(self.tree, depth), how) end
-  begin_phase("removing nodes")
-  repeat until self.trials.is_over() or not self:try(nodes.fewer(self.tree))
+  self.trials:show("removing nodes")
+  repeat until self.trials:is_over() or not self:try(nodes.fewer(self.tree))
 end
 
 function Search:weaken_values()
-  local begin_phase = self.trials.begin_phase
-  begin_phase("removing guards")
+  self.trials:show("removing guards")
   if not self:try { guards.unwrap(self.tree) } then self:weaken_each(weaken.guard) end
-  begin_phase("trying earlier times")
+  self.trials:show("trying earlier times")
   self:try(weaken.all_times(self.tree))
   self:weaken_each(weaken.gap)
-  begin_phase("trying smaller numbers")
+  self.trials:show("trying smaller numbers")
   self:weaken_each(weaken.literal)
 end
 
@@ -130,7 +120,7 @@ end
 function Search:repeat_pass(pass)
   for _ = 1, ROUNDS_MAX do
     local before = self.tree.text
-    if not self.trials.is_over() then pass() end
+    if not self.trials:is_over() then pass() end
     if self.tree.text == before then return end
   end
 end
@@ -174,14 +164,14 @@ function Search:find_sufficient_faults(violation_ns)
 end
 
 --- Gives the new scenario its own name and description, and the expectation that makes it fail.
-local function set_name_about_and_expect(sections, failure, report)
+local function set_name_about_and_expect(sections, failure, first)
   if #(sections.name or "") > 2 then sections.name = sections.name:sub(1, -2) .. '-small"' end
   sections.about = failure.is_crash and '"Crashes the program."'
     or ('"Violates %s at %s."'):format(failure.property, failure.place)
   if failure.is_loss then
     sections.required = "lost = 0"
-  elseif report.at_most ~= "" then
-    sections.required = ("at_most = { %s }"):format(report.at_most)
+  elseif first.at_most ~= "" then
+    sections.required = ("at_most = { %s }"):format(first.at_most)
   end
 end
 
@@ -226,43 +216,43 @@ local function equivalent_final_texts(tree)
   }
 end
 
---- Runs the search. Returns the shrunk scenario, or an error.
+--- Runs the search, and stores its result in the request. Returns an error, or nil.
 ---@param request shrink.Small
 ---@param trials shrink.Trials
----@return {text?: string, fault_count?: integer, kept_count?: integer, is_cut_short?: boolean, replay?: shrink.Replay,
----  error?: string}
+---@return string?
 function search.run(request, trials)
   local record, state = recording.read(request.record), setmetatable({ trials = trials }, Search)
   set_name_about_and_expect(record.sections, request.failure, request.first)
   record.sections.cluster = nodes.with_reader_count(record.sections.cluster)
-  trials.set_fault_count(record.fault_count)
-  trials.begin_phase("rewriting the run as a list of calls")
+  trials.fault_count = record.fault_count
+  trials:show("rewriting the run as a list of calls")
   local starts = initial_candidates(request, record)
-  if not (state:try(starts) or trials.accept_any_file() and state:try(starts)) then
-    return { error = "found no self-contained scenario that fails in the same way" }
+  if not (state:try(starts) or trials:accept_any_file() and state:try(starts)) then
+    return "found no self-contained scenario that fails in the same way"
   end
   if request.failure.check ~= "" then -- The scenario's own check can fail for unrelated reasons too.
-    trials.begin_phase("searching for the cause of the failure")
-    trials.add_controls(state.tree.text)
+    trials:show("searching for the cause of the failure")
+    trials:add_controls(state.tree.text)
   end
-  local violation, replay = recording.find_violation(record, request.failure), nil
+  local violation = recording.find_violation(record, request.failure)
   if request.is_faults_only then
-    replay = state:find_sufficient_faults(violation and violation.time_ns or math.maxinteger)
+    local violation_ns = violation and violation.time_ns or math.maxinteger
+    request.replay = state:find_sufficient_faults(violation_ns)
   else
     state:minimize()
   end
-  local result = { fault_count = record.fault_count, is_cut_short = trials.is_over() }
-  result.replay = replay
-  trials.begin_phase("running the result")
+  request.fault_count, request.is_cut_short = record.fault_count, trials:is_over()
+  trials:show("running the result")
   local forms = request.is_faults_only and { state.tree.text } or equivalent_final_texts(state.tree)
   for _, text in ipairs(forms) do
-    local last_record = trials.confirm(text)
-    if last_record then
-      result.text, result.kept_count = text, recording.read(last_record).fault_count
-      return result
+    local last, last_record = trials:record(text, true) -- The result is worthless without this run.
+    if report.is_alike(last, request.failure) and (last.ending or "fail") == "fail" then
+      request.text, request.last, request.message = text, last, last.message
+      request.kept_count = recording.read(last_record).fault_count
+      return nil
     end
   end
-  return { error = "the minimal scenario does not fail when it is rerun" }
+  return "the minimal scenario does not fail when it is rerun"
 end
 
 return search

@@ -1,228 +1,203 @@
+/* Provides processes, the clock and the simulator to the search. native.lua declares them as shrink.System. */
 #include "sim/search/shrink/shrink.h"
 
 #include <errno.h>
+#include <inttypes.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/base/builder.h"
+#include "protocol/base/table.h"
+#include "sim/base/json_value.h"
+#include "sim/base/lua/host.h"
+#include "sim/base/process/pool.h"
 #include "sim/script/script.h"
-#include "sim/search/shrink/passes.h"
+#include "sim/search/shrink/trial.h"
 
-struct search {
-    const struct shrink_request *request;
-    struct shrink_small *small;
-    struct shrink_trials trials;
-};
-
-/* ---- The first run ---------------------------------------------------------------------------- */
-
-/* Closes the file and returns its text, which the caller frees. */
-static char *take_record(FILE *record)
+static const struct shrink_request *request_of(lua_State *lua)
 {
-    struct sim_builder text = {0};
-    char block[4096];
-    rewind(record);
-    for (size_t count = 0; (count = fread(block, 1, sizeof block, record)) > 0;) {
-        sim_builder_append(&text, rp_view_make(block, count));
+    const struct shrink_system *system = shrink_lua_context(lua);
+    return system->request;
+}
+
+/* ---- Processes. The first value on the stack is a shrink.Pool, and a job points to its number. - */
+
+static void push_method(lua_State *lua, const char *name, const void *job)
+{
+    (void)lua_getfield(lua, 1, name);
+    lua_pushinteger(lua, job != NULL ? *(const lua_Integer *)job : 0);
+}
+
+static bool ask(lua_State *lua, const char *name, const void *job)
+{
+    push_method(lua, name, job);
+    lua_call(lua, 1, 1);
+    const bool answer = lua_toboolean(lua, -1);
+    lua_pop(lua, 1);
+    return answer;
+}
+
+/* The worker has a copy of the Lua state. An error must not unwind into the code of its parent. */
+static int work(void *lua, void *job, int result_file)
+{
+    push_method(lua, "work", job);
+    if (lua_pcall(lua, 1, 1, 0) != LUA_OK) {
+        rp_panic(__FILE__, __LINE__, lua_tostring(lua, -1));
     }
-    (void)fclose(record);
-    return sim_builder_take(&text);
+    process_report(result_file, lua_tostring(lua, -1), lua_rawlen(lua, -1));
+    return 0;
 }
 
-static void fail(struct shrink_small *small, enum shrink_end end, const char *text)
+static bool on_ended(void *lua, const struct process_ended *ended)
 {
-    small->end = end;
-    (void)snprintf(small->error, sizeof small->error, "%s", text);
+    const bool is_killed = ended->is_signalled && ended->signal == SIGKILL;
+    push_method(lua, "ended", ended->job);
+    lua_pushlstring(lua, ended->output, ended->output_bytes);
+    lua_pushstring(lua, ended->is_killed      ? "timed out"
+                        : is_killed           ? "killed by another process"
+                        : ended->is_signalled ? strsignal(ended->signal)
+                                              : "the program exited");
+    lua_pushinteger(lua, ended->signal);
+    lua_pushboolean(lua, is_killed);
+    lua_call(lua, 5, 0);
+    return true;
 }
 
-/* False: there is nothing to make small; told. */
-static bool judge_first(const struct shrink_request *request, struct shrink_small *small)
+static bool is_dropped(void *lua, const void *job)
 {
-    const struct shrink_report *first = &small->first;
-    if (first->is_complete ? first->end == SCRIPT_END_ERROR || first->end == SCRIPT_END_BROKEN
-                           : !first->has_failure) {
-        fail(small, SHRINK_ERROR, first->error);
-    } else if (first->is_complete && first->end == SCRIPT_END_PASS) {
-        fail(small, SHRINK_PASSES, "");
-    } else if (!first->has_failure) {
-        small->end = SHRINK_ERROR;
-        (void)snprintf(small->error, sizeof small->error,
-                       "%s: fails with seed %llu, but not by a violation of %s", request->path,
-                       (unsigned long long)request->seed, request->property);
-    } else if (strcmp(first->failure.place, "expect/not-seen") == 0) {
-        fail(small, SHRINK_ERROR,
-             "the run fails because an expected violation did not occur, so there is nothing to "
-             "remove");
-    } else {
-        small->failure = first->failure;
-        if (!request->is_faults_only) {
-            small->failure.file[0] = '\0'; /* A smaller scenario may lose any file. */
+    return ask(lua, "is_dropped", job);
+}
+
+static int run_pool(lua_State *lua)
+{
+    const lua_Integer count = luaL_checkinteger(lua, 2);
+    const struct process_pool_spec spec = {.jobs = request_of(lua)->jobs,
+                                           .kill_after_s = luaL_checknumber(lua, 3),
+                                           .now = request_of(lua)->now,
+                                           .work = work,
+                                           .ended = on_ended,
+                                           .context = lua};
+    lua_Integer *jobs = lua_newuserdatauv(lua, (size_t)count * sizeof *jobs, 0), next = 0;
+    struct process_pool *pool = process_pool_new(&spec);
+    char note[PROCESS_NOTE_BYTES] = "";
+    for (;;) {
+        for (; next < count && process_pool_has_room(pool); next += 1) {
+            jobs[next] = next + 1;
+            if (ask(lua, "is_needed", &jobs[next]) &&
+                process_pool_start(pool, &jobs[next], note) != 0) {
+                lua_pushstring(lua, note);
+                lua_setfield(lua, 1, "start_error");
+            }
         }
-        return true;
+        if (process_pool_running(pool) == 0 || ask(lua, "is_stopped", NULL)) {
+            break;
+        }
+        (void)process_pool_wait(pool, 0.2);
+        process_pool_drop(pool, is_dropped);
     }
-    return false;
-}
-
-static bool run_first(struct search *search)
-{
-    const struct shrink_request *request = search->request;
-    struct shrink_small *small = search->small;
-    FILE *record = tmpfile();
-    if (record == NULL) {
-        fail(small, SHRINK_ERROR, strerror(errno));
-        return false;
-    }
-    double began_s = request->now();
-    bool is_run =
-        shrink_trial_run(&search->trials, (struct shrink_job){.record = record}, &small->first);
-    double took_s = request->now() - began_s;
-    const struct shrink_report *first = &small->first;
-    bool is_early = first->has_failure && first->time_s > 0 && first->time_s < first->virtual_s;
-    search->trials.run_s = took_s * (is_early ? first->time_s / first->virtual_s : 1);
-    if (request->timeout_s <= 0) {
-        search->trials.timeout_s = 60 + took_s * 20;
-    }
-    search->trials.record_max = small->first.record_count * 2 + 100000;
-    if (!is_run) {
-        fail(small, SHRINK_ERROR, small->first.error);
-    }
-    bool is_failed = is_run && judge_first(request, small);
-    small->record = take_record(record);
-    search->trials.target = small->failure;
-    return is_failed;
-}
-
-/* ---- The search. search.lua describes these callbacks as shrink.Trials. ------------------------ */
-
-static int first_failing(lua_State *lua)
-{
-    struct search *search = shrink_lua_context(lua);
-    size_t count = lua_rawlen(lua, 1);
-    const char **texts = (const char **)lua_newuserdatauv(lua, count * sizeof *texts, 0);
-    for (size_t index = 0; index < count; index += 1) {
-        (void)lua_rawgeti(lua, 1, (lua_Integer)index + 1);
-        texts[index] = luaL_checkstring(lua, -1); /* The table keeps the string alive. */
-        lua_pop(lua, 1);
-    }
-    size_t first = shrink_trials_first(&search->trials, texts, count);
-    lua_pushinteger(lua, (lua_Integer)first + 1);
-    return first < count;
-}
-
-static int is_over(lua_State *lua)
-{
-    const struct search *search = shrink_lua_context(lua);
-    lua_pushboolean(lua, shrink_trials_are_over(&search->trials));
+    lua_pushboolean(lua, process_pool_running(pool) == 0);
+    process_pool_free(pool);
     return 1;
 }
 
-static int begin_phase(lua_State *lua)
-{
-    struct search *search = shrink_lua_context(lua);
-    (void)snprintf(search->trials.phase, sizeof search->trials.phase, "%s",
-                   luaL_checkstring(lua, 1));
-    shrink_trials_show_progress(&search->trials);
-    return 0;
-}
+/* ---- Other callbacks -------------------------------------------------------------------------- */
 
-static int set_fault_count(lua_State *lua)
+static int simulate(lua_State *lua)
 {
-    struct search *search = shrink_lua_context(lua);
-    search->trials.fault_count = (size_t)luaL_checkinteger(lua, 1);
-    return 0;
-}
-
-static int accept_any_file(lua_State *lua)
-{
-    struct search *search = shrink_lua_context(lua);
-    lua_pushboolean(lua, search->trials.target.file[0] != '\0');
-    search->small->failure.file[0] = search->trials.target.file[0] = '\0';
-    shrink_trials_clear(&search->trials); /* The known answers were for the stricter target. */
+    shrink_simulate(lua, shrink_lua_context(lua), NULL);
     return 1;
 }
 
-static int add_controls(lua_State *lua)
+static int open_record(lua_State *lua)
 {
-    struct search *search = shrink_lua_context(lua);
-    shrink_trials_add_controls(&search->trials, luaL_checkstring(lua, 1));
+    struct shrink_system *system = shrink_lua_context(lua);
+    system->record = tmpfile();
+    lua_pushstring(lua, system->record == NULL ? strerror(errno) : NULL);
+    return 1;
+}
+
+static int close_record(lua_State *lua)
+{
+    struct shrink_system *system = shrink_lua_context(lua);
+    luaL_Buffer text;
+    char block[4096];
+    luaL_buffinit(lua, &text);
+    rewind(system->record);
+    for (size_t count = 0; (count = fread(block, 1, sizeof block, system->record)) > 0;) {
+        luaL_addlstring(&text, block, count);
+    }
+    (void)fclose(system->record);
+    system->record = NULL;
+    luaL_pushresult(&text);
+    return 1;
+}
+
+static int hash(lua_State *lua)
+{
+    lua_pushinteger(lua, (lua_Integer)rp_table_hash(rp_view_text(luaL_checkstring(lua, 1))));
+    return 1;
+}
+
+static int now(lua_State *lua)
+{
+    lua_pushnumber(lua, request_of(lua)->now());
+    return 1;
+}
+
+static int is_interrupted(lua_State *lua)
+{
+    lua_pushboolean(lua, request_of(lua)->is_interrupted());
+    return 1;
+}
+
+static int show_progress(lua_State *lua)
+{
+    const struct shrink_progress progress = {.phase = luaL_checkstring(lua, 1),
+                                             .fault_count = (size_t)luaL_checkinteger(lua, 2),
+                                             .run_count = (uint64_t)luaL_checkinteger(lua, 3),
+                                             .run_s = luaL_checknumber(lua, 4)};
+    request_of(lua)->on_progress(&progress);
     return 0;
 }
 
-static int confirm(lua_State *lua)
+json_t *shrink_system_call(const struct shrink_request *request, const char *module,
+                           json_t *argument, lua_CFunction witness)
 {
-    const struct search *search = shrink_lua_context(lua);
-    const struct shrink_failure *target = &search->small->failure;
-    struct shrink_report *last = &search->small->last;
-    struct shrink_trials trials = search->trials;
-    trials.record_max = 0;
-    trials.is_interruptible = false; /* The result is worthless without this run. */
-    FILE *record = tmpfile();
-    if (record == NULL) {
-        return 0;
-    }
-    bool is_run = shrink_trial_run(
-        &trials, (struct shrink_job){lua_tostring(lua, 1), .record = record}, last);
-    char *text = take_record(record);
-    lua_pushstring(lua, text);
-    free(text);
-    return is_run && (target->is_crash ? shrink_is_alike(&last->failure, target)
-                                       : last->end == SCRIPT_END_FAIL && last->has_target);
+    const luaL_Reg functions[] = {{"run_pool", run_pool},
+                                  {"simulate", simulate},
+                                  {"witness", witness},
+                                  {"open_record", open_record},
+                                  {"close_record", close_record},
+                                  {"hash", hash},
+                                  {"now", now},
+                                  {"is_interrupted", is_interrupted},
+                                  {"show_progress", show_progress},
+                                  {NULL, NULL}};
+    struct shrink_system system = {.request = request};
+    return shrink_lua_call(module, "run", argument, &(struct shrink_callbacks){functions, &system});
 }
 
-static void run_search(struct search *search)
+/* ---- The search ------------------------------------------------------------------------------- */
+
+json_t *shrink_arguments(const struct shrink_request *request, const char *small_path)
 {
-    static const luaL_Reg functions[] = {{"first_failing", first_failing},
-                                         {"is_over", is_over},
-                                         {"begin_phase", begin_phase},
-                                         {"set_fault_count", set_fault_count},
-                                         {"accept_any_file", accept_any_file},
-                                         {"add_controls", add_controls},
-                                         {"confirm", confirm},
-                                         {NULL, NULL}};
-    struct shrink_small *small = search->small;
-    json_t *result = shrink_lua_call("sim.search.shrink.search", "run",
-                                     shrink_small_json(search->request, small),
-                                     &(struct shrink_callbacks){functions, search});
-    const char *text = json_string_value(json_object_get(result, "text"));
-    const char *error = json_string_value(json_object_get(result, "error"));
-    if (text == NULL) {
-        fail(small, SHRINK_UNLIKE, error);
-    } else {
-        small->end =
-            json_is_true(json_object_get(result, "is_cut_short")) ? SHRINK_CUT_SHORT : SHRINK_DONE;
-        small->text = sim_copy_text(text);
-        small->replay = json_incref(json_object_get(result, "replay"));
-        small->fault_count = (size_t)json_integer_value(json_object_get(result, "fault_count"));
-        small->kept_count = (size_t)json_integer_value(json_object_get(result, "kept_count"));
+    struct script_options options = {.path = small_path, .seed = request->seed};
+    if (small_path == NULL) {
+        options.path = request->path;
+        options.sets = request->sets;
+        options.set_count = request->set_count;
+        options.is_no_loss = request->is_no_loss;
     }
-    json_decref(result);
+    return script_arguments(&options);
 }
 
-void shrink_make_small(const struct shrink_request *request, struct shrink_small *small_out)
+json_t *shrink_make_small(const struct shrink_request *request)
 {
-    double began_s = request->now();
-    memset(small_out, 0, sizeof *small_out);
-    struct search search = {.request = request, .small = small_out};
-    search.trials = (struct shrink_trials){
-        .request = request,
-        .is_interruptible = true,
-        .is_no_loss = request->is_no_loss,
-        .timeout_s = request->timeout_s > 0 ? request->timeout_s : 3600,
-        .deadline_s = request->budget_s > 0 ? began_s + request->budget_s : 0,
-    };
-    if (run_first(&search)) {
-        run_search(&search);
-    }
-    small_out->try_count = search.trials.try_count;
-    small_out->run_count = search.trials.run_count;
-    small_out->wall_s = request->now() - began_s;
-    shrink_trials_clear(&search.trials);
-}
-
-void shrink_small_clear(struct shrink_small *small)
-{
-    free(small->record);
-    free(small->text);
-    json_decref(small->replay);
-    memset(small, 0, sizeof *small);
+    json_t *document = json_pack(
+        "{so so so ss? sb sb sf sf so}", "path", json_string_nocheck(request->path), "seed",
+        json_sprintf("%" PRIu64, request->seed), "arguments", shrink_arguments(request, NULL),
+        "property", request->property, "is_faults_only", request->is_faults_only, "is_no_loss",
+        request->is_no_loss, "timeout_s", request->timeout_s, "budget_s", request->budget_s,
+        "tries_max", sim_json_count(request->tries_max));
+    return shrink_system_call(request, "sim.search.shrink.main", document, NULL);
 }

@@ -1,46 +1,49 @@
 /* Makes a failing scenario small: what does not matter for the failure is taken out, what is left is
  * made weaker, and every step is a run that failed alike.
- * search.lua chooses the candidates, and trial.h runs them. */
+ * search.lua chooses the candidates, and trials.lua runs them. */
 #ifndef REPLISIM_SIM_SEARCH_SHRINK_SHRINK_H
 #define REPLISIM_SIM_SEARCH_SHRINK_SHRINK_H
 
 #include <jansson.h>
+#include <stdbool.h>
+#include <stdint.h>
 
-#include "sim/search/shrink/trial.h"
+#define SHRINK_JOBS_MAX 64
 
-enum shrink_end {
-    SHRINK_DONE,
-    SHRINK_CUT_SHORT, /* by an interrupt, the budget or the tries; the text still fails */
-    SHRINK_PASSES,    /* the run does not fail */
-    SHRINK_ERROR,     /* the scenario is wrong, or the system refused; `error` tells */
-    SHRINK_UNLIKE     /* no text of its own fails alike; `error` has the details */
+struct shrink_progress {
+    const char *phase;
+    size_t fault_count; /* in the smallest scenario so far */
+    uint64_t run_count;
+    double run_s; /* real seconds that the first run took up to its failure; 0: it is not over */
 };
 
-struct shrink_small {
-    enum shrink_end end;
-    char *text;                    /* owned; NULL: none. Without a heading */
-    struct shrink_failure failure; /* what it is about */
-    struct shrink_report first, last;
-    size_t fault_count, kept_count; /* random faults in the first run, and in the last */
-    uint64_t try_count, run_count;
-    double wall_s;
-    char *record;   /* owned; the record of the first run (recording.lua) */
-    json_t *replay; /* owned; shrink.Replay of native.lua, or NULL unless `is_faults_only` */
-    char error[1024];
+struct shrink_request {
+    const char *path; /* of the scenario: where its `from` and `require` look */
+    uint64_t seed;
+    const char *property; /* whose first violation it is about; NULL: the first of the run */
+    const char *const *sets;
+    size_t set_count;
+    bool is_no_loss; /* as `run --no-loss` */
+    unsigned jobs;
+    double timeout_s; /* a run; 0: from how long the first one took */
+    double budget_s;  /* for all; 0: none */
+    uint64_t tries_max;
+    bool is_faults_only; /* leaves the rest as it is */
+    double (*now)(void); /* seconds of a monotonic clock */
+    bool (*is_interrupted)(void);
+    void (*on_progress)(const struct shrink_progress *progress);
 };
 
-void shrink_make_small(const struct shrink_request *request, struct shrink_small *small_out);
-void shrink_small_clear(struct shrink_small *small);
+/* Returns a shrink.Small (native.lua), or an object with `error` and `exit_code`. Its strings may hold any bytes. The
+ * caller owns it. */
+json_t *shrink_make_small(const struct shrink_request *request);
 
-/* These return the records that native.lua declares. Their strings may hold any bytes. The caller owns them. */
-json_t *shrink_report_json(const struct shrink_report *report);
-json_t *shrink_small_json(const struct shrink_request *request, const struct shrink_small *small);
 /* Returns the arguments (sim/base/arguments.h) that run the small scenario, or the original if `small_path` is NULL. */
 json_t *shrink_arguments(const struct shrink_request *request, const char *small_path);
 
-/* Runs the scenario file with a new process of this program, and returns whether it fails in the same way. */
-bool shrink_fails_alone(const char *path, uint64_t seed, const struct shrink_failure *failure);
+/* Runs the scenario file with a new process of this program, and returns whether it ends in this shrink.Failure. */
+bool shrink_fails_alone(const char *path, uint64_t seed, const json_t *failure);
 /* Does the same with a text, in a temporary file. */
-bool shrink_text_fails_alone(const char *text, uint64_t seed, const struct shrink_failure *failure);
+bool shrink_text_fails_alone(const char *text, uint64_t seed, const json_t *failure);
 
 #endif

@@ -5,12 +5,13 @@
 #include <unistd.h>
 
 #include "sim/base/builder.h"
+#include "sim/base/json_value.h"
 #include "sim/base/process/spawn.h"
 #include "sim/base/process/temporary.h"
 #include "sim/script/script.h"
-#include "sim/search/shrink/shrink.h"
+#include "sim/search/shrink/trial.h"
 
-static bool violation_matches_failure(json_t *violation, const struct shrink_failure *failure)
+static bool violation_matches_failure(json_t *violation, const json_t *failure)
 {
     const char *property = NULL, *place = NULL, *detail = NULL;
     return !json_is_true(json_object_get(violation, "tolerated")) &&
@@ -19,7 +20,7 @@ static bool violation_matches_failure(json_t *violation, const struct shrink_fai
            shrink_is_target(failure, property, place, detail);
 }
 
-bool shrink_fails_alone(const char *path, uint64_t seed, const struct shrink_failure *failure)
+bool shrink_fails_alone(const char *path, uint64_t seed, const json_t *failure)
 {
     FILE *output = tmpfile();
     if (output == NULL) {
@@ -41,15 +42,17 @@ bool shrink_fails_alone(const char *path, uint64_t seed, const struct shrink_fai
     }
     json_decref(result);
     (void)fclose(output);
-    if (failure->is_crash && failure->signal != 0) {
-        return WIFSIGNALED(status) && WTERMSIG(status) == failure->signal;
+    const int crash_signal = (int)sim_json_get_count(failure, "signal");
+    if (crash_signal != 0) {
+        return WIFSIGNALED(status) && WTERMSIG(status) == crash_signal;
     }
     int exit_code = status >= 0 && WIFEXITED(status) ? WEXITSTATUS(status) : SCRIPT_END_PASS;
-    return failure->is_crash ? exit_code >= SCRIPT_END_BROKEN
-                             : exit_code == SCRIPT_END_FAIL && has_violation;
+    return json_is_true(json_object_get(failure, "is_crash"))
+               ? exit_code >= SCRIPT_END_BROKEN
+               : exit_code == SCRIPT_END_FAIL && has_violation;
 }
 
-bool shrink_text_fails_alone(const char *text, uint64_t seed, const struct shrink_failure *failure)
+bool shrink_text_fails_alone(const char *text, uint64_t seed, const json_t *failure)
 {
     char *path = sim_format("%s/replisim-small-XXXXXX", process_temporary_root());
     const int file = process_temporary_file(path);

@@ -1,0 +1,60 @@
+-- Runs the scenario as it is, and then searches for a small one that fails in the same way (search.lua).
+local Trials = require "sim.search.shrink.trials"
+local search = require "sim.search.shrink.search"
+
+local main = {}
+
+local EXIT_WRONG, EXIT_BROKEN = 2, 3
+
+--- Returns why the first run leaves nothing to shrink, or nil.
+local function find_obstacle(small, first)
+  if first.ending == "pass" then
+    return ("%s: passes with seed %s: there is no failure to %s%s"):format(small.path, small.seed,
+      small.is_faults_only and "explain" or "shrink",
+      first.lost_count > 0 and ", but files are lost; --no-loss makes that a failure" or "")
+  end
+  if first.ending ~= "fail" and (first.is_complete or not first.failure) then return first.error end
+  if not first.failure then
+    return ("%s: fails with seed %s, but not by a violation of %s"):format(small.path, small.seed,
+      small.property)
+  end
+  if first.failure.place == "expect/not-seen" then
+    return "the run fails because an expected violation did not occur, \z
+      so there is nothing to remove"
+  end
+end
+
+--- Derives the target and the limits of later runs from the first one.
+local function aim(trials, small, took_s)
+  local first = small.first
+  local is_early = first.time_s > 0 and first.time_s < first.virtual_s
+  trials.run_s = took_s * (is_early and first.time_s / first.virtual_s or 1)
+  if small.timeout_s <= 0 then trials.timeout_s = 60 + took_s * 20 end
+  trials.record_max = first.record_count * 2 + 100000
+  trials.target, small.failure = first.failure, first.failure
+  if not small.is_faults_only then trials:accept_any_file() end
+end
+
+--- Completes the request to a shrink.Small, or returns an error.
+---@param request shrink.Small only the members that shrink_make_small sets
+---@param system shrink.System
+---@return shrink.Small|{ error: string, exit_code: integer }
+function main.run(request, system)
+  local small, began_s = setmetatable(request, nil), system.now() -- It gains members.
+  local trials = Trials.new(small, system)
+  trials.prefers_loss = small.is_no_loss
+  small.first, small.record = trials:record()
+  local problem = find_obstacle(small, small.first)
+  if problem then return { error = problem, exit_code = EXIT_WRONG } end
+  aim(trials, small, system.now() - began_s)
+  problem = search.run(small, trials)
+  small.try_count, small.run_count = trials.try_count, trials.run_count
+  small.wall_s = system.now() - began_s
+  return not problem and small or {
+    error = ("%s: %s at %s with seed %s: %s"):format(small.path, small.failure.property,
+      small.failure.place, small.seed, problem),
+    exit_code = EXIT_BROKEN,
+  }
+end
+
+return main

@@ -1,0 +1,97 @@
+-- Builds the shrink.Report of a run from its facts (trial.c), or from the way in which its process ended.
+local report = {}
+
+--- Returns the report of a run that did not end by itself. A signal, or 0 for an exit code, makes it a crash.
+---@param message string
+---@param signal? integer
+---@return shrink.Report
+function report.incomplete(message, signal)
+  return {
+    is_complete = false, has_target = false, error = message, time_s = 0.0, node = "", pod = "",
+    detail = "", message = "", lost_count = 0, lost_s = 0.0, lost = "", no_leader = "",
+    at_most = "", virtual_s = 0.0, record_count = 0, control_count = 0,
+    remarks = { runs = 0, releases = {}, warnings = {} },
+    failure = signal and {
+      is_crash = true, signal = signal, property = "", place = "", check = "", file = "",
+    },
+  }
+end
+
+local function describe_violation(run, violation)
+  run.time_s, run.node, run.pod = violation.time_s, violation.node, violation.pod or violation.node
+  run.detail, run.message = violation.detail, violation.message
+  run.final_checks = violation.final_checks
+end
+
+--- Returns the first violation of the property, or of any. With `prefers_loss`, a lost file comes before all others.
+local function find_violation(violations, property, prefers_loss)
+  local first
+  for _, violation in ipairs(violations) do
+    if not property or violation.property == property then
+      if prefers_loss and violation.is_loss then return violation end
+      first = first or violation
+    end
+  end
+  return first
+end
+
+local function describe_failure(run, result, violation)
+  describe_violation(run, violation)
+  run.failure = {
+    is_crash = false, signal = 0, property = violation.property, place = violation.place,
+    check = violation.check, is_loss = violation.is_loss, limit = violation.limit,
+    file = violation.is_loss and result.losses[1].path or "",
+  }
+  local limit = result.limits[violation.limit]
+  if limit then run.at_most = ('["%s"] = "%s"'):format(violation.limit, limit) end
+end
+
+--- The violation names only the first lost file, but the target's file may be any of them.
+local function find_target_loss(run, losses, target)
+  local cause = target.place:match("%-(.*)") -- "expect/lost-CAUSE"
+  for index, lost in ipairs(losses) do
+    if lost.path == target.file and lost.cause == cause then
+      lost.detail, lost.final_checks = lost.path .. " is lost: " .. lost.reason, run.final_checks
+      lost.message = lost.detail
+      if index > 1 then describe_violation(run, lost) end
+      return true
+    end
+  end
+  return false
+end
+
+---@param facts shrink.Facts
+---@param wanted { target: shrink.Failure?, property: string?, prefers_loss: boolean? }
+---@return shrink.Report
+function report.of_facts(facts, wanted)
+  local run, result = report.incomplete(facts.error), facts.result
+  run.is_complete, run.ending, run.record_count = true, facts.ending, facts.record_count
+  if not result then return run end
+  run.no_leader, run.virtual_s = result.no_leader or "", result.virtual_s
+  run.remarks, run.config, run.lost_count = result.remarks, result.config, result.lost_count
+  local lost = result.losses[1]
+  if lost then run.lost_s, run.lost = lost.time_s, lost.path .. ": " .. lost.reason end
+  local first = find_violation(result.violations, wanted.property, wanted.prefers_loss)
+  if first then describe_failure(run, result, first) end
+  for _, violation in ipairs(result.violations) do
+    if violation.is_target and not run.has_target then
+      run.has_target = true
+      describe_violation(run, violation)
+    end
+  end
+  if wanted.target and wanted.target.file ~= "" then
+    run.has_target = find_target_loss(run, result.losses, wanted.target)
+  end
+  return run
+end
+
+--- Returns whether the run fails as the target does.
+---@param run shrink.Report
+---@param target shrink.Failure
+---@return boolean
+function report.is_alike(run, target)
+  if not target.is_crash then return run.has_target end
+  return run.failure ~= nil and run.failure.is_crash and run.failure.signal == target.signal
+end
+
+return report
