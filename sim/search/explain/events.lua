@@ -89,7 +89,7 @@ end
 local function find_repeated(ring, event)
   local reached = event.is_message and event.peer or event.node
   for age = 1, event.nonce and 0 or math.min(MERGE_WINDOW, ring.count) do
-    local before = events.at_age(ring, age)
+    local before = assert(events.at_age(ring, age))
     if before.description == event.description and before.node == event.node
       and before.peer == event.peer and before.path == event.path
       and before.is_message == event.is_message and before.is_lost == event.is_lost then

@@ -21,6 +21,9 @@ local WIDESPREAD_NODES_MIN = 3
 ---@field description string
 ---@field version integer which version of the failure's file the event concerns, from 1; 0 if none
 ---@field count integer equal events in a row are merged
+---@field nonce? string identifies a request
+---@field stamp? integer the timestamp of a request
+---@field serial? integer identifies a Raft message
 ---@field last_s? number the time of the last of them
 
 ---@class explain.Fault one fault on one node

@@ -79,8 +79,9 @@ end
 ---@param record explain.Record its items are the keys and values of the settings; `mark` is "" when the network heals
 function faults.add(witness, record)
   local mark, kind = record.mark, KINDS[record.mark]
-  if mark == "partition" and not record.is_end then return begin_partition(witness, record) end
-  if mark == "partition" or mark == "" then
+  if mark == "partition" and not record.is_end then
+    begin_partition(witness, record)
+  elseif mark == "partition" or mark == "" then
     for _, fault in ipairs(witness.faults) do
       local is_healed = fault.partition and (mark == "" or fault.partition == record.id)
       if is_healed and not fault.end_s then
@@ -90,10 +91,13 @@ function faults.add(witness, record)
   end
   -- If the failure is a lost file, faults.copy_lost reports the instant faults that hit that file.
   if not kind or kind[2] == "instant" and witness.failure.is_loss then return end
-  if record.is_end then return end_intervals(witness, mark, record.node, record.time_s) end
-  if mark == "link" and merge_link(witness, record) then return end
-  local interval = { mark = mark, kind = kind[2], node = record.node, begin_s = record.time_s }
-  begin_interval(witness, interval, kind[1] .. describe_settings(record))
+  local node, time_s = record.node, record.time_s
+  if record.is_end then
+    end_intervals(witness, mark, node, time_s)
+  elseif not (mark == "link" and merge_link(witness, record)) then
+    local interval = { mark = mark, kind = kind[2], node = node, begin_s = time_s }
+    begin_interval(witness, interval, kind[1] .. describe_settings(record))
+  end
 end
 
 ---@param witness explain.Witness

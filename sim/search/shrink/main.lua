@@ -44,10 +44,10 @@ function main.run(request, system)
   local trials = Trials.new(small, system)
   trials.prefers_loss = small.is_no_loss
   small.first, small.record = trials:record()
-  local problem = find_obstacle(small, small.first)
-  if problem then return { error = problem, exit_code = EXIT_WRONG } end
+  local obstacle = find_obstacle(small, small.first)
+  if obstacle then return { error = obstacle, exit_code = EXIT_WRONG } end
   aim(trials, small, system.now() - began_s)
-  problem = search.run(small, trials)
+  local problem = search.run(small, trials)
   small.try_count, small.run_count = trials.try_count, trials.run_count
   small.wall_s = system.now() - began_s
   return not problem and small or {

@@ -36,6 +36,9 @@ local LINE = {
 }
 
 --- Returns a JSON object, or a list of them, with the members that `shape` names.
+---@param value table
+---@param shape table
+---@return table
 local function project(value, shape)
   if value[1] or not next(value) then
     return list.map(value, function(item) return project(item, shape) end)
