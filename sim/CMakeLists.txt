@@ -8,7 +8,7 @@ replisim_library(replisim_sim
 # Results have sentences that Lua modules write. The simulator needs no Lua headers for that.
 target_link_libraries(replisim_sim INTERFACE $<LINK_ONLY:replisim_lua>)
 replisim_library(replisim_script FOLDERS script script/* DEPENDS replisim_sim replisim_lua)
-replisim_library(replisim_import FOLDERS import import/* DEPENDS replisim_sim PRIVATE PkgConfig::YAML)
+replisim_library(replisim_import FOLDERS import import/* DEPENDS replisim_lua PRIVATE PkgConfig::YAML)
 
 # These libraries start processes, read clocks and write files.
 replisim_library(replisim_process FOLDERS base/process DEPENDS replisim_base)

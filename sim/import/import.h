@@ -1,6 +1,8 @@
 /* Turns the output of kubectl into a scenario (docs/kubernetes.md): events become an incident with its times, and
  * manifests become a rollout. Files are untrusted. They are read object by object, within a memory limit, and only
- * names and numbers from them reach the scenario. */
+ * names and numbers from them reach the scenario.
+ *
+ * read/ parses the files, and host/ passes their objects to the Lua modules of the other folders. */
 #ifndef REPLISIM_SIM_IMPORT_IMPORT_H
 #define REPLISIM_SIM_IMPORT_IMPORT_H
 

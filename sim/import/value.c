@@ -5,6 +5,9 @@
 
 #include "protocol/base/calendar.h"
 
+#define NODES_MAX     1000
+#define PATTERN_BYTES 256
+
 json_t *import_json_at_path(const json_t *object, const char *path)
 {
     for (;;) {
@@ -29,26 +32,6 @@ bool import_json_has_path(const json_t *object, const char *path)
     return import_json_at_path(object, path) != NULL;
 }
 
-const char *import_json_printable(struct import_job *job, const json_t *object, const char *path)
-{
-    return import_intern_printable(job, import_json_string(object, path));
-}
-
-bool import_json_string_equals(const json_t *object, const char *path, const char *text)
-{
-    return strcmp(import_json_string(object, path), text) == 0;
-}
-
-json_t *import_json_find_element(const json_t *list, const char *path, const char *text)
-{
-    size_t index = 0;
-    while (index < json_array_size(list) &&
-           !import_json_string_equals(json_array_get(list, index), path, text)) {
-        index += 1;
-    }
-    return json_array_get(list, index);
-}
-
 bool import_starts_with(const char *text, const char *beginning)
 {
     return strncmp(text, beginning, strlen(beginning)) == 0;
@@ -63,6 +46,33 @@ bool import_is_in_word_list(const char *text, const char *words)
         }
     }
     return false;
+}
+
+const char *import_printable(const char *text, char shown_out[IMPORT_SHOWN_BYTES])
+{
+    const struct rp_view view = rp_view_make(text, strnlen(text, IMPORT_NAME_BYTES_MAX));
+    shown_out[view.length_bytes == 0 ? 0 : sim_printable(view, shown_out)] = '\0';
+    for (char *at = shown_out; (at = strpbrk(at, "\t\n\r")) != NULL;) {
+        *at = ' ';
+    }
+    return shown_out;
+}
+
+/* ---- Rules of options ------------------------------------------------------------------------ */
+
+bool import_is_role_rule(const char *text)
+{
+    const char *equals = strrchr(text, '=');
+    return equals != NULL && equals > text && equals - text < PATTERN_BYTES &&
+           import_is_in_word_list(equals + 1, "writer writers reader readers compactor compactors");
+}
+
+bool import_is_replicas_rule(const char *text)
+{
+    const char *equals = strrchr(text, '='), *digits = equals == NULL ? text : equals + 1;
+    const long count = strtol(digits, NULL, 10);
+    return equals != text && digits - text <= PATTERN_BYTES &&
+           digits[strspn(digits, IMPORT_DIGITS)] == '\0' && count > 0 && count <= NODES_MAX;
 }
 
 /* ---- Times ----------------------------------------------------------------------------------- */
@@ -124,84 +134,13 @@ bool import_parse_time(const char *text, int64_t *unix_s_out)
     return true;
 }
 
-const char *import_format_timestamp(struct import_job *job, int64_t unix_s)
+const char *import_format_timestamp(int64_t unix_s, char text_out[IMPORT_TIMESTAMP_BYTES])
 {
     int64_t days = rp_floor_div(unix_s, RP_SECONDS_PER_DAY);
     int second = (int)(unix_s - days * RP_SECONDS_PER_DAY);
     struct rp_date date = rp_date_of_days(days);
-    return import_format(job, "%04" PRId64 "-%02" PRId64 "-%02" PRId64 "T%02d:%02d:%02dZ",
-                         date.year, date.month, date.day, second / 3600, second / 60 % 60,
-                         second % 60);
-}
-
-/* ---- Quantities ------------------------------------------------------------------------------ */
-
-/* The value is digits * 10^tens * 2^twos. */
-struct quantity {
-    uint64_t digits;
-    int64_t tens, twos;
-};
-
-static bool parse_quantity_suffix(const char *suffix, struct quantity *quantity)
-{
-    static const char decimal[] = "num kMGTPE", binary[] = "KMGTPE";
-    if (*suffix == '\0') {
-        return true;
-    }
-    if (suffix[1] == '\0' && *suffix != ' ' && strchr(decimal, *suffix) != NULL) {
-        quantity->tens += 3 * (strchr(decimal, *suffix) - strchr(decimal, ' '));
-        return true;
-    }
-    if (strcmp(suffix + 1, "i") == 0 && strchr(binary, *suffix) != NULL) {
-        quantity->twos = 10 * (strchr(binary, *suffix) - binary + 1);
-        return true;
-    }
-    const char *exponent = suffix + 1 + (suffix[1] == '+' || suffix[1] == '-');
-    size_t length = strspn(exponent, IMPORT_DIGITS);
-    if ((*suffix != 'e' && *suffix != 'E') || length < 1 || length > 2 ||
-        exponent[length] != '\0') {
-        return false;
-    }
-    quantity->tens += parse_leading_integer(suffix + 1);
-    return true;
-}
-
-static bool multiply_by_power(uint64_t *number, uint64_t factor, int64_t count)
-{
-    for (; count > 0; count -= 1) {
-        if (*number > INT64_MAX / factor) {
-            return false;
-        }
-        *number *= factor;
-    }
-    return true;
-}
-
-bool import_parse_quantity(const char *text, uint64_t *size_bytes_out)
-{
-    struct quantity quantity = {0, 0, 0};
-    bool has_point = false, has_digit = false;
-    const char *at = text + (*text == '+');
-    for (; matches_digit_pattern(at, "0") || (*at == '.' && !has_point); at += 1) {
-        if (*at == '.') {
-            has_point = true;
-            continue;
-        }
-        if (!multiply_by_power(&quantity.digits, 10, 1)) {
-            return false;
-        }
-        quantity.digits += (uint64_t)(*at - '0');
-        quantity.tens -= has_point;
-        has_digit = true;
-    }
-    if (!has_digit || !parse_quantity_suffix(at, &quantity) ||
-        !multiply_by_power(&quantity.digits, 2, quantity.twos) ||
-        !multiply_by_power(&quantity.digits, 10, quantity.tens)) {
-        return false;
-    }
-    for (; quantity.tens < 0; quantity.tens += 1) {
-        quantity.digits = (quantity.digits + 9) / 10;
-    }
-    *size_bytes_out = quantity.digits;
-    return quantity.digits <= INT64_MAX;
+    (void)snprintf(text_out, IMPORT_TIMESTAMP_BYTES,
+                   "%04" PRId64 "-%02" PRId64 "-%02" PRId64 "T%02d:%02d:%02dZ", date.year,
+                   date.month, date.day, second / 3600, second / 60 % 60, second % 60);
+    return text_out;
 }

@@ -95,7 +95,7 @@ static void read_yaml(struct import_reader *reader)
 bool import_read_items(struct import_job *job, const struct import_file *file,
                        struct import_item_consumer consumer)
 {
-    const struct import_file_location whole = {import_intern_printable(job, file->name), 0};
+    const struct import_file_location whole = {file->name, 0};
     struct import_input input = {.job = job, .stream = file->stream, .place = {whole.file, 1}};
     struct import_reader reader = {
         .job = job, .consumer = consumer, .input = &input, .place = input.place};
@@ -144,7 +144,7 @@ static bool inherit_kind_from_list(json_t *item, const json_t *list)
 {
     const char *kind = import_json_string(list, "kind");
     size_t length = is_list_kind(kind) ? strlen(kind) - 4 : 0;
-    if (!json_is_object(item) || !import_json_string_equals(item, "kind", "")) {
+    if (!json_is_object(item) || *import_json_string(item, "kind") != '\0') {
         return true;
     }
     if (length == 0) {
@@ -179,7 +179,6 @@ static void pass_item_to_consumer(struct import_reader *reader,
         for (size_t index = 0; index < json_array_size(elements); index += 1) {
             struct import_parsed_object element = *item;
             element.value = json_array_get(elements, index);
-            element.memory_bytes /= json_array_size(elements);
             pass_item_to_consumer(reader, &element, item->value);
         }
     }

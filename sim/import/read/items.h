@@ -32,7 +32,8 @@ struct import_item_consumer {
     struct import_event_file_info *source;
 };
 
-/* Returns false if the job has failed. A file without any value is an error, but an empty list is not. */
+/* Returns false if the job has failed. A file without any value is an error, but an empty list is not. The name of the
+ * file must be printable. */
 bool import_read_items(struct import_job *job, const struct import_file *file,
                        struct import_item_consumer consumer);
 /* Returns the file and line of a key in an object of the item. For JSON input, returns the item's first line. */

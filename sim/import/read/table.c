@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "sim/base/builder.h"
 #include "sim/import/read/items.h"
 
 #define LINE_BYTES    4096
@@ -32,6 +33,12 @@ struct event_row {
 };
 
 typedef SIM_ARRAY(struct event_row *) row_array;
+
+/* The rows that have the same age. */
+struct tie {
+    struct rp_view key;
+    int64_t count;
+};
 
 /* ---- Rows ------------------------------------------------------------------------------------ */
 
@@ -164,6 +171,24 @@ static void read_line(struct import_input *input, char line[LINE_BYTES])
     line[length] = '\0';
 }
 
+static const char *keep_text(struct import_job *job, const char *text)
+{
+    job->kept_bytes += strlen(text) + 1;
+    return sim_arena_text(&job->arena, text);
+}
+
+/* Returns a copy of the row that lives as long as the job. */
+static struct event_row *keep_row(struct import_job *job, struct event_row row)
+{
+    char shown[IMPORT_SHOWN_BYTES];
+    row.namespace_name = keep_text(job, import_printable(row.namespace_name, shown));
+    row.reason = keep_text(job, import_printable(row.reason, shown));
+    row.object = keep_text(job, import_printable(row.object, shown));
+    row.rest = keep_text(job, row.rest);
+    job->kept_bytes += sizeof row;
+    return memcpy(sim_arena_allocate(&job->arena, sizeof row), &row, sizeof row);
+}
+
 static row_array read_rows(struct import_reader *reader)
 {
     struct import_job *job = reader->job;
@@ -177,11 +202,7 @@ static row_array read_rows(struct import_reader *reader)
         bool is_data = line[strspn(line, BLANKS)] != '\0' && strstr(line, "LAST SEEN") == NULL;
         if (parse_row(line, &row) && row.last.rounded_s >= 0) {
             row.line = reader->place.line;
-            row.namespace_name = import_intern_printable(job, row.namespace_name);
-            row.reason = import_intern_printable(job, row.reason);
-            row.object = import_intern_printable(job, row.object);
-            row.rest = import_format(job, "%s", row.rest);
-            *IMPORT_APPEND(job, rows) = IMPORT_COPY(job, row);
+            *SIM_APPEND(rows) = keep_row(job, row);
         } else if (is_data) {
             import_count_skipped_line(reader->consumer.source, reader->place.line);
         }
@@ -216,9 +237,10 @@ static int64_t infer_table_capture_time(const row_array *rows)
     for (size_t index = 0; index < rows->count; index += 1) {
         const struct event_row *row = rows->items[index];
         const int64_t now_s = row->created_s + row->first.rounded_s;
+        const int64_t limit_s = now_s + row->first.unit_s + LATENCY_S;
         if (row->created_s != 0) {
-            earliest_s = import_max(earliest_s, now_s);
-            latest_s = import_min(latest_s, now_s + row->first.unit_s + LATENCY_S);
+            earliest_s = now_s > earliest_s ? now_s : earliest_s;
+            latest_s = limit_s < latest_s ? limit_s : latest_s;
         }
     }
     return earliest_s <= latest_s ? earliest_s : 0;
@@ -229,7 +251,8 @@ static int64_t infer_table_capture_time(const row_array *rows)
 static void index_rows_of_equal_age(struct import_job *job, const row_array *rows)
 {
     bool is_sorted = true, is_grouped = true;
-    struct rp_table counts = import_new_table(job);
+    struct rp_table counts;
+    rp_table_init(&counts, &job->scope.alloc);
     for (size_t index = 1; index < rows->count; index += 1) {
         const struct event_row *before = rows->items[index - 1], *row = rows->items[index];
         is_sorted = is_sorted && row->last.rounded_s <= before->last.rounded_s;
@@ -237,28 +260,28 @@ static void index_rows_of_equal_age(struct import_job *job, const row_array *row
     }
     for (size_t index = 0; index < rows->count; index += 1) {
         struct event_row *row = rows->items[index];
-        const char *key = import_format(job, "%lld %s", (long long)row->last.rounded_s,
-                                        is_sorted && !is_grouped ? "" : row->object);
-        row->tie_count =
-            import_table_get_or_create(job, &counts, rp_view_text(key), sizeof *row->tie_count);
+        char *key = sim_format("%lld %s", (long long)row->last.rounded_s,
+                               is_sorted && !is_grouped ? "" : row->object);
+        struct tie *tie = sim_arena_record(&job->arena, &counts, rp_view_text(key), sizeof *tie);
+        free(key);
+        row->tie_count = &tie->count;
         row->tie_index = (*row->tie_count)++;
     }
 }
 
 /* ---- Events ---------------------------------------------------------------------------------- */
 
-static const char *object_kind(struct import_job *job, const char *object)
+/* The kind ends with the text or at a slash. */
+static const char *object_kind(const char *object)
 {
-    return strncasecmp(object, "pod/", 4) == 0 ? "Pod"
-           : strncasecmp(object, "node/", 5) == 0
-               ? "Node"
-               : import_copy_prefix(job, object, strcspn(object, "/"));
+    return strncasecmp(object, "pod/", 4) == 0    ? "Pod"
+           : strncasecmp(object, "node/", 5) == 0 ? "Node"
+                                                  : object;
 }
 
 /* Converts a row to an Event object. Rows with the same rounded age are spread evenly over the time range that this age
  * covers. Returns NULL for invalid UTF-8. */
-static json_t *event_from_row(struct import_job *job, const struct event_row *row, int64_t now_s,
-                              bool is_named)
+static json_t *event_from_row(const struct event_row *row, int64_t now_s, bool is_named)
 {
     const int64_t parts = *row->tie_count + 1;
     int64_t last_s =
@@ -268,20 +291,21 @@ static json_t *event_from_row(struct import_job *job, const struct event_row *ro
                           : now_s - row->first.rounded_s - row->first.unit_s / 2;
     if (is_named && row->created_s != 0) {
         first_s = row->created_s;
-        last_s = row->count <= 1 ? first_s : import_max(first_s, last_s);
+        last_s = row->count <= 1 || last_s < first_s ? first_s : last_s;
     }
     const char *kubelet = strstr(row->rest, "kubelet, ");
     const char *host = kubelet == NULL ? "" : kubelet + strlen("kubelet, ");
     size_t field_length = import_starts_with(row->rest, "spec.") ? strcspn(row->rest, BLANKS) : 0;
+    const char *kind = object_kind(row->object);
+    char first[IMPORT_TIMESTAMP_BYTES], last[IMPORT_TIMESTAMP_BYTES];
     return json_pack(
-        "{s:s, s:{s:s}, s:{s:s, s:s, s:s, s:s%}, s:{s:s, s:s%}, s:s, s:o, s:I, s:s, s:s}", "kind",
-        "Event", "metadata", "name", import_format(job, "%zu", row->line), "involvedObject", "kind",
-        object_kind(job, row->object), "namespace", row->namespace_name, "name",
-        strchr(row->object, '/') + 1, "fieldPath", row->rest, field_length, "source", "component",
-        "kubelet", "host", host, strcspn(host, BLANKS), "reason", row->reason, "message",
-        json_string_nocheck(row->rest), "count", (json_int_t)row->count, "firstTimestamp",
-        import_format_timestamp(job, first_s), "lastTimestamp",
-        import_format_timestamp(job, last_s));
+        "{s:s, s:{s:o}, s:{s:s%, s:s, s:s, s:s%}, s:{s:s, s:s%}, s:s, s:o, s:I, s:s, s:s}", "kind",
+        "Event", "metadata", "name", json_sprintf("%zu", row->line), "involvedObject", "kind", kind,
+        strcspn(kind, "/"), "namespace", row->namespace_name, "name", strchr(row->object, '/') + 1,
+        "fieldPath", row->rest, field_length, "source", "component", "kubelet", "host", host,
+        strcspn(host, BLANKS), "reason", row->reason, "message", json_string_nocheck(row->rest),
+        "count", (json_int_t)row->count, "firstTimestamp", import_format_timestamp(first_s, first),
+        "lastTimestamp", import_format_timestamp(last_s, last));
 }
 
 void import_read_event_table(struct import_reader *reader)
@@ -296,7 +320,7 @@ void import_read_event_table(struct import_reader *reader)
     index_rows_of_equal_age(job, &rows);
     for (size_t index = 0; index < rows.count && !import_has_failed(job); index += 1) {
         const struct event_row *row = rows.items[index];
-        json_t *event = event_from_row(job, row, source->printed_s, named_s != 0);
+        json_t *event = event_from_row(row, source->printed_s, named_s != 0);
         source->has_coarse_times |= named_s == 0 && row->last.unit_s > 1;
         reader->place.line = row->line;
         if (event == NULL) {
@@ -305,4 +329,5 @@ void import_read_event_table(struct import_reader *reader)
         (void)import_deliver_item(reader, event);
         json_decref(event);
     }
+    free(rows.items);
 }

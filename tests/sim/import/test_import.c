@@ -7,12 +7,21 @@
 
 #include "sim/engine/rng.h"
 #include "sim/base/builder.h"
+#include "sim/base/lua/host.h"
 #include "sim/base/text.h"
 #include "sim/import/value.h"
-#include "tests/lib/rounds.h"
 #include "tests/lib/test.h"
 
 #define DATA REPLISIM_SOURCE_DIR "/tests/data/kubernetes/"
+
+/* Each import compiles the importer's Lua modules, so only the argument --long gives the loops all their rounds. */
+static bool is_long;
+
+int test_prepare(int argument_count, char **arguments)
+{
+    is_long = argument_count > 1 && strcmp(arguments[1], "--long") == 0;
+    return TEST_RUN;
+}
 
 /* ---- Helpers --------------------------------------------------------------------------------- */
 
@@ -85,11 +94,19 @@ static const struct {
     {"", -1},
 };
 
+static void check_quantity(lua_State *lua, void *context)
+{
+    const int row = *(int *)context;
+    sim_lua_push_function(lua, "sim.import.value", "parse_quantity");
+    lua_pushstring(lua, quantities[row].text);
+    lua_call(lua, 1, 1);
+    ck_assert_int_eq(luaL_optinteger(lua, -1, -1), quantities[row].bytes);
+}
+
 TEST(quantities_are_those_of_kubernetes, .end = ROWS(quantities))
 {
-    uint64_t bytes = 0;
-    bool is_read = import_parse_quantity(quantities[_i].text, &bytes);
-    ck_assert_int_eq(is_read ? (int64_t)bytes : -1, quantities[_i].bytes);
+    struct sim_builder error = {NULL, 0, 0};
+    ck_assert_msg(sim_lua_run(check_quantity, &_i, &error) == 0, "%s", error.bytes);
 }
 
 static const struct {
@@ -399,7 +416,7 @@ TEST(errors_name_file_line_and_cause, .end = ROWS(errors))
 TEST(every_truncation_is_refused)
 {
     struct sim_text text = read_sample_file(DATA "crash_loop.events.json");
-    for (size_t length = 1; length + 1 < text.length_bytes; length += TEST_ROUNDS(3, 17)) {
+    for (size_t length = 1; length + 1 < text.length_bytes; length += is_long ? 3 : 47) {
         struct import_result result = import_with_options(
             rp_view_make(text.bytes, length), "", (struct import_options){.container = NULL});
         ck_assert_msg(strstr(result.error, "the file is truncated") != NULL, "%zu: %s", length,
@@ -408,14 +425,15 @@ TEST(every_truncation_is_refused)
     sim_text_clear(&text);
 }
 
-/* The importer's memory is limited to 128 MiB. It counts each Service of about 120,000 JSON values
- * as 30 MiB, so five exceed the limit. */
+/* The importer's memory is limited to 128 MiB. Each Service has 1,111 copies of a text of 7,000
+ * bytes, so 20 exceed the limit. */
 TEST(kept_objects_are_limited)
 {
     struct sim_builder text = {NULL, 0, 0};
-    for (int count = 0; count < 5; count += 1) {
-        sim_builder_text(&text, "---\nkind: Service\na: &a " TEN("1") "b: &b " TEN(
-                                    "*a") "c: &c " TEN("*b") "d: &d " TEN("*c") "e: " TEN("*d"));
+    for (int count = 0; count < 20; count += 1) {
+        sim_builder_text(&text, "---\nkind: Service\na: &a ");
+        memset(sim_builder_extend(&text, 7000), 'x', 7000);
+        sim_builder_text(&text, "\nb: &b " TEN("*a") "c: &c " TEN("*b") "d: " TEN("*c"));
     }
     struct import_result result = import_with_defaults(text.bytes, NULL);
     ck_assert_msg(import_starts_with(result.error, "in:") &&
@@ -548,7 +566,7 @@ TEST(mutations_give_a_scenario_or_one_error, .end = ROWS(samples))
     ck_assert_ptr_nonnull(mutated);
     struct sim_rng rng;
     sim_rng_init(&rng, (uint64_t)_i, "mutations", rp_view_text(""), 0);
-    int rounds = TEST_ROUNDS(400, 100), imported_count = 0;
+    int rounds = is_long ? 400 : 60, imported_count = 0;
     for (int round = 0; round < rounds; round += 1) {
         memcpy(mutated, text.bytes, text.length_bytes + 1);
         for (int count = 0; count <= round % 3; count += 1) {
@@ -564,6 +582,7 @@ TEST(mutations_give_a_scenario_or_one_error, .end = ROWS(samples))
         }
         ck_assert_ptr_null(strpbrk(result.error, "\n\r\x1b"));
         ck_assert_ptr_null(strstr(result.error, "hunter2"));
+        ck_assert_msg(strstr(result.error, "internal error") == NULL, "%s", result.error);
         import_result_clear(&result);
     }
     ck_assert_int_gt(imported_count, rounds / 10);

@@ -1,0 +1,151 @@
+-- The errors and notes of the import. Each import has a Lua state of its own, so modules may keep its state.
+--
+-- A place is a table with a `file` and a `line`. Texts from the input must have passed native.printable.
+local list = require "sim.base.lua.list"
+local native = require "sim.import.native"
+
+local job = {}
+
+job.NODES_MAX = 1000
+job.NAMES_SHOWN_MAX = 10
+
+local NOTE_COLUMNS = 110
+local SUBJECTS_SHOWN_MAX = 4
+
+--- Names the file of events, or the manifests, in messages.
+job.input_name = native.options.files[1]
+
+--- The details of severe notes and of doubtful ones, for `replisim check`; see Setup:problem.
+job.problems = {}
+
+--- The notes of each section of the summary. Warnings are whole sentences, and also appear in every verdict.
+job.notes = {
+  severe = {}, -- a warning that the deployment would not work as it is simulated
+  warning = {}, simulated = {}, assumed = {}, ignored = {}, unknown = {},
+  detail = {}, -- ignored, and without effect on the verdict; shown only with --verbose
+}
+
+local SECTIONS = {
+  { "severe", "Warnings" },
+  { "warning", "Warnings" },
+  { "simulated", "Simulated" },
+  { "assumed", "Assumed" },
+  { "ignored", "Ignored" },
+  { "unknown", "Unknown events, which are not replayed" },
+  { "detail", "Ignored, without effect on the verdict" },
+}
+
+--- Ends the import with an error.
+---@param place table
+---@param template string
+---@param ... any
+function job.fail(place, template, ...)
+  native.fail(place.file, place.line, template:format(...))
+end
+
+--- Ends the import with an error about the whole input.
+---@param template string
+---@param ... any
+function job.refuse(template, ...) native.fail(job.input_name, 0, template:format(...)) end
+
+--- Joins the first texts with commas, and says how many more there are.
+---@param texts string[]
+---@param limit? integer the default is NAMES_SHOWN_MAX
+---@return string
+function job.join(texts, limit)
+  local shown, more = list.head(texts, limit or job.NAMES_SHOWN_MAX)
+  return table.concat(shown, ", ") .. (more > 0 and (" and %d more"):format(more) or "")
+end
+
+--- Returns "1 pod" or "2 pods".
+---@param count integer
+---@param noun string
+---@return string
+function job.count(count, noun) return ("%d %s%s"):format(count, noun, count == 1 and "" or "s") end
+
+--- Appends the text unless the list contains it or has reached the limit.
+---@param texts string[]
+---@param text string
+---@param limit number
+function job.append_unique(texts, text, limit)
+  for _, known in ipairs(texts) do
+    if known == text then return end
+  end
+  if #texts < limit then table.insert(texts, text) end
+end
+
+local notes_by_text = {}
+
+local function add_note(section, text, is_unique)
+  local key = section .. " " .. text
+  if not (is_unique and notes_by_text[key]) then
+    notes_by_text[key] = { text = text, workloads = {} }
+    table.insert(job.notes[section], notes_by_text[key])
+  end
+  return notes_by_text[key]
+end
+
+local function is_warning(section) return section == "severe" or section == "warning" end
+
+--- Adds a line to a section of the summary. A warning is added only once.
+---@param section string
+---@param template string
+---@param ... any
+function job.note(section, template, ...)
+  add_note(section, template:format(...), is_warning(section))
+end
+
+--- Adds "SUBJECT: TEXT". Subjects with the same text share one line.
+---@param section string
+---@param subject string
+---@param text string
+function job.note_about(section, subject, text)
+  local subjects = add_note(section, text, true).workloads
+  if subjects[#subjects] ~= subject then table.insert(subjects, subject) end
+end
+
+---@param note table
+---@return string
+function job.note_text(note)
+  if #note.workloads == 0 then return note.text end
+  return job.join(note.workloads, SUBJECTS_SHOWN_MAX) .. ": " .. note.text
+end
+
+--- Appends the text in lines of whole words. A text that begins with two spaces is indented further.
+local function wrap(lines, margin, text)
+  local own_indent = text:match("^  ") or ""
+  local indent, line = "  " .. own_indent, nil
+  for word in (text:sub(#own_indent + 1) .. " "):gmatch("([^ ]*) ") do
+    if line and #indent + #line + 1 + #word > NOTE_COLUMNS then
+      table.insert(lines, margin .. indent .. line .. "\n")
+      indent, line = "      " .. own_indent, nil
+    end
+    line = line and line .. " " .. word or word
+  end
+  if line ~= "" then table.insert(lines, margin .. indent .. line .. "\n") end
+end
+
+--- Returns all notes for the summary, or all but the warnings as a Lua comment.
+---@param is_comment boolean
+---@return string
+function job.format_notes(is_comment)
+  local margin, is_verbose = is_comment and "-- " or "", native.options.is_verbose
+  local lines, last_title = {}, nil
+  for _, row in ipairs(SECTIONS) do
+    local section, title = row[1], row[2]
+    local is_hidden = is_comment and is_warning(section) or section == "detail" and not is_verbose
+    for _, note in ipairs(is_hidden and {} or job.notes[section]) do
+      if title ~= last_title then
+        table.insert(lines, ("%.2s\n%s%s:\n"):format(margin, margin, title))
+      end
+      last_title = title
+      wrap(lines, margin, job.note_text(note))
+    end
+  end
+  if not is_comment and not is_verbose and #job.notes.detail > 0 then
+    table.insert(lines, "\n--verbose also lists what has no effect on the verdict.\n")
+  end
+  return table.concat(lines)
+end
+
+return job

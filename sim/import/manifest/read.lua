@@ -1,0 +1,221 @@
+-- Builds the model of the cluster that Kubernetes manifests describe. rollout.lua writes a scenario from it, and
+-- model.lua a document for `replisim check`.
+--
+-- A document is one Kubernetes object, with a printable `kind`, `name` and `namespace`, and its `file` and `line`. Only
+-- a document of an imported kind has a `value`, and `marks` for its used fields. It `is_replaced` if a later object has
+-- the same kind, namespace and name.
+--
+-- A controller is the workload (see selection.lua) of a StatefulSet or Deployment. A selected one also has:
+--   document, documents        its own document, and all of the input
+--   spec, pod_spec, container  fields of its document
+--   setup, replicas, volume, claims, headless_service, budgets, is_on_delete
+--   arguments                  the arguments of c:statefulset or c:deployment, each "key = value"
+--   new_pod                    a node that holds the role of pods that are added later
+--   node_ids
+--   replacement_s              how long replacing one pod may take, according to its fields
+--   is_held                    `paused` or `partition` keeps a rollout from replacing any pod
+local Field = require "sim.import.manifest.field"
+local cluster = require "sim.import.workload.cluster"
+local config = require "sim.import.workload.config"
+local container = require "sim.import.workload.container"
+local fields = require "sim.import.manifest.controller"
+local ignored = require "sim.import.manifest.ignored"
+local image = require "sim.import.workload.image"
+local job = require "sim.import.job"
+local list = require "sim.base.lua.list"
+local native = require "sim.import.native"
+local references = require "sim.import.manifest.references"
+local related = require "sim.import.manifest.related"
+local roles = require "sim.import.workload.roles"
+local selection = require "sim.import.workload.selection"
+local value = require "sim.import.value"
+local volume = require "sim.import.manifest.volume"
+
+local read = {}
+
+local NAME_BYTES_MAX = 63
+local FILES_SHOWN_MAX, NODES_SHOWN_MAX = 3, 6
+local IMPORTED_KINDS =
+  value.set_of "StatefulSet Deployment Service PodDisruptionBudget PersistentVolumeClaim"
+
+local options = native.options
+
+-- Documents
+
+local documents, by_name = {}, {}
+
+local function add_document(object, file, line, keeps_sources)
+  local kind = value.shown(object, "kind")
+  local document = { kind = kind, name = value.shown(object, "metadata.name"),
+    namespace = value.shown(object, "metadata.namespace"), file = file, line = line }
+  table.insert(documents, document)
+  if kind == "" then
+    job.fail(document, "not a manifest: it has no `kind`. If this is a chart or its values, render "
+      .. "it with `helm template`")
+  end
+  local _, is_kept_source = container.keep_source(object)
+  if IMPORTED_KINDS[kind] or keeps_sources and is_kept_source then
+    local key = kind .. "\n" .. document.namespace .. "\n" .. document.name
+    if by_name[key] then by_name[key].is_replaced = true end
+    by_name[key], document.value, document.marks = document, object, {}
+  elseif kind ~= "ReplicaSet" and kind ~= "Job"
+    and image.has_database(value.at(object, "spec.template")) then
+    -- A ReplicaSet belongs to a Deployment, and a Job is not a member of the cluster.
+    job.note("warning", "%s %s runs nodes, but only StatefulSets and Deployments are simulated.",
+      kind, document.name)
+  end
+  return document
+end
+
+local function read_documents(keeps_sources)
+  local names = table.move(options.files, 1, #options.files, 1, {})
+  for index, file in ipairs(options.files) do
+    native.read(index, function(object, line) add_document(object, file, line, keeps_sources) end)
+  end
+  for index, object in ipairs(options.objects or {}) do
+    local file = value.shown(object, "file")
+    job.append_unique(names, file, math.huge)
+    add_document(object.value, file, object.line or 0).number = index
+  end
+  job.input_name = job.join(names, FILES_SHOWN_MAX)
+end
+
+-- Controllers
+
+local function find_controllers()
+  local controllers, has_kind = {}, {}
+  for _, document in ipairs(documents) do
+    local kind, pod = document.kind, value.at(document.value, "spec.template")
+    has_kind[kind] = true
+    if (kind == "StatefulSet" or kind == "Deployment") and not document.is_replaced then
+      table.insert(controllers, {
+        name = document.name, namespace = document.namespace, kind = kind,
+        has_selected_label = selection.has_label(document.value) or selection.has_label(pod),
+        has_node_image = image.has_database(pod),
+        document = document, documents = documents, arguments = {}, budgets = {},
+        is_on_delete = false,
+      })
+    end
+  end
+  if #controllers == 0 then
+    job.refuse("has no StatefulSet and no Deployment%s",
+      has_kind.Event and "; read its events with --events"
+      or has_kind.Pod and "; read its pods with --pods, together with the --events of an incident"
+      or "")
+  end
+  return controllers
+end
+
+local function choose_container(controller, containers)
+  local _, index = container.choose(controller.pod_spec.parent.value, controller.name)
+  if index then return containers:element(index), index end
+  local names = list.map(containers:list(), function(spec) return value.shown(spec, "name") end)
+  containers:refuse(options.container and #names > 0
+    and "has no container with the name of --container, only: " .. job.join(names)
+    or "has no container")
+end
+
+--- `seen` counts the controllers and the pods so far, and holds the names.
+local function read_controller(controller, seen)
+  local root = Field.root(controller.document)
+  controller.spec, controller.pod_spec = root:at("spec"), root:at("spec.template.spec")
+  local containers, name = controller.pod_spec:at("containers"), root:at("metadata.name")
+  if not controller.name:find("^[%w.-]+$") or #controller.name > NAME_BYTES_MAX then
+    name:refuse("is not a name of 1 to 63 letters, digits, - and .")
+  end
+  if seen.names[controller.name] then name:refuse("is also the name of another controller") end
+  controller.replicas = controller.spec:at("replicas"):number(1)
+  seen.names[controller.name] = true
+  seen.pods, seen.controllers = seen.pods + controller.replicas, seen.controllers + 1
+  if math.max(seen.pods, seen.controllers) > job.NODES_MAX then
+    root:at("spec.replicas"):refuse(("gives more than %d pods in total"):format(job.NODES_MAX))
+  end
+  controller.container, controller.container_index = choose_container(controller, containers)
+  controller.setup = config.read(controller, controller.pod_spec.parent.value,
+    controller.container.value, controller.document)
+  fields.read_spec(controller)
+  volume.read(controller)
+  fields.read_pod(controller)
+  related.read(controller)
+end
+
+--- Reads the input, and the controllers of the cluster.
+---@param keeps_sources? boolean the documents of ConfigMaps and Secrets keep their values too
+---@return table[] controllers, table[] documents
+function read.controllers(keeps_sources)
+  read_documents(keeps_sources)
+  local controllers = selection.choose(find_controllers())
+  local seen = { controllers = 0, pods = 0, names = {} }
+  for _, controller in ipairs(controllers) do read_controller(controller, seen) end
+  if seen.pods == 0 then job.refuse("has no pods: `replicas` is 0") end
+  return controllers, documents
+end
+
+-- Nodes
+
+--- Adds the controller's pods to `nodes`, and the names that --role may match to `names`.
+local function add_nodes(controller, nodes, names)
+  local name, setup = controller.name, controller.setup
+  local role = roles.choose(name, name, setup.role or roles.from_pod(setup.pod, setup.container))
+  controller.new_pod = { workload = controller, role = role }
+  table.insert(nodes, controller.new_pod)
+  table.insert(names, name)
+  for ordinal = 0, controller.replicas - 1 do
+    local node = { name = name .. "-" .. ordinal, workload = controller, role = role,
+      is_simulated = true, is_initial = true }
+    if controller.kind == "StatefulSet" then
+      node.role = roles.choose(node.name, name, role)
+      table.insert(names, node.name)
+    end
+    table.insert(setup.nodes, node)
+    table.insert(nodes, node)
+  end
+end
+
+local function assign_node_ids(controller, counts)
+  local setup, ids = controller.setup, {}
+  for index, node in ipairs(setup.nodes) do
+    roles.assign_id(node, counts)
+    ids[index] = node.id
+  end
+  controller.node_ids = ids
+  job.note("simulated", "%s %s, %s%s%s", controller.kind, controller.name, job.count(#ids, "pod"),
+    #ids > 0 and ": " or "", job.join(ids, NODES_SHOWN_MAX))
+  if controller.is_held and #ids > 0 then
+    setup:note("warning", "the rollout replaces no pod, because of `partition` or `paused`.")
+  end
+  -- All pods have one template, so a node id that does not contain the pod's name is not unique.
+  if #ids > 1 and not setup.is_standalone and setup:value("ARC_CLUSTER_NODE_ID") then
+    setup:problem("Set ARC_CLUSTER_NODE_ID from the pod's metadata.name, with valueFrom.fieldRef.",
+      "all pods have the same ARC_CLUSTER_NODE_ID, so the cluster would treat them as one node. "
+      .. "The simulation gives each its own id.")
+  end
+end
+
+--- Gives roles and ids to the pods, notes what was ignored, and returns the combination of the setups.
+---@param controllers table[]
+---@return table cluster
+function read.cluster(controllers)
+  local combined, nodes, names = cluster.new(), {}, {}
+  for _, controller in ipairs(controllers) do add_nodes(controller, nodes, names) end
+  roles.check_options(names)
+  if not roles.assign_defaults(nodes) then
+    if options.is_strict then
+      job.refuse("no pod is a writer. Add the writers' manifests, or name them with --select or "
+        .. "--role NAME=writer")
+    end
+    combined.counts.writer = 1
+    job.note("assumed", "no pod is a writer, so writer-1 is added, without a controller (--role)")
+  end
+  ignored.report(documents, "ignored")
+  ignored.report(documents, "detail")
+  for index, controller in ipairs(controllers) do
+    references.check(controller)
+    assign_node_ids(controller, combined.counts)
+    combined.setups[index] = controller.setup
+  end
+  cluster.combine(combined)
+  return combined
+end
+
+return read

@@ -1,0 +1,171 @@
+-- Finds references that lead nowhere: selectors, volumeMounts and advertised addresses.
+local Setup = require "sim.import.workload.setup"
+local container = require "sim.import.workload.container"
+local json = require "sim.base.lua.json"
+local native = require "sim.import.native"
+local related = require "sim.import.manifest.related"
+local value = require "sim.import.value"
+
+local references = {}
+
+local contains, starts_with = value.contains, value.starts_with
+
+-- Services
+
+--- Returns how many labels of the selector the document's pods have with the same value, and how many with any.
+local function count_labels(document, selector)
+  local labels, equal_count, known_count = related.labels(document), 0, 0
+  for _, key in ipairs(json.keys(selector)) do
+    -- A StatefulSet adds the name and the index of each pod as labels.
+    local is_added = contains(key, "kubernetes.io/pod-")
+    if is_added or value.has_key(labels, key) then
+      known_count = known_count + 1
+      if is_added or labels[key] == selector[key] then equal_count = equal_count + 1 end
+    end
+  end
+  return equal_count, known_count
+end
+
+local function selects_any_pod(documents, selector)
+  for _, document in ipairs(documents) do
+    if count_labels(document, selector) == #json.keys(selector) then return true end
+  end
+  return false
+end
+
+--- A Service is meant for a workload if it has its name or its serviceName, and probably if one name extends the other.
+local function check_service(controller, service)
+  local selector = value.map(service.value, "spec.selector")
+  local equal_count, known_count = count_labels(controller.document, selector)
+  local is_governing = value.text(controller.spec.value, "serviceName") == service.name
+  local is_similar = starts_with(controller.name, service.name)
+    or starts_with(service.name, controller.name)
+  if equal_count == #json.keys(selector) then return end
+  if is_governing or is_similar and not selects_any_pod(controller.documents, selector) then
+    -- An operator may add a label, such as that of a leader, to running pods.
+    local may_get_label = equal_count > 0 and equal_count == known_count
+    controller.setup:problem({
+      remedy = "Give the Service's selector the labels of the pod template.",
+      field = "spec.selector", object = service.number,
+      is_doubtful = may_get_label or not (is_governing or service.name == controller.name),
+    }, "Service %s selects none of the pods, so its name does not lead to them." .. Setup.ANYWAY,
+      service.name)
+  end
+end
+
+-- Advertised addresses
+
+local ADDRESS_REMEDIES = {
+  StatefulSet = "Write both advertised addresses in `env` as $(POD_NAME).SERVICE:PORT, where "
+    .. "SERVICE is the serviceName and an earlier entry sets POD_NAME from metadata.name.",
+  Deployment = "Write both advertised addresses in `env` as $(POD_IP):PORT, where an earlier entry "
+    .. "sets POD_IP from status.podIP.",
+}
+
+--- Returns why peers cannot reach a pod at the address, and whether that is doubtful. The cause does not quote the
+--- address, which may be secret.
+local function address_mistake(controller, address)
+  local domain = address:match("^[^.:]*(.*)")
+  if contains(address, "$") then
+    return "has a variable that is not expanded. Kubernetes expands only $(NAME), only in `env`, "
+      .. "and only if NAME is defined earlier"
+  elseif not contains(address, Setup.POD, Setup.UNKNOWN) then
+    return controller.replicas > 1
+      and "is the same for all pods, so peers cannot reach a particular one", domain == address
+  end
+  local label, rest = domain:match("^%.([^.:]*)(.*)")
+  if not label or contains(address, Setup.UNKNOWN) or contains(domain, Setup.POD)
+    or related.find(controller, "Service", controller.name .. "-0")[1] then
+    return nil -- The address is not of the form POD.SERVICE, or each pod has a Service of its own.
+  end
+  local service = related.find(controller, "Service", label)[1]
+  if value.text(controller.spec.value, "serviceName") ~= label then
+    -- Any other domain may be served by a DNS server outside the cluster.
+    local may_be_external = rest:find("^%.") and not contains(rest:sub(2), ".svc")
+    return "is not the pod's DNS name. A pod has one only under the serviceName of its StatefulSet",
+      not service and (not controller.headless_service or may_be_external)
+  end
+  -- Kubernetes requires a headless Service, but CoreDNS also answers for others.
+  return service and value.at(service.value, "spec.clusterIP") ~= "None"
+    and "names a Service that is not headless, so the pod may have no DNS name", true
+end
+
+--- Stops at the first address that is certainly wrong, because both usually have the same mistake.
+local function check_addresses(controller)
+  local setup = controller.setup
+  for _, variable in ipairs { "ARC_CLUSTER_ADVERTISE_ADDR", "ARC_CLUSTER_RAFT_ADVERTISE_ADDR" } do
+    local address, mistake, is_doubtful = setup:nonempty(variable), nil, nil
+    if address then mistake, is_doubtful = address_mistake(controller, address.text) end
+    if mistake then
+      is_doubtful = is_doubtful or address.is_in_command or setup:may_differ()
+      setup:problem({ remedy = ADDRESS_REMEDIES[controller.kind], is_doubtful = is_doubtful },
+        "%s %s." .. Setup.ANYWAY, variable, mistake)
+      if not is_doubtful then return end
+    end
+  end
+end
+
+-- Volumes
+
+local function check_mount_names(controller, key)
+  local setup, names = controller.setup, {}
+  for _, volume in ipairs(value.list(setup.pod, "spec.volumes")) do
+    names[value.text(volume, "name")] = true
+  end
+  for _, claim in ipairs(controller.claims) do names[value.text(claim, "metadata.name")] = true end
+  for number, spec in ipairs(value.list(controller.pod_spec.value, key)) do
+    for index, mount in ipairs(value.list(spec, "volumeMounts")) do
+      if not names[value.text(mount, "name")] then
+        return setup:problem({
+          remedy = "Give the volumeMount the name of an entry of volumes or volumeClaimTemplates.",
+          field = ("spec.template.spec.%s.%d.volumeMounts.%d.name"):format(key, number, index),
+        }, "the volumeMount %s names no volume, so Kubernetes refuses the pods.",
+          value.shown(mount, "name"))
+      end
+    end
+  end
+end
+
+--- Reports a mounted claim if the files are on no volume. The claim may have another purpose if the configuration
+--- mentions its path.
+local function check_claim_is_used(controller)
+  local setup = controller.setup
+  local mount, index = container.guess_data_mount(setup, controller.claims)
+  if not mount or not container.mounts_claim(setup, controller.claims, mount)
+    or not setup:knows_data_directory() or container.find_mount(setup, setup:data_directory()) then
+    return
+  end
+  local path = Setup.clean_path(value.text(mount, "mountPath"))
+  local file = container.read_file(setup, setup:absolute_path("arc.toml"))
+  local is_mentioned = contains(setup.command, path) or file and contains(file, '"' .. path)
+  for _, text in pairs(setup.variables) do
+    is_mentioned = is_mentioned or starts_with(text, path)
+  end
+  setup:problem({
+    remedy = "Mount the claim at storage.local_path, or set that to a directory on the claim.",
+    field = ("volumeMounts.%d.mountPath"):format(index),
+    is_doubtful = is_mentioned or setup:may_differ(),
+  }, "the claim %s is mounted at %s, which does not contain storage.local_path, so it holds none "
+    .. "of the files.", value.shown(mount, "name"), native.printable(path))
+end
+
+---@param controller table
+function references.check(controller)
+  local selector = value.at(controller.spec.value, "selector")
+  if selector == nil or related.selects(selector, controller) then
+    for _, service in ipairs(related.find(controller, "Service")) do
+      check_service(controller, service)
+    end
+  else
+    controller.setup:problem({ remedy = "Give the pod template the labels of the selector.",
+      field = "spec.template.metadata.labels" },
+      "the selector does not match the labels of the pod template, so Kubernetes refuses the %s.",
+      controller.kind)
+  end
+  if not controller.setup.is_standalone then check_addresses(controller) end
+  check_mount_names(controller, "initContainers")
+  check_mount_names(controller, "containers")
+  check_claim_is_used(controller)
+end
+
+return references

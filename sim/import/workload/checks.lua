@@ -1,0 +1,184 @@
+-- Finds configurations that cannot be simulated, or with which Arc would not start or not form a cluster. The rules
+-- are those of Arc's cmd/arc/main.go, internal/config/config.go and internal/cluster/coordinator.go.
+local Setup = require "sim.import.workload.setup"
+local container = require "sim.import.workload.container"
+local native = require "sim.import.native"
+local value = require "sim.import.value"
+
+local checks = {}
+
+local ANYWAY = Setup.ANYWAY
+local WOULD_EXIT, STAYS_ALONE = "Arc would not start", "Arc would not join a cluster"
+local LEADER_LEASE_MS = 500
+local MEMORY_UNITS = value.set_of "B KB MB GB TB %"
+local SYSTEM_DIRECTORIES = value.set_of "/etc /usr /bin /sbin /boot /proc /sys /dev /root"
+
+-- A boolean setting, the setting that it requires when it is on, a name for that, and the effect if it is missing.
+local REQUIREMENTS = {
+  { "ARC_CLUSTER_ENABLED", "ARC_CLUSTER_SHARED_SECRET", "a shared secret", WOULD_EXIT },
+  { "ARC_SERVER_TLS_ENABLED", "ARC_SERVER_TLS_CERT_FILE", "a certificate", WOULD_EXIT },
+  { "ARC_SERVER_TLS_ENABLED", "ARC_SERVER_TLS_KEY_FILE", "a private key", WOULD_EXIT },
+  { "ARC_EDGE_SYNC_ENABLED", "ARC_EDGE_SYNC_HUB_ID", "a hub id", WOULD_EXIT },
+  { "ARC_EDGE_SYNC_ENABLED", "ARC_ENCRYPTION_KEY", "an encryption key", WOULD_EXIT },
+  { "ARC_CLUSTER_TLS_ENABLED", "ARC_CLUSTER_TLS_CERT_FILE", "a certificate", STAYS_ALONE },
+  { "ARC_CLUSTER_TLS_ENABLED", "ARC_CLUSTER_TLS_KEY_FILE", "a private key", STAYS_ALONE },
+}
+
+local function refuse_shared_storage(setup)
+  local backend = setup:value("ARC_STORAGE_BACKEND", "local")
+  local is_local = backend:lower():find("^[ \t\n]*local[ \t\n]*$")
+  if not is_local or setup:is_on("ARC_CLUSTER_SHARED_STORAGE_MODE") then
+    setup:refuse("%s. With shared object storage such as S3, peers copy no files, so there is no "
+      .. "replication to simulate",
+      is_local and "cluster.shared_storage_mode is on" or "storage.backend is not local")
+  end
+end
+
+local function timeout_ms(setup, variable, default_ms)
+  local number = tonumber(setup:value(variable, ""):match("^%s*([+-]?%d+)"))
+  return number and number > 0 and number or default_ms
+end
+
+local function check_arc_values(setup)
+  -- Arc accepts a number with an optional unit of its own, but not a quantity such as 4Gi.
+  local unit = setup:value("ARC_DATABASE_MEMORY_LIMIT", "1"):match("^[%d.]+ *(.*)")
+  if unit ~= "" and not MEMORY_UNITS[unit] then
+    setup:problem("Write database.memory_limit with one of Arc's units, such as 4GB.",
+      WOULD_EXIT .. ", because database.memory_limit is not a size such as 4GB." .. ANYWAY)
+  end
+  local directory = setup:data_directory()
+  if directory == "" or SYSTEM_DIRECTORIES[directory:match("^/[^/]*")] then
+    setup:problem("Set storage.local_path to a directory on the data volume.",
+      WOULD_EXIT .. ", because storage.local_path is in a system directory." .. ANYWAY)
+  end
+end
+
+local function check_arc_role(setup)
+  local role = setup:value("ARC_CLUSTER_ROLE", "standalone")
+  if setup.role == "writer" and role ~= "writer" and role ~= "standalone" then
+    setup:problem("Set cluster.role to one of these, in lower case.", WOULD_EXIT
+      .. ", because cluster.role is not writer, reader, compactor or standalone." .. ANYWAY)
+  elseif setup.role and setup.role ~= "writer" and setup:is_on("ARC_CLUSTER_RAFT_BOOTSTRAP") then
+    setup:problem("Set raft_bootstrap only for a writer.",
+      WOULD_EXIT .. ", because raft_bootstrap is set for a role that does not vote." .. ANYWAY)
+  end
+end
+
+local function check_arc_would_start(setup)
+  for _, row in ipairs(REQUIREMENTS) do
+    local flag, needed, what, effect = table.unpack(row)
+    if setup:is_on(flag) and setup:is_unset(needed) then
+      setup:problem("Set " .. needed .. ".",
+        "%s without %s: %s is on, and %s is missing." .. ANYWAY, effect, what, flag, needed)
+    end
+  end
+  check_arc_values(setup)
+  if setup.is_standalone then return end
+  if setup.release == "arc-26.09" then check_arc_role(setup) end
+  local heartbeat_ms = timeout_ms(setup, "ARC_CLUSTER_RAFT_HEARTBEAT_TIMEOUT", 500)
+  if heartbeat_ms < LEADER_LEASE_MS
+    or heartbeat_ms > timeout_ms(setup, "ARC_CLUSTER_RAFT_ELECTION_TIMEOUT", 1000) then
+    setup:problem("Set raft_heartbeat_timeout to a value from 500 to raft_election_timeout.",
+      STAYS_ALONE .. ", because raft_heartbeat_timeout is below 500 or above "
+      .. "raft_election_timeout.")
+  end
+end
+
+local function check_node_would_start(setup)
+  if not setup.is_standalone and setup:is_unset("ARC_CLUSTER_SHARED_SECRET")
+    and setup:is_unset("ARC_CLUSTER_SHARED_SECRET_FILE") then
+    setup:problem({ remedy = "Set ARC_CLUSTER_SHARED_SECRET.", is_doubtful = setup:may_differ() },
+      "the node would not start without a shared secret: ARC_CLUSTER_SHARED_SECRET is missing."
+      .. ANYWAY)
+  end
+  if not setup:knows_data_directory() then
+    setup:note("warning", "the input shows no absolute path for --data. The simulation assumes a "
+      .. "directory on the data volume.")
+  end
+end
+
+local function is_mounted_by_init_container(setup, volume_name)
+  for _, init in ipairs(value.list(setup.pod, "spec.initContainers")) do
+    if value.find(value.list(init, "volumeMounts"), "name", volume_name) then return true end
+  end
+  return false
+end
+
+local function check_volumes(setup)
+  local mount, index = container.find_mount(setup, setup:data_directory())
+  local volume_name, path = value.text(mount, "name"), setup.settings.ARC_STORAGE_LOCAL_PATH
+  local raft_path = setup:absolute_path(setup:value("ARC_CLUSTER_RAFT_DATA_DIR", "./data/raft"))
+  if not mount then
+    setup:note("warning", "no volume is mounted at storage.local_path (%s%s), so the files are "
+      .. "deleted with the pod.", path and "" or "default: ",
+      path and path.is_secret and "from a Secret" or native.printable(setup:data_directory()))
+  elseif mount.readOnly == true then
+    setup:problem({ remedy = "Remove readOnly from the volumeMount.",
+      field = ("volumeMounts.%d.readOnly"):format(index) },
+      "the volume of the files is mounted read-only, so the node cannot store any." .. ANYWAY)
+  end
+  if value.has_key(mount, "subPathExpr") then
+    setup:note("warning", "the volume of the files has a subPathExpr. The simulation assumes that "
+      .. "a new pod gets the same directory.")
+  end
+  if volume_name ~= "" and is_mounted_by_init_container(setup, volume_name) then
+    setup:note("warning", "an init container mounts the volume of the files. The simulation "
+      .. "assumes that it deletes nothing.")
+  end
+  if not setup.is_standalone
+    and value.text(container.find_mount(setup, raft_path), "name") ~= volume_name then
+    setup:note("warning", "cluster.raft_data_dir is not on the volume of the files. The simulation "
+      .. "keeps or loses both together.")
+  end
+end
+
+local function check_membership(setup)
+  local id = setup:nonempty("ARC_CLUSTER_NODE_ID")
+  -- Without an advertised Raft address, Arc advertises the address on which it listens.
+  local lacks_raft_host = setup:is_unset("ARC_CLUSTER_RAFT_ADVERTISE_ADDR")
+    and (setup:is_unset("ARC_CLUSTER_RAFT_BIND_ADDR")
+      or setup:value("ARC_CLUSTER_RAFT_BIND_ADDR", ""):find("^:"))
+  if setup.role == "writer" and setup:value("ARC_CLUSTER_ROLE") ~= "writer" then
+    setup:note("warning", "ARC_CLUSTER_ROLE names no writer, reader or compactor. Arc's default "
+      .. "role, standalone, is simulated as writer (--role).")
+  end
+  if id and not id.is_in_command and value.contains(id.text, Setup.UNKNOWN)
+    and setup.workload.kind == "StatefulSet" then
+    setup:note("warning", "ARC_CLUSTER_NODE_ID does not come from the pod's name. The simulation "
+      .. "assumes that it is unique and survives the pod.")
+  end
+  if setup:is_unset("ARC_CLUSTER_ADVERTISE_ADDR") then
+    setup:note("assumed", "peers can reach the pods, although ARC_CLUSTER_ADVERTISE_ADDR is unset")
+  elseif lacks_raft_host then
+    setup:note("warning", "ARC_CLUSTER_RAFT_ADVERTISE_ADDR is unset, so Arc advertises a Raft "
+      .. "address without a host, which the leader cannot reach." .. ANYWAY)
+  end
+  if setup:is_unset("ARC_LICENSE_KEY") and setup:is_unset("ARC_LICENSE_FILE_PATH") then
+    setup:note("warning", "neither ARC_LICENSE_KEY nor ARC_LICENSE_FILE_PATH is set. Without a "
+      .. "license Arc forms no cluster, and each pod runs standalone. The simulation assumes a "
+      .. "license.")
+  end
+end
+
+--- Refuses shared storage, and warns if the program would not start or would not join a cluster.
+---@param setup import.Setup
+function checks.run(setup)
+  refuse_shared_storage(setup)
+  if setup.program == "arc" then check_arc_would_start(setup) end
+  if setup:runs_replisim_node() then check_node_would_start(setup) end
+  if setup.is_standalone then
+    setup:problem("Set ARC_CLUSTER_ENABLED=true.",
+      "clustering is off (ARC_CLUSTER_ENABLED), so each pod runs standalone and has only its own "
+      .. "files. To count lost files, the pods are simulated as a cluster without replication.")
+  elseif setup:is_off("ARC_CLUSTER_REPLICATION_ENABLED") then
+    setup:problem("Set ARC_CLUSTER_REPLICATION_ENABLED=true.",
+      "replication is off (ARC_CLUSTER_REPLICATION_ENABLED), so the pods copy no files.")
+  end
+  if setup:knows_data_directory() then check_volumes(setup) end
+  if setup.program == "arc" and not setup.is_standalone then check_membership(setup) end
+  for _, setting in pairs(setup.settings) do
+    if setting.warning then setup:note("warning", "%s.", setting.warning) end
+  end
+end
+
+return checks

@@ -1,0 +1,260 @@
+-- Combines the setups of all workloads. Shared settings become keys of `cluster`, and the rest per-node overrides.
+local Setup = require "sim.import.workload.setup"
+local job = require "sim.import.job"
+local list = require "sim.base.lua.list"
+local native = require "sim.import.native"
+local scenario = require "sim.import.workload.scenario"
+local value = require "sim.import.value"
+
+local cluster = {}
+
+local IDS_SHOWN_MAX = 6
+
+local add = scenario.add
+
+--- Returns the cluster with which a scenario begins. The importer fills in `setups`, their nodes, and `counts`.
+---@return table
+function cluster.new()
+  return {
+    setups = {},
+    counts = { writer = 0, reader = 0, compactor = 0 },
+    keys = {}, -- further keys of `cluster`, each "key = value"
+    configs = {}, -- assignments to the local table `configs`
+  }
+end
+
+local function is_clustered_arc(setup)
+  return setup.program == "arc" and not setup.is_standalone and setup.pod ~= nil
+end
+
+local function add_overrides(setup, fields, lua)
+  for _, node in ipairs(setup.nodes) do add(fields, ('["%s"]'):format(node.id), lua) end
+end
+
+-- Configuration
+
+--- Returns "key = value" in Lua, or nil if the setting is not simulated.
+---@param setting import.Setting
+---@return string?
+function cluster.setting_as_lua(setting)
+  local key, flag = setting.key, native.parse_flag(setting.text)
+  if not key or setting.text == "" then return nil end
+  local lua = setting.is_bool and flag ~= nil and tostring(flag)
+    or scenario.quote(native.printable(setting.text))
+  return (key:find("%.") and '["%s"] = %s' or "%s = %s"):format(key, lua)
+end
+
+local function is_shared(setups, setting)
+  for _, setup in ipairs(setups) do
+    local other = setup.settings[setting.variable]
+    if not (other and other.key and other.is_variable == setting.is_variable
+      and other.text == setting.text) then
+      return false
+    end
+  end
+  return true
+end
+
+local function add_config_keys(self)
+  local file, variables, overrides = {}, {}, {}
+  for index, setup in ipairs(self.setups) do
+    local own, all = {}, {}
+    for _, setting in pairs(setup.settings) do
+      local lua = cluster.setting_as_lua(setting)
+      all[#all + 1] = lua
+      if lua and not is_shared(self.setups, setting) then
+        table.insert(own, lua)
+      elseif lua and index == 1 then
+        table.insert(setting.is_variable and variables or file, lua)
+      end
+    end
+    if #all > 0 then setup:note("simulated", "%s", table.concat(all, ", ")) end
+    if #own > 0 then
+      setup.lua_config = ("configs[%s]"):format(scenario.quote(setup.workload.name))
+      add(self.configs, setup.lua_config, scenario.table(own))
+      add_overrides(setup, overrides, setup.lua_config)
+    end
+  end
+  add(self.keys, "config", scenario.table(file))
+  add(self.keys, "env", scenario.table(variables))
+  add(self.keys, "configs", scenario.table(overrides))
+end
+
+--- Refuses workloads that differ in `variable`, since their pods would reject each other. If there is no `default`,
+--- workloads without the variable are not compared.
+local function refuse_mismatch(setups, variable, default)
+  local other_name, other_text
+  for _, setup in ipairs(setups) do
+    local text = setup:value(variable, setup:is_unset(variable) and default or nil)
+    if text and is_clustered_arc(setup) then
+      if other_text and text ~= other_text then
+        job.fail(setup.place, "%s and %s differ in %s, so they do not form one cluster; choose the "
+          .. "workloads of one with --select", other_name, setup.workload.name, variable)
+      end
+      other_name, other_text = setup.workload.name, text
+    end
+  end
+end
+
+local function add_release_keys(self)
+  local release, overrides = self.setups[1].release, {}
+  add(self.keys, "release", scenario.quote(release))
+  job.note("simulated", "release %s%s", release,
+    release == "current" and " (replisim's own implementation)" or "")
+  for _, setup in ipairs(self.setups) do
+    if setup.release ~= release then
+      add_overrides(setup, overrides, scenario.quote(setup.release))
+      setup:note("warning", "the pods run the release %s, unlike the others.", setup.release)
+    end
+  end
+  add(self.keys, "releases", scenario.table(overrides))
+end
+
+-- Seed addresses and bootstrap
+
+--- Returns the ids of the nodes for which `is_chosen(node, setup)` holds, and whether one of them belongs to a
+--- Deployment, so that its replacement gets a new id.
+local function choose_nodes(setups, is_chosen)
+  local ids, has_replaceable = {}, false
+  for _, setup in ipairs(setups) do
+    for _, node in ipairs(setup.nodes) do
+      if is_chosen(node, setup) then
+        table.insert(ids, node.id)
+        has_replaceable = has_replaceable or setup.workload.kind ~= "StatefulSet"
+      end
+    end
+  end
+  return ids, has_replaceable
+end
+
+local function is_writer(node) return node.role == "writer" end
+
+local function first_label(address) return address:match("^[^.: \t\n]*") end
+
+--- Returns true if the address, which names a pod of the setup, has a different Service or port than that pod.
+local function has_wrong_service_or_port(address, setup)
+  local domain = address:match("^%.(.*)", #first_label(address) + 1)
+  local own_port = setup:value("ARC_CLUSTER_COORDINATOR_ADDR", ":9100"):match("^.*(:.*)")
+  local has_service = #setup.services == 0
+  for _, service in ipairs(setup.services) do
+    has_service = has_service or domain and first_label(domain) == service
+  end
+  local has_port = not own_port or address:match(":[^ \t\n]*") == own_port
+  return not value.contains(address, Setup.UNKNOWN) and not (has_service and has_port)
+end
+
+local WRONG_SEED = {
+  text = "ARC_CLUSTER_SEEDS names a pod with the wrong Service or port, so a pod that restarts "
+    .. "cannot join through it." .. Setup.ANYWAY,
+  remedy = "Write each seed address as POD.SERVICE:PORT, with the StatefulSet's serviceName and "
+    .. "the port of coordinator_addr.",
+}
+
+--- Chooses the nodes that an address names, by their pod or by a Service that selects it. Warns about a wrong address.
+local function choose_seeds(setups, seeds)
+  local by_label = {}
+  for address in seeds:gmatch("[^, \t\n][^,]*") do
+    local label = first_label(address)
+    by_label[label] = by_label[label] or {}
+    table.insert(by_label[label], address)
+  end
+  return choose_nodes(setups, function(node, setup)
+    local is_listed = by_label[node.name]
+    for _, address in ipairs(by_label[node.name] or {}) do
+      if has_wrong_service_or_port(address, setup) then
+        table.insert(job.problems, WRONG_SEED)
+        job.note("severe", WRONG_SEED.text)
+        break
+      end
+    end
+    for _, service in ipairs(setup.services) do is_listed = is_listed or by_label[service] end
+    return is_listed
+  end)
+end
+
+local function add_seeds_key(self)
+  local lists, has_arc, has_toml_list = {}, false, false
+  for _, setup in ipairs(self.setups) do
+    local seeds = setup.settings.ARC_CLUSTER_SEEDS or { text = "" }
+    has_arc = has_arc or is_clustered_arc(setup)
+    has_toml_list = has_toml_list or seeds.warning ~= nil -- Arc reads a TOML list as empty.
+    if seeds.text ~= "" and seeds.text ~= lists[#lists] and not seeds.is_in_command
+      and not value.starts_with(seeds.text, Setup.UNKNOWN) then
+      table.insert(lists, seeds.text)
+    end
+  end
+  local ids, has_replaceable = choose_seeds(self.setups, table.concat(lists, ","))
+  if #ids > 0 and #lists > 1 then
+    job.note("assumed", "every pod has the seed addresses of all workloads: %s",
+      job.join(ids, IDS_SHOWN_MAX))
+  elseif #ids > 0 then
+    job.note("simulated", "seed addresses: %s", job.join(ids, IDS_SHOWN_MAX))
+  elseif #lists > 0 then
+    job.note("warning", "ARC_CLUSTER_SEEDS names no pod and no Service of the input. All writers "
+      .. "are assumed to be the seeds.")
+    ids, has_replaceable = choose_nodes(self.setups, is_writer)
+  elseif has_toml_list then
+    add(self.keys, "seeds", "{}")
+  elseif has_arc then
+    job.note("assumed", "all writers are the seeds, since ARC_CLUSTER_SEEDS is unset, or set where "
+      .. "it cannot be read, such as in a shell command")
+    ids, has_replaceable = choose_nodes(self.setups, is_writer)
+  end
+  if has_replaceable then
+    job.note("assumed", "a starting pod may ask any pod to let it join, since the seeds belong to "
+      .. "a Deployment")
+  else
+    add(self.keys, "seeds", scenario.strings(ids))
+  end
+end
+
+local function add_bootstrap_key(self)
+  local variable, founder = "ARC_CLUSTER_RAFT_BOOTSTRAP", nil
+  local ids, has_replaceable = choose_nodes(self.setups, function(node, setup)
+    if setup:value(variable) and not setup.settings[variable].is_in_command then
+      return setup:is_on(variable)
+    end
+    if is_writer(node) and is_clustered_arc(setup) and setup.workload.kind == "StatefulSet" then
+      founder = founder or node
+    end
+  end)
+  if #ids > 0 then
+    job.note("simulated", "raft_bootstrap at every start: %s", job.join(ids, IDS_SHOWN_MAX))
+  elseif founder then
+    ids = { founder.id }
+    job.note("assumed", "%s (ordinal 0) bootstraps the cluster and has raft_bootstrap at every "
+      .. "start, since %s is unset, or set where it cannot be read, such as in a shell command",
+      founder.name, variable)
+  end
+  if has_replaceable then
+    job.note("warning", "Every new pod of a Deployment has raft_bootstrap, and may form a cluster "
+      .. "of its own. The simulation lets it join instead.")
+  end
+  add(self.keys, "bootstrap", scenario.strings(ids))
+end
+
+--- The DNS name of a StatefulSet's pod outlives the pod, unlike its IP address. Returns true if the pods advertise such
+--- a name, as in "arc-0.arc:9100" or "$(POD_NAME):9100".
+local function advertises_name(setup)
+  local address = setup.settings.ARC_CLUSTER_ADVERTISE_ADDR
+  return setup.workload.kind == "StatefulSet" and address
+    and address.text:find("[a-z" .. Setup.POD .. "]")
+end
+
+--- Derives `keys` and `configs` from the setups: release, configuration, seeds and bootstrap. Refuses workloads that
+--- would reject each other.
+---@param self table
+function cluster.combine(self)
+  refuse_mismatch(self.setups, "ARC_CLUSTER_CLUSTER_NAME", "arc-cluster")
+  refuse_mismatch(self.setups, "ARC_CLUSTER_TLS_ENABLED", "false")
+  refuse_mismatch(self.setups, "ARC_CLUSTER_SHARED_SECRET")
+  add_release_keys(self)
+  add_config_keys(self)
+  add_seeds_key(self)
+  add_bootstrap_key(self)
+  if #list.map(self.setups, advertises_name) == #self.setups then
+    add(self.keys, "advertise", '"name"')
+  end
+end
+
+return cluster

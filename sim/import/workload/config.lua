@@ -1,0 +1,297 @@
+-- Reads the configuration of a container: a mounted file, then variables, then assignments in its command.
+local Setup = require "sim.import.workload.setup"
+local checks = require "sim.import.workload.checks"
+local container = require "sim.import.workload.container"
+local image = require "sim.import.workload.image"
+local job = require "sim.import.job"
+local list = require "sim.base.lua.list"
+local native = require "sim.import.native"
+local roles = require "sim.import.workload.roles"
+local value = require "sim.import.value"
+
+local config = {}
+
+local FILES_MAX = 32 -- the most mounts that are searched for a configuration file
+local IGNORED_SHOWN_MAX = 20
+
+local contains, printable = value.contains, native.printable
+
+-- The keys of protocol/config.h and their aliases, by variable.
+local KEYS = {}
+for index = 0, math.maxinteger do
+  local name, is_bool, is_of_one_node = native.config_key_at(index)
+  if not name then break end
+  local variable = native.config_variable(name)
+  KEYS[variable] = KEYS[variable] or {
+    name = name, is_bool = is_bool, is_simulated = name ~= "cluster_name" and not is_of_one_node,
+  }
+end
+
+-- These variables are not in protocol/config.h, but checks.lua or probe.lua needs them.
+local CHECKED = value.set_of [[
+  ARC_LICENSE_KEY ARC_LICENSE_FILE_PATH ARC_SERVER_PORT ARC_SERVER_TLS_ENABLED
+  ARC_SERVER_TLS_CERT_FILE ARC_SERVER_TLS_KEY_FILE ARC_DATABASE_MEMORY_LIMIT ARC_EDGE_SYNC_ENABLED
+  ARC_EDGE_SYNC_HUB_ID ARC_ENCRYPTION_KEY]]
+
+-- More variables that the importer needs. If the value of one is unknown, a warning states the assumed value.
+local ASSUMPTIONS = {
+  ARC_STORAGE_BACKEND = "local storage",
+  ARC_CLUSTER_SHARED_STORAGE_MODE = "local storage",
+  ARC_STORAGE_LOCAL_PATH = "a directory on the data volume",
+  ARC_CLUSTER_RAFT_DATA_DIR = "the default",
+  ARC_CLUSTER_ROLE = "the role from --role, a label or the name",
+}
+
+-- The options of `replisim node` that stand for settings.
+local NODE_OPTIONS = {
+  { option = "--data", variable = "ARC_STORAGE_LOCAL_PATH", suffix = "/files" },
+  { option = "--data", variable = "ARC_CLUSTER_RAFT_DATA_DIR", suffix = "/raft" },
+  { option = "--role", variable = "ARC_CLUSTER_ROLE" },
+  -- The port is not derived.
+  { option = "--listen", variable = "ARC_CLUSTER_CONTROL_ADDR", word = "127.0.0.1:0" },
+}
+
+-- Settings
+
+local function store(setup, setting) value.put(setup.settings, setting.variable, setting) end
+
+local function convert_like_arc(setting, warning, key, text)
+  if not warning then return end
+  if warning ~= "" then
+    setting.warning = setting.is_secret and key and key .. ": Arc misreads the value in the Secret"
+      or printable(warning)
+  end
+  if key then
+    setting.text = value.string(text)
+  else
+    setting.key = nil -- Arc has no such key.
+  end
+end
+
+--- Handles a setting whose value is not in the input. `enabled` and any boolean from a Secret are assumed to be true;
+--- other settings stay unchanged.
+local function apply_unresolved(setup, setting)
+  local is_on = setting.key == "enabled" or setting.is_secret and setting.is_bool
+  setup:note("warning", "the value of %s is not in the input. It is assumed to be %s.",
+    setting.variable, is_on and "true" or "unset")
+  if is_on then
+    setting.text = "true"
+    store(setup, setting)
+  end
+end
+
+--- Validates and stores a setting. `entry` holds the arguments of native.read_like_arc if a file sets it. Returns false
+--- if no simulation or check needs the setting.
+local function apply(setup, setting, entry)
+  local variable = setting.variable
+  local key, assumed = KEYS[variable], ASSUMPTIONS[variable]
+  if not (key or assumed or CHECKED[variable]) then return false end
+  if key and key.is_simulated then setting.key, setting.is_bool = key.name, key.is_bool end
+  local is_unknown = contains(setting.text, Setup.POD, Setup.UNKNOWN)
+  if is_unknown and setting.key then
+    apply_unresolved(setup, setting)
+    return true
+  end
+  if is_unknown and assumed and setup.program == "arc" then
+    setup:note("warning", "the value of %s is not in the input. The simulation assumes %s.",
+      variable, assumed)
+  end
+  if setting.is_in_command and setting.key then
+    setup:note("warning", "the command sets %s. The assignment is assumed to apply to every pod.",
+      variable)
+  end
+  if setup.program == "arc" and not is_unknown and not setting.is_option then
+    convert_like_arc(setting,
+      native.read_like_arc(table.unpack(entry or { variable, setting.text })))
+  end
+  if setting.key and not native.is_config_value(key.name, setting.text) then
+    setup:refuse("%s is not a value of %s; see replisim describe %s", variable, key.name, key.name)
+  end
+  store(setup, setting)
+  return true
+end
+
+--- Returns the text without Setup.SECRET, and whether it had that mark.
+local function strip_secret_marks(text)
+  local plain, count = text:gsub(Setup.SECRET, "")
+  return plain, count > 0
+end
+
+-- The file
+
+local function read_toml(setup, path, marked_text)
+  local plain, is_secret = strip_secret_marks(marked_text)
+  local line, cause = native.read_toml(plain, function(key, text, kind)
+    -- Skip top-level keys: `cluster_enabled` would map to the same variable as `enabled` in [cluster].
+    if not contains(key, ".") then return end
+    local variable = printable("ARC_" .. key:upper():gsub("%.", "_"))
+    local setting = { variable = variable, text = value.string(text), is_secret = is_secret }
+    if not apply(setup, setting, { key, text, kind }) and variable:find("^ARC_CLUSTER_") then
+      table.insert(setup.ignored, printable(key))
+    end
+  end)
+  if cause then
+    setup:problem("Correct that line of the file.",
+      "Arc would not start, because %s is not valid TOML: line %d: %s.",
+      printable(path), line, printable(cause))
+  end
+end
+
+--- Returns the paths of the mounted files that look like a configuration and whose text is in the input.
+local function mounted_config_paths(setup)
+  return list.map(list.head(value.list(setup.container, "volumeMounts"), FILES_MAX), function(mount)
+    local directory = value.shown(mount, "mountPath")
+    local path = Setup.clean_path(contains(directory, ".toml") and "" or "arc.toml", directory)
+    local text = container.read_file(setup, path)
+    return text and not contains(text, Setup.UNKNOWN) and path
+  end)
+end
+
+--- Arc reads the first arc.toml in its working directory, /etc/arc and ~/.arc. Returns nil if that is not mounted.
+local function find_arc_toml(setup)
+  local is_official = image.program(value.text(setup.container, "image")) == "arc"
+  local paths = { setup:absolute_path("arc.toml"), "/etc/arc/arc.toml", "/home/arc/.arc/arc.toml" }
+  for _, path in ipairs(paths) do
+    if container.read_file(setup, path) then return path end
+    if is_official and path == Setup.ARC_DIRECTORY .. "/arc.toml" then return nil end
+  end
+end
+
+--- A command that mentions the directory of a file is assumed to copy the file, to run in that directory or to pass it
+--- to the program.
+local function may_read(setup, path)
+  if not setup.program then return contains(path, "/arc.toml") end
+  local directory = path:match("^(.*)/") or ""
+  return contains(setup.command, path)
+    or directory ~= "" and directory ~= Setup.ARC_DIRECTORY and contains(setup.command, directory)
+end
+
+local function read_config_file(setup, mounted)
+  local path = setup.program == "arc" and find_arc_toml(setup) or nil
+  for _, other in ipairs(mounted) do
+    if not path and may_read(setup, other) then
+      path = other
+      setup:note("assumed", "the node reads %s", path)
+    elseif setup.program == "arc" and other ~= path then
+      setup:note("warning", "Arc does not read the mounted %s. It reads only %s%s.", other,
+        printable(path or setup:absolute_path("arc.toml")),
+        path and "" or ", so mount the file there")
+    end
+  end
+  if not path then return end
+  local text = container.read_file(setup, path) or ""
+  if contains(text, Setup.UNKNOWN) then
+    setup.has_unread_source = true
+    setup:note("warning", "the text of %s is not in the input, and may change the verdict.",
+      printable(path))
+  else
+    read_toml(setup, path, text)
+  end
+end
+
+-- Variables and the command
+
+local function read_variable(setup, name, marked_text)
+  local text, is_secret = strip_secret_marks(marked_text)
+  local setting = { variable = name, text = text, is_variable = true, is_secret = is_secret }
+  -- An empty variable counts as unset.
+  if name:find("^ARC_") and text ~= "" and not apply(setup, setting) then
+    table.insert(setup.ignored, name)
+  end
+end
+
+local function word_at(command, position) return command:match("^[^ \t\n;&\"']*", position) end
+
+--- The shell is not interpreted, so a value is unknown if it is computed or assigned twice.
+local function assign_in_command(setup, variable, word, suffix)
+  local earlier = setup.settings[variable]
+  local is_unknown = word == "" or word:find("[$`]") or earlier and earlier.is_in_command
+  apply(setup, { variable = variable, text = is_unknown and Setup.UNKNOWN or word .. (suffix or ""),
+    is_variable = true, is_in_command = true })
+end
+
+--- Finds NAME=VALUE in a shell command, and options and KEY=VALUE in the arguments of `replisim node`.
+local function read_command(setup)
+  local command = setup.command
+  for _, row in ipairs(setup:runs_replisim_node() and NODE_OPTIONS or {}) do
+    local _, last = command:find(row.option, 1, true)
+    local position = last and command:match("^[= \t\n,\\\"']+()", last + 1)
+    if position then
+      assign_in_command(setup, row.variable, row.word or word_at(command, position), row.suffix)
+    end
+  end
+  for begin, name, position in command:gmatch("()%f[%w_.]([%w_.]+)=[\"']*()") do
+    local is_option = name == "role" and command:sub(begin - 1, begin - 1) == "-"
+    if name:find("^ARC_") then
+      assign_in_command(setup, printable(name), word_at(command, position))
+    elseif setup.program == "replisim" and not is_option then
+      local key = name:gsub("^cluster%.", "")
+      assign_in_command(setup, native.config_variable(key), word_at(command, position))
+    end
+  end
+end
+
+-- The setup
+
+--- Clustering and replication are on by default in the simulator and `replisim node`, but off in Arc.
+local function apply_defaults(setup)
+  local is_arc, enabled = setup.program == "arc", setup:nonempty("ARC_CLUSTER_ENABLED")
+  local replication = { variable = "ARC_CLUSTER_REPLICATION_ENABLED", key = "replication_enabled",
+    text = "false", is_bool = true }
+  setup.is_standalone = enabled and not setup:is_on(enabled.variable)
+    or not enabled and is_arc and not setup.has_unread_source
+  if setup.is_standalone and enabled then
+    -- Only files in the file manifest can count as lost, so simulate standalone nodes as cluster members with
+    -- replication off.
+    enabled.key, replication.is_variable = nil, enabled.is_variable
+  end
+  if setup.is_standalone or is_arc and not setup:nonempty(replication.variable) then
+    store(setup, replication)
+  end
+end
+
+--- Arc's default role, standalone, accepts writes and votes, whatever labels and names say.
+local function configured_role(setup)
+  local text = setup:value("ARC_CLUSTER_ROLE")
+  if roles.ALL[text] then return text end
+  return setup.program == "arc" and (text or setup:is_unset("ARC_CLUSTER_ROLE")) and "writer" or nil
+end
+
+--- Returns the setup of a workload. Call container.keep_source for every object of the input first.
+---@param workload table
+---@param pod? table if it is nil, the simulator's defaults apply
+---@param spec? table the container that is the node
+---@param place table
+---@return import.Setup
+function config.read(workload, pod, spec, place)
+  local setup = setmetatable({
+    workload = workload, pod = pod, container = spec, place = place, has_unread_source = not pod,
+    command = container.command_line(spec), settings = value.new_map(), ignored = {}, nodes = {},
+    services = {},
+  }, Setup)
+  setup.variables = container.resolve_variables(setup)
+  local mounted = mounted_config_paths(setup)
+  image.read(setup, container.has_arc_variable(setup.variables) or #mounted > 0)
+  read_config_file(setup, mounted)
+  for _, option in ipairs(native.options.configs) do
+    if option.file then read_toml(setup, option.file, option.text) end
+  end
+  for name, text in pairs(setup.variables) do read_variable(setup, printable(name), text) end
+  read_command(setup)
+  for _, option in ipairs(native.options.configs) do
+    if option.key then
+      apply(setup, { variable = native.config_variable(option.key), text = option.text,
+        is_variable = true, is_option = true })
+    end
+  end
+  if not pod then return setup end
+  apply_defaults(setup)
+  setup.role = configured_role(setup)
+  checks.run(setup)
+  if #setup.ignored > 0 then
+    setup:note("ignored", "settings %s", job.join(setup.ignored, IGNORED_SHOWN_MAX))
+  end
+  return setup
+end
+
+return config

@@ -1,0 +1,112 @@
+-- Derives the program and its release from a container image, which is [REGISTRY[:PORT]/][PATH/]NAME[:TAG][@DIGEST].
+local job = require "sim.import.job"
+local native = require "sim.import.native"
+local value = require "sim.import.value"
+
+local image = {}
+
+local options = native.options
+local ARC_NAMES = value.set_of "arc arc-enterprise arc-fips"
+
+local function basename(reference) return reference:match("^.*/(.*)") or reference end
+
+---@param reference string
+---@return "arc"|"replisim"|nil
+function image.program(reference)
+  local name = basename(reference):match("^[^:@]*")
+  -- Mirrors change the registry and the path, and some fold the path into the name.
+  if ARC_NAMES[name] or name:find("[-_.]arc$") and name:find("basekick") then return "arc" end
+  return (name == "replisim" or name:find("[-_.]replisim$")) and "replisim" or nil
+end
+
+--- Returns true if a container of the pod or pod template has the image of Arc or of replisim.
+---@param pod any
+---@return boolean
+function image.has_database(pod)
+  for _, container in ipairs(value.list(pod, "spec.containers")) do
+    if image.program(value.text(container, "image")) then return true end
+  end
+  return false
+end
+
+--- Warns of a version that has no model of its own.
+local function warn_of_inexact_release(setup, note)
+  -- The note uses replisim's names of releases, which a user of `check` does not know.
+  if note and options.is_strict and setup.release == "arc" then
+    job.note("warning", "Arc %s may behave differently from what is simulated: a development "
+      .. "version shortly before 26.09.1.", setup.version)
+  elseif note then
+    job.note("warning", "%s", note)
+  end
+end
+
+local function apply_release_option(setup, has_arc_settings)
+  local release, note = native.resolve_release(setup.version)
+  if not release then job.fail(setup.place, "--release: not a release") end
+  setup.release = release
+  warn_of_inexact_release(setup, note)
+  if setup.program or not setup.container then return end
+  if has_arc_settings and release ~= "current" then
+    setup.program = "arc"
+    setup:note("assumed", "the image is a build of Arc")
+  elseif options.is_strict and release == "current"
+    and (has_arc_settings or setup.command:find("replisim")) then
+    setup.program = "replisim"
+    setup:note("assumed", "the image is a build of replisim")
+  else
+    setup:note("assumed", "the image is not Arc, so only its Kubernetes settings are used")
+  end
+end
+
+local function read_arc_tag(setup, name, option)
+  setup.version = name:match("^[^:@]*:([^@]*)") or ""
+  local release, note, is_name = native.resolve_release(setup.version)
+  -- A tag such as `current` names a release of replisim, but no version of Arc.
+  if is_name then release, note = nil, nil end
+  local doubt = release == "arc-26.09" and note
+      and "may be newer than Arc 26.09.4, the last version that replisim models"
+    or not release and not note and "names no version of Arc"
+  setup.release = release or "arc-26.09"
+  if doubt and options.is_strict then
+    setup:refuse("the image %s %s. Give the version to simulate, as in %s 26.09.4",
+      name, doubt, option)
+  elseif release then
+    warn_of_inexact_release(setup, note)
+  elseif note then
+    setup:refuse("image %s: %s", name, note)
+  else
+    job.note("warning", "The image %s names no version of Arc. It was imported as the newest "
+      .. "model, the release arc-26.09 (--release).", name)
+  end
+end
+
+--- Sets `program`, `release` and `version` from the image and --release. Refuses an Arc without peer replication.
+---@param setup table
+---@param has_arc_settings boolean
+function image.read(setup, has_arc_settings)
+  local reference = value.text(setup.container, "image")
+  local name, option = native.printable(basename(reference)), "--release"
+  setup.program, setup.release, setup.version = image.program(name), "current", options.release
+  if options.release_images and not options.release_images[reference] then
+    option, setup.version = "--to-release", options.other_release
+  end
+  if setup.version then
+    apply_release_option(setup, has_arc_settings)
+  elseif setup.program == "arc" then
+    read_arc_tag(setup, name, option)
+  elseif not setup.program then
+    job.note(has_arc_settings and "severe" or "warning",
+      "%s, so only its Kubernetes settings are used. It was imported as the release current, "
+      .. "replisim's own implementation%s.",
+      name == "" and "The input names no image" or "The image " .. name .. " is not Arc",
+      has_arc_settings and ". If it is a build of Arc, give its version with --release"
+      or " (--release)")
+  end
+  if not setup.program and options.is_strict then
+    setup:refuse('the image "%s" is neither Arc nor replisim. Choose the right pods with --select '
+      .. "or --container. For your own build of Arc, give its version with %s; the container then "
+      .. "needs ARC_ variables or an arc.toml", name, option)
+  end
+end
+
+return image

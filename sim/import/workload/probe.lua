@@ -1,0 +1,201 @@
+-- Maps the probes and the preStop hook of a container to those of a simulated pod.
+local Setup = require "sim.import.workload.setup"
+local native = require "sim.import.native"
+local value = require "sim.import.value"
+
+local probe = {}
+
+local ANYWAY = Setup.ANYWAY
+local CONTROL_ADDRESS = "ARC_CLUSTER_CONTROL_ADDR"
+local SIMULATED_PATHS = value.set_of "/readyz /healthz /ready /health"
+
+-- Maps Arc's HTTP routes to the simulated probe paths.
+local ARC_ROUTES = {
+  { glob = "/ready", path = "/ready" },
+  { glob = "/health", path = "/health" },
+  { glob = "/metrics", path = "/health" },
+  { glob = "/api/v1/metrics*", path = "/health" },
+  { glob = "/ready/write", path = "/ready", warning = "succeeds only on the primary writer" },
+  { glob = "/api/*", path = "/health",
+    warning = "requests a route of Arc's API, which may need a token or refuse queries" },
+}
+
+local function word_text(word)
+  return math.type(word) == "integer" and tostring(word) or value.string(word)
+end
+
+--- Returns the path of `httpGet`, or that of the first URL in `exec`, without its query, or nil.
+local function request_path(spec)
+  local path = value.has(spec, "httpGet") and value.text(spec, "httpGet.path") or nil
+  for _, word in ipairs(value.list(spec, "exec.command")) do
+    local text = word_text(word)
+    path = path or text:match("://[^/ ]*(.*)") or text:match("localhost:[^/ ]*(.*)")
+      or text:match("127%.0%.0%.1:[^/ ]*(.*)")
+  end
+  return path and Setup.clean_path(path:match("^[^? \n\"';|&)]*"))
+end
+
+--- Returns the port in a setting such as "8000" or ":9100", or 0 if it is unknown or secret.
+local function configured_port(setup, variable, default)
+  local text = setup:value(variable)
+  if not text or setup.settings[variable].is_secret then
+    return setup:is_unset(variable) and default or 0
+  end
+  local number = tonumber((text:match("^.*:(.*)") or text):match("^%s*([+-]?%d+)")) or 0
+  return math.tointeger(number) or math.maxinteger
+end
+
+--- Returns the number of the port that a probe's handler names, or 0.
+local function handler_port(setup, handler)
+  local port = value.at(handler, "port")
+  if type(port) == "string" then
+    port = value.at(value.find(value.list(setup.container, "ports"), "name", port), "containerPort")
+  end
+  return math.type(port) == "integer" and port or 0
+end
+
+--- Returns true if the probe may reach something other than the node: a sidecar, or another host.
+local function may_reach_other_server(setup, handler)
+  local port = handler_port(setup, handler)
+  if value.has(handler, "host") then return true end
+  if setup.program == "replisim" and port ~= 0
+    and port == configured_port(setup, CONTROL_ADDRESS, 9300) then
+    return false
+  end
+  return #value.list(setup.pod, "spec.containers") > 1
+    or value.find(value.list(setup.pod, "spec.initContainers"), "restartPolicy", "Always") ~= nil
+    or value.at(setup.pod, "spec.hostNetwork") == true
+end
+
+local function check_scheme(setup, name, handler)
+  local variable = "ARC_SERVER_TLS_ENABLED"
+  local has_tls = setup:is_on(variable)
+  local scheme = has_tls and "HTTPS" or "HTTP"
+  if (value.text(handler, "scheme") == "HTTPS") ~= has_tls
+    and (setup:value(variable) or setup:is_unset(variable)) then
+    setup:problem({ remedy = ("Set scheme: %s in the %s."):format(scheme, name),
+      field = name .. ".httpGet.scheme", value = scheme, is_doubtful = setup:may_differ() },
+      "the %s has the wrong scheme: Arc serves only %s, because server.tls_enabled is %s."
+      .. ANYWAY, name, scheme, has_tls and "on" or "off")
+  end
+end
+
+--- The kubelet connects to the pod's address, so it cannot reach a node that listens on loopback, as is the default.
+local function check_control_address(setup, handler)
+  local address = setup:value(CONTROL_ADDRESS, "")
+  if setup:is_unset(CONTROL_ADDRESS) or address:find("^127%.") or address:find("^localhost:") then
+    setup:problem({
+      remedy = "Set ARC_CLUSTER_CONTROL_ADDR=:9300. If the command has --listen, add --config "
+        .. "control_addr=:9300 after it instead.",
+      is_doubtful = setup:may_differ() or may_reach_other_server(setup, handler),
+    }, "the kubelet's probes cannot reach the node, because control_addr is on loopback." .. ANYWAY)
+  end
+end
+
+local function may_be_peer_port(setup, port)
+  local peer_port = configured_port(setup, "ARC_CLUSTER_COORDINATOR_ADDR", 9100)
+  local raft_port = configured_port(setup, "ARC_CLUSTER_RAFT_BIND_ADDR", 9200)
+  return port == peer_port or port == raft_port or peer_port == 0 or raft_port == 0
+end
+
+local function check_address(setup, name, spec)
+  local is_http, is_arc = value.has(spec, "httpGet"), setup.program == "arc"
+  local kind = is_http and "httpGet" or "tcpSocket"
+  local handler = value.at(spec, kind)
+  local given, port = value.at(handler, "port"), handler_port(setup, handler)
+  local own_port = is_arc and configured_port(setup, "ARC_SERVER_PORT", 8000)
+    or configured_port(setup, CONTROL_ADDRESS, 0)
+  local needs_http_port = is_http or not may_be_peer_port(setup, port)
+  local problem = {
+    remedy = ("Give the %s the number of the node's HTTP port."):format(name),
+    field = ("%s.%s.port"):format(name, kind), value = own_port ~= 0 and tostring(own_port) or nil,
+  }
+  if type(given) == "string" and not given:find("%D") then
+    setup:problem(problem,
+      "the port of the %s is a number in quotes, so Kubernetes refuses the pods." .. ANYWAY, name)
+  elseif type(given) == "string" and port == 0 then
+    -- The kubelet discards the result of such a probe, so a livenessProbe kills nothing.
+    problem.is_doubtful = name == "livenessProbe"
+    setup:problem(problem, "the %s never succeeds, because the container declares no port named %s."
+      .. ANYWAY, name, native.printable(given))
+  elseif port ~= 0 and own_port ~= 0 and port ~= own_port and needs_http_port then
+    problem.is_doubtful = setup:may_differ() or may_reach_other_server(setup, handler)
+    setup:problem(problem, "the %s does not use %s HTTP port, %d, so it %s." .. ANYWAY, name,
+      is_arc and "Arc's" or "the node's", own_port,
+      problem.is_doubtful and "may fail" or "would always fail")
+  elseif is_arc and is_http and port == own_port then
+    check_scheme(setup, name, handler)
+  elseif handler ~= nil and needs_http_port and setup:runs_replisim_node() then
+    check_control_address(setup, handler)
+  end
+end
+
+--- The result is never /readyz, because no Arc route waits for catch-up.
+local function simulated_arc_path(setup, name, spec, path)
+  if not path and not value.has(spec, "grpc") then
+    setup:note("assumed", "the %s succeeds while the process runs, like /health", name)
+    return "/health"
+  end
+  for _, route in ipairs(ARC_ROUTES) do
+    if path and native.matches(route.glob, path) then
+      if route.warning then
+        setup:note("warning", "the %s %s. It is simulated as %s.", name, route.warning, route.path)
+      end
+      return route.path
+    end
+  end
+  local meant = name == "readinessProbe" and "/ready" or "/health"
+  setup:problem(("Let the %s request %s with httpGet."):format(name, meant), "the %s would always "
+    .. "fail, because Arc does not serve what it requests. It is simulated as %s.", name, meant)
+  return meant
+end
+
+--- Checks a probe of the container, and returns the HTTP path that simulates it.
+---@param setup import.Setup
+---@param name string such as "readinessProbe"
+---@return string
+function probe.path(setup, name)
+  if not setup.pod then return setup.release == "current" and "/readyz" or "/ready" end
+  local spec, is_readiness = value.at(setup.container, name), name == "readinessProbe"
+  local path = request_path(spec)
+  check_address(setup, name, spec)
+  if setup.program == "arc" then return simulated_arc_path(setup, name, spec, path) end
+  if path and not value.contains(value.text(spec, "httpGet.path"), "?") then
+    if SIMULATED_PATHS[path] then
+      return not is_readiness and path == "/health" and "/healthz" or path
+    elseif setup.program == "replisim" and (path == "/metrics" or path == "/status") then
+      return "/healthz"
+    elseif setup.program == "replisim" then
+      local meant = is_readiness and "/readyz" or "/healthz"
+      setup:problem({ remedy = ("Let the %s request %s."):format(name, meant),
+        is_doubtful = may_reach_other_server(setup, spec.httpGet) },
+        "the %s requests a path that the node does not serve. It is simulated as %s.", name, meant)
+      return meant
+    end
+  end
+  local needs_ready = not value.has(spec, "tcpSocket")
+    and (is_readiness or (path or ""):find("ready"))
+  setup:note("assumed", "the %s succeeds %s", name, needs_ready
+    and "once the node has caught up, like /readyz" or "while the process runs, like /healthz")
+  return needs_ready and "/readyz" or "/healthz"
+end
+
+--- Returns how many seconds the container's preStop hook sleeps, or nil if it has none or does something else.
+---@param container? table
+---@return integer?
+function probe.pre_stop_sleep_s(container)
+  local seconds = value.at(container, "lifecycle.preStop.sleep.seconds")
+  if math.type(seconds) == "integer" and seconds >= 0 and seconds <= value.INT32_MAX then
+    return seconds
+  end
+  local command, argument = value.list(container, "lifecycle.preStop.exec.command"), nil
+  if #command == 2 and ("/" .. word_text(command[1])):find("/sleep$") then
+    argument = word_text(command[2])
+  elseif #command == 3 and command[2] == "-c" then
+    argument = word_text(command[3]):match("^sleep (.*)")
+  end
+  local digits = argument and argument:match("^(%d+)s?[; \n]*$")
+  return digits and #digits <= 6 and tonumber(digits, 10) or nil
+end
+
+return probe

@@ -1,0 +1,167 @@
+-- A setup describes what runs in the pods of a workload: the release of their image, and their configuration, read as
+-- that program reads it. config.lua fills it in. Only booleans and numbers reach the scenario, never a string.
+local image = require "sim.import.workload.image"
+local job = require "sim.import.job"
+local native = require "sim.import.native"
+local value = require "sim.import.value"
+
+--- The effective value of one configuration key.
+---@class import.Setting
+---@field variable string the environment variable's name, even if a file sets the value
+---@field key? string the name in protocol/config.h; nil if it is not simulated
+---@field text string may be secret, and may contain the marks below
+---@field warning? string set if Arc interprets the value differently than written
+---@field is_bool? boolean
+---@field is_variable? boolean set by an environment variable, which overrides any file
+---@field is_in_command? boolean a shell command sets it, so `text` is a guess
+---@field is_option? boolean set by --config KEY=VALUE
+---@field is_secret? boolean a part of `text` comes from a Secret
+
+---@class import.Setup
+---@field workload table
+---@field pod? table a pod or pod template; nil if the configuration is unknown
+---@field container? table the container that is the node; without `pod` it has at most an image
+---@field place table
+---@field command string `command` and `args`, joined into one text for searching
+---@field variables table<string, string> the container's environment
+---@field has_unread_source boolean the configuration may hold more than the input shows
+---@field program? "arc"|"replisim"
+---@field release string
+---@field version? string the value of --release, or else the tag of an Arc image
+---@field settings table<string, import.Setting> by variable
+---@field ignored string[] the names of settings that are not simulated
+---@field is_standalone? boolean clustering is off
+---@field role? string the role in the configuration
+---@field nodes table[] the nodes that run at the beginning, in the order of ordinals
+---@field services string[] the names of the Services that select the pods
+---@field lua_config? string the Lua `config` for a new pod; nil if the cluster's config applies
+local Setup = {}
+Setup.__index = Setup
+
+-- These bytes in a setting's text stand for the parts that the input does not contain.
+Setup.POD = "\1" -- the name or index of the pod
+Setup.UNKNOWN = "\2" -- a non-empty text that only the cluster knows
+Setup.SECRET = "\3" -- flags a value that comes from a Secret and must not be shown
+
+Setup.ANYWAY = " The simulation assumes that this is fixed."
+Setup.ARC_DIRECTORY = "/app" -- the working directory of Arc's image, which holds an arc.toml
+
+--- Joins a path to a directory unless it is absolute, and resolves ".", ".." and repeated slashes. The root is "".
+---@param path string
+---@param directory? string
+---@return string
+function Setup.clean_path(path, directory)
+  local parts = {}
+  if directory and not path:find("^/") then path = directory .. "/" .. path end
+  for part in path:gmatch("[^/]+") do
+    if part == ".." then
+      table.remove(parts)
+    elseif part ~= "." then
+      table.insert(parts, "/" .. part)
+    end
+  end
+  return table.concat(parts)
+end
+
+--- Adds a note that begins with the name of the workload.
+---@param section string
+---@param template string
+---@param ... any
+function Setup:note(section, template, ...)
+  job.note_about(section, self.workload.name, template:format(...))
+end
+
+--- Adds a severe note, or a warning if the problem is doubtful. The details are for `replisim check`:
+---   remedy       one sentence that says what to change
+---   field        the path of the mistake: from the container, unless it begins with "spec."
+---   value        the value that the field should have
+---   object       the number of the object that has the field, if that is not the workload
+---   is_doubtful  the input does not prove the mistake
+---@param details table|string a string is the remedy
+---@param template string
+---@param ... any
+function Setup:problem(details, template, ...)
+  local problem = type(details) == "table" and details or { remedy = details }
+  problem.workload, problem.text = self.workload.name, template:format(...)
+  table.insert(job.problems, problem)
+  self:note(problem.is_doubtful and "warning" or "severe", "%s", problem.text)
+end
+
+--- Ends the import with an error that begins with the name of the workload.
+---@param template string
+---@param ... any
+function Setup:refuse(template, ...)
+  job.fail(self.place, "%s: %s", self.workload.name, template:format(...))
+end
+
+--- Returns true if a missing source, an unknown image or the command may change the settings that the input shows.
+---@return boolean
+function Setup:may_differ()
+  return self.has_unread_source or not image.program(value.text(self.container, "image"))
+    or self.program == "replisim" and value.contains(self.command, ".toml")
+    or value.contains(self.command, "envsubst", "eval ", "sed ", "source ", ". /", ".sh")
+end
+
+--- Returns true if the container's command or arguments run `replisim node`, so that its options are in the input.
+---@return boolean
+function Setup:runs_replisim_node()
+  return self.program == "replisim" and value.contains(self.command, "node\n", "node ")
+end
+
+--- Returns the setting, unless it is unset or empty.
+---@param variable string
+---@return import.Setting?
+function Setup:nonempty(variable)
+  local setting = self.settings[variable]
+  return setting and setting.text ~= "" and setting or nil
+end
+
+--- Returns the text of the setting, or `unset` if it is unset, empty or not fully known.
+---@param variable string
+---@param unset? string
+---@return any
+function Setup:value(variable, unset)
+  local setting = self:nonempty(variable)
+  if not setting or value.contains(setting.text, Setup.POD, Setup.UNKNOWN) then return unset end
+  return setting.text
+end
+
+--- Returns true if the setting is unset, and no ConfigMap, Secret or file missing from the input could set it.
+---@param variable string
+---@return boolean
+function Setup:is_unset(variable)
+  return not self:nonempty(variable) and not self.has_unread_source
+end
+
+--- A boolean setting that is unset or unknown is neither on nor off.
+---@param variable string
+---@return boolean
+function Setup:is_on(variable) return native.parse_flag(self:value(variable, "")) == true end
+
+---@param variable string
+---@return boolean
+function Setup:is_off(variable) return self:value(variable) ~= nil and not self:is_on(variable) end
+
+--- Returns the absolute form of a path that the program's configuration names.
+---@param path string
+---@return string
+function Setup:absolute_path(path)
+  local directory = value.text(self.container, "workingDir")
+  return Setup.clean_path(path, directory == "" and Setup.ARC_DIRECTORY or directory)
+end
+
+--- Returns the directory in which the node stores its files, even if that is only a guess.
+---@return string
+function Setup:data_directory()
+  return self:absolute_path(self:value("ARC_STORAGE_LOCAL_PATH", "./data/arc"))
+end
+
+---@return boolean
+function Setup:knows_data_directory()
+  local path = self:value("ARC_STORAGE_LOCAL_PATH", "")
+  if self.program == "arc" then return path ~= "" or self:is_unset("ARC_STORAGE_LOCAL_PATH") end
+  -- A build of replisim may have any working directory.
+  return self.program == "replisim" and value.starts_with(path, "/")
+end
+
+return Setup
