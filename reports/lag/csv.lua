@@ -58,7 +58,7 @@ function csv.text(report)
   return table.concat(lines)
 end
 
----@param source table the document of report.c
+---@param source table the document of report.lua
 ---@return string
 function csv.render(source)
   return csv.text(document.load(source))

@@ -1,8 +1,7 @@
--- Loads the JSON document that report.c builds. Every output format of a multi-run report is written from it.
+-- The JSON document that report.lua computes. Every output format of a multi-run report is written from it.
 --
--- The document is that of `report --json` (docs/results.md), except that objects may have further members in `extra`,
--- and that infinity is the largest finite number. After loading, those members are in the object itself, "never" is
--- math.huge, and an unknown number is nil, or false in an array. An estimate is { value, low, high }.
+-- The document is that of `report --json` (docs/results.md) with further members. After loading, "never" is math.huge,
+-- and an unknown number is nil, or false in an array. An estimate is { value, low, high }.
 local list = require "sim.base.lua.list"
 local violations = require "reports.run.violations"
 
@@ -31,15 +30,25 @@ local document = {}
 
 local LARGEST_NUMBER = 1.7976931348623157e308
 
-local function expand_extras_and_infinity(object)
+local function replace_numbers(object, replace)
   for key, value in next, object do
     if type(value) == "table" then
-      expand_extras_and_infinity(value)
-    elseif value == LARGEST_NUMBER or value == -LARGEST_NUMBER then
-      object[key] = value * math.huge
+      replace_numbers(value, replace)
+    elseif math.type(value) == "float" then
+      object[key] = replace(value, key)
     end
   end
-  for key, value in next, object.extra or {} do object[key] = value end
+  return object
+end
+
+--- Prepares a report for the conversion to JSON, which has neither infinity nor NaN.
+---@param report table which is changed in place
+---@return table
+function document.store(report)
+  return replace_numbers(report, function(number, key)
+    if number == number then return math.max(-LARGEST_NUMBER, math.min(number, LARGEST_NUMBER)) end
+    if math.type(key) then return false end
+  end)
 end
 
 --- Gives each scenario's HTML page a file name that is stable across reports, so that links stay valid.
@@ -80,7 +89,8 @@ end
 ---@param report table the document, which is changed in place
 ---@return lag.Report
 function document.load(report)
-  expand_extras_and_infinity(report)
+  replace_numbers(report,
+    function(number) return math.abs(number) == LARGEST_NUMBER and number * math.huge or number end)
   local scenarios, has_traces = report.scenarios, false
   for index, scenario in ipairs(scenarios) do
     scenario.index, scenario.slowest_s = index, scenario.lag.max[1] or nil
@@ -100,8 +110,8 @@ end
 function document.violated(scenarios)
   local rows, by_name = {}, {}
   for _, scenario in ipairs(scenarios) do
-    for names, found in pairs(scenario.violations) do
-      for name, property, rank in names:gmatch("(([%l-]+)=([%l ]*))") do
+    for _, found in ipairs(scenario.violations) do
+      for name, property, rank in found.names:gmatch("(([%l-]+)=([%l ]*))") do
         if not by_name[name] then
           by_name[name] = { property = property, rank = rank ~= "" and rank or nil, runs = 0,
             reason = found.reason, ["repeat"] = found["repeat"] }

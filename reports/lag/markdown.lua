@@ -134,7 +134,7 @@ local function render_first_tables_only(parts, room)
   return table.concat(blocks, "\n")
 end
 
----@param source table the document of report.c
+---@param source table the document of report.lua
 ---@return string
 function markdown.render(source)
   local report = document.load(source)

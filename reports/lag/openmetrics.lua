@@ -51,7 +51,7 @@ local FAMILIES = {
     add = make_gauge_writer(function(node) return node.runs > 0 and node.behind end) },
 }
 
----@param source table the document of report.c
+---@param source table the document of report.lua
 ---@return string
 function openmetrics.render(source)
   local report, lines = document.load(source), {}

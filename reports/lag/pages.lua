@@ -31,7 +31,8 @@ local function write_header(page, report, scenarios, collected)
   page:header({ verdict = verdict, title = title, reason = reason, remarks = collected }, {
     { "violated", list.map(failures, function(failure) return failure.violated end) },
     { "configuration", { common_text(scenarios, function(scenario)
-      local is_known = next(scenario.config) or scenario.releases[1] and not scenario.is_traced
+      local is_known = next(scenario.config) or
+        scenario.remarks.releases[1] and not scenario.is_traced
       return remarks.configuration(is_known and scenario.config or nil)[2][1]
     end) } },
     { "parameters", { common_text(scenarios,
@@ -70,8 +71,8 @@ local function write_worst_run(page, report, scenario, output)
     end
     page:put("</p>\n")
   end
-  if scenario.rerun_note ~= "" then page:paragraph("soft", scenario.rerun_note) end
-  if scenario.rerun_folder ~= "" then
+  page:paragraph("soft", scenario.rerun_note)
+  if scenario.rerun_folder then
     gnuplot.put_figure(page, output, scenario.rerun_folder .. "/staleness",
       run_plots.STALENESS_DESCRIPTION)
   end
@@ -187,7 +188,7 @@ local function index_page(report, output)
 end
 
 --- Writes all files. Returns a warning if gnuplot is missing or failed.
----@param source table the document of report.c, in which scenarios also have `band`, `rerun_folder` and `rerun_note`
+---@param source table the document of report.lua, in which scenarios may have `rerun_folder` and `rerun_note`
 ---@param output report.Output
 ---@return string?
 function pages.write(source, output)

@@ -122,7 +122,7 @@ local function print_changes(screen, report)
   if unmatched then screen.line("%s", unmatched) end
 end
 
----@param source table the document of report.c, with `colours`
+---@param source table the document of report.lua, with `colours`
 ---@return string
 function terminal.render(source)
   local report = document.load(source)

@@ -16,10 +16,22 @@
 #include "sim/search/sweep/load/traces.h"
 
 struct rerun_job {
-    const struct many_run *run;         /* borrowed */
-    struct many_worst_run_rerun *again; /* borrowed */
-    json_t *arguments;                  /* owned; NULL if the results have no command */
+    json_t *scenario;  /* borrowed */
+    json_t *arguments; /* owned; NULL if the results have no command */
+    char folder[256];
 };
+
+static const char *worst_run_text(const struct rerun_job *job, const char *key)
+{
+    return report_text(json_object_get(job->scenario, "worst"), key, NULL);
+}
+
+/* Takes ownership of `note`. */
+static void set_note(const struct rerun_job *job, char *note)
+{
+    json_object_set_new(job->scenario, "rerun_note", json_string_nocheck(note));
+    free(note);
+}
 
 /* ---- What may be run --------------------------------------------------------------------------- */
 
@@ -59,8 +71,7 @@ static bool is_report_command(const json_t *arguments)
 /* Records why the job yields no plots. Returns false. */
 static bool give_up(const struct rerun_job *job, const char *subject, const char *reason)
 {
-    snprintf(job->again->note, sizeof job->again->note, "No plots: %.150s%s", subject, reason);
-    job->again->folder[0] = '\0';
+    set_note(job, sim_format("No plots: %.150s%s", subject, reason));
     return false;
 }
 
@@ -92,10 +103,10 @@ static int rerun_in_worker(void *context, void *pointer, int result_file)
     const char *path = report_text(job->arguments, "path", "");
     (void)result_file;
     if (is_report_command(job->arguments)) {
-        return plot_staleness_from_traces(path, reruns->plots, job->again->folder);
+        return plot_staleness_from_traces(path, reruns->plots, job->folder);
     }
     sim_arguments_add(job->arguments, "--quiet", NULL);
-    sim_arguments_add(job->arguments, "--out", job->again->folder);
+    sim_arguments_add(job->arguments, "--out", job->folder);
     const json_t *options = json_object_get(job->arguments, "options");
     SIM_ARRAY(char *) words = {0};
     *SIM_APPEND(words) = sim_copy_text("run");
@@ -114,17 +125,19 @@ static int rerun_in_worker(void *context, void *pointer, int result_file)
 static bool check_rerun_fingerprint(void *context, const struct process_ended *ended)
 {
     const struct rerun_job *job = ended->job;
-    struct many_worst_run_rerun *again = job->again;
     struct report_run run = {0};
     char note[REPORT_NOTE_BYTES];
     (void)context;
     if (ended->is_signalled || ended->code > SCRIPT_END_FAIL ||
-        report_read(again->folder, &run, note) != REPORT_OK) {
+        report_read(job->folder, &run, note) != REPORT_OK) {
         give_up(job, "the run", " could not be reproduced.");
-    } else if (strcmp(report_text(run.root, "fingerprint", ""), job->run->fingerprint) != 0) {
-        snprintf(again->note, sizeof again->note,
-                 "The plots show a different run than the tables: replisim or the scenario has "
-                 "changed since the results were written.");
+    } else {
+        json_object_set_new(job->scenario, "rerun_folder", json_string_nocheck(job->folder));
+        if (strcmp(report_text(run.root, "fingerprint", ""), worst_run_text(job, "fingerprint")) !=
+            0) {
+            set_note(job, sim_format("The plots show a different run than the tables: replisim or "
+                                     "the scenario has changed since the results were written."));
+        }
     }
     report_read_clear(&run);
     return true;
@@ -155,7 +168,7 @@ static void run_jobs(struct search_reruns *reruns, struct rerun_job *jobs, size_
 
 /* ---- All groups -------------------------------------------------------------------------------- */
 
-bool search_reruns_run(struct search_reruns *reruns, const struct many_report *report,
+bool search_reruns_run(struct search_reruns *reruns, json_t *scenarios,
                        struct sim_builder *error_out)
 {
     (void)snprintf(reruns->folder, sizeof reruns->folder, "%.150s/replisim-XXXXXX",
@@ -163,15 +176,13 @@ bool search_reruns_run(struct search_reruns *reruns, const struct many_report *r
     if (!process_temporary_folder(reruns->folder)) {
         return sim_fail(error_out, "%s: %s", reruns->folder, strerror(errno));
     }
-    size_t group_count = report->set->group_count, count = 0;
+    size_t group_count = json_array_size(scenarios), count = 0;
     struct rerun_job *jobs = sim_calloc(group_count, sizeof *jobs);
-    reruns->runs = sim_calloc(group_count, sizeof *reruns->runs);
     for (size_t i = 0; i < group_count; i++) {
-        const struct many_run *worst = report->summaries[i].worst;
-        struct rerun_job job = {worst, &reruns->runs[i],
-                                worst != NULL ? sim_arguments_parse(worst->repeat) : NULL};
-        if (worst != NULL && can_rerun_job(&job)) {
-            snprintf(job.again->folder, sizeof job.again->folder, "%s/%zu", reruns->folder, i + 1);
+        struct rerun_job job = {.scenario = json_array_get(scenarios, i)};
+        job.arguments = sim_arguments_parse(worst_run_text(&job, "repeat"));
+        if (worst_run_text(&job, "fingerprint") != NULL && can_rerun_job(&job)) {
+            snprintf(job.folder, sizeof job.folder, "%s/%zu", reruns->folder, i + 1);
             jobs[count++] = job;
         } else {
             json_decref(job.arguments);
@@ -183,10 +194,4 @@ bool search_reruns_run(struct search_reruns *reruns, const struct many_report *r
     }
     free(jobs);
     return true;
-}
-
-void search_reruns_clear(struct search_reruns *reruns)
-{
-    process_temporary_remove(reruns->folder);
-    free(reruns->runs);
 }

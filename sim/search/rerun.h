@@ -2,7 +2,8 @@
 #ifndef REPLISIM_SIM_SEARCH_RERUN_H
 #define REPLISIM_SIM_SEARCH_RERUN_H
 
-#include "reports/lag/report.h"
+#include <jansson.h>
+
 #include "sim/base/builder.h"
 
 struct search_reruns {
@@ -12,15 +13,13 @@ struct search_reruns {
     double (*now)(void);               /* seconds of a monotonic clock */
     int (*run)(int argc, char **argv); /* Executes `replisim run`, and returns its exit code. */
 
-    char folder[200];                  /* a temporary folder with a subfolder for each run */
-    struct many_worst_run_rerun *runs; /* owned; one for each group of runs in the report */
+    char folder
+        [200]; /* a temporary folder with a subfolder for each run, which the caller removes */
 };
 
-/* Reruns the worst runs of the report. A run that cannot be reproduced here gets a note that says why. Returns false if
- * the temporary folder cannot be created. */
-bool search_reruns_run(struct search_reruns *reruns, const struct many_report *report,
+/* Reruns the worst run of each of a report's `scenarios`, and sets two members there: `rerun_folder` if it has plots,
+ * and `rerun_note` if it could not be reproduced exactly. Returns false if the temporary folder cannot be created. */
+bool search_reruns_run(struct search_reruns *reruns, json_t *scenarios,
                        struct sim_builder *error_out);
-/* Removes the files of a successful search_reruns_run. */
-void search_reruns_clear(struct search_reruns *reruns);
 
 #endif

@@ -38,4 +38,17 @@ function list.group(items, key_of)
   return groups
 end
 
+--- Sorts a list in place by the keys of its items. Items with equal keys keep their order.
+---@generic T
+---@param items T[] distinct tables
+---@param key_of fun(item: T): string|number
+function list.sort_by(items, key_of)
+  local keys, places = {}, {}
+  for index, item in ipairs(items) do keys[item], places[item] = key_of(item), index end
+  table.sort(items, function(a, b)
+    if keys[a] ~= keys[b] then return keys[a] < keys[b] end
+    return places[a] < places[b]
+  end)
+end
+
 return list

@@ -3,6 +3,10 @@
 #include <string.h>
 
 #include "reports/lag/report.h"
+#include "reports/run/render.h"
+#include "sim/base/json_value.h"
+#include "sim/base/lua/host.h"
+#include "sim/base/process/temporary.h"
 #include "sim/cli/commands/commands.h"
 #include "sim/search/rerun.h"
 #include "sim/search/sweep/load/load.h"
@@ -11,67 +15,58 @@
 
 static struct {
     struct cli_words paths, against;
-    struct many_regression_gate gates[GATES_MAX];
-    size_t gate_count;
-    struct many_regression_gate limits[GATES_MAX]; /* the values of --at-most */
-    size_t limit_count;
-    struct many_query query;
-    const char *out; /* may be NULL */
-    enum many_form form;
+    json_t *gates, *limits;        /* arrays, or NULL if the option was not given */
+    const char *window, *by, *out; /* may be NULL */
+    const char *form;              /* NULL for the terminal */
+    double fresh_s;
     bool is_unpaired;
-} given = {.query = {.fresh_s = 1}};
+} given = {.fresh_s = 1};
 
 /* ---- Options ----------------------------------------------------------------------------------- */
 
-static bool add_gate(const char *value, struct many_regression_gate *gates, size_t *count,
-                     bool (*read)(const char *text, struct many_regression_gate *gate_out,
-                                  char note_out[REPORT_NOTE_BYTES]))
+/* Takes ownership of `gate`, which is NULL if `note` says why it is invalid. */
+static bool add_gate(json_t **gates, json_t *gate, const char *note)
 {
-    char note[REPORT_NOTE_BYTES];
-    if (*count == GATES_MAX) {
-        return cli_refuse("more than %d gates or limits", GATES_MAX);
-    }
-    if (!read(value, &gates[*count], note)) {
+    *gates = *gates != NULL ? *gates : json_array();
+    if (json_array_append_new(*gates, gate) != 0) {
         return cli_refuse("%s", note);
     }
-    *count += 1;
-    return true;
+    return json_array_size(*gates) <= GATES_MAX ||
+           cli_refuse("more than %d gates or limits", GATES_MAX);
 }
 
 /* Warns about a gate without a unit. "lag.p99=5" means 5 seconds, but most users mean 5 %, and the gate would never
  * fail. */
-static bool warn_if_gate_lacks_unit(const char *value, const struct many_regression_gate *gate)
+static bool parse_gate_option(const char *value)
 {
-    bool has_unit = strspn(strchr(value, '=') + 1, "0123456789.") < strlen(strchr(value, '=') + 1);
-    if (!has_unit && gate->amount > 0 && sim_measure_unit(gate->measure) != SIM_UNIT_COUNT) {
-        char *amount = many_gate_text(gate);
+    char note[REPORT_NOTE_BYTES];
+    json_t *gate = many_gate_parse(value, note);
+    if (!add_gate(&given.gates, gate, note)) {
+        return false;
+    }
+    const char *limit = strchr(value, '=') + 1;
+    if (limit[strspn(limit, "0123456789.")] == '\0' &&
+        json_real_value(json_object_get(gate, "amount")) > 0 &&
+        strcmp(sim_json_get_text(gate, "unit"), "count") != 0) {
+        char *amount = sim_lua_text("reports.lag.words", "gate", json_incref(gate));
         cli_error(
             "replisim report: warning: --gate %s allows a regression of %s; for %s %% write %s%%",
-            value, amount, strchr(value, '=') + 1, value);
+            value, amount, limit, value);
         free(amount);
     }
     return true;
 }
 
-static bool parse_gate_option(const char *value)
-{
-    return add_gate(value, given.gates, &given.gate_count, many_gate_parse) &&
-           warn_if_gate_lacks_unit(value, &given.gates[given.gate_count - 1]);
-}
-
 static bool parse_at_most_option(const char *value)
 {
-    return add_gate(value, given.limits, &given.limit_count, many_limit_parse);
+    char note[REPORT_NOTE_BYTES];
+    return add_gate(&given.limits, many_limit_parse(value, note), note);
 }
 
 static bool parse_output_format_option(const char *option)
 {
-    static const char *const options[] = {"", "--markdown", "--csv", "--openmetrics", "--json"};
-    enum many_form form = MANY_MARKDOWN;
-    while (form < MANY_JSON && strcmp(options[form], option) != 0) {
-        form++;
-    }
-    bool is_only = given.form == MANY_TERMINAL || given.form == form;
+    const char *form = option + strlen("--");
+    const bool is_only = given.form == NULL || strcmp(given.form, form) == 0;
     given.form = form;
     return is_only || cli_refuse("give only one of --markdown, --csv, --openmetrics and --json");
 }
@@ -82,7 +77,7 @@ static bool check_options(void)
         return cli_refuse("no results given; create them with `replisim sweep --db results.db`, "
                           "then run `replisim report results.db`");
     }
-    if (given.against.count == 0 && (given.gate_count > 0 || given.is_unpaired)) {
+    if (given.against.count == 0 && (given.gates != NULL || given.is_unpaired)) {
         return cli_refuse("--gate and --unpaired need results to compare with: --against FILE; for "
                           "an absolute limit, use --at-most");
     }
@@ -109,45 +104,62 @@ static void show_progress(void *context, double share)
 
 /* ---- Reporting --------------------------------------------------------------------------------- */
 
-static int print_error(int status, const char *note)
+static struct sweep_db *open_results; /* NULL unless results are being read */
+
+static void close_results(void)
 {
-    cli_error("replisim report: %s", note);
-    return status == REPORT_ERR_READ ? CLI_EXIT_WRONG : CLI_EXIT_BROKEN;
+    char ignored[SWEEP_NOTE_BYTES];
+    (void)sweep_db_close(open_results, ignored);
+    open_results = NULL;
 }
 
-/* Reads all named results into `set`, which the caller clears even after an error. */
-static int read_results(const struct cli_words *paths, struct many_result_set *set,
-                        char note_out[REPORT_NOTE_BYTES])
+static int open_next_results(const char *path, struct many_database *database_out,
+                             char note_out[REPORT_NOTE_BYTES])
 {
     static const struct sim_traces_progress progress = {NULL, show_progress};
-    int status = REPORT_OK;
-    for (size_t i = 0; i < paths->count && status == REPORT_OK; i++) {
-        char ignored[SWEEP_NOTE_BYTES];
-        struct sweep_db *db = NULL;
-        const char *path = paths->items[i];
-        const int error = sweep_load(path, cli_has_terminal() ? &progress : NULL, &db, note_out);
-        if (error == SWEEP_OK) {
-            const struct many_results_database source = {sweep_db_handle(db), path,
-                                                         sweep_load_is_traces(path)};
-            status = many_read_database(set, &source, &given.query, note_out);
-        } else {
-            status = error == SWEEP_ERR_READ ? REPORT_ERR_READ : REPORT_ERR_WRITE;
-        }
-        (void)sweep_db_close(db, ignored);
+    close_results();
+    const int error =
+        sweep_load(path, cli_has_terminal() ? &progress : NULL, &open_results, note_out);
+    if (error != SWEEP_OK) {
+        return error == SWEEP_ERR_READ ? REPORT_ERR_READ : REPORT_ERR_WRITE;
     }
-    return status == REPORT_OK ? many_sort_and_validate(set, &given.query, note_out) : status;
+    *database_out =
+        (struct many_database){sweep_db_handle(open_results), sweep_load_is_traces(path)};
+    return REPORT_OK;
+}
+
+static json_t *paths_to_json(const struct cli_words *paths)
+{
+    json_t *array = json_array();
+    for (size_t i = 0; i < paths->count; i++) {
+        json_array_append_new(array, json_string_nocheck(paths->items[i]));
+    }
+    return array;
+}
+
+/* Returns the lag.Request of reports/lag/report.lua. */
+static json_t *request_to_json(const char *form)
+{
+    const bool has_window = given.window != NULL && given.window[0] != '\0';
+    return json_pack("{so so so so so? so? sf sb ss sb}", "paths", paths_to_json(&given.paths),
+                     "against", paths_to_json(&given.against), "gates",
+                     given.gates != NULL ? json_incref(given.gates) : json_array(), "limits",
+                     given.limits != NULL ? json_incref(given.limits) : json_array(), "window",
+                     json_string_nocheck(has_window ? given.window : NULL), "by",
+                     json_string_nocheck(given.by), "fresh_s", given.fresh_s, "is_unpaired",
+                     given.is_unpaired, "form", form, "has_pages", given.out != NULL);
 }
 
 /* Returns false after printing an error. */
-static bool write_pages(const struct many_report *report, const struct search_reruns *reruns)
+static bool write_pages(json_t *document, const char *plots)
 {
     struct atomic_folder folder;
     char note[REPORT_NOTE_BYTES] = "";
     if (!cli_folder_open(&folder, given.out)) {
         return false;
     }
-    int status =
-        many_report_write_pages(report, reruns->runs, folder.temporary, reruns->plots, note);
+    const int status = report_render("reports.lag.pages", "write", json_incref(document),
+                                     folder.temporary, plots, note);
     if (status != REPORT_OK) {
         atomic_folder_drop(&folder);
         return cli_refuse(
@@ -160,105 +172,91 @@ static bool write_pages(const struct many_report *report, const struct search_re
     return cli_folder_commit(&folder);
 }
 
-/* Writes the report's pages and plots to the --out folder. Returns an exit code. */
-static int write_report_folder(const struct many_report *report)
+/* Writes the report's pages and plots to the --out folder. Returns false after printing an error. */
+static bool write_report_folder(json_t *document)
 {
     struct search_reruns reruns = {cli_data_path("reports/plots"), cli_default_jobs(64),
                                    .now = cli_watch_now, .run = cli_run_for_staleness};
     struct sim_builder error = {0};
-    if (!search_reruns_run(&reruns, report, &error)) {
-        cli_refuse_with(&error);
-        return CLI_EXIT_BROKEN;
+    if (!search_reruns_run(&reruns, json_object_get(document, "scenarios"), &error)) {
+        return cli_refuse_with(&error);
     }
-    const bool is_written = write_pages(report, &reruns);
-    if (is_written && given.form == MANY_TERMINAL) {
+    const bool is_written = write_pages(document, reruns.plots);
+    if (is_written && given.form == NULL) {
         printf("\nreport: %s/index.html\n", given.out);
     }
-    search_reruns_clear(&reruns);
-    return is_written ? CLI_EXIT_PASS : CLI_EXIT_BROKEN;
+    process_temporary_remove(reruns.folder);
+    return is_written;
+}
+
+static void print_report(json_t *document, const char *form)
+{
+    json_object_set_new(document, "colours",
+                        json_pack("{ss ss ss ss}", "plain", cli_colour(stdout, CLI_PLAIN), "good",
+                                  cli_colour(stdout, CLI_GREEN), "bad", cli_colour(stdout, CLI_RED),
+                                  "warn", cli_colour(stdout, CLI_YELLOW)));
+    char *module = sim_format("reports.lag.%s", form);
+    char *text = sim_lua_text(module, "render", json_incref(document));
+    (void)fputs(text, stdout);
+    free(text);
+    free(module);
 }
 
 /* Prints the report, writes its pages if asked, and returns the exit code. */
-static int write_report(const struct many_result_set *set, const struct many_comparison *comparison)
+static int write_report(const json_t *outcome, const char *form)
 {
-    struct many_report report;
-    struct many_limit_results limits = {.list = NULL};
-    char note[REPORT_NOTE_BYTES] = "";
-    int status = REPORT_OK;
-    many_report_init(&report, set, &given.query);
-    report.comparison = comparison;
-    if (given.limit_count > 0) {
-        status = many_limits_check(set, given.limits, given.limit_count, &limits, note);
-        report.limits = &limits;
-    }
-    if (status == REPORT_OK) {
-        const struct many_terminal_colours colours = {
-            cli_colour(stdout, CLI_PLAIN), cli_colour(stdout, CLI_GREEN),
-            cli_colour(stdout, CLI_RED), cli_colour(stdout, CLI_YELLOW)};
-        many_report_print(&report, given.form, &colours, stdout);
-    }
-    int code = status != REPORT_OK ? print_error(status, note)
-               : given.out != NULL ? write_report_folder(&report)
-                                   : CLI_EXIT_PASS;
-    bool has_failed = limits.exceeded > 0 || (comparison != NULL && comparison->failed_gates > 0);
-    many_report_clear(&report);
-    many_limits_clear(&limits);
-    return code == CLI_EXIT_PASS && has_failed ? CLI_EXIT_FAIL : code;
-}
-
-static int compare_and_report(const struct many_result_set *set)
-{
-    struct many_result_set old = {0};
-    struct many_comparison comparison = {.changes = NULL};
-    char note[REPORT_NOTE_BYTES] = "";
-    int status = read_results(&given.against, &old, note);
-    if (status == REPORT_OK) {
-        status = many_compare(&old, set, given.gates, given.gate_count, given.is_unpaired,
-                              &comparison, note);
-    }
-    size_t needed = status == REPORT_OK && given.gate_count > 0
-                        ? many_comparison_seeds_required(&comparison)
-                        : 0;
+    json_t *document = json_object_get(outcome, "document");
+    const json_t *shown = json_object_get(outcome, "json");
+    const size_t needed =
+        sim_json_get_count(json_object_get(document, "comparison"), "seeds_required");
     if (needed > 0) {
         cli_refuse(
             "warning: there are too few seeds to detect a slowdown, so only missing copies can "
             "fail a gate; run at least %zu seeds",
             needed);
     }
-    int code = status == REPORT_OK ? write_report(set, &comparison) : print_error(status, note);
-    many_comparison_clear(&comparison);
-    many_clear(&old);
-    return code;
+    if (shown != NULL) {
+        (void)json_dumpf(shown, stdout, JSON_COMPACT | JSON_REAL_PRECISION(12));
+        (void)putchar('\n');
+    } else {
+        print_report(document, form);
+    }
+    if (given.out != NULL && !write_report_folder(document)) {
+        return CLI_EXIT_BROKEN;
+    }
+    return json_is_false(json_object_get(outcome, "has_failed")) ? CLI_EXIT_PASS : CLI_EXIT_FAIL;
 }
 
 static int report_command(void)
 {
-    struct many_result_set set = {0};
-    char note[REPORT_NOTE_BYTES] = "";
-    began_s = cli_watch_now();
-    if (given.query.window != NULL && given.query.window[0] == '\0') {
-        given.query.window = NULL;
-    }
     if (!check_options()) {
         return CLI_EXIT_WRONG;
     }
-    int status = read_results(&given.paths, &set, note);
+    const char *form = given.form != NULL ? given.form : "terminal";
+    json_t *request = request_to_json(form), *outcome = NULL;
+    struct sim_builder error = {0};
+    began_s = cli_watch_now();
+    const int status = many_report_make(request, open_next_results, &outcome, &error);
+    json_decref(request);
+    close_results();
     (void)fputs(shown_s > 0 ? "\r\x1b[K" : "", stderr);
-    int code = status != REPORT_OK        ? print_error(status, note)
-               : given.against.count == 0 ? write_report(&set, NULL)
-                                          : compare_and_report(&set);
-    many_clear(&set);
+    if (status != REPORT_OK) {
+        cli_refuse_with(&error);
+        return status == REPORT_ERR_READ ? CLI_EXIT_WRONG : CLI_EXIT_BROKEN;
+    }
+    const int code = write_report(outcome, form);
+    json_decref(outcome);
     return code;
 }
 
 static const struct cli_option option_rows[] = {
     CLI_HEADING("what to report:"),
-    {"--window", "NAME", .text = &given.query.window,
+    {"--window", "NAME", .text = &given.window,
      .help = "reports only the files committed in this window of the scenario (c:window)"},
-    {"--by", "NAME", .text = &given.query.by,
+    {"--by", "NAME", .text = &given.by,
      .help = "prints a column for each value of a parameter, a configuration key or release. `--by "
              "label` prints one for each sweep, named by its --label or version"},
-    {"--fresh", "TIME", .seconds = &given.query.fresh_s,
+    {"--fresh", "TIME", .seconds = &given.fresh_s,
      .help = "staleness up to which a node still counts as complete; default 1s"},
     CLI_HEADING("comparisons and limits:"),
     {"--against", "FILE", .list = &given.against, .complete = cli_complete_files,

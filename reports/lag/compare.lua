@@ -1,0 +1,288 @@
+-- Compares two sets of results. Runs of the same scenario and seed form a pair, so that they differ only by the change
+-- under test: another program, release, configuration or parameter.
+local list = require "sim.base.lua.list"
+local native = require "reports.lag.native"
+local read = require "reports.lag.read"
+local settings = require "reports.lag.settings"
+local statistics = require "reports.lag.statistics"
+local summary = require "reports.lag.summary"
+
+local compare = {}
+
+---@class lag.Gate Limits how much worse a metric may get.
+---@field figure string the metric
+---@field unit "seconds"|"bytes"|"count"
+---@field factor number the allowed ratio new / old; if 0, `amount` is the limit
+---@field amount number
+
+local NAN = statistics.NAN
+
+local NO_MORE_MISSING = { figure = "missing", unit = "count", factor = 0, amount = 0 }
+local DEFAULT_GATES = {
+  { figure = "lag.p50", unit = "seconds", factor = 1.05, amount = 0 },
+  { figure = "lag.p99", unit = "seconds", factor = 1.05, amount = 0 },
+  NO_MORE_MISSING,
+}
+
+--- The noise floor of each unit. If the old value is below it, a change is a difference and not a ratio.
+local FLOORS = { seconds = 1e-3, bytes = 1024.0, count = 1.0 }
+
+--- The most seeds to suggest. A change that needs more is about as large as the gate's limit.
+local SEEDS_MAX = 10000
+
+---- Partners
+
+--- Folders are ignored. Traces have no scenario file, so only the scenario's name is compared.
+local function is_same_scenario(a, b)
+  return a.scenario == b.scenario
+    and (a.is_traced or b.is_traced or settings.file_name(a.path) == settings.file_name(b.path))
+end
+
+--- Returns how much two groups differ. A changed program or scenario text affects all candidates alike.
+local function distance(old, new)
+  local sum = old.path == new.path and 0 or 1
+  for _, difference in ipairs(settings.differences(old, new)) do
+    if difference.kind ~= "file" and difference.name ~= "replisim" then sum = sum + 2 end
+  end
+  return sum
+end
+
+--- Returns the old group of the same scenario whose settings are most similar, if there is one.
+local function find_partner(candidates, new)
+  local best, rival, least = nil, nil, math.huge
+  for _, old in ipairs(candidates) do
+    local is_only = #candidates == 1 and (old.is_traced or new.is_traced)
+    local here = (is_only or is_same_scenario(old, new)) and distance(old, new)
+    if here and here <= least then rival, best, least = here == least and best, old, here end
+  end
+  if best and rival then
+    native.refuse(('%s can be compared with several of the results of --against, such as those \z
+      with "%s" and with "%s"; name one of them'):format(new.scenario, rival.value or rival.params,
+      best.value or best.params))
+  end
+  return best
+end
+
+---- One change
+
+--- Returns the old and the new values of the runs that share a seed, in the same order.
+local function paired_values(old, new, figure)
+  local before, now = {}, {}
+  for _, run in ipairs(new.runs) do
+    local partner = old.by_seed[run.seed]
+    if partner and partner.values[figure] and run.values[figure] then
+      before[#before + 1], now[#now + 1] = partner.values[figure], run.values[figure]
+    end
+  end
+  return before, now
+end
+
+--- Missing copies and lost files are counted exactly, since any increase is a regression.
+local function compare_counts(change, before, now)
+  local old, new = 0.0, 0.0
+  for index = 1, #now do old, new = old + before[index], new + now[index] end
+  change.before, change.now = { old, NAN, NAN }, { new, NAN, NAN }
+  change.change, change.probability = { new - old, new - old, new - old }, 0.0
+end
+
+--- Ratios are compared as differences of logarithms.
+local function compare_medians(change, before, now, is_unpaired)
+  local gate, floor = change.gate, FLOORS[change.gate.unit]
+  change.before, change.now = statistics.median(before), statistics.median(now)
+  if gate.factor > 0 and change.before[1] < floor then
+    change.gate = { unit = gate.unit, factor = 0, amount = floor }
+  elseif gate.factor > 0 then
+    local function logarithm(value) return math.log(math.max(value, floor)) end
+    before, now = list.map(before, logarithm), list.map(now, logarithm)
+  end
+  if is_unpaired then
+    change.change = statistics.median_difference(before, now)
+    change.probability = statistics.mann_whitney(before, now)
+    return
+  end
+  local differences, is_changed = {}, false
+  for index = 1, #now do
+    differences[index] = statistics.subtract(now[index], before[index])
+    is_changed = is_changed or differences[index] ~= 0
+  end
+  change.change = is_changed and statistics.median(differences) or { 0.0, 0.0, 0.0 }
+  change.probability = statistics.wilcoxon(differences)
+end
+
+--- Returns a change without its verdict, which needs the p-values of all changes.
+local function measure_change(old, new, gate, is_unpaired)
+  local before, now = paired_values(old, new, gate.figure)
+  if is_unpaired then
+    before, now = summary.values(old.runs, gate.figure), summary.values(new.runs, gate.figure)
+  end
+  local unknown = { NAN, NAN, NAN }
+  local change = { scenario = new.name, figure = gate.figure, gate = gate, probability = 1.0,
+    pairs = math.min(#before, #now), before = unknown, now = unknown, change = unknown }
+  if change.pairs == 0 then return change end
+  if gate.unit == "count" and not is_unpaired then
+    compare_counts(change, before, now)
+  else
+    compare_medians(change, before, now, is_unpaired)
+  end
+  return change
+end
+
+--- Returns the least number of pairs that can reach a corrected p-value of 5 %.
+local function pairs_for_significance(test_count)
+  return math.max(statistics.SEEDS_MIN, math.ceil(1 + math.log(20 * test_count, 2)))
+end
+
+--- Estimates how many seeds would narrow the interval until it lies on one side of the limit, if the median stays where
+--- it is. Returns 0 if the change is too near the limit.
+local function seeds_needed(change, limit, least)
+  if change.pairs < least then return change.pairs > 0 and least or 0 end
+  local value, low, high = table.unpack(change.change)
+  local half, gap = (high - low) / 2, math.abs(math.abs(value) - limit)
+  local seeds = change.pairs * half * half / (gap * gap) + 1
+  return seeds <= SEEDS_MAX and math.max(math.floor(seeds), change.pairs + 1) or 0
+end
+
+local AMOUNT_VERDICTS = { slower = "more", faster = "less" }
+
+local function set_verdict(change, least)
+  local gate, low, high = change.gate, change.change[2], change.change[3]
+  local limit = gate.factor > 0 and math.log(gate.factor) or gate.amount
+  local is_certain = change.probability < 0.05
+  change.outcome = low > limit and is_certain and "slower"
+    or high < -limit and is_certain and "faster"
+    or low >= -limit and high <= limit and "same"
+    or "cannot tell"
+  change.verdict = gate.unit ~= "seconds" and AMOUNT_VERDICTS[change.outcome] or change.outcome
+  change.seeds_needed = change.outcome == "cannot tell" and seeds_needed(change, limit, least) or 0
+  change.change_is = gate.factor > 0 and "factor" or "difference"
+  change.change = list.map(change.change, function(value)
+    if gate.factor > 0 then return math.exp(value) end
+    -- A difference below both the noise floor and the limit counts as 0.
+    return math.abs(value) < math.min(FLOORS[gate.unit], gate.amount) and 0.0 or value
+  end)
+end
+
+---- All changes
+
+local function seed_range(runs)
+  local first, last = runs[1] and runs[1].seed or 0, runs[1] and runs[#runs].seed or 0
+  return read.shown_seed(first) .. (first == last and "" or ".." .. read.shown_seed(last))
+end
+
+--- Explains why no two runs could be compared.
+local function why_incomparable(old, new, matches, figure)
+  if #matches == 0 then
+    return ("the two sides have no scenario in common: %s here, and %s in --against; sweep %s \z
+      for both"):format(new.groups[1].scenario, old.groups[1].scenario, new.groups[1].path)
+  end
+  for _, match in ipairs(matches) do
+    for _, run in ipairs(match.new.runs) do
+      if match.old.by_seed[run.seed] then
+        return ("no run has %s on both sides: nothing was replicated, or an older replisim made \z
+          the results; sweep again, or compare another metric"):format(figure)
+      end
+    end
+  end
+  local before = seed_range(matches[1].old.runs)
+  return ("the two sides have no seed in common: %s here, and %s in --against; sweep with --seeds \z
+    %s, which is far more sensitive, or compare them with --unpaired")
+    :format(seed_range(matches[1].new.runs), before, before)
+end
+
+local function with_gate_on_missing(gates)
+  for _, gate in ipairs(gates) do
+    if gate.figure == "missing" then return gates end
+  end
+  local all = table.move(gates, 1, #gates, 1, {})
+  all[#all + 1] = NO_MORE_MISSING
+  return all
+end
+
+--- A difference that several scenarios share is listed once.
+local function all_differences(matches)
+  local all = {}
+  for _, match in ipairs(matches) do
+    local found = settings.differences(match.old, match.new)
+    table.move(found, 1, #found, #all + 1, all)
+  end
+  local groups = list.group(all, function(difference) return difference.text end)
+  return list.map(list.head(groups, settings.DIFFERENCES_MAX), function(group) return group[1] end)
+end
+
+local function mean_wall_time_s(runs)
+  local sum_s = 0
+  for _, run in ipairs(runs) do sum_s = sum_s + run.wall_s end
+  return sum_s / #runs
+end
+
+--- Corrects the p-values and sets the verdicts. Returns the least number of seeds with which a change in time or bytes
+--- can fail a gate, or nil if some scenario has that many.
+local function judge(changes, is_gated)
+  local probabilities = list.map(changes, function(change) return change.probability end)
+  local least, has_enough = pairs_for_significance(#changes), false
+  statistics.holm(probabilities)
+  for index, change in ipairs(changes) do
+    change.probability = probabilities[index]
+    set_verdict(change, least)
+    change.closed = is_gated and change.outcome == "slower"
+    has_enough = has_enough or change.gate.unit ~= "count" and change.pairs >= least
+  end
+  return is_gated and not has_enough and least or nil
+end
+
+--- Without gates, compares p50 and p99 with a limit of 5 %, and fails nothing. With gates, adds one that allows no more
+--- missing copies than before.
+---@param old lag.Results
+---@param new lag.Results
+---@param gates lag.Gate[]
+---@param is_unpaired boolean
+---@return table[] changes ordered by group, then by gate
+---@return table[] differences of the settings
+---@return table comparison other facts; wall-clock times are not judged, since they depend on the host
+function compare.results(old, new, gates, is_unpaired)
+  is_unpaired = is_unpaired or old.is_traced or new.is_traced
+  local matches = list.map(new.groups, function(group)
+    local partner = find_partner(old.groups, group)
+    return partner and { old = partner, new = group }
+  end)
+  local used = #gates > 0 and with_gate_on_missing(gates) or DEFAULT_GATES
+  local changes, has_pairs = {}, false
+  for _, match in ipairs(matches) do
+    for _, gate in ipairs(used) do
+      changes[#changes + 1] = measure_change(match.old, match.new, gate, is_unpaired)
+      has_pairs = has_pairs or changes[#changes].pairs > 0
+    end
+  end
+  if not has_pairs then native.refuse(why_incomparable(old, new, matches, used[1].figure)) end
+  return changes, all_differences(matches), {
+    seeds_required = judge(changes, #gates > 0),
+    is_unpaired = is_unpaired, is_unfinished = old.is_unfinished,
+    only_new = #new.groups - #matches,
+    only_old = #old.groups - #list.group(matches, function(match) return match.old end),
+    wall_before_s = mean_wall_time_s(old.runs), wall_now_s = mean_wall_time_s(new.runs),
+  }
+end
+
+--- Checks an absolute limit (--at-most), which no run of the group may exceed.
+---@param group lag.Group
+---@param limit lag.Gate
+---@return table
+function compare.with_limit(group, limit)
+  local figure = limit.figure
+  local checked = { scenario = group.name, figure = figure, at_most = limit.amount, gate = limit }
+  for _, run in ipairs(group.runs) do
+    local value = run.values[figure]
+    if value and (not checked.worst or value > checked.worst) then
+      checked.worst, checked.seed = value, read.shown_seed(run.seed)
+      checked["repeat"] = run["repeat"]
+    elseif not value and not (run.copies == 0 and figure:find("^lag%.")) then -- no copies, no lag
+      native.refuse(("--at-most %s: the results of %s lack this metric; with --window only lag \z
+        and missing copies are known, and older databases lack some metrics")
+        :format(figure, group.scenario))
+    end
+  end
+  checked.exceeded = checked.worst ~= nil and checked.worst > limit.amount
+  return checked
+end
+
+return compare

@@ -1,0 +1,270 @@
+-- Reads the tables that refer to runs, and adds their rows to the runs and to the totals of their groups: lags by node,
+-- node states, lag stages, transfers, slow copies and remarks.
+local histogram = require "reports.lag.histogram"
+local list = require "sim.base.lua.list"
+local native = require "reports.lag.native"
+local settings = require "reports.lag.settings"
+local statistics = require "reports.lag.statistics"
+
+local details = {}
+
+local greater, printable, rows = statistics.greater, native.printable, native.rows
+
+details.QUANTILES = {
+  { key = "p50", figure = "lag.p50", share = 0.5 },
+  { key = "p90", figure = "lag.p90", share = 0.9 },
+  { key = "p99", figure = "lag.p99", share = 0.99 },
+  { key = "max", figure = "lag.max", share = 1 },
+}
+
+--- Returns a stored number as a count.
+---@param number number?
+---@return integer
+function details.whole(number)
+  return math.max(math.tointeger((number or 0) // 1) or 0, 0)
+end
+
+--- Returns the seconds of each lag stage by its key, from a list in the order of the stages.
+---@param seconds number[]
+---@return table<string, number>
+function details.stages(seconds)
+  local stages = {}
+  for index, stage in ipairs(native.stages) do stages[stage.key] = seconds[index] or 0.0 end
+  return stages
+end
+
+--- Adds the members that this module fills.
+---@param group table
+---@return lag.Group
+function details.new_group(group)
+  group.nodes, group.node_by_name, group.transfers, group.transfer_by_names = {}, {}, {}, {}
+  group.slow_copies, group.refills = {}, { counts = {}, missing = 0 }
+  return group
+end
+
+local function node_of(run, name)
+  local node = run.group.node_by_name[name]
+  if node then return node end
+  node = { node = printable(name), runs = 0, behind = 0.0, down = 0.0, not_ready = 0.0,
+    stages = details.stages({}) }
+  for _, key in ipairs(native.ends) do node[key] = 0 end
+  run.group.node_by_name[name] = node
+  table.insert(run.group.nodes, node)
+  return node
+end
+
+--- `ends` has the number of copies with each outcome.
+local function add_lags(run, name, ends, max_s, buckets)
+  local node, lags = node_of(run, name), run.lags
+  for key, count in next, ends do
+    node[key], lags.copies = node[key] + count, lags.copies + count
+  end
+  if ends.missing > 0 then max_s = math.huge end
+  lags.missing, lags.max = lags.missing + ends.missing, greater(lags.max, max_s)
+  node.max, node.counts = greater(node.max, max_s), node.counts or {}
+  native.add_buckets(buckets, lags.counts, node.counts)
+end
+
+--- The table `run` covers the whole run, so the metrics of a window are computed from its histograms.
+local function set_window_metrics(run)
+  for _, quantile in ipairs(details.QUANTILES) do
+    run.values[quantile.figure] = histogram.quantile(run.lags, quantile.share)
+  end
+  run.values["lag.max"], run.values.missing = run.lags.max, run.lags.missing + 0.0
+  run.copies = run.lags.copies
+end
+
+local function read_lags(runs, request)
+  for id, name, kind, arrived, after_story, superseded, deleted, missing, retired, max_s, buckets in
+    rows("ittccccccnt", [[SELECT run, node, kind, arrived, after_story, superseded, deleted,
+      missing, retired, max, buckets FROM lag_part WHERE stretch = ?1]], request.window or "") do
+    local run = runs[id]
+    if run then run.lags = run.lags or { counts = {}, copies = 0, missing = 0 } end
+    if run and kind == "refill" then -- These copies replace lost files.
+      native.add_buckets(buckets, run.group.refills.counts)
+      run.group.refills.missing = run.group.refills.missing + missing
+    elseif run then
+      add_lags(run, name, { arrived = arrived, after_story = after_story, superseded = superseded,
+        deleted = deleted, missing = missing, retired = retired }, max_s, buckets)
+    end
+  end
+  for _, run in next, request.window and runs or {} do
+    if run.lags then set_window_metrics(run) end
+  end
+end
+
+--- Older versions of replisim recorded no histograms.
+local function read_legacy_lags(runs, request)
+  if request.window then return end
+  local sql = "SELECT run, node, count, unbounded, max FROM lag"
+  if native.has_column("lag_part", "run") then
+    sql = sql .. " WHERE NOT EXISTS (SELECT 1 FROM lag_part WHERE lag_part.run = lag.run)"
+  end
+  for id, name, count, missing, max_s in rows("itccn", sql) do
+    local node = runs[id] and node_of(runs[id], name)
+    if node then
+      node.missing = node.missing + missing
+      node.arrived = node.arrived + math.max(count - missing, 0)
+      node.max = greater(node.max, missing > 0 and math.huge or max_s)
+    end
+  end
+end
+
+local function read_presence(runs, request)
+  for id, name, down_s, not_ready_s, behind_s, stalest_s, ready_s in rows("itnnnnn", [[
+    SELECT run, node, coalesce(down_seconds, 0), coalesce(not_ready_seconds, 0),
+      coalesce(behind_seconds, 0), stalest_seconds, ready_stalest_seconds FROM presence]]) do
+    local run = runs[id]
+    if run then
+      local node, values = node_of(run, name), run.values
+      run.is_watched = true
+      run.is_behind = run.is_behind or (ready_s or behind_s) > (ready_s and request.fresh_s or 0)
+      node.runs, node.behind = node.runs + 1, node.behind + behind_s
+      node.down, node.not_ready = node.down + down_s, node.not_ready + not_ready_s
+      node.stalest = greater(node.stalest, stalest_s)
+      node.ready_stalest = greater(node.ready_stalest, ready_s)
+      if not request.window then
+        values["stale.max"] = greater(values["stale.max"], stalest_s)
+        values.behind = (values.behind or 0) + behind_s
+      end
+    end
+  end
+end
+
+local function read_stages(runs, request)
+  for id, name, key, seconds in rows("ittn",
+    "SELECT run, node, stage, seconds FROM stage WHERE stretch = ?1", request.window or "") do
+    local stages = runs[id] and node_of(runs[id], name).stages
+    if stages and stages[key] then stages[key] = stages[key] + (seconds or 0) end
+  end
+end
+
+local function transfer_of(group, server, puller)
+  local key = server .. "\0" .. puller
+  if not group.transfer_by_names[key] then
+    group.transfer_by_names[key] = { server = printable(server), puller = printable(puller),
+      files = 0, bytes = 0, wasted_bytes = 0, refused = 0, broken = 0, retries = 0 }
+    table.insert(group.transfers, group.transfer_by_names[key])
+  end
+  return group.transfer_by_names[key]
+end
+
+local function read_transfers(runs)
+  for id, server, puller, files, bytes, wasted_bytes, refused, broken, retries in rows("ittcccccc",
+    [[SELECT run, server, puller, files, bytes, wasted_bytes, refused, broken, retries
+      FROM transfer]]) do
+    local sum = runs[id] and transfer_of(runs[id].group, server, puller)
+    if sum then
+      sum.files, sum.bytes = sum.files + files, sum.bytes + bytes
+      sum.wasted_bytes, sum.refused = sum.wasted_bytes + wasted_bytes, sum.refused + refused
+      sum.broken, sum.retries = sum.broken + broken, sum.retries + retries
+    end
+  end
+end
+
+local SLOW_COPIES_MAX = 20
+
+--- Returns the place of a copy in a list that is sorted by descending lag and then by seed.
+local function place_of_slow_copy(copies, lag_s, seed)
+  for at = #copies, 1, -1 do
+    local copy = copies[at]
+    if copy.lag_s > lag_s or copy.lag_s == lag_s and not math.ult(seed, copy.seed) then
+      return at + 1
+    end
+  end
+  return 1
+end
+
+local function read_slow_copies(runs, request)
+  for id, lag_s, committed_s, node, path, server, last_code, attempts, down, unheard, queued,
+    failed, transfer, verify in rows("innttsscnnnnnn", [[
+    SELECT run, lag_seconds, committed_seconds, node, path, server, last_code, attempts, down,
+      unheard, queued, failed, transfer, verify FROM slow_copy WHERE ?1 IS NULL OR EXISTS
+      (SELECT 1 FROM stretch WHERE stretch.run = slow_copy.run AND name = ?1
+        AND committed_seconds >= from_seconds
+        AND committed_seconds < to_seconds)]], request.window) do
+    local run = runs[id]
+    local at = run and place_of_slow_copy(run.group.slow_copies, lag_s or math.huge, run.seed)
+    if run and at <= SLOW_COPIES_MAX then
+      table.insert(run.group.slow_copies, at, {
+        seed = run.seed, lag_s = lag_s or math.huge, committed_s = committed_s, attempts = attempts,
+        node = printable(node), path = printable(path), server = printable(server),
+        last_code = printable(last_code),
+        stages = details.stages({ down, unheard, queued, failed, transfer, verify }),
+      })
+      run.group.slow_copies[SLOW_COPIES_MAX + 1] = nil
+    end
+  end
+end
+
+-- Older versions of replisim stored no reason for a failure, so the run's first violation stands in for it.
+local REMARKS = [[
+  SELECT id, releases, warnings, warnings_first,
+    CASE end WHEN 'fail' THEN coalesce(reason, (SELECT property || ': ' || detail FROM violation
+      WHERE violation.run = run.id AND NOT tolerated ORDER BY violation.number)) END,
+    CASE end WHEN 'fail' THEN (SELECT group_concat(DISTINCT json_extract(value, '$.property') || '='
+      || coalesce(json_extract(value, '$.rank'), ''))
+      FROM document, json_each(result, '$.violations')
+      WHERE document.run = run.id AND NOT json_extract(value, '$.tolerated')) END
+  FROM run LEFT JOIN %s AS remark ON remark.run = run.id ORDER BY id]]
+local NO_REMARKS =
+  "(SELECT NULL AS run, NULL AS reason, NULL AS releases, NULL AS warnings, NULL AS warnings_first)"
+
+--- A run of an older version is assumed to have the release of its group.
+local function read_remarks(runs)
+  for id, releases, warnings, first, reason, violated in
+    rows("ississ", REMARKS:format(native.has_column("remark", "run") and "remark" or NO_REMARKS)) do
+    local run = runs[id]
+    if run then
+      run.reason, run.violated = printable(reason), printable(violated)
+      run.remarks = { scenario = run.group.scenario, release = settings.value(run.group, "release"),
+        releases = releases, warnings = warnings, first = first }
+    end
+  end
+end
+
+---@alias lag.Depth integer how much is read: details.METRICS, details.SUMMARY or details.ALL
+details.METRICS, details.SUMMARY, details.ALL = 1, 2, 3
+
+--- Reads the details of some runs of the current database. Older databases lack some of the tables.
+---@param runs table<integer, lag.Run> by id
+---@param request lag.Request
+---@param depth lag.Depth
+function details.read(runs, request, depth)
+  local function read_if_present(table_name, read_table)
+    if native.has_column(table_name, "run") then read_table(runs, request) end
+  end
+  if request.window or depth >= details.SUMMARY then read_if_present("lag_part", read_lags) end
+  read_if_present("presence", read_presence)
+  if depth >= details.SUMMARY then
+    read_if_present("stage", read_stages)
+    read_legacy_lags(runs, request)
+    read_remarks(runs)
+  end
+  if depth >= details.ALL then
+    read_if_present("transfer", read_transfers)
+    read_if_present("slow_copy", read_slow_copies)
+  end
+end
+
+--- Returns a sort key in which numbers compare by value, so that "2" comes before "10".
+---@param text string
+---@return string
+function details.natural_key(text)
+  local function without_exponent(number) return ("%.20f"):format(tonumber(number)) end
+  local function fixed_width(number) return ("%060.20f"):format(tonumber(number)) end
+  return (text:gsub("%d+%.?%d*[eE][+-]?%d+", without_exponent):gsub("%d+%.?%d*", fixed_width))
+end
+
+--- Sorts the nodes by name, and the transfers by bytes. The row without names, which sums up the rest, comes last.
+---@param group lag.Group
+function details.sort(group)
+  list.sort_by(group.nodes, function(node) return details.natural_key(node.node) end)
+  table.sort(group.transfers, function(a, b)
+    if (a.server == "") ~= (b.server == "") then return b.server == "" end
+    if a.bytes ~= b.bytes then return a.bytes > b.bytes end
+    return a.server .. "\1" .. a.puller < b.server .. "\1" .. b.puller
+  end)
+end
+
+return details

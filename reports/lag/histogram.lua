@@ -1,0 +1,144 @@
+-- Lag quantiles from histograms. A quantile is rounded up to the bound of its bucket.
+local list = require "sim.base.lua.list"
+local native = require "reports.lag.native"
+local statistics = require "reports.lag.statistics"
+
+local histogram = {}
+
+---@class lag.Histogram
+---@field counts table<integer, integer> the copies that arrived, by bucket
+---@field missing number the copies that never arrived, whose lag is infinite
+
+local NAN = statistics.NAN
+
+--- Returns the number of copies in the buckets up to `last`.
+local function arrived_by(counts, last)
+  local sum = 0
+  for bucket, count in next, counts do
+    if bucket <= last then sum = sum + count end
+  end
+  return sum
+end
+
+--- Returns the lowest and the highest bucket that have copies.
+local function bucket_range(counts)
+  local first, last = native.BUCKET_COUNT, -1
+  for bucket in next, counts do
+    first, last = bucket < first and bucket or first, bucket > last and bucket or last
+  end
+  return first, last
+end
+
+--- Returns the lag within which `wanted` copies arrived, and its bucket. Both are infinite if fewer arrived.
+local function lag_of_rank(counts, wanted)
+  local sum, first, last = 0, bucket_range(counts)
+  for bucket = first, last do
+    sum = sum + (counts[bucket] or 0)
+    if sum >= wanted - 1e-6 then return native.bound_s(bucket), bucket end
+  end
+  return math.huge, math.huge
+end
+
+---@param lags lag.Histogram
+---@param share number
+---@return number? nil if there are no copies
+function histogram.quantile(lags, share)
+  local copies = arrived_by(lags.counts, math.huge) + lags.missing
+  return copies > 0 and (lag_of_rank(lags.counts, share * copies)) or nil
+end
+
+---@class lag.Pool The histograms of all runs of a group.
+---@field runs { counts: table<integer, integer>, size: number }[] the runs that have copies
+---@field counts table<integer, integer>
+---@field size number all copies, including missing ones
+
+---@param runs lag.Run[]
+---@return lag.Pool
+function histogram.pool(runs)
+  local pool = { runs = {}, counts = {}, size = 0 }
+  for _, run in ipairs(runs) do
+    local size = run.lags and run.values.missing or 0
+    for bucket, count in next, run.lags and run.lags.counts or {} do
+      pool.counts[bucket], size = (pool.counts[bucket] or 0) + count, size + count
+    end
+    if size > 0 then
+      table.insert(pool.runs, { counts = run.lags.counts, size = size })
+      pool.size = pool.size + size
+    end
+  end
+  return pool
+end
+
+--- Returns the margin of error for the share of copies up to a bucket, from its variance between runs (Woodruff's
+--- method).
+local function margin_of_error(pool, bucket, share)
+  local sum, squares, n = 0, 0, #pool.runs
+  for _, run in ipairs(pool.runs) do
+    local more = arrived_by(run.counts, bucket) - share * run.size
+    sum, squares = sum + more, squares + more * more
+  end
+  local variance = math.max(0, squares - sum * sum / n) * n / (n - 1)
+  return statistics.student_t(n - 1) * math.sqrt(variance) / pool.size
+end
+
+--- Returns a quantile over all copies of all runs. Its confidence interval allows for correlation within a run.
+---@param pool lag.Pool
+---@param share number
+---@return lag.Estimate
+function histogram.pooled_quantile(pool, share)
+  local lag_s, bucket = lag_of_rank(pool.counts, share * pool.size)
+  if #pool.runs < statistics.SEEDS_MIN then return { lag_s, NAN, NAN } end
+  local margin = margin_of_error(pool, bucket, share)
+  local low_s = lag_of_rank(pool.counts, math.max(0, share - margin) * pool.size)
+  local high_s = lag_of_rank(pool.counts, (share + margin) * pool.size)
+  return { lag_s, low_s, share + margin < 1 and high_s or NAN }
+end
+
+--- Returns the percentage of copies that arrived within each bucket's bound, as rows { bound, 5th percentile over the
+--- runs, median, 95th percentile }. The rows cover the range of lags that occur. Returns nil without histograms.
+---@param pool lag.Pool
+---@return number[][]?
+function histogram.band(pool)
+  local first, last = bucket_range(pool.counts)
+  if first > last or #pool.runs == 0 then return nil end
+  local rows, arrived, levels = {}, {}, { 0.0, 0.0, 0.0 }
+  for bucket = math.max(first - 1, 0), math.min(last + 1, native.BUCKET_COUNT - 1) do
+    if pool.counts[bucket] then
+      local percents = {}
+      for index, run in ipairs(pool.runs) do
+        arrived[index] = (arrived[index] or 0) + (run.counts[bucket] or 0)
+        percents[index] = 100.0 * arrived[index] / run.size
+      end
+      table.sort(percents)
+      levels = list.map({ 0.05, 0.5, 0.95 },
+        function(share) return percents[math.ceil(share * #percents - 1e-9)] end)
+    end
+    rows[#rows + 1] = { native.bound_s(bucket), table.unpack(levels) }
+  end
+  while #rows > 1 and rows[2][4] == 0 do table.remove(rows, 1) end
+  while #rows > 2 and rows[#rows - 1][2] == levels[1] and rows[#rows - 1][4] == levels[3] do
+    rows[#rows] = nil
+  end
+  return rows
+end
+
+--- The bucket bounds that metrics exporters commonly use.
+local EXPORTED_BOUNDS_S = {
+  0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 1000,
+  10000, 100000, math.huge,
+}
+
+--- Returns pairs { bound, copies with at most that lag }.
+---@param lags lag.Histogram
+---@return number[][]
+function histogram.cumulative(lags)
+  return list.map(EXPORTED_BOUNDS_S, function(bound_s)
+    local sum = bound_s == math.huge and lags.missing or 0
+    for bucket, count in next, lags.counts do
+      if native.bound_s(bucket) <= bound_s then sum = sum + count end
+    end
+    return { bound_s, sum }
+  end)
+end
+
+return histogram

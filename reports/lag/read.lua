@@ -1,0 +1,255 @@
+-- Reads the runs of result databases (docs/results.md) and sorts them into groups. Seconds are virtual, and math.huge
+-- means "never". Any value may be unknown, since older results do not record everything. Strings are printable lines.
+local details = require "reports.lag.details"
+local list = require "sim.base.lua.list"
+local native = require "reports.lag.native"
+local settings = require "reports.lag.settings"
+local words = require "reports.lag.words"
+
+local read = {}
+
+---@class lag.Run
+---@field seed integer unsigned
+---@field group lag.Group
+---@field values table<string, number> the known metrics
+---@field copies integer the copies behind the lag quantiles, arrived or missing
+---@field lags lag.Histogram? without the copies that replace a lost file
+---@field [string] any
+
+---@class lag.Group The runs of one scenario file with equal parameters.
+---@field params string "files=10 release=arc", without the parameter of --by
+---@field value string? the value of the parameter that --by names
+---@field settings lag.Setting[] those of the first run
+---@field runs lag.Run[] sorted by seed
+---@field without_result { runs: integer, seed: integer, repeat: string? }? crashes, timeouts and errors
+---@field [string] any
+
+---@class lag.Results
+---@field groups lag.Group[] sorted by path, parameters and value
+---@field runs lag.Run[] in the order of reading
+---@field is_unfinished boolean Some runs come from a sweep that has not ended.
+---@field is_traced boolean Some runs come from traces, and have names instead of seeds.
+---@field [string] any
+
+local printable = native.printable
+
+local DIGESTS = [[
+  SELECT sweep.id, json_extract(value, '$.path'), json_extract(value, '$.digest')
+  FROM sweep, json_each(sweep.scenarios) WHERE sweep.id IN (SELECT sweep FROM run)]]
+
+-- Selects the first run of each scenario in each sweep. The parameters exclude options that do not affect results, and
+-- the parameter of --by. `--by label` groups sweeps by their label, or else by version, and orders them by commit time.
+local GROUPS = [[
+  SELECT sweep.id, run.path, run.id, run.scenario, sweep.program,
+    (SELECT group_concat(value, ' ') FROM (SELECT value FROM json_each(sweep.params)
+      WHERE value NOT LIKE '--memory %' AND value NOT LIKE '--without %' AND value <> '--no-loss'
+      AND value NOT LIKE '--at-most %'
+      AND (?1 IS NULL OR substr(value, 1, instr(value, '=') - 1) NOT IN (?1, '--config ' || ?1))
+      ORDER BY value)),
+    CASE ?1 WHEN 'label' THEN coalesce($label, nullif(sweep.program, '')) END,
+    CASE ?1 WHEN 'label' THEN $commit_time END
+  FROM (SELECT coalesce(min(id) FILTER (WHERE end IN ('pass', 'fail')), min(id)) AS id FROM run
+    GROUP BY sweep, path) AS first
+  JOIN run ON run.id = first.id JOIN sweep ON sweep.id = run.sweep ORDER BY run.id]]
+
+-- The first lost file comes from the result JSON, because views in the database are not allowed to call functions.
+local RUNS = [[
+  SELECT id, sweep, path, seed, end, fingerprint, repeat, wall_seconds, bytes_replicated, lag_count,
+    lag_unbounded, lag_p50, lag_p90, lag_p99, lag_max, $lost_files,
+    CASE WHEN $lost_files > 0 THEN (SELECT json_extract(result, '$.lost.files[0].path') || ': '
+      || json_extract(result, '$.lost.files[0].reason') FROM document
+      WHERE document.run = run.id) END
+  FROM run]]
+
+--- Replaces each $NAME with that column of a table, or with NULL if an older database lacks it.
+local function with_optional_columns(sql, table_name)
+  return (sql:gsub("%$([%l_]+)", function(column)
+    return native.has_column(table_name, column) and table_name .. "." .. column or "NULL"
+  end))
+end
+
+--- Adds the groups of the current database. Returns them by sweep and path, and the first of them.
+local function read_groups(results, by)
+  local digests, groups, first = {}, {}, nil
+  for sweep, path, digest in native.rows("its", DIGESTS) do
+    digests[sweep .. " " .. path] = digest
+  end
+  for sweep, path, run_id, scenario, program, params, label, commit_time in
+    native.rows("itttttss", with_optional_columns(GROUPS, "sweep"), by) do
+    local group = details.new_group {
+      path = printable(path), scenario = printable(scenario), program = printable(program),
+      params = printable(params), commit_time = printable(commit_time), is_traced = false,
+      settings = settings.read(run_id, path, digests[sweep .. " " .. path]),
+      runs = {}, by_seed = {}, notes = {},
+    }
+    group.value = printable(label) or by and settings.value(group, by)
+    local key = table.concat({ group.path, group.params, group.value }, "\n")
+    if not results.by_key[key] then
+      results.by_key[key] = group
+      table.insert(results.groups, group)
+    end
+    groups[sweep .. " " .. path] = results.by_key[key]
+    first = first or results.by_key[key]
+  end
+  return groups, first
+end
+
+--- Sets the lag quantiles of a run. A copy that never arrived has infinite lag, although older results ignored it.
+local function set_quantiles(run, stored)
+  local missing = run.values.missing or 0
+  for index, quantile in ipairs(details.QUANTILES) do
+    if missing > 0 and math.ceil(quantile.share * run.copies) > run.copies - missing then
+      run.values[quantile.figure] = math.huge
+    elseif run.copies ~= 0 then
+      run.values[quantile.figure] = stored[index] or missing > 0 and math.huge or nil
+    end
+  end
+end
+
+local function count_run_without_result(group, seed, command)
+  local found = group.without_result or { runs = 0 }
+  if found.runs == 0 or math.ult(seed, found.seed) then
+    found.seed, found["repeat"] = seed, printable(command)
+  end
+  group.without_result, found.runs = found, found.runs + 1
+end
+
+--- Returns a seed as a number, or as a string of digits if it exceeds the greatest signed integer.
+---@param seed integer
+---@return integer|string
+function read.shown_seed(seed)
+  local tens = (seed >> 1) // 5
+  return seed >= 0 and seed or ("%d%d"):format(tens, seed - 10 * tens)
+end
+
+--- Adds a run unless an earlier database had it, and returns whether it did.
+local function add_run(results, run)
+  local known = run.group.by_seed[run.seed]
+  if known and known.fingerprint ~= run.fingerprint then
+    native.refuse(("%s and %s have two results of %s with seed %s; --against compares two programs")
+      :format(known.source, run.source, run.group.path, read.shown_seed(run.seed)))
+  end
+  if known then return false end
+  run.group.by_seed[run.seed] = run
+  table.insert(run.group.runs, run)
+  table.insert(results.runs, run)
+  return true
+end
+
+--- Adds the runs of the current database, and returns the new ones by id.
+local function read_runs(results, source, groups, window)
+  local runs, highest = {}, 0
+  for id, sweep, path, seed, ending, fingerprint, command, wall_s, bytes, copies, missing, p50, p90,
+    p99, max, lost, loss in native.rows("iituttsnnnnnnnnns", with_optional_columns(RUNS, "run")) do
+    local group = groups[sweep .. " " .. path] -- A damaged database may lack the run's sweep.
+    if group and ending ~= "pass" and ending ~= "fail" then
+      count_run_without_result(group, seed, command)
+    elseif group then
+      local run = {
+        group = group, source = source, seed = seed, fingerprint = fingerprint,
+        is_failed = ending == "fail", ["repeat"] = printable(command), loss = printable(loss),
+        values = { lost = lost }, copies = 0, wall_s = wall_s or 0,
+      }
+      if not window then
+        run.copies, run.values.bytes, run.values.missing = details.whole(copies), bytes, missing
+        set_quantiles(run, { p50, p90, p99, max })
+      end
+      if add_run(results, run) then runs[id], highest = run, math.max(highest, id) end
+    end
+  end
+  -- Sweeps and merges number runs without large gaps.
+  if highest > 100 * #results.runs + 1000000 then
+    native.refuse(("%s: the database is damaged: it has a run with id %d"):format(source, highest))
+  end
+  return runs
+end
+
+--- Reads the caveats about traces. A note that several runs share is kept once.
+local function read_trace_notes(notes)
+  for note in native.rows("t", [[SELECT value FROM document, json_each(result, '$.notes')
+    GROUP BY value ORDER BY min(run), min(key)]]) do
+    notes[#notes + 1] = printable(note)
+  end
+  for _, within_s in native.rows("in",
+    "SELECT 1, max(json_extract(result, '$.clocks_within_s')) FROM document") do
+    notes[#notes + 1] = within_s and words.clocks_agree(within_s)
+  end
+end
+
+local function read_database(results, path, request, depth)
+  local is_traced = native.open(path)
+  local groups, first = read_groups(results, request.by)
+  details.read(read_runs(results, path, groups, request.window), request, depth)
+  if request.window and native.has_column("stretch", "run") then
+    for name in native.rows("t", "SELECT DISTINCT name FROM stretch") do
+      table.insert(results.windows, name)
+    end
+  end
+  if is_traced and first then -- All traced runs of a database form one group.
+    results.is_traced, first.is_traced = true, true
+    read_trace_notes(first.notes)
+  end
+  for complete in native.rows("i", "SELECT complete FROM sweep ORDER BY id DESC LIMIT 1") do
+    results.is_unfinished = results.is_unfinished or complete == 0
+  end
+end
+
+--- Returns the distinct names that fit into an error message, or nil if there are none.
+local function name_list(names)
+  local text, is_listed = nil, { [""] = true }
+  for _, name in ipairs(names) do
+    local longer = (text and text .. ", " or "") .. name:sub(1, 40)
+    if not is_listed[name] and #longer < 254 then text, is_listed[name] = longer, true end
+  end
+  return text
+end
+
+local function check_by(results, by)
+  local names = {}
+  for _, group in ipairs(results.groups) do
+    if group.value then return end
+    for _, setting in ipairs(group.settings) do
+      names[#names + 1] = setting.kind ~= "file" and setting.name or nil
+    end
+  end
+  local valid = name_list(names)
+  native.refuse(("--by %.60s: no parameter of that name; there %s"):format(by,
+    valid and "are: " .. valid or "is none"))
+end
+
+local function check_window(results, window)
+  for _, run in ipairs(results.runs) do
+    if run.lags and next(run.lags.counts) then return end
+  end
+  local valid = name_list(results.windows)
+  native.refuse(("--window %.60s: %s"):format(window,
+    valid and "nothing was committed in a window of that name; there are: " .. valid
+    or "the scenarios name no windows (c:window)"))
+end
+
+--- Reads all databases. A run that several hold counts once, and their order does not matter.
+---@param paths string[]
+---@param request lag.Request
+---@param depth lag.Depth
+---@return lag.Results
+function read.results(paths, request, depth)
+  local results =
+    { groups = {}, by_key = {}, runs = {}, windows = {}, is_unfinished = false, is_traced = false }
+  for _, path in ipairs(paths) do read_database(results, path, request, depth) end
+  if #results.runs == 0 then
+    native.refuse(paths[1] .. ": no run has finished with a result yet")
+  end
+  if request.by then check_by(results, request.by) end
+  if request.window then check_window(results, request.window) end
+  list.sort_by(results.groups, function(group)
+    return table.concat({ group.path, details.natural_key(group.params), group.commit_time or "",
+      details.natural_key(group.value or "") }, "\1")
+  end)
+  for _, group in ipairs(results.groups) do
+    table.sort(group.runs, function(a, b) return math.ult(a.seed, b.seed) end)
+    details.sort(group)
+  end
+  return results
+end
+
+return read

@@ -1,0 +1,131 @@
+-- Computes the document of a report over many runs (document.lua), and its public form for `report --json`.
+local compare = require "reports.lag.compare"
+local details = require "reports.lag.details"
+local document = require "reports.lag.document"
+local list = require "sim.base.lua.list"
+local native = require "reports.lag.native"
+local read = require "reports.lag.read"
+local statistics = require "reports.lag.statistics"
+local summary = require "reports.lag.summary"
+
+local report = {}
+
+---@class lag.Request The options of `replisim report`.
+---@field paths string[]
+---@field against string[]
+---@field gates lag.Gate[]
+---@field limits lag.Gate[]
+---@field window string? nil selects the whole run
+---@field by string?
+---@field fresh_s number A ready node counts as behind if it is staler than this.
+---@field is_unpaired boolean
+---@field form "terminal"|"markdown"|"csv"|"openmetrics"|"json"
+---@field has_pages boolean
+
+---@class lag.Outcome
+---@field document table
+---@field json table? what --json prints
+---@field has_failed boolean A gate failed, or a limit was exceeded.
+
+--- Returns the scenario's own name. Traces are marked if the scenario was also simulated, and the path is added if
+--- another file of the same kind uses the name.
+local function base_name(group, namesakes)
+  local mark, path = "", ""
+  for _, other in ipairs(namesakes) do
+    if other.path ~= group.path and other.is_traced == group.is_traced then
+      -- Keep the end of a long path, where paths tend to differ.
+      local tail = #group.path > 60 and group.path:sub(-60):match("/(.*)")
+      path = (" %.60s"):format(tail or group.path)
+    elseif other.path ~= group.path and group.is_traced then
+      mark = " (traces)"
+    end
+  end
+  return group.scenario:sub(1, 120) .. mark .. path
+end
+
+--- Names the groups. Those that share a scenario file are told apart by their parameters.
+local function name_groups(groups, by)
+  for _, namesakes in ipairs(list.group(groups, function(group) return group.scenario end)) do
+    for _, group in ipairs(namesakes) do group.base_name = base_name(group, namesakes) end
+  end
+  for _, of_file in ipairs(list.group(groups, function(group) return group.path end)) do
+    for _, group in ipairs(of_file) do
+      local value = group.value and (" %.60s=%.60s"):format(by, group.value) or ""
+      local params = group.params ~= "" and " " .. group.params or ""
+      group.name = (group.base_name .. (#of_file > 1 and value .. params or "")):sub(1, 255)
+    end
+  end
+end
+
+local TROUBLE = "runs files seed repeat"
+
+--- The members that --json shows (docs/results.md), by the key of an object, or of a list of objects if it ends in [].
+--- A member with a question mark is omitted if it is nil.
+local PUBLIC = {
+  report = "version window by scenarios changes differences limits releases warnings",
+  ["scenarios[]"] = "scenario path params value seeds without_result copies missing lag \z
+    median_run stages worst nodes slow_copies transfers run_range notes troubles releases warnings",
+  lag = "p50 p90 p99 max",
+  median_run = table.concat(native.measures, " "),
+  run_range = "lag.p50 lag.p90 lag.p99 lag.max",
+  stages = table.concat(list.map(native.stages, function(stage) return stage.key end), " "),
+  worst = "seed repeat",
+  ["nodes[]"] = "node max stalest ready_stalest behind down not_ready stages "
+    .. table.concat(native.ends, " "),
+  ["slow_copies[]"] = "node path seed committed_s lag_s server attempts last_code stages",
+  ["transfers[]"] = "server puller files bytes wasted_bytes refused broken retries",
+  troubles = "lost? failed? without_result?",
+  without_result = TROUBLE, failed = TROUBLE, lost = TROUBLE,
+  ["changes[]"] = "scenario figure before now change change_is pairs verdict closed probability \z
+    seeds_needed",
+  ["differences[]"] = "name before now",
+  ["limits[]"] = "scenario figure at_most worst seed repeat exceeded",
+}
+
+--- Copies the public part of a value. Infinity and NaN become null when the host converts it.
+local function public(value, name)
+  -- An argument or a truncated name may be invalid UTF-8.
+  if type(value) == "string" and not utf8.len(value) then return native.printable(value) end
+  if type(value) ~= "table" or getmetatable(value) and not PUBLIC[name] then return value end
+  if not PUBLIC[name] or value[1] then
+    return list.map(value, function(item) return public(item, name .. "[]") end)
+  end
+  local keys, copy = {}, {}
+  for key, optional in PUBLIC[name]:gmatch("([^ ?]+)(%??)") do
+    local is_remark = key == "releases" or key == "warnings"
+    copy[key] = public((is_remark and value.remarks or value)[key], key)
+    if copy[key] ~= nil or optional == "" then keys[#keys + 1] = key end
+  end
+  return setmetatable(copy, keys)
+end
+
+---@param request lag.Request
+---@return lag.Outcome
+function report.make(request)
+  local shows_all = request.has_pages or request.form == "json"
+  local results = read.results(request.paths, request, shows_all and details.ALL or details.SUMMARY)
+  name_groups(results.groups, request.by)
+  local made = {
+    version = 1, window = request.window, by = request.by, fresh_s = request.fresh_s,
+    stages = native.stages, ends = native.ends, seeds_min = statistics.SEEDS_MIN,
+    is_unfinished = results.is_unfinished, remarks = summary.remarks(results.runs),
+    scenarios = list.map(results.groups, function(group) return summary.of(group, request) end),
+    changes = {}, differences = {}, limits = {},
+  }
+  if #request.against > 0 then
+    local old = read.results(request.against, request, details.METRICS)
+    made.changes, made.differences, made.comparison =
+      compare.results(old, results, request.gates, request.is_unpaired)
+  end
+  local has_failed = #list.map(made.changes, function(change) return change.closed end) > 0
+  for _, limit in ipairs(request.limits) do
+    for _, group in ipairs(results.groups) do
+      table.insert(made.limits, compare.with_limit(group, limit))
+      has_failed = has_failed or made.limits[#made.limits].exceeded
+    end
+  end
+  local shown = request.form == "json" and public(made, "report") or nil
+  return { json = shown, has_failed = has_failed, document = document.store(made) }
+end
+
+return report

@@ -1,0 +1,101 @@
+-- The settings of a group's runs: parameters, configuration, release, program, and the text of the scenario.
+local native = require "reports.lag.native"
+
+local settings = {}
+
+---@class lag.Setting
+---@field kind "param"|"config"|"origin"|"file" An origin is the release, the program, or the kind of nodes.
+---@field name string the path, for the scenario file
+---@field value string a digest of the text, for the scenario file
+
+-- Older results have no member `config`; they store the keys of --config among the parameters.
+local SQL = ([[
+  SELECT 'param', key, $TEXT FROM document, json_each(result, '$.params')
+    WHERE run = ?1 AND key NOT LIKE 'config.%'
+  UNION ALL SELECT 'config', key, $TEXT FROM document, json_each(result, '$.config') WHERE run = ?1
+  UNION ALL SELECT 'config', substr(key, 8), $TEXT FROM document, json_each(result, '$.params')
+    WHERE run = ?1 AND key LIKE 'config.%' AND json_type(result, '$.config') IS NULL
+  UNION ALL SELECT 'origin', 'release', json_extract(result, '$.release')
+    FROM document WHERE run = ?1
+  UNION ALL SELECT 'origin', 'nodes', coalesce(json_extract(result, '$.traced'), 'simulated')
+    FROM document WHERE run = ?1
+  UNION ALL SELECT 'origin', 'replisim', nullif(program, '')
+    FROM sweep JOIN run ON run.sweep = sweep.id WHERE run.id = ?1
+]]):gsub("$TEXT", "CASE type WHEN 'true' THEN 'true' WHEN 'false' THEN 'false' ELSE value END")
+
+--- Reads the settings of a run from the current database.
+---@param run_id string
+---@param path string
+---@param digest string?
+---@return lag.Setting[]
+function settings.read(run_id, path, digest)
+  local found = {}
+  local function add(kind, name, value)
+    if not value then return end
+    name, value = native.printable(name), native.printable(value)
+    found[#found + 1] = { kind = kind, name = name, value = value }
+  end
+  for kind, name, value in native.rows("tts", SQL, run_id) do add(kind, name, value) end
+  add("file", path, digest)
+  return found
+end
+
+local function find(group, kind, name)
+  for _, setting in ipairs(group.settings) do
+    -- The path of the scenario file is ignored, because the file may have moved.
+    if setting.kind == kind and (setting.name == name or kind == "file") then
+      return setting.value
+    end
+  end
+end
+
+--- Results without a release are old and do not record the keys that the scenario set, so no default applies to them.
+local function find_or_default(group, kind, name)
+  return find(group, kind, name)
+    or kind == "config" and find(group, "origin", "release") and native.config_defaults[name] or nil
+end
+
+--- Returns the value of a parameter, of a configuration key, or of "release", "nodes" or "replisim".
+---@param group lag.Group
+---@param name string
+---@return string?
+function settings.value(group, name)
+  return find(group, "param", name) or find_or_default(group, "config", name)
+    or find(group, "origin", name)
+end
+
+---@param path string
+---@return string
+function settings.file_name(path)
+  return path:match("^.*/(.*)") or path
+end
+
+--- At most this many differing settings are listed.
+settings.DIFFERENCES_MAX = 32
+
+--- Only for these kinds does an absent value mean that the setting is unset, and not that it is unknown.
+local UNSET = { param = "not set", config = "as in the scenario" }
+
+--- Lists the settings in which two groups of one scenario differ, with a `text` such as "files: 4 -> 8".
+---@param old lag.Group
+---@param new lag.Group
+---@return { kind: string, name: string, before: string?, now: string?, text: string }[]
+function settings.differences(old, new)
+  local differences = {}
+  local function compare(kind, name)
+    local before, now = find_or_default(old, kind, name), find_or_default(new, kind, name)
+    -- Traces of real nodes record neither parameters nor configuration.
+    local is_known = before and now or UNSET[kind] and not old.is_traced and not new.is_traced
+    if before == now or not is_known or #differences == settings.DIFFERENCES_MAX then return end
+    local text = kind == "file" and settings.file_name(name) .. " has changed"
+      or ("%.60s: %.80s -> %.80s"):format(name, before or UNSET[kind], now or UNSET[kind])
+    table.insert(differences, { kind = kind, name = name, before = before, now = now, text = text })
+  end
+  for _, setting in ipairs(new.settings) do compare(setting.kind, setting.name) end
+  for _, setting in ipairs(old.settings) do
+    if not find(new, setting.kind, setting.name) then compare(setting.kind, setting.name) end
+  end
+  return differences
+end
+
+return settings

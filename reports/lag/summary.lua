@@ -1,0 +1,164 @@
+-- Summarizes one group of runs: quantiles over all of its copies, its median run, its worst run and its failures.
+local details = require "reports.lag.details"
+local histogram = require "reports.lag.histogram"
+local list = require "sim.base.lua.list"
+local native = require "reports.lag.native"
+local read = require "reports.lag.read"
+local settings = require "reports.lag.settings"
+local statistics = require "reports.lag.statistics"
+
+local summary = {}
+
+local NAN, QUANTILES = statistics.NAN, details.QUANTILES
+
+--- Returns the known values of a metric.
+---@param runs lag.Run[]
+---@param figure string
+---@return number[]
+function summary.values(runs, figure)
+  return list.map(runs, function(run) return run.values[figure] end)
+end
+
+---@param runs lag.Run[]
+---@return remarks.Remarks
+function summary.remarks(runs)
+  return native.remarks(list.map(runs, function(run) return run.remarks end))
+end
+
+local function has_worse_lag(run, than)
+  for index = #QUANTILES, 1, -1 do
+    local lag_s, other_s = run.values[QUANTILES[index].figure], than.values[QUANTILES[index].figure]
+    if not other_s or lag_s ~= other_s then return lag_s and (not other_s or lag_s > other_s) end
+  end
+end
+
+local function describe_worst_run(group)
+  local worst
+  for _, run in ipairs(group.runs) do
+    if not worst or has_worse_lag(run, worst) then worst = run end
+  end
+  if not worst then return {} end
+  local described = {
+    seed = read.shown_seed(worst.seed), ["repeat"] = worst["repeat"],
+    fingerprint = worst.fingerprint,
+    arguments = group.is_traced and native.parse_command(worst["repeat"]) or nil,
+  }
+  for _, quantile in ipairs(QUANTILES) do
+    described[quantile.key] = worst.values[quantile.figure]
+  end
+  return described
+end
+
+--- Adds the median run, the range of the runs, and the lag over all copies. Without histograms, the median run stands
+--- in for the latter. The maximum has no interval.
+local function add_lags(scenario, runs, pool)
+  local max_s = scenario.worst.max or NAN
+  scenario.median_run, scenario.run_range, scenario.lag = setmetatable({}, native.measures), {}, {}
+  scenario.is_distributed = #pool.runs > 1
+  for _, figure in ipairs(native.measures) do
+    scenario.median_run[figure] = statistics.median(summary.values(runs, figure))
+  end
+  for _, quantile in ipairs(QUANTILES) do
+    local median = scenario.median_run[quantile.figure]
+    local values = statistics.sorted(summary.values(runs, quantile.figure))
+    scenario.run_range[quantile.figure] = { median[1], values[1] or NAN, values[#values] or NAN }
+    -- The bound of a bucket may exceed the greatest lag.
+    scenario.lag[quantile.key] = quantile.key == "max" and { max_s, NAN, NAN }
+      or scenario.is_distributed and list.map(histogram.pooled_quantile(pool, quantile.share),
+        function(lag_s) return lag_s > max_s and max_s or lag_s end)
+      or median
+  end
+end
+
+local function sum(items, count_of)
+  local total = 0
+  for _, item in ipairs(items) do total = total + count_of(item) end
+  return total
+end
+
+local function count_runs(runs, flag)
+  return sum(runs, function(run) return run[flag] and 1 or 0 end)
+end
+
+local function add_node_totals(scenario, nodes)
+  scenario.outdated = sum(nodes, function(node) return node.superseded + node.deleted end)
+  scenario.stages, scenario.stage_sum_s = details.stages({}), 0.0
+  for _, node in ipairs(nodes) do
+    scenario.ready_stalest = statistics.greater(scenario.ready_stalest, node.ready_stalest)
+    for _, stage in ipairs(native.stages) do
+      scenario.stages[stage.key] = scenario.stages[stage.key] + node.stages[stage.key]
+      scenario.stage_sum_s = scenario.stage_sum_s + node.stages[stage.key]
+    end
+  end
+end
+
+local function trouble(runs, files, example, reason)
+  return { runs = runs, files = files, seed = read.shown_seed(example.seed),
+    ["repeat"] = example["repeat"], reason = reason }
+end
+
+--- Adds each kind of failure that some run had, with an example.
+local function add_troubles(scenario, group)
+  local lossy = list.map(group.runs, function(run) return (run.values.lost or 0) > 0 and run end)
+  local failed = list.map(group.runs, function(run) return run.is_failed and run end)
+  local most, without = lossy[1], group.without_result
+  for _, run in ipairs(lossy) do most = run.values.lost > most.values.lost and run or most end
+  scenario.lost_files = sum(lossy, function(run) return details.whole(run.values.lost) end)
+  scenario.failed_runs, scenario.without_result = #failed, without and without.runs or 0
+  scenario.troubles = {
+    lost = most and trouble(#lossy, scenario.lost_files, most, most.loss),
+    failed = failed[1] and trouble(#failed, 0, failed[1], failed[1].reason),
+    without_result = without and trouble(without.runs, 0, without),
+  }
+  scenario.violations = list.map(list.group(failed, function(run) return run.violated end),
+    function(runs)
+      return { names = runs[1].violated, runs = #runs, ["repeat"] = runs[1]["repeat"],
+        reason = runs[1].reason }
+    end)
+end
+
+local function configuration(group)
+  local keys, config = {}, {}
+  for _, setting in ipairs(group.settings) do
+    if setting.kind == "config" then
+      keys[#keys + 1], config[setting.name] = setting.name, setting.value
+    end
+  end
+  return setmetatable(config, keys)
+end
+
+--- Returns a member of the document's `scenarios`. It takes over the group's nodes, transfers and slow copies.
+---@param group lag.Group
+---@param request lag.Request
+---@return table
+function summary.of(group, request)
+  local runs, pool = group.runs, histogram.pool(group.runs)
+  local scenario = {
+    seeds = #runs, worst = describe_worst_run(group), remarks = summary.remarks(runs),
+    copies = sum(runs, function(run) return run.copies end),
+    missing = sum(runs, function(run) return details.whole(run.values.missing) end),
+    watched_runs = count_runs(runs, "is_watched"), behind_runs = count_runs(runs, "is_behind"),
+    refill_p99 = histogram.quantile(group.refills, 0.99),
+    node_kind = settings.value(group, "nodes"), config = configuration(group),
+    band = request.has_pages and histogram.band(pool) or nil,
+  }
+  for _, key in ipairs { "scenario", "name", "base_name", "path", "params", "value", "program",
+    "is_traced", "notes", "nodes", "transfers", "slow_copies" } do
+    scenario[key] = group[key]
+  end
+  add_lags(scenario, runs, pool)
+  add_node_totals(scenario, group.nodes)
+  add_troubles(scenario, group)
+  for _, copy in ipairs(group.slow_copies) do
+    copy.seed = read.shown_seed(copy.seed --[[@as integer]])
+  end
+  for _, node in ipairs(group.nodes) do
+    if node.counts and request.form == "openmetrics" then
+      node.histogram = histogram.cumulative(node)
+    end
+    node.counts = nil
+  end
+  return scenario
+end
+
+return summary
