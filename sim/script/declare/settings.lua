@@ -42,7 +42,7 @@ local function read_parameter(set, text, default)
   if number then return number end
   -- The meaning of "1m" depends on what the parameter counts, which is not known here.
   local is_ambiguous = find(text, "^[%d. ]+m *$")
-  number = not is_ambiguous and native.quantity(text)
+  if not is_ambiguous then number = native.quantity(text) end
   if number then return math.abs(number) <= 2 ^ 53 and math.tointeger(number) or number end
   refuse(set, 'the parameter is a number: "12", "64Ki" (bytes), "90s" or "1m30s" (seconds), "25%"'
     .. (is_ambiguous and "; 'm' alone may be minutes (write min), thousandths or millions" or ""))

@@ -112,7 +112,8 @@ end
 ---@param ... any
 ---@return string?
 function call_text.call(call, receiver, ...)
-  local context, target = { cluster = call.cluster }, call.cluster
+  local context = { cluster = call.cluster }
+  local target = call.cluster ---@type string?
   if call.object == "a" then
     target = write(receiver, context, 0)
   elseif call.object == "net" then
