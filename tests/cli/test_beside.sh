@@ -31,10 +31,12 @@ whole()
     ! grep -q '^hint' err.txt || fail "$1: $(cat err.txt)"
 }
 
+# shellcheck disable=SC2016 # the backquotes are part of the message
 cut '4: a concurrent c:flush was interrupted at 3 of 50 files when `run` returned; wait for it with c:wait' \
     'c:go(function() c:flush{ files = 50, every = "1s" } end)' 'c:sleep("2500ms")'
 cut '5: a concurrent n:flush .* at 1 of 9 files' 'c:at("1s", function()' \
     'c:node("writer-1"):flush{ files = 9, every = "1m" } end)' 'c:sleep("5s")'
+# shellcheck disable=SC2016 # the backquotes are part of the message
 cut '4: a concurrent c:flush was interrupted when' \
     'c:go(function() c:flush{ files = 9 } end)' 'c:node("writer-1"):kill{}' 'c:sleep("1s")'
 cut '4: a concurrent c:rotate' 'c:go(function() c:rotate{} end)' 'c:sleep("5s")'
