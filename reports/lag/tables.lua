@@ -109,8 +109,8 @@ function tables.side_by_side(report)
     left("name", member("name", name)),
     right("p50", median_cell_getter("lag.p50")),
     right("p99", median_cell_getter("lag.p99")),
-    right("p50 of all runs", range_cell_getter("lag.p50")),
-    right("p99 of all runs", range_cell_getter("lag.p99")),
+    right("range of p50", range_cell_getter("lag.p50")),
+    right("range of p99", range_cell_getter("lag.p99")),
     right("runs", member("seeds", words.count)),
     left("nodes", function(scenario) return scenario.node_kind or "simulated" end),
   })

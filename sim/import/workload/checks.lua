@@ -148,7 +148,7 @@ local function check_membership(setup)
       .. "assumes that it is unique and survives the pod.")
   end
   if setup:is_unset("ARC_CLUSTER_ADVERTISE_ADDR") then
-    setup:note("assumed", "peers can reach the pods, although ARC_CLUSTER_ADVERTISE_ADDR is unset")
+    setup:note("assumed", "ARC_CLUSTER_ADVERTISE_ADDR is unset; peers can still reach the pods")
   elseif lacks_raft_host then
     setup:note("warning", "ARC_CLUSTER_RAFT_ADVERTISE_ADDR is unset, so Arc advertises a Raft "
       .. "address without a host, which the leader cannot reach." .. ANYWAY)

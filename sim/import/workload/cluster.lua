@@ -222,8 +222,8 @@ local function add_bootstrap_key(self)
     job.note("simulated", "raft_bootstrap at every start: %s", job.join(ids, IDS_SHOWN_MAX))
   elseif founder then
     ids = { founder.id }
-    job.note("assumed", "%s (ordinal 0) bootstraps the cluster and has raft_bootstrap at every "
-      .. "start, since %s is unset, or set where it cannot be read, such as in a shell command",
+    job.note("assumed", "%s (ordinal 0) bootstraps the cluster, and has raft_bootstrap set at "
+      .. "every start. The manifests do not show %s; a shell command may set it",
       founder.name, variable)
   end
   if has_replaceable then

@@ -66,7 +66,7 @@ static const struct {
     [RP_SEE_REQUEST_REFUSED] = {"refuses a request", TOPIC_REQUESTS},
     [RP_SEE_SERVE_BEGIN] = {"sends the file", TOPIC_FILES},
     [RP_SEE_SERVE_BYTES] = {"sends bytes of the file", TOPIC_ROUTINE},
-    [RP_SEE_SERVE_END] = {"has sent the file", TOPIC_ROUTINE},
+    [RP_SEE_SERVE_END] = {"stops serving the file", TOPIC_ROUTINE},
     [RP_SEE_FLUSH_QUEUED] = {"wrote the file", TOPIC_FILES},
     [RP_SEE_PROPOSED] = {"proposes a registration", TOPIC_ROUTINE},
     [RP_SEE_PROPOSE_END] = {"receives the result of a registration", TOPIC_ROUTINE},
