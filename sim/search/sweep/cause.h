@@ -6,6 +6,12 @@
 
 #define SWEEP_CAUSE_BYTES 256
 
+/* Parts of the message of a failed wait, as earlier versions of replisim stored them and as this one words them. Runs of
+ * both must fall into one group. The list ends with NULL. */
+extern const struct sweep_rewording {
+    const char *before, *now;
+} sweep_rewordings[];
+
 /* The first line of an error without its numbers: what groups runs that ended without a verdict. */
 void sweep_error_kind(const char *error, char kind_out[SWEEP_CAUSE_BYTES]);
 /* What groups judgements of a scenario's own (sim/result/failure_message.h): their message without numbers and nodes, which are

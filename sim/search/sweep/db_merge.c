@@ -270,7 +270,9 @@ int sweep_db_merge(const char *target, const char *const *sources, size_t source
     for (size_t i = 0; i < source_count && status == SWEEP_OK; i++) {
         status = add_source(db, target, sources[i], is_forced, counts_out, note_out);
     }
-    status = status == SWEEP_OK ? outcome(db, join_shards(db), target, note_out) : status;
+    status = status == SWEEP_OK
+                 ? outcome(db, sweep_db_reword_messages(db) && join_shards(db), target, note_out)
+                 : status;
     sweep_db_drop(db);
     if (status == SWEEP_OK && !(flush(temporary) && publish(temporary, target))) {
         status = fail(target, SWEEP_ERR_WRITE, note_out, strerror(errno));

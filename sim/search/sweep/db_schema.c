@@ -1,5 +1,6 @@
 #include <string.h>
 
+#include "sim/search/sweep/cause.h"
 #include "sim/search/sweep/db_internal.h"
 
 /* docs/results.md, "The database", is written for users from this; keep both alike. Views read the JSON of
@@ -103,11 +104,23 @@ static const char from_version_2[] = "BEGIN IMMEDIATE;"
                                      "ALTER TABLE run ADD COLUMN lost_files INTEGER;" LOST_FILE_VIEW
                                      "PRAGMA user_version = 3; COMMIT";
 
+bool sweep_db_reword_messages(struct sweep_db *db)
+{
+    const char *sql =
+        "UPDATE violation SET message = replace(message, ?1, ?2) WHERE instr(message, ?1)";
+    const struct sweep_rewording *row = sweep_rewordings;
+    while (row->before != NULL &&
+           sweep_db_write(db, sweep_db_query(db, sql, "ss", row->before, row->now))) {
+        row++;
+    }
+    return row->before == NULL;
+}
+
 bool sweep_db_upgrade(struct sweep_db *db)
 {
     const bool is_upgraded =
         (db->version == SWEEP_DB_VERSION || sweep_db_exec(db, from_version_2)) &&
-        sweep_db_begin(db) && sweep_db_make_lag_tables(db) &&
+        sweep_db_begin(db) && sweep_db_make_lag_tables(db) && sweep_db_reword_messages(db) &&
         (sweep_db_has_column(db, "main", "sweep", "label") ||
          sweep_db_exec(db, "ALTER TABLE sweep ADD COLUMN label TEXT")) &&
         (sweep_db_has_column(db, "main", "sweep", "commit_time") ||

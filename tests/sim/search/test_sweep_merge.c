@@ -246,4 +246,22 @@ TEST(merging_changed_bytes_never_crashes)
     free(bytes);
 }
 
+/* The view `failure_group` groups by the stored message, which an earlier version of replisim worded differently. */
+TEST(stored_messages_of_an_earlier_version_are_updated, .end = 2)
+{
+    char answer[200];
+    fill("old.db", 1, 10);
+    query("old.db",
+          "UPDATE violation SET place = 'story/wait', message = 'settle timed out; ' ||"
+          " iif(run = 5, 'not held', 'failing properties') || ': converges'",
+          answer);
+    if (_i == 0) {
+        ck_assert_int_eq(merge("all.db", false, "old.db", "old.db"), SWEEP_OK);
+    } else {
+        close_db(open_db("old.db", SWEEP_DB_RESUME));
+    }
+    query(_i == 0 ? "all.db" : "old.db", "SELECT message, runs FROM failure_group", answer);
+    ck_assert_str_eq(answer, "settle timed out; failing properties: converges|2|");
+}
+
 TEST_DEFAULTS(.setup = setup, .teardown = teardown, .timeout_s = 60)

@@ -193,6 +193,28 @@ TEST(judgements_are_parted_by_scenario_and_message)
                 "b|settle timed out; failing properties: becomes-ready|1\n");
 }
 
+/* Pairs of details with one cause, as an earlier version of replisim worded it and as this one does. */
+static const char *const reworded[][2] = {
+    {"settle timed out: reader-1 lacks 3 files; not held: converges",
+     "settle timed out: reader-2 is not ready; failing properties: converges"},
+    {"it is ready; not held: becomes-ready; no leader",
+     "it is ready; failing properties: becomes-ready"},
+    {"the story did not return within its limit of 60 s of virtual time (`limit` in its file)",
+     "the scenario did not finish within its `limit` of 60 s of virtual time"},
+};
+
+TEST(runs_of_an_earlier_version_join_the_same_group, .end = ROWS(reworded))
+{
+    for (uint64_t seed = 0; seed < 2; seed++) {
+        struct made_run made;
+        run_make(&made, "a", seed, SWEEP_END_FAIL);
+        json_array_clear(json_object_get(made.result, "violations"));
+        run_set_violation(&made, "liveness", "story/wait", reworded[_i][seed]);
+        store(&made);
+    }
+    expect_rows(summarize("groups", 0, 1), KEYS("runs"), "2\n");
+}
+
 static const struct {
     const char *error, *kind;
 } kinds[] = {
