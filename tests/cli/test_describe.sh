@@ -38,6 +38,17 @@ orphan_storage c:reconcile
 wasted_bytes largest pairs
 last-copy property: data lost
 last-copy is excused
+result.json fingerprint
+index.html opens offline
+check.json replisim check
+FILE.db sweep --db
+FILE.json Perfetto
+FILE.jsonl one event
+NODE.log real node
+distribution plots
+INTERRUPTED 130
+warning exit code
+mixed share of the seeds
 WORDS
 
 # What gates of a report are named after.

@@ -1,6 +1,21 @@
 -- The fields of results, for `replisim describe` and docs/fields.md. Each section has a title and rows of the form
 -- "names: meaning"; an indented line continues its row.
 return {
+  { "Output files", [[
+index.html: a page that opens offline, from `--out DIR` of `run`, `report`, `explain` and `check`
+staleness, stages, distribution, .svg, .png: the plots of `run --out DIR`, which need gnuplot
+NODE.log: the last MiB of a real node's output, from `run --live DRIVER --out DIR`
+FILE.jsonl, FILE.json: a trace of `run --trace FILE`, with one event on each line, or for Perfetto
+FILE.db: the SQLite database of `sweep --db FILE`
+check.json: the result of `replisim check`, as `--json` prints it; `--out DIR` writes it
+]] },
+  { "Summaries", [[
+INTERRUPTED: SIGINT or SIGTERM stopped a sweep in which no run had failed; the exit code is 130
+warning: a caveat of the verdict, such as an assumption of the importer or the text of `c:warn`. It
+  does not change the exit code
+mixed: a parameter of nemesis/everything.lua: the share of the seeds in which some or all nodes run
+  an Arc release. The folder mixed/ has scenarios with several releases
+]] },
   { "result.json", [[
 version, closing: 1; `full` or `short`
 scenario, seed, params: what ran; `params` has the keys of `--config` as `config.KEY`

@@ -167,7 +167,8 @@ local function find_fields(name, is_thorough)
   local items, pattern = {}, "[`{ ]" .. name:gsub("%p", "%%%0") .. "[`,}]"
   for _, section in ipairs(FIELDS) do
     for _, row in ipairs(field_rows(section)) do
-      if section[1] == name or (row.names .. (is_thorough and row.text or "")):find(pattern) then
+      local searched = row.names:lower() .. (is_thorough and row.text or "")
+      if section[1] == name or searched:find(pattern) then
         items[#items + 1] = ("- %s %s: %s"):format(section[1], row.names, row.text)
       end
     end
