@@ -2,6 +2,7 @@
 #include <stdlib.h>
 
 #include "reports/run/read.h"
+#include "sim/base/json_value.h"
 #include "sim/cli/commands/shrink_common.h"
 #include "sim/cli/views/view.h"
 #include "sim/search/explain/explain.h"
@@ -50,6 +51,10 @@ static int explain(json_t *explanation)
                               JSON_COMPACT | JSON_ENSURE_ASCII);
     } else if (code == CLI_EXIT_PASS) {
         cli_view(stdout, "explain.summary", json_incref(explanation));
+    }
+    if (json_object_get(explanation, "error") != NULL) {
+        cli_refuse("%s", sim_json_get_text(explanation, "error"));
+        code = code != CLI_EXIT_PASS ? code : (int)sim_json_get_count(explanation, "exit_code");
     }
     return cli_watch_is_interrupted() ? CLI_EXIT_INTERRUPTED : code;
 }

@@ -80,12 +80,15 @@ static lua_State *begin_call(const struct witness *witness, const char *function
     return lua;
 }
 
-/* A Lua error must not unwind the simulator. */
+/* A Lua error must not unwind the simulator. The witness keeps the first one as its `error`. */
 static void end_call(lua_State *lua)
 {
-    if (lua_pcall(lua, 2, 0, 0) != LUA_OK) {
-        rp_panic(__FILE__, __LINE__, lua_tostring(lua, -1));
+    const int base = lua_gettop(lua) - 3;
+    if (lua_pcall(lua, 2, 0, 0) != LUA_OK && lua_getfield(lua, 1, "error") == LUA_TNIL) {
+        lua_pop(lua, 1);
+        lua_setfield(lua, 1, "error");
     }
+    lua_settop(lua, base);
 }
 
 static void set_relevance(const struct witness *witness, unsigned topics)

@@ -12,6 +12,8 @@ local witness = require "sim.search.explain.witness"
 
 local explain = {}
 
+local EXIT_BROKEN = 3
+
 ---@class explain.Tried
 ---@field fault string
 ---@field without string the outcome of the whole run without this fault
@@ -26,6 +28,8 @@ local explain = {}
 ---@field sections {heading: string, lines: string[]}[] the events of that run
 ---@field omitted_count integer the events of the reduced run that are not shown
 ---@field picture string
+---@field error? string why the events are missing
+---@field exit_code? integer set if that is a bug in replisim
 ---@field json table the output of --json
 
 --- Describes how a rerun with one fault removed ended. The text completes the sentence "the run ...".
@@ -117,7 +121,8 @@ local function explanation_to_json(explanation)
   }
 end
 
---- Runs the reduced scenario up to its failure. Returns the report and the evidence; a crash leaves no evidence.
+--- Runs the reduced scenario up to its failure. Returns the report, and the evidence or the recorder's Lua error. A run
+--- that does not end by itself leaves neither.
 local function run_with_witness(small, trials)
   local recorder, failure = witness.new(small), small.failure
   local run = trials:run(function()
@@ -125,12 +130,12 @@ local function run_with_witness(small, trials)
       local time_s = small.last.time_s
       return trials.system.witness(recorder, failure.property, failure.place, time_s, job)
     end)
-    run.evidence = recorder.evidence
+    run.evidence, run.recorder_error = not recorder.error and recorder.evidence, recorder.error
     return run
   end)
   local seen = run.evidence
   run.evidence = nil
-  return run, seen
+  return run, seen, run.recorder_error
 end
 
 --- Explains the failure of a shrunk scenario. Returns the explain.Explanation fields to set on the shrinker's result.
@@ -144,7 +149,13 @@ function explain.run(small, system)
   found.necessary, found.contributing = rerun_without_each_fault(small, record, trials)
   found.untried_count = #small.replay.kept - #found.necessary - #found.contributing
   found.majority_lost = describe_majority_loss(small, record)
-  local run, seen = run_with_witness(small, trials)
+  local run, seen, recorder_error = run_with_witness(small, trials)
+  if recorder_error then
+    found.error = "internal error while recording the events before the failure: " .. recorder_error
+    found.exit_code = EXIT_BROKEN
+  elseif not (seen or small.failure.is_crash or system.is_interrupted()) then
+    found.error = "warning: the events before the failure could not be recorded: " .. run.error
+  end
   -- Recording stops at the loss, so files that are rescued later would count as lost. Use the full run's report.
   if small.failure.is_loss then run = small.last end
   found.reduced = run.has_target and run or nil

@@ -4,8 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/json_value.h"
 #include "sim/script/api.h"
 #include "sim/script/script.h"
+#include "sim/search/explain/explain.h"
 #include "tests/lib/test.h"
 #include "tests/sim/search/shrink_lua.h"
 
@@ -211,6 +213,44 @@ TEST(a_folded_story_is_the_same_run)
         free(told);
     }
     free(story);
+}
+
+static double no_time(void)
+{
+    return 0;
+}
+
+static bool never(void)
+{
+    return false;
+}
+
+static void ignore_progress(const struct shrink_progress *progress)
+{
+    (void)progress;
+}
+
+/* The recorder of `explain` searches the failure's detail for paths, so it raises a Lua error if there is none. */
+TEST(an_error_in_the_recorder_of_events_is_reported)
+{
+    const struct shrink_request request = {.path = REPLISIM_SOURCE_DIR
+                                           "/scenarios/reference/empty_file.lua",
+                                           .sets = (const char *[]){"release=arc"},
+                                           .set_count = 1,
+                                           .jobs = 1,
+                                           .tries_max = 1,
+                                           .is_faults_only = true,
+                                           .now = no_time,
+                                           .is_interrupted = never,
+                                           .on_progress = ignore_progress};
+    json_t *small = shrink_make_small(&request);
+    ck_assert_int_eq(json_object_del(json_object_get(small, "last"), "detail"), 0);
+    explain_failure(&request, small);
+    const char *error = sim_json_get_text(small, "error");
+    ck_assert_msg(strstr(error, "internal error") != NULL && strstr(error, "a nil value") != NULL,
+                  "\"%s\"", error);
+    ck_assert_uint_eq(sim_json_get_count(small, "exit_code"), SCRIPT_END_BROKEN);
+    json_decref(small);
 }
 
 TEST_DEFAULTS(.timeout_s = 120)
