@@ -4,6 +4,7 @@
 #include <openssl/crypto.h>
 #include <stdio.h>
 
+#include "protocol/base/bytes.h"
 #include "protocol/base/cron.h"
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
@@ -107,10 +108,8 @@ static const struct row ROWS[] = {
               "log entries after which a snapshot is taken"),
     {{"shared_secret", RP_CONFIG_TEXT, "", "", "empty or blank: fatal with clustering",
       "key for the signatures (MACs) of all messages; never shown"},
-     FIELD_SECRET,
-     AT(shared_secret),
-     0,
-     0},
+     .type = FIELD_SECRET,
+     .offset = AT(shared_secret)},
     ROW_BOOL("tls_enabled", is_tls_enabled, "false", "TLS on the peer channel"),
     ROW_TEXT("tls_cert_file", tls_cert_file, "", "needed with TLS", "certificate, PEM"),
     ROW_TEXT("tls_key_file", tls_key_file, "", "needed with TLS", "private key, PEM"),
@@ -134,17 +133,14 @@ static const struct row ROWS[] = {
       "<= 0: the release's default",
       "time limit for getting the current manifest before catch-up begins; 0 means 10000, in "
       "arc-26.09 for 30000"},
-     FIELD_DURATION_OFF,
-     AT(replication_catchup_barrier_timeout_ns),
-     RP_NS_PER_MS,
-     0},
+     .type = FIELD_DURATION_OFF,
+     .offset = AT(replication_catchup_barrier_timeout_ns),
+     .unit_ns = RP_NS_PER_MS},
     {{"replication_catchup_queue_high_water", RP_CONFIG_NUMBER, "", "0.8",
       "<= 0, >= 1 or not a number: 0.8",
       "how full the queue of fetches may be before catch-up pauses"},
-     FIELD_SHARE,
-     AT(replication_catchup_queue_high_water_ppm),
-     0,
-     0},
+     .type = FIELD_SHARE,
+     .offset = AT(replication_catchup_queue_high_water_ppm)},
     ROW_S("replication_reconciliation_interval_seconds", replication_reconciliation_interval_ns,
           "300", "time between two searches for missing files, after catch-up"),
     ROW_BOOL("query_gate_on_catchup", is_query_gate_on_catchup, "false",
@@ -163,10 +159,8 @@ static const struct row ROWS[] = {
               "deletions in one command"),
     {{"reconciliation.schedule", RP_CONFIG_TEXT, "", "17 4 * * *", "empty: 17 4 * * *",
       "time of the runs, as a cron expression in UTC"},
-     FIELD_SCHEDULE,
-     AT(reconciliation_schedule),
-     0,
-     0},
+     .type = FIELD_SCHEDULE,
+     .offset = AT(reconciliation_schedule)},
     ROW_S("reconciliation.clock_skew_allowance_seconds", reconciliation_skew_ns, "300",
           "added to the grace window, since clocks differ"),
     ROW_S("reconciliation.per_prefix_timeout_seconds", reconciliation_list_timeout_ns, "300",
@@ -184,35 +178,30 @@ static const struct row ROWS[] = {
              "instead of reported"),
     {{"scrub_interval", RP_CONFIG_INTEGER, "s", "86400", "0: off; below 0: 86400",
       "time in which the scrub checks every local file once"},
-     FIELD_DURATION_OFF,
-     AT(scrub_interval_ns),
-     RP_NS_PER_S,
-     0},
+     .type = FIELD_DURATION_OFF,
+     .offset = AT(scrub_interval_ns),
+     .unit_ns = RP_NS_PER_S},
     {{"shutdown_timeout", RP_CONFIG_INTEGER, "s", "25", "0: off; below 0: 25",
       "how long a stop may wait to hand over its last copies and a needed vote"},
-     FIELD_DURATION_OFF,
-     AT(shutdown_timeout_ns),
-     RP_NS_PER_S,
-     0},
+     .type = FIELD_DURATION_OFF,
+     .offset = AT(shutdown_timeout_ns),
+     .unit_ns = RP_NS_PER_S},
     {{"flush_leader_timeout", RP_CONFIG_INTEGER, "s", "0", "0 or below: never",
       "time without a leader after which the node refuses new files"},
-     FIELD_DURATION_OFF,
-     AT(flush_leader_timeout_ns),
-     RP_NS_PER_S,
-     0},
+     .type = FIELD_DURATION_OFF,
+     .offset = AT(flush_leader_timeout_ns),
+     .unit_ns = RP_NS_PER_S},
     {{"max_staleness", RP_CONFIG_INTEGER, "s", "0", "0 or below: off",
       "time behind the cluster, or without a leader, after which the node is not ready"},
-     FIELD_DURATION_OFF,
-     AT(max_staleness_ns),
-     RP_NS_PER_S,
-     0},
+     .type = FIELD_DURATION_OFF,
+     .offset = AT(max_staleness_ns),
+     .unit_ns = RP_NS_PER_S},
     {{"raft_trailing_logs", RP_CONFIG_INTEGER, "", "0", "<= 0: the release's default",
       "log entries that are kept behind a snapshot; 0 means raft_snapshot_threshold, in Arc's "
       "releases for 10240"},
-     FIELD_COUNT,
-     AT(raft_trailing_logs),
-     0,
-     1000000000},
+     .type = FIELD_COUNT,
+     .offset = AT(raft_trailing_logs),
+     .count_max = 1000000000},
     ROW_COUNT("nonce_memory_size", nonce_count_max, "1000000", RP_NONCE_COUNT_MAX,
               "how many nonces the node remembers; at this limit it refuses further requests"),
     ROW_TEXT("zone", zone, "", "empty: none",
@@ -221,10 +210,8 @@ static const struct row ROWS[] = {
              "file whose first line is the secret"),
     {{"second_shared_secret", RP_CONFIG_TEXT, "", "", "empty or blank: none",
       "a second secret for rotations, which is accepted but never used to sign; never shown"},
-     FIELD_SECRET,
-     AT(second_shared_secret),
-     0,
-     0},
+     .type = FIELD_SECRET,
+     .offset = AT(second_shared_secret)},
     ROW_TEXT("second_shared_secret_file", second_shared_secret_file, "",
              "second_shared_secret overrides it", "file whose first line is the second secret"),
     ROW_TEXT("control_addr", control_addr, "127.0.0.1:9300", "empty: none",
@@ -237,10 +224,9 @@ static const struct row ROWS[] = {
 /* Other names of these keys, some with a unit of their own. */
 static const struct row ALIASES[] = {
     {{"reconciliation.grace_window_hours", RP_CONFIG_INTEGER, "h", "24", "", ""},
-     FIELD_DURATION,
-     AT(reconciliation_grace_ns),
-     NS_PER_HOUR,
-     0},
+     .type = FIELD_DURATION,
+     .offset = AT(reconciliation_grace_ns),
+     .unit_ns = NS_PER_HOUR},
     ROW_S("reconciliation.clock_skew", reconciliation_skew_ns, "300", ""),
     ROW_S("reconciliation.list_timeout", reconciliation_list_timeout_ns, "300", ""),
     ROW_S("reconciliation.run_timeout", reconciliation_run_timeout_ns, "1800", ""),
@@ -360,12 +346,10 @@ static void release_text(const struct rp_alloc *alloc, const struct row *row, ch
 static int replace_text(struct rp_config *config, const struct row *row, struct rp_view text)
 {
     char **field = field_of(config, row);
-    char *copy = rp_allocate(config->alloc, text.length_bytes + 1);
+    char *copy = rp_view_duplicate(config->alloc, text);
     if (copy == NULL) {
         return RP_ERR_NOMEM;
     }
-    rp_view_copy(copy, text);
-    copy[text.length_bytes] = '\0';
     release_text(config->alloc, row, *field);
     *field = copy;
     return 0;
@@ -412,12 +396,9 @@ static void note_add(char note[NOTE_BYTES], struct rp_view text)
 
 static void note_write(char note[NOTE_BYTES], struct rp_view subject, const char *text)
 {
-    struct rp_view shown = subject;
     note[0] = '\0';
-    if (shown.length_bytes > 64) {
-        shown.length_bytes = 64;
-    }
-    note_add(note, shown);
+    note_add(note,
+             rp_view_make(subject.bytes, subject.length_bytes < 64 ? subject.length_bytes : 64));
     note_add(note, rp_view_text(text));
 }
 
@@ -576,7 +557,7 @@ static int set_row_text(struct rp_config *config, const struct row *row, struct 
     if (!is_text_field(row)) {
         return set_number_text(config, row, text, note);
     }
-    if (text.length_bytes > 0 && memchr(text.bytes, 0, text.length_bytes) != NULL) {
+    if (rp_view_has_byte(text, 0)) {
         return refuse(row, note, ": contains a NUL byte");
     }
     if (row->type == FIELD_SCHEDULE) {
@@ -596,12 +577,6 @@ static int set_row_text(struct rp_config *config, const struct row *row, struct 
     return error;
 }
 
-static int unknown_key(struct rp_view key, char note_out[NOTE_BYTES])
-{
-    note_write(note_out, key, ": no such configuration key");
-    return RP_ERR_NOT_FOUND;
-}
-
 static const char *wanted_kind(const struct row *row)
 {
     switch (row->key.kind) {
@@ -616,7 +591,8 @@ int rp_config_set(struct rp_config *config, struct rp_view key, const struct rp_
 {
     const struct row *row = find_row(key);
     if (row == NULL) {
-        return unknown_key(key, note_out);
+        note_write(note_out, key, ": no such configuration key");
+        return RP_ERR_NOT_FOUND;
     }
     if (value->kind == RP_CONFIG_BOOL && row->type == FIELD_BOOL) {
         bool *field = field_of(config, row);
@@ -638,8 +614,8 @@ int rp_config_set(struct rp_config *config, struct rp_view key, const struct rp_
 int rp_config_set_text(struct rp_config *config, struct rp_view key, struct rp_view text,
                        char note_out[NOTE_BYTES])
 {
-    const struct row *row = find_row(key);
-    return row == NULL ? unknown_key(key, note_out) : set_row_text(config, row, text, note_out);
+    const struct rp_config_value value = {.kind = RP_CONFIG_TEXT, .text = text};
+    return rp_config_set(config, key, &value, note_out);
 }
 
 /* ---- Life ------------------------------------------------------------------------------------ */

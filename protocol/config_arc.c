@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "protocol/base/bytes.h"
 #include "protocol/base/cron.h"
 #include "protocol/base/error.h"
 #include "protocol/base/quantity.h"
@@ -55,17 +56,6 @@ static const struct rp_config_key *key_if_known_to_arc(size_t index)
 }
 
 /* ---- Conversions of the library `cast` --------------------------------------------------------- */
-
-/* Leaves an empty text if the value is too long for a number or contains a NUL. */
-static void copy_number_text(struct rp_view value, char text_out[NUMBER_BYTES])
-{
-    text_out[0] = '\0';
-    if (value.length_bytes > 0 && value.length_bytes < NUMBER_BYTES &&
-        memchr(value.bytes, 0, value.length_bytes) == NULL) {
-        memcpy(text_out, value.bytes, value.length_bytes);
-        text_out[value.length_bytes] = '\0';
-    }
-}
 
 static double cast_number(enum rp_toml_kind kind, const char *text)
 {
@@ -132,10 +122,13 @@ static void warn_of_misread_value(struct rp_arc_setting *setting, const struct r
 static void read_scalar(struct rp_arc_setting *setting, const struct rp_config_key *key,
                         enum rp_toml_kind kind, struct rp_view written)
 {
-    char text[NUMBER_BYTES];
+    char text[NUMBER_BYTES] =
+        ""; /* stays empty if the value is too long for a number, or contains a NUL */
     double meant = 0;
     bool is_meant_true = false, is_same = false;
-    copy_number_text(written, text);
+    if (written.length_bytes < NUMBER_BYTES && !rp_view_has_byte(written, 0)) {
+        rp_view_copy(text, written);
+    }
     bool is_decimal = kind == RP_TOML_NUMBER || rp_quantity_number(written, &meant) == 0;
     meant = kind == RP_TOML_NUMBER ? cast_number(kind, text) : meant;
     if (key->kind == RP_CONFIG_BOOL) {
@@ -219,7 +212,7 @@ static bool consume_prefix_any_case(struct rp_view *key, const char *name)
             return false;
         }
     }
-    *key = rp_view_make(key->bytes + length, key->length_bytes - length);
+    *key = rp_view_skip(*key, length);
     return true;
 }
 

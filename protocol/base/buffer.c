@@ -113,12 +113,8 @@ void rp_arena_reset(struct rp_arena *arena)
 
 static struct rp_arena_block *arena_add_block(struct rp_arena *arena, size_t size_bytes)
 {
-    size_t capacity = ARENA_FIRST_BLOCK_BYTES;
-    if (arena->used != NULL && arena->used->capacity_bytes < ARENA_KEPT_BLOCK_BYTES) {
-        capacity = arena->used->capacity_bytes * 2;
-    } else if (arena->used != NULL) {
-        capacity = ARENA_KEPT_BLOCK_BYTES;
-    }
+    size_t capacity =
+        arena->used == NULL ? ARENA_FIRST_BLOCK_BYTES : 2 * arena->used->capacity_bytes;
     if (capacity > ARENA_KEPT_BLOCK_BYTES) {
         capacity = ARENA_KEPT_BLOCK_BYTES;
     }

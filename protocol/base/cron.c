@@ -1,5 +1,8 @@
 #include "protocol/base/cron.h"
 
+#include <stdio.h>
+
+#include "protocol/base/bytes.h"
 #include "protocol/base/calendar.h"
 #include "protocol/base/error.h"
 
@@ -35,17 +38,12 @@ static bool is_digit(uint8_t byte)
     return byte >= '0' && byte <= '9';
 }
 
-static struct rp_view without_first(struct rp_view text, size_t count)
-{
-    return rp_view_make(text.bytes + count, text.length_bytes - count);
-}
-
 static bool take_byte(struct rp_view *text, uint8_t byte)
 {
     if (text->length_bytes == 0 || text->bytes[0] != byte) {
         return false;
     }
-    *text = without_first(*text, 1);
+    *text = rp_view_skip(*text, 1);
     return true;
 }
 
@@ -59,7 +57,7 @@ static bool take_digits(struct rp_view *text, unsigned *value_out)
         value = value > 1000 ? value : value * 10 + (unsigned)(text->bytes[count] - '0');
         count += 1;
     }
-    *text = without_first(*text, count);
+    *text = rp_view_skip(*text, count);
     *value_out = value;
     return count > 0;
 }
@@ -73,7 +71,7 @@ static bool take_word(struct rp_view *text, const struct field_rule *rule, unsig
         const char *word = rule->words + (size_t)number * 3;
         if ((text->bytes[0] | 0x20) == word[0] && (text->bytes[1] | 0x20) == word[1] &&
             (text->bytes[2] | 0x20) == word[2]) {
-            *text = without_first(*text, 3);
+            *text = rp_view_skip(*text, 3);
             *value_out = rule->low + number;
             return true;
         }
@@ -97,7 +95,7 @@ static bool take_item(struct rp_view *text, const struct field_rule *rule, struc
     if (is_star && take_byte(text, '-')) {
         /* Arc's parser ignores the end of a range that begins with a star. */
         while (text->length_bytes > 0 && text->bytes[0] != '/' && text->bytes[0] != ',') {
-            *text = without_first(*text, 1);
+            *text = rp_view_skip(*text, 1);
         }
     } else if (!is_star) {
         if (!take_value(text, rule, &low)) {
@@ -151,20 +149,14 @@ static struct rp_view next_word(struct rp_view *text)
         end += 1;
     }
     struct rp_view word = rp_view_make(text->bytes + begin, end - begin);
-    *text = without_first(*text, end);
+    *text = rp_view_skip(*text, end);
     return word;
 }
 
 static int refuse(char note_out[NOTE_BYTES], const char *first, const char *second)
 {
-    const char *parts[] = {first, second};
-    size_t used = 0;
-    for (size_t part = 0; note_out != NULL && part < 2; part += 1) {
-        for (const char *at = parts[part]; *at != '\0' && used + 1 < NOTE_BYTES; at += 1) {
-            note_out[used] = *at;
-            used += 1;
-        }
-        note_out[used] = '\0';
+    if (note_out != NULL) {
+        (void)snprintf(note_out, NOTE_BYTES, "%s%s", first, second);
     }
     return RP_ERR_SYNTAX;
 }
@@ -175,11 +167,10 @@ static bool take_time_zone(struct rp_view *text)
     static const char *const prefixes[] = {"CRON_TZ=", "TZ="};
     static const char *const utc_names[] = {"", "UTC", "Etc/UTC", "GMT", "Etc/GMT"};
     for (size_t row = 0; row < sizeof prefixes / sizeof prefixes[0]; row += 1) {
-        size_t length = strlen(prefixes[row]);
-        if (text->length_bytes < length || memcmp(text->bytes, prefixes[row], length) != 0) {
+        if (!rp_view_starts_with(*text, rp_view_text(prefixes[row]))) {
             continue;
         }
-        struct rp_view zone = without_first(next_word(text), length);
+        struct rp_view zone = rp_view_skip(next_word(text), strlen(prefixes[row]));
         for (size_t index = 0; index < sizeof utc_names / sizeof utc_names[0]; index += 1) {
             if (rp_view_is(zone, utc_names[index])) {
                 return false;

@@ -1,5 +1,7 @@
 #include "protocol/base/digest.h"
 
+#include "protocol/base/bytes.h"
+
 /* Odd constants with well-spread bits; any change moves every digest. */
 #define LANE_LOW_SEED    UINT64_C(0x9e3779b97f4a7c15)
 #define LANE_HIGH_SEED   UINT64_C(0xd1b54a32d192ed03)
@@ -30,29 +32,6 @@ void rp_mixer_number(struct rp_mixer *mixer, uint64_t number)
     mixer->high = mixer->high * LANE_HIGH_SEED + mixer->low;
 }
 
-/* Eight bytes, the first one lowest, whatever the machine's byte order. Written out, the compiler
- * makes one load of it; views mixed by a loop were 2.4 % of the instructions of a rotation of 1 KiB
- * files. */
-static inline uint64_t load_word(const uint8_t *bytes)
-{
-    return (uint64_t)bytes[0] | (uint64_t)bytes[1] << 8 | (uint64_t)bytes[2] << 16 |
-           (uint64_t)bytes[3] << 24 | (uint64_t)bytes[4] << 32 | (uint64_t)bytes[5] << 40 |
-           (uint64_t)bytes[6] << 48 | (uint64_t)bytes[7] << 56;
-}
-
-/* The last `count` bytes, fewer than eight. */
-static uint64_t load_tail(struct rp_view view, size_t count)
-{
-    if (view.length_bytes >= 8) {
-        return load_word(view.bytes + view.length_bytes - 8) >> (8 * (8 - count));
-    }
-    uint64_t number = 0;
-    for (size_t i = 0; i < count; i++) {
-        number |= (uint64_t)view.bytes[i] << (8 * i);
-    }
-    return number;
-}
-
 void rp_mixer_view(struct rp_mixer *mixer, struct rp_view view)
 {
     /* A copy stays in registers: the bytes of the view cannot alias it. */
@@ -60,10 +39,10 @@ void rp_mixer_view(struct rp_mixer *mixer, struct rp_view view)
     size_t at = 0;
     rp_mixer_number(&mixed, view.length_bytes);
     for (; view.length_bytes - at >= 8; at += 8) {
-        rp_mixer_number(&mixed, load_word(view.bytes + at));
+        rp_mixer_number(&mixed, rp_load_little_endian(view.bytes + at));
     }
     if (at < view.length_bytes) {
-        rp_mixer_number(&mixed, load_tail(view, view.length_bytes - at));
+        rp_mixer_number(&mixed, rp_load_tail(view, view.length_bytes - at));
     }
     *mixer = mixed;
 }

@@ -1,5 +1,7 @@
 #include "protocol/base/digits.h"
 
+#include "protocol/base/bytes.h"
+
 struct rp_view rp_decimal_unsigned(uint64_t value, char text[RP_DECIMAL_MAX])
 {
     size_t at = RP_DECIMAL_MAX - 2;
@@ -40,15 +42,6 @@ void rp_hex_write(const uint8_t bytes[restrict RP_SHA256_SIZE],
     }
 }
 
-/* Returns the digit's value, or a number above 15 if it is not a hex digit. */
-static uint8_t hex_value(uint8_t character)
-{
-    uint8_t digit = (uint8_t)(character - '0');
-    uint8_t letter = (uint8_t)((character | 0x20) - 'a');
-    uint8_t value = letter < 6 ? (uint8_t)(letter + 10) : UINT8_MAX;
-    return digit < 10 ? digit : value;
-}
-
 bool rp_hex_read(struct rp_view hex, uint8_t bytes_out[restrict RP_SHA256_SIZE])
 {
     uint8_t values[RP_SHA256_HEX];
@@ -57,7 +50,7 @@ bool rp_hex_read(struct rp_view hex, uint8_t bytes_out[restrict RP_SHA256_SIZE])
         return false;
     }
     for (size_t index = 0; index < RP_SHA256_HEX; index += 1) {
-        values[index] = hex_value(hex.bytes[index]);
+        values[index] = rp_hex_value(hex.bytes[index]);
         all_bits |= values[index];
     }
     for (size_t index = 0; index < RP_SHA256_SIZE; index += 1) {

@@ -1,5 +1,6 @@
 #include "protocol/base/quantity.h"
 
+#include "protocol/base/bytes.h"
 #include "protocol/base/error.h"
 
 /* This type holds eighteen digits times the nanoseconds of a day, or times a pebibyte. */
@@ -10,15 +11,10 @@ __extension__ typedef unsigned __int128 wide_uint;
 
 /* ---- Text ------------------------------------------------------------------------------------ */
 
-static void skip_bytes(struct rp_view *text, size_t length_bytes)
-{
-    *text = rp_view_make(text->bytes + length_bytes, text->length_bytes - length_bytes);
-}
-
 static void skip_spaces(struct rp_view *text)
 {
     while (text->length_bytes > 0 && (text->bytes[0] == ' ' || text->bytes[0] == '\t')) {
-        skip_bytes(text, 1);
+        *text = rp_view_skip(*text, 1);
     }
 }
 
@@ -46,7 +42,7 @@ static bool consume_word(struct rp_view *text, const char *word, char exact)
             return false;
         }
     }
-    skip_bytes(text, length);
+    *text = rp_view_skip(*text, length);
     return true;
 }
 
@@ -64,7 +60,7 @@ static bool parse_decimal(struct rp_view *text, struct decimal *decimal_out)
     size_t count = 0;
     bool has_point = false;
     skip_spaces(text);
-    for (; text->length_bytes > 0; skip_bytes(text, 1)) {
+    for (; text->length_bytes > 0; *text = rp_view_skip(*text, 1)) {
         uint8_t byte = text->bytes[0];
         if (byte == '.' && !has_point) {
             has_point = true;
@@ -88,11 +84,7 @@ static bool parse_decimal(struct rp_view *text, struct decimal *decimal_out)
 static bool consume_minus_sign(struct rp_view *text)
 {
     skip_spaces(text);
-    bool is_negative = text->length_bytes > 0 && text->bytes[0] == '-';
-    if (is_negative) {
-        skip_bytes(text, 1);
-    }
-    return is_negative;
+    return consume_word(text, "-", 0);
 }
 
 /* Computes decimal * numerator / denominator, which must be a whole number that fits an int64_t. */
@@ -130,7 +122,7 @@ int rp_quantity_parse_go_integer(struct rp_view text, int64_t *integer_out)
     wide_uint magnitude = 0;
     /* An underscore is allowed between two digits, or after the prefix of the base. */
     bool is_after_digit = false, is_underscore_allowed = base != 10;
-    for (; text.length_bytes > 0; skip_bytes(&text, 1)) {
+    for (; text.length_bytes > 0; text = rp_view_skip(text, 1)) {
         const char *digit = memchr(DIGITS, to_lower_ascii(text.bytes[0]), base);
         if (digit == NULL && (text.bytes[0] != '_' || !is_underscore_allowed)) {
             return RP_ERR_SYNTAX;

@@ -1,5 +1,6 @@
 #include "protocol/base/table.h"
 
+#include "protocol/base/bytes.h"
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 
@@ -18,36 +19,15 @@ static uint64_t hash_mix(uint64_t hash, uint64_t word)
     return hash ^ (hash >> 32);
 }
 
-/* Little-endian; compilers make one load of it. */
-static inline uint64_t word_at(const uint8_t *at)
-{
-    return (uint64_t)at[0] | (uint64_t)at[1] << 8 | (uint64_t)at[2] << 16 | (uint64_t)at[3] << 24 |
-           (uint64_t)at[4] << 32 | (uint64_t)at[5] << 40 | (uint64_t)at[6] << 48 |
-           (uint64_t)at[7] << 56;
-}
-
-/* The last `count` bytes of the key, 1 to 7, filled up with zeros. */
-static uint64_t last_word(struct rp_view key, size_t count)
-{
-    if (key.length_bytes >= sizeof(uint64_t)) {
-        return word_at(key.bytes + key.length_bytes - sizeof(uint64_t)) >> (64 - 8 * count);
-    }
-    uint64_t word = 0;
-    for (size_t index = 0; index < count; index += 1) {
-        word |= (uint64_t)key.bytes[index] << (8 * index);
-    }
-    return word;
-}
-
 uint64_t rp_table_hash(struct rp_view key)
 {
     uint64_t hash = HASH_START ^ key.length_bytes;
     size_t rest_bytes = key.length_bytes % sizeof(uint64_t);
     for (size_t at = 0; at < key.length_bytes - rest_bytes; at += sizeof(uint64_t)) {
-        hash = hash_mix(hash, word_at(key.bytes + at));
+        hash = hash_mix(hash, rp_load_little_endian(key.bytes + at));
     }
     if (rest_bytes > 0) {
-        hash = hash_mix(hash, last_word(key, rest_bytes));
+        hash = hash_mix(hash, rp_load_tail(key, rest_bytes));
     }
     hash *= HASH_FINISH_FACTOR;
     return hash ^ (hash >> 29);
@@ -66,11 +46,13 @@ uint64_t rp_table_slot_hash(struct rp_view key)
     const size_t length = key.length_bytes;
     uint64_t hash = HASH_START ^ length;
     for (size_t at = 0; at + 16 < length; at += 16) {
-        hash =
-            fold_product(word_at(key.bytes + at) ^ HASH_FACTOR, word_at(key.bytes + at + 8) ^ hash);
+        hash = fold_product(rp_load_little_endian(key.bytes + at) ^ HASH_FACTOR,
+                            rp_load_little_endian(key.bytes + at + 8) ^ hash);
     }
-    const uint64_t first = length < 8 ? 0 : word_at(key.bytes + (length < 16 ? 0 : length - 16));
-    const uint64_t last = length < 8 ? last_word(key, length) : word_at(key.bytes + length - 8);
+    const uint64_t first =
+        length < 8 ? 0 : rp_load_little_endian(key.bytes + (length < 16 ? 0 : length - 16));
+    const uint64_t last =
+        length < 8 ? rp_load_tail(key, length) : rp_load_little_endian(key.bytes + length - 8);
     return fold_product(fold_product(first ^ HASH_FACTOR, last ^ hash), HASH_FINISH_FACTOR);
 }
 

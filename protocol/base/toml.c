@@ -4,6 +4,7 @@
 #include <openssl/crypto.h>
 #include <stdio.h>
 
+#include "protocol/base/bytes.h"
 #include "protocol/base/error.h"
 #include "protocol/base/quantity.h"
 
@@ -97,48 +98,21 @@ static void append_value_byte(struct rp_toml_parser *toml, uint8_t byte)
 
 /* ---- Strings ----------------------------------------------------------------------------------- */
 
-static void append_code_point_utf8(struct rp_toml_parser *toml, uint32_t code)
-{
-    if (code < 0x80) {
-        append_value_byte(toml, (uint8_t)code);
-    } else if (code < 0x800) {
-        append_value_byte(toml, (uint8_t)(0xc0 | code >> 6));
-        append_value_byte(toml, (uint8_t)(0x80 | (code & 0x3f)));
-    } else if (code < 0x10000) {
-        append_value_byte(toml, (uint8_t)(0xe0 | code >> 12));
-        append_value_byte(toml, (uint8_t)(0x80 | (code >> 6 & 0x3f)));
-        append_value_byte(toml, (uint8_t)(0x80 | (code & 0x3f)));
-    } else {
-        append_value_byte(toml, (uint8_t)(0xf0 | code >> 18));
-        append_value_byte(toml, (uint8_t)(0x80 | (code >> 12 & 0x3f)));
-        append_value_byte(toml, (uint8_t)(0x80 | (code >> 6 & 0x3f)));
-        append_value_byte(toml, (uint8_t)(0x80 | (code & 0x3f)));
-    }
-}
-
-static int hex_digit_value(int byte)
-{
-    int lower = byte | 0x20;
-    return byte >= '0' && byte <= '9'     ? byte - '0'
-           : lower >= 'a' && lower <= 'f' ? lower - 'a' + 10
-                                          : 99;
-}
-
 static bool parse_unicode_escape(struct rp_toml_parser *toml, int digits)
 {
     uint32_t code = 0;
     for (int row = 0; row < digits; row += 1) {
-        int digit = hex_digit_value(peek_char(toml));
+        uint8_t digit = rp_hex_value((uint8_t)peek_char(toml));
         if (digit > 15) {
             return record_syntax_error(toml, "\\u needs four hexadecimal digits, and \\U eight");
         }
-        code = code << 4 | (uint32_t)digit;
+        code = code << 4 | digit;
         toml->at += 1;
     }
     if (code > 0x10ffff || (code >= 0xd800 && code < 0xe000)) {
         return record_syntax_error(toml, "\\u or \\U does not name a Unicode character");
     }
-    append_code_point_utf8(toml, code);
+    toml->value_bytes += rp_utf8_encode(code, toml->value + toml->value_bytes);
     return true;
 }
 
@@ -267,7 +241,7 @@ static bool matches_digit_pattern(const struct rp_toml_parser *toml, const char 
 {
     for (size_t ahead = 0; shape[ahead] != '\0'; ahead += 1) {
         int byte = peek_char_at(toml, ahead);
-        if (shape[ahead] == '0' ? hex_digit_value(byte) > 9 : byte != shape[ahead]) {
+        if (shape[ahead] == '0' ? rp_hex_value((uint8_t)byte) > 9 : byte != shape[ahead]) {
             return false;
         }
     }
@@ -474,12 +448,10 @@ static void format_syntax_error(const struct rp_toml_parser *toml, char note[NOT
                  {"\xe2\x80\x9d", "a typographic quote (U+201D)"},
                  {"\xe2\x80\x98", "a typographic quote (U+2018)"},
                  {"\xe2\x80\x99", "a typographic quote (U+2019)"}};
-    struct rp_view rest =
-        rp_view_make(toml->text.bytes + toml->at, toml->text.length_bytes - toml->at);
+    struct rp_view rest = rp_view_skip(toml->text, toml->at);
     const char *met = NULL;
     for (size_t row = 0; row < sizeof signs / sizeof signs[0]; row += 1) {
-        size_t length = strlen(signs[row].bytes);
-        if (rest.length_bytes >= length && memcmp(rest.bytes, signs[row].bytes, length) == 0) {
+        if (rp_view_starts_with(rest, rp_view_text(signs[row].bytes))) {
             met = signs[row].name;
         }
     }
@@ -536,8 +508,7 @@ int rp_toml_read(struct rp_view text, const struct rp_alloc *alloc, rp_toml_take
 
 int rp_toml_init(struct rp_toml_parser *toml, const struct rp_alloc *alloc, struct rp_view text)
 {
-    static const char MARK[] = "\xef\xbb\xbf";
-    bool has_mark = text.length_bytes >= 3 && memcmp(text.bytes, MARK, 3) == 0;
+    bool has_mark = rp_view_starts_with(text, rp_view_text("\xef\xbb\xbf"));
     *toml =
         (struct rp_toml_parser){.alloc = alloc, .text = text, .at = has_mark ? 3 : 0, .line = 1};
     /* A number in another base may have more digits in decimal, at most twice as many. */

@@ -8,13 +8,6 @@
 
 /* ---- File entries ---------------------------------------------------------------------------- */
 
-/* An entry, its digest and its texts in one allocation. */
-struct entry_box {
-    struct rp_file_entry entry;
-    struct rp_digest digest;
-    uint8_t texts[];
-};
-
 static bool same_instant(struct rp_wall_time left, struct rp_wall_time right)
 {
     return left.unix_s == right.unix_s && left.nsec == right.nsec;
@@ -83,12 +76,11 @@ int rp_file_entry_new(const struct rp_alloc *alloc, const struct rp_file_record 
     size_t text_bytes = file->path.length_bytes + file->sha256.length_bytes +
                         file->database.length_bytes + file->measurement.length_bytes +
                         file->origin_node_id.length_bytes + file->tier.length_bytes;
-    struct entry_box *box = rp_allocate(alloc, sizeof *box + text_bytes);
-    if (box == NULL) {
+    struct rp_file_entry *entry = rp_allocate(alloc, sizeof *entry + text_bytes);
+    if (entry == NULL) {
         return RP_ERR_NOMEM;
     }
-    uint8_t *at = box->texts;
-    struct rp_file_entry *entry = &box->entry;
+    uint8_t *at = (uint8_t *)(entry + 1);
     entry->reference_count = 1;
     entry->alloc = alloc;
     entry->path = rp_view_place(&at, file->path);
@@ -101,15 +93,9 @@ int rp_file_entry_new(const struct rp_alloc *alloc, const struct rp_file_record 
     entry->tier = rp_view_place(&at, file->tier);
     entry->created_at = file->created_at;
     entry->lsn = lsn;
-    box->digest = compute_entry_digest(entry);
+    entry->digest = compute_entry_digest(entry);
     *entry_out = entry;
     return 0;
-}
-
-struct rp_digest rp_file_entry_digest(const struct rp_file_entry *entry)
-{
-    _Static_assert(offsetof(struct entry_box, entry) == 0, "a box begins with its entry");
-    return ((const struct entry_box *)(const void *)entry)->digest;
 }
 
 static bool same_time(struct rp_wall_time left, struct rp_wall_time right)
@@ -148,27 +134,10 @@ struct rp_file_record rp_file_entry_record(const struct rp_file_entry *entry)
 
 /* ---- Node records ---------------------------------------------------------------------------- */
 
-/* A record, its digest and its texts in one allocation. */
-struct record_box {
-    struct rp_node_record record;
-    struct rp_digest digest;
-    uint8_t texts[];
-};
-
-/* References are counted in otherwise immutable memory. */
-static struct rp_node_record *mutable_record(const struct rp_node_record *record)
-{
-    union {
-        const struct rp_node_record *shared;
-        struct rp_node_record *own;
-    } pointer = {record};
-    return pointer.own;
-}
-
 const struct rp_node_record *rp_node_record_retain(const struct rp_node_record *record)
 {
     if (record != NULL) {
-        mutable_record(record)->reference_count += 1;
+        ((struct rp_node_record *)(uintptr_t)record)->reference_count += 1;
     }
     return record;
 }
@@ -178,7 +147,7 @@ void rp_node_record_release(const struct rp_node_record *record)
     if (record == NULL) {
         return;
     }
-    struct rp_node_record *own = mutable_record(record);
+    struct rp_node_record *own = (struct rp_node_record *)(uintptr_t)record;
     RP_ASSERT(own->reference_count > 0);
     own->reference_count -= 1;
     if (own->reference_count == 0) {
@@ -226,28 +195,21 @@ int rp_node_record_new(const struct rp_alloc *alloc, const struct rp_node_record
     for (size_t i = 0; i < NODE_TEXT_COUNT; i++) {
         text_bytes += node_text(source, i).length_bytes;
     }
-    struct record_box *box = rp_allocate(alloc, sizeof *box + text_bytes);
-    if (box == NULL) {
+    struct rp_node_record *record = rp_allocate(alloc, sizeof *record + text_bytes);
+    if (record == NULL) {
         return RP_ERR_NOMEM;
     }
-    struct rp_node_record *record = &box->record;
     *record = *source;
     record->reference_count = 1;
     record->alloc = alloc;
-    uint8_t *at = box->texts;
+    uint8_t *at = (uint8_t *)(record + 1);
     for (size_t i = 0; i < NODE_TEXT_COUNT; i++) {
         struct rp_view text = rp_view_place(&at, node_text(source, i));
         memcpy((uint8_t *)record + NODE_TEXT_OFFSETS[i], &text, sizeof text);
     }
-    box->digest = compute_record_digest(record);
+    record->digest = compute_record_digest(record);
     *record_out = record;
     return 0;
-}
-
-struct rp_digest rp_node_record_digest(const struct rp_node_record *record)
-{
-    _Static_assert(offsetof(struct record_box, record) == 0, "a box begins with its record");
-    return ((const struct record_box *)(const void *)record)->digest;
 }
 
 bool rp_node_record_equal(const struct rp_node_record *left, const struct rp_node_record *right)

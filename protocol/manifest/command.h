@@ -25,6 +25,11 @@ enum rp_command_type {
     RP_CMD_BARRIER = 30 /* changes nothing: whoever applied it has all that came before */
 };
 
+/* A 128-bit digest (protocol/base/digest.h). */
+struct rp_digest {
+    uint64_t low, high;
+};
+
 /* One version of a file. Immutable and shared: take a reference to keep it. */
 struct rp_file_entry {
     uint32_t reference_count;
@@ -36,16 +41,13 @@ struct rp_file_entry {
     struct rp_wall_time created_at;
     uint64_t lsn; /* set when the command is applied: the log index (behaviour.md 1.3) */
     const struct rp_alloc *alloc;
+    struct rp_digest digest; /* of the contents; set at creation */
 };
 
 /* References are counted in otherwise immutable memory. */
 static inline struct rp_file_entry *rp_file_entry_counted(const struct rp_file_entry *entry)
 {
-    union {
-        const struct rp_file_entry *shared;
-        struct rp_file_entry *own;
-    } pointer = {entry};
-    return pointer.own;
+    return (struct rp_file_entry *)(uintptr_t)entry;
 }
 
 static inline const struct rp_file_entry *rp_file_entry_retain(const struct rp_file_entry *entry)
@@ -114,6 +116,7 @@ struct rp_node_record {
     uint64_t index;      /* of the command that made this record */
     uint64_t born_index; /* at which this raft id was first recorded for this node */
     const struct rp_alloc *alloc;
+    struct rp_digest digest; /* of the contents; set at creation */
 };
 
 const struct rp_node_record *rp_node_record_retain(const struct rp_node_record *record);

@@ -12,16 +12,10 @@ struct draft {
     struct rp_command command;
 };
 
-/* Only these three tell what is wrong with bytes; lack of memory is ours. */
-static int refusal(int error)
-{
-    return error == 0 || error == RP_ERR_NOMEM || error == RP_ERR_SYNTAX ? error : RP_ERR_TYPE;
-}
-
 static int decode_payload(struct draft *draft, const struct rp_json_shape *shape,
                           struct rp_view payload, void *target)
 {
-    return refusal(rp_json_decode_object(shape, 0, payload, draft->arena, target));
+    return rp_command_refusal(rp_json_decode_object(shape, 0, payload, draft->arena, target));
 }
 
 static int decode_file(struct draft *draft, const struct rp_command_envelope *envelope,
@@ -102,7 +96,6 @@ static int decode_node_id(struct draft *draft, const struct rp_json_shape *shape
                           struct rp_view bytes)
 {
     struct rp_node_id_payload payload;
-    memset(&payload, 0, sizeof payload);
     int error = decode_payload(draft, shape, bytes, &payload);
     if (error == 0) {
         draft->command.node_id = payload.node_id;
@@ -145,10 +138,7 @@ static void release_contents(const struct rp_command *command)
 static void forget_contents(struct draft *draft, int error)
 {
     release_contents(&draft->command);
-    uint8_t type = draft->command.type;
-    memset(&draft->command, 0, sizeof draft->command);
-    draft->command.type = type;
-    draft->command.error = error;
+    draft->command = (struct rp_command){.type = draft->command.type, .error = error};
 }
 
 static size_t text_bytes(const struct rp_command *command)
@@ -226,19 +216,10 @@ int rp_command_decode(const struct rp_alloc *alloc, uint64_t index, struct rp_vi
     return error;
 }
 
-static struct rp_command *mutable_command(const struct rp_command *command)
-{
-    union {
-        const struct rp_command *shared;
-        struct rp_command *own;
-    } pointer = {command};
-    return pointer.own;
-}
-
 const struct rp_command *rp_command_retain(const struct rp_command *command)
 {
     if (command != NULL) {
-        mutable_command(command)->reference_count += 1;
+        ((struct rp_command *)(uintptr_t)command)->reference_count += 1;
     }
     return command;
 }
@@ -248,7 +229,7 @@ void rp_command_release(const struct rp_command *command)
     if (command == NULL) {
         return;
     }
-    struct rp_command *own = mutable_command(command);
+    struct rp_command *own = (struct rp_command *)(uintptr_t)command;
     RP_ASSERT(own->reference_count > 0);
     own->reference_count -= 1;
     if (own->reference_count == 0) {

@@ -9,7 +9,6 @@
 #include "protocol/manifest/command.h"
 #include "protocol/manifest/manifest.h"
 
-struct rp_digest rp_file_entry_digest(const struct rp_file_entry *entry); /* made at birth */
 bool rp_file_entry_equal(const struct rp_file_entry *left, const struct rp_file_entry *right);
 bool rp_file_entry_same_but_lsn(const struct rp_file_entry *left,
                                 const struct rp_file_entry *right);
@@ -28,7 +27,6 @@ struct rp_file_record rp_file_entry_record(const struct rp_file_entry *entry);
 RP_MUST_USE int rp_node_record_new(const struct rp_alloc *alloc,
                                    const struct rp_node_record *source,
                                    const struct rp_node_record **record_out);
-struct rp_digest rp_node_record_digest(const struct rp_node_record *record); /* made at birth */
 bool rp_node_record_equal(const struct rp_node_record *left, const struct rp_node_record *right);
 
 struct rp_command_operation {

@@ -131,12 +131,6 @@ const struct rp_json_shape RP_BATCH_SHAPE = RP_JSON_SHAPE(struct rp_batch_payloa
 
 /* ---- Writing --------------------------------------------------------------------------------- */
 
-static int wrap(struct rp_buffer *out, enum rp_command_type type, struct rp_view payload)
-{
-    struct rp_command_envelope envelope = {(uint8_t)type, {payload, true}};
-    return rp_json_encode_object(&RP_ENVELOPE_SHAPE, 0, &envelope, out);
-}
-
 static int encode(struct rp_buffer *out, enum rp_command_type type,
                   const struct rp_json_shape *shape, const void *payload)
 {
@@ -144,7 +138,7 @@ static int encode(struct rp_buffer *out, enum rp_command_type type,
     rp_buffer_init(&json, out->alloc, out->max_bytes);
     int error = rp_json_encode_object(shape, 0, payload, &json);
     if (error == 0) {
-        error = wrap(out, type, rp_buffer_view(&json));
+        error = rp_command_encode_raw(out, (uint8_t)type, rp_buffer_view(&json));
     }
     rp_buffer_clear(&json);
     return error;
@@ -267,6 +261,11 @@ int rp_command_encode_batch(struct rp_buffer *out, const struct rp_batch_operati
     return error;
 }
 
+int rp_command_refusal(int error)
+{
+    return error == 0 || error == RP_ERR_NOMEM || error == RP_ERR_SYNTAX ? error : RP_ERR_TYPE;
+}
+
 int rp_command_peek_type(struct rp_view command, struct rp_arena *arena, uint8_t *type_out)
 {
     struct rp_command_envelope envelope;
@@ -274,5 +273,5 @@ int rp_command_peek_type(struct rp_view command, struct rp_arena *arena, uint8_t
     if (error == 0) {
         *type_out = envelope.type;
     }
-    return error == 0 || error == RP_ERR_SYNTAX || error == RP_ERR_NOMEM ? error : RP_ERR_TYPE;
+    return rp_command_refusal(error);
 }

@@ -48,4 +48,8 @@ extern const struct rp_json_shape RP_ASSIGN_SHAPE;
 extern const struct rp_json_shape RP_BARRIER_SHAPE;
 extern const struct rp_json_shape RP_BATCH_SHAPE;
 
+/* Reduces an error of decoding to the two that say what is wrong with the bytes, RP_ERR_SYNTAX and RP_ERR_TYPE.
+ * RP_ERR_NOMEM is kept. */
+int rp_command_refusal(int error);
+
 #endif

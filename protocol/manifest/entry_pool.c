@@ -111,20 +111,16 @@ const struct rp_alloc *rp_entry_pool_alloc(const struct rp_entry_pool *pool)
     return pool->alloc;
 }
 
-void rp_entry_pool_join(struct rp_entry_pool *pool)
+struct rp_state *rp_entry_pool_join(struct rp_entry_pool *pool)
 {
     pool->manifest_count += 1;
+    return rp_state_retain(pool->empty);
 }
 
 void rp_entry_pool_leave(struct rp_entry_pool *pool)
 {
     RP_ASSERT(pool->manifest_count > 0);
     pool->manifest_count -= 1;
-}
-
-struct rp_state *rp_entry_pool_empty_state(struct rp_entry_pool *pool)
-{
-    return pool->empty;
 }
 
 const struct rp_state *rp_entry_pool_latest_state(const struct rp_entry_pool *pool)
@@ -175,7 +171,6 @@ static const struct memo *find_memo(const struct rp_entry_pool *pool,
                                     const struct question *question,
                                     const struct rp_command **command_out)
 {
-    *command_out = NULL;
     const struct memo *memo = pool->buckets[question->index % BUCKET_COUNT];
     for (; memo != NULL; memo = memo->next_in_bucket) {
         if (is_answer(memo, question)) {
@@ -269,11 +264,8 @@ int rp_entry_pool_apply(struct rp_entry_pool *pool, const struct rp_traits *trai
                         struct rp_applied *applied_out)
 {
     struct question question = {traits, state, index, term, bytes};
-    if (pool->manifest_count < 2) {
-        return compute(pool, &question, NULL, applied_out);
-    }
-    const struct rp_command *known;
-    const struct memo *memo = find_memo(pool, &question, &known);
+    const struct rp_command *known = NULL;
+    const struct memo *memo = pool->manifest_count < 2 ? NULL : find_memo(pool, &question, &known);
     if (memo == NULL) {
         return compute(pool, &question, known, applied_out);
     }

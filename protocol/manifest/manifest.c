@@ -29,8 +29,7 @@ int rp_manifest_new(const struct rp_traits *traits, const struct rp_alloc *alloc
     if (events != NULL) {
         manifest->events = *events;
     }
-    rp_entry_pool_join(pool);
-    manifest->state = rp_state_retain(rp_entry_pool_empty_state(pool));
+    manifest->state = rp_entry_pool_join(pool);
     *manifest_out = manifest;
     return 0;
 }
@@ -93,8 +92,7 @@ static void tell_effects(const struct rp_manifest *manifest, const struct rp_eff
         case RP_EFFECT_FILE_DELETED:
             tell_deleted(manifest, effect->file_before, effect->reason);
             break;
-        case RP_EFFECT_NODE_CHANGED:
-        case RP_EFFECT_NODE_REMOVED: tell_node(manifest, effect->node, effect->node_before); break;
+        case RP_EFFECT_NODE: tell_node(manifest, effect->node, effect->node_before); break;
         case RP_EFFECT_BARRIER:
             if (manifest->events.barrier_reached != NULL) {
                 manifest->events.barrier_reached(manifest->events.context, effect->token);
@@ -242,9 +240,8 @@ const struct rp_file_entry *rp_manifest_replaced(const struct rp_manifest *manif
 const struct rp_file_entry *rp_manifest_next_replaced(const struct rp_manifest *manifest,
                                                       struct rp_view cursor)
 {
-    struct rp_tree tree = rp_state_tree(manifest->state, RP_TREE_BY_PATH);
     struct rp_tree_walk walk;
-    rp_tree_walk_after(&walk, &tree, manifest->state->deleted,
+    rp_tree_walk_after(&walk, RP_TREE_BY_PATH, manifest->state->deleted,
                        (struct rp_tree_key){.path = cursor});
     const struct rp_file_entry *entry = rp_tree_walk_next(&walk);
     while (entry != NULL && rp_manifest_replaced(manifest, entry->path) == NULL) {
@@ -474,16 +471,12 @@ uint64_t rp_manifest_forgotten_index(const struct rp_manifest *manifest)
 size_t rp_manifest_page(const struct rp_manifest *manifest, struct rp_view cursor,
                         const struct rp_file_entry **entries_out, size_t max)
 {
-    struct rp_tree tree = rp_state_tree(manifest->state, RP_TREE_BY_PATH);
     struct rp_tree_key key = {rp_view_make(NULL, 0), cursor, 0};
     struct rp_tree_walk walk;
     size_t count = 0;
-    rp_tree_walk_after(&walk, &tree, manifest->state->files, key);
-    while (count < max) {
-        const struct rp_file_entry *entry = rp_tree_walk_next(&walk);
-        if (entry == NULL) {
-            break;
-        }
+    rp_tree_walk_after(&walk, RP_TREE_BY_PATH, manifest->state->files, key);
+    for (const struct rp_file_entry *entry;
+         count < max && (entry = rp_tree_walk_next(&walk)) != NULL;) {
         entries_out[count++] = rp_file_entry_retain(entry);
     }
     return count;
@@ -493,11 +486,10 @@ size_t rp_manifest_database_page(const struct rp_manifest *manifest, struct rp_v
                                  struct rp_view cursor, const struct rp_file_entry **entries_out,
                                  size_t max)
 {
-    struct rp_tree tree = rp_state_tree(manifest->state, RP_TREE_BY_DATABASE);
     struct rp_tree_key key = {database, cursor, 0};
     struct rp_tree_walk walk;
     size_t count = 0;
-    rp_tree_walk_after(&walk, &tree, manifest->state->by_database, key);
+    rp_tree_walk_after(&walk, RP_TREE_BY_DATABASE, manifest->state->by_database, key);
     while (count < max) {
         const struct rp_file_entry *entry = rp_tree_walk_next(&walk);
         if (entry == NULL || !rp_view_equal(entry->database, database)) {
@@ -597,12 +589,8 @@ static void announce_nodes(const struct rp_manifest *manifest, const struct rp_s
         }
         int order = merge_order(gone != NULL, come != NULL, gone != NULL ? gone->id : none,
                                 come != NULL ? come->id : none);
-        if (order < 0) {
-            tell_node(manifest, NULL, gone);
-        } else if (order > 0) {
-            tell_node(manifest, come, NULL);
-        } else if (!rp_node_record_equal(gone, come)) {
-            tell_node(manifest, come, gone);
+        if (order != 0 || !rp_node_record_equal(gone, come)) {
+            tell_node(manifest, order < 0 ? NULL : come, order > 0 ? NULL : gone);
         }
         old_at += order <= 0 ? 1 : 0;
         new_at += order >= 0 ? 1 : 0;

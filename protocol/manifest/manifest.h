@@ -52,9 +52,6 @@ size_t rp_manifest_file_count(const struct rp_manifest *manifest);
 
 /* 128-bit digest of files, nodes and the primary writer, LSNs included; equal states have equal digests whatever way
  * they came about (property manifest-agreement). */
-struct rp_digest {
-    uint64_t low, high;
-};
 struct rp_digest rp_manifest_digest(const struct rp_manifest *manifest);
 
 /* NULL: absent. Borrowed until the next apply or restore. */

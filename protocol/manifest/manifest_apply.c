@@ -8,19 +8,18 @@
 
 /* ---- Effects --------------------------------------------------------------------------------- */
 
-static int effects_new(const struct rp_alloc *alloc, const struct rp_command *command,
-                       size_t count_max, struct rp_effects **effects_out)
+/* Returns NULL if memory is short. */
+static struct rp_effects *effects_new(const struct rp_alloc *alloc,
+                                      const struct rp_command *command, size_t count_max)
 {
     struct rp_effects *effects =
         rp_allocate_zeroed(alloc, sizeof *effects + count_max * sizeof effects->items[0]);
-    if (effects == NULL) {
-        return RP_ERR_NOMEM;
+    if (effects != NULL) {
+        effects->reference_count = 1;
+        effects->alloc = alloc;
+        effects->command = rp_command_retain(command);
     }
-    effects->reference_count = 1;
-    effects->alloc = alloc;
-    effects->command = rp_command_retain(command);
-    *effects_out = effects;
-    return 0;
+    return effects;
 }
 
 struct rp_effects *rp_effects_retain(struct rp_effects *effects)
@@ -88,18 +87,13 @@ static int validate_file_operations(const struct rp_command *command,
  * here and leaves its merge unchanged. */
 static int begin_merge(struct manifest_change *change, const struct rp_command_operation *operation)
 {
-    struct rp_view path = operation->entry->path;
-    int error = rp_merge_remove_path(change->next, path);
-    return error != 0 || operation->replaces == 0 || !rp_merge_is_known(change->traits)
+    uint64_t count = operation->replaces;
+    struct rp_file_record output = {.path = operation->entry->path,
+                                    .size_bytes = count > INT64_MAX ? INT64_MAX : (int64_t)count};
+    int error = rp_merge_remove_path(change->next, output.path);
+    return error != 0 || count == 0 || !rp_merge_is_known(change->traits)
                ? error
-               : rp_merge_begin(change->next, path, operation->replaces, change->index);
-}
-
-static const struct rp_file_entry *find_file(const struct rp_state *state, struct rp_view path)
-{
-    struct rp_tree tree = rp_state_tree(state, RP_TREE_BY_PATH);
-    struct rp_tree_key key = {.path = path};
-    return rp_tree_find(&tree, state->files, key);
+               : rp_merge_put(change->next, &output, change->index);
 }
 
 /* Returns true if a merge output may be pending at this path. It must not replace a live file and hide its rows.
@@ -108,7 +102,7 @@ static bool may_register_merge_output(const struct manifest_change *change,
                                       const struct rp_command_operation *operation)
 {
     const struct rp_file_entry *entry = operation->entry;
-    const struct rp_file_entry *here = find_file(change->next, entry->path);
+    const struct rp_file_entry *here = rp_tree_find(change->next->files, entry->path);
     struct rp_file_record file = rp_file_entry_record(entry);
     if (here != NULL && rp_file_entry_same_registration(here, entry)) {
         return true;
@@ -121,7 +115,8 @@ static int apply_register(struct manifest_change *change,
                           const struct rp_command_operation *operation)
 {
     const struct rp_file_entry *entry = operation->entry;
-    const struct rp_file_entry *before = NULL;
+    /* The former state, or an earlier operation of the command, keeps this entry alive. */
+    const struct rp_file_entry *before = rp_tree_find(change->next->files, entry->path);
     if (rp_merge_is_known(change->traits) &&
         rp_state_is_overtaken(change->next, entry->path, &operation->lineage)) {
         return RP_ERR_OVERTAKEN;
@@ -130,7 +125,7 @@ static int apply_register(struct manifest_change *change,
         !may_register_merge_output(change, operation)) {
         return RP_ERR_INVALID;
     }
-    int error = rp_state_put_file(change->next, entry, &before);
+    int error = rp_state_put_file(change->next, entry);
     bool is_again = before != NULL && rp_file_entry_same_registration(before, entry);
     if (error == 0 && before != NULL && !is_again) {
         error = rp_state_remember_version(change->next, change->traits, before, change->index);
@@ -138,47 +133,38 @@ static int apply_register(struct manifest_change *change,
     if (error == 0 && !is_again) {
         error = begin_merge(change, operation);
     }
-    if (error != 0) {
-        rp_file_entry_release(before);
-        return error;
-    }
     bool is_waiting = rp_merge_is_waiting(change->next, entry->path);
     struct rp_effect *effect =
         add_effect(change->effects, is_waiting ? RP_EFFECT_FILE_WAITS : RP_EFFECT_FILE_REGISTERED);
     effect->file = rp_file_entry_retain(entry);
-    effect->file_before = before;
-    return 0;
+    effect->file_before = rp_file_entry_retain(before);
+    return error;
 }
 
 /* Deleting an absent path succeeds without effect. `successor` may be empty. */
 static int delete_file(struct manifest_change *change, struct rp_view path,
                        struct rp_view successor, struct rp_view reason)
 {
-    const struct rp_file_entry *before = NULL;
-    int error = rp_state_drop_file(change->next, path, &before);
-    if (error != 0 || before == NULL) {
-        return error;
+    const struct rp_file_entry *before = rp_tree_find(change->next->files, path);
+    if (before == NULL) {
+        return 0;
     }
+    struct rp_effect *effect = add_effect(change->effects, RP_EFFECT_FILE_DELETED);
+    effect->file_before = rp_file_entry_retain(before);
+    effect->reason = reason;
     struct rp_file_record gone = {.path = path};
     if (successor.length_bytes > 0) {
         gone.sha256 = before->sha256;
         gone.size_bytes = before->size_bytes;
         gone.origin_node_id = successor;
     }
-    error = rp_merge_remove_path(change->next, path);
+    int error = rp_state_drop_file(change->next, before);
+    error = error != 0 ? error : rp_merge_remove_path(change->next, path);
     error =
         error != 0 ? error : rp_state_remember(change->next, change->traits, &gone, change->index);
-    error = error != 0
-                ? error
-                : rp_state_remember_version(change->next, change->traits, before, change->index);
-    if (error != 0) {
-        rp_file_entry_release(before);
-        return error;
-    }
-    struct rp_effect *effect = add_effect(change->effects, RP_EFFECT_FILE_DELETED);
-    effect->file_before = before;
-    effect->reason = reason;
-    return 0;
+    return error != 0
+               ? error
+               : rp_state_remember_version(change->next, change->traits, before, change->index);
 }
 
 /* ---- Merges (manifest_merge.h) --------------------------------------------------------------- */
@@ -186,7 +172,7 @@ static int delete_file(struct manifest_change *change, struct rp_view path,
 /* Returns true if the manifest has the path with this hash. An empty hash matches any version. */
 static bool is_registered(const struct rp_state *state, struct rp_view path, struct rp_view sha256)
 {
-    const struct rp_file_entry *entry = find_file(state, path);
+    const struct rp_file_entry *entry = rp_tree_find(state->files, path);
     return entry != NULL && (sha256.length_bytes == 0 || rp_view_equal(entry->sha256, sha256));
 }
 
@@ -228,15 +214,15 @@ static int apply_delete(struct manifest_change *change,
         return delete_file(change, operation->path, nobody, operation->reason);
     }
     change->has_untold = true;
-    return rp_merge_add_source(change->next, operation->path, operation->replaced_by,
-                               change->index);
+    struct rp_file_record source = {.path = operation->path,
+                                    .origin_node_id = operation->replaced_by};
+    return rp_merge_put(change->next, &source, change->index);
 }
 
 /* Deletes the source files of a merge output, as they were listed before the first deletion. */
 static int delete_merge_sources(struct manifest_change *change, struct rp_view output,
                                 struct rp_view reason)
 {
-    struct rp_tree tree = rp_state_tree(change->next, RP_TREE_BY_PATH);
     const struct rp_tree_node *merging = rp_tree_retain(change->next->merging);
     struct rp_tree_walk walk;
     int error = 0;
@@ -247,7 +233,7 @@ static int delete_merge_sources(struct manifest_change *change, struct rp_view o
             error = delete_file(change, entry->path, output, reason);
         }
     }
-    rp_tree_release(&tree, merging);
+    rp_tree_release(change->next->alloc, merging);
     return error;
 }
 
@@ -256,7 +242,7 @@ static int delete_merge_sources(struct manifest_change *change, struct rp_view o
 static int commit_merge(struct manifest_change *change, struct rp_view output,
                         struct rp_view reason)
 {
-    const struct rp_file_entry *entry = find_file(change->next, output);
+    const struct rp_file_entry *entry = rp_tree_find(change->next->files, output);
     struct rp_effect *effect = add_effect(change->effects, RP_EFFECT_FILE_REGISTERED);
     effect->file = rp_file_entry_retain(entry);
     effect->file_before = rp_file_entry_retain(entry);
@@ -300,14 +286,23 @@ static int apply_file_operations(struct manifest_change *change, const struct rp
 
 /* ---- Nodes ----------------------------------------------------------------------------------- */
 
-static int store_node_record(struct manifest_change *change, const struct rp_node_record *record)
+/* Puts `record` in the place of the node with that id. NULL removes the node. */
+static int store_node_record(struct manifest_change *change, struct rp_view id,
+                             const struct rp_node_record *record)
 {
-    const struct rp_node_record *before;
-    int error = rp_state_put_node(change->next, record, &before);
+    struct rp_effect *effect = add_effect(change->effects, RP_EFFECT_NODE);
+    effect->node = rp_node_record_retain(record);
+    effect->node_before = rp_node_record_retain(rp_state_node(change->next, id));
+    return rp_node_table_replace(change->next->alloc, &change->next->nodes, id, record);
+}
+
+static int store_copy_of_record(struct manifest_change *change, const struct rp_node_record *source)
+{
+    const struct rp_node_record *copy;
+    int error = rp_node_record_new(change->next->alloc, source, &copy);
     if (error == 0) {
-        struct rp_effect *effect = add_effect(change->effects, RP_EFFECT_NODE_CHANGED);
-        effect->node = rp_node_record_retain(record);
-        effect->node_before = before;
+        error = store_node_record(change, copy->id, copy);
+        rp_node_record_release(copy);
     }
     return error;
 }
@@ -321,30 +316,11 @@ static int apply_add_or_update_node(struct manifest_change *change,
     }
     const struct rp_node_record *before = rp_state_node(change->next, record->id);
     if (before == NULL || before->raft_id == 0 || before->raft_id != record->raft_id) {
-        return store_node_record(change, record);
+        return store_node_record(change, record->id, record);
     }
     struct rp_node_record kept = *record;
     kept.born_index = before->born_index;
-    const struct rp_node_record *copy;
-    int error = rp_node_record_new(change->next->alloc, &kept, &copy);
-    if (error == 0) {
-        error = store_node_record(change, copy);
-        rp_node_record_release(copy);
-    }
-    return error;
-}
-
-static int apply_remove_node(struct manifest_change *change, struct rp_view id)
-{
-    const struct rp_node_record *before;
-    if (rp_state_node(change->next, id) == NULL) {
-        return 0;
-    }
-    int error = rp_state_replace_node(change->next, id, NULL, &before);
-    if (error == 0) {
-        add_effect(change->effects, RP_EFFECT_NODE_REMOVED)->node_before = before;
-    }
-    return error;
+    return store_copy_of_record(change, &kept);
 }
 
 /* Changes the state or the writer state in the record of `id`. */
@@ -358,23 +334,13 @@ static int update_node_state(struct manifest_change *change, struct rp_view id,
     struct rp_node_record altered = *before;
     altered.state = state != NULL ? *state : before->state;
     altered.writer_state = writer_state != NULL ? *writer_state : before->writer_state;
-    const struct rp_node_record *copy;
-    int error = rp_node_record_new(change->next->alloc, &altered, &copy);
-    if (error == 0) {
-        error = store_node_record(change, copy);
-        rp_node_record_release(copy);
-    }
-    return error;
+    return store_copy_of_record(change, &altered);
 }
 
-static struct rp_view primary_writer_id(const struct rp_state *state)
+static int set_primary_writer(struct rp_state *state, struct rp_view id)
 {
-    return rp_node_table_primary_writer(state->nodes);
-}
-
-static struct rp_view compactor_id(const struct rp_state *state)
-{
-    return rp_node_table_active_compactor(state->nodes);
+    return rp_node_table_set_roles(state->alloc, &state->nodes, id,
+                                   rp_node_table_active_compactor(state->nodes));
 }
 
 static int apply_promote_writer(struct manifest_change *change, const struct rp_command *command)
@@ -388,17 +354,15 @@ static int apply_promote_writer(struct manifest_change *change, const struct rp_
     if (error == 0 && has_other) {
         error = update_node_state(change, command->other_id, NULL, &standby);
     }
-    return error != 0
-               ? error
-               : rp_state_set_roles(change->next, command->node_id, compactor_id(change->next));
+    return error != 0 ? error : set_primary_writer(change->next, command->node_id);
 }
 
 static int apply_demote_writer(struct manifest_change *change, struct rp_view id)
 {
     struct rp_view standby = rp_view_text("standby");
     int error = update_node_state(change, id, NULL, &standby);
-    if (error == 0 && rp_view_equal(primary_writer_id(change->next), id)) {
-        error = rp_state_set_roles(change->next, rp_view_make(NULL, 0), compactor_id(change->next));
+    if (error == 0 && rp_view_equal(rp_node_table_primary_writer(change->next->nodes), id)) {
+        error = set_primary_writer(change->next, rp_view_make(NULL, 0));
     }
     return error;
 }
@@ -410,7 +374,8 @@ static int apply_assign_compactor(struct manifest_change *change, struct rp_view
         return RP_ERR_NOT_FOUND;
     }
     change->has_untold = true;
-    return rp_state_set_roles(change->next, primary_writer_id(change->next), id);
+    return rp_node_table_set_roles(change->next->alloc, &change->next->nodes,
+                                   rp_node_table_primary_writer(change->next->nodes), id);
 }
 
 static int apply_barrier(struct manifest_change *change, struct rp_view token)
@@ -427,7 +392,10 @@ static int apply_by_type(struct manifest_change *change, const struct rp_command
     switch (command->type) {
     case RP_CMD_ADD_NODE:
     case RP_CMD_UPDATE_NODE: return apply_add_or_update_node(change, command->node);
-    case RP_CMD_REMOVE_NODE: return apply_remove_node(change, command->node_id);
+    case RP_CMD_REMOVE_NODE:
+        return rp_state_node(change->next, command->node_id) == NULL
+                   ? 0
+                   : store_node_record(change, command->node_id, NULL);
     case RP_CMD_UPDATE_NODE_STATE:
         return update_node_state(change, command->node_id, &command->new_state, NULL);
     case RP_CMD_PROMOTE_WRITER: return apply_promote_writer(change, command);
@@ -445,22 +413,6 @@ static bool is_command_type_supported(const struct rp_traits *traits, uint8_t ty
            (type < 32 && (traits->forwarded_commands & RP_FORWARDED(type)) != 0);
 }
 
-static int validate_command(const struct rp_command *command, const struct rp_traits *traits)
-{
-    if (!is_command_type_supported(traits, command->type)) {
-        return RP_ERR_UNKNOWN_TYPE;
-    }
-    return command->error;
-}
-
-static void return_unchanged_state(struct rp_state *state, int refusal,
-                                   struct rp_applied *applied_out)
-{
-    applied_out->next = rp_state_retain(state);
-    applied_out->effects = NULL;
-    applied_out->refusal = refusal;
-}
-
 /* Returns an upper bound on a command's effects. A promotion changes at most two nodes. A file operation changes one
  * file, or completes a merge, which changes the files already in the merge and perhaps a newly registered output. */
 static size_t max_effect_count(const struct rp_state *state, const struct rp_command *command)
@@ -472,31 +424,25 @@ static size_t max_effect_count(const struct rp_state *state, const struct rp_com
 int rp_state_apply(struct rp_state *state, const struct rp_command *command,
                    const struct rp_traits *traits, struct rp_applied *applied_out)
 {
-    int refusal = validate_command(command, traits);
-    if (refusal != 0) {
-        return_unchanged_state(state, refusal, applied_out);
-        return 0;
-    }
-    size_t effect_max = max_effect_count(state, command);
     struct manifest_change change = {.traits = traits, .index = command->index};
-    int error = rp_state_copy(state, &change.next);
+    int error =
+        is_command_type_supported(traits, command->type) ? command->error : RP_ERR_UNKNOWN_TYPE;
     if (error == 0) {
-        error = effects_new(state->alloc, command, effect_max, &change.effects);
+        error = rp_state_copy(state, &change.next);
     }
     if (error == 0) {
-        error = apply_by_type(&change, command);
+        change.effects = effects_new(state->alloc, command, max_effect_count(state, command));
+        error = change.effects == NULL ? RP_ERR_NOMEM : apply_by_type(&change, command);
     }
     if (error == 0 && (change.effects->count > 0 || change.has_untold)) {
-        applied_out->next = change.next;
-        applied_out->effects = change.effects;
-        applied_out->refusal = 0;
+        *applied_out = (struct rp_applied){.next = change.next, .effects = change.effects};
         return 0;
     }
     rp_effects_release(change.effects);
     rp_state_release(change.next);
-    if (error != RP_ERR_NOMEM) {
-        return_unchanged_state(state, error, applied_out);
-        error = 0;
+    if (error == RP_ERR_NOMEM) {
+        return error;
     }
-    return error;
+    *applied_out = (struct rp_applied){.next = rp_state_retain(state), .refusal = error};
+    return 0;
 }

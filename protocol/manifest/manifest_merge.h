@@ -24,18 +24,14 @@ struct rp_view rp_merge_successor(const struct rp_state *state, struct rp_view p
 const struct rp_file_entry *rp_merge_next(const struct rp_state *state, struct rp_view cursor);
 
 /* These functions modify a manifest state in place, so it must not be shared yet. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int rp_merge_begin(struct rp_state *state, struct rp_view path, uint64_t file_count,
-                               uint64_t index);
-RP_MUST_USE int rp_merge_add_source(struct rp_state *state, struct rp_view path,
-                                    struct rp_view successor, uint64_t index);
+
+/* Adds an entry to `merging`, as described above. */
+RP_MUST_USE int rp_merge_put(struct rp_state *state, const struct rp_file_record *record,
+                             uint64_t index);
 /* Removes a path from its merge because it was registered again or deleted. If the path is a merge output, its source
  * files leave the merge too. */
 RP_MUST_USE int rp_merge_remove_path(struct rp_state *state, struct rp_view path);
 /* Returns true if all source files of this merge output have been marked as replaced by it. */
 bool rp_merge_is_complete(const struct rp_state *state, struct rp_view path);
-
-/* Restores one entry of `merging` from a snapshot. */
-RP_MUST_USE int rp_merge_restore(struct rp_state *state, const struct rp_file_record *record,
-                                 uint64_t index);
 
 #endif

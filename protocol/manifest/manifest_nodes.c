@@ -53,9 +53,8 @@ static size_t position_of(const struct rp_node_table *table, struct rp_view id,
 
 static void append(struct rp_node_table *table, const struct rp_node_record *record)
 {
-    struct rp_digest digest = rp_node_record_digest(record);
-    table->digest.low += digest.low;
-    table->digest.high += digest.high;
+    table->digest.low += record->digest.low;
+    table->digest.high += record->digest.high;
     table->records[table->count] = rp_node_record_retain(record);
     table->count += 1;
 }
@@ -160,65 +159,48 @@ static void set_roles(struct rp_node_table *table, struct rp_view primary_writer
 
 /* ---- Copies ---------------------------------------------------------------------------------- */
 
-static int new_table(const struct rp_alloc *alloc, size_t count_max,
-                     struct rp_node_table **table_out)
-{
-    struct rp_node_table *table =
-        rp_allocate_zeroed(alloc, sizeof *table + 2 * count_max * sizeof table->records[0]);
-    if (table == NULL) {
-        return RP_ERR_NOMEM;
-    }
-    table->reference_count = 1;
-    table->by_raft_id = table->records + count_max;
-    *table_out = table;
-    return 0;
-}
-
-/* A copy with `record` (NULL: nothing) in the place of the one with that id. */
-int rp_node_table_replace(const struct rp_alloc *alloc, const struct rp_node_table *table,
-                          struct rp_view id, const struct rp_node_record *record,
-                          struct rp_node_table **table_out)
+/* Exchanges `*table` for a copy with these roles, and with `record` in the place of the one with that id. */
+static int rebuild(const struct rp_alloc *alloc, struct rp_node_table **table, struct rp_view id,
+                   const struct rp_node_record *record, struct rp_view primary_writer,
+                   struct rp_view active_compactor)
 {
     bool is_present;
-    struct rp_node_table *copy;
-    size_t position = position_of(table, id, &is_present);
-    size_t count = table == NULL ? 0 : table->count;
-    int error = new_table(alloc, count + 1, &copy);
-    if (error != 0) {
-        return error;
+    struct rp_node_table *old = *table;
+    size_t position = position_of(old, id, &is_present);
+    size_t count = old == NULL ? 0 : old->count;
+    struct rp_node_table *copy =
+        rp_allocate_zeroed(alloc, sizeof *copy + 2 * (count + 1) * sizeof copy->records[0]);
+    if (copy == NULL) {
+        return RP_ERR_NOMEM;
     }
+    copy->reference_count = 1;
+    copy->by_raft_id = copy->records + count + 1;
     for (size_t i = 0; i < position; i++) {
-        append(copy, table->records[i]);
+        append(copy, old->records[i]);
     }
     if (record != NULL) {
         append(copy, record);
     }
     for (size_t i = position + (is_present ? 1 : 0); i < count; i++) {
-        append(copy, table->records[i]);
+        append(copy, old->records[i]);
     }
-    index_raft_ids(copy, table, is_present ? table->records[position] : NULL, record);
-    if (table != NULL) {
-        set_roles(copy, rp_node_table_primary_writer(table), rp_node_table_active_compactor(table));
-    }
-    *table_out = copy;
+    index_raft_ids(copy, old, is_present ? old->records[position] : NULL, record);
+    set_roles(copy, primary_writer, active_compactor);
+    rp_node_table_release(alloc, old);
+    *table = copy;
     return 0;
 }
 
-/* The same nodes with other roles. */
-int rp_node_table_with_roles(const struct rp_alloc *alloc, const struct rp_node_table *table,
-                             struct rp_view primary_writer, struct rp_view active_compactor,
-                             struct rp_node_table **table_out)
+int rp_node_table_replace(const struct rp_alloc *alloc, struct rp_node_table **table,
+                          struct rp_view id, const struct rp_node_record *record)
 {
-    struct rp_node_table *copy;
-    size_t count = table == NULL ? 0 : table->count;
-    int error = new_table(alloc, count, &copy);
-    for (size_t i = 0; error == 0 && i < count; i++) {
-        append(copy, table->records[i]);
-    }
-    if (error == 0) {
-        index_raft_ids(copy, table, NULL, NULL);
-        set_roles(copy, primary_writer, active_compactor);
-        *table_out = copy;
-    }
-    return error;
+    return rebuild(alloc, table, id, record, rp_node_table_primary_writer(*table),
+                   rp_node_table_active_compactor(*table));
+}
+
+/* No node has the empty id, so all records stay. */
+int rp_node_table_set_roles(const struct rp_alloc *alloc, struct rp_node_table **table,
+                            struct rp_view primary_writer, struct rp_view active_compactor)
+{
+    return rebuild(alloc, table, rp_view_text(""), NULL, primary_writer, active_compactor);
 }

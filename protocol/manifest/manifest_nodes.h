@@ -32,16 +32,14 @@ const struct rp_node_record *rp_node_table_find_raft_id(const struct rp_node_tab
 struct rp_view rp_node_table_primary_writer(const struct rp_node_table *table);
 struct rp_view rp_node_table_active_compactor(const struct rp_node_table *table);
 
-/* A copy with `record` (NULL: nothing) in the place of the one with that id. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int rp_node_table_replace(const struct rp_alloc *alloc,
-                                      const struct rp_node_table *table, struct rp_view id,
-                                      const struct rp_node_record *record,
-                                      struct rp_node_table **table_out);
-/* The same nodes with other roles; ids that no node has leave the role empty. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int rp_node_table_with_roles(const struct rp_alloc *alloc,
-                                         const struct rp_node_table *table,
-                                         struct rp_view primary_writer,
-                                         struct rp_view active_compactor,
-                                         struct rp_node_table **table_out);
+/* These functions exchange the reference in `*table` for one to a changed copy. Errors: RP_ERR_NOMEM. */
+
+/* Puts `record` (NULL: nothing) in the place of the one with that id. */
+RP_MUST_USE int rp_node_table_replace(const struct rp_alloc *alloc, struct rp_node_table **table,
+                                      struct rp_view id, const struct rp_node_record *record);
+/* Ids that no node has, and empty ones, leave the role empty. */
+RP_MUST_USE int rp_node_table_set_roles(const struct rp_alloc *alloc, struct rp_node_table **table,
+                                        struct rp_view primary_writer,
+                                        struct rp_view active_compactor);
 
 #endif

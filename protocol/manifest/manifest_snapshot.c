@@ -6,6 +6,7 @@
  * memory reaches, which files were replaced by which, and merges; last 16 bytes of mixing hash over all
  * before. Equal states give equal bytes. Releases without that memory write version 3, with nothing in it.
  * Arc's: JSON, with maps of nodes and files, and the two roles. */
+#include "protocol/base/bytes.h"
 #include "protocol/base/digest.h"
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
@@ -102,32 +103,14 @@ static void put_node(struct writer *writer, const struct rp_node_record *record)
     put_number(writer, record->born_index);
 }
 
-static void store_number(uint8_t *bytes, uint64_t number)
-{
-    for (size_t i = 0; i < 8; i++) {
-        bytes[i] = (uint8_t)(number >> (8 * i));
-    }
-}
-
 static void checksum(struct rp_view bytes, uint8_t trailer_out[TRAILER_BYTES])
 {
     struct rp_mixer mixer;
     rp_mixer_begin(&mixer);
     rp_mixer_view(&mixer, bytes);
     rp_mixer_finish(&mixer);
-    store_number(trailer_out, mixer.low);
-    store_number(trailer_out + 8, mixer.high);
-}
-
-static void put_id(struct writer *writer, const struct rp_node_record *record)
-{
-    put_text(writer, record == NULL ? rp_view_make(NULL, 0) : record->id);
-}
-
-static void put_roles(struct writer *writer, const struct rp_node_table *nodes)
-{
-    put_id(writer, nodes == NULL ? NULL : nodes->primary_writer);
-    put_id(writer, nodes == NULL ? NULL : nodes->active_compactor);
+    rp_store_little_endian(trailer_out, mixer.low);
+    rp_store_little_endian(trailer_out + 8, mixer.high);
 }
 
 static bool is_of_merge(const struct rp_file_entry *entry)
@@ -197,7 +180,8 @@ static void put_state(struct writer *writer, const struct rp_state *state,
     for (; entry != NULL; entry = rp_tree_walk_next(&walk)) {
         put_entry(writer, entry);
     }
-    put_roles(writer, state->nodes);
+    put_text(writer, rp_node_table_primary_writer(state->nodes));
+    put_text(writer, rp_node_table_active_compactor(state->nodes));
     put_number(writer, rp_tree_count(state->deleted));
     put_memory(writer, state->deleted);
     /* A reader that knows no requests takes them for former registrations, and passes them on. */
@@ -244,7 +228,7 @@ static uint64_t take_number(struct reader *reader)
             break;
         }
         uint8_t byte = reader->rest.bytes[0];
-        reader->rest = rp_view_make(reader->rest.bytes + 1, reader->rest.length_bytes - 1);
+        reader->rest = rp_view_skip(reader->rest, 1);
         if (shift == 63 && byte > 1) {
             break;
         }
@@ -260,10 +244,7 @@ static uint64_t take_number(struct reader *reader)
 static int64_t take_signed(struct reader *reader)
 {
     uint64_t bits = take_number(reader);
-    uint64_t number = (bits >> 1) ^ ((bits & 1) != 0 ? UINT64_MAX : 0);
-    int64_t result;
-    memcpy(&result, &number, sizeof result);
-    return result;
+    return (int64_t)((bits >> 1) ^ ((bits & 1) != 0 ? UINT64_MAX : 0));
 }
 
 static struct rp_view take_text(struct reader *reader)
@@ -274,8 +255,7 @@ static struct rp_view take_text(struct reader *reader)
         return rp_view_make(NULL, 0);
     }
     struct rp_view text = rp_view_make(reader->rest.bytes, (size_t)length_bytes);
-    reader->rest = rp_view_make(reader->rest.bytes + text.length_bytes,
-                                reader->rest.length_bytes - text.length_bytes);
+    reader->rest = rp_view_skip(reader->rest, text.length_bytes);
     return text;
 }
 
@@ -286,16 +266,6 @@ static struct rp_wall_time take_time(struct reader *reader)
     time.nsec = (int32_t)take_signed(reader);
     time.offset_s = (int32_t)take_signed(reader);
     return time;
-}
-
-/* How many records follow; each has at least one byte, so a false count cannot run away. */
-static uint64_t take_count(struct reader *reader)
-{
-    uint64_t count = take_number(reader);
-    if (reader->error == 0 && count > reader->rest.length_bytes) {
-        reader->error = RP_ERR_SYNTAX;
-    }
-    return reader->error == 0 ? count : 0;
 }
 
 /* What is being read into. */
@@ -314,15 +284,13 @@ struct restored {
 static int add_file(struct restored *restored, const struct rp_file_record *file, uint64_t lsn)
 {
     const struct rp_file_entry *entry;
-    const struct rp_file_entry *before = NULL;
     int error = rp_file_entry_new(restored->alloc, file, lsn, &entry);
     if (error != 0) {
         return error;
     }
     entry = rp_state_share_entry(restored->known, entry);
     if (rp_state_admits_restored(restored->traits, entry)) {
-        error = rp_state_put_file(restored->state, entry, &before);
-        rp_file_entry_release(before);
+        error = rp_state_put_file(restored->state, entry);
     } else {
         restored->refused_count += 1;
     }
@@ -333,7 +301,6 @@ static int add_file(struct restored *restored, const struct rp_file_record *file
 static int add_node(struct restored *restored, const struct rp_node_record *source)
 {
     const struct rp_node_record *record;
-    const struct rp_node_record *before = NULL;
     /* As apply has it: no node is without an id. An empty one would pass for whoever has no role. */
     if (source->id.length_bytes == 0) {
         restored->refused_count += 1;
@@ -343,8 +310,7 @@ static int add_node(struct restored *restored, const struct rp_node_record *sour
     if (error != 0) {
         return error;
     }
-    error = rp_state_put_node(restored->state, record, &before);
-    rp_node_record_release(before);
+    error = rp_node_table_replace(restored->alloc, &restored->state->nodes, record->id, record);
     rp_node_record_release(record);
     return error;
 }
@@ -367,8 +333,7 @@ static int take_entry(struct reader *reader, struct restored *restored)
 
 static int take_node(struct reader *reader, struct restored *restored)
 {
-    struct rp_node_record record;
-    memset(&record, 0, sizeof record);
+    struct rp_node_record record = {0};
     record.id = take_text(reader);
     record.name = take_text(reader);
     record.role = take_text(reader);
@@ -412,8 +377,8 @@ static int set_roles(struct restored *restored)
 {
     bool has_any =
         restored->primary_writer.length_bytes > 0 || restored->active_compactor.length_bytes > 0;
-    return has_any ? rp_state_set_roles(restored->state, restored->primary_writer,
-                                        restored->active_compactor)
+    return has_any ? rp_node_table_set_roles(restored->alloc, &restored->state->nodes,
+                                             restored->primary_writer, restored->active_compactor)
                    : 0;
 }
 
@@ -465,14 +430,15 @@ static int take_merging(struct reader *reader, struct restored *restored)
     uint64_t index = take_number(reader);
     bool is_known = rp_merge_is_known(restored->traits);
     return reader->error != 0 || !is_known ? reader->error
-                                           : rp_merge_restore(restored->state, &record, index);
+                                           : rp_merge_put(restored->state, &record, index);
 }
 
-static int take_memory(struct reader *reader, struct restored *restored,
-                       int (*take)(struct reader *reader, struct restored *restored))
+/* Reads a count and that many records. Each has at least one byte, so a false count cannot run away. */
+static int take_list(struct reader *reader, struct restored *restored,
+                     int (*take)(struct reader *reader, struct restored *restored))
 {
-    uint64_t count = take_count(reader);
-    int error = reader->error;
+    uint64_t count = take_number(reader);
+    int error = count > reader->rest.length_bytes ? RP_ERR_SYNTAX : reader->error;
     for (uint64_t i = 0; error == 0 && i < count; i++) {
         error = take(reader, restored);
     }
@@ -483,14 +449,14 @@ static int take_rest(struct reader *reader, struct restored *restored)
 {
     restored->primary_writer = take_text(reader);
     restored->active_compactor = take_text(reader);
-    int error = take_memory(reader, restored, take_deletion);
+    int error = take_list(reader, restored, take_deletion);
     if (error == 0 && reader->version >= VERSION_FORMER) {
-        error = take_memory(reader, restored, take_former);
+        error = take_list(reader, restored, take_former);
     }
     if (error == 0 && reader->version >= VERSION) {
         restored->forgotten_index = take_number(reader);
-        error = take_memory(reader, restored, take_replaced);
-        error = error == 0 ? take_memory(reader, restored, take_merging) : error;
+        error = take_list(reader, restored, take_replaced);
+        error = error == 0 ? take_list(reader, restored, take_merging) : error;
     }
     return error;
 }
@@ -503,14 +469,8 @@ static int read_ours(struct rp_view bytes, struct restored *restored)
         return error;
     }
     restored->index = take_number(&reader);
-    uint64_t node_count = take_count(&reader);
-    for (uint64_t i = 0; error == 0 && i < node_count; i++) {
-        error = take_node(&reader, restored);
-    }
-    uint64_t file_count = error == 0 ? take_count(&reader) : 0;
-    for (uint64_t i = 0; error == 0 && i < file_count; i++) {
-        error = take_entry(&reader, restored);
-    }
+    error = take_list(&reader, restored, take_node);
+    error = error != 0 ? error : take_list(&reader, restored, take_entry);
     if (error == 0 && reader.version > VERSION_FIRST) {
         error = take_rest(&reader, restored);
     }
@@ -523,25 +483,11 @@ static int read_ours(struct rp_view bytes, struct restored *restored)
 
 /* ---- Reading Arc's form ---------------------------------------------------------------------- */
 
-static int as_refusal(int error)
-{
-    return error == 0 || error == RP_ERR_NOMEM || error == RP_ERR_SYNTAX ? error : RP_ERR_TYPE;
-}
-
-static bool is_null(struct rp_view value)
-{
-    return rp_view_is(value, "null");
-}
-
 /* The map key is the path, whatever the entry says of itself. */
 static int read_file(struct restored *restored, struct rp_arena *arena, struct rp_view key,
                      struct rp_view value)
 {
     struct rp_file_json file;
-    if (is_null(value)) {
-        restored->refused_count += 1;
-        return 0;
-    }
     int error = rp_json_decode_object(&RP_FILE_SHAPE, 0, value, arena, &file);
     if (error != 0) {
         return error;
@@ -554,10 +500,6 @@ static int read_node(struct restored *restored, struct rp_arena *arena, struct r
                      struct rp_view value)
 {
     struct rp_node_record record;
-    if (is_null(value)) {
-        restored->refused_count += 1;
-        return 0;
-    }
     int error = rp_json_decode_object(&RP_NODE_SHAPE, 0, value, arena, &record);
     if (error != 0) {
         return error;
@@ -572,19 +514,18 @@ static int read_map(struct restored *restored, struct rp_view json, bool is_file
 {
     struct rp_arena arena;
     struct rp_json_walk walk;
+    struct rp_view key, value;
     int error = rp_json_walk_open(&walk, json);
     rp_arena_init(&arena, restored->alloc);
-    while (error == 0) {
-        struct rp_view key;
-        struct rp_view value;
-        rp_arena_reset(&arena);
-        int step = rp_json_walk_next(&walk, &arena, &key, &value);
-        if (step <= 0) {
-            error = step;
-            break;
+    while (error == 0 && (error = rp_json_walk_next(&walk, &arena, &key, &value)) > 0) {
+        if (rp_view_is(value, "null")) {
+            restored->refused_count += 1;
+            error = 0;
+        } else {
+            error = is_files ? read_file(restored, &arena, key, value)
+                             : read_node(restored, &arena, key, value);
         }
-        error = is_files ? read_file(restored, &arena, key, value)
-                         : read_node(restored, &arena, key, value);
+        rp_arena_reset(&arena);
     }
     rp_arena_clear(&arena);
     return error;
@@ -631,23 +572,17 @@ static int read_arc(struct rp_view bytes, struct restored *restored)
 {
     struct rp_arena arena;
     struct rp_json_walk walk;
+    struct rp_view key, value;
     int error = rp_json_walk_open(&walk, bytes);
     rp_arena_init(&arena, restored->alloc);
-    while (error == 0) {
-        struct rp_view key;
-        struct rp_view value;
-        int step = rp_json_walk_next(&walk, &arena, &key, &value);
-        if (step <= 0) {
-            error = step;
-            break;
-        }
+    while (error == 0 && (error = rp_json_walk_next(&walk, &arena, &key, &value)) > 0) {
         error = read_arc_key(restored, &arena, key, value);
     }
     if (error == 0) {
         error = set_roles(restored);
     }
     rp_arena_clear(&arena);
-    return as_refusal(error);
+    return rp_command_refusal(error);
 }
 
 int rp_snapshot_read(const struct rp_alloc *alloc, const struct rp_traits *traits,

@@ -1,5 +1,6 @@
 #include "protocol/manifest/manifest_state.h"
 
+#include "protocol/base/bytes.h"
 #include "protocol/base/digest.h"
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
@@ -27,12 +28,6 @@ struct rp_state *rp_state_retain(struct rp_state *state)
     return state;
 }
 
-struct rp_tree rp_state_tree(const struct rp_state *state, enum rp_tree_order order)
-{
-    struct rp_tree tree = {state->alloc, order};
-    return tree;
-}
-
 void rp_state_release(struct rp_state *state)
 {
     if (state == NULL) {
@@ -43,16 +38,15 @@ void rp_state_release(struct rp_state *state)
     if (state->reference_count > 0) {
         return;
     }
-    struct rp_tree tree = rp_state_tree(state, RP_TREE_BY_PATH);
-    rp_tree_release(&tree, state->files);
-    rp_tree_release(&tree, state->by_database);
-    rp_tree_release(&tree, state->deleted);
-    rp_tree_release(&tree, state->deleted_by_age);
-    rp_tree_release(&tree, state->former);
-    rp_tree_release(&tree, state->former_by_age);
-    rp_tree_release(&tree, state->requests);
-    rp_tree_release(&tree, state->requests_by_age);
-    rp_tree_release(&tree, state->merging);
+    rp_tree_release(state->alloc, state->files);
+    rp_tree_release(state->alloc, state->by_database);
+    rp_tree_release(state->alloc, state->deleted);
+    rp_tree_release(state->alloc, state->deleted_by_age);
+    rp_tree_release(state->alloc, state->former);
+    rp_tree_release(state->alloc, state->former_by_age);
+    rp_tree_release(state->alloc, state->requests);
+    rp_tree_release(state->alloc, state->requests_by_age);
+    rp_tree_release(state->alloc, state->merging);
     rp_node_table_release(state->alloc, state->nodes);
     rp_release(state->alloc, state);
 }
@@ -79,11 +73,8 @@ int rp_state_copy(const struct rp_state *source, struct rp_state **copy_out)
 const struct rp_file_entry *rp_state_share_entry(const struct rp_state *known,
                                                  const struct rp_file_entry *entry)
 {
-    const struct rp_tree tree = {.order = RP_TREE_BY_PATH};
     const struct rp_file_entry *twin =
-        known == NULL
-            ? NULL
-            : rp_tree_find(&tree, known->files, (struct rp_tree_key){.path = entry->path});
+        known == NULL ? NULL : rp_tree_find(known->files, entry->path);
     if (twin == NULL || !rp_file_entry_equal(twin, entry)) {
         return entry;
     }
@@ -141,12 +132,6 @@ const struct rp_node_record *rp_state_node(const struct rp_state *state, struct 
 
 /* ---- Changes of a state that nobody else holds ----------------------------------------------- */
 
-static struct rp_tree_key key_of(const struct rp_file_entry *entry)
-{
-    struct rp_tree_key key = {entry->database, entry->path, entry->lsn};
-    return key;
-}
-
 /* The same entries by path and in another order. */
 struct pair {
     const struct rp_alloc *alloc;
@@ -154,34 +139,6 @@ struct pair {
     const struct rp_tree_node **by_path; /* in the state */
     const struct rp_tree_node **in_order;
 };
-
-static struct pair files_of(struct rp_state *state)
-{
-    struct pair pair = {state->alloc, RP_TREE_BY_DATABASE, &state->files, &state->by_database};
-    return pair;
-}
-
-static struct pair deleted_of(struct rp_state *state)
-{
-    struct pair pair = {state->alloc, RP_TREE_BY_AGE, &state->deleted, &state->deleted_by_age};
-    return pair;
-}
-
-static struct pair former_of(struct rp_state *state)
-{
-    struct pair pair = {state->alloc, RP_TREE_BY_AGE, &state->former, &state->former_by_age};
-    return pair;
-}
-
-static void set_roots(const struct pair *pair, const struct rp_tree_node *by_path,
-                      const struct rp_tree_node *in_order)
-{
-    struct rp_tree tree = {pair->alloc, RP_TREE_BY_PATH};
-    rp_tree_release(&tree, *pair->by_path);
-    rp_tree_release(&tree, *pair->in_order);
-    *pair->by_path = by_path;
-    *pair->in_order = in_order;
-}
 
 /* Are both orders the same, and are they still with `entry` (NULL: nothing new) in the place of
  * `before` (likewise)? Mostly they are, since a path begins with its database. */
@@ -194,123 +151,34 @@ static bool is_one_order(const struct pair *pair, const struct rp_file_entry *be
     if (entry == NULL || before != NULL) {
         return entry == NULL || rp_view_equal(entry->database, before->database);
     }
-    struct rp_tree tree = {pair->alloc, RP_TREE_BY_PATH};
-    struct rp_tree_neighbours next_to = rp_tree_neighbours(&tree, *pair->by_path, key_of(entry));
+    struct rp_tree_neighbours next_to = rp_tree_neighbours(*pair->by_path, entry->path);
     return (next_to.before == NULL ||
             rp_view_compare(next_to.before->database, entry->database) <= 0) &&
            (next_to.after == NULL ||
             rp_view_compare(entry->database, next_to.after->database) <= 0);
 }
 
-/* The second tree without `before` (NULL: nothing) and with `entry` (likewise). `by_path` is the
- * first one, changed already. */
-static int reindex(const struct pair *pair, const struct rp_tree_node *by_path,
-                   const struct rp_file_entry *before, const struct rp_file_entry *entry,
-                   const struct rp_tree_node **index_out)
+/* Puts `entry` in the place of `before` in both trees. One of them may be NULL. */
+static int pair_replace(const struct pair *pair, const struct rp_file_entry *before,
+                        const struct rp_file_entry *entry)
 {
-    if (is_one_order(pair, before, entry)) {
-        *index_out = rp_tree_retain(by_path);
-        return 0;
-    }
-    struct rp_tree tree = {pair->alloc, pair->order};
-    const struct rp_tree_node *index = rp_tree_retain(*pair->in_order);
-    const struct rp_file_entry *ignored;
-    if (before != NULL) {
-        const struct rp_tree_node *without;
-        int error = rp_tree_remove(&tree, index, key_of(before), &without, &ignored);
-        rp_tree_release(&tree, index);
-        if (error != 0) {
-            return error;
-        }
-        index = without;
-    }
-    if (entry != NULL) {
-        const struct rp_tree_node *with;
-        int error = rp_tree_put(&tree, index, entry, &with, &ignored);
-        rp_tree_release(&tree, index);
-        if (error != 0) {
-            return error;
-        }
-        index = with;
-    }
-    *index_out = index;
-    return 0;
-}
-
-static int pair_put(const struct pair *pair, const struct rp_file_entry *entry,
-                    const struct rp_file_entry **before_out)
-{
-    struct rp_tree tree = {pair->alloc, RP_TREE_BY_PATH};
-    const struct rp_tree_node *by_path;
-    const struct rp_tree_node *in_order;
-    const struct rp_file_entry *before;
-    int error = rp_tree_put(&tree, *pair->by_path, entry, &by_path, &before);
-    if (error != 0) {
+    const struct rp_tree first = {pair->alloc, RP_TREE_BY_PATH},
+                         second = {pair->alloc, pair->order};
+    bool is_one_tree = is_one_order(pair, before, entry);
+    int error = entry != NULL ? rp_tree_put(&first, pair->by_path, entry)
+                              : rp_tree_remove(&first, pair->by_path, before);
+    if (is_one_tree) {
+        rp_tree_release(pair->alloc, *pair->in_order);
+        *pair->in_order = rp_tree_retain(*pair->by_path);
         return error;
     }
-    error = reindex(pair, by_path, before, entry, &in_order);
-    if (error != 0) {
-        rp_tree_release(&tree, by_path);
-        return error;
+    if (error == 0 && before != NULL) {
+        error = rp_tree_remove(&second, pair->in_order, before);
     }
-    *before_out = rp_file_entry_retain(before);
-    set_roots(pair, by_path, in_order);
-    return 0;
-}
-
-static int pair_remove(const struct pair *pair, struct rp_view path,
-                       const struct rp_file_entry **before_out)
-{
-    struct rp_tree tree = {pair->alloc, RP_TREE_BY_PATH};
-    struct rp_tree_key key = {rp_view_make(NULL, 0), path, 0};
-    const struct rp_tree_node *by_path;
-    const struct rp_tree_node *in_order;
-    const struct rp_file_entry *before;
-    int error = rp_tree_remove(&tree, *pair->by_path, key, &by_path, &before);
-    if (error != 0) {
-        return error;
-    }
-    error = reindex(pair, by_path, before, NULL, &in_order);
-    if (error != 0) {
-        rp_tree_release(&tree, by_path);
-        return error;
-    }
-    *before_out = rp_file_entry_retain(before);
-    set_roots(pair, by_path, in_order);
-    return 0;
+    return error == 0 && entry != NULL ? rp_tree_put(&second, pair->in_order, entry) : error;
 }
 
 /* ---- What is remembered of files that went --------------------------------------------------- */
-
-static int forget(const struct pair *memory, struct rp_view path)
-{
-    const struct rp_file_entry *before = NULL;
-    if (rp_tree_count(*memory->by_path) == 0) {
-        return 0;
-    }
-    int error = pair_remove(memory, path, &before);
-    rp_file_entry_release(before);
-    return error;
-}
-
-static int forget_oldest(struct rp_state *state, const struct pair *memory, size_t count_max)
-{
-    while (rp_tree_count(*memory->by_path) > count_max) {
-        struct rp_tree_walk walk;
-        rp_tree_walk_first(&walk, *memory->in_order);
-        const struct rp_file_entry *oldest = rp_file_entry_retain(rp_tree_walk_next(&walk));
-        int error = forget(memory, oldest->path);
-        if (error == 0 && memory->by_path != &state->requests &&
-            oldest->lsn > state->forgotten_index) {
-            state->forgotten_index = oldest->lsn;
-        }
-        rp_file_entry_release(oldest);
-        if (error != 0) {
-            return error;
-        }
-    }
-    return 0;
-}
 
 static int remember(struct rp_state *state, const struct pair *memory,
                     const struct rp_traits *traits, const struct rp_file_record *record,
@@ -320,21 +188,28 @@ static int remember(struct rp_state *state, const struct pair *memory,
         return 0;
     }
     const struct rp_file_entry *entry;
-    const struct rp_file_entry *before = NULL;
     int error = rp_file_entry_new(memory->alloc, record, index, &entry);
     if (error != 0) {
         return error;
     }
-    error = pair_put(memory, entry, &before);
-    rp_file_entry_release(before);
+    error = pair_replace(memory, rp_tree_find(*memory->by_path, entry->path), entry);
     rp_file_entry_release(entry);
-    return error == 0 ? forget_oldest(state, memory, traits->limits.deletion_memory) : error;
+    while (error == 0 && rp_tree_count(*memory->by_path) > traits->limits.deletion_memory) {
+        struct rp_tree_walk walk;
+        rp_tree_walk_first(&walk, *memory->in_order);
+        const struct rp_file_entry *oldest = rp_tree_walk_next(&walk);
+        if (memory->by_path != &state->requests && oldest->lsn > state->forgotten_index) {
+            state->forgotten_index = oldest->lsn;
+        }
+        error = pair_replace(memory, oldest, NULL);
+    }
+    return error;
 }
 
 int rp_state_remember(struct rp_state *state, const struct rp_traits *traits,
                       const struct rp_file_record *file, uint64_t index)
 {
-    struct pair deleted = deleted_of(state);
+    struct pair deleted = {state->alloc, RP_TREE_BY_AGE, &state->deleted, &state->deleted_by_age};
     return remember(state, &deleted, traits, file, index);
 }
 
@@ -346,7 +221,7 @@ int rp_state_remember(struct rp_state *state, const struct rp_traits *traits,
 int rp_state_remember_former(struct rp_state *state, const struct rp_traits *traits,
                              struct rp_view identity, uint64_t index)
 {
-    struct pair former = former_of(state);
+    struct pair former = {state->alloc, RP_TREE_BY_AGE, &state->former, &state->former_by_age};
     struct pair requests = {state->alloc, RP_TREE_BY_AGE, &state->requests,
                             &state->requests_by_age};
     struct rp_file_record record = {.path = identity};
@@ -356,10 +231,8 @@ int rp_state_remember_former(struct rp_state *state, const struct rp_traits *tra
 
 static struct rp_view request_key(uint64_t request_id, uint8_t bytes_out[RP_STATE_IDENTITY_BYTES])
 {
-    for (size_t i = 0; i < REQUEST_PREFIX_BYTES; i++) {
-        bytes_out[i] = (uint8_t)REQUEST_PREFIX[i];
-        bytes_out[REQUEST_PREFIX_BYTES + i] = (uint8_t)(request_id >> (56 - 8 * i));
-    }
+    rp_view_copy(bytes_out, rp_view_text(REQUEST_PREFIX));
+    rp_store_big_endian(bytes_out + REQUEST_PREFIX_BYTES, 8, request_id);
     return rp_view_make(bytes_out, RP_STATE_IDENTITY_BYTES);
 }
 
@@ -373,19 +246,15 @@ int rp_state_remember_request(struct rp_state *state, const struct rp_traits *tr
 bool rp_state_has_request(const struct rp_state *state, uint64_t request_id)
 {
     uint8_t bytes[RP_STATE_IDENTITY_BYTES];
-    struct rp_tree tree = rp_state_tree(state, RP_TREE_BY_PATH);
-    struct rp_tree_key key = {.path = request_key(request_id, bytes)};
-    return request_id != 0 && rp_tree_find(&tree, state->requests, key) != NULL;
+    return request_id != 0 && rp_tree_find(state->requests, request_key(request_id, bytes)) != NULL;
 }
 
 void rp_file_record_identify(const struct rp_file_record *file,
                              uint8_t bytes_out[RP_STATE_IDENTITY_BYTES])
 {
     struct rp_digest digest = rp_file_record_identity(file);
-    for (size_t i = 0; i < 8; i++) {
-        bytes_out[i] = (uint8_t)(digest.high >> (56 - 8 * i));
-        bytes_out[8 + i] = (uint8_t)(digest.low >> (56 - 8 * i));
-    }
+    rp_store_big_endian(bytes_out, 8, digest.high);
+    rp_store_big_endian(bytes_out + 8, 8, digest.low);
 }
 
 int rp_state_remember_version(struct rp_state *state, const struct rp_traits *traits,
@@ -399,9 +268,7 @@ int rp_state_remember_version(struct rp_state *state, const struct rp_traits *tr
 
 static bool is_former(const struct rp_state *state, const uint8_t identity[RP_STATE_IDENTITY_BYTES])
 {
-    struct rp_tree tree = rp_state_tree(state, RP_TREE_BY_PATH);
-    struct rp_tree_key key = {.path = rp_view_make(identity, RP_STATE_IDENTITY_BYTES)};
-    return rp_tree_find(&tree, state->former, key) != NULL;
+    return rp_tree_find(state->former, rp_view_make(identity, RP_STATE_IDENTITY_BYTES)) != NULL;
 }
 
 bool rp_state_had(const struct rp_state *state, const struct rp_file_record *file)
@@ -414,57 +281,18 @@ bool rp_state_had(const struct rp_state *state, const struct rp_file_record *fil
     return is_former(state, identity);
 }
 
-/* ---- Files and nodes ------------------------------------------------------------------------- */
+/* ---- Files ----------------------------------------------------------------------------------- */
 
-int rp_state_put_file(struct rp_state *state, const struct rp_file_entry *entry,
-                      const struct rp_file_entry **before_out)
+int rp_state_put_file(struct rp_state *state, const struct rp_file_entry *entry)
 {
-    struct pair pair = files_of(state);
-    return pair_put(&pair, entry, before_out);
+    struct pair files = {state->alloc, RP_TREE_BY_DATABASE, &state->files, &state->by_database};
+    return pair_replace(&files, rp_tree_find(state->files, entry->path), entry);
 }
 
-int rp_state_drop_file(struct rp_state *state, struct rp_view path,
-                       const struct rp_file_entry **before_out)
+int rp_state_drop_file(struct rp_state *state, const struct rp_file_entry *entry)
 {
-    struct pair pair = files_of(state);
-    return pair_remove(&pair, path, before_out);
-}
-
-static int set_table(struct rp_state *state, struct rp_node_table *table)
-{
-    rp_node_table_release(state->alloc, state->nodes);
-    state->nodes = table;
-    return 0;
-}
-
-int rp_state_set_roles(struct rp_state *state, struct rp_view primary_writer,
-                       struct rp_view active_compactor)
-{
-    struct rp_node_table *table;
-    int error = rp_node_table_with_roles(state->alloc, state->nodes, primary_writer,
-                                         active_compactor, &table);
-    return error == 0 ? set_table(state, table) : error;
-}
-
-int rp_state_replace_node(struct rp_state *state, struct rp_view id,
-                          const struct rp_node_record *record,
-                          const struct rp_node_record **before_out)
-{
-    struct rp_node_table *table;
-    const struct rp_node_record *before = rp_node_record_retain(rp_state_node(state, id));
-    int error = rp_node_table_replace(state->alloc, state->nodes, id, record, &table);
-    if (error != 0) {
-        rp_node_record_release(before);
-        return error;
-    }
-    *before_out = before;
-    return set_table(state, table);
-}
-
-int rp_state_put_node(struct rp_state *state, const struct rp_node_record *record,
-                      const struct rp_node_record **before_out)
-{
-    return rp_state_replace_node(state, record->id, record, before_out);
+    struct pair files = {state->alloc, RP_TREE_BY_DATABASE, &state->files, &state->by_database};
+    return pair_replace(&files, entry, NULL);
 }
 
 struct rp_view rp_lineage_since(struct rp_view hashes, const struct rp_file_entry *entry)
@@ -482,11 +310,8 @@ struct rp_view rp_lineage_since(struct rp_view hashes, const struct rp_file_entr
 bool rp_state_is_overtaken(const struct rp_state *state, struct rp_view path,
                            const struct rp_lineage *lineage)
 {
-    struct rp_tree tree = rp_state_tree(state, RP_TREE_BY_PATH);
-    struct rp_tree_key key = {.path = path};
     if (lineage->hashes.length_bytes == 0 ||
-        rp_lineage_since(lineage->hashes, rp_tree_find(&tree, state->files, key)).length_bytes !=
-            0) {
+        rp_lineage_since(lineage->hashes, rp_tree_find(state->files, path)).length_bytes != 0) {
         return false;
     }
     struct rp_view identities = lineage->identities.view;
@@ -514,11 +339,6 @@ static bool is_hash(struct rp_view text)
     return other_count == 0;
 }
 
-static bool is_zero_time(struct rp_wall_time time)
-{
-    return time.unix_s == RP_TIME_ZERO_UNIX_S && time.nsec == 0;
-}
-
 static bool admits(const struct rp_traits *traits, const struct rp_file_entry *entry,
                    bool is_restored)
 {
@@ -526,7 +346,8 @@ static bool admits(const struct rp_traits *traits, const struct rp_file_entry *e
     if (rp_path_admit(traits, entry->path) != RP_PATH_OK) {
         return false;
     }
-    if ((is_strict || !is_restored) && is_zero_time(entry->created_at)) {
+    if ((is_strict || !is_restored) && entry->created_at.unix_s == RP_TIME_ZERO_UNIX_S &&
+        entry->created_at.nsec == 0) {
         return false;
     }
     return !is_strict || (is_hash(entry->sha256) && entry->size_bytes >= 0);

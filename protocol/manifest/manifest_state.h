@@ -42,8 +42,7 @@ enum rp_effect_kind {
     RP_EFFECT_FILE_WAITS,
     RP_EFFECT_FILE_REGISTERED, /* `file_before` is the same: it waited */
     RP_EFFECT_FILE_DELETED,
-    RP_EFFECT_NODE_CHANGED,
-    RP_EFFECT_NODE_REMOVED,
+    RP_EFFECT_NODE, /* `node` is NULL: it was removed */
     RP_EFFECT_BARRIER
 };
 struct rp_effect {
@@ -83,26 +82,14 @@ struct rp_digest rp_state_digest(const struct rp_state *state);
 /* In everything, what is remembered and both roles too. */
 bool rp_state_equal(const struct rp_state *left, const struct rp_state *right);
 
-struct rp_tree rp_state_tree(const struct rp_state *state, enum rp_tree_order order);
 /* NULL: absent. */
 const struct rp_node_record *rp_state_node(const struct rp_state *state, struct rp_view id);
 
-/* For builders of states: change one that nobody else has yet. Errors: RP_ERR_NOMEM, nothing
- * changed then. `before_out` is a reference to what was there, or NULL. */
-RP_MUST_USE int rp_state_put_file(struct rp_state *state, const struct rp_file_entry *entry,
-                                  const struct rp_file_entry **before_out);
-/* `record` NULL: the node goes. */
-RP_MUST_USE int rp_state_replace_node(struct rp_state *state, struct rp_view id,
-                                      const struct rp_node_record *record,
-                                      const struct rp_node_record **before_out);
-RP_MUST_USE int rp_state_put_node(struct rp_state *state, const struct rp_node_record *record,
-                                  const struct rp_node_record **before_out);
-/* Ids that no node has (any more), and empty ones, leave the role empty. */
-RP_MUST_USE int rp_state_set_roles(struct rp_state *state, struct rp_view primary_writer,
-                                   struct rp_view active_compactor);
-/* Removes a file, if it is there, from its tables alone. */
-RP_MUST_USE int rp_state_drop_file(struct rp_state *state, struct rp_view path,
-                                   const struct rp_file_entry **before_out);
+/* For builders of states: change one that nobody else has yet. Errors: RP_ERR_NOMEM, after
+ * which the state may only be released. */
+RP_MUST_USE int rp_state_put_file(struct rp_state *state, const struct rp_file_entry *entry);
+/* Removes a file, which must be there, from its tables alone. */
+RP_MUST_USE int rp_state_drop_file(struct rp_state *state, const struct rp_file_entry *entry);
 /* Remembers the deletion of a file at `index`, if the release does, and forgets the oldest beyond
  * the limit `deletion_memory`. `file`: what is kept of it, see rp_state.deleted. */
 RP_MUST_USE int rp_state_remember(struct rp_state *state, const struct rp_traits *traits,
@@ -145,8 +132,8 @@ RP_MUST_USE int rp_snapshot_read(const struct rp_alloc *alloc, const struct rp_t
                                  uint64_t fallback_index, struct rp_state **state_out,
                                  uint64_t *applied_index_out, uint64_t *refused_out);
 
-/* entry_pool.c: a manifest uses it from now on, or no more. */
-void rp_entry_pool_join(struct rp_entry_pool *pool);
+/* entry_pool.c: a manifest uses it from now on, or no more. Joining returns a reference to the empty state. */
+struct rp_state *rp_entry_pool_join(struct rp_entry_pool *pool);
 void rp_entry_pool_leave(struct rp_entry_pool *pool);
 /* As rp_state_apply, through the pool. `traits` matter only where releases refuse
  * different things. Errors: RP_ERR_NOMEM. */
@@ -165,7 +152,6 @@ struct rp_path_hints {
 struct rp_path_hints *rp_entry_pool_hints(struct rp_entry_pool *pool, struct rp_view path);
 /* Returns the state with the highest log index that the pool has computed, or NULL. The state is borrowed. */
 const struct rp_state *rp_entry_pool_latest_state(const struct rp_entry_pool *pool);
-struct rp_state *rp_entry_pool_empty_state(struct rp_entry_pool *pool); /* borrowed */
 const struct rp_alloc *rp_entry_pool_alloc(const struct rp_entry_pool *pool);
 
 #endif

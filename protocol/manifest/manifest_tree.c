@@ -29,11 +29,7 @@ struct rp_tree_node {
 /* References are counted in otherwise immutable memory. */
 static struct rp_tree_node *mutable_node(const struct rp_tree_node *node)
 {
-    union {
-        const struct rp_tree_node *shared;
-        struct rp_tree_node *own;
-    } pointer = {node};
-    return pointer.own;
+    return (struct rp_tree_node *)(uintptr_t)node;
 }
 
 const struct rp_tree_node *rp_tree_retain(const struct rp_tree_node *root)
@@ -44,19 +40,19 @@ const struct rp_tree_node *rp_tree_retain(const struct rp_tree_node *root)
     return root;
 }
 
-static void free_node(const struct rp_tree *tree, struct rp_tree_node *node);
+static void free_node(const struct rp_alloc *alloc, struct rp_tree_node *node);
 
-static inline void release_node(const struct rp_tree *tree, const struct rp_tree_node *shared)
+static inline void release_node(const struct rp_alloc *alloc, const struct rp_tree_node *shared)
 {
     struct rp_tree_node *node = mutable_node(shared);
     RP_ASSERT(node->reference_count > 0);
     node->reference_count -= 1;
     if (node->reference_count == 0) {
-        free_node(tree, node);
+        free_node(alloc, node);
     }
 }
 
-static void free_node(const struct rp_tree *tree, struct rp_tree_node *node)
+static void free_node(const struct rp_alloc *alloc, struct rp_tree_node *node)
 {
     const struct slot *end = node->slots + node->slot_count;
     if (node->level == 0) {
@@ -65,16 +61,16 @@ static void free_node(const struct rp_tree *tree, struct rp_tree_node *node)
         }
     } else {
         for (const struct slot *slot = node->slots; slot < end; slot++) {
-            release_node(tree, slot->child);
+            release_node(alloc, slot->child);
         }
     }
-    rp_release(tree->alloc, node);
+    rp_release(alloc, node);
 }
 
-void rp_tree_release(const struct rp_tree *tree, const struct rp_tree_node *root)
+void rp_tree_release(const struct rp_alloc *alloc, const struct rp_tree_node *root)
 {
     if (root != NULL) {
-        release_node(tree, root);
+        release_node(alloc, root);
     }
 }
 
@@ -82,9 +78,8 @@ static struct sum sum_of(const struct slot *slots, size_t count)
 {
     struct sum sum = {0};
     for (size_t i = 0; i < count; i++) {
-        struct sum part = slots[i].child != NULL
-                              ? slots[i].child->sum
-                              : (struct sum){1, rp_file_entry_digest(slots[i].first)};
+        struct sum part =
+            slots[i].child != NULL ? slots[i].child->sum : (struct sum){1, slots[i].first->digest};
         sum.entry_count += part.entry_count;
         sum.digest.low += part.digest.low;
         sum.digest.high += part.digest.high;
@@ -151,19 +146,14 @@ struct rp_digest rp_tree_digest(const struct rp_tree_node *root)
 
 /* ---- Order ----------------------------------------------------------------------------------- */
 
-static inline int compare(const struct rp_tree *tree, const struct rp_file_entry *entry,
+static inline int compare(enum rp_tree_order order, const struct rp_file_entry *entry,
                           const struct rp_tree_key *key)
 {
-    if (tree->order == RP_TREE_BY_DATABASE) {
-        int order = rp_view_compare(entry->database, key->database);
-        if (order != 0) {
-            return order;
-        }
-    }
-    if (tree->order == RP_TREE_BY_AGE && entry->lsn != key->lsn) {
+    if (order == RP_TREE_BY_AGE && entry->lsn != key->lsn) {
         return entry->lsn < key->lsn ? -1 : 1;
     }
-    return rp_view_compare(entry->path, key->path);
+    int side = order == RP_TREE_BY_DATABASE ? rp_view_compare(entry->database, key->database) : 0;
+    return side != 0 ? side : rp_view_compare(entry->path, key->path);
 }
 
 /* Where a key falls among the slots of a node. */
@@ -173,17 +163,17 @@ struct place {
 };
 
 /* The last slot is tried first, since the names of files grow with time. */
-static struct place place_in(const struct rp_tree *tree, const struct rp_tree_node *node,
+static struct place place_in(enum rp_tree_order order, const struct rp_tree_node *node,
                              const struct rp_tree_key *key)
 {
     size_t low = 0;
     size_t high = node->slot_count;
     for (size_t middle = high - 1; low < high; middle = low + (high - low) / 2) {
-        int order = compare(tree, node->slots[middle].first, key);
-        if (order == 0) {
+        int side = compare(order, node->slots[middle].first, key);
+        if (side == 0) {
             return (struct place){middle + 1, true};
         }
-        if (order < 0) {
+        if (side < 0) {
             low = middle + 1;
         } else {
             high = middle;
@@ -213,13 +203,13 @@ _Static_assert(RP_TREE_FANOUT == 1u << HINT_BITS, "a digit names any slot");
 _Static_assert((HINT_LEVEL_MAX + 1) * HINT_BITS <= 8 * sizeof(rp_tree_hint), "the digits fit");
 
 /* `hint_out` leads to the last entry at or before the key; if there is none, to the first. */
-static const struct rp_file_entry *search(const struct rp_tree *tree,
-                                          const struct rp_tree_node *node,
-                                          const struct rp_tree_key *key, rp_tree_hint *hint_out)
+static const struct rp_file_entry *search(const struct rp_tree_node *node, struct rp_view path,
+                                          rp_tree_hint *hint_out)
 {
+    const struct rp_tree_key key = {.path = path};
     *hint_out = 0;
     while (node != NULL) {
-        struct place place = place_in(tree, node, key);
+        struct place place = place_in(RP_TREE_BY_PATH, node, &key);
         const struct slot *slot = &node->slots[slot_at(place)];
         *hint_out = *hint_out << HINT_BITS | (rp_tree_hint)slot_at(place);
         if (node->level == 0 && place.is_equal) {
@@ -230,11 +220,10 @@ static const struct rp_file_entry *search(const struct rp_tree *tree,
     return NULL;
 }
 
-const struct rp_file_entry *rp_tree_find(const struct rp_tree *tree,
-                                         const struct rp_tree_node *root, struct rp_tree_key key)
+const struct rp_file_entry *rp_tree_find(const struct rp_tree_node *root, struct rp_view path)
 {
     rp_tree_hint ignored;
-    return search(tree, root, &key, &ignored);
+    return search(root, path, &ignored);
 }
 
 /* Whatever entry is there, and the next one. None: the tree has no such place. */
@@ -269,18 +258,15 @@ const struct rp_file_entry *rp_tree_find_path(const struct rp_tree_node *root, s
             return NULL;
         }
     }
-    struct rp_tree tree = {.order = RP_TREE_BY_PATH};
-    struct rp_tree_key key = {.path = path};
-    return search(&tree, root, &key, hint);
+    return search(root, path, hint);
 }
 
-struct rp_tree_neighbours rp_tree_neighbours(const struct rp_tree *tree,
-                                             const struct rp_tree_node *root,
-                                             struct rp_tree_key key)
+struct rp_tree_neighbours rp_tree_neighbours(const struct rp_tree_node *root, struct rp_view path)
 {
+    const struct rp_tree_key key = {.path = path};
     struct rp_tree_neighbours neighbours = {NULL, NULL};
     for (const struct rp_tree_node *node = root; node != NULL;) {
-        struct place place = place_in(tree, node, &key);
+        struct place place = place_in(RP_TREE_BY_PATH, node, &key);
         if (place.count > 0) {
             neighbours.before = node->slots[place.count - 1].first;
         }
@@ -303,7 +289,7 @@ struct successors {
 static void drop_successors(const struct rp_tree *tree, struct successors *successors)
 {
     for (size_t i = 0; i < successors->count; i++) {
-        rp_tree_release(tree, successors->nodes[i]);
+        rp_tree_release(tree->alloc, successors->nodes[i]);
     }
     successors->count = 0;
 }
@@ -382,7 +368,7 @@ static int make_successors(const struct rp_tree *tree, const struct rp_tree_node
 
 /* An entry on its way down. */
 struct put {
-    const struct rp_file_entry *entry, *replaced;
+    const struct rp_file_entry *entry;
     struct rp_tree_key key;
     bool is_at_end; /* it came after all slots so far */
 };
@@ -390,10 +376,9 @@ struct put {
 static int put_below(const struct rp_tree *tree, const struct rp_tree_node *node, struct put *put,
                      struct successors *out)
 {
-    struct place place = place_in(tree, node, &put->key);
+    struct place place = place_in(tree->order, node, &put->key);
     put->is_at_end = put->is_at_end && place.count == node->slot_count;
     if (node->level == 0) {
-        put->replaced = place.is_equal ? node->slots[slot_at(place)].first : NULL;
         struct splice splice = {.position = place.is_equal ? slot_at(place) : place.count,
                                 .removed_count = place.is_equal ? 1 : 0,
                                 .added = {{NULL, put->entry}},
@@ -418,41 +403,29 @@ static int put_below(const struct rp_tree *tree, const struct rp_tree_node *node
     return error;
 }
 
-/* One root above both successors of a split. */
-static int join_roots(const struct rp_tree *tree, struct successors *successors,
-                      const struct rp_tree_node **root_out)
-{
-    if (successors->count < 2) {
-        *root_out = successors->count == 0 ? NULL : successors->nodes[0];
-        return 0;
-    }
-    struct slot slots[2] = {slot_of(successors->nodes[0]), slot_of(successors->nodes[1])};
-    uint16_t level = (uint16_t)(successors->nodes[0]->level + 1);
-    RP_ASSERT(level < RP_TREE_DEPTH_MAX);
-    const struct rp_tree_node *root = make_node(tree, level, slots, 2);
-    drop_successors(tree, successors);
-    if (root == NULL) {
-        return RP_ERR_NOMEM;
-    }
-    *root_out = root;
-    return 0;
-}
-
-int rp_tree_put(const struct rp_tree *tree, const struct rp_tree_node *root,
-                const struct rp_file_entry *entry, const struct rp_tree_node **root_out,
-                const struct rp_file_entry **replaced_out)
+int rp_tree_put(const struct rp_tree *tree, const struct rp_tree_node **root,
+                const struct rp_file_entry *entry)
 {
     static const struct rp_tree_node EMPTY_LEAF = {0};
     struct successors successors;
     struct put put = {.entry = entry, .key = key_of(entry), .is_at_end = true};
-    int error = put_below(tree, root == NULL ? &EMPTY_LEAF : root, &put, &successors);
-    if (error == 0) {
-        error = join_roots(tree, &successors, root_out);
+    int error = put_below(tree, *root == NULL ? &EMPTY_LEAF : *root, &put, &successors);
+    if (error != 0) {
+        return error;
     }
-    if (error == 0) {
-        *replaced_out = put.replaced;
+    const struct rp_tree_node *next = successors.nodes[0];
+    if (successors.count == 2) { /* the root was split */
+        struct slot slots[2] = {slot_of(next), slot_of(successors.nodes[1])};
+        RP_ASSERT(next->level + 1 < RP_TREE_DEPTH_MAX);
+        next = make_node(tree, (uint16_t)(next->level + 1), slots, 2);
+        drop_successors(tree, &successors);
     }
-    return error;
+    if (next == NULL) {
+        return RP_ERR_NOMEM;
+    }
+    rp_tree_release(tree->alloc, *root);
+    *root = next;
+    return 0;
 }
 
 /* The neighbour that fits into one node with the changed child, or the child's own position. */
@@ -514,7 +487,7 @@ static int remove_in_child(const struct rp_tree *tree, const struct rp_tree_node
         splice.added[splice.added_count++] = slot_of(child);
     }
     int error = shrink(tree, node, &splice, node_out);
-    rp_tree_release(tree, merged);
+    rp_tree_release(tree->alloc, merged);
     return error;
 }
 
@@ -522,7 +495,7 @@ static int remove_in_child(const struct rp_tree *tree, const struct rp_tree_node
 static int remove_below(const struct rp_tree *tree, const struct rp_tree_node *node,
                         const struct rp_tree_key *key, const struct rp_tree_node **node_out)
 {
-    struct place place = place_in(tree, node, key);
+    struct place place = place_in(tree->order, node, key);
     size_t position = slot_at(place);
     if (node->level == 0) {
         RP_ASSERT(place.is_equal);
@@ -533,33 +506,27 @@ static int remove_below(const struct rp_tree *tree, const struct rp_tree_node *n
     int error = remove_below(tree, node->slots[position].child, key, &child);
     if (error == 0) {
         error = remove_in_child(tree, node, position, child, node_out);
-        rp_tree_release(tree, child);
+        rp_tree_release(tree->alloc, child);
     }
     return error;
 }
 
-int rp_tree_remove(const struct rp_tree *tree, const struct rp_tree_node *root,
-                   struct rp_tree_key key, const struct rp_tree_node **root_out,
-                   const struct rp_file_entry **removed_out)
+int rp_tree_remove(const struct rp_tree *tree, const struct rp_tree_node **root,
+                   const struct rp_file_entry *entry)
 {
-    const struct rp_file_entry *removed = rp_tree_find(tree, root, key);
-    if (removed == NULL) {
-        *root_out = rp_tree_retain(root);
-        *removed_out = NULL;
-        return 0;
-    }
+    const struct rp_tree_key key = key_of(entry);
     const struct rp_tree_node *next = NULL;
-    int error = remove_below(tree, root, &key, &next);
+    int error = remove_below(tree, *root, &key, &next);
     if (error != 0) {
         return error;
     }
     while (next != NULL && next->level > 0 && next->slot_count == 1) {
         const struct rp_tree_node *only = rp_tree_retain(next->slots[0].child);
-        rp_tree_release(tree, next);
+        rp_tree_release(tree->alloc, next);
         next = only;
     }
-    *root_out = next;
-    *removed_out = removed;
+    rp_tree_release(tree->alloc, *root);
+    *root = next;
     return 0;
 }
 
@@ -602,12 +569,12 @@ void rp_tree_walk_first(struct rp_tree_walk *walk, const struct rp_tree_node *ro
     }
 }
 
-void rp_tree_walk_after(struct rp_tree_walk *walk, const struct rp_tree *tree,
+void rp_tree_walk_after(struct rp_tree_walk *walk, enum rp_tree_order order,
                         const struct rp_tree_node *root, struct rp_tree_key key)
 {
     walk->depth = -1;
     for (const struct rp_tree_node *node = root; node != NULL;) {
-        struct place place = place_in(tree, node, &key);
+        struct place place = place_in(order, node, &key);
         size_t slot = node->level == 0 ? place.count : slot_at(place);
         walk->depth += 1;
         RP_ASSERT(walk->depth < RP_TREE_DEPTH_MAX);
@@ -662,27 +629,27 @@ bool rp_tree_equal(const struct rp_tree_node *left, const struct rp_tree_node *r
 
 /* ---- Soundness ------------------------------------------------------------------------------- */
 
-static bool slot_is_sound(const struct rp_tree *tree, const struct rp_tree_node *node, size_t i)
+static bool slot_is_sound(enum rp_tree_order order, const struct rp_tree_node *node, size_t i)
 {
     const struct slot *slot = &node->slots[i];
     struct rp_tree_key key = key_of(slot->first);
-    if (i > 0 && compare(tree, node->slots[i - 1].first, &key) >= 0) {
+    if (i > 0 && compare(order, node->slots[i - 1].first, &key) >= 0) {
         return false;
     }
     if (node->level == 0) {
         return slot->child == NULL;
     }
     return slot->child->level + 1 == node->level && slot->child->slots[0].first == slot->first &&
-           rp_tree_is_sound(tree, slot->child);
+           rp_tree_is_sound(order, slot->child);
 }
 
-bool rp_tree_is_sound(const struct rp_tree *tree, const struct rp_tree_node *root)
+bool rp_tree_is_sound(enum rp_tree_order order, const struct rp_tree_node *root)
 {
     if (root == NULL) {
         return true;
     }
     for (size_t i = 0; i < root->slot_count; i++) {
-        if (!slot_is_sound(tree, root, i)) {
+        if (!slot_is_sound(order, root, i)) {
             return false;
         }
     }

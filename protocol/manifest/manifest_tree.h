@@ -33,38 +33,34 @@ struct rp_tree {
 };
 
 const struct rp_tree_node *rp_tree_retain(const struct rp_tree_node *root);
-void rp_tree_release(const struct rp_tree *tree, const struct rp_tree_node *root);
+void rp_tree_release(const struct rp_alloc *alloc, const struct rp_tree_node *root);
 
 size_t rp_tree_count(const struct rp_tree_node *root);
 /* Sum of the entries' digests, each lane modulo 2^64. */
 struct rp_digest rp_tree_digest(const struct rp_tree_node *root);
-const struct rp_file_entry *rp_tree_find(const struct rp_tree *tree,
-                                         const struct rp_tree_node *root, struct rp_tree_key key);
+/* Finds a path in a tree by path. NULL: absent. */
+const struct rp_file_entry *rp_tree_find(const struct rp_tree_node *root, struct rp_view path);
 
 /* Where in a tree a path was, or belonged. It is tried before a search and never trusted, so any
  * value will do for any tree. */
 typedef uint32_t rp_tree_hint;
-/* As rp_tree_find in a tree by path. A search renews `hint`. */
+/* As rp_tree_find. A search renews `hint`. */
 const struct rp_file_entry *rp_tree_find_path(const struct rp_tree_node *root, struct rp_view path,
                                               rp_tree_hint *hint);
 
-/* The last entry at or before a key, and the first one after it; NULL: none. */
+/* The last entry at or before a path, and the first one after it, in a tree by path; NULL: none. */
 struct rp_tree_neighbours {
     const struct rp_file_entry *before, *after;
 };
-struct rp_tree_neighbours rp_tree_neighbours(const struct rp_tree *tree,
-                                             const struct rp_tree_node *root,
-                                             struct rp_tree_key key);
+struct rp_tree_neighbours rp_tree_neighbours(const struct rp_tree_node *root, struct rp_view path);
 
-/* `root_out` is a new reference; `root` stays the caller's. `replaced_out` (borrowed from `root`)
- * is NULL if there was none. Errors: RP_ERR_NOMEM, nothing written then. */
-RP_MUST_USE int rp_tree_put(const struct rp_tree *tree, const struct rp_tree_node *root,
-                            const struct rp_file_entry *entry, const struct rp_tree_node **root_out,
-                            const struct rp_file_entry **replaced_out);
-/* As put; an absent key gives the same root again and NULL in `removed_out`. */
-RP_MUST_USE int rp_tree_remove(const struct rp_tree *tree, const struct rp_tree_node *root,
-                               struct rp_tree_key key, const struct rp_tree_node **root_out,
-                               const struct rp_file_entry **removed_out);
+/* These functions exchange the reference in `*root` for one to the changed tree. An entry that is put replaces one with
+ * the same key. An entry that is removed must be in the tree. Errors: RP_ERR_NOMEM, which changes nothing. */
+RP_MUST_USE int rp_tree_put(const struct rp_tree *tree, const struct rp_tree_node **root,
+                            const struct rp_file_entry *entry);
+RP_MUST_USE int rp_tree_remove(const struct rp_tree *tree, const struct rp_tree_node **root,
+                               const struct rp_file_entry *entry);
+
 /* In order; valid as long as the root is held. */
 struct rp_tree_walk {
     const struct rp_tree_node *nodes[RP_TREE_DEPTH_MAX];
@@ -73,7 +69,7 @@ struct rp_tree_walk {
 };
 void rp_tree_walk_first(struct rp_tree_walk *walk, const struct rp_tree_node *root);
 /* At the first entry strictly after `key`. */
-void rp_tree_walk_after(struct rp_tree_walk *walk, const struct rp_tree *tree,
+void rp_tree_walk_after(struct rp_tree_walk *walk, enum rp_tree_order order,
                         const struct rp_tree_node *root, struct rp_tree_key key);
 /* The entry it is at, and moves on. NULL: no more. */
 const struct rp_file_entry *rp_tree_walk_next(struct rp_tree_walk *walk);
@@ -82,6 +78,6 @@ const struct rp_file_entry *rp_tree_walk_next(struct rp_tree_walk *walk);
 bool rp_tree_equal(const struct rp_tree_node *left, const struct rp_tree_node *right);
 
 /* Whether nodes hold what they claim: order, counts, digests, levels, first keys. For tests. */
-bool rp_tree_is_sound(const struct rp_tree *tree, const struct rp_tree_node *root);
+bool rp_tree_is_sound(enum rp_tree_order order, const struct rp_tree_node *root);
 
 #endif

@@ -2,11 +2,11 @@
 
 #include <openssl/crypto.h>
 
+#include "protocol/base/bytes.h"
 #include "protocol/base/digits.h"
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "protocol/limits.h"
-#include "protocol/wire/auth_internal.h"
 
 #define FIELD_COUNT_MAX 8
 #define GATHER_BYTES    512
@@ -50,21 +50,13 @@ int rp_auth_accept_second(struct rp_auth *auth, struct rp_view secret)
                                     : rp_auth_new(auth->traits, secret, auth->alloc, &auth->second);
 }
 
-static void free_key(struct rp_auth *auth)
-{
-    if (auth == NULL) {
-        return;
-    }
-    rp_hmac_free(auth->hmac);
-    rp_sha256_free(auth->command_hash);
-    rp_release(auth->alloc, auth);
-}
-
 void rp_auth_free(struct rp_auth *auth)
 {
     if (auth != NULL) {
-        free_key(auth->second);
-        free_key(auth);
+        rp_auth_free(auth->second);
+        rp_hmac_free(auth->hmac);
+        rp_sha256_free(auth->command_hash);
+        rp_release(auth->alloc, auth);
     }
 }
 
@@ -150,9 +142,8 @@ static struct rp_view command_field(const struct rp_auth *auth, const struct rp_
 /* Four bytes of length, then the field: no byte of one field passes for one of its neighbour. */
 static void hash_field(struct rp_sha256 *hash, struct rp_view field)
 {
-    uint32_t length = (uint32_t)field.length_bytes;
-    uint8_t prefix[4] = {(uint8_t)(length >> 24), (uint8_t)(length >> 16), (uint8_t)(length >> 8),
-                         (uint8_t)length};
+    uint8_t prefix[4];
+    rp_store_big_endian(prefix, sizeof prefix, field.length_bytes);
     rp_sha256_update(hash, rp_view_make(prefix, sizeof prefix));
     rp_sha256_update(hash, field);
 }
@@ -292,12 +283,129 @@ static void digest_fields(const struct rp_auth *auth, const struct field_list *l
 }
 
 /* wire.md 8.9: "4:join0:2:ab" are the fields "join", "" and "ab". */
-static void feed_measured(void *context, struct rp_view field)
+static void feed_measured(struct mac_feed *feed, struct rp_view field)
 {
     char length[RP_DECIMAL_MAX];
-    feed_add(context, rp_decimal_unsigned(field.length_bytes, length));
-    feed_add(context, rp_view_text(":"));
-    feed_add(context, field);
+    feed_add(feed, rp_decimal_unsigned(field.length_bytes, length));
+    feed_add(feed, rp_view_text(":"));
+    feed_add(feed, field);
+}
+
+static void feed_int(struct mac_feed *feed, int64_t value)
+{
+    char text[RP_DECIMAL_MAX];
+    feed_measured(feed, rp_decimal_signed(value, text));
+}
+
+static void feed_bool(struct mac_feed *feed, bool value)
+{
+    feed_measured(feed, rp_view_text(value ? "true" : "false"));
+}
+
+/* Returns nanoseconds since 1970 modulo 2^64, as Arc counts them. */
+static int64_t wall_time_to_unix_ns(struct rp_wall_time time)
+{
+    return (int64_t)((uint64_t)time.unix_s * RP_NS_PER_S + (uint64_t)time.nsec);
+}
+
+static void feed_join_request(struct mac_feed *feed, const struct rp_auth_tuple *tuple)
+{
+    const struct rp_join_request *said = &tuple->message->as.join_request;
+    feed_measured(feed, tuple->node_id);
+    feed_measured(feed, said->node_name);
+    feed_measured(feed, said->role);
+    feed_measured(feed, tuple->cluster);
+    feed_measured(feed, said->raft_addr);
+    feed_measured(feed, said->api_addr);
+    feed_measured(feed, said->coord_addr);
+    feed_measured(feed, said->version);
+    feed_int(feed, said->core_count);
+}
+
+static void feed_heartbeat(struct mac_feed *feed, const struct rp_auth_tuple *tuple)
+{
+    const struct rp_heartbeat *said = &tuple->message->as.heartbeat;
+    feed_measured(feed, tuple->node_id);
+    feed_measured(feed, tuple->cluster);
+    feed_measured(feed, said->state);
+    feed_bool(feed, said->is_leader);
+    feed_int(feed, wall_time_to_unix_ns(said->timestamp));
+}
+
+static void feed_leave_notice(struct mac_feed *feed, const struct rp_auth_tuple *tuple)
+{
+    feed_measured(feed, tuple->node_id);
+    feed_measured(feed, tuple->cluster);
+    feed_measured(feed, tuple->message->as.leave_notify.reason);
+}
+
+static void feed_node_info(struct mac_feed *feed, const struct rp_node_info *node)
+{
+    feed_measured(feed, node->id);
+    feed_measured(feed, node->name);
+    feed_measured(feed, node->role);
+    feed_measured(feed, node->state);
+    feed_measured(feed, node->raft_addr);
+    feed_measured(feed, node->api_addr);
+    feed_measured(feed, node->coord_addr);
+    feed_int(feed, node->core_count);
+}
+
+static void feed_join_response(struct mac_feed *feed, const struct rp_auth_tuple *tuple)
+{
+    const struct rp_join_response *said = &tuple->message->as.join_response;
+    feed_bool(feed, said->is_success);
+    feed_measured(feed, said->leader_id);
+    feed_measured(feed, said->leader_addr);
+    feed_measured(feed, said->raft_leader);
+    feed_measured(feed, said->error);
+    feed_int(feed, (int64_t)said->node_count);
+    for (size_t row = 0; row < said->node_count; row += 1) {
+        feed_node_info(feed, &said->nodes[row]);
+    }
+}
+
+static void feed_leader_info(struct mac_feed *feed, const struct rp_auth_tuple *tuple)
+{
+    const struct rp_leader_info *said = &tuple->message->as.leader_info;
+    feed_measured(feed, said->leader_id);
+    feed_measured(feed, said->leader_coord_addr);
+    feed_measured(feed, said->leader_raft_addr);
+}
+
+static void feed_forward_ack(struct mac_feed *feed, const struct rp_auth_tuple *tuple)
+{
+    const struct rp_forward_apply_ack *said = &tuple->message->as.forward_apply_ack;
+    feed_measured(feed, said->status);
+    feed_measured(feed, said->code);
+    feed_measured(feed, said->error);
+}
+
+/* wire.md 8.9: a message that is signed whole is a label, the nonce, its content, and the time of signing. */
+static void feed_message(struct mac_feed *feed, const struct rp_auth_tuple *tuple)
+{
+    static const struct {
+        enum rp_message_type type;
+        const char *label;
+        void (*put)(struct mac_feed *feed, const struct rp_auth_tuple *tuple);
+    } KINDS[] = {
+        {RP_MSG_JOIN_REQUEST, "join", feed_join_request},
+        {RP_MSG_HEARTBEAT, "heartbeat", feed_heartbeat},
+        {RP_MSG_LEAVE_NOTIFY, "leave", feed_leave_notice},
+        {RP_MSG_JOIN_RESPONSE, "join-resp", feed_join_response},
+        {RP_MSG_LEADER_INFO, "leader-info", feed_leader_info},
+        {RP_MSG_FORWARD_APPLY_ACK, "forward-ack", feed_forward_ack},
+    };
+    size_t row = 0;
+    RP_ASSERT(tuple->message != NULL);
+    while (KINDS[row].type != tuple->message->type) {
+        row += 1;
+        RP_ASSERT(row < sizeof KINDS / sizeof KINDS[0]);
+    }
+    feed_measured(feed, rp_view_text(KINDS[row].label));
+    feed_measured(feed, tuple->nonce);
+    KINDS[row].put(feed, tuple);
+    feed_int(feed, tuple->timestamp);
 }
 
 static void digest_message(const struct rp_auth *auth, const struct rp_auth_tuple *tuple,
@@ -305,7 +413,7 @@ static void digest_message(const struct rp_auth *auth, const struct rp_auth_tupl
 {
     struct mac_feed feed;
     feed_begin(&feed, auth);
-    rp_auth_list_message(tuple, feed_measured, &feed);
+    feed_message(&feed, tuple);
     feed_end(&feed, digest_out);
 }
 
@@ -393,14 +501,6 @@ enum rp_auth_verdict rp_auth_check(const struct rp_auth *auth, const struct rp_a
 
 /* ---- Answers --------------------------------------------------------------------------------- */
 
-static struct rp_auth_tuple tuple_of_answer(struct rp_view request_nonce, int64_t timestamp,
-                                            const struct rp_message *answer)
-{
-    struct rp_auth_tuple tuple = {
-        .kind = RP_AUTH_ANSWER, .nonce = request_nonce, .timestamp = timestamp, .message = answer};
-    return tuple;
-}
-
 int rp_auth_sign_answer(const struct rp_auth *auth, struct rp_view request_nonce,
                         int64_t now_unix_s, struct rp_message *answer, char mac[RP_SHA256_HEX])
 {
@@ -408,7 +508,8 @@ int rp_auth_sign_answer(const struct rp_auth *auth, struct rp_view request_nonce
         return 0;
     }
     struct rp_answer_proof *proof = rp_message_proof(answer);
-    struct rp_auth_tuple tuple = tuple_of_answer(request_nonce, now_unix_s, answer);
+    struct rp_auth_tuple tuple = {
+        .kind = RP_AUTH_ANSWER, .nonce = request_nonce, .timestamp = now_unix_s, .message = answer};
     proof->timestamp = now_unix_s;
     proof->hmac = rp_view_make(mac, RP_SHA256_HEX);
     return rp_auth_sign(auth, &tuple, mac);
@@ -421,6 +522,9 @@ bool rp_auth_is_answer_right(const struct rp_auth *auth, struct rp_view request_
         return true;
     }
     const struct rp_answer_proof *proof = rp_message_proof(answer);
-    struct rp_auth_tuple tuple = tuple_of_answer(request_nonce, proof->timestamp, answer);
+    struct rp_auth_tuple tuple = {.kind = RP_AUTH_ANSWER,
+                                  .nonce = request_nonce,
+                                  .timestamp = proof->timestamp,
+                                  .message = answer};
     return rp_auth_check(auth, &tuple, proof->hmac, now_unix_s, RP_MAC_TOLERANCE_S) == RP_AUTH_OK;
 }

@@ -49,83 +49,25 @@ int rp_base64_append(struct rp_buffer *text_out, struct rp_view bytes)
     return RP_OK;
 }
 
-struct base64_reader {
-    const uint8_t *at;
-    const uint8_t *end;
-    uint8_t *out;
-};
-
-/* Whole groups of four letters, until something else comes: the bulk of any honest text. */
-static void take_plain_groups(struct base64_reader *reader)
+/* Decodes groups of four letters until something else comes, which in most texts is the padding. Returns how many
+ * letters were read. */
+static size_t decode_whole_groups(struct rp_view text, uint8_t *out)
 {
-    while (reader->end - reader->at >= 4) {
-        uint32_t a = VALUES[reader->at[0]];
-        uint32_t b = VALUES[reader->at[1]];
-        uint32_t c = VALUES[reader->at[2]];
-        uint32_t d = VALUES[reader->at[3]];
+    size_t at = 0;
+    for (; text.length_bytes - at >= 4; at += 4) {
+        uint32_t a = VALUES[text.bytes[at]];
+        uint32_t b = VALUES[text.bytes[at + 1]];
+        uint32_t c = VALUES[text.bytes[at + 2]];
+        uint32_t d = VALUES[text.bytes[at + 3]];
         if ((a | b | c | d) > 63) {
-            return;
-        }
-        uint32_t group = a << 18 | b << 12 | c << 6 | d;
-        *reader->out++ = (uint8_t)(group >> 16);
-        *reader->out++ = (uint8_t)(group >> 8);
-        *reader->out++ = (uint8_t)group;
-        reader->at += 4;
-    }
-}
-
-/* The next letter that is no line break; false at the end. */
-static bool take_letter(struct base64_reader *reader, uint8_t *letter_out)
-{
-    while (reader->at < reader->end) {
-        *letter_out = *reader->at++;
-        if (*letter_out != '\r' && *letter_out != '\n') {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* After "xx" or "xxx": the padding to the full four, then nothing but line breaks. */
-static bool take_padding(struct base64_reader *reader, unsigned letter_count)
-{
-    uint8_t letter;
-    if (letter_count == 2 && (!take_letter(reader, &letter) || letter != '=')) {
-        return false;
-    }
-    return !take_letter(reader, &letter);
-}
-
-/* One group with line breaks or padding in it. 0: the end of the text, 1: go on, -1: malformed. */
-static int take_odd_group(struct base64_reader *reader)
-{
-    uint32_t group = 0;
-    unsigned count = 0;
-    uint8_t letter;
-    bool is_padded = false;
-    while (count < 4 && take_letter(reader, &letter)) {
-        is_padded = letter == '=';
-        if (is_padded) {
             break;
         }
-        if (VALUES[letter] == NO) {
-            return -1;
-        }
-        group = group << 6 | VALUES[letter];
-        count += 1;
+        uint32_t group = a << 18 | b << 12 | c << 6 | d;
+        *out++ = (uint8_t)(group >> 16);
+        *out++ = (uint8_t)(group >> 8);
+        *out++ = (uint8_t)group;
     }
-    if (count == 0 && !is_padded) {
-        return 0;
-    }
-    bool is_whole = count == 4;
-    if (!is_whole && (!is_padded || count < 2 || !take_padding(reader, count))) {
-        return -1;
-    }
-    group <<= 6 * (4 - count);
-    for (unsigned i = 0; i + 1 < count; i++) {
-        *reader->out++ = (uint8_t)(group >> (16 - 8 * i));
-    }
-    return is_whole ? 1 : 0;
+    return at;
 }
 
 int rp_base64_decode(struct rp_view text, struct rp_arena *arena, struct rp_view *bytes_out)
@@ -135,14 +77,23 @@ int rp_base64_decode(struct rp_view text, struct rp_arena *arena, struct rp_view
     if (bytes == NULL) {
         return RP_ERR_NOMEM;
     }
-    /* The empty text may have no bytes to count from. */
-    const uint8_t *end = text.length_bytes == 0 ? text.bytes : text.bytes + text.length_bytes;
-    struct base64_reader reader = {text.bytes, end, bytes};
-    int progress = 1;
-    while (progress > 0) {
-        take_plain_groups(&reader);
-        progress = take_odd_group(&reader);
+    size_t at = decode_whole_groups(text, bytes);
+    size_t length_bytes = at / 4 * 3, letter_count = 0, pad_count = 0;
+    for (uint32_t bits = 0; at < text.length_bytes; at += 1) {
+        uint8_t letter = text.bytes[at];
+        if (letter == '=') {
+            pad_count += 1;
+        } else if (VALUES[letter] != NO && pad_count == 0) {
+            bits = bits << 6 | VALUES[letter];
+            size_t place =
+                letter_count++ % 4; /* each letter but the first of a group completes a byte */
+            if (place > 0) {
+                bytes[length_bytes++] = (uint8_t)(bits >> (6 - 2 * place));
+            }
+        } else if (letter != '\r' && letter != '\n') {
+            return RP_ERR_BASE64;
+        }
     }
-    *bytes_out = rp_view_make(bytes, (size_t)(reader.out - bytes));
-    return progress == 0 ? RP_OK : RP_ERR_BASE64;
+    *bytes_out = rp_view_make(bytes, length_bytes);
+    return pad_count <= 2 && (letter_count + pad_count) % 4 == 0 ? RP_OK : RP_ERR_BASE64;
 }

@@ -120,6 +120,7 @@ RP_MUST_USE int rp_json_walk_next(struct rp_json_walk *walk, struct rp_arena *ar
 
 /* Length of the well-formed UTF-8 sequence at `at`, which is before `end`; 0: malformed. */
 size_t rp_utf8_length(const uint8_t *at, const uint8_t *end);
+/* Only valid UTF-8 survives the JSON of a command, which replaces other bytes by U+FFFD. */
 bool rp_utf8_is_valid(struct rp_view text);
 
 /* A quoted string with the reference's escapes. Errors: RP_ERR_TOO_LARGE, RP_ERR_NOMEM. */

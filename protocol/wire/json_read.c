@@ -182,11 +182,7 @@ static bool parse_int(struct rp_view raw, int64_t *value_out)
         magnitude > (uint64_t)INT64_MAX + (uint64_t)is_negative) {
         return false;
     }
-    if (!is_negative) {
-        *value_out = (int64_t)magnitude;
-    } else {
-        *value_out = magnitude == 0 ? 0 : -(int64_t)(magnitude - 1) - 1;
-    }
+    *value_out = (int64_t)(is_negative ? 0 - magnitude : magnitude);
     return true;
 }
 
@@ -204,16 +200,10 @@ static int read_uint(struct rp_json_reader *reader, uint64_t max, uint64_t *out)
 {
     struct rp_view raw;
     int error = read_number(reader, &raw);
-    if (error != RP_OK || raw.length_bytes == 0) {
-        return error;
-    }
-    uint64_t value;
-    if (parse_digits(raw, &value) && value <= max) {
-        *out = value;
-    } else {
+    if (error == RP_OK && raw.length_bytes != 0 && (!parse_digits(raw, out) || *out > max)) {
         refuse(reader, RP_ERR_TYPE);
     }
-    return RP_OK;
+    return error;
 }
 
 static int read_uint8(struct rp_json_reader *reader, uint8_t *out)

@@ -1,5 +1,6 @@
 #include "protocol/wire/json_scan.h"
 
+#include "protocol/base/bytes.h"
 #include "protocol/wire/lanes.h"
 
 /* ---- Characters ------------------------------------------------------------------------------ */
@@ -42,15 +43,6 @@ bool rp_utf8_is_valid(struct rp_view text)
     return true;
 }
 
-static int hex_value(uint8_t digit)
-{
-    if (digit >= '0' && digit <= '9') {
-        return digit - '0';
-    }
-    uint8_t lower = digit | 0x20;
-    return lower >= 'a' && lower <= 'f' ? lower - 'a' + 10 : -1;
-}
-
 /* The four hex digits at `at`, -1 when they are not four. */
 static int32_t hex_four(const uint8_t *at, const uint8_t *end)
 {
@@ -59,8 +51,8 @@ static int32_t hex_four(const uint8_t *at, const uint8_t *end)
     }
     int32_t code = 0;
     for (size_t i = 0; i < 4; i++) {
-        int value = hex_value(at[i]);
-        if (value < 0) {
+        uint8_t value = rp_hex_value(at[i]);
+        if (value > 15) {
             return -1;
         }
         code = code * 16 + value;
@@ -140,27 +132,6 @@ int rp_json_scan_string(struct rp_json_reader *reader, struct rp_json_scanned *o
     return RP_OK;
 }
 
-static uint8_t *put_code_point(uint8_t *out, uint32_t code)
-{
-    if (code < 0x80) {
-        *out++ = (uint8_t)code;
-        return out;
-    }
-    if (code < 0x800) {
-        *out++ = (uint8_t)(0xC0 | code >> 6);
-    } else {
-        if (code < 0x10000) {
-            *out++ = (uint8_t)(0xE0 | code >> 12);
-        } else {
-            *out++ = (uint8_t)(0xF0 | code >> 18);
-            *out++ = (uint8_t)(0x80 | (code >> 12 & 0x3F));
-        }
-        *out++ = (uint8_t)(0x80 | (code >> 6 & 0x3F));
-    }
-    *out++ = (uint8_t)(0x80 | (code & 0x3F));
-    return out;
-}
-
 /* `at` is at the first hex digit of a checked escape; gives the code point and moves on. A lone
  * surrogate turns into U+FFFD and does not swallow what follows (wire.md 4.4). */
 static uint32_t take_unicode(const uint8_t **at, const uint8_t *end)
@@ -201,13 +172,13 @@ size_t rp_json_unescape(struct rp_view raw, uint8_t *out)
         if (*at == '\\') {
             uint8_t letter = at[1];
             at += 2;
-            out =
-                put_code_point(out, letter == 'u' ? take_unicode(&at, end) : simple_escape(letter));
+            out +=
+                rp_utf8_encode(letter == 'u' ? take_unicode(&at, end) : simple_escape(letter), out);
             continue;
         }
         size_t length = rp_utf8_length(at, end);
         if (length == 0) {
-            out = put_code_point(out, 0xFFFD); /* one for each bad byte */
+            out += rp_utf8_encode(0xFFFD, out); /* one for each bad byte */
             at += 1;
             continue;
         }
@@ -320,11 +291,6 @@ static void nesting_set(struct nesting *nesting, size_t depth, bool is_object)
     *byte = (uint8_t)(is_object ? *byte | bit : *byte & ~bit);
 }
 
-static bool nesting_get(const struct nesting *nesting, size_t depth)
-{
-    return (nesting->is_object[depth / 8] >> depth % 8 & 1) != 0;
-}
-
 /* Opens brackets until a scalar or an empty pair of brackets was read. */
 static int skip_down(struct rp_json_reader *reader, struct nesting *nesting)
 {
@@ -351,44 +317,22 @@ static int skip_down(struct rp_json_reader *reader, struct nesting *nesting)
     }
 }
 
-/* Closes brackets down to `base` or up to the next comma; `is_done_out` tells which. */
-static int skip_up(struct rp_json_reader *reader, const struct nesting *nesting, size_t base,
-                   bool *is_done_out)
-{
-    while (reader->depth > base) {
-        bool is_object = nesting_get(nesting, reader->depth);
-        if (rp_json_take(reader, ',')) {
-            struct rp_json_scanned key;
-            *is_done_out = false;
-            return is_object ? rp_json_scan_key(reader, &key) : RP_OK;
-        }
-        if (!rp_json_take(reader, is_object ? '}' : ']')) {
-            return RP_ERR_SYNTAX;
-        }
-        reader->depth -= 1;
-    }
-    *is_done_out = true;
-    return RP_OK;
-}
-
 int rp_json_skip_value(struct rp_json_reader *reader)
 {
-    rp_json_skip_space(reader);
-    uint8_t byte = rp_json_peek(reader);
-    if (byte != '{' && byte != '[') {
-        return scan_scalar(reader);
-    }
     struct nesting nesting; /* bits are set before they are read */
     size_t base = reader->depth;
-    bool is_done = false;
-    while (!is_done) {
-        int error = skip_down(reader, &nesting);
-        if (error == RP_OK) {
-            error = skip_up(reader, &nesting, base, &is_done);
-        }
-        if (error != RP_OK) {
-            return error;
+    int error = skip_down(reader, &nesting);
+    while (error == RP_OK && reader->depth > base) {
+        bool is_object = (nesting.is_object[reader->depth / 8] >> reader->depth % 8 & 1) != 0;
+        if (rp_json_take(reader, ',')) {
+            struct rp_json_scanned key;
+            error = is_object ? rp_json_scan_key(reader, &key) : RP_OK;
+            error = error != RP_OK ? error : skip_down(reader, &nesting);
+        } else if (rp_json_take(reader, is_object ? '}' : ']')) {
+            reader->depth -= 1;
+        } else {
+            error = RP_ERR_SYNTAX;
         }
     }
-    return RP_OK;
+    return error;
 }

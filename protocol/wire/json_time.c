@@ -105,22 +105,14 @@ static inline bool at_digit(const struct time_reader *reader)
     return reader->at < reader->end && *reader->at >= '0' && *reader->at <= '9';
 }
 
-/* One more digit of `*value`. */
-static inline bool take_digit(struct time_reader *reader, int64_t *value)
+/* Reads exactly `count` digits, of a number up to `max`. */
+static inline bool take_number(struct time_reader *reader, size_t count, int64_t max,
+                               int64_t *value_out)
 {
-    if (!at_digit(reader)) {
-        return false;
+    for (*value_out = 0; count > 0 && at_digit(reader); count -= 1, reader->at += 1) {
+        *value_out = *value_out * 10 + (*reader->at - '0');
     }
-    *value = *value * 10 + (*reader->at - '0');
-    reader->at += 1;
-    return true;
-}
-
-/* Two more. */
-static inline bool take_pair(struct time_reader *reader, int64_t *value)
-{
-    bool has_first = take_digit(reader, value);
-    return has_first && take_digit(reader, value);
+    return count == 0 && *value_out <= max;
 }
 
 static bool take_letter(struct time_reader *reader, char letter)
@@ -132,28 +124,24 @@ static bool take_letter(struct time_reader *reader, char letter)
     return true;
 }
 
-static bool take_date(struct time_reader *reader, struct rp_date *date_out)
+static bool take_date(struct time_reader *reader, struct rp_date *date)
 {
-    *date_out = (struct rp_date){0, 0, 0};
-    bool has_century = take_pair(reader, &date_out->year);
-    return has_century && take_pair(reader, &date_out->year) && take_letter(reader, '-') &&
-           take_pair(reader, &date_out->month) && take_letter(reader, '-') &&
-           take_pair(reader, &date_out->day) && date_out->month >= 1 && date_out->month <= 12 &&
-           date_out->day >= 1 && date_out->day <= rp_days_in_month(date_out->year, date_out->month);
+    return take_number(reader, 4, 9999, &date->year) && take_letter(reader, '-') &&
+           take_number(reader, 2, 12, &date->month) && date->month >= 1 &&
+           take_letter(reader, '-') &&
+           take_number(reader, 2, rp_days_in_month(date->year, date->month), &date->day) &&
+           date->day >= 1;
 }
 
 /* A one-digit hour is let through; there is no leap second (wire.md 4.6). */
 static bool take_clock(struct time_reader *reader, int64_t *second_out)
 {
     int64_t hour = 0, minute = 0, second = 0;
-    bool has_hour = take_digit(reader, &hour);
-    (void)take_digit(reader, &hour);
-    bool is_ok = has_hour && take_letter(reader, ':') && take_pair(reader, &minute) &&
-                 take_letter(reader, ':') && take_pair(reader, &second) && hour <= 23 &&
-                 minute <= 59 && second <= 59;
-    if (is_ok) {
-        *second_out = hour * SECONDS_PER_HOUR + minute * SECONDS_PER_MINUTE + second;
-    }
+    size_t hour_digits = reader->end - reader->at >= 2 && reader->at[1] == ':' ? 1 : 2;
+    bool is_ok = take_number(reader, hour_digits, 23, &hour) && take_letter(reader, ':') &&
+                 take_number(reader, 2, 59, &minute) && take_letter(reader, ':') &&
+                 take_number(reader, 2, 59, &second);
+    *second_out = hour * SECONDS_PER_HOUR + minute * SECONDS_PER_MINUTE + second;
     return is_ok;
 }
 
@@ -191,13 +179,10 @@ static bool take_zone(struct time_reader *reader, int32_t *offset_out)
     }
     bool is_west = take_letter(reader, '-');
     int64_t hour = 0, minute = 0;
-    bool is_ok = (is_west || take_letter(reader, '+')) && take_pair(reader, &hour) &&
-                 take_letter(reader, ':') && take_pair(reader, &minute) && hour <= 24 &&
-                 minute <= 60;
-    if (is_ok) {
-        int64_t offset = hour * SECONDS_PER_HOUR + minute * SECONDS_PER_MINUTE;
-        *offset_out = (int32_t)(is_west ? -offset : offset);
-    }
+    bool is_ok = (is_west || take_letter(reader, '+')) && take_number(reader, 2, 24, &hour) &&
+                 take_letter(reader, ':') && take_number(reader, 2, 60, &minute);
+    int64_t offset = hour * SECONDS_PER_HOUR + minute * SECONDS_PER_MINUTE;
+    *offset_out = (int32_t)(is_west ? -offset : offset);
     return is_ok;
 }
 

@@ -40,25 +40,12 @@ static size_t plain_length(struct rp_view text)
     return length;
 }
 
-static char short_escape(uint8_t byte)
-{
-    switch (byte) {
-    case '\b': return 'b';
-    case '\f': return 'f';
-    case '\n': return 'n';
-    case '\r': return 'r';
-    case '\t': return 't';
-    case '"': return '"';
-    case '\\': return '\\';
-    default: return 0;
-    }
-}
-
 static int append_ascii_escape(struct rp_buffer *out, uint8_t byte)
 {
-    char letter = short_escape(byte);
-    if (letter != 0) {
-        const char escape[2] = {'\\', letter};
+    static const char BYTES[] = "\b\f\n\r\t\"\\", LETTERS[] = "bfnrt\"\\";
+    const char *row = memchr(BYTES, byte, sizeof BYTES - 1);
+    if (row != NULL) {
+        const char escape[2] = {'\\', LETTERS[row - BYTES]};
         return rp_buffer_append(out, rp_view_make(escape, 2));
     }
     const char *hex = "0123456789abcdef";
@@ -87,11 +74,12 @@ static int append_special(struct rp_buffer *out, const uint8_t **at, const uint8
     return rp_buffer_append(out, rp_view_make(start, length));
 }
 
-static int append_characters(struct rp_buffer *out, struct rp_view text)
+static int append_escaped(struct rp_buffer *out, struct rp_view text)
 {
+    size_t length_before = out->length_bytes;
     const uint8_t *at = text.bytes;
     const uint8_t *end = text.length_bytes == 0 ? at : at + text.length_bytes;
-    int error = RP_OK;
+    int error = rp_buffer_append_byte(out, '"');
     while (at != end && error == RP_OK) {
         const uint8_t *start = at;
         at += plain_length(rp_view_make(at, (size_t)(end - at)));
@@ -100,21 +88,11 @@ static int append_characters(struct rp_buffer *out, struct rp_view text)
             error = append_special(out, &at, end);
         }
     }
-    return error;
-}
-
-static int append_escaped(struct rp_buffer *json_out, struct rp_view text)
-{
-    size_t length_before = json_out->length_bytes;
-    int error = rp_buffer_append_byte(json_out, '"');
     if (error == RP_OK) {
-        error = append_characters(json_out, text);
-    }
-    if (error == RP_OK) {
-        error = rp_buffer_append_byte(json_out, '"');
+        error = rp_buffer_append_byte(out, '"');
     }
     if (error != RP_OK) {
-        json_out->length_bytes = length_before;
+        out->length_bytes = length_before;
     }
     return error;
 }

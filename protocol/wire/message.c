@@ -1,5 +1,6 @@
 #include "protocol/wire/message.h"
 
+#include "protocol/base/bytes.h"
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
 #include "protocol/wire/message_table.h"
@@ -52,14 +53,6 @@ int rp_message_decode(const struct rp_traits *traits, uint8_t type, struct rp_vi
     return rp_json_decode_object(&kind->shape, features, payload, arena, &message_out->as);
 }
 
-static void put_length(uint8_t *out, size_t length)
-{
-    out[0] = (uint8_t)(length >> 24);
-    out[1] = (uint8_t)(length >> 16);
-    out[2] = (uint8_t)(length >> 8);
-    out[3] = (uint8_t)length;
-}
-
 static int append_frame(const struct rp_message_kind *kind, uint32_t features,
                         const struct rp_message *message, struct rp_buffer *out)
 {
@@ -79,7 +72,7 @@ static int append_frame(const struct rp_message_kind *kind, uint32_t features,
     if (length > RP_FRAME_LENGTH_MAX) {
         return RP_ERR_TOO_LARGE;
     }
-    put_length(out->bytes + start, length);
+    rp_store_big_endian(out->bytes + start, LENGTH_PREFIX_BYTES, length);
     return RP_OK;
 }
 

@@ -1,8 +1,13 @@
 #include "protocol/wire/path.h"
 
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "protocol/base/bytes.h"
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "protocol/limits.h"
+#include "protocol/wire/json.h"
 
 /* ---- Segments -------------------------------------------------------------------------------- */
 
@@ -26,11 +31,6 @@ static bool next_segment(struct segment_walk *walk, struct rp_view *segment_out)
     walk->at += length + 1;
     walk->is_done = slash == NULL;
     return true;
-}
-
-static bool has_byte(struct rp_view path, int byte)
-{
-    return path.length_bytes > 0 && memchr(path.bytes, byte, path.length_bytes) != NULL;
 }
 
 /* behaviour.md 5.2, of a relative path: no empty and no "." segment, ".." only at the front. */
@@ -125,7 +125,7 @@ enum rp_path_verdict rp_path_sanitise(struct rp_view path)
     if (path.length_bytes == 0) {
         return RP_PATH_EMPTY;
     }
-    if (has_byte(path, 0)) {
+    if (rp_view_has_byte(path, 0)) {
         return RP_PATH_NUL;
     }
     if (path.bytes[0] == '/') {
@@ -181,7 +181,7 @@ static enum rp_path_verdict validate(struct rp_view path)
     if (path.length_bytes > RP_PATH_BYTES_MAX) {
         return RP_PATH_TOO_LONG;
     }
-    if (has_byte(path, 0)) {
+    if (rp_view_has_byte(path, 0)) {
         return RP_PATH_NUL;
     }
     const uint8_t *colon = memchr(path.bytes, ':', path.length_bytes);
@@ -208,22 +208,13 @@ enum rp_path_verdict rp_path_admit(const struct rp_traits *traits, struct rp_vie
     if (!is_canonical(path)) {
         return RP_PATH_NOT_CLEAN;
     }
-    return has_byte(path, '/') ? RP_PATH_OK : RP_PATH_NO_SLASH;
+    return rp_view_has_byte(path, '/') ? RP_PATH_OK : RP_PATH_NO_SLASH;
 }
 
 /* ---- Names that a store can keep ------------------------------------------------------------- */
 
 #define STORABLE_BYTES_MAX         1019
 #define STORABLE_SEGMENT_BYTES_MAX 250 /* with ".part" a file system's 255 */
-
-static bool ends_with(struct rp_view path, const char *end)
-{
-    struct rp_view wanted = rp_view_text(end);
-    return path.length_bytes >= wanted.length_bytes &&
-           rp_view_equal(rp_view_make(path.bytes + path.length_bytes - wanted.length_bytes,
-                                      wanted.length_bytes),
-                         wanted);
-}
 
 static enum rp_path_verdict judge_segment(struct rp_view segment)
 {
@@ -247,10 +238,10 @@ enum rp_path_verdict rp_path_storable(struct rp_view path)
     if (path.length_bytes == 0) {
         return RP_PATH_EMPTY;
     }
-    if (ends_with(path, "/")) {
+    if (rp_view_has_suffix(path, rp_view_text("/"))) {
         return RP_PATH_NOT_CLEAN;
     }
-    if (ends_with(path, ".part")) {
+    if (rp_view_has_suffix(path, rp_view_text(".part"))) {
         return RP_PATH_PART;
     }
     if (path.length_bytes > STORABLE_BYTES_MAX) {
@@ -295,37 +286,15 @@ const char *rp_path_verdict_name(enum rp_path_verdict verdict)
 
 /* ---- Refusal texts --------------------------------------------------------------------------- */
 
-/* Decodes one character; 0 bytes: invalid UTF-8. */
-static size_t decode_rune(struct rp_view text, uint32_t *rune_out)
+/* Returns the code point of one well-formed UTF-8 sequence. */
+static uint32_t decode_rune(struct rp_view sequence)
 {
-    static const uint32_t SMALLEST[] = {0, 0, 0x80, 0x800, 0x10000};
-    uint8_t first = text.bytes[0];
-    size_t length = first < 0x80 ? 1 : first < 0xc2 ? 0 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
-    if (length == 0 || first > 0xf4 || length > text.length_bytes) {
-        return 0;
+    uint32_t rune =
+        sequence.bytes[0] & (sequence.length_bytes == 1 ? 0x7fu : 0x7fu >> sequence.length_bytes);
+    for (size_t index = 1; index < sequence.length_bytes; index += 1) {
+        rune = rune << 6 | (sequence.bytes[index] & 0x3fu);
     }
-    uint32_t rune = length == 1 ? first : first & (0x7fu >> length);
-    for (size_t index = 1; index < length; index += 1) {
-        if ((text.bytes[index] & 0xc0) != 0x80) {
-            return 0;
-        }
-        rune = rune << 6 | (text.bytes[index] & 0x3fu);
-    }
-    if (rune < SMALLEST[length] || (rune >= 0xd800 && rune <= 0xdfff) || rune > 0x10ffff) {
-        return 0;
-    }
-    *rune_out = rune;
-    return length;
-}
-
-bool rp_path_is_utf8(struct rp_view path)
-{
-    uint32_t rune;
-    size_t at = 0;
-    for (size_t length = 1; at < path.length_bytes && length > 0; at += length) {
-        length = decode_rune(rp_view_make(path.bytes + at, path.length_bytes - at), &rune);
-    }
-    return at == path.length_bytes;
+    return rune;
 }
 
 /* Controls, spaces other than ' ', format characters and private use. Go also escapes what its
@@ -348,18 +317,16 @@ static bool is_printable(uint32_t rune)
     return true;
 }
 
-static int append_hex(struct rp_buffer *out, const char *lead, uint32_t value, unsigned digits)
+static int append_hex(struct rp_buffer *out, const char *lead, uint32_t value, int digits)
 {
-    int error = rp_buffer_append_text(out, lead);
-    for (unsigned left = digits; error == 0 && left > 0; left -= 1) {
-        uint32_t digit = value >> (4 * (left - 1)) & 0x0f;
-        error = rp_buffer_append_byte(out, (uint8_t) "0123456789abcdef"[digit]);
-    }
-    return error;
+    char text[16];
+    (void)snprintf(text, sizeof text, "%s%0*" PRIx32, lead, digits, value);
+    return rp_buffer_append_text(out, text);
 }
 
-static int append_quoted_rune(struct rp_buffer *out, struct rp_view raw, uint32_t rune)
+static int append_quoted_rune(struct rp_buffer *out, struct rp_view raw)
 {
+    const uint32_t rune = decode_rune(raw);
     static const char SHORT_RUNES[] = "\a\b\f\n\r\t\v\\\"", SHORT_NAMES[] = "abfnrtv\\\"";
     const char *is_short = rune != 0 && rune < 0x80 ? strchr(SHORT_RUNES, (int)rune) : NULL;
     if (is_short != NULL) {
@@ -382,11 +349,9 @@ static int append_quoted(struct rp_buffer *out, struct rp_view text)
 {
     int error = rp_buffer_append_byte(out, '"');
     for (size_t at = 0; error == 0 && at < text.length_bytes;) {
-        struct rp_view rest = rp_view_make(text.bytes + at, text.length_bytes - at);
-        uint32_t rune = 0;
-        size_t length = decode_rune(rest, &rune);
-        error = length == 0 ? append_hex(out, "\\x", rest.bytes[0], 2)
-                            : append_quoted_rune(out, rp_view_make(rest.bytes, length), rune);
+        size_t length = rp_utf8_length(text.bytes + at, text.bytes + text.length_bytes);
+        error = length == 0 ? append_hex(out, "\\x", text.bytes[at], 2)
+                            : append_quoted_rune(out, rp_view_make(text.bytes + at, length));
         at += length == 0 ? 1 : length;
     }
     return error != 0 ? error : rp_buffer_append_byte(out, '"');

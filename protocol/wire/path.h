@@ -35,8 +35,6 @@ RP_MUST_USE int rp_path_sanitise_text(struct rp_view path, enum rp_path_verdict 
 enum rp_path_verdict rp_path_storable(struct rp_view path);
 /* Manifest admission of the release (behaviour.md 1.4, trait `admission`). */
 enum rp_path_verdict rp_path_admit(const struct rp_traits *traits, struct rp_view path);
-/* Only a path in UTF-8 survives the JSON of a command, which replaces other bytes by U+FFFD. */
-bool rp_path_is_utf8(struct rp_view path);
 /* "empty", "nul", "absolute", "not_clean", "traversal", "too_long", "scheme", "no_slash", "backslash",
  * "part", "ok". */
 const char *rp_path_verdict_name(enum rp_path_verdict verdict);

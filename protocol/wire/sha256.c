@@ -116,8 +116,9 @@ int rp_hmac_new(const struct rp_alloc *alloc, struct rp_view key, struct rp_hmac
         sha256_state_begin(&hmac->running);
         sha256_state_update(&hmac->running, key);
         sha256_state_finish(&hmac->running, block);
-    } else
+    } else {
         rp_view_copy(block, key);
+    }
     begin_with_key(&hmac->inner, block, INNER_PAD);
     begin_with_key(&hmac->outer, block, OUTER_PAD);
     OPENSSL_cleanse(block, sizeof block);

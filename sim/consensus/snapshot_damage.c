@@ -56,10 +56,8 @@ static void add_invalid_file_entry(const struct rp_alloc *alloc, struct rp_state
                                         .size_bytes = bad->size_bytes,
                                         .created_at = {.unix_s = bad->created_unix_s}};
     const struct rp_file_entry *entry = NULL;
-    const struct rp_file_entry *before = NULL;
     sim_must_succeed(rp_file_entry_new(alloc, &file, lsn, &entry));
-    sim_must_succeed(rp_state_put_file(state, entry, &before));
-    rp_file_entry_release(before);
+    sim_must_succeed(rp_state_put_file(state, entry));
     rp_file_entry_release(entry);
 }
 
@@ -67,10 +65,8 @@ static void add_null_node_entry(const struct rp_alloc *alloc, struct rp_state *s
 {
     static const struct rp_node_record NOBODY;
     const struct rp_node_record *record = NULL;
-    const struct rp_node_record *before = NULL;
     sim_must_succeed(rp_node_record_new(alloc, &NOBODY, &record));
-    sim_must_succeed(rp_state_put_node(state, record, &before));
-    rp_node_record_release(before);
+    sim_must_succeed(rp_node_table_replace(alloc, &state->nodes, record->id, record));
     rp_node_record_release(record);
 }
 

@@ -3,6 +3,7 @@
 #include "protocol/node/files/node_files.h"
 #include "protocol/node/files/node_presence.h"
 #include "protocol/node/flush/node_flush_internal.h"
+#include "protocol/wire/json.h"
 #include "protocol/wire/path.h"
 
 /* The flush path: hash the whole body, store it, queue its registration (behaviour.md 2). */
@@ -357,7 +358,7 @@ int node_flush_check(struct rp_node *node, struct rp_flush_request *request)
     if (rp_path_admit(node->traits, request->path) != RP_PATH_OK ||
         (node->traits->store_names == RP_STORE_NAMES_CHECKED &&
          rp_path_storable(request->path) != RP_PATH_OK) ||
-        (node->traits->admission == RP_ADMIT_STRICT && !rp_path_is_utf8(request->path)) ||
+        (node->traits->admission == RP_ADMIT_STRICT && !rp_utf8_is_valid(request->path)) ||
         request->size_bytes > INT64_MAX) {
         return RP_ERR_INVALID;
     }

@@ -171,7 +171,7 @@ static bool is_unregistered(const struct rp_node *node, struct rp_view path)
     return node->file_facts[NODE_FILE_IS_UNHEARD_OF](node, path) &&
            node_file_ask(node, NODE_USE_REGISTER, path) == NODE_FILE_FREE &&
            rp_partition_parse_path(path, &partition) &&
-           rp_path_admit(node->traits, path) == RP_PATH_OK && rp_path_is_utf8(path);
+           rp_path_admit(node->traits, path) == RP_PATH_OK && rp_utf8_is_valid(path);
 }
 
 static void open_next_unregistered_file(struct node_recovery *recovery);

@@ -3,6 +3,7 @@
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
 #include "protocol/registration/partition.h"
+#include "protocol/wire/json.h"
 #include "protocol/wire/path.h"
 
 #define POLL_NS          (2 * RP_NS_PER_MS)
@@ -111,7 +112,7 @@ void real_request_run(struct real_request *request, struct rp_node *node,
 const char *real_request_check_path(struct rp_view path)
 {
     struct rp_partition partition;
-    if (!rp_path_is_utf8(path)) {
+    if (!rp_utf8_is_valid(path)) {
         return "a name is not valid UTF-8";
     }
     for (size_t at = 0, name_bytes = 0; at < path.length_bytes; at += 1) {

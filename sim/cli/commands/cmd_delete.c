@@ -1,4 +1,5 @@
 /* `replisim delete`: removes files from a running cluster. */
+#include "protocol/wire/json.h"
 #include "protocol/wire/path.h"
 #include "sim/cli/commands/signed_common.h"
 
@@ -14,7 +15,7 @@ static int run_delete_command(void)
     for (size_t i = 0; i < cli_signed.words.count; i++) {
         const struct rp_view path = rp_view_text(cli_signed.words.items[i]);
         if (rp_path_admit(rp_release_traits(RP_RELEASE_CURRENT), path) != RP_PATH_OK ||
-            !rp_path_is_utf8(path)) {
+            !rp_utf8_is_valid(path)) {
             code = cli_error("replisim delete: '%s' is not a valid path; give it as flush prints "
                              "it, such as default/cpu/2026/04/11/16/a.parquet",
                              cli_signed.words.items[i]);

@@ -99,8 +99,7 @@ TEST(register_survives_the_round_trip)
     const struct rp_file_entry *expected;
     ck_assert_int_eq(rp_file_entry_new(&memory.alloc, &file, 42, &expected), 0);
     ck_assert(rp_file_entry_equal(command->operations[0].entry, expected));
-    ck_assert_uint_eq(rp_file_entry_digest(expected).low,
-                      rp_file_entry_digest(command->operations[0].entry).low);
+    ck_assert_uint_eq(expected->digest.low, command->operations[0].entry->digest.low);
     rp_file_entry_release(expected);
     rp_command_release(command);
 }
@@ -125,8 +124,8 @@ TEST(every_field_moves_the_digest, .end = 10)
     default: break;
     }
     ck_assert_int_eq(rp_file_entry_new(&memory.alloc, &file, _i == 9 ? 43 : 42, &other), 0);
-    ck_assert_uint_ne(rp_file_entry_digest(plain).low, rp_file_entry_digest(other).low);
-    ck_assert_uint_ne(rp_file_entry_digest(plain).high, rp_file_entry_digest(other).high);
+    ck_assert_uint_ne(plain->digest.low, other->digest.low);
+    ck_assert_uint_ne(plain->digest.high, other->digest.high);
     ck_assert(!rp_file_entry_equal(plain, other));
     rp_file_entry_release(plain);
     rp_file_entry_release(other);

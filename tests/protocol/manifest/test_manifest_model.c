@@ -45,10 +45,8 @@ static void check_trees(const struct manifest_member *member)
     struct rp_digest again = rp_state_digest(state);
     ck_assert_uint_eq(digest.low, again.low);
     ck_assert_uint_eq(digest.high, again.high);
-    struct rp_tree by_path = rp_state_tree(state, RP_TREE_BY_PATH);
-    struct rp_tree by_database = rp_state_tree(state, RP_TREE_BY_DATABASE);
-    ck_assert(rp_tree_is_sound(&by_path, state->files));
-    ck_assert(rp_tree_is_sound(&by_database, state->by_database));
+    ck_assert(rp_tree_is_sound(RP_TREE_BY_PATH, state->files));
+    ck_assert(rp_tree_is_sound(RP_TREE_BY_DATABASE, state->by_database));
     rp_state_release(state);
     rp_block_release(block);
 }
@@ -159,51 +157,55 @@ static const struct rp_file_entry *entry_of(int number)
     return entry;
 }
 
+/* Searches a tree of any order. */
+static bool has_path(const struct rp_tree_node *root, struct rp_view path)
+{
+    struct rp_tree_walk walk;
+    rp_tree_walk_first(&walk, root);
+    const struct rp_file_entry *entry = rp_tree_walk_next(&walk);
+    while (entry != NULL && !rp_view_equal(entry->path, path)) {
+        entry = rp_tree_walk_next(&walk);
+    }
+    return entry != NULL;
+}
+
 /* The tree itself, changed for real and in every order: sound after every step, and old roots stay
  * what they were. */
 TEST(tree_stays_sound_and_old_roots_stay, .end = 3)
 {
     struct rp_tree tree = {&manifest_bench.memory.alloc, (enum rp_tree_order)_i};
-    const struct rp_file_entry *ignored;
     const struct rp_tree_node *root = NULL;
-    const struct rp_tree_node *next;
     for (int step = 0; step < MODEL_PATHS; step++) {
         const struct rp_file_entry *entry = entry_of(step * 7 % MODEL_PATHS);
-        ck_assert_int_eq(rp_tree_put(&tree, root, entry, &next, &ignored), 0);
-        ck_assert_uint_eq(rp_tree_count(root), (size_t)step);
-        rp_tree_release(&tree, root);
+        const struct rp_tree_node *old = rp_tree_retain(root);
+        ck_assert_int_eq(rp_tree_put(&tree, &root, entry), 0);
+        ck_assert_uint_eq(rp_tree_count(old), (size_t)step);
+        rp_tree_release(tree.alloc, old);
         rp_file_entry_release(entry);
-        root = next;
-        ck_assert(rp_tree_is_sound(&tree, root));
+        ck_assert(rp_tree_is_sound(tree.order, root));
     }
     const struct rp_tree_node *full = rp_tree_retain(root);
     for (int step = 0; step < MODEL_PATHS; step++) {
         const struct rp_file_entry *entry = entry_of(step * 11 % MODEL_PATHS);
-        struct rp_tree_key key = {entry->database, entry->path, entry->lsn};
-        ck_assert_int_eq(rp_tree_remove(&tree, root, key, &next, &ignored), 0);
-        ck_assert_ptr_nonnull(ignored);
-        rp_tree_release(&tree, root);
-        root = next;
-        ck_assert(rp_tree_is_sound(&tree, root));
-        ck_assert_ptr_null(rp_tree_find(&tree, root, key));
-        ck_assert_ptr_nonnull(rp_tree_find(&tree, full, key));
+        ck_assert(has_path(root, entry->path));
+        ck_assert_int_eq(rp_tree_remove(&tree, &root, entry), 0);
+        ck_assert(rp_tree_is_sound(tree.order, root));
+        ck_assert(!has_path(root, entry->path));
+        ck_assert(has_path(full, entry->path));
         rp_file_entry_release(entry);
     }
     ck_assert_ptr_null(root);
-    ck_assert(rp_tree_is_sound(&tree, full));
-    rp_tree_release(&tree, full);
+    ck_assert(rp_tree_is_sound(tree.order, full));
+    rp_tree_release(tree.alloc, full);
 }
 
 static const struct rp_tree_node *put_number(const struct rp_tree *tree,
                                              const struct rp_tree_node *root, int number)
 {
     const struct rp_file_entry *entry = entry_of(number);
-    const struct rp_file_entry *ignored;
-    const struct rp_tree_node *next;
-    ck_assert_int_eq(rp_tree_put(tree, root, entry, &next, &ignored), 0);
+    ck_assert_int_eq(rp_tree_put(tree, &root, entry), 0);
     rp_file_entry_release(entry);
-    rp_tree_release(tree, root);
-    return next;
+    return root;
 }
 
 /* Two trees of three levels, one grown at its end and one all over, with different entries. Each is
@@ -218,7 +220,7 @@ TEST(any_hint_gives_the_answer_of_a_search)
         roots[0] = put_number(&tree, roots[0], 2 * step);
         roots[1] = put_number(&tree, roots[1], 3 * (step * 7 % COUNT));
     }
-    ck_assert(rp_tree_is_sound(&tree, roots[0]));
+    ck_assert(rp_tree_is_sound(tree.order, roots[0]));
     rp_tree_hint neighbours[2] = {0};
     for (int number = -1; number <= 3 * COUNT; number++) {
         char path[16];
@@ -226,14 +228,14 @@ TEST(any_hint_gives_the_answer_of_a_search)
         struct rp_tree_key key = {.path = rp_view_text(path)};
         for (int i = 0; i < 2; i++) {
             if (rp_tree_find_path(roots[i], key.path, &neighbours[i]) !=
-                rp_tree_find(&tree, roots[i], key)) {
+                rp_tree_find(roots[i], key.path)) {
                 ck_abort_msg("%s with the hint of the path before it", path);
             }
         }
         rp_tree_hint hint = (rp_tree_hint)number * 2654435761U;
         for (int turn = 0; turn < 6; turn++) {
             const struct rp_tree_node *root = roots[turn / 2];
-            if (rp_tree_find_path(root, key.path, &hint) != rp_tree_find(&tree, root, key)) {
+            if (rp_tree_find_path(root, key.path, &hint) != rp_tree_find(root, key.path)) {
                 ck_abort_msg("%s in turn %d", path, turn);
             }
             if (turn == 0 && number % 2 == 0 && number < 2 * COUNT) {
@@ -241,20 +243,18 @@ TEST(any_hint_gives_the_answer_of_a_search)
             }
         }
     }
-    rp_tree_release(&tree, roots[0]);
-    rp_tree_release(&tree, roots[1]);
+    rp_tree_release(tree.alloc, roots[0]);
+    rp_tree_release(tree.alloc, roots[1]);
 }
 
 static void put_in_database(struct rp_state *state, int number, const char *database)
 {
     char path[16];
     const struct rp_file_entry *entry;
-    const struct rp_file_entry *before;
     model_path(number, path);
     struct rp_file_record file = manifest_record_of(path, database);
     ck_assert_int_eq(rp_file_entry_new(state->alloc, &file, 1, &entry), 0);
-    ck_assert_int_eq(rp_state_put_file(state, entry, &before), 0);
-    rp_file_entry_release(before);
+    ck_assert_int_eq(rp_state_put_file(state, entry), 0);
     rp_file_entry_release(entry);
 }
 
@@ -283,10 +283,9 @@ TEST(orders_that_agree_have_one_tree, .end = ROWS(NEWCOMERS))
         put_in_database(state, number, number < 64 ? "b" : "d");
     }
     put_in_database(state, NEWCOMERS[_i].number, NEWCOMERS[_i].database);
-    struct rp_tree by_database = rp_state_tree(state, RP_TREE_BY_DATABASE);
     ck_assert_msg((state->by_database == state->files) == NEWCOMERS[_i].is_one_tree, "%s",
                   NEWCOMERS[_i].name);
-    ck_assert(rp_tree_is_sound(&by_database, state->by_database));
+    ck_assert(rp_tree_is_sound(RP_TREE_BY_DATABASE, state->by_database));
     ck_assert_uint_eq(rp_tree_count(state->by_database), rp_tree_count(state->files));
     rp_state_release(state);
 }
