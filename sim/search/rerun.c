@@ -13,7 +13,7 @@
 #include "sim/base/process/pool.h"
 #include "sim/base/process/temporary.h"
 #include "sim/script/script.h"
-#include "sim/search/sweep/load/traces.h"
+#include "sim/search/sweep/load/load.h"
 
 struct rerun_job {
     json_t *scenario;  /* borrowed */

@@ -85,9 +85,8 @@ static void ran(void *context, const struct sweep_run *run)
     RP_ASSERT(run->end == SWEEP_END_PASS);
 }
 
-static void tick(void *context, const struct sweep_state *state)
+static void tick(const struct sweep_state *state)
 {
-    (void)context;
     (void)state;
 }
 
@@ -123,7 +122,7 @@ static struct times bare(const struct sweep_source *source)
         };
         RP_ASSERT(script_run_file(&options, &outcome) == 0 && outcome.end == SCRIPT_END_PASS);
         RP_ASSERT(sim_result_write_json(outcome.result, nowhere) == 0);
-        RP_ASSERT(sweep_extra_write(&outcome, novelty, NULL, nowhere) == SWEEP_OK);
+        RP_ASSERT(sweep_extra_write(&outcome, novelty, NULL, nowhere));
         script_outcome_clear(&outcome);
         sim_novelty_free(novelty);
     }
@@ -139,18 +138,16 @@ static struct times swept(const struct sweep_source *source, uint32_t jobs)
 {
     char note[SWEEP_NOTE_BYTES], folder[] = "bench-sweep-XXXXXX", file[64];
     struct sweep_db *db = NULL;
-    struct sweep_driven driven;
-    struct sweep_scenario scenario = {source->path, "rolling", source->digest, 1};
+    struct sweep_scenario scenario = {source->path, "rolling", 1};
     struct sweep_plan plan = {&scenario, 1, 1, RUNS, .shard_count = 1};
     struct sweep_identity identity = {"bench", "[]", "[]", 1, RUNS, 0, 1, NULL, NULL};
-    static const struct sweep_clockwork clockwork = {wall_now, no_begin, no_watch, never};
+    static const struct sweep_clockwork clockwork = {wall_now, no_begin, no_watch, never, never};
     struct sweep_drive_spec spec = {
         .plan = &plan,
         .sources = source,
         .jobs = jobs,
         .budget_s = INFINITY,
         .clockwork = &clockwork,
-        .is_interrupted = never,
         .ran = ran,
         .tick = tick,
     };
@@ -159,7 +156,7 @@ static struct times swept(const struct sweep_source *source, uint32_t jobs)
     RP_ASSERT(sweep_db_open(file, &identity, SWEEP_DB_NEW, &db, note) == SWEEP_OK);
     spec.db = db;
     struct times times = {cpu_now(), wall_now()};
-    RP_ASSERT(sweep_drive(&spec, &driven, note) == SWEEP_OK && driven.state.ran == RUNS);
+    RP_ASSERT(sweep_drive(&spec, note).ran == RUNS);
     times = (struct times){cpu_now() - times.cpu_s, wall_now() - times.wall_s};
     RP_ASSERT(sweep_db_close(db, note) == SWEEP_OK);
     RP_ASSERT(remove(file) == 0 && remove(folder) == 0);

@@ -29,13 +29,14 @@ static struct {
     SIM_ARRAY(struct import_config) import_configs;
     const char *data, *file_size, *ingest, *disk, *network;
     const char *out, *junit, *baseline;
-    uint64_t first_seed, last_seed;
+    struct sweep_plan seeds;
     uint32_t jobs;
     double timeout_s;
     bool is_json, is_markdown, is_verbose, has_no_fixes, wants_example;
     json_t *request; /* the preflight.Request of main.lua */
     struct cli_progress progress;
-} given = {.first_seed = 1, .last_seed = SEED_COUNT_DEFAULT, .timeout_s = TIMEOUT_DEFAULT_S};
+} given = {.seeds = {.seed_first = 1, .seed_last = SEED_COUNT_DEFAULT},
+           .timeout_s = TIMEOUT_DEFAULT_S};
 
 /* ---- Options: each function returns false after printing an error ----------------------------- */
 
@@ -49,11 +50,13 @@ static bool take_manifest(const char *word)
 
 static bool take_seeds(const char *value)
 {
-    char note[SWEEP_NOTE_BYTES];
-    const bool is_parsed = sweep_parse_seeds(value, &given.first_seed, &given.last_seed, note);
-    given.first_seed = strstr(value, "..") == NULL ? 1 : given.first_seed;
-    return (is_parsed && given.first_seed <= given.last_seed && given.last_seed <= SEED_MAX &&
-            given.last_seed - given.first_seed < SEED_COUNT_MAX) ||
+    struct sim_builder ignored = {0};
+    struct sweep_plan *seeds = &given.seeds;
+    const bool is_parsed = sweep_parse_seeds(value, seeds, &ignored);
+    sim_builder_clear(&ignored);
+    seeds->seed_first = strstr(value, "..") == NULL ? 1 : seeds->seed_first;
+    return (is_parsed && seeds->seed_first <= seeds->seed_last && seeds->seed_last <= SEED_MAX &&
+            seeds->seed_last - seeds->seed_first < SEED_COUNT_MAX) ||
            cli_refuse("--seeds %s: expected a number of seeds from 1 to %d, or a range of that "
                       "size, such as 11..20",
                       value, SEED_COUNT_MAX);
@@ -216,8 +219,8 @@ static void add_options_to_request(void)
     };
     const struct sim_json_member members[] = {
         {"load", sim_json_set(json_object(), load)},
-        {"first_seed", sim_json_count(given.first_seed)},
-        {"last_seed", sim_json_count(given.last_seed)},
+        {"first_seed", sim_json_count(given.seeds.seed_first)},
+        {"last_seed", sim_json_count(given.seeds.seed_last)},
         {"only", only},
         {"out", sim_json_text(given.out)},
         {"no_fixes", json_boolean(given.has_no_fixes)},
@@ -264,14 +267,11 @@ static const char *make_folder(void)
 
 static json_t *run_check(struct sim_builder *error_out)
 {
-    const struct sweep_clockwork clockwork = {cli_watch_now, cli_watch_alarm, cli_watch_world,
-                                              cli_watch_is_timed_out};
     struct preflight_host host = {
         .import_options = &given.choice.options,
         .jobs = given.jobs != 0 ? given.jobs : cli_default_jobs(PROCESS_JOBS_MAX),
         .timeout_s = given.timeout_s,
-        .clockwork = &clockwork,
-        .is_interrupted = cli_watch_is_interrupted,
+        .clockwork = &cli_clockwork,
         .show_progress = show_progress,
         .show_table = show_table,
         .make_folder = make_folder,

@@ -4,18 +4,17 @@
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "protocol/base/quantity.h"
 #include "sim/base/csv.h"
 #include "sim/base/json_value.h"
-#include "sim/base/process/pool.h"
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/common/version.h"
 #include "sim/cli/views/sweep_view.h"
 #include "sim/cli/views/view.h"
-#include "sim/search/sweep/each_step.h"
+#include "sim/cluster/world.h"
 #include "sim/search/sweep/summary/summary.h"
-#include "sim/search/sweep_inputs.h"
 
 #define SEED_LAST_DEFAULT  100
 #define SEED_LAST_EXPLORED 1000000
@@ -24,49 +23,40 @@
 
 static struct {
     struct path_list files;
-    struct sweep_inputs inputs;
+    /* One item for each scenario. */
+    SIM_ARRAY(struct sweep_source) sources;
+    SIM_ARRAY(struct sweep_scenario) scenarios;
     struct sweep_plan plan;
+    struct sweep_drive_spec spec;
     struct cli_sets sets;
     struct cli_words weights;
     struct cli_properties withouts;
-    uint32_t jobs;
-    double timeout_s, budget_s;
-    uint64_t memory_mib;
-    const char *db_path, *junit_path, *label;
-    const char *curve_path;
+    const char *db_path, *junit_path, *curve_path, *label;
     const char *fault_duration; /* --fault-for, as it was typed */
-    struct atomic_file curve_file;
-    struct sweep_seen *seen; /* owned; for the curve */
-    double began_s;
-    uint64_t curve_runs;
     bool is_each_step, is_explored, has_seeds, is_seed_alone;
     bool is_unjudged; /* --no-verdict */
-    bool is_no_loss, is_compared;
-    const char *driver; /* NULL: the runs are simulated */
-    bool is_fail_fast, is_resumed, is_forced, is_json, is_quiet, is_reach_demanded, is_sharded;
-    struct atomic_file junit_file;
+    bool is_forced, is_json, is_quiet, is_reach_demanded, is_sharded;
+    struct atomic_file junit_file, curve_file;
     struct cli_progress progress;
+    double began_s;
 } given = {
     .plan = {.seed_first = 1, .seed_last = SEED_LAST_DEFAULT, .shard_count = 1},
-    .timeout_s = TIMEOUT_DEFAULT_S,
-    .budget_s = INFINITY,
+    .spec = {.timeout_s = TIMEOUT_DEFAULT_S, .budget_s = INFINITY, .clockwork = &cli_clockwork},
 };
 
 /* ---- Options ------------------------------------------------------------------------------------------- */
 
 static bool take_seeds(const char *value)
 {
-    char note[SWEEP_NOTE_BYTES];
+    struct sim_builder error = {0};
     given.is_seed_alone = strstr(value, "..") == NULL;
-    return sweep_parse_seeds(value, &given.plan.seed_first, &given.plan.seed_last, note) ||
-           cli_refuse("%s", note);
+    return sweep_parse_seeds(value, &given.plan, &error) || cli_refuse_with(&error);
 }
 
 static bool take_shard(const char *value)
 {
-    char note[SWEEP_NOTE_BYTES];
-    return sweep_parse_shard(value, &given.plan.shard_index, &given.plan.shard_count, note) ||
-           cli_refuse("%s", note);
+    struct sim_builder error = {0};
+    return sweep_parse_shard(value, &given.plan, &error) || cli_refuse_with(&error);
 }
 
 static bool take_weight(const char *value)
@@ -84,8 +74,8 @@ static bool take_memory(const char *value)
 #else
     uint64_t bytes = 0;
     int error = rp_quantity_size(rp_view_text(value), UINT64_C(1) << 20, &bytes);
-    given.memory_mib = bytes >> 20;
-    return (error == 0 && given.memory_mib >= MEMORY_MIB_MIN) ||
+    given.spec.memory_bytes = bytes >> 20 << 20;
+    return (error == 0 && bytes >> 20 >= MEMORY_MIB_MIN) ||
            cli_refuse("--memory %s: not " RP_QUANTITY_SIZE_FORMS
                       ", %d MiB or more; a plain number means MiB",
                       value, MEMORY_MIB_MIN);
@@ -97,25 +87,21 @@ static bool take_budget(const char *value)
 {
     int64_t budget_ns = 0;
     if (rp_quantity_duration(rp_view_text(value), RP_NS_PER_S, &budget_ns) == 0 && budget_ns == 0) {
-        given.budget_s = 0;
+        given.spec.budget_s = 0;
         return true;
     }
-    return cli_take_seconds("--budget", value, &given.budget_s);
+    return cli_take_seconds("--budget", value, &given.spec.budget_s);
 }
 
 /* A job of Kubernetes with an index, as part of so many. */
 static bool take_environment(void)
 {
-    char text[128], note[SWEEP_NOTE_BYTES];
     const char *index = getenv("JOB_COMPLETION_INDEX"), *count = getenv("REPLISIM_SHARDS");
-    if (given.is_sharded || index == NULL || count == NULL) {
-        return true;
-    }
-    (void)snprintf(text, sizeof text, "%.50s/%.50s", index, count);
-    if (!sweep_parse_shard(text, &given.plan.shard_index, &given.plan.shard_count, note)) {
-        return cli_refuse("JOB_COMPLETION_INDEX and REPLISIM_SHARDS: %s", note);
-    }
-    return true;
+    struct sim_builder error = {0};
+    return given.is_sharded || index == NULL || count == NULL ||
+           sweep_parse_shard(cli_keep(sim_format("%.50s/%.50s", index, count)), &given.plan,
+                             &error) ||
+           cli_refuse("JOB_COMPLETION_INDEX and REPLISIM_SHARDS: %s", cli_keep(error.bytes));
 }
 
 static bool take_fault_duration(const char *value)
@@ -142,22 +128,22 @@ static bool check_options(void)
     if (given.files.count == 0) {
         return cli_refuse("no scenario given; see replisim sweep --help");
     }
-    if (given.is_resumed && given.db_path == NULL) {
+    if (given.spec.is_resumed && given.db_path == NULL) {
         return cli_refuse("--resume needs --db FILE, the database of the sweep to resume");
     }
     if (given.is_unjudged && given.db_path == NULL) {
         return cli_refuse("--no-verdict needs --db FILE; otherwise failures would go unnoticed");
     }
-    if (given.is_compared && given.driver == NULL) {
+    if (given.spec.script.is_compared && given.spec.script.driver == NULL) {
         return cli_refuse(CLI_COMPARE_NEEDS_LIVE);
     }
-    if (given.driver != NULL && (given.is_each_step || given.memory_mib > 0)) {
+    if (given.spec.script.driver != NULL && (given.is_each_step || given.spec.memory_bytes > 0)) {
         return cli_refuse("--live cannot be combined with --each-step or --memory");
     }
     if (given.is_each_step) {
         return check_each_step();
     }
-    if (given.is_explored && given.budget_s == INFINITY && !given.has_seeds) {
+    if (given.is_explored && given.spec.budget_s == INFINITY && !given.has_seeds) {
         return cli_refuse("--explore needs --budget TIME or --seeds A..B to know when to stop");
     }
     return given.fault_duration == NULL || cli_refuse("--fault-for needs --each-step");
@@ -170,25 +156,66 @@ static bool take_path(const char *word)
 
 /* ---- Scenarios ------------------------------------------------------------------------------------------ */
 
-/* A scenario that is wrong is reported now. Its runs are errors, and the others run. */
+/* Returns true if the same file was seen before, even by another path. */
+static bool is_repeated_file(const char *path)
+{
+    static SIM_ARRAY(struct stat) seen;
+    struct stat about;
+    if (stat(path, &about) != 0) {
+        return false;
+    }
+    for (size_t i = 0; i < seen.count; i++) {
+        if (seen.items[i].st_dev == about.st_dev && seen.items[i].st_ino == about.st_ino) {
+            return true;
+        }
+    }
+    *SIM_APPEND(seen) = about;
+    return false;
+}
+
+/* A scenario that is wrong is reported now, and the result is false. Its runs are errors, and the others run. */
+static bool add_scenario(const char *path)
+{
+    struct script_options options = cli_script_options(&given.sets, path, given.plan.seed_first);
+    struct script_about about;
+    struct sim_world_spec spec;
+    struct sweep_source *source = SIM_APPEND(given.sources);
+    sweep_source_read(path, source);
+    options.text = source->text;
+    const bool is_read = script_read_about(path, &about) == 0;
+    *SIM_APPEND(given.scenarios) = (struct sweep_scenario){
+        source->path, sim_copy_text(is_read && about.name != NULL ? about.name : path),
+        .weight = 1};
+    const bool is_valid = is_read && script_read_spec(&options, &spec, about.error) == 0;
+    if (is_valid) {
+        sim_world_spec_clear(&spec);
+    } else {
+        cli_error("%s", about.error);
+    }
+    script_about_clear(&about);
+    return is_valid;
+}
+
 static bool read_scenarios(void)
 {
-    struct sim_builder error = {0};
+    bool has_valid = false;
     for (size_t i = 0; i < given.files.count; i++) {
-        const char *path = given.files.items[i];
-        cli_watch_alarm(given.timeout_s);
-        cli_watch_script(path);
-        if (!sweep_inputs_add(&given.inputs,
-                              cli_script_options(&given.sets, path, given.plan.seed_first),
-                              &error)) {
-            cli_fail_with(&error);
-        }
+        cli_watch_alarm(given.spec.timeout_s);
+        cli_watch_script(given.files.items[i]);
+        has_valid |= !is_repeated_file(given.files.items[i]) && add_scenario(given.files.items[i]);
         cli_watch_end();
     }
-    given.plan.scenarios = given.inputs.scenarios.items;
-    given.plan.scenario_count = given.inputs.scenarios.count;
-    return given.inputs.valid_count > 0 &&
-           (sweep_inputs_check_names(&given.inputs, &error) || cli_refuse_with(&error));
+    const struct sweep_scenario *scenarios = given.plan.scenarios = given.scenarios.items;
+    given.plan.scenario_count = given.scenarios.count;
+    for (size_t i = 0; has_valid && i < given.scenarios.count; i++) {
+        for (size_t k = 0; k < i; k++) {
+            if (strcmp(scenarios[i].name, scenarios[k].name) == 0) {
+                return cli_refuse("two scenarios are named %s: %s and %s", scenarios[i].name,
+                                  scenarios[k].path, scenarios[i].path);
+            }
+        }
+    }
+    return has_valid;
 }
 
 static bool apply_weight(const char *pair)
@@ -198,8 +225,8 @@ static bool apply_weight(const char *pair)
     if (!cli_parse_u64(pair + length + 1, &weight) || weight > SWEEP_WEIGHT_MAX) {
         return cli_refuse("--weight %s: not a whole number from 0 to %u", pair, SWEEP_WEIGHT_MAX);
     }
-    for (size_t i = 0; i < given.inputs.scenarios.count; i++) {
-        struct sweep_scenario *scenario = &given.inputs.scenarios.items[i];
+    for (size_t i = 0; i < given.scenarios.count; i++) {
+        struct sweep_scenario *scenario = &given.scenarios.items[i];
         if (rp_view_is(rp_view_make(pair, length), scenario->name)) {
             scenario->weight = (uint32_t)weight;
             return true;
@@ -210,38 +237,68 @@ static bool apply_weight(const char *pair)
 
 static bool make_plan(void)
 {
-    char note[SWEEP_NOTE_BYTES];
+    struct sim_builder error = {0};
     for (size_t i = 0; i < given.weights.count; i++) {
         if (!apply_weight(given.weights.items[i])) {
             return false;
         }
     }
-    return sweep_plan_check(&given.plan, note) == SWEEP_OK || cli_refuse("%s", note);
+    return sweep_plan_check(&given.plan, &error) || cli_refuse_with(&error);
 }
 
 /* ---- The database ---------------------------------------------------------------------------------------- */
 
-/* Returns the options that all runs share. */
-static struct script_options script_options(void)
+static const char *dump_and_release(json_t *list)
 {
-    return (struct script_options){.sets = given.sets.list,
-                                   .set_count = given.sets.count,
-                                   .withouts = given.withouts.items,
-                                   .without_count = given.withouts.count,
-                                   .is_no_loss = given.is_no_loss,
-                                   .driver = given.driver,
-                                   .is_compared = given.is_compared};
+    const char *text = cli_keep(json_dumps(list, JSON_COMPACT));
+    json_decref(list);
+    return text;
 }
 
-static struct sweep_db *open_db(void)
+static const char *scenarios_json(void)
 {
-    const struct script_options script = script_options();
-    char note[SWEEP_NOTE_BYTES] = "out of memory";
-    struct sweep_db *db = NULL;
+    json_t *list = json_array();
+    for (size_t i = 0; i < given.scenarios.count; i++) {
+        const struct sweep_scenario *scenario = &given.scenarios.items[i];
+        json_array_append_new(list,
+                              json_pack("{ss ss ss si}", "path", scenario->path, "name",
+                                        scenario->name, "digest", given.sources.items[i].digest,
+                                        "weight", (int)scenario->weight));
+    }
+    return dump_and_release(list);
+}
+
+static const char *params_json(const struct script_options *options)
+{
+    json_t *list = json_array();
+    for (size_t i = 0; i < options->set_count; i++) {
+        json_array_append_new(list, json_string(options->sets[i]));
+    }
+    for (size_t i = 0; i < options->without_count; i++) {
+        json_array_append_new(
+            list, json_sprintf("--without %s", sim_property_name(options->withouts[i])));
+    }
+    if (options->is_no_loss) {
+        json_array_append_new(list, json_string("--no-loss"));
+    }
+    if (options->driver != NULL) {
+        json_array_append_new(list, json_sprintf("--live %s%s", options->driver,
+                                                 options->is_compared ? " --compare" : ""));
+    }
+    if (given.spec.memory_bytes > 0) {
+        json_array_append_new(list,
+                              json_sprintf("--memory %" PRIu64, given.spec.memory_bytes >> 20));
+    }
+    return dump_and_release(list);
+}
+
+static bool open_db(void)
+{
+    char note[SWEEP_NOTE_BYTES];
     struct sweep_identity identity = {
         .program = cli_version(),
-        .scenarios_json = cli_keep(sweep_scenarios_json(&given.plan)),
-        .params_json = cli_keep(sweep_params_json(&script, given.memory_mib)),
+        .scenarios_json = scenarios_json(),
+        .params_json = params_json(&given.spec.script),
         .seed_first = given.plan.seed_first,
         .seed_last = given.plan.seed_last,
         .shard_index = given.plan.shard_index,
@@ -249,14 +306,11 @@ static struct sweep_db *open_db(void)
         .label = given.label,
         .commit_time = CLI_COMMITTED[0] != '\0' ? CLI_COMMITTED : NULL,
     };
-    enum sweep_db_mode mode = given.is_forced    ? SWEEP_DB_FORCE
-                              : given.is_resumed ? SWEEP_DB_RESUME
-                                                 : SWEEP_DB_NEW;
-    if (sweep_db_open(given.db_path, &identity, mode, &db, note) != SWEEP_OK) {
-        cli_refuse("%s", note);
-        db = NULL;
-    }
-    return db;
+    enum sweep_db_mode mode = given.is_forced         ? SWEEP_DB_FORCE
+                              : given.spec.is_resumed ? SWEEP_DB_RESUME
+                                                      : SWEEP_DB_NEW;
+    return sweep_db_open(given.db_path, &identity, mode, &given.spec.db, note) == SWEEP_OK ||
+           cli_refuse("%s", note);
 }
 
 /* ---- The sitting ------------------------------------------------------------------------------------------- */
@@ -264,11 +318,12 @@ static struct sweep_db *open_db(void)
 /* elapsed_s,runs,states,cells,scenario,seed */
 static void draw_curve(const struct sweep_run *run)
 {
-    sweep_seen_add(given.seen, run, NULL);
-    given.curve_runs += 1;
+    static struct sweep_seen seen;
+    static uint64_t run_count;
     FILE *file = given.curve_file.file;
-    fprintf(file, "%.3f,%" PRIu64 ",%" PRIu64 ",%" PRIu64 ",", cli_watch_now() - given.began_s,
-            given.curve_runs, sweep_seen_states(given.seen), sweep_seen_cells(given.seen));
+    sweep_seen_add(&seen, run->extra);
+    fprintf(file, "%.3f,%" PRIu64 ",%zu,%" PRIu64 ",", cli_watch_now() - given.began_s, ++run_count,
+            seen.states.used_count, seen.cell_count);
     sim_csv_text(run->scenario, file);
     fprintf(file, ",%" PRIu64 "\n", run->seed);
 }
@@ -287,37 +342,23 @@ static void ran(void *context, const struct sweep_run *run)
     }
 }
 
-static void tick(void *context, const struct sweep_state *state)
+static void tick(const struct sweep_state *state)
 {
-    (void)context;
     cli_progress_show(&given.progress, state);
 }
 
-static struct sweep_drive_spec drive_spec(struct sweep_db *db)
+/* Adds to the spec what the options have not stored there. */
+static void complete_spec(struct sweep_drive_spec *spec)
 {
-    static const struct sweep_clockwork clockwork = {
-        .now = cli_watch_now,
-        .begin = cli_watch_alarm,
-        .watch = cli_watch_world,
-        .is_timed_out = cli_watch_is_timed_out,
-    };
-    return (struct sweep_drive_spec){
-        .plan = &given.plan,
-        .sources = given.inputs.sources.items,
-        .script = script_options(),
-        .jobs = given.jobs,
-        .timeout_s = given.timeout_s,
-        .budget_s = given.budget_s,
-        .memory_bytes = given.memory_mib << 20,
-        .explore = given.is_explored ? sweep_explore_new(&given.plan) : NULL,
-        .is_fail_fast = given.is_fail_fast,
-        .is_resumed = given.is_resumed,
-        .db = db,
-        .clockwork = &clockwork,
-        .is_interrupted = cli_watch_is_interrupted,
-        .ran = ran,
-        .tick = tick,
-    };
+    spec->plan = &given.plan;
+    spec->sources = given.sources.items;
+    spec->script.sets = given.sets.list;
+    spec->script.set_count = given.sets.count;
+    spec->script.withouts = given.withouts.items;
+    spec->script.without_count = given.withouts.count;
+    spec->jobs = spec->jobs != 0 ? spec->jobs : cli_default_jobs(PROCESS_JOBS_MAX);
+    spec->ran = ran;
+    spec->tick = tick;
 }
 
 /* Lists the steps of --each-step, and prints how long the sweep will take. Returns an exit code. */
@@ -325,19 +366,19 @@ static int plan_steps(void)
 {
     char note[SWEEP_NOTE_BYTES], estimate[32];
     const char *duration = given.fault_duration != NULL ? given.fault_duration : "20s";
-    struct sweep_drive_spec spec = drive_spec(NULL);
+    struct sweep_drive_spec spec = given.spec;
     double run_s = 0;
-    spec.budget_s = given.budget_s > 0 ? given.budget_s : INFINITY;
+    spec.budget_s = given.spec.budget_s > 0 ? given.spec.budget_s : INFINITY;
     given.progress.is_quiet = true;
     cli_watch_begin(0);
-    const int code = sweep_each_step_plan(spec, duration, &given.plan, given.inputs.scenarios.items,
-                                          &run_s, note);
-    given.budget_s = fmax(given.budget_s - run_s, 0);
+    const int code =
+        sweep_each_step_plan(spec, duration, &given.plan, given.scenarios.items, &run_s, note);
+    given.spec.budget_s = fmax(given.spec.budget_s - run_s, 0);
     if (code != CLI_EXIT_PASS) {
         cli_refuse("--each-step: %s", note);
     } else if (!given.is_quiet && given.plan.step_count > 0) {
         const uint64_t run_count = sweep_plan_count(&given.plan);
-        cli_format_seconds(run_s * (double)run_count / given.jobs, estimate);
+        cli_format_seconds(run_s * (double)run_count / given.spec.jobs, estimate);
         cli_line(stderr,
                  "%zu steps, each with a crash, a power cut, a graceful stop, a partition and a "
                  "pause of %s: %" PRIu64 " runs, about %s",
@@ -346,17 +387,21 @@ static int plan_steps(void)
     return cli_watch_is_interrupted() ? CLI_EXIT_INTERRUPTED : code;
 }
 
-static bool drive(struct sweep_db *db, struct sweep_driven *driven)
+static struct sweep_state drive(void)
 {
     char note[SWEEP_NOTE_BYTES];
-    const struct sweep_drive_spec spec = drive_spec(db);
-    given.progress = (struct cli_progress){.is_quiet = given.is_quiet, .budget_s = given.budget_s};
+    given.spec.explore = given.is_explored ? sweep_explore_new(&given.plan) : NULL;
+    given.progress =
+        (struct cli_progress){.is_quiet = given.is_quiet, .budget_s = given.spec.budget_s};
     cli_watch_begin(0);
     given.began_s = cli_watch_now();
-    int status = sweep_drive(&spec, driven, note);
+    const struct sweep_state state = sweep_drive(&given.spec, note);
     cli_progress_clear(&given.progress);
-    sweep_explore_free(spec.explore);
-    return status == SWEEP_OK || cli_refuse("%s", note[0] == '\0' ? "out of memory" : note);
+    sweep_explore_free(given.spec.explore);
+    if (state.stop == SWEEP_STOP_BROKEN) {
+        cli_refuse("%s", note);
+    }
+    return state;
 }
 
 /* ---- Afterwards -------------------------------------------------------------------------------------------- */
@@ -389,24 +434,24 @@ static double runs_per_second(const struct sweep_state *state)
 }
 
 /* Adds the members that describe this invocation. Returns the object. */
-static json_t *add_outcome(json_t *object, const struct sweep_driven *driven, int code)
+static json_t *add_outcome(json_t *object, const struct sweep_state *state, int code)
 {
     const struct sim_json_member members[] = {
         {"exit_code", json_integer(code)},
-        {"stop", json_string(stop_names[driven->stop])},
-        {"jobs", json_integer(given.jobs)},
-        {"ran", sim_json_count(driven->state.ran)},
-        {"wall_seconds", json_real(driven->state.elapsed_s)},
-        {"runs_per_second", json_real(runs_per_second(&driven->state))},
+        {"stop", json_string(stop_names[state->stop])},
+        {"jobs", json_integer(given.spec.jobs)},
+        {"ran", sim_json_count(state->ran)},
+        {"wall_seconds", json_real(state->elapsed_s)},
+        {"runs_per_second", json_real(runs_per_second(state))},
         {0},
     };
     return sim_json_set(object, members);
 }
 
-static void print_summary(json_t *summary, const struct sweep_driven *driven, int verdict, int code)
+static void print_summary(json_t *summary, const struct sweep_state *state, int verdict, int code)
 {
-    json_t *document = add_outcome(json_object_get(summary, "document"), driven, verdict);
-    json_t *line = add_outcome(json_object_get(summary, "line"), driven, code);
+    json_t *document = add_outcome(json_object_get(summary, "document"), state, verdict);
+    json_t *line = add_outcome(json_object_get(summary, "line"), state, code);
     json_object_update_new(document,
                            json_pack("{ss sb sb sb sb}", "program", cli_version(), "is_quiet",
                                      given.is_quiet, "is_reach_listed", given.is_reach_demanded,
@@ -434,11 +479,11 @@ static bool write_junit(json_t *document, enum sweep_stop stop)
     return cli_file_commit(&given.junit_file);
 }
 
-static int sum_up(struct sweep_db *db, const struct sweep_driven *driven)
+static int sum_up(struct sweep_db *db, const struct sweep_state *state)
 {
     char note[SWEEP_NOTE_BYTES];
-    const enum sweep_stop stop = driven->stop;
-    json_t *summary = sweep_summarize(&given.plan, given.inputs.sources.items, db, note);
+    const enum sweep_stop stop = state->stop;
+    json_t *summary = sweep_summarize(&given.plan, given.sources.items, db, note);
     if (summary == NULL) {
         cli_refuse("%s", note);
         return CLI_EXIT_BROKEN;
@@ -450,9 +495,9 @@ static int sum_up(struct sweep_db *db, const struct sweep_driven *driven)
         code == CLI_EXIT_PASS) {
         code = CLI_EXIT_WRONG;
     }
-    print_summary(summary, driven, verdict, code);
+    print_summary(summary, state, verdict, code);
     if (stop != SWEEP_STOP_BROKEN &&
-        sweep_db_finish(db, driven->state.elapsed_s, runs_per_second(&driven->state),
+        sweep_db_finish(db, state->elapsed_s, runs_per_second(state),
                         !has_rows(summary, "not_reached"), note) != SWEEP_OK) {
         cli_refuse("%s", note);
         code = CLI_EXIT_BROKEN;
@@ -464,28 +509,25 @@ static int sum_up(struct sweep_db *db, const struct sweep_driven *driven)
 static int sweep_all(void)
 {
     char note[SWEEP_NOTE_BYTES];
-    struct sweep_driven driven;
     if (given.junit_path != NULL && !cli_file_open(&given.junit_file, given.junit_path)) {
         return CLI_EXIT_WRONG;
     }
     if (given.curve_path != NULL) {
-        given.seen = sweep_seen_new();
         if (!cli_file_open(&given.curve_file, given.curve_path)) {
             return CLI_EXIT_WRONG;
         }
         fputs("elapsed_s,runs,states,cells,scenario,seed\n", given.curve_file.file);
     }
-    struct sweep_db *db = open_db();
-    if (db == NULL) {
+    if (!open_db()) {
         return CLI_EXIT_WRONG;
     }
-    (void)drive(db, &driven);
-    int code = sum_up(db, &driven);
+    const struct sweep_state state = drive();
+    int code = sum_up(given.spec.db, &state);
     if (given.curve_path != NULL && !cli_file_commit(&given.curve_file) && code == CLI_EXIT_PASS) {
         code = CLI_EXIT_WRONG;
     }
     cli_watch_end();
-    if (sweep_db_close(db, note) != SWEEP_OK) {
+    if (sweep_db_close(given.spec.db, note) != SWEEP_OK) {
         cli_refuse("%s", note);
         code = CLI_EXIT_BROKEN;
     }
@@ -494,18 +536,18 @@ static int sweep_all(void)
 
 static int sweep_command(void)
 {
-    given.jobs = given.jobs != 0 ? given.jobs : cli_default_jobs(PROCESS_JOBS_MAX);
-    given.is_resumed |= given.is_forced;
+    given.spec.is_resumed |= given.is_forced;
     if (given.is_explored && !given.has_seeds) {
         given.plan.seed_last = SEED_LAST_EXPLORED;
     }
-    if ((given.is_each_step || given.driver != NULL) && !given.has_seeds) {
+    if ((given.is_each_step || given.spec.script.driver != NULL) && !given.has_seeds) {
         given.plan.seed_last = given.plan.seed_first;
     }
     bool is_ready =
         take_environment() && check_options() &&
         cli_sets_resolve(&given.sets, (const char *const *)given.files.items, given.files.count) &&
         read_scenarios() && make_plan();
+    complete_spec(&given.spec);
     int code = !is_ready ? CLI_EXIT_WRONG : given.is_each_step ? plan_steps() : CLI_EXIT_PASS;
     code = code == CLI_EXIT_PASS ? sweep_all() : code;
     atomic_file_drop(&given.junit_file);
@@ -531,7 +573,8 @@ static const struct cli_option option_rows[] = {
      .help = "runs shard I of N, counted from 0; `replisim merge` combines the results. Default: "
              "JOB_COMPLETION_INDEX and REPLISIM_SHARDS, if both are set"},
     CLI_WITHOUT_OPTION(.properties = &given.withouts),
-    {"--no-loss", .flag = &given.is_no_loss, .help = "fails a run in which a file is lost"},
+    {"--no-loss", .flag = &given.spec.script.is_no_loss,
+     .help = "fails a run in which a file is lost"},
     {"--at-most", "WHAT=LIMIT", .limits = &given.sets,
      .help = "fails a run in which WHAT exceeds LIMIT, as in stale.max=10s; repeatable. `replisim "
              "run --help` lists the metrics"},
@@ -546,24 +589,24 @@ static const struct cli_option option_rows[] = {
              "verdict is INCOMPLETE with exit code 0"},
     {"--fault-for", "TIME", .text = &given.fault_duration, .take = take_fault_duration,
      .help = "duration of each fault of --each-step; default 20s"},
-    CLI_LIVE_OPTIONS(&given.driver, &given.is_compared),
+    CLI_LIVE_OPTIONS(&given.spec.script.driver, &given.spec.script.is_compared),
     CLI_HEADING("limits:"),
     {"--budget", "TIME", .take = take_budget,
      .help = "stops after this much real time, such as 10m, and lists the remaining runs; this "
              "does not change the exit code. With 0, it runs nothing and summarizes --db"},
-    CLI_RUN_TIMEOUT_OPTION(.seconds = &given.timeout_s),
+    CLI_RUN_TIMEOUT_OPTION(.seconds = &given.spec.timeout_s),
     {"--memory", "SIZE", .take = take_memory,
      .help = "stops a run that needs more address space, such as 2Gi; a plain number means MiB"},
-    {"--fail-fast", .flag = &given.is_fail_fast,
+    {"--fail-fast", .flag = &given.spec.is_fail_fast,
      .help = "stops at the first run that does not pass"},
-    {"--jobs", "N", .alias = "-j", .count = &given.jobs, .min = 1, .max = PROCESS_JOBS_MAX,
+    {"--jobs", "N", .alias = "-j", .count = &given.spec.jobs, .min = 1, .max = PROCESS_JOBS_MAX,
      .help = "runs N simulations in parallel; default: the number of CPUs"},
     CLI_HEADING("results:"),
     {"--db", "FILE", .file = &given.db_path,
      .help = "writes each finished run to an SQLite database"},
     {"--label", "TEXT", .text = &given.label,
      .help = "names this sweep in the database, for `replisim report --by label`"},
-    {"--resume", .flag = &given.is_resumed,
+    {"--resume", .flag = &given.spec.is_resumed,
      .help = "skips the runs that are already in the database. The program, scenario files, "
              "parameters, seeds and shard must be the same"},
     {"--force", .flag = &given.is_forced, .help = "resumes even if they differ"},

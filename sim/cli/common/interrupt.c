@@ -8,6 +8,7 @@
 #include "sim/base/process/temporary.h"
 #include "sim/cli/common/cli.h"
 #include "sim/run/run.h"
+#include "sim/search/sweep/worker.h"
 
 /* After a time-out or an interrupt, a run that does not end within RUN_GRACE_S ends the process.
  * Writing the results of a run that timed out may take until OUTPUT_GRACE_S. */
@@ -169,3 +170,6 @@ bool cli_watch_is_interrupted(void)
 {
     return watch.is_interrupted != 0;
 }
+
+const struct sweep_clockwork cli_clockwork = {cli_watch_now, cli_watch_alarm, cli_watch_world,
+                                              cli_watch_is_timed_out, cli_watch_is_interrupted};

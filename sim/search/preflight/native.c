@@ -68,7 +68,8 @@ static bool run_batch(struct batch *batch, const char *title, char note_out[PROC
     const double began_s = spec.now();
     size_t started_count = 0;
     int error = 0;
-    while (batch->state.ran < batch->state.planned && error == 0 && !host->is_interrupted()) {
+    while (batch->state.ran < batch->state.planned && error == 0 &&
+           !host->clockwork->is_interrupted()) {
         if (started_count < batch->state.planned && process_pool_has_room(pool)) {
             error = process_pool_start(pool, &batch->tasks[started_count++], note_out);
         } else {
@@ -79,7 +80,7 @@ static bool run_batch(struct batch *batch, const char *title, char note_out[PROC
     }
     process_pool_free(pool);
     host->show_progress(title, NULL);
-    return error == 0 && !host->is_interrupted();
+    return error == 0 && !host->clockwork->is_interrupted();
 }
 
 static int run(lua_State *lua)

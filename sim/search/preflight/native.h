@@ -12,7 +12,6 @@ struct preflight_host {
     uint32_t jobs;
     double timeout_s; /* the limit on the real time of one run */
     const struct sweep_clockwork *clockwork;
-    bool (*is_interrupted)(void);
     /* Reports the progress of a batch of runs. `state` is NULL when the batch has ended. */
     void (*show_progress)(const char *title, const struct sweep_state *state);
     void (*show_table)(json_t *document); /* borrows the document */

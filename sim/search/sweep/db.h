@@ -58,8 +58,8 @@ int sweep_db_close(struct sweep_db *db, char note_out[SWEEP_NOTE_BYTES]);
  * program's transaction did not end in time): then nothing of the run is in the file. */
 SWEEP_MUST_USE int sweep_db_add(struct sweep_db *db, const struct sweep_run *run,
                                 char note_out[SWEEP_NOTE_BYTES]);
-/* Is that run there? */
-bool sweep_db_has(struct sweep_db *db, const char *path, uint64_t seed);
+/* Is that run there? `db` is a struct sweep_db; this is the `is_done` of plan.h and explore.h. */
+bool sweep_db_has(void *db, const char *path, uint64_t seed);
 
 /* What the summary says is told from here, so that a resumed and an undisturbed sweep say the same.
  * Calls `each` in the order of (path, seed) with every run; `result`, `line` and `extra` as they came

@@ -89,7 +89,7 @@ bool sweep_db_reword_messages(struct sweep_db *db);
 /* Creates the tables about lag that the file lacks. */
 bool sweep_db_make_lag_tables(struct sweep_db *db);
 /* Inserts the rows of one run into those tables. */
-bool sweep_db_add_lag(struct sweep_db *db, sqlite3_int64 run, const json_t *result);
+bool sweep_db_add_lag(struct sweep_db *db, sqlite3_int64 id, const struct sweep_run *run);
 
 /* ---- db.c, db_lock.c, db_identity.c ------------------------------------------------------------ */
 

@@ -16,7 +16,7 @@ struct column {
 struct lag_table {
     const char *name;
     const char *
-        key; /* JSON key of the rows (an array, or an object by node); NULL: the result is the row */
+        key; /* JSON key of the rows (an array, or an object by the first column); NULL: the result is the row */
     const char *unique;                 /* the primary key's columns after `run` */
     struct column columns[COLUMNS_MAX]; /* ends at the first column without a name */
 };
@@ -30,6 +30,20 @@ struct lag_table {
 #define NUMBER      "number", "INTEGER NOT NULL", NULL
 
 static const struct lag_table lag_tables[] = {
+    {"lag",
+     "lag",
+     "node",
+     {{NAME("node")},
+      {COUNT("count")},
+      {COUNT("unbounded")},
+      {REAL("p50")},
+      {REAL("p90")},
+      {REAL("p99")},
+      {REAL("max")}}},
+    {"metric",
+     "metrics",
+     "name",
+     {{NAME("name")}, {COUNT("count")}, {REAL("last")}, {REAL("max")}}},
     {"stretch",
      "windows",
      "number",
@@ -161,16 +175,16 @@ static void bind_column_value(sqlite3_stmt *statement, int at, const struct colu
     }
 }
 
-/* Inserts one row. `node` is the row's JSON key if the rows are an object keyed by node, and otherwise NULL. */
+/* Inserts one row. `name` is the row's JSON key if the rows are an object, and otherwise NULL. */
 static bool add_row(struct sweep_db *db, sqlite3_stmt *statement, const struct lag_table *table,
-                    size_t number, const char *node, const json_t *row)
+                    size_t number, const char *name, const json_t *row)
 {
     int at = 2; /* The first parameter is the run. */
     for (const struct column *column = table->columns; column->name != NULL; column++, at++) {
         if (column->key == NULL) {
             sqlite3_bind_int64(statement, at, (sqlite3_int64)number);
-        } else if (node != NULL && strcmp(column->key, "node") == 0) {
-            sqlite3_bind_text(statement, at, node, -1, SQLITE_STATIC);
+        } else if (name != NULL && column == table->columns) {
+            sqlite3_bind_text(statement, at, name, -1, SQLITE_STATIC);
         } else {
             bind_column_value(statement, at, column, json_object_get(row, column->key));
         }
@@ -178,26 +192,28 @@ static bool add_row(struct sweep_db *db, sqlite3_stmt *statement, const struct l
     return sweep_db_write(db, statement);
 }
 
-bool sweep_db_add_lag(struct sweep_db *db, sqlite3_int64 run, const json_t *result)
+bool sweep_db_add_lag(struct sweep_db *db, sqlite3_int64 id, const struct sweep_run *run)
 {
     bool is_added = true;
     for (const struct lag_table *table = lag_tables; is_added && table < lag_tables + TABLE_COUNT;
          table++) {
-        sqlite3_stmt *statement = prepare_insert_statement(db, table, run);
+        sqlite3_stmt *statement = prepare_insert_statement(db, table, id);
         if (table->key == NULL) {
-            is_added = add_row(db, statement, table, 0, NULL, result);
+            is_added = add_row(db, statement, table, 0, NULL, run->result);
             continue;
         }
-        json_t *rows = json_object_get(result, table->key), *row;
-        const char *node;
+        const bool is_extra =
+            strcmp(table->key, "lag") == 0; /* It is in the second line (run.h). */
+        json_t *rows = json_object_get(is_extra ? run->extra : run->result, table->key), *row;
+        const char *name;
         size_t number;
         json_array_foreach(rows, number, row)
         {
             is_added = is_added && add_row(db, statement, table, number, NULL, row);
         }
-        json_object_foreach(rows, node, row)
+        json_object_foreach(rows, name, row)
         {
-            is_added = is_added && add_row(db, statement, table, 0, node, row);
+            is_added = is_added && add_row(db, statement, table, 0, name, row);
         }
     }
     return is_added;

@@ -16,23 +16,9 @@
 #include "sim/base/builder.h"
 #include "sim/search/sweep/db_internal.h"
 
-/* Two names of one file are one lock: links are followed. */
-static char *make_lock_path(const char *file)
-{
-    char *real = realpath(file, NULL);
-    char *path = sim_format("%s-lock", real != NULL ? real : file);
-    free(real);
-    return path;
-}
-
-static struct flock whole_file(void)
-{
-    return (struct flock){.l_type = F_WRLCK, .l_whence = SEEK_SET};
-}
-
 static bool refuse(struct sweep_db *db)
 {
-    struct flock lock = whole_file();
+    struct flock lock = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
     if (fcntl(db->lock_handle, F_GETLK, &lock) == 0 && lock.l_type != F_UNLCK && lock.l_pid > 0) {
         return sweep_db_fail(
             db, SWEEP_ERR_LOCKED,
@@ -53,13 +39,16 @@ static bool is_current(const struct sweep_db *db)
 
 bool sweep_db_lock(struct sweep_db *db)
 {
-    db->lock_path = make_lock_path(db->file);
+    /* Two names of one file are one lock: links are followed. */
+    char *real = realpath(db->file, NULL);
+    db->lock_path = sim_format("%s-lock", real != NULL ? real : db->file);
+    free(real);
     for (int attempt = 0; attempt < 100; attempt++) {
         db->lock_handle = open(db->lock_path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0666);
         if (db->lock_handle < 0) {
             return sweep_db_fail(db, SWEEP_ERR_WRITE, "cannot be written: %s", strerror(errno));
         }
-        struct flock lock = whole_file();
+        struct flock lock = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
         const bool is_locked = fcntl(db->lock_handle, F_SETLK, &lock) == 0;
         if (is_locked && is_current(db)) {
             return true;

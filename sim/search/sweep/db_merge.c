@@ -240,14 +240,8 @@ static bool flush(const char *path)
 /* A name that somebody took meanwhile is left to him; not every file system has links. */
 static bool publish(const char *temporary, const char *target)
 {
-    if (link(temporary, target) == 0) {
-        unlink(temporary);
-        return true;
-    }
-    if (errno == EEXIST) {
-        return false;
-    }
-    return access(target, F_OK) != 0 && rename(temporary, target) == 0;
+    return link(temporary, target) == 0 ||
+           (errno != EEXIST && access(target, F_OK) != 0 && rename(temporary, target) == 0);
 }
 
 int sweep_db_merge(const char *target, const char *const *sources, size_t source_count,
@@ -277,10 +271,9 @@ int sweep_db_merge(const char *target, const char *const *sources, size_t source
     if (status == SWEEP_OK && !(flush(temporary) && publish(temporary, target))) {
         status = fail(target, SWEEP_ERR_WRITE, note_out, strerror(errno));
     }
-    if (status != SWEEP_OK && is_created) {
-        unlink(temporary);
+    if (is_created) {
+        process_temporary_remove(temporary);
     }
-    process_temporary_forget(temporary);
     free(temporary);
     return status;
 }

@@ -27,16 +27,9 @@ static const char tables[] =
     " detail TEXT NOT NULL, tolerated INTEGER NOT NULL, message TEXT NOT NULL,"
     " PRIMARY KEY (run, number)) WITHOUT ROWID;"
     "CREATE INDEX violation_cause ON violation(property, place);"
-    "CREATE TABLE lag ("
-    " run INTEGER NOT NULL REFERENCES run(id), node TEXT NOT NULL, count INTEGER,"
-    " unbounded INTEGER, p50 REAL, p90 REAL, p99 REAL, max REAL,"
-    " PRIMARY KEY (run, node)) WITHOUT ROWID;"
     "CREATE TABLE counter ("
     " run INTEGER NOT NULL REFERENCES run(id), node TEXT NOT NULL, name TEXT NOT NULL,"
     " value INTEGER NOT NULL, PRIMARY KEY (run, node, name)) WITHOUT ROWID;"
-    "CREATE TABLE metric ("
-    " run INTEGER NOT NULL REFERENCES run(id), name TEXT NOT NULL, count INTEGER, last REAL,"
-    " max REAL, PRIMARY KEY (run, name)) WITHOUT ROWID;"
     "CREATE TABLE document ("
     " run INTEGER PRIMARY KEY REFERENCES run(id), result TEXT NOT NULL, extra TEXT);";
 

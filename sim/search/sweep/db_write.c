@@ -6,8 +6,6 @@
 
 /* ---- The rows of one run ----------------------------------------------------------------------- */
 
-static const char *const lag_keys[] = {"count", "unbounded", "p50", "p90", "p99", "max", NULL};
-
 /* Binds members of the object to the parameters from `at` on. The keys end with NULL. */
 static void bind_members(sqlite3_stmt *row, int at, const json_t *object, const char *const *keys)
 {
@@ -21,6 +19,7 @@ static bool add_run(struct sweep_db *db, const struct sweep_run *run)
     static const char *const keys[] = {
         "verdict",          "fingerprint",  "virtual_seconds", "events", "nodes", "files",
         "bytes_replicated", "bytes_hashed", "vacuous",         "repeat", NULL};
+    static const char *const lag_keys[] = {"count", "unbounded", "p50", "p90", "p99", "max", NULL};
     const char *error = json_string_value(json_object_get(run->result, "error"));
     char kind[SWEEP_CAUSE_BYTES];
     sweep_error_kind(error != NULL ? error : "", kind);
@@ -61,23 +60,6 @@ static bool add_violations(struct sweep_db *db, sqlite3_int64 id, const json_t *
     return true;
 }
 
-static bool add_lags(struct sweep_db *db, sqlite3_int64 id, const json_t *extra)
-{
-    size_t index;
-    const json_t *lag;
-    json_array_foreach(json_object_get(extra, "lag"), index, lag)
-    {
-        sqlite3_stmt *row =
-            sweep_db_query(db, "INSERT OR REPLACE INTO lag VALUES (?, ?, ?, ?, ?, ?, ?, ?)", "is",
-                           id, sim_json_get_text(lag, "node"));
-        bind_members(row, 3, lag, lag_keys);
-        if (!sweep_db_write(db, row)) {
-            return false;
-        }
-    }
-    return true;
-}
-
 static bool add_counters(struct sweep_db *db, sqlite3_int64 id, const json_t *result)
 {
     const char *node, *name;
@@ -96,22 +78,6 @@ static bool add_counters(struct sweep_db *db, sqlite3_int64 id, const json_t *re
     return true;
 }
 
-static bool add_metrics(struct sweep_db *db, sqlite3_int64 id, const json_t *result)
-{
-    const char *name;
-    json_t *metric;
-    json_object_foreach(json_object_get(result, "metrics"), name, metric)
-    {
-        sqlite3_stmt *row =
-            sweep_db_query(db, "INSERT INTO metric VALUES (?, ?, ?, ?, ?)", "is", id, name);
-        bind_members(row, 3, metric, (const char *const[]){"count", "last", "max", NULL});
-        if (!sweep_db_write(db, row)) {
-            return false;
-        }
-    }
-    return true;
-}
-
 static bool add_rows(struct sweep_db *db, const struct sweep_run *run)
 {
     if (!add_run(db, run)) {
@@ -122,9 +88,8 @@ static bool add_rows(struct sweep_db *db, const struct sweep_run *run)
                        ? json_dumps(run->extra, JSON_COMPACT | JSON_REAL_PRECISION(15))
                        : NULL;
     const bool is_added =
-        add_violations(db, id, run->result) && add_lags(db, id, run->extra) &&
-        add_counters(db, id, run->result) && add_metrics(db, id, run->result) &&
-        sweep_db_add_lag(db, id, run->result) &&
+        add_violations(db, id, run->result) && add_counters(db, id, run->result) &&
+        sweep_db_add_lag(db, id, run) &&
         sweep_db_write(db, sweep_db_query(db, "INSERT INTO document VALUES (?, ?, ?)", "iss", id,
                                           run->line, dumped != NULL ? dumped : run->extra_line));
     free(dumped);
@@ -133,7 +98,7 @@ static bool add_rows(struct sweep_db *db, const struct sweep_run *run)
 
 /* ---- From outside ------------------------------------------------------------------------------ */
 
-bool sweep_db_has(struct sweep_db *db, const char *path, uint64_t seed)
+bool sweep_db_has(void *db, const char *path, uint64_t seed)
 {
     sqlite3_stmt *row =
         sweep_db_query(db, "SELECT 1 FROM run WHERE path = ? AND seed = ?", "su", path, seed);

@@ -1,7 +1,6 @@
-#include "sim/search/sweep/each_step.h"
-
 #include "sim/base/json_value.h"
 #include "sim/nemesis/node_fault.h"
+#include "sim/search/sweep/runner.h"
 
 struct listing {
     enum sweep_end end;
@@ -25,7 +24,6 @@ int sweep_each_step_plan(struct sweep_drive_spec spec, const char *duration,
 {
     struct listing listing = {SWEEP_END_BROKEN, NULL, note_out};
     struct sweep_plan unsharded = *plan;
-    struct sweep_driven driven;
     unsharded.shard_index = 0;
     unsharded.shard_count = 1;
     spec.plan = &unsharded;
@@ -33,10 +31,11 @@ int sweep_each_step_plan(struct sweep_drive_spec spec, const char *duration,
     spec.is_resumed = false;
     spec.context = &listing;
     spec.ran = keep_steps;
-    if (sweep_drive(&spec, &driven, note_out) == SWEEP_OK && driven.state.ran == 0) {
+    const struct sweep_state state = sweep_drive(&spec, note_out);
+    if (state.stop != SWEEP_STOP_BROKEN && state.ran == 0) {
         (void)snprintf(note_out, SWEEP_NOTE_BYTES, "stopped before the steps were listed");
     }
-    *wall_s_out = driven.state.elapsed_s;
+    *wall_s_out = state.elapsed_s;
     plan->step_count = listing.end == SWEEP_END_PASS ? json_array_size(listing.steps) : 0;
     plan->fault_keys = json_array();
     for (size_t kind = 0; kind < SIM_NODE_FAULT_COUNT; kind += 1) {

@@ -22,7 +22,7 @@ struct scenario {
 struct sweep_explore {
     const struct sweep_plan *plan;
     struct scenario *scenarios; /* owned; as in the plan */
-    struct sweep_seen *seen;    /* owned */
+    struct sweep_seen seen;
     struct sim_rng rng;
 };
 
@@ -32,7 +32,6 @@ struct sweep_explore *sweep_explore_new(const struct sweep_plan *plan)
     explore->plan = plan;
     sim_rng_init(&explore->rng, plan->seed_first, "explore", rp_view_text(""), plan->shard_index);
     explore->scenarios = sim_calloc(plan->scenario_count, sizeof *explore->scenarios);
-    explore->seen = sweep_seen_new();
     for (size_t index = 0; index < plan->scenario_count; index += 1) {
         explore->scenarios[index].next_seed = plan->seed_first;
         explore->scenarios[index].is_over = plan->scenarios[index].weight == 0;
@@ -46,27 +45,8 @@ void sweep_explore_free(struct sweep_explore *explore)
         return;
     }
     free(explore->scenarios);
-    sweep_seen_free(explore->seen);
+    sweep_seen_clear(&explore->seen);
     free(explore);
-}
-
-static bool take_seed(struct sweep_explore *explore, size_t index,
-                      bool (*is_done)(void *context, const char *path, uint64_t seed),
-                      void *context, uint64_t *seed_out)
-{
-    struct scenario *scenario = &explore->scenarios[index];
-    const char *path = explore->plan->scenarios[index].path;
-    while (!scenario->is_over) {
-        uint64_t seed = scenario->next_seed;
-        scenario->is_over = seed >= explore->plan->seed_last;
-        scenario->next_seed += 1;
-        if (sweep_plan_has(explore->plan, path, seed, NULL) &&
-            (is_done == NULL || !is_done(context, path, seed))) {
-            *seed_out = seed;
-            return true;
-        }
-    }
-    return false;
 }
 
 static double yield_of(const struct scenario *scenario)
@@ -75,27 +55,22 @@ static double yield_of(const struct scenario *scenario)
 }
 
 /* Finds a scenario that has not run, or else the one with the highest yield. Ties keep their order. */
-static bool choose_best(const struct sweep_explore *explore, size_t *index_out)
+static struct scenario *choose_best(const struct sweep_explore *explore)
 {
-    double best = -1;
+    struct scenario *best = NULL;
     for (size_t index = 0; index < explore->plan->scenario_count; index += 1) {
-        const struct scenario *scenario = &explore->scenarios[index];
-        if (scenario->is_over) {
-            continue;
+        struct scenario *scenario = &explore->scenarios[index];
+        if (!scenario->is_over && !scenario->is_started) {
+            return scenario;
         }
-        if (!scenario->is_started) {
-            *index_out = index;
-            return true;
-        }
-        if (yield_of(scenario) > best) {
-            best = yield_of(scenario);
-            *index_out = index;
+        if (!scenario->is_over && (best == NULL || yield_of(scenario) > yield_of(best))) {
+            best = scenario;
         }
     }
-    return best >= 0;
+    return best;
 }
 
-static bool choose_at_random(struct sweep_explore *explore, size_t *index_out)
+static struct scenario *choose_at_random(struct sweep_explore *explore)
 {
     size_t left = 0;
     for (size_t index = 0; index < explore->plan->scenario_count; index += 1) {
@@ -104,11 +79,10 @@ static bool choose_at_random(struct sweep_explore *explore, size_t *index_out)
     uint64_t chosen = left == 0 ? 0 : sim_rng_below(&explore->rng, left);
     for (size_t index = 0; index < explore->plan->scenario_count; index += 1) {
         if (!explore->scenarios[index].is_over && chosen-- == 0) {
-            *index_out = index;
-            return true;
+            return &explore->scenarios[index];
         }
     }
-    return false;
+    return NULL;
 }
 
 bool sweep_explore_next(struct sweep_explore *explore,
@@ -116,15 +90,22 @@ bool sweep_explore_next(struct sweep_explore *explore,
                         void *context, struct sweep_item *item_out)
 {
     for (;;) {
-        size_t index = 0;
         bool is_random = sim_rng_below(&explore->rng, RANDOM_EVERY) == 0;
-        if (is_random ? !choose_at_random(explore, &index) : !choose_best(explore, &index)) {
+        struct scenario *scenario = is_random ? choose_at_random(explore) : choose_best(explore);
+        if (scenario == NULL) {
             return false;
         }
-        if (take_seed(explore, index, is_done, context, &item_out->seed)) {
-            explore->scenarios[index].is_started = true;
-            item_out->scenario = index;
-            return true;
+        const size_t index = (size_t)(scenario - explore->scenarios);
+        const char *path = explore->plan->scenarios[index].path;
+        while (!scenario->is_over) {
+            const uint64_t seed = scenario->next_seed++;
+            scenario->is_over = seed >= explore->plan->seed_last;
+            if (sweep_plan_has(explore->plan, path, seed, NULL) &&
+                (is_done == NULL || !is_done(context, path, seed))) {
+                scenario->is_started = true;
+                *item_out = (struct sweep_item){index, seed, path};
+                return true;
+            }
         }
     }
 }
@@ -146,9 +127,9 @@ static void learn(struct scenario *scenario, double worth, double events)
 void sweep_explore_ran(struct sweep_explore *explore, const struct sweep_run *run)
 {
     size_t index = 0;
-    uint64_t new_states = 0, cells_before = sweep_seen_cells(explore->seen);
-    sweep_seen_add(explore->seen, run, &new_states);
-    uint64_t worth = new_states + CELL_WORTH * (sweep_seen_cells(explore->seen) - cells_before);
+    const uint64_t cells_before = explore->seen.cell_count;
+    const uint64_t new_states = sweep_seen_add(&explore->seen, run->extra);
+    const uint64_t worth = new_states + CELL_WORTH * (explore->seen.cell_count - cells_before);
     if (sweep_plan_has(explore->plan, run->path, run->seed, &index)) {
         learn(&explore->scenarios[index], (double)worth,
               (double)json_integer_value(json_object_get(run->result, "events")));

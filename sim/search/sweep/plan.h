@@ -16,10 +16,8 @@
 #define REPLISIM_SIM_SEARCH_SWEEP_PLAN_H
 
 #include <jansson.h>
-#include <stdbool.h>
-#include <stddef.h>
-#include <stdint.h>
 
+#include "sim/base/builder.h"
 #include "sim/search/sweep/sweep.h"
 
 #define SWEEP_WEIGHT_MAX 1000u
@@ -28,10 +26,9 @@
 #define SWEEP_FAULT_INFIX " --set fault_at="
 
 struct sweep_scenario {
-    const char *path;   /* borrowed */
-    const char *name;   /* borrowed; of a file that cannot be read, its path */
-    const char *digest; /* borrowed; of the file and what it requires, hexadecimal */
-    uint32_t weight;    /* 0: left out */
+    const char *path; /* borrowed */
+    const char *name; /* borrowed; of a file that cannot be read, its path */
+    uint32_t weight;  /* 0: left out */
 };
 
 struct sweep_plan {
@@ -44,8 +41,8 @@ struct sweep_plan {
     size_t step_count;
 };
 
-/* Errors: OTHER, told in the note: no slots, or a weight that leads beyond the last seed there is. */
-SWEEP_MUST_USE int sweep_plan_check(const struct sweep_plan *plan, char note_out[SWEEP_NOTE_BYTES]);
+/* Returns false if there are no slots, or if a weight leads beyond the last seed there is. */
+bool sweep_plan_check(const struct sweep_plan *plan, struct sim_builder *error_out);
 /* Runs of this shard; UINT64_MAX when there are more. */
 uint64_t sweep_plan_count(const struct sweep_plan *plan);
 
@@ -68,38 +65,28 @@ bool sweep_plan_next(const struct sweep_plan *plan, struct sweep_cursor *cursor,
 bool sweep_plan_has(const struct sweep_plan *plan, const char *path, uint64_t seed,
                     size_t *scenario_out);
 
-/* The runs of one scenario from there on, in this shard: how many, the first and the last seed. */
-struct sweep_rest {
-    uint64_t count; /* UINT64_MAX: so many or more */
-    uint64_t seed_first, seed_last;
-};
-struct sweep_rest sweep_plan_rest(const struct sweep_plan *plan, struct sweep_cursor cursor,
-                                  size_t scenario);
-
 /* ---- What was not reached ------------------------------------------------------------------------ */
 
 /* Seeds of one scenario with none between them in this shard that was reached. */
 struct sweep_range {
     size_t scenario;
-    uint64_t seed_first, seed_last, count;
+    uint64_t seed_first, seed_last;
+    uint64_t count; /* UINT64_MAX: so many or more */
 };
 struct sweep_ranges {
-    struct sweep_range *ranges; /* owned; by scenario, then by seed */
-    size_t count;
+    struct sweep_range *items; /* by scenario, then by seed; the caller frees them */
+    size_t count, capacity;
 };
 /* `done_count` runs of this shard are done, and `is_done` knows which: the walk ends with the last of
  * them. */
-void sweep_plan_missing(const struct sweep_plan *plan, uint64_t done_count,
-                        bool (*is_done)(void *context, const char *path, uint64_t seed),
-                        void *context, struct sweep_ranges *ranges_out);
-void sweep_ranges_clear(struct sweep_ranges *ranges);
+struct sweep_ranges
+sweep_plan_missing(const struct sweep_plan *plan, uint64_t done_count,
+                   bool (*is_done)(void *context, const char *path, uint64_t seed), void *context);
 
-/* "A..B" or "A": 0 to 2^64-1, A not above B. False: the note tells. */
-bool sweep_parse_seeds(const char *text, uint64_t *first_out, uint64_t *last_out,
-                       char note_out[SWEEP_NOTE_BYTES]);
-/* "i/n", i from 0 to n-1. False: the note tells. */
-bool sweep_parse_shard(const char *text, uint32_t *index_out, uint32_t *count_out,
-                       char note_out[SWEEP_NOTE_BYTES]);
+/* "A..B" or "A": 0 to 2^64-1, A not above B. */
+bool sweep_parse_seeds(const char *text, struct sweep_plan *plan, struct sim_builder *error_out);
+/* "i/n", i from 0 to n-1. */
+bool sweep_parse_shard(const char *text, struct sweep_plan *plan, struct sim_builder *error_out);
 /* Reads decimal digits, and returns what follows them. Returns NULL if there are none, or if they exceed 2^64-1. */
 const char *sweep_read_number(const char *text, uint64_t *value_out);
 

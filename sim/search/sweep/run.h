@@ -22,25 +22,25 @@
 
 #include "sim/search/sweep/sweep.h"
 
-/* How a run ended; X(name, text, exit code). The text is the column `end` of the table `run`. */
-#define SWEEP_END_TABLE(X)                                                                         \
-    X(SWEEP_END_PASS, "pass", 0)                                                                   \
-    X(SWEEP_END_FAIL, "fail", 1)                                                                   \
-    X(SWEEP_END_ERROR, "error", 2)               /* the scenario or a parameter is wrong */        \
-    X(SWEEP_END_BROKEN, "broken", 3)             /* the program said so itself */                  \
-    X(SWEEP_END_CRASH, "crash", 3)               /* ended by a signal */                           \
-    X(SWEEP_END_TIMEOUT, "timeout", 3)           /* --timeout */                                   \
-    X(SWEEP_END_MEMORY, "memory", 3)             /* out of memory, or killed for it */             \
-    X(SWEEP_END_SANITIZER, "sanitizer", 3)       /* its report is in `error` */                    \
-    X(SWEEP_END_LOST, "lost", 3)                 /* ended without a result and without a reason */ \
-    X(SWEEP_END_INCONCLUSIVE, "inconclusive", 3) /* a live run failed on an overloaded machine */
+/* How a run ended. The first four are those of enum script_end. */
+enum sweep_end {
+    SWEEP_END_PASS,
+    SWEEP_END_FAIL,
+    SWEEP_END_ERROR,        /* the scenario or a parameter is wrong */
+    SWEEP_END_BROKEN,       /* the program said so itself */
+    SWEEP_END_CRASH,        /* ended by a signal */
+    SWEEP_END_TIMEOUT,      /* --timeout */
+    SWEEP_END_MEMORY,       /* out of memory, or killed for it */
+    SWEEP_END_SANITIZER,    /* its report is in `error` */
+    SWEEP_END_LOST,         /* ended without a result and without a reason */
+    SWEEP_END_INCONCLUSIVE, /* a live run failed on an overloaded machine */
+    SWEEP_END_COUNT
+};
 
-#define SWEEP_END_ENUM(name, text, code) name,
-enum sweep_end { SWEEP_END_TABLE(SWEEP_END_ENUM) SWEEP_END_COUNT };
-#undef SWEEP_END_ENUM
-
+/* The name is the column `end` of the table `run`. */
 const char *sweep_end_name(enum sweep_end end);
 bool sweep_end_parse(const char *name, enum sweep_end *end_out);
+/* Returns the exit code. */
 int sweep_end_code(enum sweep_end end);
 
 /* One run that ended. Borrowed by whoever is called with it, for the call. */
@@ -55,16 +55,6 @@ struct sweep_run {
     const json_t *extra;    /* the second object; NULL when it did not come */
     const char *extra_line; /* the same as text; NULL: not kept, or no more the same */
 };
-
-/* The violations of a result that fail it, in order; those that are tolerated are left out.
- * Start with *at = 0. False: no more. Texts borrowed from the result, "" where one is absent. */
-struct sweep_violation {
-    const char *property, *place, *node, *detail;
-    double time_s;
-    const char *pod; /* "" if the node has none */
-    bool is_in_final_checks;
-};
-bool sweep_run_violation(const struct sweep_run *run, size_t *at, struct sweep_violation *out);
 
 /* The object of a line of `run --json`, with or without its end. A seed beyond 2^63-1, which Jansson has
  * no number for, is 0 in it. NULL: no JSON. */

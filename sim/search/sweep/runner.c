@@ -13,43 +13,37 @@ struct drive {
     const struct sweep_drive_spec *spec; /* borrowed */
     struct process_pool *pool;           /* owned */
     struct sweep_task *tasks;            /* owned; one for each worker, all zero while it is free */
-    struct sweep_seen *seen;             /* owned; states of this sitting's runs */
+    struct sweep_seen seen;              /* states of this sitting's runs */
     struct sweep_cursor cursor;
     bool has_next; /* `next` is a run that is to be started */
     struct sweep_item next;
-    struct sweep_driven *driven; /* borrowed */
-    double began_s;
-    int status;
+    struct sweep_state state;
     char *note; /* borrowed */
 };
 
 /* ---- What to run ------------------------------------------------------------------------------------ */
-
-static bool is_done(void *context, const char *path, uint64_t seed)
-{
-    return sweep_db_has(context, path, seed);
-}
 
 static void find_next(struct drive *drive)
 {
     const struct sweep_drive_spec *spec = drive->spec;
     if (spec->explore != NULL) {
         /* The pick waits for a free worker, so that it can learn from the most results. */
-        if (!drive->has_next && process_pool_has_room(drive->pool) && !spec->is_interrupted()) {
-            drive->has_next = sweep_explore_next(spec->explore, spec->is_resumed ? is_done : NULL,
-                                                 spec->db, &drive->next);
+        if (!drive->has_next && process_pool_has_room(drive->pool) &&
+            !spec->clockwork->is_interrupted()) {
+            drive->has_next = sweep_explore_next(
+                spec->explore, spec->is_resumed ? sweep_db_has : NULL, spec->db, &drive->next);
         }
         return;
     }
     struct sweep_item *item = &drive->next;
-    while (!drive->has_next && !spec->is_interrupted() &&
+    while (!drive->has_next && !spec->clockwork->is_interrupted() &&
            sweep_plan_next(spec->plan, &drive->cursor, item)) {
         drive->has_next = !spec->is_resumed || !sweep_db_has(spec->db, item->key, item->seed);
-        drive->driven->state.found += !drive->has_next;
+        drive->state.found += !drive->has_next;
     }
 }
 
-static int start_next(struct drive *drive)
+static void start_next(struct drive *drive)
 {
     const struct sweep_drive_spec *spec = drive->spec;
     const struct sweep_item item = drive->next;
@@ -63,17 +57,19 @@ static int start_next(struct drive *drive)
         .scenario = spec->plan->scenarios[item.scenario].name,
         .timeout_s = spec->timeout_s,
         .memory_bytes = spec->memory_bytes,
-        .seen = drive->seen,
+        .seen = &drive->seen,
     };
     task->script.path = spec->plan->scenarios[item.scenario].path;
     task->script.text = spec->sources[item.scenario].text;
     task->script.seed = item.seed;
-    if (spec->plan->fault_keys != NULL && item.key != task->script.path) {
+    if (item.key != task->script.path) {
         task->key = item.key;
         task->script.fault_at = item.key + strlen(task->script.path) + strlen(SWEEP_FAULT_INFIX);
     }
     drive->has_next = false;
-    return process_pool_start(drive->pool, task, drive->note) == 0 ? SWEEP_OK : SWEEP_ERR_SYSTEM;
+    if (process_pool_start(drive->pool, task, drive->note) != 0) {
+        drive->state.stop = SWEEP_STOP_BROKEN;
+    }
 }
 
 /* ---- What became of it ------------------------------------------------------------------------------ */
@@ -91,60 +87,47 @@ static bool ended(void *context, const struct process_ended *ended)
     struct sweep_task *task = ended->job;
     struct sweep_gathered gathered;
     sweep_gather(ended, task, &gathered);
-    if (sweep_seen_take(drive->seen, gathered.extra)) {
+    if (sweep_seen_take(&drive->seen, gathered.extra)) {
         gathered.run.extra_line = NULL;
     }
     if (spec->explore != NULL) {
         sweep_explore_ran(spec->explore, &gathered.run);
     }
-    drive->status =
-        spec->db == NULL ? SWEEP_OK : sweep_db_add(spec->db, &gathered.run, drive->note);
-    if (drive->status == SWEEP_OK) {
-        drive->driven->state.ran += 1;
-        drive->driven->state.bad += gathered.run.end != SWEEP_END_PASS;
+    if (spec->db != NULL && sweep_db_add(spec->db, &gathered.run, drive->note) != SWEEP_OK) {
+        drive->state.stop = SWEEP_STOP_BROKEN;
+    } else {
+        drive->state.ran += 1;
+        drive->state.bad += gathered.run.end != SWEEP_END_PASS;
         spec->ran(spec->context, &gathered.run);
         if (spec->is_fail_fast && gathered.run.end != SWEEP_END_PASS) {
-            drive->driven->stop = SWEEP_STOP_FAIL_FAST;
+            drive->state.stop = SWEEP_STOP_FAIL_FAST;
         }
     }
     memset(task, 0, sizeof *task);
     sweep_gathered_clear(&gathered);
-    return drive->status == SWEEP_OK && drive->driven->stop == SWEEP_STOP_COMPLETE;
+    return drive->state.stop == SWEEP_STOP_COMPLETE;
 }
 
 /* ---- The sitting ------------------------------------------------------------------------------------ */
 
-static void note_time(struct drive *drive)
+static void drive_on(struct drive *drive, double began_s)
 {
     const struct sweep_drive_spec *spec = drive->spec;
-    struct sweep_driven *driven = drive->driven;
-    driven->state.elapsed_s = spec->clockwork->now() - drive->began_s;
-    if (driven->stop != SWEEP_STOP_COMPLETE) {
-        return;
-    }
-    if (spec->is_interrupted()) {
-        driven->stop = SWEEP_STOP_INTERRUPTED;
-    } else if (driven->state.elapsed_s >= spec->budget_s &&
-               (drive->has_next || process_pool_running(drive->pool) > 0)) {
-        driven->stop = SWEEP_STOP_BUDGET;
-    }
-}
-
-static void drive_on(struct drive *drive)
-{
-    struct sweep_driven *driven = drive->driven;
-    while (drive->status == SWEEP_OK) {
+    struct sweep_state *state = &drive->state;
+    while (state->stop == SWEEP_STOP_COMPLETE) {
         find_next(drive);
-        note_time(drive);
-        bool is_done = !drive->has_next && process_pool_running(drive->pool) == 0;
-        if (driven->stop != SWEEP_STOP_COMPLETE || is_done) {
+        state->elapsed_s = spec->clockwork->now() - began_s;
+        const double left_s = spec->budget_s - state->elapsed_s;
+        if (spec->clockwork->is_interrupted()) {
+            state->stop = SWEEP_STOP_INTERRUPTED;
+        } else if (!drive->has_next && process_pool_running(drive->pool) == 0) {
             return;
-        }
-        drive->spec->tick(drive->spec->context, &driven->state);
-        if (drive->has_next && process_pool_has_room(drive->pool)) {
-            drive->status = start_next(drive);
+        } else if (left_s <= 0) {
+            state->stop = SWEEP_STOP_BUDGET;
+        } else if (drive->has_next && process_pool_has_room(drive->pool)) {
+            start_next(drive);
         } else {
-            double left_s = drive->spec->budget_s - driven->state.elapsed_s;
+            spec->tick(state);
             (void)process_pool_wait(drive->pool, left_s < TICK_S ? left_s : TICK_S);
         }
     }
@@ -154,16 +137,15 @@ static void drive_on(struct drive *drive)
 static bool remember(void *context, const struct sweep_run *run)
 {
     struct drive *drive = context;
-    drive->driven->state.found += 1;
+    drive->state.found += 1;
     sweep_explore_ran(drive->spec->explore, run);
-    sweep_seen_add(drive->seen, run, NULL);
+    sweep_seen_add(&drive->seen, run->extra);
     return true;
 }
 
-int sweep_drive(const struct sweep_drive_spec *spec, struct sweep_driven *driven_out,
-                char note_out[SWEEP_NOTE_BYTES])
+struct sweep_state sweep_drive(const struct sweep_drive_spec *spec, char note_out[SWEEP_NOTE_BYTES])
 {
-    struct drive drive = {.spec = spec, .driven = driven_out, .note = note_out};
+    struct drive drive = {.spec = spec, .note = note_out};
     struct process_pool_spec pool = {
         .jobs = spec->jobs,
         .kill_after_s = spec->timeout_s > 0 ? spec->timeout_s + GRACE_S : 0,
@@ -173,23 +155,18 @@ int sweep_drive(const struct sweep_drive_spec *spec, struct sweep_driven *driven
         .ended = ended,
         .context = &drive,
     };
-    memset(driven_out, 0, sizeof *driven_out);
-    note_out[0] = '\0';
-    drive.began_s = spec->clockwork->now();
-    driven_out->state.planned = spec->explore != NULL ? UINT64_MAX : sweep_plan_count(spec->plan);
+    const double began_s = spec->clockwork->now();
+    drive.state.planned = spec->explore != NULL ? UINT64_MAX : sweep_plan_count(spec->plan);
     drive.tasks = sim_calloc(spec->jobs, sizeof *drive.tasks);
-    drive.seen = sweep_seen_new();
     drive.pool = process_pool_new(&pool);
-    if (spec->explore != NULL && spec->is_resumed) {
-        drive.status = sweep_db_each(spec->db, remember, &drive, note_out);
+    if (spec->explore != NULL && spec->is_resumed &&
+        sweep_db_each(spec->db, remember, &drive, note_out) != SWEEP_OK) {
+        drive.state.stop = SWEEP_STOP_BROKEN;
     }
-    drive_on(&drive);
-    if (drive.status != SWEEP_OK) {
-        driven_out->stop = SWEEP_STOP_BROKEN;
-    }
-    driven_out->state.elapsed_s = spec->clockwork->now() - drive.began_s;
+    drive_on(&drive, began_s);
+    drive.state.elapsed_s = spec->clockwork->now() - began_s;
     process_pool_free(drive.pool);
     free(drive.tasks);
-    sweep_seen_free(drive.seen);
-    return drive.status;
+    sweep_seen_clear(&drive.seen);
+    return drive.state;
 }

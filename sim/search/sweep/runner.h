@@ -8,6 +8,14 @@
 #include "sim/search/sweep/scenario_file.h"
 #include "sim/search/sweep/worker.h"
 
+enum sweep_stop {
+    SWEEP_STOP_COMPLETE, /* nothing is left to do */
+    SWEEP_STOP_BUDGET,
+    SWEEP_STOP_FAIL_FAST,
+    SWEEP_STOP_INTERRUPTED,
+    SWEEP_STOP_BROKEN /* a result could not be kept, or no worker started */
+};
+
 /* How far it is, for whoever shows it. */
 struct sweep_state {
     uint64_t planned; /* runs of this shard; UINT64_MAX: so many or more */
@@ -15,14 +23,7 @@ struct sweep_state {
     uint64_t ran;     /* done in this one */
     uint64_t bad;     /* of `ran`: did not pass */
     double elapsed_s;
-};
-
-enum sweep_stop {
-    SWEEP_STOP_COMPLETE, /* nothing is left to do */
-    SWEEP_STOP_BUDGET,
-    SWEEP_STOP_FAIL_FAST,
-    SWEEP_STOP_INTERRUPTED,
-    SWEEP_STOP_BROKEN /* a result could not be kept, or no worker started */
+    enum sweep_stop stop;
 };
 
 /* All borrowed for the call. */
@@ -39,20 +40,24 @@ struct sweep_drive_spec {
     bool is_resumed;     /* runs that the database has are left out */
     struct sweep_db *db; /* may be NULL */
     const struct sweep_clockwork *clockwork;
-    bool (*is_interrupted)(void);
     void *context;
-    void (*ran)(void *context, const struct sweep_run *run);      /* it is in the database */
-    void (*tick)(void *context, const struct sweep_state *state); /* ten times a second or so */
+    void (*ran)(void *context, const struct sweep_run *run); /* it is in the database */
+    void (*tick)(const struct sweep_state *state);           /* ten times a second or so */
 };
 
-struct sweep_driven {
-    struct sweep_state state;
-    enum sweep_stop stop;
-};
-
-/* A worker that is on its way when the sitting is stopped is killed: its run was not reached. Errors:
- * NOMEM, WRITE, SYSTEM (the note tells): what was gathered until then is kept. */
-SWEEP_MUST_USE int sweep_drive(const struct sweep_drive_spec *spec, struct sweep_driven *driven_out,
+/* A worker that is on its way when the sitting is stopped is killed: its run was not reached. After
+ * SWEEP_STOP_BROKEN the note tells why, and what was gathered until then is kept. */
+struct sweep_state sweep_drive(const struct sweep_drive_spec *spec,
                                char note_out[SWEEP_NOTE_BYTES]);
+
+/* Plans `sweep --each-step`: one run without a fault lists the steps (sim/script/scheduler/script_step.h), and each
+ * step then gets one run for each kind of fault.
+ *
+ * Makes the listing run of the spec's only scenario, and adds the faults to `plan` and its `scenario`. If that run
+ * violates a property it adds none, so that the sweep reports just this failure. Returns 0, or else an exit code with
+ * the reason in the note. `wall_s_out` is the time that the run took. */
+int sweep_each_step_plan(struct sweep_drive_spec spec, const char *duration,
+                         struct sweep_plan *plan, struct sweep_scenario *scenario,
+                         double *wall_s_out, char note_out[SWEEP_NOTE_BYTES]);
 
 #endif

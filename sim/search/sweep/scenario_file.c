@@ -1,11 +1,11 @@
 #include "sim/search/sweep/scenario_file.h"
 
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <xxhash.h>
 
+#include "sim/base/builder.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
 
@@ -14,22 +14,10 @@
 #define MODULE_BYTES_MAX 128
 
 struct reader {
-    struct sweep_source *source; /* borrowed */
-    XXH3_state_t *state;         /* owned */
-    char *folder;                /* owned; with a slash at its end, or "" */
-    char modules[FILES_MAX][MODULE_BYTES_MAX];
-    size_t module_count;
+    XXH3_state_t *state; /* owned */
+    struct path_list modules;
+    struct path_list *names; /* borrowed */
 };
-
-/* NULL: cannot be read. */
-static char *read_text(const char *path, size_t *length_out)
-{
-    struct sim_text text = {.bytes = NULL};
-    if (path_is_file(path) && sim_text_read(path, &text) == 0) {
-        *length_out = text.length_bytes;
-    }
-    return text.bytes;
-}
 
 /* ---- What stands in a file -------------------------------------------------------------------------- */
 
@@ -65,30 +53,30 @@ static const char *read_word(const char *at, char *word_out, size_t word_bytes)
     return end + 1;
 }
 
-static void note_modules(struct reader *reader, const char *text)
+static void note_modules(struct path_list *modules, const char *text)
 {
     static const char call[] = "require";
     for (const char *at = strstr(text, call); at != NULL; at = strstr(at + 1, call)) {
         char module[MODULE_BYTES_MAX];
         bool is_known = read_word(at + strlen(call), module, sizeof module) == NULL;
-        for (size_t i = 0; i < reader->module_count && !is_known; i++) {
-            is_known = strcmp(reader->modules[i], module) == 0;
+        for (size_t i = 0; i < modules->count && !is_known; i++) {
+            is_known = strcmp(modules->items[i], module) == 0;
         }
-        if (!is_known && reader->module_count < FILES_MAX) {
-            memcpy(reader->modules[reader->module_count++], module, sizeof module);
+        if (!is_known && modules->count < FILES_MAX) {
+            path_list_add(modules, module);
         }
     }
 }
 
 /* A name that goes on behind its quotes is made at run time. */
-static void note_names(struct reader *reader, const char *text)
+static void note_names(struct path_list *names, const char *text)
 {
     static const char call[] = ":sometimes";
     for (const char *at = strstr(text, call); at != NULL; at = strstr(at + 1, call)) {
         char name[SWEEP_NOTE_BYTES];
         const char *behind = read_word(at + strlen(call), name, sizeof name);
         if (behind != NULL && *skip_blanks(behind) == ',') {
-            path_list_add(&reader->source->names, name);
+            path_list_add(names, name);
         }
     }
 }
@@ -101,69 +89,54 @@ static void digest(struct reader *reader, const char *what, const void *bytes, s
     XXH3_128bits_update(reader->state, bytes, length);
 }
 
-/* Takes the text, which is changed. */
-static void read_through(struct reader *reader, const char *name, char *text, size_t length)
+/* Digests a file, and notes what stands in it. Returns its text, which is empty if it cannot be read. */
+static struct sim_text read_through(struct reader *reader, const char *name, const char *path)
 {
-    digest(reader, name, text, length);
-    blank_comments(text);
-    note_modules(reader, text);
-    note_names(reader, text);
+    struct sim_text text = {0};
+    if (path_is_file(path) && sim_text_read(path, &text) == 0) {
+        char *code = sim_copy_text(text.bytes);
+        digest(reader, name, text.bytes, text.length_bytes);
+        blank_comments(code);
+        note_modules(&reader->modules, code);
+        note_names(reader->names, code);
+        free(code);
+    }
+    return text;
 }
 
 /* `require "a.b"` is a/b.lua of the scenario's own folder. */
-static void read_module(struct reader *reader, const char *module)
+static void read_module(struct reader *reader, const char *scenario, const char *module)
 {
-    char path[4096], name[MODULE_BYTES_MAX];
-    size_t length = 0;
-    (void)snprintf(name, sizeof name, "%s", module);
-    for (char *dot = strchr(name, '.'); dot != NULL; dot = strchr(dot, '.')) {
-        *dot = '/';
+    const int folder_length = (int)(path_name(scenario) - scenario);
+    char *path = sim_format("%.*s%s.lua", folder_length, scenario, module);
+    for (size_t i = 0; module[i] != '\0'; i++) {
+        path[(size_t)folder_length + i] = module[i] == '.' ? '/' : module[i];
     }
-    (void)snprintf(path, sizeof path, "%s%s.lua", reader->folder, name);
-    char *text = read_text(path, &length);
-    if (text != NULL) {
-        read_through(reader, module, text, length);
-    }
-    free(text);
-}
-
-static void read_all(struct reader *reader, const char *path)
-{
-    size_t length = 0;
-    reader->folder = sim_copy_view(rp_view_make(path, (size_t)(path_name(path) - path)));
-    reader->source->path = sim_copy_text(path);
-    reader->source->text = read_text(path, &length);
-    XXH3_128bits_reset(reader->state);
-    if (reader->source->text == NULL) {
-        digest(reader, "unreadable", path, strlen(path));
-        return;
-    }
-    char *copy = sim_copy_view(rp_view_make(reader->source->text, length));
-    read_through(reader, "", copy, length);
-    free(copy);
-    for (size_t i = 0; i < reader->module_count; i++) {
-        read_module(reader, reader->modules[i]);
-    }
-    if (strlen(reader->source->text) != length) { /* a 0 in it: let the reader of scenarios tell */
-        free(reader->source->text);
-        reader->source->text = NULL;
-    }
+    free(read_through(reader, module, path).bytes);
+    free(path);
 }
 
 void sweep_source_read(const char *path, struct sweep_source *source_out)
 {
-    memset(source_out, 0, sizeof *source_out);
-    struct reader *reader = sim_calloc(1, sizeof *reader);
-    reader->source = source_out;
-    reader->state = sim_must(XXH3_createState());
-    read_all(reader, path);
-    XXH128_hash_t hash = XXH3_128bits_digest(reader->state);
+    *source_out = (struct sweep_source){.path = sim_copy_text(path)};
+    struct reader reader = {sim_must(XXH3_createState()), .names = &source_out->names};
+    XXH3_128bits_reset(reader.state);
+    struct sim_text text = read_through(&reader, "", path);
+    if (text.bytes == NULL) {
+        digest(&reader, "unreadable", path, strlen(path));
+    } else if (strlen(text.bytes) != text.length_bytes) {
+        sim_text_clear(&text); /* a 0 in it: let the reader of scenarios tell */
+    }
+    source_out->text = text.bytes;
+    for (size_t i = 0; i < reader.modules.count; i++) {
+        read_module(&reader, path, reader.modules.items[i]);
+    }
+    XXH128_hash_t hash = XXH3_128bits_digest(reader.state);
     (void)snprintf(source_out->digest, sizeof source_out->digest, "%016llx%016llx",
                    (unsigned long long)hash.high64, (unsigned long long)hash.low64);
     path_list_sort(&source_out->names, 0);
-    XXH3_freeState(reader->state);
-    free(reader->folder);
-    free(reader);
+    XXH3_freeState(reader.state);
+    path_list_clear(&reader.modules);
 }
 
 void sweep_source_clear(struct sweep_source *source)

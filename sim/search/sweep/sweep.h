@@ -21,8 +21,7 @@ enum sweep_error {
     SWEEP_ERR_READ = -2,   /* a database cannot be read, or is not one of ours */
     SWEEP_ERR_WRITE = -3,  /* a result could not be written */
     SWEEP_ERR_LOCKED = -4, /* another process writes to the database */
-    SWEEP_ERR_OTHER = -5,  /* the database belongs to another sweep */
-    SWEEP_ERR_SYSTEM = -6  /* no worker could be started */
+    SWEEP_ERR_OTHER = -5   /* the database belongs to another sweep */
 };
 
 #define SWEEP_MUST_USE __attribute__((warn_unused_result))

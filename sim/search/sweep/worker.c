@@ -3,6 +3,7 @@
 #include "sim/search/sweep/worker.h"
 
 #include <inttypes.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -12,12 +13,20 @@
 #endif
 
 #include "protocol/base/error.h"
+#include "sim/base/builder.h"
 #include "sim/base/memory.h"
 #include "sim/cluster/world.h"
 #include "sim/lag/copies.h"
 #include "sim/live/run/run.h"
 #include "sim/result/novelty.h"
 #include "sim/run/run.h"
+
+/* An exit code of a worker that said all it had to say: this much above `enum sweep_end`. Whatever else a
+ * process ends with (sanitizers, exit() of a library) is not taken for one. */
+#define SWEEP_EXIT_BASE 64
+#define QUOTE_BYTES_MAX 500
+
+/* ---- In the worker ------------------------------------------------------------------------------ */
 
 #define HEAP_BYTES      ((size_t)16 << 20)
 #define HUGE_PAGE_BYTES ((uintptr_t)2 << 20)
@@ -62,8 +71,8 @@ static void world_ends(void *context, struct sim_world *world)
 }
 
 /* A script that is wrong has no world, and so no result; what is known is written all the same. */
-static int write_result(const struct sweep_task *task, struct script_outcome *outcome,
-                        double wall_s, FILE *file)
+static bool write_result(const struct sweep_task *task, const struct script_outcome *outcome,
+                         char *error, double wall_s, FILE *file)
 {
     char scenario[SCRIPT_TEXT_MAX];
     (void)snprintf(scenario, sizeof scenario, "%s", task->scenario);
@@ -73,12 +82,12 @@ static int write_result(const struct sweep_task *task, struct script_outcome *ou
         result = *outcome->result;
     }
     if (outcome->end == SCRIPT_END_ERROR || outcome->end == SCRIPT_END_BROKEN) {
-        result.error = outcome->error;
+        result.error = error;
         result.verdict = SIM_VERDICT_ERROR;
     }
     result.seed = task->script.seed;
     result.wall_seconds = (double)(uint64_t)(wall_s * 1e6) / 1e6;
-    return sim_result_write_json(&result, file);
+    return sim_result_write_json(&result, file) == 0;
 }
 
 static json_t *make_states(const struct sim_novelty *novelty, const struct sweep_seen *seen)
@@ -87,7 +96,7 @@ static json_t *make_states(const struct sim_novelty *novelty, const struct sweep
     size_t count = sim_novelty_states(novelty, &states);
     json_t *list = json_array();
     for (size_t row = 0; row < count; row++) {
-        if (seen == NULL || !sweep_seen_has(seen, states[row])) {
+        if (seen == NULL || !sim_hash_set_contains(&seen->states, states[row])) {
             json_array_append_new(list, json_sprintf("%" PRIx64, states[row]));
         }
     }
@@ -110,8 +119,8 @@ static json_t *make_cells(const struct sim_novelty *novelty)
     return list;
 }
 
-int sweep_extra_write(const struct script_outcome *outcome, const struct sim_novelty *novelty,
-                      const struct sweep_seen *seen, FILE *file)
+bool sweep_extra_write(const struct script_outcome *outcome, const struct sim_novelty *novelty,
+                       const struct sweep_seen *seen, FILE *file)
 {
     json_t *extra = json_object();
     json_t *lag = outcome->world == NULL ? json_array()
@@ -128,7 +137,7 @@ int sweep_extra_write(const struct script_outcome *outcome, const struct sim_nov
         json_dumpf(extra, file, JSON_COMPACT | JSON_ENSURE_ASCII | JSON_REAL_PRECISION(15)) == 0 &&
         fputc('\n', file) != EOF;
     json_decref(extra);
-    return is_written ? SWEEP_OK : SWEEP_ERR_WRITE;
+    return is_written;
 }
 
 static enum sweep_end end_of(const struct sweep_task *task, struct script_outcome *outcome,
@@ -147,14 +156,8 @@ static enum sweep_end end_of(const struct sweep_task *task, struct script_outcom
         (void)snprintf(outcome->error, sizeof outcome->error, "out of memory");
         return SWEEP_END_MEMORY;
     }
-    switch (outcome->end) {
-    case SCRIPT_END_PASS: return SWEEP_END_PASS;
-    case SCRIPT_END_FAIL: return SWEEP_END_FAIL;
-    case SCRIPT_END_ERROR: return SWEEP_END_ERROR;
-    case SCRIPT_END_INCONCLUSIVE: return SWEEP_END_INCONCLUSIVE;
-    case SCRIPT_END_BROKEN: break;
-    }
-    return SWEEP_END_BROKEN;
+    return outcome->end == SCRIPT_END_INCONCLUSIVE ? SWEEP_END_INCONCLUSIVE
+                                                   : (enum sweep_end)outcome->end;
 }
 
 /* The outcome is not cleared: the process ends, and all its memory with it. */
@@ -175,13 +178,133 @@ int sweep_worker_run(const struct sweep_task *task, const struct sweep_clockwork
     int status = live_or_simulated_run(&script, &outcome);
     double wall_s = clockwork->now() - began_s;
     enum sweep_end end = end_of(task, &outcome, status, clockwork->is_timed_out());
-    status = write_result(task, &outcome, wall_s, file);
     /* A second line that is not whole is no line, and the run is what it is without it. */
-    if (status != 0 ||
-        (!task->is_reduced &&
-         sweep_extra_write(&outcome, hooks.novelty, task->seen, file) == SWEEP_ERR_WRITE) ||
-        fflush(file) != 0) {
-        return EXIT_FAILURE;
+    const bool is_written =
+        write_result(task, &outcome, outcome.error, wall_s, file) &&
+        (task->is_reduced || sweep_extra_write(&outcome, hooks.novelty, task->seen, file)) &&
+        fflush(file) == 0;
+    return is_written ? SWEEP_EXIT_BASE + (int)end : EXIT_FAILURE;
+}
+
+/* ---- In the parent ------------------------------------------------------------------------------ */
+
+/* Appends `prefix` and the line that holds `mark`. Returns false if there is none. */
+static bool quote_line(const char *text, const char *mark, const char *prefix,
+                       struct sim_builder *why)
+{
+    const char *found = strstr(text, mark);
+    if (found == NULL) {
+        return false;
     }
-    return SWEEP_EXIT_BASE + (int)end;
+    while (found > text && found[-1] != '\n') {
+        found -= 1;
+    }
+    const size_t length = strcspn(found, "\n");
+    sim_builder_format(why, "%s%.*s", prefix,
+                       (int)(length < QUOTE_BYTES_MAX ? length : QUOTE_BYTES_MAX), found);
+    return true;
+}
+
+static enum sweep_end explain(const struct process_ended *ended, const struct sweep_task *task,
+                              struct sim_builder *why)
+{
+    const char *noise = ended->noise;
+    if (ended->is_overflowed) {
+        sim_builder_text(why, "its result exceeds the size limit");
+        return SWEEP_END_LOST;
+    }
+    if (ended->is_killed) {
+        sim_builder_format(why, "timed out after %g s of real time, and had to be killed",
+                           task->timeout_s);
+        return SWEEP_END_TIMEOUT;
+    }
+    /* The summary names no address: reports of one defect look alike. */
+    if (quote_line(noise, "SUMMARY: ", "", why) || quote_line(noise, "runtime error: ", "", why) ||
+        quote_line(noise, "Sanitizer:", "", why)) {
+        return SWEEP_END_SANITIZER;
+    }
+    if (!ended->is_signalled) {
+        sim_builder_format(why, "exited with code %d and no result", ended->code);
+        return SWEEP_END_LOST;
+    }
+    if (ended->signal == SIGKILL) {
+        sim_builder_text(why, "killed, probably by the OOM killer");
+        return SWEEP_END_MEMORY;
+    }
+    if (!quote_line(noise, "assertion failed: ", "crashed: ", why)) {
+        sim_builder_format(why, "crashed: %s", strsignal(ended->signal));
+    }
+    return SWEEP_END_CRASH;
+}
+
+/* The object that `run --json` would have printed had it come to that. */
+static void make_up(const struct process_ended *ended, const struct sweep_task *task,
+                    struct sweep_gathered *gathered)
+{
+    struct sim_builder error = {0};
+    if (ended->code == SIM_OUT_OF_MEMORY_EXIT_CODE &&
+        strstr(ended->noise, RP_PANIC_NO_MEMORY) != NULL) {
+        gathered->run.end = SWEEP_END_MEMORY;
+        sim_builder_text(&error, "out of memory");
+    } else {
+        gathered->run.end = explain(ended, task, &error);
+        sim_builder_format(&error, "%s%s", ended->noise[0] == '\0' ? "" : "\n", ended->noise);
+    }
+    const struct script_outcome outcome = {.end = SCRIPT_END_BROKEN,
+                                           .arguments = script_arguments(&task->script)};
+    size_t length = 0;
+    FILE *file = sim_must(open_memstream(&gathered->line, &length));
+    if (!write_result(task, &outcome, error.bytes, ended->wall_s, file) || fclose(file) != 0) {
+        sim_out_of_memory();
+    }
+    json_decref(outcome.arguments);
+    sim_builder_clear(&error);
+    gathered->line[strcspn(gathered->line, "\n")] = '\0';
+    gathered->result = sim_must(sweep_run_parse(gathered->line, strlen(gathered->line)));
+}
+
+/* What the worker itself said. False: it did not say it all. */
+static bool take(const struct process_ended *ended, struct sweep_gathered *gathered)
+{
+    const char *end = strchr(ended->output, '\n');
+    if (ended->is_signalled || ended->is_killed || ended->is_overflowed || end == NULL ||
+        ended->code < SWEEP_EXIT_BASE || ended->code >= SWEEP_EXIT_BASE + SWEEP_END_COUNT) {
+        return false;
+    }
+    size_t length = (size_t)(end - ended->output);
+    gathered->result = sweep_run_parse(ended->output, length);
+    if (!json_is_object(gathered->result)) {
+        json_decref(gathered->result);
+        return false;
+    }
+    gathered->extra = json_loads(end + 1, JSON_DISABLE_EOF_CHECK, NULL);
+    size_t extra_length = gathered->extra != NULL ? strcspn(end + 1, "\n") : 0;
+    gathered->line = sim_copy_view(rp_view_make(ended->output, length + 1 + extra_length));
+    gathered->line[length] = '\0';
+    gathered->run.extra_line = gathered->extra != NULL ? gathered->line + length + 1 : NULL;
+    gathered->run.end = (enum sweep_end)(ended->code - SWEEP_EXIT_BASE);
+    return true;
+}
+
+void sweep_gather(const struct process_ended *ended, const struct sweep_task *task,
+                  struct sweep_gathered *gathered)
+{
+    memset(gathered, 0, sizeof *gathered);
+    gathered->run.path = task->key != NULL ? task->key : task->script.path;
+    gathered->run.scenario = task->scenario;
+    gathered->run.seed = task->script.seed;
+    gathered->run.wall_s = ended->wall_s;
+    if (!take(ended, gathered)) {
+        make_up(ended, task, gathered);
+    }
+    gathered->run.result = gathered->result;
+    gathered->run.line = gathered->line;
+    gathered->run.extra = gathered->extra;
+}
+
+void sweep_gathered_clear(struct sweep_gathered *gathered)
+{
+    json_decref(gathered->result);
+    json_decref(gathered->extra);
+    free(gathered->line);
 }

@@ -24,21 +24,17 @@ struct sweep_clockwork {
     void (*begin)(double timeout_s);        /* from now on that long, then the world is told */
     void (*watch)(struct sim_world *world); /* NULL: none any more */
     bool (*is_timed_out)(void);
+    bool (*is_interrupted)(void);
 };
-
-/* An exit code of a worker that said all it had to say: this much above `enum sweep_end`. Whatever else a
- * process ends with (sanitizers, exit() of a library) is not taken for one. */
-#define SWEEP_EXIT_BASE 64
 
 /* In the child; gives its exit code. */
 int sweep_worker_run(const struct sweep_task *task, const struct sweep_clockwork *clockwork,
                      int result_file);
 
 /* Writes the second line. `novelty` may be NULL. States that `seen` has are skipped, since the reader knows them; it may
- * be NULL too. Errors: WRITE. */
-SWEEP_MUST_USE int sweep_extra_write(const struct script_outcome *outcome,
-                                     const struct sim_novelty *novelty,
-                                     const struct sweep_seen *seen, FILE *file);
+ * be NULL too. Returns false after an error. */
+bool sweep_extra_write(const struct script_outcome *outcome, const struct sim_novelty *novelty,
+                       const struct sweep_seen *seen, FILE *file);
 
 struct sweep_gathered {
     struct sweep_run run;   /* borrows from here and from the task */

@@ -448,11 +448,8 @@ TEST(a_strange_name_is_a_file, .end = 4)
 
 static bool look_at(void *context, const struct sweep_run *run)
 {
-    size_t at = 0;
-    struct sweep_violation violation;
     (void)context;
-    while (sweep_run_violation(run, &at, &violation)) {
-    }
+    ck_assert(json_is_object(run->result));
     return true;
 }
 

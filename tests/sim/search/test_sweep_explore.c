@@ -7,7 +7,7 @@
 #include "tests/lib/test.h"
 
 static const struct sweep_scenario SCENARIOS[] = {
-    {"dull.lua", "dull", "00", 1}, {"rich.lua", "rich", "01", 1}, {"off.lua", "off", "02", 0}};
+    {"dull.lua", "dull", 1}, {"rich.lua", "rich", 1}, {"off.lua", "off", 0}};
 
 static struct sweep_plan make_plan(uint64_t seed_last)
 {
@@ -123,16 +123,11 @@ TEST(what_is_done_is_not_picked)
 /* The table names what never met, and kinds that no run had. */
 TEST(empty_cells_are_listed)
 {
-    struct sweep_seen *seen = sweep_seen_new();
+    struct sweep_seen *seen = &(struct sweep_seen){0};
     json_t *extra = json_pack("{s:[s,s,s], s:[[s,s,i],[s,s,i]]}", "states", "ff", "fe", "ff",
                               "cells", "kill", "pull.begun", 2, "none", "no.such.state", 1);
-    const struct sweep_run run = {.extra = extra};
-    const struct sweep_run bare = {.extra = NULL};
-    uint64_t new_states = 7;
-    sweep_seen_add(seen, &run, &new_states);
-    ck_assert_uint_eq(new_states, 2);
-    sweep_seen_add(seen, &bare, &new_states);
-    ck_assert_uint_eq(new_states, 0);
+    ck_assert_uint_eq(sweep_seen_add(seen, extra), 2);
+    ck_assert_uint_eq(sweep_seen_add(seen, NULL), 0);
     char *text = render_view("coverage.cells", sweep_seen_json(seen));
     ck_assert_ptr_nonnull(strstr(text, "  kill          1 of "));
     ck_assert_ptr_nonnull(strstr(text, " pull.attempt"));
@@ -146,19 +141,20 @@ TEST(empty_cells_are_listed)
     json_decref(json);
     json_decref(extra);
     free(text);
-    sweep_seen_free(seen);
+    sweep_seen_clear(seen);
 }
 
 /* What was there before is taken out of a run's second line, so that it is stored once. */
 TEST(known_states_are_taken_out)
 {
-    struct sweep_seen *seen = sweep_seen_new();
+    struct sweep_seen *seen = &(struct sweep_seen){0};
     json_t *first = json_pack("{s:[s,s]}", "states", "a", "b");
     json_t *second = json_pack("{s:[s,s,s]}", "states", "b", "c", "a");
     bool is_changed = true;
-    ck_assert(!sweep_seen_has(seen, 0xa));
+    ck_assert(!sim_hash_set_contains(&seen->states, 0xa));
     is_changed = sweep_seen_take(seen, first);
-    ck_assert(!is_changed && sweep_seen_has(seen, 0xa) && !sweep_seen_has(seen, 0xc));
+    ck_assert(!is_changed && sim_hash_set_contains(&seen->states, 0xa) &&
+              !sim_hash_set_contains(&seen->states, 0xc));
     is_changed = sweep_seen_take(seen, second);
     ck_assert(is_changed);
     is_changed = sweep_seen_take(seen, NULL);
@@ -167,8 +163,8 @@ TEST(known_states_are_taken_out)
     const json_t *left = json_object_get(second, "states");
     ck_assert_uint_eq(json_array_size(left), 1);
     ck_assert_str_eq(json_string_value(json_array_get(left, 0)), "c");
-    ck_assert_uint_eq(sweep_seen_states(seen), 3);
+    ck_assert_uint_eq(seen->states.used_count, 3);
     json_decref(first);
     json_decref(second);
-    sweep_seen_free(seen);
+    sweep_seen_clear(seen);
 }

@@ -9,9 +9,9 @@
 /* ---- Fixture ------------------------------------------------------------------------------------ */
 
 static const struct sweep_scenario three[] = {
-    {"a.lua", "a", "", 1}, {"b.lua", "b", "", 2}, {"c.lua", "c", "", 1}};
+    {"a.lua", "a", 1}, {"b.lua", "b", 2}, {"c.lua", "c", 1}};
 static const struct sweep_scenario even[] = {
-    {"a.lua", "a", "", 1}, {"b.lua", "b", "", 1}, {"c.lua", "c", "", 1}, {"d.lua", "d", "", 1}};
+    {"a.lua", "a", 1}, {"b.lua", "b", 1}, {"c.lua", "c", 1}, {"d.lua", "d", 1}};
 
 static struct sweep_plan plan_of(const struct sweep_scenario *scenarios, size_t count,
                                  uint64_t first, uint64_t last)
@@ -34,6 +34,9 @@ static void write_runs(const struct sweep_plan *plan, char text_out[4096])
     }
 }
 
+/* The message of the last call that failed. */
+static struct sim_builder error;
+
 /* ---- Order ---------------------------------------------------------------------------------------- */
 
 /* Every scenario runs with one seed before any runs with the next; weight 2 has two seeds a round. */
@@ -49,32 +52,31 @@ TEST(all_scenarios_run_with_a_seed_before_the_next)
 /* A weight of 0 leaves a scenario out, and the rest has no gap where it was. */
 TEST(weight_zero_leaves_a_scenario_out)
 {
-    struct sweep_scenario rows[] = {{"a.lua", "a", "", 0}, {"b.lua", "b", "", 1}};
-    char text[4096], note[SWEEP_NOTE_BYTES];
+    struct sweep_scenario rows[] = {{"a.lua", "a", 0}, {"b.lua", "b", 1}};
+    char text[4096];
     struct sweep_plan plan = plan_of(rows, 2, 1, 2);
     write_runs(&plan, text);
     ck_assert_str_eq(text, "b1 b2");
     ck_assert(!sweep_plan_has(&plan, "a.lua", 1, NULL));
     rows[1].weight = 0;
-    ck_assert_int_eq(sweep_plan_check(&plan, note), SWEEP_ERR_OTHER);
+    ck_assert(!sweep_plan_check(&plan, &error));
 }
 
 /* The largest range of seeds there is: counted without an overflow, begun and ended at its ends. */
 TEST(all_seeds_there_are_make_a_plan)
 {
     struct sweep_plan plan = plan_of(even, 1, 0, UINT64_MAX);
-    char note[SWEEP_NOTE_BYTES];
     struct sweep_cursor cursor = {UINT64_MAX, 0, false};
     struct sweep_item item;
-    ck_assert_int_eq(sweep_plan_check(&plan, note), SWEEP_OK);
+    ck_assert(sweep_plan_check(&plan, &error));
     ck_assert_uint_eq(sweep_plan_count(&plan), UINT64_MAX);
     ck_assert(sweep_plan_next(&plan, &cursor, &item));
     ck_assert_uint_eq(item.seed, UINT64_MAX);
     ck_assert(!sweep_plan_next(&plan, &cursor, &item));
     ck_assert(!sweep_plan_next(&plan, &cursor, &item));
     plan.scenarios = &three[1];
-    ck_assert_int_eq(sweep_plan_check(&plan, note), SWEEP_ERR_OTHER);
-    ck_assert_ptr_nonnull(strstr(note, "weight 2"));
+    ck_assert(!sweep_plan_check(&plan, &error));
+    ck_assert_ptr_nonnull(strstr(error.bytes, "weight 2"));
 }
 
 /* ---- Shards --------------------------------------------------------------------------------------- */
@@ -166,18 +168,17 @@ TEST(what_is_missing_is_told_in_ranges, .end = ROWS(missing_rows))
     const struct missing_row *row = &missing_rows[_i];
     struct sweep_plan plan = plan_of(three, 3, 1, 4);
     struct done done = {row->done};
-    struct sweep_ranges ranges;
     char text[512] = "";
-    sweep_plan_missing(&plan, row->done_count, is_done, &done, &ranges);
+    struct sweep_ranges ranges = sweep_plan_missing(&plan, row->done_count, is_done, &done);
     for (size_t i = 0; i < ranges.count; i++) {
-        const struct sweep_range *range = &ranges.ranges[i];
+        const struct sweep_range *range = &ranges.items[i];
         size_t used = strlen(text);
         snprintf(text + used, sizeof text - used, "%s%s%llu-%llux%llu", used == 0 ? "" : " ",
                  three[range->scenario].name, (unsigned long long)range->seed_first,
                  (unsigned long long)range->seed_last, (unsigned long long)range->count);
     }
     ck_assert_msg(strcmp(text, row->missing) == 0, "%s: %s, not %s", row->name, text, row->missing);
-    sweep_ranges_clear(&ranges);
+    free(ranges.items);
 }
 
 /* The rest of a sweep of all seeds there are is told without going through them. */
@@ -185,13 +186,12 @@ TEST(the_rest_of_an_endless_sweep_is_told_at_once)
 {
     struct sweep_plan plan = plan_of(even, 1, 0, UINT64_MAX);
     struct done done = {" a0 a1 "};
-    struct sweep_ranges ranges;
-    sweep_plan_missing(&plan, 2, is_done, &done, &ranges);
+    struct sweep_ranges ranges = sweep_plan_missing(&plan, 2, is_done, &done);
     ck_assert_uint_eq(ranges.count, 1);
-    ck_assert_uint_eq(ranges.ranges[0].seed_first, 2);
-    ck_assert_uint_eq(ranges.ranges[0].seed_last, UINT64_MAX);
-    ck_assert_uint_eq(ranges.ranges[0].count, UINT64_MAX - 1);
-    sweep_ranges_clear(&ranges);
+    ck_assert_uint_eq(ranges.items[0].seed_first, 2);
+    ck_assert_uint_eq(ranges.items[0].seed_last, UINT64_MAX);
+    ck_assert_uint_eq(ranges.items[0].count, UINT64_MAX - 1);
+    free(ranges.items);
 }
 
 /* ---- Reading ---------------------------------------------------------------------------------------- */
@@ -221,15 +221,14 @@ static const struct text_row {
 TEST(seeds_are_read_or_refused_with_a_word, .end = ROWS(seeds_rows))
 {
     const struct text_row *row = &seeds_rows[_i];
-    char note[SWEEP_NOTE_BYTES] = "";
-    uint64_t first = 0, last = 0;
-    bool is_good = sweep_parse_seeds(row->text, &first, &last, note);
+    struct sweep_plan plan = {0};
+    bool is_good = sweep_parse_seeds(row->text, &plan, &error);
     ck_assert_msg(is_good == row->is_good, "%s", row->text);
     if (is_good) {
-        ck_assert_uint_eq(first, row->first);
-        ck_assert_uint_eq(last, row->last);
+        ck_assert_uint_eq(plan.seed_first, row->first);
+        ck_assert_uint_eq(plan.seed_last, row->last);
     } else {
-        ck_assert_ptr_nonnull(strstr(note, "--seeds "));
+        ck_assert_ptr_nonnull(strstr(error.bytes, "--seeds "));
     }
 }
 
@@ -242,14 +241,13 @@ static const struct text_row shard_rows[] = {
 TEST(shards_are_read_or_refused_with_a_word, .end = ROWS(shard_rows))
 {
     const struct text_row *row = &shard_rows[_i];
-    char note[SWEEP_NOTE_BYTES] = "";
-    uint32_t index = 0, count = 0;
-    bool is_good = sweep_parse_shard(row->text, &index, &count, note);
+    struct sweep_plan plan = {0};
+    bool is_good = sweep_parse_shard(row->text, &plan, &error);
     ck_assert_msg(is_good == row->is_good, "%s", row->text);
     if (is_good) {
-        ck_assert_uint_eq(index, row->first);
-        ck_assert_uint_eq(count, row->last);
+        ck_assert_uint_eq(plan.shard_index, row->first);
+        ck_assert_uint_eq(plan.shard_count, row->last);
     } else {
-        ck_assert_ptr_nonnull(strstr(note, "--shard "));
+        ck_assert_ptr_nonnull(strstr(error.bytes, "--shard "));
     }
 }

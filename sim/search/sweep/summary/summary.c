@@ -23,7 +23,7 @@ struct summary {
     lua_State *lua; /* The tally is the first value on its stack. */
     uint64_t run_count;
     struct sim_reach reach;
-    struct sweep_seen *seen;
+    struct sweep_seen seen;
     struct report_remarks remarks;
     struct scenario_totals {
         struct report_remarks remarks;
@@ -41,19 +41,28 @@ static void push_and_release(lua_State *lua, json_t *value)
 /* Returns the violations that fail the run, as a list of summary.Violation. */
 static json_t *violations_json(const struct sweep_run *run)
 {
+    const json_t *rows = json_object_get(run->result, "violations");
     json_t *list = json_array();
-    struct sweep_violation next;
-    for (size_t at = 0; run->end == SWEEP_END_FAIL && sweep_run_violation(run, &at, &next);) {
-        const enum sim_rank rank = sim_violation_rank(next.property, next.place);
+    for (size_t at = 0; run->end == SWEEP_END_FAIL && at < json_array_size(rows); at++) {
+        const json_t *row = json_array_get(rows, at);
+        if (!json_is_object(row) || json_is_true(json_object_get(row, "tolerated"))) {
+            continue;
+        }
+        const char *property = sim_json_get_text(row, "property"),
+                   *place = sim_json_get_text(row, "place");
+        const char *detail = sim_json_get_text(row, "detail"), *pod = sim_json_get_text(row, "pod");
+        const enum sim_rank rank = sim_violation_rank(property, place);
         char message[SWEEP_CAUSE_BYTES];
-        sweep_judgement_kind(run->result, next.place, next.detail, message);
+        sweep_judgement_kind(run->result, place, detail, message);
         json_array_append_new(
-            list, json_pack("{ss ss so ss ss? ss sf sb sb ss si}", "property", next.property,
-                            "place", next.place, "message", sim_json_text(message), "node",
-                            next.node, "pod", next.pod[0] != '\0' ? next.pod : NULL, "detail",
-                            next.detail, "time_s", next.time_s, "final_checks",
-                            next.is_in_final_checks, "is_own_check", sim_is_judgement(next.place),
-                            "rank", sim_rank_name(rank), "severity", (int)(SIM_RANK_COUNT - rank)));
+            list,
+            json_pack("{ss ss so ss ss? ss sf sb sb ss si}", "property", property, "place", place,
+                      "message", sim_json_text(message), "node", sim_json_get_text(row, "node"),
+                      "pod", pod[0] != '\0' ? pod : NULL, "detail", detail, "time_s",
+                      json_number_value(json_object_get(row, "time_s")), "final_checks",
+                      json_is_true(json_object_get(row, "final_checks")), "is_own_check",
+                      sim_is_judgement(place), "rank", sim_rank_name(rank), "severity",
+                      (int)(SIM_RANK_COUNT - rank)));
     }
     return list;
 }
@@ -101,7 +110,7 @@ static bool add_run(void *context, const struct sweep_run *run)
     }
     summary->run_count += 1;
     sim_reach_add(&summary->reach, json_object_get(run->result, "reach"));
-    sweep_seen_add(summary->seen, run, NULL);
+    sweep_seen_add(&summary->seen, run->extra);
     report_remarks_add(&summary->remarks, run->scenario, run->result);
     report_remarks_add(&summary->scenarios[index].remarks, run->scenario, run->result);
     sim_lua_push_function(summary->lua, MODULE, "add");
@@ -138,25 +147,20 @@ static json_t *plan_json(const struct sweep_plan *plan, const struct sweep_sourc
                      (int)plan->shard_index, (int)plan->shard_count, "each_step", each_step);
 }
 
-static bool has_run(void *db, const char *path, uint64_t seed)
-{
-    return sweep_db_has(db, path, seed);
-}
-
 static json_t *list_missing_runs(struct summary *summary)
 {
-    struct sweep_ranges missing = {0};
     json_t *list = json_array();
-    sweep_plan_missing(summary->plan, summary->run_count, has_run, summary->db, &missing);
+    const struct sweep_ranges missing =
+        sweep_plan_missing(summary->plan, summary->run_count, sweep_db_has, summary->db);
     for (size_t index = 0; index < missing.count; index++) {
-        const struct sweep_range *range = &missing.ranges[index];
+        const struct sweep_range *range = &missing.items[index];
         summary->scenarios[range->scenario].unreached_count += range->count;
         json_array_append_new(
             list, json_pack("{so s[oo] so}", "index", sim_json_count(range->scenario + 1), "seeds",
                             sim_json_seed(range->seed_first), sim_json_seed(range->seed_last),
                             "runs", sim_json_seed(range->count)));
     }
-    sweep_ranges_clear(&missing);
+    free(missing.items);
     return list;
 }
 
@@ -182,7 +186,7 @@ static json_t *totals_json(struct summary *summary)
     }
     return json_pack("{so so so so so so}", "missing", missing, "scenarios", scenarios, "floors",
                      floors, "reach", sim_reach_json(&summary->reach), "novelty",
-                     sweep_seen_json(summary->seen), "remarks",
+                     sweep_seen_json(&summary->seen), "remarks",
                      report_remarks_document(&summary->remarks));
 }
 
@@ -205,7 +209,7 @@ static void summarize(lua_State *lua, void *context)
 json_t *sweep_summarize(const struct sweep_plan *plan, const struct sweep_source *sources,
                         struct sweep_db *db, char note_out[SWEEP_NOTE_BYTES])
 {
-    struct summary summary = {.plan = plan, .sources = sources, .db = db, .seen = sweep_seen_new()};
+    struct summary summary = {.plan = plan, .sources = sources, .db = db};
     struct sim_builder error = {0};
     summary.note = note_out;
     summary.scenarios = sim_calloc(plan->scenario_count, sizeof *summary.scenarios);
@@ -216,7 +220,7 @@ json_t *sweep_summarize(const struct sweep_plan *plan, const struct sweep_source
         report_remarks_clear(&summary.scenarios[index].remarks);
     }
     report_remarks_clear(&summary.remarks);
-    sweep_seen_free(summary.seen);
+    sweep_seen_clear(&summary.seen);
     free(summary.scenarios);
     return summary.result;
 }
