@@ -154,6 +154,8 @@ static void observe(struct check_pod *pod, const struct rp_observation *seen)
     if (sim_pod_is_foreign(pod->pod) && check_folder_takes_foreign(pod, seen)) {
         return;
     }
+    pod->process.observed[seen->kind].count += 1;
+    pod->process.observed[seen->kind].at_ns = check_now(pod->checks);
     for (check_observe_fn *const *handler = pod->checks->observers[seen->kind]; *handler != NULL;
          handler += 1) {
         (*handler)(pod, seen);
@@ -177,7 +179,7 @@ static void vanished(struct check_pod *pod, struct rp_view path, const struct si
     if (is_by_node) {
         check_raise_removed(pod, path, content);
     } else {
-        check_raise_removed_by_fault(pod, path);
+        check_raise_damaged(pod, path);
     }
 }
 
@@ -205,13 +207,6 @@ static void turns_hostile(struct check_pod *pod)
     pod->checks->has_hostile = true;
 }
 
-/* BUDGET must judge an allocation before MESSAGE does, although CHECKERS lists them the other way round. */
-static void allocated(struct check_pod *pod, size_t size_bytes)
-{
-    check_raise_allocated(pod, size_bytes);
-    check_raise_after_allocated(pod, size_bytes);
-}
-
 #define FORWARD(name, ...) .name = check_raise_##name,
 const struct sim_check_port SIM_CHECK_PORT = {
     .create = sim_checks_new,
@@ -231,7 +226,6 @@ const struct sim_check_port SIM_CHECK_PORT = {
     .vanished = vanished,
     .called = called,
     .disk_restored = disk_restored,
-    .allocated = allocated,
     .command = command,
     CHECK_PORT_EVENTS(FORWARD) /* each with its comma */
 };
@@ -277,12 +271,12 @@ void sim_checks_end(struct sim_checks *checks)
     }
 }
 
-/* A leaked block has no known owner, so the violation names the whole cluster. */
 bool sim_checks_is_damage_unnoticed(const struct check_pod *pod, struct rp_view path)
 {
     return check_traits(pod)->presence == RP_PRESENT_VERIFIED && check_store_is_exempt(pod, path);
 }
 
+/* A leaked block has no known owner, so the violation names the whole cluster. */
 void sim_checks_memory(struct sim_checks *checks, uint64_t block_count)
 {
     if (block_count != 0 && !checks->is_disabled[SIM_PROP_NO_LEAKS]) {

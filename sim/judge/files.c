@@ -9,7 +9,7 @@
 
 struct judge_copy *judge_copy_of(struct judge_pod *pod, struct rp_view path)
 {
-    return judge_record(&pod->copies, path, sizeof(struct judge_copy));
+    return check_record(&pod->copies, &pod->judge->memory.alloc, path, sizeof(struct judge_copy));
 }
 
 void judge_tampered(struct check_pod *handle, struct rp_view path)
@@ -100,7 +100,7 @@ void judge_visible(struct check_pod *handle, struct rp_view path, struct rp_view
     struct judge_copy *copy = judge_copy_of(pod, path);
     *copy = (struct judge_copy){copy->path, judge_now(pod), .release = sim_pod_release(pod->pod)};
     const struct sim_version *version = sim_truth_older(truth, path, NULL);
-    if (version == NULL || !version->is_known) {
+    if (version == NULL) {
         return;
     }
     while (version != NULL && version->length_bytes != content->length_bytes) {
@@ -108,10 +108,10 @@ void judge_visible(struct check_pod *handle, struct rp_view path, struct rp_view
     }
     judge_check(pod, SIM_PROP_ATOMIC_PUBLISH, version != NULL, "visible/partial",
                 "%.*s appears with %llu bytes, which is not the size of any of its versions",
-                JUDGE_TEXT(path), (unsigned long long)content->length_bytes);
+                CHECK_TEXT(path), (unsigned long long)content->length_bytes);
     version = sim_truth_shown(truth, path, content);
     judge_check(pod, SIM_PROP_INTACT_BYTES, version != NULL, "visible",
-                "%.*s is visible with the wrong content", JUDGE_TEXT(path));
+                "%.*s is visible with the wrong content", CHECK_TEXT(path));
     if (version != NULL) {
         (is_flushed_by(pod, version) ? check_flush : check_download)(pod, version);
     }
@@ -187,13 +187,13 @@ void judge_files_at_ready(struct judge_pod *pod)
         const bool is_listed = judge_lists(pod, file->path, NULL);
         judge_check(pod, SIM_PROP_QUERY_COMPLETE,
                     is_listed || pod->process.applied_index >= file->lsn, "ready/manifest-behind",
-                    "the node reports ready before its manifest has %.*s", JUDGE_TEXT(file->path));
+                    "the node reports ready before its manifest has %.*s", CHECK_TEXT(file->path));
         judge_check(pod, SIM_PROP_QUERY_COMPLETE,
                     !is_listed || sim_store_content(sim_pod_store(pod->pod), file->path) != NULL ||
                         judge_is_damage_unnoticed((struct check_pod *)pod, file->path) ||
                         !was_available(pod, file),
                     "ready/missing", "the node reports ready although %.*s is missing",
-                    JUDGE_TEXT(file->path));
+                    CHECK_TEXT(file->path));
     }
 }
 
@@ -244,9 +244,9 @@ static void check_missing_files(struct judge_pod *pod)
             peer_has_file(pod, files[row])) {
             judge_check(pod, SIM_PROP_INTACT_BYTES,
                         sim_store_content(sim_pod_store(pod->pod), path) == NULL, "rest/visible",
-                        "the content of %.*s does not match the manifest", JUDGE_TEXT(path));
+                        "the content of %.*s does not match the manifest", CHECK_TEXT(path));
             judge_check(pod, SIM_PROP_CONVERGES, false, "rest/missing",
-                        "%.*s is missing, although a running peer has it", JUDGE_TEXT(path));
+                        "%.*s is missing, although a running peer has it", CHECK_TEXT(path));
         }
     }
 }
@@ -269,7 +269,7 @@ static void check_deleted_files(struct judge_pod *pod)
         judge_check(
             pod, SIM_PROP_NO_RESURRECTION,
             !is_left || judge_now(pod) < file->delete_ns + RP_DELETE_GRACE_NS + JUDGE_SLACK_NS,
-            "rest/visible", "the deleted file %.*s is still on disk", JUDGE_TEXT(file->path));
+            "rest/visible", "the deleted file %.*s is still on disk", CHECK_TEXT(file->path));
     }
 }
 
@@ -308,7 +308,7 @@ static void check_log(struct judge_pod *pod)
         judge_check(pod, pod->process.is_leader ? SIM_PROP_CONSENSUS_SAFE : SIM_PROP_CONVERGES,
                     judge_lists(pod, file->path, NULL),
                     pod->process.is_leader ? "leader/log" : "rest/log-behind",
-                    "%.*s is committed but is not in the node's manifest", JUDGE_TEXT(file->path));
+                    "%.*s is committed but is not in the node's manifest", CHECK_TEXT(file->path));
     }
     for (size_t cursor = 0;
          pod->process.is_leader && (file = sim_truth_deleted(truth, &cursor)) != NULL;) {
@@ -317,7 +317,7 @@ static void check_log(struct judge_pod *pod)
                         file->commit_ns < pod->process.began_ns ||
                         rp_table_get(&pod->process.entries, file->path) != NULL,
                     "leader/log", "%.*s was committed, but the leader never had it",
-                    JUDGE_TEXT(file->path));
+                    CHECK_TEXT(file->path));
     }
 }
 

@@ -40,7 +40,6 @@ static const enum evidence EVIDENCE[SIM_PROPERTY_COUNT] = {
     [SIM_PROP_SCENARIO_CHECK] = BY_STATE,
     [SIM_PROP_SERVE_MANIFEST_ONLY] = BY_FRAMES,
     [SIM_PROP_EXACT_STREAM] = BY_FRAMES,
-
     [SIM_PROP_AUTH_BEFORE_EFFECT] = BY_FRAMES,
     [SIM_PROP_MAC_BINDS_ALL] = BY_FRAMES,
     [SIM_PROP_NO_REPLAY] = BY_FRAMES,
@@ -99,7 +98,7 @@ static void violate(const struct judge_suspicion *finding, const char *detail)
     }
     judge->has_finding = true;
     if (!judge->is_dry_run) {
-        (void)snprintf(place, sizeof place, "%.*s/%s/%s", JUDGE_TEXT(role),
+        (void)snprintf(place, sizeof place, "%.*s/%s/%s", CHECK_TEXT(role),
                        finding->state != NULL ? finding->state : state_of(finding->pod),
                        finding->what);
         sim_world_violate_as(judge->world, sim_property_name(finding->property), finding->pod->pod,
@@ -126,20 +125,8 @@ void judge_check(struct judge_pod *pod, enum sim_property property, bool holds, 
 void judge_violate_as(const struct judge_suspicion *finding)
 {
     char detail[512];
-    (void)snprintf(detail, sizeof detail, "%.*s %s", JUDGE_TEXT(finding->path), finding->predicate);
+    (void)snprintf(detail, sizeof detail, "%.*s %s", CHECK_TEXT(finding->path), finding->predicate);
     violate(finding, detail);
-}
-
-void *judge_record(struct rp_table *table, struct rp_view key, size_t size_bytes)
-{
-    struct rp_view *record = rp_table_get(table, key);
-    if (record == NULL) {
-        record = sim_allocate(table->alloc, size_bytes + key.length_bytes);
-        uint8_t *copy = (uint8_t *)record + size_bytes;
-        *record = rp_view_place(&copy, key);
-        sim_table_put(table, *record, record);
-    }
-    return record;
 }
 
 /* ---- Suspicions ------------------------------------------------------------------------------- */
@@ -210,9 +197,6 @@ static void life_begins(struct check_pod *handle)
     process->began_ns = judge_now(pod);
     process->known_lsn = pod->judge->lsn_max;
     sim_must_succeed(rp_config_copy(sim_pod_config(pod->pod), &process->config));
-    rp_table_init(&process->entries, &pod->memory.alloc);
-    rp_table_init(&process->members, &pod->memory.alloc);
-    rp_table_init(&process->refusals, &pod->memory.alloc);
     sim_dense_put(&pod->judge->memory.alloc, &pod->judge->pod_by_site, sim_pod_site(pod->pod), pod);
 }
 
@@ -232,7 +216,7 @@ static void life_ends(struct check_pod *handle, bool is_crash)
 static void crashed(struct check_pod *handle, struct rp_view reason)
 {
     judge_check((struct judge_pod *)handle, SIM_PROP_MEMORY_SAFE, false, "crash",
-                "the process died: %.*s", JUDGE_TEXT(reason));
+                "the process died: %.*s", CHECK_TEXT(reason));
 }
 
 static void reported(struct check_pod *handle, const struct sim_report *report)
@@ -291,7 +275,6 @@ static struct sim_checks *create(struct sim_world *world, const struct rp_alloc 
     judge->pods_end = &judge->pods;
     sim_alloc_scope_init(&judge->memory, alloc);
     rp_table_init(&judge->leaders, &judge->memory.alloc);
-    rp_table_init(&judge->exchanges, &judge->memory.alloc);
     list_unjudged(judge);
     judge->tap =
         (struct sim_net_tap){judge, SIM_SITE_NONE, SIM_SITE_NONE, judge_passes, .is_passive = true};
@@ -334,41 +317,20 @@ bool sim_judge_is_satisfied(struct sim_checks *checks)
     return !judge->has_finding && judge->suspicions == NULL;
 }
 
-/* X(name, parameters...): the events that the judge ignores. Most of them occur only inside a simulated node. */
-#define POD struct check_pod *pod
+/* The events that the judge ignores. Most of them occur only inside a simulated node. */
 #define IGNORED_EVENTS(X)                                                                          \
-    X(end, struct sim_checks *checks)                                                              \
-    X(memory, struct sim_checks *checks, uint64_t block_count)                                     \
-    X(config_changes, POD)                                                                         \
-    X(turns_hostile, POD)                                                                          \
-    X(step, POD)                                                                                   \
-    X(observe, POD, const struct rp_observation *seen)                                             \
-    X(signed_as, POD, struct rp_view signer, uint64_t secret, const struct rp_observation *seen)   \
-    X(query, POD)                                                                                  \
-    X(flush_offered, POD, struct rp_view path)                                                     \
-    X(flush_refused, POD, int error)                                                               \
-    X(request_received, POD, struct rp_view path)                                                  \
-    X(called, POD, enum sim_store_call call, struct rp_view path)                                  \
-    X(staged, POD, struct rp_view path, struct rp_view sha256, const struct sim_content *content,  \
-      uint64_t from_bytes)                                                                         \
-    X(conn_opened, POD, uint64_t conn, bool is_inbound)                                            \
-    X(call_begins, POD, uint64_t conn, struct rp_chunk bytes)                                      \
-    X(call_ends, POD)                                                                              \
-    X(conn_sent, POD, uint64_t conn, struct rp_chunk bytes)                                        \
-    X(conn_closed, POD, uint64_t conn, bool is_by_node)                                            \
-    X(effect, POD, enum sim_effect effect)                                                         \
-    X(proposes, POD, struct rp_view command)                                                       \
-    X(allocated, POD, size_t size_bytes)                                                           \
-    X(votes_forgotten, POD)                                                                        \
-    X(voted, POD, uint64_t raft_id, uint64_t term, uint64_t vote)                                  \
-    X(command, POD, uint64_t index, uint64_t term, struct rp_view command)                         \
-    X(consensus, POD, const struct sim_check_consensus *seen)                                      \
-    X(consensus_recorded, POD, const uint64_t identity[3])                                         \
-    X(consensus_shown, POD, uint64_t bytes_hash)
+    CHECK_INNER_EVENTS(X)                                                                          \
+    X(end, (), struct sim_checks *checks)                                                          \
+    X(memory, (), struct sim_checks *checks, uint64_t block_count)                                 \
+    X(config_changes, (), CHECK_POD)                                                               \
+    X(turns_hostile, (), CHECK_POD)                                                                \
+    X(observe, (), CHECK_POD, const struct rp_observation *seen)                                   \
+    X(called, (), CHECK_POD, enum sim_store_call call, struct rp_view path)                        \
+    X(command, (), CHECK_POD, uint64_t index, uint64_t term, struct rp_view command)
 
 #pragma GCC diagnostic push
 #pragma GCC diagnostic ignored "-Wunused-parameter"
-#define DEFINE_IGNORED(name, ...)                                                                  \
+#define DEFINE_IGNORED(name, arguments, ...)                                                       \
     static void ignore_##name(__VA_ARGS__)                                                         \
     {                                                                                              \
     }

@@ -9,11 +9,6 @@ bool judge_lists(const struct judge_pod *pod, struct rp_view path,
     return entry != NULL && entry->is_listed && (version == NULL || entry->version == version);
 }
 
-static bool has_only_current(const struct judge *judge)
-{
-    return sim_world_result(judge->world)->releases == 1U << RP_RELEASE_CURRENT;
-}
-
 bool judge_may_have_forgotten(const struct judge_pod *pod)
 {
     return judge_traits(pod)->deletion_memory == RP_DELETIONS_TOMBSTONES &&
@@ -39,15 +34,16 @@ static void list_file(struct judge_pod *pod, struct judge_entry *entry,
     const char *flaw = model_flaw(&rules, &record);
     judge_check(pod, SIM_PROP_MANIFEST_CLEAN, flaw == NULL, "entry",
                 "an entry of the manifest has an invalid %s", flaw);
-    const bool is_back = version != NULL && version == entry->former && version->is_known &&
+    const bool is_back = version != NULL && version == entry->former &&
                          version->repeat_count == 0 &&
                          !(entry->is_listed && entry->version == version);
-    judge_check(pod, SIM_PROP_STAYS_DELETED,
-                !is_back || !has_only_current(pod->judge) || pod->judge->was_rolled_back ||
-                    pod->judge->has_accepted_attacker || judge_may_have_forgotten(pod),
-                "applied/again",
-                "%.*s is registered again in a version that was replaced or deleted",
-                JUDGE_TEXT(file->path));
+    judge_check(
+        pod, SIM_PROP_STAYS_DELETED,
+        !is_back || sim_world_result(pod->judge->world)->releases != 1U << RP_RELEASE_CURRENT ||
+            pod->judge->was_rolled_back || pod->judge->has_accepted_attacker ||
+            judge_may_have_forgotten(pod),
+        "applied/again", "%.*s is registered again in a version that was replaced or deleted",
+        CHECK_TEXT(file->path));
     if (!entry->is_listed || entry->version != version || entry->lsn != file->lsn) {
         unlist(pod, entry);
     }
@@ -65,7 +61,7 @@ static void read_manifest(struct judge_pod *pod, const struct sim_report *report
     process->listing_count += 1;
     for (size_t row = 0; row < report->file_count; row += 1) {
         const struct sim_reported_file *file = &report->files[row];
-        entry = judge_record(&process->entries, file->path, sizeof *entry);
+        entry = check_record(&process->entries, &pod->memory.alloc, file->path, sizeof *entry);
         if (!entry->is_listed || file->lsn == 0 || entry->lsn != file->lsn) {
             list_file(pod, entry, file);
         }
@@ -98,7 +94,7 @@ static void check_agreement(struct judge_pod *pod)
             judge_check(pod, SIM_PROP_MANIFEST_AGREEMENT, other->process.digest == own->digest,
                         "applied", "after log entry %llu its manifest differs from that of %.*s",
                         (unsigned long long)own->applied_index,
-                        JUDGE_TEXT(sim_pod_label(other->pod)));
+                        CHECK_TEXT(sim_pod_label(other->pod)));
             return;
         }
     }

@@ -90,8 +90,8 @@ static void check_leadership(struct judge_pod *pod, const struct sim_report *rep
     const bool has_leader = report->is_leader || report->leader_id.length_bytes != 0;
     if (report->is_leader && process->is_leader && report->term == process->term &&
         report->term != 0 && judge_is_member(pod)) {
-        struct term *term = judge_record(
-            &pod->judge->leaders, rp_view_make(&report->term, sizeof report->term), sizeof *term);
+        struct term *term = check_record(&pod->judge->leaders, &pod->judge->memory.alloc,
+                                         CHECK_KEY(report->term), sizeof *term);
         term->leader = term->leader != NULL ? term->leader : pod;
         judge_check(pod, SIM_PROP_CONSENSUS_SAFE, term->leader == pod, "leader",
                     "term %llu has two leaders", (unsigned long long)report->term);
@@ -138,8 +138,8 @@ void judge_node_reported(struct judge_pod *pod, const struct sim_report *report)
     process->has_members = report->members != NULL;
     for (size_t row = 0; process->has_members && row < report->member_count; row += 1) {
         const struct rp_view state = report->members[row].state;
-        struct member *member =
-            judge_record(&process->members, report->members[row].id, sizeof *member);
+        struct member *member = check_record(&process->members, &pod->memory.alloc,
+                                             report->members[row].id, sizeof *member);
         member->listed_ns = rp_view_is(state, "leaving") ? 0 : report->answered_ns;
         member->is_healthy = rp_view_is(state, "healthy");
     }
@@ -181,18 +181,18 @@ void judge_stop_ends(struct judge_pod *pod, bool is_killed)
     const bool is_early = took_ns < grace_ns / 2 && took_ns < timeout_ns * 9 / 10;
     const bool was_paused = sim_pod_state(pod->pod) == SIM_POD_PAUSED ||
                             sim_pod_frozen_ns(pod->pod) != process->stop_frozen_ns;
-    judge_check(
-        pod, SIM_PROP_STOPS_IN_TIME,
-        was_paused || took_ns <= STOP_NS + JUDGE_SLACK_NS + traits->stop_delay_s * RP_NS_PER_S +
-                                     (hands_over ? handover_max_ns : 0),
-        "stop/late", "the shutdown took %llu ms", (unsigned long long)(took_ns / RP_NS_PER_MS));
+    judge_check(pod, SIM_PROP_STOPS_IN_TIME,
+                was_paused || took_ns <= STOP_NS + JUDGE_SLACK_NS +
+                                             traits->stop_delay_s * RP_NS_PER_S +
+                                             (hands_over ? handover_max_ns : 0),
+                "stop/late", "the shutdown took %llu ms", CHECK_MS(took_ns));
     const rp_time_ns idle_ns = judge_now(pod) - process->hindered_ns;
     judge_check(
         pod, SIM_PROP_STOPS_IN_TIME,
         !hands_over || was_paused || !may_stop_at_once(pod) ||
             idle_ns <= STOP_NS + 4 * process->config.raft_election_timeout_ns + JUDGE_SLACK_NS,
         "handover/slow", "the shutdown has waited %llu s, although healthy peers have all files",
-        (unsigned long long)(idle_ns / RP_NS_PER_S));
+        CHECK_S(idle_ns));
     pod->judge->was_forced |= hands_over && !is_early;
     if (!is_killed && process->had_taker && process->config.is_replication_enabled &&
         (is_early || !hands_over) && sim_pod_config(pod->pod)->shutdown_timeout_ns != 0) {
@@ -232,19 +232,19 @@ static void check_member(struct judge_pod *pod, const struct judge_pod *leader,
     if (judge_are_peers(pod, other)) {
         judge_check(pod, SIM_PROP_LISTS_MEMBERS, member != NULL && member->is_healthy,
                     member == NULL ? "rest/unlisted" : "rest/unhealthy", "%.*s is running but %s",
-                    JUDGE_TEXT(id),
+                    CHECK_TEXT(id),
                     member == NULL ? "is not in the member list" : "is not considered healthy");
     } else if (member != NULL && judge_now(pod) - pod->process.began_ns > silence_max_ns) {
         judge_check(pod, SIM_PROP_LISTS_MEMBERS,
                     !member->is_healthy || pod->judge->has_accepted_attacker ||
                         absence_ns(other) < silence_max_ns + sim_pod_frozen_ns(pod->pod),
                     "heartbeat/silent", "%.*s has been down for %llu s but is considered healthy",
-                    JUDGE_TEXT(id), (unsigned long long)(absence_ns(other) / RP_NS_PER_S));
+                    CHECK_TEXT(id), CHECK_S(absence_ns(other)));
         judge_check(pod, SIM_PROP_LISTS_MEMBERS,
                     absence_ns(other) < SPREAD_NS || other->killed_ns == other->ended_ns ||
                         !leader->process.has_members || find_member(leader, other) != NULL,
                     "rest/listed", "%.*s has left gracefully but is still in the member list",
-                    JUDGE_TEXT(id));
+                    CHECK_TEXT(id));
     }
 }
 
@@ -254,7 +254,7 @@ static void check_node(struct judge_pod *pod, const struct judge_pod *leader)
     const bool is_silent = process->answered_ns + SILENCE_NS < judge_now(pod);
     judge_check(pod, SIM_PROP_CONVERGES, process->leaderless_ns == 0, "rest/no-leader",
                 "the node knows no leader, although %.*s is the leader",
-                JUDGE_TEXT(sim_pod_label(leader->pod)));
+                CHECK_TEXT(sim_pod_label(leader->pod)));
     judge_check(pod, SIM_PROP_BECOMES_READY,
                 (process->is_ready && !is_silent) ||
                     sim_truth_missing_count(judge_truth(pod), pod->pod) > 0,

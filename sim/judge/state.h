@@ -3,20 +3,14 @@
 #define REPLISIM_SIM_JUDGE_STATE_H
 
 #include "sim/base/hash_set.h"
-#include "sim/base/memory.h"
-#include "sim/cluster/check_port.h"
+#include "sim/check/common/checker.h"
 #include "sim/cluster/report.h"
-#include "sim/cluster/truth.h"
 #include "sim/net/net.h"
 
 /* A busy machine may take this long for something that a node does at once, such as a rename. */
 #define JUDGE_SLACK_NS (2 * RP_NS_PER_S)
 /* A report confirms a suspicion if it was requested this long afterwards. The disks' mirrors are current by then. */
 #define JUDGE_CONFIRM_NS (200 * RP_NS_PER_MS)
-
-/* The arguments of "%.*s" for a view. */
-#define JUDGE_TEXT(view)                                                                           \
-    (int)((view).length_bytes < 200 ? (view).length_bytes : 200), (const char *)(view).bytes
 
 /* The history of one path on one volume. */
 struct judge_copy {
@@ -140,8 +134,6 @@ void judge_check(struct judge_pod *pod, enum sim_property property, bool holds, 
 void judge_violate_as(const struct judge_suspicion *finding);
 /* Queues a suspicion. A later report of the same process decides it. */
 void judge_suspect(struct judge_pod *pod, struct rp_view path, struct judge_suspicion suspicion);
-/* Returns the record with this key, and creates it if necessary. The record's first member is a view of its key. */
-void *judge_record(struct rp_table *table, struct rp_view key, size_t size_bytes);
 
 /* ---- nodes.c ---- */
 

@@ -50,7 +50,7 @@ static struct rp_view auth_field(const struct exchange *exchange, const char *pr
 static int64_t integer_of(struct rp_view digits)
 {
     char text[24];
-    (void)snprintf(text, sizeof text, "%.*s", JUDGE_TEXT(digits));
+    (void)snprintf(text, sizeof text, "%.*s", CHECK_TEXT(digits));
     return strtoll(text, NULL, 10);
 }
 
@@ -101,8 +101,7 @@ static enum check_mac_verdict verify(const struct judge_pod *pod, const struct e
     enum check_mac_verdict verdict = CHECK_MAC_WRONG;
     for (size_t row = 0; row < 2 && verdict == CHECK_MAC_WRONG && secrets[row].length_bytes > 0;
          row += 1) {
-        const struct check_signer signer = {&pod->judge->memory.alloc, secrets[row],
-                                            rp_view_text(config->cluster_name),
+        const struct check_signer signer = {secrets[row], rp_view_text(config->cluster_name),
                                             sim_pod_id(pod->pod)};
         verdict = check_mac_judge(&signer, mac, exchange->type, &exchange->request);
     }
@@ -220,7 +219,7 @@ static void check_accepted(struct judge_pod *pod, const struct exchange *exchang
                 !is_bound || verify(pod, exchange, CHECK_MAC_SECOND) != CHECK_MAC_WRONG,
                 "accepted/binding",
                 "a request of type 0x%02x from %.*s is accepted with a wrong second MAC", type,
-                JUDGE_TEXT(sender));
+                CHECK_TEXT(sender));
     judge_check(pod, SIM_PROP_FRESHNESS_WINDOW, apart_s <= RP_MAC_TOLERANCE_S + CLOCK_SLACK_S,
                 "accepted",
                 "a request of type 0x%02x is accepted although its timestamp is %llu s off", type,
@@ -228,7 +227,7 @@ static void check_accepted(struct judge_pod *pod, const struct exchange *exchang
     judge_check(pod, SIM_PROP_NO_REPLAY,
                 sim_hash_set_add(&pod->process.accepted, &pod->memory.alloc, identity_of(exchange)),
                 "accepted", "a request of type 0x%02x from %.*s is accepted a second time", type,
-                JUDGE_TEXT(sender));
+                CHECK_TEXT(sender));
 }
 
 static bool is_known_code(struct rp_view code)
@@ -261,7 +260,7 @@ static void check_refused(struct judge_pod *pod, const struct exchange *exchange
     const struct rp_view code = check_members_get(answer, "code");
     if (exchange->type == CHECK_FETCH && judge_traits(pod)->wire_fields != RP_WIRE_PLAIN) {
         judge_check(pod, SIM_PROP_ACK_CODE_FIXED, is_known_code(code), "ack/code",
-                    "a fetch is refused with the unknown code \"%.*s\"", JUDGE_TEXT(code));
+                    "a fetch is refused with the unknown code \"%.*s\"", CHECK_TEXT(code));
         judge_check(pod, SIM_PROP_STAYS_AVAILABLE,
                     !rp_view_is(code, "auth") || !must_accept(pod, exchange), "refused",
                     "a correctly signed, fresh fetch request is refused");
@@ -269,8 +268,8 @@ static void check_refused(struct judge_pod *pod, const struct exchange *exchange
     if (verify(pod, exchange, CHECK_MAC_FIRST) == CHECK_MAC_WRONG) {
         const uint64_t hash =
             (rp_table_hash(code) + 3 * rp_table_hash(check_members_get(answer, "error"))) | 1;
-        struct refusal *first =
-            judge_record(&pod->process.refusals, rp_view_make(&exchange->type, 1), sizeof *first);
+        struct refusal *first = check_record(&pod->process.refusals, &pod->memory.alloc,
+                                             rp_view_make(&exchange->type, 1), sizeof *first);
         first->hash = first->hash != 0 ? first->hash : hash;
         judge_check(pod, SIM_PROP_UNIFORM_REFUSAL, hash == first->hash, "refused",
                     "unauthenticated messages of one type get different responses");
@@ -368,9 +367,8 @@ static struct exchange *open_exchange(struct judge *judge, const struct sim_net_
     if (server == NULL || !passage->is_from_dialer || passage->offset_bytes != 0) {
         return NULL;
     }
-    struct exchange *exchange = judge_record(
-        &judge->exchanges, rp_view_make(&passage->connection, sizeof passage->connection),
-        sizeof *exchange);
+    struct exchange *exchange = check_record(&judge->exchanges, &judge->memory.alloc,
+                                             CHECK_KEY(passage->connection), sizeof *exchange);
     exchange->server = server;
     exchange->server_life = sim_pod_life(server->pod);
     exchange->client = sim_dense_get(&judge->pod_by_site, passage->from);
@@ -390,8 +388,7 @@ static bool is_running(const struct judge_pod *pod, uint64_t life)
 void judge_passes(void *context, const struct sim_net_passage *passage, struct rp_chunk *chunk)
 {
     struct judge *judge = context;
-    struct exchange *exchange = rp_table_get(
-        &judge->exchanges, rp_view_make(&passage->connection, sizeof passage->connection));
+    struct exchange *exchange = rp_table_get(&judge->exchanges, CHECK_KEY(passage->connection));
     if (passage->connection == 0 ||
         (exchange == NULL && (exchange = open_exchange(judge, passage)) == NULL)) {
         return;
@@ -415,6 +412,6 @@ void judge_passes(void *context, const struct sim_net_passage *passage, struct r
         rp_buffer_clear(&exchange->begun[0]);
         rp_buffer_clear(&exchange->begun[1]);
         rp_buffer_clear(&exchange->json);
-        rp_release(&judge->memory.alloc, rp_table_remove(&judge->exchanges, exchange->number));
+        check_forget(&judge->exchanges, exchange->number);
     }
 }

@@ -22,15 +22,7 @@ static const char *process_state_name(const struct check_process *process)
     if (process->is_walked) {
         return "walk-done";
     }
-    return process->is_walking ? "walking" : "starting";
-}
-
-static void format_violation_location(const struct check_pod *pod, const char *what,
-                                      char place_out[128])
-{
-    struct rp_view role = sim_pod_role(pod->pod);
-    (void)snprintf(place_out, 128, "%.*s/%s/%s", CHECK_TEXT(role),
-                   process_state_name(&pod->process), what);
+    return process->observed[RP_SEE_WALK_BEGIN].count != 0 ? "walking" : "starting";
 }
 
 /* The checkers do not know the log and the files of a node on another cluster's volume. */
@@ -48,41 +40,61 @@ static bool is_judged(const struct check_pod *pod, enum sim_property property)
            (IS_JUDGED_IF_FOREIGN[property] || !sim_pod_is_foreign(pod->pod));
 }
 
-void check_violate(struct check_pod *pod, enum sim_property property, const char *what,
-                   const char *format, ...)
+/* Without a `release`, the violation counts against that of the pod's latest process. */
+__attribute__((format(printf, 5, 0))) static void
+report(struct check_pod *pod, const enum rp_release *release, enum sim_property property,
+       const char *what, const char *format, va_list arguments)
 {
     if (!is_judged(pod, property)) {
         return;
     }
     char detail[512];
     char place[128];
-    va_list arguments;
-    va_start(arguments, format);
     (void)vsnprintf(detail, sizeof detail, format, arguments);
-    va_end(arguments);
     if (property == SIM_PROP_CONVERGES || property == SIM_PROP_STAYS_COMPLETE) {
         sim_pod_explain_disk_shortage(pod->pod, detail, sizeof detail);
     } else if (property == SIM_PROP_LAST_COPY) {
         sim_room_explain_all(pod->checks->world, detail, sizeof detail);
     }
-    format_violation_location(pod, what, place);
-    sim_world_violate(pod->checks->world, sim_property_name(property), pod->pod, place, detail);
-}
-
-void check_violate_as(struct check_pod *pod, enum rp_release release, enum sim_property property,
-                      const char *what, const char *detail)
-{
-    char place[128];
-    if (is_judged(pod, property)) {
-        format_violation_location(pod, what, place);
-        sim_world_violate_as(pod->checks->world, sim_property_name(property), pod->pod, release,
+    const struct rp_view role = sim_pod_role(pod->pod);
+    (void)snprintf(place, sizeof place, "%.*s/%s/%s", CHECK_TEXT(role),
+                   process_state_name(&pod->process), what);
+    if (release == NULL) {
+        sim_world_violate(pod->checks->world, sim_property_name(property), pod->pod, place, detail);
+    } else {
+        sim_world_violate_as(pod->checks->world, sim_property_name(property), pod->pod, *release,
                              place, detail);
     }
 }
 
-int check_truncated_text_length(struct rp_view view)
+void check_violate(struct check_pod *pod, enum sim_property property, const char *what,
+                   const char *format, ...)
 {
-    return view.length_bytes < 200 ? (int)view.length_bytes : 200;
+    va_list arguments;
+    va_start(arguments, format);
+    report(pod, NULL, property, what, format, arguments);
+    va_end(arguments);
+}
+
+void check_require(struct check_pod *pod, enum sim_property property, bool holds, const char *what,
+                   const char *format, ...)
+{
+    check_reached(pod, property);
+    if (!holds) {
+        va_list arguments;
+        va_start(arguments, format);
+        report(pod, NULL, property, what, format, arguments);
+        va_end(arguments);
+    }
+}
+
+void check_violate_as(struct check_pod *pod, enum rp_release release, enum sim_property property,
+                      const char *what, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    report(pod, &release, property, what, format, arguments);
+    va_end(arguments);
 }
 
 /* ---- Helpers --------------------------------------------------------------------------------- */
@@ -121,28 +133,16 @@ void check_forget_all(struct rp_table *table)
     }
 }
 
-static void load_manifest_page(struct check_files *files, struct rp_view cursor)
-{
-    files->count = rp_manifest_page(files->manifest, cursor, files->page, CHECK_PAGE_MAX);
-    files->next_index = 0;
-    for (size_t row = 0; row < files->count; row += 1) {
-        rp_file_entry_release(files->page[row]); /* The manifest keeps its own reference. */
-    }
-}
-
-void check_files_begin(struct check_files *files, const struct rp_manifest *manifest)
-{
-    files->manifest = manifest;
-    files->count = files->next_index = 0;
-    if (manifest != NULL) {
-        load_manifest_page(files, rp_view_make(NULL, 0));
-    }
-}
-
 const struct rp_file_entry *check_files_next(struct check_files *files)
 {
-    if (files->next_index == CHECK_PAGE_MAX) {
-        load_manifest_page(files, files->page[CHECK_PAGE_MAX - 1]->path);
+    if (files->manifest != NULL && (files->count == 0 || files->next_index == CHECK_PAGE_MAX)) {
+        struct rp_view cursor =
+            files->count == 0 ? rp_view_make(NULL, 0) : files->page[CHECK_PAGE_MAX - 1]->path;
+        files->count = rp_manifest_page(files->manifest, cursor, files->page, CHECK_PAGE_MAX);
+        files->next_index = 0;
+        for (size_t row = 0; row < files->count; row += 1) {
+            rp_file_entry_release(files->page[row]); /* The manifest keeps its own reference. */
+        }
     }
     return files->next_index < files->count ? files->page[files->next_index++] : NULL;
 }
@@ -158,8 +158,11 @@ void check_marks_set(struct check_pod *pod, struct check_marks *marks, struct rp
                      uint8_t byte)
 {
     size_t number = check_path_number(pod, path);
-    marks->bytes = sim_dense_reserve(&pod->memory.alloc, marks->bytes, &marks->max, number + 1, 1);
-    marks->bytes[number] = byte;
+    if (byte != 0 || number < marks->max) {
+        marks->bytes =
+            sim_dense_reserve(&pod->memory.alloc, marks->bytes, &marks->max, number + 1, 1);
+        marks->bytes[number] = byte;
+    }
 }
 
 rp_time_ns check_now(const struct sim_checks *checks)
@@ -170,6 +173,28 @@ rp_time_ns check_now(const struct sim_checks *checks)
 rp_time_ns check_clock(const struct check_pod *pod)
 {
     return sim_pod_clock_ns(pod->pod) - sim_pod_frozen_ns(pod->pod);
+}
+
+rp_time_ns check_elapsed(const struct check_pod *pod, rp_time_ns began_ns)
+{
+    rp_time_ns now_ns = check_clock(pod);
+    return now_ns > began_ns ? now_ns - began_ns : 0;
+}
+
+bool check_is_current(const struct check_pod *pod)
+{
+    return sim_pod_release(pod->pod) == RP_RELEASE_CURRENT;
+}
+
+bool check_are_all_current(const struct check_pod *pod)
+{
+    return pod->checks->releases == 1U << RP_RELEASE_CURRENT;
+}
+
+bool check_is_first_callback(const struct check_pod *pod, const struct rp_observation *seen)
+{
+    const struct sim_truth *truth = CHECK_TRUTH(pod);
+    return sim_truth_is_from(truth, pod->pod) && seen->value == sim_truth_last_index(truth);
 }
 
 const struct rp_traits *check_traits(const struct check_pod *pod)
@@ -194,15 +219,37 @@ bool check_has_catchup(const struct check_pod *pod)
     return pod->config->is_replication_enabled && pod->config->is_replication_catchup_enabled;
 }
 
+struct fault_disk_spec check_disk_faults(const struct check_pod *pod)
+{
+    return sim_store_faults(sim_pod_store(pod->pod));
+}
+
 bool check_has_disk_fault(const struct check_pod *pod)
 {
-    const struct fault_disk_spec faults = sim_store_faults(sim_pod_store(pod->pod));
+    const struct fault_disk_spec faults = check_disk_faults(pod);
     return faults.stat_error != 0 || faults.read_error != 0 || fault_disk_is_delayed(&faults);
 }
 
 const struct sim_content *check_stored(const struct check_pod *pod, struct rp_view path)
 {
     return sim_store_content(sim_pod_store(pod->pod), path);
+}
+
+const struct sim_version *check_stored_version(const struct check_pod *pod, struct rp_view path)
+{
+    return CHECK_SHOWN(pod, path, check_stored(pod, path));
+}
+
+const struct sim_truth_file *check_committed(const struct check_pod *pod, struct rp_view path)
+{
+    const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, path);
+    return file != NULL && file->is_registered ? file : NULL;
+}
+
+bool check_is_committed(const struct check_pod *pod, const struct sim_version *version)
+{
+    const struct sim_truth_file *file = check_committed(pod, version->path);
+    return file != NULL && file->version == version;
 }
 
 size_t check_list_missing_files(const struct check_pod *pod,
@@ -217,12 +264,14 @@ struct check_pod *check_pod_by_number(const struct sim_checks *checks, uint64_t 
     return sim_dense_get(&checks->pod_by_number, number);
 }
 
+struct check_pod *check_pod_of(const struct check_pod *pod, const struct sim_pod *other)
+{
+    return other == NULL ? NULL : check_pod_by_number(pod->checks, sim_pod_number(other));
+}
+
 void check_switched_on(struct check_pod *pod, bool is_on, const char *work, const char *key)
 {
-    check_reached(pod, SIM_PROP_STAYS_OFF);
     /* A killed node reports its cancelled calls while it is freed. */
-    if (!is_on && pod->process.is_open) {
-        check_violate(pod, SIM_PROP_STAYS_OFF, key, "the node %s, although %s disables that", work,
-                      key);
-    }
+    check_require(pod, SIM_PROP_STAYS_OFF, is_on || !pod->process.is_open, key,
+                  "the node %s, although %s disables that", work, key);
 }

@@ -98,10 +98,9 @@ struct check_idle {
 
 /* ---- Events ----------------------------------------------------------------------------------- */
 
-/* X(name, (arguments), parameters...): the events of struct sim_check_port that reach the checkers unchanged. Each
- * event also has the pod as its first parameter. */
-#define CHECK_PORT_EVENTS(X)                                                                       \
-    X(stop_begins, (pod), CHECK_POD)                                                               \
+/* X(name, (arguments), parameters...): the events of struct sim_check_port that reach the checkers unchanged, and that
+ * the judge (sim/judge) ignores. Each event also has the pod as its first parameter. */
+#define CHECK_INNER_EVENTS(X)                                                                      \
     X(step, (pod), CHECK_POD)                                                                      \
     X(query, (pod), CHECK_POD)                                                                     \
     X(flush_offered, (pod, path), CHECK_POD, struct rp_view path)                                  \
@@ -109,10 +108,8 @@ struct check_idle {
     X(request_received, (pod, path), CHECK_POD, struct rp_view path)                               \
     X(signed_as, (pod, signer, secret, seen), CHECK_POD, struct rp_view signer, uint64_t secret,   \
       const struct rp_observation *seen)                                                           \
-    X(damaged, (pod, path), CHECK_POD, struct rp_view path)                                        \
     X(staged, (pod, path, sha256, content, from_bytes), CHECK_POD, struct rp_view path,            \
       struct rp_view sha256, const struct sim_content *content, uint64_t from_bytes)               \
-    X(disk_moved, (pod, successor), CHECK_POD, struct check_pod *successor)                        \
     X(conn_opened, (pod, conn, is_inbound), CHECK_POD, uint64_t conn, bool is_inbound)             \
     X(call_begins, (pod, conn, bytes), CHECK_POD, uint64_t conn, struct rp_chunk bytes)            \
     X(call_ends, (pod), CHECK_POD)                                                                 \
@@ -120,13 +117,21 @@ struct check_idle {
     X(conn_closed, (pod, conn, is_by_node), CHECK_POD, uint64_t conn, bool is_by_node)             \
     X(effect, (pod, effect), CHECK_POD, enum sim_effect effect)                                    \
     X(proposes, (pod, command), CHECK_POD, struct rp_view command)                                 \
-    X(history_changed, (pod, manifest), CHECK_POD, const struct rp_manifest *manifest)             \
+    X(allocated, (pod, size_bytes), CHECK_POD, size_t size_bytes)                                  \
     X(votes_forgotten, (pod), CHECK_POD)                                                           \
     X(voted, (pod, raft_id, term, vote), CHECK_POD, uint64_t raft_id, uint64_t term,               \
       uint64_t vote)                                                                               \
     X(consensus, (pod, seen), CHECK_POD, const struct sim_check_consensus *seen)                   \
     X(consensus_recorded, (pod, identity), CHECK_POD, const uint64_t identity[3])                  \
     X(consensus_shown, (pod, bytes_hash), CHECK_POD, uint64_t bytes_hash)
+
+/* All events of the port that reach the checkers unchanged. */
+#define CHECK_PORT_EVENTS(X)                                                                       \
+    CHECK_INNER_EVENTS(X)                                                                          \
+    X(stop_begins, (pod), CHECK_POD)                                                               \
+    X(damaged, (pod, path), CHECK_POD, struct rp_view path) /* or removed by a fault */            \
+    X(disk_moved, (pod, successor), CHECK_POD, struct check_pod *successor)                        \
+    X(history_changed, (pod, manifest), CHECK_POD, const struct rp_manifest *manifest)
 
 /* All events that a checker can handle: CHECK_PORT_EVENTS, then those that sim/check/check.c derives from struct
  * sim_check_port, then those that checkers raise. */
@@ -139,11 +144,8 @@ struct check_idle {
     X(published, (pod, path, content), CHECK_FILE) /* after `visible`, if the node wrote it */     \
     X(vanished, (pod, path), CHECK_POD, struct rp_view path)                                       \
     X(removed, (pod, path, content), CHECK_FILE) /* after `vanished`, if the node deleted it */    \
-    X(removed_by_fault, (pod, path), CHECK_POD, struct rp_view path) /* deleted by a fault */      \
     X(called, (pod, call, path), CHECK_POD, enum sim_store_call call, struct rp_view path)         \
     X(disk_restored, (pod), CHECK_POD)                                                             \
-    X(allocated, (pod, size_bytes), CHECK_POD, size_t size_bytes)                                  \
-    X(after_allocated, (pod, size_bytes), CHECK_POD, size_t size_bytes)                            \
     X(command, (pod, index, term, bytes), CHECK_POD, uint64_t index, uint64_t term,                \
       struct rp_view bytes)                                                                        \
     X(idle, (pod, idle), CHECK_POD, struct check_idle *idle)                                       \
@@ -198,10 +200,9 @@ struct check_pull {
     char sha256[RP_SHA256_HEX];
     uint64_t lsn;
     uint64_t attempt; /* number of the current attempt; 0 before the first */
-    uint64_t candidate_count, dial_count;
-    /* Hashes of the peer ids dialled in this attempt: the first one, and an owned array of the others. */
-    uint64_t first_dialed, *dialed;
-    size_t dialed_max;
+    uint64_t candidate_count;
+    uint64_t *dialed; /* owned; hashes of the peer ids dialled in this attempt */
+    size_t dial_count, dialed_max;
     rp_time_ns began_ns, try_ended_ns;
     rp_time_ns try_ended_clock_ns; /* when the last attempt ended, as a check_clock() time */
     /* When the node began to look for the file on its own disk before the next attempt, or 0. */
@@ -270,22 +271,27 @@ struct check_process {
     rp_time_ns window_end_ns;
     /* Node steps and received chunks in the current one-second window. */
     uint64_t step_count, piece_count;
-    uint64_t received_bytes;
     bool is_owed_changed; /* check_owed.c must compare the node's counters again */
     bool is_open;         /* the process is running */
     bool is_stop_asked, is_stopping, is_stopped;
     bool is_handing_over; /* the node is stopping but still serves its peers */
-    bool has_barrier, is_walking, is_walked, is_ready, was_leader;
+    bool has_barrier, is_walked, is_ready, was_leader;
     bool has_caught_up; /* the node is ready, or was ready and became stale */
     uint64_t applied_index;
-    uint64_t peer_change_count;   /* changes of the peer registry */
-    uint64_t callback_count;      /* callbacks fired so far by the log command being applied */
-    struct check_numbered serves; /* the transfers that the node is serving */
-    struct sim_dense paths;       /* struct check_path by path number */
+    rp_time_ns handover_deadline_ns; /* by the node's clock; 0 before a handover */
+    uint64_t callback_count;         /* callbacks fired so far by the log command being applied */
+    struct check_numbered serves;    /* the transfers that the node is serving */
+    struct sim_dense paths;          /* struct check_path by path number */
     uint64_t owed_count, begun_count, active_count, waiting_count, retry_count;
     /* The check_clock() time since which a pull worker has been idle although pulls are waiting, or 0. */
     rp_time_ns idle_ns;
     rp_time_ns taken_ns; /* the last check_clock() time at which no worker was free for a retry */
+    /* For each kind of observation, including the one being handled: how many there were, and the true time of the
+     * last. */
+    struct {
+        uint64_t count;
+        rp_time_ns at_ns;
+    } observed[RP_OBSERVATION_KIND_COUNT];
 };
 
 struct check_pod {
@@ -345,9 +351,13 @@ CHECK_EVENTS(CHECK_RAISE)
  * and process state. `format` gives the detail message. */
 void check_violate(struct check_pod *pod, enum sim_property property, const char *what,
                    const char *format, ...) __attribute__((format(printf, 4, 5)));
+/* Counts a check as check_reached does, and reports a violation unless the property `holds`. */
+void check_require(struct check_pod *pod, enum sim_property property, bool holds, const char *what,
+                   const char *format, ...) __attribute__((format(printf, 5, 6)));
 /* Reports a violation by an earlier process of the pod, which ran as `release`. */
 void check_violate_as(struct check_pod *pod, enum rp_release release, enum sim_property property,
-                      const char *what, const char *detail);
+                      const char *what, const char *format, ...)
+    __attribute__((format(printf, 5, 6)));
 /* Reports a violation of stays-off unless `is_on`. `work` completes "the node ...", and `key` is its switch. */
 void check_switched_on(struct check_pod *pod, bool is_on, const char *work, const char *key);
 /* Counts, for coverage, that the property was checked in a situation where it could have failed. */
@@ -357,35 +367,53 @@ static inline void check_reached(const struct check_pod *pod, enum sim_property 
 }
 
 /* Expands to the arguments of "%.*s". Long texts are cut, so that messages stay readable. */
-#define CHECK_TEXT(view) check_truncated_text_length(view), (const char *)(view).bytes
-int check_truncated_text_length(struct rp_view view);
+#define CHECK_TEXT(view)                                                                           \
+    (int)((view).length_bytes < 200 ? (view).length_bytes : 200), (const char *)(view).bytes
+/* These macros expand to the argument of "%llu" for a duration in milliseconds or seconds. */
+#define CHECK_MS(span_ns) (unsigned long long)((span_ns) / RP_NS_PER_MS)
+#define CHECK_S(span_ns)  (unsigned long long)((span_ns) / RP_NS_PER_S)
+
+/* A timer fires when it is due. This tolerance covers what a few events at one instant may add to a wait. */
+#define CHECK_TIMER_SLACK_NS (20 * RP_NS_PER_MS)
 
 /* ---- The node --------------------------------------------------------------------------------- */
 
 rp_time_ns check_now(const struct sim_checks *checks);
 /* Returns the node's clock minus the time for which it was frozen. The node's timeouts are judged by this clock. */
 rp_time_ns check_clock(const struct check_pod *pod);
+/* Returns the time that has passed since a check_clock() time. */
+rp_time_ns check_elapsed(const struct check_pod *pod, rp_time_ns began_ns);
 const struct rp_traits *check_traits(const struct check_pod *pod);
+/* These functions return true if the node runs release `current`, and if no other release has run in its cluster. */
+bool check_is_current(const struct check_pod *pod);
+bool check_are_all_current(const struct check_pod *pod);
+/* Returns true if the observed callback comes from the first node that applies its log entry. */
+bool check_is_first_callback(const struct check_pod *pod, const struct rp_observation *seen);
 /* Returns true if replication and catch-up are enabled in the node's configuration. */
 bool check_has_catchup(const struct check_pod *pod);
+struct fault_disk_spec check_disk_faults(const struct check_pod *pod);
 /* Returns true if a disk fault can make a present file look missing. */
 bool check_has_disk_fault(const struct check_pod *pod);
 struct check_pod *check_pod_by_number(const struct sim_checks *checks, uint64_t number);
+/* Returns the state of another pod of the cluster, or NULL if `other` is NULL. */
+struct check_pod *check_pod_of(const struct check_pod *pod, const struct sim_pod *other);
 /* Returns the node's file manifest, or NULL if the node is down or standalone. */
 const struct rp_manifest *check_manifest_of(struct check_pod *pod);
 const struct rp_file_entry *check_entry(struct check_pod *pod, struct rp_view path);
 /* Returns the file on the pod's disk, or NULL. */
 const struct sim_content *check_stored(const struct check_pod *pod, struct rp_view path);
+/* Returns the version whose bytes the file on the pod's disk has, or NULL. */
+const struct sim_version *check_stored_version(const struct check_pod *pod, struct rp_view path);
 
 /* The iterator below loads this many manifest entries at a time. */
 #define CHECK_PAGE_MAX 256U
-/* An iterator over the entries of a manifest in path order. The manifest must not change meanwhile. */
+/* An iterator over the entries of a manifest in path order. It begins with only `manifest` set. The manifest must not
+ * change meanwhile. */
 struct check_files {
     const struct rp_manifest *manifest;               /* borrowed; NULL counts as empty */
     const struct rp_file_entry *page[CHECK_PAGE_MAX]; /* borrowed from the manifest */
     size_t count, next_index;
 };
-void check_files_begin(struct check_files *files, const struct rp_manifest *manifest);
 /* Returns an entry that is borrowed from the manifest, or NULL at the end. */
 const struct rp_file_entry *check_files_next(struct check_files *files);
 
@@ -395,6 +423,10 @@ const struct rp_file_entry *check_files_next(struct check_files *files);
 #define CHECK_TRUE_FILE(pod, path)       sim_truth_file(CHECK_TRUTH(pod), path)
 #define CHECK_VERSION(pod, path, sha256) sim_truth_version(CHECK_TRUTH(pod), path, sha256)
 #define CHECK_SHOWN(pod, path, content)  sim_truth_shown(CHECK_TRUTH(pod), path, content)
+/* Returns the file if it is in the committed manifest, and NULL otherwise. */
+const struct sim_truth_file *check_committed(const struct check_pod *pod, struct rp_view path);
+/* Returns true if the committed manifest has this version. */
+bool check_is_committed(const struct check_pod *pod, const struct sim_version *version);
 /* Lists up to `max` committed files that the pod is missing, and returns their number. */
 size_t check_list_missing_files(const struct check_pod *pod,
                                 const struct sim_truth_file **files_out, size_t max);
@@ -412,11 +444,24 @@ static inline struct check_path *check_path_find(struct check_pod *pod, struct r
     return sim_dense_get(&pod->process.paths, check_path_number(pod, path));
 }
 
+/* Returns true if an accepted announcement of the path has no outcome yet. */
+static inline bool check_is_announced(struct check_pod *pod, struct rp_view path)
+{
+    const struct check_path *record = check_path_find(pod, path);
+    return record != NULL && record->owed_count != 0;
+}
+
+/* Returns the list of the path's pulls, newest first, or NULL. */
+static inline struct check_pull *check_pulls(struct check_pod *pod, struct rp_view path)
+{
+    const struct check_path *record = check_path_find(pod, path);
+    return record == NULL ? NULL : record->pulls;
+}
+
 /* Returns the pull of the path, or NULL unless there is exactly one. */
 static inline struct check_pull *check_pull_of(struct check_pod *pod, struct rp_view path)
 {
-    const struct check_path *record = check_path_find(pod, path);
-    struct check_pull *pull = record == NULL ? NULL : record->pulls;
+    struct check_pull *pull = check_pulls(pod, path);
     return pull == NULL || pull->next != NULL ? NULL : pull;
 }
 
@@ -430,6 +475,8 @@ uint8_t check_marks_get(const struct check_pod *pod, const struct check_marks *m
 void check_marks_set(struct check_pod *pod, struct check_marks *marks, struct rp_view path,
                      uint8_t byte);
 
+/* Expands to a key that consists of the variable's bytes. */
+#define CHECK_KEY(variable) rp_view_make(&(variable), sizeof(variable))
 /* Returns the table's record for the key, and creates a zeroed one if there is none. The first member of each record is
  * a struct rp_view, which holds a copy of the key. */
 void *check_record(struct rp_table *table, const struct rp_alloc *alloc, struct rp_view key,
@@ -439,6 +486,14 @@ void check_forget(struct rp_table *table, struct rp_view key);
 void check_forget_all(struct rp_table *table);
 
 /* ---- Comparisons ------------------------------------------------------------------------------ */
+
+/* Returns true if the content is exactly the bytes of the version. Either may be NULL. */
+static inline bool check_is_intact(const struct sim_content *content,
+                                   const struct sim_version *version)
+{
+    return content != NULL && version != NULL &&
+           sim_content_is(content, version->key, version->length_bytes);
+}
 
 static inline bool check_is_same_digest(struct rp_digest left, struct rp_digest right)
 {

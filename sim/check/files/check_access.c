@@ -92,8 +92,7 @@ static bool is_looked_for(const struct check_pod *pod, enum sim_store_call call,
 static bool is_record(struct rp_view path)
 {
     struct rp_view prefix = rp_view_text("compaction:");
-    return path.length_bytes > prefix.length_bytes &&
-           memcmp(path.bytes, prefix.bytes, prefix.length_bytes) == 0;
+    return path.length_bytes > prefix.length_bytes && rp_view_starts_with(path, prefix);
 }
 
 /* ---- One name for two ------------------------------------------------------------------------- */
@@ -127,21 +126,17 @@ static bool has_files(struct check_pod *pod, struct rp_view folder)
     if (manifest == NULL || rp_manifest_page(manifest, folder, &entry, 1) == 0) {
         return false;
     }
-    bool is_inside = entry->path.length_bytes > folder.length_bytes &&
-                     memcmp(entry->path.bytes, folder.bytes, folder.length_bytes) == 0;
+    bool is_inside =
+        entry->path.length_bytes > folder.length_bytes && rp_view_starts_with(entry->path, folder);
     rp_file_entry_release(entry);
     return is_inside;
 }
 
-/* Of files and folders alike. */
-static bool is_registered(struct check_pod *pod, struct rp_view name)
-{
-    return ends_in(name, "/") ? has_files(pod, name) : check_entry(pod, name) != NULL;
-}
-
+/* Returns true if `other` is a different registered file, or a different folder with registered files. */
 static bool is_another(struct check_pod *pod, struct rp_view path, struct rp_view other)
 {
-    return !rp_view_equal(path, other) && is_registered(pod, other);
+    return !rp_view_equal(path, other) &&
+           (ends_in(other, "/") ? has_files(pod, other) : check_entry(pod, other) != NULL);
 }
 
 static void check_name(struct check_pod *pod, struct rp_view path, struct rp_view name)
@@ -163,7 +158,7 @@ static void check_distinct(struct check_pod *pod, struct rp_view path)
 {
     const struct access *access = pod->state[CHECK_ACCESS];
     const struct sim_store *store = sim_pod_store(pod->pod);
-    if (store == NULL || rp_path_is_stored_as_is(check_traits(pod))) {
+    if (rp_path_is_stored_as_is(check_traits(pod))) {
         return;
     }
     struct rp_buffer scratch;
@@ -197,12 +192,10 @@ static void on_called(struct check_pod *pod, enum sim_store_call call, struct rp
     struct access *access = pod->state[CHECK_ACCESS];
     access->has_compacted = access->has_compacted || is_record(path);
     check_reached(pod, SIM_PROP_PATH_CONFINED);
-    check_reached(pod, SIM_PROP_APPLY_NONBLOCKING);
-    if (pod->process.callback_count != 0) { /* the command is still being applied */
-        check_violate(pod, SIM_PROP_APPLY_NONBLOCKING, "store-call",
-                      "the node accesses %.*s on its disk while it applies a log entry",
-                      CHECK_TEXT(path));
-    }
+    /* Callbacks are counted while a command is being applied. */
+    check_require(pod, SIM_PROP_APPLY_NONBLOCKING, pod->process.callback_count == 0, "store-call",
+                  "the node accesses %.*s on its disk while it applies a log entry",
+                  CHECK_TEXT(path));
     if (call == SIM_STORE_CALL_SECOND_WRITER) {
         check_violate(pod, SIM_PROP_STAGING_DISCIPLINE, "stage-open/second",
                       "two downloads write the same partial file of %.*s", CHECK_TEXT(path));
@@ -221,18 +214,11 @@ static void on_called(struct check_pod *pod, enum sim_store_call call, struct rp
 static bool may_bytes_differ(const struct check_pod *pod)
 {
     const struct access *access = pod->state[CHECK_ACCESS];
-    const struct sim_reach *reach = pod->checks->reach;
     bool may_differ = pod->checks->has_hostile;
-    for (size_t row = 0; reach != NULL && row < CHANGER_COUNT; row += 1) {
-        may_differ = may_differ || reach->faults[access->changers[row]] != 0;
+    for (size_t row = 0; row < CHANGER_COUNT; row += 1) {
+        may_differ = may_differ || pod->checks->reach->faults[access->changers[row]] != 0;
     }
     return may_differ;
-}
-
-/* What another release's node sends from a file may change under its hands. */
-static bool is_current_only(const struct check_pod *pod)
-{
-    return (pod->checks->releases & ~(1u << RP_RELEASE_CURRENT)) == 0;
 }
 
 /* Each write is the next piece of the version that the object is for: none of it missing, twice or
@@ -241,12 +227,12 @@ static bool is_current_only(const struct check_pod *pod)
 static void on_staged(struct check_pod *pod, struct rp_view path, struct rp_view sha256,
                       const struct sim_content *content, uint64_t from_bytes)
 {
-    if (may_bytes_differ(pod) || !is_current_only(pod)) {
+    /* What another release's node sends from a file may change under its hands. */
+    if (may_bytes_differ(pod) || !check_are_all_current(pod)) {
         return;
     }
     const struct sim_version *version = CHECK_VERSION(pod, path, sha256);
-    if (version == NULL || !version->is_known || version->has_others ||
-        sim_truth_was_put(CHECK_TRUTH(pod), path)) {
+    if (version == NULL || version->has_others || sim_truth_was_put(CHECK_TRUTH(pod), path)) {
         return;
     }
     check_reached(pod, SIM_PROP_STAGING_DISCIPLINE);
@@ -265,11 +251,11 @@ static void on_staged(struct check_pod *pod, struct rp_view path, struct rp_view
 /* Part files of the reference lie under names of their own. */
 static void on_dial(struct check_pod *pod, const struct rp_observation *seen)
 {
-    bool is_private = check_traits(pod)->staging == RP_STAGING_PRIVATE;
-    if (seen->value2 != 0) {
-        check_reached(pod, SIM_PROP_STAGING_DISCIPLINE);
+    if (seen->value2 == 0) {
+        return;
     }
-    if (seen->value2 == 0 || !is_private) {
+    check_reached(pod, SIM_PROP_STAGING_DISCIPLINE);
+    if (check_traits(pod)->staging != RP_STAGING_PRIVATE) {
         return;
     }
     const struct sim_store *store = sim_pod_store(pod->pod);

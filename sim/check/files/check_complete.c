@@ -42,10 +42,8 @@ static void watch_missing_file(struct sim_checks *checks, struct check_pod *pod,
                                const struct sim_truth_file *file)
 {
     struct missing_file_watch *watch = sim_allocate(checks->alloc, sizeof *watch);
-    watch->pod = pod;
-    watch->since_ns = RP_TIME_NEVER;
-    watch->lsn = file->lsn;
-    watch->file = file;
+    *watch = (struct missing_file_watch){
+        .pod = pod, .since_ns = RP_TIME_NEVER, .file = file, .lsn = file->lsn};
     schedule_watch_recheck(checks, watch);
 }
 
@@ -65,9 +63,9 @@ static bool is_ready_but_missing_file(struct check_pod *pod, const struct sim_tr
 }
 
 /* Reports a file that has been missing for too long while it could have been fetched. */
-static void check_missing_file_duration(struct missing_file_watch *watch,
-                                        const struct sim_truth_file *file)
+static void check_missing_file_duration(struct missing_file_watch *watch)
 {
+    const struct sim_truth_file *file = watch->file;
     struct check_pod *pod = watch->pod;
     struct sim_world *world = pod->checks->world;
     rp_time_ns now_ns = check_now(pod->checks);
@@ -94,7 +92,7 @@ static void recheck_watched_file(struct sim_checks *checks, struct missing_file_
     const struct sim_truth_file *file = watch->file;
     bool is_owed = file->is_registered && file->lsn == watch->lsn;
     if (is_owed && watch->pod != NULL && is_ready_but_missing_file(watch->pod, file)) {
-        check_missing_file_duration(watch, file);
+        check_missing_file_duration(watch);
         schedule_watch_recheck(checks, watch);
         return;
     }
@@ -119,10 +117,17 @@ static void on_step(struct check_pod *pod)
 
 static void on_file_vanished_or_damaged(struct check_pod *pod, struct rp_view path)
 {
-    const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, path);
-    if (file != NULL && file->is_registered && is_ready_but_missing_file(pod, file)) {
+    const struct sim_truth_file *file = check_committed(pod, path);
+    if (file != NULL && is_ready_but_missing_file(pod, file)) {
         watch_missing_file(pod->checks, pod, file);
     }
+}
+
+static void on_removed(struct check_pod *pod, struct rp_view path,
+                       const struct sim_content *content)
+{
+    (void)content;
+    on_file_vanished_or_damaged(pod, path);
 }
 
 static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
@@ -136,9 +141,8 @@ static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
 
 static void on_file_registered(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct sim_truth *truth = CHECK_TRUTH(pod);
-    if (sim_truth_is_from(truth, pod->pod) && seen->value == sim_truth_last_index(truth)) {
-        watch_missing_file(pod->checks, NULL, sim_truth_file(truth, seen->path));
+    if (check_is_first_callback(pod, seen)) {
+        watch_missing_file(pod->checks, NULL, CHECK_TRUE_FILE(pod, seen->path));
     }
 }
 
@@ -146,7 +150,7 @@ const struct checker checker_complete = {
     .cluster_bytes = sizeof(struct missing_file_watch_queue),
     .on[RP_SEE_READY] = on_ready,
     .on[RP_SEE_FILE_REGISTERED] = on_file_registered,
-    .vanished = on_file_vanished_or_damaged,
+    .removed = on_removed,
     .step = on_step,
     .damaged = on_file_vanished_or_damaged,
 };

@@ -17,7 +17,6 @@ enum damage_state { DAMAGE_UNKNOWN, DAMAGE_REPORTED, DAMAGE_UNVERIFIED, DAMAGE_F
 /* This checker's state for one process of a node. */
 struct converge_process_state {
     struct check_marks damages; /* enum damage_state */
-    rp_time_ns leader_ns;       /* when the node last saw the leader change */
     rp_time_ns published_ns;    /* when it last received a file */
 };
 
@@ -30,9 +29,7 @@ static enum damage_state damage_state_of_path(const struct check_pod *pod, struc
 static void set_damage_state(struct check_pod *pod, struct rp_view path, enum damage_state damage)
 {
     struct converge_process_state *state = pod->process_state[CHECK_CONVERGE];
-    if (damage_state_of_path(pod, path) != damage) {
-        check_marks_set(pod, &state->damages, path, (uint8_t)damage);
-    }
+    check_marks_set(pod, &state->damages, path, (uint8_t)damage);
 }
 
 /* behaviour.md 7.4: a peer reports that our copy has a wrong checksum by sending a fetch whose offset is the file
@@ -80,55 +77,29 @@ static void on_file_published(struct check_pod *pod, const struct rp_observation
     }
 }
 
-static void on_leader_changed(struct check_pod *pod, const struct rp_observation *seen)
-{
-    struct converge_process_state *state = pod->process_state[CHECK_CONVERGE];
-    (void)seen;
-    state->leader_ns = check_now(pod->checks);
-}
-
-/* Returns true if the process has been in contact with a leader and has applied the registration of the file. */
-static bool can_serve_without_leader(const struct check_pod *peer,
-                                     const struct sim_truth_file *file)
-{
-    return peer->process.has_barrier && peer->process.applied_index >= file->lsn;
-}
-
-/* With `is_leaderless`, only a peer counts that needs no leader to serve the file. */
+/* With `is_leaderless`, only a peer counts that needs no leader to serve the file: it has been in contact with one, and
+ * has applied the registration. */
 static bool peer_has_file(struct check_pod *pod, const struct sim_truth_file *file,
                           bool is_leaderless)
 {
-    struct sim_world *world = pod->checks->world;
-    const struct sim_truth *truth = sim_world_truth(world);
-    for (size_t index = 0; index < sim_world_pod_count(world); index += 1) {
-        struct sim_pod *other = sim_world_pod_at(world, index);
-        if (other != pod->pod && sim_pod_state(other) == SIM_POD_UP &&
-            sim_world_can_talk(pod->pod, other) && sim_truth_holds(truth, other, file) &&
+    for (const struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
+        if (other != pod && sim_pod_state(other->pod) == SIM_POD_UP &&
+            sim_world_can_talk(pod->pod, other->pod) &&
+            sim_truth_holds(CHECK_TRUTH(pod), other->pod, file) &&
             (!is_leaderless ||
-             can_serve_without_leader(check_pod_by_number(pod->checks, sim_pod_number(other)),
-                                      file))) {
+             (other->process.has_barrier && other->process.applied_index >= file->lsn))) {
             return true;
         }
     }
     return false;
 }
 
-static bool reachable_peer_has_file(struct check_pod *pod, const struct sim_truth_file *file)
-{
-    return peer_has_file(pod, file, false);
-}
-
 /* Returns true if `origin_pod`, which wrote a file, is this pod, or is gone and so may have left its volume to this
  * pod. */
 static bool pod_may_have_written_file(struct check_pod *pod, uint64_t origin_pod)
 {
-    struct sim_world *world = pod->checks->world;
-    bool is_gone = false;
-    for (size_t index = 0; index < sim_world_pod_count(world); index += 1) {
-        const struct sim_pod *other = sim_world_pod_at(world, index);
-        is_gone = is_gone || (sim_pod_number(other) == origin_pod && sim_pod_is_gone(other));
-    }
-    return is_gone || origin_pod == sim_pod_number(pod->pod);
+    const struct check_pod *origin = check_pod_by_number(pod->checks, origin_pod);
+    return origin == pod || (origin != NULL && sim_pod_is_gone(origin->pod));
 }
 
 /* Returns true if the node overwrote the only copy and died before registering the new version. The version in the
@@ -137,7 +108,7 @@ static bool is_only_copy_overwritten(struct check_pod *pod, const struct sim_tru
                                      const struct sim_content *content)
 {
     char sha256[RP_SHA256_HEX];
-    if (reachable_peer_has_file(pod, file)) {
+    if (peer_has_file(pod, file, false)) {
         return false;
     }
     sim_content_sha256(content, sha256);
@@ -188,26 +159,16 @@ static void check_missing_file(struct check_pod *pod, const struct check_idle *i
     }
     const struct sim_content *content = check_stored(pod, file->path);
     const struct sim_version *version = file->version;
-    if (content != NULL && version != NULL && version->is_known &&
-        !sim_content_is(content, version->key, version->length_bytes) &&
+    if (content != NULL && version != NULL && !check_is_intact(content, version) &&
         !is_only_copy_overwritten(pod, file, content) &&
         !is_known_damage_beyond_repair(pod, idle, file) &&
         !differs_for_lack_of_leader(pod, idle, file, content)) {
         check_violate(pod, SIM_PROP_INTACT_BYTES, "rest/visible",
                       "the content of %.*s does not match the manifest", CHECK_TEXT(file->path));
     }
-    if (idle->is_live && reachable_peer_has_file(pod, file)) {
+    if (idle->is_live && peer_has_file(pod, file, false)) {
         check_violate(pod, SIM_PROP_CONVERGES, "rest/missing",
                       "%.*s is missing, although a running peer has it", CHECK_TEXT(file->path));
-    }
-}
-
-static void check_all_missing_files(struct check_pod *pod, const struct check_idle *idle)
-{
-    const struct sim_truth_file *files[MISSING_MAX];
-    size_t count = check_list_missing_files(pod, files, MISSING_MAX);
-    for (size_t row = 0; row < count; row += 1) {
-        check_missing_file(pod, idle, files[row]);
     }
 }
 
@@ -228,11 +189,9 @@ static void check_log_caught_up(struct check_pod *pod, const struct rp_node_insp
 /* A node gives up a file only when every peer has denied having it, which a peer with an ambiguous address may not do. */
 static bool may_any_pod_have_file(const struct check_pod *pod, const struct sim_truth_file *file)
 {
-    struct sim_world *world = pod->checks->world;
-    for (size_t index = 0; index < sim_world_pod_count(world); index += 1) {
-        struct sim_pod *other = sim_world_pod_at(world, index);
-        if ((!sim_pod_is_gone(other) && sim_truth_holds(sim_world_truth(world), other, file)) ||
-            (other != pod->pod && sim_pod_is_up(other) && sim_pod_shares_address(other))) {
+    for (const struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
+        if ((!sim_pod_is_gone(other->pod) && sim_truth_holds(CHECK_TRUTH(pod), other->pod, file)) ||
+            (other != pod && sim_pod_is_up(other->pod) && sim_pod_shares_address(other->pod))) {
             return true;
         }
     }
@@ -244,9 +203,9 @@ static bool may_any_pod_have_file(const struct check_pod *pod, const struct sim_
  * leader change. */
 static rp_time_ns absent_peer_wait_start_ns(const struct check_pod *pod)
 {
-    const struct converge_process_state *state = pod->process_state[CHECK_CONVERGE];
     bool is_new = !pod->process.has_caught_up;
-    rp_time_ns since_ns = is_new ? sim_pod_life_began(pod->pod) : state->leader_ns;
+    rp_time_ns since_ns =
+        is_new ? sim_pod_life_began(pod->pod) : pod->process.observed[RP_SEE_LEADER].at_ns;
     for (const struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
         if (other->ended_ns > since_ns && !(is_new && sim_pod_is_up(other->pod))) {
             since_ns = other->ended_ns;
@@ -260,7 +219,6 @@ static rp_time_ns absent_peer_wait_start_ns(const struct check_pod *pod)
 static bool has_all_existing_files(struct check_pod *pod, const struct check_idle *idle)
 {
     const struct converge_process_state *state = pod->process_state[CHECK_CONVERGE];
-    const struct rp_manifest *manifest = idle->inspection.manifest;
     const struct sim_truth_file *files[MISSING_MAX];
     rp_time_ns age_ns = check_now(pod->checks) - absent_peer_wait_start_ns(pod);
     if (idle->missing_count == 0 || idle->missing_count > MISSING_MAX) {
@@ -272,7 +230,7 @@ static bool has_all_existing_files(struct check_pod *pod, const struct check_idl
         if (may_any_pod_have_file(pod, files[row])) {
             return false;
         }
-        if (manifest != NULL && rp_manifest_has_replaced_any(manifest, files[row]->path)) {
+        if (rp_manifest_has_replaced_any(check_manifest_of(pod), files[row]->path)) {
             pull_count = 2;
         }
     }
@@ -286,23 +244,21 @@ static bool has_all_existing_files(struct check_pod *pod, const struct check_idl
 static void on_idle(struct check_pod *pod, struct check_idle *idle)
 {
     const struct rp_node_inspection *inspection = &idle->inspection;
-    check_all_missing_files(pod, idle);
+    const struct sim_truth_file *files[MISSING_MAX];
+    size_t count = check_list_missing_files(pod, files, MISSING_MAX);
+    for (size_t row = 0; row < count; row += 1) {
+        check_missing_file(pod, idle, files[row]);
+    }
     if (!idle->is_live) {
         return;
     }
-    check_reached(pod, SIM_PROP_CONVERGES);
-    check_reached(pod, SIM_PROP_BECOMES_READY);
     check_log_caught_up(pod, inspection);
-    if (!inspection->is_ready && has_all_existing_files(pod, idle)) {
-        check_violate(pod, SIM_PROP_BECOMES_READY, "rest/not-ready",
-                      "the node has every available file but is not ready");
-    }
-    if (!inspection->is_idle && idle->is_late) {
-        check_violate(pod, SIM_PROP_CONVERGES, "rest/not-idle",
-                      "the node is still busy after the time allowed for convergence: %s",
-                      inspection->pending_work != NULL ? inspection->pending_work
-                                                       : "periodic work");
-    }
+    check_require(pod, SIM_PROP_BECOMES_READY,
+                  inspection->is_ready || !has_all_existing_files(pod, idle), "rest/not-ready",
+                  "the node has every available file but is not ready");
+    check_require(pod, SIM_PROP_CONVERGES, inspection->is_idle || !idle->is_late, "rest/not-idle",
+                  "the node is still busy after the time allowed for convergence: %s",
+                  inspection->pending_work != NULL ? inspection->pending_work : "periodic work");
 }
 
 const struct checker checker_converge = {
@@ -312,6 +268,5 @@ const struct checker checker_converge = {
     .on[RP_SEE_ABSENT] = on_file_absent,
     .on[RP_SEE_PRESENT] = on_file_present,
     .on[RP_SEE_PUBLISHED] = on_file_published,
-    .on[RP_SEE_LEADER] = on_leader_changed,
     .idle = on_idle,
 };

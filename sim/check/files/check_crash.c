@@ -41,7 +41,7 @@ static void check_synced(struct check_pod *pod, struct rp_view path)
     check_reached(pod, SIM_PROP_CRASH_DURABLE);
     if (count > 0) {
         check_marks_set(pod, &syncs->untold, path, (uint8_t)(count - 1));
-    } else if (sim_pod_release(pod->pod) == RP_RELEASE_CURRENT) {
+    } else if (check_is_current(pod)) {
         check_violate(pod, SIM_PROP_CRASH_DURABLE, "published/not-durable",
                       "%.*s is reported as stored but would not survive a power loss",
                       CHECK_TEXT(path));
@@ -54,9 +54,7 @@ static void on_publish_reported(struct check_pod *pod, const struct rp_observati
         check_synced(pod, seen->path);
     }
     const bool is_flush = seen->value == 1;
-    const struct check_path *record = check_path_find(pod, seen->path);
-    for (struct check_pull *pull = record == NULL ? NULL : record->pulls; pull != NULL;
-         pull = pull->next) {
+    for (struct check_pull *pull = check_pulls(pod, seen->path); pull != NULL; pull = pull->next) {
         pull->is_published = pull->is_published || (seen->error == 0 && !is_flush);
     }
 }
@@ -64,24 +62,19 @@ static void on_publish_reported(struct check_pod *pod, const struct rp_observati
 /* properties.md, crash-durable: failed syncs count as failed pulls. */
 static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct check_path *record = check_path_find(pod, seen->path);
-    const struct check_pull *pull = record == NULL ? NULL : record->pulls;
-    check_reached(pod, SIM_PROP_CRASH_DURABLE);
-    if (seen->value == RP_PULL_PULLED && pull != NULL && pull->next == NULL &&
-        !pull->is_published) {
-        check_violate(pod, SIM_PROP_CRASH_DURABLE, "pull-end/not-published",
-                      "%.*s is reported as downloaded but was not synced", CHECK_TEXT(seen->path));
-    }
+    const struct check_pull *pull = check_pull_of(pod, seen->path);
+    check_require(pod, SIM_PROP_CRASH_DURABLE,
+                  seen->value != RP_PULL_PULLED || pull == NULL || pull->is_published,
+                  "pull-end/not-published", "%.*s is reported as downloaded but was not synced",
+                  CHECK_TEXT(seen->path));
 }
 
 /* ---- Losses ----------------------------------------------------------------------------------- */
 
 /* The disk shows the pod's own rewrite of that version, or a rewrite of that one, and no registration of the rewrite was ever committed. */
-static bool shows_rewrite_of(struct check_pod *pod, const struct sim_truth_file *file)
+static bool shows_rewrite_of(struct check_pod *pod, const struct sim_version *shown,
+                             const struct sim_truth_file *file)
 {
-    const struct sim_content *content = check_stored(pod, file->path);
-    const struct sim_version *shown =
-        content == NULL ? NULL : CHECK_SHOWN(pod, file->path, content);
     const struct sim_version *source = shown;
     while (source != NULL && source != file->version && source->source_count > 0 &&
            !sim_version_is_merge(source) && !source->was_registered) {
@@ -92,32 +85,26 @@ static bool shows_rewrite_of(struct check_pod *pod, const struct sim_truth_file 
            shown->origin_pod == sim_pod_number(pod->pod);
 }
 
-/* Returns true if the version was undone, and was registered again after the pod had made its rewrite. The node that
- * recovers a copy does not know of that rewrite. */
-static bool is_recovered_over_rewrite(struct check_pod *pod, const struct sim_truth_file *file)
-{
-    const struct sim_version *shown = CHECK_SHOWN(pod, file->path, check_stored(pod, file->path));
-    return file->version->was_recovered && shown->flushed_ns < file->commit_ns;
-}
-
 /* properties.md, nothing-forgotten: whatever became of the life that made a rewrite, the version that it was made of does
  * not come back over it. Only a note tells the next life of it, which older releases do not write and a disk that lies may
  * lose. */
 static void on_publish_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct medium *medium = pod->state[CHECK_CRASH];
-    if (pod->checks->releases != 1U << RP_RELEASE_CURRENT || medium->has_lied) {
+    if (!check_are_all_current(pod) || medium->has_lied) {
         return;
     }
-    const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, seen->path);
-    if (file != NULL && file->is_registered && rp_view_equal(file->sha256, seen->sha256) &&
-        shows_rewrite_of(pod, file) && !is_recovered_over_rewrite(pod, file)) {
+    const struct sim_truth_file *file = check_committed(pod, seen->path);
+    const struct sim_version *shown = check_stored_version(pod, seen->path);
+    /* A node that recovers a copy of an undone version does not know of a rewrite that was made before. */
+    if (file != NULL && rp_view_equal(file->sha256, seen->sha256) &&
+        shows_rewrite_of(pod, shown, file) &&
+        !(file->version->was_recovered && shown->flushed_ns < file->commit_ns)) {
         check_violate(pod, SIM_PROP_NOTHING_FORGOTTEN, "publish-begin/rewrite",
                       "a pull overwrites the rewrite of %.*s with the version that it was based on",
                       CHECK_TEXT(seen->path));
     }
     /* While the process that made the flush runs, registers-all judges this. */
-    const struct sim_version *shown = CHECK_SHOWN(pod, seen->path, check_stored(pod, seen->path));
     if (shown != NULL && !rp_view_equal(shown->sha256, seen->sha256) &&
         check_forgotten_is_owed(pod, shown) && !check_flush_is_owed(pod, seen->path)) {
         check_violate(pod, SIM_PROP_NOTHING_FORGOTTEN, "publish-begin/flush",

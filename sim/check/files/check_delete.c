@@ -15,16 +15,10 @@ struct deletions {
     rp_time_ns short_ns;            /* when it last lacked memory while it applied the log */
 };
 
-static void on_queued(struct check_pod *pod, const struct rp_observation *seen)
+static void on_queued_or_deleted(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct deletions *state = pod->process_state[CHECK_DELETE];
-    check_marks_set(pod, &state->applied, seen->path, 0);
-}
-
-static void on_deleted(struct check_pod *pod, const struct rp_observation *seen)
-{
-    struct deletions *state = pod->process_state[CHECK_DELETE];
-    check_marks_set(pod, &state->applied, seen->path, 1);
+    check_marks_set(pod, &state->applied, seen->path, seen->kind == RP_SEE_FILE_DELETED);
 }
 
 static void on_applied(struct check_pod *pod, const struct rp_observation *seen)
@@ -44,18 +38,13 @@ static bool has_noted(const struct check_pod *pod, const struct sim_truth_file *
            state->short_ns < file->delete_ns;
 }
 
-static uint64_t forgotten_index_of(struct check_pod *pod)
-{
-    const struct rp_manifest *manifest = pod->process.is_open ? check_manifest_of(pod) : NULL;
-    return manifest == NULL || check_traits(pod)->deletion_memory != RP_DELETIONS_TOMBSTONES
-               ? 0
-               : rp_manifest_forgotten_index(manifest);
-}
-
 bool check_delete_is_forgotten(struct check_pod *pod, const struct sim_truth_file *file)
 {
-    return file != NULL && !file->is_registered && forgotten_index_of(pod) > file->lsn &&
-           rp_manifest_last_deletion(check_manifest_of(pod), file->path) == NULL;
+    const struct rp_manifest *manifest = pod->process.is_open ? check_manifest_of(pod) : NULL;
+    return file != NULL && !file->is_registered && manifest != NULL &&
+           check_traits(pod)->deletion_memory == RP_DELETIONS_TOMBSTONES &&
+           rp_manifest_forgotten_index(manifest) > file->lsn &&
+           rp_manifest_last_deletion(manifest, file->path) == NULL;
 }
 
 /* ---- Removals --------------------------------------------------------------------------------- */
@@ -65,10 +54,8 @@ static void on_removal_begins(struct check_pod *pod, const struct rp_observation
 {
     struct deletions *state = pod->process_state[CHECK_DELETE];
     bool is_irrevocable = seen->kind == RP_SEE_REMOVED && check_entry(pod, seen->path) == NULL &&
-                          sim_store_faults(sim_pod_store(pod->pod)).uninterruptible_ns != 0;
-    if (is_irrevocable != (check_marks_get(pod, &state->irrevocable, seen->path) != 0)) {
-        check_marks_set(pod, &state->irrevocable, seen->path, is_irrevocable);
-    }
+                          check_disk_faults(pod).uninterruptible_ns != 0;
+    check_marks_set(pod, &state->irrevocable, seen->path, is_irrevocable);
 }
 
 /* properties.md, no-wrong-delete: at the unlink itself, not when it was asked for. Whoever merges may give an output
@@ -76,20 +63,13 @@ static void on_removal_begins(struct check_pod *pod, const struct rp_observation
 static void on_removed(struct check_pod *pod, struct rp_view path,
                        const struct sim_content *content)
 {
-    check_reached(pod, SIM_PROP_NO_WRONG_DELETE);
     const struct deletions *state = pod->process_state[CHECK_DELETE];
     const struct rp_file_entry *entry = check_entry(pod, path);
-    if (entry == NULL || rp_manifest_is_waiting(check_manifest_of(pod), path) ||
-        check_marks_get(pod, &state->irrevocable, path) != 0) {
-        return;
-    }
-    const struct sim_version *version = CHECK_VERSION(pod, path, entry->sha256);
-    if (version != NULL && version->is_known &&
-        sim_content_is(content, version->key, version->length_bytes)) {
-        check_violate(pod, SIM_PROP_NO_WRONG_DELETE, "unlink",
-                      "the node removes %.*s, which is intact and in the manifest",
-                      CHECK_TEXT(path));
-    }
+    bool may_go = entry == NULL || rp_manifest_is_waiting(check_manifest_of(pod), path) ||
+                  check_marks_get(pod, &state->irrevocable, path) != 0 ||
+                  !check_is_intact(content, CHECK_VERSION(pod, path, entry->sha256));
+    check_require(pod, SIM_PROP_NO_WRONG_DELETE, may_go, "unlink",
+                  "the node removes %.*s, which is intact and in the manifest", CHECK_TEXT(path));
 }
 
 /* Ignore files that the scenario put back by hand after their deletion. */
@@ -102,10 +82,8 @@ static bool is_put_back(const struct check_pod *pod, const struct sim_truth_file
 static bool is_held(const void *context, const struct rp_file_entry *version)
 {
     const struct check_pod *pod = context;
-    const struct sim_version *known = CHECK_VERSION(pod, version->path, version->sha256);
-    const struct sim_content *content = check_stored(pod, version->path);
-    return content != NULL && known != NULL &&
-           sim_content_is(content, known->key, known->length_bytes);
+    return check_is_intact(check_stored(pod, version->path),
+                           CHECK_VERSION(pod, version->path, version->sha256));
 }
 
 /* Its rows are in a merged file by now, which is not here: queries read this one. */
@@ -124,9 +102,8 @@ static bool is_source_of_missing_file(struct check_pod *pod, const struct sim_tr
     }
     const struct sim_rows *rows = file->version->parts[0];
     for (size_t row = rows->holder_count - 1; rows->holders[row] != file->version; row -= 1) {
-        const struct sim_truth_file *merged = CHECK_TRUE_FILE(pod, rows->holders[row]->path);
-        if (merged != NULL && merged->is_registered &&
-            !sim_truth_holds(CHECK_TRUTH(pod), pod->pod, merged)) {
+        const struct sim_truth_file *merged = check_committed(pod, rows->holders[row]->path);
+        if (merged != NULL && !sim_truth_holds(CHECK_TRUTH(pod), pod->pod, merged)) {
             return true;
         }
     }
@@ -181,8 +158,8 @@ static void rest(struct check_pod *pod, struct check_idle *rest)
 
 const struct checker checker_delete = {
     .process_bytes = sizeof(struct deletions),
-    .on[RP_SEE_FLUSH_QUEUED] = on_queued,
-    .on[RP_SEE_FILE_DELETED] = on_deleted,
+    .on[RP_SEE_FLUSH_QUEUED] = on_queued_or_deleted,
+    .on[RP_SEE_FILE_DELETED] = on_queued_or_deleted,
     .on[RP_SEE_APPLIED] = on_applied,
     .on[RP_SEE_RESTORED] = on_applied,
     .on[RP_SEE_REMOVED] = on_removal_begins,

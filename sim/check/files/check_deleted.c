@@ -17,16 +17,15 @@ struct departure {
 static struct departure *find_departure(struct check_pod *pod, const struct sim_version *version)
 {
     uintptr_t key = (uintptr_t)version;
-    return rp_table_get(pod->checks->state[CHECK_DELETED], rp_view_make(&key, sizeof key));
+    return rp_table_get(pod->checks->state[CHECK_DELETED], CHECK_KEY(key));
 }
 
 static void record_departure(struct check_pod *pod, const struct sim_version *version,
                              uint64_t index)
 {
     uintptr_t key = (uintptr_t)version;
-    struct departure *departure =
-        check_record(pod->checks->state[CHECK_DELETED], pod->checks->alloc,
-                     rp_view_make(&key, sizeof key), sizeof *departure);
+    struct departure *departure = check_record(
+        pod->checks->state[CHECK_DELETED], pod->checks->alloc, CHECK_KEY(key), sizeof *departure);
     departure->version = version;
     departure->count += 1;
     departure->index = index;
@@ -49,10 +48,7 @@ static void on_queued(struct check_pod *pod, const struct rp_observation *seen)
 static const struct sim_truth_file *committed_file(const struct check_pod *pod,
                                                    const struct rp_observation *seen)
 {
-    const struct sim_truth *truth = CHECK_TRUTH(pod);
-    return sim_truth_is_from(truth, pod->pod) && seen->value == sim_truth_last_index(truth)
-               ? sim_truth_file(truth, seen->path)
-               : NULL;
+    return check_is_first_callback(pod, seen) ? CHECK_TRUE_FILE(pod, seen->path) : NULL;
 }
 
 /* A leader of one of Arc's releases cannot recognise a repetition, so its commits are not judged. */

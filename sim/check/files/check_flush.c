@@ -42,16 +42,15 @@ static struct flush **overtaken_by_others(struct check_pod *pod)
     return pod->state[CHECK_FLUSH];
 }
 
-static bool is_version(const struct flush *flush, const struct rp_observation *seen)
+static bool is_version(const struct flush *flush, struct rp_view sha256)
 {
-    return seen->sha256.length_bytes == RP_SHA256_HEX &&
-           memcmp(flush->sha256, seen->sha256.bytes, RP_SHA256_HEX) == 0;
+    return rp_view_equal(rp_view_make(flush->sha256, RP_SHA256_HEX), sha256);
 }
 
 /* Unrelated flushes of a path may have equal bytes. Their registrations then differ in origin or index. */
 static bool is_registration_of(const struct flush *flush, const struct rp_observation *seen)
 {
-    if (!is_version(flush, seen)) {
+    if (!is_version(flush, seen->sha256)) {
         return false;
     }
     const struct sim_version *version = CHECK_VERSION(flush->by, seen->path, seen->sha256);
@@ -69,12 +68,11 @@ static bool is_registration_of(const struct flush *flush, const struct rp_observ
 
 /* The latest flush of a path, whoever made it, is the one that must get registered. Those that another
  * node's flush overtook are few, and kept with their makers. */
-static void overtake(struct flush *flush)
+static void add_overtaken(struct check_pod *pod, struct flush *flush)
 {
-    struct flush **first = overtaken_by_others(flush->by);
-    (void)rp_table_remove(latest_of(flush->by->checks), flush->path);
-    flush->next = *first;
-    *first = flush;
+    flush->by = pod;
+    flush->next = *overtaken_by_others(pod);
+    *overtaken_by_others(pod) = flush;
 }
 
 /* Where the pod's list points to its flush of that path; to NULL: there is none. */
@@ -114,7 +112,7 @@ static void on_flush_queued(struct check_pod *pod, const struct rp_observation *
     struct flush *flush = rp_table_get(latest_of(pod->checks), seen->path);
     check_reached(pod, SIM_PROP_REGISTERS_ALL);
     if (flush != NULL && flush->by != pod) {
-        overtake(flush);
+        add_overtaken(flush->by, rp_table_remove(latest_of(pod->checks), seen->path));
     }
     unlink_at(pod, overtaken_of(pod, seen->path));
     flush = check_record(latest_of(pod->checks), pod->checks->alloc, seen->path, sizeof *flush);
@@ -172,17 +170,16 @@ static void on_seen_registered(struct check_pod *pod, const struct rp_observatio
         unlink_at(pod, place);
     }
     struct rp_table *flushes = latest_of(pod->checks);
-    struct flush *flush = rp_table_count(flushes) == 0 ? NULL : rp_table_get(flushes, seen->path);
+    struct flush *flush = rp_table_get(flushes, seen->path);
     if (flush == NULL || !is_registration_of(flush, seen)) {
         return;
     }
     check_creation_time(flush, seen);
     if (flush->by != pod) {
         flush->is_registered = true;
-        return;
+    } else {
+        check_forget(flushes, seen->path);
     }
-    (void)rp_table_remove(flushes, flush->path);
-    rp_release(pod->checks->alloc, flush);
 }
 
 /* What somebody removed from the disk cannot be registered. */
@@ -195,9 +192,7 @@ static bool is_gone(struct check_pod *pod, const struct rp_observation *seen)
 /* A rewrite may be refused when nothing that it was made of is in force any more. */
 static bool is_overtaken(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct sim_truth *truth = CHECK_TRUTH(pod);
-    const struct sim_truth_file *file = sim_truth_file(truth, seen->path);
-    const struct sim_version *version = sim_truth_version(truth, seen->path, seen->sha256);
+    const struct sim_version *version = CHECK_VERSION(pod, seen->path, seen->sha256);
     bool is_refused = seen->value == RP_REGISTER_REFUSED && seen->error == RP_ERR_OVERTAKEN;
     if (version != NULL && version->source_count == 0) {
         /* It is a repeated request, or a rewrite whose source is unknown. */
@@ -207,7 +202,7 @@ static bool is_overtaken(struct check_pod *pod, const struct rp_observation *see
     while (is_refused && version != NULL && version->source_count > 0 &&
            !sim_version_is_merge(version)) {
         version = version->sources[0];
-        is_refused = file == NULL || !file->is_registered || file->version != version;
+        is_refused = !check_is_committed(pod, version);
     }
     return is_refused;
 }
@@ -215,7 +210,7 @@ static bool is_overtaken(struct check_pod *pod, const struct rp_observation *see
 static void on_register_done(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct flush *flush = own_flush(pod, seen->path);
-    if (flush != NULL && is_version(flush, seen)) {
+    if (flush != NULL && is_version(flush, seen->sha256)) {
         flush->is_left = true;
         flush->is_waived = flush->is_waived || is_gone(pod, seen) || is_overtaken(pod, seen);
     }
@@ -272,8 +267,8 @@ bool check_flush_is_unheard_of(struct check_pod *pod, struct rp_view path)
 static void on_publish_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct flush *flush = own_flush(pod, seen->path);
-    if (flush != NULL && check_flush_is_unheard_of(pod, seen->path) && !is_version(flush, seen) &&
-        check_flush_is_here(pod, seen->path)) {
+    if (flush != NULL && check_flush_is_unheard_of(pod, seen->path) &&
+        !is_version(flush, seen->sha256) && check_flush_is_here(pod, seen->path)) {
         check_violate(pod, SIM_PROP_REGISTERS_ALL, "overwritten",
                       "a pull replaces %.*s, which was flushed here and is not registered yet",
                       CHECK_TEXT(seen->path));
@@ -297,8 +292,7 @@ static void drop_flushes(struct check_pod *pod, bool is_disk_lost)
     struct flush *flush;
     while ((flush = rp_table_next(flushes, &cursor)) != NULL) {
         if (flush->by == pod && !is_kept(flush, is_disk_lost)) {
-            (void)rp_table_remove(flushes, flush->path);
-            rp_release(pod->checks->alloc, flush);
+            check_forget(flushes, flush->path);
         }
     }
     struct flush **place = overtaken_by_others(pod);
@@ -330,12 +324,10 @@ static void on_disk_moved(struct check_pod *from, struct check_pod *to)
     while ((flush = rp_table_next(latest_of(from->checks), &cursor)) != NULL) {
         flush->by = flush->by == from ? to : flush->by;
     }
-    struct flush **before = overtaken_by_others(from), **after = overtaken_by_others(to);
+    struct flush **before = overtaken_by_others(from);
     while (from != to && (flush = *before) != NULL) {
         *before = flush->next;
-        flush->by = to;
-        flush->next = *after;
-        *after = flush;
+        add_overtaken(to, flush);
     }
 }
 
@@ -346,28 +338,18 @@ static void on_disk_restored(struct check_pod *pod)
     struct rp_view path = rp_view_make(NULL, 0);
     (void)sim_pod_log(pod->pod, &log);
     while (sim_store_names(sim_pod_store(pod->pod), path, &path, 1) == 1) {
-        const struct sim_version *version = CHECK_SHOWN(pod, path, check_stored(pod, path));
+        const struct sim_version *version = check_stored_version(pod, path);
         if (version != NULL && (!version->was_registered || version->lsn > log.last_index)) {
             struct flush *flush = sim_allocate(pod->checks->alloc, sizeof *flush);
-            *flush = (struct flush){.path = version->path,
-                                    .by = pod,
-                                    .next = *overtaken_by_others(pod),
-                                    .release = sim_pod_release(pod->pod),
-                                    .is_waived = true};
+            *flush = (struct flush){
+                .path = version->path, .release = sim_pod_release(pod->pod), .is_waived = true};
             memcpy(flush->sha256, version->sha256.bytes, RP_SHA256_HEX);
-            *overtaken_by_others(pod) = flush;
+            add_overtaken(pod, flush);
         }
     }
 }
 
 /* ---- At rest ------------------------------------------------------------------------------------ */
-
-static bool is_in_truth(struct sim_checks *checks, const struct flush *flush)
-{
-    const struct sim_truth_file *file = sim_truth_file(sim_world_truth(checks->world), flush->path);
-    return file != NULL && file->is_registered &&
-           rp_view_equal(file->sha256, rp_view_make(flush->sha256, RP_SHA256_HEX));
-}
 
 /* The writer cannot reach the leader, or an orderly stop left it to the next life, which has not begun. */
 static bool is_put_off(const struct flush *flush)
@@ -382,13 +364,13 @@ static void rest_all(struct sim_checks *checks, bool is_live)
     size_t cursor = 0;
     const struct flush *flush;
     while (is_live && (flush = rp_table_next(latest_of(checks), &cursor)) != NULL) {
-        if (!flush->is_registered && !flush->is_waived && !is_put_off(flush) &&
-            !is_in_truth(checks, flush) && !is_excused(flush)) {
-            char detail[256];
-            (void)snprintf(detail, sizeof detail, "%.*s was flushed but is not in the manifest",
-                           CHECK_TEXT(flush->path));
+        const struct sim_truth_file *file = check_committed(flush->by, flush->path);
+        bool is_committed = file != NULL && is_version(flush, file->sha256);
+        if (!flush->is_registered && !flush->is_waived && !is_put_off(flush) && !is_committed &&
+            !is_excused(flush)) {
             check_violate_as(flush->by, flush->release, SIM_PROP_REGISTERS_ALL,
-                             "rest/not-registered", detail);
+                             "rest/not-registered", "%.*s was flushed but is not in the manifest",
+                             CHECK_TEXT(flush->path));
         }
     }
 }
@@ -403,7 +385,6 @@ const struct checker checker_flush = {
     .on[RP_SEE_PUBLISH_BEGIN] = on_publish_begin,
     .on[RP_SEE_REGISTER_DONE] = on_register_done,
     .damaged = on_damaged,
-    .removed_by_fault = on_damaged,
     .visible = on_visible,
     .process_ends = life_ends,
     .idle_all = rest_all,

@@ -21,14 +21,14 @@ struct version_facts {
 static struct version_facts *find_facts(struct check_pod *pod, const struct sim_version *version)
 {
     uintptr_t key = (uintptr_t)version;
-    return rp_table_get(pod->checks->state[CHECK_FORGOTTEN], rp_view_make(&key, sizeof key));
+    return rp_table_get(pod->checks->state[CHECK_FORGOTTEN], CHECK_KEY(key));
 }
 
 static struct version_facts *record_facts(struct check_pod *pod, const struct sim_version *version)
 {
     uintptr_t key = (uintptr_t)version;
-    return check_record(pod->checks->state[CHECK_FORGOTTEN], pod->checks->alloc,
-                        rp_view_make(&key, sizeof key), sizeof(struct version_facts));
+    return check_record(pod->checks->state[CHECK_FORGOTTEN], pod->checks->alloc, CHECK_KEY(key),
+                        sizeof(struct version_facts));
 }
 
 /* behaviour.md 2: a node may give a version up if its manifest has forgotten a deletion after the index that the node
@@ -41,7 +41,7 @@ static void on_register_done(struct check_pod *pod, const struct rp_observation 
     if (seen->error != RP_ERR_FORGOTTEN) {
         return;
     }
-    const struct sim_version *version = CHECK_SHOWN(pod, seen->path, check_stored(pod, seen->path));
+    const struct sim_version *version = check_stored_version(pod, seen->path);
     uint64_t forgotten_index = rp_manifest_forgotten_index(check_manifest_of(pod));
     if (version != NULL && forgotten_index > seen->lsn &&
         (version->was_undone || forgotten_index != version->forgotten_index)) {
@@ -196,13 +196,10 @@ static void on_idle(struct check_pod *pod, struct check_idle *idle)
     *is_checked = idle->is_live;
 }
 
-static bool are_rows_in_manifest(struct sim_checks *checks, const struct sim_rows *rows)
+static bool are_rows_in_manifest(const struct check_pod *pod, const struct sim_rows *rows)
 {
     for (size_t row = 0; row < rows->holder_count; row += 1) {
-        const struct sim_version *holder = rows->holders[row];
-        const struct sim_truth_file *file =
-            sim_truth_file(sim_world_truth(checks->world), holder->path);
-        if (file != NULL && file->is_registered && file->version == holder) {
+        if (check_is_committed(pod, rows->holders[row])) {
             return true;
         }
     }
@@ -231,18 +228,6 @@ static bool holds_unregistered_version(struct check_pod *pod, const struct sim_v
            !check_flush_is_owed(pod, version->path) && !check_store_is_exempt(pod, version->path);
 }
 
-static void report_unregistered_version(struct sim_checks *checks,
-                                        const struct sim_version *version)
-{
-    for (struct check_pod *pod = checks->pods; pod != NULL; pod = pod->next) {
-        if (holds_unregistered_version(pod, version)) {
-            check_violate(pod, SIM_PROP_NOTHING_FORGOTTEN, "rest/not-named",
-                          "%.*s is intact on disk, but no manifest entry covers its rows",
-                          CHECK_TEXT(version->path));
-        }
-    }
-}
-
 static void on_all_idle(struct sim_checks *checks, bool is_live)
 {
     size_t cursor = 0;
@@ -250,12 +235,18 @@ static void on_all_idle(struct sim_checks *checks, bool is_live)
     struct sim_truth *truth = sim_world_truth(checks->world);
     while (is_live && (version = sim_truth_next_version(truth, &cursor)) != NULL) {
         size_t part = 0;
-        while (part < version->part_count && (version->parts[part]->is_deleted ||
-                                              are_rows_in_manifest(checks, version->parts[part]))) {
+        while (part < version->part_count &&
+               (version->parts[part]->is_deleted ||
+                are_rows_in_manifest(checks->pods, version->parts[part]))) {
             part += 1;
         }
-        if (part < version->part_count) {
-            report_unregistered_version(checks, version);
+        for (struct check_pod *pod = checks->pods; part < version->part_count && pod != NULL;
+             pod = pod->next) {
+            if (holds_unregistered_version(pod, version)) {
+                check_violate(pod, SIM_PROP_NOTHING_FORGOTTEN, "rest/not-named",
+                              "%.*s is intact on disk, but no manifest entry covers its rows",
+                              CHECK_TEXT(version->path));
+            }
         }
     }
     for (struct check_pod *pod = checks->pods; pod != NULL; pod = pod->next) {

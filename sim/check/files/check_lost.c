@@ -38,8 +38,7 @@ static void on_given_up(struct check_pod *pod, const struct rp_observation *seen
             waited_ns + RP_NS_PER_S < RP_ABSENT_NS) {
             check_violate(pod, SIM_PROP_QUERY_COMPLETE, "given-up/early",
                           "the node gives up on %.*s after waiting only %llu s for %.*s",
-                          CHECK_TEXT(seen->path), (unsigned long long)(waited_ns / RP_NS_PER_S),
-                          CHECK_TEXT(peer->id));
+                          CHECK_TEXT(seen->path), CHECK_S(waited_ns), CHECK_TEXT(peer->id));
             return;
         }
     }

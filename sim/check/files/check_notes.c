@@ -23,13 +23,11 @@ static bool keeps_notes(struct check_pod *pod)
            check_manifest_of(pod) != NULL;
 }
 
-/* Returns the first name on the disk with this prefix, or an empty view. */
-static struct rp_view find_note(const struct check_pod *pod, const char *prefix)
+static bool has_completion_file(const struct check_pod *pod)
 {
-    struct rp_view name;
-    bool is_found = sim_store_names(sim_pod_store(pod->pod), rp_view_text(prefix), &name, 1) == 1 &&
-                    rp_view_starts_with(name, rp_view_text(prefix));
-    return is_found ? name : rp_view_make(NULL, 0);
+    struct rp_view prefix = rp_view_text(RP_COMPLETION_PREFIX), name;
+    return sim_store_names(sim_pod_store(pod->pod), prefix, &name, 1) == 1 &&
+           rp_view_starts_with(name, prefix);
 }
 
 /* Returns true if a later process could take the version for an old copy. */
@@ -47,8 +45,17 @@ static struct rp_view name_note(struct rp_view path, struct rp_view sha256,
     return rp_view_make(bytes, RP_FLUSH_NOTE_NAME_BYTES);
 }
 
-static void check_flush_noted(struct check_pod *pod, const struct sim_version *version)
+static void on_published(struct check_pod *pod, const struct rp_observation *seen)
 {
+    bool is_flush = seen->error == 0 && seen->value == 1 && keeps_notes(pod);
+    const struct sim_version *version = is_flush ? check_stored_version(pod, seen->path) : NULL;
+    if (version == NULL || !rp_view_equal(version->sha256, seen->sha256)) {
+        return;
+    }
+    if (sim_version_is_merge(version)) {
+        ((struct last_merge *)pod->process_state[CHECK_NOTES])->output = version;
+        return;
+    }
     char bytes[RP_FLUSH_NOTE_NAME_BYTES];
     struct rp_view name = name_note(version->path, version->sha256, bytes);
     if (check_stored(pod, name) != NULL) {
@@ -59,21 +66,6 @@ static void check_flush_noted(struct check_pod *pod, const struct sim_version *v
         check_violate(pod, SIM_PROP_NOTHING_FORGOTTEN, "flush/no-note",
                       "%.*s is stored without a flush note, so a crash would lose it",
                       CHECK_TEXT(version->path));
-    }
-}
-
-static void on_published(struct check_pod *pod, const struct rp_observation *seen)
-{
-    bool is_flush = seen->error == 0 && seen->value == 1 && keeps_notes(pod);
-    const struct sim_version *version =
-        is_flush ? CHECK_SHOWN(pod, seen->path, check_stored(pod, seen->path)) : NULL;
-    if (version == NULL || !rp_view_equal(version->sha256, seen->sha256)) {
-        return;
-    }
-    if (sim_version_is_merge(version)) {
-        ((struct last_merge *)pod->process_state[CHECK_NOTES])->output = version;
-    } else {
-        check_flush_noted(pod, version);
     }
 }
 
@@ -109,8 +101,7 @@ static void on_removed(struct check_pod *pod, struct rp_view name,
                       CHECK_TEXT(note->version->path));
     }
     if (output != NULL && rp_view_starts_with(name, rp_view_text(RP_COMPLETION_PREFIX)) &&
-        find_note(pod, RP_COMPLETION_PREFIX).length_bytes == 0 && !output->was_registered &&
-        looks_like_new_flush(pod, output)) {
+        !has_completion_file(pod) && !output->was_registered && looks_like_new_flush(pod, output)) {
         check_violate(pod, SIM_PROP_ROWS_STAY, "completion/removed",
                       "the merge output %.*s has no completion file, so a restart would register "
                       "it in addition to its inputs",
@@ -120,11 +111,9 @@ static void on_removed(struct check_pod *pod, struct rp_view name,
 
 static void on_idle(struct check_pod *pod, struct check_idle *idle)
 {
-    if (!idle->is_live || idle->is_late || !idle->inspection.is_idle || !pod->process.is_ready ||
-        !keeps_notes(pod) || !sim_store_is_healthy(sim_pod_store(pod->pod))) {
-        return;
-    }
-    if (check_stored(pod, rp_view_text(RP_PROGRESS_NAME)) != NULL) {
+    if (idle->is_live && !idle->is_late && idle->inspection.is_idle && pod->process.is_ready &&
+        keeps_notes(pod) && sim_store_is_healthy(sim_pod_store(pod->pod)) &&
+        check_stored(pod, rp_view_text(RP_PROGRESS_NAME)) != NULL) {
         check_violate(
             pod, SIM_PROP_NO_LEAKS, "rest/progress",
             "a ready node keeps its startup progress file, so a restart would skip files");

@@ -4,7 +4,6 @@
 #include "protocol/maintenance/reconcile.h"
 #include "sim/check/common/checker.h"
 
-#define PAGE_MAX 64u
 /* One of a process's first runs may take over a listing that began earlier, unobserved (reconcile.h). */
 #define ADOPTING_RUN_MAX 2u
 
@@ -55,8 +54,7 @@ static void check_entries_without_file(struct check_pod *pod,
                                        const struct rp_reconcile_report *report)
 {
     uint64_t count = 0;
-    struct check_files files;
-    check_files_begin(&files, check_manifest_of(pod));
+    struct check_files files = {.manifest = check_manifest_of(pod)};
     for (const struct rp_file_entry *entry; (entry = check_files_next(&files)) != NULL;) {
         count += (entry->origin_node_id.length_bytes == 0 ||
                   rp_view_equal(entry->origin_node_id, sim_pod_id(pod->pod))) &&
@@ -70,15 +68,11 @@ static void check_files_without_entry(struct check_pod *pod,
                                       const struct rp_reconcile_report *report)
 {
     uint64_t min = 0, max = 0;
-    struct rp_view page[PAGE_MAX], cursor = {0};
-    for (size_t count = PAGE_MAX; count == PAGE_MAX;) {
-        count = sim_store_names(sim_pod_store(pod->pod), cursor, page, PAGE_MAX);
-        for (size_t row = 0; row < count; row += 1) {
-            cursor = page[row];
-            bool is_orphan = check_entry(pod, cursor) == NULL && rp_reconcile_is_candidate(cursor);
-            min += is_orphan && rp_reconcile_is_managed(cursor) && !report->is_truncated;
-            max += is_orphan;
-        }
+    struct rp_view name = {0};
+    while (sim_store_names(sim_pod_store(pod->pod), name, &name, 1) == 1) {
+        bool is_orphan = check_entry(pod, name) == NULL && rp_reconcile_is_candidate(name);
+        min += is_orphan && rp_reconcile_is_managed(name) && !report->is_truncated;
+        max += is_orphan;
     }
     min -= min < report->young_count ? min : report->young_count;
     check_count(pod, "old files without an entry", report->orphan_storage_count, min, max);
@@ -89,7 +83,7 @@ static void on_listed(struct check_pod *pod, const struct rp_observation *seen)
     struct orphans_state *state = pod->process_state[CHECK_ORPHANS];
     const struct rp_reconcile_report *report = seen->report;
     state->entry_count = state->file_count = 0;
-    if (report == NULL || report->is_partial || sim_pod_release(pod->pod) != RP_RELEASE_CURRENT ||
+    if (report == NULL || report->is_partial || !check_is_current(pod) ||
         state->changed_ns >=
             (report->number > ADOPTING_RUN_MAX ? report->began_ns : state->ended_ns)) {
         return;
@@ -113,7 +107,7 @@ static void on_end(struct check_pod *pod, const struct rp_observation *seen)
     struct orphans_state *state = pod->process_state[CHECK_ORPHANS];
     const struct rp_reconcile_report *report = seen->report;
     state->ended_ns = sim_pod_clock_ns(pod->pod);
-    if (report == NULL || sim_pod_release(pod->pod) != RP_RELEASE_CURRENT) {
+    if (report == NULL || !check_is_current(pod)) {
         return;
     }
     check_count(pod, "deleted entries", report->deleted_manifest_count, 0, state->entry_count);

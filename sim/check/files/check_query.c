@@ -41,8 +41,7 @@ static bool is_surely_missing(struct check_pod *pod, const struct sim_version *v
 /* Returns true if the file is intact and the node is not about to verify it. */
 static bool is_intact_and_not_queued(struct check_pod *pod, const struct sim_version *version)
 {
-    const struct check_path *record = check_path_find(pod, version->path);
-    return (record == NULL || record->owed_count == 0) &&
+    return !check_is_announced(pod, version->path) &&
            check_store_damage(pod, version->path) == NULL &&
            check_store_holds(pod, version->path, version->sha256);
 }
@@ -88,16 +87,6 @@ static bool has_checked_all_local_files(struct check_pod *pod)
 
 /* ---- Counting ---------------------------------------------------------------------------------- */
 
-static void add_entry_to_missing_bounds(struct check_pod *pod, const struct rp_file_entry *entry,
-                                        bool knows_disk, struct missing_count_bounds *bounds)
-{
-    const struct sim_version *version = CHECK_VERSION(pod, entry->path, entry->sha256);
-    bool is_known = version != NULL && version->is_known &&
-                    version->length_bytes == (uint64_t)entry->size_bytes;
-    bounds->count_min += is_known && is_surely_missing(pod, version);
-    bounds->count_max += !(is_known && knows_disk && are_rows_surely_readable(pod, version));
-}
-
 /* behaviour.md 1.8: no query reads a merge output that still waits for its sources. */
 static struct missing_count_bounds compute_missing_count_bounds(struct check_pod *pod,
                                                                 struct rp_view prefix)
@@ -105,12 +94,14 @@ static struct missing_count_bounds compute_missing_count_bounds(struct check_pod
     const struct rp_manifest *manifest = check_manifest_of(pod);
     bool knows_disk = has_checked_all_local_files(pod);
     struct missing_count_bounds bounds = {0};
-    struct check_files files;
-    check_files_begin(&files, manifest);
+    struct check_files files = {.manifest = manifest};
     for (const struct rp_file_entry *entry; (entry = check_files_next(&files)) != NULL;) {
         if (rp_view_starts_with(entry->path, prefix) &&
             !rp_manifest_is_waiting(manifest, entry->path)) {
-            add_entry_to_missing_bounds(pod, entry, knows_disk, &bounds);
+            const struct sim_version *version = CHECK_VERSION(pod, entry->path, entry->sha256);
+            bool is_known = version != NULL && version->length_bytes == (uint64_t)entry->size_bytes;
+            bounds.count_min += is_known && is_surely_missing(pod, version);
+            bounds.count_max += !(is_known && knows_disk && are_rows_surely_readable(pod, version));
         }
     }
     return bounds;
@@ -121,13 +112,10 @@ static struct missing_count_bounds compute_missing_count_bounds(struct check_pod
 static void query_and_check_missing_count(struct check_pod *pod, struct rp_view prefix)
 {
     struct rp_query_answer answer = rp_node_query(sim_pod_node(pod->pod), prefix);
-    check_reached(pod, SIM_PROP_QUERY_COMPLETE);
-    if (answer.is_complete != (answer.missing_count == 0)) {
-        check_violate(pod, SIM_PROP_QUERY_COMPLETE, "answer/complete",
-                      "the node counts %llu missing files but reports its answer as %s",
-                      (unsigned long long)answer.missing_count,
-                      answer.is_complete ? "complete" : "incomplete");
-    }
+    check_require(
+        pod, SIM_PROP_QUERY_COMPLETE, answer.is_complete == (answer.missing_count == 0),
+        "answer/complete", "the node counts %llu missing files but reports its answer as %s",
+        (unsigned long long)answer.missing_count, answer.is_complete ? "complete" : "incomplete");
     if (answer.missing_count == 0 && sim_truth_missing_count(CHECK_TRUTH(pod), pod->pod) == 0) {
         return;
     }
@@ -211,9 +199,7 @@ static void on_verdict(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct query_state *query_state = pod->process_state[CHECK_QUERY];
     const bool is_unverified = seen->kind == RP_SEE_ABSENT || seen->error != 0;
-    if (check_marks_get(pod, &query_state->unverified, seen->path) != is_unverified) {
-        check_marks_set(pod, &query_state->unverified, seen->path, is_unverified);
-    }
+    check_marks_set(pod, &query_state->unverified, seen->path, is_unverified);
 }
 
 static void on_idle(struct check_pod *pod, struct check_idle *idle)

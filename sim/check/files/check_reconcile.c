@@ -30,7 +30,6 @@ struct run {
     bool is_running, is_act, is_listed, is_manifest_swept;
     bool is_listing;
     rp_time_ns began_ns; /* by check_clock */
-    rp_time_ns began_true_ns;
     uint64_t action_count;
     struct rp_table dropped; /* -> struct dropped */
 };
@@ -65,13 +64,11 @@ static rp_time_ns true_age(struct check_pod *pod, const struct rp_observation *s
         const struct appearance *appearance = rp_table_get(pod->state[CHECK_RECONCILE], seen->path);
         return appearance == NULL ? now_ns : now_ns - appearance->at_ns;
     }
-    const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, seen->path);
-    bool is_in_force = file != NULL && file->is_registered;
-    if (sim_pod_release(pod->pod) == RP_RELEASE_CURRENT &&
-        (!is_in_force || file->lsn != seen->lsn)) {
+    const struct sim_truth_file *file = check_committed(pod, seen->path);
+    if (check_is_current(pod) && (file == NULL || file->lsn != seen->lsn)) {
         return now_ns; /* the entry is a waiting output, or is gone and the command will be refused */
     }
-    return is_in_force ? now_ns - file->commit_ns : 0;
+    return file != NULL ? now_ns - file->commit_ns : 0;
 }
 
 /* behaviour.md 12.3: `current` goes by its listing. Returns true if a deleted file's name got other contents during the
@@ -79,9 +76,8 @@ static rp_time_ns true_age(struct check_pod *pod, const struct rp_observation *s
 static bool has_appeared_in_run(struct check_pod *pod, const struct rp_observation *seen,
                                 rp_time_ns age_ns)
 {
-    const struct run *run = pod->process_state[CHECK_RECONCILE];
-    return seen->value == RP_RECONCILE_FILE && sim_pod_release(pod->pod) == RP_RELEASE_CURRENT &&
-           age_ns <= check_now(pod->checks) - run->began_true_ns &&
+    return seen->value == RP_RECONCILE_FILE && check_is_current(pod) &&
+           age_ns <= check_now(pod->checks) - pod->process.observed[RP_SEE_RECONCILE_BEGIN].at_ns &&
            !(check_flush_is_unheard_of(pod, seen->path) && check_flush_is_here(pod, seen->path));
 }
 
@@ -123,27 +119,16 @@ static void check_mode(struct check_pod *pod, const struct rp_observation *seen)
 static bool is_to_be_asked(struct check_pod *pod, const struct sim_pod *other)
 {
     const struct rp_manifest *manifest = check_manifest_of(pod);
-    bool is_awaited = sim_pod_release(pod->pod) == RP_RELEASE_CURRENT && !sim_pod_is_gone(other) &&
+    bool is_awaited = check_is_current(pod) && !sim_pod_is_gone(other) &&
                       !sim_pod_has_twin(other) &&
                       rp_manifest_node(manifest, sim_pod_goes_by(other)) != NULL;
     return (sim_pod_is_up(other) || is_awaited) && !sim_pod_is_hostile(other);
 }
 
-static bool is_held_by(struct sim_pod *pod, struct rp_view path, const struct sim_version *version)
-{
-    const struct sim_content *content = sim_store_content(sim_pod_store(pod), path);
-    return content != NULL && (version == NULL || !version->is_known ||
-                               sim_content_is(content, version->key, version->length_bytes));
-}
-
 static void check_held(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct sim_world *world = pod->checks->world;
-    const struct sim_version *version =
-        sim_truth_version(sim_world_truth(world), seen->path, seen->sha256);
-    for (size_t index = 0; index < sim_world_pod_count(world); index += 1) {
-        struct sim_pod *other = sim_world_pod_at(world, index);
-        if (is_to_be_asked(pod, other) && is_held_by(other, seen->path, version)) {
+    for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
+        if (is_to_be_asked(pod, other->pod) && check_store_holds(other, seen->path, seen->sha256)) {
             VIOLATE(pod, "held", "from the manifest although a node has it", seen);
             return;
         }
@@ -165,34 +150,15 @@ static void check_entry_gone(struct check_pod *pod, const struct rp_observation 
 /* 0: it is not in the committed manifest. */
 static uint64_t committed_lsn(struct check_pod *pod, struct rp_view path)
 {
-    const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, path);
-    return file == NULL || !file->is_registered ? 0 : file->lsn;
-}
-
-static void note_dropped(struct check_pod *pod, struct rp_view path)
-{
-    struct run *run = pod->process_state[CHECK_RECONCILE];
-    struct dropped *dropped =
-        check_record(&run->dropped, &pod->memory.alloc, path, sizeof *dropped);
-    dropped->lsn = committed_lsn(pod, path);
-}
-
-static void note_orphan(struct check_pod *pod, const struct rp_observation *seen)
-{
-    struct orphan *orphan = check_record(pod->checks->state[CHECK_RECONCILE], pod->checks->alloc,
-                                         seen->path, sizeof *orphan);
-    orphan->version = CHECK_VERSION(pod, seen->path, seen->sha256);
+    const struct sim_truth_file *file = check_committed(pod, path);
+    return file == NULL ? 0 : file->lsn;
 }
 
 /* The path may get a new version while the deletion is on its way to the log. Older releases then delete that one. */
 static void on_file_deleted(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct rp_table *orphans = pod->checks->state[CHECK_RECONCILE];
-    const struct orphan *orphan =
-        rp_table_count(orphans) == 0 ? NULL : rp_table_get(orphans, seen->path);
-    if (orphan == NULL || pod->checks->releases != 1U << RP_RELEASE_CURRENT ||
-        !sim_truth_is_from(CHECK_TRUTH(pod), pod->pod) ||
-        seen->value != sim_truth_last_index(CHECK_TRUTH(pod))) {
+    const struct orphan *orphan = rp_table_get(pod->checks->state[CHECK_RECONCILE], seen->path);
+    if (orphan == NULL || !check_are_all_current(pod) || !check_is_first_callback(pod, seen)) {
         return;
     }
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, seen->path);
@@ -223,12 +189,15 @@ static void on_delete(struct check_pod *pod, const struct rp_observation *seen)
     check_age(pod, seen);
     if (seen->value == RP_RECONCILE_ENTRY) {
         check_entry_gone(pod, seen);
-        note_dropped(pod, seen->path);
-        note_orphan(pod, seen);
+        struct dropped *dropped =
+            check_record(&run->dropped, &pod->memory.alloc, seen->path, sizeof *dropped);
+        dropped->lsn = committed_lsn(pod, seen->path);
+        struct orphan *orphan = check_record(pod->checks->state[CHECK_RECONCILE],
+                                             pod->checks->alloc, seen->path, sizeof *orphan);
+        orphan->version = CHECK_VERSION(pod, seen->path, seen->sha256);
     } else if (check_entry(pod, seen->path) != NULL) {
         VIOLATE(pod, "confirm/file", "from disk although it is in the manifest", seen);
-    } else if (sim_pod_release(pod->pod) == RP_RELEASE_CURRENT &&
-               CHECK_TRUE_FILE(pod, seen->path) == NULL) {
+    } else if (check_is_current(pod) && CHECK_TRUE_FILE(pod, seen->path) == NULL) {
         VIOLATE(pod, "unregistered", "from disk although it was never registered", seen);
     }
 }
@@ -248,12 +217,10 @@ static void check_duration(struct check_pod *pod)
     if (run->is_listing && pod->config->reconciliation_list_timeout_ns < limit_ns) {
         limit_ns = pod->config->reconciliation_list_timeout_ns;
     }
-    if (run->is_running && took_ns > limit_ns + 20 * RP_NS_PER_MS) {
+    if (run->is_running && took_ns > limit_ns + CHECK_TIMER_SLACK_NS) {
         check_violate(pod, SIM_PROP_EVERY_WAIT_BOUNDED, "reconcile",
                       "a reconciliation %s took %llu ms; the limit is %llu",
-                      run->is_listing ? "listing" : "run",
-                      (unsigned long long)(took_ns / RP_NS_PER_MS),
-                      (unsigned long long)(limit_ns / RP_NS_PER_MS));
+                      run->is_listing ? "listing" : "run", CHECK_MS(took_ns), CHECK_MS(limit_ns));
     }
 }
 
@@ -270,7 +237,6 @@ static void on_begin(struct check_pod *pod, const struct rp_observation *seen)
     *run = (struct run){.is_running = true,
                         .is_listing = true,
                         .is_act = seen->value2 != 0,
-                        .began_true_ns = check_now(pod->checks),
                         .began_ns = check_clock(pod)};
 }
 

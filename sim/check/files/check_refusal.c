@@ -11,7 +11,6 @@
 /* State for one process. */
 struct refusal_state {
     rp_time_ns doubt_until_ns; /* by the node's clock */
-    rp_time_ns fetched_ns;     /* the true time at which a fetch last ended */
 };
 
 static void on_join_end(struct check_pod *pod, const struct rp_observation *seen)
@@ -21,19 +20,13 @@ static void on_join_end(struct check_pod *pod, const struct rp_observation *seen
     state->doubt_until_ns = sim_pod_clock_ns(pod->pod) + DOUBT_NS;
 }
 
-static void on_fetch_end(struct check_pod *pod, const struct rp_observation *seen)
-{
-    (void)seen;
-    struct refusal_state *state = pod->process_state[CHECK_REFUSAL];
-    state->fetched_ns = check_now(pod->checks);
-}
-
 static void on_flush_refused(struct check_pod *pod, int error)
 {
     const struct refusal_state *state = pod->process_state[CHECK_REFUSAL];
-    if (!pod->process.is_ready || sim_pod_release(pod->pod) != RP_RELEASE_CURRENT) {
+    if (!pod->process.is_ready || !check_is_current(pod)) {
         return;
     }
+    const rp_time_ns fetched_ns = pod->process.observed[RP_SEE_FETCH_END].at_ns;
     struct rp_node_inspection node;
     struct rp_node_tally tally = {0};
     rp_node_inspect(sim_pod_node(pod->pod), &node);
@@ -44,8 +37,8 @@ static void on_flush_refused(struct check_pod *pod, int error)
     }
     /* behaviour.md 7.6. A pull may have left a partial file while the refused flush was being discarded. */
     if (error == RP_ERR_NO_SPACE && pod->process.active_count == 0 &&
-        check_now(pod->checks) > state->fetched_ns + DISCARD_NS &&
-        sim_store_held_up_until(sim_pod_store(pod->pod)) < state->fetched_ns &&
+        check_now(pod->checks) > fetched_ns + DISCARD_NS &&
+        sim_store_held_up_until(sim_pod_store(pod->pod)) < fetched_ns &&
         rp_node_tally(sim_pod_node(pod->pod), &tally) && tally.kept_count > tally.freeing_count) {
         check_violate(pod, SIM_PROP_STAYS_AVAILABLE, "flush",
                       "the node refuses a flush for lack of space but keeps partial downloads");
@@ -55,6 +48,5 @@ static void on_flush_refused(struct check_pod *pod, int error)
 const struct checker checker_refusal = {
     .process_bytes = sizeof(struct refusal_state),
     .on[RP_SEE_JOIN_END] = on_join_end,
-    .on[RP_SEE_FETCH_END] = on_fetch_end,
     .flush_refused = on_flush_refused,
 };

@@ -26,11 +26,6 @@ static struct check_pod *pod_to_blame_for_rows(struct check_pod *pod, const stru
     return maker != NULL && sim_pod_release(maker->pod) < sim_pod_release(pod->pod) ? maker : pod;
 }
 
-static bool may_be_read_twice(const struct check_pod *pod, struct rp_view path)
-{
-    return is_serving_queries(pod) && sim_truth_shares_rows(CHECK_TRUTH(pod), path);
-}
-
 /* Returns the merge from which the version descends through rewrites. */
 static const struct sim_version *find_ancestor_merge(const struct sim_version *version)
 {
@@ -109,7 +104,7 @@ static bool check_rows_not_duplicated(struct check_pod *pod, const struct sim_ve
 static void check_no_rows_duplicated(struct check_pod *pod, const struct rp_observation *seen)
 {
     (void)seen;
-    if (!is_serving_queries(pod) || sim_pod_release(pod->pod) != RP_RELEASE_CURRENT) {
+    if (!is_serving_queries(pod) || !check_is_current(pod)) {
         return;
     }
     size_t cursor = 0;
@@ -178,10 +173,9 @@ static void check_rows_still_readable(struct check_pod *pod, struct rp_view path
  * version. */
 static void check_not_overwritten(struct check_pod *pod, const struct sim_version *version)
 {
-    const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, version->path);
-    if (file != NULL && file->is_registered && file->copies.count == 0 &&
-        file->copies.cause == SIM_LOSS_OVERWRITTEN &&
-        file->copies.lost_ns == sim_world_true_now(pod->checks->world) &&
+    const struct sim_truth_file *file = check_committed(pod, version->path);
+    if (file != NULL && file->copies.count == 0 && file->copies.cause == SIM_LOSS_OVERWRITTEN &&
+        file->copies.lost_ns == check_now(pod->checks) &&
         sim_version_is_stale(version, file->version)) {
         check_violate(pod, SIM_PROP_LAST_COPY, "overwritten",
                       "a stale rewrite overwrites the last copy of the current version of %.*s",
@@ -259,7 +253,7 @@ static void on_removed(struct check_pod *pod, struct rp_view path,
  * the sources are fetched again. */
 static void on_entry_changed(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct sim_version *version = CHECK_SHOWN(pod, seen->path, check_stored(pod, seen->path));
+    const struct sim_version *version = check_stored_version(pod, seen->path);
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, seen->path);
     struct rows_state *state = pod->process_state[CHECK_ROWS];
     if (state->suspect == NULL && find_duplicated_rows(pod, version) != NULL) {
@@ -303,11 +297,10 @@ static void check_not_resurrected(struct check_pod *pod, const struct rp_observa
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, seen->path);
     if (file == NULL || file->version == NULL || !file->version->has_others ||
         file->former != NULL || file->lsn != seen->lsn || !is_serving_queries(pod) ||
-        sim_pod_release(pod->pod) != RP_RELEASE_CURRENT ||
-        rp_manifest_forgotten_index(check_manifest_of(pod)) != 0) {
+        !check_is_current(pod) || rp_manifest_forgotten_index(check_manifest_of(pod)) != 0) {
         return;
     }
-    const struct sim_version *shown = CHECK_SHOWN(pod, seen->path, check_stored(pod, seen->path));
+    const struct sim_version *shown = check_stored_version(pod, seen->path);
     if (shown != NULL && file->departure == SIM_MERGED &&
         may_still_stand_in(pod, shown, seen->value < sim_truth_last_index(CHECK_TRUTH(pod)))) {
         return;
@@ -324,10 +317,9 @@ static void check_not_resurrected(struct check_pod *pod, const struct rp_observa
 /* ---- The files that a merge replaces --------------------------------------------------------- */
 
 /* Returns true if the version is registered, or was registered until a merge replaced it. */
-static bool is_registered_or_merged(struct sim_checks *checks, const struct sim_version *version)
+static bool is_registered_or_merged(const struct check_pod *pod, const struct sim_version *version)
 {
-    const struct sim_truth_file *file =
-        sim_truth_file(sim_world_truth(checks->world), version->path);
+    const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, version->path);
     return file != NULL && file->version == version &&
            (file->is_registered || file->departure == SIM_MERGED);
 }
@@ -410,7 +402,7 @@ static void on_registered(struct check_pod *pod, const struct rp_observation *se
     }
     for (size_t row = 0; row < file->version->source_count; row += 1) {
         const struct sim_version *source = file->version->sources[row];
-        if (!is_registered_or_merged(pod->checks, source)) {
+        if (!is_registered_or_merged(pod, source)) {
             report_merge_violation(
                 pod, file->version, "registered", source->path,
                 "restores a version that was replaced or deleted after it was read:");
@@ -440,14 +432,14 @@ static void on_deleted(struct check_pod *pod, const struct rp_observation *seen)
 
 static void on_file_registered_or_deleted(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct sim_truth *truth = CHECK_TRUTH(pod);
-    if (seen->kind == RP_SEE_FILE_DELETED || may_be_read_twice(pod, seen->path)) {
+    if (seen->kind == RP_SEE_FILE_DELETED ||
+        (is_serving_queries(pod) && sim_truth_shares_rows(CHECK_TRUTH(pod), seen->path))) {
         on_entry_changed(pod, seen);
     }
     if (seen->kind == RP_SEE_FILE_REGISTERED) {
         check_not_resurrected(pod, seen);
     }
-    if (sim_truth_is_from(truth, pod->pod) && seen->value == sim_truth_last_index(truth)) {
+    if (check_is_first_callback(pod, seen)) {
         (seen->kind == RP_SEE_FILE_REGISTERED ? on_registered : on_deleted)(pod, seen);
     }
 }

@@ -18,30 +18,19 @@ struct scrub_state {
     uint64_t verdict_count; /* verdicts of the scrub since the last damage */
 };
 
-static void on_handover_begin(struct check_pod *pod, const struct rp_observation *seen)
+/* A handover announces its time limit, but a frozen node ends late. */
+static void on_handover(struct check_pod *pod, const struct rp_observation *seen)
 {
     rp_time_ns *asked_until_ns = pod->checks->state[CHECK_SCRUB];
-    rp_time_ns end_ns = check_now(pod->checks) + seen->value + QUESTION_NS;
+    rp_time_ns left_ns = seen->kind == RP_SEE_HANDOVER_BEGIN ? seen->value : 0;
+    rp_time_ns end_ns = check_now(pod->checks) + left_ns + QUESTION_NS;
     *asked_until_ns = end_ns > *asked_until_ns ? end_ns : *asked_until_ns;
-}
-
-static void on_handover_end(struct check_pod *pod, const struct rp_observation *seen)
-{
-    (void)seen;
-    on_handover_begin(pod, &(struct rp_observation){0}); /* a frozen node ends late */
-}
-
-/* Recovery verifies the version that a note names, which has no place in the log. */
-static bool is_recovering_flush(const struct rp_observation *seen)
-{
-    return seen->lsn == 0;
 }
 
 /* Files are verified one at a time, so this one was opened after the previous verdict. */
 static void on_verdict(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct check_path *record = check_path_find(pod, seen->path);
-    if (record != NULL && record->pulls != NULL) {
+    if (check_pulls(pod, seen->path) != NULL) {
         return;
     }
     struct scrub_state *state = pod->process_state[CHECK_SCRUB];
@@ -50,7 +39,8 @@ static void on_verdict(struct check_pod *pod, const struct rp_observation *seen)
         *asked_until_ns == 0 || state->verdict_ns > *asked_until_ns + sim_pod_frozen_ns(pod->pod);
     state->verdict_ns = check_now(pod->checks);
     state->progress_ns = check_clock(pod);
-    if (is_unasked && !is_recovering_flush(seen)) {
+    /* Recovery verifies the version that a note names, which has no place in the log. */
+    if (is_unasked && seen->lsn != 0) {
         state->verdict_count += 1;
         check_switched_on(pod, pod->config->scrub_interval_ns != 0, "scrubs", "scrub_interval");
         check_switched_on(pod, pod->config->is_replication_enabled, "scrubs",
@@ -90,8 +80,7 @@ static void on_idle(struct check_pod *pod, struct check_idle *idle)
         idle->inspection.is_missing_any || !is_overdue(pod)) {
         return;
     }
-    struct check_files files;
-    check_files_begin(&files, check_manifest_of(pod));
+    struct check_files files = {.manifest = check_manifest_of(pod)};
     for (const struct rp_file_entry *entry; (entry = check_files_next(&files)) != NULL;) {
         if (check_store_is_exempt(pod, entry->path) &&
             !check_store_damage(pod, entry->path)->is_put &&
@@ -106,12 +95,11 @@ static void on_idle(struct check_pod *pod, struct check_idle *idle)
 const struct checker checker_scrub = {
     .process_bytes = sizeof(struct scrub_state),
     .cluster_bytes = sizeof(rp_time_ns),
-    .on[RP_SEE_HANDOVER_BEGIN] = on_handover_begin,
-    .on[RP_SEE_HANDOVER_END] = on_handover_end,
+    .on[RP_SEE_HANDOVER_BEGIN] = on_handover,
+    .on[RP_SEE_HANDOVER_END] = on_handover,
     .on[RP_SEE_PRESENT] = on_verdict,
     .on[RP_SEE_ABSENT] = on_verdict,
     .on[RP_SEE_READY] = on_ready,
     .damaged = on_damaged,
-    .removed_by_fault = on_damaged,
     .idle = on_idle,
 };

@@ -80,17 +80,15 @@ static void on_called(struct check_pod *pod, enum sim_store_call call, struct rp
 static bool is_note_being_removed(const struct check_pod *pod)
 {
     const bool *is_removal_asked = pod->state[CHECK_STORE];
-    return *is_removal_asked &&
-           sim_store_content(sim_pod_store(pod->pod), rp_view_text(RP_PROGRESS_NAME)) != NULL;
+    return *is_removal_asked && check_stored(pod, rp_view_text(RP_PROGRESS_NAME)) != NULL;
 }
 
 /* Returns true if the node has found a copy wrong while its disk may refuse to remove the note. */
 static bool may_note_outlive(const struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct sim_store *store = sim_pod_store(pod->pod);
     return seen->kind == RP_SEE_ABSENT && seen->value2 != 0 &&
-           sim_store_faults(store).write_error != 0 &&
-           sim_store_content(store, rp_view_text(RP_PROGRESS_NAME)) != NULL;
+           check_disk_faults(pod).write_error != 0 &&
+           check_stored(pod, rp_view_text(RP_PROGRESS_NAME)) != NULL;
 }
 
 /* What was damaged before a life is judged by its catch-up, so it is exempt no longer. An instant is
@@ -127,7 +125,7 @@ static bool is_from_memory(const struct check_pod *pod, const struct rp_observat
  * out has no verdict. */
 static bool may_have_failed(const struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct fault_disk_spec faults = sim_store_faults(sim_pod_store(pod->pod));
+    const struct fault_disk_spec faults = check_disk_faults(pod);
     bool is_read_in_part = seen->value2 != 0 && seen->value2 < (uint64_t)seen->size_bytes;
     return seen->kind == RP_SEE_ABSENT && seen->value == 0 &&
            (is_read_in_part || faults.stat_error != 0 || faults.read_error != 0);
@@ -142,8 +140,7 @@ static bool is_about_other_version(struct check_pod *pod, const struct rp_observ
     }
     const struct sim_content *content = check_stored(pod, seen->path);
     const struct sim_version *version = CHECK_VERSION(pod, seen->path, seen->sha256);
-    return content != NULL && version != NULL && version->is_known &&
-           content->length_bytes != version->length_bytes &&
+    return content != NULL && version != NULL && content->length_bytes != version->length_bytes &&
            !sim_content_is(content, version->key, content->length_bytes) &&
            CHECK_SHOWN(pod, seen->path, content) == NULL;
 }
@@ -164,9 +161,8 @@ static void on_judged(struct check_pod *pod, const struct rp_observation *seen)
         damage->is_earlier = damage->is_earlier && !pod->is_check_resumed;
         return;
     }
-    const struct check_path *record = check_path_find(pod, seen->path);
-    rp_time_ns began_ns =
-        record != NULL && record->pulls != NULL ? record->pulls->began_ns : check_now(pod->checks);
+    const struct check_pull *pull = check_pulls(pod, seen->path);
+    rp_time_ns began_ns = pull != NULL ? pull->began_ns : check_now(pod->checks);
     /* A scrub that has the file open reads it to the end, even if it is removed meanwhile. */
     bool is_removed_since = seen->kind == RP_SEE_PRESENT && seen->value2 != 0 &&
                             began_ns == check_now(pod->checks) &&
@@ -185,8 +181,7 @@ bool check_store_holds(struct check_pod *pod, struct rp_view path, struct rp_vie
         return false;
     }
     const struct sim_version *version = CHECK_VERSION(pod, path, sha256);
-    return version == NULL || !version->is_known ||
-           sim_content_is(content, version->key, version->length_bytes);
+    return version == NULL || check_is_intact(content, version);
 }
 
 /* properties.md, outcome-accounting: pulled and present imply the right bytes, now. */
@@ -223,22 +218,15 @@ static const struct rp_file_entry *entry_or_source(struct check_pod *pod,
     return source != NULL && source->lsn == seen->lsn ? source : check_entry(pod, path);
 }
 
-static bool is_current(struct check_pod *pod, const struct rp_observation *seen)
-{
-    const struct rp_file_entry *entry = entry_or_source(pod, seen);
-    return entry != NULL && entry->size_bytes == seen->size_bytes &&
-           rp_view_equal(entry->sha256, seen->sha256);
-}
-
 static void on_publish_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
-    check_reached(pod, SIM_PROP_PUBLISH_CURRENT);
+    const struct rp_file_entry *entry = entry_or_source(pod, seen);
+    check_require(pod, SIM_PROP_PUBLISH_CURRENT,
+                  entry != NULL && entry->size_bytes == seen->size_bytes &&
+                      rp_view_equal(entry->sha256, seen->sha256),
+                  "publish-begin", "%.*s is published in a version that is not in the manifest",
+                  CHECK_TEXT(seen->path));
     check_reached(pod, SIM_PROP_ATOMIC_PUBLISH);
-    if (!is_current(pod, seen)) {
-        check_violate(pod, SIM_PROP_PUBLISH_CURRENT, "publish-begin",
-                      "%.*s is published in a version that is not in the manifest",
-                      CHECK_TEXT(seen->path));
-    }
     struct check_path *record = check_path_find(pod, seen->path);
     if (record == NULL || record->pulls == NULL) {
         check_violate(pod, SIM_PROP_ATOMIC_PUBLISH, "publish-begin/no-pull",
@@ -258,25 +246,13 @@ static void on_publish_begin(struct check_pod *pod, const struct rp_observation 
 /* Several writers may flush the same version, when a client repeats its request. Each may also pull it. */
 static bool is_own_flush(struct check_pod *pod, const struct sim_version *version)
 {
-    if (version == NULL || !version->is_known) {
+    if (version == NULL) {
         return false;
     }
     uint64_t number = sim_pod_number(pod->pod);
     const struct check_path *record = check_path_find(pod, version->path);
     return version->origin_pod == number || ((version->flusher_bits >> (number % 64) & 1) != 0 &&
                                              (record == NULL || !record->is_publishing));
-}
-
-static bool is_expected(struct check_pod *pod, struct rp_view path, struct rp_view sha256,
-                        const struct sim_version *version)
-{
-    struct check_path *record = check_path_find(pod, path);
-    bool is_asked = record != NULL && record->is_publishing &&
-                    rp_view_equal(rp_view_make(record->publish_sha256, RP_SHA256_HEX), sha256);
-    if (is_asked) {
-        record->is_publishing = false;
-    }
-    return is_asked || is_own_flush(pod, version) || sha256.length_bytes == 0;
 }
 
 static void check_bytes(struct check_pod *pod, struct rp_view path,
@@ -296,13 +272,6 @@ static void check_bytes(struct check_pod *pod, struct rp_view path,
     }
 }
 
-static struct rp_view published_hash(struct check_pod *pod, struct rp_view path)
-{
-    const struct check_path *record = check_path_find(pod, path);
-    bool is_known = record != NULL && record->is_publishing;
-    return rp_view_make(is_known ? record->publish_sha256 : NULL, is_known ? RP_SHA256_HEX : 0);
-}
-
 static void on_visible(struct check_pod *pod, struct rp_view path, struct rp_view sha256,
                        const struct sim_content *content, bool is_by_node)
 {
@@ -311,20 +280,26 @@ static void on_visible(struct check_pod *pod, struct rp_view path, struct rp_vie
         return;
     }
     damage_forget(check_store_damage(pod, path));
-    if (sha256.length_bytes ==
-        0) { /* a plain file, renamed: the store does not know what it is for */
-        sha256 = published_hash(pod, path);
+    struct check_path *record = check_path_find(pod, path);
+    struct rp_view asked = record != NULL && record->is_publishing
+                               ? rp_view_make(record->publish_sha256, RP_SHA256_HEX)
+                               : rp_view_make(NULL, 0);
+    if (sha256.length_bytes == 0) {
+        sha256 = asked; /* a plain file, renamed: the store does not know what it is for */
     }
     const struct sim_version *version = CHECK_VERSION(pod, path, sha256);
-    if (!is_own_flush(pod, version) && sha256.length_bytes != 0) {
+    bool is_pulled = !is_own_flush(pod, version) && sha256.length_bytes != 0;
+    if (is_pulled) {
         check_raise_pull_visible(pod, path);
     }
-    if (!is_expected(pod, path, sha256, version)) {
+    if (record != NULL && rp_view_equal(asked, sha256)) {
+        record->is_publishing = false;
+    } else if (is_pulled) {
         check_violate(pod, SIM_PROP_ATOMIC_PUBLISH, "visible/not-verified",
                       "%.*s is visible under its final name before it was verified",
                       CHECK_TEXT(path));
     }
-    if (version != NULL && version->is_known) {
+    if (version != NULL) {
         check_bytes(pod, path, version, content);
     }
 }
@@ -333,12 +308,10 @@ static void on_visible(struct check_pod *pod, struct rp_view path, struct rp_vie
 
 static void on_serve_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
-    check_reached(pod, SIM_PROP_SERVE_MANIFEST_ONLY);
-    const struct sim_store *store = sim_pod_store(pod->pod);
-    if (sim_store_content(store, seen->path) == NULL && !check_store_is_exempt(pod, seen->path)) {
-        check_violate(pod, SIM_PROP_SERVE_MANIFEST_ONLY, "serve-begin/not-visible",
-                      "%.*s is offered to a peer, but is not on the disk", CHECK_TEXT(seen->path));
-    }
+    check_require(pod, SIM_PROP_SERVE_MANIFEST_ONLY,
+                  check_stored(pod, seen->path) != NULL || check_store_is_exempt(pod, seen->path),
+                  "serve-begin/not-visible", "%.*s is offered to a peer, but is not on the disk",
+                  CHECK_TEXT(seen->path));
 }
 
 static void on_serve_bytes(struct check_pod *pod, const struct rp_observation *seen)
@@ -372,5 +345,4 @@ const struct checker checker_store = {
     .damaged = on_damaged,
     .disk_restored = on_disk_restored,
     .disk_moved = on_disk_moved,
-    .removed_by_fault = on_damaged,
 };

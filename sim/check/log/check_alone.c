@@ -49,7 +49,6 @@ static void on_published(struct check_pod *pod, const struct rp_observation *see
 static void on_flush(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct leader_loss_state *alone = pod->process_state[CHECK_ALONE];
-    rp_time_ns limit_ns = pod->config->flush_leader_timeout_ns;
     if (seen->error != 0 || alone->stored == NULL ||
         !rp_view_equal(alone->stored->text, seen->path)) {
         return;
@@ -61,14 +60,10 @@ static void on_flush(struct check_pod *pod, const struct rp_observation *seen)
     if (alone->has_leader) {
         return;
     }
-    rp_time_ns alone_ns = check_clock(pod) - alone->lost_ns;
-    check_reached(pod, SIM_PROP_REFUSES_ALONE);
-    if (timely_count == 0 && is_too_late(pod)) {
-        check_violate(pod, SIM_PROP_REFUSES_ALONE, "flush",
-                      "the node accepts a file after %llu s without a leader; the limit is %llu s",
-                      (unsigned long long)(alone_ns / RP_NS_PER_S),
-                      (unsigned long long)(limit_ns / RP_NS_PER_S));
-    }
+    check_require(pod, SIM_PROP_REFUSES_ALONE, timely_count != 0 || !is_too_late(pod), "flush",
+                  "the node accepts a file after %llu s without a leader; the limit is %llu s",
+                  CHECK_S(check_clock(pod) - alone->lost_ns),
+                  CHECK_S(pod->config->flush_leader_timeout_ns));
 }
 
 static void on_flush_refused(struct check_pod *pod, int error)
@@ -86,8 +81,7 @@ static void on_flush_refused(struct check_pod *pod, int error)
         check_violate(
             pod, SIM_PROP_TIMEOUTS_AS_CONFIGURED, "flush",
             "the node refuses a file after only %llu s without a leader; the limit is %llu s",
-            (unsigned long long)(alone_ns / RP_NS_PER_S),
-            (unsigned long long)(limit_ns / RP_NS_PER_S));
+            CHECK_S(alone_ns), CHECK_S(limit_ns));
     }
 }
 

@@ -10,7 +10,6 @@ struct commits {
 
 /* State for one process. */
 struct barrier {
-    bool is_asked;
     uint64_t owed_index; /* commits.last_index when the node first asked */
 };
 
@@ -44,11 +43,10 @@ static void on_history_changed(struct check_pod *source, const struct rp_manifes
 
 static void on_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
-    (void)seen;
     const struct commits *commits = pod->checks->state[CHECK_BARRIER];
     struct barrier *barrier = pod->process_state[CHECK_BARRIER];
-    if (!barrier->is_asked) {
-        *barrier = (struct barrier){.is_asked = true, .owed_index = commits->last_index};
+    if (pod->process.observed[seen->kind].count == 1) {
+        barrier->owed_index = commits->last_index;
     }
 }
 
@@ -88,7 +86,7 @@ static void on_removed(struct check_pod *pod, const struct rp_observation *seen)
 static void on_publish_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct sim_version *shown =
-        awaits_barrier(pod) ? CHECK_SHOWN(pod, seen->path, check_stored(pod, seen->path)) : NULL;
+        awaits_barrier(pod) ? check_stored_version(pod, seen->path) : NULL;
     if (shown != NULL && shown->lsn > seen->lsn && !rp_view_equal(shown->sha256, seen->sha256)) {
         check_violate(pod, SIM_PROP_NO_WRONG_DELETE, "publish-begin/no-barrier",
                       "a pull replaces %.*s with an older version before the barrier has passed",

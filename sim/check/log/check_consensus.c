@@ -2,8 +2,6 @@
  * very life, and is given once.
  *
  * keeps-majority: graceful stops do not cost the majority. fails-over: a node that cannot write gives up its duties. */
-#include <stdio.h>
-
 #include "protocol/limits.h"
 #include "sim/base/hash_set.h"
 #include "sim/check/log/log.h"
@@ -61,16 +59,6 @@ static const char *fault_of(const struct tapped *tapped, const struct sim_check_
     return seen->is_of_session ? NULL : "it was sent to an earlier process of the node";
 }
 
-static bool is_repeated(struct tapped *tapped, const struct sim_check_consensus *seen)
-{
-    struct recording *recording = rp_table_get(&tapped->recordings, key_of(seen->identity));
-    if (recording == NULL || seen->is_resent) {
-        return false;
-    }
-    recording->taken_count += 1;
-    return recording->taken_count > 1;
-}
-
 static void on_consensus(struct check_pod *pod, const struct sim_check_consensus *seen)
 {
     struct tapped *tapped = pod->checks->state[CHECK_CONSENSUS];
@@ -80,37 +68,28 @@ static void on_consensus(struct check_pod *pod, const struct sim_check_consensus
     } else if (seen->is_call) {
         check_log_called(pod, seen->identity[1]);
     }
-    check_reached(pod, SIM_PROP_CONSENSUS_AUTHENTICATED);
     if (seen->is_across_folders) {
         check_violate(pod, SIM_PROP_OWN_FOLDER, "foreign/consensus",
                       "consensus accepts %s, although the volume belongs to another cluster",
                       seen->kind);
     }
-    if (fault == NULL && is_repeated(tapped, seen)) {
+    struct recording *recording = rp_table_get(&tapped->recordings, key_of(seen->identity));
+    if (fault == NULL && recording != NULL && !seen->is_resent && ++recording->taken_count > 1) {
         fault = "an attacker replayed it";
     }
-    if (fault != NULL) {
-        check_violate(pod, SIM_PROP_CONSENSUS_AUTHENTICATED, seen->kind,
-                      "consensus accepts %s of term %llu, but %s", seen->kind,
-                      (unsigned long long)seen->term, fault);
-    }
+    check_require(pod, SIM_PROP_CONSENSUS_AUTHENTICATED, fault == NULL, seen->kind,
+                  "consensus accepts %s of term %llu, but %s", seen->kind,
+                  (unsigned long long)seen->term, fault);
 }
 
 /* ---- keeps-majority --------------------------------------------------------------------------- */
 
-/* Clusters with this many voters are not judged. */
-#define VOTERS_MAX 64u
 /* behaviour.md 15.2: a member that is away for longer has left the cluster. */
 #define MEMBER_AWAY_MAX_NS (60 * RP_NS_PER_S)
 /* A voter that has been gone for longer is a seat that the leader failed to remove, and no node. */
 #define VOTER_AWAY_MAX_NS (30 * RP_NS_PER_S)
 /* Stops that end within this time of each other are one stop of the cluster. */
 #define FULL_STOP_NS (3 * RP_NS_PER_S)
-
-struct voters {
-    uint64_t ids[VOTERS_MAX];
-    size_t count;
-};
 
 /* A member whose last process stopped gracefully, before its time ran out. */
 struct departure {
@@ -124,7 +103,6 @@ struct departure {
 
 /* State for a process of a pod. Times are by check_clock; 0: none. */
 struct duties {
-    rp_time_ns stop_deadline_ns;
     rp_time_ns leave_asked_ns; /* true time at which it asked for the permission to leave */
     bool has_store_failed;     /* since its disk began to refuse all writes */
     rp_time_ns overdue_ns;     /* since then it has kept a duty that another node could take */
@@ -136,24 +114,19 @@ static void forget_departure(struct check_pod *pod)
     struct tapped *tapped = pod->checks->state[CHECK_CONSENSUS];
     struct sim_pod_log log;
     if (sim_pod_log(pod->pod, &log)) {
-        check_forget(&tapped->departures, rp_view_make(&log.raft_id, sizeof log.raft_id));
+        check_forget(&tapped->departures, CHECK_KEY(log.raft_id));
     }
 }
 
-static void on_handover_begin(struct check_pod *pod, const struct rp_observation *seen)
+static struct check_voters find_voters(const struct sim_checks *checks)
 {
-    struct duties *duties = pod->process_state[CHECK_CONSENSUS];
-    duties->stop_deadline_ns = sim_pod_clock_ns(pod->pod) + seen->value;
-}
-
-static struct voters find_voters(const struct sim_checks *checks)
-{
-    struct voters voters;
-    voters.count = sim_recover_voters(checks->world, voters.ids, VOTERS_MAX) % VOTERS_MAX;
+    struct check_voters voters;
+    voters.count =
+        sim_recover_voters(checks->world, voters.ids, CHECK_VOTERS_MAX) % CHECK_VOTERS_MAX;
     return voters;
 }
 
-static bool has_vote(const struct voters *voters, uint64_t raft_id)
+bool check_has_vote(const struct check_voters *voters, uint64_t raft_id)
 {
     size_t row = 0;
     while (row < voters->count && voters->ids[row] != raft_id) {
@@ -166,10 +139,10 @@ static bool has_vote(const struct voters *voters, uint64_t raft_id)
  * votes. Returns 0 otherwise, and if the whole cluster stops with all its configured voters: then nobody could take one. */
 static size_t count_nodes_if_needed(const struct check_pod *pod, uint64_t raft_id)
 {
-    struct voters voters = find_voters(pod->checks);
+    struct check_voters voters = find_voters(pod->checks);
     size_t running_count = 0, standby_count = 0;
     bool is_full_stop = voters.count >= pod->config->voter_max;
-    if (!has_vote(&voters, raft_id)) {
+    if (!check_has_vote(&voters, raft_id)) {
         return 0;
     }
     for (const struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
@@ -180,7 +153,7 @@ static size_t count_nodes_if_needed(const struct check_pod *pod, uint64_t raft_i
         bool is_running = sim_pod_is_up(other->pod);
         rp_time_ns away_ns = is_running ? 0 : check_now(pod->checks) - other->ended_ns;
         is_full_stop = is_full_stop && (!is_running || other->process.is_stop_asked);
-        if (has_vote(&voters, log.raft_id)) {
+        if (check_has_vote(&voters, log.raft_id)) {
             running_count += is_running;
         } else if (away_ns < MEMBER_AWAY_MAX_NS) {
             standby_count += 1;
@@ -194,12 +167,12 @@ static size_t count_nodes_if_needed(const struct check_pod *pod, uint64_t raft_i
 static const struct departure *departure_of(const struct sim_checks *checks, uint64_t raft_id)
 {
     const struct tapped *tapped = checks->state[CHECK_CONSENSUS];
-    return rp_table_get(&tapped->departures, rp_view_make(&raft_id, sizeof raft_id));
+    return rp_table_get(&tapped->departures, CHECK_KEY(raft_id));
 }
 
 static size_t count_stale_voters(const struct sim_checks *checks)
 {
-    struct voters voters = find_voters(checks);
+    struct check_voters voters = find_voters(checks);
     size_t count = 0;
     for (size_t row = 0; row < voters.count; row += 1) {
         const struct departure *departure = departure_of(checks, voters.ids[row]);
@@ -211,19 +184,17 @@ static size_t count_stale_voters(const struct sim_checks *checks)
 static void life_ends(struct check_pod *pod, bool is_crash)
 {
     struct tapped *tapped = pod->checks->state[CHECK_CONSENSUS];
-    const struct duties *duties = pod->process_state[CHECK_CONSENSUS];
+    const rp_time_ns deadline_ns = pod->process.handover_deadline_ns;
     struct sim_pod_log log;
-    bool is_out_of_time =
-        duties->stop_deadline_ns != 0 && sim_pod_clock_ns(pod->pod) >= duties->stop_deadline_ns;
+    bool is_out_of_time = deadline_ns != 0 && sim_pod_clock_ns(pod->pod) >= deadline_ns;
     bool has_log = sim_pod_log(pod->pod, &log);
     *(uint64_t *)pod->state[CHECK_CONSENSUS] = has_log ? log.raft_id : 0;
     forget_departure(pod);
     if (is_crash || is_out_of_time || !has_log) {
         return;
     }
-    struct departure *departure =
-        check_record(&tapped->departures, pod->checks->alloc,
-                     rp_view_make(&log.raft_id, sizeof log.raft_id), sizeof *departure);
+    struct departure *departure = check_record(&tapped->departures, pod->checks->alloc,
+                                               CHECK_KEY(log.raft_id), sizeof *departure);
     departure->pod = pod;
     departure->ended_ns = check_now(pod->checks);
     departure->release = sim_pod_release(pod->pod);
@@ -245,7 +216,7 @@ static bool is_running(const struct sim_checks *checks, uint64_t raft_id)
 
 bool check_consensus_is_lost_gracefully(const struct sim_checks *checks)
 {
-    struct voters voters = find_voters(checks);
+    struct check_voters voters = find_voters(checks);
     size_t row = 0;
     while (row < voters.count &&
            (is_running(checks, voters.ids[row]) || departure_of(checks, voters.ids[row]) != NULL)) {
@@ -261,7 +232,7 @@ static void rest_all(struct sim_checks *checks, bool is_live)
     if (is_live) {
         return;
     }
-    struct voters voters = find_voters(checks);
+    struct check_voters voters = find_voters(checks);
     const struct departure *blamed = NULL;
     size_t absent_count = 0;
     for (size_t row = 0; row < voters.count; row += 1) {
@@ -283,13 +254,11 @@ static void rest_all(struct sim_checks *checks, bool is_live)
     size_t lost_count = absent_count - stale_count;
     size_t node_count = blamed->node_count - stale_count;
     if (2 * lost_count < node_count) {
-        char detail[256];
-        (void)snprintf(detail, sizeof detail,
-                       "the node stopped gracefully while the majority needed its vote, and no "
-                       "leader can be elected although the cluster has lost only %zu of %zu nodes",
-                       lost_count, node_count);
-        check_violate_as(blamed->pod, blamed->release, SIM_PROP_KEEPS_MAJORITY, "stop/vote-needed",
-                         detail);
+        check_violate_as(
+            blamed->pod, blamed->release, SIM_PROP_KEEPS_MAJORITY, "stop/vote-needed",
+            "the node stopped gracefully while the majority needed its vote, and no "
+            "leader can be elected although the cluster has lost only %zu of %zu nodes",
+            lost_count, node_count);
     }
 }
 
@@ -305,18 +274,19 @@ static void on_effect(struct check_pod *pod, enum sim_effect effect)
 static bool can_spare(const struct check_pod *judge, uint64_t raft_id, rp_time_ns since_ns,
                       bool has_third_node)
 {
-    struct voters voters;
+    struct check_voters voters;
     size_t staying_count = 0;
-    voters.count = sim_pod_counted_voters(judge->pod, voters.ids, VOTERS_MAX) % VOTERS_MAX;
+    voters.count =
+        sim_pod_counted_voters(judge->pod, voters.ids, CHECK_VOTERS_MAX) % CHECK_VOTERS_MAX;
     for (const struct check_pod *pod = judge->checks->pods; pod != NULL; pod = pod->next) {
         struct sim_pod_log log;
         uint64_t ended_id = *(const uint64_t *)pod->state[CHECK_CONSENSUS];
-        staying_count +=
-            (pod->ended_ns >= since_ns && ended_id != raft_id && has_vote(&voters, ended_id)) ||
-            (pod->process.is_open && sim_pod_log(pod->pod, &log) && log.raft_id != raft_id &&
-             has_vote(&voters, log.raft_id));
+        staying_count += (pod->ended_ns >= since_ns && ended_id != raft_id &&
+                          check_has_vote(&voters, ended_id)) ||
+                         (pod->process.is_open && sim_pod_log(pod->pod, &log) &&
+                          log.raft_id != raft_id && check_has_vote(&voters, log.raft_id));
     }
-    return !has_vote(&voters, raft_id) || 2 * staying_count > voters.count ||
+    return !check_has_vote(&voters, raft_id) || 2 * staying_count > voters.count ||
            (voters.count == 2 && !has_third_node);
 }
 
@@ -332,7 +302,8 @@ static void on_handover_end(struct check_pod *pod, const struct rp_observation *
     (void)seen;
     const struct duties *duties = pod->process_state[CHECK_CONSENSUS];
     struct sim_pod_log log;
-    if (duties->leave_asked_ns == 0 || sim_pod_clock_ns(pod->pod) >= duties->stop_deadline_ns ||
+    if (duties->leave_asked_ns == 0 ||
+        sim_pod_clock_ns(pod->pod) >= pod->process.handover_deadline_ns ||
         !sim_pod_log(pod->pod, &log)) {
         return;
     }
@@ -373,7 +344,7 @@ static void on_handover_end(struct check_pod *pod, const struct rp_observation *
 
 static bool refuses_all_writes(const struct check_pod *pod)
 {
-    struct fault_disk_spec faults = sim_store_faults(sim_pod_store(pod->pod));
+    struct fault_disk_spec faults = check_disk_faults(pod);
     return faults.is_full || faults.write_error >= FAULT_CHANCE_ALWAYS ||
            faults.sync_error >= FAULT_CHANCE_ALWAYS;
 }
@@ -417,7 +388,7 @@ static void on_heartbeat(struct check_pod *pod, const struct rp_observation *see
 {
     (void)seen;
     struct duties *duties = pod->process_state[CHECK_CONSENSUS];
-    if (!duties->has_store_failed || sim_pod_release(pod->pod) != RP_RELEASE_CURRENT ||
+    if (!duties->has_store_failed || !check_is_current(pod) ||
         check_clock(pod) - duties->judged_ns < RP_NS_PER_S) {
         return;
     }
@@ -433,7 +404,7 @@ static void on_heartbeat(struct check_pod *pod, const struct rp_observation *see
                FAILOVER_INTERVALS * pod->config->health_check_interval_ns + 30 * RP_NS_PER_S) {
         check_violate(pod, SIM_PROP_FAILS_OVER, "disk/duty-kept",
                       "the node has been unable to write for %llu s but is still the %s",
-                      (unsigned long long)((now_ns - duties->overdue_ns) / RP_NS_PER_S), duty);
+                      CHECK_S(now_ns - duties->overdue_ns), duty);
         duties->overdue_ns = now_ns;
     }
 }
@@ -444,7 +415,6 @@ const struct checker checker_consensus = {
     .cluster_bytes = sizeof(struct tapped),
     .effect = on_effect,
     .on[RP_SEE_HANDOVER_END] = on_handover_end,
-    .on[RP_SEE_HANDOVER_BEGIN] = on_handover_begin,
     .on[RP_SEE_STORE_FAILED] = on_store_failed,
     .on[RP_SEE_HEARTBEAT] = on_heartbeat,
     .process_begins = forget_departure,

@@ -47,11 +47,8 @@ static void check_clean(struct check_pod *pod, const struct rp_file_entry *entry
     const struct rp_file_record record = model_record_of(entry);
     rules.checks_paths = rules.checks_content = true;
     const char *what = model_flaw(&rules, &record);
-    check_reached(pod, SIM_PROP_MANIFEST_CLEAN);
-    if (what != NULL) {
-        check_violate(pod, SIM_PROP_MANIFEST_CLEAN, "entry",
-                      "an entry of the manifest has an invalid %s", what);
-    }
+    check_require(pod, SIM_PROP_MANIFEST_CLEAN, what == NULL, "entry",
+                  "an entry of the manifest has an invalid %s", what);
 }
 
 /* Its index is looked at even when it has no entries any more. */
@@ -91,7 +88,7 @@ static void settle(struct check_pod *pod, struct rp_view path, bool is_settled)
     struct changes *changes = pod->process_state[CHECK_ENTRY];
     if (!is_settled) {
         (void)check_record(&changes->unsettled, &pod->memory.alloc, path, sizeof(struct rp_view));
-    } else if (rp_table_count(&changes->unsettled) != 0) {
+    } else {
         check_forget(&changes->unsettled, path);
     }
 }
@@ -99,12 +96,9 @@ static void settle(struct check_pod *pod, struct rp_view path, bool is_settled)
 static void check_order(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct changes *changes = pod->process_state[CHECK_ENTRY];
-    if (seen->value < changes->callback_index) {
-        check_violate(pod, SIM_PROP_CALLBACK_ORDER, "callback/order",
-                      "the node is notified of log entry %llu after entry %llu",
-                      (unsigned long long)seen->value, (unsigned long long)changes->callback_index);
-    }
-    check_reached(pod, SIM_PROP_CALLBACK_ORDER);
+    check_require(pod, SIM_PROP_CALLBACK_ORDER, seen->value >= changes->callback_index,
+                  "callback/order", "the node is notified of log entry %llu after entry %llu",
+                  (unsigned long long)seen->value, (unsigned long long)changes->callback_index);
     changes->callback_index = seen->value;
     pod->process.callback_count += 1;
 }
@@ -142,8 +136,7 @@ static bool is_all_told(struct check_pod *pod, const struct rp_manifest *manifes
     struct told before = changes->told;
     bool is_told = before.count == rp_manifest_file_count(manifest);
     changes->told = (struct told){0};
-    struct check_files files;
-    check_files_begin(&files, manifest);
+    struct check_files files = {.manifest = manifest};
     for (const struct rp_file_entry *entry; (entry = check_files_next(&files)) != NULL;) {
         uint32_t number = check_path_number(pod, entry->path);
         uint32_t stamp = stamp_of(entry, rp_manifest_is_waiting(manifest, entry->path));
@@ -175,16 +168,15 @@ static void check_told(struct check_pod *pod, const struct rp_manifest *manifest
 
 /* properties.md, all-or-nothing and manifest-clean: a refusal changes nothing and is counted. */
 static void check_refusal(struct check_pod *pod, const struct rp_manifest *manifest,
-                          const struct rp_observation *seen, const char *what)
+                          const struct rp_observation *seen)
 {
     const struct changes *changes = pod->process_state[CHECK_ENTRY];
     bool is_same = check_is_same_digest(rp_manifest_digest(manifest), changes->digest);
-    check_reached(pod, SIM_PROP_ALL_OR_NOTHING);
-    if ((changes->has_digest && !is_same) || pod->process.callback_count != 0) {
-        check_violate(pod, SIM_PROP_ALL_OR_NOTHING, what,
-                      "the rejected command in log entry %llu has changed the manifest",
-                      (unsigned long long)seen->value);
-    }
+    check_require(pod, SIM_PROP_ALL_OR_NOTHING,
+                  (!changes->has_digest || is_same) && pod->process.callback_count == 0,
+                  seen->kind == RP_SEE_APPLIED ? "applied" : "restored",
+                  "the rejected command in log entry %llu has changed the manifest",
+                  (unsigned long long)seen->value);
     if (seen->kind == RP_SEE_APPLIED && seen->error != RP_ERR_NOMEM &&
         rp_manifest_refused_count(manifest) <= changes->refused_count) {
         check_violate(pod, SIM_PROP_MANIFEST_CLEAN, "refused/not-counted",
@@ -206,27 +198,6 @@ static void remember(struct check_pod *pod, const struct rp_manifest *manifest)
 
 /* ---- Surveys ---------------------------------------------------------------------------------- */
 
-struct survey {
-    uint64_t count;
-    bool is_sound; /* in order, and each is found by its path */
-};
-
-static void survey_all(struct check_pod *pod, const struct rp_manifest *manifest,
-                       struct survey *survey)
-{
-    struct rp_view last_path = rp_view_make(NULL, 0);
-    struct check_files files;
-    check_files_begin(&files, manifest);
-    for (const struct rp_file_entry *entry; (entry = check_files_next(&files)) != NULL;) {
-        bool is_next = rp_view_compare(last_path, entry->path) < 0;
-        bool is_found = rp_manifest_file(manifest, entry->path) == entry;
-        survey->is_sound = survey->is_sound && is_next && is_found;
-        note_database(pod, entry->database)->count += 1;
-        last_path = entry->path;
-        survey->count += 1;
-    }
-}
-
 static uint64_t count_in(const struct rp_manifest *manifest, struct rp_view database,
                          bool *is_sound)
 {
@@ -246,29 +217,30 @@ static uint64_t count_in(const struct rp_manifest *manifest, struct rp_view data
     return total;
 }
 
-static bool is_consistent(struct check_pod *pod, const struct rp_manifest *manifest)
+/* Checks that the entries are in order, are found by their paths, and are in the index of their database. */
+static bool check_index(struct check_pod *pod, const struct rp_manifest *manifest, const char *what)
 {
     const struct survey_memory *memory = pod->checks->state[CHECK_ENTRY];
-    struct survey survey = {.is_sound = true};
-    survey_all(pod, manifest, &survey);
-    bool is_sound = survey.is_sound && survey.count == rp_manifest_file_count(manifest);
+    bool is_sound = true;
+    uint64_t count = 0;
+    struct rp_view last_path = rp_view_make(NULL, 0);
+    struct check_files files = {.manifest = manifest};
+    for (const struct rp_file_entry *entry; (entry = check_files_next(&files)) != NULL;) {
+        is_sound = is_sound && rp_view_compare(last_path, entry->path) < 0 &&
+                   rp_manifest_file(manifest, entry->path) == entry;
+        note_database(pod, entry->database)->count += 1;
+        last_path = entry->path;
+        count += 1;
+    }
+    is_sound = is_sound && count == rp_manifest_file_count(manifest);
     size_t cursor = 0;
     struct database *database;
     while ((database = rp_table_next(&memory->databases, &cursor)) != NULL) {
         is_sound = count_in(manifest, database->name, &is_sound) == database->count && is_sound;
         database->count = 0;
     }
-    return is_sound;
-}
-
-static bool check_index(struct check_pod *pod, const struct rp_manifest *manifest, const char *what)
-{
-    bool is_sound = is_consistent(pod, manifest);
-    check_reached(pod, SIM_PROP_INDEX_CONSISTENT);
-    if (!is_sound) {
-        check_violate(pod, SIM_PROP_INDEX_CONSISTENT, what,
-                      "the manifest's order, count or database index does not match its entries");
-    }
+    check_require(pod, SIM_PROP_INDEX_CONSISTENT, is_sound, what,
+                  "the manifest's order, count or database index does not match its entries");
     return is_sound;
 }
 
@@ -291,7 +263,7 @@ static void on_applied(struct check_pod *pod, const struct rp_observation *seen)
         return;
     }
     if (seen->error != 0) {
-        check_refusal(pod, manifest, seen, seen->kind == RP_SEE_APPLIED ? "applied" : "restored");
+        check_refusal(pod, manifest, seen);
     } else {
         check_told(pod, manifest, seen->kind == RP_SEE_RESTORED);
     }
@@ -334,15 +306,6 @@ static bool is_brought_back(struct check_pod *pod, const struct rp_manifest *man
     return is_same;
 }
 
-static void check_snapshot(struct check_pod *pod, const struct rp_manifest *manifest)
-{
-    check_reached(pod, SIM_PROP_APPLY_DETERMINISTIC);
-    if (!is_brought_back(pod, manifest)) {
-        check_violate(pod, SIM_PROP_APPLY_DETERMINISTIC, "rest/snapshot",
-                      "the node's snapshot does not restore its current manifest");
-    }
-}
-
 /* Equal manifests are one state that their nodes share, so the first of them speaks for all. */
 static bool is_looked_at(struct check_pod *pod, const struct rp_manifest *manifest)
 {
@@ -360,13 +323,13 @@ static bool is_looked_at(struct check_pod *pod, const struct rp_manifest *manife
 static void rest(struct check_pod *pod, struct check_idle *rest)
 {
     const struct rp_manifest *manifest = check_manifest_of(pod);
-    if (manifest == NULL || rp_manifest_file_count(manifest) > rest->entry_budget ||
-        is_looked_at(pod, manifest)) {
+    if (rp_manifest_file_count(manifest) > rest->entry_budget || is_looked_at(pod, manifest)) {
         return;
     }
     rest->entry_budget -= rp_manifest_file_count(manifest);
     if (check_index(pod, manifest, "rest/index")) {
-        check_snapshot(pod, manifest);
+        check_require(pod, SIM_PROP_APPLY_DETERMINISTIC, is_brought_back(pod, manifest),
+                      "rest/snapshot", "the node's snapshot does not restore its current manifest");
     }
 }
 

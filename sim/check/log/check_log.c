@@ -2,17 +2,18 @@
  * twice, and apply-deterministic over a whole run. Votes and logs are read off the disks that they lie on. */
 #include "protocol/base/digest.h"
 #include "protocol/raft/generation.h"
+#include "sim/base/arena.h"
 #include "sim/check/log/log.h"
 
 /* Commands kept for the replay; a longer log is not replayed. */
 #define LOG_BYTES_MAX ((size_t)16 << 20)
 /* Clusters up to this size are asked who has a command when it is applied first. */
 #define DURABLE_PODS 16u
-#define VOTERS_MAX   64u
 
 struct command {
+    struct command *next;
     uint64_t index, term;
-    size_t offset, length_bytes;
+    struct rp_view bytes;
 };
 
 /* State for the cluster. */
@@ -25,11 +26,10 @@ struct log {
     uint64_t left_index; /* the highest that was applied before it began */
     /* The manifest with which it began (empty: none), and commands as they were applied first. */
     struct rp_view beginning;
-    struct command *commands;
-    uint8_t *bytes;
-    size_t count, commands_max, used_bytes, bytes_max;
+    struct command *first, *last;
+    struct rp_arena arena; /* owns the commands */
+    size_t used_bytes;     /* above LOG_BYTES_MAX, the commands are dropped */
     uint64_t last_index;
-    bool is_cut;
     /* Registrations, each as a hash of what makes it this very one. */
     uint64_t *latest; /* by the number of the path; 0: it has none */
     size_t latest_max;
@@ -64,8 +64,8 @@ static bool was_heard(const struct log *log, const struct vote *candidate)
 void check_log_called(struct check_pod *pod, uint64_t raft_id)
 {
     struct log *log = pod->checks->state[CHECK_LOG];
-    struct vote *known = check_record(&log->votes, pod->checks->alloc,
-                                      rp_view_make(&raft_id, sizeof raft_id), sizeof *known);
+    struct vote *known =
+        check_record(&log->votes, pod->checks->alloc, CHECK_KEY(raft_id), sizeof *known);
     known->is_called = true;
 }
 
@@ -96,8 +96,8 @@ static void check_candidate(struct check_pod *pod, struct vote *candidate, uint6
 static void on_voted(struct check_pod *pod, uint64_t raft_id, uint64_t term, uint64_t vote)
 {
     struct log *log = pod->checks->state[CHECK_LOG];
-    struct vote *known = check_record(&log->votes, pod->checks->alloc,
-                                      rp_view_make(&raft_id, sizeof raft_id), sizeof *known);
+    struct vote *known =
+        check_record(&log->votes, pod->checks->alloc, CHECK_KEY(raft_id), sizeof *known);
     if (known->term != 0) {
         check_reached(pod, SIM_PROP_CONSENSUS_SAFE);
     }
@@ -129,7 +129,7 @@ static void on_votes_forgotten(struct check_pod *pod)
     struct log *log = pod->checks->state[CHECK_LOG];
     struct sim_pod_log own;
     if (sim_pod_log(pod->pod, &own)) {
-        check_forget(&log->votes, rp_view_make(&own.raft_id, sizeof own.raft_id));
+        check_forget(&log->votes, CHECK_KEY(own.raft_id));
     }
 }
 
@@ -141,43 +141,17 @@ static void on_votes_forgotten(struct check_pod *pod)
 static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct sim_pod_log log;
-    struct sim_checks *checks = pod->checks;
-    struct log *known = checks->state[CHECK_LOG];
-    uint64_t committed = sim_truth_last_index(sim_world_truth(checks->world));
+    struct log *known = pod->checks->state[CHECK_LOG];
+    uint64_t committed = sim_truth_last_index(CHECK_TRUTH(pod));
     if (seen->value2 == 0 || seen->value2 < known->lead_term || !sim_pod_log(pod->pod, &log)) {
         return;
     }
     known->lead_term = seen->value2;
-    check_reached(pod, SIM_PROP_CONSENSUS_SAFE);
-    if (log.last_index < committed) {
-        check_violate(
-            pod, SIM_PROP_CONSENSUS_SAFE, "leader/log",
-            "the log of the leader of term %llu ends at entry %llu, but entry %llu is committed",
-            (unsigned long long)seen->value2, (unsigned long long)log.last_index,
-            (unsigned long long)committed);
-    }
-}
-
-static bool is_voter(const struct sim_pod_log *log, const uint64_t *voters, size_t count)
-{
-    size_t row = 0;
-    while (row < count && voters[row] != log->raft_id) {
-        row += 1;
-    }
-    return row < count;
-}
-
-/* How many of the voters have the command on their disk, synced. */
-static size_t durable_count(struct sim_world *world, uint64_t index, const uint64_t *voters,
-                            size_t voter_count)
-{
-    size_t count = 0;
-    for (size_t row = 0; row < sim_world_pod_count(world); row += 1) {
-        struct sim_pod_log log;
-        bool has_log = sim_pod_log(sim_world_pod_at(world, row), &log);
-        count += has_log && log.durable_index >= index && is_voter(&log, voters, voter_count);
-    }
-    return count;
+    check_require(
+        pod, SIM_PROP_CONSENSUS_SAFE, log.last_index >= committed, "leader/log",
+        "the log of the leader of term %llu ends at entry %llu, but entry %llu is committed",
+        (unsigned long long)seen->value2, (unsigned long long)log.last_index,
+        (unsigned long long)committed);
 }
 
 static bool has_durably(const struct sim_pod *pod, uint64_t index)
@@ -186,18 +160,24 @@ static bool has_durably(const struct sim_pod *pod, uint64_t index)
     return sim_pod_log(pod, &log) && log.durable_index >= index;
 }
 
-struct voters {
-    uint64_t ids[VOTERS_MAX];
-    size_t count, durable_count;
-};
-
-static bool has_majority(struct sim_world *world, uint64_t index, struct voters *voters)
+/* Counts the voters that have the command on their disk, synced. */
+static size_t count_durable(const struct sim_checks *checks, uint64_t index,
+                            const struct check_voters *voters)
 {
-    if (voters->count > VOTERS_MAX) {
-        return true; /* too many to be judged */
+    size_t count = 0;
+    for (const struct check_pod *pod = checks->pods; pod != NULL; pod = pod->next) {
+        struct sim_pod_log log;
+        count += sim_pod_log(pod->pod, &log) && log.durable_index >= index &&
+                 check_has_vote(voters, log.raft_id);
     }
-    voters->durable_count = durable_count(world, index, voters->ids, voters->count);
-    return voters->durable_count * 2 > voters->count;
+    return count;
+}
+
+static bool has_majority(const struct sim_checks *checks, uint64_t index,
+                         const struct check_voters *voters)
+{
+    return voters->count > CHECK_VOTERS_MAX ||
+           count_durable(checks, index, voters) * 2 > voters->count;
 }
 
 /* properties.md, consensus-safe: nothing is acknowledged before it is durable: what is applied
@@ -206,29 +186,29 @@ static bool has_majority(struct sim_world *world, uint64_t index, struct voters 
  * that was lost since takes its share along, so one missing disk is none. */
 static void check_durable(struct check_pod *pod, uint64_t index)
 {
-    struct sim_world *world = pod->checks->world;
     const struct log *log = pod->checks->state[CHECK_LOG];
     struct sim_pod_log own;
-    struct voters voters;
+    struct check_voters voters;
     if (log->has_lost_disks || !sim_pod_log(pod->pod, &own)) {
         return;
     }
     check_reached(pod, SIM_PROP_CONSENSUS_SAFE);
-    for (size_t row = 0; row < sim_world_pod_count(world); row += 1) {
-        const struct sim_pod *witness = sim_world_pod_at(world, row);
-        voters.count =
-            has_durably(witness, index) ? sim_pod_voters(witness, voters.ids, VOTERS_MAX) : 0;
-        if (has_majority(world, index, &voters)) {
+    for (const struct check_pod *witness = pod->checks->pods; witness != NULL;
+         witness = witness->next) {
+        voters.count = has_durably(witness->pod, index)
+                           ? sim_pod_voters(witness->pod, voters.ids, CHECK_VOTERS_MAX)
+                           : 0;
+        if (has_majority(pod->checks, index, &voters)) {
             return;
         }
     }
-    voters.count = sim_pod_counted_voters(pod->pod, voters.ids, VOTERS_MAX);
-    if (has_majority(world, index, &voters)) {
-        return;
+    voters.count = sim_pod_counted_voters(pod->pod, voters.ids, CHECK_VOTERS_MAX);
+    if (!has_majority(pod->checks, index, &voters)) {
+        check_violate(pod, SIM_PROP_CONSENSUS_SAFE, "applied/durable",
+                      "log entry %llu is applied, but only %zu of %zu voters have it on disk",
+                      (unsigned long long)index, count_durable(pod->checks, index, &voters),
+                      voters.count);
     }
-    check_violate(pod, SIM_PROP_CONSENSUS_SAFE, "applied/durable",
-                  "log entry %llu is applied, but only %zu of %zu voters have it on disk",
-                  (unsigned long long)index, voters.durable_count, voters.count);
 }
 
 static void on_applied(struct check_pod *pod, const struct rp_observation *seen)
@@ -281,11 +261,9 @@ static uint64_t identity_of(const struct rp_observation *seen)
 }
 
 /* Older releases do not remember registrations, and commands that a scenario makes up may name one beside others. */
-static bool must_be_recognised(const struct sim_checks *checks, const struct rp_observation *seen)
+static bool must_be_recognised(const struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct sim_version *version =
-        sim_truth_version(sim_world_truth(checks->world), seen->path, seen->sha256);
-    return checks->releases == 1U << RP_RELEASE_CURRENT && version != NULL && version->is_known;
+    return check_are_all_current(pod) && CHECK_VERSION(pod, seen->path, seen->sha256) != NULL;
 }
 
 /* properties.md, stays-deleted: a registration that was replaced or deleted is not committed again, however often
@@ -300,15 +278,14 @@ static void note_latest(struct check_pod *pod, const struct rp_observation *seen
     const uint64_t former = log->latest[number];
     log->latest[number] = identity;
     if (former != 0 && former != identity) {
-        struct past_registration *ended = check_record(
-            &log->past, checks->alloc, rp_view_make(&former, sizeof former), sizeof *ended);
+        struct past_registration *ended =
+            check_record(&log->past, checks->alloc, CHECK_KEY(former), sizeof *ended);
         ended->index = seen->value;
     }
-    const struct past_registration *past =
-        rp_table_get(&log->past, rp_view_make(&identity, sizeof identity));
+    const struct past_registration *past = rp_table_get(&log->past, CHECK_KEY(identity));
     if (past != NULL && former != identity &&
         past->index > rp_manifest_forgotten_index(check_manifest_of(pod)) &&
-        must_be_recognised(checks, seen)) {
+        must_be_recognised(pod, seen)) {
         check_violate(pod, SIM_PROP_STAYS_DELETED, "applied/again",
                       "log entry %llu repeats a registration of %.*s that was replaced or deleted",
                       (unsigned long long)seen->value, CHECK_TEXT(seen->path));
@@ -327,39 +304,30 @@ static void on_file_changed(struct check_pod *pod, const struct rp_observation *
 
 /* ---- The whole log once more ------------------------------------------------------------------ */
 
-static bool has_room(struct sim_checks *checks, size_t length_bytes)
+static void drop_commands(struct log *log)
 {
-    struct log *log = checks->state[CHECK_LOG];
-    if (!log->is_cut && log->used_bytes + length_bytes > LOG_BYTES_MAX) {
-        log->is_cut = true;
-        rp_release(checks->alloc, log->bytes);
-        rp_release(checks->alloc, log->commands);
-        log->bytes = NULL;
-        log->commands = NULL;
-        log->count = log->commands_max = log->used_bytes = log->bytes_max = 0;
-    }
-    return !log->is_cut;
+    rp_arena_clear(&log->arena);
+    log->first = log->last = NULL;
 }
 
 /* Every index is applied somewhere before it is so anywhere else, and in order there. */
-static void on_command(struct check_pod *pod, uint64_t index, uint64_t term, struct rp_view command)
+static void on_command(struct check_pod *pod, uint64_t index, uint64_t term, struct rp_view bytes)
 {
-    struct sim_checks *checks = pod->checks;
-    struct log *log = checks->state[CHECK_LOG];
-    if (index <= log->last_index || !has_room(checks, command.length_bytes)) {
+    struct log *log = pod->checks->state[CHECK_LOG];
+    if (index <= log->last_index) {
         return;
     }
-    if (log->used_bytes + command.length_bytes > log->bytes_max) {
-        log->bytes = sim_array_grow(checks->alloc, log->bytes, &log->bytes_max,
-                                    log->used_bytes + command.length_bytes, 1);
-    }
-    if (command.length_bytes > 0) {
-        memcpy(log->bytes + log->used_bytes, command.bytes, command.length_bytes);
-    }
-    *SIM_APPEND_IN(checks->alloc, log->commands, log->count, log->commands_max) =
-        (struct command){index, term, log->used_bytes, command.length_bytes};
-    log->used_bytes += command.length_bytes;
     log->last_index = index;
+    log->used_bytes += bytes.length_bytes;
+    log->arena.alloc = pod->checks->alloc;
+    if (log->used_bytes > LOG_BYTES_MAX) {
+        drop_commands(log);
+        return;
+    }
+    struct command *command = sim_arena_allocate(&log->arena, sizeof *command);
+    *command = (struct command){NULL, index, term, sim_arena_copy(&log->arena, bytes)};
+    *(log->last == NULL ? &log->first : &log->last->next) = command;
+    log->last = command;
 }
 
 static void on_history_changed(struct check_pod *pod, const struct rp_manifest *manifest)
@@ -368,11 +336,10 @@ static void on_history_changed(struct check_pod *pod, const struct rp_manifest *
     struct rp_block *snapshot = NULL;
     sim_must_succeed(rp_manifest_snapshot(manifest, &snapshot));
     uint8_t *bytes = sim_allocate(pod->checks->alloc, snapshot->length_bytes);
-    memcpy(bytes, snapshot->bytes, snapshot->length_bytes);
-    log->beginning = rp_view_make(bytes, snapshot->length_bytes);
+    log->beginning = rp_view_place(&bytes, rp_view_make(snapshot->bytes, snapshot->length_bytes));
     rp_block_release(snapshot);
-    log->count = log->used_bytes = 0;
-    log->is_cut = false;
+    drop_commands(log);
+    log->used_bytes = 0;
     log->left_index = log->applied_first;
     log->applied_first = log->last_index = rp_manifest_applied_index(manifest);
     log->history = rp_history_of(log->last_index);
@@ -390,11 +357,8 @@ static struct rp_manifest *replayed(struct sim_checks *checks, enum rp_release r
     if (log->beginning.length_bytes != 0) {
         sim_must_succeed(rp_manifest_restore(fresh, log->beginning, 0));
     }
-    for (size_t row = 0; row < log->count; row += 1) {
-        const struct command *command = &log->commands[row];
-        int error =
-            rp_manifest_apply(fresh, command->index, command->term,
-                              rp_view_make(log->bytes + command->offset, command->length_bytes));
+    for (const struct command *command = log->first; command != NULL; command = command->next) {
+        int error = rp_manifest_apply(fresh, command->index, command->term, command->bytes);
         (void)error; /* a refusal, there as here */
     }
     return fresh;
@@ -407,19 +371,16 @@ static void finish_all(struct sim_checks *checks)
     const struct log *log = checks->state[CHECK_LOG];
     bool is_one_release = (checks->releases & (checks->releases - 1)) == 0;
     const struct check_digest *known = check_manifest_digest(checks, log->last_index);
-    if (log->is_cut || !is_one_release || log->count == 0 || known == NULL) {
+    if (!is_one_release || log->first == NULL || known == NULL) {
         return;
     }
     struct rp_entry_pool *pool = NULL;
     sim_must_succeed(rp_entry_pool_new(checks->alloc, &pool));
     struct rp_manifest *fresh = replayed(checks, sim_pod_release(known->by->pod), pool);
-    struct rp_digest digest = rp_manifest_digest(fresh);
-    check_reached(known->by, SIM_PROP_APPLY_DETERMINISTIC);
-    if (!check_is_same_digest(digest, known->digest)) {
-        check_violate(known->by, SIM_PROP_APPLY_DETERMINISTIC, "end/replay",
-                      "replaying the log up to entry %llu does not give the node's manifest",
-                      (unsigned long long)log->last_index);
-    }
+    check_require(known->by, SIM_PROP_APPLY_DETERMINISTIC,
+                  check_is_same_digest(rp_manifest_digest(fresh), known->digest), "end/replay",
+                  "replaying the log up to entry %llu does not give the node's manifest",
+                  (unsigned long long)log->last_index);
     rp_manifest_free(fresh);
     rp_entry_pool_free(pool);
 }

@@ -8,7 +8,6 @@
 /* Digests are remembered by log index, and leaders by term: rings, so memory is bounded. */
 #define INDEX_RING 16384u
 #define TERM_RING  1024u
-#define INDEX_PART 256u /* the ring grows by so many: most runs are short */
 
 struct term {
     uint64_t term; /* 0: empty */
@@ -17,7 +16,8 @@ struct term {
 
 /* State for the cluster. */
 struct agreement {
-    struct check_digest *digests[INDEX_RING / INDEX_PART]; /* NULL: not reached yet */
+    struct check_digest *digests; /* grows up to INDEX_RING, since most runs are short */
+    size_t digest_max;
     struct term terms[TERM_RING];
 };
 
@@ -25,8 +25,8 @@ struct agreement {
 struct applied {
     uint64_t commit_index; /* of the cluster when this life began */
     uint64_t barrier_index;
-    bool has_registered; /* since the last apply */
-    uint64_t registered_low, registered_high;
+    bool has_registered;       /* since the last apply */
+    uint64_t registered_lsn;   /* of these registrations; 0 if they differ */
     struct rp_table given_up;  /* -> struct given_up: what it says that nobody has */
     struct check_marks harmed; /* files that a fault has damaged or removed during this process */
 };
@@ -52,19 +52,16 @@ static void check_digest_at(struct check_pod *pod, uint64_t index, const char *w
         return;
     }
     struct agreement *agreement = pod->checks->state[CHECK_MANIFEST];
-    struct check_digest **part = &agreement->digests[index % INDEX_RING / INDEX_PART];
-    if (*part == NULL) {
-        *part = sim_allocate(pod->checks->alloc, INDEX_PART * sizeof **part);
-    }
-    struct check_digest *known = &(*part)[index % INDEX_PART];
+    agreement->digests =
+        sim_dense_reserve(pod->checks->alloc, agreement->digests, &agreement->digest_max,
+                          index % INDEX_RING + 1, sizeof *agreement->digests);
+    struct check_digest *known = &agreement->digests[index % INDEX_RING];
     struct rp_digest digest = rp_manifest_digest(manifest);
-    if (known->index == index) {
-        check_reached(pod, SIM_PROP_MANIFEST_AGREEMENT);
-    }
     if (known->index < index) {
         *known = (struct check_digest){index, digest, pod};
-    } else if (known->index == index && !check_is_same_digest(known->digest, digest)) {
-        check_violate(departing(known->by, pod), SIM_PROP_MANIFEST_AGREEMENT, what,
+    } else if (known->index == index) {
+        check_require(departing(known->by, pod), SIM_PROP_MANIFEST_AGREEMENT,
+                      check_is_same_digest(known->digest, digest), what,
                       "two nodes that applied log entry %llu have different manifests",
                       (unsigned long long)index);
     }
@@ -73,34 +70,18 @@ static void check_digest_at(struct check_pod *pod, uint64_t index, const char *w
 const struct check_digest *check_manifest_digest(const struct sim_checks *checks, uint64_t index)
 {
     const struct agreement *agreement = checks->state[CHECK_MANIFEST];
-    const struct check_digest *part = agreement->digests[index % INDEX_RING / INDEX_PART];
-    return part != NULL && part[index % INDEX_PART].index == index ? &part[index % INDEX_PART]
-                                                                   : NULL;
+    const size_t slot = index % INDEX_RING;
+    return slot < agreement->digest_max && agreement->digests[slot].index == index
+               ? &agreement->digests[slot]
+               : NULL;
 }
 
 static void on_registered(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct applied *applied = pod->process_state[CHECK_MANIFEST];
-    if (!applied->has_registered) {
-        applied->has_registered = true;
-        applied->registered_low = applied->registered_high = seen->lsn;
-    }
-    applied->registered_low =
-        seen->lsn < applied->registered_low ? seen->lsn : applied->registered_low;
-    applied->registered_high =
-        seen->lsn > applied->registered_high ? seen->lsn : applied->registered_high;
-}
-
-/* properties.md, manifest-agreement: the LSN is the index of the command that made the version. */
-static void check_lsn(struct check_pod *pod, uint64_t index)
-{
-    const struct applied *applied = pod->process_state[CHECK_MANIFEST];
-    if (applied->has_registered &&
-        (applied->registered_low != index || applied->registered_high != index)) {
-        check_violate(pod, SIM_PROP_MANIFEST_AGREEMENT, "applied/lsn",
-                      "a version created by log entry %llu has the wrong LSN",
-                      (unsigned long long)index);
-    }
+    bool is_same = !applied->has_registered || applied->registered_lsn == seen->lsn;
+    applied->registered_lsn = is_same ? seen->lsn : 0;
+    applied->has_registered = true;
 }
 
 static void on_applied(struct check_pod *pod, const struct rp_observation *seen)
@@ -112,7 +93,12 @@ static void on_applied(struct check_pod *pod, const struct rp_observation *seen)
                       "log entry %llu is applied after entry %llu", (unsigned long long)seen->value,
                       (unsigned long long)life->applied_index);
     }
-    check_lsn(pod, seen->value);
+    /* properties.md, manifest-agreement: the LSN is the index of the command that made the version. */
+    if (applied->has_registered && applied->registered_lsn != seen->value) {
+        check_violate(pod, SIM_PROP_MANIFEST_AGREEMENT, "applied/lsn",
+                      "a version created by log entry %llu has the wrong LSN",
+                      (unsigned long long)seen->value);
+    }
     applied->has_registered = false;
     life->applied_index = seen->value;
     check_digest_at(pod, seen->value, "applied");
@@ -194,7 +180,7 @@ static bool has_exact_bytes(struct check_pod *pod, const struct rp_file_entry *e
 {
     const struct sim_version *version = CHECK_VERSION(pod, entry->path, entry->sha256);
     const struct sim_content *content = check_stored(pod, entry->path);
-    if (content == NULL || (version != NULL && version->is_known)) {
+    if (content == NULL || (version != NULL)) {
         return check_store_holds(pod, entry->path, entry->sha256);
     }
     char sha256[RP_SHA256_HEX];
@@ -230,9 +216,8 @@ static void on_harmed(struct check_pod *pod, struct rp_view path)
 static bool is_lost_after_catchup(struct check_pod *pod, struct rp_view path)
 {
     const struct applied *applied = pod->process_state[CHECK_MANIFEST];
-    const struct check_path *record = check_path_find(pod, path);
-    return pod->process.has_caught_up && ((record != NULL && record->owed_count != 0) ||
-                                          check_marks_get(pod, &applied->harmed, path) != 0);
+    return pod->process.has_caught_up &&
+           (check_is_announced(pod, path) || check_marks_get(pod, &applied->harmed, path) != 0);
 }
 
 /* Before it is ready the node has to say that it goes without the file; later it may not have missed it. A version
@@ -270,11 +255,9 @@ static bool is_owed(struct check_pod *pod, const struct rp_file_entry *entry, ui
            !is_excused(pod, entry);
 }
 
-static void check_entries(struct check_pod *pod, const struct rp_manifest *manifest, uint64_t index,
-                          const char *what)
+static void check_entries(struct check_pod *pod, uint64_t index, const char *what)
 {
-    struct check_files files;
-    check_files_begin(&files, manifest);
+    struct check_files files = {.manifest = check_manifest_of(pod)};
     for (const struct rp_file_entry *entry; (entry = check_files_next(&files)) != NULL;) {
         if (is_owed(pod, entry, index)) {
             check_violate(pod, SIM_PROP_QUERY_COMPLETE, what,
@@ -305,8 +288,7 @@ static void check_complete(struct check_pod *pod)
 {
     const struct check_process *life = &pod->process;
     const struct applied *applied = pod->process_state[CHECK_MANIFEST];
-    const struct rp_manifest *manifest = check_manifest_of(pod);
-    if (manifest == NULL || !check_has_catchup(pod)) {
+    if (check_manifest_of(pod) == NULL || !check_has_catchup(pod)) {
         return;
     }
     if (life->is_stopping) {
@@ -327,15 +309,14 @@ static void check_complete(struct check_pod *pod)
         check_violate(pod, SIM_PROP_QUERY_COMPLETE, "ready/walk-open",
                       "the node reports ready before its catch-up ended");
     }
-    check_entries(pod, manifest, index, "ready/missing");
+    check_entries(pod, index, "ready/missing");
 }
 
 /* properties.md, query-complete: also at each query that a ready node admits. */
 static void on_query(struct check_pod *pod)
 {
-    const struct rp_manifest *manifest = check_manifest_of(pod);
-    if (manifest != NULL && pod->process.is_ready && check_has_catchup(pod) && !is_all_here(pod)) {
-        check_entries(pod, manifest, owed_index(pod), "query/missing");
+    if (pod->process.is_ready && check_has_catchup(pod) && !is_all_here(pod)) {
+        check_entries(pod, owed_index(pod), "query/missing");
     }
 }
 
@@ -360,12 +341,6 @@ static void on_barrier_end(struct check_pod *pod, const struct rp_observation *s
         pod->process.has_barrier = true;
         applied->barrier_index = seen->value;
     }
-}
-
-static void on_walk_begin(struct check_pod *pod, const struct rp_observation *seen)
-{
-    (void)seen;
-    pod->process.is_walking = true;
 }
 
 static void on_walk_end(struct check_pod *pod, const struct rp_observation *seen)
@@ -399,13 +374,11 @@ const struct checker checker_manifest = {
     .on[RP_SEE_FILE_REGISTERED] = on_registered,
     .on[RP_SEE_LEADER] = on_leader,
     .on[RP_SEE_BARRIER_END] = on_barrier_end,
-    .on[RP_SEE_WALK_BEGIN] = on_walk_begin,
     .on[RP_SEE_WALK_END] = on_walk_end,
     .on[RP_SEE_READY] = on_ready,
     .process_begins = life_begins,
     .idle_all = rest_all,
     .query = on_query,
     .damaged = on_harmed,
-    .removed_by_fault = on_harmed,
     .history_changed = on_history_changed,
 };

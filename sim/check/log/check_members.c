@@ -18,8 +18,6 @@ struct membership_check_state {
     struct rp_table leave_notices; /* maps a node id to its struct leave_notice */
     struct rp_table silences;      /* maps a node id to its struct silent_peer */
     size_t notices_owed_count; /* peers that were healthy and reachable when the handover ended */
-    rp_time_ns handed_over_ns;
-    rp_time_ns leader_changed_ns;
 };
 
 /* A silence lasts from the first failed heartbeat to a peer until the next message from it. */
@@ -47,14 +45,6 @@ static void process_begins(struct check_pod *pod)
 
 /* ---- Silence ---------------------------------------------------------------------------------- */
 
-static void clear_peer_silence(struct check_pod *pod, const struct rp_observation *seen)
-{
-    struct membership_check_state *members = pod->process_state[CHECK_MEMBERS];
-    if (rp_table_count(&members->silences) != 0) {
-        check_forget(&members->silences, seen->peer_id);
-    }
-}
-
 /* Returns how long a silent peer may still be listed as healthy. behaviour.md 9.4: its last heartbeat stays valid
  * for some intervals, and then several health checks must fail. One more interval allows for unaligned timers. */
 static rp_time_ns max_healthy_silence_ns(const struct check_pod *pod)
@@ -81,7 +71,7 @@ static void on_heartbeat(struct check_pod *pod, const struct rp_observation *see
     if (silent_ns > max_healthy_silence_ns(pod)) {
         check_violate(pod, SIM_PROP_LISTS_MEMBERS, "heartbeat/silent",
                       "%.*s is considered healthy after %llu s of silence",
-                      CHECK_TEXT(seen->peer_id), (unsigned long long)(silent_ns / RP_NS_PER_S));
+                      CHECK_TEXT(seen->peer_id), CHECK_S(silent_ns));
     }
 }
 
@@ -105,16 +95,16 @@ static void check_not_failed_early(struct check_pod *pod, struct rp_view id)
     if (silent_ns + 5 * interval_ns / 2 < max_healthy_silence_ns(pod)) {
         check_violate(pod, SIM_PROP_TIMEOUTS_AS_CONFIGURED, "health",
                       "%.*s is marked unhealthy after only %llu s of silence", CHECK_TEXT(id),
-                      (unsigned long long)(silent_ns / RP_NS_PER_S));
+                      CHECK_S(silent_ns));
     }
 }
 
 static void on_peer(struct check_pod *pod, const struct rp_observation *seen)
 {
-    clear_peer_silence(pod, seen);
+    struct membership_check_state *members = pod->process_state[CHECK_MEMBERS];
+    check_forget(&members->silences, seen->peer_id);
     if (seen->value == RP_PEER_ADDED || seen->value == RP_PEER_RESTARTED) {
         /* A leave notice that overtook the record of its sender had no peer to mark. */
-        struct membership_check_state *members = pod->process_state[CHECK_MEMBERS];
         check_forget(&members->leave_notices, seen->peer_id);
     }
     if (seen->value == RP_PEER_FAILED) {
@@ -140,9 +130,9 @@ static void on_signed(struct check_pod *pod, const struct rp_observation *seen)
 
 static void on_accepted(struct check_pod *pod, const struct rp_observation *seen)
 {
-    clear_peer_silence(pod, seen);
+    struct membership_check_state *members = pod->process_state[CHECK_MEMBERS];
+    check_forget(&members->silences, seen->peer_id);
     if (is_leave_notice(seen)) {
-        struct membership_check_state *members = pod->process_state[CHECK_MEMBERS];
         struct leave_notice *leave_notice = check_record(
             &members->leave_notices, &pod->memory.alloc, seen->peer_id, sizeof *leave_notice);
         memcpy(leave_notice->nonce, seen->sha256.bytes, sizeof leave_notice->nonce);
@@ -156,7 +146,6 @@ static void on_handover_end(struct check_pod *pod, const struct rp_observation *
     struct membership_check_state *members = pod->process_state[CHECK_MEMBERS];
     size_t cursor = 0;
     const struct rp_peer *peer;
-    members->handed_over_ns = check_now(pod->checks);
     while ((peer = rp_node_next_listed(sim_pod_node(pod->pod), &cursor)) != NULL) {
         members->notices_owed_count += !peer->is_self && peer->is_reached &&
                                        peer->state == RP_PEER_HEALTHY &&
@@ -171,24 +160,11 @@ static void on_stopped(struct check_pod *pod, const struct rp_observation *seen)
     const struct sent_leave_notices *sent_notices = pod->state[CHECK_MEMBERS];
     size_t sent_count = rp_table_count(&sent_notices->nonces);
     if (sent_count < members->notices_owed_count &&
-        !sim_pod_lacked_memory_since(pod->pod, members->handed_over_ns)) {
+        !sim_pod_lacked_memory_since(pod->pod, pod->process.observed[RP_SEE_HANDOVER_END].at_ns)) {
         check_violate(pod, SIM_PROP_LISTS_MEMBERS, "stopped/no-notice",
                       "the node sent leave notices to only %zu of its %zu healthy peers",
                       sent_count, members->notices_owed_count);
     }
-}
-
-static struct check_pod *current_leader_pod(const struct sim_checks *checks)
-{
-    const struct sim_pod *leader = sim_world_leader(checks->world);
-    return leader == NULL ? NULL : check_pod_by_number(checks, sim_pod_number(leader));
-}
-
-static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
-{
-    (void)seen;
-    struct membership_check_state *members = pod->process_state[CHECK_MEMBERS];
-    members->leader_changed_ns = check_now(pod->checks);
 }
 
 /* Returns true if the pod's last process sent a leave notice to the current leader, and the pod has stayed down.
@@ -200,7 +176,7 @@ static bool has_left_gracefully(const struct check_pod *leader, const struct che
         return false;
     }
     const struct membership_check_state *members = leader->process_state[CHECK_MEMBERS];
-    if (check_now(pod->checks) - members->leader_changed_ns <
+    if (check_now(pod->checks) - leader->process.observed[RP_SEE_LEADER].at_ns <
         2 * leader->config->health_check_interval_ns + RP_NS_PER_S) {
         return false;
     }
@@ -269,11 +245,10 @@ static void check_peer_records(struct check_pod *pod)
     const struct rp_peer *peer;
     while (cursor < SEARCHED_PEERS_MAX &&
            (peer = rp_node_next_listed(sim_pod_node(pod->pod), &cursor)) != NULL) {
-        const struct sim_pod *named = sim_pod_means(pod->pod, peer->id);
-        struct check_pod *other =
-            named == NULL ? pod : check_pod_by_number(pod->checks, sim_pod_number(named));
-        bool is_judged = other != pod && peer->state == RP_PEER_HEALTHY && peer->is_reached &&
-                         !sim_pod_has_twin(named) && is_reachable(pod, other);
+        struct check_pod *other = check_pod_of(pod, sim_pod_means(pod->pod, peer->id));
+        bool is_judged = other != NULL && other != pod && peer->state == RP_PEER_HEALTHY &&
+                         peer->is_reached && !sim_pod_has_twin(other->pod) &&
+                         is_reachable(pod, other);
         const char *field = is_judged ? false_field_of(pod, peer, other) : NULL;
         if (field != NULL) {
             check_violate(pod, SIM_PROP_LISTS_MEMBERS, "rest/record",
@@ -282,28 +257,23 @@ static void check_peer_records(struct check_pod *pod)
     }
 }
 
-/* behaviour.md 9.2: if its registry has room, `current` knows each node of the manifest, even one that did not fit
- * earlier. */
-static void check_registry_has_all_nodes(struct check_pod *pod, size_t peer_count)
-{
-    size_t record_count = rp_manifest_node_count(check_manifest_of(pod));
-    if (check_traits(pod)->node_memory == RP_NODES_FORGOTTEN && peer_count < record_count) {
-        check_violate(pod, SIM_PROP_LISTS_MEMBERS, "rest/left-out",
-                      "the node tracks only %zu of the %zu nodes in its table, although all fit",
-                      peer_count, record_count);
-    }
-}
-
 /* Large clusters are skipped, because a full registry omits some nodes (behaviour.md 9.2). */
 static void on_idle(struct check_pod *pod, struct check_idle *idle)
 {
-    if (!idle->is_live || rp_manifest_node_count(check_manifest_of(pod)) >= RP_PEER_COUNT_MAX) {
+    size_t record_count = rp_manifest_node_count(check_manifest_of(pod));
+    if (!idle->is_live || record_count >= RP_PEER_COUNT_MAX) {
         return;
     }
-    const struct check_pod *leader = current_leader_pod(pod->checks);
-    check_reached(pod, SIM_PROP_LISTS_MEMBERS);
-    check_registry_has_all_nodes(pod, idle->inspection.peer_count);
-    if (!idle->is_late && pod->checks->releases == 1U << RP_RELEASE_CURRENT) {
+    const struct check_pod *leader = check_pod_of(pod, sim_world_leader(pod->checks->world));
+    /* behaviour.md 9.2: if its registry has room, `current` knows each node of the manifest, even one that did not fit
+     * earlier. */
+    check_require(pod, SIM_PROP_LISTS_MEMBERS,
+                  check_traits(pod)->node_memory != RP_NODES_FORGOTTEN ||
+                      idle->inspection.peer_count >= record_count,
+                  "rest/left-out",
+                  "the node tracks only %zu of the %zu nodes in its table, although all fit",
+                  idle->inspection.peer_count, record_count);
+    if (!idle->is_late && check_are_all_current(pod)) {
         check_peer_records(pod);
     }
     for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
@@ -317,7 +287,6 @@ const struct checker checker_members = {
     .process_bytes = sizeof(struct membership_check_state),
     .pod_bytes = sizeof(struct sent_leave_notices),
     .on[RP_SEE_PEER] = on_peer,
-    .on[RP_SEE_LEADER] = on_leader,
     .on[RP_SEE_HANDOVER_END] = on_handover_end,
     .on[RP_SEE_STOPPED] = on_stopped,
     .on[RP_SEE_HEARTBEAT] = on_heartbeat,

@@ -26,16 +26,12 @@ struct command_outcome {
     bool is_beginning; /* the model started from this state, without a command */
 };
 
+/* The state for the cluster is an array of these, by release. */
 struct model_history {
     struct model model;
     /* Sorted by log index; the last one is the model's current state. */
     struct command_outcome *outcomes;
     size_t count, max;
-};
-
-/* State for the cluster. */
-struct model_history_by_release {
-    struct model_history of[RP_RELEASE_COUNT];
 };
 
 /* State for one process: the command that it is applying. */
@@ -77,9 +73,9 @@ static void add_outcome(struct model_history *history, struct command_outcome ou
 
 static struct model_history *model_history_for_pod(struct check_pod *pod)
 {
-    struct model_history_by_release *histories = pod->checks->state[CHECK_MODEL];
+    struct model_history *histories = pod->checks->state[CHECK_MODEL];
     enum rp_release release = sim_pod_release(pod->pod);
-    struct model_history *history = &histories->of[release];
+    struct model_history *history = &histories[release];
     if (history->count == 0) {
         model_init(&history->model, release, pod->checks->alloc, pod->checks->paths);
         history->model.remembered_max = check_traits(pod)->limits.deletion_memory;
@@ -114,19 +110,10 @@ static const struct command_outcome *find_outcome_by_summary(const struct check_
 static void on_history_changed(struct check_pod *pod, const struct rp_manifest *manifest)
 {
     (void)manifest;
-    memset(pod->checks->state[CHECK_MODEL], 0, sizeof(struct model_history_by_release));
+    memset(pod->checks->state[CHECK_MODEL], 0, RP_RELEASE_COUNT * sizeof(struct model_history));
 }
 
 /* ---- Restarting from a manifest -------------------------------------------------------------- */
-
-static void load_files(struct model *model, const struct rp_manifest *manifest)
-{
-    struct check_files files;
-    check_files_begin(&files, manifest);
-    for (const struct rp_file_entry *entry; (entry = check_files_next(&files)) != NULL;) {
-        model_import_file(model, entry);
-    }
-}
 
 /* Returns NULL if the role is vacant. */
 static const struct model_node *find_role_holder_in_model(const struct model *model,
@@ -159,7 +146,10 @@ static void restart_model_from_manifest(struct model_history *history,
     if (summary.index > current_summary(history)->index &&
         rp_manifest_next_waiting(manifest, rp_view_make(NULL, 0)) == NULL) {
         model_reset(&history->model);
-        load_files(&history->model, manifest);
+        struct check_files files = {.manifest = manifest};
+        for (const struct rp_file_entry *entry; (entry = check_files_next(&files)) != NULL;) {
+            model_import_file(&history->model, entry);
+        }
         load_nodes(&history->model, manifest);
         history->model.nodes.changed_index = summary.index;
         add_outcome(history, (struct command_outcome){.summary = summary, .is_beginning = true});
@@ -228,12 +218,8 @@ static void compare_file(const struct manifest_comparison *comparison, const str
     }
 }
 
-static bool node_matches_record(const struct model_node *node, const struct rp_node_record *record)
+static bool is_same_node(const struct model_node *node, struct model_node other)
 {
-    if (record == NULL) {
-        return false;
-    }
-    const struct model_node other = model_node_of(record);
     return node->state == other.state && node->writer_state == other.writer_state &&
            node->other_fields == other.other_fields && node->raft_id == other.raft_id &&
            node->index == other.index && node->born_index == other.born_index;
@@ -245,7 +231,8 @@ static void compare_nodes(const struct manifest_comparison *comparison)
     const struct model *model = comparison->model;
     size_t cursor = 0;
     for (const struct model_node *node; (node = rp_table_next(&model->nodes.by_id, &cursor));) {
-        if (!node_matches_record(node, rp_manifest_node(manifest, node->id))) {
+        const struct rp_node_record *record = rp_manifest_node(manifest, node->id);
+        if (record == NULL || !is_same_node(node, model_node_of(record))) {
             report_difference(comparison, "wrong or missing record for node ", node->id);
         }
     }
@@ -371,20 +358,6 @@ static void apply_to_model_and_compare(struct check_pod *pod, const struct rp_ma
     }
 }
 
-/* Compares the node's result with the one stored when the model applied the same command. A node whose state matches
- * no stored outcome has diverged, and check_manifest.c reports that from its digest. */
-static void compare_with_stored_outcome(struct check_pod *pod, const struct rp_manifest *manifest,
-                                        const struct model_history *history)
-{
-    const struct command_in_progress *applying = pod->process_state[CHECK_MODEL];
-    const struct manifest_summary after = summarize_manifest(manifest);
-    const struct command_outcome *outcome = find_outcome_by_summary(pod, history, &after);
-    if (outcome != NULL && !outcome->is_beginning &&
-        is_same_summary(pod, &outcome[-1].summary, &applying->before)) {
-        check_outcome(pod, &history->model, outcome);
-    }
-}
-
 static void on_applied(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct command_in_progress *applying = pod->process_state[CHECK_MODEL];
@@ -398,7 +371,14 @@ static void on_applied(struct check_pod *pod, const struct rp_observation *seen)
     const struct manifest_summary *present = current_summary(history);
     applying->command.is_refused_by_node = seen->error != 0;
     if (applying->command.index <= present->index) {
-        compare_with_stored_outcome(pod, manifest, history);
+        /* The model has applied this command before. A node whose state matches no stored outcome has diverged, and
+         * check_manifest.c reports that from its digest. */
+        const struct manifest_summary after = summarize_manifest(manifest);
+        const struct command_outcome *outcome = find_outcome_by_summary(pod, history, &after);
+        if (outcome != NULL && !outcome->is_beginning &&
+            is_same_summary(pod, &outcome[-1].summary, &applying->before)) {
+            check_outcome(pod, &history->model, outcome);
+        }
     } else if (is_same_summary(pod, present, &applying->before)) {
         apply_to_model_and_compare(pod, manifest, history);
     } else if (applying->before.index > present->index) {
@@ -444,7 +424,7 @@ static void on_restored(struct check_pod *pod, const struct rp_observation *seen
 }
 
 const struct checker checker_model = {
-    .cluster_bytes = sizeof(struct model_history_by_release),
+    .cluster_bytes = RP_RELEASE_COUNT * sizeof(struct model_history),
     .process_bytes = sizeof(struct command_in_progress),
     .on[RP_SEE_FILE_WAITS] = on_callback,
     .on[RP_SEE_FILE_REGISTERED] = on_callback,

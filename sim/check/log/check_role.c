@@ -134,9 +134,7 @@ static void on_accepted(struct check_pod *pod, const struct rp_observation *seen
     forwarded->is_open = true;
     forwarded->sender_bytes =
         length_bytes < sizeof forwarded->sender ? length_bytes : sizeof forwarded->sender;
-    if (length_bytes > 0) {
-        memcpy(forwarded->sender, seen->peer_id.bytes, forwarded->sender_bytes);
-    }
+    rp_view_copy(forwarded->sender, rp_view_make(seen->peer_id.bytes, forwarded->sender_bytes));
 }
 
 static void on_own_proposal(struct check_pod *pod, const struct rp_observation *seen)
@@ -144,7 +142,7 @@ static void on_own_proposal(struct check_pod *pod, const struct rp_observation *
     struct forwarded_request_state *forwarded = pod->process_state[CHECK_ROLE];
     on_call_ends(pod);
     forwarded->is_own = seen->value2 == 0 && check_now(pod->checks) >= forwarded->held_until_ns &&
-                        sim_pod_release(pod->pod) == RP_RELEASE_CURRENT;
+                        check_is_current(pod);
 }
 
 const struct checker checker_role = {

@@ -55,9 +55,7 @@ static bool are_rows_missing(struct check_pod *pod, const struct sim_rows *rows)
     bool is_registered = false;
     for (size_t row = 0; row < rows->holder_count; row += 1) {
         struct rp_view path = rows->holders[row]->path;
-        const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, path);
-        is_registered = is_registered || (file != NULL && file->is_registered &&
-                                          file->version == rows->holders[row]);
+        is_registered = is_registered || check_is_committed(pod, rows->holders[row]);
         if (check_store_is_exempt(pod, path) || check_flush_is_here(pod, path) ||
             check_marks_get(pod, &staleness->given_up, path) != 0) {
             return false;
@@ -110,8 +108,7 @@ static void check_ready_within_staleness(struct check_pod *pod, rp_time_ns since
     if (pod->process.is_ready && age_ns > max_staleness_of(pod) + SLACK_NS) {
         check_violate(pod, SIM_PROP_STAYS_COMPLETE, place,
                       "the node is still ready after %llu s %s; max_staleness is %llu s",
-                      (unsigned long long)(age_ns / RP_NS_PER_S), state,
-                      (unsigned long long)(max_staleness_of(pod) / RP_NS_PER_S));
+                      CHECK_S(age_ns), state, CHECK_S(max_staleness_of(pod)));
     }
 }
 
@@ -149,7 +146,7 @@ static void on_step(struct check_pod *pod)
     uint64_t last_index = sim_truth_last_index(CHECK_TRUTH(pod));
     bool is_behind = pod->process.applied_index < staleness->awaited_index &&
                      staleness->awaited_index <= last_index;
-    const struct sim_pod *leader = sim_world_leader(pod->checks->world);
+    const struct check_pod *leader = check_pod_of(pod, sim_world_leader(pod->checks->world));
     /* A follower still names its leader for three election timeouts after the last message. */
     bool is_led = staleness->has_leader && leader != NULL &&
                   sim_recover_reaches_leader(pod->checks->world, pod->pod);
@@ -157,10 +154,7 @@ static void on_step(struct check_pod *pod)
         record_possible_fault_delay(pod, staleness->sampled_ns);
     }
     record_lag_of_log(pod);
-    staleness->leader_index =
-        leader == NULL
-            ? 0
-            : check_pod_by_number(pod->checks, sim_pod_number(leader))->process.applied_index;
+    staleness->leader_index = leader == NULL ? 0 : leader->process.applied_index;
     staleness->sampled_ns = now_ns;
     if (!is_behind) {
         staleness->awaited_index = last_index;
@@ -219,16 +213,15 @@ static bool is_excused_by_deleted_file(struct check_pod *pod)
         !sim_pod_lacks_disk_space(pod->pod)) {
         return false;
     }
-    bool is_excused = false;
-    struct check_files files;
-    check_files_begin(&files, check_manifest_of(pod));
+    struct check_files files = {.manifest = check_manifest_of(pod)};
     for (const struct rp_file_entry *entry; (entry = check_files_next(&files)) != NULL;) {
-        const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, entry->path);
-        is_excused =
-            is_excused || ((file == NULL || !file->is_registered || file->lsn != entry->lsn) &&
-                           !check_store_holds(pod, entry->path, entry->sha256));
+        const struct sim_truth_file *file = check_committed(pod, entry->path);
+        if ((file == NULL || file->lsn != entry->lsn) &&
+            !check_store_holds(pod, entry->path, entry->sha256)) {
+            return true;
+        }
     }
-    return is_excused;
+    return false;
 }
 
 /* Returns true if the node is still verifying its copies. Without catch-up it does that while it is ready, and counts
@@ -237,11 +230,9 @@ static bool is_excused_by_verification(struct check_pod *pod)
 {
     const struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
     bool is_excused = false;
-    struct check_files files;
-    check_files_begin(&files, check_manifest_of(pod));
+    struct check_files files = {.manifest = check_manifest_of(pod)};
     for (const struct rp_file_entry *entry; (entry = check_files_next(&files)) != NULL;) {
-        const struct check_path *record = check_path_find(pod, entry->path);
-        is_excused |= ((record != NULL && record->owed_count > 0) ||
+        is_excused |= (check_is_announced(pod, entry->path) ||
                        check_marks_get(pod, &staleness->dropped, entry->path) != 0) &&
                       check_store_holds(pod, entry->path, entry->sha256);
     }
@@ -317,8 +308,7 @@ static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
     if (staleness->has_leader) {
-        staleness->leader_clock_ns =
-            check_clock(pod); /* The leader may not have lasted until a sample. */
+        staleness->leader_clock_ns = check_clock(pod); /* A sample may have missed this leader. */
     }
     staleness->has_leader = seen->value != 0;
     if (!staleness->has_leader) {
@@ -350,10 +340,9 @@ static void on_pull_given_up(struct check_pod *pod, const struct rp_observation 
 {
     struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
     const struct rp_file_entry *entry = check_entry(pod, seen->path);
-    struct sim_world *world = pod->checks->world;
-    const struct sim_truth_file *file = sim_truth_file(sim_world_truth(world), seen->path);
+    const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, seen->path);
     if (entry == NULL || file == NULL || !check_manifest_is_to_be_had(pod, entry) ||
-        sim_recover_file_for(world, pod->pod, file) != SIM_RECOVER_FILE_HELD) {
+        sim_recover_file_for(pod->checks->world, pod->pod, file) != SIM_RECOVER_FILE_HELD) {
         check_marks_set(pod, &staleness->given_up, seen->path, 1);
         /* A peer may offer the file again before the next sample, which restarts its age. */
         if (staleness->missing_rows != NULL) {
@@ -367,7 +356,7 @@ static void on_fetch_end(struct check_pod *pod, const struct rp_observation *see
 {
     struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
     staleness->was_full = staleness->was_full || seen->error == RP_ERR_NO_SPACE;
-    if (seen->value2 > 0 && check_marks_get(pod, &staleness->given_up, seen->path) != 0) {
+    if (seen->value2 > 0) {
         check_marks_set(pod, &staleness->given_up, seen->path, 0);
     }
 }

@@ -27,8 +27,7 @@ struct standby_state {
 
 static bool is_current_leader(const struct check_pod *pod)
 {
-    return sim_pod_release(pod->pod) == RP_RELEASE_CURRENT &&
-           sim_world_leader(pod->checks->world) == pod->pod;
+    return check_is_current(pod) && sim_world_leader(pod->checks->world) == pod->pod;
 }
 
 static bool is_healthy(struct check_pod *pod, struct rp_view id)
@@ -94,7 +93,7 @@ static void check_role(struct check_pod *pod, size_t row)
 static void check_voters(struct check_pod *pod)
 {
     rp_time_ns limit_ns = VOTE_ELECTIONS * pod->config->raft_election_timeout_ns + VOTE_SLACK_NS;
-    if (pod->checks->releases != 1U << RP_RELEASE_CURRENT ||
+    if (!check_are_all_current(pod) ||
         RP_HEARTBEAT_INTERVALS * pod->config->health_check_interval_ns < limit_ns) {
         return;
     }

@@ -4,6 +4,14 @@
 
 #include "sim/check/common/checker.h"
 
+/* The Raft ids of a cluster's voters. A cluster with too many is not judged. */
+#define CHECK_VOTERS_MAX 64u
+struct check_voters {
+    uint64_t ids[CHECK_VOTERS_MAX];
+    size_t count;
+};
+bool check_has_vote(const struct check_voters *voters, uint64_t raft_id);
+
 /* The digest of the manifest at a log index, and the pod that reached the index first. */
 struct check_digest {
     uint64_t index; /* 0 in an unused slot */

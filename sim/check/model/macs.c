@@ -2,13 +2,14 @@
 
 #include "protocol/base/digits.h"
 #include "protocol/wire/sha256.h"
+#include "sim/base/builder.h"
 #include "sim/base/memory.h"
 
 #define FIELDS_MAX  9u  /* includes the final NULL */
 #define BLOCK_BYTES 64u /* the block size of SHA-256 */
 
 /* The fields that each MAC covers (wire.md 8.1, 8.7 and 8.8). A field is a JSON key, a literal label after `=`, or a
- * special name such as "CLUSTER" that append_field_to_mac_input resolves. */
+ * special name such as "CLUSTER" that append_field resolves. */
 static const struct mac_rule {
     uint8_t type;
     enum check_mac mac;
@@ -54,183 +55,151 @@ static const char *const JOIN_FIELDS[] = {
     "core_count", "raft_id",   "bound_fetch", "auth_timestamp",
 };
 
-/* One MAC that is being computed. */
-struct mac_state {
-    const struct check_signer *signer;
-    const struct check_members *members;
-    struct rp_sha256 *hash; /* owned */
-    struct rp_buffer text;  /* the bytes to sign */
-};
+/* ---- SHA-256 and HMAC (RFC 2104) --------------------------------------------------------------- */
+
+/* Hashes the text, and frees it. */
+static void finish_hex(struct sim_builder *text, char hex_out[RP_SHA256_HEX])
+{
+    struct rp_sha256 *hash = NULL;
+    sim_must_succeed(rp_sha256_new(sim_libc_alloc(), &hash));
+    rp_sha256_update(hash, sim_builder_view(text));
+    rp_sha256_hex(hash, hex_out);
+    rp_sha256_free(hash);
+    sim_builder_clear(text);
+}
+
+static void finish_digest(struct sim_builder *text, uint8_t digest_out[RP_SHA256_SIZE])
+{
+    char hex[RP_SHA256_HEX];
+    finish_hex(text, hex);
+    bool is_hex = rp_hex_read(rp_view_make(hex, sizeof hex), digest_out);
+    RP_ASSERT(is_hex);
+}
+
+static void append_byte(struct sim_builder *text, uint8_t byte)
+{
+    sim_builder_append(text, rp_view_make(&byte, 1));
+}
+
+/* Returns a text that begins with the padded key. */
+static struct sim_builder begin_with_key(struct rp_view secret, uint8_t pad)
+{
+    struct sim_builder text = {0};
+    uint8_t block[BLOCK_BYTES] = {0};
+    if (secret.length_bytes > BLOCK_BYTES) {
+        sim_builder_append(&text, secret);
+        finish_digest(&text, block);
+    } else {
+        rp_view_copy(block, secret);
+    }
+    for (size_t at = 0; at < BLOCK_BYTES; at += 1) {
+        append_byte(&text, block[at] ^ pad);
+    }
+    return text;
+}
 
 /* ---- Fields ----------------------------------------------------------------------------------- */
 
-static bool field_name_equals(const char *field, const char *name)
+static bool is_true(const struct check_members *members, const char *key)
 {
-    return strcmp(field, name) == 0;
-}
-
-static bool is_json_member_true(const struct mac_state *mac_state, const char *key)
-{
-    return rp_view_equal(check_members_get(mac_state->members, key), rp_view_text("true"));
+    return rp_view_is(check_members_get(members, key), "true");
 }
 
 /* Returns a field's value as the MAC signs it. A message may omit numbers that are 0 and flags that are false. */
-static struct rp_view unhashed_field_value(const struct mac_state *mac_state, const char *field)
+static struct rp_view field_value(const struct check_signer *signer,
+                                  const struct check_members *members, const char *field)
 {
     if (field[0] == '=') {
         return rp_view_text(field + 1);
     }
-    if (field_name_equals(field, "CLUSTER")) {
-        return mac_state->signer->cluster;
+    if (strcmp(field, "CLUSTER") == 0) {
+        return signer->cluster;
     }
-    if (field_name_equals(field, "ADDRESSEE")) {
-        return mac_state->signer->addressee;
+    if (strcmp(field, "ADDRESSEE") == 0) {
+        return signer->addressee;
     }
-    if (field_name_equals(field, "bound_fetch")) {
-        return rp_view_text(is_json_member_true(mac_state, field) ? "1" : "0");
+    if (strcmp(field, "bound_fetch") == 0) {
+        return rp_view_text(is_true(members, field) ? "1" : "0");
     }
-    bool is_number =
-        field_name_equals(field, "byte_offset") || field_name_equals(field, "raft_id") ||
-        field_name_equals(field, "applied_index") || field_name_equals(field, "auth_timestamp");
-    return is_number && !check_json_members_has_key(mac_state->members, field)
+    bool is_number = strcmp(field, "byte_offset") == 0 || strcmp(field, "raft_id") == 0 ||
+                     strcmp(field, "auth_timestamp") == 0;
+    return is_number && !check_json_members_has_key(members, field)
                ? rp_view_text("0")
-               : check_members_get(mac_state->members, field);
+               : check_members_get(members, field);
 }
 
-static void hash_byte(const struct mac_state *mac_state, uint8_t byte)
-{
-    rp_sha256_update(mac_state->hash, rp_view_make(&byte, 1));
-}
-
-static void hash_join_fields(const struct mac_state *mac_state)
+static void append_join(struct sim_builder *text, const struct check_signer *signer,
+                        const struct check_members *members)
 {
     for (size_t row = 0; row < sizeof JOIN_FIELDS / sizeof JOIN_FIELDS[0]; row += 1) {
-        struct rp_view field = unhashed_field_value(mac_state, JOIN_FIELDS[row]);
+        struct rp_view field = field_value(signer, members, JOIN_FIELDS[row]);
         for (int shift = 24; shift >= 0; shift -= 8) {
-            hash_byte(mac_state, (uint8_t)(field.length_bytes >> shift));
+            append_byte(text, (uint8_t)(field.length_bytes >> shift));
         }
-        rp_sha256_update(mac_state->hash, field);
+        sim_builder_append(text, field);
     }
 }
 
-/* Hashes the message's base64-encoded command. wire.md 4.7: any byte that is not a base64 digit is padding. */
-static void hash_command(const struct mac_state *mac_state)
+/* wire.md 4.7: any byte that is not a base64 digit is padding. */
+static void append_decoded(struct sim_builder *text, struct rp_view base64)
 {
     static const char DIGITS[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    struct rp_view text = check_members_get(mac_state->members, "command_json");
     uint32_t bits = 0, bit_count = 0;
-    for (size_t at = 0; at < text.length_bytes; at += 1) {
-        const char *digit = memchr(DIGITS, text.bytes[at], sizeof DIGITS - 1);
+    for (size_t at = 0; at < base64.length_bytes; at += 1) {
+        const char *digit = memchr(DIGITS, base64.bytes[at], sizeof DIGITS - 1);
         if (digit != NULL) {
             bits = (bits & 0xff) << 6 | (uint32_t)(digit - DIGITS);
             bit_count += 6;
         }
         if (bit_count >= 8) {
             bit_count -= 8;
-            hash_byte(mac_state, (uint8_t)(bits >> bit_count));
+            append_byte(text, (uint8_t)(bits >> bit_count));
         }
     }
 }
 
-/* wire.md 8.8: hashes the paths of a JSON list. In [{"path":"a"},{"path":"b"}] each object has four quote
+/* wire.md 8.8: appends the paths of a JSON list. In [{"path":"a"},{"path":"b"}] each object has four quote
  * characters, and its path follows the third. */
-static void hash_paths(const struct mac_state *mac_state, struct rp_view list)
+static void append_paths(struct sim_builder *text, struct rp_view list)
 {
     size_t quote_count = 0;
     for (size_t at = 0; at < list.length_bytes; at += 1) {
         bool is_quote = list.bytes[at] == '"';
         quote_count += is_quote;
         if (quote_count % 4 == 3) {
-            hash_byte(mac_state, is_quote ? 0 : list.bytes[at]);
+            append_byte(text, is_quote ? 0 : list.bytes[at]);
         }
     }
 }
 
-static void hash_missing_files_report(const struct mac_state *mac_state)
+static void append_missing_files(struct sim_builder *text, const struct check_members *members)
 {
-    rp_sha256_update(mac_state->hash, unhashed_field_value(mac_state, "applied_index"));
-    hash_byte(mac_state, is_json_member_true(mac_state, "lacking_more") ? '+' : '.');
-    if (is_json_member_true(mac_state, "damaged")) {
-        hash_byte(mac_state, '!');
-    }
-    hash_paths(mac_state, check_members_get(mac_state->members, "lacking"));
-    if (is_json_member_true(mac_state, "verifies")) {
-        hash_byte(mac_state, 0);
-        hash_paths(mac_state, check_members_get(mac_state->members, "verified"));
+    sim_builder_append(text, check_members_get(members, "applied_index"));
+    sim_builder_text(text, is_true(members, "lacking_more") ? "+" : ".");
+    sim_builder_text(text, is_true(members, "damaged") ? "!" : "");
+    append_paths(text, check_members_get(members, "lacking"));
+    if (is_true(members, "verifies")) {
+        append_byte(text, 0);
+        append_paths(text, check_members_get(members, "verified"));
     }
 }
 
-static void append_to_mac_input(struct mac_state *mac_state, struct rp_view bytes)
+/* Three fields are signed as the SHA-256 of a longer text. */
+static void append_field(struct sim_builder *text, const struct check_signer *signer,
+                         const struct check_members *members, const char *field)
 {
-    sim_must_succeed(rp_buffer_append(&mac_state->text, bytes));
-}
-
-static void append_digest_to_mac_input(struct mac_state *mac_state,
-                                       void (*feed)(const struct mac_state *mac_state))
-{
-    char hex[RP_SHA256_HEX];
-    rp_sha256_begin(mac_state->hash);
-    feed(mac_state);
-    rp_sha256_hex(mac_state->hash, hex);
-    append_to_mac_input(mac_state, rp_view_make(hex, sizeof hex));
-}
-
-static void append_field_to_mac_input(struct mac_state *mac_state, const char *field)
-{
-    if (field_name_equals(field, "JOIN")) {
-        append_digest_to_mac_input(mac_state, hash_join_fields);
-    } else if (field_name_equals(field, "COMMAND")) {
-        append_digest_to_mac_input(mac_state, hash_command);
-    } else if (field_name_equals(field, "LACKING")) {
-        append_digest_to_mac_input(mac_state, hash_missing_files_report);
+    struct sim_builder hashed = {0};
+    if (strcmp(field, "JOIN") == 0) {
+        append_join(&hashed, signer, members);
+    } else if (strcmp(field, "COMMAND") == 0) {
+        append_decoded(&hashed, check_members_get(members, "command_json"));
+    } else if (strcmp(field, "LACKING") == 0) {
+        append_missing_files(&hashed, members);
     } else {
-        append_to_mac_input(mac_state, unhashed_field_value(mac_state, field));
+        sim_builder_append(text, field_value(signer, members, field));
+        return;
     }
-}
-
-/* ---- HMAC (RFC 2104) -------------------------------------------------------------------------- */
-
-static void finish_sha256_digest(struct rp_sha256 *hash, uint8_t digest_out[RP_SHA256_SIZE])
-{
-    char hex[RP_SHA256_HEX];
-    rp_sha256_hex(hash, hex);
-    bool is_hex = rp_hex_read(rp_view_make(hex, sizeof hex), digest_out);
-    RP_ASSERT(is_hex);
-}
-
-static void begin_hash_with_padded_key(const struct mac_state *mac_state, uint8_t pad)
-{
-    struct rp_view secret = mac_state->signer->secret;
-    uint8_t block[BLOCK_BYTES] = {0};
-    if (secret.length_bytes > BLOCK_BYTES) {
-        rp_sha256_begin(mac_state->hash);
-        rp_sha256_update(mac_state->hash, secret);
-        finish_sha256_digest(mac_state->hash, block);
-    } else {
-        memcpy(block, secret.bytes, secret.length_bytes);
-    }
-    for (size_t at = 0; at < BLOCK_BYTES; at += 1) {
-        block[at] ^= pad;
-    }
-    rp_sha256_begin(mac_state->hash);
-    rp_sha256_update(mac_state->hash, rp_view_make(block, sizeof block));
-}
-
-static void compute_hmac(struct mac_state *mac_state, const struct mac_rule *rule,
-                         char hex_out[RP_SHA256_HEX])
-{
-    uint8_t inner[RP_SHA256_SIZE];
-    for (size_t row = 0; rule->fields[row] != NULL; row += 1) {
-        append_to_mac_input(mac_state,
-                            rp_view_make("", row == 0 ? 0 : 1)); /* a NUL byte between fields */
-        append_field_to_mac_input(mac_state, rule->fields[row]);
-    }
-    begin_hash_with_padded_key(mac_state, 0x36);
-    rp_sha256_update(mac_state->hash, rp_buffer_view(&mac_state->text));
-    finish_sha256_digest(mac_state->hash, inner);
-    begin_hash_with_padded_key(mac_state, 0x5c);
-    rp_sha256_update(mac_state->hash, rp_view_make(inner, sizeof inner));
-    rp_sha256_hex(mac_state->hash, hex_out);
+    finish_hex(&hashed, sim_builder_extend(text, RP_SHA256_HEX));
 }
 
 /* ---- Verdicts --------------------------------------------------------------------------------- */
@@ -270,12 +239,14 @@ enum check_mac_verdict check_mac_judge(const struct check_signer *signer, enum c
         return rule == NULL ? CHECK_MAC_UNNEEDED : CHECK_MAC_UNKNOWN;
     }
     char hex[RP_SHA256_HEX];
-    struct mac_state mac_state = {.signer = signer, .members = members};
-    sim_must_succeed(rp_sha256_new(signer->alloc, &mac_state.hash));
-    rp_buffer_init(&mac_state.text, signer->alloc, SIZE_MAX);
-    compute_hmac(&mac_state, rule, hex);
-    rp_buffer_clear(&mac_state.text);
-    rp_sha256_free(mac_state.hash);
+    struct sim_builder inner = begin_with_key(signer->secret, 0x36);
+    struct sim_builder outer = begin_with_key(signer->secret, 0x5c);
+    for (size_t row = 0; rule->fields[row] != NULL; row += 1) {
+        sim_builder_append(&inner, rp_view_make("", row == 0 ? 0 : 1)); /* a NUL between fields */
+        append_field(&inner, signer, members, rule->fields[row]);
+    }
+    finish_digest(&inner, (uint8_t *)sim_builder_extend(&outer, RP_SHA256_SIZE));
+    finish_hex(&outer, hex);
     return rp_view_equal(check_members_get(members, rule->key), rp_view_make(hex, sizeof hex))
                ? CHECK_MAC_RIGHT
                : CHECK_MAC_WRONG;

@@ -8,7 +8,6 @@
 
 /* The inputs of a MAC other than the message. */
 struct check_signer {
-    const struct rp_alloc *alloc; /* borrowed; provides scratch memory */
     struct rp_view secret, cluster;
     /* The receiving node; only the second MAC (CHECK_MAC_SECOND) covers it. */
     struct rp_view addressee;

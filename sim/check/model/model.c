@@ -16,13 +16,6 @@ struct model_past_registration {
     uint64_t registration, identity;
 };
 
-/* The command that is being applied. */
-struct apply_context {
-    struct model *model;
-    uint64_t index;
-    bool is_refused_by_node;
-};
-
 /* ---- Hashes ----------------------------------------------------------------------------------- */
 
 uint64_t model_hash_on(uint64_t hash, struct rp_view text)
@@ -93,14 +86,12 @@ static struct model_file *ensure_file_record(struct model *model, const struct s
 }
 
 /* Saves the file's state for a rollback, and returns the file for modification. */
-static struct model_file *save_file_for_rollback(const struct apply_context *step,
-                                                 const struct sim_path *path)
+static struct model_file *save_file_for_rollback(struct model *model, const struct sim_path *path)
 {
-    struct model *model = step->model;
     struct model_file *file = ensure_file_record(model, path);
     *SIM_APPEND_IN(model->alloc, model->touches, model->touch_count, model->touches_max) =
         (struct model_undo_record){path, *file};
-    file->changed_index = step->index;
+    file->changed_index = model->command.index;
     return file;
 }
 
@@ -146,17 +137,16 @@ static bool is_source_of_merge_output(const struct model *model, const struct si
 }
 
 /* behaviour.md 1.8: unlinks a merge source from its output, or a merge output from its sources. */
-static void detach_file_from_merge(const struct apply_context *step, const struct sim_path *path)
+static void detach_file_from_merge(struct model *model, const struct sim_path *path)
 {
-    struct model *model = step->model;
-    struct model_file *file = save_file_for_rollback(step, path);
+    struct model_file *file = save_file_for_rollback(model, path);
     if (file->successor != NULL) {
-        save_file_for_rollback(step, file->successor)->named_count -= 1;
+        save_file_for_rollback(model, file->successor)->named_count -= 1;
         file->successor = NULL;
     }
     for (size_t row = 0; file->named_count != 0 && row < model->counts.source_count; row += 1) {
         if (is_source_of_merge_output(model, model->sources[row], path)) {
-            save_file_for_rollback(step, model->sources[row])->successor = NULL;
+            save_file_for_rollback(model, model->sources[row])->successor = NULL;
         }
     }
     model->counts.waiting_count -= file->awaited_count != 0;
@@ -164,10 +154,9 @@ static void detach_file_from_merge(const struct apply_context *step, const struc
 }
 
 /* behaviour.md 1.7: unregisters the file, and remembers its registration. */
-static void unregister_file(const struct apply_context *step, const struct sim_path *path)
+static void unregister_file(struct model *model, const struct sim_path *path)
 {
-    struct model *model = step->model;
-    struct model_file *file = save_file_for_rollback(step, path);
+    struct model_file *file = save_file_for_rollback(model, path);
     RP_ASSERT(file->is_registered);
     file->is_registered = false;
     model->counts.file_count -= 1;
@@ -177,19 +166,19 @@ static void unregister_file(const struct apply_context *step, const struct sim_p
                                                    file->version.identity};
         file->formers = former;
         model->counts.former_count += 1;
-        detach_file_from_merge(step, path);
+        detach_file_from_merge(model, path);
     }
 }
 
 /* Deletes a file. `successor` is the merge output that replaces it, or NULL. */
-static void delete_file(const struct apply_context *step, const struct sim_path *path,
+static void delete_file(struct model *model, const struct sim_path *path,
                         const struct sim_path *successor)
 {
-    unregister_file(step, path);
-    struct model_file *file = save_file_for_rollback(step, path);
-    file->deleted_index = step->model->rules->has_merges ? step->index : 0;
+    unregister_file(model, path);
+    struct model_file *file = save_file_for_rollback(model, path);
+    file->deleted_index = model->rules->has_merges ? model->command.index : 0;
     file->successor = successor;
-    add_callback(step->model, RP_SEE_FILE_DELETED, path, file->lsn);
+    add_callback(model, RP_SEE_FILE_DELETED, path, file->lsn);
 }
 
 /* ---- Registrations ---------------------------------------------------------------------------- */
@@ -205,9 +194,9 @@ static bool is_past_registration(const struct model_file *file, uint64_t registr
 
 /* Returns true if the model's history requires a refusal. If the model's history has gaps, the node's verdict is
  * trusted instead. */
-static bool is_refused_by_history(const struct apply_context *step, bool is_remembered)
+static bool is_refused_by_history(struct model *model, bool is_remembered)
 {
-    return model_has_exact_history(step->model) ? is_remembered : step->is_refused_by_node;
+    return model_has_exact_history(model) ? is_remembered : model->command.is_refused_by_node;
 }
 
 static uint64_t file_identity_hash(const struct rp_file_record *file)
@@ -228,7 +217,7 @@ static bool list_contains_hash(struct rp_view list, size_t item_bytes, uint64_t 
 }
 
 /* behaviour.md 1.9: a rewrite is stale if the version that it read was replaced or deleted. */
-static bool is_stale_rewrite(const struct apply_context *step, const struct model_file *file,
+static bool is_stale_rewrite(struct model *model, const struct model_file *file,
                              const struct rp_lineage *lineage)
 {
     if (lineage->hashes.length_bytes == 0 ||
@@ -242,30 +231,30 @@ static bool is_stale_rewrite(const struct apply_context *step, const struct mode
         former = former->next;
     }
     return lineage->identities.view.length_bytes == 0 ||
-           is_refused_by_history(step, former != NULL);
+           is_refused_by_history(model, former != NULL);
 }
 
 /* behaviour.md 1.8: a merge output must not take the path of a registered file, nor repeat an earlier registration. */
-static bool may_register_merge_output(const struct apply_context *step,
-                                      const struct model_file *file, uint64_t registration)
+static bool may_register_merge_output(struct model *model, const struct model_file *file,
+                                      uint64_t registration)
 {
     bool is_in_force = file->is_registered && file->awaited_count == 0;
-    return !is_in_force && !is_refused_by_history(step, is_past_registration(file, registration));
+    return !is_in_force && !is_refused_by_history(model, is_past_registration(file, registration));
 }
 
-static void register_new_version(const struct apply_context *step, const struct sim_path *path,
+static void register_new_version(struct model *model, const struct sim_path *path,
                                  uint64_t awaited_count)
 {
-    if (model_file(step->model, path)->is_registered) {
-        unregister_file(step, path);
+    if (model_file(model, path)->is_registered) {
+        unregister_file(model, path);
     }
-    struct model_file *file = save_file_for_rollback(step, path);
+    struct model_file *file = save_file_for_rollback(model, path);
     file->is_registered = true;
     file->deleted_index = 0;
     file->successor = NULL;
     file->awaited_count = awaited_count;
-    step->model->counts.file_count += 1;
-    step->model->counts.waiting_count += awaited_count != 0;
+    model->counts.file_count += 1;
+    model->counts.waiting_count += awaited_count != 0;
 }
 
 /* behaviour.md 1.10: detects replays. `is_change` says that the operation replaces, adds or removes content. */
@@ -282,9 +271,8 @@ static void record_request_and_flag_replay(struct model *model, uint64_t request
         request_id;
 }
 
-static bool apply_registration(const struct apply_context *step, struct rp_view bytes)
+static bool apply_registration(struct model *model, struct rp_view bytes)
 {
-    struct model *model = step->model;
     struct rp_file_payload payload;
     if (!model_decode_payload(model, &RP_FILE_PAYLOAD_SHAPE, bytes, &payload) ||
         !model_read_times(model, bytes, &payload.file.record) ||
@@ -299,20 +287,20 @@ static bool apply_registration(const struct apply_context *step, struct rp_view 
     const struct model_entry_hashes version = model_version_of(&payload.file.record);
     const struct model_file *held = model_file(model, path);
     bool is_repeated = held->is_registered && held->version.registration == version.registration;
-    if (is_stale_rewrite(step, held, &payload.file.record.lineage) ||
+    if (is_stale_rewrite(model, held, &payload.file.record.lineage) ||
         (payload.replaces != 0 && !is_repeated &&
-         !may_register_merge_output(step, held, version.registration))) {
+         !may_register_merge_output(model, held, version.registration))) {
         return false;
     }
     record_request_and_flag_replay(model, payload.file.record.request_id,
                                    !held->is_registered || held->version.sha256 != version.sha256);
     if (!is_repeated) {
-        register_new_version(step, path, payload.replaces);
+        register_new_version(model, path, payload.replaces);
     }
-    struct model_file *file = save_file_for_rollback(step, path);
+    struct model_file *file = save_file_for_rollback(model, path);
     file->version = version;
     file->version.identity = file_identity_hash(&payload.file.record);
-    file->lsn = step->index;
+    file->lsn = model->command.index;
     add_callback(model, file->awaited_count != 0 ? RP_SEE_FILE_WAITS : RP_SEE_FILE_REGISTERED, path,
                  file->lsn);
     return true;
@@ -327,12 +315,10 @@ static bool is_registered_with_sha256(const struct model_file *file, struct rp_v
            (sha256.length_bytes == 0 || file->version.sha256 == model_hash(sha256));
 }
 
-static bool link_source_to_merge_output(const struct apply_context *step,
-                                        const struct sim_path *source,
+static bool link_source_to_merge_output(struct model *model, const struct sim_path *source,
                                         const struct sim_path *output,
                                         const struct rp_delete_payload *payload)
 {
-    struct model *model = step->model;
     const struct model_file *file = model_file(model, source), *merged = model_file(model, output);
     if (!is_registered_with_sha256(file, payload->sha256) || file->awaited_count != 0 ||
         !is_registered_with_sha256(merged, payload->replaced_by_sha256) ||
@@ -342,18 +328,17 @@ static bool link_source_to_merge_output(const struct apply_context *step,
     if (file->successor != NULL) {
         return file->successor == output;
     }
-    save_file_for_rollback(step, source)->successor = output;
-    save_file_for_rollback(step, output)->named_count += 1;
+    save_file_for_rollback(model, source)->successor = output;
+    save_file_for_rollback(model, output)->named_count += 1;
     *SIM_APPEND_IN(model->alloc, model->sources, model->counts.source_count, model->sources_max) =
         source;
     return true;
 }
 
 /* Applies a file deletion. Sets `output_out` to the merge output that replaces the file, if the deletion names one. */
-static bool apply_deletion(const struct apply_context *step, struct rp_view bytes,
+static bool apply_deletion(struct model *model, struct rp_view bytes,
                            const struct sim_path **output_out)
 {
-    struct model *model = step->model;
     struct rp_delete_payload payload;
     if (!model_decode_payload(model, &RP_DELETE_SHAPE, bytes, &payload) ||
         payload.path.length_bytes == 0) {
@@ -365,7 +350,7 @@ static bool apply_deletion(const struct apply_context *step, struct rp_view byte
     const struct sim_path *path = sim_paths_get(model->paths, payload.path);
     if (payload.replaced_by.length_bytes != 0) {
         *output_out = sim_paths_get(model->paths, payload.replaced_by);
-        return link_source_to_merge_output(step, path, *output_out, &payload);
+        return link_source_to_merge_output(model, path, *output_out, &payload);
     }
     const struct model_file *file = model_file(model, path);
     if ((payload.sha256.length_bytes != 0 && !is_registered_with_sha256(file, payload.sha256)) ||
@@ -374,7 +359,7 @@ static bool apply_deletion(const struct apply_context *step, struct rp_view byte
     }
     record_request_and_flag_replay(model, payload.request_id, file->is_registered);
     if (file->is_registered) {
-        delete_file(step, path, NULL);
+        delete_file(model, path, NULL);
     }
     return true;
 }
@@ -386,22 +371,20 @@ static int compare_paths(const void *left, const void *right)
 }
 
 /* behaviour.md 1.8: the output's callback comes first, followed by those of its sources in path order. */
-static void finish_merge_if_complete(const struct apply_context *step,
-                                     const struct sim_path *output)
+static void finish_merge_if_complete(struct model *model, const struct sim_path *output)
 {
-    struct model *model = step->model;
     const struct model_file *file = model_file(model, output);
     if (file->awaited_count == 0 || file->named_count < file->awaited_count) {
         return;
     }
-    add_callback(model, RP_SEE_FILE_REGISTERED, output, step->index);
+    add_callback(model, RP_SEE_FILE_REGISTERED, output, model->command.index);
     qsort((void *)model->sources, model->counts.source_count, sizeof(void *), compare_paths);
     for (size_t row = 0; row < model->counts.source_count; row += 1) {
         if (is_source_of_merge_output(model, model->sources[row], output)) {
-            delete_file(step, model->sources[row], output);
+            delete_file(model, model->sources[row], output);
         }
     }
-    detach_file_from_merge(step, output);
+    detach_file_from_merge(model, output);
 }
 
 /* ---- Commands --------------------------------------------------------------------------------- */
@@ -414,43 +397,28 @@ bool model_decode_payload(struct model *model, const struct rp_json_shape *shape
     return error == 0;
 }
 
-static bool apply_operation(const struct apply_context *step,
-                            const struct rp_command_envelope *operation,
-                            const struct sim_path **output_out)
-{
-    *output_out = NULL;
-    switch (operation->type) {
-    case RP_CMD_REGISTER_FILE:
-    case RP_CMD_UPDATE_FILE: return apply_registration(step, operation->payload.view);
-    case RP_CMD_DELETE_FILE: return apply_deletion(step, operation->payload.view, output_out);
-    default: return false;
-    }
-}
-
 /* Merges take effect after the last operation, so a finished merge never needs a rollback. */
-static bool apply_operations(const struct apply_context *step,
-                             const struct rp_command_envelope *operations, size_t count)
+static bool apply_operations(struct model *model, const struct rp_command_envelope *operations,
+                             size_t count)
 {
-    const struct sim_path **outputs = (const struct sim_path **)sim_arena_allocate(
-        &step->model->arena, (count + 1) * sizeof(void *));
+    const struct sim_path **outputs =
+        (const struct sim_path **)sim_arena_allocate(&model->arena, (count + 1) * sizeof(void *));
     for (size_t row = 0; row < count; row += 1) {
-        if (!apply_operation(step, &operations[row], &outputs[row])) {
+        const uint8_t type = operations[row].type;
+        const struct rp_view payload = operations[row].payload.view;
+        bool is_registration = type == RP_CMD_REGISTER_FILE || type == RP_CMD_UPDATE_FILE;
+        if (is_registration
+                ? !apply_registration(model, payload)
+                : type != RP_CMD_DELETE_FILE || !apply_deletion(model, payload, &outputs[row])) {
             return false;
         }
     }
     for (size_t row = 0; row < count; row += 1) {
         if (outputs[row] != NULL) {
-            finish_merge_if_complete(step, outputs[row]);
+            finish_merge_if_complete(model, outputs[row]);
         }
     }
     return true;
-}
-
-static bool apply_batch(const struct apply_context *step, struct rp_view bytes)
-{
-    struct rp_batch_payload batch;
-    return model_decode_payload(step->model, &RP_BATCH_SHAPE, bytes, &batch) &&
-           apply_operations(step, batch.operations, batch.operation_count);
 }
 
 static bool is_valid_barrier(struct model *model, struct rp_view bytes)
@@ -460,10 +428,9 @@ static bool is_valid_barrier(struct model *model, struct rp_view bytes)
            barrier.token.length_bytes != 0 && barrier.token.length_bytes <= TOKEN_BYTES_MAX;
 }
 
-static bool apply_command(const struct apply_context *step,
-                          const struct rp_command_envelope *command)
+static bool apply_command(struct model *model, const struct rp_command_envelope *command)
 {
-    struct model *model = step->model;
+    struct rp_batch_payload batch;
     if (command->type > model->rules->type_max) {
         return command->type == RP_CMD_BARRIER && model->rules->has_barriers &&
                is_valid_barrier(model, command->payload.view);
@@ -471,15 +438,17 @@ static bool apply_command(const struct apply_context *step,
     switch (command->type) {
     case RP_CMD_REGISTER_FILE:
     case RP_CMD_UPDATE_FILE:
-    case RP_CMD_DELETE_FILE: return apply_operations(step, command, 1);
-    case RP_CMD_BATCH_FILE_OPS: return apply_batch(step, command->payload.view);
-    default: return model_apply_to_nodes(model, step->index, command);
+    case RP_CMD_DELETE_FILE: return apply_operations(model, command, 1);
+    case RP_CMD_BATCH_FILE_OPS:
+        return model_decode_payload(model, &RP_BATCH_SHAPE, command->payload.view, &batch) &&
+               apply_operations(model, batch.operations, batch.operation_count);
+    default: return model_apply_to_nodes(model, command);
     }
 }
 
 bool model_apply(struct model *model, const struct model_command *command)
 {
-    const struct apply_context step = {model, command->index, command->is_refused_by_node};
+    model->command = *command;
     struct rp_command_envelope envelope;
     if (model->counts.waiting_count == 0) {
         model->counts.source_count = 0;
@@ -489,7 +458,7 @@ bool model_apply(struct model *model, const struct model_command *command)
     model->has_replay = false;
     rp_arena_reset(&model->arena);
     if (model_decode_payload(model, &RP_ENVELOPE_SHAPE, command->bytes, &envelope) &&
-        apply_command(&step, &envelope)) {
+        apply_command(model, &envelope)) {
         return true;
     }
     for (size_t row = model->touch_count; row > 0; row -= 1) {

@@ -89,8 +89,16 @@ struct model_counts {
     size_t change_count; /* length of `changes` */
 };
 
+struct model_command {
+    uint64_t index;
+    struct rp_view bytes;
+    /* Whether the node refused the command. Used only if the model lacks the history to decide on a refusal itself. */
+    bool is_refused_by_node;
+};
+
 struct model {
     const struct model_rules *rules;
+    struct model_command command; /* the one that is being applied */
     const struct rp_alloc *alloc; /* borrowed; releases the model's memory when it ends */
     struct sim_paths *paths;      /* borrowed */
     struct model_file *files;     /* by path number */
@@ -110,13 +118,6 @@ struct model {
         has_replay; /* the last command changed a file for a request that had already taken effect */
     size_t files_max, sources_max, changes_max, touches_max;
     struct rp_arena arena; /* holds the command that is being decoded */
-};
-
-struct model_command {
-    uint64_t index;
-    struct rp_view bytes;
-    /* Whether the node refused the command. Used only if the model lacks the history to decide on a refusal itself. */
-    bool is_refused_by_node;
 };
 
 /* ---- Files and commands (model.c) ------------------------------------------------------------- */
@@ -145,8 +146,7 @@ bool model_read_times(struct model *model, struct rp_view payload, struct rp_fil
 /* ---- Nodes (model_nodes.c) -------------------------------------------------------------------- */
 
 /* Applies a command about nodes or roles. Returns false if it is refused. */
-bool model_apply_to_nodes(struct model *model, uint64_t index,
-                          const struct rp_command_envelope *command);
+bool model_apply_to_nodes(struct model *model, const struct rp_command_envelope *command);
 void model_store_node(struct model *model, const struct rp_node_record *record);
 struct model_node model_node_of(const struct rp_node_record *record);
 

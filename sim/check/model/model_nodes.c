@@ -39,7 +39,7 @@ void model_store_node(struct model *model, const struct rp_node_record *record)
     node->id = id;
 }
 
-static bool apply_add_or_update_node(struct model *model, uint64_t index, struct rp_view bytes)
+static bool apply_add_or_update_node(struct model *model, struct rp_view bytes)
 {
     struct rp_node_payload payload;
     struct rp_node_record *record = &payload.node;
@@ -49,17 +49,13 @@ static bool apply_add_or_update_node(struct model *model, uint64_t index, struct
     }
     const struct model_node *known = rp_table_get(&model->nodes.by_id, record->id);
     bool is_same_member = known != NULL && known->raft_id != 0 && known->raft_id == record->raft_id;
-    record->index = index;
-    record->born_index = is_same_member ? known->born_index : index;
+    record->index = model->command.index;
+    record->born_index = is_same_member ? known->born_index : record->index;
     model_store_node(model, record);
     return true;
 }
 
 /* ---- Commands that name a node ---------------------------------------------------------------- */
-
-/* Applies a command to the node that it names, which is NULL if unknown. Returns false if the command is refused. */
-typedef bool node_command_fn(struct model_nodes *nodes, struct model_node *node,
-                             const struct rp_node_id_payload *payload);
 
 static void clear_role_if_held(const struct model_node **role, const struct model_node *node)
 {
@@ -68,92 +64,59 @@ static void clear_role_if_held(const struct model_node **role, const struct mode
 
 static void set_writer_state(struct model_node *node, const char *state)
 {
-    node->writer_state = model_hash(rp_view_text(state));
+    if (node != NULL) {
+        node->writer_state = model_hash(rp_view_text(state));
+    }
 }
 
-static bool remove_node(struct model_nodes *nodes, struct model_node *node,
+/* Applies a command to the node that it names. Only the assignment of a compactor may name none. */
+static void change_node(struct model_nodes *nodes, struct model_node *node, uint8_t type,
                         const struct rp_node_id_payload *payload)
 {
-    if (node != NULL) {
+    switch (type) {
+    case RP_CMD_REMOVE_NODE:
         clear_role_if_held(&nodes->primary_writer, node);
         clear_role_if_held(&nodes->active_compactor, node);
         rp_release(nodes->by_id.alloc, rp_table_remove(&nodes->by_id, payload->node_id));
-    }
-    return true;
-}
-
-static bool set_node_state(struct model_nodes *nodes, struct model_node *node,
-                           const struct rp_node_id_payload *payload)
-{
-    (void)nodes;
-    if (node != NULL) {
-        node->state = model_hash(payload->new_state);
-    }
-    return node != NULL;
-}
-
-static bool promote_writer(struct model_nodes *nodes, struct model_node *node,
-                           const struct rp_node_id_payload *payload)
-{
-    struct model_node *former = rp_table_get(&nodes->by_id, payload->old_primary_id);
-    if (node == NULL) {
-        return false;
-    }
-    if (former != NULL) {
-        set_writer_state(former, "standby");
-    }
-    set_writer_state(node, "primary");
-    nodes->primary_writer = node;
-    return true;
-}
-
-static bool demote_writer(struct model_nodes *nodes, struct model_node *node,
-                          const struct rp_node_id_payload *payload)
-{
-    (void)payload;
-    if (node != NULL) {
+        break;
+    case RP_CMD_UPDATE_NODE_STATE: node->state = model_hash(payload->new_state); break;
+    case RP_CMD_PROMOTE_WRITER:
+        set_writer_state(rp_table_get(&nodes->by_id, payload->old_primary_id), "standby");
+        set_writer_state(node, "primary");
+        nodes->primary_writer = node;
+        break;
+    case RP_CMD_DEMOTE_WRITER:
         set_writer_state(node, "standby");
         clear_role_if_held(&nodes->primary_writer, node);
+        break;
+    default: nodes->active_compactor = node; break;
     }
-    return node != NULL;
 }
 
-static bool assign_compactor(struct model_nodes *nodes, struct model_node *node,
-                             const struct rp_node_id_payload *payload)
+bool model_apply_to_nodes(struct model *model, const struct rp_command_envelope *command)
 {
-    if (node == NULL && payload->node_id.length_bytes != 0) {
-        return false;
-    }
-    nodes->active_compactor = node;
-    return true;
-}
-
-static bool apply_command_to_node(struct model *model, const struct rp_json_shape *shape,
-                                  struct rp_view bytes, node_command_fn *act)
-{
-    struct rp_node_id_payload payload = {0};
-    return model_decode_payload(model, shape, bytes, &payload) &&
-           act(&model->nodes, rp_table_get(&model->nodes.by_id, payload.node_id), &payload);
-}
-
-bool model_apply_to_nodes(struct model *model, uint64_t index,
-                          const struct rp_command_envelope *command)
-{
-    const struct rp_view bytes = command->payload.view;
-    model->nodes.changed_index = index;
+    const struct rp_json_shape *shape = NULL;
+    model->nodes.changed_index = model->command.index;
     switch (command->type) {
     case RP_CMD_ADD_NODE:
-    case RP_CMD_UPDATE_NODE: return apply_add_or_update_node(model, index, bytes);
+    case RP_CMD_UPDATE_NODE: return apply_add_or_update_node(model, command->payload.view);
     case RP_CMD_REMOVE_NODE:
-        return apply_command_to_node(model, &RP_NODE_ID_SHAPE, bytes, remove_node);
-    case RP_CMD_UPDATE_NODE_STATE:
-        return apply_command_to_node(model, &RP_NODE_STATE_SHAPE, bytes, set_node_state);
-    case RP_CMD_PROMOTE_WRITER:
-        return apply_command_to_node(model, &RP_PROMOTE_SHAPE, bytes, promote_writer);
-    case RP_CMD_DEMOTE_WRITER:
-        return apply_command_to_node(model, &RP_NODE_ID_SHAPE, bytes, demote_writer);
-    case RP_CMD_ASSIGN_COMPACTOR:
-        return apply_command_to_node(model, &RP_ASSIGN_SHAPE, bytes, assign_compactor);
+    case RP_CMD_DEMOTE_WRITER: shape = &RP_NODE_ID_SHAPE; break;
+    case RP_CMD_UPDATE_NODE_STATE: shape = &RP_NODE_STATE_SHAPE; break;
+    case RP_CMD_PROMOTE_WRITER: shape = &RP_PROMOTE_SHAPE; break;
+    case RP_CMD_ASSIGN_COMPACTOR: shape = &RP_ASSIGN_SHAPE; break;
     default: return false;
     }
+    struct rp_node_id_payload payload = {0};
+    if (!model_decode_payload(model, shape, command->payload.view, &payload)) {
+        return false;
+    }
+    struct model_node *node = rp_table_get(&model->nodes.by_id, payload.node_id);
+    /* An empty id vacates the compactor's role. */
+    if (node != NULL ||
+        (command->type == RP_CMD_ASSIGN_COMPACTOR && payload.node_id.length_bytes == 0)) {
+        change_node(&model->nodes, node, command->type, &payload);
+        return true;
+    }
+    return command->type == RP_CMD_REMOVE_NODE;
 }

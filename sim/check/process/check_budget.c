@@ -1,4 +1,4 @@
-/* Memory and steps: bounded-allocation, step-budget. */
+/* Checks step-budget. */
 #include "protocol/limits.h"
 #include "protocol/manifest/manifest.h"
 #include "protocol/replication/catchup.h"
@@ -16,27 +16,6 @@ struct page_turn {
     struct check_pod *pod; /* NULL: none has */
     uint64_t asked_bytes;  /* by all nodes, until then */
 };
-
-/* ---- Memory ----------------------------------------------------------------------------------- */
-
-/* While bytes from outside are taken in, nothing larger is asked for than a frame (twice, as buffers
- * grow), or what has truly come in, or is known by the log. */
-static uint64_t allocation_bound(struct check_pod *pod)
-{
-    const struct rp_manifest *manifest = check_manifest_of(pod);
-    uint64_t files = manifest == NULL ? 0 : rp_manifest_file_count(manifest);
-    return UINT64_C(2) * RP_FRAME_LENGTH_MAX + 4 * pod->process.received_bytes + 64 * files;
-}
-
-static void on_allocated(struct check_pod *pod, size_t size_bytes)
-{
-    sim_reach_checked(pod->checks->reach, SIM_PROP_BOUNDED_ALLOCATION);
-    if (size_bytes > 2 * (size_t)RP_FRAME_LENGTH_MAX && size_bytes > allocation_bound(pod)) {
-        check_violate(pod, SIM_PROP_BOUNDED_ALLOCATION, "received",
-                      "the node allocates %zu bytes after receiving only %llu", size_bytes,
-                      (unsigned long long)pod->process.received_bytes);
-    }
-}
 
 /* ---- Pages of the walk ------------------------------------------------------------------------ */
 
@@ -104,8 +83,7 @@ static void check_window(struct check_pod *pod)
 
 static void on_call_begins(struct check_pod *pod, uint64_t conn, struct rp_chunk bytes)
 {
-    (void)conn;
-    pod->process.received_bytes += bytes.length_bytes;
+    (void)conn, (void)bytes;
     pod->process.piece_count += 1;
 }
 
@@ -179,6 +157,5 @@ const struct checker checker_budget = {
     .on[RP_SEE_FILE_WAITS] = on_registered,
     .on[RP_SEE_WALK_END] = on_walk_end,
     .step = on_step,
-    .allocated = on_allocated,
     .call_begins = on_call_begins,
 };

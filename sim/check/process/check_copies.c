@@ -77,8 +77,6 @@ static bool exists_on_any_disk(const struct sim_checks *checks, const struct sim
 
 /* State for one process. Times are true virtual time, unless noted otherwise. */
 struct graceful_stop_state {
-    rp_time_ns started_ns, began_ns; /* when the process started, and when its stop began */
-    rp_time_ns deadline_ns;          /* the handover's deadline, by the node's clock */
     /* `busy_ns` is the last time when the file handover was sending data or was blocked. `free_ns` is the last time
      * when peers could have fetched files at once. */
     rp_time_ns busy_ns, free_ns;
@@ -89,8 +87,8 @@ struct graceful_stop_state {
     /* At the handover deadline, a successor could not join for lack of a quorum. */
     bool was_stranded;
     bool had_taker; /* when the stop began, a peer could take the files */
-    struct check_marks
-        misled;           /* paths whose removal began while a merged file was damaged unnoticed */
+    /* The paths whose removal began while a merged file was damaged unnoticed. */
+    struct check_marks misled;
     bool has_lost_a_peer; /* a peer that may have confirmed copies has exited during this stop */
 };
 
@@ -101,13 +99,21 @@ struct volume_state {
     rp_time_ns restored_ns; /* when a snapshot last replaced the volume; kept across processes */
 };
 
+static rp_time_ns started_ns(const struct check_pod *pod)
+{
+    return pod->process.observed[RP_SEE_STARTED].at_ns;
+}
+
+static rp_time_ns stop_began_ns(const struct check_pod *pod)
+{
+    return pod->process.observed[RP_SEE_STOP_BEGIN].at_ns;
+}
+
 /* Returns true if `other` was already stopping when the stop of `pod` began. */
 static bool began_stopping_earlier(const struct check_pod *other, const struct check_pod *pod)
 {
-    const struct graceful_stop_state *own = pod->process_state[CHECK_COPIES];
-    const struct graceful_stop_state *other_stop = other->process_state[CHECK_COPIES];
     return other->process.is_open && other->process.is_stopping &&
-           other_stop->began_ns <= own->began_ns;
+           stop_began_ns(other) <= stop_began_ns(pod);
 }
 
 /* Marks the stopping nodes that may have relied on the copies of the pod that has ended. */
@@ -127,17 +133,17 @@ static void record_peer_process_end(const struct check_pod *ended)
  * Earlier unnoticed damage weighs 1 after the verification period, when the node trusts two unverified copies. Only
  * a running process can have confirmed a copy, so a peer that left earlier, or whose volume was wiped before its
  * start, weighs 0. */
-static unsigned damaged_copy_weight(const struct check_pod *other, const struct sim_rows *rows,
-                                    const struct graceful_stop_state *stop)
+static unsigned damaged_copy_weight(const struct check_pod *pod, const struct check_pod *other,
+                                    const struct sim_rows *rows)
 {
-    const struct graceful_stop_state *other_stop = other->process_state[CHECK_COPIES];
+    const struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
     unsigned weight = 0;
     for (size_t row = 0; other->process.is_open && row < rows->holder_count && weight == 0;
          row += 1) {
         struct rp_view path = rows->holders[row]->path;
         const struct check_damage *damage = check_store_damage(other, path);
-        if (damage != NULL && damage->at_ns >= other_stop->started_ns) {
-            weight = damage->at_ns > stop->began_ns
+        if (damage != NULL && damage->at_ns >= started_ns(other)) {
+            weight = damage->at_ns > stop_began_ns(pod)
                          ? 2
                          : stop->has_given_time && check_store_is_exempt(other, path);
         }
@@ -150,16 +156,13 @@ static unsigned damaged_copy_weight(const struct check_pod *other, const struct 
 static bool was_copy_flushed_over(struct check_pod *pod, struct check_pod *other,
                                   const struct sim_rows *rows)
 {
-    const struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
     for (size_t row = 0; row < rows->holder_count; row += 1) {
         struct rp_view path = rows->holders[row]->path;
-        const struct sim_version *shown = CHECK_SHOWN(other, path, check_stored(other, path));
-        const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, path);
-        const bool is_in_force =
-            file != NULL && file->is_registered && file->version == rows->holders[row];
+        const struct sim_version *shown = check_stored_version(other, path);
         if (shown != NULL && shown->source_count == 0 && !shown->was_registered &&
-            shown->parts[0]->promised_ns >= stop->began_ns &&
-            (is_in_force || disk_has_version(pod, rows->holders[row]))) {
+            shown->parts[0]->promised_ns >= stop_began_ns(pod) &&
+            (check_is_committed(pod, rows->holders[row]) ||
+             disk_has_version(pod, rows->holders[row]))) {
             return true;
         }
     }
@@ -182,7 +185,7 @@ static bool may_stop_while_holding_rows(struct check_pod *pod, const struct sim_
         if (disk_has_rows(other, rows) || was_copy_flushed_over(pod, other, rows)) {
             return true;
         }
-        damage_weight += damaged_copy_weight(other, rows, stop);
+        damage_weight += damaged_copy_weight(pod, other, rows);
     }
     return damage_weight >= 2 || stop->has_lost_a_peer;
 }
@@ -218,18 +221,11 @@ static bool is_flushed_but_unregistered(struct check_pod *pod, const struct sim_
            !check_store_is_exempt(pod, version->path) && !check_forgotten_is_excused(pod, version);
 }
 
-static void on_started(struct check_pod *pod, const struct rp_observation *seen)
-{
-    struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
-    (void)seen;
-    stop->started_ns = check_now(pod->checks);
-}
-
 static void on_stop_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
     (void)seen;
-    stop->began_ns = stop->busy_ns = check_now(pod->checks);
+    stop->busy_ns = check_now(pod->checks);
     stop->had_taker = sim_recover_has_taker(pod->checks->world, pod->pod);
 }
 
@@ -237,7 +233,6 @@ static void on_handover_begin(struct check_pod *pod, const struct rp_observation
 {
     struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
     rp_time_ns half_ns = seen->value / 2;
-    stop->deadline_ns = sim_pod_clock_ns(pod->pod) + seen->value;
     stop->verified_ns = sim_pod_clock_ns(pod->pod) +
                         (half_ns < RP_HANDOVER_VERIFY_NS ? half_ns : RP_HANDOVER_VERIFY_NS);
 }
@@ -291,10 +286,9 @@ static bool reached_deadline_needlessly(const struct check_pod *pod)
 static bool is_successor_without_quorum(struct check_pod *pod)
 {
     for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
-        const struct graceful_stop_state *other_stop = other->process_state[CHECK_COPIES];
         if (other->process.is_open && !other->process.is_stopping &&
             release_hands_over_files(other) && check_has_catchup(other) &&
-            other_stop->started_ns + IDLE_MAX_NS <= check_now(pod->checks) &&
+            started_ns(other) + IDLE_MAX_NS <= check_now(pod->checks) &&
             sim_recover_could_serve(pod->checks->world, pod->pod, other->pod)) {
             return check_consensus_is_lost_gracefully(pod->checks);
         }
@@ -307,7 +301,7 @@ static void on_handover_end(struct check_pod *pod, const struct rp_observation *
     struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
     (void)seen;
     stop->has_given_time = sim_pod_clock_ns(pod->pod) >= stop->verified_ns;
-    stop->has_used_its_time = sim_pod_clock_ns(pod->pod) >= stop->deadline_ns;
+    stop->has_used_its_time = sim_pod_clock_ns(pod->pod) >= pod->process.handover_deadline_ns;
     stop->was_stranded = stop->has_used_its_time &&
                          pod->config->shutdown_timeout_ns >= IDLE_MAX_NS &&
                          is_successor_without_quorum(pod);
@@ -316,7 +310,7 @@ static void on_handover_end(struct check_pod *pod, const struct rp_observation *
 /* Reports a violation and returns true if the file's rows would be lost when the pod's disk is deleted with the pod. */
 static bool report_if_file_left_behind(struct check_pod *pod, struct rp_view path)
 {
-    const struct sim_version *version = CHECK_SHOWN(pod, path, check_stored(pod, path));
+    const struct sim_version *version = check_stored_version(pod, path);
     if (reached_deadline_needlessly(pod)) {
         const struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
         if (!holds_last_copy(pod, version)) {
@@ -358,7 +352,7 @@ static bool report_if_file_left_behind(struct check_pod *pod, struct rp_view pat
 static bool stopped_before_deadline(struct check_pod *pod)
 {
     const struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
-    return stop->deadline_ns != 0
+    return pod->process.handover_deadline_ns != 0
                ? !stop->has_used_its_time && pod->config->is_replication_enabled
                : stop->had_taker && sim_recover_has_taker(pod->checks->world, pod->pod);
 }
@@ -383,7 +377,8 @@ static void check_files_left_behind(struct check_pod *pod)
 static void on_effect(struct check_pod *pod, enum sim_effect effect)
 {
     struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
-    if (effect == SIM_EFFECT_LEAVE && sim_pod_clock_ns(pod->pod) < stop->deadline_ns &&
+    if (effect == SIM_EFFECT_LEAVE &&
+        sim_pod_clock_ns(pod->pod) < pod->process.handover_deadline_ns &&
         pod->config->is_replication_enabled) {
         stop->has_given_time = sim_pod_clock_ns(pod->pod) >= stop->verified_ns;
         check_files_left_behind(pod);
@@ -442,9 +437,8 @@ static bool may_have_copy(struct check_pod *pod, const struct sim_rows *rows)
 
 static bool do_peers_know_it_is_stopping(const struct check_pod *pod)
 {
-    const struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
     return pod->process.is_open && pod->process.is_handing_over &&
-           check_now(pod->checks) > stop->began_ns + NOTICE_NS;
+           check_now(pod->checks) > stop_began_ns(pod) + NOTICE_NS;
 }
 
 /* Returns true if the pod has a merged file with the rows, even if a rewrite has just replaced that version. */
@@ -512,11 +506,9 @@ static bool is_successor_damaged_unnoticed(struct check_pod *pod, struct rp_view
 static void on_removal_requested(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct graceful_stop_state *state = pod->process_state[CHECK_COPIES];
-    const struct sim_version *version = CHECK_SHOWN(pod, seen->path, check_stored(pod, seen->path));
+    const struct sim_version *version = check_stored_version(pod, seen->path);
     bool is_misled = version != NULL && is_successor_damaged_unnoticed(pod, seen->path, version);
-    if (is_misled != (check_marks_get(pod, &state->misled, seen->path) != 0)) {
-        check_marks_set(pod, &state->misled, seen->path, is_misled);
-    }
+    check_marks_set(pod, &state->misled, seen->path, is_misled);
 }
 
 /* Returns true if the volume was restored after a reconciliation had deleted the file's entry. */
@@ -539,9 +531,7 @@ static void on_removed(struct check_pod *pod, struct rp_view path,
     }
     struct graceful_stop_state *state = pod->process_state[CHECK_COPIES];
     const bool was_misled = check_marks_get(pod, &state->misled, path) != 0;
-    if (was_misled) {
-        check_marks_set(pod, &state->misled, path, 0);
-    }
+    check_marks_set(pod, &state->misled, path, 0);
     for (size_t part = 0; part < version->part_count; part += 1) {
         const struct sim_rows *rows = version->parts[part];
         check_reached(pod, SIM_PROP_LAST_COPY);
@@ -561,7 +551,6 @@ static void on_removed(struct check_pod *pod, struct rp_view path,
 const struct checker checker_copies = {
     .process_bytes = sizeof(struct graceful_stop_state),
     .pod_bytes = sizeof(struct volume_state),
-    .on[RP_SEE_STARTED] = on_started,
     .on[RP_SEE_STOP_BEGIN] = on_stop_begin,
     .on[RP_SEE_HANDOVER_BEGIN] = on_handover_begin,
     .on[RP_SEE_REMOVED] = on_removal_requested,

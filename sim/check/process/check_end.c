@@ -38,13 +38,11 @@ static void check_stop_time(struct check_pod *pod, const char *what)
 {
     const struct stop *stop = pod->process_state[CHECK_END];
     rp_time_ns took_ns = stop_time(pod);
-    if (pod->process.is_stop_asked) {
-        check_reached(pod, SIM_PROP_STOPS_IN_TIME);
-    }
     rp_time_ns delay_ns = check_traits(pod)->stop_delay_s * RP_NS_PER_S;
-    if (pod->process.is_stop_asked && took_ns > delay_ns + RP_STOP_TOTAL_NS + stop->handover_ns) {
-        check_violate(pod, SIM_PROP_STOPS_IN_TIME, what, "the shutdown took %llu ms",
-                      (unsigned long long)(took_ns / RP_NS_PER_MS));
+    if (pod->process.is_stop_asked) {
+        check_require(pod, SIM_PROP_STOPS_IN_TIME,
+                      took_ns <= delay_ns + RP_STOP_TOTAL_NS + stop->handover_ns, what,
+                      "the shutdown took %llu ms", CHECK_MS(took_ns));
     }
 }
 
@@ -57,8 +55,7 @@ static void check_handover_time(struct check_pod *pod)
     if (pod->process.is_handing_over &&
         took_ns > RP_REGISTRAR_DRAIN_NS + stop->handover_ns + RP_NS_PER_S) {
         check_violate(pod, SIM_PROP_STOPS_IN_TIME, "handover/late",
-                      "the file handover took %llu ms",
-                      (unsigned long long)(took_ns / RP_NS_PER_MS));
+                      "the file handover took %llu ms", CHECK_MS(took_ns));
     }
 }
 
@@ -112,6 +109,7 @@ static void on_handover_begin(struct check_pod *pod, const struct rp_observation
 {
     struct stop *stop = pod->process_state[CHECK_END];
     pod->process.is_handing_over = true;
+    pod->process.handover_deadline_ns = sim_pod_clock_ns(pod->pod) + seen->value;
     stop->handover_ns = seen->value;
     stop->handover_began_ns = check_clock(pod);
 }

@@ -31,7 +31,7 @@ static bool is_healthy_peer(struct check_pod *pod, const struct rp_peer *peer)
     if (other == NULL || leader == NULL || !peer->is_reached || peer->state != RP_PEER_HEALTHY) {
         return false;
     }
-    const struct check_pod *checked = check_pod_by_number(pod->checks, sim_pod_number(other));
+    const struct check_pod *checked = check_pod_of(pod, other);
     return checked->process.is_ready && checked->config->is_replication_enabled &&
            checked->process.owed_count == 0 && !sim_pod_has_twin(other) &&
            !has_just_lacked_memory(pod, other) &&
@@ -87,8 +87,7 @@ static void on_signed(struct check_pod *pod, const struct rp_observation *seen)
     (void)seen;
     struct handover_state *state = pod->process_state[CHECK_HANDOVER];
     if (!pod->process.is_handing_over || check_clock(pod) - state->sampled_ns < SAMPLE_NS ||
-        pod->checks->releases != 1U << RP_RELEASE_CURRENT ||
-        sim_world_pod_count(pod->checks->world) > POD_COUNT_MAX) {
+        !check_are_all_current(pod) || sim_world_pod_count(pod->checks->world) > POD_COUNT_MAX) {
         return;
     }
     rp_time_ns now_ns = check_clock(pod);
@@ -98,7 +97,7 @@ static void on_signed(struct check_pod *pod, const struct rp_observation *seen)
     } else if (now_ns - state->free_since_ns > time_limit_ns(pod)) {
         check_violate(pod, SIM_PROP_STOPS_IN_TIME, "handover/slow",
                       "the shutdown has waited %llu s, although healthy peers have all files",
-                      (unsigned long long)((now_ns - state->free_since_ns) / RP_NS_PER_S));
+                      CHECK_S(now_ns - state->free_since_ns));
     }
     state->sampled_ns = now_ns;
     state->sampled_true_ns = check_now(pod->checks);

@@ -20,11 +20,11 @@ static void process_begins(struct check_pod *pod)
 {
     struct staging_file_counts *staging = pod->state[CHECK_LEAKS];
     const struct sim_store *store = sim_pod_store(pod->pod);
-    if (store != NULL && staging->last_release != sim_pod_release(pod->pod)) {
+    if (staging->last_release != sim_pod_release(pod->pod)) {
         staging->last_release = sim_pod_release(pod->pod);
         staging->inherited_count = sim_store_plain_count(store);
     }
-    staging->leftover_count = store == NULL ? 0 : sim_store_staged_count(store);
+    staging->leftover_count = sim_store_staged_count(store);
 }
 
 /* ---- Connections ------------------------------------------------------------------------------ */
@@ -32,8 +32,9 @@ static void process_begins(struct check_pod *pod)
 /* Records the minimum number of open connections over one or two health check intervals, which hides transient
  * connections but not leaked ones. One-shot requests are subtracted, because after many pod rotations some are
  * always in flight to peers that are gone. */
-static void sample_connections(struct check_pod *pod)
+static void sample_connections(struct check_pod *pod, const struct rp_observation *seen)
 {
+    (void)seen;
     const struct rp_node *node = sim_pod_node(pod->pod);
     if (node == NULL) {
         return;
@@ -53,11 +54,6 @@ static void sample_connections(struct check_pod *pod)
     connections->low = count < connections->low ? count : connections->low;
 }
 
-static size_t fewest_connections(const struct connection_samples *connections)
-{
-    return connections->low < connections->low_before ? connections->low : connections->low_before;
-}
-
 /* Each health interval has a heartbeat to and from each peer. A dial and an answer take two round trips, so on a
  * slow network some are always under way. */
 static size_t max_heartbeats_in_flight(const struct check_pod *pod)
@@ -68,29 +64,20 @@ static size_t max_heartbeats_in_flight(const struct check_pod *pod)
                     (pod->config->health_check_interval_ns + 1));
 }
 
-/* A node has one forwarding connection of its own. A current or former leader may also have one from each other
- * member. All other connections are transient. */
-static size_t max_idle_node_connections(struct check_pod *pod)
-{
-    struct sim_world *world = pod->checks->world;
-    size_t bound = 2; /* The second may go to a former leader, until its idle timeout. */
-    bound += max_heartbeats_in_flight(pod);
-    for (size_t index = 0; pod->process.was_leader && index < sim_world_pod_count(world);
-         index += 1) {
-        struct sim_pod *other = sim_world_pod_at(world, index);
-        bound += other != pod->pod && sim_pod_is_up(other);
-    }
-    return bound;
-}
-
 /* Connections that a healed fault has left without a request may outlast quiescence. every-wait-bounded judges those. */
 static void check_connections(struct check_pod *pod)
 {
     const struct connection_samples *connections = pod->process_state[CHECK_LEAKS];
-    sample_connections(pod);
-    size_t bound = max_idle_node_connections(pod) + check_message_census(pod).awaiting_count;
-    size_t count = fewest_connections(connections);
-    if (connections->has_low && count > bound) {
+    sample_connections(pod, NULL);
+    /* A node has one forwarding connection of its own, and perhaps one to a former leader until its idle timeout. A
+     * current or former leader may also have one from each other member. All other connections are transient. */
+    size_t bound = 2 + max_heartbeats_in_flight(pod) + check_message_census(pod).awaiting_count;
+    for (const struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
+        bound += pod->process.was_leader && other != pod && sim_pod_is_up(other->pod);
+    }
+    size_t count =
+        connections->low < connections->low_before ? connections->low : connections->low_before;
+    if (count > bound) {
         check_violate(pod, SIM_PROP_NO_LEAKS, "rest/connections",
                       "%zu connections are open on an idle node", count);
     }
@@ -102,8 +89,7 @@ static void check_connections(struct check_pod *pod)
 static void check_leaked_staging_files(struct check_pod *pod, const char *what, uint64_t kept_count)
 {
     const struct staging_file_counts *staging = pod->state[CHECK_LEAKS];
-    const struct sim_store *store = sim_pod_store(pod->pod);
-    size_t count = store == NULL ? 0 : sim_store_staged_count(store);
+    size_t count = sim_store_staged_count(sim_pod_store(pod->pod));
     if (count > staging->leftover_count + kept_count) {
         check_violate(pod, SIM_PROP_NO_LEAKS, what, "%zu partial files are left", count);
     }
@@ -125,10 +111,10 @@ static void check_staging_hidden(struct check_pod *pod)
 
 /* Runs after RP_SEE_STOPPED and before the node is freed. A stop that gave up on a stuck disk still has open
  * requests. */
-static void check_leaks_after_stop(struct check_pod *pod)
+static void process_ends(struct check_pod *pod, bool is_crash)
 {
     struct rp_node *node = sim_pod_node(pod->pod);
-    if (node == NULL) {
+    if (!pod->process.is_open || is_crash || !pod->process.is_stopped || node == NULL) {
         return;
     }
     struct rp_node_inspection inspection;
@@ -142,19 +128,6 @@ static void check_leaks_after_stop(struct check_pod *pod)
                       "%llu accepted downloads are neither finished nor failed after shutdown",
                       (unsigned long long)pod->process.owed_count);
     }
-}
-
-static void process_ends(struct check_pod *pod, bool is_crash)
-{
-    if (pod->process.is_open && !is_crash && pod->process.is_stopped) {
-        check_leaks_after_stop(pod);
-    }
-}
-
-static void on_heartbeat(struct check_pod *pod, const struct rp_observation *seen)
-{
-    (void)seen;
-    sample_connections(pod);
 }
 
 /* A partial download is not a leak as long as its file is missing. */
@@ -199,7 +172,7 @@ static void check_leaks_at_end_of_run(struct check_pod *pod)
 const struct checker checker_leaks = {
     .pod_bytes = sizeof(struct staging_file_counts),
     .process_bytes = sizeof(struct connection_samples),
-    .on[RP_SEE_HEARTBEAT] = on_heartbeat,
+    .on[RP_SEE_HEARTBEAT] = sample_connections,
     .process_begins = process_begins,
     .process_ends = process_ends,
     .idle = on_idle,

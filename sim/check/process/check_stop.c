@@ -3,7 +3,7 @@
  * A stop cancels every pull, and every transfer that the node serves once it has nothing more to hand
  * over; a deletion or a newer version cancels the pull of a path. Of what a cancelled pull has ended, a
  * record is no longer open. */
-#include "sim/check/transfer/transfer.h"
+#include "sim/check/common/checker.h"
 
 static void violate(struct check_pod *pod, const char *what, const char *did, struct rp_view path)
 {
@@ -13,10 +13,9 @@ static void violate(struct check_pod *pod, const char *what, const char *did, st
 
 static void on_dial(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct check_path *record = check_path_find(pod, seen->path);
     if (pod->process.is_stopping) {
         violate(pod, "stop/dial", "a connection is opened", seen->path);
-    } else if (record == NULL || record->pulls == NULL) {
+    } else if (check_pulls(pod, seen->path) == NULL) {
         violate(pod, "dial/no-pull", "a connection is opened", seen->path);
     }
 }
@@ -28,14 +27,14 @@ static void on_serve_bytes(struct check_pod *pod, const struct rp_observation *s
     }
     if (pod->process.is_stopping && !pod->process.is_handing_over) {
         violate(pod, "stop/serve-bytes", "bytes are sent", seen->path);
-    } else if (!check_wait_is_served(pod, seen->value2)) {
+    } else if (check_numbered_find(&pod->process.serves, seen->value2) == NULL) {
         violate(pod, "serve-bytes/ended", "bytes are sent", seen->path);
     }
 }
 
 static bool is_uninterruptible(const struct check_pod *pod)
 {
-    return sim_store_faults(sim_pod_store(pod->pod)).uninterruptible_ns != 0;
+    return check_disk_faults(pod).uninterruptible_ns != 0;
 }
 
 static void on_publish_begin(struct check_pod *pod, const struct rp_observation *seen)

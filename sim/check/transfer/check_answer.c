@@ -6,9 +6,9 @@
 #include "sim/check/common/checker.h"
 #include "sim/check/model/ack.h"
 
-/* The time within which a node must send its ack (behaviour.md 5.1, wire.md 6): 5 s for a pending registration, 5 s
- * for the disk, and the tolerance of check_wait.c. */
-#define ACK_LIMIT_NS (10 * RP_NS_PER_S + 20 * RP_NS_PER_MS)
+/* The time within which a node must send its ack (behaviour.md 5.1, wire.md 6): 5 s for a pending registration, and
+ * 5 s for the disk. */
+#define ACK_LIMIT_NS (10 * RP_NS_PER_S + CHECK_TIMER_SLACK_NS)
 
 /* The byte range that may follow an ack. It is all zero after a refusal. */
 struct response_body_range {
@@ -72,29 +72,23 @@ static void on_refused(struct check_pod *pod, const struct rp_observation *seen)
     }
 }
 
-/* behaviour.md 5.1, check 9. A negative offset appears as a huge unsigned one. */
-static void check_offset(struct check_pod *pod, const struct rp_observation *seen)
-{
-    if (seen->value != 0 && seen->value >= (uint64_t)seen->size_bytes) {
-        check_violate(pod, SIM_PROP_EXACT_STREAM, "serve-begin/offset",
-                      "%.*s has %lld bytes but is served from offset %lld", CHECK_TEXT(seen->path),
-                      (long long)seen->size_bytes, (long long)seen->value);
-    }
-}
-
 static void on_serve_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct fetch_responses *answers = pod->process_state[CHECK_ANSWER];
     if (!serves_announced_length(pod)) {
         return;
     }
-    check_offset(pod, seen);
-    const struct sim_version *version = CHECK_VERSION(pod, seen->path, seen->sha256);
+    /* behaviour.md 5.1, check 9. A negative offset appears as a huge unsigned one. */
+    if (seen->value != 0 && seen->value >= (uint64_t)seen->size_bytes) {
+        check_violate(pod, SIM_PROP_EXACT_STREAM, "serve-begin/offset",
+                      "%.*s has %lld bytes but is served from offset %lld", CHECK_TEXT(seen->path),
+                      (long long)seen->size_bytes, (long long)seen->value);
+    }
     answers->refusal = RP_SERVE_REFUSED_NOT;
     answers->granted = (struct response_body_range){
         .next_bytes = seen->value,
         .end_bytes = (uint64_t)seen->size_bytes,
-        .version = version != NULL && version->is_known ? version : NULL,
+        .version = CHECK_VERSION(pod, seen->path, seen->sha256),
         .identity = sim_store_stat(sim_pod_store(pod->pod), seen->path).identity,
     };
 }
@@ -123,23 +117,18 @@ static void check_refusal_ack_code(struct check_pod *pod, enum rp_serve_refusal 
     struct rp_arena arena;
     struct rp_fetch_file_ack ack;
     rp_arena_init(&arena, &pod->memory.alloc);
-    check_reached(pod, SIM_PROP_ACK_CODE_FIXED);
-    if (check_ack_read(bytes, &arena, &ack) && !rp_view_is(ack.code, expected_ack_code(refusal))) {
-        check_violate(pod, SIM_PROP_ACK_CODE_FIXED, "refused/code",
-                      "a fetch is refused with a code other than %s", expected_ack_code(refusal));
-    }
+    check_require(
+        pod, SIM_PROP_ACK_CODE_FIXED,
+        !check_ack_read(bytes, &arena, &ack) || rp_view_is(ack.code, expected_ack_code(refusal)),
+        "refused/code", "a fetch is refused with a code other than %s", expected_ack_code(refusal));
     rp_arena_clear(&arena);
 }
 
 static void check_ack_deadline(struct check_pod *pod, const struct fetch_response *answer)
 {
-    rp_time_ns now_ns = check_clock(pod);
-    check_reached(pod, SIM_PROP_EVERY_WAIT_BOUNDED);
-    if (now_ns > answer->accepted_ns + ACK_LIMIT_NS) {
-        check_violate(pod, SIM_PROP_EVERY_WAIT_BOUNDED, "serve/ack",
-                      "a fetch request was not answered for %llu ms",
-                      (unsigned long long)((now_ns - answer->accepted_ns) / RP_NS_PER_MS));
-    }
+    rp_time_ns waited_ns = check_elapsed(pod, answer->accepted_ns);
+    check_require(pod, SIM_PROP_EVERY_WAIT_BOUNDED, waited_ns <= ACK_LIMIT_NS, "serve/ack",
+                  "a fetch request was not answered for %llu ms", CHECK_MS(waited_ns));
 }
 
 static void check_start_of_response(struct check_pod *pod, struct fetch_response *answer,
@@ -182,7 +171,7 @@ static void check_chunk_matches_disk(struct check_pod *pod, const struct respons
     const struct sim_content *stored = sim_store_content(store, version->path);
     if (stored != NULL && !is_next_chunk_of_file(body, stored, bytes) &&
         sim_store_stat(store, version->path).identity == body->identity &&
-        sim_content_is(stored, version->key, version->length_bytes)) {
+        check_is_intact(stored, version)) {
         check_violate(pod, SIM_PROP_EXACT_STREAM, "sent/other-bytes",
                       "the data sent after offset %llu of %.*s differs from the file on disk",
                       (unsigned long long)body->next_bytes, CHECK_TEXT(version->path));

@@ -42,7 +42,7 @@ static bool is_fetch_deferred(const struct check_pod *pod, struct rp_view path,
         return true;
     }
     if (check_traits(pod)->staging == RP_STAGING_PART_FILE &&
-        sim_store_faults(sim_pod_store(pod->pod)).has_no_append) {
+        check_disk_faults(pod).has_no_append) {
         return true;
     }
     bool may_have_copy =
@@ -77,29 +77,23 @@ static void on_attempt(struct check_pod *pod, const struct rp_observation *seen)
     }
 }
 
-/* behaviour.md 7.4: a peer that keeps sending wrong bytes would end every attempt that begins with it. */
-static void check_first_dial(struct check_pod *pod, const struct check_pull *pull,
-                             const struct rp_observation *seen)
+static void on_dial(struct check_pod *pod, const struct rp_observation *seen)
 {
+    struct check_pull *pull = check_pull_of(pod, seen->path);
+    if (pull == NULL) {
+        return;
+    }
+    pull->may_skip_peers |= may_have_lost_a_try(pod, pull);
+    /* behaviour.md 7.4: a peer that keeps sending wrong bytes would end every attempt that begins with it. */
     const struct candidates_state *state = pod->process_state[CHECK_CANDIDATES];
     const struct mismatch *last = rp_table_get(&state->mismatches, seen->path);
-    if (last != NULL && last->lsn == pull->lsn && last->sender == rp_table_hash(seen->peer_id) &&
+    if (last != NULL && pull->dial_count == 0 && pull->candidate_count > 1 &&
+        !pull->may_skip_peers && last->lsn == pull->lsn &&
+        last->sender == rp_table_hash(seen->peer_id) &&
         !sim_pod_lacked_memory_since(pod->pod, last->at_ns)) {
         check_violate(pod, SIM_PROP_ASKS_EVERY_PEER, "dial/mismatch-first",
                       "the download of %.*s first asks %.*s, which last sent corrupt data",
                       CHECK_TEXT(seen->path), CHECK_TEXT(seen->peer_id));
-    }
-}
-
-static void on_dial(struct check_pod *pod, const struct rp_observation *seen)
-{
-    struct check_pull *pull = check_pull_of(pod, seen->path);
-    if (pull != NULL && may_have_lost_a_try(pod, pull)) {
-        pull->may_skip_peers = true;
-    }
-    if (pull != NULL && pull->dial_count == 0 && pull->candidate_count > 1 &&
-        !pull->may_skip_peers) {
-        check_first_dial(pod, pull, seen);
     }
 }
 
@@ -171,7 +165,7 @@ static bool is_judged(struct check_pod *pod, const struct check_pull *pull, stru
 {
     return pull != NULL && pull->attempt != 0 && !pull->may_skip_peers &&
            check_traits(pod)->candidates != RP_CANDIDATES_ORIGIN &&
-           pull->peer_changes == pod->process.peer_change_count &&
+           pull->peer_changes == pod->process.observed[RP_SEE_PEER].count &&
            sim_store_held_up_until(sim_pod_store(pod->pod)) < pull->began_ns &&
            !sim_pod_lacked_memory_since(pod->pod, pull->began_ns) &&
            !may_have_lost_a_try(pod, pull) && !is_fetch_deferred(pod, path, false);
@@ -179,12 +173,12 @@ static bool is_judged(struct check_pod *pod, const struct check_pull *pull, stru
 
 static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct check_pull *pull =
-        seen->value == RP_PULL_FAILED ? check_pull_of(pod, seen->path) : NULL;
     struct candidates_state *state = pod->process_state[CHECK_CANDIDATES];
-    if (seen->value != RP_PULL_FAILED && rp_table_count(&state->mismatches) != 0) {
+    if (seen->value != RP_PULL_FAILED) {
         check_forget(&state->mismatches, seen->path);
+        return;
     }
+    const struct check_pull *pull = check_pull_of(pod, seen->path);
     if (!is_judged(pod, pull, seen->path)) {
         return;
     }

@@ -1,5 +1,5 @@
 /* Reads the bytes that arrive on the connection of a pull. It decodes the ack for check_transfer.c, and checks how
- * much of the body the node holds in memory (bounded-state). */
+ * much of the body the node holds in memory (bounded-state) and accepts from a hostile peer (hostile-contained). */
 #include "protocol/limits.h"
 #include "sim/check/common/checker.h"
 #include "sim/check/model/ack.h"
@@ -9,11 +9,16 @@
 /* The limit for received bytes that are not yet written to the staging file: an ack, and the data of one write. */
 #define UNSTAGED_BYTES_MAX (UINT64_C(2) * RP_FRAME_LENGTH_MAX)
 
+/* The longest frame, with its length field. */
+#define FRAME_BYTES (UINT64_C(4) + RP_FRAME_LENGTH_MAX)
+
 /* The connection of one fetch. */
 struct fetch_connection {
     struct check_link link;
     struct rp_view path; /* borrowed from the paths of the run */
     uint64_t received_bytes;
+    uint64_t
+        limit_bytes; /* what a hostile peer may send: the file and one frame; 0 for an honest peer */
     uint8_t first[ACK_BYTES_MAX]; /* the first bytes received */
 };
 
@@ -46,6 +51,9 @@ static void on_conn_opened(struct check_pod *pod, uint64_t conn, bool is_inbound
     if (!is_inbound && intakes->dialed_path.length_bytes != 0) {
         struct fetch_connection *intake =
             check_numbered_add(&intakes->conns, &pod->memory.alloc, conn, sizeof *intake);
+        const struct check_pull *pull = check_pull_of(pod, intakes->dialed_path);
+        intake->limit_bytes =
+            pull != NULL && pull->is_at_hostile ? pull->size_bytes + FRAME_BYTES : 0;
         intake->path = intakes->dialed_path;
         intakes->dialed_path = rp_view_make(NULL, 0);
     }
@@ -75,12 +83,9 @@ static void check_buffered_bytes_limit(struct check_pod *pod, const struct fetch
                                                         rp_view_make(pull->sha256, RP_SHA256_HEX));
     uint64_t staged_bytes = staged == NULL ? 0 : staged->length_bytes;
     uint64_t arrived_bytes = pull->offset_bytes + intake->received_bytes;
-    check_reached(pod, SIM_PROP_BOUNDED_STATE);
-    if (arrived_bytes > staged_bytes + UNSTAGED_BYTES_MAX) {
-        check_violate(pod, SIM_PROP_BOUNDED_STATE, "received/not-staged",
-                      "%llu received bytes of %.*s are not yet written to disk",
-                      (unsigned long long)(arrived_bytes - staged_bytes), CHECK_TEXT(intake->path));
-    }
+    check_require(pod, SIM_PROP_BOUNDED_STATE, arrived_bytes <= staged_bytes + UNSTAGED_BYTES_MAX,
+                  "received/not-staged", "%llu received bytes of %.*s are not yet written to disk",
+                  (unsigned long long)(arrived_bytes - staged_bytes), CHECK_TEXT(intake->path));
 }
 
 /* ---- The ack ---------------------------------------------------------------------------------- */
@@ -112,11 +117,18 @@ static void on_call_begins(struct check_pod *pod, uint64_t conn, struct rp_chunk
     if (intake == NULL) {
         return;
     }
+    const uint64_t total_bytes = intake->received_bytes + bytes.length_bytes;
+    if (intake->limit_bytes != 0) {
+        check_require(pod, SIM_PROP_HOSTILE_CONTAINED, total_bytes <= intake->limit_bytes,
+                      "received",
+                      "%llu bytes are accepted from a hostile peer in one fetch; the limit is %llu",
+                      (unsigned long long)total_bytes, (unsigned long long)intake->limit_bytes);
+    }
     if (intake->received_bytes > UNSTAGED_BYTES_MAX) {
         check_buffered_bytes_limit(pod, intake);
     }
     buffer_ack_bytes(intake, bytes);
-    intake->received_bytes += bytes.length_bytes;
+    intake->received_bytes = total_bytes;
 }
 
 /* wire.md 7: two error texts mean that the peer does not have the file. */

@@ -16,7 +16,6 @@ enum owed_mark { OWED_AWAITED, OWED_FAILED, OWED_DROPPED, OWED_MARK_COUNT };
 struct account {
     struct check_marks paths; /* a bit for each mark */
     uint64_t counts[OWED_MARK_COUNT];
-    bool is_pulling;
 };
 
 /* ---- The account ------------------------------------------------------------------------------ */
@@ -57,8 +56,7 @@ static void settle(struct check_pod *pod, struct rp_view path)
 static bool is_judged(struct check_pod *pod)
 {
     const struct check_process *life = &pod->process;
-    const struct account *account = pod->process_state[CHECK_OWED];
-    return account->is_pulling && !life->is_stopping && !life->is_stopped &&
+    return life->observed[RP_SEE_STARTED].count != 0 && !life->is_stopping && !life->is_stopped &&
            check_has_catchup(pod) && check_traits(pod)->ready_rule == RP_READY_BARRIER_SETTLED;
 }
 
@@ -101,8 +99,7 @@ static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen
     if (!has_any(pod, seen->path) || !is_judged(pod)) {
         return;
     }
-    const struct check_path *record = check_path_find(pod, seen->path);
-    bool is_replaced = seen->value == RP_PULL_OBSOLETE && record != NULL && record->owed_count != 0;
+    bool is_replaced = seen->value == RP_PULL_OBSOLETE && check_is_announced(pod, seen->path);
     bool is_here = seen->value == RP_PULL_PULLED || seen->value == RP_PULL_PRESENT;
     if (is_here || check_entry(pod, seen->path) == NULL) {
         settle(pod, seen->path);
@@ -138,13 +135,6 @@ static void on_found(struct check_pod *pod, const struct rp_observation *seen)
                       CHECK_TEXT(seen->path));
     }
     settle(pod, seen->path);
-}
-
-static void on_started(struct check_pod *pod, const struct rp_observation *seen)
-{
-    struct account *account = pod->process_state[CHECK_OWED];
-    (void)seen;
-    account->is_pulling = true;
 }
 
 static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
@@ -184,7 +174,6 @@ static void on_step(struct check_pod *pod)
 
 const struct checker checker_owed = {
     .process_bytes = sizeof(struct account),
-    .on[RP_SEE_STARTED] = on_started,
     .on[RP_SEE_READY] = on_ready,
     .on[RP_SEE_ANNOUNCED] = on_announced,
     .on[RP_SEE_PULL_END] = on_pull_end,

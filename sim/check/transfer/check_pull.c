@@ -27,45 +27,25 @@ static struct check_path *path_open(struct check_pod *pod, struct rp_view text)
     return record;
 }
 
-static void pull_free(struct check_pod *pod, struct check_pull *pull)
-{
-    rp_release(&pod->memory.alloc, pull->dialed);
-    rp_release(&pod->memory.alloc, pull);
-}
-
-static void path_close_if_bare(struct check_pod *pod, struct check_path *record)
-{
-    if (record->owed_count == 0 && record->pulls == NULL) {
-        rp_release(&pod->memory.alloc,
-                   sim_dense_take(&pod->process.paths, check_path_number(pod, record->path)));
-    }
-}
-
 /* Older releases register hashes that are none: of those, as much as there is room for. */
 static void copy_hash(char hash_out[RP_SHA256_HEX], struct rp_view sha256)
 {
-    if (sha256.length_bytes >= RP_SHA256_HEX) {
-        memcpy(hash_out, sha256.bytes, RP_SHA256_HEX);
-        return;
-    }
     memset(hash_out, 0, RP_SHA256_HEX);
-    if (sha256.length_bytes != 0) {
-        memcpy(hash_out, sha256.bytes, sha256.length_bytes);
-    }
+    sha256.length_bytes = sha256.length_bytes < RP_SHA256_HEX ? sha256.length_bytes : RP_SHA256_HEX;
+    rp_view_copy(hash_out, sha256);
 }
 
-static bool is_version(const struct check_pull *pull, const struct rp_observation *seen)
+static bool has_hash(const struct check_pull *pull, struct rp_view sha256)
 {
-    char sha256[RP_SHA256_HEX];
-    copy_hash(sha256, seen->sha256);
-    return pull->lsn == seen->lsn && memcmp(pull->sha256, sha256, RP_SHA256_HEX) == 0;
+    char copy[RP_SHA256_HEX];
+    copy_hash(copy, sha256);
+    return memcmp(pull->sha256, copy, RP_SHA256_HEX) == 0;
 }
 
-static struct check_pull *pull_of_version(const struct check_path *record,
-                                          const struct rp_observation *seen)
+static struct check_pull *pull_of_version(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct check_pull *pull = record == NULL ? NULL : record->pulls;
-    while (pull != NULL && !is_version(pull, seen)) {
+    struct check_pull *pull = check_pulls(pod, seen->path);
+    while (pull != NULL && !(pull->lsn == seen->lsn && has_hash(pull, seen->sha256))) {
         pull = pull->next;
     }
     return pull;
@@ -96,17 +76,6 @@ static void on_deleted(struct check_pod *pod, const struct rp_observation *seen)
     }
 }
 
-/* behaviour.md 7.8: a deletion ends the pull, so that one does not fetch what is registered under the name again. */
-static void check_duplicate(struct check_pod *pod, struct rp_view path)
-{
-    const struct check_path *record = check_path_find(pod, path);
-    if (record != NULL && record->owed_count == 1 && record->pulls != NULL &&
-        record->pulls->is_deleted) {
-        check_violate(pod, SIM_PROP_OUTCOME_ACCOUNTING, "announced/duplicate-of-nothing",
-                      "%.*s is skipped as a duplicate of a cancelled download", CHECK_TEXT(path));
-    }
-}
-
 static void on_announced(struct check_pod *pod, const struct rp_observation *seen)
 {
     if (seen->value > RP_ANNOUNCE_STOPPED) {
@@ -123,13 +92,21 @@ static void on_announced(struct check_pod *pod, const struct rp_observation *see
         pod->process.owed_count += 1;
         recount(pod, record, waited);
     } else if (seen->value == RP_ANNOUNCE_DUPLICATE) {
-        check_duplicate(pod, seen->path);
+        /* behaviour.md 7.8: a deletion ends the pull, so that one does not fetch what is registered under the name
+         * again. */
+        const struct check_path *record = check_path_find(pod, seen->path);
+        if (record != NULL && record->owed_count == 1 && record->pulls != NULL &&
+            record->pulls->is_deleted) {
+            check_violate(pod, SIM_PROP_OUTCOME_ACCOUNTING, "announced/duplicate-of-nothing",
+                          "%.*s is skipped as a duplicate of a cancelled download",
+                          CHECK_TEXT(seen->path));
+        }
     }
 }
 
 static void on_pull_paused(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct check_pull *pull = pull_of_version(check_path_find(pod, seen->path), seen);
+    struct check_pull *pull = pull_of_version(pod, seen);
     if (pull == NULL || pull->is_paused) {
         check_violate(pod, SIM_PROP_OUTCOME_ACCOUNTING, "pull-paused/not-active",
                       "a download of %.*s pauses, but none is in progress", CHECK_TEXT(seen->path));
@@ -138,15 +115,15 @@ static void on_pull_paused(struct check_pod *pod, const struct rp_observation *s
     check_queue_changes(pod);
     pod->process.active_count -= 1;
     pod->process.retry_count -= pull->is_retry;
-    pull->try_ended_clock_ns =
-        check_clock(pod); /* The backoff begins once the partial file is discarded. */
+    /* The backoff begins once the partial file is discarded. */
+    pull->try_ended_clock_ns = check_clock(pod);
     pull->is_paused = true;
     pull->is_retry = false;
 }
 
 static void on_pull_goes_on(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct check_pull *pull = pull_of_version(check_path_find(pod, seen->path), seen);
+    struct check_pull *pull = pull_of_version(pod, seen);
     check_reached(pod, SIM_PROP_SINGLE_FLIGHT);
     if (pull == NULL || !pull->is_paused) {
         check_violate(pod, SIM_PROP_SINGLE_FLIGHT, "pull-begin/not-paused",
@@ -175,9 +152,7 @@ static void check_wanted(struct check_pod *pod, const struct check_pull *pull, s
     const struct rp_file_entry *source = rp_manifest_replaced(check_manifest_of(pod), path);
     const struct rp_file_entry *entry =
         source != NULL && source->lsn == pull->lsn ? source : check_entry(pod, path);
-    char sha256[RP_SHA256_HEX];
-    copy_hash(sha256, entry == NULL ? rp_view_make(NULL, 0) : entry->sha256);
-    if (entry == NULL || memcmp(pull->sha256, sha256, RP_SHA256_HEX) != 0) {
+    if (entry == NULL || !has_hash(pull, entry->sha256)) {
         check_violate(pod, SIM_PROP_CANCEL_STOPS_WORK, "pull/obsolete",
                       "the node downloads a version of %.*s that is no longer in the manifest",
                       CHECK_TEXT(path));
@@ -191,12 +166,9 @@ static void on_pull_begin(struct check_pod *pod, const struct rp_observation *se
         return;
     }
     struct check_path *record = path_open(pod, seen->path);
-    check_reached(pod, SIM_PROP_SINGLE_FLIGHT);
-    if (record->pulls != NULL) {
-        check_violate(pod, SIM_PROP_SINGLE_FLIGHT, "pull-begin",
-                      "a second download of %.*s begins while one is in progress",
-                      CHECK_TEXT(seen->path));
-    }
+    check_require(pod, SIM_PROP_SINGLE_FLIGHT, record->pulls == NULL, "pull-begin",
+                  "a second download of %.*s begins while one is in progress",
+                  CHECK_TEXT(seen->path));
     if (record->owed_count == 0) {
         check_violate(pod, SIM_PROP_OUTCOME_ACCOUNTING, "pull-begin/not-announced",
                       "a download of %.*s begins without an announcement", CHECK_TEXT(seen->path));
@@ -230,7 +202,8 @@ static void pull_unlink(struct check_pod *pod, struct check_path *record, struct
     check_queue_changes(pod);
     pod->process.active_count -= !pull->is_paused;
     pod->process.retry_count -= pull->is_retry;
-    pull_free(pod, pull);
+    rp_release(&pod->memory.alloc, pull->dialed);
+    rp_release(&pod->memory.alloc, pull);
 }
 
 static uint32_t attempt_max(struct check_pod *pod)
@@ -257,12 +230,11 @@ static void check_attempts_used(struct check_pod *pod, const struct rp_observati
 static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct history *history = pod->process_state[CHECK_PULL];
-    check_reached(pod, SIM_PROP_OUTCOME_ACCOUNTING);
-    if (seen->value >= RP_PULL_OUTCOME_COUNT || seen->value == RP_PULL_NO_PEERS) {
-        check_violate(pod, SIM_PROP_OUTCOME_ACCOUNTING, "pull-end/no-outcome",
-                      "the download of %.*s ended with an outcome that is not counted",
-                      CHECK_TEXT(seen->path));
-    }
+    check_require(pod, SIM_PROP_OUTCOME_ACCOUNTING,
+                  seen->value < RP_PULL_OUTCOME_COUNT && seen->value != RP_PULL_NO_PEERS,
+                  "pull-end/no-outcome",
+                  "the download of %.*s ended with an outcome that is not counted",
+                  CHECK_TEXT(seen->path));
     if (seen->value < RP_PULL_OUTCOME_COUNT) {
         history->ended[seen->value] += 1;
     }
@@ -279,12 +251,15 @@ static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen
     if (record == NULL) {
         return;
     }
-    struct check_pull *pull = pull_of_version(record, seen);
+    struct check_pull *pull = pull_of_version(pod, seen);
     if (pull != NULL && seen->value2 > 0) {
         pull_unlink(pod, record, pull);
     }
     recount(pod, record, waited);
-    path_close_if_bare(pod, record);
+    if (record->owed_count == 0 && record->pulls == NULL) {
+        rp_release(&pod->memory.alloc,
+                   sim_dense_take(&pod->process.paths, check_path_number(pod, seen->path)));
+    }
 }
 
 /* ---- Attempts and dials ----------------------------------------------------------------------- */
@@ -318,7 +293,7 @@ static void on_called(struct check_pod *pod, enum sim_store_call call, struct rp
 
 static void on_absent(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct check_pull *pull = pull_of_version(check_path_find(pod, seen->path), seen);
+    struct check_pull *pull = pull_of_version(pod, seen);
     if (pull != NULL && pull->look_began_ns != 0) {
         pull->look_took_ns = check_clock(pod) - pull->look_began_ns;
     }
@@ -347,7 +322,7 @@ static bool is_too_late(struct check_pod *pod, const struct check_pull *pull)
 
 static void on_attempt(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct check_pull *pull = pull_of_version(check_path_find(pod, seen->path), seen);
+    struct check_pull *pull = pull_of_version(pod, seen);
     if (pull == NULL) {
         return;
     }
@@ -366,7 +341,7 @@ static void on_attempt(struct check_pod *pod, const struct rp_observation *seen)
                       (unsigned long long)seen->value, CHECK_TEXT(seen->path));
     }
     pull->attempt = seen->value;
-    pull->peer_changes = pod->process.peer_change_count;
+    pull->peer_changes = pod->process.observed[RP_SEE_PEER].count;
     pull->candidate_count = seen->value2;
     pull->dial_count = 0;
     pull->mismatch_count = 0;
@@ -376,23 +351,11 @@ static void on_attempt(struct check_pod *pod, const struct rp_observation *seen)
     pull->look_began_ns = pull->look_took_ns = 0;
 }
 
-static void note_dialed(struct check_pod *pod, struct check_pull *pull, uint64_t peer)
-{
-    if (pull->dial_count == 0) {
-        pull->first_dialed = peer;
-    } else {
-        pull->dialed = sim_dense_reserve(&pod->memory.alloc, pull->dialed, &pull->dialed_max,
-                                         pull->dial_count, sizeof *pull->dialed);
-        pull->dialed[pull->dial_count - 1] = peer;
-    }
-    pull->dial_count += 1;
-}
-
 bool check_pull_has_dialed(const struct check_pull *pull, struct rp_view peer_id)
 {
     uint64_t peer = rp_table_hash(peer_id);
     for (uint64_t row = 0; row < pull->dial_count; row += 1) {
-        if ((row == 0 ? pull->first_dialed : pull->dialed[row - 1]) == peer) {
+        if (pull->dialed[row] == peer) {
             return true;
         }
     }
@@ -407,12 +370,13 @@ static void check_budget(struct check_pod *pod, struct check_pull *pull,
                       "%.*s is asked twice in one attempt for %.*s", CHECK_TEXT(seen->peer_id),
                       CHECK_TEXT(seen->path));
     }
-    note_dialed(pod, pull, rp_table_hash(seen->peer_id));
+    *SIM_APPEND_IN(&pod->memory.alloc, pull->dialed, pull->dial_count, pull->dialed_max) =
+        rp_table_hash(seen->peer_id);
     if (pull->dial_count > pull->candidate_count) {
         check_violate(pod, SIM_PROP_RETRY_BUDGET, "dial/over-candidates",
-                      "%llu connections are opened to %llu possible sources of %.*s",
-                      (unsigned long long)pull->dial_count,
-                      (unsigned long long)pull->candidate_count, CHECK_TEXT(seen->path));
+                      "%zu connections are opened to %llu possible sources of %.*s",
+                      pull->dial_count, (unsigned long long)pull->candidate_count,
+                      CHECK_TEXT(seen->path));
     }
 }
 
@@ -423,7 +387,8 @@ static void check_health(struct check_pod *pod, const struct check_pull *pull,
                          const struct rp_observation *seen)
 {
     const struct rp_node *node = sim_pod_node(pod->pod);
-    if (seen->value2 != 0 || node == NULL || pod->process.peer_change_count != pull->peer_changes ||
+    if (seen->value2 != 0 || node == NULL ||
+        pod->process.observed[RP_SEE_PEER].count != pull->peer_changes ||
         rp_node_lists(node, seen->peer_id) == RP_PEER_HEALTHY) {
         return;
     }
@@ -483,12 +448,6 @@ static void on_fetch_end(struct check_pod *pod, const struct rp_observation *see
     }
 }
 
-static void on_peer(struct check_pod *pod, const struct rp_observation *seen)
-{
-    (void)seen;
-    pod->process.peer_change_count += 1;
-}
-
 /* ---- At rest ---------------------------------------------------------------------------------- */
 
 static void compare(struct check_pod *pod, const char *counter, uint64_t counted, uint64_t seen)
@@ -539,7 +498,6 @@ const struct checker checker_pull = {
     .on[RP_SEE_DIAL] = on_dial,
     .on[RP_SEE_FETCH_END] = on_fetch_end,
     .on[RP_SEE_PULL_END] = on_pull_end,
-    .on[RP_SEE_PEER] = on_peer,
     .idle = rest,
     .called = on_called,
 };

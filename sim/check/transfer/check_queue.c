@@ -5,9 +5,8 @@
 
 /* State for a life of a pod. */
 struct queue {
-    uint64_t accepted_count; /* of requests */
-    bool has_overrun;        /* the last announcement of a walk or rescan went beyond the mark */
-    rp_time_ns overrun_ns;   /* when it did */
+    bool has_overrun;      /* the last announcement of a walk or rescan went beyond the mark */
+    rp_time_ns overrun_ns; /* when it did */
 };
 
 /* A tick of the node's own making: work is handed out by an event due at once. */
@@ -55,19 +54,18 @@ void check_queue_accepted(struct check_pod *pod, struct check_path *record)
 void check_queue_begins(struct check_pod *pod, struct check_path *record)
 {
     uint64_t begun = pod->process.begun_count - record->begun_before;
-    check_reached(pod, SIM_PROP_NO_STARVATION);
     uint64_t bound = record->waiting_before + queue_max(pod) + worker_count(pod);
-    if (begun > bound || pod->process.begun_count > record->begun_max) {
-        check_violate(pod, SIM_PROP_NO_STARVATION, "pull-begin",
-                      "%llu downloads began while %.*s was queued behind only %llu",
-                      (unsigned long long)begun, CHECK_TEXT(record->path),
-                      (unsigned long long)record->waiting_before);
-    }
+    check_require(pod, SIM_PROP_NO_STARVATION,
+                  begun <= bound && pod->process.begun_count <= record->begun_max, "pull-begin",
+                  "%llu downloads began while %.*s was queued behind only %llu",
+                  (unsigned long long)begun, CHECK_TEXT(record->path),
+                  (unsigned long long)record->waiting_before);
 }
 
 /* Before the first pull the workers may not have been started. */
-static void check_workers(struct check_pod *pod)
+static void check_workers(struct check_pod *pod, const struct rp_observation *seen)
 {
+    (void)seen;
     struct check_process *life = &pod->process;
     bool is_idle_in_vain = life->waiting_count > 0 && life->active_count < worker_count(pod) &&
                            life->begun_count > 0 && !life->is_stopping;
@@ -83,19 +81,6 @@ static void check_workers(struct check_pod *pod)
                       "%llu files are queued, but only %llu workers are busy",
                       (unsigned long long)life->waiting_count,
                       (unsigned long long)life->active_count);
-    }
-}
-
-/* Outcomes are told before the next pull begins, so nothing that ended is counted here. A successor
- * waits for each pull under way at most. */
-static void check_owed(struct check_pod *pod)
-{
-    uint64_t bound = queue_max(pod) + 2 * worker_count(pod);
-    check_reached(pod, SIM_PROP_BOUNDED_STATE);
-    if (pod->process.owed_count > bound) {
-        check_violate(pod, SIM_PROP_BOUNDED_STATE, "queue",
-                      "%llu announcements are pending; the limit is %llu",
-                      (unsigned long long)pod->process.owed_count, (unsigned long long)bound);
     }
 }
 
@@ -138,15 +123,9 @@ static void check_back_pressure(struct check_pod *pod, const struct rp_observati
     queue->overrun_ns = check_now(pod->checks);
 }
 
-static void on_any(struct check_pod *pod, const struct rp_observation *seen)
-{
-    (void)seen;
-    check_workers(pod);
-}
-
 static void on_announced(struct check_pod *pod, const struct rp_observation *seen)
 {
-    on_any(pod, seen);
+    check_workers(pod, seen);
     if (seen->value == RP_ANNOUNCE_QUEUED || seen->value == RP_ANNOUNCE_REPLACED) {
         take_turn(pod, check_path_find(pod, seen->path));
     }
@@ -155,32 +134,28 @@ static void on_announced(struct check_pod *pod, const struct rp_observation *see
     }
 }
 
+/* Outcomes are told before the next pull begins, so nothing that ended is counted here. A successor
+ * waits for each pull under way at most. */
 static void on_pull_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
-    on_any(pod, seen);
-    check_owed(pod);
-}
-
-static void on_accepted(struct check_pod *pod, const struct rp_observation *seen)
-{
-    struct queue *queue = pod->process_state[CHECK_QUEUE];
-    queue->accepted_count += 1;
-    on_any(pod, seen);
+    check_workers(pod, seen);
+    uint64_t bound = queue_max(pod) + 2 * worker_count(pod);
+    check_require(pod, SIM_PROP_BOUNDED_STATE, pod->process.owed_count <= bound, "queue",
+                  "%llu announcements are pending; the limit is %llu",
+                  (unsigned long long)pod->process.owed_count, (unsigned long long)bound);
 }
 
 static void rest(struct check_pod *pod, struct check_idle *rest)
 {
-    const struct queue *queue = pod->process_state[CHECK_QUEUE];
+    const uint64_t accepted_count = pod->process.observed[RP_SEE_REQUEST_ACCEPTED].count;
     const struct rp_node_inspection *inspection = &rest->inspection;
     if (!inspection->is_idle) {
         return;
     }
-    uint64_t nonce_max =
-        queue->accepted_count < RP_NONCE_COUNT_MAX ? queue->accepted_count : RP_NONCE_COUNT_MAX;
-    if (inspection->nonce_count > nonce_max) {
+    if (inspection->nonce_count > accepted_count || inspection->nonce_count > RP_NONCE_COUNT_MAX) {
         check_violate(pod, SIM_PROP_BOUNDED_STATE, "nonces",
                       "%zu nonces are cached for only %llu accepted requests",
-                      inspection->nonce_count, (unsigned long long)queue->accepted_count);
+                      inspection->nonce_count, (unsigned long long)accepted_count);
     }
     if (inspection->peer_count > RP_PEER_COUNT_MAX) {
         check_violate(pod, SIM_PROP_BOUNDED_STATE, "peers",
@@ -192,7 +167,6 @@ const struct checker checker_queue = {
     .process_bytes = sizeof(struct queue),
     .on[RP_SEE_ANNOUNCED] = on_announced,
     .on[RP_SEE_PULL_BEGIN] = on_pull_begin,
-    .on[RP_SEE_REQUEST_ACCEPTED] = on_accepted,
-    .on_any = on_any,
+    .on_any = check_workers,
     .idle = rest,
 };

@@ -21,8 +21,7 @@ struct cost {
 /* State for one process. */
 struct transfer_state {
     struct rp_table costs;
-    /* The step in which the disk last refused a call, by its time and its number in check_process.step_count. */
-    rp_time_ns refused_ns;
+    /* The step in which the disk last refused a call, by its number in check_process.step_count. */
     uint64_t refused_step;
     rp_time_ns full_ns; /* when the disk last had no space */
 };
@@ -30,8 +29,7 @@ struct transfer_state {
 static void on_store_failed(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct transfer_state *state = pod->process_state[CHECK_TRANSFER];
-    state->refused_ns = check_now(pod->checks);
-    state->full_ns = seen->error == RP_ERR_NO_SPACE ? state->refused_ns : state->full_ns;
+    state->full_ns = seen->error == RP_ERR_NO_SPACE ? check_now(pod->checks) : state->full_ns;
     state->refused_step = pod->process.step_count;
 }
 
@@ -67,12 +65,10 @@ static void on_attempt(struct check_pod *pod, const struct rp_observation *seen)
                           sim_store_held_up_until(store) >= pull->began_ns);
     bool was_doubtful = pull->is_doubtful || has_timed_out;
     pull->is_doubtful = pull->was_found_absent = false; /* the next attempt looks again */
-    if (was_doubtful || !check_store_holds(pod, seen->path, seen->sha256)) {
-        return;
-    }
-    const struct sim_version *version = CHECK_VERSION(pod, seen->path, seen->sha256);
-    if (version != NULL && version->is_known && !check_store_is_exempt(pod, seen->path) &&
-        !check_has_disk_fault(pod)) {
+    const struct sim_content *content = check_stored(pod, seen->path);
+    if (!was_doubtful && content != NULL &&
+        check_is_intact(content, CHECK_VERSION(pod, seen->path, seen->sha256)) &&
+        !check_store_is_exempt(pod, seen->path) && !check_has_disk_fault(pod)) {
         check_violate(pod, SIM_PROP_TRANSFER_BUDGET, "attempt/present",
                       "the node asks peers for %.*s although its own copy is intact",
                       CHECK_TEXT(seen->path));
@@ -139,10 +135,9 @@ static void on_dial(struct check_pod *pod, const struct rp_observation *seen)
 static void on_ack(struct check_pod *pod, const struct rp_observation *seen)
 {
     enum rp_ack_code code = rp_ack_code_parse(seen->code);
-    check_reached(pod, SIM_PROP_ACK_CODE_FIXED);
-    if (code == RP_ACK_CODE_OTHER && !rp_view_is(seen->code, "other")) {
-        check_violate(pod, SIM_PROP_ACK_CODE_FIXED, "ack/code", "an ack has an unknown code");
-    }
+    check_require(pod, SIM_PROP_ACK_CODE_FIXED,
+                  code != RP_ACK_CODE_OTHER || rp_view_is(seen->code, "other"), "ack/code",
+                  "an ack has an unknown code");
     struct check_pull *pull = check_pull_of(pod, seen->path);
     if (pull != NULL) {
         pull->has_ack = true;
@@ -191,22 +186,18 @@ static void check_meaning(struct check_pod *pod, const struct check_pull *pull,
 static void check_bytes(struct check_pod *pod, const struct check_pull *pull,
                         const struct rp_observation *seen)
 {
-    check_reached(pod, SIM_PROP_EXACT_STREAM);
-    check_reached(pod, SIM_PROP_TRANSFER_BUDGET);
     uint64_t tail_bytes =
         pull->size_bytes > pull->offset_bytes ? pull->size_bytes - pull->offset_bytes : 0;
-    if (seen->value2 > tail_bytes) {
-        check_violate(pod, SIM_PROP_TRANSFER_BUDGET, "fetch-end/beyond",
-                      "%llu bytes of %.*s were accepted, but only %llu remained",
-                      (unsigned long long)seen->value2, CHECK_TEXT(seen->path),
-                      (unsigned long long)tail_bytes);
-    }
+    check_require(pod, SIM_PROP_TRANSFER_BUDGET, seen->value2 <= tail_bytes, "fetch-end/beyond",
+                  "%llu bytes of %.*s were accepted, but only %llu remained",
+                  (unsigned long long)seen->value2, CHECK_TEXT(seen->path),
+                  (unsigned long long)tail_bytes);
     bool is_exact = seen->value2 == tail_bytes && (!pull->has_ack || pull->ack_bytes == tail_bytes);
-    if (seen->value == RP_FETCH_OK && !is_exact && seen->value2 <= tail_bytes) {
-        check_violate(pod, SIM_PROP_EXACT_STREAM, "fetch-end/size",
-                      "the fetch of %.*s succeeded with %llu of %llu bytes", CHECK_TEXT(seen->path),
-                      (unsigned long long)seen->value2, (unsigned long long)tail_bytes);
-    }
+    check_require(pod, SIM_PROP_EXACT_STREAM,
+                  seen->value != RP_FETCH_OK || is_exact || seen->value2 > tail_bytes,
+                  "fetch-end/size", "the fetch of %.*s succeeded with %llu of %llu bytes",
+                  CHECK_TEXT(seen->path), (unsigned long long)seen->value2,
+                  (unsigned long long)tail_bytes);
 }
 
 /* behaviour.md 6.2: an ack that is not about what was asked for ends the fetch. */
@@ -231,8 +222,7 @@ static void check_mismatch(struct check_pod *pod, const struct check_pull *pull,
     const struct sim_content *staged = staged_for(pod, pull, seen->path);
     const struct sim_version *version =
         CHECK_VERSION(pod, seen->path, rp_view_make(pull->sha256, RP_SHA256_HEX));
-    if (staged != NULL && version != NULL && version->is_known &&
-        sim_content_is(staged, version->key, version->length_bytes)) {
+    if (check_is_intact(staged, version)) {
         check_violate(pod, SIM_PROP_OUTCOME_ACCOUNTING, "fetch-end/false-mismatch",
                       "%.*s arrived intact but is counted as a checksum mismatch",
                       CHECK_TEXT(seen->path));
@@ -250,8 +240,9 @@ static void check_try(struct check_pod *pod, const struct rp_observation *seen)
     check_announced(pod, pull, seen);
     check_mismatch(pod, pull, seen);
     const struct transfer_state *state = pod->process_state[CHECK_TRANSFER];
-    pull->is_write_refused = state->refused_ns == check_now(pod->checks) &&
-                             state->refused_step == pod->process.step_count;
+    pull->is_write_refused =
+        pod->process.observed[RP_SEE_STORE_FAILED].at_ns == check_now(pod->checks) &&
+        state->refused_step == pod->process.step_count;
     pull->is_offset_refused |= seen->value == RP_FETCH_BAD_OFFSET && pull->offset_bytes != 0;
     bool is_kept = seen->value == RP_FETCH_FAILED || seen->value == RP_FETCH_NOT_ON_PEER;
     pull->end_bytes = is_kept ? pull->offset_bytes + seen->value2 : 0;
@@ -283,15 +274,13 @@ static bool has_lost_partial(const struct check_pod *pod, const struct check_pul
         return rp_view_is(seen->code, rp_fetch_class_name(RP_FETCH_CLASS_SINK));
     }
     struct sim_pod *peer = sim_pod_means(pod->pod, seen->peer_id);
-    return peer != NULL &&
-           !check_store_holds(check_pod_by_number(pod->checks, sim_pod_number(peer)), seen->path,
-                              rp_view_make(pull->sha256, RP_SHA256_HEX));
+    return peer != NULL && !check_store_holds(check_pod_of(pod, peer), seen->path,
+                                              rp_view_make(pull->sha256, RP_SHA256_HEX));
 }
 
 static void check_cost(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct check_path *record = check_path_find(pod, seen->path);
-    const struct check_pull *pull = record == NULL ? NULL : record->pulls;
+    const struct check_pull *pull = check_pulls(pod, seen->path);
     const bool is_lost = pull != NULL && has_lost_partial(pod, pull, seen);
     if (pull == NULL || !(is_lost || is_counted(pod, seen))) {
         return;

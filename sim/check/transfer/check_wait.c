@@ -5,7 +5,7 @@
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
 #include "protocol/replication/fetch_client.h"
-#include "sim/check/transfer/transfer.h"
+#include "sim/check/common/checker.h"
 
 /* A fetch that the node serves. */
 struct serve {
@@ -29,9 +29,6 @@ struct waits {
     } proposals[PROPOSAL_RING];
 };
 
-/* A timer fires when it is due; this is for what a few events at one instant may add. */
-#define SLACK_NS (20 * RP_NS_PER_MS)
-
 /* wire.md 6. They are not taken from the code that is judged. */
 #define FIRST_FRAME_TIMEOUT_NS (10 * RP_NS_PER_S)
 #define DIAL_TIMEOUT_NS        (10 * RP_NS_PER_S)
@@ -47,12 +44,6 @@ static rp_time_ns least(rp_time_ns left, rp_time_ns right)
     return left < right ? left : right;
 }
 
-static rp_time_ns since(const struct check_pod *pod, rp_time_ns began_ns)
-{
-    rp_time_ns now_ns = check_clock(pod);
-    return now_ns > began_ns ? now_ns - began_ns : 0;
-}
-
 /* With the time that the process has been frozen since then. */
 static rp_time_ns with_frozen(const struct check_pod *pod, rp_time_ns took_ns, rp_time_ns frozen_ns)
 {
@@ -62,25 +53,19 @@ static rp_time_ns with_frozen(const struct check_pod *pod, rp_time_ns took_ns, r
 static void check_not_longer(struct check_pod *pod, const char *what, const char *wait,
                              rp_time_ns took_ns, rp_time_ns limit_ns)
 {
-    check_reached(pod, SIM_PROP_EVERY_WAIT_BOUNDED);
-    if (took_ns > limit_ns + SLACK_NS) {
-        check_violate(pod, SIM_PROP_EVERY_WAIT_BOUNDED, what, "%s took %llu ms; the limit is %llu",
-                      wait, (unsigned long long)(took_ns / RP_NS_PER_MS),
-                      (unsigned long long)(limit_ns / RP_NS_PER_MS));
-    }
+    check_require(pod, SIM_PROP_EVERY_WAIT_BOUNDED, took_ns <= limit_ns + CHECK_TIMER_SLACK_NS,
+                  what, "%s took %llu ms; the limit is %llu", wait, CHECK_MS(took_ns),
+                  CHECK_MS(limit_ns));
 }
 
 static void check_not_shorter(struct check_pod *pod, const char *what, const char *wait,
                               rp_time_ns took_ns, rp_time_ns limit_ns)
 {
-    check_reached(pod, SIM_PROP_TIMEOUTS_AS_CONFIGURED);
     /* Timers go on while the process is frozen. */
-    if (took_ns + sim_pod_frozen_ns(pod->pod) + SLACK_NS < limit_ns) {
-        check_violate(pod, SIM_PROP_TIMEOUTS_AS_CONFIGURED, what,
-                      "%s timed out after only %llu ms; the timeout is %llu", wait,
-                      (unsigned long long)(took_ns / RP_NS_PER_MS),
-                      (unsigned long long)(limit_ns / RP_NS_PER_MS));
-    }
+    check_require(pod, SIM_PROP_TIMEOUTS_AS_CONFIGURED,
+                  took_ns + sim_pod_frozen_ns(pod->pod) + CHECK_TIMER_SLACK_NS >= limit_ns, what,
+                  "%s timed out after only %llu ms; the timeout is %llu", wait, CHECK_MS(took_ns),
+                  CHECK_MS(limit_ns));
 }
 
 /* ---- Fetches ---------------------------------------------------------------------------------- */
@@ -120,7 +105,7 @@ static void on_signed(struct check_pod *pod, const struct rp_observation *seen)
 static void end_ack_wait(struct check_pod *pod, struct check_pull *pull)
 {
     if (pull != NULL && pull->asked_ns != 0) {
-        check_not_longer(pod, "ack", "the wait for an ack", since(pod, pull->asked_ns),
+        check_not_longer(pod, "ack", "the wait for an ack", check_elapsed(pod, pull->asked_ns),
                          ACK_TIMEOUT_NS);
         pull->asked_ns = 0;
     }
@@ -158,9 +143,11 @@ static void check_departed_peer(struct check_pod *pod, const struct check_pull *
     if (waits->peer_left_ns != 0 && check_traits(pod)->cancel_rule == RP_CANCEL_AT_ONCE &&
         rp_node_lists(sim_pod_node(pod->pod), peer_id) == RP_PEER_LEAVING &&
         sim_store_held_up_until(sim_pod_store(pod->pod)) < pull->began_ns) {
-        rp_time_ns silent_ns = least(since(pod, pull->dialed_ns), since(pod, pull->staged_ns));
+        rp_time_ns silent_ns =
+            least(check_elapsed(pod, pull->dialed_ns), check_elapsed(pod, pull->staged_ns));
         check_not_longer(pod, "fetch/departed", "the wait for a silent peer that has left",
-                         least(silent_ns, since(pod, waits->peer_left_ns)), DEPARTED_LIMIT_NS);
+                         least(silent_ns, check_elapsed(pod, waits->peer_left_ns)),
+                         DEPARTED_LIMIT_NS);
     }
 }
 
@@ -171,7 +158,7 @@ static void on_fetch_end(struct check_pod *pod, const struct rp_observation *see
     if (pull == NULL || pull->dialed_ns == 0) {
         return;
     }
-    rp_time_ns took_ns = since(pod, pull->dialed_ns);
+    rp_time_ns took_ns = check_elapsed(pod, pull->dialed_ns);
     check_departed_peer(pod, pull, seen->peer_id);
     pull->dialed_ns = 0;
     check_not_longer(pod, "fetch", "a fetch from one peer", took_ns, fetch_timeout(pod));
@@ -203,14 +190,9 @@ static rp_time_ns serve_timeout(struct check_pod *pod)
     return timeout_ns == 0 ? SERVE_TIMEOUT_NS : timeout_ns;
 }
 
-bool check_wait_is_served(const struct check_pod *pod, uint64_t number)
-{
-    return check_numbered_find(&pod->process.serves, number) != NULL;
-}
-
 static void on_serve_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
-    if (check_wait_is_served(pod, seen->value2)) {
+    if (check_numbered_find(&pod->process.serves, seen->value2) != NULL) {
         return;
     }
     struct serve *serve =
@@ -229,17 +211,13 @@ static void on_serve_end(struct check_pod *pod, const struct rp_observation *see
     if (serve == NULL) {
         return; /* it ended before its ok ack */
     }
-    rp_time_ns took_ns = since(pod, serve->began_ns);
+    rp_time_ns took_ns = check_elapsed(pod, serve->began_ns);
     rp_time_ns whole_ns = with_frozen(pod, took_ns, serve->began_frozen_ns);
-    uint64_t tail_bytes = serve->tail_bytes;
-    check_reached(pod, SIM_PROP_EXACT_STREAM);
+    check_require(pod, SIM_PROP_EXACT_STREAM, seen->value <= serve->tail_bytes, "serve-end/beyond",
+                  "%llu bytes of %.*s were sent, but the ack announced %llu",
+                  (unsigned long long)seen->value, CHECK_TEXT(seen->path),
+                  (unsigned long long)serve->tail_bytes);
     check_numbered_remove(&pod->process.serves, &serve->link);
-    if (seen->value > tail_bytes) {
-        check_violate(pod, SIM_PROP_EXACT_STREAM, "serve-end/beyond",
-                      "%llu bytes of %.*s were sent, but the ack announced %llu",
-                      (unsigned long long)seen->value, CHECK_TEXT(seen->path),
-                      (unsigned long long)tail_bytes);
-    }
     rp_time_ns body_ns = serve_timeout(pod);
     check_not_longer(pod, "serve", "serving a file", took_ns, RP_SERVE_ACK_TIMEOUT_NS + body_ns);
     if (seen->error == RP_ERR_TIMEOUT) {
@@ -264,7 +242,7 @@ static void on_join_end(struct check_pod *pod, const struct rp_observation *seen
     struct waits *waits = pod->process_state[CHECK_WAIT];
     if (waits->is_joining) {
         waits->is_joining = false;
-        check_not_longer(pod, "join", "a join", since(pod, waits->join_ns), JOIN_LIMIT_NS);
+        check_not_longer(pod, "join", "a join", check_elapsed(pod, waits->join_ns), JOIN_LIMIT_NS);
     }
 }
 
@@ -285,7 +263,7 @@ static void on_barrier_end(struct check_pod *pod, const struct rp_observation *s
         return;
     }
     waits->has_barrier_wait = false;
-    rp_time_ns took_ns = since(pod, waits->barrier_ns);
+    rp_time_ns took_ns = check_elapsed(pod, waits->barrier_ns);
     check_not_longer(pod, "barrier", "a barrier", took_ns, waits->barrier_limit_ns);
     if (seen->error == RP_ERR_TIMEOUT) {
         check_not_shorter(pod, "barrier", "a barrier",
@@ -308,8 +286,8 @@ static void on_propose_end(struct check_pod *pod, const struct rp_observation *s
     size_t row = (size_t)(seen->value % PROPOSAL_RING);
     if (seen->value != 0 && waits->proposals[row].request == seen->value) {
         waits->proposals[row].request = 0;
-        check_not_longer(pod, "proposal", "a proposal", since(pod, waits->proposals[row].began_ns),
-                         RP_PROPOSE_TIMEOUT_NS);
+        check_not_longer(pod, "proposal", "a proposal",
+                         check_elapsed(pod, waits->proposals[row].began_ns), RP_PROPOSE_TIMEOUT_NS);
     }
 }
 
@@ -343,14 +321,15 @@ static void rest(struct check_pod *pod, struct check_idle *rest)
         const struct check_pull *pull = record->pulls;
         if (pull != NULL && pull->next == NULL && pull->dialed_ns != 0) {
             check_not_longer(pod, "rest/fetch", "an unfinished fetch from one peer",
-                             since(pod, pull->dialed_ns), fetch_timeout(pod));
+                             check_elapsed(pod, pull->dialed_ns), fetch_timeout(pod));
         }
     }
     for (const struct check_link *link = pod->process.serves.first; link != NULL;
          link = link->next) {
         const struct serve *serve = (const struct serve *)link;
         check_not_longer(pod, "rest/serve", "an unfinished transfer to a peer",
-                         since(pod, serve->began_ns), RP_SERVE_ACK_TIMEOUT_NS + serve_timeout(pod));
+                         check_elapsed(pod, serve->began_ns),
+                         RP_SERVE_ACK_TIMEOUT_NS + serve_timeout(pod));
     }
 }
 

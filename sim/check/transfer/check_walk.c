@@ -12,15 +12,19 @@
 
 /* State for a life of a pod. */
 struct walk {
-    bool is_started, has_known_leader, has_barrier_ended;
-    bool has_begun, has_ended;
+    bool has_known_leader;
     rp_time_ns started_ns; /* by the node's clock, which goes on while it is frozen */
     struct check_marks owed;
 };
 
-static bool is_under_way(const struct walk *walk)
+static bool has_seen(const struct check_pod *pod, enum rp_observation_kind kind)
 {
-    return walk->has_begun && !walk->has_ended;
+    return pod->process.observed[kind].count != 0;
+}
+
+static bool is_under_way(const struct check_pod *pod)
+{
+    return has_seen(pod, RP_SEE_WALK_BEGIN) && !has_seen(pod, RP_SEE_WALK_END);
 }
 
 static void forget_marks(struct check_pod *pod)
@@ -30,23 +34,12 @@ static void forget_marks(struct check_pod *pod)
     walk->owed = (struct check_marks){0};
 }
 
-static void for_each_file(struct check_pod *pod,
-                          void (*visit)(struct check_pod *pod, struct rp_view path))
-{
-    struct check_files files;
-    check_files_begin(&files, check_manifest_of(pod));
-    for (const struct rp_file_entry *entry; (entry = check_files_next(&files)) != NULL;) {
-        visit(pod, entry->path);
-    }
-}
-
 /* ---- The beginning ---------------------------------------------------------------------------- */
 
 static void on_started(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct walk *walk = pod->process_state[CHECK_WALK];
     (void)seen;
-    walk->is_started = true;
     walk->started_ns = sim_pod_clock_ns(pod->pod);
 }
 
@@ -56,13 +49,6 @@ static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
     walk->has_known_leader = walk->has_known_leader || seen->value != 0;
 }
 
-static void on_barrier_end(struct check_pod *pod, const struct rp_observation *seen)
-{
-    struct walk *walk = pod->process_state[CHECK_WALK];
-    (void)seen;
-    walk->has_barrier_ended = true;
-}
-
 /* behaviour.md 10.1: the walk goes without a barrier only when the node has waited for a leader, and then for the
  * barrier, in vain. Sooner it would walk an old manifest, and have nobody to ask. */
 static bool is_early(const struct check_pod *pod)
@@ -70,30 +56,25 @@ static bool is_early(const struct check_pod *pod)
     const struct walk *walk = pod->process_state[CHECK_WALK];
     bool has_waited = walk->has_known_leader ||
                       sim_pod_clock_ns(pod->pod) - walk->started_ns >= RP_WALK_LEADER_WAIT_NS;
-    return check_traits(pod)->barrier == RP_BARRIER_READ_INDEX && walk->is_started &&
-           !pod->process.has_barrier && !(has_waited && walk->has_barrier_ended);
-}
-
-static void owe_name(struct check_pod *pod, struct rp_view path)
-{
-    struct walk *walk = pod->process_state[CHECK_WALK];
-    check_marks_set(pod, &walk->owed, path, NAME_IS_OWED);
+    return check_traits(pod)->barrier == RP_BARRIER_READ_INDEX && has_seen(pod, RP_SEE_STARTED) &&
+           !pod->process.has_barrier && !(has_waited && has_seen(pod, RP_SEE_BARRIER_END));
 }
 
 static void on_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct walk *walk = pod->process_state[CHECK_WALK];
-    (void)seen;
-    if (walk->has_begun) {
+    if (pod->process.observed[seen->kind].count > 1) {
         check_violate(pod, SIM_PROP_WALK_COMPLETE, "walk-begin",
                       "catch-up begins a second time in one process");
     } else if (is_early(pod)) {
         check_violate(pod, SIM_PROP_WALK_COMPLETE, "walk-begin/early",
                       "catch-up begins before the node has waited for a leader and its barrier");
     }
-    walk->has_begun = true;
     forget_marks(pod);
-    for_each_file(pod, owe_name);
+    struct check_files files = {.manifest = check_manifest_of(pod)};
+    for (const struct rp_file_entry *entry; (entry = check_files_next(&files)) != NULL;) {
+        check_marks_set(pod, &walk->owed, entry->path, NAME_IS_OWED);
+    }
 }
 
 /* ---- Meanwhile -------------------------------------------------------------------------------- */
@@ -102,7 +83,7 @@ static void on_begin(struct check_pod *pod, const struct rp_observation *seen)
 static void on_registered(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct walk *walk = pod->process_state[CHECK_WALK];
-    if (is_under_way(walk) && seen->value2 == 0) {
+    if (is_under_way(pod) && seen->value2 == 0) {
         uint8_t marks = check_marks_get(pod, &walk->owed, seen->path);
         check_marks_set(pod, &walk->owed, seen->path, marks | VERSION_IS_OWED);
     }
@@ -111,7 +92,7 @@ static void on_registered(struct check_pod *pod, const struct rp_observation *se
 static void on_deleted(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct walk *walk = pod->process_state[CHECK_WALK];
-    if (is_under_way(walk)) {
+    if (is_under_way(pod)) {
         check_marks_set(pod, &walk->owed, seen->path, 0);
     }
 }
@@ -126,7 +107,7 @@ static bool is_present_version(struct check_pod *pod, const struct rp_observatio
 static void on_announced(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct walk *walk = pod->process_state[CHECK_WALK];
-    unsigned marks = is_under_way(walk) ? check_marks_get(pod, &walk->owed, seen->path) : 0;
+    unsigned marks = is_under_way(pod) ? check_marks_get(pod, &walk->owed, seen->path) : 0;
     if (marks == 0) {
         return;
     }
@@ -158,28 +139,25 @@ static void check_accounted(struct check_pod *pod, struct rp_view path)
 
 static void on_end(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct walk *walk = pod->process_state[CHECK_WALK];
     bool is_completed = seen->value2 == 1;
-    if (is_completed && (pod->process.is_stopping || walk->has_ended)) {
+    if (is_completed && (pod->process.is_stopping || pod->process.observed[seen->kind].count > 1)) {
         check_violate(pod, SIM_PROP_WALK_COMPLETE, "walk-end",
                       "catch-up is reported as complete after its end or cancellation");
-    } else if (is_completed && walk->has_begun) {
+    } else if (is_completed && has_seen(pod, RP_SEE_WALK_BEGIN)) {
         check_reached(pod, SIM_PROP_WALK_COMPLETE);
-        for_each_file(pod, check_accounted);
+        struct check_files files = {.manifest = check_manifest_of(pod)};
+        for (const struct rp_file_entry *entry; (entry = check_files_next(&files)) != NULL;) {
+            check_accounted(pod, entry->path);
+        }
     }
-    walk->has_ended = true;
     forget_marks(pod);
 }
 
 static void rest(struct check_pod *pod, struct check_idle *rest)
 {
-    const struct walk *walk = pod->process_state[CHECK_WALK];
-    if (!rest->is_live) {
-        return;
-    }
-    check_reached(pod, SIM_PROP_WALK_ENDS);
-    if (is_under_way(walk) && pod->process.waiting_count == 0) {
-        check_violate(pod, SIM_PROP_WALK_ENDS, "rest/walk-open",
+    if (rest->is_live) {
+        check_require(pod, SIM_PROP_WALK_ENDS,
+                      !is_under_way(pod) || pod->process.waiting_count != 0, "rest/walk-open",
                       "catch-up has not ended, although the queue is empty");
     }
 }
@@ -188,7 +166,6 @@ const struct checker checker_walk = {
     .process_bytes = sizeof(struct walk),
     .on[RP_SEE_STARTED] = on_started,
     .on[RP_SEE_LEADER] = on_leader,
-    .on[RP_SEE_BARRIER_END] = on_barrier_end,
     .on[RP_SEE_WALK_BEGIN] = on_begin,
     .on[RP_SEE_WALK_END] = on_end,
     .on[RP_SEE_ANNOUNCED] = on_announced,

@@ -9,10 +9,8 @@
 
 /* State for a life of a pod. */
 struct auth {
-    /* Copies in the life's memory: the pod's configuration changes as soon as a restart is ordered. */
-    struct rp_view secret, second_secret, cluster;
     uint32_t review_count;
-    uint64_t refused_count, fetch_accepted_count, serve_begun_count;
+    uint64_t fetch_accepted_count;
     rp_time_ns heartbeat_accepted_ns;
 };
 
@@ -35,14 +33,11 @@ static void on_accepted(struct check_pod *pod, const struct rp_observation *seen
 /* properties.md, auth-before-effect: each transfer has an accepted request of its own. */
 static void on_serve_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct auth *auth = pod->process_state[CHECK_AUTH];
-    auth->serve_begun_count += 1;
-    check_reached(pod, SIM_PROP_AUTH_BEFORE_EFFECT);
-    if (auth->serve_begun_count > auth->fetch_accepted_count) {
-        check_violate(pod, SIM_PROP_AUTH_BEFORE_EFFECT, "serve-begin",
-                      "%.*s is offered to a peer whose request was not accepted",
-                      CHECK_TEXT(seen->path));
-    }
+    const struct auth *auth = pod->process_state[CHECK_AUTH];
+    check_require(pod, SIM_PROP_AUTH_BEFORE_EFFECT,
+                  pod->process.observed[seen->kind].count <= auth->fetch_accepted_count,
+                  "serve-begin", "%.*s is offered to a peer whose request was not accepted",
+                  CHECK_TEXT(seen->path));
 }
 
 static bool is_blank(const char *text)
@@ -55,11 +50,8 @@ static bool is_blank(const char *text)
 static void on_started(struct check_pod *pod, const struct rp_observation *seen)
 {
     (void)seen;
-    check_reached(pod, SIM_PROP_FAIL_CLOSED_START);
-    if (is_blank(pod->config->shared_secret)) {
-        check_violate(pod, SIM_PROP_FAIL_CLOSED_START, "started",
-                      "the node starts its peer channel with an empty secret");
-    }
+    check_require(pod, SIM_PROP_FAIL_CLOSED_START, !is_blank(pod->config->shared_secret), "started",
+                  "the node starts its peer channel with an empty secret");
     if (!pod->config->is_enabled ||
         !sim_world_spec(pod->checks->world)->cluster.has_clustering_license) {
         check_violate(pod, SIM_PROP_FAIL_CLOSED_START, "started/alone",
@@ -71,9 +63,8 @@ static void on_started(struct check_pod *pod, const struct rp_observation *seen)
 
 struct check_signer check_auth_signer(const struct check_pod *pod)
 {
-    const struct auth *auth = pod->process_state[CHECK_AUTH];
-    return (struct check_signer){
-        .alloc = &pod->memory.alloc, .secret = auth->secret, .cluster = auth->cluster};
+    return (struct check_signer){.secret = rp_view_text(pod->config->shared_secret),
+                                 .cluster = rp_view_text(pod->config->cluster_name)};
 }
 
 static bool is_signed_with(const struct check_pod *pod, struct rp_view secret, uint8_t type,
@@ -110,7 +101,6 @@ static bool is_fresh(const struct check_pod *pod, struct rp_view stamp)
 static bool is_faultless(struct check_pod *pod, struct rp_view kind,
                          const struct check_frame *frame)
 {
-    const struct auth *auth = pod->process_state[CHECK_AUTH];
     bool has_plain_keys = frame->type == CHECK_FETCH || frame->type == CHECK_FORWARD;
     struct check_members members;
     if (!check_members_read(frame->json, &members)) {
@@ -121,8 +111,9 @@ static bool is_faultless(struct check_pod *pod, struct rp_view kind,
     struct rp_view nonce = check_members_get(&members, has_plain_keys ? "nonce" : "auth_nonce");
     return is_fresh(pod, stamp) &&
            !check_wire_was_accepted(pod, kind, check_members_get(&members, "node_id"), nonce) &&
-           (is_signed_with(pod, auth->secret, frame->type, &members) ||
-            is_signed_with(pod, auth->second_secret, frame->type, &members));
+           (is_signed_with(pod, rp_view_text(pod->config->shared_secret), frame->type, &members) ||
+            is_signed_with(pod, rp_config_second_secret(pod->config, check_traits(pod)),
+                           frame->type, &members));
 }
 
 /* The sender of a request that is wrongly refused tries again, or elsewhere, so nothing else shows the mistake. Stale
@@ -132,21 +123,17 @@ static void on_refused(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct auth *auth = pod->process_state[CHECK_AUTH];
     const struct check_frame *frame = check_message_judged(pod);
-    auth->refused_count += 1;
     if (frame == NULL || seen->error == RP_ERR_TIME || auth->review_count == REVIEW_COUNT_MAX ||
-        sim_pod_release(pod->pod) != RP_RELEASE_CURRENT ||
-        !rp_view_equal(sim_pod_goes_by(pod->pod), sim_pod_id(pod->pod))) {
+        !check_is_current(pod) || !rp_view_equal(sim_pod_goes_by(pod->pod), sim_pod_id(pod->pod))) {
         return;
     }
     if (sim_pod_lacked_memory(pod->pod)) {
         return; /* A node that cannot remember the nonce must refuse the request. */
     }
     auth->review_count += 1;
-    check_reached(pod, SIM_PROP_STAYS_AVAILABLE);
-    if (is_faultless(pod, seen->code, frame) && !check_nonce_may_refuse(pod)) {
-        check_violate(pod, SIM_PROP_STAYS_AVAILABLE, "refused",
-                      "a correctly signed, fresh %.*s request is refused", CHECK_TEXT(seen->code));
-    }
+    check_require(pod, SIM_PROP_STAYS_AVAILABLE,
+                  !is_faultless(pod, seen->code, frame) || check_nonce_may_refuse(pod), "refused",
+                  "a correctly signed, fresh %.*s request is refused", CHECK_TEXT(seen->code));
 }
 
 /* ---- At rest ---------------------------------------------------------------------------------- */
@@ -154,12 +141,10 @@ static void on_refused(struct check_pod *pod, const struct rp_observation *seen)
 /* Is there anybody whose heartbeats should come in? */
 static bool has_company(struct check_pod *pod)
 {
-    struct sim_world *world = pod->checks->world;
-    for (size_t index = 0; index < sim_world_pod_count(world); index += 1) {
-        struct sim_pod *other = sim_world_pod_at(world, index);
-        if (other != pod->pod && sim_pod_state(other) == SIM_POD_UP &&
-            sim_pod_release(other) == sim_pod_release(pod->pod) &&
-            sim_world_can_talk(pod->pod, other)) {
+    for (const struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
+        if (other != pod && sim_pod_state(other->pod) == SIM_POD_UP &&
+            sim_pod_release(other->pod) == sim_pod_release(pod->pod) &&
+            sim_world_can_talk(pod->pod, other->pod)) {
             return true;
         }
     }
@@ -170,31 +155,16 @@ static bool has_company(struct check_pod *pod)
 static void rest(struct check_pod *pod, struct check_idle *rest)
 {
     const struct auth *auth = pod->process_state[CHECK_AUTH];
-    if (!rest->is_live || auth->refused_count == 0 || !signs_heartbeats(pod) || !has_company(pod) ||
+    const uint64_t refused_count = pod->process.observed[RP_SEE_REQUEST_REFUSED].count;
+    if (!rest->is_live || refused_count == 0 || !signs_heartbeats(pod) || !has_company(pod) ||
         sim_pod_shares_address(pod->pod)) {
         return;
     }
     rp_time_ns quiet_ns = check_now(pod->checks) - auth->heartbeat_accepted_ns;
-    check_reached(pod, SIM_PROP_STAYS_AVAILABLE);
-    if (quiet_ns > 3 * pod->config->health_check_interval_ns) {
-        check_violate(pod, SIM_PROP_STAYS_AVAILABLE, "rest/heartbeats",
-                      "the node has accepted no heartbeat since refusing %llu requests",
-                      (unsigned long long)auth->refused_count);
-    }
-}
-
-static struct rp_view keep(struct check_pod *pod, struct rp_view text)
-{
-    uint8_t *place = sim_allocate(&pod->memory.alloc, text.length_bytes + 1);
-    return rp_view_place(&place, text);
-}
-
-static void life_begins(struct check_pod *pod)
-{
-    struct auth *auth = pod->process_state[CHECK_AUTH];
-    auth->secret = keep(pod, rp_view_text(pod->config->shared_secret));
-    auth->second_secret = keep(pod, rp_config_second_secret(pod->config, check_traits(pod)));
-    auth->cluster = keep(pod, rp_view_text(pod->config->cluster_name));
+    check_require(pod, SIM_PROP_STAYS_AVAILABLE,
+                  quiet_ns <= 3 * pod->config->health_check_interval_ns, "rest/heartbeats",
+                  "the node has accepted no heartbeat since refusing %llu requests",
+                  (unsigned long long)refused_count);
 }
 
 const struct checker checker_auth = {
@@ -203,6 +173,5 @@ const struct checker checker_auth = {
     .on[RP_SEE_REQUEST_REFUSED] = on_refused,
     .on[RP_SEE_SERVE_BEGIN] = on_serve_begin,
     .on[RP_SEE_STARTED] = on_started,
-    .process_begins = life_begins,
     .idle = rest,
 };

@@ -12,17 +12,17 @@
 #include "protocol/release.h"
 #include "protocol/replication/fetch_server.h"
 #include "protocol/wire/message.h"
-#include "sim/check/transfer/transfer.h"
 #include "sim/check/wire/wire.h"
 #include "sim/cluster/pod_memory.h"
 
-#define REQUEST_KINDS      5u
 #define FIRST_BUFFER_BYTES 4096u
+
+enum request_kind { JOIN, LEAVE, HEARTBEAT, FETCH, FORWARD, REQUEST_KINDS };
 
 /* A connection of the node, as its ports see it. Times are true ones. */
 struct conn {
     struct check_link link;
-    uint64_t received_bytes, limit_bytes;        /* check_hostile.c: 0: no limit */
+    uint64_t received_bytes;
     rp_time_ns opened_clock_ns, active_clock_ns; /* by check_clock */
     bool is_inbound, has_accepted, has_request;
     uint8_t head_count, head[5]; /* of its first frame, of whoever opened it */
@@ -42,7 +42,7 @@ enum first_frame {
 struct call {
     bool is_open, is_inbound;
     bool is_trusted; /* no authentication is called for, or a request of the connection had one */
-    bool is_accepted, is_refused, is_closed;
+    bool is_refused, is_closed;
     bool is_late_goodbye;         /* of a former life, and another one is registered */
     uint32_t kind, request_count; /* of what was judged in it */
     uint64_t conn, work;          /* work: a hash of what it did, in order */
@@ -57,6 +57,7 @@ struct call {
 /* State for a life of a pod. */
 struct messages {
     struct check_numbered conns; /* struct conn */
+    uint64_t received_bytes;     /* on all connections */
     struct call call;
     struct {
         bool is_known;
@@ -74,6 +75,12 @@ static struct call *call_of(struct check_pod *pod)
 {
     struct messages *messages = pod->process_state[CHECK_MESSAGE];
     return &messages->call;
+}
+
+/* Returns the type of the first frame of whoever opened the connection, or -1 while it is unknown. */
+static int first_type(const struct conn *conn)
+{
+    return conn->head_count == sizeof conn->head ? conn->head[4] : -1;
 }
 
 /* ---- Connections ------------------------------------------------------------------------------ */
@@ -98,22 +105,19 @@ static void on_conn_opened(struct check_pod *pod, uint64_t number, bool is_inbou
     conn->is_inbound = conn->sent.is_answer = is_inbound;
     rp_buffer_init(&conn->sent.begun, &pod->memory.alloc, SIZE_MAX);
     conn->opened_clock_ns = conn->active_clock_ns = check_clock(pod);
-    conn->limit_bytes = is_inbound ? 0 : check_hostile_limit(pod);
 }
 
 /* ---- How long they may last --------------------------------------------------------------------- */
 
-/* A timer fires when it is due; this is for what a few events at one instant may add. */
-#define SLACK_NS (20 * RP_NS_PER_MS)
-
 /* wire.md 6. What is asked by a connection of the node's own tells how long it may wait; fetches and
  * sessions of forwarded commands have checks of their own. RP_TIME_NEVER: no limit here. */
-static rp_time_ns limit_of_own(const struct conn *conn)
+static rp_time_ns limit_of(const struct conn *conn)
 {
-    if (conn->head_count < sizeof conn->head) {
-        return RP_FETCH_DIAL_TIMEOUT_NS; /* the longest dial of all */
+    if (conn->is_inbound) {
+        return conn->has_request ? RP_TIME_NEVER : RP_FIRST_FRAME_TIMEOUT_NS;
     }
-    switch (conn->head[4]) {
+    switch (first_type(conn)) {
+    case -1: return RP_FETCH_DIAL_TIMEOUT_NS; /* the longest dial of all */
     case RP_MSG_HEARTBEAT: return 2 * RP_HEARTBEAT_TIMEOUT_NS;
     case RP_MSG_LEAVE_NOTIFY: return RP_LEAVE_TIMEOUT_NS;
     case RP_MSG_JOIN_REQUEST: return RP_JOIN_DIAL_TIMEOUT_NS + RP_JOIN_REPLY_TIMEOUT_NS;
@@ -121,29 +125,15 @@ static rp_time_ns limit_of_own(const struct conn *conn)
     }
 }
 
-static rp_time_ns limit_of(const struct conn *conn)
-{
-    if (conn->is_inbound) {
-        return conn->has_request ? RP_TIME_NEVER : RP_FIRST_FRAME_TIMEOUT_NS;
-    }
-    return limit_of_own(conn);
-}
-
 static void check_age(struct check_pod *pod, const struct conn *conn, const char *what)
 {
     rp_time_ns limit_ns = limit_of(conn);
-    if (limit_ns == RP_TIME_NEVER) {
-        return;
-    }
-    rp_time_ns now_ns = check_clock(pod);
-    rp_time_ns age_ns = now_ns > conn->opened_clock_ns ? now_ns - conn->opened_clock_ns : 0;
-    check_reached(pod, SIM_PROP_EVERY_WAIT_BOUNDED);
-    if (age_ns > limit_ns + SLACK_NS) {
-        check_violate(pod, SIM_PROP_EVERY_WAIT_BOUNDED, what,
-                      "%s lasted %llu ms; the limit is %llu",
+    if (limit_ns != RP_TIME_NEVER) {
+        rp_time_ns age_ns = check_elapsed(pod, conn->opened_clock_ns);
+        check_require(pod, SIM_PROP_EVERY_WAIT_BOUNDED, age_ns <= limit_ns + CHECK_TIMER_SLACK_NS,
+                      what, "%s lasted %llu ms; the limit is %llu",
                       conn->is_inbound ? "a connection without a request" : "an outbound request",
-                      (unsigned long long)(age_ns / RP_NS_PER_MS),
-                      (unsigned long long)(limit_ns / RP_NS_PER_MS));
+                      CHECK_MS(age_ns), CHECK_MS(limit_ns));
     }
 }
 
@@ -161,21 +151,18 @@ static void rest(struct check_pod *pod, struct check_idle *rest)
  * silent is not heard closing it. */
 static bool is_own_session(const struct conn *conn)
 {
-    return !conn->is_inbound && conn->head_count == sizeof conn->head &&
-           conn->head[4] == RP_MSG_FORWARD_APPLY;
+    return !conn->is_inbound && first_type(conn) == RP_MSG_FORWARD_APPLY;
 }
 
 static void check_idle_one(struct check_pod *pod, const struct conn *conn)
 {
-    rp_time_ns now_ns = check_clock(pod);
-    rp_time_ns idle_ns = now_ns > conn->active_clock_ns ? now_ns - conn->active_clock_ns : 0;
-    bool has_begun = conn->is_inbound ? conn->has_request : conn->head_count == sizeof conn->head;
-    if (has_begun && idle_ns > RP_FORWARD_IDLE_NS + SLACK_NS) {
+    rp_time_ns idle_ns = check_elapsed(pod, conn->active_clock_ns);
+    bool has_begun = conn->is_inbound ? conn->has_request : first_type(conn) >= 0;
+    if (has_begun && idle_ns > RP_FORWARD_IDLE_NS + CHECK_TIMER_SLACK_NS) {
         check_violate(pod, SIM_PROP_NO_LEAKS, "rest/idle-connection",
                       "%s connection (first frame type 0x%02x) has been idle for %llu ms",
-                      conn->is_inbound ? "an inbound" : "an outbound",
-                      conn->head_count == sizeof conn->head ? conn->head[4] : 0,
-                      (unsigned long long)(idle_ns / RP_NS_PER_MS));
+                      conn->is_inbound ? "an inbound" : "an outbound", conn->head[4],
+                      CHECK_MS(idle_ns));
     }
 }
 
@@ -219,29 +206,22 @@ struct check_census check_message_census(const struct check_pod *pod)
 
 /* ---- What the node works on ------------------------------------------------------------------- */
 
-static void note_head(struct conn *conn, struct rp_view bytes)
+static bool is_other_than_heartbeat(const struct conn *conn)
 {
-    for (size_t at = 0; at < bytes.length_bytes && conn->head_count < sizeof conn->head; at += 1) {
-        conn->head[conn->head_count] = bytes.bytes[at];
-        conn->head_count += 1;
-    }
-}
-
-static bool is_heartbeat(const struct conn *conn)
-{
-    return conn->head_count == sizeof conn->head && conn->head[4] == RP_MSG_HEARTBEAT;
+    return first_type(conn) >= 0 && first_type(conn) != RP_MSG_HEARTBEAT;
 }
 
 /* Byte by byte (FNV-1a): the pieces that arrive are not those that were sent. */
 static void note_said(const struct check_pod *pod, struct conn *conn, struct rp_chunk chunk)
 {
-    if (conn->head_count == sizeof conn->head && !is_heartbeat(conn)) {
+    if (is_other_than_heartbeat(conn)) {
         return;
     }
     struct rp_view bytes = rp_chunk_view(chunk);
-    note_head(conn, bytes);
-    bool is_other = conn->head_count == sizeof conn->head && !is_heartbeat(conn);
-    if (is_other || !check_wire_keeps_heartbeats(pod->checks)) {
+    for (size_t at = 0; at < bytes.length_bytes && conn->head_count < sizeof conn->head; at += 1) {
+        conn->head[conn->head_count++] = bytes.bytes[at];
+    }
+    if (is_other_than_heartbeat(conn) || !check_wire_keeps_heartbeats(pod->checks)) {
         return;
     }
     for (size_t at = 0; at < bytes.length_bytes; at += 1) {
@@ -254,9 +234,9 @@ static void note_said(const struct check_pod *pod, struct conn *conn, struct rp_
 static bool needs_no_mac(const struct check_pod *pod, const struct conn *conn)
 {
     bool has_secret = pod->config->shared_secret != NULL && pod->config->shared_secret[0] != '\0';
-    return !has_secret ||
-           (is_heartbeat(conn) && check_traits(pod)->heartbeat_auth == RP_HEARTBEAT_OPEN &&
-            check_wire_is_heartbeat(pod, conn->said));
+    return !has_secret || (first_type(conn) == RP_MSG_HEARTBEAT &&
+                           check_traits(pod)->heartbeat_auth == RP_HEARTBEAT_OPEN &&
+                           check_wire_is_heartbeat(pod, conn->said));
 }
 
 static bool is_request(uint8_t type)
@@ -275,14 +255,14 @@ static enum first_frame first_frame_of(const struct conn *conn, size_t new_bytes
     if (conn->received_bytes >= due_bytes) {
         return conn->received_bytes - new_bytes < due_bytes ? FIRST_DUE : FIRST_OTHER;
     }
-    bool has_type = conn->head_count == sizeof conn->head;
-    return has_type && !is_request(conn->head[4]) ? FIRST_DOOMED : FIRST_PARTIAL;
+    return first_type(conn) >= 0 && !is_request(conn->head[4]) ? FIRST_DOOMED : FIRST_PARTIAL;
 }
 
 static void on_call_begins(struct check_pod *pod, uint64_t number, struct rp_chunk bytes)
 {
     struct messages *messages = pod->process_state[CHECK_MESSAGE];
     struct conn *conn = conn_find(pod, number);
+    messages->received_bytes += bytes.length_bytes;
     messages->call = (struct call){.is_open = conn != NULL, .conn = number};
     if (conn == NULL) {
         return;
@@ -300,26 +280,16 @@ static void on_call_begins(struct check_pod *pod, uint64_t number, struct rp_chu
         messages->call.is_trusted = conn->has_accepted || needs_no_mac(pod, conn);
         messages->call.nonce_count = node == NULL ? 0 : rp_node_nonce_count(node);
         messages->call.heard_count = node == NULL ? 0 : rp_node_heard_count(node);
-    } else if (conn->limit_bytes != 0) {
-        check_hostile_received(pod, conn->received_bytes, conn->limit_bytes);
     }
-}
-
-/* A session of forwarded requests goes on after a refusal; all else is over with it. */
-static bool is_session(uint32_t kind)
-{
-    return kind == REQUEST_KINDS - 1;
 }
 
 static void check_uniform(struct check_pod *pod, const struct call *call)
 {
     struct messages *messages = pod->process_state[CHECK_MESSAGE];
-    check_reached(pod, SIM_PROP_UNIFORM_REFUSAL);
-    if (messages->refusals[call->kind].is_known &&
-        messages->refusals[call->kind].work != call->work) {
-        check_violate(pod, SIM_PROP_UNIFORM_REFUSAL, "refused",
-                      "unauthenticated messages of one type get different responses");
-    }
+    check_require(pod, SIM_PROP_UNIFORM_REFUSAL,
+                  !messages->refusals[call->kind].is_known ||
+                      messages->refusals[call->kind].work == call->work,
+                  "refused", "unauthenticated messages of one type get different responses");
     messages->refusals[call->kind].is_known = true;
     messages->refusals[call->kind].work = call->work;
 }
@@ -327,35 +297,13 @@ static void check_uniform(struct check_pod *pod, const struct call *call)
 static void check_traces(struct check_pod *pod, const struct call *call)
 {
     const struct rp_node *node = sim_pod_node(pod->pod);
-    check_reached(pod, SIM_PROP_AUTH_BEFORE_EFFECT);
-    if (node != NULL && rp_node_nonce_count(node) > call->nonce_count) {
-        check_violate(pod, SIM_PROP_AUTH_BEFORE_EFFECT, "refused/nonce",
-                      "the nonce of a refused message is remembered");
-    }
-    if (!call->is_closed && !is_session(call->kind)) {
+    check_require(pod, SIM_PROP_AUTH_BEFORE_EFFECT,
+                  node == NULL || rp_node_nonce_count(node) <= call->nonce_count, "refused/nonce",
+                  "the nonce of a refused message is remembered");
+    /* A session of forwarded requests goes on after a refusal; all else is over with it. */
+    if (!call->is_closed && call->kind != FORWARD) {
         check_violate(pod, SIM_PROP_AUTH_BEFORE_EFFECT, "refused/slot",
                       "a connection stays open after its request was refused");
-    }
-}
-
-/* A heartbeat that says nothing new is an effect, too: whoever is dead stays healthy by it. */
-static void check_heard(struct check_pod *pod, const struct call *call)
-{
-    const struct rp_node *node = sim_pod_node(pod->pod);
-    if (node != NULL && rp_node_heard_count(node) > call->heard_count) {
-        check_violate(pod, SIM_PROP_AUTH_BEFORE_EFFECT, "effect/heartbeat",
-                      "an unauthenticated heartbeat is accepted");
-    }
-}
-
-/* Older releases remove whoever is said to leave, by and by; `current` notes it at once, or does not. */
-static void check_goodbye(struct check_pod *pod, const struct call *call)
-{
-    const struct rp_node *node = sim_pod_node(pod->pod);
-    if (check_traits(pod)->leave_rule == RP_LEAVE_REMOVES ||
-        (node != NULL && rp_node_heard_count(node) > call->heard_count)) {
-        check_violate(pod, SIM_PROP_MAC_BINDS_ALL, "accepted/former-life",
-                      "a leave notice from before the restart of its sender is accepted");
     }
 }
 
@@ -377,17 +325,24 @@ static void check_first_frame(struct check_pod *pod, const struct call *call)
 static void on_call_ends(struct check_pod *pod)
 {
     struct call *call = call_of(pod);
-    bool is_lone_refusal = call->is_refused && !call->is_accepted && call->request_count == 1;
-    if (call->is_open && call->is_inbound && !call->is_trusted) {
-        check_heard(pod, call);
+    if (!call->is_open) {
+        return;
     }
-    if (call->is_open) {
-        check_first_frame(pod, call);
+    const struct rp_node *node = sim_pod_node(pod->pod);
+    bool was_heard =
+        call->is_inbound && node != NULL && rp_node_heard_count(node) > call->heard_count;
+    /* A heartbeat that says nothing new is an effect, too: whoever is dead stays healthy by it. */
+    if (was_heard && !call->is_trusted) {
+        check_violate(pod, SIM_PROP_AUTH_BEFORE_EFFECT, "effect/heartbeat",
+                      "an unauthenticated heartbeat is accepted");
     }
-    if (call->is_open && call->is_late_goodbye) {
-        check_goodbye(pod, call);
+    check_first_frame(pod, call);
+    /* Older releases remove whoever is said to leave, by and by; `current` notes it at once, or does not. */
+    if (call->is_late_goodbye && (was_heard || check_traits(pod)->leave_rule == RP_LEAVE_REMOVES)) {
+        check_violate(pod, SIM_PROP_MAC_BINDS_ALL, "accepted/former-life",
+                      "a leave notice from before the restart of its sender is accepted");
     }
-    if (call->is_open && call->is_inbound && is_lone_refusal && !call->is_trusted) {
+    if (call->is_inbound && call->is_refused && call->request_count == 1 && !call->is_trusted) {
         if (!sim_pod_lacked_memory(pod->pod)) { /* An answer needs memory. */
             check_uniform(pod, call);
         }
@@ -435,7 +390,7 @@ static void on_conn_sent(struct check_pod *pod, uint64_t number, struct rp_chunk
     if (!conn->is_inbound) {
         note_said(pod, conn, bytes);
     }
-    if (!conn->is_inbound && is_heartbeat(conn)) {
+    if (!conn->is_inbound && first_type(conn) == RP_MSG_HEARTBEAT) {
         check_wire_heartbeat(pod, conn->said);
     }
 }
@@ -485,9 +440,26 @@ static void on_called(struct check_pod *pod, enum sim_store_call call, struct rp
     take_effect(pod, "effect/store", "the store is accessed", 8 + (uint64_t)call);
 }
 
-/* A buffer that grows by doubling, from a small one. */
-static void on_after_allocated(struct check_pod *pod, size_t size_bytes)
+/* While bytes from outside are taken in, nothing larger is asked for than a frame (twice, as buffers
+ * grow), or what has truly come in, or is known by the log. */
+static uint64_t allocation_bound(struct check_pod *pod, uint64_t received_bytes)
 {
+    const struct rp_manifest *manifest = check_manifest_of(pod);
+    uint64_t files = manifest == NULL ? 0 : rp_manifest_file_count(manifest);
+    return UINT64_C(2) * RP_FRAME_LENGTH_MAX + 4 * received_bytes + 64 * files;
+}
+
+static void on_allocated(struct check_pod *pod, size_t size_bytes)
+{
+    const struct messages *messages = pod->process_state[CHECK_MESSAGE];
+    sim_reach_checked(pod->checks->reach, SIM_PROP_BOUNDED_ALLOCATION);
+    if (size_bytes > 2 * (size_t)RP_FRAME_LENGTH_MAX &&
+        size_bytes > allocation_bound(pod, messages->received_bytes)) {
+        check_violate(pod, SIM_PROP_BOUNDED_ALLOCATION, "received",
+                      "the node allocates %zu bytes after receiving only %llu", size_bytes,
+                      (unsigned long long)messages->received_bytes);
+    }
+    /* An unfinished first frame has a buffer that grows by doubling, from a small one. */
     const struct call *call = call_of(pod);
     bool is_unfinished = call->first == FIRST_PARTIAL || call->first == FIRST_DOOMED;
     if (call->is_open && is_unfinished &&
@@ -520,10 +492,10 @@ static uint32_t kind_of(struct rp_view code)
  * MAC held and which has words of its own (behaviour.md 3). A replayed fetch has not. */
 static bool is_unauthenticated(const struct rp_observation *seen, uint32_t kind)
 {
-    if (kind == 3) {
+    if (kind == FETCH) {
         return seen->value <= RP_SERVE_REFUSED_REPLAY;
     }
-    return kind < 3 || seen->value < RP_FORWARD_REPLAY;
+    return kind != FORWARD || seen->value < RP_FORWARD_REPLAY;
 }
 
 static void on_judged(struct check_pod *pod, const struct rp_observation *seen)
@@ -538,7 +510,7 @@ static void on_judged(struct check_pod *pod, const struct rp_observation *seen)
         conn->has_request = true;
     }
     if (seen->kind == RP_SEE_REQUEST_ACCEPTED) {
-        call->is_accepted = call->is_trusted = true;
+        call->is_trusted = true;
         if (conn != NULL) {
             conn->has_accepted = true;
         }
@@ -587,5 +559,5 @@ const struct checker checker_message = {
     .conn_sent = on_conn_sent,
     .conn_closed = on_conn_closed,
     .effect = on_effect,
-    .after_allocated = on_after_allocated,
+    .allocated = on_allocated,
 };

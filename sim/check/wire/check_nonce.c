@@ -20,7 +20,6 @@ struct nonce_cache_model {
     struct same_timestamp_requests *runs; /* allocated for the lifetime of the node's process */
     size_t run_count, run_max;
     uint64_t due_count;    /* requests left until the nonces are counted again */
-    uint32_t count_max;    /* the nonce cache's capacity, as configured when the process started */
     int64_t latest_wall_s; /* the latest time that the node's clock showed at a request */
     bool was_set_back;
 };
@@ -77,7 +76,8 @@ static void check_nonce_cache_size(struct check_pod *pod, const struct rp_node *
     drop_timestamps_before(nonces, wall_s - CHECK_TOLERANCE_S - SWEEP_S);
     uint64_t count_min = count_requests_since(nonces, nonces->latest_wall_s - CHECK_TOLERANCE_S);
     uint64_t recent = count_requests_since(nonces, INT64_MIN);
-    uint64_t count_limit = recent < nonces->count_max ? recent : nonces->count_max;
+    uint64_t count_limit =
+        recent < pod->config->nonce_count_max ? recent : pod->config->nonce_count_max;
     size_t count = rp_node_nonce_count(node);
     nonces->due_count = PAUSE_COUNT + count_limit / 2;
     check_reached(pod, SIM_PROP_BOUNDED_STATE);
@@ -96,7 +96,7 @@ static void on_accepted(struct check_pod *pod, const struct rp_observation *seen
 {
     struct nonce_cache_model *nonces = pod->process_state[CHECK_NONCE];
     const struct rp_node *node = sim_pod_node(pod->pod);
-    if (node == NULL || sim_pod_release(pod->pod) != RP_RELEASE_CURRENT) {
+    if (node == NULL || !check_is_current(pod)) {
         return;
     }
     int64_t wall_s = sample_wall_clock(pod);
@@ -118,13 +118,12 @@ bool check_nonce_may_refuse(const struct check_pod *pod)
     const struct nonce_cache_model *nonces = pod->process_state[CHECK_NONCE];
     return nonces->was_set_back ||
            count_requests_since(nonces, nonces->latest_wall_s - CHECK_TOLERANCE_S - SWEEP_S) >=
-               nonces->count_max;
+               pod->config->nonce_count_max;
 }
 
 static void process_begins(struct check_pod *pod)
 {
     struct nonce_cache_model *nonces = pod->process_state[CHECK_NONCE];
-    nonces->count_max = pod->config->nonce_count_max;
     nonces->due_count = PAUSE_COUNT;
     nonces->latest_wall_s = INT64_MIN;
 }

@@ -127,7 +127,7 @@ static void check_frame_keys_and_macs(struct check_pod *pod, struct check_stream
             return;
         }
     }
-    if (sim_pod_release(pod->pod) == RP_RELEASE_CURRENT) {
+    if (check_is_current(pod)) {
         check_macs(pod, kind->type, &members);
     }
 }

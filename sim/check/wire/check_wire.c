@@ -25,12 +25,11 @@ struct remembered {
 /* State for the cluster. */
 struct requests {
     struct remembered signatures;
-    uint64_t generation;
-    rp_time_ns since_ns;
+    rp_time_ns since_ns;      /* when their generation began */
     bool has_open_heartbeats; /* a release has run that asks no MAC of them */
 };
 
-/* State for a life of a pod. Its configuration is the next life's as soon as that is ordered, so the secrets are kept. */
+/* State for a life of a pod. */
 struct server {
     struct sim_secrets secrets;
     struct remembered accepted;
@@ -42,6 +41,12 @@ struct goodbye {
 };
 
 /* ---- Generations ------------------------------------------------------------------------------ */
+
+static bool is_remembered(const struct remembered *remembered, uint64_t hash)
+{
+    return sim_hash_set_contains(&remembered->now, hash) ||
+           sim_hash_set_contains(&remembered->before, hash);
+}
 
 static void forget_old(struct remembered *remembered, const struct rp_alloc *alloc,
                        uint64_t generation)
@@ -60,9 +65,8 @@ static void rotate(struct sim_checks *checks)
     struct requests *requests = checks->state[CHECK_WIRE];
     rp_time_ns now_ns = check_now(checks);
     if (now_ns - requests->since_ns >= GENERATION_NS) {
-        requests->generation += 1;
         requests->since_ns = now_ns;
-        forget_old(&requests->signatures, checks->alloc, requests->generation);
+        forget_old(&requests->signatures, checks->alloc, requests->signatures.generation + 1);
     }
 }
 
@@ -85,8 +89,7 @@ bool check_wire_was_accepted(const struct check_pod *pod, struct rp_view kind,
 {
     const struct server *server = pod->process_state[CHECK_WIRE];
     uint64_t hash = acceptance_of(kind, sender, nonce);
-    return sim_hash_set_contains(&server->accepted.now, hash) ||
-           sim_hash_set_contains(&server->accepted.before, hash);
+    return is_remembered(&server->accepted, hash);
 }
 
 static void check_replay(struct check_pod *pod, const struct rp_observation *seen)
@@ -95,14 +98,12 @@ static void check_replay(struct check_pod *pod, const struct rp_observation *see
     struct server *server = pod->process_state[CHECK_WIRE];
     uint64_t hash = acceptance_of(seen->code, seen->peer_id, seen->sha256);
     rotate(pod->checks);
-    forget_old(&server->accepted, &pod->memory.alloc, requests->generation);
-    check_reached(pod, SIM_PROP_NO_REPLAY);
-    if (sim_hash_set_contains(&server->accepted.before, hash) ||
-        !sim_hash_set_add(&server->accepted.now, &pod->memory.alloc, hash)) {
-        check_violate(pod, SIM_PROP_NO_REPLAY, "accepted",
-                      "a %.*s request from %.*s is accepted a second time", CHECK_TEXT(seen->code),
-                      CHECK_TEXT(seen->peer_id));
-    }
+    forget_old(&server->accepted, &pod->memory.alloc, requests->signatures.generation);
+    bool is_new = !sim_hash_set_contains(&server->accepted.before, hash) &&
+                  sim_hash_set_add(&server->accepted.now, &pod->memory.alloc, hash);
+    check_require(pod, SIM_PROP_NO_REPLAY, is_new, "accepted",
+                  "a %.*s request from %.*s is accepted a second time", CHECK_TEXT(seen->code),
+                  CHECK_TEXT(seen->peer_id));
 }
 
 /* ---- What members sign ------------------------------------------------------------------------ */
@@ -116,8 +117,7 @@ static void note_signed(struct sim_checks *checks, uint64_t hash)
 static bool was_signed(const struct sim_checks *checks, uint64_t hash)
 {
     const struct requests *requests = checks->state[CHECK_WIRE];
-    return sim_hash_set_contains(&requests->signatures.now, hash) ||
-           sim_hash_set_contains(&requests->signatures.before, hash);
+    return is_remembered(&requests->signatures, hash);
 }
 
 /* How much is known to be signed of a request. Each says more than the one before. */
@@ -211,7 +211,7 @@ static bool has_alias(const struct check_pod *pod)
 static void on_signed(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct sim_checks *checks = pod->checks;
-    if (rp_view_is(seen->code, "leave")) {
+    if (is_leave(seen)) {
         struct goodbye *goodbye = pod->state[CHECK_WIRE];
         goodbye->left_unix_s = (int64_t)seen->value;
     }
@@ -252,45 +252,33 @@ static enum signature signature_of(const struct check_pod *pod, const struct rp_
     return own > second ? own : second;
 }
 
-/* Whom the server means by that id, if it is up; NULL: nobody. */
-static const struct sim_pod *living(struct check_pod *pod, struct rp_view id)
-{
-    const struct sim_pod *meant = sim_pod_means(pod->pod, id);
-    return meant != NULL && sim_pod_is_up(meant) ? meant : NULL;
-}
-
-/* Is the life that runs now the one that the server has registered? `current` registers each anew, with
- * its time; older releases go on with the record that they have. */
-static bool is_registered(struct check_pod *pod, const struct rp_observation *leave)
+static const struct rp_node_record *find_record(struct check_pod *pod, struct rp_view id)
 {
     const struct rp_manifest *manifest = check_manifest_of(pod);
-    const struct rp_node_record *record =
-        manifest == NULL ? NULL : rp_manifest_node(manifest, leave->peer_id);
-    return record != NULL && (check_traits(pod)->leave_rule == RP_LEAVE_REMOVES ||
-                              record->joined_unix_s > (int64_t)leave->value);
+    return manifest == NULL ? NULL : rp_manifest_node(manifest, id);
+}
+
+/* wire.md 8.7: a leader of Arc records a node without `bound_fetch`, so its peers cannot demand a second MAC. */
+static bool is_recorded_unbound(struct check_pod *pod, struct rp_view id)
+{
+    const struct rp_node_record *record = find_record(pod, id);
+    return !check_are_all_current(pod) && record != NULL && !record->is_bound_fetch;
 }
 
 /* properties.md, mac-binds-all: messages about a node's life act only on that life. Whether this one
  * acts shows when the server is done with it (check_message.c). */
 static void look_at_goodbye(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct sim_checks *checks = pod->checks;
-    const struct sim_pod *signer = living(pod, seen->peer_id);
-    if (signer == NULL || !is_registered(pod, seen)) {
-        return;
-    }
-    if (!was_signed(checks, goodbye_of(signer, seen))) {
+    const struct sim_pod *signer = sim_pod_means(pod->pod, seen->peer_id);
+    const struct rp_node_record *record = find_record(pod, seen->peer_id);
+    /* Is the life that runs now the one that the server has registered? `current` registers each anew, with
+     * its time; older releases go on with the record that they have. */
+    bool is_registered = record != NULL && (check_traits(pod)->leave_rule == RP_LEAVE_REMOVES ||
+                                            record->joined_unix_s > (int64_t)seen->value);
+    if (is_registered && signer != NULL && sim_pod_is_up(signer) &&
+        !was_signed(pod->checks, goodbye_of(signer, seen))) {
         check_message_late_leave(pod);
     }
-}
-
-/* wire.md 8.7: a leader of Arc records a node without `bound_fetch`, so its peers cannot demand a second MAC. */
-static bool is_recorded_unbound(struct check_pod *pod, struct rp_view id)
-{
-    const struct rp_manifest *manifest = check_manifest_of(pod);
-    const struct rp_node_record *record = manifest == NULL ? NULL : rp_manifest_node(manifest, id);
-    return pod->checks->releases != 1U << RP_RELEASE_CURRENT && record != NULL &&
-           !record->is_bound_fetch;
 }
 
 /* properties.md, mac-binds-all. A request that binds its addressee was signed for this server, with
@@ -368,9 +356,7 @@ static bool has_left(const struct sim_checks *checks, const struct rp_node_recor
  * known to make them, says what whoever passed it on wrote. */
 static bool is_open(struct check_pod *pod, const struct rp_join_request *join)
 {
-    const struct rp_manifest *manifest = check_manifest_of(pod);
-    const struct rp_node_record *record =
-        manifest == NULL ? NULL : rp_manifest_node(manifest, join->node_id);
+    const struct rp_node_record *record = find_record(pod, join->node_id);
     return record == NULL || !record->is_bound_fetch || has_left(pod->checks, record, join);
 }
 
@@ -386,12 +372,9 @@ static void on_join_believed(struct check_pod *pod, const struct rp_observation 
     struct rp_view addressee = seen->value == 1 ? sim_pod_goes_by(pod->pod) : rp_view_make(NULL, 0);
     bool is_right = is_bound ? was_signed(checks, statement_of(join, &addressee))
                              : was_signed(checks, statement_of(join, NULL)) || is_open(pod, join);
-    check_reached(pod, SIM_PROP_MAC_BINDS_ALL);
-    if (!is_right) {
-        check_violate(pod, SIM_PROP_MAC_BINDS_ALL, "join-believed",
-                      "a join is accepted that %.*s did not sign in this form for this node",
-                      CHECK_TEXT(join->node_id));
-    }
+    check_require(pod, SIM_PROP_MAC_BINDS_ALL, is_right, "join-believed",
+                  "a join is accepted that %.*s did not sign in this form for this node",
+                  CHECK_TEXT(join->node_id));
 }
 
 /* ---- Heartbeats without a MAC ------------------------------------------------------------------- */
@@ -406,7 +389,7 @@ bool check_wire_keeps_heartbeats(const struct sim_checks *checks)
 /* The lower bits of `said` are not mixed well enough for a set. */
 static uint64_t hash_of_said(uint64_t said)
 {
-    return mix(rp_view_make(&said, sizeof said), RP_MSG_HEARTBEAT);
+    return mix(CHECK_KEY(said), RP_MSG_HEARTBEAT);
 }
 
 void check_wire_heartbeat(struct check_pod *pod, uint64_t said)
@@ -436,39 +419,23 @@ static uint64_t seconds_apart(const struct check_pod *pod, int64_t stamp_s)
                             : (uint64_t)wall_s - (uint64_t)stamp_s;
 }
 
-static void check_freshness(struct check_pod *pod, const struct rp_observation *seen)
+/* Honest clocks within the tolerance always work. */
+static void on_refused(struct check_pod *pod, const struct rp_observation *seen)
 {
-    uint64_t apart_s = seconds_apart(pod, (int64_t)seen->value);
-    check_reached(pod, SIM_PROP_FRESHNESS_WINDOW);
-    if (apart_s > CHECK_TOLERANCE_S) {
-        check_violate(pod, SIM_PROP_FRESHNESS_WINDOW, "accepted",
-                      "a %.*s request is accepted although its timestamp is %llu s off",
-                      CHECK_TEXT(seen->code), (unsigned long long)apart_s);
-    }
-}
-
-/* And the other way round: honest clocks within the tolerance always work. */
-static void check_staleness(struct check_pod *pod, const struct rp_observation *seen)
-{
-    uint64_t apart_s = seconds_apart(pod, (int64_t)seen->lsn);
-    check_reached(pod, SIM_PROP_FRESHNESS_WINDOW);
-    if (apart_s <= CHECK_TOLERANCE_S) {
-        check_violate(pod, SIM_PROP_FRESHNESS_WINDOW, "refused",
+    if (seen->error == RP_ERR_TIME) {
+        uint64_t apart_s = seconds_apart(pod, (int64_t)seen->lsn);
+        check_require(pod, SIM_PROP_FRESHNESS_WINDOW, apart_s > CHECK_TOLERANCE_S, "refused",
                       "a %.*s request is refused as stale, but its timestamp is only %llu s off",
                       CHECK_TEXT(seen->code), (unsigned long long)apart_s);
     }
 }
 
-static void on_refused(struct check_pod *pod, const struct rp_observation *seen)
-{
-    if (seen->error == RP_ERR_TIME) {
-        check_staleness(pod, seen);
-    }
-}
-
 static void on_accepted(struct check_pod *pod, const struct rp_observation *seen)
 {
-    check_freshness(pod, seen);
+    uint64_t apart_s = seconds_apart(pod, (int64_t)seen->value);
+    check_require(pod, SIM_PROP_FRESHNESS_WINDOW, apart_s <= CHECK_TOLERANCE_S, "accepted",
+                  "a %.*s request is accepted although its timestamp is %llu s off",
+                  CHECK_TEXT(seen->code), (unsigned long long)apart_s);
     if (seen->sha256.length_bytes != 0) {
         check_binding(pod, seen);
         check_replay(pod, seen);
