@@ -199,7 +199,6 @@ bool search_decisions_read(struct search_decisions *decisions, const char *path,
 {
     json_error_t error;
     struct sim_text file;
-    memset(decisions, 0, sizeof *decisions);
     int status = sim_text_read_any(path, FILE_BYTES_MAX, &file);
     if (status != 0) {
         return sim_fail(error_out, "%s: cannot be read: %s", path,
@@ -215,17 +214,5 @@ bool search_decisions_read(struct search_decisions *decisions, const char *path,
     const json_t *list = json_is_object(text) ? json_object_get(text, "decisions") : text;
     bool is_read = take_all(decisions, path, list, error_out);
     json_decref(text);
-    if (!is_read) {
-        search_decisions_clear(decisions);
-    }
     return is_read;
-}
-
-void search_decisions_clear(struct search_decisions *decisions)
-{
-    for (size_t row = 0; row < decisions->count; row += 1) {
-        sim_decision_clear(&decisions->rows[row]);
-    }
-    free(decisions->rows);
-    memset(decisions, 0, sizeof *decisions);
 }

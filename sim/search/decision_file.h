@@ -8,15 +8,14 @@
 #define SEARCH_DECISIONS_MAX 100000
 
 struct search_decisions {
-    struct sim_decision *rows; /* owned; in the order of their times */
+    struct sim_decision *rows; /* kept until the process ends; in the order of their times */
     size_t count;
 };
 
 /* FILE holds a list of decisions, or an object with one under `decisions`, such as a result.json.
  * Keys that are not known are ignored, as of any result file. An error names the file
- * and the place in it, and the list is empty. */
+ * and the place in it. */
 bool search_decisions_read(struct search_decisions *decisions, const char *path,
                            struct sim_builder *error_out);
-void search_decisions_clear(struct search_decisions *decisions);
 
 #endif

@@ -26,17 +26,15 @@ struct search_parting {
     bool is_events_only, is_recording;
     char *first; /* owned: the line read last; NULL: none any more */
     size_t first_capacity;
-    char *context[CONTEXT_LINES]; /* owned: what both sides had last; oldest at `context_count` */
-    uint64_t context_count;
-    /* The difference, once it is found; NULL: that side had ended. */
-    bool is_found;
-    char *sides[2]; /* owned */
+    json_t *context; /* owned: the lines that both sides had last */
+    json_t *sides;   /* owned: the difference, once it is found; null for a side that had ended */
 };
 
 struct search_parting *search_parting_of(FILE *trace, bool is_events_only)
 {
     struct search_parting *parting = sim_calloc(1, sizeof *parting);
     parting->file = trace;
+    parting->context = json_array();
     parting->is_events_only = is_events_only;
     return parting;
 }
@@ -61,12 +59,9 @@ void search_parting_free(struct search_parting *parting)
     }
     fclose(parting->file);
     sim_builder_clear(&parting->line);
-    for (size_t k = 0; k < CONTEXT_LINES; k++) {
-        free(parting->context[k]);
-    }
     free(parting->first);
-    free(parting->sides[0]);
-    free(parting->sides[1]);
+    json_decref(parting->context);
+    json_decref(parting->sides);
     free(parting);
 }
 
@@ -167,16 +162,6 @@ FILE *search_trace_of_program(const char *program, const struct script_options *
     return trace;
 }
 
-/* ---- Recording ------------------------------------------------------------------------------- */
-
-static void record_line(void *context, const struct sim_trace_record *record)
-{
-    struct search_parting *parting = context;
-    sim_trace_line_set(&parting->line, record);
-    fwrite(parting->line.bytes, 1, parting->line.length_bytes, parting->file);
-    fputc('\n', parting->file);
-}
-
 /* ---- Comparing ------------------------------------------------------------------------------- */
 
 /* The kind stands behind the time: ,"name": or ,"note": or ,"mark": */
@@ -204,75 +189,60 @@ static size_t compared_length(const char *line)
 
 static bool is_same_line(const char *first, const char *second)
 {
-    if (strcmp(first, second) == 0) {
-        return true;
-    }
-    size_t length = compared_length(first);
-    return length == compared_length(second) && memcmp(first, second, length) == 0;
+    return strcmp(first, second) == 0 || (compared_length(first) == compared_length(second) &&
+                                          memcmp(first, second, compared_length(first)) == 0);
 }
 
 static bool read_line(FILE *file, bool is_events_only, char **line, size_t *capacity)
 {
-    for (;;) {
-        ssize_t length = getline(line, capacity, file);
-        if (length < 0) {
-            return false;
-        }
-        if (length > 0 && (*line)[length - 1] == '\n') {
-            (*line)[length - 1] = '\0';
-        }
+    for (ssize_t length; (length = getline(line, capacity, file)) > 0;) {
+        (*line)[length - ((*line)[length - 1] == '\n')] = '\0';
         if (is_compared(*line, is_events_only)) {
             return true;
         }
     }
-}
-
-static void remember(struct search_parting *parting, const char *line)
-{
-    char **slot = &parting->context[parting->context_count++ % CONTEXT_LINES];
-    free(*slot);
-    *slot = sim_copy_text(line);
+    return false;
 }
 
 /* One line of the second side; NULL: it ended. */
 static void compare(struct search_parting *parting, const char *second)
 {
-    if (parting->is_found) {
+    if (parting->sides != NULL) {
         return;
     }
     bool has_first = read_line(parting->file, parting->is_events_only, &parting->first,
                                &parting->first_capacity);
     const char *first = has_first ? parting->first : NULL;
     if (first != NULL && second != NULL && is_same_line(first, second)) {
-        remember(parting, second);
+        json_array_append_new(parting->context, json_string_nocheck(second));
+        if (json_array_size(parting->context) > CONTEXT_LINES) {
+            json_array_remove(parting->context, 0);
+        }
     } else if (first != NULL || second != NULL) {
-        parting->is_found = true;
-        parting->sides[0] = first == NULL ? NULL : sim_copy_text(first);
-        parting->sides[1] = second == NULL ? NULL : sim_copy_text(second);
+        parting->sides =
+            json_pack("[o?o?]", json_string_nocheck(first), json_string_nocheck(second));
     }
 }
 
-static void compare_record(void *context, const struct sim_trace_record *record)
+static void on_record(void *context, const struct sim_trace_record *record)
 {
     struct search_parting *parting = context;
-    if (parting->is_found) {
-        return;
-    }
     sim_trace_line_set(&parting->line, record);
-    if (is_compared(parting->line.bytes, parting->is_events_only)) {
+    if (parting->is_recording) {
+        fwrite(parting->line.bytes, 1, parting->line.length_bytes, parting->file);
+        fputc('\n', parting->file);
+    } else if (is_compared(parting->line.bytes, parting->is_events_only)) {
         compare(parting, parting->line.bytes);
     }
-    if (parting->is_found) {
+    if (parting->sides != NULL) {
         sim_world_interrupt(parting->world);
     }
 }
 
 void search_parting_attach(struct search_parting *parting, struct sim_world *world)
 {
-    const struct sim_trace_listener listener = {parting, parting->is_recording ? record_line
-                                                                               : compare_record};
     parting->world = world;
-    sim_trace_listen(sim_world_trace(world), &listener);
+    sim_trace_listen(sim_world_trace(world), &(struct sim_trace_listener){parting, on_record});
 }
 
 bool search_parting_detach(struct search_parting *parting, bool is_complete,
@@ -296,7 +266,7 @@ bool search_parting_compare_file(struct search_parting *parting, FILE *trace)
 {
     char *line = NULL;
     size_t capacity = 0;
-    while (!parting->is_found && read_line(trace, parting->is_events_only, &line, &capacity)) {
+    while (parting->sides == NULL && read_line(trace, parting->is_events_only, &line, &capacity)) {
         compare(parting, line);
     }
     compare(parting, NULL);
@@ -306,19 +276,13 @@ bool search_parting_compare_file(struct search_parting *parting, FILE *trace)
 
 bool search_parting_is_found(const struct search_parting *parting)
 {
-    return parting->is_found;
+    return parting->sides != NULL;
 }
 
 json_t *search_parting_json(const struct search_parting *parting, const char *title,
                             const char *first_name, const char *second_name)
 {
-    const uint64_t count = parting->context_count;
-    json_t *context = json_array();
-    for (uint64_t k = count > CONTEXT_LINES ? count - CONTEXT_LINES : 0; k < count; k++) {
-        json_array_append_new(context, json_string_nocheck(parting->context[k % CONTEXT_LINES]));
-    }
-    return json_pack(
-        "{so so s[oo] s[o?o?]}", "title", json_string_nocheck(title), "context", context, "names",
-        json_string_nocheck(first_name), json_string_nocheck(second_name), "sides",
-        json_string_nocheck(parting->sides[0]), json_string_nocheck(parting->sides[1]));
+    return json_pack("{so sO s[oo] sO}", "title", json_string_nocheck(title), "context",
+                     parting->context, "names", json_string_nocheck(first_name),
+                     json_string_nocheck(second_name), "sides", parting->sides);
 }

@@ -4,7 +4,6 @@
 #include <time.h>
 
 #include "sim/cli/commands/commands.h"
-#include "sim/cli/views/view.h"
 #include "sim/live/calibrate/measure.h"
 
 /* Results are not trusted if other processes used more than this share of the CPU time, or if rounds differ by more

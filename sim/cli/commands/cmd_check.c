@@ -13,7 +13,6 @@
 #include "sim/base/text.h"
 #include "sim/cli/commands/import_common.h"
 #include "sim/cli/views/sweep_view.h"
-#include "sim/cli/views/view.h"
 #include "sim/search/preflight/native.h"
 
 #define SEED_COUNT_DEFAULT 10
@@ -327,16 +326,6 @@ static bool write_folder(const json_t *response, bool *has_page_out)
     return is_written;
 }
 
-static bool write_junit(json_t *document)
-{
-    struct atomic_file output;
-    if (!cli_file_open(&output, given.junit)) {
-        return false;
-    }
-    (void)cli_view(output.file, "junit.check", json_incref(document));
-    return cli_file_commit(&output);
-}
-
 /* Returns the exit code. */
 static int write_outputs(const json_t *response)
 {
@@ -348,7 +337,9 @@ static int write_outputs(const json_t *response)
     bool has_page = false;
     bool is_written = given.out == NULL || write_folder(response, &has_page);
     (void)json_object_set_new(document, "has_page", json_boolean(is_written && has_page));
-    is_written = (given.junit == NULL || write_junit(document)) && is_written;
+    is_written =
+        (given.junit == NULL || cli_file_write_view(given.junit, "junit.check", document)) &&
+        is_written;
     if (!given.is_json) {
         (void)cli_view(stdout, given.is_markdown ? "check.markdown" : "check.findings",
                        json_incref(document));

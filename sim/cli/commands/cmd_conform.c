@@ -1,7 +1,6 @@
 /* replisim conform: runs a catalogue of sim/live/conform against a node, and prints its results (conform.lua). */
 #include "sim/base/json_value.h"
 #include "sim/cli/commands/peer_common.h"
-#include "sim/cli/views/view.h"
 
 static struct {
     const char *junit;
@@ -25,15 +24,12 @@ static json_t *call_catalogue(const char *function)
 static int print_report(json_t *report)
 {
     int code = sim_json_get_count(report, "failed") > 0 ? CLI_EXIT_FAIL : CLI_EXIT_PASS;
-    struct atomic_file junit;
     if (!given.is_json) {
         cli_view(stdout, "conform.totals", json_incref(report));
     } else if (cli_print_json(json_incref(report), JSON_INDENT(2)) != CLI_EXIT_PASS) {
         code = CLI_EXIT_BROKEN;
     }
-    return given.junit == NULL || (cli_file_open(&junit, given.junit) &&
-                                   cli_view(junit.file, "junit.conform", json_incref(report)) &&
-                                   cli_file_commit(&junit))
+    return given.junit == NULL || cli_file_write_view(given.junit, "junit.conform", report)
                ? code
                : CLI_EXIT_WRONG;
 }

@@ -3,25 +3,101 @@
 
 #include "protocol/base/nearest.h"
 #include "protocol/config.h"
+#include "protocol/limits.h"
 #include "sim/base/json_value.h"
 #include "sim/cli/commands/commands.h"
-#include "sim/cli/commands/describe.h"
-#include "sim/cli/views/view.h"
+#include "sim/cluster/converge.h"
+#include "sim/cluster/world.h"
 #include "sim/result/reach.h"
 #include "sim/script/api.h"
 #include "sim/script/script.h"
 
-void cli_describe_heading(const char *name, const char *kind)
+static void print_heading(const char *name, const char *kind)
 {
     printf("%s%s%s (%s)\n", cli_colour(stdout, CLI_BOLD), name, cli_colour(stdout, CLI_PLAIN),
            kind);
 }
 
+/* ---- The bound of `converges` ---------------------------------------------------------------- */
+
+static void print_bound(void)
+{
+    printf("  When the last fault has ended, all nodes must have all files within\n"
+           "    T_conv = rescan interval (%" PRIu64 " s)\n"
+           "           + attempts x peers x fetch timeout\n"
+           "           + pauses between the attempts\n"
+           "           + files per worker x (connect + answer + size / speed of the slowest link)\n"
+           "           + 3 health intervals\n"
+           "  and up to %" PRIu64
+           " s later when faults lasted long, because rescans then become rare.\n  All workers of "
+           "all nodes share the slowest link; disks and hashing count as links.\n  Files without "
+           "an intact copy on a running node are ignored: `unrecoverable` in the\n  result lists "
+           "them. To compute the time for a scenario:\n    replisim describe converges FILE.lua "
+           "[--set KEY=VALUE]...\n",
+           RP_RESCAN_FIRST_NS / RP_NS_PER_S, (RP_RESCAN_MAX_NS - RP_RESCAN_FIRST_NS) / RP_NS_PER_S);
+}
+
+static double seconds(rp_time_ns time_ns)
+{
+    return (double)time_ns / 1e9;
+}
+
+static void print_terms(const struct sim_converge *bound)
+{
+    printf("    rescan interval                          %12.3f s\n", seconds(bound->rescan_ns));
+    printf("    %" PRIu64 " attempts x %" PRIu64 " peers x %g s fetch timeout\n"
+           "                                             %12.3f s\n",
+           bound->attempts, bound->candidates, seconds(bound->fetch_timeout_ns),
+           seconds(bound->fetches_ns));
+    printf("    pauses between the attempts              %12.3f s\n", seconds(bound->backoffs_ns));
+    printf("    transfers by %-4" PRIu64 " workers                %12.3f s\n", bound->workers,
+           seconds(bound->transfers_ns));
+    printf("    3 health intervals                       %12.3f s\n", seconds(bound->health_ns));
+    printf("    T_conv                                   %12.3f s\n", seconds(bound->total_ns));
+}
+
+/* The files that a story will make are not known before it runs. */
+static void print_figures(const struct sim_world_spec *spec)
+{
+    static const struct {
+        uint64_t entries, size_bytes;
+        const char *text;
+    } loads[] = {{0, 0, "no files yet"}, {1000, 1 << 20, "1000 files of 1 MiB"}};
+    const struct sim_cluster_spec *cluster = &spec->cluster;
+    uint64_t node_count = sim_cluster_node_count(cluster);
+    for (size_t i = 0; i < sizeof loads / sizeof loads[0]; i++) {
+        struct sim_converge bound;
+        sim_converge_begin(&bound, spec);
+        sim_converge_finish(&bound, node_count, loads[i].entries, loads[i].size_bytes);
+        printf("  %" PRIu64 " nodes, %s:\n", node_count, loads[i].text);
+        print_terms(&bound);
+    }
+    printf("  The result of a run has the time for its own files: `t_conv_s`.\n");
+}
+
+static int describe_converges(const char *path, const struct cli_sets *sets)
+{
+    char error[SCRIPT_TEXT_MAX];
+    struct sim_world_spec spec;
+    const struct script_options script = cli_script_options(sets, path, 1);
+    if (path == NULL) {
+        return cli_error("replisim describe converges: --set and --config need a scenario file");
+    }
+    if (script_read_spec(&script, &spec, error) != 0) {
+        return cli_error("%s", error);
+    }
+    print_heading("converges", path);
+    print_figures(&spec);
+    sim_world_spec_clear(&spec);
+    return CLI_EXIT_PASS;
+}
+
+/* ---- Names ----------------------------------------------------------------------------------- */
+
 /* Every count that a sweep must reach. */
 static void print_floors(void)
 {
-    for (int group = 0; group < SIM_REACH_GROUP_COUNT; group++) {
-        enum sim_reach_group rows = (enum sim_reach_group)group;
+    for (enum sim_reach_group rows = 0; rows < SIM_REACH_GROUP_COUNT; rows++) {
         printf("  %s\n", sim_reach_group_name(rows));
         for (size_t row = 0; row < sim_reach_row_count(rows); row++) {
             printf("    %-28s %" PRIu64 "\n", sim_reach_row_name(rows, row),
@@ -41,7 +117,7 @@ static bool describe_from_tables(const char *name, bool is_any_word)
                                              key == NULL ? NULL : key->name));
     const bool is_found = cli_view(stdout, "reference.describe", tables);
     if (strcmp(name, "converges") == 0) {
-        cli_describe_bound();
+        print_bound();
     } else if (strcmp(name, "reach-floors") == 0) {
         print_floors();
     }
@@ -53,7 +129,7 @@ static bool describe_limits(const char *name)
     if (strcmp(name, "limits") != 0) {
         return false;
     }
-    cli_describe_heading(name, "limits of a scenario");
+    print_heading(name, "limits of a scenario");
     printf("  %-32s %" PRIu64 "\n", "Lua instructions between waits", SCRIPT_INSTRUCTIONS_MAX);
     printf("  %-32s %d\n", "nested function calls", SCRIPT_CALLS_MAX);
     printf("  %-32s %" PRIu64 " MiB\n", "memory of the scenario", SCRIPT_MEMORY_BYTES_MAX >> 20);
@@ -74,7 +150,7 @@ static bool describe_scenario_file(const char *path, const char *name, int *code
     if (is_meant && status != 0) {
         *code_out = cli_error("%s", about.error);
     } else if (is_meant) {
-        cli_describe_heading(about.name == NULL ? path : about.name, "scenario");
+        print_heading(about.name == NULL ? path : about.name, "scenario");
         printf("  file        %s\n", path);
         if (about.about != NULL) {
             cli_line(stdout, "  about       %s", about.about);
@@ -96,11 +172,11 @@ static bool describe_scenario_file(const char *path, const char *name, int *code
 static bool describe_scenario(const char *word, bool is_last_resort, int *code_out)
 {
     const char *path = cli_scenario_locate(word);
-    if (search_has_ending(word, ".lua") || (is_last_resort && cli_scenario_is_ambiguous(word))) {
+    if (cli_has_ending(word, ".lua") || (is_last_resort && cli_scenarios_match(word)->count > 1)) {
         *code_out = cli_scenario_check(path) ? CLI_EXIT_PASS : CLI_EXIT_WRONG;
         return *code_out != CLI_EXIT_PASS || describe_scenario_file(path, NULL, code_out);
     }
-    return path != word && search_has_ending(path, ".lua") &&
+    return path != word && cli_has_ending(path, ".lua") &&
            describe_scenario_file(path, is_last_resort ? NULL : word, code_out);
 }
 
@@ -177,7 +253,7 @@ static int describe(void)
     int code = CLI_EXIT_PASS;
     const char *name = given.name;
     if (name == NULL) {
-        return cli_describe_converges(given.path, &given.sets);
+        return describe_converges(given.path, &given.sets);
     }
     const bool is_found = describe_limits(name) || describe_from_tables(name, false) ||
                           describe_scenario(name, false, &code) || describe_command(name) ||

@@ -1,5 +1,4 @@
 #include "sim/cli/commands/commands.h"
-#include "sim/cli/views/view.h"
 #include "sim/script/script.h"
 #include "sim/search/first_difference.h"
 
@@ -19,7 +18,7 @@ static struct {
 
 static bool is_trace(const char *path)
 {
-    return search_has_ending(path, ".jsonl");
+    return cli_has_ending(path, ".jsonl");
 }
 
 static bool check_words(void)

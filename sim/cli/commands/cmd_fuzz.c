@@ -1,16 +1,25 @@
 /* replisim fuzz: finds the target and its corpus, installed or in a checkout, and prints what sim/search/fuzz.c found.
- * With --peer, fuzz_peer.c does the work. */
+ * With --peer, it fuzzes a running node (sim/live/fuzz), and writes each finding to a file. */
+#include <inttypes.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "protocol/base/nearest.h"
-#include "sim/cli/commands/fuzz_peer.h"
-#include "sim/cli/views/view.h"
+#include "sim/base/arguments.h"
+#include "sim/base/json_value.h"
+#include "sim/cli/commands/peer_common.h"
 #include "sim/search/fuzz.h"
 
 #define DEFAULT_SECONDS 60.0
 
-/* ---- Running --------------------------------------------------------------------------------- */
+static struct {
+    const char *target, *source, *corpus, *replay, *out, *unregistered; /* NULL if not given */
+    double seconds;                                                     /* 0 if not given */
+    uint64_t seed, case_count_max;
+    bool is_list, is_steps, keeps_going, is_json;
+} given = {.seed = 1, .case_count_max = UINT64_MAX};
+
+/* ---- A target -------------------------------------------------------------------------------- */
 
 static double began_s;
 
@@ -66,6 +75,192 @@ static int fuzz(struct fuzz_run *run)
     return run->cause[0] != '\0' ? CLI_EXIT_FAIL : exit_code(run, result);
 }
 
+/* ---- A running node -------------------------------------------------------------------------- */
+
+/* The version of the format of a finding's file. */
+#define FINDING_FORMAT 1
+
+/* Returns the side of the node that is tested. It decides what the steps of a case mean. */
+static const char *tested_side(void)
+{
+    return cli_peer.listen != NULL ? "puller" : "server";
+}
+
+/* Returns the finding in the file, or NULL after printing an error. */
+static json_t *read_finding(const char *path)
+{
+    json_error_t error;
+    json_t *finding = json_load_file(path, 0, &error);
+    if (finding == NULL && error.line < 0) {
+        cli_refuse("--replay: %s", error.text);
+    } else if (finding == NULL) {
+        cli_refuse("%s:%d: %s", path, error.line, error.text);
+    } else if (sim_json_get_count(finding, "replisim_fuzz") != FINDING_FORMAT ||
+               json_array_size(json_object_get(finding, "steps")) == 0) {
+        cli_refuse("%s: not a finding of `replisim fuzz --peer`", path);
+    } else if (strcmp(sim_json_get_text(finding, "side"), tested_side()) != 0) {
+        cli_refuse("%s: replay this finding %s --listen", path,
+                   cli_peer.listen != NULL ? "without" : "with");
+    } else {
+        return finding;
+    }
+    json_decref(finding);
+    return NULL;
+}
+
+/* Returns a command line that reaches the same node, and ends with the options in `last`. */
+static json_t *command_line(const char *last[][2], size_t last_count)
+{
+    const char *const pairs[][2] = {
+        {"--secret-file", cli_peer.secret_file},
+        {"--cluster", cli_peer.cluster},
+        {"--release",
+         cli_peer.release == RP_RELEASE_CURRENT ? NULL : rp_release_name(cli_peer.release)},
+        {"--listen", cli_peer.listen},
+        {"--voters", cli_peer.voters},
+        {"--file", cli_peer.file},
+        {"--sha256", cli_peer.sha256},
+        {"--size", cli_peer.size},
+        {"--unregistered", given.unregistered},
+        {"--tls-ca", cli_peer.tls_files.ca_file},
+        {"--tls-cert", cli_peer.tls_files.cert_file},
+        {"--tls-key", cli_peer.tls_files.key_file},
+    };
+    json_t *arguments = sim_arguments_new("fuzz --peer", cli_peer.address);
+    for (size_t row = 0; row < sizeof pairs / sizeof pairs[0]; row++) {
+        if (pairs[row][1] != NULL) {
+            sim_arguments_add(arguments, pairs[row][0], pairs[row][1]);
+        }
+    }
+    if (cli_peer.is_tls) {
+        sim_arguments_add(arguments, "--tls", NULL);
+    }
+    if (cli_peer.is_own) {
+        sim_arguments_add(arguments, "--i-own-this-peer", NULL);
+    }
+    for (size_t row = 0; row < last_count; row++) {
+        sim_arguments_add(arguments, last[row][0], last[row][1]);
+    }
+    json_t *line = sim_json_text(cli_keep(sim_arguments_line(arguments)));
+    json_decref(arguments);
+    return line;
+}
+
+/* Fails before a long run rather than after it. Returns false after printing an error. */
+static bool make_output_folder(const char *folder)
+{
+    struct sim_builder error = {0};
+    size_t existing_bytes = 0;
+    return cli_folder_check(folder != NULL ? folder : ".") &&
+           (folder == NULL || atomic_folder_make(folder, &existing_bytes, &error) ||
+            cli_refuse_with(&error));
+}
+
+static bool write_finding(const char *path, json_t *finding)
+{
+    struct atomic_file output;
+    if (!cli_file_open(&output, path)) {
+        return false;
+    }
+    json_t *document = json_pack("{si ss ss}", "replisim_fuzz", FINDING_FORMAT, "side",
+                                 tested_side(), "release", rp_release_name(cli_peer.release));
+    json_object_update(document, finding);
+    (void)json_dumpf(document, output.file, JSON_INDENT(2));
+    (void)fputc('\n', output.file);
+    json_decref(document);
+    return cli_file_commit(&output);
+}
+
+/* Writes a finding to its file, and adds the commands that reproduce it. */
+static void save_finding(json_t *finding)
+{
+    const char *seed = cli_keep(sim_format("%" PRIu64, given.seed));
+    const char *number = cli_keep(sim_format("%" PRIu64, sim_json_get_count(finding, "case")));
+    const char *path = given.replay;
+    if (path == NULL) {
+        path = cli_keep(sim_format("%s%sfuzz-%s-%s-%s.json", given.out ? given.out : "",
+                                   given.out ? "/" : "", tested_side(), seed, number));
+    }
+    if (given.replay != NULL || write_finding(path, finding)) {
+        const char *replay[][2] = {{"--replay", path}};
+        json_object_set_new(finding, "file", sim_json_text(path));
+        json_object_set_new(finding, "replay", command_line(replay, 1));
+    }
+    if (given.replay == NULL) {
+        const char *rerun[][2] = {{"--seed", seed}, {"--cases", number}, {"--keep-going", NULL}};
+        json_object_set_new(finding, "rerun", command_line(rerun, given.keeps_going ? 3 : 2));
+    }
+}
+
+static void print_peer_progress(json_t *progress)
+{
+    const uint64_t elapsed_s = sim_json_get_count(progress, "seconds");
+    if (cli_has_terminal() || elapsed_s % 60 == 0) {
+        fprintf(stderr, "%" PRIu64 " requests in %" PRIu64 " s, %" PRIu64 " findings%s",
+                sim_json_get_count(progress, "requests"), elapsed_s,
+                sim_json_get_count(progress, "findings"), cli_has_terminal() ? "\x1b[K\r" : "\n");
+    }
+}
+
+/* `code` is the exit code of the run. Returns that of the command. */
+static int print_summary(json_t *run, int code)
+{
+    const char *verdict = code == CLI_EXIT_PASS          ? "pass"
+                          : code == CLI_EXIT_FAIL        ? "fail"
+                          : code == CLI_EXIT_INTERRUPTED ? "interrupted"
+                                                         : "incomplete";
+    json_t *report =
+        json_pack("{ss so ss ss so}", "verdict", verdict, "peer", sim_json_text(cli_peer.address),
+                  "side", tested_side(), "release", rp_release_name(cli_peer.release), "seed",
+                  sim_json_seed(given.seed));
+    json_object_update(report, run);
+    if (given.is_json) {
+        return cli_print_json(report, JSON_INDENT(2)) == CLI_EXIT_PASS ? code : CLI_EXIT_BROKEN;
+    }
+    cli_view(stdout, "fuzz.summary", report);
+    return code;
+}
+
+static int fuzz_and_report(json_t *replay)
+{
+    json_t *limits = json_pack("{sI sf so sb sO? so?}", "seed", (json_int_t)given.seed, "seconds",
+                               given.seconds, "cases_max", sim_json_count(given.case_count_max),
+                               "keeps_going", given.keeps_going, "replay", replay, "unregistered",
+                               json_string_nocheck(given.unregistered));
+    cli_watch_begin(0);
+    json_t *result = cli_peer_call(cli_peer.listen != NULL ? "fuzz.puller" : "fuzz.server", "run",
+                                   limits, print_peer_progress);
+    json_t *run = json_object_get(result, "report"), *findings = json_object_get(run, "findings");
+    int code = cli_peer_exit_code(result);
+    fputs(cli_has_terminal() ? "\x1b[K" : "", stderr);
+    for (size_t index = 0; index < json_array_size(findings); index++) {
+        save_finding(json_array_get(findings, index));
+        code = CLI_EXIT_FAIL;
+    }
+    code = code == CLI_EXIT_WRONG ? code : print_summary(run, code);
+    json_decref(result);
+    return code;
+}
+
+static int fuzz_peer(void)
+{
+    if (given.target != NULL || given.is_list || given.corpus != NULL || given.source != NULL) {
+        return cli_error("replisim fuzz: --peer takes no target, --list, --corpus or --source");
+    }
+    const bool is_limited_by_cases = given.case_count_max != UINT64_MAX;
+    given.seconds = given.seconds > 0 || is_limited_by_cases ? given.seconds : DEFAULT_SECONDS;
+    json_t *finding = given.replay != NULL ? read_finding(given.replay) : NULL;
+    if (given.replay != NULL ? finding == NULL : !make_output_folder(given.out)) {
+        return CLI_EXIT_WRONG;
+    }
+    int code = cli_peer_open();
+    if (code == CLI_EXIT_PASS) {
+        code = fuzz_and_report(json_object_get(finding, "steps"));
+    }
+    json_decref(finding);
+    return code;
+}
+
 /* ---- The command ----------------------------------------------------------------------------- */
 
 static void complete_targets(void)
@@ -90,13 +285,6 @@ static bool check_target(const char *name)
                : cli_refuse("no target \"%s\"; replisim fuzz --list lists them", name);
 }
 
-static struct {
-    const char *target, *source, *corpus; /* NULL if not given */
-    double seconds;                       /* 0 if not given */
-    bool is_list, is_steps;
-    struct cli_fuzz_peer_options peer;
-} given = {.peer = {.seed = 1, .case_count_max = UINT64_MAX}};
-
 static bool take_target(const char *word)
 {
     if (given.target != NULL) {
@@ -110,16 +298,6 @@ static bool take_time(const char *value)
 {
     return cli_parse_seconds(value, &given.seconds) ||
            cli_refuse("--time takes a positive number of seconds, not \"%s\"", value);
-}
-
-static int fuzz_peer(void)
-{
-    if (given.target != NULL || given.is_list || given.corpus != NULL || given.source != NULL) {
-        return cli_error("replisim fuzz: --peer takes no target, --list, --corpus or --source");
-    }
-    const bool is_limited_by_cases = given.peer.case_count_max != UINT64_MAX;
-    given.peer.seconds = given.seconds > 0 || is_limited_by_cases ? given.seconds : DEFAULT_SECONDS;
-    return cli_fuzz_peer(&given.peer);
 }
 
 /* Returns false after printing an error if an option of --peer is given without it. */
@@ -184,18 +362,18 @@ static const struct cli_option option_rows[] = {
      .help = "lists the steps that the file of a finding may contain"},
     {"--peer", "HOST:PORT", .text = &cli_peer.address, .help = "the node's peer address"},
     CLI_PEER_OPTIONS,
-    {"--unregistered", "PATH", .text = &given.peer.unregistered,
+    {"--unregistered", "PATH", .text = &given.unregistered,
      .help = "a file in the node's storage that is not in the manifest, and that "
              "the node must therefore refuse"},
-    CLI_SEED_OPTION(.number = &given.peer.seed),
-    {"--cases", "N", .number = &given.peer.case_count_max, .min = 1,
+    CLI_SEED_OPTION(.number = &given.seed),
+    {"--cases", "N", .number = &given.case_count_max, .min = 1,
      .help = "stops after N cases; then --time has no default"},
-    {"--keep-going", .flag = &given.peer.keeps_going,
+    {"--keep-going", .flag = &given.keeps_going,
      .help = "continues after a finding, as long as the node answers"},
-    {"--out", "DIR", .folder = &given.peer.out,
+    {"--out", "DIR", .folder = &given.out,
      .help = "folder for the files of findings; default: the current folder"},
-    {"--replay", "FILE", .file = &given.peer.replay, .help = "tries only the case of this finding"},
-    {"--json", .flag = &given.peer.is_json, .help = "prints the summary as one JSON object"},
+    {"--replay", "FILE", .file = &given.replay, .help = "tries only the case of this finding"},
+    {"--json", .flag = &given.is_json, .help = "prints the summary as one JSON object"},
     {0},
 };
 

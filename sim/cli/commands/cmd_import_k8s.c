@@ -1,15 +1,13 @@
 /* replisim import-k8s: events or manifests of Kubernetes become a scenario. */
 #include "sim/cli/commands/import_common.h"
 
-struct import_request {
+static struct {
     struct cli_import_choice choice;
     const char *events, *pods, *out; /* NULL if not given */
     struct cli_words manifests, replicas;
     bool needs_events;        /* An option was given that applies only to events. */
     struct cli_inputs inputs; /* the manifests, or the events and then the pods */
-};
-
-static struct import_request given;
+} given;
 
 static bool parse_time_option(const char *option, const char *value, int64_t *unix_s_out)
 {
@@ -47,33 +45,33 @@ static bool parse_volume_option(const char *value)
 }
 
 /* Returns false after printing an error. */
-static bool validate_and_fill_request(struct import_request *request)
+static bool validate_and_fill_request(void)
 {
-    if ((request->events == NULL) == (request->manifests.count == 0)) {
+    if ((given.events == NULL) == (given.manifests.count == 0)) {
         return cli_refuse("give either manifests or --events FILE; see replisim import-k8s --help");
     }
-    if (request->events == NULL && request->needs_events) {
+    if (given.events == NULL && given.needs_events) {
         return cli_refuse("--pods, --replicas, --volume, --since, --until and --now need --events");
     }
-    if (request->out != NULL && strcmp(request->out, "-") == 0) {
-        request->out = NULL;
+    if (given.out != NULL && strcmp(given.out, "-") == 0) {
+        given.out = NULL;
     }
-    cli_import_choice_finish(&request->choice);
-    request->choice.options.replicas = request->replicas.items;
-    request->choice.options.replicas_count = request->replicas.count;
+    cli_import_choice_finish(&given.choice);
+    given.choice.options.replicas = given.replicas.items;
+    given.choice.options.replicas_count = given.replicas.count;
     return true;
 }
 
 /* ---- Files ----------------------------------------------------------------------------------- */
 
 /* Returns false after printing an error. */
-static bool open_files(struct import_request *request)
+static bool open_files(void)
 {
-    const char *const incident[] = {request->events, request->pods, NULL};
+    const char *const incident[] = {given.events, given.pods, NULL};
     for (const char *const *name = incident; *name != NULL; name += 1) {
-        path_list_add(&request->inputs.paths, *name);
+        path_list_add(&given.inputs.paths, *name);
     }
-    return cli_inputs_open(&request->inputs, &request->manifests, "--out", request->out);
+    return cli_inputs_open(&given.inputs, &given.manifests, "--out", given.out);
 }
 
 /* Returns false after printing an error. */
@@ -87,17 +85,16 @@ static bool write_scenario(const char *scenario, const char *path)
     return cli_file_write(path, scenario);
 }
 
-static int import_and_write_scenario(const struct import_request *request)
+static int import_and_write_scenario(void)
 {
-    const struct import_file *files = request->inputs.files;
-    const char *out = request->out;
+    const struct import_file *files = given.inputs.files;
+    const char *out = given.out;
     struct import_result result;
     bool is_imported =
-        request->events == NULL
-            ? import_manifests(files, request->inputs.paths.count, &request->choice.options,
-                               &result)
-            : import_incident(&files[0], request->inputs.paths.count > 1 ? &files[1] : NULL,
-                              &request->choice.options, &result);
+        given.events == NULL
+            ? import_manifests(files, given.inputs.paths.count, &given.choice.options, &result)
+            : import_incident(&files[0], given.inputs.paths.count > 1 ? &files[1] : NULL,
+                              &given.choice.options, &result);
     if (!is_imported) {
         return cli_error("%s", result.error);
     }
@@ -113,8 +110,8 @@ static int import_and_write_scenario(const struct import_request *request)
 
 static int import_command(void)
 {
-    bool is_ready = validate_and_fill_request(&given) && open_files(&given);
-    int code = is_ready ? import_and_write_scenario(&given) : CLI_EXIT_WRONG;
+    bool is_ready = validate_and_fill_request() && open_files();
+    int code = is_ready ? import_and_write_scenario() : CLI_EXIT_WRONG;
     cli_inputs_close(&given.inputs);
     return code;
 }

@@ -1,14 +1,9 @@
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "protocol/base/nearest.h"
-#include "protocol/release.h"
 #include "sim/cli/commands/commands.h"
-#include "sim/cli/commands/describe.h"
 #include "sim/cli/commands/import_common.h"
-#include "sim/cli/views/view.h"
-#include "sim/result/property.h"
 #include "sim/script/api.h"
 #include "sim/script/script.h"
 
@@ -58,8 +53,8 @@ static bool read_scenarios(const char *path, json_t *rows)
 static bool list_scenarios_of(const char *argument, const char *view)
 {
     const char *located = cli_scenarios_locate(argument);
-    const bool is_word = !is_markdown && argument[0] != '\0' && search_is_missing(located) &&
-                         strchr(argument, '/') == NULL && !search_has_ending(argument, ".lua");
+    const bool is_word = !is_markdown && argument[0] != '\0' && cli_is_missing(located) &&
+                         strchr(argument, '/') == NULL && !cli_has_ending(argument, ".lua");
     const bool is_terminal = isatty(STDOUT_FILENO);
     /* In a CI log, cli_scenarios_find must get the argument, to print that it uses a bundled folder. */
     const char *root = is_word                      ? cli_find_folder("scenarios")

@@ -3,7 +3,6 @@
 #include <stdlib.h>
 
 #include "sim/cli/commands/commands.h"
-#include "sim/cli/views/view.h"
 #include "sim/search/matrix.h"
 
 #define TIMEOUT_DEFAULT_S 600

@@ -4,7 +4,6 @@
 #include <unistd.h>
 
 #include "sim/cli/commands/commands.h"
-#include "sim/cli/views/view.h"
 
 #define LETTERS_AND_DIGITS "abcdefghijklmnopqrstuvwxyz0123456789"
 
@@ -33,7 +32,7 @@ static int write_files(const char *path, const char *name, const char *settings)
     /* The definitions stay where they are installed, so that they are upgraded with the program. */
     const char *types =
         cli_data_path(path_is_folder(cli_data_path("types")) ? "types" : "docs/types");
-    const bool has_settings = !search_is_missing(settings);
+    const bool has_settings = !cli_is_missing(settings);
     if (!create(path, "new.scenario", name)) {
         return CLI_EXIT_WRONG;
     }
@@ -64,8 +63,7 @@ static int new_scenario(void)
         return cli_error("replisim new: give one name, as in replisim new my-rotation");
     }
     const char *word = names.items[0];
-    const char *path =
-        search_has_ending(word, ".lua") ? word : cli_keep(sim_format("%s.lua", word));
+    const char *path = cli_has_ending(word, ".lua") ? word : cli_keep(sim_format("%s.lua", word));
     const int folder_length = (int)(path_name(word) - word);
     const char *file = path + folder_length;
     const size_t length = strlen(file) - strlen(".lua");

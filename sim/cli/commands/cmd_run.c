@@ -6,8 +6,6 @@
 #include "protocol/base/error.h"
 #include "reports/run/report.h"
 #include "sim/cli/commands/commands.h"
-#include "sim/cli/views/view.h"
-#include "sim/cli/views/run_progress.h"
 #include "sim/cli/views/summary.h"
 #include "sim/engine/trace.h"
 #include "sim/live/run/run.h"
@@ -20,42 +18,37 @@
 #include "sim/store/body.h"
 
 static struct {
-    const char *path;
-    uint64_t seed;
+    struct script_options script;
     struct cli_sets sets;
     struct cli_properties withouts; /* checkers that are off */
     const char *out, *trace;        /* NULL: not asked for */
     bool is_out_made;               /* before the run; of its path, so much was there: */
     size_t out_there;
-    const char *decisions_path;        /* NULL: random trouble draws */
-    struct search_decisions decisions; /* owned; of that file */
+    struct search_decisions decisions; /* of --decisions */
     enum sim_trace_format trace_format;
-    double timeout_s;   /* 0: none */
-    const char *driver; /* NULL: the run is simulated */
-    bool is_compared;
-    bool is_json, is_quiet, is_determinism_checked, are_hashes_checked, is_no_loss;
+    double timeout_s; /* 0: none */
+    bool is_json, is_quiet, is_determinism_checked, are_hashes_checked;
     int (*write_report)(const char *folder, const char *plots_folder, char *note_out);
-} given = {.seed = 1, .write_report = report_run_write};
+} given = {.script = {.seed = 1}, .write_report = report_run_write};
 
 /* One run of the script, and the sink of its trace. */
 struct run {
     struct script_outcome outcome;
     FILE *sink; /* borrowed; NULL: no trace */
-    bool is_sink_failed, is_record_failed;
+    bool is_record_failed;
     bool is_repeated;               /* a second run was the same */
-    int sink_errno;                 /* why */
+    int sink_errno;                 /* why the trace could not be written, or 0 */
     struct search_parting *parting; /* borrowed; NULL without --check-determinism */
     struct sim_hash_check hashes;   /* as it was when the world ended */
-    struct cli_run_progress progress;
 };
 
 /* ---- Options --------------------------------------------------------------------------------- */
 
 static bool take_trace(const char *value)
 {
-    bool is_chrome = search_has_ending(value, ".json");
+    bool is_chrome = cli_has_ending(value, ".json");
     given.trace_format = is_chrome ? SIM_TRACE_CHROME : SIM_TRACE_LINES;
-    return is_chrome || search_has_ending(value, ".jsonl") ||
+    return is_chrome || cli_has_ending(value, ".jsonl") ||
            cli_refuse("--trace %s: the name must end in .json (for ui.perfetto.dev) or .jsonl (one "
                       "event per line)",
                       value);
@@ -63,14 +56,14 @@ static bool take_trace(const char *value)
 
 static bool take_scenario(const char *word)
 {
-    if (given.path != NULL && strchr(word, '=') != NULL) {
+    if (given.script.path != NULL && strchr(word, '=') != NULL) {
         return cli_refuse("%s: did you mean --set %s?", word, word);
     }
-    if (given.path != NULL) {
+    if (given.script.path != NULL) {
         return cli_refuse("one scenario at a time, not %s and %s; replisim sweep runs several",
-                          given.path, word);
+                          given.script.path, word);
     }
-    given.path = cli_scenario_locate(word);
+    given.script.path = cli_scenario_locate(word);
     return true;
 }
 
@@ -83,13 +76,15 @@ static void world_begins(void *context, struct sim_world *world)
     if (run->sink != NULL) {
         sim_trace_sink(sim_world_trace(world), run->sink, given.trace_format);
     }
-    if (given.decisions_path != NULL) {
+    if (given.script.decisions_path != NULL) {
         sim_nemesis_replay(world, given.decisions.rows, given.decisions.count);
     }
     if (run->parting != NULL) {
         search_parting_attach(run->parting, world);
     }
-    cli_run_progress_watch(&run->progress, world);
+    if (!given.is_quiet) {
+        cli_run_progress_watch(world);
+    }
     cli_watch_world(world);
 }
 
@@ -100,45 +95,37 @@ static void world_ends(void *context, struct sim_world *world)
     run->hashes = *sim_world_hash_check(world);
     if (run->sink != NULL) {
         errno = 0; /* the trace may have come to grief long ago */
-        run->is_sink_failed = sim_trace_sink_end(sim_world_trace(world)) != 0;
-        run->sink_errno = errno != 0 ? errno : EIO;
+        if (sim_trace_sink_end(sim_world_trace(world)) != 0) {
+            run->sink_errno = errno != 0 ? errno : EIO;
+        }
     }
     struct sim_builder error = {0};
     bool is_complete = !cli_watch_is_timed_out() && !cli_watch_is_interrupted();
-    if (run->parting != NULL && !search_parting_detach(run->parting, is_complete, &error)) {
-        cli_fail_with(&error);
-        run->is_record_failed = true;
-    }
+    run->is_record_failed =
+        run->parting != NULL &&
+        !(search_parting_detach(run->parting, is_complete, &error) || cli_fail_with(&error));
 }
 
 /* The sinks of `run` are set, everything else in it is zero. The caller clears the outcome. */
 static void run_once(struct run *run, FILE *log)
 {
-    cli_run_progress_begin(&run->progress, given.is_quiet);
-    struct script_options script = {
-        .path = given.path,
-        .sets = given.sets.list,
-        .set_count = given.sets.count,
-        .seed = given.seed,
-        .withouts = given.withouts.items,
-        .without_count = given.withouts.count,
-        .is_no_loss = given.is_no_loss,
-        .decisions_path = given.decisions_path,
-        .driver = given.driver,
-        .is_compared = given.is_compared,
-        .log = log != NULL && run->progress.is_shown ? run->progress.log : log,
-        .watch_context = run,
-        .world_begins = world_begins,
-        .world_ends = world_ends,
-    };
+    struct script_options script = given.script;
+    script.sets = given.sets.list;
+    script.set_count = given.sets.count;
+    script.withouts = given.withouts.items;
+    script.without_count = given.withouts.count;
+    script.log = log;
+    script.watch_context = run;
+    script.world_begins = world_begins;
+    script.world_ends = world_ends;
     double began_s = cli_watch_now();
-    cli_watch_script(given.path);
+    cli_watch_script(given.script.path);
     sim_must_succeed(live_or_simulated_run(&script, &run->outcome));
     double wall_s = cli_watch_now() - began_s;
     cli_watch_world(NULL);
-    cli_run_progress_hide(&run->progress);
+    cli_run_progress_hide();
     if (run->outcome.result != NULL) {
-        run->outcome.result->seed = given.seed;
+        run->outcome.result->seed = given.script.seed;
         run->outcome.result->wall_seconds = (double)(uint64_t)(wall_s * 1e6) / 1e6;
     }
 }
@@ -167,16 +154,14 @@ static bool check_determinism(const struct run *first)
     bool is_cut = cli_watch_is_timed_out() || cli_watch_is_interrupted();
     bool is_equal = !is_parted && (is_cut || is_same(first, &second));
     script_outcome_clear(&second.outcome);
-    cli_run_progress_end(&second.progress);
     if (is_parted) {
-        char what[SCRIPT_TEXT_MAX];
-        snprintf(what, sizeof what, "%s: not deterministic: two runs with the same inputs differ",
-                 given.path);
+        const char *what = cli_keep(sim_format(
+            "%s: not deterministic: two runs with the same inputs differ", given.script.path));
         cli_view(stderr, "diff.first",
                  search_parting_json(first->parting, what, "first run", "second run"));
     } else if (!is_equal) {
         cli_error("%s: not deterministic: two runs with the same events had different results",
-                  given.path);
+                  given.script.path);
     }
     return is_equal;
 }
@@ -263,18 +248,16 @@ static bool write_folder(const struct run *run, bool *has_page_out)
 }
 
 /* With --json even a scenario that never ran gives an object. */
-static int print_json(const struct script_outcome *outcome)
+static int print_json(struct script_outcome *outcome)
 {
     if (outcome->result != NULL) {
         return sim_result_write_json(outcome->result, stdout);
     }
-    char error[SCRIPT_TEXT_MAX];
-    snprintf(error, sizeof error, "%s", outcome->error);
     struct sim_result result = {
         .scenario = outcome->scenario,
-        .seed = given.seed,
+        .seed = given.script.seed,
         .verdict = SIM_VERDICT_ERROR,
-        .error = error,
+        .error = outcome->error,
         .params_json = outcome->params_json,
         .arguments = outcome->arguments,
     };
@@ -282,20 +265,20 @@ static int print_json(const struct script_outcome *outcome)
 }
 
 /* `out`: where the report lies; NULL: there is none. */
-static void print_outcome(const struct run *run, const char *out)
+static void print_outcome(struct run *run, const char *out)
 {
-    const struct script_outcome *outcome = &run->outcome;
+    struct script_outcome *outcome = &run->outcome;
     bool is_wrong = outcome->end == SCRIPT_END_ERROR;
     if (is_wrong || outcome->end == SCRIPT_END_BROKEN) {
-        cli_scenario_error(given.path, outcome->error);
+        cli_scenario_error(given.script.path, outcome->error);
     }
     if (given.is_json) {
         if (print_json(outcome) != 0) {
-            cli_error("%s: the result could not be printed", given.path);
+            cli_error("%s: the result could not be printed", given.script.path);
         }
     } else if (!is_wrong && outcome->result != NULL) { /* A wrong scenario was not judged. */
-        const struct cli_summary summary = {given.path, out, given.is_quiet, run->is_repeated,
-                                            &run->hashes};
+        const struct cli_summary summary = {given.script.path, out, given.is_quiet,
+                                            run->is_repeated, &run->hashes};
         cli_summary_print(outcome->result, &summary);
     }
 }
@@ -318,15 +301,15 @@ static void note_wrong_hashes(struct run *run)
              "%s: --check-hashes: %" PRIu64 " of %" PRIu64
              " cached hashes are wrong, which is a bug in replisim. The first, of %" PRIu64
              " bytes, is %.64s, but the bytes give %.64s",
-             given.path, check->differing_count, check->compared_count, check->first.length_bytes,
-             check->first.given, check->first.computed);
+             given.script.path, check->differing_count, check->compared_count,
+             check->first.length_bytes, check->first.given, check->first.computed);
     note_broken(&run->outcome);
 }
 
 /* False: told. */
 static bool write_trace(const struct run *run, struct atomic_file *trace)
 {
-    if (trace->file != NULL && run->is_sink_failed) {
+    if (run->sink_errno != 0) {
         cli_error("%s: cannot be written: %s", given.trace, strerror(run->sink_errno));
         return false;
     }
@@ -342,7 +325,7 @@ static int leave_interrupted(const struct run *run, struct atomic_file *trace)
     return CLI_EXIT_INTERRUPTED;
 }
 
-static int write_and_print(const struct run *run, struct atomic_file *trace, int code)
+static int write_and_print(struct run *run, struct atomic_file *trace, int code)
 {
     bool is_written = true, has_page = false;
     /* A wrong scenario leaves nothing that could be taken for a result, but the logs of real processes explain errors. */
@@ -358,7 +341,7 @@ static int write_and_print(const struct run *run, struct atomic_file *trace, int
 
 static int run_and_tell(struct run *run, struct atomic_file *trace)
 {
-    FILE *log = given.is_quiet ? NULL : stderr;
+    FILE *log = given.is_quiet ? NULL : cli_run_progress_log();
     run->sink = trace->file;
     run_once(run, log);
     if (cli_watch_is_interrupted()) {
@@ -366,7 +349,8 @@ static int run_and_tell(struct run *run, struct atomic_file *trace)
     }
     if (cli_watch_is_timed_out()) {
         snprintf(run->outcome.error, sizeof run->outcome.error,
-                 "%s: stopped by --timeout after %g s of real time", given.path, given.timeout_s);
+                 "%s: stopped by --timeout after %g s of real time", given.script.path,
+                 given.timeout_s);
         note_broken(&run->outcome);
     }
     if (run->hashes.differing_count > 0) {
@@ -423,24 +407,16 @@ static bool open_outputs(struct atomic_file *trace)
     return given.trace == NULL || cli_file_open(trace, given.trace);
 }
 
-static void close_outputs(struct atomic_file *trace)
-{
-    atomic_file_drop(trace);
-    if (given.is_out_made) {
-        atomic_folder_unmake(given.out, given.out_there);
-    }
-}
-
 static int run_command(void)
 {
-    if (given.path == NULL) {
+    if (given.script.path == NULL) {
         return cli_error("replisim run: no scenario given; use `replisim run FILE.lua`, or choose "
                          "one from `replisim list scenarios`");
     }
-    if (given.is_compared && given.driver == NULL) {
+    if (given.script.is_compared && given.script.driver == NULL) {
         return cli_error(CLI_COMPARE_NEEDS_LIVE);
     }
-    if (given.driver != NULL && given.is_determinism_checked) {
+    if (given.script.driver != NULL && given.is_determinism_checked) {
         return cli_error("--check-determinism cannot be combined with --live: real processes are "
                          "not deterministic");
     }
@@ -448,9 +424,9 @@ static int run_command(void)
     struct run run = {.sink = NULL};
     struct sim_builder error = {0};
     int code = CLI_EXIT_WRONG;
-    bool is_ready = cli_sets_resolve(&given.sets, &given.path, 1) &&
-                    (given.decisions_path == NULL ||
-                     search_decisions_read(&given.decisions, given.decisions_path, &error) ||
+    bool is_ready = cli_sets_resolve(&given.sets, &given.script.path, 1) &&
+                    (given.script.decisions_path == NULL ||
+                     search_decisions_read(&given.decisions, given.script.decisions_path, &error) ||
                      cli_fail_with(&error)) &&
                     open_outputs(&trace);
     if (is_ready && given.is_determinism_checked) {
@@ -463,17 +439,18 @@ static int run_command(void)
         code = run_and_tell(&run, &trace);
         cli_watch_end();
         script_outcome_clear(&run.outcome);
-        cli_run_progress_end(&run.progress);
     }
     search_parting_free(run.parting);
-    close_outputs(&trace);
-    search_decisions_clear(&given.decisions);
+    atomic_file_drop(&trace);
+    if (given.is_out_made) {
+        atomic_folder_unmake(given.out, given.out_there);
+    }
     return code;
 }
 
 static const struct cli_option option_rows[] = {
     CLI_HEADING("what to run:"),
-    CLI_SEED_OPTION(.number = &given.seed),
+    CLI_SEED_OPTION(.number = &given.script.seed),
     {"--set", "KEY=VALUE", .parameters = &given.sets,
      .help = "sets a parameter of the scenario; repeatable. Every scenario also accepts "
              "release=arc, which runs all nodes as that release, and keys of its cluster, network "
@@ -487,11 +464,11 @@ static const struct cli_option option_rows[] = {
              "server.shutdown_timeout, without per-node keys such as addresses. The pods' "
              "environment variables override it. For Arc releases it is parsed as Arc does, with a "
              "warning where that surprises: \"10m\" is 0"},
-    {"--decisions", "FILE", .file = &given.decisions_path,
+    {"--decisions", "FILE", .file = &given.script.decisions_path,
      .help = "replays the random faults in FILE (a result.json, or its `decisions`) instead of "
              "drawing new ones"},
     CLI_WITHOUT_OPTION(.properties = &given.withouts),
-    {"--no-loss", .flag = &given.is_no_loss,
+    {"--no-loss", .flag = &given.script.is_no_loss,
      .help = "fails if a file is lost, that is, no disk has it any more"},
     {"--at-most", "WHAT=LIMIT", .limits = &given.sets,
      .help = "fails if WHAT exceeds LIMIT, as in stale.max=10s; repeatable, and the stricter limit "
@@ -504,7 +481,7 @@ static const struct cli_option option_rows[] = {
      .help = "recomputes the SHA-256 of every copy, and compares it with the simulator's cached "
              "value. The run is slower but otherwise identical"},
     CLI_TIMEOUT_OPTION(.seconds = &given.timeout_s),
-    CLI_LIVE_OPTIONS(&given.driver, &given.is_compared),
+    CLI_LIVE_OPTIONS(&given.script.driver, &given.script.is_compared),
     CLI_HEADING("results:"),
     {"--out", "DIR", .alias = "-o", .folder = &given.out,
      .help = "writes result.json, lag.csv and a report, DIR/index.html"},

@@ -1,14 +1,167 @@
-/* replisim shrink: the small scenario, with a heading, checked by a process of its own. */
+/* replisim shrink: the small scenario, with a heading, checked by a process of its own.
+ * replisim explain: the necessary faults of a failing run, each left out in turn; what came last; the rule. */
+#include <stdlib.h>
 
-#include "sim/cli/commands/shrink_common.h"
-#include "sim/cli/views/view.h"
+#include "reports/run/read.h"
+#include "sim/base/json_value.h"
+#include "sim/cli/commands/commands.h"
+#include "sim/search/explain/explain.h"
 #include "sim/search/shrink/passes.h"
+
+#define TRIES_DEFAULT 3000
+
+/* ---- Options ---------------------------------------------------------------------------------- */
+
+static struct {
+    struct shrink_request request;
+    struct cli_sets sets;
+    const char *out; /* NULL: standard output */
+    bool is_json, is_quiet;
+} given = {.request = {.seed = 1,
+                       .tries_max = TRIES_DEFAULT,
+                       .now = cli_watch_now,
+                       .is_interrupted = cli_watch_is_interrupted}};
+
+/* clang-format off */
+#define SEARCH_OPTIONS \
+    CLI_HEADING("the failing run, with the same options as for `replisim run`:"), \
+    CLI_SEED_OPTION(.number = &given.request.seed), \
+    CLI_SET_AND_CONFIG_OPTIONS(&given.sets), \
+    {"--at-most", "WHAT=LIMIT", .limits = &given.sets, .help = "sets a limit; repeatable"}, \
+    {"--no-loss", .flag = &given.request.is_no_loss, \
+     .help = "treats a lost file as a failure"}, \
+    CLI_HEADING("the search:"), \
+    {"--property", "NAME", .take = take_property, .complete = cli_complete_properties, \
+     .help = "selects the first violation of this property; default: the first of the run"}, \
+    {"--jobs", "N", .alias = "-j", .count = &given.request.jobs, .min = 1, \
+     .max = SHRINK_JOBS_MAX, \
+     .help = "runs N simulations in parallel, with the same result; default: the number of CPUs"}, \
+    {"--tries", "N", .number = &given.request.tries_max, .min = 1, \
+     .help = "stops after N runs; default 3000"}, \
+    {"--budget", "TIME", .seconds = &given.request.budget_s, \
+     .help = "stops after this much real time, such as 10m; the result then depends on the host"}, \
+    {"--timeout", "TIME", .seconds = &given.request.timeout_s, \
+     .help = "limits the real time of each run"}, \
+    CLI_HEADING("results:"), \
+    {"-q", .alias = "--quiet", .flag = &given.is_quiet, .help = "prints no progress"}
+/* clang-format on */
+
+static bool take_property(const char *value)
+{
+    enum sim_property property;
+    if (!sim_property_parse(rp_view_text(value), &property)) {
+        return cli_refuse("--property %s: unknown property; see replisim list properties", value);
+    }
+    given.request.property = sim_property_name(property);
+    return true;
+}
+
+static bool take_scenario(const char *word)
+{
+    struct shrink_request *request = &given.request;
+    if (request->path != NULL) {
+        return cli_refuse("one scenario at a time: %s or %s?", request->path, word);
+    }
+    request->path = cli_scenario_locate(word);
+    return cli_scenario_check(request->path);
+}
+
+/* ---- Progress --------------------------------------------------------------------------------- */
+
+static bool is_line_open, is_length_told;
+
+static bool is_told(void)
+{
+    return !given.is_quiet && cli_has_terminal();
+}
+
+static void end_line(void)
+{
+    if (is_line_open) {
+        (void)fputc('\n', stderr);
+        is_line_open = false;
+    }
+}
+
+/* What most searches take. */
+#define RUNS_OF_EXPLAIN 20
+#define RUNS_OF_SHRINK  150
+
+static void tell_length(const struct shrink_progress *progress)
+{
+    char run[32], all[32];
+    unsigned runs = given.request.is_faults_only ? RUNS_OF_EXPLAIN : RUNS_OF_SHRINK;
+    is_length_told = true;
+    (void)fprintf(stderr,
+                  "One run takes %s. A search typically needs %u runs, %u in parallel: about %s in "
+                  "total. Ctrl-C stops it and keeps the result so far.\n",
+                  cli_format_seconds(progress->run_s, run), runs, given.request.jobs,
+                  cli_format_seconds(progress->run_s * runs / given.request.jobs, all));
+}
+
+/* One line that is written over. */
+static void on_progress(const struct shrink_progress *progress)
+{
+    if (!is_told()) {
+        return;
+    }
+    if (!is_length_told && progress->run_s > 0) {
+        tell_length(progress);
+    }
+    (void)fprintf(stderr, "\r\x1b[K%s (faults left: %zu, runs: %llu)", progress->phase,
+                  progress->fault_count, (unsigned long long)progress->run_count);
+    is_line_open = true;
+}
+
+/* ---- The search ------------------------------------------------------------------------------- */
+
+/* Completes the request after parsing, and announces `plan` on a terminal. Returns false after printing an error. */
+static bool prepare(const char *plan)
+{
+    struct shrink_request *request = &given.request;
+    if (request->path == NULL) {
+        return cli_refuse("no scenario given; see replisim %s --help", cli_command_name);
+    }
+    if (!cli_sets_resolve(&given.sets, &request->path, 1)) {
+        return false;
+    }
+    request->sets = given.sets.list;
+    request->set_count = given.sets.count;
+    request->jobs = request->jobs != 0 ? request->jobs : cli_default_jobs(SHRINK_JOBS_MAX);
+    request->on_progress = on_progress;
+    if (is_told()) {
+        (void)fprintf(stderr, "%s\n", plan);
+    }
+    return true;
+}
+
+/* Searches, and passes the small scenario to `finish`, or prints why there is none. Returns the exit code. */
+static int search(int (*finish)(json_t *small))
+{
+    int code = CLI_EXIT_INTERRUPTED;
+    cli_watch_begin(0);
+    json_t *small = shrink_make_small(&given.request);
+    if (json_object_get(small, "text") != NULL) {
+        code = finish(small);
+    } else {
+        end_line();
+        if (!cli_watch_is_interrupted()) {
+            cli_error("%s", sim_json_get_text(small, "error"));
+            code = (int)sim_json_get_count(small, "exit_code");
+        }
+    }
+    cli_watch_end();
+    json_decref(small);
+    return code;
+}
+
+/* ---- shrink ----------------------------------------------------------------------------------- */
 
 static int refuse_file(void)
 {
     cli_error("%s: a minimal scenario was found, but it does not fail when run from its file%s",
-              cli_small.request.path,
-              cli_small.out == NULL
+              given.request.path,
+              given.out == NULL
                   ? ""
                   : "; if it flushes files from a folder, save it next to that folder");
     return CLI_EXIT_BROKEN;
@@ -17,12 +170,12 @@ static int refuse_file(void)
 static int write_file(const json_t *failure, const char *text)
 {
     struct atomic_file file = {.file = NULL};
-    if (!cli_file_open(&file, cli_small.out)) {
+    if (!cli_file_open(&file, given.out)) {
         return CLI_EXIT_WRONG;
     }
     (void)fputs(text, file.file);
     (void)fflush(file.file);
-    if (!shrink_fails_alone(file.temporary, cli_small.request.seed, failure)) {
+    if (!shrink_fails_alone(file.temporary, given.request.seed, failure)) {
         atomic_file_drop(&file);
         return refuse_file();
     }
@@ -31,7 +184,7 @@ static int write_file(const json_t *failure, const char *text)
 
 static int write_output(const json_t *failure, const char *text)
 {
-    if (!shrink_text_fails_alone(text, cli_small.request.seed, failure)) {
+    if (!shrink_text_fails_alone(text, given.request.seed, failure)) {
         return refuse_file();
     }
     (void)fputs(text, stdout);
@@ -42,20 +195,20 @@ static int write_result(json_t *document)
 {
     const bool is_cut = cli_watch_is_interrupted();
     const json_t *failure = json_object_get(document, "failure");
-    const char *path = cli_small.out == NULL ? "FILE" : cli_small.out;
+    const char *path = given.out == NULL ? "FILE" : given.out;
     (void)json_object_update_new(document, json_pack("{so so?}", "own_arguments",
-                                                     shrink_arguments(&cli_small.request, path),
-                                                     "out", json_string_nocheck(cli_small.out)));
+                                                     shrink_arguments(&given.request, path), "out",
+                                                     json_string_nocheck(given.out)));
     json_t *text = shrink_lua_call("sim.search.shrink.file", "text", json_incref(document), NULL);
-    int code = cli_small.out == NULL ? write_output(failure, json_string_value(text))
-                                     : write_file(failure, json_string_value(text));
-    cli_small_end_line();
-    if (code == CLI_EXIT_PASS && cli_small.is_json) {
+    int code = given.out == NULL ? write_output(failure, json_string_value(text))
+                                 : write_file(failure, json_string_value(text));
+    end_line();
+    if (code == CLI_EXIT_PASS && given.is_json) {
         code = cli_print_json(
             shrink_lua_call("sim.search.shrink.file", "summary", json_incref(document), NULL),
             JSON_COMPACT | JSON_ENSURE_ASCII | JSON_REAL_PRECISION(6));
-    } else if (code == CLI_EXIT_PASS && (!cli_small.is_quiet || cli_small.out != NULL)) {
-        cli_view(cli_small.out == NULL ? stderr : stdout, "explain.shrunk", json_incref(document));
+    } else if (code == CLI_EXIT_PASS && (!given.is_quiet || given.out != NULL)) {
+        cli_view(given.out == NULL ? stderr : stdout, "explain.shrunk", json_incref(document));
     }
     json_decref(text);
     return code == CLI_EXIT_PASS && is_cut ? CLI_EXIT_INTERRUPTED : code;
@@ -65,16 +218,16 @@ static int shrink_command(void)
 {
     static const char plan[] =
         "Shrinking the failing run, by removing parts of it as long as it fails in the same way.";
-    bool is_ready = cli_small_begin(plan) && (!cli_small.is_json || cli_small.out != NULL ||
-                                              cli_refuse("--json needs --out FILE"));
-    return is_ready ? cli_small_search(write_result) : CLI_EXIT_WRONG;
+    bool is_ready = prepare(plan) &&
+                    (!given.is_json || given.out != NULL || cli_refuse("--json needs --out FILE"));
+    return is_ready ? search(write_result) : CLI_EXIT_WRONG;
 }
 
-static const struct cli_option option_rows[] = {
-    CLI_SMALL_OPTIONS,
-    {"--out", "FILE", .alias = "-o", .file = &cli_small.out,
+static const struct cli_option shrink_options[] = {
+    SEARCH_OPTIONS,
+    {"--out", "FILE", .alias = "-o", .file = &given.out,
      .help = "writes the minimal scenario to FILE; default: standard output"},
-    {"--json", .flag = &cli_small.is_json, .help = "prints a summary as JSON; needs --out"},
+    {"--json", .flag = &given.is_json, .help = "prints a summary as JSON; needs --out"},
     {0},
 };
 
@@ -90,7 +243,7 @@ const struct cli_command cli_shrink_command = {
         "Timeouts, intervals, capacities and `expect` are never lowered, because that could make "
         "correct code fail. A scenario that flushes files with `from` must stay next to that "
         "folder.\n",
-    .options = option_rows,
+    .options = shrink_options,
     .epilogue = "exit codes:\n"
                 "  0  the scenario was written\n"
                 "  2  the run passes, or invalid option or scenario\n"
@@ -99,8 +252,103 @@ const struct cli_command cli_shrink_command = {
                 "example:\n"
                 "  replisim shrink scenarios/nemesis/storm.lua --seed 7 --set release=arc --out "
                 "small.lua\n",
-    .take_word = cli_small_take_scenario,
+    .take_word = take_scenario,
     .complete = cli_complete_scenarios,
     .is_simulation = true,
     .run = shrink_command,
+};
+
+/* ---- explain ---------------------------------------------------------------------------------- */
+
+static bool write_page(json_t *explanation, FILE *page)
+{
+    char note[REPORT_NOTE_BYTES] = "";
+    size_t length_bytes = 0;
+    char *template = report_read_text(cli_data_path("reports/page.html.in"), &length_bytes, note);
+    if (template == NULL) {
+        cli_error("%s", note);
+        return false;
+    }
+    (void)json_object_set_new(explanation, "template", json_string_nocheck(template));
+    free(template);
+    return cli_view(page, "explain.page", json_incref(explanation));
+}
+
+static int write_folder(const char *out, json_t *explanation)
+{
+    struct atomic_folder folder;
+    if (!cli_folder_open(&folder, out)) {
+        return CLI_EXIT_WRONG;
+    }
+    FILE *page = fopen(cli_keep(sim_format("%s/index.html", folder.temporary)), "w");
+    bool is_written = page != NULL && write_page(explanation, page) && !ferror(page);
+    is_written = page != NULL && fclose(page) == 0 && is_written;
+    if (!is_written) {
+        atomic_folder_drop(&folder);
+        return cli_error("%s: the page cannot be written", out);
+    }
+    return cli_folder_commit(&folder) ? CLI_EXIT_PASS : CLI_EXIT_WRONG;
+}
+
+static int explain(json_t *explanation)
+{
+    explain_failure(&given.request, explanation);
+    end_line();
+    int code = CLI_EXIT_PASS;
+    if (given.out != NULL) {
+        (void)json_object_set_new(explanation, "out", json_string_nocheck(given.out));
+        code = write_folder(given.out, explanation);
+    }
+    if (code == CLI_EXIT_PASS && given.is_json) {
+        code = cli_print_json(json_incref(json_object_get(explanation, "json")),
+                              JSON_COMPACT | JSON_ENSURE_ASCII);
+    } else if (code == CLI_EXIT_PASS) {
+        cli_view(stdout, "explain.summary", json_incref(explanation));
+    }
+    if (json_object_get(explanation, "error") != NULL) {
+        cli_refuse("%s", sim_json_get_text(explanation, "error"));
+        code = code != CLI_EXIT_PASS ? code : (int)sim_json_get_count(explanation, "exit_code");
+    }
+    return cli_watch_is_interrupted() ? CLI_EXIT_INTERRUPTED : code;
+}
+
+static int explain_command(void)
+{
+    static const char plan[] = "Searching for the faults that cause the failure, by rerunning the "
+                               "scenario without some of them.";
+    given.request.is_faults_only = true;
+    bool is_ready = prepare(plan) && (given.out == NULL || cli_folder_check(given.out));
+    return is_ready ? search(explain) : CLI_EXIT_WRONG;
+}
+
+static const struct cli_option explain_options[] = {
+    SEARCH_OPTIONS,
+    {"--out", "DIR", .alias = "-o", .folder = &given.out,
+     .help = "also writes DIR/index.html, with a diagram of the messages and faults before the "
+             "failure"},
+    {"--json", .flag = &given.is_json, .help = "prints the explanation as JSON"},
+    {0},
+};
+
+const struct cli_command cli_explain_command = {
+    .name = "explain",
+    .summary = "finds the faults that cause a failure, and shows the events before it",
+    .usage = "FILE.lua --seed N [OPTION...]",
+    .prose = "Explains why a run fails. It reruns the scenario with fewer and fewer faults, "
+             "typically 20 times. Then it prints the faults that cause the failure, whether the "
+             "original run passes without each of them, what the nodes did before the failure, and "
+             "the violated property. Ctrl-C stops the search and prints the result so far.\n",
+    .options = explain_options,
+    .epilogue =
+        "exit codes:\n"
+        "  0  the failure was explained\n"
+        "  2  the run passes, or invalid option or scenario\n"
+        "  3  replisim itself failed\n"
+        "  130  interrupted\n\n"
+        "example:\n"
+        "  replisim explain scenarios/nemesis/storm.lua --seed 7 --set release=arc --out cause\n",
+    .take_word = take_scenario,
+    .complete = cli_complete_scenarios,
+    .is_simulation = true,
+    .run = explain_command,
 };

@@ -1,7 +1,6 @@
 #include <jansson.h>
 
 #include "sim/cli/commands/commands.h"
-#include "sim/cli/views/view.h"
 #include "sim/live/node/control_client.h"
 
 static const char *node = LIVE_CONTROL_ADDRESS;

@@ -12,7 +12,6 @@
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/common/version.h"
 #include "sim/cli/views/sweep_view.h"
-#include "sim/cli/views/view.h"
 #include "sim/cluster/world.h"
 #include "sim/search/sweep/summary/summary.h"
 
@@ -378,11 +377,11 @@ static int plan_steps(void)
         cli_refuse("--each-step: %s", note);
     } else if (!given.is_quiet && given.plan.step_count > 0) {
         const uint64_t run_count = sweep_plan_count(&given.plan);
-        cli_format_seconds(run_s * (double)run_count / given.spec.jobs, estimate);
         cli_line(stderr,
                  "%zu steps, each with a crash, a power cut, a graceful stop, a partition and a "
                  "pause of %s: %" PRIu64 " runs, about %s",
-                 given.plan.step_count, duration, run_count, estimate);
+                 given.plan.step_count, duration, run_count,
+                 cli_format_seconds(run_s * (double)run_count / given.spec.jobs, estimate));
     }
     return cli_watch_is_interrupted() ? CLI_EXIT_INTERRUPTED : code;
 }

@@ -2,9 +2,7 @@
 
 #include <string.h>
 
-#include "sim/cli/views/view.h"
-
-/* Each cmd_NAME.c defines the struct cli_command of its command. */
+/* The files cmd_*.c define these. */
 extern const struct cli_command cli_run_command, cli_sweep_command, cli_report_command,
     cli_explain_command, cli_shrink_command, cli_import_k8s_command, cli_list_command,
     cli_describe_command, cli_matrix_command, cli_diff_command, cli_merge_command, cli_fuzz_command,

@@ -12,6 +12,13 @@ const struct cli_command *cli_command_find(const char *name);
 /* Executes `replisim run`, with --out writing the staleness plot instead of the page. Returns the exit code. */
 int cli_run_for_staleness(int argc, char **argv);
 
+/* Returns a new document with the tables, other than that of the calls, that sim/cli/views/reference.lua renders.
+ * Each table is an array of rows that have at least `name` and `about`. */
+json_t *cli_tables_json(void);
+/* The tables whose names `describe` suggests and the shell completes. */
+#define CLI_DESCRIBED_TABLES                                                                       \
+    "properties", "releases", "config", "measures", "faults", "codes", "groups"
+
 void cli_print_overview(FILE *file);
 void cli_print_help(const struct cli_command *command);
 /* Prints docs/replisim.1, or docs/commands.md. */

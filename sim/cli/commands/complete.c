@@ -3,12 +3,10 @@
  *
  * Each line of output is a candidate, a tab and a description. The shell filters the candidates by what is typed.
  * The lines ":files", ":folders" and ":lua" (Lua files and folders) ask the shell to complete paths itself. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/json_value.h"
 #include "sim/cli/commands/commands.h"
-#include "sim/cli/commands/describe.h"
 #include "sim/script/script.h"
 
 /* Prints a candidate with the first clause of its description, which may be NULL. */
@@ -112,7 +110,7 @@ static void print_parameter_candidates(int word_count, char **words)
         /* Looking up a scenario by name is slow, so skip the lookup for options and their values. */
         const char *path =
             words[i - 1][0] == '-' || words[i][0] == '-' ? words[i] : cli_scenario_locate(words[i]);
-        if (!search_has_ending(path, ".lua")) {
+        if (!cli_has_ending(path, ".lua")) {
             continue;
         }
         const bool is_read = script_read_about(path, &about) == 0;

@@ -6,7 +6,7 @@
 #include "protocol/replication/fetch_client.h"
 #include "sim/base/config_use.h"
 #include "sim/base/limit.h"
-#include "sim/cli/commands/describe.h"
+#include "sim/cli/commands/commands.h"
 #include "sim/cluster/protocol_event.h"
 #include "sim/result/decision.h"
 #include "sim/result/property.h"

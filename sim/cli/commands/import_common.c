@@ -45,9 +45,8 @@ static const char *list_directory(const char *directory, struct path_list *paths
     const char *error = path_list_folder(directory, &entries) ? NULL : strerror(errno);
     for (size_t index = 0; index < entries.count && error == NULL; index += 1) {
         const char *path = entries.items[index], *name = path_name(path);
-        const bool is_manifest = search_has_ending(path, ".yaml") ||
-                                 search_has_ending(path, ".yml") ||
-                                 search_has_ending(path, ".json");
+        const bool is_manifest = cli_has_ending(path, ".yaml") || cli_has_ending(path, ".yml") ||
+                                 cli_has_ending(path, ".json");
         struct stat about;
         if (strcmp(name, "Chart.yaml") == 0) {
             error = "is a Helm chart; render it first: helm template NAME CHART | replisim "
@@ -129,7 +128,7 @@ void cli_inputs_close(struct cli_inputs *inputs)
 int cli_import_error(const char *error)
 {
     static const char importer[] = "import-k8s", advice[] = "| replisim import-k8s";
-    const char *command = cli_command_name(), *pipe = strstr(error, advice);
+    const char *command = cli_command_name, *pipe = strstr(error, advice);
     if (pipe != NULL) {
         return cli_error("%.*s| replisim %s%s", (int)(pipe - error), error, command,
                          pipe + strlen(advice));

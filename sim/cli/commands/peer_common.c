@@ -37,7 +37,7 @@ static bool check_options(void)
     if (cli_peer.address == NULL) {
         return cli_refuse(
             "give the address of a node, such as 127.0.0.1:9100; see replisim %s --help",
-            cli_command_name());
+            cli_command_name);
     }
     if (cli_peer.file == NULL && (cli_peer.sha256 != NULL || cli_peer.size != NULL)) {
         return cli_refuse("--sha256 and --size need --file");

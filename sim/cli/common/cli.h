@@ -6,16 +6,13 @@
 #define REPLISIM_SIM_CLI_COMMON_CLI_H
 
 #include <jansson.h>
-#include <stdbool.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 
 #include "protocol/release.h"
 #include "sim/base/builder.h"
 #include "sim/base/process/atomic_file.h"
+#include "sim/base/process/path.h"
 #include "sim/result/property.h"
-#include "sim/search/scenarios.h"
 
 enum cli_exit {
     CLI_EXIT_PASS = 0,
@@ -29,9 +26,7 @@ enum cli_exit {
 
 /* Prints one message to standard error; gives CLI_EXIT_WRONG. */
 int cli_error(const char *format, ...) __attribute__((format(printf, 1, 2)));
-/* Names the running command for cli_refuse. */
-void cli_set_command(const char *name);
-const char *cli_command_name(void);
+extern const char *cli_command_name; /* of the running command */
 /* Prints "replisim COMMAND: " and a message to standard error. Returns false. */
 bool cli_refuse(const char *format, ...) __attribute__((format(printf, 1, 2)));
 /* Prints the message in `error` likewise, and clears it. Returns false. */
@@ -84,6 +79,7 @@ bool cli_is_pair(const char *value);
 bool cli_file_open(struct atomic_file *output, const char *path);
 bool cli_file_commit(struct atomic_file *output);
 bool cli_file_write(const char *path, const char *text);
+bool cli_file_write_view(const char *path, const char *view, json_t *document); /* borrows it */
 bool cli_folder_check(const char *path);
 bool cli_folder_open(struct atomic_folder *folder, const char *path);
 bool cli_folder_commit(struct atomic_folder *folder);
@@ -111,18 +107,26 @@ extern const struct sweep_clockwork cli_clockwork;
 /* Prints one line, with its line end. Use it for any text of a scenario or the command line, which thus stays on that
  * line (sim_one_line_write). Colours are escaped too, so they must be printed separately. */
 void cli_line(FILE *file, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/* Prints a view such as "sweep.summary", the function `summary` of views/sweep.lua, and releases the document. Returns
+ * whether the view printed anything. A call takes about a millisecond. A Lua error is a bug, and ends the program. */
+bool cli_view(FILE *file, const char *view, json_t *document);
+/* Under GitHub Actions, prints one view as annotations and appends the other to the page of the job. */
+void cli_print_github(const char *annotations_view, const char *page_view, json_t *document);
 /* Prints a document and a line end, and releases the document. Returns the exit code, which reports a text that JSON
  * cannot hold. */
 int cli_print_json(json_t *document, size_t flags);
 /* Returns "replisim run PATH", quoted for a shell. */
 const char *cli_run_line(const char *path);
-/* Writes "12 ms" or "5 min 02 s". */
-void cli_format_seconds(double seconds, char text_out[32]);
+/* Writes "12 ms" or "5 min 02 s", and returns it. */
+const char *cli_format_seconds(double seconds, char text_out[32]);
 /* Returns whether standard error is a terminal that can overwrite a line. Progress is shown only there. */
 bool cli_has_terminal(void);
 
 /* ---- Scenario files -------------------------------------------------------------------------- */
 
+bool cli_is_missing(const char *path);
+/* Returns true if the path is longer than `ending` and ends with it. */
+bool cli_has_ending(const char *path, const char *ending);
 /* Returns the path that `word` stands for: `word` if it exists, or else a file or folder of ./scenarios
  * or of the bundled scenarios, found by name or by its path in the manual.
  * Returns `word` if there is no such path, or more than one. */
@@ -133,8 +137,9 @@ const char *cli_scenario_locate(const char *word);
 bool cli_scenario_check(const char *path);
 /* Prints the `error` of a scenario, or a more helpful one if the located path is missing or a folder. */
 void cli_scenario_error(const char *path, const char *error);
-/* Returns true if several scenarios have the name `word`. */
-bool cli_scenario_is_ambiguous(const char *word);
+/* Returns the files, or the folder, that `word` matches in ./scenarios or else among the bundled scenarios. The next
+ * call of any of these functions replaces the list. */
+const struct path_list *cli_scenarios_match(const char *word);
 /* Returns the name or path that a misspelled `word` resembles, or NULL. */
 const char *cli_scenario_nearest(const char *word);
 /* Locates `word` and adds that file, or all *.lua below that folder except those named "_...".

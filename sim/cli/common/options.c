@@ -268,7 +268,7 @@ bool cli_parse(const struct cli_command *command, int argc, char **argv)
 
 int cli_execute(const struct cli_command *command, int argc, char **argv)
 {
-    cli_set_command(command->name);
+    cli_command_name = command->name;
     bool is_parsed = (command->parse != NULL ? command->parse : cli_parse)(command, argc, argv);
     return is_parsed ? command->run() : CLI_EXIT_WRONG;
 }

@@ -23,6 +23,13 @@ bool cli_file_write(const char *path, const char *text)
     return cli_file_commit(&output);
 }
 
+bool cli_file_write_view(const char *path, const char *view, json_t *document)
+{
+    struct atomic_file output;
+    return cli_file_open(&output, path) && cli_view(output.file, view, json_incref(document)) &&
+           cli_file_commit(&output);
+}
+
 bool cli_folder_check(const char *path)
 {
     struct sim_builder error = {0};

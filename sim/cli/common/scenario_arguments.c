@@ -1,41 +1,184 @@
 /* Resolves the arguments that name scenarios, and explains those that name none. */
 #include <errno.h>
+#include <limits.h>
 #include <string.h>
 #include <sys/stat.h>
 
+#include "protocol/base/nearest.h"
 #include "sim/base/memory.h"
 #include "sim/cli/common/cli.h"
+#include "sim/script/script.h"
 
 #define RESULT_USE "; to read the result of the run in it, use replisim report"
 
-/* Returns the scenarios whose names match `word`. The caller clears the result. */
-static struct path_list find_matching_scenarios(const char *word)
+/* Ends a walk through circular links. Nobody nests folders this deep. */
+#define DEPTH_MAX 16
+#define LIBRARY   "scenarios"
+
+/* ---- Folders --------------------------------------------------------------------------------- */
+
+bool cli_has_ending(const char *path, const char *ending)
 {
-    struct path_list matches = {0};
-    search_scenarios_match(word, cli_data_path("scenarios"), &matches);
-    return matches;
+    size_t length = strlen(path), ending_length = strlen(ending);
+    return length > ending_length && strcmp(path + length - ending_length, ending) == 0;
+}
+
+bool cli_is_missing(const char *path)
+{
+    struct stat about;
+    return lstat(path, &about) != 0 && (errno == ENOENT || errno == ENOTDIR);
+}
+
+/* Adds all *.lua below a folder, except names that start with "_" or ".". A folder that cannot be read is an error
+ * if `is_strict`, and is otherwise skipped. */
+static bool walk(struct path_list *scenarios, const char *folder, int depth, bool is_strict)
+{
+    struct path_list entries;
+    bool is_good = path_list_folder(folder, &entries) || !is_strict;
+    if (!is_good) {
+        cli_error("%s: %s", folder, strerror(errno));
+    }
+    for (size_t i = 0; is_good && i < entries.count; i++) {
+        const char *path = entries.items[i], *name = path_name(path);
+        const bool is_visible = name[0] != '.' && name[0] != '_';
+        if (is_visible && cli_has_ending(name, ".lua") && path_is_file(path)) {
+            path_list_add(scenarios, path);
+        } else if (is_visible && depth < DEPTH_MAX && path_is_folder(path)) {
+            is_good = walk(scenarios, path, depth + 1, is_strict);
+        }
+    }
+    path_list_clear(&entries);
+    return is_good;
+}
+
+/* ---- Libraries ------------------------------------------------------------------------------- */
+
+#define LIBRARY_COUNT 2 /* the local one, then the bundled one */
+
+struct library {
+    struct path_list files;
+    struct path_list names; /* one for each file; "" if it cannot be read */
+    size_t root_length;     /* of the folder and its slash, in every path */
+};
+
+static const char *library_root(int kind)
+{
+    return kind == 0 ? LIBRARY : cli_data_path(LIBRARY);
+}
+
+/* Reads a library when it is first needed. */
+static const struct library *library_at(int kind)
+{
+    static struct library libraries[LIBRARY_COUNT];
+    struct library *library = &libraries[kind];
+    if (library->root_length == 0) {
+        library->root_length = strlen(library_root(kind)) + 1;
+        (void)walk(&library->files, library_root(kind), 0, false);
+        path_list_sort(&library->files, 0);
+    }
+    while (library->names.count < library->files.count) {
+        struct script_about about;
+        const bool is_read =
+            script_read_about(library->files.items[library->names.count], &about) == 0;
+        path_list_add(&library->names, is_read && about.name != NULL ? about.name : "");
+        script_about_clear(&about);
+    }
+    return library;
+}
+
+/* Returns "clock" for both "scenarios/clock" and "clock". */
+static const char *within_library(const char *word)
+{
+    size_t length = strlen(LIBRARY);
+    if (strncmp(word, LIBRARY, length) != 0 || (word[length] != '/' && word[length] != '\0')) {
+        return word;
+    }
+    return word + length + strspn(word + length, "/");
+}
+
+/* Names have dashes where files have underscores, so either is accepted. */
+static bool is_stem_of(const char *stem, const char *path)
+{
+    while (*stem != '\0' && (*stem == *path || (*stem == '-' && *path == '_'))) {
+        stem++;
+        path++;
+    }
+    return *stem == '\0' && strcmp(path, ".lua") == 0;
+}
+
+/* Adds the files whose scenario is named `word`, or else those that have this name without ".lua". */
+static void match_names(const struct library *library, const char *word, struct path_list *matches)
+{
+    for (int is_by_file = 0; is_by_file < 2 && matches->count == 0; is_by_file++) {
+        for (size_t i = 0; i < library->names.count; i++) {
+            const char *path = library->files.items[i] + library->root_length;
+            bool is_match = is_by_file ? is_stem_of(word, path_name(path)) ||
+                                             is_stem_of(within_library(word), path)
+                                       : strcmp(word, library->names.items[i]) == 0;
+            if (is_match) {
+                path_list_add(matches, library->files.items[i]);
+            }
+        }
+    }
+}
+
+/* A path with "." or ".." in it, an absolute path and a bare "x.lua" mean the user's own file: if that is missing, a
+ * bundled scenario must not pass in its place. */
+const struct path_list *cli_scenarios_match(const char *word)
+{
+    static struct path_list matches;
+    const char *rest = within_library(word);
+    const bool is_file = cli_has_ending(word, ".lua");
+    const bool is_own = word[0] == '\0' || word[0] == '/' || word[0] == '.' ||
+                        strstr(word, "/.") != NULL || (is_file && strchr(word, '/') == NULL);
+    path_list_clear(&matches);
+    for (int kind = 0; kind < LIBRARY_COUNT && !is_own && matches.count == 0; kind++) {
+        const char *path =
+            cli_keep(sim_format("%s%s%s", library_root(kind), rest[0] == '\0' ? "" : "/", rest));
+        if (!is_file) {
+            match_names(library_at(kind), word, &matches);
+        }
+        if (matches.count == 0 && strlen(path) < PATH_MAX && !cli_is_missing(path)) {
+            path_list_add(&matches, path);
+        }
+    }
+    return &matches;
 }
 
 const char *cli_scenario_nearest(const char *word)
 {
-    return cli_keep(search_scenarios_nearest(word, cli_data_path("scenarios")));
+    struct rp_nearest nearest;
+    const char *base = path_name(word), *meant = NULL;
+    bool is_file = cli_has_ending(word, ".lua"), is_exact = false;
+    rp_nearest_init(&nearest, base);
+    for (int kind = 0; kind < LIBRARY_COUNT; kind++) {
+        const struct library *library = library_at(kind);
+        for (size_t i = 0; i < library->names.count && !is_exact; i++) {
+            const char *path = library->files.items[i] + library->root_length;
+            const char *candidate = is_file ? path_name(path) : library->names.items[i];
+            rp_nearest_try(&nearest, candidate);
+            is_exact = candidate[0] != '\0' && strcmp(candidate, base) == 0;
+            if (is_exact || nearest.best == candidate) {
+                meant = is_file ? cli_keep(sim_format(LIBRARY "/%s", path)) : candidate;
+            }
+        }
+    }
+    return meant;
 }
+
+/* ---- Arguments ------------------------------------------------------------------------------- */
 
 /* Returns true for a folder that `run --out` wrote. */
 static bool is_run_output_folder(const char *folder)
 {
-    return !search_is_missing(cli_keep(sim_format("%s/result.json", folder)));
+    return !cli_is_missing(cli_keep(sim_format("%s/result.json", folder)));
 }
 
 /* Returns the path of the scenario that `word` matches if there is exactly one, or else `word` itself. */
 static const char *resolve_unique_scenario(const char *word)
 {
-    struct path_list matches = find_matching_scenarios(word);
-    if (matches.count == 1) {
-        word = cli_keep(sim_copy_text(matches.items[0]));
-    }
-    path_list_clear(&matches);
-    return word;
+    const struct path_list *matches = cli_scenarios_match(word);
+    return matches->count == 1 ? cli_keep(sim_copy_text(matches->items[0])) : word;
 }
 
 const char *cli_scenario_locate(const char *word)
@@ -50,35 +193,26 @@ const char *cli_scenario_locate(const char *word)
 
 const char *cli_scenarios_locate(const char *word)
 {
-    return search_is_missing(word) ? resolve_unique_scenario(word) : word;
-}
-
-bool cli_scenario_is_ambiguous(const char *word)
-{
-    struct path_list matches = find_matching_scenarios(word);
-    bool is_ambiguous = matches.count > 1;
-    path_list_clear(&matches);
-    return is_ambiguous;
+    return cli_is_missing(word) ? resolve_unique_scenario(word) : word;
 }
 
 bool cli_scenario_check(const char *path)
 {
-    if (!search_is_missing(path)) {
+    if (!cli_is_missing(path)) {
         return true;
     }
-    struct path_list matches = find_matching_scenarios(path);
+    const struct path_list *matches = cli_scenarios_match(path);
     const char *meant = cli_scenario_nearest(path);
-    if (matches.count > 1) {
-        cli_error("%s: %zu scenarios have this name; give the path of one:", path, matches.count);
-        for (size_t i = 0; i < matches.count; i++) {
-            cli_error("  %s", matches.items[i]);
+    if (matches->count > 1) {
+        cli_error("%s: %zu scenarios have this name; give the path of one:", path, matches->count);
+        for (size_t i = 0; i < matches->count; i++) {
+            cli_error("  %s", matches->items[i]);
         }
     } else if (meant != NULL) {
         cli_error("%s: No such file or scenario; did you mean %s?", path, meant);
     } else {
         cli_error("%s: No such file or scenario; replisim list scenarios lists the names", path);
     }
-    path_list_clear(&matches);
     return false;
 }
 
@@ -111,10 +245,10 @@ bool cli_scenarios_find(struct path_list *scenarios, const char *word)
         /* Print a notice, so that a CI job in the wrong directory shows that it did not test the user's files. */
         cli_error("%s: no such folder here; using %s", word, path);
     }
-    struct sim_builder error = {0};
-    if (!search_scenarios_add_folder(scenarios, path, &error)) {
-        return cli_fail_with(&error);
+    if (!walk(scenarios, path, 0, true)) {
+        return false;
     }
+    path_list_sort(scenarios, before);
     if (scenarios->count == before) {
         path = cli_scenario_locate(word);
         if (!path_is_folder(path)) {

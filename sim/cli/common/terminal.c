@@ -1,4 +1,4 @@
-/* Error messages, colours and the version. */
+/* Error messages, colours, views and the version. */
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -10,17 +10,7 @@
 #include "sim/cli/common/cli.h"
 #include "sim/cli/common/version.h"
 
-static const char *command_name = "";
-
-void cli_set_command(const char *name)
-{
-    command_name = name;
-}
-
-const char *cli_command_name(void)
-{
-    return command_name;
-}
+const char *cli_command_name = "";
 
 bool cli_fail_with(struct sim_builder *error)
 {
@@ -45,7 +35,7 @@ int cli_error(const char *format, ...)
 bool cli_refuse_with(struct sim_builder *error)
 {
     char *text = sim_builder_take(error);
-    cli_error("replisim %s: %s", command_name, text);
+    cli_error("replisim %s: %s", cli_command_name, text);
     free(text);
     return false;
 }
@@ -88,14 +78,12 @@ bool cli_has_terminal(void)
     return isatty(STDERR_FILENO) && (terminal == NULL || strcmp(terminal, "dumb") != 0);
 }
 
-void cli_format_seconds(double seconds, char text_out[32])
+const char *cli_format_seconds(double seconds, char text_out[32])
 {
-    struct sim_builder text = {0};
-    json_t *number = json_real(seconds);
-    sim_must_succeed(sim_lua_render("sim.base.lua.format", "seconds", number, &text));
-    (void)snprintf(text_out, 32, "%s", text.bytes);
-    sim_builder_clear(&text);
-    json_decref(number);
+    char *text = sim_lua_text("sim.base.lua.format", "seconds", json_real(seconds));
+    (void)snprintf(text_out, 32, "%s", text);
+    free(text);
+    return text_out;
 }
 
 const char *cli_run_line(const char *path)
@@ -126,4 +114,37 @@ int cli_print_json(json_t *document, size_t flags)
     free(text);
     json_decref(document);
     return is_printed ? CLI_EXIT_PASS : CLI_EXIT_BROKEN;
+}
+
+bool cli_view(FILE *file, const char *view, json_t *document)
+{
+    struct sim_builder text = {0};
+    json_t *request = json_pack("{ss sb so?}", "view", view, "has_colour",
+                                cli_colour(file, CLI_PLAIN)[0] != '\0', "document", document);
+    if (sim_lua_render("sim.cli.views.terminal", "render", request, &text) != 0) {
+        cli_error("replisim: internal error in the view %s: %s", view, text.bytes);
+        exit(CLI_EXIT_BROKEN);
+    }
+    const bool has_text = text.length_bytes > 0;
+    if (has_text) {
+        (void)fwrite(text.bytes, 1, text.length_bytes, file);
+    }
+    sim_builder_clear(&text);
+    json_decref(request);
+    return has_text;
+}
+
+void cli_print_github(const char *annotations_view, const char *page_view, json_t *document)
+{
+    const char *actions = getenv("GITHUB_ACTIONS"), *path = getenv("GITHUB_STEP_SUMMARY");
+    if (actions == NULL || strcmp(actions, "true") != 0) {
+        return;
+    }
+    (void)fflush(stdout);
+    cli_view(stderr, annotations_view, json_incref(document));
+    FILE *page = path == NULL || path[0] == '\0' ? NULL : fopen(path, "a");
+    if (page != NULL) {
+        cli_view(page, page_view, json_incref(document));
+        (void)fclose(page);
+    }
 }

@@ -1,73 +1,65 @@
 /* This feature macro exposes fopencookie. */
 #define _GNU_SOURCE
-#include "sim/cli/views/run_progress.h"
-
 #include <inttypes.h>
 
+#include "sim/base/memory.h"
 #include "sim/cli/common/cli.h"
+#include "sim/cli/views/summary.h"
 #include "sim/run/run.h"
 
 #define DELAY_S    2.0
 #define INTERVAL_S 0.2
 
-void cli_run_progress_hide(struct cli_run_progress *progress)
+static bool is_line_open;
+static double began_s, printed_s;
+
+void cli_run_progress_hide(void)
 {
-    if (progress->is_line_open) {
+    if (is_line_open) {
         (void)fputs("\r\x1b[K", stderr);
-        progress->is_line_open = false;
+        is_line_open = false;
     }
 }
 
 /* Output of the scenario replaces the progress line, which the next update prints below it. */
 static ssize_t write_log(void *context, const char *bytes, size_t length)
 {
-    cli_run_progress_hide(context);
+    (void)context;
+    cli_run_progress_hide();
     return (ssize_t)fwrite(bytes, 1, length, stderr);
 }
 
-void cli_run_progress_begin(struct cli_run_progress *progress, bool is_quiet)
+FILE *cli_run_progress_log(void)
 {
-    static const cookie_io_functions_t functions = {.write = write_log};
-    *progress = (struct cli_run_progress){.began_s = cli_watch_now()};
-    if (!is_quiet && cli_has_terminal()) {
-        progress->log = fopencookie(progress, "w", functions);
-        progress->is_shown = progress->log != NULL;
+    if (!cli_has_terminal()) {
+        return stderr;
     }
-    if (progress->is_shown) {
-        (void)setvbuf(progress->log, NULL, _IOLBF, 0);
-    }
+    FILE *log = sim_must(fopencookie(NULL, "w", (cookie_io_functions_t){.write = write_log}));
+    (void)setvbuf(log, NULL, _IOLBF, 0);
+    return log;
 }
 
 static void print_progress(void *context, const struct sim_world *world)
 {
-    struct cli_run_progress *progress = context;
-    double now_s = cli_watch_now();
-    if (now_s < progress->began_s + DELAY_S || now_s < progress->printed_s + INTERVAL_S) {
+    char real_time[32], virtual_time[32];
+    const double now_s = cli_watch_now();
+    (void)context;
+    if (now_s < began_s + DELAY_S || now_s < printed_s + INTERVAL_S) {
         return;
     }
-    char real_time[32], virtual_time[32];
-    progress->printed_s = now_s;
-    cli_run_progress_hide(progress);
-    cli_format_seconds((double)(uint64_t)(now_s - progress->began_s), real_time);
-    cli_format_seconds((double)sim_world_now(world) / 1e9, virtual_time);
-    (void)fprintf(stderr, "running for %s: %s of virtual time, %" PRIu64 " events", real_time,
-                  virtual_time, sim_world_progress(world));
-    progress->is_line_open = true;
+    printed_s = now_s;
+    cli_run_progress_hide();
+    (void)fprintf(stderr, "running for %s: %s of virtual time, %" PRIu64 " events",
+                  cli_format_seconds((double)(uint64_t)(now_s - began_s), real_time),
+                  cli_format_seconds((double)sim_world_now(world) / 1e9, virtual_time),
+                  sim_world_progress(world));
+    is_line_open = true;
 }
 
-void cli_run_progress_watch(struct cli_run_progress *progress, struct sim_world *world)
+void cli_run_progress_watch(struct sim_world *world)
 {
-    const struct sim_run_watch watch = {.context = progress, .lives = print_progress};
-    if (progress->is_shown) {
-        sim_world_watch_run(world, &watch);
+    began_s = cli_watch_now();
+    if (cli_has_terminal()) {
+        sim_world_watch_run(world, &(struct sim_run_watch){.lives = print_progress});
     }
-}
-
-void cli_run_progress_end(struct cli_run_progress *progress)
-{
-    cli_run_progress_hide(progress);
-    if (progress->log != NULL) {
-        (void)fclose(progress->log);
-    }
-    *progress = (struct cli_run_progress){.is_shown = false};
 }

@@ -3,7 +3,6 @@
 #include "reports/run/remarks.h"
 #include "sim/base/json_value.h"
 #include "sim/cli/common/cli.h"
-#include "sim/cli/views/view.h"
 #include "sim/nemesis/nemesis.h"
 #include "sim/result/expect.h"
 

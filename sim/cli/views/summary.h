@@ -1,9 +1,18 @@
-/* Prints the outcome of one run (run.lua). */
+/* Prints the progress of one run, and its outcome (run.lua). */
 #ifndef REPLISIM_SIM_CLI_VIEWS_SUMMARY_H
 #define REPLISIM_SIM_CLI_VIEWS_SUMMARY_H
 
 #include "sim/result/result.h"
 #include "sim/store/body.h"
+
+struct sim_world;
+
+/* Shows the world's progress on a terminal, once it has run for two seconds. Call this before the world runs. */
+void cli_run_progress_watch(struct sim_world *world);
+/* Clears the progress line. */
+void cli_run_progress_hide(void);
+/* Returns a stream to standard error that clears the progress line first. It stays open. */
+FILE *cli_run_progress_log(void);
 
 struct cli_summary {
     const char *path;   /* the path of the scenario file */

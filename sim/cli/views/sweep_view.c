@@ -2,117 +2,75 @@
 
 #include <inttypes.h>
 #include <math.h>
-#include <stdlib.h>
-#include <string.h>
 
 #include "sim/cli/common/cli.h"
-#include "sim/cli/views/view.h"
 
-/* ---- Progress ------------------------------------------------------------------------------------------ */
-
-#define BAR_CELLS    24
+#define FULL_BAR     "========================"
+#define BAR_CELLS    ((int)sizeof FULL_BAR - 1)
 #define BAR_EVERY_S  0.1
 #define LINE_EVERY_S 30.0
-#define LINE_BYTES   200
 
 void cli_progress_clear(struct cli_progress *progress)
 {
     if (progress->width > 0) {
         fprintf(stderr, "\r%*s\r", (int)progress->width, "");
-        fflush(stderr);
         progress->width = 0;
     }
 }
 
-/* By the runs so far, and no longer than the budget lasts. */
-static void format_left(const struct cli_progress *progress, const struct sweep_state *state,
-                        char text_out[48])
+/* The time left goes by the runs so far, and is no longer than the budget lasts. */
+static void describe(const struct cli_progress *progress, const struct sweep_state *state,
+                     struct sim_builder *text)
 {
     char time[32];
-    double rate = state->elapsed_s > 0 ? (double)state->ran / state->elapsed_s : 0;
-    double budget_s = progress->budget_s - state->elapsed_s;
-    double runs_s = rate > 0 && state->planned != UINT64_MAX
-                        ? (double)(state->planned - state->found - state->ran) / rate
-                        : INFINITY;
-    bool is_cut_short = budget_s < runs_s;
-    double left_s = is_cut_short ? budget_s : runs_s;
-    text_out[0] = '\0';
-    if (left_s < INFINITY) {
-        cli_format_seconds(left_s > 0 ? (double)((uint64_t)left_s + 1) : 0, time);
-        (void)snprintf(text_out, 48, is_cut_short ? ", %s of the budget left" : ", about %s left",
-                       time);
-    }
-}
-
-static void format_state(const struct cli_progress *progress, const struct sweep_state *state,
-                         char text_out[LINE_BYTES])
-{
-    char left[48], planned[32] = "";
-    format_left(progress, state, left);
-    if (state->planned != UINT64_MAX) {
-        (void)snprintf(planned, sizeof planned, " of %" PRIu64, state->planned);
-    }
+    const bool has_end = state->planned != UINT64_MAX;
+    const uint64_t done = state->found + state->ran;
+    const double rate = state->elapsed_s > 0 ? (double)state->ran / state->elapsed_s : 0;
+    const double runs_s = rate > 0 && has_end ? (double)(state->planned - done) / rate : INFINITY;
+    const double left_s = fmin(progress->budget_s - state->elapsed_s, runs_s);
     if (progress->title != NULL) {
-        (void)snprintf(text_out, LINE_BYTES, "%.20s: %" PRIu64 "%s runs%s", progress->title,
-                       state->ran, planned, left);
-        return;
+        sim_builder_format(text, "%.20s: ", progress->title);
     }
-    (void)snprintf(text_out, LINE_BYTES, "%" PRIu64 "%s runs, %" PRIu64 " failed%s",
-                   state->found + state->ran, planned, state->bad, left);
+    sim_builder_format(text, has_end ? "%" PRIu64 " of %" PRIu64 " runs" : "%" PRIu64 " runs", done,
+                       state->planned);
+    if (progress->title == NULL) {
+        sim_builder_format(text, ", %" PRIu64 " failed", state->bad);
+    }
+    if (left_s < INFINITY) {
+        sim_builder_format(text, left_s < runs_s ? ", %s of the budget left" : ", about %s left",
+                           cli_format_seconds(left_s > 0 ? floor(left_s) + 1 : 0, time));
+    }
 }
 
-static void show_bar(struct cli_progress *progress, const struct sweep_state *state)
+static void show_bar(struct cli_progress *progress, const struct sweep_state *state,
+                     const char *text)
 {
-    char text[LINE_BYTES], cells[BAR_CELLS + 1];
     double runs = (double)(state->found + state->ran) / (double)state->planned;
     double time = state->elapsed_s / progress->budget_s;
     double share = runs > time ? runs : time;
     /* With no plan or a budget of 0 it is no number. */
-    size_t full = share < 1 ? (size_t)(share * BAR_CELLS) : BAR_CELLS;
-    memset(cells, ' ', BAR_CELLS);
-    memset(cells, '=', full);
-    cells[BAR_CELLS] = '\0';
-    format_state(progress, state, text);
+    int full = share < 1 ? (int)(share * BAR_CELLS) : BAR_CELLS;
     size_t width = strlen(text) + BAR_CELLS + 3;
-    fprintf(stderr, "\r[%s] %s%s%s", cells,
+    fprintf(stderr, "\r[%-*.*s] %s%s%s%*s", BAR_CELLS, full, FULL_BAR,
             cli_colour(stderr, state->bad > 0 ? CLI_RED : CLI_PLAIN), text,
-            cli_colour(stderr, CLI_PLAIN));
-    if (width < progress->width) {
-        fprintf(stderr, "%*s", (int)(progress->width - width), "");
-    }
-    fflush(stderr);
+            cli_colour(stderr, CLI_PLAIN),
+            width < progress->width ? (int)(progress->width - width) : 0, "");
     progress->width = width;
 }
 
 void cli_progress_show(struct cli_progress *progress, const struct sweep_state *state)
 {
-    char text[LINE_BYTES];
+    struct sim_builder text = {0};
     double every_s = cli_has_terminal() ? BAR_EVERY_S : LINE_EVERY_S;
     if (progress->is_quiet || state->elapsed_s - progress->shown_s < every_s) {
         return;
     }
     progress->shown_s = state->elapsed_s;
+    describe(progress, state, &text);
     if (cli_has_terminal()) {
-        show_bar(progress, state);
+        show_bar(progress, state, text.bytes);
     } else {
-        format_state(progress, state, text);
-        fprintf(stderr, "%s\n", text);
+        fprintf(stderr, "%s\n", text.bytes);
     }
-}
-
-/* ---- GitHub Actions ------------------------------------------------------------------------------------ */
-
-void cli_print_github(const char *annotations_view, const char *page_view, json_t *document)
-{
-    const char *actions = getenv("GITHUB_ACTIONS"), *path = getenv("GITHUB_STEP_SUMMARY");
-    if (actions == NULL || strcmp(actions, "true") != 0) {
-        return;
-    }
-    (void)fflush(stdout);
-    cli_view(stderr, annotations_view, json_incref(document));
-    FILE *page = path == NULL || path[0] == '\0' ? NULL : fopen(path, "a");
-    if (page != NULL) {
-        cli_view(page, page_view, json_incref(document));
-        (void)fclose(page);
-    }
+    sim_builder_clear(&text);
 }

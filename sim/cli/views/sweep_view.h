@@ -1,8 +1,6 @@
-/* What people and CI systems see of a sweep: progress and annotations. */
+/* Shows the progress of a sweep. */
 #ifndef REPLISIM_SIM_CLI_VIEWS_SWEEP_VIEW_H
 #define REPLISIM_SIM_CLI_VIEWS_SWEEP_VIEW_H
-
-#include <stdio.h>
 
 #include "sim/search/sweep/runner.h"
 
@@ -17,8 +15,5 @@ struct cli_progress {
 void cli_progress_show(struct cli_progress *progress, const struct sweep_state *state);
 /* Clears the bar away, so that something else may be printed. */
 void cli_progress_clear(struct cli_progress *progress);
-
-/* Under GitHub Actions, prints one view as annotations and appends the other to the page of the job. */
-void cli_print_github(const char *annotations_view, const char *page_view, json_t *document);
 
 #endif
