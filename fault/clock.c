@@ -10,9 +10,7 @@
 
 void fault_clock_face_init(struct fault_clock_face *face, rp_time_ns true_ns)
 {
-    memset(face, 0, sizeof *face);
-    face->anchor_true_ns = true_ns;
-    face->anchor_own_ns = true_ns;
+    *face = (struct fault_clock_face){.anchor_true_ns = true_ns, .anchor_own_ns = true_ns};
 }
 
 /* span * ppm / 1e6 without overflow, rounded towards zero. */
@@ -30,31 +28,21 @@ rp_time_ns fault_clock_face_own(const struct fault_clock_face *face, rp_time_ns 
     return face->anchor_own_ns + span_ns + (uint64_t)drift_ns;
 }
 
-/* `left` is within the bound, `right` within twice of it. */
-static int64_t bounded_sum(int64_t left_ns, int64_t right_ns)
+static int64_t clamp(int64_t value_ns, int64_t bound_ns)
 {
-    int64_t sum_ns = left_ns + right_ns;
-    if (sum_ns > FAULT_CLOCK_OFF_MAX_NS) {
-        return FAULT_CLOCK_OFF_MAX_NS;
-    }
-    return sum_ns < -FAULT_CLOCK_OFF_MAX_NS ? -FAULT_CLOCK_OFF_MAX_NS : sum_ns;
+    return value_ns > bound_ns ? bound_ns : value_ns < -bound_ns ? -bound_ns : value_ns;
 }
 
 void fault_clock_face_jump(struct fault_clock_face *face, int64_t jump_ns)
 {
-    if (jump_ns > 2 * FAULT_CLOCK_OFF_MAX_NS) {
-        jump_ns = 2 * FAULT_CLOCK_OFF_MAX_NS;
-    } else if (jump_ns < -2 * FAULT_CLOCK_OFF_MAX_NS) {
-        jump_ns = -2 * FAULT_CLOCK_OFF_MAX_NS;
-    }
-    face->jump_ns = bounded_sum(face->jump_ns, jump_ns);
+    face->jump_ns = clamp(face->jump_ns + clamp(jump_ns, 2 * FAULT_CLOCK_OFF_MAX_NS), FAULT_CLOCK_OFF_MAX_NS);
 }
 
 int64_t fault_clock_face_wall(const struct fault_clock_face *face, rp_time_ns true_ns,
                               int64_t true_wall_unix_ns)
 {
     int64_t ahead_ns = (int64_t)(fault_clock_face_own(face, true_ns) - true_ns);
-    return true_wall_unix_ns + ahead_ns + bounded_sum(face->jump_ns, face->skew_ns);
+    return true_wall_unix_ns + ahead_ns + clamp(face->jump_ns + face->skew_ns, FAULT_CLOCK_OFF_MAX_NS);
 }
 
 rp_time_ns fault_clock_face_when(const struct fault_clock_face *face, rp_time_ns true_ns,
@@ -82,9 +70,8 @@ rp_time_ns fault_clock_face_when(const struct fault_clock_face *face, rp_time_ns
 void fault_clock_face_drift(struct fault_clock_face *face, rp_time_ns true_ns, int64_t drift_ppm)
 {
     RP_ASSERT(drift_ppm > -MILLION && drift_ppm <= MILLION);
-    rp_time_ns own_ns = fault_clock_face_own(face, true_ns);
+    face->anchor_own_ns = fault_clock_face_own(face, true_ns);
     face->anchor_true_ns = true_ns;
-    face->anchor_own_ns = own_ns;
     face->drift_ppm = drift_ppm;
 }
 
@@ -250,13 +237,4 @@ void fault_clock_set_drift(struct fault_clock *clock, int64_t drift_ppm)
     for (struct alarm *alarm = clock->armed; alarm != NULL; alarm = alarm->next) {
         alarm_start(alarm);
     }
-}
-
-size_t fault_clock_armed_count(const struct fault_clock *clock)
-{
-    size_t count = 0;
-    for (const struct alarm *alarm = clock->armed; alarm != NULL; alarm = alarm->next) {
-        count += 1;
-    }
-    return count;
 }

@@ -51,6 +51,5 @@ void fault_clock_set_skew(struct fault_clock *clock, int64_t skew_ns);
 void fault_clock_jump(struct fault_clock *clock, int64_t jump_ns); /* the wall clock, for good */
 /* Armed timers keep their deadlines of the wrong clock, so their true times move. */
 void fault_clock_set_drift(struct fault_clock *clock, int64_t drift_ppm);
-size_t fault_clock_armed_count(const struct fault_clock *clock);
 
 #endif

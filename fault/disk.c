@@ -7,41 +7,12 @@
 #define LANE_ANY       0 /* The call is ordered with all others. */
 #define OPEN_FILES_MAX 64
 
-enum op_kind {
-    OP_STAT,
-    OP_STAGE_OPEN,
-    OP_STAGE_WRITE,
-    OP_STAGE_PUBLISH,
-    OP_STAGE_DISCARD,
-    OP_STAGE_SWEEP,
-    OP_FILE_OPEN,
-    OP_FILE_RENAME,
-    OP_READ_OPEN,
-    OP_READ,
-    OP_REMOVE,
-    OP_LIST,
-    OP_SPACE,
-    OP_TURN /* of somebody beside the port */
-};
-
 enum op_stage { OP_HELD, OP_ASKED, OP_PASSED };
-
-/* A call of the store port with its arguments. Each kind uses only some of the members. */
-struct disk_call {
-    enum op_kind kind;
-    enum rp_stage_mode mode;
-    struct rp_view path;   /* or the prefix of a listing */
-    struct rp_view second; /* the hash, the cursor or the new path */
-    rp_store_handle handle;
-    struct rp_chunk chunk;
-    uint64_t offset_bytes;
-    size_t count; /* bytes to read, or items to list */
-};
 
 struct disk_op {
     struct disk_op *next, *previous;
     struct fault_disk *disk;
-    struct disk_call call; /* its views point into `text`, and its chunk is an owned reference */
+    struct fault_call call; /* its views point into `text`, and its chunk is an owned reference */
     enum op_stage stage;
     bool is_cancelled, is_uninterruptible;
     int verdict; /* what the node is told in place of a success; 0: the port's own word */
@@ -49,7 +20,7 @@ struct disk_op {
     uint64_t lane;                  /* Calls in one lane keep their order. */
     struct rp_store_request *outer; /* the node's */
     struct rp_store_request inner;  /* ours, to the port */
-    void (*come)(void *context);
+    void (*come)(void *context); /* makes it a turn of somebody beside the port, without a call */
     void *come_context;
     size_t promised_bytes; /* of the disk's promised_bytes */
     uint8_t text[];
@@ -78,7 +49,7 @@ struct fault_disk {
     } open_files[OPEN_FILES_MAX];
 };
 
-static void pump(struct fault_disk *disk);
+static void pump(void *context);
 
 /* ---- Operations ------------------------------------------------------------------------------ */
 
@@ -118,7 +89,7 @@ static void op_end(struct disk_op *op, int error)
 static void hide_result(struct disk_op *op, int error)
 {
     const struct rp_store_port *store = &op->disk->params.store;
-    if (op->call.kind == OP_READ_OPEN && error == 0) {
+    if (op->call.kind == FAULT_CALL_READ_OPEN && error == 0) {
         store->read_close(store->state, op->inner.handle);
     }
     op->inner.stat = (struct rp_store_stat){0};
@@ -138,10 +109,10 @@ static void on_passed_done(struct rp_store_request *request, int error)
     if (op->verdict != 0) {
         hide_result(op, error);
         error = error == RP_ERR_CANCELLED ? error : op->verdict;
-    } else if (op->call.kind == OP_SPACE && error == 0) {
+    } else if (op->call.kind == FAULT_CALL_SPACE && error == 0) {
         op->inner.free_bytes = fault_disk_room(disk, op->inner.free_bytes);
-    } else if (error == 0 && (op->call.kind == OP_STAGE_OPEN || op->call.kind == OP_FILE_OPEN ||
-                              op->call.kind == OP_READ_OPEN)) {
+    } else if (error == 0 && (op->call.kind == FAULT_CALL_STAGE_OPEN || op->call.kind == FAULT_CALL_FILE_OPEN ||
+                              op->call.kind == FAULT_CALL_READ_OPEN)) {
         disk->open_files[op->inner.handle % OPEN_FILES_MAX] =
             (struct open_file){op->inner.handle, op->lane};
     }
@@ -200,75 +171,50 @@ static int verdict_of_write(struct fault_disk *disk, const struct disk_op *op)
 static int verdict_of(struct fault_disk *disk, const struct disk_op *op)
 {
     switch (op->call.kind) {
-    case OP_STAT: return error_of(disk, FAULT_DISK_STAT_ERROR);
-    case OP_LIST: return error_of(disk, FAULT_DISK_LIST_ERROR);
-    case OP_READ_OPEN:
-    case OP_READ: return error_of(disk, FAULT_DISK_READ_ERROR);
-    case OP_STAGE_OPEN:
-    case OP_FILE_OPEN: return verdict_of_open(disk, op);
-    case OP_FILE_RENAME:
-    case OP_STAGE_SWEEP:
-    case OP_REMOVE: return error_of(disk, FAULT_DISK_WRITE_ERROR);
-    case OP_STAGE_WRITE: return verdict_of_write(disk, op);
-    case OP_STAGE_PUBLISH: return error_of(disk, FAULT_DISK_SYNC_ERROR);
-    case OP_STAGE_DISCARD:
-    case OP_SPACE:
-    case OP_TURN: return 0;
+    case FAULT_CALL_STAT: return error_of(disk, FAULT_DISK_STAT_ERROR);
+    case FAULT_CALL_LIST: return error_of(disk, FAULT_DISK_LIST_ERROR);
+    case FAULT_CALL_READ_OPEN:
+    case FAULT_CALL_READ: return error_of(disk, FAULT_DISK_READ_ERROR);
+    case FAULT_CALL_STAGE_OPEN:
+    case FAULT_CALL_FILE_OPEN: return verdict_of_open(disk, op);
+    case FAULT_CALL_FILE_RENAME:
+    case FAULT_CALL_STAGE_SWEEP:
+    case FAULT_CALL_REMOVE: return error_of(disk, FAULT_DISK_WRITE_ERROR);
+    case FAULT_CALL_STAGE_WRITE: return verdict_of_write(disk, op);
+    case FAULT_CALL_STAGE_PUBLISH: return error_of(disk, FAULT_DISK_SYNC_ERROR);
+    case FAULT_CALL_STAGE_DISCARD:
+    case FAULT_CALL_SPACE: break;
     }
     return 0;
 }
 
-static struct rp_chunk part_of_write(struct fault_disk *disk, const struct disk_op *op)
-{
-    size_t length = op->call.chunk.length_bytes;
-    if (length > 1 && chance(disk, FAULT_DISK_SHORT_WRITE)) {
-        length = 1 + (size_t)fault_random_below(&disk->params.random, length - 1);
-    }
-    return rp_chunk_slice(op->call.chunk, 0, length);
-}
-
 /* ---- Passing on ---------------------------------------------------------------------------------- */
 
-static void call_store(const struct rp_store_port *store, struct rp_store_request *request,
-                       const struct disk_call *call)
+static void call_store(const struct fault_disk *disk, struct rp_store_request *request,
+                       const struct fault_call *call)
 {
+    const struct rp_store_port *store = &disk->params.store;
     void *state = store->state;
+    if (disk->params.submit != NULL) {
+        disk->params.submit(state, request, call);
+        return;
+    }
     switch (call->kind) {
-    case OP_STAT: store->stat(state, request, call->path); break;
-    case OP_STAGE_OPEN:
+    case FAULT_CALL_STAT: store->stat(state, request, call->path); break;
+    case FAULT_CALL_STAGE_OPEN:
         store->stage_open(state, request, call->path, call->second, call->mode);
         break;
-    case OP_STAGE_WRITE: store->stage_write(state, request, call->handle, call->chunk); break;
-    case OP_STAGE_PUBLISH: store->stage_publish(state, request, call->handle); break;
-    case OP_STAGE_DISCARD: store->stage_discard(state, request, call->handle); break;
-    case OP_STAGE_SWEEP: store->stage_sweep(state, request); break;
-    case OP_FILE_OPEN: store->file_open(state, request, call->path, call->mode); break;
-    case OP_FILE_RENAME: store->file_rename(state, request, call->path, call->second); break;
-    case OP_READ_OPEN: store->read_open(state, request, call->path); break;
-    case OP_READ: store->read(state, request, call->handle, call->offset_bytes, call->count); break;
-    case OP_REMOVE: store->remove(state, request, call->path); break;
-    case OP_LIST: store->list(state, request, call->path, call->second, call->count); break;
-    case OP_SPACE: store->space(state, request); break;
-    case OP_TURN: break;
-    }
-}
-
-static void pass_as_it_is(struct disk_op *op)
-{
-    call_store(&op->disk->params.store, &op->inner, &op->call);
-}
-
-/* What fails in the end: a read is done, a write must leave no trace. */
-static void pass_as_failing(struct disk_op *op)
-{
-    const struct rp_store_port *store = &op->disk->params.store;
-    switch (op->call.kind) {
-    case OP_STAT:
-    case OP_LIST:
-    case OP_READ_OPEN:
-    case OP_READ: pass_as_it_is(op); break;
-    case OP_STAGE_PUBLISH: store->stage_discard(store->state, &op->inner, op->call.handle); break;
-    default: store->space(store->state, &op->inner); break;
+    case FAULT_CALL_STAGE_WRITE: store->stage_write(state, request, call->handle, call->chunk); break;
+    case FAULT_CALL_STAGE_PUBLISH: store->stage_publish(state, request, call->handle); break;
+    case FAULT_CALL_STAGE_DISCARD: store->stage_discard(state, request, call->handle); break;
+    case FAULT_CALL_STAGE_SWEEP: store->stage_sweep(state, request); break;
+    case FAULT_CALL_FILE_OPEN: store->file_open(state, request, call->path, call->mode); break;
+    case FAULT_CALL_FILE_RENAME: store->file_rename(state, request, call->path, call->second); break;
+    case FAULT_CALL_READ_OPEN: store->read_open(state, request, call->path); break;
+    case FAULT_CALL_READ: store->read(state, request, call->handle, call->offset_bytes, call->count); break;
+    case FAULT_CALL_REMOVE: store->remove(state, request, call->path); break;
+    case FAULT_CALL_LIST: store->list(state, request, call->path, call->second, call->count); break;
+    case FAULT_CALL_SPACE: store->space(state, request); break;
     }
 }
 
@@ -280,22 +226,26 @@ static void become_passed(struct disk_op *op)
     RP_QUEUE_APPEND(op->disk->passed.first, op->disk->passed.last, op);
 }
 
+/* What fails in the end: a read is done, a write must leave no trace. */
+static void pass_on(struct disk_op *op)
+{
+    const enum fault_call_kind kind = op->call.kind;
+    const bool is_read = kind == FAULT_CALL_STAT || kind == FAULT_CALL_LIST || kind == FAULT_CALL_READ_OPEN || kind == FAULT_CALL_READ;
+    const struct fault_call harmless = {kind == FAULT_CALL_STAGE_PUBLISH ? FAULT_CALL_STAGE_DISCARD : FAULT_CALL_SPACE, .handle = op->call.handle};
+    become_passed(op);
+    call_store(op->disk, &op->inner, op->verdict == 0 || is_read ? &op->call : &harmless);
+}
+
 static void pass_write(struct disk_op *op)
 {
     struct fault_disk *disk = op->disk;
-    op->call.chunk = part_of_write(disk, op);
-    op->promised_bytes = op->call.chunk.length_bytes;
+    struct rp_chunk *chunk = &op->call.chunk;
+    if (chunk->length_bytes > 1 && chance(disk, FAULT_DISK_SHORT_WRITE)) {
+        chunk->length_bytes = 1 + (size_t)fault_random_below(&disk->params.random, chunk->length_bytes - 1);
+    }
+    op->promised_bytes = chunk->length_bytes;
     disk->promised_bytes += op->promised_bytes;
-    become_passed(op);
-    pass_as_it_is(op);
-}
-
-static void give_turn(struct disk_op *op)
-{
-    void (*come)(void *context) = op->come;
-    void *context = op->come_context;
-    op_free(op);
-    come(context);
+    pass_on(op);
 }
 
 /* The port has told how much is free: so much of the write is passed on. */
@@ -309,15 +259,13 @@ static void on_asked_done(struct rp_store_request *request, int error)
     bool is_over = op->is_cancelled || error != 0 || room == 0;
     if (error == 0 && op->call.chunk.length_bytes > room) {
         acted(disk, FAULT_DISK_FREE);
+        op->call.chunk.length_bytes = (size_t)room;
     }
     if (is_over) {
         become_passed(op);
         hide_result(op, error);
         error = op->is_cancelled ? RP_ERR_CANCELLED : error != 0 ? error : RP_ERR_NO_SPACE;
     } else {
-        if (op->call.chunk.length_bytes > room) {
-            op->call.chunk = rp_chunk_slice(op->call.chunk, 0, (size_t)room);
-        }
         pass_write(op);
     }
     pump(disk);
@@ -326,31 +274,23 @@ static void on_asked_done(struct rp_store_request *request, int error)
     }
 }
 
-static void ask(struct disk_op *op)
-{
-    const struct rp_store_port *store = &op->disk->params.store;
-    op->stage = OP_ASKED;
-    op->inner.done = on_asked_done;
-    store->space(store->state, &op->inner);
-}
-
 /* The first of those that are held. */
 static void pass(struct disk_op *op)
 {
     struct fault_disk *disk = op->disk;
-    if (op->call.kind == OP_TURN) {
-        give_turn(op);
+    if (op->come != NULL) {
+        const struct disk_op turn = *op;
+        op_free(op);
+        turn.come(turn.come_context);
         return;
     }
     op->verdict = verdict_of(disk, op);
-    if (op->verdict != 0) {
-        become_passed(op);
-        pass_as_failing(op);
-    } else if (op->call.kind != OP_STAGE_WRITE) {
-        become_passed(op);
-        pass_as_it_is(op);
+    if (op->verdict != 0 || op->call.kind != FAULT_CALL_STAGE_WRITE) {
+        pass_on(op);
     } else if (disk->spec.has_free_bytes && op->call.chunk.length_bytes > 0) {
-        ask(op);
+        op->stage = OP_ASKED;
+        op->inner.done = on_asked_done;
+        call_store(disk, &op->inner, &(struct fault_call){.kind = FAULT_CALL_SPACE});
     } else {
         pass_write(op);
     }
@@ -366,8 +306,9 @@ static rp_time_ns due_of(const struct fault_disk *disk, const struct disk_op *op
     return op->due_ns > disk->stuck_until_ns ? op->due_ns : disk->stuck_until_ns;
 }
 
-static void pump(struct fault_disk *disk)
+static void pump(void *context)
 {
+    struct fault_disk *disk = context;
     const struct rp_clock_port *clock = &disk->params.clock;
     while (disk->held.first != NULL && disk->held.first->stage == OP_HELD &&
            due_of(disk, disk->held.first) <= now(disk)) {
@@ -376,14 +317,9 @@ static void pump(struct fault_disk *disk)
     const struct disk_op *first = disk->held.first;
     if (first != NULL && first->stage == OP_HELD) {
         clock->arm(clock->state, &disk->timer, due_of(disk, first));
-    } else if (rp_timer_is_armed(&disk->timer)) {
+    } else {
         clock->disarm(clock->state, &disk->timer);
     }
-}
-
-static void on_timer(void *context)
-{
-    pump(context);
 }
 
 /* ---- Calls --------------------------------------------------------------------------------------- */
@@ -395,7 +331,7 @@ static bool is_through(const struct fault_disk *disk)
 }
 
 /* Copies the call into an operation. Returns NULL if memory runs out. */
-static struct disk_op *op_new(struct fault_disk *disk, const struct disk_call *call)
+static struct disk_op *op_new(struct fault_disk *disk, const struct fault_call *call)
 {
     struct disk_op *op = rp_allocate(disk->params.alloc, sizeof *op + call->path.length_bytes +
                                                              call->second.length_bytes);
@@ -416,9 +352,9 @@ static rp_time_ns delay_of(const struct fault_disk_spec *spec)
 }
 
 /* As in the real store, the calls for one path share a lane, also when they use a handle. */
-static uint64_t lane_of(const struct fault_disk *disk, const struct disk_call *call)
+static uint64_t lane_of(const struct fault_disk *disk, const struct fault_call *call)
 {
-    if (disk->spec.reorder_ns == 0 || call->kind == OP_FILE_RENAME) {
+    if (disk->spec.reorder_ns == 0 || call->kind == FAULT_CALL_FILE_RENAME) {
         return LANE_ANY;
     }
     if (call->handle == 0) {
@@ -479,11 +415,11 @@ static void op_start(struct disk_op *op)
 
 /* Passes the call on unchanged, or holds it back as an operation. */
 static void submit(struct fault_disk *disk, struct rp_store_request *request,
-                   const struct disk_call *call)
+                   const struct fault_call *call)
 {
     struct disk_op *op = is_through(disk) ? NULL : op_new(disk, call);
     if (op == NULL) {
-        call_store(&disk->params.store, request, call);
+        call_store(disk, request, call);
         return;
     }
     op->outer = request;
@@ -495,43 +431,43 @@ static void submit(struct fault_disk *disk, struct rp_store_request *request,
 
 static void port_stat(void *state, struct rp_store_request *request, struct rp_view path)
 {
-    submit(state, request, &(struct disk_call){OP_STAT, .path = path});
+    submit(state, request, &(struct fault_call){FAULT_CALL_STAT, .path = path});
 }
 
 static void port_stage_open(void *state, struct rp_store_request *request, struct rp_view path,
                             struct rp_view sha256_hex, enum rp_stage_mode mode)
 {
     submit(state, request,
-           &(struct disk_call){OP_STAGE_OPEN, .path = path, .second = sha256_hex, .mode = mode});
+           &(struct fault_call){FAULT_CALL_STAGE_OPEN, .path = path, .second = sha256_hex, .mode = mode});
 }
 
 static void port_stage_write(void *state, struct rp_store_request *request, rp_store_handle writer,
                              struct rp_chunk chunk)
 {
-    submit(state, request, &(struct disk_call){OP_STAGE_WRITE, .handle = writer, .chunk = chunk});
+    submit(state, request, &(struct fault_call){FAULT_CALL_STAGE_WRITE, .handle = writer, .chunk = chunk});
 }
 
 static void port_stage_publish(void *state, struct rp_store_request *request,
                                rp_store_handle writer)
 {
-    submit(state, request, &(struct disk_call){OP_STAGE_PUBLISH, .handle = writer});
+    submit(state, request, &(struct fault_call){FAULT_CALL_STAGE_PUBLISH, .handle = writer});
 }
 
 static void port_stage_discard(void *state, struct rp_store_request *request,
                                rp_store_handle writer)
 {
-    submit(state, request, &(struct disk_call){OP_STAGE_DISCARD, .handle = writer});
+    submit(state, request, &(struct fault_call){FAULT_CALL_STAGE_DISCARD, .handle = writer});
 }
 
 static void port_stage_sweep(void *state, struct rp_store_request *request)
 {
-    submit(state, request, &(struct disk_call){.kind = OP_STAGE_SWEEP});
+    submit(state, request, &(struct fault_call){.kind = FAULT_CALL_STAGE_SWEEP});
 }
 
 static void port_file_open(void *state, struct rp_store_request *request, struct rp_view path,
                            enum rp_stage_mode mode)
 {
-    submit(state, request, &(struct disk_call){OP_FILE_OPEN, .path = path, .mode = mode});
+    submit(state, request, &(struct fault_call){FAULT_CALL_FILE_OPEN, .path = path, .mode = mode});
 }
 
 static void port_file_close(void *state, rp_store_handle writer)
@@ -543,19 +479,19 @@ static void port_file_close(void *state, rp_store_handle writer)
 static void port_file_rename(void *state, struct rp_store_request *request, struct rp_view from,
                              struct rp_view to)
 {
-    submit(state, request, &(struct disk_call){OP_FILE_RENAME, .path = from, .second = to});
+    submit(state, request, &(struct fault_call){FAULT_CALL_FILE_RENAME, .path = from, .second = to});
 }
 
 static void port_read_open(void *state, struct rp_store_request *request, struct rp_view path)
 {
-    submit(state, request, &(struct disk_call){OP_READ_OPEN, .path = path});
+    submit(state, request, &(struct fault_call){FAULT_CALL_READ_OPEN, .path = path});
 }
 
 static void port_read(void *state, struct rp_store_request *request, rp_store_handle reader,
                       uint64_t offset_bytes, size_t length_bytes)
 {
     submit(state, request,
-           &(struct disk_call){OP_READ, .handle = reader, .offset_bytes = offset_bytes,
+           &(struct fault_call){FAULT_CALL_READ, .handle = reader, .offset_bytes = offset_bytes,
                                .count = length_bytes});
 }
 
@@ -567,19 +503,19 @@ static void port_read_close(void *state, rp_store_handle reader)
 
 static void port_remove(void *state, struct rp_store_request *request, struct rp_view path)
 {
-    submit(state, request, &(struct disk_call){OP_REMOVE, .path = path});
+    submit(state, request, &(struct fault_call){FAULT_CALL_REMOVE, .path = path});
 }
 
 static void port_list(void *state, struct rp_store_request *request, struct rp_view prefix,
                       struct rp_view cursor, size_t item_max)
 {
     submit(state, request,
-           &(struct disk_call){OP_LIST, .path = prefix, .second = cursor, .count = item_max});
+           &(struct fault_call){FAULT_CALL_LIST, .path = prefix, .second = cursor, .count = item_max});
 }
 
 static void port_space(void *state, struct rp_store_request *request)
 {
-    submit(state, request, &(struct disk_call){.kind = OP_SPACE});
+    submit(state, request, &(struct fault_call){.kind = FAULT_CALL_SPACE});
 }
 
 /* Hashing does not touch the disk, so no fault applies. */
@@ -603,8 +539,7 @@ static void port_cancel(void *state, struct rp_store_request *request)
         return;
     }
     if (op->stage == OP_HELD) {
-        become_passed(op);
-        pass_as_it_is(op);
+        pass_on(op);
         pump(disk); /* it may have been the first */
     }
     op->is_cancelled = true;
@@ -620,8 +555,7 @@ int fault_disk_new(const struct fault_disk_params *params, struct fault_disk **d
         return RP_ERR_NOMEM;
     }
     disk->params = *params;
-    disk->timer.fire = on_timer;
-    disk->timer.context = disk;
+    disk->timer = (struct rp_timer){pump, disk, 0};
     disk->port = (struct rp_store_port){
         .state = disk,
         .stat = port_stat,
@@ -654,9 +588,7 @@ void fault_disk_drop(struct fault_disk *disk)
     while (disk->passed.first != NULL) {
         op_free(disk->passed.first);
     }
-    if (rp_timer_is_armed(&disk->timer)) {
-        disk->params.clock.disarm(disk->params.clock.state, &disk->timer);
-    }
+    disk->params.clock.disarm(disk->params.clock.state, &disk->timer);
 }
 
 void fault_disk_free(struct fault_disk *disk)
@@ -700,32 +632,21 @@ bool fault_disk_is_delayed(const struct fault_disk_spec *spec)
     return delay_of(spec) != 0 || spec->stuck_ns != 0 || spec->reorder_ns != 0;
 }
 
-/* What is held already when the disk gets stuck is held back by it, too. */
-static void get_stuck(struct fault_disk *disk, rp_time_ns until_ns)
-{
-    disk->stuck_until_ns = until_ns;
-    for (const struct disk_op *op = disk->held.first; op != NULL; op = op->next) {
-        if (op->due_ns < until_ns) {
-            acted(disk, FAULT_DISK_STUCK);
-        }
-    }
-}
-
-static void shorten_waits(struct fault_disk *disk, rp_time_ns due_max_ns)
-{
-    for (struct disk_op *op = disk->held.first; op != NULL; op = op->next) {
-        op->due_ns = op->due_ns < due_max_ns ? op->due_ns : due_max_ns;
-    }
-}
-
 void fault_disk_set(struct fault_disk *disk, const struct fault_disk_spec *spec,
                     uint64_t medium_free_bytes)
 {
     rp_time_ns now_ns = now(disk);
-    if (spec->stuck_ns == 0) {
-        disk->stuck_until_ns = 0;
-    } else if (spec->stuck_ns != disk->spec.stuck_ns) {
-        get_stuck(disk, now_ns + spec->stuck_ns);
+    const rp_time_ns due_max_ns = now_ns + delay_of(spec) + spec->reorder_ns;
+    const bool gets_stuck = spec->stuck_ns != 0 && spec->stuck_ns != disk->spec.stuck_ns;
+    if (gets_stuck || spec->stuck_ns == 0) {
+        disk->stuck_until_ns = gets_stuck ? now_ns + spec->stuck_ns : 0;
+    }
+    for (struct disk_op *op = disk->held.first; op != NULL; op = op->next) {
+        /* What is held already when the disk gets stuck is held back by it, too. */
+        if (gets_stuck && op->due_ns < disk->stuck_until_ns) {
+            acted(disk, FAULT_DISK_STUCK);
+        }
+        op->due_ns = op->due_ns < due_max_ns ? op->due_ns : due_max_ns;
     }
     disk->spec = *spec;
     disk->is_sick = !fault_disk_is_healthy(spec);
@@ -733,7 +654,6 @@ void fault_disk_set(struct fault_disk *disk, const struct fault_disk_spec *spec,
     if (spec->has_free_bytes && medium_free_bytes > spec->free_bytes) {
         disk->hidden_bytes = medium_free_bytes - spec->free_bytes;
     }
-    shorten_waits(disk, now_ns + delay_of(spec) + spec->reorder_ns);
     memset(disk->open_files, 0, sizeof disk->open_files);
     pump(disk);
 }
@@ -759,7 +679,7 @@ int fault_disk_wait_turn(struct fault_disk *disk, void (*come)(void *context), v
         come(context);
         return 0;
     }
-    struct disk_op *op = op_new(disk, &(struct disk_call){.kind = OP_TURN});
+    struct disk_op *op = op_new(disk, &(struct fault_call){0});
     if (op == NULL) {
         return RP_ERR_NOMEM;
     }
@@ -777,13 +697,4 @@ bool fault_disk_write_fails(struct fault_disk *disk)
 bool fault_disk_read_fails(struct fault_disk *disk)
 {
     return chance(disk, FAULT_DISK_READ_ERROR);
-}
-
-size_t fault_disk_held_count(const struct fault_disk *disk)
-{
-    size_t count = 0;
-    for (const struct disk_op *op = disk->held.first; op != NULL; op = op->next) {
-        count += 1;
-    }
-    return count;
 }

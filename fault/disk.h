@@ -120,9 +120,40 @@ bool fault_disk_is_healthy(const struct fault_disk_spec *spec);
 /* Calls may take longer than the port needs. */
 bool fault_disk_is_delayed(const struct fault_disk_spec *spec);
 
+/* The numbers are part of the fingerprint. */
+enum fault_call_kind {
+    FAULT_CALL_STAT,
+    FAULT_CALL_STAGE_OPEN,
+    FAULT_CALL_STAGE_WRITE,
+    FAULT_CALL_STAGE_PUBLISH,
+    FAULT_CALL_STAGE_DISCARD,
+    FAULT_CALL_READ_OPEN,
+    FAULT_CALL_READ,
+    FAULT_CALL_REMOVE,
+    FAULT_CALL_LIST,
+    FAULT_CALL_SPACE,
+    FAULT_CALL_FILE_OPEN = 11,
+    FAULT_CALL_FILE_RENAME,
+    FAULT_CALL_STAGE_SWEEP
+};
+
+/* A call of the store port with its arguments. Each kind uses only some of the members. */
+struct fault_call {
+    enum fault_call_kind kind;
+    enum rp_stage_mode mode;
+    struct rp_view path;   /* or the prefix of a listing */
+    struct rp_view second; /* the hash, the cursor or the new path */
+    rp_store_handle handle;
+    struct rp_chunk chunk;
+    uint64_t offset_bytes;
+    size_t count; /* bytes to read, or items to list */
+};
+
 struct fault_disk_params {
     const struct rp_alloc *alloc; /* borrowed, as all ports */
     struct rp_store_port store;   /* the one to decorate */
+    /* If this is set, it takes the calls with the store's state, and `store` needs only to close and to cancel. */
+    void (*submit)(void *state, struct rp_store_request *request, const struct fault_call *call);
     struct rp_clock_port clock;   /* the disk's own: a process that is frozen does not stop it */
     struct fault_random random;
     /* A fault acts, by its name in the catalog; may be NULL. */
@@ -163,8 +194,5 @@ RP_MUST_USE int fault_disk_wait_turn(struct fault_disk *disk, void (*come)(void 
 /* Does a write and sync of its own fail; a read? Draws. */
 bool fault_disk_write_fails(struct fault_disk *disk);
 bool fault_disk_read_fails(struct fault_disk *disk);
-
-/* Calls that are held back, turns included. */
-size_t fault_disk_held_count(const struct fault_disk *disk);
 
 #endif

@@ -47,8 +47,7 @@ struct fault_hostile {
     struct rp_net_events events; /* for the port below */
     struct rp_net_events node;   /* borrowed context */
     struct rp_table conns;       /* handle -> struct hostile_conn, owned */
-    bool is_active;
-    struct fault_hostile_spec spec;
+    struct fault_hostile_spec spec; /* of kind NONE while the node is honest */
 };
 
 /* ---- Records ------------------------------------------------------------------------------------- */
@@ -65,14 +64,6 @@ static struct hostile_conn *find(const struct fault_hostile *hostile, rp_conn co
                                                 : rp_table_get(&hostile->conns, key_of(&conn));
 }
 
-static void disarm(struct hostile_conn *conn)
-{
-    const struct rp_clock_port *clock = &conn->hostile->params.clock;
-    if (rp_timer_is_armed(&conn->timer)) {
-        clock->disarm(clock->state, &conn->timer);
-    }
-}
-
 static void arm(struct hostile_conn *conn, rp_time_ns wait_ns)
 {
     const struct rp_clock_port *clock = &conn->hostile->params.clock;
@@ -83,8 +74,9 @@ static void arm(struct hostile_conn *conn, rp_time_ns wait_ns)
 static void forget(struct hostile_conn *conn)
 {
     const struct rp_alloc *alloc = conn->hostile->params.alloc;
+    const struct rp_clock_port *clock = &conn->hostile->params.clock;
     (void)rp_table_remove(&conn->hostile->conns, key_of(&conn->conn));
-    disarm(conn);
+    clock->disarm(clock->state, &conn->timer);
     rp_block_release(conn->out.block);
     rp_block_release(conn->drip.block);
     rp_frame_reader_clear(&conn->reader);
@@ -94,24 +86,18 @@ static void forget(struct hostile_conn *conn)
 
 static void on_timer(void *context);
 
-static struct hostile_conn *conn_new(struct fault_hostile *hostile, rp_conn handle)
+/* Without memory there is no record, and the connection is answered honestly. */
+static void conn_add(struct fault_hostile *hostile, rp_conn handle)
 {
-    const struct rp_alloc *alloc = hostile->params.alloc;
-    struct hostile_conn *conn = rp_allocate_zeroed(alloc, sizeof *conn);
+    struct hostile_conn *conn = rp_allocate(hostile->params.alloc, sizeof *conn);
     if (conn == NULL) {
-        return NULL;
+        return;
     }
-    conn->hostile = hostile;
-    conn->conn = handle;
-    conn->stage = CONN_REQUEST;
-    conn->timer.fire = on_timer;
-    conn->timer.context = conn;
-    rp_frame_reader_init(&conn->reader, alloc);
+    *conn = (struct hostile_conn){hostile, handle, CONN_REQUEST, .timer = {on_timer, conn, 0}};
+    rp_frame_reader_init(&conn->reader, hostile->params.alloc);
     if (rp_table_put(&hostile->conns, key_of(&conn->conn), conn, NULL) != 0) {
         forget(conn);
-        return NULL;
     }
-    return conn;
 }
 
 static void begin_misdeed(struct hostile_conn *conn)
@@ -171,20 +157,6 @@ static bool push_out(struct hostile_conn *conn)
     rp_block_release(conn->out.block);
     memset(&conn->out, 0, sizeof conn->out);
     return true;
-}
-
-/* Only when nothing is left of what went before. */
-static int set_out(struct hostile_conn *conn, struct rp_view bytes)
-{
-    struct rp_block *block = NULL;
-    if (bytes.length_bytes == 0) {
-        return 0;
-    }
-    int error = rp_block_copy(conn->hostile->params.alloc, bytes, &block);
-    if (error == 0) {
-        conn->out = rp_chunk_of(block);
-    }
-    return error;
 }
 
 static size_t pass(struct hostile_conn *conn, struct rp_chunk chunk)
@@ -317,8 +289,9 @@ static void answer(struct hostile_conn *conn, const struct rp_frame *honest)
     rp_buffer_init(&frame, conn->hostile->params.alloc, RP_FRAME_LENGTH_MAX + 4);
     conn->stage = CONN_BODY;
     int error = hostile_answer(&conn->hostile->params, &conn->misdeed, whole, &frame, &answer);
-    if (error == 0) {
-        error = set_out(conn, rp_buffer_view(&frame));
+    if (error == 0 && frame.length_bytes > 0) {
+        error = rp_block_copy(frame.alloc, rp_buffer_view(&frame), &conn->out.block);
+        conn->out.length_bytes = error == 0 ? frame.length_bytes : 0;
     }
     rp_buffer_clear(&frame);
     (void)push_out(conn);
@@ -342,17 +315,12 @@ static size_t take_ack(struct hostile_conn *conn, struct rp_chunk chunk)
 
 /* ---- The request ------------------------------------------------------------------------------------------ */
 
-static bool is_chosen(const struct fault_hostile *hostile, struct rp_view path)
-{
-    const struct fault_hostile_spec *spec = &hostile->spec;
-    bool is_meant = spec->matches == NULL || spec->matches(spec->context, path);
-    return is_meant && fault_random_chance(&hostile->params.random, spec->chance);
-}
-
 static bool choose(struct hostile_conn *conn, const struct rp_fetch_file *request)
 {
     struct fault_hostile *hostile = conn->hostile;
-    if (!hostile->is_active || !is_chosen(hostile, request->path)) {
+    const struct fault_hostile_spec *spec = &hostile->spec;
+    bool is_meant = spec->matches == NULL || spec->matches(spec->context, request->path);
+    if (!is_meant || !fault_random_chance(&hostile->params.random, spec->chance)) {
         return false;
     }
     conn->path = rp_allocate(hostile->params.alloc, request->path.length_bytes + 1);
@@ -361,11 +329,10 @@ static bool choose(struct hostile_conn *conn, const struct rp_fetch_file *reques
     }
     rp_view_copy(conn->path, request->path);
     conn->path_bytes = request->path.length_bytes;
-    conn->misdeed.kind = hostile->spec.kind;
+    conn->misdeed.kind = spec->kind;
     conn->misdeed.asked_offset = request->byte_offset;
-    conn->misdeed.has_place =
-        hostile->spec.has_after_bytes && fault_hostile_has_place(hostile->spec.kind);
-    conn->misdeed.place = hostile->spec.after_bytes;
+    conn->misdeed.has_place = spec->has_after_bytes && fault_hostile_has_place(spec->kind);
+    conn->misdeed.place = spec->after_bytes;
     conn->stage = CONN_ACK;
     return true;
 }
@@ -403,8 +370,8 @@ static void take_request(struct hostile_conn *conn, struct rp_view input)
 static void on_accepted(void *context, rp_conn handle)
 {
     struct fault_hostile *hostile = context;
-    if (hostile->is_active && rp_table_count(&hostile->conns) < RP_INBOUND_COUNT_MAX) {
-        (void)conn_new(hostile, handle); /* without a record it is answered honestly */
+    if (hostile->spec.kind != FAULT_HOSTILE_NONE && rp_table_count(&hostile->conns) < RP_INBOUND_COUNT_MAX) {
+        conn_add(hostile, handle);
     }
     hostile->node.accepted(hostile->node.context, handle);
 }
@@ -528,13 +495,7 @@ static size_t port_send(void *state, rp_conn handle, struct rp_chunk chunk)
     if (conn == NULL || conn->stage == CONN_REQUEST) {
         return hostile->params.net.send(hostile->params.net.state, handle, chunk);
     }
-    size_t taken = 0;
-    if (conn->stage == CONN_ACK) {
-        taken = take_ack(conn, chunk);
-    }
-    if (taken == chunk.length_bytes) {
-        return taken;
-    }
+    size_t taken = conn->stage == CONN_ACK ? take_ack(conn, chunk) : 0;
     if (conn->stage == CONN_BODY) {
         return taken + send_body(conn, rp_chunk_slice(chunk, taken, chunk.length_bytes - taken));
     }
@@ -651,20 +612,5 @@ void fault_hostile_set(struct fault_hostile *hostile, const struct fault_hostile
     for (struct hostile_conn *conn; (conn = rp_table_next(&hostile->conns, &cursor)) != NULL;) {
         let_go(conn);
     }
-    hostile->is_active = spec != NULL;
-    if (spec != NULL) {
-        hostile->spec = *spec;
-    } else {
-        memset(&hostile->spec, 0, sizeof hostile->spec);
-    }
-}
-
-size_t fault_hostile_held_count(const struct fault_hostile *hostile)
-{
-    size_t cursor = 0, count = 0;
-    for (const struct hostile_conn *conn;
-         (conn = rp_table_next(&hostile->conns, &cursor)) != NULL;) {
-        count += conn->is_node_gone;
-    }
-    return count;
+    hostile->spec = spec != NULL ? *spec : (struct fault_hostile_spec){0};
 }

@@ -125,7 +125,5 @@ const struct rp_net_events *fault_hostile_events(struct fault_hostile *hostile,
 /* From now on, for requests that come; a copy is kept. NULL: honest again, and what was held back or
  * fed slowly is closed. Not from within a call of the node. */
 void fault_hostile_set(struct fault_hostile *hostile, const struct fault_hostile_spec *spec);
-/* Connections that the decorator keeps open although the node closed them. */
-size_t fault_hostile_held_count(const struct fault_hostile *hostile);
 
 #endif

@@ -1,7 +1,9 @@
 /* The answers of a hostile peer: what it says instead of the node's ack. */
 #include "fault/hostile_inner.h"
 
-#include "protocol/base/digits.h"
+#include <inttypes.h>
+#include <stdio.h>
+
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
 #include "protocol/wire/auth.h"
@@ -11,6 +13,7 @@
 /* A forged body is hashed before its ack: above this the hash is a drawn one. */
 #define FORGED_BYTES_MAX (UINT64_C(256) << 20)
 #define FORGE_STEP_BYTES 65536u
+#define LIE_TEXT_BYTES 128
 
 /* ---- Names ------------------------------------------------------------------------------------- */
 
@@ -162,58 +165,17 @@ static int malformed_json(const struct fault_random *random, struct rp_view hone
                : rp_buffer_append(frame, rp_view_make(honest.bytes + PREFIX_BYTES, kept + 1));
 }
 
-/* True: the kind is one of these, and `*error_out` tells how it went. */
-static bool answer_by_frame(const struct fault_hostile_params *params, enum fault_hostile_kind kind,
-                            struct rp_view honest, struct rp_buffer *frame, int *error_out)
-{
-    const struct fault_random *random = &params->random;
-    switch (kind) {
-    case FAULT_HOSTILE_GARBAGE_FRAME:
-        *error_out =
-            append_drawn(random, 1 + (size_t)fault_random_below(random, GARBAGE_BYTES_MAX), frame);
-        return true;
-    case FAULT_HOSTILE_HUGE_FRAME: *error_out = huge_frame(random, frame); return true;
-    case FAULT_HOSTILE_ZERO_FRAME: *error_out = append_length(frame, 0); return true;
-    case FAULT_HOSTILE_WRONG_TYPE: *error_out = wrong_type(random, honest, frame); return true;
-    case FAULT_HOSTILE_MALFORMED_JSON:
-        *error_out = malformed_json(random, honest, frame);
-        return true;
-    default: return false;
-    }
-}
-
 /* ---- Lies: error acks ------------------------------------------------------------------------------ */
 
-/* The text of an honest refusal, for what was asked and the size that the honest ack tells. */
-static int bad_offset_text(const struct hostile_misdeed *misdeed, struct rp_buffer *text)
-{
-    int64_t size_bytes = (int64_t)(misdeed->tail_bytes + (uint64_t)misdeed->asked_offset);
-    char digits[RP_DECIMAL_MAX];
-    int error = rp_buffer_append_text(text, "invalid byte offset ");
-    error = error != 0 ? error
-                       : rp_buffer_append(text, rp_decimal_signed(misdeed->asked_offset, digits));
-    error = error != 0 ? error : rp_buffer_append_text(text, " for file size ");
-    return error != 0 ? error : rp_buffer_append(text, rp_decimal_signed(size_bytes, digits));
-}
-
 struct lie {
-    enum fault_hostile_kind kind;
     const char *code, *text;
 };
 
-/* False: the kind is none of these. `text` holds what the ack refers to. */
-static bool lie(const struct fault_hostile_params *params, const struct hostile_misdeed *misdeed,
-                struct rp_fetch_file_ack *ack, struct rp_buffer *text, int *error_out)
+/* Returns the error that the ack reports. Its code is NULL if the kind is not a lie. `text` may hold its text. */
+static struct lie lie(const struct fault_random *random, const struct hostile_misdeed *misdeed,
+                      char text[LIE_TEXT_BYTES])
 {
-    static const struct lie lies[] = {
-        {FAULT_HOSTILE_NOT_FOUND_LIE, "not_found", "file not found on local backend"},
-        {FAULT_HOSTILE_MANIFEST_LIE, "manifest", "file not in manifest"},
-        {FAULT_HOSTILE_AUTH_LIE, "auth", "authentication failed"},
-        {FAULT_HOSTILE_BAD_OFFSET_LIE, "bad_offset", ""},
-        {FAULT_HOSTILE_LEGACY_NEAR_MISS, "", ""},
-        {FAULT_HOSTILE_CODE_TEXT_MISMATCH, "", ""},
-    };
-    static const char *const mismatches[][2] = {
+    static const struct lie mismatches[] = {
         {"auth", "file not in manifest"},
         {"backend", "file not found on local backend"},
         {"bad_offset", "file not in manifest"},
@@ -221,33 +183,25 @@ static bool lie(const struct fault_hostile_params *params, const struct hostile_
         {"not_found", "authentication failed"},
         {"manifest", "invalid byte offset 1 for file size 0"},
     };
-    static const char *const near_misses[] = {
-        "file not in manifest ",  "File not in manifest",  "file not found on local backend.",
-        "file not found locally", " file not in manifest", "file not in the manifest",
+    static const struct lie near_misses[] = {
+        {"", "file not in manifest "}, {"", "File not in manifest"}, {"", "file not found on local backend."},
+        {"", "file not found locally"}, {"", " file not in manifest"}, {"", "file not in the manifest"},
     };
-    size_t row = 0;
-    while (row < sizeof lies / sizeof lies[0] && lies[row].kind != misdeed->kind) {
-        row += 1;
+    switch (misdeed->kind) {
+    case FAULT_HOSTILE_NOT_FOUND_LIE: return (struct lie){"not_found", "file not found on local backend"};
+    case FAULT_HOSTILE_MANIFEST_LIE: return (struct lie){"manifest", "file not in manifest"};
+    case FAULT_HOSTILE_AUTH_LIE: return (struct lie){"auth", "authentication failed"};
+    case FAULT_HOSTILE_BAD_OFFSET_LIE:
+        /* The text of an honest refusal, for what was asked and the size that the honest ack tells. */
+        snprintf(text, LIE_TEXT_BYTES, "invalid byte offset %" PRId64 " for file size %" PRId64,
+                 misdeed->asked_offset, (int64_t)(misdeed->tail_bytes + (uint64_t)misdeed->asked_offset));
+        return (struct lie){"bad_offset", text};
+    case FAULT_HOSTILE_LEGACY_NEAR_MISS:
+        return near_misses[fault_random_below(random, sizeof near_misses / sizeof near_misses[0])];
+    case FAULT_HOSTILE_CODE_TEXT_MISMATCH:
+        return mismatches[fault_random_below(random, sizeof mismatches / sizeof mismatches[0])];
+    default: return (struct lie){NULL, NULL};
     }
-    if (row == sizeof lies / sizeof lies[0]) {
-        return false;
-    }
-    memset(ack, 0, sizeof *ack);
-    ack->status = rp_view_text("error");
-    ack->code = rp_view_text(lies[row].code);
-    ack->error = rp_view_text(lies[row].text);
-    if (misdeed->kind == FAULT_HOSTILE_BAD_OFFSET_LIE) {
-        *error_out = bad_offset_text(misdeed, text);
-        ack->error = rp_buffer_view(text);
-    } else if (misdeed->kind == FAULT_HOSTILE_LEGACY_NEAR_MISS) {
-        uint64_t count = sizeof near_misses / sizeof near_misses[0];
-        ack->error = rp_view_text(near_misses[fault_random_below(&params->random, count)]);
-    } else if (misdeed->kind == FAULT_HOSTILE_CODE_TEXT_MISMATCH) {
-        row = (size_t)fault_random_below(&params->random, sizeof mismatches / sizeof mismatches[0]);
-        ack->code = rp_view_text(mismatches[row][0]);
-        ack->error = rp_view_text(mismatches[row][1]);
-    }
-    return true;
 }
 
 /* ---- Acks with a field changed ----------------------------------------------------------------------- */
@@ -278,12 +232,10 @@ static int change_field(const struct fault_hostile_params *params,
                         char hex[RP_SHA256_HEX])
 {
     const struct fault_random *random = &params->random;
-    int error = 0;
     switch (misdeed->kind) {
     case FAULT_HOSTILE_FORGERY:
-        error = hash_forged(params, misdeed, hex);
         ack->sha256 = rp_view_make(hex, RP_SHA256_HEX);
-        break;
+        return hash_forged(params, misdeed, hex);
     case FAULT_HOSTILE_WRONG_HASH:
         wrong_hash(random, ack->sha256, hex);
         ack->sha256 = rp_view_make(hex, RP_SHA256_HEX);
@@ -297,28 +249,10 @@ static int change_field(const struct fault_hostile_params *params,
         break;
     default: break;
     }
-    return error;
+    return 0;
 }
 
 /* ---- The answer ---------------------------------------------------------------------------------------- */
-
-static bool is_of_body(enum fault_hostile_kind kind)
-{
-    return fault_hostile_has_place(kind) || kind == FAULT_HOSTILE_FORGERY;
-}
-
-static bool is_of_ack_field(enum fault_hostile_kind kind)
-{
-    switch (kind) {
-    case FAULT_HOSTILE_FORGERY:
-    case FAULT_HOSTILE_WRONG_HASH:
-    case FAULT_HOSTILE_WRONG_SIZE:
-    case FAULT_HOSTILE_NEGATIVE_SIZE:
-    case FAULT_HOSTILE_HUGE_SIZE:
-    case FAULT_HOSTILE_WRONG_OFFSET: return true;
-    default: return false;
-    }
-}
 
 /* Where the misdeed of the body begins when the scenario does not say. */
 static void place(const struct fault_hostile_params *params, struct hostile_misdeed *misdeed)
@@ -334,76 +268,63 @@ static void place(const struct fault_hostile_params *params, struct hostile_misd
     }
 }
 
-static int encode(const struct fault_hostile_params *params, const struct rp_fetch_file_ack *ack,
-                  struct rp_buffer *frame_out)
-{
-    struct rp_message message = {.type = RP_MSG_FETCH_FILE_ACK};
-    message.as.fetch_file_ack = *ack;
-    return rp_message_encode(params->traits, &message, frame_out);
-}
-
 /* No ack of an honest node is undecodable or too large once changed: what is left is memory. */
 static int answer_by_ack(const struct fault_hostile_params *params, struct hostile_misdeed *misdeed,
-                         struct rp_fetch_file_ack *ack, struct rp_view honest,
+                         struct rp_message *message, struct rp_view honest,
                          struct rp_buffer *frame_out, enum hostile_answer *answer_out)
 {
-    bool is_ok = rp_view_equal(ack->status, rp_view_text("ok"));
-    char hex[RP_SHA256_HEX];
-    struct rp_buffer text;
-    int error = 0;
+    struct rp_fetch_file_ack *ack = &message->as.fetch_file_ack;
+    bool is_ok = rp_view_is(ack->status, "ok");
+    char text[LIE_TEXT_BYTES];
     misdeed->tail_bytes = is_ok && ack->size_bytes > 0 ? (uint64_t)ack->size_bytes : 0;
     misdeed->key = params->random.next(params->random.state);
     place(params, misdeed);
-    rp_buffer_init(&text, params->alloc, 128);
-    *answer_out = HOSTILE_ANSWER_HONEST;
-    if (lie(params, misdeed, ack, &text, &error)) {
+    const struct lie refusal = lie(&params->random, misdeed, text);
+    if (refusal.code != NULL) {
         *answer_out = HOSTILE_ANSWER_CLOSE;
-        error = error != 0 ? error : encode(params, ack, frame_out);
-    } else if (is_ok && is_of_ack_field(misdeed->kind)) {
-        *answer_out = HOSTILE_ANSWER_BODY;
-        error = change_field(params, misdeed, ack, hex);
-        error = error != 0 ? error : encode(params, ack, frame_out);
-    } else {
-        *answer_out =
-            is_ok && is_of_body(misdeed->kind) ? HOSTILE_ANSWER_BODY : HOSTILE_ANSWER_HONEST;
-        error = rp_buffer_append(frame_out, honest);
+        *ack = (struct rp_fetch_file_ack){.status = rp_view_text("error"), .code = rp_view_text(refusal.code), .error = rp_view_text(refusal.text)};
+        return rp_message_encode(params->traits, message, frame_out);
     }
-    rp_buffer_clear(&text);
-    return error;
+    *answer_out = is_ok ? HOSTILE_ANSWER_BODY : HOSTILE_ANSWER_HONEST;
+    if (!is_ok || fault_hostile_has_place(misdeed->kind)) {
+        return rp_buffer_append(frame_out, honest);
+    }
+    int error = change_field(params, misdeed, ack, text);
+    return error != 0 ? error : rp_message_encode(params->traits, message, frame_out);
 }
 
 int hostile_answer(const struct fault_hostile_params *params, struct hostile_misdeed *misdeed,
                    struct rp_view frame, struct rp_buffer *frame_out,
                    enum hostile_answer *answer_out)
 {
-    int error = 0;
-    if (misdeed->kind == FAULT_HOSTILE_NEVER_ACK) {
-        *answer_out = HOSTILE_ANSWER_HOLD;
-        return 0;
+    const struct fault_random *random = &params->random;
+    /* A close would free a puller that waits for more. */
+    *answer_out = HOSTILE_ANSWER_HOLD;
+    switch (misdeed->kind) {
+    case FAULT_HOSTILE_NEVER_ACK: return 0;
+    case FAULT_HOSTILE_HUGE_FRAME: return huge_frame(random, frame_out);
+    case FAULT_HOSTILE_ZERO_FRAME: return append_length(frame_out, 0);
+    case FAULT_HOSTILE_WRONG_TYPE: return wrong_type(random, frame, frame_out);
+    case FAULT_HOSTILE_MALFORMED_JSON: return malformed_json(random, frame, frame_out);
+    case FAULT_HOSTILE_GARBAGE_FRAME:
+        *answer_out = HOSTILE_ANSWER_SWALLOW; /* Garbage may be the beginning of a frame. */
+        return append_drawn(random, 1 + (size_t)fault_random_below(random, GARBAGE_BYTES_MAX), frame_out);
+    default: break;
     }
-    if (!misdeed->has_place && misdeed->kind == FAULT_HOSTILE_CLOSE_EARLY) {
-        *answer_out = HOSTILE_ANSWER_CLOSE;
+    const bool is_reset = misdeed->kind == FAULT_HOSTILE_RESET;
+    if (!misdeed->has_place && (is_reset || misdeed->kind == FAULT_HOSTILE_CLOSE_EARLY)) {
+        *answer_out = is_reset ? HOSTILE_ANSWER_RESET : HOSTILE_ANSWER_CLOSE;
         return 0;
-    }
-    if (!misdeed->has_place && misdeed->kind == FAULT_HOSTILE_RESET) {
-        *answer_out = HOSTILE_ANSWER_RESET;
-        return 0;
-    }
-    if (answer_by_frame(params, misdeed->kind, frame, frame_out, &error)) {
-        /* A close would free a puller that waits for more. Garbage may be the beginning of a frame. */
-        bool is_garbage = misdeed->kind == FAULT_HOSTILE_GARBAGE_FRAME;
-        *answer_out = is_garbage ? HOSTILE_ANSWER_SWALLOW : HOSTILE_ANSWER_HOLD;
-        return error;
     }
     struct rp_arena arena;
     struct rp_message message;
     rp_arena_init(&arena, params->alloc);
-    error = rp_message_decode(
+    int error = rp_message_decode(
         params->traits, frame.bytes[PREFIX_BYTES],
         rp_view_make(frame.bytes + PREFIX_BYTES + 1, frame.length_bytes - PREFIX_BYTES - 1), &arena,
         &message);
     if (error == 0 && message.type == RP_MSG_FETCH_FILE_ACK) {
-        error = answer_by_ack(params, misdeed, &message.as.fetch_file_ack, frame, frame_out,
+        error = answer_by_ack(params, misdeed, &message, frame, frame_out,
                               answer_out);
     } else if (error != RP_ERR_NOMEM) {
         *answer_out = HOSTILE_ANSWER_HONEST;

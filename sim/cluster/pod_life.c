@@ -290,11 +290,6 @@ static void make_ideal(struct sim_pod *pod)
     pod->ports.consensus = sim_consensus_ideal_port(pod->ideal);
 }
 
-static uint64_t next_hostile(void *state)
-{
-    return sim_rng_next(state);
-}
-
 static void note_misdeed(void *context, enum fault_hostile_kind kind, struct rp_view path)
 {
     struct sim_pod *pod = context;
@@ -312,7 +307,7 @@ static void make_hostile(struct sim_pod *pod, const struct rp_net_port *net)
         .alloc = &world->alloc,
         .net = *net,
         .clock = pod->ports.clock,
-        .random = {&pod->hostile_random, next_hostile},
+        .random = sim_rng_port(&pod->hostile_random),
         .traits = sim_world_traits(pod->world, pod->release),
         .context = pod,
         .noted = note_misdeed,

@@ -77,23 +77,24 @@ uint64_t sim_rng_range(struct sim_rng *rng, struct sim_range range)
 
 bool sim_rng_chance(struct sim_rng *rng, sim_chance chance)
 {
-    if (chance == 0) {
-        return false;
-    }
-    if (chance >= SIM_CHANCE_ALWAYS) {
-        return true;
-    }
-    return (sim_rng_next(rng) >> 11) < chance;
+    return chance >= SIM_CHANCE_ALWAYS || (chance != 0 && (sim_rng_next(rng) >> 11) < chance);
 }
 
 void sim_rng_fill(struct sim_rng *rng, uint8_t *bytes, size_t length_bytes)
 {
-    size_t filled = 0;
-    while (filled < length_bytes) {
-        uint64_t word = sim_rng_next(rng);
-        for (int byte = 0; byte < 8 && filled < length_bytes; byte += 1) {
-            bytes[filled] = (uint8_t)(word >> (8 * byte));
-            filled += 1;
-        }
+    uint64_t word = 0;
+    for (size_t at = 0; at < length_bytes; at += 1) {
+        word = at % 8 == 0 ? sim_rng_next(rng) : word >> 8;
+        bytes[at] = (uint8_t)word;
     }
+}
+
+static uint64_t port_next(void *state)
+{
+    return sim_rng_next(state);
+}
+
+struct fault_random sim_rng_port(struct sim_rng *rng)
+{
+    return (struct fault_random){rng, port_next};
 }

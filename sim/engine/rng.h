@@ -3,7 +3,7 @@
 #ifndef REPLISIM_SIM_ENGINE_RNG_H
 #define REPLISIM_SIM_ENGINE_RNG_H
 
-#include "protocol/base/types.h"
+#include "fault/random.h"
 
 struct sim_rng {
     uint64_t state[4];
@@ -28,5 +28,7 @@ uint64_t sim_rng_range(struct sim_rng *rng, struct sim_range range);
 /* 0 and SIM_CHANCE_ALWAYS draw nothing. */
 bool sim_rng_chance(struct sim_rng *rng, sim_chance chance);
 void sim_rng_fill(struct sim_rng *rng, uint8_t *bytes, size_t length_bytes);
+/* Returns a port that draws from the stream. */
+struct fault_random sim_rng_port(struct sim_rng *rng);
 
 #endif

@@ -224,7 +224,6 @@ static void make_net_and_disks(struct sim_run *run, const struct sim_network_spe
         .alloc = &run->alloc,
         .queue = run->queue,
         .bodies = run->bodies,
-        .trace = run->trace,
         .reach = &run->result.reach,
         .seed = run->seed,
         .watch = {run, on_visible, on_vanished, on_called, on_damaged, on_staged},

@@ -8,7 +8,7 @@
 #include "protocol/base/panic.h"
 #include "protocol/base/table.h"
 #include "protocol/wire/hasher.h"
-#include "sim/base/memory.h"
+#include "sim/base/arena.h"
 #include "sim/store/lazy.h"
 #include "sim/store/prefix.h"
 
@@ -43,8 +43,8 @@ struct sharing_body {
 };
 
 struct path_use {
+    struct rp_view path;
     size_t count;
-    uint8_t path[];
 };
 
 struct digest {
@@ -54,18 +54,18 @@ struct digest {
 
 struct sim_bodies {
     const struct rp_alloc *alloc;
-    struct literal **literals; /* owned */
-    size_t literal_count, literal_max;
+    struct rp_arena records; /* holds digests and uses of paths */
+    SIM_ARRAY(struct literal *) literals; /* owned */
     SIM_ARRAY(struct sharing_body) sharing;
     SIM_ARRAY(struct sim_prefix *) prefixes; /* owned; by number */
-    struct rp_table path_uses;               /* by path -> struct path_use, owned */
+    struct rp_table path_uses;               /* by path -> struct path_use */
     size_t piece_count;
     uint64_t made_bytes, hashed_bytes;
     struct rp_hasher *hasher; /* owned */
     struct rp_hash *hash;     /* owned: for sim_body_sha256 */
     struct sim_hash_check check;
     volatile sig_atomic_t is_abandoned;
-    struct rp_table digests; /* by `of` -> struct digest, owned */
+    struct rp_table digests; /* by `of` -> struct digest */
 };
 
 /* ---- The function ------------------------------------------------------------------------------ */
@@ -111,8 +111,8 @@ static void fill_generated(uint64_t key, uint64_t offset_bytes, uint8_t *bytes, 
 static struct literal *literal_of(const struct sim_bodies *bodies, sim_body_key key)
 {
     uint64_t index = key & ~KEY_LITERAL;
-    RP_ASSERT(index < bodies->literal_count);
-    return bodies->literals[index];
+    RP_ASSERT(index < bodies->literals.count);
+    return bodies->literals.items[index];
 }
 
 static void fill_literal(const struct literal *literal, uint64_t offset_bytes, uint8_t *bytes,
@@ -147,24 +147,8 @@ static void fill_sharing(const struct sharing_body *body, uint64_t offset_bytes,
     fill_generated(body->suffix_key, offset_bytes + part, bytes + part, length_bytes - part);
 }
 
-void sim_body_fill(const struct sim_bodies *bodies, sim_body_key key, uint64_t offset_bytes,
-                   uint8_t *bytes, size_t length_bytes)
+static void fill_sparse(uint64_t key, uint64_t offset_bytes, uint8_t *bytes, size_t length_bytes)
 {
-    if (length_bytes == 0) {
-        return;
-    }
-    if ((key & KEY_KIND_MASK) == KEY_SHARING) {
-        fill_sharing(sharing_of(bodies, key), offset_bytes, bytes, length_bytes);
-        return;
-    }
-    if ((key & KEY_KIND_MASK) == KEY_LITERAL) {
-        fill_literal(literal_of(bodies, key), offset_bytes, bytes, length_bytes);
-        return;
-    }
-    if ((key & KEY_SPARSE) == 0) {
-        fill_generated(key, offset_bytes, bytes, length_bytes);
-        return;
-    }
     while (length_bytes > 0) {
         uint64_t start = offset_bytes % SIM_BODY_PIECE_BYTES;
         size_t part = (size_t)(SIM_BODY_PIECE_BYTES - start);
@@ -173,6 +157,20 @@ void sim_body_fill(const struct sim_bodies *bodies, sim_body_key key, uint64_t o
         bytes += part;
         offset_bytes += part;
         length_bytes -= part;
+    }
+}
+
+void sim_body_fill(const struct sim_bodies *bodies, sim_body_key key, uint64_t offset_bytes,
+                   uint8_t *bytes, size_t length_bytes)
+{
+    if (length_bytes == 0) {
+        return;
+    }
+    switch (key & KEY_KIND_MASK) {
+    case KEY_SHARING: fill_sharing(sharing_of(bodies, key), offset_bytes, bytes, length_bytes); break;
+    case KEY_LITERAL: fill_literal(literal_of(bodies, key), offset_bytes, bytes, length_bytes); break;
+    case KEY_SPARSE: fill_sparse(key, offset_bytes, bytes, length_bytes); break;
+    default: fill_generated(key, offset_bytes, bytes, length_bytes); break;
     }
 }
 
@@ -204,12 +202,7 @@ sim_body_key sim_body_key_share(struct sim_bodies *bodies, sim_body_key key, uin
 
 size_t sim_bodies_count_path_use(struct sim_bodies *bodies, struct rp_view path)
 {
-    struct path_use *use = rp_table_get(&bodies->path_uses, path);
-    if (use == NULL) {
-        use = sim_allocate(bodies->alloc, sizeof *use + path.length_bytes);
-        rp_view_copy(use->path, path);
-        sim_table_put(&bodies->path_uses, rp_view_make(use->path, path.length_bytes), use);
-    }
+    struct path_use *use = sim_arena_record(&bodies->records, &bodies->path_uses, path, sizeof *use);
     return use->count++;
 }
 
@@ -250,21 +243,14 @@ static void literal_destroy(struct rp_block_kind const *kind, void *block)
 static const struct rp_block_kind SIM_BODY_BLOCK = {"body", piece_destroy, sim_lazy_make};
 static const struct rp_block_kind SIM_LITERAL_BLOCK = {"literal", literal_destroy, NULL};
 
-static struct rp_chunk literal_chunk(struct literal *literal, uint64_t offset_bytes,
-                                     size_t length_bytes)
-{
-    RP_ASSERT(offset_bytes <= literal->block.length_bytes);
-    size_t rest = literal->block.length_bytes - (size_t)offset_bytes;
-    return (struct rp_chunk){rp_block_retain(&literal->block), (size_t)offset_bytes,
-                             length_bytes < rest ? length_bytes : rest};
-}
-
 int sim_body_piece(struct sim_bodies *bodies, sim_body_key key, uint64_t offset_bytes,
                    size_t length_bytes, enum sim_piece_kind kind, struct rp_chunk *chunk_out)
 {
     if ((key & KEY_KIND_MASK) == KEY_LITERAL) {
         RP_ASSERT(kind == SIM_PIECE_FINE);
-        *chunk_out = literal_chunk(literal_of(bodies, key), offset_bytes, length_bytes);
+        struct rp_block *block = rp_block_retain(&literal_of(bodies, key)->block);
+        size_t rest = block->length_bytes - (size_t)offset_bytes;
+        *chunk_out = rp_chunk_slice(rp_chunk_of(block), (size_t)offset_bytes, length_bytes < rest ? length_bytes : rest);
         return 0;
     }
     struct piece *piece = rp_allocate(bodies->alloc, sizeof *piece);
@@ -337,20 +323,12 @@ struct sim_bodies *sim_bodies_new(const struct rp_alloc *alloc)
 {
     struct sim_bodies *bodies = sim_allocate(alloc, sizeof *bodies);
     bodies->alloc = alloc;
+    rp_arena_init(&bodies->records, alloc);
     rp_table_init(&bodies->digests, alloc);
     rp_table_init(&bodies->path_uses, alloc);
     sim_must_succeed(rp_hasher_new(alloc, &bodies->hasher));
     sim_must_succeed(sim_bodies_open_hash(bodies, &bodies->hash));
     return bodies;
-}
-
-static void release_table(const struct rp_alloc *alloc, struct rp_table *table)
-{
-    size_t cursor = 0;
-    for (void *value; (value = rp_table_next(table, &cursor)) != NULL;) {
-        rp_release(alloc, value);
-    }
-    rp_table_clear(table);
 }
 
 void sim_bodies_free(struct sim_bodies *bodies)
@@ -359,17 +337,18 @@ void sim_bodies_free(struct sim_bodies *bodies)
         return;
     }
     RP_ASSERT(bodies->piece_count == 0);
-    release_table(bodies->alloc, &bodies->digests);
-    release_table(bodies->alloc, &bodies->path_uses);
+    rp_table_clear(&bodies->digests);
+    rp_table_clear(&bodies->path_uses);
+    rp_arena_clear(&bodies->records);
     for (size_t index = 0; index < bodies->prefixes.count; index += 1) {
         sim_prefix_free(bodies->prefixes.items[index]);
     }
     free((void *)bodies->prefixes.items);
     free(bodies->sharing.items);
-    for (size_t index = 0; index < bodies->literal_count; index += 1) {
-        rp_block_release(&bodies->literals[index]->block);
+    for (size_t index = 0; index < bodies->literals.count; index += 1) {
+        rp_block_release(&bodies->literals.items[index]->block);
     }
-    rp_release(bodies->alloc, bodies->literals);
+    free((void *)bodies->literals.items);
     rp_hash_close(bodies->hash);
     rp_hasher_free(bodies->hasher);
     rp_release(bodies->alloc, bodies);
@@ -381,10 +360,9 @@ sim_body_key sim_bodies_literal(struct sim_bodies *bodies, struct rp_view bytes)
         sim_must(rp_allocate(bodies->alloc, sizeof *literal + bytes.length_bytes));
     literal->block = (struct rp_block){&SIM_LITERAL_BLOCK, 1, literal->bytes, bytes.length_bytes};
     literal->alloc = bodies->alloc;
-    literal->key = KEY_LITERAL | bodies->literal_count;
+    literal->key = KEY_LITERAL | bodies->literals.count;
     rp_view_copy(literal->bytes, bytes);
-    *SIM_APPEND_IN(bodies->alloc, bodies->literals, bodies->literal_count, bodies->literal_max) =
-        literal;
+    *SIM_APPEND(bodies->literals) = literal;
     return literal->key;
 }
 
@@ -443,13 +421,10 @@ void sim_body_feed(struct sim_bodies *bodies, sim_body_key key, uint64_t length_
 /* Without memory the digest is computed again when it is next asked for. */
 static void remember(struct sim_bodies *bodies, const struct digest *digest)
 {
-    struct digest *kept = rp_allocate(bodies->alloc, sizeof *kept);
-    if (kept == NULL) {
-        return;
-    }
-    *kept = *digest;
-    if (rp_table_put(&bodies->digests, rp_view_make(kept->of, sizeof kept->of), kept, NULL) != 0) {
-        rp_release(bodies->alloc, kept);
+    struct digest *kept = rp_arena_allocate(&bodies->records, sizeof *kept);
+    if (kept != NULL) {
+        *kept = *digest;
+        rp_ignore(rp_table_put(&bodies->digests, rp_view_make(kept->of, sizeof kept->of), kept, NULL));
     }
 }
 

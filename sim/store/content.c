@@ -24,17 +24,12 @@ static const struct sim_extent *extents_seen(const struct sim_content *content)
 
 void sim_content_init(struct sim_content *content, struct sim_bodies *bodies)
 {
-    memset(content, 0, sizeof *content);
-    content->bodies = bodies;
-    content->extent_max = 1;
+    *content = (struct sim_content){.bodies = bodies, .extent_max = 1};
 }
 
 void sim_content_clear(struct sim_content *content)
 {
-    struct sim_extent *extents = extents_of(content);
-    for (uint32_t index = 0; index < content->extent_count; index += 1) {
-        rp_block_release(extents[index].block);
-    }
+    sim_content_truncate(content, 0);
     rp_release(alloc_of(content), content->extents);
     sim_content_init(content, content->bodies);
 }
@@ -102,20 +97,13 @@ static bool follows(const struct sim_extent *last, const struct sim_extent *next
                                next->offset_bytes);
 }
 
-/* Takes no reference. */
-static struct sim_extent extent_of(struct rp_chunk chunk)
-{
-    struct sim_extent extent = {.length_bytes = chunk.length_bytes};
-    if (!sim_body_identify(chunk, &extent.key, &extent.offset_bytes)) {
-        extent.block = chunk.block;
-        extent.offset_bytes = chunk.offset_bytes;
-    }
-    return extent;
-}
-
 static int append_part(struct sim_content *content, struct rp_chunk chunk)
 {
-    const struct sim_extent next = extent_of(chunk);
+    struct sim_extent next = {.length_bytes = chunk.length_bytes};
+    if (!sim_body_identify(chunk, &next.key, &next.offset_bytes)) {
+        next.block = chunk.block;
+        next.offset_bytes = chunk.offset_bytes;
+    }
     struct sim_extent *extents = extents_of(content);
     if (content->extent_count > 0 && follows(&extents[content->extent_count - 1], &next)) {
         extents[content->extent_count - 1].length_bytes += chunk.length_bytes;
@@ -307,7 +295,7 @@ static bool bytes_are(const struct sim_content *content, const struct sim_extent
     return true;
 }
 
-static bool part_is(const struct sim_content *content, const struct sim_extent *extent,
+static bool extent_is(const struct sim_content *content, const struct sim_extent *extent,
                     sim_body_key key, uint64_t offset_bytes)
 {
     const bool is_body = extent->block == NULL && !extent->is_zero;
@@ -317,24 +305,6 @@ static bool part_is(const struct sim_content *content, const struct sim_extent *
     bool is_same = is_body && extent->key == key &&
                    sim_body_same_place(key, extent->offset_bytes, offset_bytes);
     return is_same || bytes_are(content, extent, key, offset_bytes);
-}
-
-/* Does it hold the body's bytes from that offset on? A joined block is asked part by part. */
-static bool extent_is(const struct sim_content *content, const struct sim_extent *extent,
-                      sim_body_key key, uint64_t offset_bytes)
-{
-    if (extent->block == NULL) {
-        return part_is(content, extent, key, offset_bytes);
-    }
-    struct rp_chunk rest = part_of(extent, 0, (size_t)extent->length_bytes);
-    while (rest.length_bytes > 0) {
-        const struct sim_extent part = extent_of(sim_joined_take(&rest));
-        if (!part_is(content, &part, key, offset_bytes)) {
-            return false;
-        }
-        offset_bytes += part.length_bytes;
-    }
-    return true;
 }
 
 bool sim_content_goes_on_as(const struct sim_content *content, sim_body_key key,
@@ -360,12 +330,6 @@ bool sim_content_is(const struct sim_content *content, sim_body_key key, uint64_
 
 /* ---- Damage ------------------------------------------------------------------------------------ */
 
-static void advance(struct sim_extent *extent, uint64_t length_bytes)
-{
-    extent->length_bytes -= length_bytes;
-    extent->offset_bytes += length_bytes;
-}
-
 /* Cuts so that an extent begins at the offset; gives its index. Room was reserved. */
 static uint32_t cut(struct sim_content *content, uint64_t offset_bytes)
 {
@@ -379,7 +343,8 @@ static uint32_t cut(struct sim_content *content, uint64_t offset_bytes)
             (content->extent_count - index) * sizeof *extents);
     rp_block_retain(extents[index].block);
     extents[index].length_bytes = within;
-    advance(&extents[index + 1], within);
+    extents[index + 1].length_bytes -= within;
+    extents[index + 1].offset_bytes += within;
     content->extent_count += 1;
     return index + 1;
 }

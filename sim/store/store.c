@@ -1,25 +1,18 @@
 #include "sim/store/store.h"
 
 #include "protocol/base/error.h"
+#include "protocol/base/list.h"
 #include "protocol/base/panic.h"
+#include "protocol/limits.h"
 #include "sim/base/memory.h"
 #include "sim/store/store_internal.h"
-
-const struct rp_alloc *store_alloc(const struct sim_store *store)
-{
-    return store->disks->spec.alloc;
-}
-
-rp_time_ns store_now(const struct sim_store *store)
-{
-    return sim_event_queue_now(store->disks->spec.queue);
-}
 
 struct sim_disks *sim_disks_new(const struct sim_disks_spec *spec)
 {
     struct sim_disks *disks = sim_must(rp_allocate(spec->alloc, sizeof *disks));
     disks->spec = *spec;
     store_index_init(&disks->index, spec->alloc);
+    rp_buffer_init(&disks->scratch, spec->alloc, RP_FRAME_LENGTH_MAX);
     return disks;
 }
 
@@ -27,6 +20,7 @@ void sim_disks_free(struct sim_disks *disks)
 {
     if (disks != NULL) {
         store_index_clear(&disks->index);
+        rp_buffer_clear(&disks->scratch);
         rp_release(disks->spec.alloc, disks);
     }
 }
@@ -43,7 +37,6 @@ struct sim_store *sim_store_new(struct sim_disks *disks, const struct sim_store_
     sim_rng_init(&store->rng, disks->spec.seed, "disk", spec->name, 0);
     sim_rng_init(&store->fault_rng, disks->spec.seed, "disk-fault", spec->name, 0);
     store_port_init(store);
-    store_fault_init(store);
     return store;
 }
 
@@ -60,31 +53,41 @@ struct store_stage *store_stage_find(const struct sim_store *store, struct rp_vi
 
 void store_stage_free(struct sim_store *store, struct store_stage *stage)
 {
-    struct store_stage **link = &store->stages;
-    while (*link != stage) {
-        link = &(*link)->next;
-    }
-    *link = stage->next;
+    RP_LIST_REMOVE(store->stages, stage);
     store_unuse(store, stage->content.length_bytes);
     sim_content_clear(&stage->content);
     rp_release(store_alloc(store), stage);
 }
 
-void sim_store_wipe(struct sim_store *store)
+void store_drop_left_stages(struct sim_store *store, const struct rp_view *path)
 {
-    static const struct fault_disk_spec HEALTHY;
-    RP_ASSERT(!store->is_attached);
-    while (store->stages != NULL) {
-        store_stage_free(store, store->stages);
+    for (struct store_stage *stage = store->stages, *next; stage != NULL; stage = next) {
+        next = stage->next;
+        if (!stage->is_open && (path == NULL || rp_view_equal(stage->path, *path))) {
+            store_stage_free(store, stage);
+        }
     }
+}
+
+void store_keep_only(struct sim_store *store, const struct store_table *kept)
+{
+    RP_ASSERT(!store->is_attached);
+    store_drop_left_stages(store, NULL);
     size_t place = store_table_end(&store->table);
     struct store_record *record;
     while ((record = store_table_previous(&store->table, &place)) != NULL) {
-        store_hide(store, record, record->name, false);
+        if (store_table_get(kept, record) == NULL) {
+            store_hide(store, record, record->name, false);
+        }
     }
+}
+
+void sim_store_wipe(struct sim_store *store)
+{
+    store_keep_only(store, &(struct store_table){0});
     store_table_clear(&store->table);
     store->used_bytes = 0;
-    sim_store_set_faults(store, &HEALTHY);
+    sim_store_set_faults(store, &(struct fault_disk_spec){0});
 }
 
 void sim_store_free(struct sim_store *store)
@@ -93,9 +96,7 @@ void sim_store_free(struct sim_store *store)
         return;
     }
     sim_store_detach(store);
-    while (store->stages != NULL) {
-        store_stage_free(store, store->stages);
-    }
+    store_drop_left_stages(store, NULL);
     store_table_clear(&store->table);
     fault_disk_free(store->fault);
     rp_release(store_alloc(store), store->handles);
@@ -135,7 +136,8 @@ uint64_t sim_store_capacity(const struct sim_store *store)
     return store->spec.capacity_bytes;
 }
 
-uint64_t store_room_bytes(const struct sim_store *store)
+/* What the faults leave of the free space. */
+static uint64_t store_room_bytes(const struct sim_store *store)
 {
     return fault_disk_room(store->fault, store_free_bytes(store));
 }
@@ -152,7 +154,7 @@ struct store_object *store_own(struct sim_store *store, struct store_record *rec
     if (!object->is_shared) {
         return object;
     }
-    struct store_object *copy = store_object_copy(store_alloc(store), object);
+    struct store_object *copy = store_object_copy(store, object);
     if (copy == NULL) {
         return NULL;
     }
@@ -250,19 +252,6 @@ static bool is_torn(struct sim_store *store, uint64_t length_bytes)
     return is_it;
 }
 
-/* False: it is left as it was. */
-static bool stage_torn(struct sim_store *store, struct store_stage *stage)
-{
-    uint64_t length_bytes = stage->content.length_bytes;
-    if (!is_torn(store, length_bytes)) {
-        return false;
-    }
-    uint64_t kept = sim_rng_below(&store->rng, length_bytes);
-    store_unuse(store, length_bytes - kept);
-    sim_content_truncate(&stage->content, kept);
-    return true;
-}
-
 void sim_store_detach(struct sim_store *store)
 {
     if (!store->is_attached) {
@@ -299,32 +288,25 @@ static void unsynced_vanish(struct sim_store *store)
     }
 }
 
-void sim_store_power_loss(struct sim_store *store)
-{
-    RP_ASSERT(!store->is_attached);
-    struct store_stage *stage = store->stages;
-    while (stage != NULL) {
-        struct store_stage *next = stage->next;
-        if (!stage_torn(store, stage)) {
-            store_stage_free(store, stage);
-        }
-        stage = next;
-    }
-    unsynced_vanish(store);
-}
-
 void sim_store_killed(struct sim_store *store, bool is_power_lost)
 {
     RP_ASSERT(!store->is_attached);
     if (store->faults.loses_unsynced) {
         sim_reach_fault(store->disks->spec.reach, "disk.lose_unsynced");
     }
-    if (is_power_lost || store->faults.loses_unsynced) {
-        sim_store_power_loss(store);
-    } else {
-        for (struct store_stage *stage = store->stages; stage != NULL; stage = stage->next) {
-            (void)stage_torn(store, stage);
+    is_power_lost = is_power_lost || store->faults.loses_unsynced;
+    for (struct store_stage *stage = store->stages, *next; stage != NULL; stage = next) {
+        next = stage->next;
+        const uint64_t length_bytes = stage->content.length_bytes;
+        if (is_torn(store, length_bytes)) {
+            sim_content_truncate(&stage->content, sim_rng_below(&store->rng, length_bytes));
+            store_unuse(store, length_bytes - stage->content.length_bytes);
+        } else if (is_power_lost) {
+            store_stage_free(store, stage);
         }
+    }
+    if (is_power_lost) {
+        unsynced_vanish(store);
     }
     store->faults.loses_unsynced = false; /* it acts once */
 }
@@ -361,6 +343,21 @@ struct fault_disk_spec sim_store_faults(const struct sim_store *store)
         faults.free_bytes = fault_disk_left(store->fault, store_free_bytes(store));
     }
     return faults;
+}
+
+int sim_store_wait_turn(struct sim_store *store, void (*come)(void *context), void *context)
+{
+    return fault_disk_wait_turn(store->fault, come, context);
+}
+
+bool sim_store_log_write(struct sim_store *store, uint64_t more_bytes)
+{
+    return !fault_disk_write_fails(store->fault) && more_bytes <= store_room_bytes(store);
+}
+
+bool sim_store_log_read(struct sim_store *store)
+{
+    return !fault_disk_read_fails(store->fault);
 }
 
 /* ---- Truth ------------------------------------------------------------------------------------- */
@@ -462,11 +459,7 @@ const struct sim_content *sim_store_staged(const struct sim_store *store, struct
 
 size_t sim_store_handle_count(const struct sim_store *store)
 {
-    size_t count = 0;
-    for (uint32_t index = 0; index < store->handle_max; index += 1) {
-        count += store->handles[index].stage != NULL || store->handles[index].object != NULL;
-    }
-    return count;
+    return store->handle_count;
 }
 
 struct rp_store_stat store_object_stat(const struct store_object *object)
@@ -498,7 +491,7 @@ static struct store_object *shared_object(struct sim_store *store, struct store_
     if (object == NULL || object->identity != store->identity_next ||
         object->mtime_unix_ns != mtime_unix_ns || object->content.one.key != key ||
         object->content.length_bytes != length_bytes) {
-        object = store_object_new(store_alloc(store), store->disks->spec.bodies);
+        object = store_object_new(store);
         if (object == NULL) {
             return NULL;
         }
@@ -546,7 +539,7 @@ void sim_store_mirror(struct sim_store *store, struct rp_view path, struct rp_vi
     struct store_record *record = store_find(store, path);
     if (content != NULL) {
         struct store_object *object =
-            sim_must(store_object_new(store_alloc(store), store->disks->spec.bodies));
+            sim_must(store_object_new(store));
         sim_must_succeed(sim_content_copy(content, &object->content));
         object->mtime_unix_ns = (int64_t)store_now(store);
         store->used_bytes += content->length_bytes;

@@ -17,14 +17,12 @@
 #define REPLISIM_SIM_STORE_STORE_H
 
 #include "fault/disk.h"
-#include "protocol/base/buffer.h"
 #include "protocol/ports.h"
 #include "protocol/release.h"
 #include "sim/engine/coarse.h"
 #include "sim/engine/event_queue.h"
 #include "sim/engine/gate.h"
 #include "sim/engine/rng.h"
-#include "sim/engine/trace.h"
 #include "sim/result/reach.h"
 #include "sim/store/body.h"
 
@@ -64,7 +62,6 @@ struct sim_disks_spec {
     const struct rp_alloc *alloc;
     struct sim_event_queue *queue;
     struct sim_bodies *bodies;
-    struct sim_trace *trace; /* may be NULL */
     struct sim_reach *reach; /* may be NULL: nobody counts faults */
     uint64_t seed;
     struct sim_store_watch watch;
@@ -108,17 +105,15 @@ const struct rp_store_port *sim_store_attach(struct sim_store *store, const stru
 /* Names on the disk are from now on those of this release (trait `store_names`); at first, exact.
  * Truth is asked by path all the same; sim_store_names tells what is on the disk. */
 void sim_store_set_names(struct sim_store *store, const struct rp_traits *traits);
-/* The name that the object of that path has on the disk: the path itself, or made in `scratch`. False: it
- * can have none. */
+/* The name that the object of that path has on the disk: the path itself, or a text that is valid until the
+ * next call on any store. False: it can have none. */
 bool sim_store_object_name(const struct sim_store *store, struct rp_view path,
-                           struct rp_buffer *scratch, struct rp_view *name_out);
+                           struct rp_view *name_out);
 /* Ends it: calls in flight never complete (those that had reached the disk did their work or not at
  * all), handles are closed, requests in the node's memory are not touched. */
 void sim_store_detach(struct sim_store *store);
-/* After sim_store_detach: staged bytes that were not synced are lost, or with the `torn` chance
- * kept in part. */
-void sim_store_power_loss(struct sim_store *store);
-/* After sim_store_detach: the life ended by a kill, with or without its host. */
+/* After sim_store_detach: the life ended by a kill, with or without its host. Staged bytes that were not synced are
+ * lost with the power, or with the `torn` chance kept in part. */
 void sim_store_killed(struct sim_store *store, bool is_power_lost);
 void sim_store_thaw(struct sim_store *store);
 /* A new volume: an empty, healthy disk. Detached only. */

@@ -15,24 +15,15 @@ uint64_t sim_coarse_bytes_of_file(uint64_t file_bytes)
     return piece_bytes > SIM_FINE_FILE_BYTES_MAX ? piece_bytes : SIM_FINE_FILE_BYTES_MAX;
 }
 
-/* Each transfer has an open reader or writer. */
-static uint32_t count_other_transfers(const struct sim_store *store)
-{
-    uint32_t count = 0;
-    for (uint32_t index = 0; index < store->handle_max; index += 1) {
-        count += store->handles[index].stage != NULL || store->handles[index].object != NULL;
-    }
-    return count > 0 ? count - 1 : 0;
-}
-
 void sim_store_add_stage(struct sim_store *store, enum sim_stage stage, struct sim_coarse *piece)
 {
     const bool is_read = stage == SIM_STAGE_READ;
     struct sim_range latency_ns =
         store->is_instant ? (struct sim_range){0} : store->spec.latency_ns;
     /* A disk completes calls in order, so a call takes the longest latency among itself and the calls before it. These
-     * belong to half of the other transfers on average. The raised minimum gives the mean of that longest latency. */
-    const uint32_t other_count = count_other_transfers(store);
+     * belong to half of the other transfers on average. The raised minimum gives the mean of that longest latency.
+     * Each transfer has an open reader or writer. */
+    const uint32_t other_count = store->handle_count > 0 ? store->handle_count - 1 : 0;
     latency_ns.low += (latency_ns.high - latency_ns.low) / (other_count + 4) * other_count;
     piece->latency_ns[stage] = latency_ns;
     /* Pieces shrink as the disk fills up, so that it is full at the same time as with fine ones. */
@@ -57,17 +48,17 @@ bool store_coarse_start(struct store_op *op, uint64_t length_bytes, rp_conn dest
     struct sim_store *store = op->store;
     const struct sim_disks_spec *disks = &store->disks->spec;
     /* A copy begins with a fine piece, so that the receiver has a partial file as early as it would in reality. */
-    const bool is_first = destination != 0 && op->offset_bytes == 0;
+    const bool is_first = destination != 0 && op->call.offset_bytes == 0;
     if (disks->coarse == NULL || !store->is_attached || length_bytes <= SIM_FINE_BYTES ||
         is_first) {
         return false;
     }
     struct sim_coarse *piece = sim_allocate(disks->alloc, sizeof *piece);
     piece->fine_count = length_bytes / SIM_FINE_BYTES;
-    piece->follows_first = destination != 0 && op->offset_bytes == SIM_FINE_BYTES;
+    piece->follows_first = destination != 0 && op->call.offset_bytes == SIM_FINE_BYTES;
     piece->done = on_passed;
     piece->context = op;
-    sim_store_add_stage(store, op->kind == STORE_READ ? SIM_STAGE_READ : SIM_STAGE_WRITE, piece);
+    sim_store_add_stage(store, op->call.kind == FAULT_CALL_READ ? SIM_STAGE_READ : SIM_STAGE_WRITE, piece);
     if (disks->complete_route(store->spec.owner, destination, piece) &&
         sim_coarse_start(disks->coarse, piece, &store->rng)) {
         op->coarse = piece;

@@ -15,7 +15,7 @@ struct sim_store_image *sim_store_image_new(const struct sim_store *store)
     for (struct store_record *record; (record = store_table_next(&store->table, &place)) != NULL;) {
         const struct store_object *object = store_table_get(&store->table, record);
         if (!store->is_attached || store_now(store) >= object->durable_ns) {
-            struct store_object *copy = sim_must(store_object_copy(store_alloc(store), object));
+            struct store_object *copy = sim_must(store_object_copy(store, object));
             sim_must_succeed(store_table_put(&image->table, record, copy));
         }
     }
@@ -30,21 +30,10 @@ void sim_store_image_free(struct sim_store_image *image)
     }
 }
 
-static void hide_files_not_in_snapshot(struct sim_store *store, const struct sim_store_image *image)
-{
-    size_t place = store_table_end(&store->table);
-    struct store_record *record;
-    while ((record = store_table_previous(&store->table, &place)) != NULL) {
-        if (store_table_get(&image->table, record) == NULL) {
-            store_hide(store, record, record->name, false);
-        }
-    }
-}
-
 static void restore_snapshot_object(struct sim_store *store, struct rp_view name,
                                     const struct store_object *kept)
 {
-    struct store_object *object = sim_must(store_object_copy(store_alloc(store), kept));
+    struct store_object *object = sim_must(store_object_copy(store, kept));
     store->used_bytes += object->content.length_bytes;
     store->plain_count += object->is_plain;
     int error = store_show(store, name, rp_view_text(NULL), object, false);
@@ -55,13 +44,9 @@ static void restore_snapshot_object(struct sim_store *store, struct rp_view name
 void sim_store_restore(struct sim_store *store, struct sim_store_image *image)
 {
     const struct rp_traits *names = store->names;
-    RP_ASSERT(!store->is_attached);
-    while (store->stages != NULL) {
-        store_stage_free(store, store->stages);
-    }
-    hide_files_not_in_snapshot(store, image);
-    store->names =
-        NULL; /* no name translation: a snapshot holds on-disk names, whichever release made them */
+    store_keep_only(store, &image->table);
+    /* A snapshot holds on-disk names, whichever release made them, so they are not translated. */
+    store->names = NULL;
     size_t place = store_index_from(image->table.index, rp_view_text(NULL));
     const struct store_record *record;
     while ((record = store_table_next(&image->table, &place)) != NULL) {

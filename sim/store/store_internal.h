@@ -45,47 +45,24 @@ struct store_table {
 };
 
 struct store_stage {
-    struct store_stage *next;
+    struct store_stage *next, *previous;
     struct sim_content content;
     bool is_open;
     struct rp_view path, sha256; /* in `text` */
     uint8_t text[];
 };
 
-enum store_op_kind {
-    STORE_STAT,
-    STORE_STAGE_OPEN,
-    STORE_STAGE_WRITE,
-    STORE_STAGE_PUBLISH,
-    STORE_STAGE_DISCARD,
-    STORE_READ_OPEN,
-    STORE_READ,
-    STORE_REMOVE,
-    STORE_LIST,
-    STORE_SPACE,
-    STORE_FILE_OPEN = 11, /* the numbers are part of the fingerprint */
-    STORE_FILE_RENAME,
-    STORE_STAGE_SWEEP
-};
-
 struct store_op {
     struct store_op *next, *previous; /* of the store, in order of calls */
     struct sim_store *store;
-    enum store_op_kind kind;
+    struct fault_call call; /* its views point into `text`; its chunk, to write or read, is an owned reference */
     sim_event event;
     rp_time_ns finish_ns;
     bool is_cancelled, is_applied;
     int error;
     struct rp_store_request *request; /* the node's */
-    enum rp_stage_mode mode;
-    rp_store_handle handle;
-    struct rp_chunk chunk; /* owned reference: bytes to write, or read */
-    uint64_t offset_bytes, length_bytes;
     struct sim_coarse *coarse; /* owned; NULL unless the operation began as a coarse piece */
     uint64_t passed_bytes;     /* how much of that piece has passed its route */
-    size_t item_max;
-    struct rp_view path;   /* or prefix; in `text` */
-    struct rp_view second; /* hash, cursor or new path; in `text` */
     uint8_t text[];
 };
 
@@ -99,13 +76,13 @@ struct store_handle {
 struct sim_disks {
     struct sim_disks_spec spec;
     struct store_index index;
+    struct rp_buffer scratch; /* holds the latest name that was mapped from a path */
 };
 
 struct sim_store {
     struct sim_disks *disks;
     struct sim_store_spec spec; /* the name's view is not kept */
     struct sim_rng rng;
-    struct rp_store_port port;
     struct sim_gate gate;
     const struct rp_clock_port *clock;
     bool is_attached;
@@ -113,7 +90,7 @@ struct sim_store {
     struct store_table table;
     struct store_stage *stages; /* owned; newest first */
     struct store_handle *handles;
-    uint32_t handle_max;
+    uint32_t handle_max, handle_count;
     struct store_op *first, *last;
     uint64_t identity_next;
     uint64_t used_bytes;
@@ -123,9 +100,19 @@ struct sim_store {
     bool is_instant;               /* its calls have no latency */
     struct fault_disk_spec faults; /* those of calls are in `fault` */
     rp_time_ns held_up_until_ns;   /* 0: it never was slow or stuck */
-    struct fault_disk *fault;      /* owned; between the node and `port` */
+    struct fault_disk *fault;      /* owned; between the node and the store */
     struct sim_rng fault_rng;
 };
+
+static inline const struct rp_alloc *store_alloc(const struct sim_store *store)
+{
+    return store->disks->spec.alloc;
+}
+
+static inline rp_time_ns store_now(const struct sim_store *store)
+{
+    return sim_event_queue_now(store->disks->spec.queue);
+}
 
 /* store_coarse.c */
 /* Returns the length of a coarse piece for a read of at most `left_bytes`. */
@@ -135,6 +122,10 @@ uint64_t store_coarse_read_bytes(const struct sim_content *content, uint64_t off
 bool store_coarse_start(struct store_op *op, uint64_t length_bytes, rp_conn destination);
 
 /* store_port.c */
+int64_t store_stamp(const struct sim_store *store);
+void store_port_init(struct sim_store *store);
+/* Drops the operations in flight and closes all handles. */
+void store_port_drop(struct sim_store *store);
 /* These functions return how long the bytes occupy the disk. */
 rp_time_ns store_read_ns(const struct sim_store *store, uint64_t bytes);
 rp_time_ns store_write_ns(const struct sim_store *store, uint64_t bytes);
@@ -170,17 +161,13 @@ struct store_record *store_table_previous(const struct store_table *table, size_
 /* Sorts the index. The place from which to walk backwards. */
 size_t store_table_end(const struct store_table *table);
 /* NULL: no memory. A copy is unnamed, durable and not shared. */
-struct store_object *store_object_new(const struct rp_alloc *alloc, struct sim_bodies *bodies);
-struct store_object *store_object_copy(const struct rp_alloc *alloc,
+struct store_object *store_object_new(const struct sim_store *store);
+struct store_object *store_object_copy(const struct sim_store *store,
                                        const struct store_object *object);
 void store_object_release(const struct rp_alloc *alloc, struct store_object *object);
 
 /* store.c */
-const struct rp_alloc *store_alloc(const struct sim_store *store);
-rp_time_ns store_now(const struct sim_store *store);
 uint64_t store_free_bytes(const struct sim_store *store);
-/* What the faults leave of that. */
-uint64_t store_room_bytes(const struct sim_store *store);
 void store_unuse(struct sim_store *store, uint64_t bytes);
 /* The object becomes visible under the name; takes its reference over. */
 RP_MUST_USE int store_show(struct sim_store *store, struct rp_view path, struct rp_view sha256_hex,
@@ -198,6 +185,10 @@ struct rp_store_stat store_object_stat(const struct store_object *object /* NULL
 struct store_stage *store_stage_find(const struct sim_store *store, struct rp_view path,
                                      struct rp_view sha256);
 void store_stage_free(struct sim_store *store, struct store_stage *stage);
+/* Frees the staging objects without a writer: those of that path, or all if it is NULL. */
+void store_drop_left_stages(struct sim_store *store, const struct rp_view *path);
+/* Hides every object whose name `kept` lacks, and drops all staging objects. Detached only. */
+void store_keep_only(struct sim_store *store, const struct store_table *kept);
 
 /* store_names.c */
 /* NULL: the store has nothing there. */
@@ -208,22 +199,5 @@ RP_MUST_USE int store_record_of(struct sim_store *store, struct rp_view path,
                                 struct store_record **record_out);
 bool store_name_is_storable(const struct sim_store *store, struct rp_view path);
 bool store_name_is_hidden(struct rp_view name);
-
-/* store_file.c: plain files, and what is not synced */
-rp_time_ns store_durable_ns(const struct sim_store *store, bool is_synced);
-RP_MUST_USE int store_file_open(struct sim_store *store, struct store_op *op);
-RP_MUST_USE int store_file_rename(struct sim_store *store, struct store_op *op);
-/* The object has got or lost bytes. */
-void store_file_grown(struct sim_store *store, struct store_object *object, size_t bytes);
-
-/* store_fault.c. */
-void store_fault_init(struct sim_store *store);
-
-/* store_port.c */
-int64_t store_stamp(const struct sim_store *store);
-rp_store_handle store_handle_take(struct sim_store *store, struct store_handle **handle_out);
-void store_port_init(struct sim_store *store);
-/* Drops the operations in flight and closes all handles. */
-void store_port_drop(struct sim_store *store);
 
 #endif

@@ -1,7 +1,6 @@
 /* Under which names files lie on the disk: exactly their paths', or those of the reference's local
  * storage, where `a..b` and `a_b` are one file. */
 #include "protocol/base/error.h"
-#include "protocol/limits.h"
 #include "protocol/wire/path.h"
 #include "sim/store/store_internal.h"
 
@@ -48,9 +47,10 @@ static bool has_suffix(struct rp_view path, struct rp_view suffix)
 }
 
 /* The part file's suffix is put behind the name on the disk, not behind the path. */
-static bool map(const struct sim_store *store, struct rp_view path, struct rp_buffer *scratch,
-                struct rp_view *name_out)
+static bool map(const struct sim_store *store, struct rp_view path, struct rp_view *name_out)
 {
+    struct rp_buffer *scratch = &store->disks->scratch;
+    rp_buffer_reset(scratch);
     struct rp_view suffix = rp_path_part_suffix(store->names);
     bool is_part = suffix.length_bytes > 0 && has_suffix(path, suffix);
     size_t base_bytes = path.length_bytes - (is_part ? suffix.length_bytes : 0);
@@ -65,47 +65,29 @@ static bool map(const struct sim_store *store, struct rp_view path, struct rp_bu
 }
 
 bool sim_store_object_name(const struct sim_store *store, struct rp_view path,
-                           struct rp_buffer *scratch, struct rp_view *name_out)
+                           struct rp_view *name_out)
 {
     *name_out = path;
     if (store->names == NULL || is_plain(path)) {
         return path.length_bytes > 0;
     }
-    return map(store, path, scratch, name_out);
+    return map(store, path, name_out);
 }
 
 bool store_name_is_storable(const struct sim_store *store, struct rp_view path)
 {
-    if (store->names == NULL) {
-        return path.length_bytes > 0;
-    }
-    struct rp_buffer scratch;
-    struct rp_view name;
-    rp_buffer_init(&scratch, store_alloc(store), RP_FRAME_LENGTH_MAX);
-    bool is_named = sim_store_object_name(store, path, &scratch, &name);
-    rp_buffer_clear(&scratch);
-    return is_named;
-}
-
-static struct store_record *find_name(const struct sim_store *store, struct rp_view name)
-{
-    struct store_record *record = rp_table_get(&store->table.index->by_name, name);
-    return store_table_get(&store->table, record) == NULL ? NULL : record;
+    return sim_store_object_name(store, path, &path);
 }
 
 struct store_record *store_find(const struct sim_store *store, struct rp_view path)
 {
-    struct store_record *known = rp_table_get(&store->table.index->by_name, path);
-    if (store->names == NULL || (known != NULL && known->is_plain)) {
-        return store_table_get(&store->table, known) == NULL ? NULL : known;
+    const struct rp_table *by_name = &store->table.index->by_name;
+    struct store_record *record = rp_table_get(by_name, path);
+    if (store->names != NULL && (record == NULL || !record->is_plain)) {
+        struct rp_view name;
+        record = sim_store_object_name(store, path, &name) ? rp_table_get(by_name, name) : NULL;
     }
-    struct rp_buffer scratch;
-    struct rp_view name;
-    rp_buffer_init(&scratch, store_alloc(store), RP_FRAME_LENGTH_MAX);
-    struct store_record *record =
-        sim_store_object_name(store, path, &scratch, &name) ? find_name(store, name) : NULL;
-    rp_buffer_clear(&scratch);
-    return record;
+    return store_table_get(&store->table, record) == NULL ? NULL : record;
 }
 
 struct store_object *store_object_at(const struct sim_store *store, struct rp_view path)
@@ -115,17 +97,13 @@ struct store_object *store_object_at(const struct sim_store *store, struct rp_vi
 
 int store_record_of(struct sim_store *store, struct rp_view path, struct store_record **record_out)
 {
-    struct rp_buffer scratch;
     struct rp_view name;
-    int error = RP_ERR_INVALID;
-    rp_buffer_init(&scratch, store_alloc(store), RP_FRAME_LENGTH_MAX);
-    if (sim_store_object_name(store, path, &scratch, &name)) {
-        *record_out = store_index_add(store->table.index, name);
-        error = *record_out == NULL ? RP_ERR_NOMEM : 0;
+    if (!sim_store_object_name(store, path, &name)) {
+        return RP_ERR_INVALID;
     }
-    if (error == 0 && store->names != NULL && !(*record_out)->is_plain) {
+    *record_out = store_index_add(store->table.index, name);
+    if (*record_out != NULL && store->names != NULL && !(*record_out)->is_plain) {
         (*record_out)->is_plain = is_plain(name);
     }
-    rp_buffer_clear(&scratch);
-    return error;
+    return *record_out == NULL ? RP_ERR_NOMEM : 0;
 }

@@ -1,7 +1,6 @@
 /* The port: each call becomes one operation with one event, which does its work and completes it. */
 #include "protocol/base/error.h"
 #include "protocol/base/list.h"
-#include "protocol/limits.h"
 #include "sim/base/memory.h"
 #include "sim/store/store_internal.h"
 
@@ -37,23 +36,26 @@ static void tell_staged(struct sim_store *store, const struct store_stage *stage
 
 /* ---- Handles ----------------------------------------------------------------------------------- */
 
+static bool is_open(const struct store_handle *handle)
+{
+    return handle->stage != NULL || handle->object != NULL;
+}
+
 static struct store_handle *handle_find(struct sim_store *store, rp_store_handle handle)
 {
     uint32_t index = (uint32_t)handle - 1u;
-    if (handle == 0 || index >= store->handle_max) {
+    if (index >= store->handle_max) {
         return NULL;
     }
     struct store_handle *found = &store->handles[index];
-    bool is_live = found->generation == (uint32_t)(handle >> 32) &&
-                   (found->stage != NULL || found->object != NULL);
-    return is_live ? found : NULL;
+    return found->generation == (uint32_t)(handle >> 32) && is_open(found) ? found : NULL;
 }
 
-rp_store_handle store_handle_take(struct sim_store *store, struct store_handle **handle_out)
+/* Returns a free handle for handle_open, or NULL if memory runs out. */
+static struct store_handle *handle_take(struct sim_store *store)
 {
     uint32_t index = 0;
-    while (index < store->handle_max &&
-           (store->handles[index].stage != NULL || store->handles[index].object != NULL)) {
+    while (index < store->handle_max && is_open(&store->handles[index])) {
         index += 1;
     }
     if (index == store->handle_max) {
@@ -61,46 +63,50 @@ rp_store_handle store_handle_take(struct sim_store *store, struct store_handle *
         struct store_handle *handles =
             rp_resize(store_alloc(store), store->handles, handle_max * sizeof *handles);
         if (handles == NULL) {
-            return 0;
+            return NULL;
         }
         memset(handles + index, 0, (handle_max - index) * sizeof *handles);
         store->handles = handles;
         store->handle_max = handle_max;
     }
-    *handle_out = &store->handles[index];
-    return ((uint64_t)store->handles[index].generation << 32) | (index + 1u);
+    return &store->handles[index];
+}
+
+/* Gives the node a handle whose staging object or object is set. */
+static void handle_open(struct store_op *op, struct store_handle *handle, const struct sim_content *content)
+{
+    op->store->handle_count += 1;
+    op->request->handle = (uint64_t)handle->generation << 32 | (uint64_t)(handle - op->store->handles + 1);
+    op->request->size_bytes = content->length_bytes;
 }
 
 static void handle_close(struct sim_store *store, struct store_handle *handle)
 {
-    if (handle == NULL) {
+    if (handle == NULL || !is_open(handle)) {
         return;
     }
     if (handle->stage != NULL) {
         handle->stage->is_open = false;
     }
     store_object_release(store_alloc(store), handle->object);
-    handle->stage = NULL;
-    handle->object = NULL;
-    handle->is_file_writer = false;
-    handle->generation += 1;
+    *handle = (struct store_handle){.generation = handle->generation + 1};
+    store->handle_count -= 1;
 }
 
 /* ---- Operations -------------------------------------------------------------------------------- */
 
-static struct store_op *op_new(struct sim_store *store, enum store_op_kind kind,
-                               struct rp_store_request *request, struct rp_view path,
-                               struct rp_view second)
+static struct store_op *op_new(struct sim_store *store, struct rp_store_request *request,
+                               const struct fault_call *call, struct rp_view path)
 {
     struct store_op *op = sim_must(
-        rp_allocate(store_alloc(store), sizeof *op + path.length_bytes + second.length_bytes));
-    *op = (struct store_op){.store = store, .kind = kind, .request = request};
+        rp_allocate(store_alloc(store), sizeof *op + path.length_bytes + call->second.length_bytes));
+    *op = (struct store_op){.store = store, .call = *call, .request = request};
     uint8_t *text = op->text;
-    op->path = rp_view_place(&text, path);
-    op->second = rp_view_place(&text, second);
+    op->call.path = rp_view_place(&text, path);
+    op->call.second = rp_view_place(&text, call->second);
     RP_QUEUE_APPEND(store->first, store->last, op);
     /* This is the last time before `done` that the request is certain to exist: a killed node is freed first. */
-    if (request != NULL && store->is_attached) {
+    if (store->is_attached) {
         request->port_handle = (uint64_t)(uintptr_t)op;
     }
     return op;
@@ -109,7 +115,7 @@ static struct store_op *op_new(struct sim_store *store, enum store_op_kind kind,
 static void op_free(struct store_op *op)
 {
     RP_QUEUE_REMOVE(op->store->first, op->store->last, op);
-    rp_block_release(op->chunk.block);
+    rp_block_release(op->call.chunk.block);
     if (op->coarse != NULL) {
         sim_coarse_cancel(op->coarse);
         rp_release(store_alloc(op->store), op->coarse);
@@ -124,9 +130,7 @@ void store_port_drop(struct sim_store *store)
         op_free(store->first);
     }
     for (uint32_t index = 0; index < store->handle_max; index += 1) {
-        if (store->handles[index].stage != NULL || store->handles[index].object != NULL) {
-            handle_close(store, &store->handles[index]);
-        }
+        handle_close(store, &store->handles[index]);
     }
 }
 
@@ -134,7 +138,7 @@ static void op_schedule(struct store_op *op, rp_time_ns at_ns)
 {
     const struct sim_store *store = op->store;
     op->event = sim_event_queue_add(store->disks->spec.queue, at_ns, SIM_EVENT_STORE, op_due, op,
-                                    store->spec.number << 8 | (uint64_t)op->kind);
+                                    store->spec.number << 8 | (uint64_t)op->call.kind);
 }
 
 static uint64_t time_of(uint64_t bytes, uint64_t bytes_per_s)
@@ -159,7 +163,7 @@ static rp_time_ns later(rp_time_ns left_ns, rp_time_ns right_ns)
 static bool is_synced(const struct store_op *op)
 {
     return op->store->names == NULL &&
-           (op->kind == STORE_STAGE_PUBLISH || op->kind == STORE_REMOVE);
+           (op->call.kind == FAULT_CALL_STAGE_PUBLISH || op->call.kind == FAULT_CALL_REMOVE);
 }
 
 /* With its sync, and behind those of the same name that are under way. */
@@ -167,7 +171,7 @@ static rp_time_ns durable_at(const struct store_op *op, rp_time_ns finish_ns)
 {
     struct sim_store *store = op->store;
     for (const struct store_op *other = store->first; other != op; other = other->next) {
-        if (is_synced(other) && rp_view_equal(other->path, op->path)) {
+        if (is_synced(other) && rp_view_equal(other->call.path, op->call.path)) {
             finish_ns = later(finish_ns, other->finish_ns);
         }
     }
@@ -207,93 +211,19 @@ rp_time_ns store_write_ns(const struct sim_store *store, uint64_t bytes)
 void store_op_continue(struct store_op *op, uint64_t passed_bytes)
 {
     struct sim_store *store = op->store;
-    if (op->kind == STORE_STAGE_WRITE && sim_piece_kind_of(op->chunk) == SIM_PIECE_COARSE) {
+    if (op->call.kind == FAULT_CALL_STAGE_WRITE && sim_piece_kind_of(op->call.chunk) == SIM_PIECE_COARSE) {
         const size_t taken_bytes = passed_bytes != 0 ? (size_t)passed_bytes : SIM_FINE_BYTES;
-        op->chunk.length_bytes =
-            taken_bytes < op->chunk.length_bytes ? taken_bytes : op->chunk.length_bytes;
+        op->call.chunk.length_bytes =
+            taken_bytes < op->call.chunk.length_bytes ? taken_bytes : op->call.chunk.length_bytes;
     }
     op->passed_bytes = passed_bytes;
     if (passed_bytes != 0 && store->is_attached) {
         op_schedule(op, store_now(store));
-    } else if (op->kind == STORE_READ) {
-        op_start(op, store_read_ns(store, op->length_bytes));
+    } else if (op->call.kind == FAULT_CALL_READ) {
+        op_start(op, store_read_ns(store, op->call.count));
     } else {
-        op_start(op, store_write_ns(store, op->chunk.length_bytes));
+        op_start(op, store_write_ns(store, op->call.chunk.length_bytes));
     }
-}
-
-static struct store_stage *stage_new(struct sim_store *store, const struct store_op *op)
-{
-    size_t text_bytes = op->path.length_bytes + op->second.length_bytes;
-    struct store_stage *stage = rp_allocate(store_alloc(store), sizeof *stage + text_bytes);
-    if (stage == NULL) {
-        return NULL;
-    }
-    memset(stage, 0, sizeof *stage);
-    sim_content_init(&stage->content, store->disks->spec.bodies);
-    uint8_t *text = stage->text;
-    stage->path = rp_view_place(&text, op->path);
-    stage->sha256 = rp_view_place(&text, op->second);
-    stage->next = store->stages;
-    store->stages = stage;
-    return stage;
-}
-
-static int apply_stage_open(struct sim_store *store, struct store_op *op)
-{
-    if (!store_name_is_storable(store, op->path)) {
-        return RP_ERR_INVALID;
-    }
-    struct store_stage *stage = store_stage_find(store, op->path, op->second);
-    if (stage != NULL && stage->is_open) {
-        tell_call(store, SIM_STORE_CALL_SECOND_WRITER, op->path);
-        return RP_ERR_BUSY;
-    }
-    struct store_handle *handle = NULL;
-    rp_store_handle name = store_handle_take(store, &handle);
-    stage = name != 0 && stage == NULL ? stage_new(store, op) : stage;
-    if (name == 0 || stage == NULL) {
-        return RP_ERR_NOMEM;
-    }
-    if (op->mode == RP_STAGE_TRUNCATE) {
-        store_unuse(store, stage->content.length_bytes);
-        sim_content_clear(&stage->content);
-    }
-    stage->is_open = true;
-    handle->stage = stage;
-    op->request->handle = name;
-    op->request->size_bytes = stage->content.length_bytes;
-    return 0;
-}
-
-static int apply_stage_write(struct sim_store *store, struct store_op *op)
-{
-    struct store_handle *handle = handle_find(store, op->handle);
-    op->request->taken_bytes = 0;
-    bool is_writer = handle != NULL && (handle->stage != NULL || handle->is_file_writer);
-    if (!is_writer) {
-        return RP_ERR_IO;
-    }
-    uint64_t free_bytes = store_free_bytes(store);
-    size_t taken = op->chunk.length_bytes;
-    if (taken > 0 && free_bytes == 0) {
-        return RP_ERR_NO_SPACE;
-    }
-    taken = taken <= free_bytes ? taken : (size_t)free_bytes;
-    struct sim_content *content =
-        handle->stage != NULL ? &handle->stage->content : &handle->object->content;
-    int error = sim_content_append(content, rp_chunk_slice(op->chunk, 0, taken));
-    if (error != 0) {
-        return error;
-    }
-    op->request->taken_bytes = taken;
-    if (handle->stage != NULL) {
-        store->used_bytes += taken;
-        tell_staged(store, handle->stage, content->length_bytes - taken);
-    } else {
-        store_file_grown(store, handle->object, taken);
-    }
-    return 0;
 }
 
 int64_t store_stamp(const struct sim_store *store)
@@ -308,11 +238,98 @@ int64_t store_stamp(const struct sim_store *store)
     return store->clock->wall_unix_ns(store->clock->state);
 }
 
+/* The system writes back by itself after a while; nobody asked it to. */
+static rp_time_ns store_durable_ns(const struct sim_store *store, bool is_synced)
+{
+    if (store->faults.lies_about_sync) {
+        sim_reach_fault(store->disks->spec.reach, "disk.lie_about_sync");
+        return RP_TIME_NEVER;
+    }
+    return is_synced ? 0 : store_now(store) + SIM_STORE_WRITEBACK_NS;
+}
+
+static void touch(struct sim_store *store, struct store_object *object)
+{
+    object->mtime_unix_ns = store_stamp(store);
+    object->durable_ns = store_durable_ns(store, false);
+}
+
+static struct store_stage *stage_new(struct sim_store *store, const struct store_op *op)
+{
+    size_t text_bytes = op->call.path.length_bytes + op->call.second.length_bytes;
+    struct store_stage *stage = rp_allocate_zeroed(store_alloc(store), sizeof *stage + text_bytes);
+    if (stage == NULL) {
+        return NULL;
+    }
+    sim_content_init(&stage->content, store->disks->spec.bodies);
+    uint8_t *text = stage->text;
+    stage->path = rp_view_place(&text, op->call.path);
+    stage->sha256 = rp_view_place(&text, op->call.second);
+    RP_LIST_ADD(store->stages, stage);
+    return stage;
+}
+
+static int apply_stage_open(struct sim_store *store, struct store_op *op)
+{
+    if (!store_name_is_storable(store, op->call.path)) {
+        return RP_ERR_INVALID;
+    }
+    struct store_stage *stage = store_stage_find(store, op->call.path, op->call.second);
+    if (stage != NULL && stage->is_open) {
+        tell_call(store, SIM_STORE_CALL_SECOND_WRITER, op->call.path);
+        return RP_ERR_BUSY;
+    }
+    struct store_handle *handle = handle_take(store);
+    stage = handle != NULL && stage == NULL ? stage_new(store, op) : stage;
+    if (handle == NULL || stage == NULL) {
+        return RP_ERR_NOMEM;
+    }
+    if (op->call.mode == RP_STAGE_TRUNCATE) {
+        store_unuse(store, stage->content.length_bytes);
+        sim_content_clear(&stage->content);
+    }
+    stage->is_open = true;
+    handle->stage = stage;
+    handle_open(op, handle, &stage->content);
+    return 0;
+}
+
+static int apply_stage_write(struct sim_store *store, struct store_op *op)
+{
+    struct store_handle *handle = handle_find(store, op->call.handle);
+    op->request->taken_bytes = 0;
+    bool is_writer = handle != NULL && (handle->stage != NULL || handle->is_file_writer);
+    if (!is_writer) {
+        return RP_ERR_IO;
+    }
+    uint64_t free_bytes = store_free_bytes(store);
+    size_t taken = op->call.chunk.length_bytes;
+    if (taken > 0 && free_bytes == 0) {
+        return RP_ERR_NO_SPACE;
+    }
+    taken = taken <= free_bytes ? taken : (size_t)free_bytes;
+    struct sim_content *content =
+        handle->stage != NULL ? &handle->stage->content : &handle->object->content;
+    int error = sim_content_append(content, rp_chunk_slice(op->call.chunk, 0, taken));
+    if (error != 0) {
+        return error;
+    }
+    op->request->taken_bytes = taken;
+    if (handle->stage != NULL) {
+        store->used_bytes += taken;
+        tell_staged(store, handle->stage, content->length_bytes - taken);
+    } else {
+        store->used_bytes += handle->object->is_named ? taken : 0;
+        touch(store, handle->object);
+    }
+    return 0;
+}
+
 /* Moves the staged content under the final name; the staging object is gone afterwards. */
 static int publish(struct sim_store *store, struct store_stage *stage,
                    struct rp_store_stat *stat_out)
 {
-    struct store_object *object = store_object_new(store_alloc(store), store->disks->spec.bodies);
+    struct store_object *object = store_object_new(store);
     if (object == NULL) {
         return RP_ERR_NOMEM;
     }
@@ -330,7 +347,7 @@ static int publish(struct sim_store *store, struct store_stage *stage,
 
 static int apply_stage_publish(struct sim_store *store, struct store_op *op)
 {
-    struct store_handle *handle = handle_find(store, op->handle);
+    struct store_handle *handle = handle_find(store, op->call.handle);
     if (handle == NULL || handle->stage == NULL) {
         return RP_ERR_IO;
     }
@@ -341,7 +358,7 @@ static int apply_stage_publish(struct sim_store *store, struct store_op *op)
 
 static int apply_stage_discard(struct sim_store *store, struct store_op *op)
 {
-    struct store_handle *handle = handle_find(store, op->handle);
+    struct store_handle *handle = handle_find(store, op->call.handle);
     if (handle != NULL && handle->stage != NULL) {
         struct store_stage *stage = handle->stage;
         handle_close(store, handle);
@@ -352,25 +369,23 @@ static int apply_stage_discard(struct sim_store *store, struct store_op *op)
 
 static int apply_read_open(struct sim_store *store, struct store_op *op)
 {
-    struct store_object *object = store_object_at(store, op->path);
+    struct store_object *object = store_object_at(store, op->call.path);
     if (object == NULL) {
         return RP_ERR_NOT_FOUND;
     }
-    struct store_handle *handle = NULL;
-    rp_store_handle name = store_handle_take(store, &handle);
-    if (name == 0) {
+    struct store_handle *handle = handle_take(store);
+    if (handle == NULL) {
         return RP_ERR_NOMEM;
     }
+    object->reference_count += 1;
     handle->object = object;
-    handle->object->reference_count += 1;
-    op->request->handle = name;
-    op->request->size_bytes = handle->object->content.length_bytes;
+    handle_open(op, handle, &object->content);
     return 0;
 }
 
 static int apply_read(struct sim_store *store, struct store_op *op)
 {
-    struct store_handle *handle = handle_find(store, op->handle);
+    struct store_handle *handle = handle_find(store, op->call.handle);
     bool is_reader = handle != NULL && handle->object != NULL && !handle->is_file_writer;
     if (!is_reader) {
         return RP_ERR_IO;
@@ -378,29 +393,18 @@ static int apply_read(struct sim_store *store, struct store_op *op)
     const struct sim_content *content = &handle->object->content;
     /* The file may have been damaged or truncated while a coarse piece was under way. */
     if (op->passed_bytes != 0 &&
-        op->passed_bytes <= sim_content_generated_run(content, op->offset_bytes)) {
-        return sim_content_read_passed(content, op->offset_bytes, (size_t)op->passed_bytes,
-                                       &op->chunk);
+        op->passed_bytes <= sim_content_generated_run(content, op->call.offset_bytes)) {
+        return sim_content_read_passed(content, op->call.offset_bytes, (size_t)op->passed_bytes,
+                                       &op->call.chunk);
     }
-    return sim_content_read_joined(content, op->offset_bytes, (size_t)op->length_bytes, &op->chunk);
-}
-
-/* A life that is over left them; nobody will go on with them. `path` NULL: whatever they stand for. */
-static void drop_left_stages(struct sim_store *store, const struct rp_view *path)
-{
-    for (struct store_stage *stage = store->stages, *next; stage != NULL; stage = next) {
-        next = stage->next;
-        if (!stage->is_open && (path == NULL || rp_view_equal(stage->path, *path))) {
-            store_stage_free(store, stage);
-        }
-    }
+    return sim_content_read_joined(content, op->call.offset_bytes, op->call.count, &op->call.chunk);
 }
 
 static int apply_remove(struct sim_store *store, struct store_op *op)
 {
-    struct rp_view path = op->path;
+    struct rp_view path = op->call.path;
     struct store_record *record = store_find(store, path);
-    drop_left_stages(store, &path);
+    store_drop_left_stages(store, &path);
     if (record == NULL) {
         return RP_ERR_NOT_FOUND;
     }
@@ -408,27 +412,101 @@ static int apply_remove(struct sim_store *store, struct store_op *op)
     return 0;
 }
 
-static int op_apply(struct sim_store *store, struct store_op *op)
+/* ---- Plain files: final objects that a node writes in place, and renames ------------------------- */
+
+/* NULL: no memory. */
+static struct store_object *file_make(struct sim_store *store, struct store_record *record)
 {
-    switch (op->kind) {
-    case STORE_STAT: op->request->stat = sim_store_stat(store, op->path); return 0;
-    case STORE_STAGE_OPEN: return apply_stage_open(store, op);
-    case STORE_STAGE_WRITE: return apply_stage_write(store, op);
-    case STORE_STAGE_PUBLISH: return apply_stage_publish(store, op);
-    case STORE_STAGE_DISCARD: return apply_stage_discard(store, op);
-    case STORE_READ_OPEN: return apply_read_open(store, op);
-    case STORE_READ: return apply_read(store, op);
-    case STORE_REMOVE: return apply_remove(store, op);
-    case STORE_LIST: return 0; /* the page is made when it is given out */
-    case STORE_SPACE: op->request->free_bytes = store_free_bytes(store); return 0;
-    case STORE_FILE_OPEN: return store_file_open(store, op);
-    case STORE_FILE_RENAME: return store_file_rename(store, op);
-    case STORE_STAGE_SWEEP: drop_left_stages(store, NULL); return 0;
+    struct store_object *object = store_object_new(store);
+    if (object == NULL || store_table_put(&store->table, record, object) != 0) {
+        return NULL;
     }
-    return RP_ERR_INVALID;
+    touch(store, object);
+    store->identity_next += 1;
+    object->identity = store->identity_next;
+    object->is_named = true;
+    object->is_plain = !store_name_is_hidden(record->name);
+    store->plain_count += object->is_plain;
+    return object;
+}
+
+static int apply_file_open(struct sim_store *store, struct store_op *op)
+{
+    struct store_record *record;
+    int error = store_record_of(store, op->call.path, &record);
+    if (error != 0) {
+        return error;
+    }
+    bool is_there = store_table_get(&store->table, record) != NULL;
+    if (!is_there && op->call.mode == RP_STAGE_APPEND) {
+        return RP_ERR_NOT_FOUND;
+    }
+    struct store_handle *handle = handle_take(store);
+    if (handle == NULL) {
+        return RP_ERR_NOMEM;
+    }
+    struct store_object *object = is_there ? store_own(store, record) : file_make(store, record);
+    if (object == NULL) {
+        return RP_ERR_NOMEM;
+    }
+    if (is_there && op->call.mode == RP_STAGE_TRUNCATE) {
+        store_unuse(store, object->content.length_bytes);
+        sim_content_clear(&object->content);
+        touch(store, object);
+    }
+    object->reference_count += 1;
+    handle->object = object;
+    handle->is_file_writer = true;
+    handle_open(op, handle, &object->content);
+    return 0;
+}
+
+static int apply_file_rename(struct sim_store *store, struct store_op *op)
+{
+    struct rp_view to = op->call.second;
+    struct store_record *record = store_find(store, op->call.path);
+    if (record == NULL || !store_name_is_storable(store, to)) {
+        return record == NULL ? RP_ERR_NOT_FOUND : RP_ERR_INVALID;
+    }
+    if (store_find(store, to) == record) {
+        return 0; /* another path of the same file */
+    }
+    struct store_object *object = store_own(store, record);
+    if (object == NULL) {
+        return RP_ERR_NOMEM;
+    }
+    object->reference_count += 1; /* the old name's goes, the new one takes this */
+    store_unname(store, object);
+    store_table_remove(&store->table, record);
+    touch(store, object);
+    int error = store_show(store, to, rp_view_text(NULL), object, true);
+    if (error == 0) {
+        op->request->stat = store_object_stat(object);
+    }
+    return error;
 }
 
 /* ---- Completions ------------------------------------------------------------------------------- */
+
+static int op_apply(struct sim_store *store, struct store_op *op)
+{
+    switch (op->call.kind) {
+    case FAULT_CALL_STAT: op->request->stat = sim_store_stat(store, op->call.path); return 0;
+    case FAULT_CALL_STAGE_OPEN: return apply_stage_open(store, op);
+    case FAULT_CALL_STAGE_WRITE: return apply_stage_write(store, op);
+    case FAULT_CALL_STAGE_PUBLISH: return apply_stage_publish(store, op);
+    case FAULT_CALL_STAGE_DISCARD: return apply_stage_discard(store, op);
+    case FAULT_CALL_READ_OPEN: return apply_read_open(store, op);
+    case FAULT_CALL_READ: return apply_read(store, op);
+    case FAULT_CALL_REMOVE: return apply_remove(store, op);
+    case FAULT_CALL_LIST: return 0; /* the page is made when it is given out */
+    case FAULT_CALL_SPACE: op->request->free_bytes = store_free_bytes(store); return 0;
+    case FAULT_CALL_FILE_OPEN: return apply_file_open(store, op);
+    case FAULT_CALL_FILE_RENAME: return apply_file_rename(store, op);
+    case FAULT_CALL_STAGE_SWEEP: store_drop_left_stages(store, NULL); return 0;
+    }
+    return RP_ERR_INVALID;
+}
 
 /* The store's next record from that place on, if its name has the prefix. */
 static const struct store_record *next_under(const struct sim_store *store, struct rp_view prefix,
@@ -442,12 +520,12 @@ static const struct store_record *next_under(const struct sim_store *store, stru
 static struct rp_store_list_item *list_page(struct sim_store *store, const struct store_op *op)
 {
     struct rp_store_request *request = op->request;
-    struct rp_view prefix = op->path;
-    struct rp_view cursor = op->second;
+    struct rp_view prefix = op->call.path;
+    struct rp_view cursor = op->call.second;
     size_t place = rp_view_compare(cursor, prefix) < 0
                        ? store_index_from(store->table.index, prefix)
                        : store_index_after(store->table.index, cursor);
-    size_t room = store->table.count < op->item_max ? store->table.count : op->item_max;
+    size_t room = store->table.count < op->call.count ? store->table.count : op->call.count;
     struct rp_store_list_item *items =
         sim_must(rp_allocate(store_alloc(store), (room + 1) * sizeof *items));
     request->items = items;
@@ -468,7 +546,7 @@ static struct rp_store_list_item *list_page(struct sim_store *store, const struc
 /* Publishing and discarding end the writer and its staging object, whatever the result. */
 static void op_cancelled(struct sim_store *store, struct store_op *op)
 {
-    if (op->kind == STORE_STAGE_PUBLISH || op->kind == STORE_STAGE_DISCARD) {
+    if (op->call.kind == FAULT_CALL_STAGE_PUBLISH || op->call.kind == FAULT_CALL_STAGE_DISCARD) {
         rp_ignore(apply_stage_discard(store, op));
     }
     op->error = RP_ERR_CANCELLED;
@@ -480,14 +558,13 @@ static void op_complete(struct sim_store *store, struct store_op *op)
     const struct rp_alloc *alloc = store_alloc(store);
     int error = op->error;
     struct rp_store_request *request = op->request;
-    struct rp_chunk chunk = op->chunk;
+    struct rp_chunk chunk = op->call.chunk;
     struct rp_store_list_item *items = NULL;
-    op->chunk.block = NULL;
+    op->call.chunk.block = NULL;
     request->port_handle = 0;
-    if (op->kind == STORE_READ) {
-        struct rp_chunk empty = {0};
-        request->chunk = error == 0 ? chunk : empty;
-    } else if (op->kind == STORE_LIST && error == 0) {
+    if (op->call.kind == FAULT_CALL_READ) {
+        request->chunk = error == 0 ? chunk : (struct rp_chunk){0};
+    } else if (op->call.kind == FAULT_CALL_LIST && error == 0) {
         items = list_page(store, op);
     }
     op_free(op);
@@ -527,25 +604,6 @@ void sim_store_thaw(struct sim_store *store)
 
 /* ---- Calls ------------------------------------------------------------------------------------- */
 
-static struct rp_view none(void)
-{
-    return rp_view_text(NULL);
-}
-
-static void port_stat(void *state, struct rp_store_request *request, struct rp_view path)
-{
-    tell_call(state, SIM_STORE_CALL_STAT, path);
-    op_start(op_new(state, STORE_STAT, request, path, none()), 0);
-}
-
-static void port_stage_open(void *state, struct rp_store_request *request, struct rp_view path,
-                            struct rp_view sha256_hex, enum rp_stage_mode mode)
-{
-    struct store_op *op = op_new(state, STORE_STAGE_OPEN, request, path, sha256_hex);
-    op->mode = mode;
-    op_start(op, 0);
-}
-
 /* A reference to the same bytes. What is no body is copied: a disk outlasts the memory of its node. */
 static struct rp_chunk keep(struct sim_store *store, struct rp_chunk chunk)
 {
@@ -561,102 +619,49 @@ static struct rp_chunk keep(struct sim_store *store, struct rp_chunk chunk)
     return rp_chunk_of(copy);
 }
 
-static void port_stage_write(void *state, struct rp_store_request *request, rp_store_handle writer,
-                             struct rp_chunk chunk)
+static void start_write(struct store_op *op, struct rp_chunk chunk)
 {
-    struct store_op *op = op_new(state, STORE_STAGE_WRITE, request, none(), none());
-    op->handle = writer;
-    op->chunk = keep(op->store, chunk);
+    op->call.chunk = keep(op->store, chunk);
     const enum sim_piece_kind kind = sim_piece_kind_of(chunk);
     if (kind != SIM_PIECE_COARSE || !store_coarse_start(op, chunk.length_bytes, 0)) {
         store_op_continue(op, kind == SIM_PIECE_PASSED ? chunk.length_bytes : 0);
     }
 }
 
-static void port_stage_publish(void *state, struct rp_store_request *request,
-                               rp_store_handle writer)
+static void start_read(struct store_op *op, const struct store_object *object)
 {
-    const struct store_handle *handle = handle_find(state, writer);
-    struct rp_view path = handle == NULL || handle->stage == NULL ? none() : handle->stage->path;
-    struct store_op *op = op_new(state, STORE_STAGE_PUBLISH, request, path, none());
-    op->handle = writer;
-    op_start(op, 0);
+    const uint64_t coarse_bytes =
+        object == NULL ? 0 : store_coarse_read_bytes(&object->content, op->call.offset_bytes, op->request->sequence_bytes);
+    if (!store_coarse_start(op, coarse_bytes, op->request->destination)) {
+        store_op_continue(op, 0);
+    }
 }
 
-static void port_stage_discard(void *state, struct rp_store_request *request,
-                               rp_store_handle writer)
+static void submit(void *state, struct rp_store_request *request, const struct fault_call *call)
 {
-    struct store_op *op = op_new(state, STORE_STAGE_DISCARD, request, none(), none());
-    op->handle = writer;
-    op_start(op, 0);
-}
-
-static void port_stage_sweep(void *state, struct rp_store_request *request)
-{
-    op_start(op_new(state, STORE_STAGE_SWEEP, request, none(), none()), 0);
-}
-
-static void port_file_open(void *state, struct rp_store_request *request, struct rp_view path,
-                           enum rp_stage_mode mode)
-{
-    struct store_op *op = op_new(state, STORE_FILE_OPEN, request, path, none());
-    op->mode = mode;
-    op_start(op, 0);
-}
-
-static void port_file_rename(void *state, struct rp_store_request *request, struct rp_view from,
-                             struct rp_view to)
-{
-    op_start(op_new(state, STORE_FILE_RENAME, request, from, to), 0);
-}
-
-static void port_read_open(void *state, struct rp_store_request *request, struct rp_view path)
-{
-    tell_call(state, SIM_STORE_CALL_READ, path);
-    op_start(op_new(state, STORE_READ_OPEN, request, path, none()), 0);
+    struct sim_store *store = state;
+    const struct store_handle *handle = handle_find(store, call->handle);
+    struct rp_view path = call->path;
+    switch (call->kind) {
+    case FAULT_CALL_STAT: tell_call(store, SIM_STORE_CALL_STAT, path); break;
+    case FAULT_CALL_READ_OPEN: tell_call(store, SIM_STORE_CALL_READ, path); break;
+    case FAULT_CALL_REMOVE: tell_call(store, SIM_STORE_CALL_REMOVE, path); break;
+    case FAULT_CALL_STAGE_PUBLISH: path = handle != NULL && handle->stage != NULL ? handle->stage->path : path; break;
+    default: break;
+    }
+    struct store_op *op = op_new(store, request, call, path);
+    if (call->kind == FAULT_CALL_STAGE_WRITE) {
+        start_write(op, call->chunk);
+    } else if (call->kind == FAULT_CALL_READ) {
+        start_read(op, handle == NULL ? NULL : handle->object);
+    } else {
+        op_start(op, 0);
+    }
 }
 
 static void port_close(void *state, rp_store_handle handle)
 {
     handle_close(state, handle_find(state, handle));
-}
-
-static void port_read(void *state, struct rp_store_request *request, rp_store_handle reader,
-                      uint64_t offset_bytes, size_t length_bytes)
-{
-    struct sim_store *store = state;
-    struct store_op *op = op_new(state, STORE_READ, request, none(), none());
-    op->handle = reader;
-    op->offset_bytes = offset_bytes;
-    op->length_bytes = length_bytes;
-    const struct store_handle *handle = handle_find(store, reader);
-    const uint64_t coarse_bytes =
-        handle == NULL || handle->object == NULL
-            ? 0
-            : store_coarse_read_bytes(&handle->object->content, offset_bytes,
-                                      request->sequence_bytes);
-    if (!store_coarse_start(op, coarse_bytes, request->destination)) {
-        store_op_continue(op, 0);
-    }
-}
-
-static void port_remove(void *state, struct rp_store_request *request, struct rp_view path)
-{
-    tell_call(state, SIM_STORE_CALL_REMOVE, path);
-    op_start(op_new(state, STORE_REMOVE, request, path, none()), 0);
-}
-
-static void port_list(void *state, struct rp_store_request *request, struct rp_view prefix,
-                      struct rp_view cursor, size_t item_max)
-{
-    struct store_op *op = op_new(state, STORE_LIST, request, prefix, cursor);
-    op->item_max = item_max;
-    op_start(op, 0);
-}
-
-static void port_space(void *state, struct rp_store_request *request)
-{
-    op_start(op_new(state, STORE_SPACE, request, none(), none()), 0);
 }
 
 /* What has been applied keeps its result; the rest ends at once. */
@@ -675,24 +680,58 @@ static void port_cancel(void *state, struct rp_store_request *request)
     op_schedule(op, store_now(store));
 }
 
+/* ---- Faults of calls ---------------------------------------------------------------------------- */
+
+#define TIMER_ARGUMENT UINT64_C(0xff) /* no kind of operation */
+
+static rp_time_ns clock_now(void *state)
+{
+    return store_now(state);
+}
+
+static void timer_due(void *context, uint64_t argument)
+{
+    (void)argument;
+    struct rp_timer *timer = context;
+    timer->port_handle = 0;
+    timer->fire(timer->context);
+}
+
+static void clock_disarm(void *state, struct rp_timer *timer)
+{
+    struct sim_store *store = state;
+    (void)sim_event_queue_cancel(store->disks->spec.queue, timer->port_handle);
+    timer->port_handle = 0;
+}
+
+/* The event calls nobody in the node: it only lets calls go on to the port. */
+static void clock_arm(void *state, struct rp_timer *timer, rp_time_ns deadline_ns)
+{
+    struct sim_store *store = state;
+    clock_disarm(state, timer);
+    timer->port_handle =
+        sim_event_queue_add(store->disks->spec.queue, deadline_ns, SIM_EVENT_STORE, timer_due,
+                            timer, store->spec.number << 8 | TIMER_ARGUMENT);
+}
+
+static void note_acted(void *context, const char *name)
+{
+    const struct sim_store *store = context;
+    sim_reach_fault(store->disks->spec.reach, name);
+}
+
+/* The faults of calls stand between the node and the store: a decorator that lives as long as the
+ * volume, on true time, with a stream of its own. */
 void store_port_init(struct sim_store *store)
 {
-    struct rp_store_port *port = &store->port;
-    port->state = store;
-    port->stat = port_stat;
-    port->stage_open = port_stage_open;
-    port->stage_write = port_stage_write;
-    port->stage_publish = port_stage_publish;
-    port->stage_discard = port_stage_discard;
-    port->stage_sweep = port_stage_sweep;
-    port->file_open = port_file_open;
-    port->file_close = port_close;
-    port->file_rename = port_file_rename;
-    port->read_open = port_read_open;
-    port->read = port_read;
-    port->read_close = port_close;
-    port->remove = port_remove;
-    port->list = port_list;
-    port->space = port_space;
-    port->cancel = port_cancel;
+    struct fault_disk_params params = {
+        .alloc = store_alloc(store),
+        .store = {store, .file_close = port_close, .read_close = port_close, .cancel = port_cancel},
+        .submit = submit,
+        .clock = {store, clock_now, .arm = clock_arm, .disarm = clock_disarm},
+        .random = sim_rng_port(&store->fault_rng),
+        .context = store,
+        .acted = note_acted,
+    };
+    sim_must_succeed(fault_disk_new(&params, &store->fault));
 }

@@ -2,22 +2,22 @@
 #include "protocol/base/error.h"
 #include "sim/store/store_internal.h"
 
-struct store_object *store_object_new(const struct rp_alloc *alloc, struct sim_bodies *bodies)
+struct store_object *store_object_new(const struct sim_store *store)
 {
-    struct store_object *object = rp_allocate_zeroed(alloc, sizeof *object);
+    struct store_object *object = rp_allocate_zeroed(store_alloc(store), sizeof *object);
     if (object != NULL) {
         object->reference_count = 1;
-        sim_content_init(&object->content, bodies);
+        sim_content_init(&object->content, store->disks->spec.bodies);
     }
     return object;
 }
 
-struct store_object *store_object_copy(const struct rp_alloc *alloc,
+struct store_object *store_object_copy(const struct sim_store *store,
                                        const struct store_object *object)
 {
-    struct store_object *copy = store_object_new(alloc, object->content.bodies);
+    struct store_object *copy = store_object_new(store);
     if (copy == NULL || sim_content_copy(&object->content, &copy->content) != 0) {
-        store_object_release(alloc, copy);
+        store_object_release(store_alloc(store), copy);
         return NULL;
     }
     copy->is_plain = object->is_plain;

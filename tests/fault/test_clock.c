@@ -158,7 +158,7 @@ TEST(timers_are_moved_disarmed_and_reused)
     port->arm(port->state, &wake.timer, 8000);
     port->disarm(port->state, &other.timer);
     port->disarm(port->state, &other.timer);
-    ck_assert_uint_eq(fault_clock_armed_count(wrong), 1);
+    ck_assert_uint_eq(fake_clock_armed(&right), 1);
     fake_clock_advance(&right, 7999);
     ck_assert_int_eq(wake.fired_count + other.fired_count, 0);
     fake_clock_advance(&right, 8000);

@@ -397,7 +397,7 @@ TEST(call_without_its_fault_passes_whole, .end = FAKE_KIND_COUNT)
     set((struct fault_disk_spec){.slow_ns = 1000});
     begin(&call, (enum fake_kind)_i);
     ck_assert_uint_eq(store.call_count, 0);
-    ck_assert_uint_eq(fault_disk_held_count(disk), 1);
+    ck_assert_uint_eq(fake_clock_armed(&hands), 1);
     fake_clock_advance(&hands, 999);
     ck_assert_uint_eq(store.call_count, 0);
     fake_clock_advance(&hands, 1000);
@@ -592,9 +592,9 @@ TEST(waiting_ends_with_its_fault, .end = 2)
     begin(&call, FAKE_STAT);
     fake_clock_advance(&hands, 500);
     set(rows[_i]);
-    ck_assert_uint_eq(fault_disk_held_count(disk), 1);
+    ck_assert_uint_eq(store.call_count, 0);
     set((struct fault_disk_spec){.is_full = false});
-    ck_assert_uint_eq(fault_disk_held_count(disk), 0);
+    ck_assert_uint_eq(store.call_count, 1);
     ck_assert_uint_eq(fake_clock_armed(&hands), 0);
     run();
     ck_assert_int_eq(call.error, 0);
@@ -617,7 +617,7 @@ TEST(later_call_waits_behind_a_held_one)
     begin(&first, FAKE_STAGE_WRITE); /* asks for the space first */
     set((struct fault_disk_spec){.is_full = false});
     begin(&second, FAKE_PUBLISH);
-    ck_assert_uint_eq(fault_disk_held_count(disk), 2);
+    ck_assert_uint_eq(store.counts[FAKE_STAGE_WRITE] + store.counts[FAKE_PUBLISH], 0);
     run();
     ck_assert_int_eq(first.order, 0);
     ck_assert_int_eq(second.order, 1);
@@ -739,7 +739,7 @@ TEST(drop_forgets_what_is_under_way)
     begin(&held, FAKE_LIST);
     fault_disk_drop(disk);
     store.done_count = store.call_count; /* the port dropped them too */
-    ck_assert_uint_eq(fault_disk_held_count(disk), 0);
+    ck_assert_uint_eq(store.counts[FAKE_LIST], 0);
     begin(&again, FAKE_STAGE_WRITE);
     run();
     ck_assert_uint_eq(again.request.taken_bytes, 10);
@@ -769,7 +769,7 @@ TEST(turn_comes_in_the_order_of_calls)
     ck_assert(fault_disk_write_fails(disk) && !fault_disk_read_fails(disk));
     begin(&call, FAKE_STAT);
     ck_assert_int_eq(fault_disk_wait_turn(disk, on_come, &come_ns), 0);
-    ck_assert_uint_eq(fault_disk_held_count(disk), 2);
+    ck_assert(store.call_count == 0 && come_ns == 1);
     fake_clock_advance(&hands, 2000);
     ck_assert_uint_eq(come_ns, 1001);
     run();

@@ -75,8 +75,10 @@ static void clock_arm(void *state, struct rp_timer *timer, rp_time_ns deadline_n
 static void clock_disarm(void *state, struct rp_timer *timer)
 {
     (void)state;
-    ck_assert_ptr_eq(armed, timer);
-    armed = NULL;
+    if (rp_timer_is_armed(timer)) {
+        ck_assert_ptr_eq(armed, timer);
+        armed = NULL;
+    }
     timer->port_handle = 0;
 }
 
@@ -360,6 +362,17 @@ static bool timer_fires(void)
     return true;
 }
 
+/* The decorator hides the events of a connection that it holds after the node has closed it. */
+static void expect_forgotten(void)
+{
+    const bool was_closed = node.is_closed;
+    node.is_closed = false;
+    node.wants_room = true;
+    events->writable(events->context, CONN);
+    ck_assert(!node.wants_room);
+    node.is_closed = was_closed;
+}
+
 /* Until nothing moves any more but the client's time-out. */
 static void run(void)
 {
@@ -380,7 +393,7 @@ static void run(void)
         events->ended(events->context, CONN, 0); /* the client closes */
     }
     ck_assert(world.is_closed || world.is_reset);
-    ck_assert_uint_eq(fault_hostile_held_count(hostile), 0);
+    expect_forgotten();
 }
 
 static void expect_class(const char *name, enum rp_fetch_class class)
@@ -640,11 +653,10 @@ TEST(held_connection_ends_with_the_misdeed)
     }
     ck_assert(node.is_closed);
     ck_assert(!world.is_closed);
-    ck_assert_uint_eq(fault_hostile_held_count(hostile), 1);
     fault_hostile_set(hostile, NULL);
     ck_assert(timer_fires());
     ck_assert(world.is_closed);
-    ck_assert_uint_eq(fault_hostile_held_count(hostile), 0);
+    expect_forgotten();
     client_bench_end(&client, 0);
     teardown();
 }

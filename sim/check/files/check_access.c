@@ -161,15 +161,12 @@ static void check_distinct(struct check_pod *pod, struct rp_view path)
     if (rp_path_is_stored_as_is(check_traits(pod))) {
         return;
     }
-    struct rp_buffer scratch;
     struct rp_view name;
-    rp_buffer_init(&scratch, pod->checks->alloc, RP_FRAME_LENGTH_MAX);
-    if (sim_store_object_name(store, path, &scratch, &name) &&
+    if (sim_store_object_name(store, path, &name) &&
         (name.bytes != path.bytes || rp_table_count(&access->names) != 0)) {
         check_name(pod, path, name);
         check_name(pod, folder_of(path), folder_of(name));
     }
-    rp_buffer_clear(&scratch);
 }
 
 /* ---- Calls ------------------------------------------------------------------------------------ */

@@ -265,11 +265,6 @@ static void on_drill_timer(void *context)
 
 /* ---- Start and end --------------------------------------------------------------------------- */
 
-static uint64_t next_random_number(void *state)
-{
-    return sim_rng_next(state);
-}
-
 static void install_fault_decorators(struct node_drill *drill, struct rp_ports *ports)
 {
     const struct rp_alloc *alloc = sim_libc_alloc();
@@ -277,13 +272,13 @@ static void install_fault_decorators(struct node_drill *drill, struct rp_ports *
         .alloc = alloc,
         .store = ports->store,
         .clock = ports->clock,
-        .random = {&drill->disk_random, next_random_number},
+        .random = sim_rng_port(&drill->disk_random),
     };
     const struct fault_hostile_params hostile = {
         .alloc = alloc,
         .net = ports->net,
         .clock = ports->clock,
-        .random = {&drill->hostile_random, next_random_number},
+        .random = sim_rng_port(&drill->hostile_random),
         .traits = rp_release_traits(drill->spec.release),
     };
     sim_must_succeed(fault_disk_new(&disk, &drill->disk));

@@ -178,7 +178,7 @@ TEST(power_loss_takes_what_was_not_synced, .end = 2)
     sim_store_detach(world.store);
     ck_assert_uint_eq(sim_store_staged_count(world.store), 1);
     if (_i == 1) {
-        sim_store_power_loss(world.store);
+        sim_store_killed(world.store, true);
     }
     world.port = sim_store_attach(world.store, NULL, NULL);
     struct call call;
@@ -200,7 +200,7 @@ TEST(lying_disk_loses_a_published_object)
     ck_assert_int_eq(publish(&world, stage(&world, "a", RP_STAGE_TRUNCATE)), 0);
     ck_assert_uint_eq(sim_store_count(world.store), 1);
     sim_store_detach(world.store);
-    sim_store_power_loss(world.store);
+    sim_store_killed(world.store, true);
     ck_assert_uint_eq(sim_store_count(world.store), 0);
     ck_assert_int_eq(world.vanished_count, 1);
     world_clear(&world);
@@ -575,7 +575,7 @@ TEST(plain_file_is_durable_only_after_a_while, .end = 3)
     sim_event_queue_advance(world.queue, sim_event_queue_now(world.queue) + rows[_i].age_ns);
     sim_store_detach(world.store);
     if (rows[_i].is_power_lost) {
-        sim_store_power_loss(world.store);
+        sim_store_killed(world.store, true);
     }
     ck_assert_uint_eq(sim_store_count(world.store), rows[_i].is_kept ? 1 : 0);
     ck_assert_uint_eq(sim_store_used_bytes(world.store), rows[_i].is_kept ? BODY_BYTES : 0);
