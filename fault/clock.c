@@ -35,14 +35,16 @@ static int64_t clamp(int64_t value_ns, int64_t bound_ns)
 
 void fault_clock_face_jump(struct fault_clock_face *face, int64_t jump_ns)
 {
-    face->jump_ns = clamp(face->jump_ns + clamp(jump_ns, 2 * FAULT_CLOCK_OFF_MAX_NS), FAULT_CLOCK_OFF_MAX_NS);
+    face->jump_ns =
+        clamp(face->jump_ns + clamp(jump_ns, 2 * FAULT_CLOCK_OFF_MAX_NS), FAULT_CLOCK_OFF_MAX_NS);
 }
 
 int64_t fault_clock_face_wall(const struct fault_clock_face *face, rp_time_ns true_ns,
                               int64_t true_wall_unix_ns)
 {
     int64_t ahead_ns = (int64_t)(fault_clock_face_own(face, true_ns) - true_ns);
-    return true_wall_unix_ns + ahead_ns + clamp(face->jump_ns + face->skew_ns, FAULT_CLOCK_OFF_MAX_NS);
+    return true_wall_unix_ns + ahead_ns +
+           clamp(face->jump_ns + face->skew_ns, FAULT_CLOCK_OFF_MAX_NS);
 }
 
 rp_time_ns fault_clock_face_when(const struct fault_clock_face *face, rp_time_ns true_ns,

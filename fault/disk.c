@@ -111,8 +111,9 @@ static void on_passed_done(struct rp_store_request *request, int error)
         error = error == RP_ERR_CANCELLED ? error : op->verdict;
     } else if (op->call.kind == FAULT_CALL_SPACE && error == 0) {
         op->inner.free_bytes = fault_disk_room(disk, op->inner.free_bytes);
-    } else if (error == 0 && (op->call.kind == FAULT_CALL_STAGE_OPEN || op->call.kind == FAULT_CALL_FILE_OPEN ||
-                              op->call.kind == FAULT_CALL_READ_OPEN)) {
+    } else if (error == 0 &&
+               (op->call.kind == FAULT_CALL_STAGE_OPEN || op->call.kind == FAULT_CALL_FILE_OPEN ||
+                op->call.kind == FAULT_CALL_READ_OPEN)) {
         disk->open_files[op->inner.handle % OPEN_FILES_MAX] =
             (struct open_file){op->inner.handle, op->lane};
     }
@@ -204,14 +205,20 @@ static void call_store(const struct fault_disk *disk, struct rp_store_request *r
     case FAULT_CALL_STAGE_OPEN:
         store->stage_open(state, request, call->path, call->second, call->mode);
         break;
-    case FAULT_CALL_STAGE_WRITE: store->stage_write(state, request, call->handle, call->chunk); break;
+    case FAULT_CALL_STAGE_WRITE:
+        store->stage_write(state, request, call->handle, call->chunk);
+        break;
     case FAULT_CALL_STAGE_PUBLISH: store->stage_publish(state, request, call->handle); break;
     case FAULT_CALL_STAGE_DISCARD: store->stage_discard(state, request, call->handle); break;
     case FAULT_CALL_STAGE_SWEEP: store->stage_sweep(state, request); break;
     case FAULT_CALL_FILE_OPEN: store->file_open(state, request, call->path, call->mode); break;
-    case FAULT_CALL_FILE_RENAME: store->file_rename(state, request, call->path, call->second); break;
+    case FAULT_CALL_FILE_RENAME:
+        store->file_rename(state, request, call->path, call->second);
+        break;
     case FAULT_CALL_READ_OPEN: store->read_open(state, request, call->path); break;
-    case FAULT_CALL_READ: store->read(state, request, call->handle, call->offset_bytes, call->count); break;
+    case FAULT_CALL_READ:
+        store->read(state, request, call->handle, call->offset_bytes, call->count);
+        break;
     case FAULT_CALL_REMOVE: store->remove(state, request, call->path); break;
     case FAULT_CALL_LIST: store->list(state, request, call->path, call->second, call->count); break;
     case FAULT_CALL_SPACE: store->space(state, request); break;
@@ -230,8 +237,11 @@ static void become_passed(struct disk_op *op)
 static void pass_on(struct disk_op *op)
 {
     const enum fault_call_kind kind = op->call.kind;
-    const bool is_read = kind == FAULT_CALL_STAT || kind == FAULT_CALL_LIST || kind == FAULT_CALL_READ_OPEN || kind == FAULT_CALL_READ;
-    const struct fault_call harmless = {kind == FAULT_CALL_STAGE_PUBLISH ? FAULT_CALL_STAGE_DISCARD : FAULT_CALL_SPACE, .handle = op->call.handle};
+    const bool is_read = kind == FAULT_CALL_STAT || kind == FAULT_CALL_LIST ||
+                         kind == FAULT_CALL_READ_OPEN || kind == FAULT_CALL_READ;
+    const struct fault_call harmless = {kind == FAULT_CALL_STAGE_PUBLISH ? FAULT_CALL_STAGE_DISCARD
+                                                                         : FAULT_CALL_SPACE,
+                                        .handle = op->call.handle};
     become_passed(op);
     call_store(op->disk, &op->inner, op->verdict == 0 || is_read ? &op->call : &harmless);
 }
@@ -241,7 +251,8 @@ static void pass_write(struct disk_op *op)
     struct fault_disk *disk = op->disk;
     struct rp_chunk *chunk = &op->call.chunk;
     if (chunk->length_bytes > 1 && chance(disk, FAULT_DISK_SHORT_WRITE)) {
-        chunk->length_bytes = 1 + (size_t)fault_random_below(&disk->params.random, chunk->length_bytes - 1);
+        chunk->length_bytes =
+            1 + (size_t)fault_random_below(&disk->params.random, chunk->length_bytes - 1);
     }
     op->promised_bytes = chunk->length_bytes;
     disk->promised_bytes += op->promised_bytes;
@@ -438,13 +449,15 @@ static void port_stage_open(void *state, struct rp_store_request *request, struc
                             struct rp_view sha256_hex, enum rp_stage_mode mode)
 {
     submit(state, request,
-           &(struct fault_call){FAULT_CALL_STAGE_OPEN, .path = path, .second = sha256_hex, .mode = mode});
+           &(struct fault_call){FAULT_CALL_STAGE_OPEN, .path = path, .second = sha256_hex,
+                                .mode = mode});
 }
 
 static void port_stage_write(void *state, struct rp_store_request *request, rp_store_handle writer,
                              struct rp_chunk chunk)
 {
-    submit(state, request, &(struct fault_call){FAULT_CALL_STAGE_WRITE, .handle = writer, .chunk = chunk});
+    submit(state, request,
+           &(struct fault_call){FAULT_CALL_STAGE_WRITE, .handle = writer, .chunk = chunk});
 }
 
 static void port_stage_publish(void *state, struct rp_store_request *request,
@@ -479,7 +492,8 @@ static void port_file_close(void *state, rp_store_handle writer)
 static void port_file_rename(void *state, struct rp_store_request *request, struct rp_view from,
                              struct rp_view to)
 {
-    submit(state, request, &(struct fault_call){FAULT_CALL_FILE_RENAME, .path = from, .second = to});
+    submit(state, request,
+           &(struct fault_call){FAULT_CALL_FILE_RENAME, .path = from, .second = to});
 }
 
 static void port_read_open(void *state, struct rp_store_request *request, struct rp_view path)
@@ -492,7 +506,7 @@ static void port_read(void *state, struct rp_store_request *request, rp_store_ha
 {
     submit(state, request,
            &(struct fault_call){FAULT_CALL_READ, .handle = reader, .offset_bytes = offset_bytes,
-                               .count = length_bytes});
+                                .count = length_bytes});
 }
 
 static void port_read_close(void *state, rp_store_handle reader)
@@ -509,8 +523,9 @@ static void port_remove(void *state, struct rp_store_request *request, struct rp
 static void port_list(void *state, struct rp_store_request *request, struct rp_view prefix,
                       struct rp_view cursor, size_t item_max)
 {
-    submit(state, request,
-           &(struct fault_call){FAULT_CALL_LIST, .path = prefix, .second = cursor, .count = item_max});
+    submit(
+        state, request,
+        &(struct fault_call){FAULT_CALL_LIST, .path = prefix, .second = cursor, .count = item_max});
 }
 
 static void port_space(void *state, struct rp_store_request *request)

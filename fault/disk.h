@@ -154,7 +154,7 @@ struct fault_disk_params {
     struct rp_store_port store;   /* the one to decorate */
     /* If this is set, it takes the calls with the store's state, and `store` needs only to close and to cancel. */
     void (*submit)(void *state, struct rp_store_request *request, const struct fault_call *call);
-    struct rp_clock_port clock;   /* the disk's own: a process that is frozen does not stop it */
+    struct rp_clock_port clock; /* the disk's own: a process that is frozen does not stop it */
     struct fault_random random;
     /* A fault acts, by its name in the catalog; may be NULL. */
     void *context;

@@ -43,10 +43,10 @@ struct hostile_conn {
 
 struct fault_hostile {
     struct fault_hostile_params params;
-    struct rp_net_port port;     /* for the node */
-    struct rp_net_events events; /* for the port below */
-    struct rp_net_events node;   /* borrowed context */
-    struct rp_table conns;       /* handle -> struct hostile_conn, owned */
+    struct rp_net_port port;        /* for the node */
+    struct rp_net_events events;    /* for the port below */
+    struct rp_net_events node;      /* borrowed context */
+    struct rp_table conns;          /* handle -> struct hostile_conn, owned */
     struct fault_hostile_spec spec; /* of kind NONE while the node is honest */
 };
 
@@ -370,7 +370,8 @@ static void take_request(struct hostile_conn *conn, struct rp_view input)
 static void on_accepted(void *context, rp_conn handle)
 {
     struct fault_hostile *hostile = context;
-    if (hostile->spec.kind != FAULT_HOSTILE_NONE && rp_table_count(&hostile->conns) < RP_INBOUND_COUNT_MAX) {
+    if (hostile->spec.kind != FAULT_HOSTILE_NONE &&
+        rp_table_count(&hostile->conns) < RP_INBOUND_COUNT_MAX) {
         conn_add(hostile, handle);
     }
     hostile->node.accepted(hostile->node.context, handle);

@@ -13,7 +13,7 @@
 /* A forged body is hashed before its ack: above this the hash is a drawn one. */
 #define FORGED_BYTES_MAX (UINT64_C(256) << 20)
 #define FORGE_STEP_BYTES 65536u
-#define LIE_TEXT_BYTES 128
+#define LIE_TEXT_BYTES   128
 
 /* ---- Names ------------------------------------------------------------------------------------- */
 
@@ -184,17 +184,23 @@ static struct lie lie(const struct fault_random *random, const struct hostile_mi
         {"manifest", "invalid byte offset 1 for file size 0"},
     };
     static const struct lie near_misses[] = {
-        {"", "file not in manifest "}, {"", "File not in manifest"}, {"", "file not found on local backend."},
-        {"", "file not found locally"}, {"", " file not in manifest"}, {"", "file not in the manifest"},
+        {"", "file not in manifest "},
+        {"", "File not in manifest"},
+        {"", "file not found on local backend."},
+        {"", "file not found locally"},
+        {"", " file not in manifest"},
+        {"", "file not in the manifest"},
     };
     switch (misdeed->kind) {
-    case FAULT_HOSTILE_NOT_FOUND_LIE: return (struct lie){"not_found", "file not found on local backend"};
+    case FAULT_HOSTILE_NOT_FOUND_LIE:
+        return (struct lie){"not_found", "file not found on local backend"};
     case FAULT_HOSTILE_MANIFEST_LIE: return (struct lie){"manifest", "file not in manifest"};
     case FAULT_HOSTILE_AUTH_LIE: return (struct lie){"auth", "authentication failed"};
     case FAULT_HOSTILE_BAD_OFFSET_LIE:
         /* The text of an honest refusal, for what was asked and the size that the honest ack tells. */
         snprintf(text, LIE_TEXT_BYTES, "invalid byte offset %" PRId64 " for file size %" PRId64,
-                 misdeed->asked_offset, (int64_t)(misdeed->tail_bytes + (uint64_t)misdeed->asked_offset));
+                 misdeed->asked_offset,
+                 (int64_t)(misdeed->tail_bytes + (uint64_t)misdeed->asked_offset));
         return (struct lie){"bad_offset", text};
     case FAULT_HOSTILE_LEGACY_NEAR_MISS:
         return near_misses[fault_random_below(random, sizeof near_misses / sizeof near_misses[0])];
@@ -282,7 +288,9 @@ static int answer_by_ack(const struct fault_hostile_params *params, struct hosti
     const struct lie refusal = lie(&params->random, misdeed, text);
     if (refusal.code != NULL) {
         *answer_out = HOSTILE_ANSWER_CLOSE;
-        *ack = (struct rp_fetch_file_ack){.status = rp_view_text("error"), .code = rp_view_text(refusal.code), .error = rp_view_text(refusal.text)};
+        *ack = (struct rp_fetch_file_ack){.status = rp_view_text("error"),
+                                          .code = rp_view_text(refusal.code),
+                                          .error = rp_view_text(refusal.text)};
         return rp_message_encode(params->traits, message, frame_out);
     }
     *answer_out = is_ok ? HOSTILE_ANSWER_BODY : HOSTILE_ANSWER_HONEST;
@@ -308,7 +316,8 @@ int hostile_answer(const struct fault_hostile_params *params, struct hostile_mis
     case FAULT_HOSTILE_MALFORMED_JSON: return malformed_json(random, frame, frame_out);
     case FAULT_HOSTILE_GARBAGE_FRAME:
         *answer_out = HOSTILE_ANSWER_SWALLOW; /* Garbage may be the beginning of a frame. */
-        return append_drawn(random, 1 + (size_t)fault_random_below(random, GARBAGE_BYTES_MAX), frame_out);
+        return append_drawn(random, 1 + (size_t)fault_random_below(random, GARBAGE_BYTES_MAX),
+                            frame_out);
     default: break;
     }
     const bool is_reset = misdeed->kind == FAULT_HOSTILE_RESET;
@@ -324,8 +333,7 @@ int hostile_answer(const struct fault_hostile_params *params, struct hostile_mis
         rp_view_make(frame.bytes + PREFIX_BYTES + 1, frame.length_bytes - PREFIX_BYTES - 1), &arena,
         &message);
     if (error == 0 && message.type == RP_MSG_FETCH_FILE_ACK) {
-        error = answer_by_ack(params, misdeed, &message, frame, frame_out,
-                              answer_out);
+        error = answer_by_ack(params, misdeed, &message, frame, frame_out, answer_out);
     } else if (error != RP_ERR_NOMEM) {
         *answer_out = HOSTILE_ANSWER_HONEST;
         error = rp_buffer_append(frame_out, frame);

@@ -85,14 +85,13 @@ static void dequeue_transfer(struct sim_load *load)
 {
     struct sim_flow *flow = load->flow;
     load->flow = NULL;
-    if (flow->first != load) {
-        RP_QUEUE_REMOVE(flow->first, flow->last, load);
-        return;
+    const bool is_first = flow->first == load;
+    if (is_first) {
+        advance_flows_to_now(flow->line);
+        deactivate_flow(flow);
     }
-    advance_flows_to_now(flow->line);
-    deactivate_flow(flow);
-    flow->first = load->next;
-    if (flow->first != NULL) {
+    RP_QUEUE_REMOVE(flow->first, flow->last, load);
+    if (is_first && flow->first != NULL) {
         activate_flow(flow);
     }
 }
@@ -116,21 +115,16 @@ void sim_line_add(struct sim_line *line, struct sim_flow *flow, struct sim_load 
                   size_t size_bytes)
 {
     RP_ASSERT(load->flow == NULL && (flow->first == NULL || flow->line == line));
-    load->next = NULL;
     load->flow = flow;
     load->size_bytes = size_bytes;
     load->weight = load->weight == 0 ? 1 : load->weight;
     flow->line = line;
-    if (flow->first != NULL) {
-        flow->last->next = load;
-        load->previous = flow->last;
-        flow->last = load;
-        return;
+    RP_QUEUE_APPEND(flow->first, flow->last, load);
+    if (flow->first == load) {
+        advance_flows_to_now(line);
+        activate_flow(flow);
+        schedule_next_completion(line);
     }
-    flow->first = flow->last = load;
-    advance_flows_to_now(line);
-    activate_flow(flow);
-    schedule_next_completion(line);
 }
 
 void sim_line_remove(struct sim_load *load)
@@ -155,7 +149,7 @@ size_t sim_line_progress(const struct sim_load *load)
 
 rp_time_ns sim_line_interleave(struct sim_line *line, rp_time_ns work_ns)
 {
-    if (line == NULL || line->flow_count == 0) {
+    if (line->flow_count == 0) {
         return 0;
     }
     if (work_ns != 0) {

@@ -14,9 +14,8 @@
 
 /* A load: bytes in transit on a shared link. The caller owns the memory. */
 struct sim_load {
-    /* The loads of the same flow. `previous` is not valid in the first. */
-    struct sim_load *next, *previous;
-    struct sim_flow *flow; /* NULL if the load is not queued on a link */
+    struct sim_load *next, *previous; /* the loads of the same flow */
+    struct sim_flow *flow;            /* NULL if the load is not queued on a link */
     size_t size_bytes;
     uint64_t weight;    /* its share of the link, relative to other loads; 0 counts as 1 */
     rp_time_ns turn_ns; /* for a coarse piece, the time of each fine piece on this link */

@@ -142,8 +142,7 @@ static struct rp_view pick_member(struct sim_dns *dns, rp_time_ns now_ns, struct
     return rp_view_text(NULL);
 }
 
-/* Returns the offset after the last colon, or 0 if there is none. */
-static size_t port_offset(struct rp_view address)
+size_t sim_address_port_offset(struct rp_view address)
 {
     size_t offset = address.length_bytes;
     while (offset > 0 && address.bytes[offset - 1] != ':') {
@@ -155,7 +154,7 @@ static size_t port_offset(struct rp_view address)
 size_t sim_dns_peek(const struct sim_dns *dns, rp_time_ns now_ns, struct rp_view address,
                     char text[SIM_ADDRESS_BYTES_MAX])
 {
-    const size_t offset = port_offset(address);
+    const size_t offset = sim_address_port_offset(address);
     if (offset < 2) {
         return 0;
     }
@@ -181,7 +180,7 @@ size_t sim_dns_peek(const struct sim_dns *dns, rp_time_ns now_ns, struct rp_view
 int sim_dns_resolve(struct sim_dns *dns, rp_time_ns now_ns, struct rp_view caller,
                     struct rp_view *address, char text[SIM_ADDRESS_BYTES_MAX])
 {
-    size_t colon = port_offset(*address);
+    size_t colon = sim_address_port_offset(*address);
     if (colon < 2) {
         return RP_ERR_INVALID;
     }

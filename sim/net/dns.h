@@ -10,6 +10,9 @@
 
 #define SIM_ADDRESS_BYTES_MAX 128
 
+/* Returns the offset after the last colon, or 0 if there is none. */
+size_t sim_address_port_offset(struct rp_view address);
+
 struct sim_dns;
 
 struct sim_dns *sim_dns_new(const struct rp_alloc *alloc, uint64_t seed);

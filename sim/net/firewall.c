@@ -1,5 +1,6 @@
 /* Stateful firewalls that expire idle connections. Nothing happens at the moment of expiry, so it has no event: a
  * connection is checked when something is sent on it. */
+#include "protocol/base/list.h"
 #include "protocol/base/panic.h"
 #include "protocol/limits.h"
 #include "sim/base/memory.h"
@@ -8,7 +9,7 @@
 enum { SIDE_LEFT = 1, SIDE_RIGHT = 2 };
 
 struct net_firewall {
-    struct net_firewall *next; /* the next older firewall */
+    struct net_firewall *next, *previous; /* `next` is the next older firewall */
     struct sim_net *net;
     struct sim_firewall_spec spec;
     uint64_t fault_id;
@@ -123,11 +124,7 @@ static void publish_firewall_fault(const struct net_firewall *firewall, bool is_
 static void firewall_free(struct net_firewall *firewall)
 {
     struct sim_net *net = firewall->net;
-    struct net_firewall **place = &net->firewalls;
-    while (*place != firewall) {
-        place = &(*place)->next;
-    }
-    *place = firewall->next;
+    RP_LIST_REMOVE(net->firewalls, firewall);
     sim_event_queue_cancel(net->spec.queue, firewall->event);
     rp_release(net->spec.alloc, firewall);
 }
@@ -150,9 +147,6 @@ static void unblock_unfirewalled_links(struct sim_net *net)
 
 void net_firewalls_free(struct sim_net *net)
 {
-    if (net->firewalls == NULL) {
-        return;
-    }
     while (net->firewalls != NULL) {
         firewall_free(net->firewalls);
     }
@@ -164,7 +158,6 @@ static void on_firewall_fault_end(void *context, uint64_t argument)
     (void)argument;
     struct net_firewall *firewall = context;
     struct sim_net *net = firewall->net;
-    firewall->event = 0;
     publish_firewall_fault(firewall, true);
     firewall_free(firewall);
     unblock_unfirewalled_links(net);
@@ -178,7 +171,6 @@ void sim_net_firewall(struct sim_net *net, const sim_site *lefts, size_t left_co
     RP_ASSERT(spec->idle_ns > 0);
     struct net_firewall *firewall =
         sim_allocate(net->spec.alloc, sizeof *firewall + net->site_count);
-    firewall->next = net->firewalls;
     firewall->net = net;
     firewall->spec = *spec;
     firewall->fault_id = ++net->last_fault_id;
@@ -190,7 +182,7 @@ void sim_net_firewall(struct sim_net *net, const sim_site *lefts, size_t left_co
     for (size_t at = 0; at < right_count; at += 1) {
         firewall->sides[rights[at]] |= SIDE_RIGHT;
     }
-    net->firewalls = firewall;
+    RP_LIST_ADD(net->firewalls, firewall);
     if (spec->duration_ns != 0) {
         firewall->event = sim_event_queue_add(net->spec.queue, net_now(net) + spec->duration_ns,
                                               SIM_EVENT_FAULT, on_firewall_fault_end, firewall, 0);

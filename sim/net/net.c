@@ -6,12 +6,18 @@
 #include "sim/base/memory.h"
 #include "sim/net/net_internal.h"
 
+/* Above this rate, a network site sends a whole flow-control window within a millisecond. Fair sharing is then skipped:
+ * traffic is transmitted in the order of sending, which needs no simulator events. */
+#define RATE_SHARED_MAX (SIM_NET_WINDOW_BYTES * UINT64_C(1000))
+
 struct sim_net *sim_net_new(const struct sim_net_spec *spec)
 {
     struct sim_net *net = sim_allocate(spec->alloc, sizeof *net);
     net->spec = *spec;
     sim_alloc_scope_init(&net->memory, spec->alloc);
     rp_table_init(&net->hosts, &net->memory.alloc);
+    net->is_shared =
+        spec->bandwidth_bytes_per_s != 0 && spec->bandwidth_bytes_per_s <= RATE_SHARED_MAX;
     net->segment_place = sim_reach_fault_place("segment");
     return net;
 }
@@ -39,15 +45,6 @@ void sim_net_free(struct sim_net *net)
     }
     net_partitions_free(net);
     net_firewalls_free(net);
-    for (struct net_trouble *trouble = net->troubles; trouble != NULL; trouble = trouble->next) {
-        net_line_free(net, trouble->line);
-    }
-    for (size_t site = 0; site < net->site_count; site += 1) {
-        net_line_free(net, net->sites[site].out);
-        net_line_free(net, net->sites[site].in);
-        net_line_free(net, net->sites[site].coarse_out);
-        net_line_free(net, net->sites[site].coarse_in);
-    }
     sim_alloc_scope_clear(&net->memory);
     rp_release(net->spec.alloc, net);
 }
@@ -84,14 +81,8 @@ size_t sim_net_site_count(const struct sim_net *net)
 /* An address without its port. */
 static struct rp_view host_part(struct rp_view address)
 {
-    size_t length_bytes = address.length_bytes;
-    for (size_t index = length_bytes; index > 0; index -= 1) {
-        if (address.bytes[index - 1] == ':') {
-            length_bytes = index - 1;
-            break;
-        }
-    }
-    return rp_view_make(address.bytes, length_bytes);
+    const size_t offset = sim_address_port_offset(address);
+    return offset == 0 ? address : rp_view_make(address.bytes, offset - 1);
 }
 
 /* The record of the address itself. */
@@ -114,7 +105,7 @@ struct net_host *net_answering_host(const struct sim_net *net, struct rp_view ad
 struct net_host *net_dialed_host(struct net_conn *conn)
 {
     if (conn->dialed == NULL) {
-        conn->dialed = host_lookup(conn->net, rp_view_make(conn->address, conn->address_bytes));
+        conn->dialed = host_lookup(conn->net, conn->address);
     }
     return who_answers(conn->dialed);
 }
@@ -124,10 +115,9 @@ static struct net_host *host_make(struct sim_net *net, struct rp_view address)
     struct net_host *host = host_lookup(net, address);
     if (host == NULL) {
         host = sim_allocate(&net->memory.alloc, sizeof *host + address.length_bytes);
-        host->address_bytes = address.length_bytes;
-        memcpy(host->address, address.bytes, address.length_bytes);
-        sim_table_put(&net->hosts, rp_view_make(host->address, host_part(address).length_bytes),
-                      host);
+        uint8_t *text = host->text;
+        host->address = rp_view_place(&text, address);
+        sim_table_put(&net->hosts, host_part(host->address), host);
     }
     return host;
 }
@@ -137,16 +127,16 @@ int sim_net_attach(struct sim_net *net, sim_site site, struct rp_view address,
 {
     RP_ASSERT(site < net->site_count);
     struct net_host *host = address.length_bytes == 0 ? NULL : host_make(net, address);
-    if (host == NULL || host->endpoint != NULL || host->address_bytes != address.length_bytes) {
+    if (host == NULL || host->endpoint != NULL ||
+        host->address.length_bytes != address.length_bytes) {
         return RP_ERR_INVALID;
     }
     struct sim_endpoint *endpoint = sim_allocate(&net->memory.alloc, sizeof *endpoint);
-    memcpy(host->address, address.bytes, address.length_bytes); /* the port may be another */
+    rp_view_copy(host->text, address); /* the port may be another */
     endpoint->net = net;
     endpoint->host = host;
     endpoint->site = site;
-    net->session_last += 1;
-    endpoint->session = net->session_last;
+    endpoint->session = ++net->session_last;
     if (gate != NULL) {
         endpoint->gate = *gate;
     }
@@ -182,7 +172,7 @@ uint64_t sim_endpoint_session(const struct sim_endpoint *endpoint)
 
 struct rp_view sim_endpoint_address(const struct sim_endpoint *endpoint)
 {
-    return rp_view_make(endpoint->host->address, endpoint->host->address_bytes);
+    return endpoint->host->address;
 }
 
 size_t sim_endpoint_conn_count(const struct sim_endpoint *endpoint)
@@ -193,7 +183,7 @@ size_t sim_endpoint_conn_count(const struct sim_endpoint *endpoint)
 void sim_net_detach(struct sim_endpoint *endpoint, enum sim_net_end end)
 {
     struct sim_net *net = endpoint->net;
-    for (uint32_t index = 0; index < endpoint->handle_max; index += 1) {
+    for (size_t index = 0; index < endpoint->handle_max; index += 1) {
         if (endpoint->handles[index].conn != NULL) {
             net_side_end(endpoint->handles[index].conn, endpoint->handles[index].side,
                          end == SIM_NET_HOST_LOST);
@@ -237,15 +227,14 @@ void sim_net_forward(struct sim_net *net, struct rp_view host, struct rp_view ta
 
 /* ---- Passage over the links -------------------------------------------------------------------- */
 
-rp_time_ns net_passage(struct sim_net *net, struct net_link *link, size_t wire_bytes,
-                       bool is_stream, bool *is_lost_out)
+rp_time_ns net_passage(struct sim_net *net, struct net_link *link, size_t wire_bytes)
 {
     struct net_site *from = &net->sites[link->from];
     struct net_site *to = &net->sites[link->to];
     rp_time_ns now_ns = net_now(net);
     rp_time_ns arrive_ns = now_ns;
     net_count_faults(net, link);
-    if (from->out == NULL) {
+    if (!net->is_shared) {
         rp_time_ns wire_ns = sim_line_transfer_ns(wire_bytes, net->spec.bandwidth_bytes_per_s);
         from->egress_free_ns = net_later(now_ns, from->egress_free_ns) + wire_ns;
         /* The receiver's link is taken in the order of sending: what is late holds up nobody else. */
@@ -253,23 +242,10 @@ rp_time_ns net_passage(struct sim_net *net, struct net_link *link, size_t wire_b
             net_later(from->egress_free_ns, net_later(to->ingress_free_ns, now_ns) + wire_ns);
         to->ingress_free_ns = arrive_ns;
         /* Both calls schedule events, so their order must not be left to the compiler. */
-        const rp_time_ns out_wait_ns = sim_line_interleave(from->coarse_out, wire_ns);
-        arrive_ns += net_later(out_wait_ns, sim_line_interleave(to->coarse_in, wire_ns));
+        const rp_time_ns out_wait_ns = sim_line_interleave(from->out, wire_ns);
+        arrive_ns += net_later(out_wait_ns, sim_line_interleave(to->in, wire_ns));
     }
-    arrive_ns += net_latency(net, link) + (is_stream ? link->trouble->faults.late_ns : 0);
-    sim_chance loss = link->trouble->faults.has_loss ? link->trouble->faults.loss : net->spec.loss;
-    *is_lost_out = false;
-    rp_time_ns wait_ns = SIM_NET_RTO_NS;
-    while (sim_rng_chance(&link->rng, loss)) {
-        *is_lost_out = true;
-        /* At a certain loss nothing ever passes: an hour of waiting stands for ever. */
-        if (!is_stream || wait_ns >= SIM_NET_RTO_MAX_NS * 16) {
-            break;
-        }
-        arrive_ns += wait_ns;
-        wait_ns *= 2;
-    }
-    return arrive_ns - now_ns;
+    return arrive_ns - now_ns + net_latency(net, link);
 }
 
 /* ---- Datagrams --------------------------------------------------------------------------------- */
@@ -298,9 +274,17 @@ static void datagram_due(void *context, uint64_t argument)
     sim_gate_leave(&gate);
 }
 
-static void thaw_datagrams(struct sim_endpoint *endpoint)
+void sim_net_thaw(struct sim_endpoint *endpoint)
 {
     struct sim_net *net = endpoint->net;
+    for (size_t index = 0; index < endpoint->handle_max; index += 1) {
+        struct net_conn *conn = endpoint->handles[index].conn;
+        if (conn != NULL) {
+            unsigned side = endpoint->handles[index].side;
+            conn->sides[side].is_held = false;
+            net_side_schedule(conn, side);
+        }
+    }
     if (!endpoint->holds_datagrams) {
         return;
     }
@@ -314,19 +298,6 @@ static void thaw_datagrams(struct sim_endpoint *endpoint)
                                     datagram_due, datagram, endpoint->site);
         }
     }
-}
-
-void sim_net_thaw(struct sim_endpoint *endpoint)
-{
-    for (uint32_t index = 0; index < endpoint->handle_max; index += 1) {
-        struct net_conn *conn = endpoint->handles[index].conn;
-        if (conn != NULL) {
-            unsigned side = endpoint->handles[index].side;
-            conn->sides[side].is_held = false;
-            net_side_schedule(conn, side);
-        }
-    }
-    thaw_datagrams(endpoint);
 }
 
 void net_datagram_due_at(struct net_datagram *datagram, rp_time_ns arrive_ns)
@@ -393,16 +364,6 @@ static void datagram_launch(struct sim_endpoint *from, struct net_host *host, st
     datagram->transit = transit;
 }
 
-/* Taps own the reference while they look; false: one of them dropped it. */
-static bool datagram_passes_taps(struct sim_endpoint *from, const struct net_host *host,
-                                 struct rp_chunk *chunk)
-{
-    struct sim_net_passage passage = {
-        .from = from->site, .to = host->site, .session = session_at(host)};
-    net_run_taps(from->net, &passage, chunk);
-    return chunk->block != NULL;
-}
-
 void sim_net_set_redial(struct sim_net *net, rp_time_ns pause_ns)
 {
     net->redial_pause_ns = pause_ns;
@@ -428,8 +389,7 @@ static void datagram_send(struct sim_endpoint *from, struct rp_view address, str
 {
     struct sim_net *net = from->net;
     char text[SIM_ADDRESS_BYTES_MAX];
-    if (net->spec.dns != NULL &&
-        sim_dns_resolve(net->spec.dns, net_now(net), sim_net_site_id(net, from->site), &address,
+    if (sim_dns_resolve(net->spec.dns, net_now(net), sim_net_site_id(net, from->site), &address,
                         text) != 0) {
         return;
     }
@@ -437,13 +397,18 @@ static void datagram_send(struct sim_endpoint *from, struct rp_view address, str
     if (host == NULL || !host->is_present) {
         return;
     }
-    if (net->taps != NULL && !datagram_passes_taps(from, host, chunk)) {
+    /* Taps own the reference while they look, and may drop it. */
+    net_run_taps(
+        net,
+        (struct sim_net_passage){.from = from->site, .to = host->site, .session = session_at(host)},
+        chunk);
+    if (chunk->block == NULL) {
         return;
     }
     struct net_link *link = net_link(net, from->site, host->site);
-    bool is_lost;
-    rp_time_ns rest_ns = net_passage(net, link, wire_bytes, false, &is_lost);
-    if (is_lost || net_is_cut(net, link) || is_refused(net, net_link_channel(net, link), host) ||
+    rp_time_ns rest_ns = net_passage(net, link, wire_bytes);
+    if (sim_rng_chance(&link->rng, net_loss(net, link)) || net_is_cut(net, link) ||
+        is_refused(net, net_link_channel(net, link), host) ||
         net_firewall_loses(net, link, from->session, session_at(host))) {
         return;
     }

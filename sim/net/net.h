@@ -51,9 +51,9 @@ typedef uint32_t sim_site; /* index, from 0, in order of sim_net_site */
 struct sim_net_spec {
     const struct rp_alloc *alloc;
     struct sim_event_queue *queue;
-    struct sim_trace *trace;        /* may be NULL */
-    struct sim_dns *dns;            /* may be NULL: addresses only */
-    struct sim_reach *reach;        /* may be NULL: nobody counts faults */
+    struct sim_trace *trace;
+    struct sim_dns *dns;
+    struct sim_reach *reach;
     struct sim_coarse_list *coarse; /* may be NULL; faults interrupt these pieces */
     uint64_t seed;
     struct sim_range latency_ns;

@@ -6,10 +6,9 @@ static bool is_steady(const struct sim_net *net, const struct net_link *link)
 {
     const struct net_trouble *trouble = link->trouble;
     const struct sim_link_faults *faults = &trouble->faults;
-    const sim_chance loss = faults->has_loss ? faults->loss : net->spec.loss;
     return link->cut_count == 0 && net->sites[link->from].isolated_count == 0 &&
            net->sites[link->to].isolated_count == 0 && trouble->stalled_until_ns <= net_now(net) &&
-           loss == 0 && faults->reset == 0 && faults->corrupt == 0 &&
+           net_loss(net, link) == 0 && faults->reset == 0 && faults->corrupt == 0 &&
            trouble->segment.size_count == 0 && !trouble->segment.is_coalesced;
 }
 
@@ -26,7 +25,7 @@ static bool is_tapped(const struct sim_net *net, const struct net_link *link)
 static struct sim_range stream_latency(const struct sim_net *net, const struct net_link *link)
 {
     const struct sim_link_faults *faults = &link->trouble->faults;
-    const struct sim_range base = faults->has_latency ? faults->latency_ns : net->spec.latency_ns;
+    const struct sim_range base = net_latency_range(net, link);
     return (struct sim_range){base.low + faults->jitter_ns.low + faults->late_ns,
                               base.high + faults->jitter_ns.high + faults->late_ns};
 }

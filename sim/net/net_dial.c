@@ -27,18 +27,15 @@ static void conn_accept(struct net_conn *conn, struct sim_endpoint *endpoint)
 }
 
 /* The host was found by its name already, maybe by another one than its own. */
-static struct rp_view port_of(const uint8_t *address, size_t address_bytes)
+static struct rp_view port_of(struct rp_view address)
 {
-    size_t port = address_bytes;
-    while (port > 0 && address[port - 1] != ':') {
-        port -= 1;
-    }
-    return rp_view_make(address + port, address_bytes - port);
+    const size_t offset = sim_address_port_offset(address);
+    return rp_view_make(address.bytes + offset, address.length_bytes - offset);
 }
 
 static bool is_consensus_address(struct rp_view address)
 {
-    return rp_view_is(port_of(address.bytes, address.length_bytes), SIM_NET_CONSENSUS_PORT);
+    return rp_view_is(port_of(address), SIM_NET_CONSENSUS_PORT);
 }
 
 enum sim_net_inbound net_host_inbound(const struct sim_net *net, const struct net_host *host,
@@ -51,8 +48,7 @@ enum sim_net_inbound net_host_inbound(const struct sim_net *net, const struct ne
     if (net->sites[host->site].inbound != SIM_NET_ANSWERS) {
         return net->sites[host->site].inbound;
     }
-    bool is_same_port = rp_view_equal(port_of(address.bytes, address.length_bytes),
-                                      port_of(host->address, host->address_bytes));
+    bool is_same_port = rp_view_equal(port_of(address), port_of(host->address));
     return endpoint != NULL && endpoint->is_listening && is_same_port ? SIM_NET_ANSWERS
                                                                       : SIM_NET_REFUSES;
 }
@@ -68,16 +64,14 @@ static void syn_due(void *context, uint64_t argument)
     if (host == NULL || !host->is_present) {
         return;
     }
-    conn->sites[1] = host->site;
-    conn->links[0] = net_link(net, conn->sites[0], host->site);
-    conn->links[1] = net_link(net, host->site, conn->sites[0]);
-    const struct rp_view address = rp_view_make(conn->address, conn->address_bytes);
-    enum sim_net_inbound inbound = net_host_inbound(net, host, address);
-    if (net_is_cut(net, conn->links[0]) || net_is_cut(net, conn->links[1]) ||
-        inbound == SIM_NET_BLACKHOLE) {
-        if (inbound == SIM_NET_BLACKHOLE) {
-            sim_reach_fault(net->spec.reach, "blackhole");
-        }
+    conn->links[0] = net_link(net, conn->from, host->site);
+    conn->links[1] = net_link(net, host->site, conn->from);
+    enum sim_net_inbound inbound = net_host_inbound(net, host, conn->address);
+    const bool is_cut = net_is_cut(net, conn->links[0]) || net_is_cut(net, conn->links[1]);
+    if (inbound == SIM_NET_BLACKHOLE) {
+        sim_reach_fault(net->spec.reach, "blackhole");
+    }
+    if (is_cut || inbound == SIM_NET_BLACKHOLE) {
         return;
     }
     if (inbound == SIM_NET_REFUSES) {
@@ -97,12 +91,12 @@ static void syn_send(struct net_conn *conn, rp_time_ns at_ns)
     if (host == NULL) {
         return;
     }
-    struct net_link *link = net_link(net, conn->sites[0], host->site);
+    struct net_link *link = net_link(net, conn->from, host->site);
     rp_time_ns arrive_ns =
         net_later(at_ns + net_latency(net, link), link->trouble->stalled_until_ns);
-    sim_chance loss = link->trouble->faults.has_loss ? link->trouble->faults.loss : net->spec.loss;
     for (rp_time_ns wait_ns = RP_NS_PER_S;
-         wait_ns < SIM_NET_RTO_MAX_NS && sim_rng_chance(&link->rng, loss); wait_ns *= 2) {
+         wait_ns < SIM_NET_RTO_MAX_NS && sim_rng_chance(&link->rng, net_loss(net, link));
+         wait_ns *= 2) {
         arrive_ns += wait_ns;
     }
     conn->syn_event = sim_event_queue_add(net->spec.queue, arrive_ns, SIM_EVENT_NET, syn_due, conn,
@@ -114,26 +108,20 @@ int net_dial(void *state, struct rp_view address, rp_conn *conn_out)
     struct sim_endpoint *endpoint = state;
     struct sim_net *net = endpoint->net;
     char text[SIM_ADDRESS_BYTES_MAX];
-    int error = 0;
-    if (net->spec.dns != NULL) {
-        error = sim_dns_resolve(net->spec.dns, net_now(net), sim_net_site_id(net, endpoint->site),
+    int error = sim_dns_resolve(net->spec.dns, net_now(net), sim_net_site_id(net, endpoint->site),
                                 &address, text);
-    }
-    if (error == RP_ERR_INVALID || address.length_bytes == 0 ||
-        address.length_bytes > SIM_ADDRESS_BYTES_MAX) {
+    if (error == RP_ERR_INVALID || address.length_bytes > SIM_ADDRESS_BYTES_MAX) {
         return RP_ERR_INVALID;
     }
     struct net_conn *conn = sim_allocate(net->spec.alloc, sizeof *conn + address.length_bytes);
-    net->serial_next += 1;
     conn->net = net;
-    conn->serial = net->serial_next;
+    conn->serial = ++net->serial_next;
     conn->is_dialing = true;
     conn->dialed_ns = net_now(net);
     conn->is_consensus = is_consensus_address(address);
-    conn->sites[0] = endpoint->site;
-    conn->sites[1] = SIM_SITE_NONE;
-    conn->address_bytes = address.length_bytes;
-    memcpy(conn->address, address.bytes, address.length_bytes);
+    conn->from = endpoint->site;
+    rp_view_copy(conn->text, address);
+    conn->address = rp_view_make(conn->text, address.length_bytes);
     RP_QUEUE_APPEND(net->first, net->last, conn);
     net->conn_count += 1;
     net_side_open(endpoint, conn, 0);

@@ -2,7 +2,6 @@
 #ifndef REPLISIM_SIM_NET_NET_INTERNAL_H
 #define REPLISIM_SIM_NET_NET_INTERNAL_H
 
-#include "fault/piece.h"
 #include "protocol/base/table.h"
 #include "sim/base/alloc.h"
 #include "sim/engine/fault_record.h"
@@ -40,14 +39,24 @@ struct net_channel {
     struct net_session session;
 };
 
+#define NET_SEGMENT_SIZES 16
+/* Pieces that come within so long are given as one when coalesced. */
+#define NET_COALESCE_NS RP_NS_PER_MS
+
+/* How received bytes are cut (sim_net_segment). A zeroed struct leaves them as they were sent. */
+struct net_segment {
+    bool is_coalesced;
+    size_t size_count, sizes_bytes[NET_SEGMENT_SIZES];
+};
+
 /* How a link differs from a healthy one, cuts apart. */
 struct net_trouble {
     struct net_trouble *next; /* of the network */
     struct net_link *link;
-    struct sim_line *line; /* owned; NULL: never had a bandwidth of its own */
+    struct sim_line *line; /* NULL: never had a bandwidth of its own */
     rp_time_ns stalled_until_ns;
     struct sim_link_faults faults;
-    struct fault_segment segment;
+    struct net_segment segment;
 };
 
 /* A thousand nodes have a million of these, so what few of them need lies apart. */
@@ -66,10 +75,8 @@ struct net_site {
     struct rp_view id;
     struct net_link **pages; /* by the site that they lead to; NULL until needed */
     size_t page_count;
-    struct sim_line *out, *in;                  /* owned; NULL: too fast to be shared */
-    rp_time_ns egress_free_ns, ingress_free_ns; /* without them */
-    struct sim_line *coarse_out,
-        *coarse_in; /* owned or NULL; coarse pieces use these without `out` and `in` */
+    struct sim_line *out, *in; /* unless the network `is_shared`, only coarse pieces use these */
+    rp_time_ns egress_free_ns, ingress_free_ns; /* for what does not use them */
     uint32_t isolated_count;
     enum sim_net_inbound inbound;
 };
@@ -80,8 +87,8 @@ struct net_host {
     struct sim_endpoint *endpoint; /* NULL: no process */
     bool is_present;               /* a host answers there */
     struct net_host *stand_in;     /* who answers when nobody is attached here; NULL: nobody */
-    size_t address_bytes;
-    uint8_t address[];
+    struct rp_view address;        /* in `text` */
+    uint8_t text[];
 };
 
 /* A piece on its way, or arrived and not yet taken. */
@@ -155,12 +162,12 @@ struct net_conn {
     rp_time_ns dialed_ns;
     rp_time_ns forgotten_ns; /* by a firewall: what would arrive from then on does not; 0: not */
     sim_event syn_event;
-    sim_site sites[2];
+    sim_site from;             /* the dialer's */
     struct net_link *links[2]; /* from side 0, from side 1 */
     struct net_host *dialed;   /* the record of `address`; NULL: there was none so far */
     struct net_side sides[2];  /* 0: the dialer's */
-    size_t address_bytes;
-    uint8_t address[]; /* dialed, resolved */
+    struct rp_view address;    /* dialed, resolved; in `text` */
+    uint8_t text[];
 };
 
 struct net_handle {
@@ -182,7 +189,7 @@ struct sim_endpoint {
     uint64_t session;
     bool is_listening, is_listening_for_consensus;
     struct net_handle *handles; /* owned */
-    uint32_t handle_max, handle_count;
+    size_t handle_max, handle_count;
     uint32_t handle_next; /* none before it is free */
     bool holds_datagrams; /* some wait for its thaw */
 };
@@ -203,18 +210,18 @@ struct net_datagram {
 };
 
 struct net_partition {
-    struct net_partition *next;
+    struct net_partition *next, *previous;
     struct sim_net *net;
     sim_event event;   /* 0: until healed */
     sim_site isolated; /* or SIM_SITE_NONE */
     uint64_t fault_id;
-    struct net_link **links; /* owned: those it cuts */
     size_t link_count;
+    struct net_link *links[]; /* those it cuts */
 };
 
 struct sim_net {
     struct sim_net_spec spec;
-    struct sim_alloc_scope memory; /* holds sites, hosts, links, flows and endpoints */
+    struct sim_alloc_scope memory; /* holds sites, hosts, links, lines, flows and endpoints */
     struct net_site *sites;
     size_t site_count, site_max;
     uint64_t last_fault_id;        /* numbers partitions, isolations and firewalls */
@@ -227,6 +234,7 @@ struct sim_net {
     struct net_partition *partitions;
     struct net_firewall *firewalls; /* owned, the latest first */
     struct sim_net_tap *taps;
+    bool is_shared; /* its bandwidth is low enough for sharing to matter */
     bool is_handle_reused;
     uint64_t serial_next, session_last;
     size_t conn_count;
@@ -248,18 +256,14 @@ static inline rp_time_ns net_later(rp_time_ns left_ns, rp_time_ns right_ns)
 /* Who answers at the address that was dialed; NULL: nobody ever did. */
 struct net_host *net_dialed_host(struct net_conn *conn);
 struct net_host *net_answering_host(const struct sim_net *net, struct rp_view address);
-/* How long what leaves now takes besides the shared lines; draws latency and loss. What a stream lost is
- * sent again, and only streams can be late. */
-rp_time_ns net_passage(struct sim_net *net, struct net_link *link, size_t wire_bytes,
-                       bool is_stream, bool *is_lost_out);
+/* How long what leaves now takes besides the shared lines; draws a latency. */
+rp_time_ns net_passage(struct sim_net *net, struct net_link *link, size_t wire_bytes);
 void net_datagram_due_at(struct net_datagram *datagram, rp_time_ns arrive_ns);
 
 /* net/transit.c */
-/* None where the network's bandwidth is too high for sharing to matter. */
-void net_site_make_lines(const struct sim_net *net, struct net_site *site, uint64_t number);
-void net_line_free(const struct sim_net *net, struct sim_line *line); /* nothing is on it */
+void net_site_make_lines(struct sim_net *net, struct net_site *site, uint64_t number);
 /* The bandwidth in the link's faults has changed. */
-void net_link_set_rate(const struct sim_net *net, struct net_link *link);
+void net_link_set_rate(struct sim_net *net, struct net_link *link);
 /* The most bytes of a stream that are sent as one piece. */
 size_t net_piece_max(const struct sim_net *net, const struct net_link *link);
 /* NULL: no line on the way is shared. `*flows` are the sender's, and made when first needed. */
@@ -278,6 +282,9 @@ bool net_is_cut(const struct sim_net *net, const struct net_link *link);
 bool net_would_cut(const struct sim_net *net, const struct net_link *link);
 /* Something passes a link: those of its faults that act on all that passes. */
 void net_count_faults(const struct sim_net *net, const struct net_link *link);
+sim_chance net_loss(const struct sim_net *net, const struct net_link *link);
+/* Without jitter. */
+struct sim_range net_latency_range(const struct sim_net *net, const struct net_link *link);
 rp_time_ns net_latency(struct sim_net *net, struct net_link *link);
 rp_time_ns net_latency_middle(const struct sim_net *net, const struct net_link *link);
 /* The first retransmission not before now of something first sent at since_ns. */
@@ -313,7 +320,7 @@ struct net_handle net_handle_find(const struct sim_endpoint *endpoint, rp_conn h
 bool net_is_answering(struct net_conn *conn, unsigned index);
 bool net_tap_matches(const struct sim_net_tap *tap, sim_site from, sim_site to);
 void net_port_init(struct sim_endpoint *endpoint);
-void net_run_taps(const struct sim_net *net, const struct sim_net_passage *passage,
+void net_run_taps(const struct sim_net *net, struct sim_net_passage passage,
                   struct rp_chunk *chunk);
 /* Discards the pieces that still wait for their turn on a shared line. */
 void net_drop_queued(struct net_stream *stream);

@@ -1,4 +1,5 @@
 /* Links between sites: their latencies, their faults, and what cuts them. */
+#include "protocol/base/list.h"
 #include "protocol/base/panic.h"
 #include "sim/base/builder.h"
 #include "sim/base/memory.h"
@@ -44,17 +45,11 @@ struct net_channel *net_link_channel(struct sim_net *net, struct net_link *link)
     return link->channel;
 }
 
-/* Now, or ever before. */
-static bool is_troubled(const struct sim_net *net, const struct net_link *link)
-{
-    return link->trouble != &net->no_trouble;
-}
-
 /* That link, with a trouble of its own, which may be changed. */
 static struct net_link *troubled_link(struct sim_net *net, sim_site from, sim_site to)
 {
     struct net_link *link = net_link(net, from, to);
-    if (!is_troubled(net, link)) {
+    if (link->trouble == &net->no_trouble) {
         link->trouble = sim_allocate(&net->memory.alloc, sizeof *link->trouble);
         link->trouble->link = link;
         link->trouble->next = net->troubles;
@@ -80,8 +75,7 @@ static rp_time_ns ease(const struct easing *easing, rp_time_ns arrive_ns)
     rp_time_ns left_ns = arrive_ns - easing->now_ns;
     left_ns = left_ns > easing->lifted_ns ? left_ns - easing->lifted_ns : 0;
     rp_time_ns eased_ns = easing->now_ns + easing->latency_ns + left_ns;
-    rp_time_ns stalled_ns = easing->link->trouble->stalled_until_ns;
-    eased_ns = eased_ns < stalled_ns ? stalled_ns : eased_ns;
+    eased_ns = net_later(eased_ns, easing->link->trouble->stalled_until_ns);
     return eased_ns < arrive_ns ? eased_ns : arrive_ns;
 }
 
@@ -107,11 +101,12 @@ static void ease_stream(struct net_conn *conn, unsigned index, const struct easi
     net_side_schedule(conn, 1 - index);
 }
 
-static void ease_all(struct sim_net *net, struct net_link *link, rp_time_ns former_until_ns)
+/* Moves the end of the link's stall. */
+static void stall_until(struct sim_net *net, struct net_link *link, rp_time_ns until_ns)
 {
-    rp_time_ns now_ns = net_now(net);
-    rp_time_ns kept_ns =
-        link->trouble->stalled_until_ns > now_ns ? link->trouble->stalled_until_ns : now_ns;
+    const rp_time_ns now_ns = net_now(net), former_until_ns = link->trouble->stalled_until_ns;
+    const rp_time_ns kept_ns = net_later(until_ns, now_ns);
+    link->trouble->stalled_until_ns = until_ns;
     if (former_until_ns <= kept_ns) {
         return;
     }
@@ -136,16 +131,11 @@ static void ease_all(struct sim_net *net, struct net_link *link, rp_time_ns form
 
 /* ---- Faults ------------------------------------------------------------------------------------- */
 
-static bool is_isolated(const struct sim_net *net, const struct net_link *link)
-{
-    const struct net_site *from = &net->sites[link->from];
-    const struct net_site *to = &net->sites[link->to];
-    return from != to && (from->isolated_count > 0 || to->isolated_count > 0);
-}
-
 bool net_would_cut(const struct sim_net *net, const struct net_link *link)
 {
-    return link->cut_count > 0 || is_isolated(net, link);
+    const struct net_site *from = &net->sites[link->from], *to = &net->sites[link->to];
+    return link->cut_count > 0 ||
+           (from != to && (from->isolated_count > 0 || to->isolated_count > 0));
 }
 
 bool net_is_cut(const struct sim_net *net, const struct net_link *link)
@@ -167,7 +157,7 @@ static bool is_bent(const struct sim_link_faults *faults)
 
 void net_count_faults(const struct sim_net *net, const struct net_link *link)
 {
-    if (net->spec.reach == NULL || !is_troubled(net, link)) {
+    if (link->trouble == &net->no_trouble) {
         return;
     }
     if (is_bent(&link->trouble->faults) || link->trouble->stalled_until_ns > net_now(net)) {
@@ -188,23 +178,31 @@ bool sim_net_is_clear(struct sim_net *net, sim_site from, sim_site to)
     const struct net_link *link = net_link(net, from, to);
     struct sim_link_faults faults = link->trouble->faults;
     faults.bandwidth_bytes_per_s = 0;
-    return net->sites[to].inbound == SIM_NET_ANSWERS && link->cut_count == 0 &&
-           !is_isolated(net, link) && !is_bent(&faults) && faults.late_ns == 0 &&
+    return net->sites[to].inbound == SIM_NET_ANSWERS && !net_would_cut(net, link) &&
+           !is_bent(&faults) && faults.late_ns == 0 &&
            link->trouble->stalled_until_ns <= net_now(net);
+}
+
+sim_chance net_loss(const struct sim_net *net, const struct net_link *link)
+{
+    return link->trouble->faults.has_loss ? link->trouble->faults.loss : net->spec.loss;
+}
+
+struct sim_range net_latency_range(const struct sim_net *net, const struct net_link *link)
+{
+    return link->trouble->faults.has_latency ? link->trouble->faults.latency_ns
+                                             : net->spec.latency_ns;
 }
 
 rp_time_ns net_latency(struct sim_net *net, struct net_link *link)
 {
-    struct sim_range range =
-        link->trouble->faults.has_latency ? link->trouble->faults.latency_ns : net->spec.latency_ns;
-    return sim_rng_range(&link->rng, range) +
-           sim_rng_range(&link->rng, link->trouble->faults.jitter_ns);
+    const rp_time_ns latency_ns = sim_rng_range(&link->rng, net_latency_range(net, link));
+    return latency_ns + sim_rng_range(&link->rng, link->trouble->faults.jitter_ns);
 }
 
 rp_time_ns net_latency_middle(const struct sim_net *net, const struct net_link *link)
 {
-    struct sim_range range =
-        link->trouble->faults.has_latency ? link->trouble->faults.latency_ns : net->spec.latency_ns;
+    const struct sim_range range = net_latency_range(net, link);
     return range.low + (range.high - range.low) / 2;
 }
 
@@ -225,9 +223,7 @@ void net_publish_fault(struct sim_net *net, sim_site site, struct sim_fault_reco
     if (site != SIM_SITE_NONE) {
         fault.node = sim_net_site_id(net, site);
     }
-    if (net->spec.trace != NULL) {
-        sim_trace_fault(net->spec.trace, net_now(net), &fault);
-    }
+    sim_trace_fault(net->spec.trace, net_now(net), &fault);
 }
 
 void sim_net_set_link(struct sim_net *net, sim_site from, sim_site to,
@@ -249,10 +245,8 @@ const struct sim_link_faults *sim_net_link(struct sim_net *net, sim_site from, s
 
 void sim_net_stall(struct sim_net *net, sim_site from, sim_site to, rp_time_ns duration_ns)
 {
-    struct net_link *link = troubled_link(net, from, to);
-    rp_time_ns former_until_ns = link->trouble->stalled_until_ns;
-    link->trouble->stalled_until_ns = duration_ns == 0 ? 0 : net_now(net) + duration_ns;
-    ease_all(net, link, former_until_ns);
+    stall_until(net, troubled_link(net, from, to),
+                duration_ns == 0 ? 0 : net_now(net) + duration_ns);
     if (duration_ns != 0) {
         net_publish_fault(
             net, from,
@@ -264,8 +258,16 @@ int sim_net_segment(struct sim_net *net, sim_site from, sim_site to, const size_
                     size_t size_count, bool is_coalesced)
 {
     sim_coarse_interrupt_all(net->spec.coarse);
-    return fault_segment_set(&troubled_link(net, from, to)->trouble->segment, sizes_bytes,
-                             size_count, is_coalesced);
+    struct net_segment *kept = &troubled_link(net, from, to)->trouble->segment;
+    struct net_segment segment = {is_coalesced, size_count, {0}};
+    for (size_t index = 0; index < size_count; index += 1) {
+        if (index == NET_SEGMENT_SIZES || sizes_bytes[index] == 0) {
+            return RP_ERR_INVALID;
+        }
+        segment.sizes_bytes[index] = sizes_bytes[index];
+    }
+    *kept = segment;
+    return 0;
 }
 
 /* ---- Partitions -------------------------------------------------------------------------------- */
@@ -273,11 +275,7 @@ int sim_net_segment(struct sim_net *net, sim_site from, sim_site to, const size_
 static void partition_free(struct net_partition *partition)
 {
     struct sim_net *net = partition->net;
-    struct net_partition **link = &net->partitions;
-    while (*link != partition) {
-        link = &(*link)->next;
-    }
-    *link = partition->next;
+    RP_LIST_REMOVE(net->partitions, partition);
     sim_event_queue_cancel(net->spec.queue, partition->event);
     for (size_t index = 0; index < partition->link_count; index += 1) {
         partition->links[index]->cut_count -= 1;
@@ -285,7 +283,6 @@ static void partition_free(struct net_partition *partition)
     if (partition->isolated != SIM_SITE_NONE) {
         net->sites[partition->isolated].isolated_count -= 1;
     }
-    rp_release(net->spec.alloc, partition->links);
     rp_release(net->spec.alloc, partition);
 }
 
@@ -310,14 +307,15 @@ static void partition_over(void *context, uint64_t argument)
     net_kick(net);
 }
 
-static struct net_partition *partition_new(struct sim_net *net, rp_time_ns duration_ns)
+static struct net_partition *partition_new(struct sim_net *net, size_t link_max,
+                                           rp_time_ns duration_ns)
 {
-    struct net_partition *partition = sim_allocate(net->spec.alloc, sizeof *partition);
+    struct net_partition *partition =
+        sim_allocate(net->spec.alloc, sizeof *partition + link_max * sizeof(struct net_link *));
     partition->net = net;
     partition->isolated = SIM_SITE_NONE;
     partition->fault_id = ++net->last_fault_id;
-    partition->next = net->partitions;
-    net->partitions = partition;
+    RP_LIST_ADD(net->partitions, partition);
     if (duration_ns != 0) {
         partition->event = sim_event_queue_add(net->spec.queue, net_now(net) + duration_ns,
                                                SIM_EVENT_FAULT, partition_over, partition, 0);
@@ -329,8 +327,7 @@ static void partition_cut(struct net_partition *partition, sim_site from, sim_si
 {
     struct net_link *link = net_link(partition->net, from, to);
     link->cut_count += 1;
-    partition->links[partition->link_count] = link;
-    partition->link_count += 1;
+    partition->links[partition->link_count++] = link;
 }
 
 /* The text of the mark is "a, b | c", cut to this length. */
@@ -370,10 +367,9 @@ void sim_net_partition(struct sim_net *net, const sim_site *sources, size_t sour
                        const sim_site *targets, size_t target_count, bool is_oneway,
                        rp_time_ns duration_ns)
 {
-    struct net_partition *partition = partition_new(net, duration_ns);
+    struct net_partition *partition =
+        partition_new(net, 2 * source_count * target_count, duration_ns);
     publish_partition(partition, sources, source_count, targets, target_count, is_oneway);
-    partition->links = sim_allocate(net->spec.alloc, (source_count * target_count * 2 + 1) *
-                                                         sizeof(struct net_link *));
     for (size_t source = 0; source < source_count; source += 1) {
         for (size_t target = 0; target < target_count; target += 1) {
             if (sources[source] == targets[target]) {
@@ -389,7 +385,7 @@ void sim_net_partition(struct sim_net *net, const sim_site *sources, size_t sour
 
 void sim_net_isolate(struct sim_net *net, sim_site site, rp_time_ns duration_ns)
 {
-    struct net_partition *partition = partition_new(net, duration_ns);
+    struct net_partition *partition = partition_new(net, 0, duration_ns);
     partition->isolated = site;
     net->sites[site].isolated_count += 1;
     net_publish_fault(net, site,
@@ -421,17 +417,6 @@ void sim_net_reuse_handles(struct sim_net *net, bool is_reused)
     net->is_handle_reused = is_reused;
 }
 
-static void heal_link(struct sim_net *net, struct net_link *link)
-{
-    struct net_trouble *trouble = link->trouble;
-    rp_time_ns former_until_ns = trouble->stalled_until_ns;
-    memset(&trouble->faults, 0, sizeof trouble->faults);
-    trouble->stalled_until_ns = 0;
-    net_link_set_rate(net, link);
-    ease_all(net, link, former_until_ns);
-    memset(&trouble->segment, 0, sizeof trouble->segment);
-}
-
 void sim_net_heal(struct sim_net *net)
 {
     net_publish_fault(net, SIM_SITE_NONE,
@@ -439,14 +424,15 @@ void sim_net_heal(struct sim_net *net)
     net_partitions_free(net);
     net_firewalls_free(net);
     for (struct net_trouble *trouble = net->troubles; trouble != NULL; trouble = trouble->next) {
-        heal_link(net, trouble->link);
+        trouble->faults = (struct sim_link_faults){0};
+        net_link_set_rate(net, trouble->link);
+        stall_until(net, trouble->link, 0);
+        trouble->segment = (struct net_segment){0};
     }
     for (size_t site = 0; site < net->site_count; site += 1) {
         net->sites[site].inbound = SIM_NET_ANSWERS;
     }
     net->is_handle_reused = false;
-    if (net->spec.dns != NULL) {
-        sim_dns_set_stale(net->spec.dns, 0);
-    }
+    sim_dns_set_stale(net->spec.dns, 0);
     net_kick(net);
 }

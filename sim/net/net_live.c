@@ -50,10 +50,9 @@ bool sim_endpoint_is_unanswered(const struct sim_endpoint *endpoint, rp_conn han
 {
     const struct net_handle found = find_open(endpoint, handle);
     struct net_conn *conn = found.conn;
-    return !conn->is_dialing && conn->links[0] != NULL &&
-           (net_would_cut(conn->net, conn->links[found.side]) ||
-            (conn->forgotten_ns != 0 && !conn->is_rejected) ||
-            !net_is_answering(conn, 1u - found.side));
+    return !conn->is_dialing && (net_would_cut(conn->net, conn->links[found.side]) ||
+                                 (conn->forgotten_ns != 0 && !conn->is_rejected) ||
+                                 !net_is_answering(conn, 1u - found.side));
 }
 
 bool sim_endpoint_finish_dial(struct sim_endpoint *endpoint, rp_conn handle)

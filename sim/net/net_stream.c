@@ -81,13 +81,6 @@ static void acks_take(const struct sim_net *net, struct net_stream *stream)
     }
 }
 
-static void stream_init(struct net_stream *stream)
-{
-    stream->pieces = stream->first_pieces;
-    stream->acks = stream->first_acks;
-    stream->piece_max = stream->ack_max = NET_RING_FIRST;
-}
-
 static void stream_clear(struct sim_net *net, struct net_stream *stream)
 {
     while (stream->piece_count > 0) {
@@ -114,24 +107,22 @@ void net_side_open(struct sim_endpoint *endpoint, struct net_conn *conn, unsigne
     while (place < endpoint->handle_max && endpoint->handles[place].conn != NULL) {
         place += 1;
     }
-    if (place == endpoint->handle_max) {
-        uint32_t handle_max = endpoint->handle_max == 0 ? 16 : endpoint->handle_max * 2;
-        struct net_handle *handles = sim_must(rp_resize(
-            &endpoint->net->memory.alloc, endpoint->handles, handle_max * sizeof *handles));
-        memset(handles + place, 0, (handle_max - place) * sizeof *handles);
-        endpoint->handles = handles;
-        endpoint->handle_max = handle_max;
-    }
+    endpoint->handles =
+        sim_dense_reserve(&endpoint->net->memory.alloc, endpoint->handles, &endpoint->handle_max,
+                          (size_t)place + 1, sizeof *endpoint->handles);
     struct net_handle *handle = &endpoint->handles[place];
     handle->conn = conn;
     handle->side = (uint8_t)index;
     endpoint->handle_count += 1;
     endpoint->handle_next = place + 1;
-    stream_init(&conn->sides[index].out);
-    conn->sides[index].endpoint = endpoint;
-    conn->sides[index].host = endpoint->host;
-    conn->sides[index].is_open = true;
-    conn->sides[index].handle = (uint64_t)handle->generation << 32 | (place + 1u);
+    struct net_side *side = &conn->sides[index];
+    side->out.pieces = side->out.first_pieces;
+    side->out.acks = side->out.first_acks;
+    side->out.piece_max = side->out.ack_max = NET_RING_FIRST;
+    side->endpoint = endpoint;
+    side->host = endpoint->host;
+    side->is_open = true;
+    side->handle = (uint64_t)handle->generation << 32 | (place + 1u);
 }
 
 static void side_unschedule(struct net_conn *conn, unsigned index)
@@ -200,7 +191,7 @@ static rp_time_ns stream_due(const struct net_conn *conn, unsigned receiver)
         return RP_TIME_NEVER;
     }
     bool is_waiting = conn->links[1 - receiver]->trouble->segment.is_coalesced && !head->is_end;
-    return head->arrive_ns + (is_waiting ? FAULT_COALESCE_NS : 0);
+    return head->arrive_ns + (is_waiting ? NET_COALESCE_NS : 0);
 }
 
 static rp_time_ns side_due(const struct net_conn *conn, unsigned index)
@@ -267,16 +258,12 @@ static void reject(struct net_conn *conn, unsigned sender, rp_time_ns sent_ns)
 static void note_piece(const struct net_conn *conn, unsigned index, struct rp_chunk chunk,
                        bool is_end)
 {
-    struct sim_net *net = conn->net;
-    if (net->spec.trace == NULL) {
-        return;
-    }
     uint64_t note[5] = {conn->serial << 1 | index, chunk.length_bytes, is_end ? 1u : 0u, 0, 0};
     if (chunk.length_bytes > 0 && !sim_body_identify(chunk, &note[3], &note[4])) {
         note[2] += 2;
         note[3] = sim_chunk_xxh3(chunk);
     }
-    sim_trace_note_words(net->spec.trace, "net", note, 5);
+    sim_trace_note_words(conn->net->spec.trace, "net", note, 5);
 }
 
 bool net_tap_matches(const struct sim_net_tap *tap, sim_site from, sim_site to)
@@ -288,44 +275,50 @@ bool net_tap_matches(const struct sim_net_tap *tap, sim_site from, sim_site to)
     return is_forth || is_back;
 }
 
-void net_run_taps(const struct sim_net *net, const struct sim_net_passage *passage,
-                  struct rp_chunk *chunk)
+void net_run_taps(const struct sim_net *net, struct sim_net_passage passage, struct rp_chunk *chunk)
 {
-    struct sim_net_passage seen = *passage;
-    struct sim_net_tap *tap = net->taps;
-    while (tap != NULL) {
-        struct sim_net_tap *next = tap->next;
-        if (net_tap_matches(tap, passage->from, passage->to) &&
-            (!passage->is_consensus || tap->sees_consensus)) {
+    for (struct sim_net_tap *tap = net->taps, *next; tap != NULL; tap = next) {
+        next = tap->next;
+        if (net_tap_matches(tap, passage.from, passage.to) &&
+            (!passage.is_consensus || tap->sees_consensus)) {
             struct rp_block *before = chunk->block;
-            tap->passes(tap->context, &seen, chunk);
-            if (chunk->block != before || chunk->length_bytes == 0) {
-                tap->has_interfered = tap->has_interfered || before != NULL;
-                seen.is_changed = seen.is_changed || before != NULL;
+            tap->passes(tap->context, &passage, chunk);
+            if (before != NULL && (chunk->block != before || chunk->length_bytes == 0)) {
+                tap->has_interfered = passage.is_changed = true;
                 rp_block_release(before);
-                chunk->block = chunk->length_bytes == 0 ? NULL : chunk->block;
             }
+            chunk->block = chunk->length_bytes == 0 ? NULL : chunk->block;
         }
-        tap = next;
     }
 }
 
-static void run_taps(struct net_conn *conn, unsigned index, struct rp_chunk *chunk, bool is_end)
+/* Flips one drawn bit of a chunk that is not empty. The caller's reference passes over to a block of the damaged
+ * bytes. */
+static void corrupt(const struct sim_net *net, struct net_link *link, struct rp_chunk *chunk)
 {
-    struct sim_net_passage passage = {0};
-    passage.connection = conn->serial;
-    passage.from = conn->sites[index];
-    passage.to = conn->sites[1 - index];
-    passage.is_from_dialer = index == 0;
-    passage.offset_bytes = conn->sides[index].out.sent_bytes;
-    passage.is_end = is_end;
-    passage.is_consensus = conn->is_consensus;
-    net_run_taps(conn->net, &passage, chunk);
+    struct rp_block *block = NULL;
+    uint8_t *bytes = NULL;
+    sim_must_succeed(rp_block_new(net->spec.alloc, chunk->length_bytes, &block, &bytes));
+    rp_view_copy(bytes, rp_chunk_view(*chunk));
+    uint64_t bit = sim_rng_next(&link->rng) % ((uint64_t)chunk->length_bytes * 8);
+    bytes[bit / 8] ^= (uint8_t)(1u << (bit % 8));
+    rp_block_release(chunk->block);
+    *chunk = rp_chunk_of(block);
 }
 
-static uint64_t draw(void *state)
+/* What a stream lost is sent again, and only streams can be late. */
+static rp_time_ns stream_passage(const struct net_conn *conn, struct net_link *link,
+                                 size_t size_bytes)
 {
-    return sim_rng_next(state);
+    rp_time_ns rest_ns = net_passage(conn->net, link, size_bytes) +
+                         (conn->is_consensus ? 0 : link->trouble->faults.late_ns);
+    /* At a certain loss nothing ever passes: an hour of waiting stands for ever. */
+    for (rp_time_ns wait_ns = SIM_NET_RTO_NS;
+         sim_rng_chance(&link->rng, net_loss(conn->net, link)) && wait_ns < SIM_NET_RTO_MAX_NS * 16;
+         wait_ns *= 2) {
+        rest_ns += wait_ns;
+    }
+    return rest_ns;
 }
 
 bool net_is_answering(struct net_conn *conn, unsigned index)
@@ -396,14 +389,20 @@ static void send_taken(struct net_conn *conn, unsigned index, struct rp_chunk ch
     /* A coarse piece has spent its time on the link already, before any fault that is set now. */
     const bool is_fine = sim_piece_kind_of(chunk) != SIM_PIECE_PASSED;
     if (is_fine && net->taps != NULL) {
-        run_taps(conn, index, &chunk, is_end);
+        const struct sim_net_passage passage = {.connection = conn->serial,
+                                                .from = link->from,
+                                                .to = link->to,
+                                                .is_from_dialer = index == 0,
+                                                .offset_bytes = stream->sent_bytes,
+                                                .is_end = is_end,
+                                                .is_consensus = conn->is_consensus};
+        net_run_taps(net, passage, &chunk);
     }
     stream->sent_bytes += sent_bytes;
     stream->unacked_bytes += unacked_bytes;
     if (is_fine && !conn->is_consensus && chunk.length_bytes > 0 &&
         sim_rng_chance(&link->rng, link->trouble->faults.corrupt)) {
-        struct fault_random random = {&link->rng, draw};
-        fault_piece_corrupt(net->spec.alloc, &random, &chunk);
+        corrupt(net, link, &chunk);
     }
     note_piece(conn, index, chunk, is_end);
     net_firewall_judge(conn);
@@ -412,11 +411,7 @@ static void send_taken(struct net_conn *conn, unsigned index, struct rp_chunk ch
         reject(conn, index, net_now(net));
         return;
     }
-    bool is_lost;
-    rp_time_ns rest_ns = is_fine ? net_passage(net, link, chunk.length_bytes, true, &is_lost) : 0;
-    if (conn->is_consensus) {
-        rest_ns -= link->trouble->faults.late_ns;
-    }
+    rp_time_ns rest_ns = is_fine ? stream_passage(conn, link, chunk.length_bytes) : 0;
     if (!conn->sides[1 - index].is_open && !conn->is_dialing) {
         rp_block_release(chunk.block);
         if (!is_end) {
@@ -504,28 +499,20 @@ void net_send_end(struct net_conn *conn, unsigned index)
 {
     struct net_stream *stream = &conn->sides[index].out;
     if (!stream->is_ended) {
-        struct rp_chunk nothing = {0};
         stream->is_ended = true;
-        send_taken(conn, index, nothing, 0, true);
+        send_taken(conn, index, (struct rp_chunk){0}, 0, true);
     }
 }
 
 /* Bytes on their way to a side that has closed find nobody: their sender is reset. */
 static void incoming_refused(struct net_conn *conn, unsigned index)
 {
-    struct net_stream *incoming = &conn->sides[1 - index].out;
-    rp_time_ns arrive_ns = 0;
-    bool has_bytes = false;
-    for (uint32_t at = 0; at < incoming->piece_count; at += 1) {
-        struct net_piece *piece = net_piece_at(incoming, at);
-        if (!piece->is_end && !has_bytes) {
-            has_bytes = true;
-            arrive_ns = piece->arrive_ns;
-        }
-    }
-    if (has_bytes && arrive_ns != RP_TIME_NEVER) { /* else when it has passed */
+    const struct net_stream *incoming = &conn->sides[1 - index].out;
+    const struct net_piece *head = net_piece_at(incoming, 0);
+    if (incoming->piece_count > 0 && !head->is_end &&
+        head->arrive_ns != RP_TIME_NEVER) { /* else when it has passed */
         rp_time_ns back_ns = net_latency(conn->net, conn->links[index]);
-        send_reset(conn, 1 - index, net_later(arrive_ns, net_now(conn->net)) + back_ns);
+        send_reset(conn, 1 - index, net_later(head->arrive_ns, net_now(conn->net)) + back_ns);
     }
 }
 
@@ -561,8 +548,7 @@ void net_host_gone(struct sim_net *net, const struct net_host *host)
 {
     for (struct net_conn *conn = net->first; conn != NULL; conn = conn->next) {
         for (unsigned index = 0; index < 2; index += 1) {
-            if (conn->sides[index].host == host && !conn->is_dialing &&
-                conn->links[index] != NULL) {
+            if (conn->sides[index].host == host && !conn->is_dialing) {
                 conn->sides[index].is_silent = true;
                 forget_unsent(conn, index);
                 net_side_schedule(conn, 1 - index);
@@ -573,16 +559,12 @@ void net_host_gone(struct sim_net *net, const struct net_host *host)
 
 void net_side_end(struct net_conn *conn, unsigned index, bool is_silent)
 {
-    struct net_side *side = &conn->sides[index];
     conn->hold_count += 1;
-    if (!conn->is_dialing && conn->links[index] != NULL) {
-        if (is_silent) {
-            side->is_silent = true;
-            /* What had not left the host's card is gone; what had is on its way. */
-        } else {
-            net_send_end(conn, index);
-            incoming_refused(conn, index);
-        }
+    /* What had not left the card of a silent host is gone; what had is on its way. */
+    conn->sides[index].is_silent = conn->sides[index].is_silent || is_silent;
+    if (!conn->is_dialing && !is_silent) {
+        net_send_end(conn, index);
+        incoming_refused(conn, index);
     }
     side_shut(conn, index);
     conn->hold_count -= 1;
@@ -616,37 +598,31 @@ static void port_abort(void *state, rp_conn handle)
 
 /* ---- Telling a process ------------------------------------------------------------------------- */
 
-static void tell_outcome(struct net_conn *conn, unsigned index, const struct sim_endpoint *endpoint)
+static void tell_outcome(struct net_conn *conn, unsigned index, const struct rp_net_events *events)
 {
     struct net_side *side = &conn->sides[index];
-    struct rp_net_events events = endpoint->events;
-    rp_conn handle = side->handle;
-    int outcome = side->outcome;
     side->is_told = true;
     if (index == 1) {
-        events.accepted(events.context, handle);
+        events->accepted(events->context, side->handle);
         return;
     }
-    if (outcome != 0) {
+    if (side->outcome != 0) {
         side_shut(conn, index);
     }
-    events.connected(events.context, handle, outcome);
+    events->connected(events->context, side->handle, side->outcome);
 }
 
-static void tell_ended(struct net_conn *conn, unsigned index, const struct sim_endpoint *endpoint,
+static void tell_ended(struct net_conn *conn, unsigned index, const struct rp_net_events *events,
                        int error)
 {
-    struct net_side *side = &conn->sides[index];
-    struct rp_net_events events = endpoint->events;
-    rp_conn handle = side->handle;
-    bool is_dial = index == 0 && !side->is_told;
+    const struct net_side *side = &conn->sides[index];
     if (error != 0) {
         side_shut(conn, index);
     }
-    if (is_dial) {
-        events.connected(events.context, handle, error);
-    } else if (index == 0 || side->is_told) {
-        events.ended(events.context, handle, error);
+    if (side->is_told) {
+        events->ended(events->context, side->handle, error);
+    } else if (index == 0) {
+        events->connected(events->context, side->handle, error);
     }
 }
 
@@ -664,15 +640,13 @@ static void join_arrived(struct net_conn *conn, struct net_stream *stream, size_
         unacked_bytes += net_piece_at(stream, count)->unacked_bytes;
         count += 1;
     }
-    struct rp_block *block;
-    if (count < 2 || sim_joined_new(conn->net->spec.alloc, &block) != 0) {
+    if (count < 2) {
         return;
     }
+    struct rp_block *block = NULL;
+    sim_must_succeed(sim_joined_new(conn->net->spec.alloc, &block));
     for (uint32_t number = 0; number < count; number += 1) {
-        if (sim_joined_add(block, net_piece_at(stream, number)->chunk) != 0) {
-            rp_block_release(block);
-            return;
-        }
+        sim_must_succeed(sim_joined_add(block, net_piece_at(stream, number)->chunk));
     }
     for (uint32_t number = 1; number < count; number += 1) {
         piece_pop(stream);
@@ -688,15 +662,16 @@ static struct rp_chunk take_bytes(struct net_conn *conn, unsigned sender)
 {
     struct sim_net *net = conn->net;
     struct net_stream *stream = &conn->sides[sender].out;
-    struct net_link *link = conn->links[sender];
-    struct net_piece *head = net_piece_at(stream, 0);
-    size_t size = fault_segment_read(&link->trouble->segment, stream->size_next);
-    size_t part = head->chunk.length_bytes < size ? head->chunk.length_bytes : size;
-    stream->size_next += link->trouble->segment.size_count > 0;
-    if (net->spec.reach != NULL &&
-        (link->trouble->segment.size_count > 0 || link->trouble->segment.is_coalesced)) {
-        net->spec.reach->faults[net->segment_place] += 1;
+    const struct net_segment *segment = &conn->links[sender]->trouble->segment;
+    const size_t size = segment->size_count == 0
+                            ? SIZE_MAX
+                            : segment->sizes_bytes[stream->size_next++ % segment->size_count];
+    if (segment->is_coalesced) {
+        join_arrived(conn, stream, size);
     }
+    net->spec.reach->faults[net->segment_place] += segment->size_count > 0 || segment->is_coalesced;
+    struct net_piece *head = net_piece_at(stream, 0);
+    size_t part = head->chunk.length_bytes < size ? head->chunk.length_bytes : size;
     struct rp_chunk chunk = rp_chunk_slice(head->chunk, 0, part);
     rp_block_retain(chunk.block);
     head->chunk = rp_chunk_slice(head->chunk, part, head->chunk.length_bytes - part);
@@ -713,28 +688,20 @@ static struct rp_chunk take_bytes(struct net_conn *conn, unsigned sender)
     return chunk;
 }
 
-static void tell_stream(struct net_conn *conn, unsigned index, const struct sim_endpoint *endpoint)
+static void tell_stream(struct net_conn *conn, unsigned index, const struct rp_net_events *events)
 {
-    struct net_side *side = &conn->sides[index];
     struct net_stream *incoming = &conn->sides[1 - index].out;
-    struct rp_net_events events = endpoint->events;
-    rp_conn handle = side->handle;
     if (net_piece_at(incoming, 0)->is_end) {
         piece_pop(incoming);
-        tell_ended(conn, index, endpoint, incoming->ends_with_reset ? RP_ERR_RESET : 0);
+        tell_ended(conn, index, events, incoming->ends_with_reset ? RP_ERR_RESET : 0);
         return;
-    }
-    if (conn->links[1 - index]->trouble->segment.is_coalesced) {
-        join_arrived(
-            conn, incoming,
-            fault_segment_read(&conn->links[1 - index]->trouble->segment, incoming->size_next));
     }
     struct rp_chunk chunk = take_bytes(conn, 1 - index);
     if (conn->sides[1 - index].wants_room) {
         net_side_schedule(conn, 1 - index);
     }
     if (chunk.length_bytes > 0) {
-        events.received(events.context, handle, chunk);
+        events->received(events->context, conn->sides[index].handle, chunk);
     }
     rp_block_release(chunk.block);
 }
@@ -744,11 +711,10 @@ enum due { DUE_NOTHING, DUE_RESET, DUE_OUTCOME, DUE_STREAM, DUE_ROOM };
 /* What is cut off from a side shows nothing there: it waits for its retransmission. */
 static bool is_held_up(struct net_conn *conn, unsigned index)
 {
-    struct net_link *link = conn->links[1 - index];
     struct net_stream *incoming = &conn->sides[1 - index].out;
     const bool is_dropped =
         conn->forgotten_ns != 0 && net_piece_at(incoming, 0)->arrive_ns >= conn->forgotten_ns;
-    if (link == NULL || (!net_is_cut(conn->net, link) && !is_dropped)) {
+    if (!net_is_cut(conn->net, conn->links[1 - index]) && !is_dropped) {
         return false;
     }
     if (incoming->stalled_ns == 0) {
@@ -780,17 +746,15 @@ static enum due what_is_due(struct net_conn *conn, unsigned index)
 static void tell(struct net_conn *conn, unsigned index, enum due due)
 {
     struct net_side *side = &conn->sides[index];
-    const struct sim_endpoint *endpoint = side->endpoint;
+    const struct rp_net_events events = side->endpoint->events;
     switch (due) {
-    case DUE_RESET: tell_ended(conn, index, endpoint, RP_ERR_RESET); break;
-    case DUE_OUTCOME: tell_outcome(conn, index, endpoint); break;
-    case DUE_STREAM: tell_stream(conn, index, endpoint); break;
-    case DUE_ROOM: {
-        struct rp_net_events events = endpoint->events;
+    case DUE_RESET: tell_ended(conn, index, &events, RP_ERR_RESET); break;
+    case DUE_OUTCOME: tell_outcome(conn, index, &events); break;
+    case DUE_STREAM: tell_stream(conn, index, &events); break;
+    case DUE_ROOM:
         side->wants_room = false;
         events.writable(events.context, side->handle);
         break;
-    }
     case DUE_NOTHING: break;
     }
 }

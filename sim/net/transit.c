@@ -1,11 +1,6 @@
 /* Sends stream chunks and datagrams over links with shared bandwidth (line.h). */
-#include "protocol/base/panic.h"
 #include "sim/base/memory.h"
 #include "sim/net/net_internal.h"
-
-/* Above this rate, a network site sends a whole flow-control window within a millisecond. Fair sharing is then skipped:
- * traffic is transmitted in the order of sending, which needs no simulator events. */
-#define RATE_SHARED_MAX (SIM_NET_WINDOW_BYTES * UINT64_C(1000))
 
 /* A stream that has a link to itself is split into this many chunks per second. A chunk is at least one packet. */
 #define PIECES_PER_S 16
@@ -14,35 +9,24 @@
  * short time-out could end every download before its first chunk. */
 #define CROWDED_FLOW_COUNT 8
 
-static struct sim_line *shared_link_new(const struct sim_net *net, uint64_t bytes_per_s,
-                                        uint64_t number)
+static struct sim_line *shared_link_new(struct sim_net *net, uint64_t bytes_per_s, uint64_t number)
 {
-    struct sim_line *line = sim_allocate(net->spec.alloc, sizeof *line);
-    line->queue = net->spec.queue;
-    line->number = number;
-    line->bytes_per_s = bytes_per_s;
+    struct sim_line *line = sim_allocate(&net->memory.alloc, sizeof *line);
+    *line =
+        (struct sim_line){.queue = net->spec.queue, .number = number, .bytes_per_s = bytes_per_s};
     return line;
 }
 
-void net_line_free(const struct sim_net *net, struct sim_line *line)
+void net_site_make_lines(struct sim_net *net, struct net_site *site, uint64_t number)
 {
-    if (line != NULL) {
-        RP_ASSERT(line->first == NULL);
-        rp_release(net->spec.alloc, line);
-    }
+    const uint64_t bytes_per_s = net->spec.bandwidth_bytes_per_s;
+    const uint64_t shared_number =
+        UINT64_C(1) << 63 | number << 1; /* distinct from every link's number */
+    site->out = shared_link_new(net, bytes_per_s, net->is_shared ? shared_number : number);
+    site->in = shared_link_new(net, bytes_per_s, net->is_shared ? shared_number | 1 : number);
 }
 
-void net_site_make_lines(const struct sim_net *net, struct net_site *site, uint64_t number)
-{
-    uint64_t bytes_per_s = net->spec.bandwidth_bytes_per_s;
-    if (bytes_per_s != 0 && bytes_per_s <= RATE_SHARED_MAX) {
-        number = UINT64_C(1) << 63 | number << 1; /* distinct from every link's number */
-        site->out = shared_link_new(net, bytes_per_s, number);
-        site->in = shared_link_new(net, bytes_per_s, number | 1);
-    }
-}
-
-void net_link_set_rate(const struct sim_net *net, struct net_link *link)
+void net_link_set_rate(struct sim_net *net, struct net_link *link)
 {
     uint64_t bytes_per_s = link->trouble->faults.bandwidth_bytes_per_s;
     if (link->trouble->line != NULL && link->trouble->line->bytes_per_s != bytes_per_s) {
@@ -61,10 +45,10 @@ static bool find_shared_links(const struct sim_net *net, const struct net_link *
     struct sim_line *own = link->trouble->line;
     /* After a limit is lifted, new traffic must still stay behind the traffic that is queued. */
     bool is_limited = own != NULL && (own->bytes_per_s != 0 || own->first != NULL);
-    lines_out[NET_LINE_OUT] = net->sites[link->from].out;
-    lines_out[NET_LINE_IN] = net->sites[link->to].in;
+    lines_out[NET_LINE_OUT] = net->is_shared ? net->sites[link->from].out : NULL;
+    lines_out[NET_LINE_IN] = net->is_shared ? net->sites[link->to].in : NULL;
     lines_out[NET_LINE_LINK] = is_limited ? own : NULL;
-    return is_limited || lines_out[NET_LINE_OUT] != NULL || lines_out[NET_LINE_IN] != NULL;
+    return is_limited || net->is_shared;
 }
 
 size_t net_piece_max(const struct sim_net *net, const struct net_link *link)
@@ -101,24 +85,13 @@ static struct sim_flow *flows_of_sender(struct sim_net *net, struct sim_flow **f
     return *flows;
 }
 
-static struct sim_line *coarse_line(const struct sim_net *net, struct sim_line **line,
-                                    sim_site site)
-{
-    if (*line == NULL) {
-        *line = shared_link_new(net, net->spec.bandwidth_bytes_per_s, site);
-    }
-    return *line;
-}
-
 void net_add_coarse_lines(struct sim_net *net, const struct net_link *link, struct sim_flow **flows,
                           struct sim_coarse *piece)
 {
     struct sim_line *lines[NET_LINE_COUNT];
     find_shared_links(net, link, lines);
-    if (lines[NET_LINE_OUT] == NULL) {
-        lines[NET_LINE_OUT] = coarse_line(net, &net->sites[link->from].coarse_out, link->from);
-        lines[NET_LINE_IN] = coarse_line(net, &net->sites[link->to].coarse_in, link->to);
-    }
+    lines[NET_LINE_OUT] = net->sites[link->from].out;
+    lines[NET_LINE_IN] = net->sites[link->to].in;
     for (size_t row = 0; row < NET_LINE_COUNT; row += 1) {
         if (lines[row] != NULL) {
             sim_coarse_add_line(piece, SIM_STAGE_NETWORK, lines[row],

@@ -29,6 +29,9 @@ struct world {
     struct test_alloc test;
     struct sim_event_queue *queue;
     struct sim_bodies *bodies;
+    struct sim_trace *trace;
+    struct sim_dns *dns;
+    struct sim_reach reach;
     struct sim_net *net;
     struct peer left, right;
     sim_site left_site, right_site;
@@ -120,8 +123,13 @@ static void world_make_slow(struct world *world, uint64_t bandwidth_bytes_per_s)
     const struct rp_alloc *alloc = &world->test.alloc;
     world->queue = sim_event_queue_new(alloc);
     world->bodies = sim_bodies_new(alloc);
+    world->trace = sim_trace_new(alloc);
+    world->dns = sim_dns_new(alloc, 1);
     struct sim_net_spec spec = {.alloc = alloc,
                                 .queue = world->queue,
+                                .trace = world->trace,
+                                .dns = world->dns,
+                                .reach = &world->reach,
                                 .seed = 1,
                                 .latency_ns = {RP_NS_PER_MS, RP_NS_PER_MS},
                                 .bandwidth_bytes_per_s = bandwidth_bytes_per_s};
@@ -140,6 +148,8 @@ static void world_make(struct world *world)
 static void world_clear(struct world *world)
 {
     sim_net_free(world->net);
+    sim_dns_free(world->dns);
+    sim_trace_free(world->trace);
     sim_bodies_free(world->bodies);
     sim_event_queue_free(world->queue);
     ck_assert_uint_eq(world->test.live_count, 0);
