@@ -28,37 +28,25 @@ const struct rp_alloc *sim_libc_alloc(void)
     return &LIBC;
 }
 
-/* Counts a request, and returns whether it is granted. */
-static bool grant(struct sim_alloc_watch *watch, size_t size_bytes)
+static void *watched_resize(void *state, void *pointer, size_t size_bytes)
 {
+    struct sim_alloc_watch *watch = state;
+    const bool is_new = pointer == NULL;
     watch->asked_bytes += size_bytes;
     if (watch->asked != NULL) {
         watch->asked(watch->context, size_bytes);
     }
-    return watch->fails == NULL || !watch->fails(watch->fault_context);
-}
-
-static void *watched_allocate(void *state, size_t size_bytes)
-{
-    struct sim_alloc_watch *watch = state;
-    if (!grant(watch, size_bytes)) {
-        return NULL;
-    }
-    void *block = watch->below->allocate(watch->below->state, size_bytes);
-    watch->block_count += block != NULL;
-    return block;
-}
-
-static void *watched_resize(void *state, void *pointer, size_t size_bytes)
-{
-    struct sim_alloc_watch *watch = state;
-    bool is_new = pointer == NULL;
-    if (!grant(watch, size_bytes)) {
+    if (watch->fails != NULL && watch->fails(watch->fault_context)) {
         return NULL;
     }
     void *block = watch->below->resize(watch->below->state, pointer, size_bytes);
     watch->block_count += is_new && block != NULL;
     return block;
+}
+
+static void *watched_allocate(void *state, size_t size_bytes)
+{
+    return watched_resize(state, NULL, size_bytes);
 }
 
 static void watched_release(void *state, void *pointer)

@@ -99,11 +99,7 @@ static void normalize_bom_and_newlines(struct sim_text *text)
     for (; at < end; at += 1) {
         bool is_end = *at == '\n' || *at == '\r';
         at += is_end && at + 1 < end && at[0] + at[1] == '\n' + '\r';
-        *to = *at;
-        if (is_end) {
-            *to = '\n';
-        }
-        to += 1;
+        *to++ = (char)(is_end ? '\n' : *at);
     }
     *to = '\0';
     text->length_bytes = (size_t)(to - text->bytes);
@@ -169,10 +165,15 @@ const char *sim_text_skip_string_or_comment(const char *at, const char *end)
 
 enum sign { SIGN_PLAIN, SIGN_SPACE, SIGN_INVISIBLE, SIGN_QUOTE, SIGN_OTHER };
 
-/* Classifies the character at `at` by its appearance. A byte that is not valid UTF-8 is read as Windows-1252. */
-static enum sign classify_character(const char *at, const char *end, size_t *length_out,
-                                    uint32_t *code_out)
+/* Classifies the character at `at` by its appearance. A whole string or comment counts as one plain character. A byte
+ * that is not valid UTF-8 is read as Windows-1252. */
+static enum sign classify_next(const char *at, const char *end, size_t *length_out,
+                               uint32_t *code_out)
 {
+    *length_out = (size_t)(sim_text_skip_string_or_comment(at, end) - at);
+    if (*length_out != 0) {
+        return SIGN_PLAIN;
+    }
     size_t length = rp_utf8_length((const uint8_t *)at, (const uint8_t *)end);
     uint32_t code = (uint8_t)*at & (length < 2 ? 0xFFu : 0x7Fu >> length);
     for (size_t index = 1; index < length; index += 1) {
@@ -209,9 +210,7 @@ static void replace_lookalike_characters(struct sim_text *text)
     while (at < end) {
         size_t length = 0;
         uint32_t code = 0;
-        const char *behind = sim_text_skip_string_or_comment(at, end);
-        enum sign sign = behind == at ? classify_character(at, end, &length, &code) : SIGN_PLAIN;
-        length += (size_t)(behind - at);
+        const enum sign sign = classify_next(at, end, &length, &code);
         if (sign == SIGN_SPACE) {
             *to++ = ' ';
         } else if (sign != SIGN_INVISIBLE) {
@@ -293,36 +292,12 @@ void sim_text_clear(struct sim_text *text)
 
 /* ---- Characters that Lua rejects ------------------------------------------------------------- */
 
-/* Finds the first character outside strings and comments that Lua does not accept. */
-static bool find_character_lua_rejects(struct rp_view text, const char **at_out, size_t *length_out,
-                                       uint32_t *code_out, enum sign *sign_out)
-{
-    const char *at = (const char *)text.bytes, *end = at + text.length_bytes;
-    while (at < end) {
-        const char *behind = sim_text_skip_string_or_comment(at, end);
-        if (behind == at) {
-            *sign_out = classify_character(at, end, length_out, code_out);
-            if (*sign_out != SIGN_PLAIN) {
-                *at_out = at;
-                return true;
-            }
-            behind = at + *length_out;
-        }
-        at = behind;
-    }
-    return false;
-}
-
 bool sim_text_explain(struct rp_view text, const char *lua_message, char *note_out,
                       size_t note_bytes)
 {
     /* Lua's message looks like "name.lua:3: unexpected symbol near ...". */
     const char *colon = strstr(lua_message, ": ");
     int place = colon == NULL ? 0 : (int)(colon - lua_message);
-    const char *at = NULL;
-    size_t length = 0;
-    uint32_t code = 0;
-    enum sign sign = SIGN_PLAIN;
     if (strstr(lua_message, "unexpected symbol near '{'") != NULL) {
         (void)snprintf(note_out, note_bytes,
                        "%.*s: a scenario must return its table: return { ... }", place,
@@ -331,12 +306,17 @@ bool sim_text_explain(struct rp_view text, const char *lua_message, char *note_o
     }
     /* Lua's message quotes the offending character after "near", unless that character is a zero byte. */
     bool is_odd = strstr(lua_message, "near '<\\") != NULL || strstr(lua_message, " near ") == NULL;
-    if (!is_odd || !find_character_lua_rejects(text, &at, &length, &code, &sign)) {
-        return false;
+    const char *at = (const char *)text.bytes, *end = at + text.length_bytes;
+    for (size_t length = 0; is_odd && at < end; at += length) {
+        uint32_t code = 0;
+        const enum sign sign = classify_next(at, end, &length, &code);
+        if (sign != SIGN_PLAIN) {
+            (void)snprintf(note_out, note_bytes, "%.*s: '%.*s' (U+%04X) outside a string%s", place,
+                           lua_message, (int)length, at, (unsigned)code,
+                           sign == SIGN_QUOTE ? ": Lua's quotation marks are \" and '"
+                                              : " or comment: Lua accepts only ASCII there");
+            return true;
+        }
     }
-    (void)snprintf(note_out, note_bytes, "%.*s: '%.*s' (U+%04X) outside a string%s", place,
-                   lua_message, (int)length, at, (unsigned)code,
-                   sign == SIGN_QUOTE ? ": Lua's quotation marks are \" and '"
-                                      : " or comment: Lua accepts only ASCII there");
-    return true;
+    return false;
 }

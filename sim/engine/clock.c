@@ -11,7 +11,6 @@ struct armed {
     rp_time_ns deadline_ns; /* of the node's clock */
     uint64_t sequence;
     sim_event event; /* 0: overdue, held back by a freeze */
-    uint32_t generation;
 };
 
 struct sim_clock {
@@ -50,16 +49,10 @@ int64_t sim_clock_off(const struct sim_clock *clock)
     return sim_clock_wall(clock) - clock->wall_base_unix_ns - (int64_t)true_now(clock);
 }
 
-static uint64_t handle_of(const struct sim_clock *clock, const struct armed *slot)
-{
-    return ((uint64_t)slot->generation << 32) | (uint64_t)(slot - clock->slots + 1);
-}
-
 static void slot_free(struct sim_clock *clock, struct armed *slot)
 {
-    slot->timer = NULL;
-    slot->event = 0;
-    slot->generation += 1;
+    sim_event_queue_cancel(clock->queue, slot->event);
+    *slot = (struct armed){0};
     clock->armed_count -= 1;
 }
 
@@ -94,17 +87,6 @@ static void timer_due(void *context, uint64_t argument)
     sim_gate_leave(&gate);
 }
 
-static struct armed *slot_of(struct sim_clock *clock, const struct rp_timer *timer)
-{
-    uint32_t index = (uint32_t)timer->port_handle - 1u;
-    if (timer->port_handle == 0 || index >= clock->slot_max) {
-        return NULL;
-    }
-    struct armed *slot = &clock->slots[index];
-    bool is_same = slot->timer == timer && slot->generation == (uint32_t)(timer->port_handle >> 32);
-    return is_same ? slot : NULL;
-}
-
 static struct armed *slot_take(struct sim_clock *clock)
 {
     if (clock->armed_count == clock->slot_max) {
@@ -126,10 +108,9 @@ static struct armed *slot_take(struct sim_clock *clock)
 static void port_disarm(void *state, struct rp_timer *timer)
 {
     struct sim_clock *clock = state;
-    struct armed *slot = slot_of(clock, timer);
-    if (slot != NULL) {
-        sim_event_queue_cancel(clock->queue, slot->event);
-        slot_free(clock, slot);
+    const uint64_t index = timer->port_handle - 1;
+    if (index < clock->slot_max && clock->slots[index].timer == timer) {
+        slot_free(clock, &clock->slots[index]);
     }
     timer->port_handle = 0;
 }
@@ -142,11 +123,9 @@ static void port_arm(void *state, struct rp_timer *timer, rp_time_ns deadline_ns
         return;
     }
     struct armed *slot = slot_take(clock);
-    slot->timer = timer;
-    slot->deadline_ns = deadline_ns;
-    slot->sequence = clock->sequence_next;
-    clock->sequence_next += 1;
-    timer->port_handle = handle_of(clock, slot);
+    *slot = (struct armed){
+        .timer = timer, .deadline_ns = deadline_ns, .sequence = clock->sequence_next++};
+    timer->port_handle = (uint64_t)(slot - clock->slots + 1);
     schedule(clock, slot);
 }
 
@@ -168,11 +147,7 @@ struct sim_clock *sim_clock_new(const struct rp_alloc *alloc, struct sim_event_q
     clock->queue = queue;
     clock->wall_base_unix_ns = wall_base_unix_ns;
     fault_clock_face_init(&clock->face, sim_event_queue_now(queue));
-    clock->port.state = clock;
-    clock->port.now_ns = port_now;
-    clock->port.wall_unix_ns = port_wall;
-    clock->port.arm = port_arm;
-    clock->port.disarm = port_disarm;
+    clock->port = (struct rp_clock_port){clock, port_now, port_wall, port_arm, port_disarm};
     return clock;
 }
 
@@ -189,10 +164,7 @@ const struct rp_clock_port *sim_clock_attach(struct sim_clock *clock, const stru
                                              uint64_t event_argument)
 {
     RP_ASSERT(!clock->is_attached);
-    memset(&clock->gate, 0, sizeof clock->gate);
-    if (gate != NULL) {
-        clock->gate = *gate;
-    }
+    clock->gate = gate != NULL ? *gate : (struct sim_gate){0};
     clock->event_argument = event_argument;
     clock->is_attached = true;
     return &clock->port;
@@ -202,7 +174,6 @@ void sim_clock_detach(struct sim_clock *clock)
 {
     for (uint32_t index = 0; index < clock->slot_max; index += 1) {
         if (clock->slots[index].timer != NULL) {
-            sim_event_queue_cancel(clock->queue, clock->slots[index].event);
             slot_free(clock, &clock->slots[index]);
         }
     }

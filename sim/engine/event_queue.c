@@ -46,7 +46,7 @@ struct entries {
 };
 
 struct sim_event_queue {
-    const struct rp_alloc *alloc; /* borrowed */
+    struct sim_alloc_scope memory; /* holds all arrays */
     rp_time_ns now_ns;
     uint64_t sequence_next;
     uint64_t run_count;
@@ -82,26 +82,17 @@ static uint64_t mix(uint64_t value)
 struct sim_event_queue *sim_event_queue_new(const struct rp_alloc *alloc)
 {
     struct sim_event_queue *queue = sim_allocate(alloc, sizeof *queue);
-    queue->alloc = alloc;
+    sim_alloc_scope_init(&queue->memory, alloc);
     queue->permuted_ns = RP_TIME_NEVER;
     return queue;
 }
 
 void sim_event_queue_free(struct sim_event_queue *queue)
 {
-    if (queue == NULL) {
-        return;
+    if (queue != NULL) {
+        sim_alloc_scope_clear(&queue->memory);
+        rp_release(queue->memory.below, queue);
     }
-    for (unsigned level = 0; level < LEVEL_COUNT; level += 1) {
-        for (unsigned slot = 0; slot < SLOT_COUNT; slot += 1) {
-            rp_release(queue->alloc, queue->slots[level][slot].items);
-        }
-    }
-    rp_release(queue->alloc, queue->run.items);
-    rp_release(queue->alloc, queue->events);
-    rp_release(queue->alloc, queue->generations);
-    rp_release(queue->alloc, queue->free_stack);
-    rp_release(queue->alloc, queue);
 }
 
 void sim_event_queue_watch(struct sim_event_queue *queue, const struct sim_event_watch *watch)
@@ -137,7 +128,7 @@ const char *sim_event_kind_name(enum sim_event_kind kind)
         SIM_EVENT_TABLE(SIM_EVENT_TEXT)
 #undef SIM_EVENT_TEXT
     };
-    return (unsigned)kind < SIM_EVENT_KIND_COUNT ? NAMES[kind] : "unknown";
+    return NAMES[kind];
 }
 
 /* ---- Slots ------------------------------------------------------------------------------------- */
@@ -151,8 +142,8 @@ static void entries_grow(struct sim_event_queue *queue, struct entries *entries)
 {
     uint32_t max = entries->max == 0 ? 8 : entries->max * 2;
     RP_ASSERT(max > entries->max);
-    entries->items =
-        sim_must(rp_resize(queue->alloc, entries->items, (size_t)max * sizeof *entries->items));
+    entries->items = sim_must(
+        rp_resize(&queue->memory.alloc, entries->items, (size_t)max * sizeof *entries->items));
     entries->max = max;
 }
 
@@ -250,7 +241,7 @@ static void slot_spread(struct sim_event_queue *queue, unsigned level, unsigned 
         slot_append(queue, source->items[index]);
     }
     if (source->max > SLOT_KEPT_MAX) {
-        rp_release(queue->alloc, source->items);
+        rp_release(&queue->memory.alloc, source->items);
         *source = (struct entries){0};
     }
 }
@@ -311,7 +302,7 @@ static void window_back(struct sim_event_queue *queue, rp_time_ns first_ns)
     for (uint32_t index = 0; index < moved.count; index += 1) {
         slot_append(queue, moved.items[index]);
     }
-    rp_release(queue->alloc, moved.items);
+    rp_release(&queue->memory.alloc, moved.items);
 }
 
 /* What lies beyond the window goes to the slots, which hold nothing of those times yet. */
@@ -400,11 +391,10 @@ static void pool_grow(struct sim_event_queue *queue)
     uint32_t old = queue->event_max;
     uint32_t max = old == 0 ? POOL_FIRST : old * 2;
     RP_ASSERT(max > old);
-    queue->events = sim_must(rp_resize(queue->alloc, queue->events, max * sizeof *queue->events));
-    queue->generations =
-        sim_must(rp_resize(queue->alloc, queue->generations, max * sizeof *queue->generations));
-    queue->free_stack =
-        sim_must(rp_resize(queue->alloc, queue->free_stack, max * sizeof *queue->free_stack));
+    const struct rp_alloc *alloc = &queue->memory.alloc;
+    queue->events = sim_must(rp_resize(alloc, queue->events, max * sizeof *queue->events));
+    queue->generations = sim_must(rp_resize(alloc, queue->generations, max * sizeof(uint32_t)));
+    queue->free_stack = sim_must(rp_resize(alloc, queue->free_stack, max * sizeof(uint32_t)));
     memset(&queue->generations[old], 0, (max - old) * sizeof *queue->generations);
     for (uint32_t index = max; index > old; index -= 1) {
         queue->free_stack[queue->free_count] = index - 1;
@@ -532,7 +522,7 @@ static void permute_instant(struct sim_event_queue *queue, rp_time_ns at_ns)
     if (count < 2) {
         return;
     }
-    struct drawn *drawn = sim_must(rp_allocate(queue->alloc, count * sizeof *drawn));
+    struct drawn *drawn = sim_must(rp_allocate(&queue->memory.alloc, count * sizeof *drawn));
     for (uint32_t index = 0; index < count; index += 1) {
         const struct event *event = is_live(queue, items[index].event)
                                         ? &queue->events[(uint32_t)items[index].event - 1u]
@@ -546,7 +536,7 @@ static void permute_instant(struct sim_event_queue *queue, rp_time_ns at_ns)
     for (uint32_t index = 0; index < count; index += 1) {
         items[index] = drawn[index].entry;
     }
-    rp_release(queue->alloc, drawn);
+    rp_release(&queue->memory.alloc, drawn);
 }
 
 bool sim_event_queue_step(struct sim_event_queue *queue)

@@ -49,7 +49,6 @@ struct sim_trace *sim_trace_new(const struct rp_alloc *alloc)
     XXH3_128bits_reset(trace->hash);
     trace->event_record.sort = SIM_TRACE_EVENT;
     trace->observation_record.sort = SIM_TRACE_OBSERVATION;
-    trace->observation_record.is_observation = true;
     trace->note_record.sort = SIM_TRACE_NOTE;
     return trace;
 }
@@ -101,14 +100,12 @@ static inline void gather(struct sim_trace *trace, struct rp_view bytes)
 
 struct sim_fingerprint sim_trace_fingerprint(const struct sim_trace *trace)
 {
-    XXH3_state_t *copy = XXH3_createState();
-    RP_ASSERT(copy != NULL);
+    XXH3_state_t *copy = sim_must(XXH3_createState());
     XXH3_copyState(copy, trace->hash);
     XXH3_128bits_update(copy, trace->gathered, trace->gathered_bytes);
     XXH128_hash_t hash = XXH3_128bits_digest(copy);
     XXH3_freeState(copy);
-    struct sim_fingerprint fingerprint = {hash.low64, hash.high64};
-    return fingerprint;
+    return (struct sim_fingerprint){hash.low64, hash.high64};
 }
 
 void sim_fingerprint_text(struct sim_fingerprint fingerprint, char text_out[33])

@@ -31,7 +31,6 @@ struct sim_trace_record {
     uint64_t number; /* of the event or observation since the start, from 0; else of the next one */
     rp_time_ns time_ns; /* of a note: when the one before it was */
     rp_time_ns zero_ns; /* when the story begins; 0: there is no story, as on a real node */
-    bool is_observation;
     enum sim_event_kind event_kind;
     uint64_t argument;
     struct rp_view node_id; /* of an observation or a mark */

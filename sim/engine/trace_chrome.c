@@ -29,15 +29,13 @@ enum { OUTER = 1, ATTEMPT = 2, STOPPING = 2, STEP = 3 };
 
 struct track {
     size_t process, number;
-    unsigned depth; /* the number of open slices */
-    char *path;     /* owned; the latest file of a worker, or NULL before its first */
-    size_t path_bytes;
+    unsigned depth;          /* the number of open slices */
+    struct sim_builder path; /* the latest file of a worker; its bytes are NULL before the first */
 };
 
 /* The world or a node. */
 struct lane {
-    char *name; /* owned */
-    size_t name_bytes;
+    struct sim_builder name;
     struct track tracks[TRACK_COUNT];
     SIM_ARRAY(struct track) workers;
     uint64_t queued_count;
@@ -124,7 +122,7 @@ static void begin(struct trace_chrome *chrome, struct track *track, unsigned lev
 static struct lane *add_lane(struct trace_chrome *chrome, struct rp_view name)
 {
     struct lane *lane = SIM_APPEND(chrome->lanes);
-    *lane = (struct lane){.name = sim_copy_view(name), .name_bytes = name.length_bytes};
+    sim_builder_append(&lane->name, name);
     for (size_t number = 0; number < TRACK_COUNT; number += 1) {
         lane->tracks[number] = (struct track){.process = chrome->lanes.count, .number = number};
     }
@@ -139,7 +137,7 @@ static struct lane *lane_of(struct trace_chrome *chrome, struct rp_view name)
 {
     for (size_t index = 1; index < chrome->lanes.count; index += 1) {
         struct lane *lane = &chrome->lanes.items[index];
-        if (rp_view_equal(rp_view_make(lane->name, lane->name_bytes), name)) {
+        if (rp_view_equal(sim_builder_view(&lane->name), name)) {
             return lane;
         }
     }
@@ -170,8 +168,7 @@ static struct track *worker_on(struct lane *lane, struct rp_view path)
 {
     for (size_t index = 0; index < lane->workers.count; index += 1) {
         struct track *worker = &lane->workers.items[index];
-        if (worker->depth > 0 &&
-            rp_view_equal(rp_view_make(worker->path, worker->path_bytes), path)) {
+        if (worker->depth > 0 && rp_view_equal(sim_builder_view(&worker->path), path)) {
             return worker;
         }
     }
@@ -188,7 +185,7 @@ static void pull_begins(struct trace_chrome *chrome, struct lane *lane,
         (void)SIM_APPEND(lane->workers);
     }
     struct track *worker = &lane->workers.items[seen->value];
-    if (worker->path == NULL) {
+    if (worker->path.bytes == NULL) {
         char name[40];
         (void)snprintf(name, sizeof name, "pull worker %" PRIu64, seen->value);
         worker->process = lane->tracks[PROCESS].process;
@@ -196,9 +193,8 @@ static void pull_begins(struct trace_chrome *chrome, struct lane *lane,
         name_track(chrome, worker, rp_view_text(name));
     }
     begin(chrome, worker, OUTER, "pull", seen);
-    free(worker->path);
-    worker->path = sim_copy_view(seen->path);
-    worker->path_bytes = seen->path.length_bytes;
+    sim_builder_truncate(&worker->path, 0);
+    sim_builder_append(&worker->path, seen->path);
     lane->queued_count -= lane->queued_count > 0;
     count_pulls(chrome, lane);
 }
@@ -402,10 +398,10 @@ void trace_chrome_free(struct trace_chrome *chrome)
     for (size_t index = 0; index < chrome->lanes.count; index += 1) {
         struct lane *lane = &chrome->lanes.items[index];
         for (size_t worker = 0; worker < lane->workers.count; worker += 1) {
-            free(lane->workers.items[worker].path);
+            sim_builder_clear(&lane->workers.items[worker].path);
         }
         free(lane->workers.items);
-        free(lane->name);
+        sim_builder_clear(&lane->name);
     }
     free(chrome->lanes.items);
     sim_builder_clear(&chrome->line);

@@ -1,7 +1,7 @@
 /* One JSON object a record (docs/results.md, Traces). All that the fingerprint holds is in these lines:
  * two runs whose lines are equal have the same one. Numbers are written by hand, since a run has millions
  * of them. */
-#define XXH_STATIC_LINKING_ONLY
+#include <stdlib.h>
 #include <xxhash.h>
 
 #include "sim/base/builder.h"
@@ -24,8 +24,16 @@ static void put_number(struct sim_builder *line, uint64_t number)
     sim_builder_append(line, rp_view_make(digits + at, sizeof digits - at));
 }
 
-static void put_signed(struct sim_builder *line, int64_t number)
+static void put_key(struct sim_builder *line, const char *name)
 {
+    sim_builder_text(line, ",\"");
+    sim_builder_text(line, name);
+    sim_builder_text(line, "\":");
+}
+
+static void put_signed(struct sim_builder *line, const char *name, int64_t number)
+{
+    put_key(line, name);
     if (number < 0) {
         sim_builder_text(line, "-");
     }
@@ -59,44 +67,33 @@ static bool is_plain(struct rp_view text)
 
 static void put_text(struct sim_builder *line, struct rp_view text)
 {
+    sim_builder_text(line, "\"");
     if (is_plain(text)) {
-        sim_builder_text(line, "\"");
         sim_builder_append(line, text);
-        sim_builder_text(line, "\"");
-        return;
-    }
-    /* Printed to the end of the room, then quoted from its beginning: a sign takes two bytes at most. */
-    size_t printable_bytes = SIM_PRINTABLE_GROWTH * text.length_bytes;
-    char *at = sim_builder_extend(line, 3 * printable_bytes + 2);
-    const char *from = at + 2 * printable_bytes + 2;
-    const char *end = from + sim_printable(text, at + 2 * printable_bytes + 2);
-    *at++ = '"';
-    for (; from < end; from += 1) {
-        bool is_line_end = *from == '\n', is_tab = *from == '\t';
-        if (*from == '"' || *from == '\\' || is_line_end || is_tab) {
-            *at++ = '\\';
+    } else {
+        char *printable = sim_printable_view(text);
+        for (const char *at = printable; *at != '\0'; at += 1) {
+            if (*at == '"' || *at == '\\' || *at == '\n' || *at == '\t') {
+                sim_builder_text(line, "\\");
+            }
+            *sim_builder_extend(line, 1) = (char)(*at == '\n' ? 'n' : *at == '\t' ? 't' : *at);
         }
-        *at++ = (char)(is_line_end ? 'n' : is_tab ? 't' : *from);
+        free(printable);
     }
-    *at++ = '"';
-    sim_builder_truncate(line, (size_t)(at - line->bytes));
+    sim_builder_text(line, "\"");
 }
 
 void trace_put_member(struct sim_builder *line, const char *name, struct rp_view text)
 {
     if (text.length_bytes > 0) {
-        sim_builder_text(line, ",\"");
-        sim_builder_text(line, name);
-        sim_builder_text(line, "\":");
+        put_key(line, name);
         put_text(line, text);
     }
 }
 
 void trace_put_count(struct sim_builder *line, const char *name, uint64_t number)
 {
-    sim_builder_text(line, ",\"");
-    sim_builder_text(line, name);
-    sim_builder_text(line, "\":");
+    put_key(line, name);
     put_number(line, number);
 }
 
@@ -108,17 +105,14 @@ void trace_put_observation(struct sim_builder *line, const struct rp_observation
     trace_put_member(line, "address", observation->peer_address);
     trace_put_member(line, "code", observation->code);
     if (observation->error != 0) {
-        sim_builder_text(line, ",\"error\":");
-        put_signed(line, observation->error);
+        put_signed(line, "error", observation->error);
     }
-    sim_builder_text(line, ",\"size_bytes\":");
-    put_signed(line, observation->size_bytes);
+    put_signed(line, "size_bytes", observation->size_bytes);
     trace_put_count(line, "lsn", observation->lsn);
     trace_put_count(line, "value", observation->value);
     trace_put_count(line, "value2", observation->value2);
     if (observation->stamp_unix_ns != 0) {
-        sim_builder_text(line, ",\"stamp_unix_ns\":");
-        put_signed(line, observation->stamp_unix_ns);
+        put_signed(line, "stamp_unix_ns", observation->stamp_unix_ns);
     }
 }
 

@@ -60,13 +60,7 @@ bool atomic_file_open(struct atomic_file *output, const char *path, struct sim_b
         return fail(path, "cannot be written", error_out);
     }
     fchmod(handle, 0666 & ~current_umask());
-    output->file = fdopen(handle, "w");
-    if (output->file == NULL) {
-        fail(path, "cannot be written", error_out);
-        close(handle);
-        process_temporary_remove(output->temporary);
-        return false;
-    }
+    output->file = sim_must(fdopen(handle, "w"));
     return true;
 }
 

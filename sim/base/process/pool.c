@@ -28,9 +28,8 @@ struct worker {
     void *job;
     int result, noise; /* pipes; -1: at their end */
     double began_s;
-    struct sim_builder output; /* Its memory is reused by the next worker in this slot. */
-    char noise_text[2 * PROCESS_NOISE_BYTES + 1];
-    size_t noise_bytes;
+    struct sim_builder output,
+        noise_text; /* Their memory is reused by the next worker in this slot. */
     bool is_killed, is_overflowed;
 };
 
@@ -39,7 +38,6 @@ struct process_pool {
     uint32_t running;
     struct pollfd *files;   /* owned; two a worker */
     struct worker *workers; /* owned */
-    char scratch[READ_BYTES];
 };
 
 struct process_pool *process_pool_new(const struct process_pool_spec *spec)
@@ -102,6 +100,7 @@ void process_pool_free(struct process_pool *pool)
             end_now(worker);
         }
         sim_builder_clear(&worker->output);
+        sim_builder_clear(&worker->noise_text);
     }
     free(pool->workers);
     free(pool->files);
@@ -177,16 +176,6 @@ static void work(struct process_pool *pool, pid_t parent, void *job, int result,
 
 /* ---- Starting --------------------------------------------------------------------------------------- */
 
-static struct worker *free_worker(struct process_pool *pool)
-{
-    for (uint32_t i = 0; i < pool->spec.jobs; i++) {
-        if (pool->workers[i].child == 0) {
-            return &pool->workers[i];
-        }
-    }
-    return NULL;
-}
-
 static int refuse(int files[4], char note_out[PROCESS_NOTE_BYTES], const char *what)
 {
     snprintf(note_out, PROCESS_NOTE_BYTES, "%s: %s", what, strerror(errno));
@@ -198,17 +187,17 @@ static int refuse(int files[4], char note_out[PROCESS_NOTE_BYTES], const char *w
 
 static bool make_pipe(int ends[2])
 {
-    if (pipe(ends) != 0) {
-        ends[0] = ends[1] = -1;
-        return false;
-    }
-    return fcntl(ends[0], F_SETFL, O_NONBLOCK) == 0;
+    return pipe(ends) == 0 && fcntl(ends[0], F_SETFL, O_NONBLOCK) == 0;
 }
 
 int process_pool_start(struct process_pool *pool, void *job, char note_out[PROCESS_NOTE_BYTES])
 {
+    RP_ASSERT(process_pool_has_room(pool));
     int files[4] = {-1, -1, -1, -1};
-    struct worker *worker = free_worker(pool);
+    struct worker *worker = pool->workers;
+    while (worker->child != 0) {
+        worker += 1;
+    }
     if (!make_pipe(files) || !make_pipe(files + 2)) {
         return refuse(files, note_out, "cannot create a pipe for a run");
     }
@@ -231,7 +220,7 @@ int process_pool_start(struct process_pool *pool, void *job, char note_out[PROCE
     worker->noise = files[2];
     worker->began_s = pool->spec.now();
     sim_builder_truncate(&worker->output, 0);
-    worker->noise_bytes = 0;
+    sim_builder_truncate(&worker->noise_text, 0);
     worker->is_killed = worker->is_overflowed = false;
     pool->running += 1;
     return 0;
@@ -256,29 +245,26 @@ static void keep_output(struct worker *worker, const char *bytes, size_t count)
     }
 }
 
-/* The last bytes only: twice as many are held, so that they are moved seldom. */
+/* The last bytes only. */
 static void keep_noise(struct worker *worker, const char *bytes, size_t count)
 {
-    if (count > PROCESS_NOISE_BYTES) {
-        bytes += count - PROCESS_NOISE_BYTES;
-        count = PROCESS_NOISE_BYTES;
-    }
-    if (worker->noise_bytes + count > 2 * PROCESS_NOISE_BYTES) {
-        memmove(worker->noise_text, worker->noise_text + worker->noise_bytes - PROCESS_NOISE_BYTES,
+    struct sim_builder *text = &worker->noise_text;
+    sim_builder_append(text, rp_view_make(bytes, count));
+    if (text->length_bytes > PROCESS_NOISE_BYTES) {
+        memmove(text->bytes, text->bytes + text->length_bytes - PROCESS_NOISE_BYTES,
                 PROCESS_NOISE_BYTES);
-        worker->noise_bytes = PROCESS_NOISE_BYTES;
+        sim_builder_truncate(text, PROCESS_NOISE_BYTES);
     }
-    memcpy(worker->noise_text + worker->noise_bytes, bytes, count);
-    worker->noise_bytes += count;
 }
 
 /* What is there now, and no more than that. */
-static void read_file(struct process_pool *pool, struct worker *worker, int *file,
+static void read_file(struct worker *worker, int *file,
                       void (*keep)(struct worker *worker, const char *bytes, size_t count))
 {
-    ssize_t count = *file < 0 ? -1 : read(*file, pool->scratch, sizeof pool->scratch);
+    char scratch[READ_BYTES];
+    ssize_t count = *file < 0 ? -1 : read(*file, scratch, sizeof scratch);
     if (count > 0) {
-        keep(worker, pool->scratch, (size_t)count);
+        keep(worker, scratch, (size_t)count);
     } else if (count == 0 || (*file >= 0 && errno != EINTR && errno != EAGAIN)) {
         close_file(file);
     }
@@ -288,10 +274,13 @@ static void read_file(struct process_pool *pool, struct worker *worker, int *fil
 static bool end_worker(struct process_pool *pool, struct worker *worker)
 {
     int status = reap(worker);
+    read_file(worker, &worker->noise, keep_noise);
+    close_file(&worker->noise);
     struct process_ended ended = {
         .job = worker->job,
         .output = worker->output.bytes,
         .output_bytes = worker->output.length_bytes,
+        .noise = worker->noise_text.bytes,
         .is_signalled = WIFSIGNALED(status),
         .signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0,
         .code = WIFEXITED(status) ? WEXITSTATUS(status) : 0,
@@ -299,12 +288,6 @@ static bool end_worker(struct process_pool *pool, struct worker *worker)
         .is_overflowed = worker->is_overflowed,
         .wall_s = pool->spec.now() - worker->began_s,
     };
-    read_file(pool, worker, &worker->noise, keep_noise);
-    close_file(&worker->noise);
-    size_t skipped =
-        worker->noise_bytes > PROCESS_NOISE_BYTES ? worker->noise_bytes - PROCESS_NOISE_BYTES : 0;
-    worker->noise_text[worker->noise_bytes] = '\0';
-    ended.noise = worker->noise_text + skipped;
     worker->child = 0;
     pool->running -= 1;
     return pool->spec.ended(pool->spec.context, &ended);
@@ -349,10 +332,10 @@ bool process_pool_wait(struct process_pool *pool, double timeout_s)
     for (uint32_t i = 0; i < pool->spec.jobs && count > 0 && is_good; i++) {
         struct worker *worker = &pool->workers[i];
         if (pool->files[2 * i + 1].revents != 0) {
-            read_file(pool, worker, &worker->noise, keep_noise);
+            read_file(worker, &worker->noise, keep_noise);
         }
         if (pool->files[2 * i].revents != 0) {
-            read_file(pool, worker, &worker->result, keep_output);
+            read_file(worker, &worker->result, keep_output);
             is_good = worker->result >= 0 || end_worker(pool, worker);
         }
     }

@@ -144,8 +144,8 @@ static void append_trace_record(struct node_trace *trace, struct sim_trace_recor
 void node_trace_add_observation(struct node_trace *trace, const struct rp_observation *observation)
 {
     if (!is_ignored(observation->kind)) {
-        struct sim_trace_record record = {
-            .sort = SIM_TRACE_OBSERVATION, .is_observation = true, .observation = *observation};
+        struct sim_trace_record record = {.sort = SIM_TRACE_OBSERVATION,
+                                          .observation = *observation};
         append_trace_record(trace, &record);
     }
 }

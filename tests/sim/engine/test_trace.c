@@ -16,8 +16,8 @@ static void on_record(void *context, const struct sim_trace_record *record)
         ck_assert_uint_eq(record->number, seen->next);
     }
     ck_assert_uint_eq(record->time_ns, record->number * 10);
-    ck_assert(record->is_observation == (record->number % 3 == 0));
-    if (record->is_observation) {
+    ck_assert((record->sort == SIM_TRACE_OBSERVATION) == (record->number % 3 == 0));
+    if (record->sort == SIM_TRACE_OBSERVATION) {
         ck_assert(rp_view_equal(record->node_id, rp_view_text("reader-1")));
         ck_assert(rp_view_equal(record->observation.path, rp_view_text("a\"\xff")));
         ck_assert_int_eq(record->observation.error, -5);
