@@ -58,11 +58,10 @@ struct sim_secrets sim_pod_secrets(const struct sim_pod *pod)
     return sim_secrets_of(&pod->config, pod->release);
 }
 
-void sim_pod_send_message(void *context, uint64_t target_raft_id, struct rp_view address,
-                          struct sim_raft_message *message, size_t size_bytes)
+void sim_pod_send_message(void *context, struct rp_view address, struct sim_raft_message *message,
+                          size_t size_bytes)
 {
     struct sim_pod *pod = context;
-    (void)target_raft_id;
     if (pod->endpoint == NULL || address.length_bytes == 0) {
         return;
     }
@@ -98,9 +97,8 @@ static void follow_foreign_leader(struct sim_pod *pod, const struct sim_raft_mes
     if (pod->world->run->world_count == 1 || sim_raft_folder_end(pod->folder).index != 0) {
         return;
     }
-    const struct sim_raft_envelope envelope = sim_raft_envelope_of(message);
-    const struct sim_pod *leader = find_foreign_pod(pod->world, envelope.source);
-    if (leader != NULL && envelope.target == sim_raft_folder_raft_id(pod->folder)) {
+    const struct sim_pod *leader = find_foreign_pod(pod->world, message->wire.source);
+    if (leader != NULL && message->wire.target == sim_raft_folder_raft_id(pod->folder)) {
         sim_raft_folder_set_cluster(pod->folder, sim_raft_folder_cluster(leader->folder));
     }
 }
@@ -108,8 +106,7 @@ static void follow_foreign_leader(struct sim_pod *pod, const struct sim_raft_mes
 /* Snapshots are numbered separately from other messages (message_guard.h). */
 static uint64_t unique_number(const struct sim_raft_message *message)
 {
-    return 2 * sim_raft_envelope_of(message).number +
-           (sim_raft_message_kind(message) == RP_RAFT_SNAPSHOT);
+    return 2 * message->wire.number + (sim_raft_message_kind(message) == RP_RAFT_SNAPSHOT);
 }
 
 /* Truth about a message that the library was given. */
@@ -117,24 +114,24 @@ static void tell_checks(struct sim_pod *pod, const struct message_block *holder,
                         const struct sim_net_arrival *arrival)
 {
     const struct sim_raft_message *message = holder->message;
-    const struct sim_raft_envelope envelope = sim_raft_envelope_of(message);
     struct sim_check_consensus seen = {
         .kind = rp_raft_kind_name(sim_raft_message_kind(message)),
         .term = sim_raft_message_term(message),
-        .source = envelope.source,
-        .is_pre_vote = envelope.is_pre_vote,
+        .source = message->wire.source,
+        .is_pre_vote =
+            message->wire.kind == RP_RAFT_VOTE && message->wire.body.request_vote.pre_vote,
         .is_call = sim_raft_message_kind(message) == RP_RAFT_TIMEOUT_NOW,
         .is_authentic = holder->is_authentic,
-        .has_other_secret = !sim_secrets_accept(pod->life_secrets, envelope.secrets),
-        .is_of_cluster = strcmp(envelope.cluster_name, pod->world->spec.cluster.name) == 0,
+        .has_other_secret = !sim_secrets_accept(pod->life_secrets, message->secrets),
+        .is_of_cluster = rp_view_is(message->wire.cluster_name, pod->world->spec.cluster.name),
         .is_across_folders =
-            is_across_folders(pod, envelope.source, sim_raft_message_kind(message)),
-        .is_addressed_here = envelope.target == sim_raft_folder_raft_id(pod->folder),
-        .is_of_session = (envelope.session == 0 ? arrival->session : envelope.session) ==
+            is_across_folders(pod, message->wire.source, sim_raft_message_kind(message)),
+        .is_addressed_here = message->wire.target == sim_raft_folder_raft_id(pod->folder),
+        .is_of_session = (message->wire.session == 0 ? arrival->session : message->wire.session) ==
                          sim_endpoint_session(pod->endpoint),
         .is_resent = arrival->is_resent,
         .bytes_hash = holder->bytes_hash,
-        .identity = {envelope.source_session, envelope.target, unique_number(message)},
+        .identity = {message->wire.source_session, message->wire.target, unique_number(message)},
     };
     pod->world->check->consensus(pod->checked, &seen);
 }
@@ -160,7 +157,7 @@ void sim_pod_receive_message(void *context, const struct sim_net_arrival *arriva
 /* ---- Attackers --------------------------------------------------------------------------------- */
 
 /* A message to a stopped node is sealed with this session. With 0, a recording of it would be valid for every later
- * process (struct sim_raft_envelope), which the real transport does not allow. */
+ * process (struct sim_raft_message), which the real transport does not allow. */
 #define SESSION_OF_NO_PROCESS UINT32_MAX
 
 /* Never 0. */
@@ -177,8 +174,8 @@ const struct sim_raft_message *sim_pod_raft_message(struct rp_chunk chunk)
 
 void sim_pod_note_recording(struct sim_pod *sender, const struct sim_raft_message *message)
 {
-    const struct sim_raft_envelope envelope = sim_raft_envelope_of(message);
-    const uint64_t identity[3] = {envelope.source_session, envelope.target, unique_number(message)};
+    const uint64_t identity[3] = {message->wire.source_session, message->wire.target,
+                                  unique_number(message)};
     sender->world->check->consensus_recorded(sender->checked, identity);
 }
 

@@ -383,11 +383,10 @@ static void free_consensus(struct sim_pod *pod, bool is_kill, bool is_host)
     if (is_kill) {
         const bool is_power_lost = is_host || sim_store_faults(pod->store).loses_unsynced;
         sim_consensus_raft_kill(pod->raft, is_power_lost);
-        sim_consensus_ideal_kill(pod->ideal);
     } else {
         sim_consensus_raft_free(pod->raft);
-        sim_consensus_ideal_free(pod->ideal);
     }
+    sim_consensus_ideal_free(pod->ideal);
     pod->raft = NULL;
     pod->ideal = NULL;
 }

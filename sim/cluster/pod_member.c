@@ -121,7 +121,7 @@ bool sim_pod_accepts_connection(struct sim_pod *pod, const struct sim_raft_messa
         return true;
     }
     struct sim_raft_connection *connection = &pod->connections[from % SIM_RAFT_CONNECTION_MAX];
-    const uint64_t session = sim_raft_envelope_of(message).source_session;
+    const uint64_t session = message->wire.source_session;
     const rp_time_ns now_ns = sim_world_true_now(world);
     if (connection->session != session) {
         *connection = (struct sim_raft_connection){session, pod_at_site(world, from), 0, 0};
@@ -190,7 +190,7 @@ struct rp_view sim_pod_connected_address(const struct sim_pod *pod,
                                                               : connection->outbound_until_ns;
         if (peer != NULL && peer->endpoint != NULL &&
             sim_endpoint_session(peer->endpoint) == connection->session &&
-            peer->member_id == sim_raft_envelope_of(message).target &&
+            peer->member_id == message->wire.target &&
             (!follows_address || rp_view_is(address, peer->raft_address)) &&
             sim_world_true_now(pod->world) < until_ns) {
             return sim_endpoint_address(peer->endpoint);

@@ -122,7 +122,7 @@ struct sim_world *sim_world_make(struct sim_run *run, const struct sim_world_spe
     /* Clusters of one run draw different raft ids. */
     sim_rng_init(&world->identities, spec->seed, "raft-ids",
                  rp_view_text(sim_world_is_first(world) ? NULL : spec->cluster.name), 0);
-    world->ideal_log = sim_ideal_log_new(&world->alloc, 0);
+    world->ideal_log = sim_ideal_log_new(&world->alloc);
     world->truth = sim_truth_new(world, &world->alloc);
     return world;
 }

@@ -10,8 +10,8 @@ void sim_world_spec_copy(const struct sim_world_spec *source, struct sim_world_s
 /* pod_datagram.c */
 struct sim_secrets sim_pod_secrets(const struct sim_pod *pod); /* of the next life */
 /* struct sim_consensus_transport */
-void sim_pod_send_message(void *pod, uint64_t target_raft_id, struct rp_view address,
-                          struct sim_raft_message *message, size_t size_bytes);
+void sim_pod_send_message(void *pod, struct rp_view address, struct sim_raft_message *message,
+                          size_t size_bytes);
 /* sim_datagram_fn */
 void sim_pod_receive_message(void *pod, const struct sim_net_arrival *arrival,
                              struct rp_chunk chunk);

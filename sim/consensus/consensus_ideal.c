@@ -16,7 +16,6 @@ struct membership {
 
 struct sim_ideal_log {
     const struct rp_alloc *alloc;
-    uint64_t snapshot_threshold;
     struct rp_block **entries; /* owned references; entry i has index i + 1; NULL: dropped */
     size_t dropped_count;      /* from the first on; the snapshot covers them */
     size_t entry_count, entry_capacity;
@@ -30,7 +29,7 @@ struct sim_ideal_log {
 
 /* A request of the node on its way to its end. */
 struct pending {
-    struct pending *next;
+    struct pending *next, *previous;
     struct rp_consensus_request *request;
     uint64_t wait_index; /* ends when this much is applied here; 0: at once */
     rp_time_ns deadline_ns;
@@ -47,20 +46,18 @@ struct sim_consensus_ideal {
     struct sim_range delay_ns;
     uint64_t raft_id;
     uint64_t applied_index;
-    uint64_t visible_index; /* everything up to here is due at `visible_ns` */
-    rp_time_ns visible_ns;
-    struct pending *pending; /* in order of asking */
+    uint64_t visible_index; /* everything up to here is due when `apply_timer` fires */
+    struct pending *pending, *last_pending; /* in order of asking */
     struct rp_timer apply_timer, run_timer;
     bool is_live, is_stopping, is_leader_news, has_caught_up;
 };
 
 /* ---- The log --------------------------------------------------------------------------------- */
 
-struct sim_ideal_log *sim_ideal_log_new(const struct rp_alloc *alloc, uint64_t snapshot_threshold)
+struct sim_ideal_log *sim_ideal_log_new(const struct rp_alloc *alloc)
 {
     struct sim_ideal_log *log = sim_allocate(alloc, sizeof *log);
     log->alloc = alloc;
-    log->snapshot_threshold = snapshot_threshold;
     rp_table_init(&log->memberships, alloc);
     return log;
 }
@@ -150,6 +147,14 @@ static void run_soon(struct sim_consensus_ideal *member)
     }
 }
 
+static void announce_leader(struct sim_consensus_ideal *member)
+{
+    if (member != NULL) {
+        member->is_leader_news = true;
+        run_soon(member);
+    }
+}
+
 static bool leads(const struct sim_consensus_ideal *member)
 {
     return member->is_live && !member->is_stopping &&
@@ -165,8 +170,8 @@ static void schedule_apply(struct sim_consensus_ideal *member)
         return;
     }
     member->visible_index = member->log->entry_count;
-    member->visible_ns = now_of(member) + sim_rng_range(&member->random, member->delay_ns);
-    member->clock.arm(member->clock.state, &member->apply_timer, member->visible_ns);
+    const rp_time_ns visible_ns = now_of(member) + sim_rng_range(&member->random, member->delay_ns);
+    member->clock.arm(member->clock.state, &member->apply_timer, visible_ns);
 }
 
 static void set_leader(struct sim_ideal_log *log, uint64_t raft_id)
@@ -177,8 +182,7 @@ static void set_leader(struct sim_ideal_log *log, uint64_t raft_id)
     log->leader_raft_id = raft_id;
     log->term += raft_id != 0;
     for (struct sim_consensus_ideal *live = log->first_live; live != NULL; live = live->next) {
-        live->is_leader_news = true;
-        run_soon(live);
+        announce_leader(live);
     }
 }
 
@@ -222,44 +226,27 @@ static void enqueue(struct sim_consensus_ideal *member, struct rp_consensus_requ
     request->port_handle = 1;
     request->index = wait_index;
     request->apply_error = 0;
-    *pending = (struct pending){NULL, request, wait_index, deadline_ns, error};
-    struct pending **link = &member->pending;
-    while (*link != NULL) {
-        link = &(*link)->next;
-    }
-    *link = pending;
-    if (wait_index == 0 || error != 0 || wait_index <= member->applied_index) {
+    *pending = (struct pending){NULL, NULL, request, wait_index, deadline_ns, error};
+    RP_QUEUE_APPEND(member->pending, member->last_pending, pending);
+    if (error != 0 || wait_index <= member->applied_index) {
         run_soon(member);
     } else if (deadline_ns != RP_TIME_NEVER && !rp_timer_is_armed(&member->run_timer)) {
         member->clock.arm(member->clock.state, &member->run_timer, deadline_ns);
     }
 }
 
-/* The end of a request, if it has come: 1 no, else an error or 0. */
-static int outcome_of(const struct sim_consensus_ideal *member, const struct pending *pending)
+/* Returns the first request that has ended, with its result in `error`, or NULL. */
+static struct pending *take_ended(struct sim_consensus_ideal *member)
 {
-    if (pending->error != 0) {
-        return pending->error;
-    }
-    if (pending->wait_index <= member->applied_index) {
-        return 0;
-    }
-    if (member->is_stopping) {
-        return RP_ERR_STOPPED;
-    }
-    return now_of(member) >= pending->deadline_ns ? RP_ERR_TIMEOUT : 1;
-}
-
-static struct pending *take_ended(struct sim_consensus_ideal *member, int *error_out)
-{
-    for (struct pending **link = &member->pending; *link != NULL; link = &(*link)->next) {
-        struct pending *pending = *link;
-        int outcome = outcome_of(member, pending);
-        if (outcome <= 0) {
-            *link = pending->next;
-            *error_out = outcome;
-            return pending;
+    for (struct pending *pending = member->pending; pending != NULL; pending = pending->next) {
+        if (pending->error == 0 && pending->wait_index > member->applied_index) {
+            if (!member->is_stopping && now_of(member) < pending->deadline_ns) {
+                continue;
+            }
+            pending->error = member->is_stopping ? RP_ERR_STOPPED : RP_ERR_TIMEOUT;
         }
+        RP_QUEUE_REMOVE(member->pending, member->last_pending, pending);
+        return pending;
     }
     return NULL;
 }
@@ -298,30 +285,12 @@ int sim_ideal_log_snapshot(struct sim_ideal_log *log, struct sim_consensus_ideal
 static void install_snapshot(struct sim_consensus_ideal *member)
 {
     const struct sim_ideal_log *log = member->log;
-    if (log->snapshot == NULL || log->snapshot_index <= member->applied_index) {
+    if (log->snapshot_index <= member->applied_index) {
         return;
     }
     struct rp_view view = rp_view_make(log->snapshot->bytes, log->snapshot->length_bytes);
     if (member->events.restore(member->events.context, view) == 0) {
         member->applied_index = log->snapshot_index;
-    }
-}
-
-/* A member far behind begins with the leader's state, or with one that was taken by choice. */
-static void catch_up(struct sim_consensus_ideal *member)
-{
-    struct sim_ideal_log *log = member->log;
-    const struct membership *leader = membership_of(log, log->leader_raft_id);
-    bool is_far = log->snapshot_threshold != 0 && log->entry_count > log->snapshot_threshold;
-    struct sim_consensus_ideal *source = leader == NULL ? NULL : leader->live;
-    bool is_stale =
-        log->snapshot == NULL ||
-        (source != NULL && source->applied_index > log->snapshot_index + log->snapshot_threshold);
-    if (is_far && is_stale && source != NULL && source != member) {
-        rp_ignore(sim_ideal_log_snapshot(log, source)); /* else the log has it all */
-    }
-    if (is_far || log->snapshot_threshold == 0 || member->applied_index < log->dropped_count) {
-        install_snapshot(member);
     }
 }
 
@@ -332,7 +301,7 @@ static void on_run(void *context)
     if (!member->has_caught_up && !member->is_stopping &&
         membership_of(member->log, member->raft_id) != NULL) {
         member->has_caught_up = true;
-        catch_up(member);
+        install_snapshot(member);
     }
     schedule_apply(member);
     if (member->is_leader_news && !member->is_stopping) {
@@ -340,10 +309,9 @@ static void on_run(void *context)
         member->events.leader_changed(member->events.context);
     }
     bool is_stopping = member->is_stopping;
-    int error = 0;
-    struct pending *pending = take_ended(member, &error);
-    while (pending != NULL) {
+    for (struct pending *pending; (pending = take_ended(member)) != NULL;) {
         struct rp_consensus_request *request = pending->request;
+        const int error = pending->error;
         bool is_last = is_stopping && member->pending == NULL;
         rp_release(member->alloc, pending);
         request->port_handle = 0;
@@ -354,7 +322,6 @@ static void on_run(void *context)
         if (is_last) {
             return;
         }
-        pending = take_ended(member, &error);
     }
     arm_deadline(member);
 }
@@ -404,8 +371,7 @@ static int port_start(void *state, bool is_bootstrap)
     if (log->leader_raft_id == 0) {
         choose_leader(log, 0);
     }
-    member->is_leader_news = true;
-    run_soon(member);
+    announce_leader(member);
     return 0;
 }
 
@@ -461,15 +427,9 @@ static void port_admit(void *state, struct rp_consensus_request *request,
 {
     struct sim_consensus_ideal *member = state;
     int error = leader_error(member);
-    if (error == 0 && membership_add(member->log, admitted->raft_id) != 0) {
-        error = RP_ERR_NOMEM;
-    }
+    error = error != 0 ? error : membership_add(member->log, admitted->raft_id);
     if (error == 0) {
-        struct membership *membership = membership_of(member->log, admitted->raft_id);
-        if (membership->live != NULL) {
-            membership->live->is_leader_news = true;
-            run_soon(membership->live);
-        }
+        announce_leader(membership_of(member->log, admitted->raft_id)->live);
     }
     enqueue(member, request, 0, deadline_ns, error);
 }
@@ -520,12 +480,8 @@ static void port_transfer(void *state, struct rp_consensus_request *request, rp_
     struct sim_consensus_ideal *member = state;
     int error = 0;
     if (leads(member)) {
-        uint64_t before = member->log->leader_raft_id;
-        choose_leader(member->log, before);
-        if (member->log->leader_raft_id == 0) {
-            choose_leader(member->log, 0); /* nobody else lives */
-            error = RP_ERR_UNREACHABLE;
-        }
+        sim_ideal_log_elect(member->log);
+        error = leads(member) ? RP_ERR_UNREACHABLE : 0; /* nobody else lives */
     }
     enqueue(member, request, 0, deadline_ns, error);
 }
@@ -576,7 +532,7 @@ int sim_ideal_log_truncate(struct sim_ideal_log *log, struct sim_consensus_ideal
 
 uint64_t sim_ideal_log_snapshot_index(const struct sim_ideal_log *log)
 {
-    return log->snapshot == NULL ? 0 : log->snapshot_index;
+    return log->snapshot_index;
 }
 
 uint64_t sim_ideal_log_first_index(const struct sim_ideal_log *log)
@@ -596,8 +552,7 @@ int sim_ideal_log_lead(struct sim_ideal_log *log, uint64_t raft_id)
 
 void sim_ideal_log_elect(struct sim_ideal_log *log)
 {
-    uint64_t before = log->leader_raft_id;
-    choose_leader(log, before);
+    choose_leader(log, log->leader_raft_id);
     if (log->leader_raft_id == 0) {
         choose_leader(log, 0);
     }
@@ -629,21 +584,13 @@ void sim_consensus_ideal_bind(struct sim_consensus_ideal *member,
     member->events = *events;
 }
 
-void sim_consensus_ideal_kill(struct sim_consensus_ideal *member)
-{
-    if (member != NULL) {
-        member->is_stopping = true;
-        leave_world(member);
-        sim_consensus_ideal_free(member);
-    }
-}
-
 void sim_consensus_ideal_free(struct sim_consensus_ideal *member)
 {
     if (member == NULL) {
         return;
     }
-    RP_ASSERT(!member->is_live);
+    member->is_stopping = true;
+    leave_world(member);
     member->clock.disarm(member->clock.state, &member->apply_timer);
     member->clock.disarm(member->clock.state, &member->run_timer);
     while (member->pending != NULL) {

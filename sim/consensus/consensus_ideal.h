@@ -13,9 +13,7 @@
 /* The log that the members of a world share. */
 struct sim_ideal_log;
 
-/* `snapshot_threshold`: a member further behind when it starts gets the leader's snapshot first;
- * 0: always a full replay. */
-struct sim_ideal_log *sim_ideal_log_new(const struct rp_alloc *alloc, uint64_t snapshot_threshold);
+struct sim_ideal_log *sim_ideal_log_new(const struct rp_alloc *alloc);
 void sim_ideal_log_free(struct sim_ideal_log *log); /* after its members; NULL is fine */
 
 /* Was that raft id ever let in? Alive or not. */
@@ -51,9 +49,7 @@ sim_consensus_ideal_new(const struct sim_consensus_ideal_params *params);
 void sim_consensus_ideal_bind(struct sim_consensus_ideal *member,
                               const struct rp_consensus_events *events);
 struct rp_consensus_port sim_consensus_ideal_port(struct sim_consensus_ideal *member);
-/* The process died: no event, no `done` any more. Frees the member. NULL is fine. */
-void sim_consensus_ideal_kill(struct sim_consensus_ideal *member);
-/* After the `done` of stop, or before start. NULL is fine. */
+/* After the `done` of stop, or when the process died: no event, no `done` any more. NULL is fine. */
 void sim_consensus_ideal_free(struct sim_consensus_ideal *member);
 
 #endif

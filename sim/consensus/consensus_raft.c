@@ -21,7 +21,8 @@ struct sent {
 struct held_message {
     struct held_message *next, *previous;
     struct sim_raft_message *message; /* owned reference */
-    char *address;                    /* owned; where it goes. NULL: it came */
+    struct rp_view address;           /* where it goes, in `text`; empty if it came */
+    uint8_t text[];
 };
 
 struct held_messages {
@@ -32,9 +33,8 @@ struct sim_consensus_raft {
     const struct rp_alloc *alloc;
     struct rp_clock_port clock;
     struct sim_raft_folder *folder;
-    struct sim_consensus_raft_params params; /* its `config` and views are stale */
-    char *address, *cluster_name;            /* owned */
-    size_t address_bytes;
+    struct sim_consensus_raft_params
+        params; /* its `config` is stale, and its views point into `texts` */
     struct sim_rng election_random, tick_random;
 
     struct raft_io io;
@@ -56,6 +56,7 @@ struct sim_consensus_raft {
     bool is_io_closed;
     raft_io_close_cb close_done; /* while the close waits for the disk */
     struct rp_timer close_timer;
+    uint8_t texts[];
 };
 
 /* ---- Small helpers --------------------------------------------------------------------------- */
@@ -68,10 +69,8 @@ static rp_time_ns now_of(const struct sim_consensus_raft *member)
 static void note(const struct sim_consensus_raft *member, enum sim_raft_note what, uint64_t first,
                  uint64_t second, uint64_t third, uint64_t fourth)
 {
-    if (member->params.note != NULL) {
-        const uint64_t detail[4] = {first, second, third, fourth};
-        member->params.note(member->params.note_context, what, detail);
-    }
+    member->params.note(member->params.note_context, what,
+                        (const uint64_t[4]){first, second, third, fourth});
 }
 
 /* ---- References to commands (raft_loans.c) --------------------------------------------------- */
@@ -120,14 +119,6 @@ static void route_set(void *context, uint64_t raft_id, struct rp_view address)
     }
 }
 
-/* What we know, else what libraft's configuration says. */
-static struct rp_view route_get(const struct sim_consensus_raft *member, uint64_t raft_id,
-                                const char *configured_address)
-{
-    struct rp_view known = rp_raft_routes_get(&member->routes, raft_id);
-    return known.length_bytes > 0 ? known : rp_bridge_address_host(configured_address);
-}
-
 /* ---- Sending --------------------------------------------------------------------------------- */
 
 static struct sim_consensus_raft *member_of(const struct raft_io *io)
@@ -152,16 +143,15 @@ static void complete_sends(struct sim_consensus_raft *member, int status)
 
 /* Without memory it is lost, as a message may be. */
 static void hold(struct sim_consensus_raft *member, struct held_messages *list,
-                 struct sim_raft_message *message, char *address)
+                 struct sim_raft_message *message, struct rp_view address)
 {
-    struct held_message *held = rp_allocate_zeroed(member->alloc, sizeof *held);
-    if (held == NULL) {
-        rp_release(member->alloc, address);
-        return;
+    struct held_message *held = rp_allocate(member->alloc, sizeof *held + address.length_bytes);
+    if (held != NULL) {
+        uint8_t *text = held->text;
+        held->message = sim_raft_message_retain(message);
+        held->address = rp_view_place(&text, address);
+        RP_QUEUE_APPEND(list->first, list->last, held);
     }
-    held->message = sim_raft_message_retain(message);
-    held->address = address;
-    RP_QUEUE_APPEND(list->first, list->last, held);
 }
 
 static void drop_first_held(struct sim_consensus_raft *member, struct held_messages *list)
@@ -169,7 +159,6 @@ static void drop_first_held(struct sim_consensus_raft *member, struct held_messa
     struct held_message *held = list->first;
     RP_QUEUE_REMOVE(list->first, list->last, held);
     sim_raft_message_release(held->message);
-    rp_release(member->alloc, held->address);
     rp_release(member->alloc, held);
 }
 
@@ -193,7 +182,7 @@ static bool admit_snapshot(struct sim_consensus_raft *member, struct sim_raft_me
                  held->message->reference_count > 1;
     }
     if (count < SNAPSHOTS_IN_TRANSIT_MAX) {
-        hold(member, list, message, NULL);
+        hold(member, list, message, rp_view_text(NULL));
     }
     return count < SNAPSHOTS_IN_TRANSIT_MAX;
 }
@@ -206,16 +195,19 @@ static void transport(struct sim_consensus_raft *member, struct sim_raft_message
     }
     note(member, SIM_RAFT_NOTE_SENT, message->wire.kind, message->wire.target,
          sim_raft_message_term(message), message->size_bytes);
-    member->params.transport.send(member->params.transport.context, message->wire.target, address,
-                                  message, message->size_bytes);
+    member->params.transport.send(member->params.transport.context, address, message,
+                                  message->size_bytes);
 }
 
 static void post(struct sim_consensus_raft *member, struct sim_raft_message *message,
                  const char *configured_address)
 {
-    const struct rp_view address = route_get(member, message->wire.target, configured_address);
+    /* What we know, else what libraft's configuration says. */
+    const struct rp_view known = rp_raft_routes_get(&member->routes, message->wire.target);
+    const struct rp_view address =
+        known.length_bytes > 0 ? known : rp_bridge_address_host(configured_address);
     if (member->disk.is_held_up) {
-        hold(member, &member->unsent, message, rp_raft_text(member->alloc, address));
+        hold(member, &member->unsent, message, address);
     } else {
         transport(member, message, address);
     }
@@ -224,9 +216,9 @@ static void post(struct sim_consensus_raft *member, struct sim_raft_message *mes
 static struct sim_raft_message *message_to(struct sim_consensus_raft *member, uint64_t target,
                                            enum rp_raft_kind kind)
 {
-    struct sim_raft_message *message = raft_message_new(
-        member->alloc, kind, member->folder->raft_id, target,
-        rp_view_make(member->address, member->address_bytes), member->guard.cluster_name);
+    struct sim_raft_message *message =
+        raft_message_new(member->alloc, kind, member->folder->raft_id, target,
+                         member->params.raft_address, member->guard.cluster_name);
     if (message == NULL) {
         return NULL;
     }
@@ -286,7 +278,7 @@ static void go_on(struct sim_consensus_raft *member)
     member->disk.is_held_up = false;
     while (member->unsent.first != NULL) {
         const struct held_message *held = member->unsent.first;
-        transport(member, held->message, rp_view_text(held->address));
+        transport(member, held->message, held->address);
         drop_first_held(member, &member->unsent);
     }
     while (member->unheard.first != NULL && !member->disk.is_held_up) {
@@ -310,38 +302,18 @@ static void on_disk(void *context)
     }
 }
 
-/* The bytes of an entry to append: those of the message it came in, or a copy of its own. */
-static int append_block(struct sim_consensus_raft *member, const struct raft_entry *entry,
-                        uint64_t index, struct rp_block **block_out)
-{
-    const struct sim_raft_message *message = member->receiving;
-    if (message != NULL && message->wire.kind == RP_RAFT_APPEND) {
-        const struct raft_append_entries *append = &message->wire.body.append_entries;
-        uint64_t first_index = append->prev_log_index + 1;
-        if (index >= first_index && index - first_index < append->n_entries &&
-            message->entries[index - first_index].term == entry->term) {
-            *block_out = rp_block_retain(message->entries[index - first_index].block);
-            return 0;
-        }
-    }
-    return raft_loans_share_or_copy(&member->loans, member->alloc, &entry->buf, block_out);
-}
-
-/* NULL: no memory. */
+/* Entries that came in a message share its bytes. NULL: no memory. */
 static struct raft_shared_entry *share_entries(struct sim_consensus_raft *member,
                                                const struct raft_entry entries[], size_t count)
 {
-    struct raft_shared_entry *shared = rp_allocate(member->alloc, count * sizeof *shared);
-    for (size_t row = 0; shared != NULL && row < count; row += 1) {
-        shared[row].term = entries[row].term;
-        shared[row].type = entries[row].type;
-        if (append_block(member, &entries[row], member->disk.next_index + row,
-                         &shared[row].block) != 0) {
-            raft_shared_entries_free(member->alloc, shared, row);
-            return NULL;
-        }
+    const struct sim_raft_message *message = member->receiving;
+    struct raft_entry_range received = {0};
+    if (message != NULL && message->wire.kind == RP_RAFT_APPEND) {
+        const struct raft_append_entries *append = &message->wire.body.append_entries;
+        received = (struct raft_entry_range){message->entries, append->prev_log_index + 1,
+                                             append->n_entries};
     }
-    return shared;
+    return raft_loans_share(&member->loans, entries, member->disk.next_index, count, received);
 }
 
 static int io_append(struct raft_io *io, struct raft_io_append *request,
@@ -351,18 +323,10 @@ static int io_append(struct raft_io *io, struct raft_io_append *request,
     if (member->is_io_closed) {
         return RAFT_CANCELED;
     }
-    struct raft_disk_op *op = raft_disk_op_new(&member->disk, RAFT_DISK_APPEND);
-    struct raft_shared_entry *shared = op == NULL ? NULL : share_entries(member, entries, count);
-    if (shared == NULL) {
-        rp_release(member->alloc, op);
-        return RAFT_NOMEM;
-    }
-    op->append = request;
-    op->append_done = done;
-    op->entries = shared;
-    op->entry_count = count;
-    raft_disk_submit(&member->disk, op);
-    return 0;
+    struct raft_disk_op op = {.kind = RAFT_DISK_APPEND, .append = request, .append_done = done};
+    op.entries = share_entries(member, entries, count);
+    op.entry_count = count;
+    return op.entries == NULL ? RAFT_NOMEM : raft_disk_submit(&member->disk, op);
 }
 
 static int io_truncate(struct raft_io *io, raft_index index)
@@ -381,17 +345,9 @@ static int put_block(struct sim_consensus_raft *member, const struct raft_snapsh
         *block_out = rp_block_retain(message->block);
         return 0;
     }
-    size_t length_bytes = 0;
-    for (unsigned i = 0; i < snapshot->n_bufs; i++) {
-        length_bytes += snapshot->bufs[i].len;
-    }
-    uint8_t *bytes;
-    int error = rp_block_new(member->alloc, length_bytes, block_out, &bytes);
-    for (unsigned i = 0; error == 0 && i < snapshot->n_bufs; i++) {
-        memcpy(bytes, snapshot->bufs[i].base, snapshot->bufs[i].len);
-        bytes += snapshot->bufs[i].len;
-    }
-    return error;
+    RP_ASSERT(snapshot->n_bufs == 1);
+    return rp_block_copy(member->alloc, rp_view_make(snapshot->bufs->base, snapshot->bufs->len),
+                         block_out);
 }
 
 static int io_snapshot_put(struct raft_io *io, unsigned trailing,
@@ -399,44 +355,31 @@ static int io_snapshot_put(struct raft_io *io, unsigned trailing,
                            const struct raft_snapshot *snapshot, raft_io_snapshot_put_cb done)
 {
     struct sim_consensus_raft *member = member_of(io);
-    struct raft_disk_op *op =
-        member->is_io_closed ? NULL : raft_disk_op_new(&member->disk, RAFT_DISK_SNAPSHOT_PUT);
-    if (op == NULL) {
-        return member->is_io_closed ? RAFT_CANCELED : RAFT_NOMEM;
+    if (member->is_io_closed) {
+        return RAFT_CANCELED;
     }
     raft_loans_end_compacted(&member->loans, io->data);
-    op->put = request;
-    op->put_done = done;
-    op->trailing = trailing;
-    op->snapshot.index = snapshot->index;
-    op->snapshot.term = snapshot->term;
-    op->snapshot.configuration_index = snapshot->configuration_index;
-    if (put_block(member, snapshot, &op->snapshot.block) != 0) {
-        rp_release(member->alloc, op);
+    struct raft_disk_op op = {.kind = RAFT_DISK_SNAPSHOT_PUT,
+                              .put = request,
+                              .put_done = done,
+                              .trailing = trailing,
+                              .snapshot = {snapshot->index, snapshot->term,
+                                           .configuration_index = snapshot->configuration_index}};
+    if (put_block(member, snapshot, &op.snapshot.block) != 0 ||
+        raft_configuration_copy(&snapshot->configuration, &op.snapshot.configuration) != 0) {
+        raft_stored_snapshot_clear(&op.snapshot);
         return RAFT_NOMEM;
     }
-    if (raft_configuration_copy(&snapshot->configuration, &op->snapshot.configuration) != 0) {
-        rp_block_release(op->snapshot.block);
-        rp_release(member->alloc, op);
-        return RAFT_NOMEM;
-    }
-    raft_disk_submit(&member->disk, op);
-    return 0;
+    return raft_disk_submit(&member->disk, op);
 }
 
 static int io_snapshot_get(struct raft_io *io, struct raft_io_snapshot_get *request,
                            raft_io_snapshot_get_cb done)
 {
     struct sim_consensus_raft *member = member_of(io);
-    struct raft_disk_op *op =
-        member->is_io_closed ? NULL : raft_disk_op_new(&member->disk, RAFT_DISK_SNAPSHOT_GET);
-    if (op == NULL) {
-        return member->is_io_closed ? RAFT_CANCELED : RAFT_NOMEM;
-    }
-    op->get = request;
-    op->get_done = done;
-    raft_disk_submit(&member->disk, op);
-    return 0;
+    const struct raft_disk_op op = {
+        .kind = RAFT_DISK_SNAPSHOT_GET, .get = request, .get_done = done};
+    return member->is_io_closed ? RAFT_CANCELED : raft_disk_submit(&member->disk, op);
 }
 
 /* The library takes both for durable when the call returns. So until they are, it gets nothing to work on,
@@ -478,9 +421,6 @@ static int encode_with_founders(const struct sim_consensus_raft *member,
 {
     struct raft_configuration members;
     int status = raft_configuration_copy(configuration, &members);
-    if (status != 0) {
-        return status;
-    }
     for (size_t row = 0; status == 0 && row < member->params.founder_count; row += 1) {
         status = add_founder(&members, &member->params.founders[row]);
     }
@@ -545,7 +485,13 @@ static int io_load(struct raft_io *io, raft_term *term, raft_id *voted_for,
     raft_folder_synced(folder,
                        sim_raft_folder_last_index(folder)); /* a start syncs what it finds */
     member->disk.next_index = sim_raft_folder_last_index(folder) + 1;
-    return raft_folder_load(folder, snapshot, start_index, entries, count);
+    struct rp_stored_log log;
+    const int status = raft_folder_load(folder, &log);
+    *snapshot = log.snapshot;
+    *start_index = log.start_index;
+    *entries = log.entries;
+    *count = log.count;
+    return status;
 }
 
 static void on_tick(void *context)
@@ -692,7 +638,7 @@ bool sim_consensus_raft_deliver(struct sim_consensus_raft *member, struct sim_ra
         return false;
     }
     if (member->disk.is_held_up) {
-        hold(member, &member->unheard, message, NULL);
+        hold(member, &member->unheard, message, rp_view_text(NULL));
     } else {
         hear(member, message);
     }
@@ -709,16 +655,6 @@ static void seed_streams(struct sim_consensus_raft *member, uint64_t seed, uint6
     sim_rng_init(&member->election_random, seed, "raft-election", view, incarnation);
     sim_rng_init(&member->tick_random, seed, "raft-tick", view, incarnation);
     sim_rng_init(&member->disk.random, seed, "raft-disk", view, incarnation);
-}
-
-static void discard(struct sim_consensus_raft *member)
-{
-    raft_loans_clear(&member->loans);
-    rp_raft_routes_clear(&member->routes);
-    rp_raft_guard_clear(&member->guard);
-    rp_release(member->alloc, member->address);
-    rp_release(member->alloc, member->cluster_name);
-    rp_release(member->alloc, member);
 }
 
 static void on_failed(void *context, const char *reason)
@@ -757,7 +693,9 @@ static int create_bridge(struct sim_consensus_raft *member,
 int sim_consensus_raft_new(const struct sim_consensus_raft_params *params,
                            struct sim_consensus_raft **member_out)
 {
-    struct sim_consensus_raft *member = rp_allocate_zeroed(params->alloc, sizeof *member);
+    struct sim_consensus_raft *member =
+        rp_allocate_zeroed(params->alloc, sizeof *member + params->raft_address.length_bytes +
+                                              params->cluster_name.length_bytes);
     if (member == NULL) {
         return RP_ERR_NOMEM;
     }
@@ -772,21 +710,11 @@ int sim_consensus_raft_new(const struct sim_consensus_raft_params *params,
     member->params = *params;
     member->close_timer = (struct rp_timer){end_close, member, 0};
     member->tick_timer = (struct rp_timer){on_tick, member, 0};
-    member->disk = (struct raft_disk){.alloc = params->alloc,
-                                      .clock = params->clock,
-                                      .folder = params->folder,
-                                      .volume = params->volume,
-                                      .latency_ns = params->disk_latency_ns,
-                                      .sync_ns = params->disk_sync_ns,
-                                      .has_reserve = params->has_reserve,
-                                      .note = params->note,
-                                      .note_context = params->note_context,
-                                      .timer = {on_disk, member, 0}};
-    raft_disk_init(&member->disk);
-    member->address = rp_raft_text(params->alloc, params->raft_address);
-    member->address_bytes = params->raft_address.length_bytes;
-    member->cluster_name = rp_raft_text(params->alloc, params->cluster_name);
-    member->guard.cluster_name = rp_view_text(member->cluster_name);
+    raft_disk_init(&member->disk, &member->params, (struct rp_timer){on_disk, member, 0});
+    uint8_t *text = member->texts;
+    member->params.raft_address = rp_view_place(&text, params->raft_address);
+    member->params.cluster_name = rp_view_place(&text, params->cluster_name);
+    member->guard.cluster_name = member->params.cluster_name;
     seed_streams(member, params->seed, params->incarnation);
     member->io = (struct raft_io){
         .version = 1,
@@ -807,11 +735,9 @@ int sim_consensus_raft_new(const struct sim_consensus_raft_params *params,
         .time = io_time,
         .random = io_random,
     };
-    int error = member->address == NULL || member->cluster_name == NULL
-                    ? RP_ERR_NOMEM
-                    : create_bridge(member, params);
+    int error = create_bridge(member, params);
     if (error != 0) {
-        discard(member);
+        sim_consensus_raft_free(member);
         return error;
     }
     *member_out = member;
@@ -846,7 +772,10 @@ void sim_consensus_raft_free(struct sim_consensus_raft *member)
 {
     if (member != NULL) {
         rp_bridge_free(member->bridge);
-        discard(member);
+        raft_loans_clear(&member->loans);
+        rp_raft_routes_clear(&member->routes);
+        rp_raft_guard_clear(&member->guard);
+        rp_release(member->alloc, member);
     }
 }
 

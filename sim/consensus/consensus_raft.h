@@ -102,8 +102,8 @@ struct sim_consensus_transport {
     /* Carry `message` to whoever is at `address` now (host:port, what this member believes of the
      * target; empty when it knows none). Retain it to keep it; deliver it by
      * sim_consensus_raft_deliver, later, or drop it. Never calls back. */
-    void (*send)(void *context, uint64_t target_raft_id, struct rp_view address,
-                 struct sim_raft_message *message, size_t size_bytes);
+    void (*send)(void *context, struct rp_view address, struct sim_raft_message *message,
+                 size_t size_bytes);
 };
 
 /* ---- One life -------------------------------------------------------------------------------- */
@@ -155,7 +155,6 @@ struct sim_consensus_raft_params {
     size_t founder_count;
     struct rp_log_port log;
     struct sim_consensus_transport transport;
-    /* May be NULL. */
     void (*note)(void *context, enum sim_raft_note note, const uint64_t detail[4]);
     /* As rp_bridge_world has it, with `note_context`. May be NULL. */
     void (*failed)(void *context, const char *reason);

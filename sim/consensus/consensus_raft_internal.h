@@ -4,10 +4,10 @@
 
 #include <raft.h>
 
-#include "protocol/raft/message.h"
 #include "protocol/raft/message_guard.h"
 #include "protocol/raft/routes.h"
-#include "sim/consensus/consensus_raft.h"
+#include "protocol/raft/stored_log.h"
+#include "sim/consensus/raft_wire.h"
 #include "sim/consensus/snapshot_damage.h"
 #include "sim/store/store.h"
 
@@ -49,20 +49,6 @@ struct sim_raft_folder {
     struct raft_configuration decoded;
 };
 
-struct sim_raft_message {
-    const struct rp_alloc *alloc;
-    uint32_t reference_count;
-    /* Its payload is in the members below, and its texts are these. The session is that of a recording: whom it
-     * was sent to; 0: the arrival's. */
-    struct rp_raft_message wire;
-    size_t size_bytes;
-    struct sim_secrets secrets;                       /* of its sender; all 0: no member made it */
-    struct raft_shared_entry *entries;                /* owned; NULL but for RP_RAFT_APPEND */
-    struct raft_configuration snapshot_configuration; /* RP_RAFT_SNAPSHOT */
-    struct rp_block *block;                           /* its bytes, or those of our own messages */
-    char texts[]; /* the sender's address, then the cluster's name; each ends with NUL */
-};
-
 /* ---- raft_folder.c --------------------------------------------------------------------------- */
 
 /* Releases the entries' blocks and the array. */
@@ -82,9 +68,7 @@ bool raft_folder_install(struct sim_raft_folder *folder, struct raft_stored_snap
                          uint64_t trailing);
 void raft_folder_lose_unsynced(struct sim_raft_folder *folder);
 /* For raft_io.load; all memory is the library's. Errors: RAFT_NOMEM. */
-int raft_folder_load(const struct sim_raft_folder *folder, struct raft_snapshot **snapshot_out,
-                     raft_index *start_index_out, struct raft_entry **entries_out,
-                     size_t *count_out);
+int raft_folder_load(const struct sim_raft_folder *folder, struct rp_stored_log *log_out);
 /* What a read of the snapshot gives. */
 struct rp_block *raft_snapshot_bytes(const struct raft_stored_snapshot *stored);
 /* Of a snapshot that has come; the bytes are the library's. Without memory they stay sound. */
@@ -95,6 +79,8 @@ void raft_stored_snapshot_clear(struct raft_stored_snapshot *snapshot);
 
 int raft_configuration_copy(const struct raft_configuration *source,
                             struct raft_configuration *target);
+/* The bytes are NULL if memory runs out. */
+struct raft_buffer raft_block_copy_out(const struct rp_block *block);
 /* One batch for the bytes of `count` entries, as the library wants them. */
 int raft_entries_copy_out(const struct raft_shared_entry *shared, size_t count,
                           struct raft_entry **entries_out);
@@ -135,13 +121,11 @@ struct raft_disk_queue {
  * Term and vote have turns of their own, and the log waits for them. */
 struct raft_disk {
     const struct rp_alloc *alloc;
-    struct rp_clock_port clock;     /* the node's own */
-    struct sim_raft_folder *folder; /* borrowed */
-    struct sim_store *volume;       /* borrowed */
-    struct sim_range latency_ns, sync_ns;
+    struct rp_clock_port clock;                     /* the node's own */
+    struct sim_raft_folder *folder;                 /* borrowed */
+    struct sim_store *volume;                       /* borrowed */
+    const struct sim_consensus_raft_params *params; /* borrowed */
     struct sim_rng random;
-    void (*note)(void *context, enum sim_raft_note note, const uint64_t detail[4]); /* or NULL */
-    void *note_context;
     /* The owner's: it calls raft_disk_finish_due, and goes on if it was held up and is_metadata_waiting
      * is false. */
     struct rp_timer timer;
@@ -157,14 +141,12 @@ struct raft_disk {
     bool is_metadata_waiting; /* they are not in the folder yet */
     bool is_held_up;          /* the owner waits for them, and ends that */
     bool is_closed;
-    bool has_reserve; /* sim_consensus_raft_params; set by the owner */
 };
 
-void raft_disk_init(struct raft_disk *disk); /* once the owner's members are set */
-/* NULL: no memory. */
-struct raft_disk_op *raft_disk_op_new(const struct raft_disk *disk, enum raft_disk_kind kind);
-/* Takes the operation over. Never calls back. */
-void raft_disk_submit(struct raft_disk *disk, struct raft_disk_op *op);
+void raft_disk_init(struct raft_disk *disk, const struct sim_consensus_raft_params *params,
+                    struct rp_timer timer);
+/* Copies the operation, and takes over what it owns, also on failure. Never calls back. Errors: RAFT_NOMEM. */
+int raft_disk_submit(struct raft_disk *disk, struct raft_disk_op asked);
 /* The next append begins there. */
 void raft_disk_truncate(struct raft_disk *disk, uint64_t index);
 /* Sets is_held_up unless they are in the folder, and durable, at once. */
@@ -186,14 +168,19 @@ struct raft_loans {
  * index or a later one was lent before, or if memory is short. */
 void raft_loans_lend(struct raft_loans *loans, uint64_t index, struct rp_block *block,
                      struct raft_buffer *command);
-/* Returns the borrowed block to which an entry of libraft refers, or NULL if the entry holds its own bytes. `loans` may
- * be NULL. */
+/* Returns the borrowed block to which an entry of libraft refers, or NULL if the entry holds its own bytes. */
 struct rp_block *raft_loans_find(const struct raft_loans *loans, const struct raft_buffer *stored);
-/* Gives the caller a reference to that block, or else to a copy of the entry. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int raft_loans_share_or_copy(const struct raft_loans *loans,
-                                         const struct rp_alloc *alloc,
-                                         const struct raft_buffer *stored,
-                                         struct rp_block **block_out);
+/* Consecutive entries of a log, from `first_index` on. */
+struct raft_entry_range {
+    const struct raft_shared_entry *entries;
+    uint64_t first_index;
+    size_t count;
+};
+/* Returns libraft's entries, from `first_index` on, as shared ones. Each refers to the block of the same entry in
+ * `known`, or to the block that was lent, or else to a copy. NULL: no memory. */
+struct raft_shared_entry *raft_loans_share(const struct raft_loans *loans,
+                                           const struct raft_entry *entries, uint64_t first_index,
+                                           size_t count, struct raft_entry_range known);
 /* Releases the commands that a snapshot has removed from the library's log. */
 void raft_loans_end_compacted(struct raft_loans *loans, struct raft *raft);
 /* Releases all commands. The library must be closed. */
@@ -207,7 +194,7 @@ struct sim_raft_message *raft_message_new(const struct rp_alloc *alloc, enum rp_
                                           struct rp_view source_address,
                                           struct rp_view cluster_name);
 /* Fills in what the library sends; entries come from the folder where it has them. `folder` and `loans` are
- * NULL if the sender is not a member. */
+ * empty if the sender is not a member. */
 RP_MUST_USE int raft_message_fill(struct sim_raft_message *message,
                                   const struct raft_message *source,
                                   const struct sim_raft_folder *folder,

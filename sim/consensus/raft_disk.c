@@ -22,10 +22,8 @@ static void arm_disk_timer(struct raft_disk *disk, struct rp_timer *timer, rp_ti
 static void report_disk_event(const struct raft_disk *disk, enum sim_raft_note what, uint64_t first,
                               uint64_t second, uint64_t third)
 {
-    if (disk->note != NULL) {
-        const uint64_t detail[4] = {first, second, third, 0};
-        disk->note(disk->note_context, what, detail);
-    }
+    disk->params->note(disk->params->note_context, what,
+                       (const uint64_t[4]){first, second, third, 0});
 }
 
 /* ---- Operations ------------------------------------------------------------------------------ */
@@ -42,11 +40,10 @@ static struct raft_disk_op *dequeue_op(struct raft_disk_queue *queue)
     return op;
 }
 
-static void op_free(struct raft_disk *disk, struct raft_disk_op *op)
+static void op_clear(const struct raft_disk *disk, struct raft_disk_op *op)
 {
     raft_shared_entries_free(disk->alloc, op->entries, op->entry_count);
     raft_stored_snapshot_clear(&op->snapshot);
-    rp_release(disk->alloc, op);
 }
 
 /* ---- Starting writes and reads --------------------------------------------------------------- */
@@ -103,18 +100,18 @@ static bool try_disk_op(struct raft_disk *disk, struct raft_disk_op *op)
 static rp_time_ns draw_fsync_duration(struct raft_disk *disk, rp_time_ns now_ns,
                                       rp_time_ns start_ns)
 {
-    if (disk->sync_ns.high == 0 || disk->sync_begins_ns > now_ns) {
+    if (disk->params->disk_sync_ns.high == 0 || disk->sync_begins_ns > now_ns) {
         return 0;
     }
     disk->sync_begins_ns = start_ns;
-    return sim_rng_range(&disk->random, disk->sync_ns);
+    return sim_rng_range(&disk->random, disk->params->disk_sync_ns);
 }
 
 static void schedule_op_completion(struct raft_disk *disk, struct raft_disk_op *op)
 {
     const rp_time_ns now_ns = disk_now_ns(disk);
     const rp_time_ns start_ns = disk->busy_until_ns > now_ns ? disk->busy_until_ns : now_ns;
-    op->due_ns = start_ns + sim_rng_range(&disk->random, disk->latency_ns);
+    op->due_ns = start_ns + sim_rng_range(&disk->random, disk->params->disk_latency_ns);
     if (op->kind != RAFT_DISK_SNAPSHOT_GET) {
         op->due_ns += draw_fsync_duration(disk, now_ns, start_ns);
     }
@@ -132,8 +129,9 @@ static void write_term_and_vote(void *context);
 
 /* Requests a turn on the disk. That turn writes the log entries that are queued now; later entries need another
  * turn. */
-static void request_log_io(struct raft_disk *disk)
+static void request_log_io(void *context)
 {
+    struct raft_disk *disk = context;
     if (disk->asked_count > 0 || disk->waiting.first == NULL || disk->is_metadata_waiting) {
         return;
     }
@@ -164,7 +162,7 @@ static void run_queued_log_io(void *context)
         } else {
             const bool is_own_snapshot = op->kind == RAFT_DISK_SNAPSHOT_PUT && op->trailing != 0;
             has_failed_write =
-                has_failed_write || (is_write && !(is_own_snapshot && disk->has_reserve));
+                has_failed_write || (is_write && !(is_own_snapshot && disk->params->has_reserve));
             enqueue_op(&kept, op);
         }
     }
@@ -179,8 +177,9 @@ static void run_queued_log_io(void *context)
     arm_disk_timer(disk, &disk->retry_timer, disk_now_ns(disk) + RETRY_NS);
 }
 
-static void request_metadata_write(struct raft_disk *disk)
+static void request_metadata_write(void *context)
 {
+    struct raft_disk *disk = context;
     if (sim_store_wait_turn(disk->volume, write_term_and_vote, disk) != 0) {
         arm_disk_timer(disk, &disk->metadata_timer, disk_now_ns(disk) + RETRY_NS);
     }
@@ -213,38 +212,32 @@ static void write_term_and_vote(void *context)
     request_log_io(disk);
 }
 
-static void on_log_retry(void *context)
-{
-    request_log_io(context);
-}
-
-static void on_metadata_retry(void *context)
-{
-    request_metadata_write(context);
-}
-
 /* ---- Calls ----------------------------------------------------------------------------------- */
 
-void raft_disk_init(struct raft_disk *disk)
+void raft_disk_init(struct raft_disk *disk, const struct sim_consensus_raft_params *params,
+                    struct rp_timer timer)
 {
-    if (disk->has_reserve && !sim_raft_folder_is_empty(disk->folder)) {
+    *disk = (struct raft_disk){.alloc = params->alloc,
+                               .clock = params->clock,
+                               .folder = params->folder,
+                               .volume = params->volume,
+                               .params = params,
+                               .timer = timer,
+                               .retry_timer = {request_log_io, disk, 0},
+                               .metadata_timer = {request_metadata_write, disk, 0}};
+    if (params->has_reserve && !sim_raft_folder_is_empty(disk->folder)) {
         disk->segment_left_bytes = SEGMENT_BYTES;
     }
-    disk->retry_timer = (struct rp_timer){on_log_retry, disk, 0};
-    disk->metadata_timer = (struct rp_timer){on_metadata_retry, disk, 0};
 }
 
-struct raft_disk_op *raft_disk_op_new(const struct raft_disk *disk, enum raft_disk_kind kind)
+int raft_disk_submit(struct raft_disk *disk, struct raft_disk_op asked)
 {
-    struct raft_disk_op *op = rp_allocate_zeroed(disk->alloc, sizeof *op);
-    if (op != NULL) {
-        op->kind = kind;
+    struct raft_disk_op *op = rp_allocate(disk->alloc, sizeof *op);
+    if (op == NULL) {
+        op_clear(disk, &asked);
+        return RAFT_NOMEM;
     }
-    return op;
-}
-
-void raft_disk_submit(struct raft_disk *disk, struct raft_disk_op *op)
-{
+    *op = asked;
     if (op->kind == RAFT_DISK_APPEND) {
         op->first_index = disk->next_index;
         op->last_index = op->first_index + op->entry_count - 1;
@@ -256,6 +249,7 @@ void raft_disk_submit(struct raft_disk *disk, struct raft_disk_op *op)
     if (!rp_timer_is_armed(&disk->retry_timer)) {
         request_log_io(disk);
     }
+    return 0;
 }
 
 void raft_disk_truncate(struct raft_disk *disk, uint64_t index)
@@ -279,14 +273,13 @@ void raft_disk_set_metadata(struct raft_disk *disk, uint64_t term, uint64_t vote
 
 /* ---- Completions ----------------------------------------------------------------------------- */
 
-static void complete_snapshot_put(struct raft_disk *disk, struct raft_disk_op *op)
+static void install_snapshot(struct raft_disk *disk, struct raft_disk_op *op)
 {
     report_disk_event(disk, SIM_RAFT_NOTE_SNAPSHOT, op->snapshot.index, op->snapshot.term,
                       op->snapshot.block->length_bytes);
     if (raft_folder_install(disk->folder, &op->snapshot, op->trailing)) {
         disk->next_index = sim_raft_folder_last_index(disk->folder) + 1;
     }
-    op->put_done(op->put, 0);
 }
 
 static void complete_snapshot_get(const struct raft_disk *disk, const struct raft_disk_op *op)
@@ -298,43 +291,39 @@ static void complete_snapshot_get(const struct raft_disk *disk, const struct raf
     op->get_done(op->get, snapshot, status);
 }
 
-static void complete_disk_op(struct raft_disk *disk, struct raft_disk_op *op)
+/* A write ends with `status`, which is 0 or RAFT_CANCELED. A snapshot read is never cancelled, because after a failed
+ * read libraft frees an uninitialized pointer (protocol/raft/libraft_guards.c, 10). */
+static void complete_disk_op(struct raft_disk *disk, struct raft_disk_op *op, int status)
 {
     switch (op->kind) {
     case RAFT_DISK_APPEND:
-        if (op->last_index >= op->first_index) {
+        if (status == 0 && op->last_index >= op->first_index) {
             raft_folder_synced(disk->folder, op->last_index);
             report_disk_event(disk, SIM_RAFT_NOTE_DURABLE, op->last_index, 0, 0);
         }
-        op->append_done(op->append, 0);
+        op->append_done(op->append, status);
         break;
-    case RAFT_DISK_SNAPSHOT_PUT: complete_snapshot_put(disk, op); break;
+    case RAFT_DISK_SNAPSHOT_PUT:
+        if (status == 0) {
+            install_snapshot(disk, op);
+        }
+        op->put_done(op->put, status);
+        break;
     case RAFT_DISK_SNAPSHOT_GET: complete_snapshot_get(disk, op); break;
     }
-    op_free(disk, op);
+    op_clear(disk, op);
+    rp_release(disk->alloc, op);
 }
 
 void raft_disk_finish_due(struct raft_disk *disk)
 {
     const rp_time_ns now_ns = disk_now_ns(disk);
     while (disk->taken.first != NULL && disk->taken.first->due_ns <= now_ns) {
-        complete_disk_op(disk, dequeue_op(&disk->taken));
+        complete_disk_op(disk, dequeue_op(&disk->taken), 0);
     }
     if (disk->taken.first != NULL && !rp_timer_is_armed(&disk->timer)) {
         arm_disk_timer(disk, &disk->timer, disk->taken.first->due_ns);
     }
-}
-
-/* Cancels a write, for which libraft only releases its resources. A snapshot read is completed instead, because after a
- * failed read libraft frees an uninitialized pointer (protocol/raft/libraft_guards.c, 10). */
-static void cancel_disk_op(struct raft_disk *disk, struct raft_disk_op *op)
-{
-    switch (op->kind) {
-    case RAFT_DISK_APPEND: op->append_done(op->append, RAFT_CANCELED); break;
-    case RAFT_DISK_SNAPSHOT_PUT: op->put_done(op->put, RAFT_CANCELED); break;
-    case RAFT_DISK_SNAPSHOT_GET: complete_snapshot_get(disk, op); break;
-    }
-    op_free(disk, op);
 }
 
 void raft_disk_close(struct raft_disk *disk)
@@ -344,9 +333,9 @@ void raft_disk_close(struct raft_disk *disk)
     disk->clock.disarm(disk->clock.state, &disk->retry_timer);
     disk->clock.disarm(disk->clock.state, &disk->metadata_timer);
     while (disk->taken.first != NULL) {
-        cancel_disk_op(disk, dequeue_op(&disk->taken));
+        complete_disk_op(disk, dequeue_op(&disk->taken), RAFT_CANCELED);
     }
     while (disk->waiting.first != NULL) {
-        cancel_disk_op(disk, dequeue_op(&disk->waiting));
+        complete_disk_op(disk, dequeue_op(&disk->waiting), RAFT_CANCELED);
     }
 }

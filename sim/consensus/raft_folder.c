@@ -1,6 +1,5 @@
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
-#include "protocol/raft/stored_log.h"
 #include "sim/base/memory.h"
 #include "sim/consensus/consensus_raft_internal.h"
 
@@ -102,7 +101,7 @@ uint64_t sim_raft_folder_last_index(const struct sim_raft_folder *folder)
 
 uint64_t sim_raft_folder_snapshot_index(const struct sim_raft_folder *folder)
 {
-    return folder->snapshot.block == NULL ? 0 : folder->snapshot.index;
+    return folder->snapshot.index;
 }
 
 uint64_t sim_raft_folder_synced_index(const struct sim_raft_folder *folder)
@@ -292,10 +291,9 @@ void raft_folder_damage_incoming(struct sim_raft_folder *folder, struct raft_buf
                             &folder->next_damage, &damaged) != 0) {
         return;
     }
-    void *bytes = sim_must(raft_malloc(damaged->length_bytes == 0 ? 1 : damaged->length_bytes));
-    memcpy(bytes, damaged->bytes, damaged->length_bytes);
     raft_free(snapshot->base);
-    *snapshot = (struct raft_buffer){bytes, damaged->length_bytes};
+    *snapshot = raft_block_copy_out(damaged);
+    (void)sim_must(snapshot->base);
     folder->is_next_damaged = false;
     rp_block_release(damaged);
 }
@@ -356,10 +354,20 @@ int raft_configuration_copy(const struct raft_configuration *source,
         int status = raft_configuration_add(target, server->id, server->address, server->role);
         if (status != 0) {
             raft_configuration_close(target);
+            raft_configuration_init(target);
             return status;
         }
     }
     return 0;
+}
+
+struct raft_buffer raft_block_copy_out(const struct rp_block *block)
+{
+    void *bytes = raft_malloc(block->length_bytes == 0 ? 1 : block->length_bytes);
+    if (bytes != NULL) {
+        memcpy(bytes, block->bytes, block->length_bytes);
+    }
+    return (struct raft_buffer){bytes, block->length_bytes};
 }
 
 static size_t aligned(size_t length_bytes)
@@ -404,18 +412,15 @@ int raft_snapshot_copy_out(const struct raft_stored_snapshot *stored,
 {
     struct raft_snapshot *snapshot = raft_calloc(1, sizeof *snapshot);
     struct raft_buffer *buffers = raft_malloc(sizeof *buffers);
-    const struct rp_block *block = raft_snapshot_bytes(stored);
-    size_t length_bytes = block->length_bytes;
-    void *bytes = raft_malloc(length_bytes == 0 ? 1 : length_bytes);
-    if (snapshot == NULL || buffers == NULL || bytes == NULL ||
+    const struct raft_buffer bytes = raft_block_copy_out(raft_snapshot_bytes(stored));
+    if (snapshot == NULL || buffers == NULL || bytes.base == NULL ||
         raft_configuration_copy(&stored->configuration, &snapshot->configuration) != 0) {
         raft_free(snapshot);
         raft_free(buffers);
-        raft_free(bytes);
+        raft_free(bytes.base);
         return RAFT_NOMEM;
     }
-    memcpy(bytes, block->bytes, length_bytes);
-    buffers[0] = (struct raft_buffer){bytes, length_bytes};
+    buffers[0] = bytes;
     snapshot->index = stored->index;
     snapshot->term = stored->term;
     snapshot->configuration_index = stored->configuration_index;
@@ -425,35 +430,17 @@ int raft_snapshot_copy_out(const struct raft_stored_snapshot *stored,
     return 0;
 }
 
-static void snapshot_discard(struct raft_snapshot *snapshot)
+int raft_folder_load(const struct sim_raft_folder *folder, struct rp_stored_log *log_out)
 {
-    if (snapshot != NULL) {
-        raft_configuration_close(&snapshot->configuration);
-        raft_free(snapshot->bufs[0].base);
-        raft_free(snapshot->bufs);
-        raft_free(snapshot);
+    *log_out = (struct rp_stored_log){.start_index = folder->first_index};
+    if ((folder->snapshot.block != NULL &&
+         raft_snapshot_copy_out(&folder->snapshot, &log_out->snapshot) != 0) ||
+        raft_entries_copy_out(folder->entries, folder->entry_count, &log_out->entries) != 0) {
+        rp_stored_log_clear(log_out);
+        return RAFT_NOMEM;
     }
-}
-
-int raft_folder_load(const struct sim_raft_folder *folder, struct raft_snapshot **snapshot_out,
-                     raft_index *start_index_out, struct raft_entry **entries_out,
-                     size_t *count_out)
-{
-    *snapshot_out = NULL;
-    *start_index_out = folder->first_index;
-    *count_out = folder->entry_count;
-    if (folder->snapshot.block != NULL) {
-        int status = raft_snapshot_copy_out(&folder->snapshot, snapshot_out);
-        if (status != 0) {
-            return status;
-        }
-    }
-    int status = raft_entries_copy_out(folder->entries, folder->entry_count, entries_out);
-    if (status != 0) {
-        snapshot_discard(*snapshot_out);
-        *snapshot_out = NULL;
-    }
-    return status;
+    log_out->count = folder->entry_count;
+    return 0;
 }
 
 int sim_raft_folder_replay(const struct sim_raft_folder *folder, struct rp_manifest *manifest)
@@ -461,7 +448,7 @@ int sim_raft_folder_replay(const struct sim_raft_folder *folder, struct rp_manif
     struct rp_stored_log log;
     struct sim_raft_folder sound = *folder;
     sound.snapshot.damaged = NULL;
-    if (raft_folder_load(&sound, &log.snapshot, &log.start_index, &log.entries, &log.count) != 0) {
+    if (raft_folder_load(&sound, &log) != 0) {
         return RP_ERR_NOMEM;
     }
     int error = rp_stored_log_replay(&log, manifest);
@@ -517,7 +504,5 @@ struct sim_raft_end sim_raft_folder_end(const struct sim_raft_folder *folder)
         return (struct sim_raft_end){folder->entries[folder->entry_count - 1].term,
                                      sim_raft_folder_last_index(folder)};
     }
-    return folder->snapshot.block == NULL
-               ? (struct sim_raft_end){0, 0}
-               : (struct sim_raft_end){folder->snapshot.term, folder->snapshot.index};
+    return (struct sim_raft_end){folder->snapshot.term, folder->snapshot.index};
 }

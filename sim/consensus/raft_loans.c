@@ -50,20 +50,34 @@ void raft_loans_lend(struct raft_loans *loans, uint64_t index, struct rp_block *
 struct rp_block *raft_loans_find(const struct raft_loans *loans, const struct raft_buffer *stored)
 {
     struct reference reference;
-    if (loans == NULL || stored->len != sizeof reference) {
+    if (stored->len != sizeof reference) {
         return NULL;
     }
     memcpy(&reference, stored->base, sizeof reference);
     return reference.lender == loans ? reference.block : NULL;
 }
 
-int raft_loans_share_or_copy(const struct raft_loans *loans, const struct rp_alloc *alloc,
-                             const struct raft_buffer *stored, struct rp_block **block_out)
+struct raft_shared_entry *raft_loans_share(const struct raft_loans *loans,
+                                           const struct raft_entry *entries, uint64_t first_index,
+                                           size_t count, struct raft_entry_range known)
 {
-    *block_out = rp_block_retain(raft_loans_find(loans, stored));
-    return *block_out != NULL
-               ? 0
-               : rp_block_copy(alloc, rp_view_make(stored->base, stored->len), block_out);
+    struct raft_shared_entry *shared = rp_allocate(loans->alloc, count * sizeof *shared);
+    for (size_t row = 0; shared != NULL && row < count; row += 1) {
+        const struct raft_entry *entry = &entries[row];
+        const uint64_t place = first_index + row - known.first_index; /* wraps before the range */
+        const bool is_known = place < known.count && known.entries[place].term == entry->term;
+        struct rp_block *block = rp_block_retain(is_known ? known.entries[place].block
+                                                          : raft_loans_find(loans, &entry->buf));
+        if (block == NULL &&
+            rp_block_copy(loans->alloc, rp_view_make(entry->buf.base, entry->buf.len), &block) !=
+                0) {
+            raft_shared_entries_free(loans->alloc, shared, row);
+            return NULL;
+        }
+        shared[row] =
+            (struct raft_shared_entry){.term = entry->term, .type = entry->type, .block = block};
+    }
+    return shared;
 }
 
 void raft_loans_end_compacted(struct raft_loans *loans, struct raft *raft)

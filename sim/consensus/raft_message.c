@@ -1,18 +1,10 @@
 #include "protocol/base/error.h"
-#include "protocol/base/panic.h"
 #include "sim/consensus/consensus_raft_internal.h"
 
 /* What a message costs on the wire besides its payload: framing, term, indexes; and an entry. */
 #define HEADER_BYTES 64
 #define ENTRY_BYTES  16
 #define SERVER_BYTES 48
-
-/* The place is zeroed, and has room for a NUL behind the text. */
-static struct rp_view put_text(char *place, struct rp_view text)
-{
-    rp_view_copy(place, text);
-    return rp_view_make(place, text.length_bytes);
-}
 
 struct sim_raft_message *raft_message_new(const struct rp_alloc *alloc, enum rp_raft_kind kind,
                                           uint64_t source, uint64_t target,
@@ -24,15 +16,16 @@ struct sim_raft_message *raft_message_new(const struct rp_alloc *alloc, enum rp_
     if (message == NULL) {
         return NULL;
     }
-    char *name = message->texts + source_address.length_bytes + 1;
     message->alloc = alloc;
     message->reference_count = 1;
     message->size_bytes = HEADER_BYTES;
     rp_raft_message_init(&message->wire, kind);
     message->wire.source = source;
     message->wire.target = target;
-    message->wire.source_address = put_text(message->texts, source_address);
-    message->wire.cluster_name = put_text(name, cluster_name);
+    uint8_t *text = (uint8_t *)message->texts;
+    message->wire.source_address = rp_view_place(&text, source_address);
+    text += 1;
+    message->wire.cluster_name = rp_view_place(&text, cluster_name);
     return message;
 }
 
@@ -44,15 +37,12 @@ struct sim_raft_message *sim_raft_message_retain(struct sim_raft_message *messag
 
 void raft_message_drop_entries(struct sim_raft_message *message)
 {
-    if (message->entries == NULL) {
-        return;
+    if (message->entries != NULL) {
+        raft_shared_entries_free(message->alloc, message->entries,
+                                 message->wire.body.append_entries.n_entries);
+        message->entries = NULL;
+        message->wire.body.append_entries.n_entries = 0;
     }
-    for (unsigned i = 0; i < message->wire.body.append_entries.n_entries; i++) {
-        rp_block_release(message->entries[i].block);
-    }
-    rp_release(message->alloc, message->entries);
-    message->entries = NULL;
-    message->wire.body.append_entries.n_entries = 0;
 }
 
 void sim_raft_message_release(struct sim_raft_message *message)
@@ -71,43 +61,20 @@ void sim_raft_message_release(struct sim_raft_message *message)
 }
 
 /* The leader's folder has what it sends, except what a snapshot has just swept away. */
-static int share_entry(const struct sim_raft_message *message, const struct raft_entry *entry,
-                       uint64_t index, const struct sim_raft_folder *folder,
-                       const struct raft_loans *loans, struct raft_shared_entry *shared)
-{
-    const struct raft_shared_entry *stored = folder == NULL ? NULL : raft_folder_get(folder, index);
-    shared->term = entry->term;
-    shared->type = entry->type;
-    if (stored != NULL && stored->term == entry->term) {
-        shared->block = rp_block_retain(stored->block);
-        return 0;
-    }
-    return raft_loans_share_or_copy(loans, message->alloc, &entry->buf, &shared->block);
-}
-
-static int fill_append(struct sim_raft_message *message, const struct raft_message *source,
+static int fill_append(struct sim_raft_message *message, const struct raft_append_entries *append,
                        const struct sim_raft_folder *folder, const struct raft_loans *loans)
 {
-    const struct raft_append_entries *append = &source->append_entries;
-    message->wire.body.append_entries.n_entries = 0; /* so far, for release */
     if (append->n_entries == 0) {
         return 0;
     }
-    message->entries =
-        rp_allocate_zeroed(message->alloc, append->n_entries * sizeof *message->entries);
-    if (message->entries == NULL) {
-        return RP_ERR_NOMEM;
-    }
-    for (unsigned i = 0; i < append->n_entries; i++) {
-        int error = share_entry(message, &append->entries[i], append->prev_log_index + 1 + i,
-                                folder, loans, &message->entries[i]);
-        if (error != 0) {
-            return error;
-        }
-        message->wire.body.append_entries.n_entries += 1;
+    const struct raft_entry_range stored = {folder->entries, folder->first_index,
+                                            folder->entry_count};
+    message->entries = raft_loans_share(loans, append->entries, append->prev_log_index + 1,
+                                        append->n_entries, stored);
+    for (unsigned i = 0; message->entries != NULL && i < append->n_entries; i++) {
         message->size_bytes += ENTRY_BYTES + message->entries[i].block->length_bytes;
     }
-    return 0;
+    return message->entries == NULL ? RP_ERR_NOMEM : 0;
 }
 
 static int fill_snapshot(struct sim_raft_message *message, const struct raft_message *source,
@@ -118,8 +85,8 @@ static int fill_snapshot(struct sim_raft_message *message, const struct raft_mes
         return RP_ERR_NOMEM;
     }
     message->size_bytes += install->data.len + SERVER_BYTES * (size_t)install->conf.n;
-    const struct raft_stored_snapshot *stored = folder == NULL ? NULL : &folder->snapshot;
-    if (stored != NULL && stored->block != NULL && stored->index == install->last_index &&
+    const struct raft_stored_snapshot *stored = &folder->snapshot;
+    if (stored->block != NULL && stored->index == install->last_index &&
         stored->term == install->last_term) {
         message->block = rp_block_retain(raft_snapshot_bytes(stored));
         return 0;
@@ -136,7 +103,7 @@ int raft_message_fill(struct sim_raft_message *message, const struct raft_messag
     body->server_address = NULL;
     if (source->type == RAFT_APPEND_ENTRIES) {
         body->append_entries.entries = NULL;
-        return fill_append(message, source, folder, loans);
+        return fill_append(message, &source->append_entries, folder, loans);
     }
     if (source->type == RAFT_INSTALL_SNAPSHOT) {
         raft_configuration_init(&body->install_snapshot.conf);
@@ -155,17 +122,12 @@ int raft_message_fill_aux(struct sim_raft_message *message, struct rp_view bytes
 static int copy_snapshot_out(const struct sim_raft_message *message, struct raft_message *target)
 {
     struct raft_install_snapshot *install = &target->install_snapshot;
-    size_t length_bytes = message->block->length_bytes;
-    void *bytes = raft_malloc(length_bytes == 0 ? 1 : length_bytes);
-    if (bytes == NULL) {
+    install->data = raft_block_copy_out(message->block);
+    if (install->data.base == NULL ||
+        raft_configuration_copy(&message->snapshot_configuration, &install->conf) != 0) {
+        raft_free(install->data.base);
         return RAFT_NOMEM;
     }
-    if (raft_configuration_copy(&message->snapshot_configuration, &install->conf) != 0) {
-        raft_free(bytes);
-        return RAFT_NOMEM;
-    }
-    memcpy(bytes, message->block->bytes, length_bytes);
-    install->data = (struct raft_buffer){bytes, length_bytes};
     return 0;
 }
 

@@ -7,49 +7,6 @@
 
 #define COUNT_MAX UINT32_C(1000000)
 
-/* ---- Fields ------------------------------------------------------------------------------------ */
-
-size_t sim_raft_field_count(const struct sim_raft_message *message)
-{
-    return rp_raft_field_count(&message->wire);
-}
-
-const char *sim_raft_field_name(const struct sim_raft_message *message, size_t field)
-{
-    return rp_raft_field_name(&message->wire, field);
-}
-
-bool sim_raft_field_is_flag(const struct sim_raft_message *message, size_t field)
-{
-    return rp_raft_field_is_flag(&message->wire, field);
-}
-
-uint64_t sim_raft_field_get(const struct sim_raft_message *message, size_t field)
-{
-    return rp_raft_field_get(&message->wire, field);
-}
-
-void sim_raft_field_set(struct sim_raft_message *message, size_t field, uint64_t value)
-{
-    rp_raft_field_set(&message->wire, field, value);
-}
-
-struct sim_raft_envelope sim_raft_envelope_of(const struct sim_raft_message *message)
-{
-    const struct rp_raft_message *wire = &message->wire;
-    return (struct sim_raft_envelope){
-        .source = wire->source,
-        .target = wire->target,
-        .number = wire->number,
-        .source_session = wire->source_session,
-        .session = wire->session,
-        .source_address = (const char *)wire->source_address.bytes,
-        .cluster_name = (const char *)wire->cluster_name.bytes,
-        .secrets = message->secrets,
-        .is_pre_vote = wire->kind == RP_RAFT_VOTE && wire->body.request_vote.pre_vote,
-    };
-}
-
 /* ---- Payloads ---------------------------------------------------------------------------------- */
 
 size_t sim_raft_entry_count(const struct sim_raft_message *message)
@@ -120,9 +77,9 @@ struct sim_raft_message *sim_raft_message_forge(const struct rp_alloc *alloc,
     if (has_data(message)) {
         sim_raft_message_set_data(message, rp_view_make(NULL, 0));
     }
-    for (size_t field = 0; field < sim_raft_field_count(message); field += 1) {
-        if (strcmp(sim_raft_field_name(message, field), "term") == 0) {
-            sim_raft_field_set(message, field, 1);
+    for (size_t field = 0; field < rp_raft_field_count(&message->wire); field += 1) {
+        if (strcmp(rp_raft_field_name(&message->wire, field), "term") == 0) {
+            rp_raft_field_set(&message->wire, field, 1);
         }
     }
     if (kind == RP_RAFT_VOTE) {
@@ -191,8 +148,10 @@ static int message_of(const struct rp_alloc *alloc, const struct rp_raft_message
         body.install_snapshot.data =
             (struct raft_buffer){(void *)(uintptr_t)wire->data.bytes, wire->data.length_bytes};
     }
-    int error = rp_raft_kind_is_ours(wire->kind) ? raft_message_fill_aux(message, wire->data)
-                                                 : raft_message_fill(message, &body, NULL, NULL);
+    int error = rp_raft_kind_is_ours(wire->kind)
+                    ? raft_message_fill_aux(message, wire->data)
+                    : raft_message_fill(message, &body, &(struct sim_raft_folder){0},
+                                        &(struct raft_loans){.alloc = alloc});
     if (error != 0) {
         sim_raft_message_release(message);
         return error;

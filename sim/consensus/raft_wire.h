@@ -5,8 +5,22 @@
 #ifndef REPLISIM_SIM_CONSENSUS_RAFT_WIRE_H
 #define REPLISIM_SIM_CONSENSUS_RAFT_WIRE_H
 
-#include "protocol/base/buffer.h"
+#include "protocol/raft/message.h"
 #include "sim/consensus/consensus_raft.h"
+
+struct sim_raft_message {
+    const struct rp_alloc *alloc;
+    uint32_t reference_count;
+    /* Its payload is in the members below, and its texts are these. The session is that of a recording: whom it
+     * was sent to; 0: the arrival's. */
+    struct rp_raft_message wire;
+    size_t size_bytes;
+    struct sim_secrets secrets;                       /* of its sender; all 0: no member made it */
+    struct raft_shared_entry *entries;                /* owned; NULL but for RP_RAFT_APPEND */
+    struct raft_configuration snapshot_configuration; /* RP_RAFT_SNAPSHOT */
+    struct rp_block *block;                           /* its bytes, or those of our own messages */
+    char texts[]; /* the sender's address, then the cluster's name; each ends with NUL */
+};
 
 /* A well-formed message that no member made: zeroes, but for the term 1 and, of a vote, the candidate
  * or the grant. */
@@ -14,6 +28,8 @@ struct sim_raft_message *sim_raft_message_forge(const struct rp_alloc *alloc,
                                                 enum rp_raft_kind kind, uint64_t source,
                                                 uint64_t target, const char *source_address,
                                                 const char *cluster_name);
+
+/* To change a message, it must be one's own: just forged or decoded. */
 
 /* As it passes in this session, signed with the sender's secret. */
 void sim_raft_message_encode(const struct sim_raft_message *message, uint64_t session,
@@ -28,25 +44,6 @@ RP_MUST_USE int sim_raft_message_decode(const struct rp_alloc *alloc, struct rp_
                                         const struct sim_raft_receiver *receiver,
                                         struct sim_raft_message **message_out,
                                         bool *is_authentic_out);
-
-/* The numbers and flags of a message, envelope first. To set them, the message must be one's own: just
- * forged or decoded. */
-size_t sim_raft_field_count(const struct sim_raft_message *message);
-const char *sim_raft_field_name(const struct sim_raft_message *message, size_t field);
-bool sim_raft_field_is_flag(const struct sim_raft_message *message, size_t field);
-uint64_t sim_raft_field_get(const struct sim_raft_message *message, size_t field);
-void sim_raft_field_set(struct sim_raft_message *message, size_t field, uint64_t value);
-
-/* The sender, the addressee and the numbering of a message. The texts are borrowed from the message. */
-struct sim_raft_envelope {
-    uint64_t source, target; /* raft ids */
-    uint64_t number, source_session;
-    uint64_t session; /* of the addressee; 0: that of its arrival */
-    const char *source_address, *cluster_name;
-    struct sim_secrets secrets; /* of the sender */
-    bool is_pre_vote;
-};
-struct sim_raft_envelope sim_raft_envelope_of(const struct sim_raft_message *message);
 
 /* AppendEntries: its entries. Bytes are borrowed. */
 struct sim_raft_entry_view {

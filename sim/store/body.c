@@ -54,7 +54,7 @@ struct digest {
 
 struct sim_bodies {
     const struct rp_alloc *alloc;
-    struct rp_arena records; /* holds digests and uses of paths */
+    struct rp_arena records;              /* holds digests and uses of paths */
     SIM_ARRAY(struct literal *) literals; /* owned */
     SIM_ARRAY(struct sharing_body) sharing;
     SIM_ARRAY(struct sim_prefix *) prefixes; /* owned; by number */
@@ -167,8 +167,12 @@ void sim_body_fill(const struct sim_bodies *bodies, sim_body_key key, uint64_t o
         return;
     }
     switch (key & KEY_KIND_MASK) {
-    case KEY_SHARING: fill_sharing(sharing_of(bodies, key), offset_bytes, bytes, length_bytes); break;
-    case KEY_LITERAL: fill_literal(literal_of(bodies, key), offset_bytes, bytes, length_bytes); break;
+    case KEY_SHARING:
+        fill_sharing(sharing_of(bodies, key), offset_bytes, bytes, length_bytes);
+        break;
+    case KEY_LITERAL:
+        fill_literal(literal_of(bodies, key), offset_bytes, bytes, length_bytes);
+        break;
     case KEY_SPARSE: fill_sparse(key, offset_bytes, bytes, length_bytes); break;
     default: fill_generated(key, offset_bytes, bytes, length_bytes); break;
     }
@@ -202,7 +206,8 @@ sim_body_key sim_body_key_share(struct sim_bodies *bodies, sim_body_key key, uin
 
 size_t sim_bodies_count_path_use(struct sim_bodies *bodies, struct rp_view path)
 {
-    struct path_use *use = sim_arena_record(&bodies->records, &bodies->path_uses, path, sizeof *use);
+    struct path_use *use =
+        sim_arena_record(&bodies->records, &bodies->path_uses, path, sizeof *use);
     return use->count++;
 }
 
@@ -250,7 +255,8 @@ int sim_body_piece(struct sim_bodies *bodies, sim_body_key key, uint64_t offset_
         RP_ASSERT(kind == SIM_PIECE_FINE);
         struct rp_block *block = rp_block_retain(&literal_of(bodies, key)->block);
         size_t rest = block->length_bytes - (size_t)offset_bytes;
-        *chunk_out = rp_chunk_slice(rp_chunk_of(block), (size_t)offset_bytes, length_bytes < rest ? length_bytes : rest);
+        *chunk_out = rp_chunk_slice(rp_chunk_of(block), (size_t)offset_bytes,
+                                    length_bytes < rest ? length_bytes : rest);
         return 0;
     }
     struct piece *piece = rp_allocate(bodies->alloc, sizeof *piece);
@@ -424,7 +430,8 @@ static void remember(struct sim_bodies *bodies, const struct digest *digest)
     struct digest *kept = rp_arena_allocate(&bodies->records, sizeof *kept);
     if (kept != NULL) {
         *kept = *digest;
-        rp_ignore(rp_table_put(&bodies->digests, rp_view_make(kept->of, sizeof kept->of), kept, NULL));
+        rp_ignore(
+            rp_table_put(&bodies->digests, rp_view_make(kept->of, sizeof kept->of), kept, NULL));
     }
 }
 

@@ -296,7 +296,7 @@ static bool bytes_are(const struct sim_content *content, const struct sim_extent
 }
 
 static bool extent_is(const struct sim_content *content, const struct sim_extent *extent,
-                    sim_body_key key, uint64_t offset_bytes)
+                      sim_body_key key, uint64_t offset_bytes)
 {
     const bool is_body = extent->block == NULL && !extent->is_zero;
     if (is_body && sim_bodies_share_prefix(content->bodies, extent->key, key)) {

@@ -538,8 +538,7 @@ void sim_store_mirror(struct sim_store *store, struct rp_view path, struct rp_vi
 {
     struct store_record *record = store_find(store, path);
     if (content != NULL) {
-        struct store_object *object =
-            sim_must(store_object_new(store));
+        struct store_object *object = sim_must(store_object_new(store));
         sim_must_succeed(sim_content_copy(content, &object->content));
         object->mtime_unix_ns = (int64_t)store_now(store);
         store->used_bytes += content->length_bytes;

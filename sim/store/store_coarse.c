@@ -58,7 +58,8 @@ bool store_coarse_start(struct store_op *op, uint64_t length_bytes, rp_conn dest
     piece->follows_first = destination != 0 && op->call.offset_bytes == SIM_FINE_BYTES;
     piece->done = on_passed;
     piece->context = op;
-    sim_store_add_stage(store, op->call.kind == FAULT_CALL_READ ? SIM_STAGE_READ : SIM_STAGE_WRITE, piece);
+    sim_store_add_stage(store, op->call.kind == FAULT_CALL_READ ? SIM_STAGE_READ : SIM_STAGE_WRITE,
+                        piece);
     if (disks->complete_route(store->spec.owner, destination, piece) &&
         sim_coarse_start(disks->coarse, piece, &store->rng)) {
         op->coarse = piece;

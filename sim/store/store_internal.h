@@ -55,14 +55,15 @@ struct store_stage {
 struct store_op {
     struct store_op *next, *previous; /* of the store, in order of calls */
     struct sim_store *store;
-    struct fault_call call; /* its views point into `text`; its chunk, to write or read, is an owned reference */
+    struct fault_call
+        call; /* its views point into `text`; its chunk, to write or read, is an owned reference */
     sim_event event;
     rp_time_ns finish_ns;
     bool is_cancelled, is_applied;
     int error;
     struct rp_store_request *request; /* the node's */
-    struct sim_coarse *coarse; /* owned; NULL unless the operation began as a coarse piece */
-    uint64_t passed_bytes;     /* how much of that piece has passed its route */
+    struct sim_coarse *coarse;        /* owned; NULL unless the operation began as a coarse piece */
+    uint64_t passed_bytes;            /* how much of that piece has passed its route */
     uint8_t text[];
 };
 

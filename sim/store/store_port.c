@@ -73,10 +73,12 @@ static struct store_handle *handle_take(struct sim_store *store)
 }
 
 /* Gives the node a handle whose staging object or object is set. */
-static void handle_open(struct store_op *op, struct store_handle *handle, const struct sim_content *content)
+static void handle_open(struct store_op *op, struct store_handle *handle,
+                        const struct sim_content *content)
 {
     op->store->handle_count += 1;
-    op->request->handle = (uint64_t)handle->generation << 32 | (uint64_t)(handle - op->store->handles + 1);
+    op->request->handle =
+        (uint64_t)handle->generation << 32 | (uint64_t)(handle - op->store->handles + 1);
     op->request->size_bytes = content->length_bytes;
 }
 
@@ -98,8 +100,8 @@ static void handle_close(struct sim_store *store, struct store_handle *handle)
 static struct store_op *op_new(struct sim_store *store, struct rp_store_request *request,
                                const struct fault_call *call, struct rp_view path)
 {
-    struct store_op *op = sim_must(
-        rp_allocate(store_alloc(store), sizeof *op + path.length_bytes + call->second.length_bytes));
+    struct store_op *op = sim_must(rp_allocate(store_alloc(store), sizeof *op + path.length_bytes +
+                                                                       call->second.length_bytes));
     *op = (struct store_op){.store = store, .call = *call, .request = request};
     uint8_t *text = op->text;
     op->call.path = rp_view_place(&text, path);
@@ -211,7 +213,8 @@ rp_time_ns store_write_ns(const struct sim_store *store, uint64_t bytes)
 void store_op_continue(struct store_op *op, uint64_t passed_bytes)
 {
     struct sim_store *store = op->store;
-    if (op->call.kind == FAULT_CALL_STAGE_WRITE && sim_piece_kind_of(op->call.chunk) == SIM_PIECE_COARSE) {
+    if (op->call.kind == FAULT_CALL_STAGE_WRITE &&
+        sim_piece_kind_of(op->call.chunk) == SIM_PIECE_COARSE) {
         const size_t taken_bytes = passed_bytes != 0 ? (size_t)passed_bytes : SIM_FINE_BYTES;
         op->call.chunk.length_bytes =
             taken_bytes < op->call.chunk.length_bytes ? taken_bytes : op->call.chunk.length_bytes;
@@ -631,7 +634,9 @@ static void start_write(struct store_op *op, struct rp_chunk chunk)
 static void start_read(struct store_op *op, const struct store_object *object)
 {
     const uint64_t coarse_bytes =
-        object == NULL ? 0 : store_coarse_read_bytes(&object->content, op->call.offset_bytes, op->request->sequence_bytes);
+        object == NULL ? 0
+                       : store_coarse_read_bytes(&object->content, op->call.offset_bytes,
+                                                 op->request->sequence_bytes);
     if (!store_coarse_start(op, coarse_bytes, op->request->destination)) {
         store_op_continue(op, 0);
     }
@@ -646,7 +651,9 @@ static void submit(void *state, struct rp_store_request *request, const struct f
     case FAULT_CALL_STAT: tell_call(store, SIM_STORE_CALL_STAT, path); break;
     case FAULT_CALL_READ_OPEN: tell_call(store, SIM_STORE_CALL_READ, path); break;
     case FAULT_CALL_REMOVE: tell_call(store, SIM_STORE_CALL_REMOVE, path); break;
-    case FAULT_CALL_STAGE_PUBLISH: path = handle != NULL && handle->stage != NULL ? handle->stage->path : path; break;
+    case FAULT_CALL_STAGE_PUBLISH:
+        path = handle != NULL && handle->stage != NULL ? handle->stage->path : path;
+        break;
     default: break;
     }
     struct store_op *op = op_new(store, request, call, path);

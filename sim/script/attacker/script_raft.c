@@ -61,17 +61,17 @@ void script_push_raft_fields(lua_State *lua, struct rp_view bytes)
     luaL_checkstack(lua, 8, "message");
     const struct sim_raft_message *message = push_decoded(lua, bytes, "a:capture");
     lua_newtable(lua);
-    for (size_t field = 0; field < sim_raft_field_count(message); field += 1) {
-        uint64_t value = sim_raft_field_get(message, field);
-        if (sim_raft_field_is_flag(message, field)) {
+    for (size_t field = 0; field < rp_raft_field_count(&message->wire); field += 1) {
+        uint64_t value = rp_raft_field_get(&message->wire, field);
+        if (rp_raft_field_is_flag(&message->wire, field)) {
             lua_pushboolean(lua, value != 0);
         } else {
             lua_pushinteger(lua, (lua_Integer)value);
         }
-        lua_setfield(lua, -2, sim_raft_field_name(message, field));
+        lua_setfield(lua, -2, rp_raft_field_name(&message->wire, field));
     }
-    script_set_text(lua, "cluster_name", sim_raft_envelope_of(message).cluster_name);
-    script_set_text(lua, "sender_addr", sim_raft_envelope_of(message).source_address);
+    script_set_view(lua, "cluster_name", message->wire.cluster_name);
+    script_set_view(lua, "sender_addr", message->wire.source_address);
     if (sim_raft_message_kind(message) == RP_RAFT_APPEND) {
         push_entries(lua, message);
         lua_setfield(lua, -2, "entries");
@@ -145,8 +145,8 @@ static void set_fields(lua_State *lua, struct sim_raft_message *message, int tab
     int top = lua_gettop(lua);
     const char *keys[KEYS_MAX + 1] = {NULL};
     size_t count = 0;
-    for (; count < sim_raft_field_count(message); count += 1) {
-        keys[count] = sim_raft_field_name(message, count);
+    for (; count < rp_raft_field_count(&message->wire); count += 1) {
+        keys[count] = rp_raft_field_name(&message->wire, count);
     }
     for (; others != NULL && *others != NULL; others += 1) {
         keys[count++] = *others;
@@ -156,13 +156,13 @@ static void set_fields(lua_State *lua, struct sim_raft_message *message, int tab
                   : has_data(message)                              ? "data"
                                                                    : NULL;
     script_check_keys(lua, table, what, keys);
-    for (size_t field = 0; field < sim_raft_field_count(message); field += 1) {
-        const bool is_flag = sim_raft_field_is_flag(message, field);
+    for (size_t field = 0; field < rp_raft_field_count(&message->wire); field += 1) {
+        const bool is_flag = rp_raft_field_is_flag(&message->wire, field);
         if (script_get(lua, table, keys[field])) {
             script_check_field(lua, !is_flag || lua_isboolean(lua, -1), what, keys[field]);
-            sim_raft_field_set(message, field,
-                               is_flag ? (uint64_t)lua_toboolean(lua, -1)
-                                       : take_number(lua, what, keys[field]));
+            rp_raft_field_set(&message->wire, field,
+                              is_flag ? (uint64_t)lua_toboolean(lua, -1)
+                                      : take_number(lua, what, keys[field]));
         }
         lua_settop(lua, top);
     }

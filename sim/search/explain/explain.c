@@ -22,7 +22,7 @@
 #define NONCE_OFFSET_MAX 4096
 #define NO_SITE          UINT64_MAX
 
-struct raft_message {
+struct consensus_message {
     struct rp_block *block; /* owned reference */
     sim_site to;
     lua_Integer serial;
@@ -35,7 +35,7 @@ struct witness {
     unsigned topics;         /* the topics of the property that failed */
     struct sim_world *world; /* borrowed */
     struct sim_net_tap tap;
-    SIM_ARRAY(struct raft_message) in_flight;
+    SIM_ARRAY(struct consensus_message) in_flight;
     lua_Integer raft_count, event_count;
     /* The time of the running simulator event, and its destination if it delivers a Raft message. */
     double event_s;
@@ -155,8 +155,8 @@ static void on_network_send(void *context, const struct sim_net_passage *passage
     }
     const bool is_append = sim_raft_message_kind(message) == RP_RAFT_APPEND;
     const bool has_data = is_append || sim_raft_message_kind(message) == RP_RAFT_SNAPSHOT;
-    *SIM_APPEND(witness->in_flight) =
-        (struct raft_message){rp_block_retain(chunk->block), passage->to, ++witness->raft_count};
+    *SIM_APPEND(witness->in_flight) = (struct consensus_message){
+        rp_block_retain(chunk->block), passage->to, ++witness->raft_count};
     lua_State *lua = begin_passage(witness, "raft_sent", passage);
     set_text(lua, "peer", sim_net_site_id(sim_world_net(witness->world), passage->to));
     set_text(lua, "description", rp_view_text(description));
@@ -174,7 +174,7 @@ static void find_ended_raft_messages(struct witness *witness)
 {
     size_t kept = 0;
     for (size_t at = 0; at < witness->in_flight.count; at += 1) {
-        const struct raft_message message = witness->in_flight.items[at];
+        const struct consensus_message message = witness->in_flight.items[at];
         if (message.block->reference_count > 1) {
             witness->in_flight.items[kept++] = message;
             continue;

@@ -151,8 +151,8 @@ static void on_arrival(void *context, uint64_t argument)
     free(flight);
 }
 
-static void transport_send(void *context, uint64_t target_raft_id, struct rp_view address,
-                           struct sim_raft_message *message, size_t size_bytes)
+static void transport_send(void *context, struct rp_view address, struct sim_raft_message *message,
+                           size_t size_bytes)
 {
     struct node *node = context;
     struct cluster *cluster = node->cluster;
@@ -174,7 +174,6 @@ static void transport_send(void *context, uint64_t target_raft_id, struct rp_vie
         node->arrival_ns[target] = at_ns;
     }
     cluster->message_count += 1;
-    (void)target_raft_id;
     sim_event_queue_add(cluster->queue, at_ns, SIM_EVENT_RAFT_MESSAGE, on_arrival, flight,
                         size_bytes);
 }

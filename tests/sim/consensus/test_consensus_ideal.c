@@ -131,12 +131,12 @@ static void admit(struct fixture *fixture, unsigned number)
     ck_assert_int_eq(fixture->error, 0);
 }
 
-static void open_fixture(struct fixture *fixture, uint64_t snapshot_threshold)
+static void open_fixture(struct fixture *fixture)
 {
     memset(fixture, 0, sizeof *fixture);
     test_alloc_init(&fixture->test);
     fixture->queue = sim_event_queue_new(&fixture->test.alloc);
-    fixture->log = sim_ideal_log_new(&fixture->test.alloc, snapshot_threshold);
+    fixture->log = sim_ideal_log_new(&fixture->test.alloc);
     for (unsigned i = 0; i < MEMBER_COUNT; i++) {
         struct machine *machine = &fixture->machines[i];
         machine->clock = sim_clock_new(&fixture->test.alloc, fixture->queue, 0);
@@ -147,7 +147,7 @@ static void open_fixture(struct fixture *fixture, uint64_t snapshot_threshold)
 static void close_fixture(struct fixture *fixture)
 {
     for (unsigned i = 0; i < MEMBER_COUNT; i++) {
-        sim_consensus_ideal_kill(fixture->machines[i].member);
+        sim_consensus_ideal_free(fixture->machines[i].member);
     }
     for (unsigned i = 0; i < MEMBER_COUNT; i++) {
         sim_clock_free(fixture->machines[i].clock);
@@ -161,7 +161,7 @@ static void close_fixture(struct fixture *fixture)
 TEST(admitted_members_apply_all)
 {
     struct fixture fixture;
-    open_fixture(&fixture, 0);
+    open_fixture(&fixture);
     begin(&fixture, 1, 1);
     begin(&fixture, 2, 1);
     rest(&fixture);
@@ -183,7 +183,7 @@ TEST(admitted_members_apply_all)
 TEST(read_index_waits_for_the_log)
 {
     struct fixture fixture;
-    open_fixture(&fixture, 0);
+    open_fixture(&fixture);
     begin(&fixture, 1, 1);
     rest(&fixture);
     admit(&fixture, 1);
@@ -203,17 +203,18 @@ TEST(read_index_waits_for_the_log)
 TEST(late_joiner_restores_and_may_lead)
 {
     struct fixture fixture;
-    open_fixture(&fixture, 5);
+    open_fixture(&fixture);
     rest(&fixture);
     for (uint8_t i = 1; i <= 20; i++) {
         (void)propose(&fixture, 0, i);
     }
+    ck_assert_int_eq(sim_ideal_log_snapshot(fixture.log, fixture.machines[0].member), 0);
     begin(&fixture, 1, 1);
     admit(&fixture, 1);
     rest(&fixture);
     ck_assert_uint_eq(fixture.machines[1].restores, 1);
     ck_assert_uint_eq(fixture.machines[1].sum, fixture.machines[0].sum);
-    sim_consensus_ideal_kill(fixture.machines[0].member);
+    sim_consensus_ideal_free(fixture.machines[0].member);
     fixture.machines[0].member = NULL;
     sim_clock_detach(fixture.machines[0].clock);
     ck_assert(fixture.machines[1].port.status(fixture.machines[1].port.state).is_leader);

@@ -341,10 +341,10 @@ static void deliver_higher_term_message(struct cluster *cluster, const struct no
     message =
         sim_raft_message_forge(&cluster->test.alloc, kind, 4711,
                                sim_raft_folder_raft_id(node->folder), "10.0.77.1:9200", "test");
-    for (size_t field = 0; field < sim_raft_field_count(message); field += 1) {
-        const char *name = sim_raft_field_name(message, field);
+    for (size_t field = 0; field < rp_raft_field_count(&message->wire); field += 1) {
+        const char *name = rp_raft_field_name(&message->wire, field);
         if (strcmp(name, "term") == 0 || strcmp(name, "disrupt_leader") == 0) {
-            sim_raft_field_set(message, field, term);
+            rp_raft_field_set(&message->wire, field, term);
         }
     }
     (void)sim_consensus_raft_deliver(node->member, message, &arrival, true);

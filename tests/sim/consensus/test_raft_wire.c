@@ -28,9 +28,9 @@ static struct sim_raft_message *sample(enum rp_raft_kind kind)
                                                          {8, 2, {(const uint8_t *)"", 0}}};
     struct sim_raft_message *message =
         sim_raft_message_forge(&memory.alloc, kind, UINT64_MAX, 2, "10.0.0.1:9200", "prod");
-    for (size_t field = 0; field < sim_raft_field_count(message); field += 1) {
-        bool is_flag = sim_raft_field_is_flag(message, field);
-        sim_raft_field_set(message, field, is_flag ? 1 : 100 + field);
+    for (size_t field = 0; field < rp_raft_field_count(&message->wire); field += 1) {
+        bool is_flag = rp_raft_field_is_flag(&message->wire, field);
+        rp_raft_field_set(&message->wire, field, is_flag ? 1 : 100 + field);
     }
     if (kind == RP_RAFT_APPEND) {
         sim_raft_entries_set(message, entries, 2);
@@ -67,7 +67,7 @@ TEST(bytes_bring_back_the_message, .first = RP_RAFT_APPEND, .end = RP_RAFT_LEAVE
     ck_assert(is_authentic);
     ck_assert_uint_eq(back->secrets.own, 9);
     ck_assert_int_eq(sim_raft_message_kind(back), _i);
-    ck_assert_str_eq(sim_raft_envelope_of(back).cluster_name, "prod");
+    ck_assert_str_eq((const char *)back->wire.cluster_name.bytes, "prod");
     encode(back, &again);
     ck_assert(rp_view_equal(rp_buffer_view(&bytes), rp_buffer_view(&again)));
     ck_assert_int_eq(decode(rp_buffer_view(&bytes), rp_view_text("other"), &other, &is_authentic),
