@@ -1,6 +1,6 @@
-#include <math.h>
 #include <stdlib.h>
 
+#include "protocol/replication/fetch_client.h"
 #include "sim/lag/copies_internal.h"
 
 struct sim_lag_copies *sim_lag_copies_new(const struct rp_alloc *alloc, struct sim_paths *paths)
@@ -59,27 +59,12 @@ void sim_lag_story_ends(struct sim_lag_copies *copies, rp_time_ns now_ns)
     copies->over_ns = now_ns;
 }
 
-size_t lag_window_index_at(const struct sim_lag_copies *copies, rp_time_ns from_ns)
-{
-    size_t window = copies->windows.count - 1;
-    while (window > 0 && copies->windows.items[window].from_ns > from_ns) {
-        window -= 1;
-    }
-    return window;
-}
-
-double lag_seconds(rp_time_ns span_ns)
-{
-    return span_ns == RP_TIME_NEVER ? INFINITY : (double)span_ns / 1e9;
-}
-
-double lag_scenario_time_s(const struct sim_lag_copies *copies, rp_time_ns time_ns)
-{
-    return time_ns >= copies->zero_ns ? lag_seconds(time_ns - copies->zero_ns)
-                                      : -lag_seconds(copies->zero_ns - time_ns);
-}
-
 /* ---- Nodes ------------------------------------------------------------------------------------ */
+
+static rp_time_ns uptime(const struct lag_node *node, rp_time_ns now_ns)
+{
+    return node->uptime_ns + (node->is_up ? now_ns - node->changed_ns : 0);
+}
 
 static struct lag_node *get_or_create_node(struct sim_lag_copies *copies, uint64_t number)
 {
@@ -113,46 +98,196 @@ void sim_lag_life_ends(struct sim_lag_copies *copies, uint64_t number, rp_time_n
 {
     struct lag_node *node = get_or_create_node(copies, number);
     if (node->is_up) { /* After a failed start the node is already down. */
-        node->uptime_ns = lag_uptime(node, now_ns);
+        node->uptime_ns = uptime(node, now_ns);
         node->is_up = false;
         node->changed_ns = now_ns;
     }
 }
 
+/* ---- Observations ---------------------------------------------------------------------------- */
+
+static void set_time_if_unset(rp_time_ns *milestone_ns, rp_time_ns at_ns)
+{
+    *milestone_ns = *milestone_ns == RP_TIME_NEVER ? at_ns : *milestone_ns;
+}
+
+/* Restoring a snapshot applies all registrations up to its index at once. */
+static void on_snapshot_restored(const struct lag_node *node, const struct rp_observation *seen,
+                                 rp_time_ns at_ns)
+{
+    size_t cursor = 0;
+    for (struct lag_pending_copy *open; (open = sim_dense_next(&node->open, &cursor)) != NULL;) {
+        if (seen->error == 0 && open->version->index <= seen->value) {
+            set_time_if_unset(&open->milestones.applied_ns, at_ns);
+        }
+    }
+}
+
+static const char *intern_server_label(struct sim_lag_copies *copies, const struct lag_node *node,
+                                       struct rp_view id)
+{
+    char label[512];
+    size_t length = node->scope_bytes + id.length_bytes;
+    if (id.length_bytes == 0 || length >= sizeof label) {
+        return NULL;
+    }
+    memcpy(label, node->label.bytes, node->scope_bytes);
+    memcpy(label + node->scope_bytes, id.bytes, id.length_bytes);
+    return (const char *)sim_arena_intern(&copies->arena, &copies->servers,
+                                          rp_view_make(label, length))
+        .bytes;
+}
+
+static void on_pull_progress(struct sim_lag_copies *copies, const struct lag_node *node,
+                             struct lag_pending_copy *open, const struct rp_observation *seen,
+                             rp_time_ns at_ns)
+{
+    struct lag_stage_times *milestones = &open->milestones;
+    set_time_if_unset(&milestones->begun_ns, at_ns);
+    if (seen->kind == RP_SEE_ATTEMPT_BEGIN) {
+        open->attempts.count += 1;
+    } else if (seen->kind == RP_SEE_DIAL) {
+        milestones->dialled_ns = at_ns;
+        milestones->fetched_ns = RP_TIME_NEVER;
+    } else if (seen->value == RP_FETCH_OK) {
+        set_time_if_unset(&milestones->dialled_ns, at_ns);
+        milestones->fetched_ns = at_ns;
+        open->attempts.server = intern_server_label(copies, node, seen->peer_id);
+    } else {
+        milestones->dialled_ns = milestones->fetched_ns = RP_TIME_NEVER;
+        open->attempts.last_code = seen->code;
+    }
+}
+
+/* Pull events count towards this version only after the node has applied its registration and a pull worker has picked
+ * it up. Earlier events for the path belong to an older version. */
+static void on_file_observation(struct sim_lag_copies *copies, const struct lag_node *node,
+                                const struct rp_observation *seen, rp_time_ns now_ns)
+{
+    struct lag_pending_copy *open =
+        sim_dense_get(&node->open, sim_paths_get(copies->paths, seen->path)->number);
+    if (open == NULL) {
+        return;
+    }
+    if (seen->kind == RP_SEE_FILE_REGISTERED) {
+        if (seen->value >= open->version->index) {
+            set_time_if_unset(&open->milestones.applied_ns, uptime(node, now_ns));
+        }
+    } else if (seen->kind == RP_SEE_PULL_BEGIN) {
+        open->is_taken |= open->milestones.applied_ns != RP_TIME_NEVER;
+    } else if (open->is_taken) {
+        on_pull_progress(copies, node, open, seen, uptime(node, now_ns));
+    }
+}
+
+/* Observations affect only pending file copies, and none is pending before the scenario or after tracking ends. */
+void sim_lag_sees(struct sim_lag_copies *copies, uint64_t number,
+                  const struct rp_observation *observation, rp_time_ns now_ns)
+{
+    const struct lag_node *node = sim_dense_get(&copies->nodes, number);
+    if (node == NULL) {
+        return;
+    }
+    switch (observation->kind) {
+    case RP_SEE_RESTORED: on_snapshot_restored(node, observation, uptime(node, now_ns)); break;
+    case RP_SEE_FILE_REGISTERED:
+    case RP_SEE_PULL_BEGIN:
+    case RP_SEE_ATTEMPT_BEGIN:
+    case RP_SEE_DIAL:
+    case RP_SEE_FETCH_END: on_file_observation(copies, node, observation, now_ns); break;
+    default: break;
+    }
+}
+
+/* ---- Stages ----------------------------------------------------------------------------------- */
+
+/* Splits a file copy's lag into replication stages. Each stage ends at its time in `milestones`; the first stage that
+ * has no end time yet lasts until now. */
+static void split_into_stages(const struct lag_node *node, const struct lag_pending_copy *open,
+                              rp_time_ns now_ns, rp_time_ns stages_ns_out[SIM_LAG_STAGE_COUNT])
+{
+    const struct lag_stage_times *milestones = &open->milestones;
+    const rp_time_ns end_ns = uptime(node, now_ns);
+    const struct {
+        enum sim_lag_stage stage;
+        rp_time_ns until_ns;
+    } ends[] = {
+        {SIM_LAG_UNHEARD, milestones->applied_ns}, {SIM_LAG_QUEUED, milestones->begun_ns},
+        {SIM_LAG_FAILED, milestones->dialled_ns},  {SIM_LAG_TRANSFER, milestones->fetched_ns},
+        {SIM_LAG_VERIFY, RP_TIME_NEVER},
+    };
+    rp_time_ns at_ns = milestones->from_ns;
+    stages_ns_out[SIM_LAG_DOWN] = (now_ns - open->from_ns) - (end_ns - at_ns);
+    for (size_t row = 0; row < sizeof ends / sizeof ends[0]; row += 1) {
+        rp_time_ns until_ns = ends[row].until_ns < end_ns ? ends[row].until_ns : end_ns;
+        RP_ASSERT(until_ns >= at_ns);
+        stages_ns_out[ends[row].stage] = until_ns - at_ns;
+        at_ns = until_ns;
+    }
+}
+
 /* ---- Ends ------------------------------------------------------------------------------------- */
 
-/* Appends a record of a finished file copy and returns it. The pointer is valid until the next call. */
-static struct lag_ended_copy *append_finished_copy(struct sim_lag_copies *copies,
-                                                   const struct lag_node *node,
-                                                   const struct lag_pending_copy *open,
-                                                   enum sim_lag_end end)
+int lag_compare_copies(const struct lag_ended_copy *left_copy,
+                       const struct lag_ended_copy *right_copy)
+{
+    const struct sim_lag_version *left = left_copy->version, *right = right_copy->version;
+    if (left->commit_ns != right->commit_ns) {
+        return left->commit_ns < right->commit_ns ? -1 : 1;
+    }
+    int order = rp_view_compare(left_copy->node->label, right_copy->node->label);
+    order = order != 0 ? order : rp_view_compare(left->path->text, right->path->text);
+    return order != 0 ? order : (left->number > right->number) - (left->number < right->number);
+}
+
+static bool is_slower(const struct lag_ended_copy *left, const struct lag_ended_copy *right)
+{
+    return left->lag_ns != right->lag_ns ? left->lag_ns > right->lag_ns
+                                         : lag_compare_copies(left, right) < 0;
+}
+
+static void keep_if_slowest(struct sim_lag_copies *copies, const struct lag_slow_copy *slow)
+{
+    size_t index = copies->slow_count;
+    while (index > 0 && is_slower(&slow->copy, &copies->slow[index - 1].copy)) {
+        index -= 1;
+    }
+    if (index < LAG_SLOW_MAX) {
+        copies->slow_count += copies->slow_count < LAG_SLOW_MAX;
+        memmove(&copies->slow[index + 1], &copies->slow[index],
+                (copies->slow_count - index - 1) * sizeof *slow);
+        copies->slow[index] = *slow;
+    }
+}
+
+/* Appends the record of a copy that has no lag, and returns it. The pointer is valid until the next call. */
+static struct lag_ended_copy *end_copy(struct sim_lag_copies *copies, const struct lag_node *node,
+                                       const struct lag_pending_copy *open, enum sim_lag_end end)
 {
     struct lag_ended_copy *ended = SIM_APPEND(copies->ended);
     *ended = (struct lag_ended_copy){
-        .version = open->version,
-        .from_ns = open->from_ns,
-        .lag_ns = RP_TIME_NEVER,
-        .node = node,
-        .kind = (uint8_t)open->kind,
-        .end = (uint8_t)end,
-    };
+        open->version,      open->from_ns, RP_TIME_NEVER, .node = node, .kind = (uint8_t)open->kind,
+        .end = (uint8_t)end};
     return ended;
 }
 
-/* Refills (copies of files that a node lost) are reported separately, so they never count among the slowest copies. */
-static void record_if_among_slowest(struct sim_lag_copies *copies,
-                                    const struct lag_pending_copy *open,
-                                    const struct lag_ended_copy *ended, const rp_time_ns *stages_ns)
+/* Ends a copy that has arrived or is still missing. Refills (copies of files that a node lost) are reported separately,
+ * so they never count among the slowest copies. */
+static void measure_copy(struct sim_lag_copies *copies, const struct lag_node *node,
+                         const struct lag_pending_copy *open, enum sim_lag_end end,
+                         rp_time_ns now_ns)
 {
-    struct lag_slow_copy slow = {
-        .version = open->version,
-        .node = ended->node,
-        .lag_ns = ended->lag_ns,
-        .attempts = open->attempts,
-    };
-    memcpy(slow.stages_ns, stages_ns, sizeof slow.stages_ns);
+    struct lag_ended_copy *ended = end_copy(copies, node, open, end);
+    struct lag_slow_copy slow = {*ended, open->attempts};
+    if (!copies->omits_stages) {
+        split_into_stages(node, open, now_ns, slow.copy.stages_ns);
+    }
+    if (end != SIM_LAG_MISSING) {
+        slow.copy.lag_ns = now_ns - open->from_ns;
+        *ended = slow.copy;
+    }
     if (open->kind != SIM_LAG_REFILL) {
-        lag_keep_if_slowest(copies, &slow);
+        keep_if_slowest(copies, &slow);
     }
 }
 
@@ -162,17 +297,11 @@ void sim_lag_arrives(struct sim_lag_copies *copies, struct rp_view path, uint64_
     struct lag_node *node = get_or_create_node(copies, number);
     struct lag_pending_copy *open =
         sim_dense_take(&node->open, sim_paths_get(copies->paths, path)->number);
-    if (open == NULL) {
-        return;
+    if (open != NULL) {
+        measure_copy(copies, node, open,
+                     now_ns > copies->over_ns ? SIM_LAG_AFTER_STORY : SIM_LAG_ARRIVED, now_ns);
+        rp_release(copies->alloc, open);
     }
-    struct lag_ended_copy *ended = append_finished_copy(
-        copies, node, open, now_ns > copies->over_ns ? SIM_LAG_AFTER_STORY : SIM_LAG_ARRIVED);
-    ended->lag_ns = now_ns - open->from_ns;
-    if (!copies->omits_stages) {
-        lag_split_into_stages(node, open, now_ns, ended->stages_ns);
-    }
-    record_if_among_slowest(copies, open, ended, ended->stages_ns);
-    rp_release(copies->alloc, open);
 }
 
 void sim_lag_lapses(struct sim_lag_copies *copies, struct rp_view path, uint64_t number,
@@ -182,7 +311,7 @@ void sim_lag_lapses(struct sim_lag_copies *copies, struct rp_view path, uint64_t
     struct lag_pending_copy *open =
         sim_dense_take(&node->open, sim_paths_get(copies->paths, path)->number);
     if (open != NULL) {
-        (void)append_finished_copy(copies, node, open, end);
+        (void)end_copy(copies, node, open, end);
         rp_release(copies->alloc, open);
     }
 }
@@ -196,7 +325,7 @@ void sim_lag_retires(struct sim_lag_copies *copies, uint64_t number)
     node->is_retired = true;
     for (struct lag_pending_copy *open; (open = sim_dense_next(&node->open, &cursor)) != NULL;) {
         if (open->from_ns < node->changed_ns) {
-            (void)append_finished_copy(copies, node, open, SIM_LAG_RETIRED);
+            (void)end_copy(copies, node, open, SIM_LAG_RETIRED);
         }
     }
     sim_dense_release_all(copies->alloc, &node->open);
@@ -230,7 +359,7 @@ static void start_tracking_copy(struct sim_lag_copies *copies,
         .version = version,
         .from_ns = now_ns,
         .kind = kind,
-        .milestones = {lag_uptime(node, now_ns), RP_TIME_NEVER, RP_TIME_NEVER, RP_TIME_NEVER,
+        .milestones = {uptime(node, now_ns), RP_TIME_NEVER, RP_TIME_NEVER, RP_TIME_NEVER,
                        RP_TIME_NEVER},
     };
     sim_dense_put(copies->alloc, &node->open, version->path->number, open);
@@ -260,60 +389,15 @@ void sim_lag_lacks(struct sim_lag_copies *copies, const struct sim_lag_version *
 
 /* ---- The end ---------------------------------------------------------------------------------- */
 
-int lag_compare_copies(const struct sim_lag_version *left, const struct lag_node *left_node,
-                       const struct sim_lag_version *right, const struct lag_node *right_node)
-{
-    if (left->commit_ns != right->commit_ns) {
-        return left->commit_ns < right->commit_ns ? -1 : 1;
-    }
-    int order = rp_view_compare(left_node->label, right_node->label);
-    order = order != 0 ? order : rp_view_compare(left->path->text, right->path->text);
-    return order != 0 ? order : (left->number > right->number) - (left->number < right->number);
-}
-
-static int compare_labels(const void *left_pointer, const void *right_pointer)
-{
-    const struct lag_node *const *left = left_pointer, *const *right = right_pointer;
-    return rp_view_compare((*left)->label, (*right)->label);
-}
-
-static void rank_nodes_by_label(struct sim_lag_copies *copies)
-{
-    struct lag_node **nodes =
-        (struct lag_node **)sim_calloc(copies->nodes.max + 1, sizeof(struct lag_node *));
-    size_t cursor = 0;
-    uint32_t count = 0;
-    while ((nodes[count] = sim_dense_next(&copies->nodes, &cursor)) != NULL) {
-        count += 1;
-    }
-    qsort((void *)nodes, count, sizeof(struct lag_node *), compare_labels);
-    for (uint32_t rank = 0; rank < count; rank += 1) {
-        nodes[rank]->rank = rank;
-    }
-    free((void *)nodes);
-}
-
-static void mark_pending_copies_missing(struct sim_lag_copies *copies, struct lag_node *node,
-                                        rp_time_ns now_ns)
-{
-    size_t cursor = 0;
-    for (struct lag_pending_copy *open; (open = sim_dense_next(&node->open, &cursor)) != NULL;) {
-        rp_time_ns stages_ns[SIM_LAG_STAGE_COUNT] = {0};
-        if (!copies->omits_stages) {
-            lag_split_into_stages(node, open, now_ns, stages_ns);
-        }
-        record_if_among_slowest(
-            copies, open, append_finished_copy(copies, node, open, SIM_LAG_MISSING), stages_ns);
-    }
-    sim_dense_release_all(copies->alloc, &node->open);
-}
-
 void sim_lag_closes(struct sim_lag_copies *copies, rp_time_ns now_ns)
 {
     size_t cursor = 0;
     for (struct lag_node *node; (node = sim_dense_next(&copies->nodes, &cursor)) != NULL;) {
-        mark_pending_copies_missing(copies, node, now_ns);
+        size_t path = 0;
+        for (struct lag_pending_copy *open; (open = sim_dense_next(&node->open, &path)) != NULL;) {
+            measure_copy(copies, node, open, SIM_LAG_MISSING, now_ns);
+        }
+        sim_dense_release_all(copies->alloc, &node->open);
     }
     copies->is_closed = true;
-    rank_nodes_by_label(copies);
 }

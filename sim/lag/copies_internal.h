@@ -1,4 +1,4 @@
-/* Private declarations of the copy tracker (copies.h). */
+/* The state of the copy tracker (copies.h), which copies.c records and report.c reads. */
 #ifndef REPLISIM_SIM_LAG_COPIES_INTERNAL_H
 #define REPLISIM_SIM_LAG_COPIES_INTERNAL_H
 
@@ -60,7 +60,7 @@ struct lag_node {
     rp_time_ns changed_ns; /* when the node last started or stopped */
     rp_time_ns uptime_ns;  /* the node's total uptime until `changed_ns` */
     struct sim_dense open; /* owns a struct lag_pending_copy for each path number */
-    uint32_t rank;         /* the node's position when sorted by label; set when tracking ends */
+    uint32_t rank;         /* the node's position when sorted by label; set by report.c */
 };
 
 struct lag_window {
@@ -69,10 +69,7 @@ struct lag_window {
 };
 
 struct lag_slow_copy {
-    const struct sim_lag_version *version;
-    const struct lag_node *node;
-    rp_time_ns lag_ns;
-    rp_time_ns stages_ns[SIM_LAG_STAGE_COUNT];
+    struct lag_ended_copy copy; /* with its stages, even if it is missing */
     struct lag_fetch_attempts attempts;
 };
 #define LAG_SLOW_MAX 20
@@ -94,29 +91,7 @@ struct sim_lag_copies {
     size_t slow_count;
 };
 
-/* lag_seconds converts a duration to seconds. lag_scenario_time_s converts a time to seconds since the scenario
- * began. */
-double lag_seconds(rp_time_ns span_ns);
-double lag_scenario_time_s(const struct sim_lag_copies *copies, rp_time_ns time_ns);
 /* Compares copies by commit time, node, path and version number. */
-int lag_compare_copies(const struct sim_lag_version *left, const struct lag_node *left_node,
-                       const struct sim_lag_version *right, const struct lag_node *right_node);
-/* Returns the index of the named window that contains the time, or 0 before the first one. */
-size_t lag_window_index_at(const struct sim_lag_copies *copies, rp_time_ns from_ns);
-
-/* ---- stages.c */
-rp_time_ns lag_uptime(const struct lag_node *node, rp_time_ns now_ns);
-/* Splits the lag of a pending file copy, up to `now_ns`, into the time spent in each replication stage. */
-void lag_split_into_stages(const struct lag_node *node, const struct lag_pending_copy *open,
-                           rp_time_ns now_ns, rp_time_ns stages_ns_out[SIM_LAG_STAGE_COUNT]);
-/* Adds the file copy to `copies->slow` if its lag is among the LAG_SLOW_MAX longest. */
-void lag_keep_if_slowest(struct sim_lag_copies *copies, const struct lag_slow_copy *slow);
-void lag_report_slowest_copies(const struct sim_lag_copies *copies, struct sim_lag_report *report);
-
-/* ---- sums.c */
-void lag_report_statistics(const struct sim_lag_copies *copies, struct sim_lag_report *report);
-/* Fills `report->parts` with one row of lag statistics per node name, with coarse histogram buckets. Refetches of lost
- * files are excluded. */
-void lag_report_by_node(const struct sim_lag_copies *copies, struct sim_lag_report *report);
+int lag_compare_copies(const struct lag_ended_copy *left, const struct lag_ended_copy *right);
 
 #endif

@@ -1,8 +1,10 @@
 #include "sim/lag/staleness.h"
 
 #include <math.h>
+#include <stdlib.h>
 
 #include "sim/base/csv.h"
+#include "sim/base/json_value.h"
 #include "sim/base/memory.h"
 
 /* The files that a node has been missing since the same moment. */
@@ -184,8 +186,7 @@ void sim_staleness_end(struct sim_staleness *stale, rp_time_ns now_ns)
 /* A time interval in which the node's state and oldest missing file stay the same, so staleness only grows. */
 struct staleness_interval {
     rp_time_ns from_ns, to_ns, since_ns;
-    rp_time_ns
-        ready_since_ns; /* since when the node was ready while missing its oldest missing file */
+    rp_time_ns ready_since_ns; /* since when the node was ready without that file */
     enum sim_node_says state;
 };
 
@@ -229,45 +230,43 @@ static bool has_started(const struct node_staleness *node)
     return row < node->moment_count;
 }
 
-static void summarize_node_staleness(const struct sim_staleness *stale,
-                                     const struct node_staleness *node,
-                                     struct sim_lag_staleness *sums)
+/* Returns the node's row of `staleness`. `max_at` is null if it never missed a file, and `ready_max` if it was never
+ * ready. */
+static json_t *summarize_node_staleness(const struct sim_staleness *stale,
+                                        const struct node_staleness *node)
 {
+    double max_s = 0, max_at_s = NAN, ready_max_s = NAN;
     rp_time_ns behind_ns = 0, not_ready_ns = 0, down_ns = 0;
     for (size_t row = 0; row < node->moment_count; row += 1) {
         struct staleness_interval interval = staleness_interval_at(stale, node, row);
         rp_time_ns length_ns = interval.to_ns - interval.from_ns;
         double oldest_s = staleness_s(interval.since_ns, interval.to_ns);
-        if (interval.state != SIM_NODE_ABSENT && oldest_s > sums->max_s) {
-            sums->max_s = oldest_s;
-            sums->max_at_s = (double)interval.to_ns / 1e9;
+        if (interval.state != SIM_NODE_ABSENT && oldest_s > max_s) {
+            max_s = oldest_s;
+            max_at_s = (double)interval.to_ns / 1e9;
         }
-        double ready_s = staleness_s(interval.ready_since_ns, interval.to_ns);
-        if (interval.state == SIM_NODE_READY &&
-            !(ready_s <=
-              sums->ready_max_s)) { /* The negated comparison is also true while the maximum is still NAN. */
-            sums->ready_max_s = ready_s;
+        if (interval.state == SIM_NODE_READY) {
+            ready_max_s = fmax(ready_max_s, staleness_s(interval.ready_since_ns, interval.to_ns));
         }
         behind_ns += interval.to_ns - behind_since_ns(&interval);
         not_ready_ns += interval.state == SIM_NODE_NOT_READY ? length_ns : 0;
         down_ns += interval.state == SIM_NODE_DOWN ? length_ns : 0;
     }
-    sums->behind_s = (double)behind_ns / 1e9;
-    sums->not_ready_s = (double)not_ready_ns / 1e9;
-    sums->down_s = (double)down_ns / 1e9;
+    return json_pack("{sf so so sf sf sf}", "max", max_s, "max_at", sim_json_real(max_at_s),
+                     "ready_max", sim_json_real(ready_max_s), "behind", (double)behind_ns / 1e9,
+                     "not_ready", (double)not_ready_ns / 1e9, "down", (double)down_ns / 1e9);
 }
 
 void sim_staleness_report(const struct sim_staleness *stale, const struct rp_view *names,
                           struct sim_lag_report *report)
 {
-    report->staleness =
-        sim_lag_report_alloc_rows(report, stale->node_count, sizeof *report->staleness);
+    report->staleness = json_object();
     for (size_t number = 0; number < stale->node_count; number += 1) {
         if (has_started(&stale->nodes[number])) {
-            struct sim_lag_staleness *row = &report->staleness[report->staleness_count++];
-            row->node = sim_lag_report_copy_text(report, names[number]);
-            row->max_at_s = row->ready_max_s = NAN;
-            summarize_node_staleness(stale, &stale->nodes[number], row);
+            char *name = sim_copy_view(names[number]);
+            json_object_set_new(report->staleness, name,
+                                summarize_node_staleness(stale, &stale->nodes[number]));
+            free(name);
         }
     }
 }

@@ -12,7 +12,6 @@
 
 #include <stdio.h>
 
-#include "protocol/base/types.h"
 #include "sim/lag/lag.h"
 
 /* A node counts as "behind" once it has been ready for longer than this while missing the same file. The time counts

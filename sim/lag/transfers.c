@@ -4,10 +4,18 @@
 
 #include "protocol/replication/fetch_client.h"
 #include "sim/base/arena.h"
+#include "sim/base/builder.h"
+#include "sim/base/json_value.h"
 
+/* The transfers from one node to another. */
 struct server_transfer_totals {
     struct rp_view server_id;
-    struct sim_lag_transfer sums; /* its `server` and `puller` names are not set */
+    const char *server, *puller; /* their names in results */
+    uint64_t files, bytes;
+    uint64_t wasted_bytes; /* the part of `bytes` that was discarded instead of published */
+    uint64_t refused;      /* attempts that the server refused */
+    uint64_t broken;       /* attempts that failed for another reason */
+    uint64_t retries;      /* attempts that followed a failed one for the same file */
 };
 
 /* The byte range of a file that one attempt delivered. */
@@ -26,7 +34,7 @@ struct unfinished_download {
 struct puller_transfers {
     struct rp_table pairs;  /* struct server_transfer_totals by server id */
     struct sim_dense pulls; /* owns a struct unfinished_download for each path number */
-    struct rp_view label;
+    const char *label;
 };
 
 struct sim_transfers {
@@ -34,6 +42,7 @@ struct sim_transfers {
     struct sim_paths *paths;      /* borrowed */
     struct rp_arena arena;        /* owns the per-node and per-server totals, and the names */
     struct sim_dense pullers;     /* struct puller_transfers by node number */
+    SIM_ARRAY(struct server_transfer_totals *) pairs; /* those of all pullers */
 };
 
 struct sim_transfers *sim_transfers_new(const struct rp_alloc *alloc, struct sim_paths *paths)
@@ -45,26 +54,6 @@ struct sim_transfers *sim_transfers_new(const struct rp_alloc *alloc, struct sim
     return transfers;
 }
 
-static void free_unfinished_download(const struct sim_transfers *transfers,
-                                     struct unfinished_download *pull)
-{
-    if (pull != NULL) {
-        rp_release(transfers->alloc, pull->pieces);
-        rp_release(transfers->alloc, pull);
-    }
-}
-
-static void clear_puller(const struct sim_transfers *transfers, struct puller_transfers *puller)
-{
-    size_t cursor = 0;
-    rp_table_clear(&puller->pairs);
-    for (struct unfinished_download *pull;
-         (pull = sim_dense_next(&puller->pulls, &cursor)) != NULL;) {
-        rp_release(transfers->alloc, pull->pieces);
-    }
-    sim_dense_release_all(transfers->alloc, &puller->pulls);
-}
-
 void sim_transfers_free(struct sim_transfers *transfers)
 {
     if (transfers == NULL) {
@@ -73,8 +62,15 @@ void sim_transfers_free(struct sim_transfers *transfers)
     size_t cursor = 0;
     for (struct puller_transfers *puller;
          (puller = sim_dense_next(&transfers->pullers, &cursor)) != NULL;) {
-        clear_puller(transfers, puller);
+        size_t path = 0;
+        for (struct unfinished_download *pull;
+             (pull = sim_dense_next(&puller->pulls, &path)) != NULL;) {
+            rp_release(transfers->alloc, pull->pieces);
+        }
+        sim_dense_release_all(transfers->alloc, &puller->pulls);
+        rp_table_clear(&puller->pairs);
     }
+    free((void *)transfers->pairs.items);
     rp_release(transfers->alloc, (void *)transfers->pullers.items);
     rp_arena_clear(&transfers->arena);
     rp_release(transfers->alloc, transfers);
@@ -88,25 +84,30 @@ static struct puller_transfers *get_or_create_puller(struct sim_transfers *trans
     struct puller_transfers *puller = sim_dense_get(&transfers->pullers, number);
     if (puller == NULL) {
         puller = sim_arena_allocate(&transfers->arena, sizeof *puller);
-        puller->label = sim_arena_copy(&transfers->arena, label);
+        puller->label = (const char *)sim_arena_copy(&transfers->arena, label).bytes;
         rp_table_init(&puller->pairs, transfers->alloc);
         sim_dense_put(transfers->alloc, &transfers->pullers, number, puller);
     }
     return puller;
 }
 
-static uint32_t path_number(const struct sim_transfers *transfers,
-                            const struct rp_observation *seen)
-{
-    return sim_paths_get(transfers->paths, seen->path)->number;
-}
-
 static struct server_transfer_totals *totals_for_server(struct sim_transfers *transfers,
                                                         struct puller_transfers *puller,
                                                         struct rp_view server)
 {
-    return sim_arena_record(&transfers->arena, &puller->pairs, server,
-                            sizeof(struct server_transfer_totals));
+    struct server_transfer_totals *pair =
+        sim_arena_record(&transfers->arena, &puller->pairs, server, sizeof *pair);
+    if (pair->puller == NULL) {
+        /* The server is in the puller's cluster, so its name gets the same "cluster/" prefix. */
+        const char *slash = strrchr(puller->label, '/');
+        char *name = sim_format("%.*s%s", slash == NULL ? 0 : (int)(slash + 1 - puller->label),
+                                puller->label, (const char *)pair->server_id.bytes);
+        pair->server = sim_arena_text(&transfers->arena, name);
+        pair->puller = puller->label;
+        free(name);
+        *SIM_APPEND(transfers->pairs) = pair;
+    }
+    return pair;
 }
 
 /* Discards the received bytes from offset `end` on, and counts them as wasted. */
@@ -116,7 +117,7 @@ static void discard_bytes_from_offset(struct unfinished_download *pull, uint64_t
         struct received_range *last = &pull->pieces[pull->piece_count - 1];
         uint64_t kept_end = last->end < end ? last->end : end;
         kept_end = kept_end > last->begin ? kept_end : last->begin;
-        last->from->sums.wasted_bytes += last->end - kept_end;
+        last->from->wasted_bytes += last->end - kept_end;
         last->end = kept_end;
         if (last->end > last->begin) {
             return;
@@ -129,10 +130,10 @@ static void record_fetch_attempt_start(struct sim_transfers *transfers,
                                        struct puller_transfers *puller,
                                        const struct rp_observation *seen)
 {
-    uint32_t path = path_number(transfers, seen);
+    uint32_t path = sim_paths_get(transfers->paths, seen->path)->number;
     struct unfinished_download *pull = sim_dense_get(&puller->pulls, path);
     if (pull != NULL) { /* An earlier attempt has failed. */
-        totals_for_server(transfers, puller, seen->peer_id)->sums.retries += 1;
+        totals_for_server(transfers, puller, seen->peer_id)->retries += 1;
     } else {
         pull = sim_allocate(transfers->alloc, sizeof *pull);
         sim_dense_put(transfers->alloc, &puller->pulls, path, pull);
@@ -150,14 +151,15 @@ static void record_fetch_end(struct sim_transfers *transfers, struct puller_tran
                              const struct rp_observation *seen)
 {
     struct server_transfer_totals *pair = totals_for_server(transfers, puller, seen->peer_id);
-    struct unfinished_download *pull = sim_dense_get(&puller->pulls, path_number(transfers, seen));
-    pair->sums.bytes += seen->value2;
+    struct unfinished_download *pull =
+        sim_dense_get(&puller->pulls, sim_paths_get(transfers->paths, seen->path)->number);
+    pair->bytes += seen->value2;
     if (seen->value == RP_FETCH_OK) {
-        pair->sums.files += 1;
+        pair->files += 1;
     } else if (is_refusal(seen)) {
-        pair->sums.refused += 1;
+        pair->refused += 1;
     } else {
-        pair->sums.broken += 1;
+        pair->broken += 1;
     }
     if (pull != NULL && seen->value2 != 0) {
         discard_bytes_from_offset(pull, pull->begin);
@@ -175,52 +177,23 @@ void sim_transfers_see(struct sim_transfers *transfers, uint64_t number, struct 
         record_fetch_end(transfers, get_or_create_puller(transfers, number, label), seen);
     } else if (seen->kind == RP_SEE_PUBLISHED && seen->error == 0) {
         struct puller_transfers *puller = get_or_create_puller(transfers, number, label);
-        free_unfinished_download(transfers,
-                                 sim_dense_take(&puller->pulls, path_number(transfers, seen)));
+        struct unfinished_download *pull =
+            sim_dense_take(&puller->pulls, sim_paths_get(transfers->paths, seen->path)->number);
+        if (pull != NULL) {
+            rp_release(transfers->alloc, pull->pieces);
+            rp_release(transfers->alloc, pull);
+        }
     }
 }
 
 /* ---- The report ------------------------------------------------------------------------------ */
 
-/* Returns the serving node's name in results. It is in the same cluster as the pulling node, so it gets the same
- * "cluster/" prefix. */
-static char *server_label(const struct puller_transfers *puller,
-                          const struct server_transfer_totals *pair, struct sim_lag_report *report)
-{
-    size_t prefix_bytes = puller->label.length_bytes;
-    while (prefix_bytes != 0 && puller->label.bytes[prefix_bytes - 1] != '/') {
-        prefix_bytes -= 1;
-    }
-    char *label = sim_lag_report_alloc_rows(report, prefix_bytes + pair->server_id.length_bytes, 1);
-    memcpy(label, puller->label.bytes, prefix_bytes);
-    memcpy(label + prefix_bytes, pair->server_id.bytes, pair->server_id.length_bytes);
-    return label;
-}
-
-/* Fills one row for each server that the puller has contacted, and returns the number of rows. */
-static size_t fill_puller_transfer_rows(const struct puller_transfers *puller,
-                                        struct sim_lag_transfer *rows,
-                                        struct sim_lag_report *report)
-{
-    size_t cursor = 0, count = 0;
-    for (struct unfinished_download *pull;
-         (pull = sim_dense_next(&puller->pulls, &cursor)) != NULL;) {
-        discard_bytes_from_offset(pull, 0);
-    }
-    cursor = 0;
-    char *label = sim_lag_report_copy_text(report, puller->label);
-    for (const struct server_transfer_totals *pair;
-         (pair = rp_table_next(&puller->pairs, &cursor)) != NULL;) {
-        rows[count] = pair->sums;
-        rows[count].puller = label;
-        rows[count++].server = server_label(puller, pair, report);
-    }
-    return count;
-}
-
 static int compare_transfers_by_bytes(const void *left_pointer, const void *right_pointer)
 {
-    const struct sim_lag_transfer *left = left_pointer, *right = right_pointer;
+    const struct server_transfer_totals *left =
+        *(struct server_transfer_totals *const *)left_pointer;
+    const struct server_transfer_totals *right =
+        *(struct server_transfer_totals *const *)right_pointer;
     if (left->bytes != right->bytes) {
         return left->bytes > right->bytes ? -1 : 1;
     }
@@ -228,39 +201,47 @@ static int compare_transfers_by_bytes(const void *left_pointer, const void *righ
     return order != 0 ? order : strcmp(left->puller, right->puller);
 }
 
-/* Merges the `count` rows at `rest` into the first of them, and clears that row's node names. */
-static void merge_remaining_rows(struct sim_lag_transfer *rest, size_t count,
-                                 struct sim_lag_report *report)
+static json_t *pair_json(const struct server_transfer_totals *pair)
 {
-    for (const struct sim_lag_transfer *more = rest + 1; more < rest + count; more += 1) {
-        rest->files += more->files;
-        rest->bytes += more->bytes;
-        rest->wasted_bytes += more->wasted_bytes;
-        rest->refused += more->refused;
-        rest->broken += more->broken;
-        rest->retries += more->retries;
-    }
-    rest->server = rest->puller = sim_lag_report_copy_text(report, rp_view_text(""));
+    return json_pack("{so so so so so so so so}", "server", sim_json_text(pair->server), "puller",
+                     sim_json_text(pair->puller), "files", sim_json_count(pair->files), "bytes",
+                     sim_json_count(pair->bytes), "wasted_bytes",
+                     sim_json_count(pair->wasted_bytes), "refused", sim_json_count(pair->refused),
+                     "broken", sim_json_count(pair->broken), "retries",
+                     sim_json_count(pair->retries));
 }
 
 void sim_transfers_report(struct sim_transfers *transfers, struct sim_lag_report *report)
 {
-    size_t cursor = 0, count = 0;
+    size_t cursor = 0;
     for (struct puller_transfers *puller;
          (puller = sim_dense_next(&transfers->pullers, &cursor)) != NULL;) {
-        count += rp_table_count(&puller->pairs);
+        size_t path = 0;
+        for (struct unfinished_download *pull;
+             (pull = sim_dense_next(&puller->pulls, &path)) != NULL;) {
+            discard_bytes_from_offset(pull, 0);
+        }
     }
-    struct sim_lag_transfer *rows = sim_lag_report_alloc_rows(report, count, sizeof *rows);
-    cursor = count = 0;
-    for (struct puller_transfers *puller;
-         (puller = sim_dense_next(&transfers->pullers, &cursor)) != NULL;) {
-        count += fill_puller_transfer_rows(puller, rows + count, report);
+    if (transfers->pairs.count > 1) {
+        qsort((void *)transfers->pairs.items, transfers->pairs.count, sizeof(void *),
+              compare_transfers_by_bytes);
     }
-    qsort(rows, count, sizeof *rows, compare_transfers_by_bytes);
-    if (count > SIM_TRANSFER_ROWS_MAX) {
-        merge_remaining_rows(rows + SIM_TRANSFER_ROWS_MAX, count - SIM_TRANSFER_ROWS_MAX, report);
-        count = SIM_TRANSFER_ROWS_MAX + 1;
+    struct server_transfer_totals rest = {.server = "", .puller = ""};
+    report->transfers = json_array();
+    for (size_t row = 0; row < transfers->pairs.count; row += 1) {
+        const struct server_transfer_totals *pair = transfers->pairs.items[row];
+        if (row < SIM_TRANSFER_ROWS_MAX) {
+            json_array_append_new(report->transfers, pair_json(pair));
+            continue;
+        }
+        rest.files += pair->files;
+        rest.bytes += pair->bytes;
+        rest.wasted_bytes += pair->wasted_bytes;
+        rest.refused += pair->refused;
+        rest.broken += pair->broken;
+        rest.retries += pair->retries;
     }
-    report->transfers = rows;
-    report->transfer_count = count;
+    if (transfers->pairs.count > SIM_TRANSFER_ROWS_MAX) {
+        json_array_append_new(report->transfers, pair_json(&rest));
+    }
 }

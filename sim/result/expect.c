@@ -260,16 +260,23 @@ struct reading {
     double time_s;
 };
 
+static double number_at(const json_t *object, const char *key)
+{
+    return json_number_value(json_object_get(object, key));
+}
+
 static struct reading read_measure(const struct sim_result *result, enum sim_measure measure)
 {
     const struct sim_lag_report *lag = &result->lag;
     struct reading stalest = {0, "", result->virtual_seconds}, reading = stalest;
     double behind_s = 0;
-    for (size_t row = 0; row < lag->staleness_count; row += 1) {
-        const struct sim_lag_staleness *node = &lag->staleness[row];
-        behind_s += node->behind_s;
-        if (node->max_s > stalest.value) {
-            stalest = (struct reading){node->max_s, node->node, node->max_at_s};
+    const char *name;
+    json_t *node;
+    json_object_foreach(lag->staleness, name, node)
+    {
+        behind_s += number_at(node, "behind");
+        if (number_at(node, "max") > stalest.value) {
+            stalest = (struct reading){number_at(node, "max"), name, number_at(node, "max_at")};
         }
     }
     const double values[SIM_MEASURE_COUNT] = {
@@ -317,11 +324,6 @@ static void apply_limit(struct sim_result *result, const struct sim_limit *limit
             &result->warnings,
             "The limits on replication were not tested: no copy of a file was measured.", false);
     }
-}
-
-static double number_at(const json_t *object, const char *key)
-{
-    return json_number_value(json_object_get(object, key));
 }
 
 /* Returns the entry of `service.pods` with this name, or NULL. */

@@ -36,7 +36,7 @@ void cli_summary_print(const struct sim_result *result, const struct cli_summary
     /* The view reads none of these tables, and they grow with the cluster and the run. */
     struct sim_result brief = *result;
     brief.counters_count = brief.metric_count = brief.decision_count = 0;
-    brief.lag.part_count = brief.lag.transfer_count = brief.lag.slow_copy_count = 0;
+    brief.lag.parts = brief.lag.transfers = brief.lag.slow_copies = NULL;
     json_t *document = sim_result_members(&brief);
     annotate_violations(result, json_object_get(document, "violations"));
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/json_value.h"
 #include "sim/script/script.h"
 #include "tests/lib/test.h"
 #include "tests/sim/search/shrink_lua.h"
@@ -142,10 +143,11 @@ TEST(wrong_call_is_refused, .end = ROWS(refusals))
 static uint64_t count_files_served(const struct sim_result *result, const char *server,
                                    const char *puller)
 {
-    for (size_t row = 0; row < result->lag.transfer_count; row += 1) {
-        const struct sim_lag_transfer *transfer = &result->lag.transfers[row];
-        if (strcmp(transfer->server, server) == 0 && strcmp(transfer->puller, puller) == 0) {
-            return transfer->files;
+    for (size_t row = 0; row < json_array_size(result->lag.transfers); row += 1) {
+        const json_t *transfer = json_array_get(result->lag.transfers, row);
+        if (strcmp(sim_json_get_text(transfer, "server"), server) == 0 &&
+            strcmp(sim_json_get_text(transfer, "puller"), puller) == 0) {
+            return sim_json_get_count(transfer, "files");
         }
     }
     return 0;

@@ -6,12 +6,9 @@
 #include <stdlib.h>
 
 #include "protocol/replication/fetch_client.h"
+#include "sim/base/json_value.h"
 #include "sim/base/memory.h"
 #include "tests/lib/test.h"
-
-/* These macros allocate memory that belongs to the caller's local variable `report`. */
-#define REPORT_TEXT(text)              sim_lag_report_copy_text(&report, rp_view_text(text))
-#define REPORT_ROWS(count, size_bytes) sim_lag_report_alloc_rows(&report, count, size_bytes)
 
 /* ---- The report as JSON ------------------------------------------------------------------------ */
 
@@ -46,80 +43,6 @@ TEST(nothing_measured_has_every_key_and_no_zero_lag)
     for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i += 1) {
         assert_json_member(&report, lists[i], "[]");
     }
-}
-
-/* Checks the JSON of one report row of each kind. A copy that never arrived has no server and infinite lag. */
-TEST(rows_have_the_keys_of_the_contract)
-{
-    struct sim_lag_report report = {.window_count = 2,
-                                    .part_count = 1,
-                                    .staleness_count = 1,
-                                    .transfer_count = 1,
-                                    .stage_count = 1,
-                                    .slow_copy_count = 1};
-    report.windows = REPORT_ROWS(2, sizeof report.windows[0]);
-    report.windows[0] = (struct sim_lag_window){REPORT_TEXT(""), 0, 9};
-    report.windows[1] = (struct sim_lag_window){REPORT_TEXT("update"), 4, 9};
-    report.parts = REPORT_ROWS(1, sizeof report.parts[0]);
-    report.parts[0] = (struct sim_lag_node_window_stats){
-        .window = 1,
-        .node = REPORT_TEXT("reader-1"),
-        .kind = SIM_LAG_FILL,
-        .sums = {.ends = {[SIM_LAG_ARRIVED] = 2, [SIM_LAG_MISSING] = 1},
-                 .p50_s = 0.5,
-                 .p90_s = INFINITY,
-                 .p99_s = INFINITY,
-                 .max_s = INFINITY},
-        .buckets = REPORT_ROWS(1, sizeof(struct sim_lag_bucket)),
-        .bucket_count = 1,
-    };
-    report.parts[0].buckets[0] = (struct sim_lag_bucket){0.5, 2};
-    report.staleness = REPORT_ROWS(1, sizeof report.staleness[0]);
-    report.staleness[0] = (struct sim_lag_staleness){REPORT_TEXT("reader-1"), 3, 8, 1.5, 2, 1, 0.5};
-    report.transfers = REPORT_ROWS(1, sizeof report.transfers[0]);
-    report.transfers[0] = (struct sim_lag_transfer){
-        REPORT_TEXT("writer-1"), REPORT_TEXT("reader-1"), 2, 2048, 24, 1, 2, 3};
-    report.stages = REPORT_ROWS(1, sizeof report.stages[0]);
-    report.stages[0] =
-        (struct sim_lag_stage_sum){1, REPORT_TEXT("reader-1"), SIM_LAG_QUEUED, 2, 0.25};
-    report.slow_copies = REPORT_ROWS(1, sizeof report.slow_copies[0]);
-    report.slow_copies[0] = (struct sim_lag_slow_copy){
-        .node = REPORT_TEXT("reader-1"),
-        .path = REPORT_TEXT("db/\xff"),
-        .committed_s = 4.5,
-        .lag_s = INFINITY,
-        .attempts = 3,
-        .last_code = REPORT_TEXT("file_not_on_peer"),
-        .stages_s = {0, 1, 2, 3, 4, 5},
-    };
-    assert_json_member(&report, "windows",
-                       "[{\"name\":\"\",\"from_s\":0.0,\"to_s\":9.0},"
-                       "{\"name\":\"update\",\"from_s\":4.0,\"to_s\":9.0}]");
-    assert_json_member(
-        &report, "lag_parts",
-        "[{\"window\":\"update\",\"node\":\"reader-1\",\"kind\":\"fill\",\"arrived\":2,"
-        "\"after_story\":0,\"superseded\":0,\"deleted\":0,\"missing\":1,\"retired\":0,"
-        "\"p50\":0.5,\"p90\":null,\"p99\":null,\"max\":null,\"buckets\":[[0.5,2]]}]");
-    assert_json_member(&report, "staleness",
-                       "{\"reader-1\":{\"max\":3.0,\"max_at\":8.0,\"ready_max\":1.5,\"behind\":2.0,"
-                       "\"not_ready\":1.0,"
-                       "\"down\":0.5}}");
-    assert_json_member(
-        &report, "transfers",
-        "[{\"server\":\"writer-1\",\"puller\":\"reader-1\",\"files\":2,\"bytes\":2048,"
-        "\"wasted_bytes\":24,\"refused\":1,\"broken\":2,\"retries\":3}]");
-    assert_json_member(
-        &report, "stages",
-        "[{\"window\":\"update\",\"node\":\"reader-1\",\"stage\":\"queued\",\"copies\":2,"
-        "\"seconds\":0.25}]");
-    assert_json_member(
-        &report, "slow_copies",
-        "[{\"node\":\"reader-1\",\"path\":\"db/\\\\xff\",\"committed_s\":4.5,"
-        "\"lag_s\":null,\"server\":null,\"attempts\":3,"
-        "\"last_code\":\"file_not_on_peer\",\"down\":0.0,\"unheard\":1.0,\"queued\":2.0,"
-        "\"failed\":3.0,\"transfer\":4.0,\"verify\":5.0}]");
-    sim_lag_report_clear(&report);
-    ck_assert_uint_eq(report.part_count, 0);
 }
 
 /* ---- Copies ------------------------------------------------------------------------------------ */
@@ -219,17 +142,60 @@ static void assert_csv(const struct lag_fixture *record, const char *rows)
     free(text);
 }
 
-static const struct sim_lag_node_window_stats *find_report_part(const struct sim_lag_report *report,
-                                                                size_t window, const char *node,
-                                                                enum sim_lag_kind kind)
+static const json_t *find_report_part(const struct sim_lag_report *report, const char *window,
+                                      const char *node, const char *kind)
 {
-    for (size_t row = 0; row < report->part_count; row += 1) {
-        const struct sim_lag_node_window_stats *part = &report->parts[row];
-        if (part->window == window && part->kind == kind && strcmp(part->node, node) == 0) {
+    for (size_t row = 0; row < json_array_size(report->parts); row += 1) {
+        const json_t *part = json_array_get(report->parts, row);
+        if (strcmp(sim_json_get_text(part, "window"), window) == 0 &&
+            strcmp(sim_json_get_text(part, "kind"), kind) == 0 &&
+            strcmp(sim_json_get_text(part, "node"), node) == 0) {
             return part;
         }
     }
-    ck_abort_msg("no %s of %s in window %zu", sim_lag_kind_keys[kind], node, window);
+    ck_abort_msg("no %s of %s in window '%s'", kind, node, window);
+}
+
+static double number_at(const json_t *object, const char *key)
+{
+    ck_assert(json_is_number(json_object_get(object, key)));
+    return json_number_value(json_object_get(object, key));
+}
+
+/* Checks the JSON of each table. A copy that never arrived has no server and infinite lag. */
+TEST(rows_have_the_keys_of_the_contract)
+{
+    struct lag_fixture record = new_lag_fixture();
+    sim_lag_window_begins(record.copies, "update", seconds_to_ns(14));
+    commit_file(&record, "db/\xff", 14.5);
+    observe_pull_event(&record, READER, RP_SEE_FILE_REGISTERED, "db/\xff", record.index, 15.5);
+    observe_pull_event(&record, READER, RP_SEE_PULL_BEGIN, "db/\xff", 0, 17.5);
+    observe_pull_event(&record, READER, RP_SEE_ATTEMPT_BEGIN, "db/\xff", 1, 17.5);
+    observe_pull_event(&record, READER, RP_SEE_FETCH_END, "db/\xff", RP_FETCH_NOT_ON_PEER, 18);
+    commit_file(&record, "a", 20);
+    record_copy_arrival(&record, "a", READER, 20 + 1e-6);
+    sim_lag_story_ends(record.copies, seconds_to_ns(100));
+    struct sim_lag_report report = end_run_and_build_report(&record);
+    assert_json_member(&report, "windows",
+                       "[{\"name\":\"\",\"from_s\":0.0,\"to_s\":90.0},"
+                       "{\"name\":\"update\",\"from_s\":4.0,\"to_s\":90.0}]");
+#define PART                                                                                       \
+    "\"node\":\"reader-1\",\"kind\":\"lag\",\"arrived\":1,\"after_story\":0,\"superseded\":0,"     \
+    "\"deleted\":0,\"missing\":1,\"retired\":0,\"p50\":1e-6,\"p90\":null,\"p99\":null,\"max\":"    \
+    "null,\"buckets\":[[1e-6,1]]"
+    assert_json_member(&report, "lag_parts",
+                       "[{\"window\":\"\"," PART "},{\"window\":\"update\"," PART "}]");
+#define STAGE "\"node\":\"reader-1\",\"stage\":\"unheard\",\"copies\":1,\"seconds\":1e-6"
+    assert_json_member(&report, "stages",
+                       "[{\"window\":\"\"," STAGE "},{\"window\":\"update\"," STAGE "}]");
+    json_array_remove(report.slow_copies, 1);
+    assert_json_member(&report, "slow_copies",
+                       "[{\"node\":\"reader-1\",\"path\":\"db/\\\\xff\",\"committed_s\":4.5,"
+                       "\"lag_s\":null,\"server\":null,\"attempts\":1,"
+                       "\"last_code\":\"refused\",\"down\":0.0,\"unheard\":1.0,\"queued\":2.0,"
+                       "\"failed\":182.5,\"transfer\":0.0,\"verify\":0.0}]");
+    free_fixture_and_report(&record, &report);
+    ck_assert_ptr_null(report.parts);
 }
 
 /* Records one file copy for each way in which replication can end. The copy that never arrives has
@@ -283,7 +249,7 @@ TEST(filling_counts_from_birth)
     record_copy_arrival(&record, "a", LATER, 52);
     sim_lag_story_ends(record.copies, seconds_to_ns(100));
     struct sim_lag_report report = end_run_and_build_report(&record);
-    ck_assert_double_eq(find_report_part(&report, 0, "reader-2", SIM_LAG_FILL)->sums.max_s, 2);
+    ck_assert_double_eq(number_at(find_report_part(&report, "", "reader-2", "fill"), "max"), 2);
     ck_assert_double_eq(report.all.max_s, 2);
     free_fixture_and_report(&record, &report);
 }
@@ -306,10 +272,9 @@ TEST(lost_disk_is_refilled_and_counted_apart)
                                    rp_view_text("reader-1"), seconds_to_ns(41)));
     sim_lag_story_ends(record.copies, seconds_to_ns(100));
     struct sim_lag_report report = end_run_and_build_report(&record);
-    const struct sim_lag_node_window_stats *refill =
-        find_report_part(&report, 0, "reader-1", SIM_LAG_REFILL);
-    ck_assert_uint_eq(refill->sums.ends[SIM_LAG_ARRIVED], 1);
-    ck_assert_double_eq(refill->sums.max_s, 3);
+    const json_t *refill = find_report_part(&report, "", "reader-1", "refill");
+    ck_assert_double_eq(number_at(refill, "arrived"), 1);
+    ck_assert_double_eq(number_at(refill, "max"), 3);
     ck_assert_uint_eq(sim_lag_count(&report.all), 1);
     ck_assert_double_eq(report.all.max_s, 1);
     assert_csv(&record, "reader-1,a,1.000000000,1.000000000,1.000000000,lag,arrived,0.000000000,1."
@@ -347,14 +312,14 @@ TEST(windows_divide_the_story)
     sim_lag_window_begins(record.copies, "after", seconds_to_ns(30));
     sim_lag_story_ends(record.copies, seconds_to_ns(100));
     struct sim_lag_report report = end_run_and_build_report(&record);
-    ck_assert_uint_eq(report.window_count, 3);
-    ck_assert_str_eq(report.windows[1].name, "update");
-    ck_assert(report.windows[0].from_s == 0 && report.windows[0].to_s == 90);
-    ck_assert(report.windows[1].from_s == 10 && report.windows[1].to_s == 20);
-    ck_assert(report.windows[2].from_s == 20 && report.windows[2].to_s == 90);
-    ck_assert_uint_eq(find_report_part(&report, 0, "reader-1", SIM_LAG_ORDINARY)->sums.ends[0], 2);
-    ck_assert_uint_eq(find_report_part(&report, 1, "reader-1", SIM_LAG_ORDINARY)->sums.ends[0], 1);
-    ck_assert_uint_eq(report.part_count, 2);
+    assert_json_member(&report, "windows",
+                       "[{\"name\":\"\",\"from_s\":0.0,\"to_s\":90.0},"
+                       "{\"name\":\"update\",\"from_s\":10.0,\"to_s\":20.0},"
+                       "{\"name\":\"after\",\"from_s\":20.0,\"to_s\":90.0}]");
+    ck_assert_double_eq(number_at(find_report_part(&report, "", "reader-1", "lag"), "arrived"), 2);
+    ck_assert_double_eq(
+        number_at(find_report_part(&report, "update", "reader-1", "lag"), "arrived"), 1);
+    ck_assert_uint_eq(json_array_size(report.parts), 2);
     free_fixture_and_report(&record, &report);
 }
 
@@ -386,17 +351,18 @@ TEST(stages_add_up_to_the_lag)
         [SIM_LAG_DOWN] = 10,  [SIM_LAG_UNHEARD] = 1,  [SIM_LAG_QUEUED] = 2,
         [SIM_LAG_FAILED] = 4, [SIM_LAG_TRANSFER] = 4, [SIM_LAG_VERIFY] = 0.5,
     };
-    ck_assert_uint_eq(report.slow_copy_count, 1);
-    ck_assert_uint_eq(report.stage_count, SIM_LAG_STAGE_COUNT);
-    const struct sim_lag_slow_copy *slow = report.slow_copies;
+    ck_assert_uint_eq(json_array_size(report.slow_copies), 1);
+    ck_assert_uint_eq(json_array_size(report.stages), SIM_LAG_STAGE_COUNT);
+    const json_t *slow = json_array_get(report.slow_copies, 0);
     for (size_t stage = 0; stage < SIM_LAG_STAGE_COUNT; stage += 1) {
-        ck_assert_double_eq(slow->stages_s[stage], stages_s[stage]);
-        ck_assert_double_eq(report.stages[stage].seconds, stages_s[stage]);
+        ck_assert_double_eq(number_at(slow, sim_lag_stages[stage].key), stages_s[stage]);
+        ck_assert_double_eq(number_at(json_array_get(report.stages, stage), "seconds"),
+                            stages_s[stage]);
     }
-    ck_assert_double_eq(slow->lag_s, 21.5);
-    ck_assert_str_eq(slow->server, "writer-1");
-    ck_assert_str_eq(slow->last_code, "refused");
-    ck_assert_uint_eq(slow->attempts, 2);
+    ck_assert_double_eq(number_at(slow, "lag_s"), 21.5);
+    ck_assert_str_eq(sim_json_get_text(slow, "server"), "writer-1");
+    ck_assert_str_eq(sim_json_get_text(slow, "last_code"), "refused");
+    ck_assert_double_eq(number_at(slow, "attempts"), 2);
     free_fixture_and_report(&record, &report);
 }
 
@@ -414,11 +380,12 @@ TEST(slowest_copies_come_first)
     }
     sim_lag_story_ends(record.copies, seconds_to_ns(100));
     struct sim_lag_report report = end_run_and_build_report(&record);
-    ck_assert_uint_eq(report.slow_copy_count, 20);
-    ck_assert_str_eq(report.slow_copies[0].path, "30");
-    ck_assert_double_infinite(report.slow_copies[0].lag_s);
-    for (int i = 1; i < 20; i += 1) {
-        ck_assert_double_eq(report.slow_copies[i].lag_s, 31 - i);
+    ck_assert_uint_eq(json_array_size(report.slow_copies), 20);
+    ck_assert_str_eq(sim_json_get_text(json_array_get(report.slow_copies, 0), "path"), "30");
+    ck_assert(json_is_null(json_object_get(json_array_get(report.slow_copies, 0), "lag_s")));
+    for (size_t i = 1; i < 20; i += 1) {
+        ck_assert_double_eq(number_at(json_array_get(report.slow_copies, i), "lag_s"),
+                            31 - (double)i);
     }
     free_fixture_and_report(&record, &report);
 }
@@ -463,16 +430,18 @@ static const struct quantile_row quantile_rows[] = {
 TEST(quantiles_are_nearest_rank, .end = ROWS(quantile_rows))
 {
     const struct quantile_row *row = &quantile_rows[_i];
-    double *lags_s = sim_calloc(row->count + 1, sizeof *lags_s);
+    struct lag_fixture record = new_lag_fixture();
     for (size_t i = 0; i < row->count; i += 1) {
-        lags_s[i] = (double)(i + 1);
+        char path[24];
+        snprintf(path, sizeof path, "%zu", i);
+        commit_file(&record, path, 11);
+        record_copy_arrival(&record, path, READER, 12 + (double)i);
     }
-    ck_assert_msg(sim_lag_quantile(lags_s, row->count, 50) == row->p50_s &&
-                      sim_lag_quantile(lags_s, row->count, 90) == row->p90_s &&
-                      sim_lag_quantile(lags_s, row->count, 99) == row->p99_s &&
-                      sim_lag_quantile(lags_s, row->count, 100) == row->max_s,
+    struct sim_lag_report report = end_run_and_build_report(&record);
+    ck_assert_msg(report.all.p50_s == row->p50_s && report.all.p90_s == row->p90_s &&
+                      report.all.p99_s == row->p99_s && report.all.max_s == row->max_s,
                   "%s (%d)", row->name, _i);
-    free(lags_s);
+    free_fixture_and_report(&record, &report);
 }
 
 /* The lag histogram has 32 buckets per doubling. A lag goes into the first bucket whose upper bound
@@ -489,13 +458,14 @@ TEST(buckets_are_narrow_and_complete)
     }
     sim_lag_story_ends(record.copies, seconds_to_ns(100));
     struct sim_lag_report report = end_run_and_build_report(&record);
-    const struct sim_lag_node_window_stats *part =
-        find_report_part(&report, 0, "reader-1", SIM_LAG_ORDINARY);
-    ck_assert_uint_eq(part->bucket_count, 200); /* lags are 5 % apart: one bucket each */
+    const json_t *buckets =
+        json_object_get(find_report_part(&report, "", "reader-1", "lag"), "buckets");
+    ck_assert_uint_eq(json_array_size(buckets), 200); /* lags are 5 % apart: one bucket each */
     lag_s = 1e-3;
     for (int i = 0; i < 200; i += 1, lag_s *= 1.05) {
-        double bound_s = part->buckets[i].bound_s;
-        ck_assert_uint_eq(part->buckets[i].count, 1);
+        const json_t *bucket = json_array_get(buckets, (size_t)i);
+        double bound_s = json_real_value(json_array_get(bucket, 0));
+        ck_assert_int_eq(json_integer_value(json_array_get(bucket, 1)), 1);
         ck_assert_msg(bound_s >= lag_s * 0.999999 && bound_s <= lag_s * 1.022, "%d: %g, %g", i,
                       lag_s, bound_s);
     }

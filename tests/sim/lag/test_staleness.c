@@ -6,6 +6,7 @@
 #include "sim/engine/trace_read.h"
 #include "sim/lag/staleness.h"
 
+#include <jansson.h>
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -166,22 +167,41 @@ static char *format_staleness_curve(const struct sim_staleness *stale)
     return short_text;
 }
 
+struct staleness_row {
+    double max_s, max_at_s, ready_max_s, behind_s, not_ready_s, down_s;
+};
+
+/* Reads the node's row of the report, which must have exactly the documented keys. */
+static struct staleness_row read_row(const struct sim_lag_report *report, const char *node)
+{
+    struct staleness_row row;
+    json_t *max_at, *ready_max;
+    ck_assert_int_eq(json_unpack(json_object_get(report->staleness, node), "{sf so so sf sf sf !}",
+                                 "max", &row.max_s, "max_at", &max_at, "ready_max", &ready_max,
+                                 "behind", &row.behind_s, "not_ready", &row.not_ready_s, "down",
+                                 &row.down_s),
+                     0);
+    row.max_at_s = json_is_null(max_at) ? NAN : json_real_value(max_at);
+    row.ready_max_s = json_is_null(ready_max) ? NAN : json_real_value(ready_max);
+    return row;
+}
+
 TEST(staleness_is_that_of_the_oldest_file, .end = ROWS(rows))
 {
     struct sim_staleness *stale = replay_staleness_steps(rows[_i].steps);
-    struct sim_lag_report report = {.staleness_count = 0};
+    struct sim_lag_report report = {0};
     const struct rp_view name = rp_view_text("n");
     sim_staleness_report(stale, &name, &report);
-    ck_assert_uint_eq(report.staleness_count, 1);
-    const struct sim_lag_staleness *found = &report.staleness[0];
-    ck_assert_msg(
-        found->max_s == rows[_i].max_s && found->ready_max_s == rows[_i].ready_max_s &&
-            found->behind_s == rows[_i].behind_s && found->not_ready_s == rows[_i].not_ready_s &&
-            found->down_s == rows[_i].down_s,
-        "%s: %g s, %g s when ready, %g s behind, %g s not ready, %g s down", rows[_i].name,
-        found->max_s, found->ready_max_s, found->behind_s, found->not_ready_s, found->down_s);
-    ck_assert_msg(found->max_at_s == rows[_i].max_at_s || found->max_s == 0, "%s: at %g s",
-                  rows[_i].name, found->max_at_s);
+    ck_assert_uint_eq(json_object_size(report.staleness), 1);
+    const struct staleness_row found = read_row(&report, "n");
+    ck_assert_msg(found.max_s == rows[_i].max_s && found.ready_max_s == rows[_i].ready_max_s &&
+                      found.behind_s == rows[_i].behind_s &&
+                      found.not_ready_s == rows[_i].not_ready_s && found.down_s == rows[_i].down_s,
+                  "%s: %g s, %g s when ready, %g s behind, %g s not ready, %g s down",
+                  rows[_i].name, found.max_s, found.ready_max_s, found.behind_s, found.not_ready_s,
+                  found.down_s);
+    ck_assert_msg(found.max_at_s == rows[_i].max_at_s || found.max_s == 0, "%s: at %g s",
+                  rows[_i].name, found.max_at_s);
     char *curve = format_staleness_curve(stale);
     ck_assert_msg(strcmp(curve, rows[_i].curve) == 0, "%s: %s", rows[_i].name, curve);
     free(curve);
@@ -241,10 +261,10 @@ TEST(the_oldest_is_found_among_many)
         sim_staleness_lacks(stale, 0, file, since[file] != 0, now * S);
     }
     sim_staleness_end(stale, STEPS * S);
-    struct sim_lag_report report = {.staleness_count = 0};
+    struct sim_lag_report report = {0};
     const struct rp_view name = rp_view_text("n");
     sim_staleness_report(stale, &name, &report);
-    ck_assert_double_eq(report.staleness[0].max_s, max_s);
+    ck_assert_double_eq(read_row(&report, "n").max_s, max_s);
     sim_lag_report_clear(&report);
     sim_staleness_free(stale);
 }
@@ -366,18 +386,6 @@ static void run_staleness_scenario(const char *story, struct script_outcome *out
     ck_assert_msg(outcome->result != NULL, "%s: %s", story, outcome->error);
 }
 
-/* Returns NULL if the node never ran in the scenario. */
-static const struct sim_lag_staleness *find_node_staleness(const struct sim_result *result,
-                                                           const char *node)
-{
-    for (size_t row = 0; row < result->lag.staleness_count; row += 1) {
-        if (strcmp(result->lag.staleness[row].node, node) == 0) {
-            return &result->lag.staleness[row];
-        }
-    }
-    return NULL;
-}
-
 /* Expected bounds for the node that each scenario is about. */
 static const struct {
     const char *story, *node;
@@ -396,15 +404,13 @@ TEST(run_tells_how_far_each_node_was_behind, .end = ROWS(story_rows), .timeout_s
 {
     struct script_outcome outcome;
     run_staleness_scenario(story_rows[_i].story, &outcome);
-    const struct sim_lag_staleness *found =
-        find_node_staleness(outcome.result, story_rows[_i].node);
-    ck_assert_ptr_nonnull(found);
+    const struct staleness_row found = read_row(&outcome.result->lag, story_rows[_i].node);
     bool is_right =
-        found->max_s >= story_rows[_i].max_low_s && found->max_s <= story_rows[_i].max_high_s &&
-        found->behind_s >= story_rows[_i].behind_low_s &&
-        found->behind_s <= story_rows[_i].behind_high_s &&
-        found->down_s >= story_rows[_i].down_low_s && found->down_s <= story_rows[_i].down_high_s;
+        found.max_s >= story_rows[_i].max_low_s && found.max_s <= story_rows[_i].max_high_s &&
+        found.behind_s >= story_rows[_i].behind_low_s &&
+        found.behind_s <= story_rows[_i].behind_high_s &&
+        found.down_s >= story_rows[_i].down_low_s && found.down_s <= story_rows[_i].down_high_s;
     ck_assert_msg(is_right, "%s, %s: %g s, %g s behind, %g s down", story_rows[_i].story,
-                  story_rows[_i].node, found->max_s, found->behind_s, found->down_s);
+                  story_rows[_i].node, found.max_s, found.behind_s, found.down_s);
     script_outcome_clear(&outcome);
 }

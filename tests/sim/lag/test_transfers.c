@@ -6,6 +6,7 @@
 
 #include "protocol/replication/fetch_client.h"
 #include "sim/base/alloc.h"
+#include "sim/base/json_value.h"
 #include "sim/script/script.h"
 #include "tests/lib/test.h"
 
@@ -74,16 +75,16 @@ static void free_transfers_fixture(struct sim_transfers *transfers)
 static void assert_transfer_row(const struct sim_lag_report *report, size_t row, const char *server,
                                 const char *puller, const uint64_t wanted[6])
 {
-    ck_assert_uint_lt(row, report->transfer_count);
-    const struct sim_lag_transfer *found = &report->transfers[row];
-    ck_assert_str_eq(found->server, server);
-    ck_assert_str_eq(found->puller, puller);
-    ck_assert_uint_eq(found->files, wanted[0]);
-    ck_assert_uint_eq(found->bytes, wanted[1]);
-    ck_assert_uint_eq(found->wasted_bytes, wanted[2]);
-    ck_assert_uint_eq(found->refused, wanted[3]);
-    ck_assert_uint_eq(found->broken, wanted[4]);
-    ck_assert_uint_eq(found->retries, wanted[5]);
+    static const char *const keys[6] = {"files",   "bytes",  "wasted_bytes",
+                                        "refused", "broken", "retries"};
+    const json_t *found = json_array_get(report->transfers, row);
+    ck_assert_uint_eq(json_object_size(found), 8);
+    ck_assert_pstr_eq(json_string_value(json_object_get(found, "server")), server);
+    ck_assert_pstr_eq(json_string_value(json_object_get(found, "puller")), puller);
+    for (size_t key = 0; key < 6; key += 1) {
+        ck_assert(json_is_integer(json_object_get(found, keys[key])));
+        ck_assert_uint_eq(sim_json_get_count(found, keys[key]), wanted[key]);
+    }
 }
 
 /* `a` sends 60 bytes. `b` resumes at byte 50 and sends 10 more. Then `c` sends the file from the
@@ -91,7 +92,7 @@ static void assert_transfer_row(const struct sim_lag_report *report, size_t row,
 TEST(bytes_are_wasted_when_no_later_attempt_goes_on_with_them)
 {
     struct sim_transfers *transfers = new_transfers_fixture();
-    struct sim_lag_report report = {.transfer_count = 0};
+    struct sim_lag_report report = {0};
     observe_dial(transfers, "n", "a", "p", 0);
     observe_fetch_end(transfers, "n", "a", "p", RP_FETCH_CLASS_BODY_STREAM, 60);
     observe_dial(transfers, "n", "b", "p", 50);
@@ -105,7 +106,7 @@ TEST(bytes_are_wasted_when_no_later_attempt_goes_on_with_them)
     observe_fetch_end(transfers, "n", "c", "q", RP_FETCH_CLASS_OK, 100);
     observe_publish(transfers, "n", "q");
     sim_transfers_report(transfers, &report);
-    ck_assert_uint_eq(report.transfer_count, 3);
+    ck_assert_uint_eq(json_array_size(report.transfers), 3);
     assert_transfer_row(&report, 0, "b", "n", (const uint64_t[6]){1, 130, 80, 0, 1, 2});
     assert_transfer_row(&report, 1, "c", "n", (const uint64_t[6]){1, 100, 0, 0, 0, 1});
     assert_transfer_row(&report, 2, "a", "n", (const uint64_t[6]){0, 80, 30, 0, 2, 0});
@@ -118,7 +119,7 @@ TEST(bytes_are_wasted_when_no_later_attempt_goes_on_with_them)
 TEST(an_attempt_ends_in_one_way)
 {
     struct sim_transfers *transfers = new_transfers_fixture();
-    struct sim_lag_report report = {.transfer_count = 0};
+    struct sim_lag_report report = {0};
     static const enum rp_fetch_class ends[] = {
         RP_FETCH_CLASS_NOT_ON_PEER, RP_FETCH_CLASS_REJECTED, RP_FETCH_CLASS_BAD_OFFSET,
         RP_FETCH_CLASS_DIAL,        RP_FETCH_CLASS_CHECKSUM,
@@ -129,7 +130,7 @@ TEST(an_attempt_ends_in_one_way)
                           ends[row] == RP_FETCH_CLASS_CHECKSUM);
     }
     sim_transfers_report(transfers, &report);
-    ck_assert_uint_eq(report.transfer_count, 1);
+    ck_assert_uint_eq(json_array_size(report.transfers), 1);
     assert_transfer_row(&report, 0, "staging/a", "staging/n",
                         (const uint64_t[6]){0, 1, 1, 3, 2, 4});
     sim_lag_report_clear(&report);
@@ -141,7 +142,7 @@ TEST(an_attempt_ends_in_one_way)
 TEST(pairs_beyond_the_largest_are_one_row)
 {
     struct sim_transfers *transfers = new_transfers_fixture();
-    struct sim_lag_report report = {.transfer_count = 0};
+    struct sim_lag_report report = {0};
     uint64_t bytes = 0;
     for (uint64_t number = 1; number <= SIM_TRANSFER_ROWS_MAX + 3; number += 1) {
         char server[32];
@@ -151,11 +152,11 @@ TEST(pairs_beyond_the_largest_are_one_row)
         observe_publish(transfers, "n", "p");
     }
     sim_transfers_report(transfers, &report);
-    ck_assert_uint_eq(report.transfer_count, SIM_TRANSFER_ROWS_MAX + 1);
+    ck_assert_uint_eq(json_array_size(report.transfers), SIM_TRANSFER_ROWS_MAX + 1);
     assert_transfer_row(&report, SIM_TRANSFER_ROWS_MAX, "", "",
                         (const uint64_t[6]){3, 6, 0, 0, 0, 0});
-    for (size_t row = 0; row < report.transfer_count; row += 1) {
-        bytes += report.transfers[row].bytes;
+    for (size_t row = 0; row < json_array_size(report.transfers); row += 1) {
+        bytes += sim_json_get_count(json_array_get(report.transfers, row), "bytes");
     }
     ck_assert_uint_eq(bytes, (SIM_TRANSFER_ROWS_MAX + 3) * (SIM_TRANSFER_ROWS_MAX + 4) / 2);
     sim_lag_report_clear(&report);
@@ -189,24 +190,23 @@ TEST(bytes_add_up_to_those_of_the_run, .end = ROWS(rows), .timeout_s = 60)
     options.seed = 1;
     ck_assert_int_eq(script_run_file(&options, &outcome), 0);
     ck_assert_msg(outcome.result != NULL, "%s: %s", rows[_i].story, outcome.error);
-    const struct sim_lag_report *lag = &outcome.result->lag;
+    const json_t *transfers = outcome.result->lag.transfers, *pair = NULL;
     uint64_t bytes = 0;
-    size_t place = lag->transfer_count;
-    for (size_t row = 0; row < lag->transfer_count; row += 1) {
-        bytes += lag->transfers[row].bytes;
-        if (strcmp(lag->transfers[row].server, "writer-1") == 0 &&
-            strcmp(lag->transfers[row].puller, "reader-1") == 0) {
-            place = row;
+    for (size_t row = 0; row < json_array_size(transfers); row += 1) {
+        const json_t *found = json_array_get(transfers, row);
+        bytes += sim_json_get_count(found, "bytes");
+        if (strcmp(sim_json_get_text(found, "server"), "writer-1") == 0 &&
+            strcmp(sim_json_get_text(found, "puller"), "reader-1") == 0) {
+            pair = found;
         }
     }
     ck_assert_uint_eq(bytes, outcome.result->bytes_replicated);
-    ck_assert_uint_lt(place, lag->transfer_count);
-    const struct sim_lag_transfer *pair = &lag->transfers[place];
-    ck_assert_msg(
-        pair->files == rows[_i].files && pair->wasted_bytes >= rows[_i].wasted_bytes_min &&
-            pair->wasted_bytes <= rows[_i].wasted_bytes_max && pair->broken >= rows[_i].broken_min,
-        "%s: %llu files, %llu bytes wasted, %llu broken", rows[_i].story,
-        (unsigned long long)pair->files, (unsigned long long)pair->wasted_bytes,
-        (unsigned long long)pair->broken);
+    ck_assert_ptr_nonnull(pair);
+    const uint64_t wasted_bytes = sim_json_get_count(pair, "wasted_bytes");
+    ck_assert_msg(sim_json_get_count(pair, "files") == rows[_i].files &&
+                      wasted_bytes >= rows[_i].wasted_bytes_min &&
+                      wasted_bytes <= rows[_i].wasted_bytes_max &&
+                      sim_json_get_count(pair, "broken") >= rows[_i].broken_min,
+                  "%s: %s", rows[_i].story, json_dumps(pair, 0));
     script_outcome_clear(&outcome);
 }

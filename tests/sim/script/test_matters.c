@@ -3,6 +3,7 @@
  * row for each name of the catalog, and for each call that the binding registers. */
 #define _XOPEN_SOURCE 700 /* open_memstream */
 
+#include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -98,7 +99,7 @@ TEST(samples_and_states_are_in_the_result)
         ck_assert_uint_eq(outcome.result->metric_count, (size_t)is_with);
         script_outcome_clear(&outcome);
         run_row("c:window", is_with != 0, &outcome);
-        ck_assert_uint_eq(outcome.result->lag.window_count, 1 + (size_t)is_with);
+        ck_assert_uint_eq(json_array_size(outcome.result->lag.windows), 1 + (size_t)is_with);
         fingerprints[is_with] = outcome.result->fingerprint.low;
         script_outcome_clear(&outcome);
         run_row("c:warn", is_with != 0, &outcome);
