@@ -92,9 +92,8 @@ static bool check_options(void)
 static double began_s, shown_s;
 
 /* Shows the progress of reading traces, because those of real clusters may be large. */
-static void show_progress(void *context, double share)
+static void show_progress(double share)
 {
-    (void)context;
     double now_s = cli_watch_now();
     if (now_s > began_s + PROGRESS_FIRST_S && now_s > shown_s + PROGRESS_EVERY_S) {
         shown_s = now_s;
@@ -116,10 +115,9 @@ static void close_results(void)
 static int open_next_results(const char *path, struct many_database *database_out,
                              char note_out[REPORT_NOTE_BYTES])
 {
-    static const struct sim_traces_progress progress = {NULL, show_progress};
     close_results();
     const int error =
-        sweep_load(path, cli_has_terminal() ? &progress : NULL, &open_results, note_out);
+        sweep_load(path, cli_has_terminal() ? show_progress : NULL, &open_results, note_out);
     if (error != SWEEP_OK) {
         return error == SWEEP_ERR_READ ? REPORT_ERR_READ : REPORT_ERR_WRITE;
     }

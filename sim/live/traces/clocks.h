@@ -7,29 +7,28 @@
 #ifndef REPLISIM_SIM_LIVE_TRACES_CLOCKS_H
 #define REPLISIM_SIM_LIVE_TRACES_CLOCKS_H
 
-#include "protocol/observe.h"
 #include "sim/base/arena.h"
+#include "sim/engine/trace_read.h"
+
+/* A node's clock, which is between `low_ns` and `high_ns` ahead of the clocks of most nodes. */
+struct trace_clock {
+    struct rp_view node;
+    bool is_known;
+    int64_t low_ns, high_ns;
+};
 
 struct trace_clocks {
-    struct rp_arena *arena; /* borrowed; owns the entries of `spans` */
-    struct rp_table spans;
+    struct rp_arena *arena; /* borrowed; its allocator owns all memory of the comparison */
+    struct rp_table by_node, spans, pairs;
     uint64_t stride; /* only every stride-th file is sampled, which bounds the memory */
 };
 
 void trace_clocks_init(struct trace_clocks *clocks, struct rp_arena *arena, uint64_t stride);
-void trace_clocks_clear(struct trace_clocks *clocks);
-
-/* Adds one observation of a node. Call it for one node after another, in the order of each node's trace. */
-void trace_clocks_add_observation(struct trace_clocks *clocks, struct rp_view node,
-                                  const struct rp_observation *seen, rp_time_ns time_ns);
-
-/* A node's clock offset: it is between `low_ns` and `high_ns` ahead of the clocks of most nodes. */
-struct clock_offset {
-    bool is_known;
-    int64_t low_ns, high_ns;
-};
-/* Fills `clocks_out` with one row for each name. */
-void trace_clocks_estimate_offsets(const struct trace_clocks *clocks, const struct rp_view *names,
-                                   size_t count, struct clock_offset *clocks_out);
+/* Adds a node that has a trace. All nodes must be added before the first observation. */
+const struct trace_clock *trace_clocks_add_node(struct trace_clocks *clocks, const char *node);
+/* Adds an observation of such a node. Call it for one node after another, in the order of each node's trace. */
+void trace_clocks_add_observation(struct trace_clocks *clocks, const struct sim_trace_entry *entry);
+/* Sets the offsets of all clocks that can be compared. */
+void trace_clocks_estimate_offsets(struct trace_clocks *clocks);
 
 #endif

@@ -4,12 +4,14 @@
 #include <stdlib.h>
 
 #include "protocol/release.h"
-#include "sim/base/arena.h"
 #include "sim/base/builder.h"
 #include "sim/lag/copies.h"
 #include "sim/lag/faults.h"
 #include "sim/lag/staleness.h"
 #include "sim/lag/transfers.h"
+
+/* A file copy still in flight when the traces of real nodes end counts as missing only if it is older than this. */
+#define GRACE_NS (10 * RP_NS_PER_S)
 
 struct replay_node {
     /* the node's name in results: "reader-1", or "green/reader-1" outside the first cluster */
@@ -26,7 +28,7 @@ struct replay_file {
     struct rp_view key; /* the cluster prefix, a zero byte, and the path */
     struct rp_view scope, path;
     uint32_t number;
-    SIM_ARRAY(uint64_t) versions; /* results of sim_replay_version_id */
+    SIM_ARRAY(uint64_t) versions; /* the rp_table_hash of each SHA-256 */
     uint32_t current;             /* the committed version, or 0 before the first commit */
     bool is_registered;
     const struct sim_lag_version *committed; /* borrowed */
@@ -45,9 +47,8 @@ struct replay_lost_copy {
 };
 
 struct sim_replay {
-    struct rp_arena arena; /* owns the records of the tables, and `names` */
-    /* tells which files a node had on disk; only for real nodes */
-    struct sim_replay_disk_lookup disks;
+    struct rp_arena arena;             /* owns the records of the tables, and `names` */
+    const struct trace_survey *survey; /* borrowed; only for real nodes */
     bool is_real;
     uint32_t releases; /* one bit for each Arc release that the trace names */
     struct sim_paths paths;
@@ -64,12 +65,12 @@ struct sim_replay {
     bool is_begun, is_over, is_closed;
 };
 
-struct sim_replay *sim_replay_new(const struct sim_replay_disk_lookup *disks)
+struct sim_replay *sim_replay_new(const struct trace_survey *survey)
 {
     const struct rp_alloc *alloc = sim_libc_alloc();
     struct sim_replay *replay = sim_calloc(1, sizeof *replay);
-    replay->is_real = disks != NULL;
-    replay->disks = disks != NULL ? *disks : (struct sim_replay_disk_lookup){0};
+    replay->survey = survey;
+    replay->is_real = survey != NULL;
     rp_arena_init(&replay->arena, alloc);
     rp_table_init(&replay->nodes, alloc);
     rp_table_init(&replay->files, alloc);
@@ -107,11 +108,6 @@ void sim_replay_free(struct sim_replay *replay)
 }
 
 /* ---- Nodes, files and versions ---------------------------------------------------------------- */
-
-uint64_t sim_replay_version_id(struct rp_view sha256)
-{
-    return rp_table_hash(sha256);
-}
 
 /* Returns the time since the scenario began. */
 static rp_time_ns elapsed_ns(const struct sim_replay *replay)
@@ -164,7 +160,7 @@ static struct replay_file *find_or_add_file(struct sim_replay *replay,
 
 static uint32_t find_or_add_version(struct replay_file *file, struct rp_view sha256)
 {
-    uint64_t hash = sim_replay_version_id(sha256);
+    uint64_t hash = rp_table_hash(sha256);
     for (size_t number = file->versions.count; number > 0; number -= 1) {
         if (file->versions.items[number - 1] == hash) {
             return (uint32_t)number;
@@ -244,14 +240,6 @@ static void apply_queued_copy_losses(struct sim_replay *replay)
     replay->losses.count = 0;
 }
 
-/* Queues the loss of a node's copy of a file. apply_queued_copy_losses applies it when time advances or a process ends. */
-static void queue_copy_loss(struct sim_replay *replay, struct replay_node *node,
-                            struct rp_view path)
-{
-    *SIM_APPEND(replay->losses) =
-        (struct replay_lost_copy){node, find_or_add_file(replay, node, path)};
-}
-
 /* ---- Processes ------------------------------------------------------------------------------- */
 
 /* Must be called after anything that may change the node's readiness. */
@@ -265,15 +253,13 @@ static void update_node_readiness(struct sim_replay *replay, const struct replay
     sim_staleness_says(replay->staleness, node->number, state, elapsed_ns(replay));
 }
 
-static enum sim_disk first_presence_check_result(const struct sim_replay *replay,
-                                                 const struct replay_file *file,
-                                                 const struct replay_node *node,
-                                                 uint64_t incarnation)
+static enum sim_disk first_check(const struct sim_replay *replay, const struct replay_file *file,
+                                 const struct replay_node *node, uint64_t incarnation)
 {
     return !replay->is_real || file->current == 0
                ? SIM_DISK_UNKNOWN
-               : replay->disks.first_probe(replay->disks.context, node->label, incarnation,
-                                           file->path, file->versions.items[file->current - 1]);
+               : trace_survey_first_check(replay->survey, node->label, incarnation, file->path,
+                                          file->versions.items[file->current - 1]);
 }
 
 static void on_node_process_ended(struct sim_replay *replay, struct replay_node *node)
@@ -283,8 +269,7 @@ static void on_node_process_ended(struct sim_replay *replay, struct replay_node 
     for (struct replay_file *file;
          replay->is_real && (file = rp_table_next(&replay->files, &cursor)) != NULL;) {
         if (file->is_registered && !has_committed_version(file, node) &&
-            first_presence_check_result(replay, file, node, node->incarnation + 1) ==
-                SIM_DISK_HAD) {
+            first_check(replay, file, node, node->incarnation + 1) == SIM_DISK_HAD) {
             set_version_on_disk(file, node, file->current);
             update_copy_lag(replay, file, node);
         }
@@ -310,7 +295,7 @@ static void on_node_process_started(struct sim_replay *replay, struct replay_nod
     bool is_lacking =
         sim_lag_life_begins(replay->copies, node->number, node->label, node->id, replay->now_ns);
     for (struct replay_file *file; (file = rp_table_next(&replay->files, &cursor)) != NULL;) {
-        enum sim_disk disk = first_presence_check_result(replay, file, node, node->incarnation);
+        enum sim_disk disk = first_check(replay, file, node, node->incarnation);
         if (!rp_view_equal(file->scope, cluster_prefix_of(node))) {
             continue;
         }
@@ -364,7 +349,7 @@ static bool had_file_before_traces(struct sim_replay *replay, struct replay_file
     if (!replay->is_real || version_on_disk(file, node) != 0) {
         return false;
     }
-    enum sim_disk disk = first_presence_check_result(replay, file, node, node->incarnation);
+    enum sim_disk disk = first_check(replay, file, node, node->incarnation);
     bool had = disk == SIM_DISK_HAD || (is_origin && disk == SIM_DISK_UNKNOWN);
     if (had) {
         set_version_on_disk(file, node, file->current);
@@ -414,16 +399,6 @@ static void on_deleted(struct sim_replay *replay, const struct replay_node *repo
     }
 }
 
-/* Handles a file that a node has stored. Replacing the committed version with a newer one does not count as a lost
- * copy. */
-static void on_published(struct sim_replay *replay, const struct replay_node *node,
-                         const struct rp_observation *seen)
-{
-    struct replay_file *file = find_or_add_file(replay, node, seen->path);
-    set_version_on_disk(file, node, find_or_add_version(file, seen->sha256));
-    update_copy_lag(replay, file, node);
-}
-
 /* Handles a node's report that a file version is not on its disk. A node that replays its Raft log also checks old
  * versions, and their absence says nothing about the version that it has. */
 static void on_file_absent(struct sim_replay *replay, const struct replay_node *node,
@@ -431,9 +406,8 @@ static void on_file_absent(struct sim_replay *replay, const struct replay_node *
 {
     struct replay_file *file = find_or_add_file(replay, node, seen->path);
     uint32_t version = version_on_disk(file, node);
-    if (version != 0 &&
-        (seen->sha256.length_bytes == 0 ||
-         file->versions.items[version - 1] == sim_replay_version_id(seen->sha256))) {
+    if (version != 0 && (seen->sha256.length_bytes == 0 ||
+                         file->versions.items[version - 1] == rp_table_hash(seen->sha256))) {
         record_copy_lost(replay, file, node);
     }
 }
@@ -448,7 +422,10 @@ static void replay_file_observation(struct sim_replay *replay, const struct repl
         on_deleted(replay, node, seen);
     } else if ((seen->kind == RP_SEE_PUBLISHED && seen->error == 0) ||
                (is_real && seen->kind == RP_SEE_PRESENT)) {
-        on_published(replay, node, seen);
+        /* Replacing the committed version with a newer one does not count as a lost copy. */
+        struct replay_file *file = find_or_add_file(replay, node, seen->path);
+        set_version_on_disk(file, node, find_or_add_version(file, seen->sha256));
+        update_copy_lag(replay, file, node);
     } else if (is_real && seen->kind == RP_SEE_ABSENT) {
         on_file_absent(replay, node, seen);
     } else if (is_real && seen->kind == RP_SEE_REMOVED) {
@@ -469,8 +446,8 @@ static void replay_observation(struct sim_replay *replay, struct replay_node *no
                                const struct sim_trace_entry *entry)
 {
     struct rp_observation seen = entry->seen;
-    if (seen.code.length_bytes !=
-        0) { /* Intern the error code, because the metrics keep the last one. */
+    /* Intern the error code, because the metrics keep the last one. */
+    if (seen.code.length_bytes != 0) {
         seen.code = sim_arena_intern(&replay->arena, &replay->codes, seen.code);
     }
     if (replay->is_real && !node->is_up) {
@@ -498,12 +475,12 @@ static void replay_process_start_or_end(struct sim_replay *replay,
     }
 }
 
-static void begin_scenario(struct sim_replay *replay)
+void sim_replay_begin(struct sim_replay *replay, rp_time_ns now_ns)
 {
     if (!replay->is_begun) {
         replay->is_begun = true;
-        replay->zero_ns = replay->now_ns;
-        sim_lag_story_begins(replay->copies, replay->now_ns);
+        replay->zero_ns = replay->now_ns = now_ns;
+        sim_lag_story_begins(replay->copies, now_ns);
     }
 }
 
@@ -524,7 +501,9 @@ static void replay_node_mark(struct sim_replay *replay, struct replay_node *node
     if (rp_view_is(entry->mark, "process")) {
         on_node_process_started(replay, node);
     } else if (entry->mark.length_bytes > 5 && memcmp(entry->mark.bytes, "gone-", 5) == 0) {
-        queue_copy_loss(replay, node, entry->text);
+        /* The loss is applied when time advances or a process ends. */
+        *SIM_APPEND(replay->losses) =
+            (struct replay_lost_copy){node, find_or_add_file(replay, node, entry->text)};
     } else if (rp_view_is(entry->mark, "volume-taken") && entry->text.length_bytes != 0) {
         swap_disks(replay, node, find_or_add_node(replay, entry->text));
     } else if (rp_view_is(entry->mark, "replaced") && !node->is_up) {
@@ -548,7 +527,7 @@ static void replay_trace_mark(struct sim_replay *replay, const struct sim_trace_
         sim_faults_record(replay->faults, &entry->fault, elapsed_ns(replay));
     }
     if (rp_view_is(entry->mark, "phase") && rp_view_is(entry->text, "story")) {
-        begin_scenario(replay);
+        sim_replay_begin(replay, replay->now_ns);
     } else if (rp_view_is(entry->mark, "phase")) {
         end_scenario(replay);
     } else if (rp_view_is(entry->mark, "release") && rp_release_parse(entry->text, &release)) {
@@ -590,16 +569,10 @@ void sim_replay_process_entry(struct sim_replay *replay, const struct sim_trace_
     }
 }
 
-void sim_replay_begin(struct sim_replay *replay, rp_time_ns now_ns)
-{
-    replay->now_ns = now_ns;
-    begin_scenario(replay);
-}
-
 void sim_replay_add_preexisting_file(struct sim_replay *replay, const struct rp_observation *seen)
 {
     static const struct replay_node nobody = {.number = UINT64_MAX};
-    replay_file_observation(replay, &nobody, seen);
+    on_registered(replay, &nobody, seen);
 }
 
 void sim_replay_end_node_process(struct sim_replay *replay, struct rp_view label, rp_time_ns now_ns)
@@ -623,7 +596,7 @@ static void drop_in_flight_copies(struct sim_replay *replay)
              (node = next_node_in_cluster(replay, file, &cursor)) != NULL;) {
             rp_time_ns from_ns =
                 file->commit_ns > node->first_start_ns ? file->commit_ns : node->first_start_ns;
-            if (file->is_registered && replay->now_ns - from_ns < SIM_REPLAY_GRACE_NS) {
+            if (file->is_registered && replay->now_ns - from_ns < GRACE_NS) {
                 sim_lag_lapses(replay->copies, file->path, node->number, SIM_LAG_RETIRED);
             }
         }

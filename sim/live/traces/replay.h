@@ -2,7 +2,7 @@
  * the same way for simulated and real clusters.
  *
  * The trace of a simulated run records every change of a disk. Real nodes report only what they found when they
- * checked a file, so for them the replay also asks `disks`, which has read the traces in advance.
+ * checked a file, so for them the replay also asks the survey, which has read the traces in advance.
  *
  * Times must never decrease. Strings are copied. */
 #ifndef REPLISIM_SIM_LIVE_TRACES_REPLAY_H
@@ -10,28 +10,13 @@
 
 #include <stdio.h>
 
-#include "sim/engine/trace_read.h"
 #include "sim/lag/lag.h"
+#include "sim/live/traces/survey.h"
 
 struct sim_replay;
 
-/* Whether a node's process found a file version on its disk when it first checked. A node's processes are numbered from
- * 1. */
-enum sim_disk { SIM_DISK_UNKNOWN, SIM_DISK_HAD, SIM_DISK_LACKED };
-struct sim_replay_disk_lookup {
-    const void *context;
-    enum sim_disk (*first_probe)(const void *context, struct rp_view node, uint64_t incarnation,
-                                 struct rp_view path, uint64_t version);
-};
-/* Returns the number that identifies the version with this hash. */
-uint64_t sim_replay_version_id(struct rp_view sha256);
-
-/* A file copy still in flight when the traces of real nodes end counts as missing only if it is older than this. */
-#define SIM_REPLAY_GRACE_NS (10 * RP_NS_PER_S)
-
-/* Creates a replay. `disks` tells which files real nodes had on disk, and is NULL for a simulated run. `disks->context`
- * is borrowed. */
-struct sim_replay *sim_replay_new(const struct sim_replay_disk_lookup *disks);
+/* `survey` is borrowed until the replay is finished, and is NULL for a simulated run. */
+struct sim_replay *sim_replay_new(const struct trace_survey *survey);
 void sim_replay_free(struct sim_replay *replay);
 
 /* Replays one trace line. The lines of a simulated run also mark the beginning and end of the scenario. */

@@ -12,24 +12,34 @@
 #define BUFFER_BYTES   (UINT64_C(16) * RP_PATH_BYTES_MAX)
 #define NODE_BYTES_MAX 512u
 
-static int io_error(const struct trace_file *trace, char note_out[SIM_TRACE_NOTE_BYTES])
+static void fail_with_errno(const struct trace_file *trace)
 {
-    snprintf(note_out, SIM_TRACE_NOTE_BYTES, "%.300s: %s", trace->path, strerror(errno));
-    return RP_ERR_IO;
+    if (trace->error[0] == '\0') {
+        snprintf(trace->error, SIM_TRACE_NOTE_BYTES, "%.300s: %s", trace->path, strerror(errno));
+    }
 }
 
-int trace_file_open(struct trace_file *trace, const char *path, char note_out[SIM_TRACE_NOTE_BYTES])
+void trace_file_fail(const struct trace_file *trace, const char *cause)
+{
+    if (trace->error[0] == '\0') {
+        snprintf(trace->error, SIM_TRACE_NOTE_BYTES, "%.300s:%llu: %.180s", trace->path,
+                 (unsigned long long)trace->line_number, cause);
+    }
+}
+
+void trace_file_open(struct trace_file *trace, const char *path, char error[SIM_TRACE_NOTE_BYTES])
 {
     struct stat status;
     *trace = (struct trace_file){.path = path, .file = fopen(path, "r")};
+    trace->error = error;
     rp_arena_init(&trace->arena, sim_libc_alloc());
     if (trace->file == NULL || fstat(fileno(trace->file), &status) != 0) {
-        return io_error(trace, note_out);
+        fail_with_errno(trace);
+        return;
     }
     (void)setvbuf(trace->file, NULL, _IONBF, 0);
     trace->size_bytes = trace->left_bytes = (uint64_t)status.st_size;
     trace->buffer = sim_must(malloc(BUFFER_BYTES));
-    return 0;
 }
 
 void trace_file_close(struct trace_file *trace)
@@ -39,18 +49,19 @@ void trace_file_close(struct trace_file *trace)
     }
     free(trace->buffer);
     rp_arena_clear(&trace->arena);
-    *trace = (struct trace_file){.file = NULL};
 }
 
-int trace_file_rewind(struct trace_file *trace, char note_out[SIM_TRACE_NOTE_BYTES])
+void trace_file_rewind(struct trace_file *trace)
 {
     trace->begin = trace->end = 0;
     trace->left_bytes = trace->size_bytes;
     trace->line_number = trace->truncated_count = 0;
-    return fseek(trace->file, 0, SEEK_SET) == 0 ? 0 : io_error(trace, note_out);
+    if (fseek(trace->file, 0, SEEK_SET) != 0) {
+        fail_with_errno(trace);
+    }
 }
 
-static int refill_read_buffer(struct trace_file *trace, char note_out[SIM_TRACE_NOTE_BYTES])
+static void refill_read_buffer(struct trace_file *trace)
 {
     memmove(trace->buffer, trace->buffer + trace->begin, trace->end - trace->begin);
     trace->end -= trace->begin;
@@ -59,24 +70,19 @@ static int refill_read_buffer(struct trace_file *trace, char note_out[SIM_TRACE_
     size_t wanted = trace->left_bytes < room ? (size_t)trace->left_bytes : room;
     size_t count = fread(trace->buffer + trace->end, 1, wanted, trace->file);
     if (ferror(trace->file)) {
-        return io_error(trace, note_out);
+        fail_with_errno(trace);
     }
     trace->end += count;
-    trace->left_bytes =
-        count < wanted ? 0 : trace->left_bytes - count; /* The file may have shrunk. */
-    return 0;
+    /* The file may have shrunk. */
+    trace->left_bytes = count < wanted ? 0 : trace->left_bytes - count;
 }
 
-/* Returns 1 and the next line without its newline, or 0 at the end. The last line may lack a newline. */
-static int next_line(struct trace_file *trace, struct rp_view *line_out,
-                     char note_out[SIM_TRACE_NOTE_BYTES])
+/* Reads the next line without its newline, which the last line may lack. Returns false at the end. */
+static bool next_line(struct trace_file *trace, struct rp_view *line_out)
 {
     char *end = memchr(trace->buffer + trace->begin, '\n', trace->end - trace->begin);
     if (end == NULL && trace->left_bytes > 0) {
-        int error = refill_read_buffer(trace, note_out);
-        if (error != 0) {
-            return error;
-        }
+        refill_read_buffer(trace);
         end = memchr(trace->buffer, '\n', trace->end);
     }
     size_t length =
@@ -87,46 +93,35 @@ static int next_line(struct trace_file *trace, struct rp_view *line_out,
     return end != NULL || length > 0;
 }
 
-/* After a power loss, a file may have zero bytes in place of a line. */
-static struct rp_view skip_leading_nul_bytes(struct rp_view line)
-{
-    while (line.length_bytes > 0 && line.bytes[0] == '\0') {
-        line = rp_view_make(line.bytes + 1, line.length_bytes - 1);
-    }
-    return line;
-}
-
 static bool starts_like_trace_line(struct rp_view line)
 {
     const struct rp_view prefix = rp_view_text("{\"time_ns\":");
     return rp_view_starts_with(line, prefix) || rp_view_starts_with(prefix, line);
 }
 
-int trace_file_next(struct trace_file *trace, struct sim_trace_entry *entry_out,
-                    char note_out[SIM_TRACE_NOTE_BYTES])
+bool trace_file_next(struct trace_file *trace, struct sim_trace_entry *entry_out)
 {
     struct rp_view line;
-    int status;
-    while ((status = next_line(trace, &line, note_out)) == 1) {
-        line = skip_leading_nul_bytes(line);
+    while (trace->error[0] == '\0' && next_line(trace, &line)) {
+        /* After a power loss, a file may have zero bytes in place of a line. */
+        while (line.length_bytes > 0 && line.bytes[0] == '\0') {
+            line = rp_view_make(line.bytes + 1, line.length_bytes - 1);
+        }
         if (line.length_bytes == 0) {
             continue;
         }
         rp_arena_reset(&trace->arena);
         int error = sim_trace_line_read(line, &trace->arena, entry_out);
         if (error == 0 && entry_out->node.length_bytes <= NODE_BYTES_MAX) {
-            return 1;
+            return true;
         }
         if (error == RP_ERR_NOMEM) {
             sim_out_of_memory();
         }
         if (error != RP_ERR_SYNTAX || !starts_like_trace_line(line)) {
-            snprintf(note_out, SIM_TRACE_NOTE_BYTES,
-                     "%.300s:%llu: not a line of a `replisim node --trace` file", trace->path,
-                     (unsigned long long)trace->line_number);
-            return RP_ERR_TYPE;
+            trace_file_fail(trace, "not a line of a `replisim node --trace` file");
         }
         trace->truncated_count += 1;
     }
-    return status;
+    return false;
 }

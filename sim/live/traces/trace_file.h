@@ -11,6 +11,7 @@
 
 struct trace_file {
     const char *path; /* borrowed */
+    char *error;      /* borrowed; "" until the first error of any file that shares it */
     FILE *file;
     char *buffer; /* owned */
     size_t begin, end;
@@ -19,16 +20,14 @@ struct trace_file {
     struct rp_arena arena;
 };
 
-/* The caller must close the trace even after an error. Errors: RP_ERR_IO, with a message in `note_out`. */
-RP_MUST_USE int trace_file_open(struct trace_file *trace, const char *path,
-                                char note_out[SIM_TRACE_NOTE_BYTES]);
+/* The caller must close the trace even after an error. */
+void trace_file_open(struct trace_file *trace, const char *path, char error[SIM_TRACE_NOTE_BYTES]);
 void trace_file_close(struct trace_file *trace);
-/* Returns to the first line. Errors: RP_ERR_IO. */
-RP_MUST_USE int trace_file_rewind(struct trace_file *trace, char note_out[SIM_TRACE_NOTE_BYTES]);
+void trace_file_rewind(struct trace_file *trace);
 
-/* Returns 1 and the next line, which is valid until the next call, or 0 at the end. Errors: RP_ERR_IO, or
- * RP_ERR_TYPE if this is not a trace; `note_out` then names the file and line. */
-RP_MUST_USE int trace_file_next(struct trace_file *trace, struct sim_trace_entry *entry_out,
-                                char note_out[SIM_TRACE_NOTE_BYTES]);
+/* Reads the next line, which is valid until the next call. Returns false at the end, and after any error. */
+bool trace_file_next(struct trace_file *trace, struct sim_trace_entry *entry_out);
+/* Records an error in the current line, unless there is an earlier error. */
+void trace_file_fail(const struct trace_file *trace, const char *cause);
 
 #endif

@@ -4,7 +4,6 @@
 
 #include <errno.h>
 #include <inttypes.h>
-#include <math.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -60,20 +59,8 @@ static int list_folder(const char *path, struct folder_listing *listing,
 
 /* ---- The result of one run --------------------------------------------------------------------- */
 
-/* The traces of one cluster, after they were read. */
-struct cluster_traces {
-    struct sim_replay *replay; /* owned */
-    struct sim_traces_metadata about;
-};
-
-static void cluster_traces_clear(struct cluster_traces *cluster)
-{
-    sim_replay_free(cluster->replay);
-    sim_traces_metadata_clear(&cluster->about);
-}
-
-static int read_cluster_traces(const char *path, const struct sim_traces_progress *progress,
-                               struct cluster_traces *cluster, char note_out[SWEEP_NOTE_BYTES])
+static int read_cluster_traces(const char *path, sim_traces_progress *progress,
+                               struct sim_traces *cluster, char note_out[SWEEP_NOTE_BYTES])
 {
     struct folder_listing listing = {0};
     int status = list_folder(path, &listing, note_out);
@@ -88,48 +75,24 @@ static int read_cluster_traces(const char *path, const struct sim_traces_progres
                                    "for each node, or one such folder for each run",
                                    note_out);
     } else if (status == SWEEP_OK &&
-               sim_traces_read((const char *const *)listing.files.items, listing.files.count,
-                               progress, &cluster->replay, &cluster->about, note_out) != 0) {
+               !sim_traces_read((const char *const *)listing.files.items, listing.files.count,
+                                progress, cluster, note_out)) {
         status = SWEEP_ERR_READ;
     }
     folder_listing_clear(&listing);
     return status;
 }
 
-static json_t *trace_caveats_json(const struct sim_traces_metadata *about)
+static json_t *trace_notes_json(json_t *caveats)
 {
-    json_t *nodes = json_array(), *notes = json_array();
-    for (size_t i = 0; i < about->node_count; i++) {
-        const struct sim_traces_node *node = &about->nodes[i];
-        json_array_append_new(
-            nodes, json_pack("{so sb sb sf so sf sf}", "name", json_string_nocheck(node->name),
-                             "has_trace", node->has_trace, "is_compared", node->is_compared,
-                             "ahead_s", node->ahead_s, "within_s", sim_json_real(node->within_s),
-                             "set_back_s", node->set_back_s, "gone_s", node->gone_s));
-    }
-    json_t *document = json_pack(
-        "{so so? so so}", "nodes", nodes, "empty", json_string_nocheck(about->empty), "cut_lines",
-        sim_json_count(about->cut_lines), "lost_lines", sim_json_count(about->lost_lines));
+    json_t *notes = json_array();
     struct sim_builder text = {0};
-    sim_must_succeed(sim_lua_render("sim.search.sweep.load.notes", "render", document, &text));
+    sim_must_succeed(sim_lua_render("sim.search.sweep.load.notes", "render", caveats, &text));
     for (size_t at = 0; at < text.length_bytes; at += strlen(text.bytes + at) + 1) {
         json_array_append_new(notes, sim_json_text(text.bytes + at));
     }
     sim_builder_clear(&text);
-    json_decref(document);
     return notes;
-}
-
-/* Returns the greatest uncertainty of any node's clock, or JSON null if no two clocks could be compared. */
-static json_t *max_clock_uncertainty_json(const struct sim_traces_metadata *about)
-{
-    double within_s = 0;
-    size_t compared = 0;
-    for (size_t i = 0; i < about->node_count; i++) {
-        compared += about->nodes[i].is_compared;
-        within_s = fmax(within_s, about->nodes[i].within_s);
-    }
-    return compared < 2 ? json_null() : sim_json_real(within_s);
 }
 
 /* Returns the `replisim report` command for this run alone. */
@@ -144,9 +107,8 @@ static json_t *report_command_json(const char *path)
 }
 
 static json_t *build_result_json(const char *path, const char *scenario, uint64_t seed,
-                                 const struct cluster_traces *cluster)
+                                 const struct sim_traces *cluster)
 {
-    const struct sim_traces_metadata *about = &cluster->about;
     struct sim_lag_report report;
     struct sim_replay_totals totals;
     sim_replay_report(cluster->replay, &report, &totals);
@@ -155,12 +117,12 @@ static json_t *build_result_json(const char *path, const char *scenario, uint64_
     json_t *more =
         json_pack("{so sI ss so ss so sf sI sI sI so so ss si}", "scenario",
                   sim_json_text(scenario), "seed", (json_int_t)seed, "verdict", "pass",
-                  "fingerprint", json_sprintf("%032" PRIx64, about->digest), "closing", "short",
+                  "fingerprint", json_sprintf("%032" PRIx64, cluster->digest), "closing", "short",
                   "repeat", report_command_json(path), "virtual_seconds", totals.seconds, "nodes",
                   (json_int_t)totals.nodes, "files", (json_int_t)totals.files, "bytes_replicated",
-                  (json_int_t)totals.bytes, "notes", trace_caveats_json(about), "clocks_within_s",
-                  max_clock_uncertainty_json(about), "traced",
-                  about->is_simulated ? "simulated" : "real", "version", 1);
+                  (json_int_t)totals.bytes, "notes", trace_notes_json(cluster->caveats),
+                  "clocks_within_s", sim_json_real(cluster->clocks_within_s), "traced",
+                  cluster->is_simulated ? "simulated" : "real", "version", 1);
     RP_ASSERT(more != NULL);
     json_object_update_new(result, more);
     json_object_update_new(result,
@@ -181,10 +143,9 @@ static int open_temporary(const char *params_json, uint64_t first, uint64_t last
 }
 
 static int add_traced_run(struct sweep_db *db, const char *path, struct sweep_run run,
-                          const struct sim_traces_progress *progress,
-                          char note_out[SWEEP_NOTE_BYTES])
+                          sim_traces_progress *progress, char note_out[SWEEP_NOTE_BYTES])
 {
-    struct cluster_traces cluster = {0};
+    struct sim_traces cluster = {0};
     int status = read_cluster_traces(path, progress, &cluster, note_out);
     if (status == SWEEP_OK) {
         json_t *result = build_result_json(path, run.scenario, run.seed, &cluster);
@@ -195,12 +156,12 @@ static int add_traced_run(struct sweep_db *db, const char *path, struct sweep_ru
         free(line);
         json_decref(result);
     }
-    cluster_traces_clear(&cluster);
+    sim_traces_clear(&cluster);
     return status;
 }
 
-static int load_traces(const char *path, const struct sim_traces_progress *progress,
-                       struct sweep_db **db_out, char note_out[SWEEP_NOTE_BYTES])
+static int load_traces(const char *path, sim_traces_progress *progress, struct sweep_db **db_out,
+                       char note_out[SWEEP_NOTE_BYTES])
 {
     struct folder_listing listing = {0};
     int status = list_folder(path, &listing, note_out);
@@ -236,7 +197,7 @@ static bool write_table(const struct sim_replay *replay, size_t table, const cha
 bool sweep_traces_write(const char *path, const char *folder)
 {
     char ignored[SWEEP_NOTE_BYTES];
-    struct cluster_traces cluster = {0};
+    struct sim_traces cluster = {0};
     bool is_written = read_cluster_traces(path, NULL, &cluster, ignored) == SWEEP_OK;
     for (size_t table = 0; table < SIM_REPLAY_TABLES && is_written; table++) {
         is_written = write_table(cluster.replay, table, folder);
@@ -248,7 +209,7 @@ bool sweep_traces_write(const char *path, const char *folder)
         json_decref(result);
         free(file);
     }
-    cluster_traces_clear(&cluster);
+    sim_traces_clear(&cluster);
     return is_written;
 }
 
@@ -337,8 +298,8 @@ bool sweep_load_is_traces(const char *path)
     return path_is_folder(path) ? !folder_has_result_json(path) : sim_traces_is_trace_file(path);
 }
 
-int sweep_load(const char *path, const struct sim_traces_progress *progress,
-               struct sweep_db **db_out, char note_out[SWEEP_NOTE_BYTES])
+int sweep_load(const char *path, sim_traces_progress *progress, struct sweep_db **db_out,
+               char note_out[SWEEP_NOTE_BYTES])
 {
     const char *name = path_name(path);
     *db_out = NULL;

@@ -14,7 +14,7 @@ bool sweep_load_is_traces(const char *path);
 /* Opens a database of `sweep --db`, a folder of `run --out` or its result.json, or traces. All but the first
  * go into a temporary database. `progress` may be NULL. The caller closes `db_out` even after an error.
  * Errors: SWEEP_ERR_READ for a bad input; any other is a failure of the temporary database. */
-SWEEP_MUST_USE int sweep_load(const char *path, const struct sim_traces_progress *progress,
+SWEEP_MUST_USE int sweep_load(const char *path, sim_traces_progress *progress,
                               struct sweep_db **db_out, char note_out[SWEEP_NOTE_BYTES]);
 
 /* Writes the result files of one run's traces into `folder`, as `run --out` does. Returns false on any error. */

@@ -8,10 +8,12 @@ local function add_node_caveats(add, node)
   local name = node.name:sub(1, 100)
   if not node.has_trace then
     add("%s ran too, but has no trace here, so its copies are not counted.", name)
-  elseif node.ahead_s ~= 0 then
+    return
+  end
+  if node.ahead_s ~= 0 then
     add("The clock of %s was %s %s the others. Its times are corrected, to within %s.", name,
       format.seconds(math.abs(node.ahead_s)), node.ahead_s > 0 and "ahead of" or "behind",
-      words.clock_precision(node.within_s or math.huge))
+      words.clock_precision(node.within_s))
   end
   if node.gone_s > 0 then
     add("%s ended %s before the others without a graceful stop, and did not restart.", name,
@@ -23,7 +25,7 @@ local function add_node_caveats(add, node)
 end
 
 --- Returns the notes, each followed by a zero byte.
----@param about { nodes: table[], empty: string?, cut_lines: integer, lost_lines: integer } a struct sim_traces_about
+---@param about { nodes: table[], empty: string?, cut_lines: integer, lost_lines: integer } see struct sim_traces
 ---@return string
 function notes.render(about)
   local lines, uncompared, traced_count = {}, {}, 0
