@@ -1,4 +1,5 @@
 #include <jansson.h>
+#include <stdlib.h>
 
 #include "sim/cli/commands/commands.h"
 #include "sim/live/node/control_client.h"
@@ -9,25 +10,26 @@ static bool is_json;
 static int status_command(void)
 {
     char reason[LIVE_REASON_BYTES];
-    struct live_response response;
+    unsigned http_status = 0;
     const struct live_request request = {
         .node = node, .method = "GET", .target = "/status", .body_fd = -1, .timeout_s = 10};
-    if (!live_control_send_request(&request, &response, reason)) {
+    char *body = live_control_send_request(&request, &http_status, reason);
+    if (body == NULL) {
         cli_refuse("%s", reason);
         return CLI_EXIT_BROKEN;
     }
-    json_t *status = json_loads(response.body, 0, NULL);
+    json_t *status = json_loads(body, 0, NULL);
     int code = json_is_true(json_object_get(status, "ready")) ? CLI_EXIT_PASS : CLI_EXIT_FAIL;
     if (status == NULL) {
         cli_refuse("%s: the response is not from a replisim node", node);
         code = CLI_EXIT_BROKEN;
     } else if (is_json) {
-        (void)fputs(response.body, stdout);
+        (void)fputs(body, stdout);
     } else {
         cli_view(stdout, "status.summary", json_incref(status));
     }
     json_decref(status);
-    live_response_clear(&response);
+    free(body);
     return code;
 }
 

@@ -1,8 +1,6 @@
 /* Measures a disk through the file store of a real node. Small files measure the latency of a store call and of a sync,
  * and a large file measures the throughput. */
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 
 #include "protocol/base/error.h"
 #include "protocol/uv/ports/store.h"
@@ -17,17 +15,15 @@
 #define LARGE_BYTES      (UINT64_C(16) << 20)
 
 struct calibrate_disk {
-    const char *folder; /* borrowed */
     uv_loop_t loop;
-    struct real_store *store;
     struct rp_store_port port;
     struct rp_store_request request; /* the call in progress */
     bool is_done;
     int error;
-    uint64_t called_ns, done_ns;
+    uint64_t called_ns;
+    double taken_s;
     struct rp_block *block; /* owned; a buffer of PIECE_BYTES bytes */
-    unsigned file_count;
-    char log[256]; /* why the disk failed */
+    char log[256];          /* why the disk failed */
 };
 
 /* ---- Blocking calls -------------------------------------------------------------------------- */
@@ -35,7 +31,7 @@ struct calibrate_disk {
 static void on_store_request_done(struct rp_store_request *request, int error)
 {
     struct calibrate_disk *disk = request->context;
-    disk->done_ns = uv_hrtime();
+    disk->taken_s = calibrate_seconds_since(disk->called_ns);
     disk->error = error;
     disk->is_done = true;
 }
@@ -53,7 +49,7 @@ static double await_request_duration_s(struct calibrate_disk *disk)
     while (!disk->is_done) {
         (void)uv_run(&disk->loop, UV_RUN_ONCE);
     }
-    return (double)(disk->done_ns - disk->called_ns) / 1e9;
+    return disk->taken_s;
 }
 
 /* Calls a function of the store port, and evaluates to its duration in seconds. Does nothing once a call has failed. */
@@ -98,7 +94,7 @@ static double read_file(struct calibrate_disk *disk, struct rp_view path, uint64
 static void measure_small_file(struct calibrate_disk *disk, struct calibrate_samples *all)
 {
     char name[64];
-    (void)snprintf(name, sizeof name, "db/cpu/small/%u.parquet", disk->file_count++);
+    (void)snprintf(name, sizeof name, "db/cpu/small/%zu.parquet", all[CALIBRATE_DISK_SYNC].count);
     const struct rp_view path = rp_view_text(name);
     double publish_s = 0, taken_s = write_file(disk, path, SMALL_BYTES, &publish_s);
     taken_s += TIME_CALL(disk, stat, path);
@@ -124,20 +120,16 @@ static void measure_large_file(struct calibrate_disk *disk, struct calibrate_sam
     }
 }
 
-bool calibrate_measure_disk(struct calibrate_disk *disk, struct calibrate_samples *all,
-                            struct sim_builder *error_out)
+static void measure_files(struct calibrate_disk *disk, struct calibrate_samples *all)
 {
     uint64_t began_ns = uv_hrtime();
     for (unsigned i = 0; i < SMALL_COUNT_MAX && uv_hrtime() - began_ns < SMALL_ROUND_NS; i += 1) {
         if (calibrate_is_interrupted()) {
-            return false;
+            return;
         }
         measure_small_file(disk, all);
     }
     measure_large_file(disk, all);
-    return disk->error == 0 ||
-           sim_fail(error_out, "%.100s: %.140s", disk->folder,
-                    disk->log[0] != '\0' ? disk->log : rp_strerror(disk->error));
 }
 
 /* ---- Opening and closing --------------------------------------------------------------------- */
@@ -161,40 +153,28 @@ static void create_random_block(struct calibrate_disk *disk)
     }
 }
 
-bool calibrate_disk_open(const char *folder, struct calibrate_disk **disk_out,
-                         struct sim_builder *error_out)
+bool calibrate_measure_disk(const char *folder, struct calibrate_samples *all,
+                            struct sim_builder *error_out)
 {
     char note[160] = "out of memory";
-    struct calibrate_disk *disk = sim_calloc(1, sizeof *disk);
-    if (uv_loop_init(&disk->loop) != 0) {
-        free(disk);
-        return sim_fail(error_out, "%s", note);
-    }
-    *disk_out = disk;
-    disk->folder = folder;
+    struct calibrate_disk disk = {.error = 0};
+    struct real_store *store = NULL;
     const struct real_store_spec spec = {
-        .folder = folder,
-        .traits = rp_release_traits(RP_RELEASE_CURRENT),
-        .log = {disk, on_log},
-    };
-    create_random_block(disk);
-    if (real_store_new(sim_libc_alloc(), &disk->loop, &spec, &disk->store, note) != 0) {
+        .folder = folder, .traits = rp_release_traits(RP_RELEASE_CURRENT), .log = {&disk, on_log}};
+    if (uv_loop_init(&disk.loop) != 0) {
         return sim_fail(error_out, "%s", note);
     }
-    disk->port = real_store_port(disk->store);
-    return true;
-}
-
-void calibrate_disk_close(struct calibrate_disk *disk)
-{
-    if (disk == NULL) {
-        return;
+    if (real_store_new(sim_libc_alloc(), &disk.loop, &spec, &store, note) != 0) {
+        (void)uv_loop_close(&disk.loop);
+        return sim_fail(error_out, "%s", note);
     }
-    if (disk->store != NULL) {
-        real_store_close(disk->store);
-    }
-    (void)uv_run(&disk->loop, UV_RUN_DEFAULT);
-    (void)uv_loop_close(&disk->loop);
-    rp_block_release(disk->block);
-    free(disk);
+    disk.port = real_store_port(store);
+    create_random_block(&disk);
+    measure_files(&disk, all);
+    real_store_close(store);
+    (void)uv_run(&disk.loop, UV_RUN_DEFAULT);
+    (void)uv_loop_close(&disk.loop);
+    rp_block_release(disk.block);
+    return disk.error == 0 || sim_fail(error_out, "%.100s: %.140s", folder,
+                                       disk.log[0] != '\0' ? disk.log : rp_strerror(disk.error));
 }

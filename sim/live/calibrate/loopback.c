@@ -176,78 +176,52 @@ static bool is_healthy(const struct calibrate_loopback *loopback)
     return loopback->end.error == 0 && !loopback->is_timed_out;
 }
 
-static bool connect_to_server(struct calibrate_loopback *loopback)
+/* Connects, requests this many bytes and waits for them. Returns the seconds that it took once it was connected. */
+static double fetch_bytes(struct calibrate_loopback *loopback, uint64_t response_bytes)
 {
     struct loopback_endpoint *end = &loopback->end;
     end->is_connected = false;
+    end->received_bytes = 0;
     end->error = end->port.dial(end->port.state, rp_view_text(loopback->address), &end->conn);
     while (is_healthy(loopback) && !end->is_connected) {
         (void)uv_run(&end->loop, UV_RUN_ONCE);
     }
-    return is_healthy(loopback);
-}
-
-static bool request_and_await_bytes(struct calibrate_loopback *loopback, uint64_t response_bytes)
-{
-    struct loopback_endpoint *end = &loopback->end;
-    struct rp_block *block = NULL;
-    uint8_t request[REQUEST_BYTES] = {0};
-    memcpy(request, &response_bytes, sizeof response_bytes);
-    sim_must_succeed(
-        rp_block_copy(sim_libc_alloc(), rp_view_make(request, sizeof request), &block));
-    end->received_bytes = 0;
-    (void)end->port.send(end->port.state, end->conn, rp_chunk_of(block));
-    rp_block_release(block);
+    const uint64_t connected_ns = uv_hrtime();
+    if (is_healthy(loopback)) {
+        struct rp_block *block = NULL;
+        const uint64_t request[REQUEST_BYTES / sizeof(uint64_t)] = {response_bytes};
+        sim_must_succeed(
+            rp_block_copy(sim_libc_alloc(), rp_view_make(request, sizeof request), &block));
+        (void)end->port.send(end->port.state, end->conn, rp_chunk_of(block));
+        rp_block_release(block);
+    }
     while (is_healthy(loopback) && end->received_bytes < response_bytes) {
         (void)uv_run(&end->loop, UV_RUN_ONCE);
     }
-    return is_healthy(loopback);
-}
-
-/* Times a new connection, a request and a response, as for a fetch. Together they take four one-way trips. */
-static bool measure_latency(struct calibrate_loopback *loopback, struct calibrate_samples *latency)
-{
-    struct loopback_endpoint *end = &loopback->end;
-    uint64_t began_ns = uv_hrtime();
-    bool is_answered =
-        connect_to_server(loopback) && request_and_await_bytes(loopback, REQUEST_BYTES);
-    double taken_s = (double)(uv_hrtime() - began_ns) / 1e9;
-    end->port.close(end->port.state, end->conn);
-    if (is_answered) {
-        calibrate_add_sample(latency, taken_s / 4);
-    }
-    return is_answered;
-}
-
-static bool measure_throughput(struct calibrate_loopback *loopback, struct calibrate_samples *rate)
-{
-    struct loopback_endpoint *end = &loopback->end;
-    if (!connect_to_server(loopback)) {
-        return false;
-    }
-    uint64_t began_ns = uv_hrtime();
-    bool is_answered = request_and_await_bytes(loopback, RATE_BYTES);
-    double taken_s = (double)(uv_hrtime() - began_ns) / 1e9;
-    end->port.close(end->port.state, end->conn);
-    if (is_answered) {
-        calibrate_add_sample(rate, (double)RATE_BYTES / taken_s);
-    }
-    return is_answered;
+    return calibrate_seconds_since(connected_ns);
 }
 
 bool calibrate_measure_loopback(struct calibrate_loopback *loopback, struct calibrate_samples *all,
                                 struct sim_builder *error_out)
 {
-    uint64_t began_ns = uv_hrtime();
+    const struct loopback_endpoint *end = &loopback->end;
+    const uint64_t round_ns = uv_hrtime();
     (void)uv_timer_start(&loopback->timeout, on_timeout, TIMEOUT_MS, 0);
-    bool is_good = true;
-    for (unsigned i = 0; is_good && i < EXCHANGE_COUNT && uv_hrtime() - began_ns < ROUND_NS;
-         i += 1) {
-        is_good = measure_latency(loopback, &all[CALIBRATE_NET_LATENCY]);
+    for (unsigned i = 0;
+         is_healthy(loopback) && i < EXCHANGE_COUNT && uv_hrtime() - round_ns < ROUND_NS; i += 1) {
+        /* A new connection, a request and a response take four one-way trips. */
+        const uint64_t began_ns = uv_hrtime();
+        (void)fetch_bytes(loopback, REQUEST_BYTES);
+        calibrate_add_sample(&all[CALIBRATE_NET_LATENCY], calibrate_seconds_since(began_ns) / 4);
+        end->port.close(end->port.state, end->conn);
     }
-    is_good = is_good && measure_throughput(loopback, &all[CALIBRATE_NET_RATE]);
+    if (is_healthy(loopback)) {
+        calibrate_add_sample(&all[CALIBRATE_NET_RATE],
+                             (double)RATE_BYTES / fetch_bytes(loopback, RATE_BYTES));
+        end->port.close(end->port.state, end->conn);
+    }
     (void)uv_timer_stop(&loopback->timeout);
-    return is_good ||
+    return is_healthy(loopback) ||
            sim_fail(error_out, "loopback (%s): %s", loopback->address,
                     loopback->is_timed_out ? "no answer" : rp_strerror(loopback->end.error));
 }
@@ -280,30 +254,25 @@ static unsigned start_server(struct calibrate_loopback *loopback)
     return port;
 }
 
-bool calibrate_loopback_open(struct calibrate_loopback **loopback_out,
-                             struct sim_builder *error_out)
+struct calibrate_loopback *calibrate_loopback_open(struct sim_builder *error_out)
 {
     struct calibrate_loopback *loopback = sim_calloc(1, sizeof *loopback);
-    *loopback_out = loopback;
-    unsigned port = start_server(loopback);
-    if (port != 0) {
-        const struct rp_net_events events = {&loopback->end, NULL,         on_connected,
-                                             on_response,    ignore_event, on_server_disconnected};
-        (void)snprintf(loopback->address, sizeof loopback->address, "127.0.0.1:%u", port);
-        if (open_endpoint(&loopback->end, "", &events) &&
-            uv_timer_init(&loopback->end.loop, &loopback->timeout) == 0) {
-            loopback->timeout.data = loopback;
-            return true;
-        }
+    const struct rp_net_events events = {&loopback->end, NULL,         on_connected,
+                                         on_response,    ignore_event, on_server_disconnected};
+    const unsigned port = start_server(loopback);
+    if (port == 0 || !open_endpoint(&loopback->end, "", &events) ||
+        uv_timer_init(&loopback->end.loop, &loopback->timeout) != 0) {
+        sim_fail(error_out, "loopback: cannot listen on 127.0.0.1: %s", strerror(errno));
+        calibrate_loopback_close(loopback);
+        return NULL;
     }
-    return sim_fail(error_out, "loopback: cannot listen on 127.0.0.1: %s", strerror(errno));
+    (void)snprintf(loopback->address, sizeof loopback->address, "127.0.0.1:%u", port);
+    loopback->timeout.data = loopback;
+    return loopback;
 }
 
 void calibrate_loopback_close(struct calibrate_loopback *loopback)
 {
-    if (loopback == NULL) {
-        return;
-    }
     if (loopback->server > 0) {
         (void)kill(loopback->server, SIGKILL);
         (void)waitpid(loopback->server, NULL, 0);

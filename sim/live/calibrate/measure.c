@@ -1,6 +1,7 @@
 #include "sim/live/calibrate/measure.h"
 
 #include <errno.h>
+#include <math.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -40,6 +41,11 @@ void calibrate_add_sample(struct calibrate_samples *samples, double value)
     if (samples->count < CALIBRATE_SAMPLE_MAX) {
         samples->values[samples->count++] = value;
     }
+}
+
+double calibrate_seconds_since(uint64_t began_ns)
+{
+    return (double)(uv_hrtime() - began_ns) / 1e9;
 }
 
 static int compare_doubles(const void *left, const void *right)
@@ -125,45 +131,30 @@ static void measure_sha256_rate(struct calibrate_samples *all)
 
 /* ---- Other processes ------------------------------------------------------------------------- */
 
-struct cpu_usage {
-    double wall_s;
-    double all_s, own_s; /* CPU time of all processes, and of this process with its children */
-};
-
 static double timeval_to_seconds(struct timeval time)
 {
     return (double)time.tv_sec + (double)time.tv_usec / 1e6;
 }
 
-static struct cpu_usage read_cpu_usage(void)
+static double used_cpu_s(int who)
 {
-    struct cpu_usage load = {.wall_s = (double)uv_hrtime() / 1e9};
-    static const int who[] = {RUSAGE_SELF, RUSAGE_CHILDREN};
-    double user = 0, nice = 0, system = 0, idle = 0, waiting = 0, hard = 0, soft = 0, stolen = 0;
-    FILE *file = fopen("/proc/stat", "r");
-    if (file != NULL) {
-        if (fscanf(file, "cpu %lf %lf %lf %lf %lf %lf %lf %lf", &user, &nice, &system, &idle,
-                   &waiting, &hard, &soft, &stolen) >= 3) {
-            load.all_s =
-                (user + nice + system + hard + soft + stolen) / (double)sysconf(_SC_CLK_TCK);
-        }
-        fclose(file);
-    }
-    for (size_t i = 0; i < 2; i += 1) {
-        struct rusage usage;
-        if (getrusage(who[i], &usage) == 0) {
-            load.own_s += timeval_to_seconds(usage.ru_utime) + timeval_to_seconds(usage.ru_stime);
-        }
-    }
-    return load;
+    struct rusage usage = {0};
+    (void)getrusage(who, &usage);
+    return timeval_to_seconds(usage.ru_utime) + timeval_to_seconds(usage.ru_stime);
 }
 
-static double other_processes_cpu_share(const struct cpu_usage *before,
-                                        const struct cpu_usage *after)
+/* Returns the CPU time that all processes have used, except for this one and its children. */
+static double other_processes_cpu_s(void)
 {
-    double others_s = (after->all_s - before->all_s) - (after->own_s - before->own_s);
-    double available_s = (after->wall_s - before->wall_s) * (double)sysconf(_SC_NPROCESSORS_ONLN);
-    return others_s > 0 && available_s > 0 ? others_s / available_s : 0;
+    double user = 0, nice = 0, system = 0, hard = 0, soft = 0, stolen = 0;
+    FILE *file = fopen("/proc/stat", "r");
+    if (file != NULL) {
+        (void)!fscanf(file, "cpu %lf %lf %lf %*f %*f %lf %lf %lf", &user, &nice, &system, &hard,
+                      &soft, &stolen);
+        fclose(file);
+    }
+    return (user + nice + system + hard + soft + stolen) / (double)sysconf(_SC_CLK_TCK) -
+           used_cpu_s(RUSAGE_SELF) - used_cpu_s(RUSAGE_CHILDREN);
 }
 
 /* ---- Rounds ---------------------------------------------------------------------------------- */
@@ -172,26 +163,23 @@ static enum calibrate_result run_measurement_rounds(const char *folder,
                                                     struct calibrate_samples *all,
                                                     struct sim_builder *error_out)
 {
-    struct calibrate_disk *disk = NULL;
-    struct calibrate_loopback *loopback = NULL;
-    bool has_loopback = calibrate_loopback_open(&loopback, error_out);
-    bool is_good = has_loopback && calibrate_disk_open(folder, &disk, error_out);
+    struct calibrate_loopback *loopback = calibrate_loopback_open(error_out);
+    if (loopback == NULL) {
+        return CALIBRATE_FAILED;
+    }
+    bool is_good = true;
     for (int round = 0; is_good && round < CALIBRATE_ROUND_COUNT && !calibrate_is_interrupted();
          round += 1) {
         measure_sha256_rate(all);
-        is_good = calibrate_measure_disk(disk, all, error_out) &&
+        is_good = calibrate_measure_disk(folder, all, error_out) &&
                   calibrate_measure_loopback(loopback, all, error_out) &&
                   calibrate_measure_node_restart(folder, all, error_out);
         for (size_t i = 0; i < CALIBRATE_QUANTITY_COUNT; i += 1) {
             record_round_median(&all[i]);
         }
     }
-    calibrate_disk_close(disk);
     calibrate_loopback_close(loopback);
-    return calibrate_is_interrupted() ? CALIBRATE_INTERRUPTED
-           : is_good                  ? CALIBRATE_DONE
-           : has_loopback             ? CALIBRATE_UNUSABLE
-                                      : CALIBRATE_FAILED;
+    return is_good ? CALIBRATE_DONE : CALIBRATE_UNUSABLE;
 }
 
 enum calibrate_result calibrate_measure_host(const char *data,
@@ -206,17 +194,19 @@ enum calibrate_result calibrate_measure_host(const char *data,
         return CALIBRATE_UNUSABLE;
     }
     struct calibrate_samples *all = sim_calloc(CALIBRATE_QUANTITY_COUNT, sizeof *all);
-    const struct cpu_usage before = read_cpu_usage();
+    const double others_before_s = other_processes_cpu_s();
+    const uint64_t began_ns = uv_hrtime();
     on_measuring(true);
     enum calibrate_result result = run_measurement_rounds(folder, all, error_out);
     on_measuring(false);
-    const struct cpu_usage after = read_cpu_usage();
-    calibration_out->others_busy = other_processes_cpu_share(&before, &after);
+    const double others_s = fmax(other_processes_cpu_s() - others_before_s, 0);
+    calibration_out->others_busy =
+        others_s / calibrate_seconds_since(began_ns) / (double)sysconf(_SC_NPROCESSORS_ONLN);
     calibrate_add_sample(&all[CALIBRATE_NET_REDIAL], (double)RP_RAFT_RETRY_NS / RP_NS_PER_S);
     for (size_t i = 0; i < CALIBRATE_QUANTITY_COUNT; i += 1) {
         calibration_out->spreads[i] = calibrate_compute_statistics(&all[i]);
     }
     process_temporary_remove(folder);
     free(all);
-    return result;
+    return calibrate_is_interrupted() ? CALIBRATE_INTERRUPTED : result;
 }

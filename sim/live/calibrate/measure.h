@@ -31,6 +31,7 @@ struct calibrate_samples {
 };
 /* Appends a sample, or drops it if the array is full. */
 void calibrate_add_sample(struct calibrate_samples *samples, double value);
+double calibrate_seconds_since(uint64_t began_ns); /* `began_ns` is a result of uv_hrtime. */
 
 /* Statistics over all samples of one quantity. */
 struct calibrate_statistics {
@@ -49,8 +50,8 @@ struct calibration {
 
 enum calibrate_result {
     CALIBRATE_DONE,
-    CALIBRATE_UNUSABLE,
-    CALIBRATE_FAILED,
+    CALIBRATE_UNUSABLE, /* a measurement failed */
+    CALIBRATE_FAILED,   /* the loopback server process did not start */
     CALIBRATE_INTERRUPTED
 };
 
@@ -58,35 +59,28 @@ enum calibrate_result {
 void calibrate_block_signals(void);
 bool calibrate_is_interrupted(void);
 
-/* Runs all measurements in a temporary folder below `data`. Returns the enum's UNUSABLE value if a measurement failed,
- * and its FAILED value if the loopback server process did not start. */
+/* Runs all measurements in a temporary folder below `data`. */
 enum calibrate_result calibrate_measure_host(const char *data,
                                              void (*on_measuring)(bool is_measuring),
                                              struct calibration *calibration_out,
                                              struct sim_builder *error_out);
 
 /* Each function below with a parameter `all` runs one measurement round and adds its samples to `all`, an array indexed
- * by enum calibrate_quantity. It returns false after an error or an interrupt. */
+ * by enum calibrate_quantity. It returns false after an error. */
 
 /* Measures how long a node takes to start and stop. The node keeps its data below `folder`. */
 bool calibrate_measure_node_restart(const char *folder, struct calibrate_samples *all,
                                     struct sim_builder *error_out);
 
-struct calibrate_disk; /* a real node's file store, opened for measuring */
-/* The parent of `folder` must exist. The caller closes the disk even after a failure. */
-bool calibrate_disk_open(const char *folder, struct calibrate_disk **disk_out,
-                         struct sim_builder *error_out);
-bool calibrate_measure_disk(struct calibrate_disk *disk, struct calibrate_samples *all,
+/* Measures a file store in `folder`. */
+bool calibrate_measure_disk(const char *folder, struct calibrate_samples *all,
                             struct sim_builder *error_out);
-/* Accepts NULL. Does not delete the folder. */
-void calibrate_disk_close(struct calibrate_disk *disk);
 
 struct calibrate_loopback; /* a loopback connection to a forked server process */
-/* Forks the loopback server process, so it must be called before any thread starts. */
-bool calibrate_loopback_open(struct calibrate_loopback **loopback_out,
-                             struct sim_builder *error_out);
+/* Forks the loopback server process, so it must be called before any thread starts. Returns NULL on an error. */
+struct calibrate_loopback *calibrate_loopback_open(struct sim_builder *error_out);
 bool calibrate_measure_loopback(struct calibrate_loopback *loopback, struct calibrate_samples *all,
                                 struct sim_builder *error_out);
-void calibrate_loopback_close(struct calibrate_loopback *loopback); /* Accepts NULL. */
+void calibrate_loopback_close(struct calibrate_loopback *loopback);
 
 #endif

@@ -94,7 +94,7 @@ bool calibrate_measure_node_restart(const char *folder, struct calibrate_samples
         is_started = strstr(process.log, STARTED) != NULL;
     }
     bool is_stopped = stop_node_process(&process);
-    double taken_s = (double)(uv_hrtime() - began_ns) / 1e9;
+    double taken_s = calibrate_seconds_since(began_ns);
     (void)close(process.log_fd);
     if (!is_started || !is_stopped) {
         return sim_fail(error_out, "a test node failed to start and stop: %.200s",

@@ -4,12 +4,12 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/socket.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "sim/base/builder.h"
+#include "sim/base/memory.h"
 #include "sim/live/tcp.h"
 
 #define RESPONSE_BYTES_MAX (UINT32_C(64) << 20)
@@ -104,21 +104,18 @@ static bool send_body(int fd, const struct live_request *request,
 static bool send_http_headers(int fd, const struct live_request *request,
                               char reason_out[LIVE_REASON_BYTES])
 {
-    static char head[16384];
-    int length =
-        snprintf(head, sizeof head,
-                 "%s %s HTTP/1.1\r\nHost: %s\r\nContent-Length: %" PRIu64 "\r\n%s%s%s%s%s\r\n",
-                 request->method, request->target, request->node, request->body_bytes,
-                 request->authorization == NULL ? "" : "Authorization: ",
-                 request->authorization == NULL ? "" : request->authorization,
-                 request->authorization == NULL ? "" : "\r\n",
-                 request->skips_barrier ? "Replisim-Barrier: skip\r\n" : "",
-                 request->body_bytes == 0 ? "" : "Expect: 100-continue\r\n");
-    if (length >= (int)sizeof head) {
-        return set_failure_reason(reason_out, request->node, "the request is too long");
+    struct sim_builder head = {0};
+    sim_builder_format(&head, "%s %s HTTP/1.1\r\nHost: %s\r\nContent-Length: %" PRIu64 "\r\n",
+                       request->method, request->target, request->node, request->body_bytes);
+    if (request->authorization != NULL) {
+        sim_builder_format(&head, "Authorization: %s\r\n", request->authorization);
     }
-    return live_tcp_send(fd, rp_view_make(head, (size_t)length)) ||
-           set_failure_reason(reason_out, request->node, strerror(errno));
+    sim_builder_text(&head, request->skips_barrier ? "Replisim-Barrier: skip\r\n" : "");
+    sim_builder_text(&head, request->body_bytes > 0 ? "Expect: 100-continue\r\n\r\n" : "\r\n");
+    const bool is_sent = live_tcp_send(fd, sim_builder_view(&head)) ||
+                         set_failure_reason(reason_out, request->node, strerror(errno));
+    sim_builder_clear(&head);
+    return is_sent;
 }
 
 /* ---- Receiving --------------------------------------------------------------------------------- */
@@ -152,55 +149,39 @@ static bool await_100_continue(int fd, struct sim_builder *text)
     return rest_bytes == 0;
 }
 
-static bool read_response(int fd, const struct live_request *request,
-                          struct live_response *response, char reason_out[LIVE_REASON_BYTES])
+/* Receives the whole response, and checks that it has a head. */
+static bool read_response(int fd, const char *node, struct sim_builder *text,
+                          char reason_out[LIVE_REASON_BYTES])
+{
+    errno = 0;
+    while (receive_response_chunk(fd, text)) {
+    }
+    return (strncmp(text->bytes, "HTTP/1.1 ", 9) == 0 && strstr(text->bytes, "\r\n\r\n") != NULL) ||
+           set_failure_reason(reason_out, node,
+                              errno == EAGAIN || errno == EWOULDBLOCK ? "the request timed out"
+                              : errno != 0                            ? strerror(errno)
+                              : text->length_bytes == 0
+                                  ? "the connection was closed without a response"
+                                  : "the response is not from a replisim node");
+}
+
+char *live_control_send_request(const struct live_request *request, unsigned *status_out,
+                                char reason_out[LIVE_REASON_BYTES])
 {
     struct sim_builder text = {0};
-    if (request->body_bytes > 0 && await_100_continue(fd, &text) &&
-        !send_body(fd, request, reason_out)) {
-        sim_builder_clear(&text);
-        return false;
-    }
-    errno = 0;
-    while (receive_response_chunk(fd, &text)) {
-    }
-    int reason = errno;
-    bool is_empty = text.length_bytes == 0;
-    response->text = sim_builder_take(&text);
-    char *body = strstr(response->text, "\r\n\r\n");
-    if (body == NULL || strncmp(response->text, "HTTP/1.1 ", 9) != 0) {
-        return set_failure_reason(reason_out, request->node,
-                                  reason == EAGAIN || reason == EWOULDBLOCK
-                                      ? "the request timed out"
-                                  : reason != 0 ? strerror(reason)
-                                  : is_empty    ? "the connection was closed without a response"
-                                                : "the response is not from a replisim node");
-    }
-    response->status = (unsigned)strtoul(response->text + 9, NULL, 10);
-    response->body = body + 4;
-    return true;
-}
-
-void live_response_clear(struct live_response *response)
-{
-    free(response->text);
-    *response = (struct live_response){.text = NULL};
-}
-
-bool live_control_send_request(const struct live_request *request,
-                               struct live_response *response_out,
-                               char reason_out[LIVE_REASON_BYTES])
-{
-    *response_out = (struct live_response){.text = NULL};
+    char *body = NULL;
     int fd = connect_to_node(request, reason_out);
     if (fd < 0) {
-        return false;
+        return NULL;
     }
-    bool is_answered = send_http_headers(fd, request, reason_out) &&
-                       read_response(fd, request, response_out, reason_out);
+    if (send_http_headers(fd, request, reason_out) &&
+        (request->body_bytes == 0 || !await_100_continue(fd, &text) ||
+         send_body(fd, request, reason_out)) &&
+        read_response(fd, request->node, &text, reason_out)) {
+        *status_out = (unsigned)strtoul(text.bytes + 9, NULL, 10);
+        body = sim_copy_text(strstr(text.bytes, "\r\n\r\n") + 4);
+    }
     (void)close(fd);
-    if (!is_answered) {
-        live_response_clear(response_out);
-    }
-    return is_answered;
+    sim_builder_clear(&text);
+    return body;
 }

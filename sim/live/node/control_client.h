@@ -6,7 +6,6 @@
 #define REPLISIM_SIM_LIVE_NODE_CONTROL_CLIENT_H
 
 #include <stdbool.h>
-#include <stddef.h>
 #include <stdint.h>
 
 #define LIVE_CONTROL_ADDRESS "127.0.0.1:9300"
@@ -24,18 +23,12 @@ struct live_request {
     unsigned startup_s; /* how long a refused connection is retried */
 };
 
-struct live_response {
-    unsigned status;
-    char *text, *body; /* `text` is owned; `body` points into it */
-};
-void live_response_clear(struct live_response *response);
-
 /* Returns true if `node` has the form "host:port". */
 bool live_control_is_address(const char *node);
 
-/* Returns false if there is no response, and writes why to `reason_out`. */
-bool live_control_send_request(const struct live_request *request,
-                               struct live_response *response_out,
-                               char reason_out[LIVE_REASON_BYTES]);
+/* Returns the body of the response, which the caller frees. Without a response it returns NULL, and writes why to
+ * `reason_out`. */
+char *live_control_send_request(const struct live_request *request, unsigned *status_out,
+                                char reason_out[LIVE_REASON_BYTES]);
 
 #endif

@@ -15,17 +15,14 @@ static int on_opened(void *context, const struct rp_config *config, struct rp_po
     struct node_hooks *hooks = context;
     const struct live_node_spec *spec = hooks->spec;
     if (spec->trace_path != NULL) {
-        hooks->trace = node_trace_open(spec->trace_path, config, ports, hooks->error);
+        hooks->trace =
+            node_trace_open(spec->trace_path, config, spec->host.release, ports, hooks->error);
         if (hooks->trace == NULL) {
             return RP_ERR_INVALID;
         }
-        node_trace_add_mark(hooks->trace, "release",
-                            rp_view_text(rp_release_name(spec->host.release)));
     }
     if (spec->drill != NULL) {
-        const struct node_drill_spec drill = {spec->drill, spec->drill_seed, config,
-                                              spec->host.release, hooks->trace};
-        hooks->drill = node_drill_begin(&drill, ports);
+        hooks->drill = node_drill_begin(spec, config, hooks->trace, ports);
     }
     return 0;
 }
@@ -40,9 +37,7 @@ static const struct rp_net_events *wrap_net_events(void *context,
 static void on_observation(void *context, const struct rp_observation *observation)
 {
     const struct node_hooks *hooks = context;
-    if (hooks->trace != NULL) {
-        node_trace_add_observation(hooks->trace, observation);
-    }
+    node_trace_add_observation(hooks->trace, observation);
 }
 
 static void on_closed(void *context)

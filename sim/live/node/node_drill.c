@@ -2,7 +2,6 @@
 
 #include <inttypes.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/statvfs.h>
 
 #include "fault/clock.h"
@@ -11,7 +10,9 @@
 #include "sim/engine/rng.h"
 
 struct node_drill {
-    struct node_drill_spec spec;
+    const struct script_drill *script;
+    const struct rp_config *config;
+    struct node_trace *trace;
     struct rp_ports ports; /* borrowed from the process */
     struct fault_disk *disk;
     struct fault_clock *clock;
@@ -27,8 +28,14 @@ struct node_drill {
 
 /* ---- Logging --------------------------------------------------------------------------------- */
 
-static void write_log(const struct node_drill *drill, enum rp_log_level level, const char *text)
+__attribute__((format(printf, 3, 4))) static void
+write_log(const struct node_drill *drill, enum rp_log_level level, const char *format, ...)
 {
+    char text[1024];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(text, sizeof text, format, arguments);
+    va_end(arguments);
     drill->ports.log.write(drill->ports.log.state, level, rp_view_text(text));
 }
 
@@ -38,13 +45,9 @@ static void record_fault(const struct node_drill *drill, struct sim_fault_record
 {
     bool is_begin =
         !fault.is_end && (fault.setting_count == 0 || fault.settings[0].value.length_bytes != 0);
-    char text[400];
-    (void)snprintf(text, sizeof text, "fault %s: %.350s", is_begin ? "begins" : "ends", what);
-    write_log(drill, RP_LOG_WARN, text);
-    if (drill->spec.trace != NULL) {
-        fault.text = rp_view_text(what);
-        node_trace_add_fault(drill->spec.trace, &fault);
-    }
+    write_log(drill, RP_LOG_WARN, "fault %s: %.350s", is_begin ? "begins" : "ends", what);
+    fault.text = rp_view_text(what);
+    node_trace_add_fault(drill->trace, &fault);
 }
 
 /* ---- Disk -------------------------------------------------------------------------------------- */
@@ -52,7 +55,7 @@ static void record_fault(const struct node_drill *drill, struct sim_fault_record
 static uint64_t filesystem_free_bytes(const struct node_drill *drill)
 {
     struct statvfs found;
-    return statvfs(drill->spec.config->storage_local_path, &found) == 0
+    return statvfs(drill->config->storage_local_path, &found) == 0
                ? (uint64_t)found.f_bavail * found.f_frsize
                : UINT64_MAX;
 }
@@ -198,10 +201,20 @@ static void apply_hostile_peer_step(struct node_drill *drill, const struct scrip
 static bool step_applies_to_this_node(const struct node_drill *drill,
                                       const struct script_drill_step *step)
 {
-    return step->node == NULL || strcmp(step->node, drill->spec.config->node_id) == 0;
+    return step->node == NULL || strcmp(step->node, drill->config->node_id) == 0;
 }
 
-static void apply_fault_step(struct node_drill *drill, const struct script_drill_step *step)
+static rp_time_ns next_action_time_ns(const struct node_drill *drill)
+{
+    const struct script_drill *script = drill->script;
+    rp_time_ns due_ns = drill->next_step < script->step_count
+                            ? script->steps[drill->next_step].at_ns
+                            : script->end_ns;
+    due_ns = drill->stuck_until_ns < due_ns ? drill->stuck_until_ns : due_ns;
+    return drill->hostile_until_ns < due_ns ? drill->hostile_until_ns : due_ns;
+}
+
+static void apply_step(struct node_drill *drill, const struct script_drill_step *step)
 {
     switch (step->kind) {
     case SCRIPT_DRILL_DISK: apply_disk_fault_step(drill, step); break;
@@ -210,25 +223,11 @@ static void apply_fault_step(struct node_drill *drill, const struct script_drill
     }
 }
 
-static rp_time_ns next_step_time_ns(const struct node_drill *drill)
-{
-    const struct script_drill *script = drill->spec.drill;
-    return drill->next_step < script->step_count ? script->steps[drill->next_step].at_ns
-                                                 : script->end_ns;
-}
-
-static rp_time_ns next_action_time_ns(const struct node_drill *drill)
-{
-    rp_time_ns due_ns = next_step_time_ns(drill);
-    due_ns = drill->stuck_until_ns < due_ns ? drill->stuck_until_ns : due_ns;
-    return drill->hostile_until_ns < due_ns ? drill->hostile_until_ns : due_ns;
-}
-
 /* Performs the earliest due action: a scripted step or the expiry of a fault. At equal times, the expiry comes
  * first. */
 static void run_next_due_action(struct node_drill *drill)
 {
-    const struct script_drill *script = drill->spec.drill;
+    const struct script_drill *script = drill->script;
     rp_time_ns due_ns = next_action_time_ns(drill);
     if (drill->stuck_until_ns == due_ns) {
         drill->stuck_until_ns = RP_TIME_NEVER;
@@ -236,10 +235,9 @@ static void run_next_due_action(struct node_drill *drill)
     } else if (drill->hostile_until_ns == due_ns) {
         end_hostile_peer_fault(drill);
     } else if (drill->next_step < script->step_count) {
-        const struct script_drill_step *step = &script->steps[drill->next_step];
-        drill->next_step += 1;
+        const struct script_drill_step *step = &script->steps[drill->next_step++];
         if (step_applies_to_this_node(drill, step)) {
-            apply_fault_step(drill, step);
+            apply_step(drill, step);
         }
     } else {
         drill->is_over = true;
@@ -265,7 +263,8 @@ static void on_drill_timer(void *context)
 
 /* ---- Start and end --------------------------------------------------------------------------- */
 
-static void install_fault_decorators(struct node_drill *drill, struct rp_ports *ports)
+static void install_fault_decorators(struct node_drill *drill, enum rp_release release,
+                                     struct rp_ports *ports)
 {
     const struct rp_alloc *alloc = sim_libc_alloc();
     const struct fault_disk_params disk = {
@@ -279,7 +278,7 @@ static void install_fault_decorators(struct node_drill *drill, struct rp_ports *
         .net = ports->net,
         .clock = ports->clock,
         .random = sim_rng_port(&drill->hostile_random),
-        .traits = rp_release_traits(drill->spec.release),
+        .traits = rp_release_traits(release),
     };
     sim_must_succeed(fault_disk_new(&disk, &drill->disk));
     sim_must_succeed(fault_hostile_new(&hostile, &drill->hostile));
@@ -295,11 +294,10 @@ static void install_fault_decorators(struct node_drill *drill, struct rp_ports *
  * the name of another node. */
 static void log_drill_target_nodes(const struct node_drill *drill)
 {
-    const struct script_drill *script = drill->spec.drill;
+    const struct script_drill *script = drill->script;
     const char *names[NAMES_MAX];
     struct sim_builder text = {0};
     size_t count = 0;
-    sim_builder_text(&text, "the drill does not apply to this node: it is for ");
     for (size_t index = 0; index < script->step_count && count < NAMES_MAX; index += 1) {
         const char *node = script->steps[index].node;
         size_t at = 0;
@@ -311,42 +309,44 @@ static void log_drill_target_nodes(const struct node_drill *drill)
             sim_builder_format(&text, "%s%.70s", at == 0 ? "" : ", ", node);
         }
     }
-    sim_builder_format(&text, "%s, and this node is %.300s", count == NAMES_MAX ? ", ..." : "",
-                       drill->spec.config->node_id);
-    write_log(drill, RP_LOG_WARN, text.bytes);
+    write_log(drill, RP_LOG_WARN,
+              "the drill does not apply to this node: it is for %s%s, and this node is %.300s",
+              text.bytes, count == NAMES_MAX ? ", ..." : "", drill->config->node_id);
     sim_builder_clear(&text);
 }
 
-static void log_drill_start(const struct node_drill *drill)
+static void log_drill_start(const struct node_drill *drill, uint64_t seed)
 {
-    const struct script_drill *script = drill->spec.drill;
-    char text[200];
+    const struct script_drill *script = drill->script;
     size_t count = 0;
     for (size_t index = 0; index < script->step_count; index += 1) {
         count += step_applies_to_this_node(drill, &script->steps[index]);
     }
-    (void)snprintf(text, sizeof text,
-                   "a drill begins: %zu changes for this node in %.6g s, --faults-seed %" PRIu64,
-                   count, (double)script->end_ns / (double)RP_NS_PER_S, drill->spec.seed);
-    write_log(drill, RP_LOG_WARN, text);
+    write_log(drill, RP_LOG_WARN,
+              "a drill begins: %zu changes for this node in %.6g s, --faults-seed %" PRIu64, count,
+              (double)script->end_ns / (double)RP_NS_PER_S, seed);
     if (count == 0 && script->step_count > 0) {
         log_drill_target_nodes(drill);
     }
 }
 
-struct node_drill *node_drill_begin(const struct node_drill_spec *spec, struct rp_ports *ports)
+struct node_drill *node_drill_begin(const struct live_node_spec *spec,
+                                    const struct rp_config *config, struct node_trace *trace,
+                                    struct rp_ports *ports)
 {
     struct node_drill *drill = sim_calloc(1, sizeof *drill);
-    struct rp_view node_id = rp_view_text(spec->config->node_id);
-    drill->spec = *spec;
+    struct rp_view node_id = rp_view_text(config->node_id);
+    drill->script = spec->drill;
+    drill->config = config;
+    drill->trace = trace;
     drill->ports = *ports;
     drill->stuck_until_ns = drill->hostile_until_ns = RP_TIME_NEVER;
     drill->timer = (struct rp_timer){.fire = on_drill_timer, .context = drill};
     drill->begin_ns = ports->clock.now_ns(ports->clock.state);
-    sim_rng_init(&drill->disk_random, spec->seed, "disk", node_id, 0);
-    sim_rng_init(&drill->hostile_random, spec->seed, "hostile", node_id, 0);
-    install_fault_decorators(drill, ports);
-    log_drill_start(drill);
+    sim_rng_init(&drill->disk_random, spec->drill_seed, "disk", node_id, 0);
+    sim_rng_init(&drill->hostile_random, spec->drill_seed, "hostile", node_id, 0);
+    install_fault_decorators(drill, spec->host.release, ports);
+    log_drill_start(drill, spec->drill_seed);
     on_drill_timer(drill);
     return drill;
 }

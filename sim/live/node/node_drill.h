@@ -6,24 +6,16 @@
 #ifndef REPLISIM_SIM_LIVE_NODE_NODE_DRILL_H
 #define REPLISIM_SIM_LIVE_NODE_NODE_DRILL_H
 
-#include "protocol/config.h"
-#include "protocol/ports.h"
-#include "protocol/release.h"
+#include "sim/live/node/node.h"
 #include "sim/live/node/node_trace.h"
-#include "sim/script/script_drill.h"
 
 struct node_drill;
 
-struct node_drill_spec {
-    const struct script_drill *drill; /* borrowed */
-    uint64_t seed;                    /* the random seed of the faults */
-    const struct rp_config *config;   /* borrowed from the node */
-    enum rp_release release;
-    struct node_trace *trace; /* borrowed; may be NULL */
-};
-
-/* Wraps the store, network and clock in `ports` with fault injectors, and starts the fault script's timeline. */
-struct node_drill *node_drill_begin(const struct node_drill_spec *spec, struct rp_ports *ports);
+/* Wraps the store, network and clock in `ports` with fault injectors, and starts the fault script's timeline. The
+ * other arguments are borrowed, and `trace` may be NULL. */
+struct node_drill *node_drill_begin(const struct live_node_spec *spec,
+                                    const struct rp_config *config, struct node_trace *trace,
+                                    struct rp_ports *ports);
 /* Returns the callbacks to register with the network in place of the node's own, so that faults can be injected. */
 const struct rp_net_events *node_drill_net_events(struct node_drill *drill,
                                                   const struct rp_net_events *node_events);

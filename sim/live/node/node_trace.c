@@ -2,15 +2,13 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <inttypes.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "protocol/base/buffer.h"
-#include "sim/base/builder.h"
+#include "protocol/base/digits.h"
 #include "sim/base/failure.h"
 #include "sim/base/memory.h"
 #include "sim/engine/trace.h"
@@ -50,10 +48,11 @@ static bool is_ignored(enum rp_observation_kind kind)
 
 /* ---- Writing ----------------------------------------------------------------------------------- */
 
-static void write_log(const struct node_trace *trace, enum rp_log_level level, const char *what)
+static void write_log(const struct node_trace *trace, enum rp_log_level level, const char *what,
+                      const char *effect)
 {
     char text[400];
-    (void)snprintf(text, sizeof text, "trace %.250s: %s", trace->path, what);
+    (void)snprintf(text, sizeof text, "trace %.250s: %s%s", trace->path, what, effect);
     trace->ports.log.write(trace->ports.log.state, level, rp_view_text(text));
 }
 
@@ -79,11 +78,9 @@ static void flush_pending_lines(struct node_trace *trace)
         pending->length_bytes -= done;
     }
     if (error != 0 && !trace->is_failing) {
-        char text[120];
-        (void)snprintf(text, sizeof text, "%s; lines will be missing", strerror(error));
-        write_log(trace, RP_LOG_WARN, text);
+        write_log(trace, RP_LOG_WARN, strerror(error), "; lines will be missing");
     } else if (error == 0 && trace->is_failing) {
-        write_log(trace, RP_LOG_INFO, "writable again");
+        write_log(trace, RP_LOG_INFO, "writable again", "");
     }
     trace->is_failing = error != 0;
 }
@@ -98,13 +95,13 @@ static void on_flush_timer(void *context)
 }
 
 /* Appends a record to the write buffer. Returns false if the buffer is full. */
-static bool buffer_record(struct node_trace *trace, struct sim_trace_record *record)
+static bool buffer_record(struct node_trace *trace, struct sim_trace_record record)
 {
     const struct rp_clock_port *clock = &trace->ports.clock;
-    record->time_ns = (rp_time_ns)clock->wall_unix_ns(clock->state);
-    record->number = trace->number;
-    record->node_id = rp_view_text(trace->node_id);
-    sim_trace_line_set(&trace->line, record);
+    record.time_ns = (rp_time_ns)clock->wall_unix_ns(clock->state);
+    record.number = trace->number;
+    record.node_id = rp_view_text(trace->node_id);
+    sim_trace_line_set(&trace->line, &record);
     trace->line.bytes[trace->line.length_bytes] = '\n'; /* replaces the terminating zero */
     if (rp_buffer_append(&trace->pending,
                          rp_view_make(trace->line.bytes, trace->line.length_bytes + 1)) != 0) {
@@ -114,21 +111,18 @@ static bool buffer_record(struct node_trace *trace, struct sim_trace_record *rec
     return true;
 }
 
-static void buffer_lost_line_count(struct node_trace *trace)
+static void append_trace_record(struct node_trace *trace, struct sim_trace_record record)
 {
-    char text[24];
-    (void)snprintf(text, sizeof text, "%" PRIu64, trace->lost_count);
-    if (buffer_record(trace, &(struct sim_trace_record){.sort = SIM_TRACE_MARK,
-                                                        .name = "lost",
-                                                        .data = rp_view_text(text)})) {
-        trace->lost_count = 0;
+    if (trace == NULL) {
+        return;
     }
-}
-
-static void append_trace_record(struct node_trace *trace, struct sim_trace_record *record)
-{
     if (trace->lost_count > 0) {
-        buffer_lost_line_count(trace);
+        char digits[RP_DECIMAL_MAX];
+        const struct sim_trace_record lost = {.sort = SIM_TRACE_MARK,
+                                              .name = "lost",
+                                              .data =
+                                                  rp_decimal_unsigned(trace->lost_count, digits)};
+        trace->lost_count = buffer_record(trace, lost) ? 0 : trace->lost_count;
     }
     if (trace->lost_count > 0 || !buffer_record(trace, record)) {
         trace->lost_count += 1;
@@ -144,32 +138,32 @@ static void append_trace_record(struct node_trace *trace, struct sim_trace_recor
 void node_trace_add_observation(struct node_trace *trace, const struct rp_observation *observation)
 {
     if (!is_ignored(observation->kind)) {
-        struct sim_trace_record record = {.sort = SIM_TRACE_OBSERVATION,
-                                          .observation = *observation};
-        append_trace_record(trace, &record);
+        append_trace_record(trace, (struct sim_trace_record){.sort = SIM_TRACE_OBSERVATION,
+                                                             .observation = *observation});
     }
 }
 
-void node_trace_add_mark(struct node_trace *trace, const char *name, struct rp_view text)
+static void add_mark(struct node_trace *trace, const char *name, const char *text)
 {
-    struct sim_trace_record record = {.sort = SIM_TRACE_MARK, .name = name, .data = text};
-    append_trace_record(trace, &record);
+    append_trace_record(trace, (struct sim_trace_record){.sort = SIM_TRACE_MARK,
+                                                         .name = name,
+                                                         .data = rp_view_text(text)});
 }
 
 void node_trace_add_fault(struct node_trace *trace, const struct sim_fault_record *fault)
 {
     append_trace_record(
-        trace, &(struct sim_trace_record){.sort = SIM_TRACE_MARK,
-                                          .name = sim_fault_mark(fault->kind, fault->is_end),
-                                          .data = fault->text,
-                                          .fault = fault});
+        trace, (struct sim_trace_record){.sort = SIM_TRACE_MARK,
+                                         .name = sim_fault_mark(fault->kind, fault->is_end),
+                                         .data = fault->text,
+                                         .fault = fault});
 }
 
 /* An idle node writes no lines, so a periodic "alive" line shows how long a killed process was running. */
 static void on_keepalive_timer(void *context)
 {
     struct node_trace *trace = context;
-    node_trace_add_mark(trace, "alive", rp_view_text(""));
+    add_mark(trace, "alive", "");
     arm_timer_after(trace, &trace->alive_timer, ALIVE_NS);
 }
 
@@ -184,29 +178,21 @@ static bool has_partial_line(int file)
            pread(file, &last, 1, status.st_size - 1) == 1 && last != '\n';
 }
 
-/* Returns -1 on an error. The file is non-blocking, so that a pipe with a slow reader cannot stall the node. */
-static int open_file(const char *path, struct sim_builder *error_out)
+struct node_trace *node_trace_open(const char *path, const struct rp_config *config,
+                                   enum rp_release release, const struct rp_ports *ports,
+                                   struct sim_builder *error_out)
 {
+    /* The file is non-blocking, so that a pipe with a slow reader cannot stall the node. */
     int file = open(path, O_RDWR | O_APPEND | O_CREAT | O_CLOEXEC | O_NONBLOCK, 0644);
     if (file < 0) {
         sim_fail(error_out, "--trace %s: %s", path, strerror(errno));
-        return -1;
+        return NULL;
     }
     if (flock(file, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
         sim_fail(error_out,
                  "--trace %s: another process is writing to it; each node needs its own file",
                  path);
         (void)close(file);
-        return -1;
-    }
-    return file;
-}
-
-struct node_trace *node_trace_open(const char *path, const struct rp_config *config,
-                                   const struct rp_ports *ports, struct sim_builder *error_out)
-{
-    int file = open_file(path, error_out);
-    if (file < 0) {
         return NULL;
     }
     struct node_trace *trace = sim_calloc(1, sizeof *trace);
@@ -220,7 +206,8 @@ struct node_trace *node_trace_open(const char *path, const struct rp_config *con
     if (has_partial_line(file)) {
         sim_must_succeed(rp_buffer_append_byte(&trace->pending, '\n'));
     }
-    node_trace_add_mark(trace, "process", rp_view_text(config->role));
+    add_mark(trace, "process", config->role);
+    add_mark(trace, "release", rp_release_name(release));
     arm_timer_after(trace, &trace->alive_timer, ALIVE_NS);
     return trace;
 }

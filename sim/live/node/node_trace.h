@@ -8,6 +8,7 @@
 #include "protocol/config.h"
 #include "protocol/observe.h"
 #include "protocol/ports.h"
+#include "protocol/release.h"
 #include "sim/base/builder.h"
 #include "sim/engine/fault_record.h"
 
@@ -15,12 +16,13 @@ struct node_trace;
 
 /* Opens the file for appending. The trace uses the clock and the log of `ports`. Returns NULL on an error. */
 struct node_trace *node_trace_open(const char *path, const struct rp_config *config,
-                                   const struct rp_ports *ports, struct sim_builder *error_out);
+                                   enum rp_release release, const struct rp_ports *ports,
+                                   struct sim_builder *error_out);
+/* The remaining functions do nothing if `trace` is NULL. */
 void node_trace_add_observation(struct node_trace *trace, const struct rp_observation *observation);
-void node_trace_add_mark(struct node_trace *trace, const char *name, struct rp_view text);
 /* Records the start or end of a fault, as simulated runs do. */
 void node_trace_add_fault(struct node_trace *trace, const struct sim_fault_record *fault);
-/* Writes the buffered lines and frees the trace. Accepts NULL. */
+/* Writes the buffered lines and frees the trace. */
 void node_trace_close(struct node_trace *trace);
 
 #endif

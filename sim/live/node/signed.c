@@ -3,16 +3,17 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <jansson.h>
+#include <stdlib.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
-#include "protocol/limits.h"
 #include "protocol/uv/control/control_auth.h"
 #include "protocol/uv/control/http.h"
 #include "protocol/uv/control/request.h"
 #include "protocol/uv/ports/random.h"
 #include "protocol/wire/sha256.h"
+#include "sim/base/builder.h"
 #include "sim/base/memory.h"
 
 #define TIMEOUT_S 600 /* a node stores a large file before it answers */
@@ -22,7 +23,7 @@ struct request_attempt {
     char nonce[REAL_CONTROL_NONCE_HEX + 1];
     unsigned status; /* zero if there was no response */
     bool has_replaced;
-    char reason[LIVE_REASON_BYTES];
+    char *reason;
 };
 
 static void generate_nonce(struct request_attempt *attempt)
@@ -39,7 +40,6 @@ static void send_once(const struct live_signed_request *request, const char *tar
                       struct request_attempt *attempt)
 {
     char authorization[REAL_CONTROL_AUTH_BYTES];
-    struct live_response response;
     const struct real_control_key key = {rp_view_text(request->config->shared_secret),
                                          rp_view_text(request->config->cluster_name)};
     const struct real_control_signed_fields order = {.method = rp_view_text("POST"),
@@ -59,18 +59,20 @@ static void send_once(const struct live_signed_request *request, const char *tar
                                       .startup_s = STARTUP_S};
     attempt->status = 0;
     if (real_control_sign_request(&key, &order, authorization) != 0) {
-        (void)snprintf(attempt->reason, sizeof attempt->reason, "the request cannot be signed");
-    } else if (live_control_send_request(&http, &response, attempt->reason)) {
-        json_t *body = json_loads(response.body, 0, NULL);
+        (void)snprintf(attempt->reason, LIVE_REASON_BYTES, "the request cannot be signed");
+        return;
+    }
+    char *text = live_control_send_request(&http, &attempt->status, attempt->reason);
+    if (text != NULL) {
+        json_t *body = json_loads(text, 0, NULL);
         const char *reason = json_string_value(json_object_get(body, "error"));
-        attempt->status = response.status;
         attempt->has_replaced = json_is_true(json_object_get(body, "replaced"));
-        (void)snprintf(attempt->reason, sizeof attempt->reason, "%s",
-                       response.status == 405 ? "the node does not know this command: upgrade it"
+        (void)snprintf(attempt->reason, LIVE_REASON_BYTES, "%s",
+                       attempt->status == 405 ? "the node does not know this command: upgrade it"
                        : reason == NULL       ? "the node refused the request without a reason"
                                               : reason);
         json_decref(body);
-        live_response_clear(&response);
+        free(text);
     }
 }
 
@@ -103,21 +105,17 @@ static void send_with_retries(const struct live_signed_request *request, const c
 enum live_signed_result live_signed_send(const struct live_signed_request *request,
                                          char reason_out[LIVE_REASON_BYTES])
 {
-    struct request_attempt attempt = {.reason = "out of memory"};
-    struct rp_buffer target;
-    rp_buffer_init(&target, sim_libc_alloc(), (size_t)4 * RP_PATH_BYTES_MAX);
-    if (rp_buffer_append_byte(&target, '/') == 0 &&
-        rp_buffer_append_text(&target, request->route) == 0 &&
-        rp_buffer_append_byte(&target, '/') == 0 &&
-        real_http_percent_encode(rp_view_text(request->path), &target) == 0 &&
-        rp_buffer_append_byte(&target, 0) == 0) {
-        send_with_retries(request, (const char *)target.bytes, &attempt);
-    }
-    rp_buffer_clear(&target);
+    struct request_attempt attempt = {.reason = reason_out};
+    struct rp_buffer path;
+    rp_buffer_init(&path, sim_libc_alloc(), SIZE_MAX / 2);
+    sim_must_succeed(real_http_percent_encode(rp_view_text(request->path), &path));
+    char *target = sim_format("/%s/%.*s", request->route, (int)path.length_bytes, path.bytes);
+    send_with_retries(request, target, &attempt);
+    free(target);
+    rp_buffer_clear(&path);
     if (attempt.status == 200) {
         return attempt.has_replaced ? LIVE_SIGNED_REPLACED : LIVE_SIGNED_DONE;
     }
-    memcpy(reason_out, attempt.reason, LIVE_REASON_BYTES);
     return attempt.status == 404 ? LIVE_SIGNED_NOT_FOUND : LIVE_SIGNED_FAILED;
 }
 
