@@ -77,7 +77,7 @@ void sim_attacker_signer_init(struct sim_attacker_signer *signer,
     const char *secret = sim_pod_config(attacker->member)->shared_secret;
     signer->member = attacker->member;
     signer->release = sim_pod_release(target);
-    sim_signer_init(&signer->base, signer->release, rp_view_text(secret == NULL ? "" : secret),
+    sim_signer_init(&signer->base, signer->release, rp_view_text(secret),
                     rp_view_text(sim_pod_cluster_name(attacker->member)));
     signer->base.on_signed = notify_checkers;
     signer->base.context = signer;

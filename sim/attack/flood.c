@@ -123,10 +123,9 @@ static void send_garbage(struct sim_flood *flood, rp_conn conn)
     send_bytes(flood, conn, rp_view_make(bytes, length));
 }
 
-static void send_request(struct sim_flood *flood, struct connection *connection,
-                         void (*make)(struct sim_attack_request *request))
+static void send_request(struct sim_flood *flood, struct connection *connection)
 {
-    make(&flood->request);
+    sim_request_build(&flood->request, flood->spec.kind);
     struct rp_view frame = rp_buffer_view(&flood->request.frame);
     uint64_t manner = sim_rng_below(&flood->attacker->rng, UINT64_C(2) * MANNER_ORDINARY);
     connection->is_left_to_node = flood->request.is_closed_by_node;
@@ -164,15 +163,7 @@ static void on_connected(void *context, rp_conn conn, int error)
     case SIM_FLOOD_SLOW_FRAME:
         send_bytes(flood, conn, rp_view_make(slow_header, sizeof slow_header));
         break;
-    case SIM_FLOOD_REFUSED:
-        send_request(flood, find_connection(flood, conn), sim_request_build_invalid);
-        break;
-    case SIM_FLOOD_FETCHES:
-        send_request(flood, find_connection(flood, conn), sim_request_build_fetch);
-        break;
-    case SIM_FLOOD_COMMANDS:
-        send_request(flood, find_connection(flood, conn), sim_request_build_command);
-        break;
+    default: send_request(flood, find_connection(flood, conn));
     }
 }
 

@@ -90,11 +90,6 @@ static struct rp_view random_sender_id(struct sim_attack_request *request)
 
 #define LISTED_MAX 64
 
-static void append_request_text(struct sim_attack_request *request, struct rp_view text)
-{
-    sim_must_succeed(rp_buffer_append(&request->text, text));
-}
-
 /* Returns a random registered file, or NULL if there is none. */
 static const struct sim_truth_file *random_registered_file(struct sim_attack_request *request)
 {
@@ -154,13 +149,15 @@ static bool choose_fetch_path_and_offset(struct sim_attack_request *request, boo
     bool is_servable = false;
     rp_buffer_reset(&request->text);
     switch (random_below(request, 6)) {
-    case 0: append_request_text(request, random_unregistered_path(request, path)); break;
+    case 0:
+        sim_must_succeed(rp_buffer_append(&request->text, random_unregistered_path(request, path)));
+        break;
     case 1: sim_request_append_invalid_path(&request->attacker->rng, &request->text); break;
     case 2:
     case 3: sim_request_append_path_variant(&request->attacker->rng, path, &request->text); break;
     default: {
         int64_t size_bytes = file != NULL ? file->size_bytes : 0;
-        append_request_text(request, path);
+        sim_must_succeed(rp_buffer_append(&request->text, path));
         fetch->byte_offset = random_boundary_offset(request, size_bytes, is_refused);
         is_servable = file != NULL && is_offset_within_file(fetch->byte_offset, size_bytes);
     }
@@ -370,7 +367,7 @@ static enum sim_request_flaw random_auth_flaw(struct sim_attack_request *request
                : (enum sim_request_flaw)random_below(request, SIM_FLAW_NONE);
 }
 
-void sim_request_build_invalid(struct sim_attack_request *request)
+static void make_invalid(struct sim_attack_request *request)
 {
     size_t choice = random_below(request, 8);
     if (choice == 0 && request->attacker->member != NULL && request->frame.length_bytes > 0) {
@@ -393,14 +390,12 @@ void sim_request_build_invalid(struct sim_attack_request *request)
     }
 }
 
-void sim_request_build_fetch(struct sim_attack_request *request)
+void sim_request_build(struct sim_attack_request *request, enum sim_flood_kind kind)
 {
-    RP_ASSERT(request->attacker->member != NULL);
-    make_fetch(request, SIM_FLAW_NONE, false);
-}
-
-void sim_request_build_command(struct sim_attack_request *request)
-{
-    RP_ASSERT(request->attacker->member != NULL);
-    make_forwarded_command(request, SIM_FLAW_NONE, random_below(request, 8) == 0);
+    RP_ASSERT(kind == SIM_FLOOD_REFUSED || request->attacker->member != NULL);
+    switch (kind) {
+    case SIM_FLOOD_REFUSED: make_invalid(request); break;
+    case SIM_FLOOD_FETCHES: make_fetch(request, SIM_FLAW_NONE, false); break;
+    default: make_forwarded_command(request, SIM_FLAW_NONE, random_below(request, 8) == 0);
+    }
 }

@@ -7,7 +7,7 @@
 #define REPLISIM_SIM_ATTACK_REQUEST_H
 
 #include "protocol/base/buffer.h"
-#include "sim/attack/attacker.h"
+#include "sim/attack/flood.h"
 
 struct sim_attack_request {
     struct sim_attacker *attacker; /* borrowed */
@@ -21,16 +21,12 @@ void sim_request_init(struct sim_attack_request *request, struct sim_attacker *a
                       struct sim_pod *target);
 void sim_request_clear(struct sim_attack_request *request);
 
-/* Each function below builds the next request to send, and stores its bytes in `request->frame`. */
-
-/* Builds an invalid frame, or a request of any kind with flawed authentication. A member attacker may also repeat its
- * last request, or send a correctly signed one that is refused for its content. */
-void sim_request_build_invalid(struct sim_attack_request *request);
-/* Builds a correctly signed fetch with a random sender, path and offset. The attacker must be a cluster member. Some of
- * these fetches are valid, and the target must serve those. */
-void sim_request_build_fetch(struct sim_attack_request *request);
-/* Builds a correctly signed command with a random sender. The attacker must be a cluster member. The command is
- * harmless: either the target must refuse it, or it deletes a file that never existed. */
-void sim_request_build_command(struct sim_attack_request *request);
+/* Builds the next request of a flood, and stores its bytes in `request->frame`. By the kind of flood, it is one of these:
+ * - An invalid frame, or a request of any kind with flawed authentication. A member attacker may also repeat its last
+ *   request, or send a correctly signed one that is refused for its content.
+ * - A correctly signed fetch with a random sender, path and offset. Some are valid, and the target must serve those.
+ * - A correctly signed command with a random sender. The target must refuse it, or it deletes a file that never
+ *   existed. */
+void sim_request_build(struct sim_attack_request *request, enum sim_flood_kind kind);
 
 #endif

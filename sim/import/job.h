@@ -5,8 +5,6 @@
 #include "sim/base/arena.h"
 #include "sim/import/import.h"
 
-#define IMPORT_PRINTF(at)   __attribute__((format(printf, at, (at) + 1)))
-#define IMPORT_ROWS(table)  (sizeof(table) / sizeof((table)[0]))
 #define IMPORT_MEMORY_BYTES ((size_t)128 << 20)
 #define IMPORT_MEMORY_ADVICE                                                                       \
     "too many objects: their relevant fields take more than 128 MiB; export only one namespace"
@@ -26,7 +24,7 @@ struct import_job {
 
 /* Records the job's first error and returns false. */
 bool import_fail(struct import_job *job, struct import_file_location place, const char *format, ...)
-    IMPORT_PRINTF(3);
+    __attribute__((format(printf, 3, 4)));
 bool import_has_failed(const struct import_job *job);
 /* Fails the job if the readers hold too much memory. Returns false if the job has failed for any reason. */
 bool import_check_memory(struct import_job *job, struct import_file_location place);

@@ -27,11 +27,6 @@ const char *import_json_string(const json_t *object, const char *path)
     return text == NULL ? "" : text;
 }
 
-bool import_json_has_path(const json_t *object, const char *path)
-{
-    return import_json_at_path(object, path) != NULL;
-}
-
 bool import_starts_with(const char *text, const char *beginning)
 {
     return strncmp(text, beginning, strlen(beginning)) == 0;
@@ -89,11 +84,6 @@ static bool matches_digit_pattern(const char *text, const char *shape)
     return true;
 }
 
-static int64_t parse_leading_integer(const char *text)
-{
-    return strtoll(text, NULL, 10);
-}
-
 static bool parse_utc_offset(const char *text, int64_t *offset_s_out)
 {
     *offset_s_out = 0;
@@ -105,7 +95,7 @@ static bool parse_utc_offset(const char *text, int64_t *offset_s_out)
         return false;
     }
     int64_t hours = (text[1] - '0') * INT64_C(10) + (text[2] - '0');
-    int64_t minutes = parse_leading_integer(text + strlen(shape) - 1);
+    int64_t minutes = strtoll(text + strlen(shape) - 1, NULL, 10);
     *offset_s_out = (*text == '-' ? -60 : 60) * (hours * 60 + minutes);
     return hours < 24 && minutes < 60;
 }
@@ -116,10 +106,10 @@ bool import_parse_time(const char *text, int64_t *unix_s_out)
     if (!matches_digit_pattern(text, shape)) {
         return false;
     }
-    const struct rp_date date = {parse_leading_integer(text), parse_leading_integer(text + 5),
-                                 parse_leading_integer(text + 8)};
-    int64_t hour = parse_leading_integer(text + 11), minute = parse_leading_integer(text + 14);
-    int64_t second = parse_leading_integer(text + 17), offset_s = 0;
+    const struct rp_date date = {strtoll(text, NULL, 10), strtoll(text + 5, NULL, 10),
+                                 strtoll(text + 8, NULL, 10)};
+    int64_t hour = strtoll(text + 11, NULL, 10), minute = strtoll(text + 14, NULL, 10);
+    int64_t second = strtoll(text + 17, NULL, 10), offset_s = 0;
     const char *rest = text + strlen(shape);
     if (matches_digit_pattern(rest, ".0")) {
         rest += 1 + strspn(rest + 1, IMPORT_DIGITS);

@@ -11,9 +11,8 @@
 #define IMPORT_SHOWN_BYTES     (IMPORT_NAME_BYTES_MAX * SIM_PRINTABLE_GROWTH + 1)
 #define IMPORT_TIMESTAMP_BYTES 96
 
-/* These functions borrow the value at `path`. If it is absent, they return NULL, false and "". */
+/* These functions borrow the value at `path`. If it is absent, they return NULL and "". */
 json_t *import_json_at_path(const json_t *object, const char *path);
-bool import_json_has_path(const json_t *object, const char *path);
 const char *import_json_string(const json_t *object, const char *path);
 
 bool import_starts_with(const char *text, const char *beginning);

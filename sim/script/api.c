@@ -7,7 +7,6 @@
 #include "sim/script/declare/script_declare.h"
 #include "sim/script/kubernetes/calls.h"
 #include "sim/script/record/script_record.h"
-#include "sim/script/scheduler/script_event.h"
 #include "sim/script/scheduler/script_memo.h"
 #include "sim/script/scheduler/script_step.h"
 
@@ -55,7 +54,7 @@ static enum script_object receiver_type_of_call(const struct script_call *call)
 {
     const struct rp_view prefix = rp_view_make(call->name, strcspn(call->name, ":"));
     enum script_object object = 0;
-    while (!rp_view_equal(prefix, rp_view_text(script_objects[object].prefix))) {
+    while (!rp_view_is(prefix, script_objects[object].prefix)) {
         object += 1;
         RP_ASSERT(object < SCRIPT_OBJECT_COUNT);
     }
@@ -73,7 +72,7 @@ enum script_call_kind script_call_named(const char *method, size_t length)
     const struct script_call *call = NULL;
     for (size_t index = 0; (call = script_call_at(index)) != NULL; index += 1) {
         if (call->kind < first &&
-            rp_view_equal(rp_view_text(script_call_method(call)), rp_view_make(method, length))) {
+            rp_view_is(rp_view_make(method, length), script_call_method(call))) {
             first = call->kind;
         }
     }
@@ -155,7 +154,7 @@ static int object_index_metamethod(lua_State *lua)
         return 1;
     }
     const bool is_pod = handle->object == SCRIPT_OBJECT_NODE && handle->subject != NULL;
-    const char *name = script_tostring(lua, 2, NULL);
+    const char *name = script_tostring(lua, 2);
     return luaL_error(lua, "%s.%s: there is no such call or field%s",
                       is_pod ? "n" : script_objects[handle->object].type, name,
                       suggest_method(lua, name, lua_upvalueindex(1)));
@@ -211,12 +210,8 @@ int script_open_api(lua_State *lua)
 
 /* ---- The reference ----------------------------------------------------------------------------- */
 
-static const char *lua_type_annotation(enum script_type type)
-{
 #define ANNOTATION(name, annotation) annotation,
-    static const char *const annotations[] = {SCRIPT_TYPE_TABLE(ANNOTATION)};
-    return annotations[type];
-}
+static const char *const annotations[] = {SCRIPT_TYPE_TABLE(ANNOTATION)};
 
 static json_t *options_json(const struct script_option *option, unsigned variant)
 {
@@ -232,7 +227,7 @@ static json_t *options_json(const struct script_option *option, unsigned variant
         const bool is_implied = option->words != NULL || option->options != NULL;
         const char *type = option->annotation != NULL ? option->annotation
                            : is_implied               ? NULL
-                                                      : lua_type_annotation(option->type);
+                                                      : annotations[option->type];
         json_array_append_new(
             options,
             json_pack("{ss ss* ss* ss* so so sb sb sb so*}", "key", option->key, "type", type,
@@ -255,7 +250,7 @@ json_t *script_api_json(void)
              row += 1) {
             json_array_append_new(parameters,
                                   json_pack("{ss ss}", "name", call->parameters[row].name, "type",
-                                            lua_type_annotation(call->parameters[row].type)));
+                                            annotations[call->parameters[row].type]));
         }
         json_array_append_new(
             calls,

@@ -3,9 +3,7 @@
 
 #include <stdlib.h>
 
-#include "protocol/base/error.h"
 #include "sim/base/arguments.h"
-#include "sim/base/memory.h"
 #include "sim/base/printable.h"
 #include "sim/net/net.h"
 #include "sim/run/run.h"
@@ -14,7 +12,6 @@
 #include "sim/script/declare/script_declare.h"
 #include "sim/script/record/script_record.h"
 #include "sim/script/scheduler/script_step.h"
-#include "sim/script/tables.h"
 
 #define INSTANT_SLEEPS_MAX 200000u
 
@@ -24,7 +21,7 @@ static void free_run(struct script *script)
     if (script == NULL) {
         return;
     }
-    script_story_free(script->story);
+    script_story_free(script);
     script_record_free(script->record);
     json_decref(script->steps);
     free(script->live_refusal);
@@ -137,9 +134,9 @@ static struct script *new_run(const struct script_options *options, FILE *log, F
 
 /* ---- Run ------------------------------------------------------------------------------------------ */
 
-static void fail_outcome(struct script_outcome *outcome, enum script_end end, const char *text)
+static void fail_outcome(struct script_outcome *outcome, const char *text)
 {
-    outcome->end = end;
+    outcome->end = SCRIPT_END_ERROR;
     script_copy_error(outcome->error, text);
 }
 
@@ -157,16 +154,15 @@ static int declare(struct script *script, const struct script_options *options,
     bool is_ok = script_pcall_with(script, script_open_api, NULL, 0) &&
                  script_declare_head(script, &declaration) &&
                  script_declare_world(script, &declaration);
-    outcome->scenario = declaration.name;
-    outcome->params_json = declaration.params_json;
+    outcome->scenario = declaration.head.name;
+    outcome->params_json = declaration.head.params_json;
+    free(declaration.head.about);
     outcome->expect = declaration.expect;
     if (options->is_no_loss) {
         sim_expect_limit(&outcome->expect, &(struct sim_limit){SIM_MEASURE_LOST, 0, "0"});
     }
-    declaration.name = declaration.params_json = NULL;
-    script_declaration_clear(&declaration);
     if (!is_ok) {
-        fail_outcome(outcome, SCRIPT_END_ERROR, script->error);
+        fail_outcome(outcome, script->error);
         return RP_ERR_INVALID;
     }
     return 0;
@@ -214,13 +210,10 @@ static void judge(struct script_outcome *outcome)
         sim_world_story_error(outcome->world, outcome->script->error);
     }
     outcome->steps = outcome->script->steps;
-    switch (result->verdict) {
-    case SIM_VERDICT_PASS: outcome->end = SCRIPT_END_PASS; break;
-    case SIM_VERDICT_FAIL: outcome->end = SCRIPT_END_FAIL; break;
-    case SIM_VERDICT_INCONCLUSIVE:
-    case SIM_VERDICT_ERROR:
-        fail_outcome(outcome, SCRIPT_END_ERROR, result->error == NULL ? "" : result->error);
-        break;
+    if (result->verdict == SIM_VERDICT_PASS || result->verdict == SIM_VERDICT_FAIL) {
+        outcome->end = result->verdict == SIM_VERDICT_PASS ? SCRIPT_END_PASS : SCRIPT_END_FAIL;
+    } else {
+        fail_outcome(outcome, result->error == NULL ? "" : result->error);
     }
     sim_result_make_printable(result);
 }
@@ -254,7 +247,7 @@ static void run_world(struct script *script, const struct script_options *option
         /* The cluster as declared does not come up: the scenario's to mend. */
         script_place_error(script, note);
         script_add_key_line(script);
-        fail_outcome(outcome, SCRIPT_END_ERROR, script->error);
+        fail_outcome(outcome, script->error);
         return;
     }
     outcome->is_run = true;
@@ -300,10 +293,9 @@ int script_check_config(const char *set, char error_out[SCRIPT_TEXT_MAX])
 
 int script_run_file(const struct script_options *options, struct script_outcome *outcome_out)
 {
-    memset(outcome_out, 0, sizeof *outcome_out);
-    outcome_out->end = SCRIPT_END_BROKEN;
-    outcome_out->arguments = script_arguments(options);
-    outcome_out->script = new_run(options, options->log, options->record);
+    *outcome_out =
+        (struct script_outcome){.arguments = script_arguments(options),
+                                .script = new_run(options, options->log, options->record)};
     if (declare(outcome_out->script, options, outcome_out) == 0) {
         run_world(outcome_out->script, options, outcome_out);
     }
@@ -327,30 +319,17 @@ void script_outcome_clear(struct script_outcome *outcome)
 int script_read_about(const char *path, struct script_about *about_out)
 {
     struct script *script = script_new(path, 1, NULL);
-    struct script_declaration declaration = {.name = NULL};
-    memset(about_out, 0, sizeof *about_out);
+    struct script_declaration declaration = {.sets = NULL};
     script->push_tables = script_push_tables;
-    bool is_ok = script_declare_head(script, &declaration);
+    const bool is_ok = script_declare_head(script, &declaration);
     if (is_ok) {
-        about_out->name = declaration.name;
-        about_out->about = declaration.about;
+        *about_out = declaration.head;
         sim_make_printable(&about_out->about);
-        about_out->params_json = declaration.params_json;
-        about_out->phase = declaration.phase;
-        about_out->breaks = declaration.breaks;
-        memset(&declaration, 0, sizeof declaration);
     } else {
+        *about_out = (struct script_about){0};
+        script_about_clear(&declaration.head);
         script_copy_error(about_out->error, script->error);
     }
-    script_declaration_clear(&declaration);
     script_free(script);
     return is_ok ? 0 : RP_ERR_INVALID;
-}
-
-void script_about_clear(struct script_about *about)
-{
-    free(about->name);
-    free(about->about);
-    free(about->params_json);
-    memset(about, 0, sizeof *about);
 }

@@ -12,8 +12,7 @@
 #include "sim/cluster/world.h"
 #include "sim/result/expect.h"
 #include "sim/result/result.h"
-#include "sim/script/declare/breaks.h"
-#include "sim/script/sandbox/constants.h"
+#include "sim/script/declare/about.h"
 #include "sim/script/sandbox/script_live.h"
 
 /* What the user asked for on the command line; all borrowed for the call. */
@@ -82,7 +81,6 @@ struct json_t *script_arguments(const struct script_options *options);
 
 /* What the scenario declares, with its parameters set: the cluster, network and disks of a run that is
  * not made. Errors: RP_ERR_INVALID (`error_out` tells); else the spec is the caller's. */
-struct sim_world_spec;
 RP_MUST_USE int script_read_spec(const struct script_options *options,
                                  struct sim_world_spec *spec_out, char error_out[SCRIPT_TEXT_MAX]);
 
@@ -90,16 +88,7 @@ RP_MUST_USE int script_read_spec(const struct script_options *options,
  * file). */
 RP_MUST_USE int script_check_config(const char *set, char error_out[SCRIPT_TEXT_MAX]);
 
-/* What a scenario says about itself, without a run: `list scenarios`, and unique names in a sweep. */
-struct script_about {
-    char *name, *about; /* owned; NULL: absent */
-    struct script_breaks breaks;
-    int64_t phase;     /* 0: absent */
-    char *params_json; /* owned; the defaults */
-    char error[SCRIPT_TEXT_MAX];
-};
-/* Errors: RP_ERR_INVALID (`error` tells, with file and line). */
+/* Reads a scenario with its default parameters. Errors: RP_ERR_INVALID, with file and line in `error`. */
 RP_MUST_USE int script_read_about(const char *path, struct script_about *about_out);
-void script_about_clear(struct script_about *about);
 
 #endif

@@ -4,10 +4,8 @@
 
 #include <stdlib.h>
 
-#include "protocol/base/error.h"
 #include "sim/base/literal.h"
 #include "sim/script/api.h"
-#include "sim/script/tables.h"
 #include "sim/script/calls/calls.h"
 #include "sim/script/declare/script_declare.h"
 
@@ -18,26 +16,15 @@
 
 /* ---- The clock ----------------------------------------------------------------------------------- */
 
-struct drill_clock {
-    struct sim_event_queue *queue;
-    bool has_failed;
-};
-
-static rp_time_ns clock_now(void *clock)
+static rp_time_ns clock_now(void *queue)
 {
-    return sim_event_queue_now(((struct drill_clock *)clock)->queue);
+    return sim_event_queue_now(queue);
 }
 
-static void clock_schedule(void *clock, rp_time_ns at_ns, sim_event_fn run, void *context,
+static void clock_schedule(void *queue, rp_time_ns at_ns, sim_event_fn run, void *context,
                            uint64_t argument)
 {
-    (void)sim_event_queue_add(((struct drill_clock *)clock)->queue, at_ns, SIM_EVENT_STORY, run,
-                              context, argument);
-}
-
-static void clock_end(void *clock, const char *error)
-{
-    ((struct drill_clock *)clock)->has_failed = error != NULL;
+    (void)sim_event_queue_add(queue, at_ns, SIM_EVENT_STORY, run, context, argument);
 }
 
 /* ---- Steps --------------------------------------------------------------------------------------- */
@@ -93,19 +80,15 @@ static int add_repair_step(lua_State *lua, enum script_drill_kind kind)
     return set_step_description(lua, step, &text);
 }
 
-static void refuse_medium_fault(lua_State *lua, enum fault_disk_kind kind)
-{
-    if (kind == FAULT_DISK_TORN || kind == FAULT_DISK_LOSE_UNSYNCED ||
-        kind == FAULT_DISK_LIE_ABOUT_SYNC || kind == FAULT_DISK_NO_TIMESTAMPS) {
-        luaL_error(lua, "n:disk: %s: works only on a simulated disk", fault_disk_rows[kind].key);
-    }
-}
-
 /* Adds a disk fault step. If the scenario gives a range, the step's text shows the randomly drawn value. */
 static void add_disk_step(lua_State *lua, enum fault_disk_kind kind,
                           struct script_disk_change change)
 {
     const struct fault_disk_row *row = &fault_disk_rows[kind];
+    if (kind == FAULT_DISK_TORN || kind == FAULT_DISK_LOSE_UNSYNCED ||
+        kind == FAULT_DISK_LIE_ABOUT_SYNC || kind == FAULT_DISK_NO_TIMESTAMPS) {
+        luaL_error(lua, "n:disk: %s: works only on a simulated disk", row->key);
+    }
     struct script_drill_step *step = add_step(lua, SCRIPT_DRILL_DISK);
     struct sim_builder text = {0};
     step->disk.kind = kind;
@@ -135,7 +118,6 @@ static int node_disk(lua_State *lua)
     script_read_options(lua, &options);
     for (enum fault_disk_kind kind = 0; kind < FAULT_DISK_COUNT; kind += 1) {
         if (options.changes[kind].is_given) {
-            refuse_medium_fault(lua, kind);
             add_disk_step(lua, kind, options.changes[kind]);
         }
     }
@@ -336,7 +318,7 @@ static bool check_no_fault_starts_at_end(struct script *script, const struct scr
 }
 
 /* The scenario's table and its parameters are on the stack. Returns false after setting the script's error. */
-static bool run_scenario(struct script *script, struct drill_clock *clock,
+static bool run_scenario(struct script *script, struct sim_event_queue *queue,
                          struct script_drill *drill)
 {
     lua_pushcfunction(script->lua, set_up_drill_lua_api);
@@ -351,11 +333,11 @@ static bool run_scenario(struct script *script, struct drill_clock *clock,
             script_place_error(script, "run: a drill must end within a million sleeps");
             return false;
         }
-        const bool has_run = sim_event_queue_step(clock->queue);
+        const bool has_run = sim_event_queue_step(queue);
         RP_ASSERT(has_run); /* The sleeping `run` function always has a wake-up event queued. */
     }
-    drill->end_ns = clock_now(clock);
-    return !clock->has_failed && check_no_unfinished_tasks(script, drill) &&
+    drill->end_ns = sim_event_queue_now(queue);
+    return script->error[0] == '\0' && check_no_unfinished_tasks(script, drill) &&
            check_no_fault_starts_at_end(script, drill);
 }
 
@@ -363,21 +345,21 @@ int script_drill_read(const char *path, uint64_t seed, FILE *log, struct script_
                       char error_out[SCRIPT_TEXT_MAX])
 {
     struct script *script = script_new(path, seed, log);
-    struct drill_clock clock = {sim_event_queue_new(sim_libc_alloc()), false};
-    struct script_declaration declaration = {.name = NULL};
+    struct sim_event_queue *queue = sim_event_queue_new(sim_libc_alloc());
+    struct script_declaration declaration = {.sets = NULL};
     memset(drill_out, 0, sizeof *drill_out);
     script->push_tables = script_push_tables;
-    script_story_new(script, &(struct script_clock){&clock, clock_now, clock_schedule, clock_end,
+    script_story_new(script, &(struct script_clock){queue, clock_now, clock_schedule, NULL,
                                                     TASK_COUNT_MAX, UINT64_MAX});
     const bool is_ok =
-        script_declare_head(script, &declaration) && run_scenario(script, &clock, drill_out);
+        script_declare_head(script, &declaration) && run_scenario(script, queue, drill_out);
     if (!is_ok) {
         script_copy_error(error_out, script->error);
         script_drill_clear(drill_out);
     }
-    script_declaration_clear(&declaration);
-    script_story_free(script->story);
-    sim_event_queue_free(clock.queue);
+    script_about_clear(&declaration.head);
+    script_story_free(script);
+    sim_event_queue_free(queue);
     script_free(script);
     return is_ok ? 0 : RP_ERR_INVALID;
 }

@@ -1,5 +1,5 @@
-#include "sim/script/tables.h"
-
+/* The module "replisim.tables": a copy of the program's tables, from which a scenario can draw calls, faults, keys and
+ * limits without naming them (docs/scenario-api.md). It holds only data. */
 #include "fault/catalog.h"
 #include "protocol/base/quantity.h"
 #include "sim/base/config_use.h"
@@ -71,13 +71,6 @@ static json_t *config_key_json(size_t index)
     json_array_append_new(limits, json_pack("{ss si si ss}", "name", #member, "default",           \
                                             (int)(usual), "min", (min), "about", (about)));
 
-static json_t *limits_json(void)
-{
-    json_t *limits = json_array();
-    RP_LIMIT_TABLE(APPEND_LIMIT)
-    return limits;
-}
-
 /* Adds the list `key` to `tables`. `item` is an expression in `row`. */
 #define ADD_LIST(tables, key, count, item)                                                         \
     do {                                                                                           \
@@ -104,7 +97,9 @@ int script_push_tables(lua_State *lua)
     ADD_LIST(tables, "nemesis", SIM_TROUBLE_COUNT, json_string(sim_trouble_name(row)));
     ADD_LIST(tables, "releases", RP_RELEASE_COUNT, json_string(rp_release_name(row)));
     ADD_LIST(tables, "properties", SIM_PROPERTY_COUNT, json_string(sim_property_name(row)));
-    json_object_set_new(tables, "limits", limits_json());
+    json_t *limits = json_array();
+    RP_LIMIT_TABLE(APPEND_LIMIT)
+    json_object_set_new(tables, "limits", limits);
     sim_lua_push_json(lua, tables);
     return 1;
 }

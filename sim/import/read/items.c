@@ -12,11 +12,16 @@
 
 static bool is_kubectl_diagnostic(const char *line)
 {
-    static const char *const beginnings[] = {"Warning: ",         "WARNING: ",
-                                             "error: ",           "Error: ",
-                                             "Error from server", "No resources found",
-                                             "Unable to connect", "The connection to the server"};
-    for (size_t index = 0; index < IMPORT_ROWS(beginnings); index += 1) {
+    static const char *const beginnings[] = {"Warning: ",
+                                             "WARNING: ",
+                                             "error: ",
+                                             "Error: ",
+                                             "Error from server",
+                                             "No resources found",
+                                             "Unable to connect",
+                                             "The connection to the server",
+                                             NULL};
+    for (size_t index = 0; beginnings[index] != NULL; index += 1) {
         if (import_starts_with(line, beginnings[index])) {
             return true;
         }
@@ -148,12 +153,13 @@ static bool inherit_kind_from_list(json_t *item, const json_t *list)
         return true;
     }
     if (length == 0) {
-        return import_json_has_path(item, "involvedObject") ||
-               import_json_has_path(item, "regarding") ||
-               import_json_has_path(item, "spec.containers");
+        return import_json_at_path(item, "involvedObject") != NULL ||
+               import_json_at_path(item, "regarding") != NULL ||
+               import_json_at_path(item, "spec.containers") != NULL;
     }
     (void)json_object_set_new(item, "kind", json_stringn_nocheck(kind, length));
-    if (!import_json_has_path(item, "apiVersion") && import_json_has_path(list, "apiVersion")) {
+    if (import_json_at_path(item, "apiVersion") == NULL &&
+        import_json_at_path(list, "apiVersion") != NULL) {
         (void)json_object_set(item, "apiVersion", import_json_at_path(list, "apiVersion"));
     }
     return true;

@@ -14,8 +14,8 @@
 #define KIND_BYTES    64
 #define BLANKS        " \t"
 #define DEFAULT_NOW_S INT64_C(946728000) /* 2000-01-01T12:00:00Z */
-#define LATENCY_S                                                                                  \
-    2 /* the most time assumed for naming an event, or for kubectl to print the table */
+/* The most time assumed for naming an event, or for kubectl to print the table. */
+#define LATENCY_S 2
 
 struct event_age {
     int64_t rounded_s; /* -1 if unknown */

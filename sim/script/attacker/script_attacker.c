@@ -2,7 +2,6 @@
  * saw pass and, as a member, sign (docs/scenario-api.md, attackers). */
 #include "sim/script/attacker/script_attacker.h"
 
-#include "protocol/base/error.h"
 #include "protocol/limits.h"
 #include "protocol/wire/frame.h"
 #include "protocol/wire/message.h"
@@ -22,8 +21,7 @@ struct exchange {
     struct script *script;
     struct script_task *task;
     int reference;
-    bool is_over;
-    struct sim_endpoint *endpoint; /* the network's */
+    struct sim_endpoint *endpoint; /* the network's; NULL once the exchange is over */
     rp_conn conn;
     struct rp_block *request; /* owned reference */
     size_t sent_bytes;
@@ -44,22 +42,6 @@ static int collect_exchange(lua_State *lua)
     return 0;
 }
 
-/* The reply is on top of the stack. A join response says success or not; what has no status of its
- * own has its type's name. */
-static void set_status(lua_State *lua, int fields, uint8_t type)
-{
-    lua_getfield(lua, fields, "success");
-    lua_getfield(lua, fields, "status");
-    bool is_success = lua_toboolean(lua, -2) != 0;
-    bool has_status = !lua_isnil(lua, -1);
-    lua_pop(lua, 2);
-    if (type == RP_MSG_JOIN_RESPONSE) {
-        script_set_text(lua, "status", is_success ? "ok" : "error");
-    } else if (!has_status) {
-        script_set_text(lua, "status", rp_message_type_name(type));
-    }
-}
-
 /* nil when no frame came; else the fields of the answer, and what they come to. */
 static int push_reply(lua_State *lua)
 {
@@ -76,7 +58,15 @@ static int push_reply(lua_State *lua)
         lua_getfield(lua, fields, copied[key]);
         lua_setfield(lua, -2, copied[key]);
     }
-    set_status(lua, fields, exchange->type);
+    /* A join response says success or not; what has no status of its own has its type's name. */
+    const bool is_success = script_get(lua, fields, "success") && lua_toboolean(lua, -1);
+    const bool has_status = script_get(lua, fields, "status");
+    lua_pop(lua, 2);
+    if (exchange->type == RP_MSG_JOIN_RESPONSE) {
+        script_set_text(lua, "status", is_success ? "ok" : "error");
+    } else if (!has_status) {
+        script_set_text(lua, "status", rp_message_type_name(exchange->type));
+    }
     script_set_text(lua, "type", rp_message_type_name(exchange->type));
     lua_pushvalue(lua, fields);
     lua_setfield(lua, -2, "fields");
@@ -88,13 +78,13 @@ static int push_reply(lua_State *lua)
 static void end_exchange(struct exchange *exchange)
 {
     struct script *script = exchange->script;
-    if (exchange->is_over) {
+    struct sim_endpoint *endpoint = exchange->endpoint;
+    if (endpoint == NULL) {
         return;
     }
-    exchange->is_over = true;
-    sim_world_cancel(script->world, exchange->deadline);
-    sim_net_detach(exchange->endpoint, SIM_NET_PROCESS_ENDED);
     exchange->endpoint = NULL;
+    sim_world_cancel(script->world, exchange->deadline);
+    sim_net_detach(endpoint, SIM_NET_PROCESS_ENDED);
     script_task_complete(exchange->task, push_reply, exchange);
     luaL_unref(script->lua, LUA_REGISTRYINDEX, exchange->reference);
 }
@@ -188,8 +178,6 @@ struct script_attacker *script_take_attacker(lua_State *lua)
 static int begin_exchange(lua_State *lua, struct script_attacker *attacker, struct sim_pod *pod,
                           struct rp_view bytes)
 {
-    static const struct rp_net_events handlers = {NULL,        on_accepted, on_connected,
-                                                  on_received, on_writable, on_ended};
     struct script *script = script_of(lua);
     struct exchange *exchange = script_push_block(lua, sizeof *exchange, collect_exchange);
     exchange->script = script;
@@ -202,8 +190,8 @@ static int begin_exchange(lua_State *lua, struct script_attacker *attacker, stru
     if (sim_attacker_attach(attacker->self, &exchange->endpoint) != 0) {
         return luaL_error(lua, "a:send: out of memory");
     }
-    struct rp_net_events events = handlers;
-    events.context = exchange;
+    const struct rp_net_events events = {exchange,    on_accepted, on_connected,
+                                         on_received, on_writable, on_ended};
     sim_endpoint_events(exchange->endpoint, &events);
     exchange->deadline =
         sim_world_at(script->world, sim_world_now(script->world) + REPLY_TIMEOUT_NS, deadline_event,
@@ -267,8 +255,8 @@ static void expect_deletion(lua_State *lua, struct sim_pod *author)
     struct sim_world *world = sim_pod_world(author);
     const int command = lua_gettop(lua);
     if (sim_world_live(world) != NULL && script_get(lua, command, "type") &&
-        lua_isstring(lua, -1) && strcmp(lua_tostring(lua, -1), "DeleteFile") == 0 &&
-        script_get(lua, command, "path") && lua_isstring(lua, -1)) {
+        script_is_text(lua, -1, "DeleteFile") && script_get(lua, command, "path") &&
+        lua_isstring(lua, -1)) {
         sim_truth_expect_deletion(sim_world_truth(world), script_view(lua, -1));
     }
     lua_settop(lua, command);
@@ -318,12 +306,9 @@ static int attacker_send(lua_State *lua)
             return script_send_raft(lua, attacker, pod, kind);
         }
         push_request(lua, attacker->self, pod, type);
-    } else {
-        if (lua_type(lua, 3) != LUA_TSTRING) {
-            return luaL_error(lua, "a:send: expected bytes, or a table with a type, got %s",
-                              luaL_typename(lua, 3));
-        }
-        lua_pushvalue(lua, 3);
+    } else if (lua_type(lua, 3) != LUA_TSTRING) {
+        return luaL_error(lua, "a:send: expected bytes, or a table with a type, got %s",
+                          luaL_typename(lua, 3));
     }
     return begin_exchange(lua, attacker, pod, script_view(lua, -1));
 }
@@ -426,16 +411,11 @@ void script_attackers_end(struct script *script)
 
 /* ---- The object ------------------------------------------------------------------------------------- */
 
-static bool is_all(lua_State *lua, int index)
-{
-    return lua_type(lua, index) == LUA_TSTRING && strcmp(lua_tostring(lua, index), "all") == 0;
-}
-
 /* One end of the path, at the top of the stack: a node, or all of them. */
 static sim_site take_end(lua_State *lua, struct script_attacker *attacker)
 {
     size_t count = 0;
-    if (is_all(lua, -1)) {
+    if (script_is_text(lua, -1, "all")) {
         return SIM_SITE_NONE;
     }
     struct sim_pod **pods = script_take_nodes(lua, -1, "c:attacker: on_path", true, &count);
@@ -453,7 +433,7 @@ static void read_path(const struct script_value *value)
     struct script_attacker *attacker = value->target;
     attacker->is_on_path = true;
     attacker->is_blind = sim_world_spec(script_world(lua))->cluster.is_tls;
-    if (is_all(lua, -1)) {
+    if (script_is_text(lua, -1, "all")) {
         return;
     }
     if (!lua_istable(lua, -1) || luaL_len(lua, -1) != 2) {
@@ -461,10 +441,10 @@ static void read_path(const struct script_value *value)
     }
     int ends = lua_gettop(lua);
     lua_rawgeti(lua, ends, 1);
-    attacker->left = take_end(lua, attacker);
+    attacker->tap.left = take_end(lua, attacker);
     lua_rawgeti(lua, ends, 2);
-    attacker->right = take_end(lua, attacker);
-    if (attacker->left == attacker->right && attacker->left != SIM_SITE_NONE) {
+    attacker->tap.right = take_end(lua, attacker);
+    if (attacker->tap.left == attacker->tap.right && attacker->tap.left != SIM_SITE_NONE) {
         luaL_error(lua, "c:attacker: on_path: the two ends must be different nodes");
     }
 }
@@ -483,8 +463,7 @@ static int cluster_attacker(lua_State *lua)
     struct script *script = script_of(lua);
     struct script_attacker fresh = {{SCRIPT_OBJECT_ATTACKER, script_world(lua), NULL},
                                     script,
-                                    .left = SIM_SITE_NONE,
-                                    .right = SIM_SITE_NONE};
+                                    .tap = {.left = SIM_SITE_NONE, .right = SIM_SITE_NONE}};
     script_read_options(lua, &fresh);
     fresh.self = sim_attacker_new(fresh.handle.world, fresh.handle.subject);
     fresh.handle.world = fresh.self->world;

@@ -15,8 +15,6 @@
 #include "sim/net/net.h"
 #include "sim/script/scheduler/script_story.h"
 
-struct script_stream;
-
 /* The type of a message is its byte on the peer channel, or this flag with the kind of a consensus message. */
 #define SCRIPT_RAFT_TYPE 0x100u
 
@@ -52,10 +50,9 @@ struct script_attacker {
     struct sim_attacker *self;    /* held by the world whose ids it goes by */
     struct script_attacker *next; /* of the script */
     /* On the path. */
-    bool is_on_path, is_tapped;
-    bool is_blind; /* what passes is encrypted */
-    sim_site left, right;
-    struct sim_net_tap tap;
+    bool is_on_path;
+    bool is_blind;           /* what passes is encrypted */
+    struct sim_net_tap tap;  /* between its two sites */
     struct rp_table streams; /* owned: a struct script_stream for each direction of a connection */
     struct script_rule *rules;       /* in Lua's memory; in order of the calls */
     struct script_capture *captures; /* on coroutines' stacks */

@@ -1,10 +1,8 @@
 #include "sim/script/attacker/script_message.h"
 
-#include "protocol/base/error.h"
 #include "protocol/limits.h"
 #include "protocol/wire/message.h"
 #include "protocol/wire/message_table.h"
-#include "sim/base/alloc.h"
 #include "sim/consensus/raft_wire.h"
 
 #define FRAME_BYTES_MAX (RP_FRAME_LENGTH_MAX + 4)

@@ -1,7 +1,5 @@
 /* Consensus messages in the hands of an attacker: whole datagrams, so nothing is to be put together. What
  * it makes of them keeps the MAC that they came with, and what it makes up has one of no member. */
-#include "protocol/base/error.h"
-#include "sim/base/alloc.h"
 #include "sim/script/attacker/script_attacker.h"
 #include "sim/script/attacker/script_message.h"
 
@@ -11,9 +9,7 @@
 
 static int collect_slot(lua_State *lua)
 {
-    struct sim_raft_message **slot = lua_touserdata(lua, 1);
-    sim_raft_message_release(*slot);
-    *slot = NULL;
+    sim_raft_message_release(*(struct sim_raft_message **)lua_touserdata(lua, 1));
     return 0;
 }
 

@@ -174,8 +174,7 @@ static int judge(lua_State *lua)
         push_fields(lua, passing);
         lua_call(lua, 1, 1);
         if (!lua_toboolean(lua, -1)) {
-            lua_pushnil(lua);
-            return 1;
+            return 0;
         }
     }
     if (rule->is_drop) {

@@ -6,12 +6,9 @@
  * found from the first piece on that begins with one. */
 #include <stdlib.h>
 
-#include "protocol/base/error.h"
-#include "protocol/base/panic.h"
 #include "protocol/limits.h"
 #include "protocol/wire/message.h"
 #include "protocol/wire/probe.h"
-#include "sim/base/alloc.h"
 #include "sim/cluster/live_port.h"
 #include "sim/script/attacker/script_attacker.h"
 #include "sim/script/attacker/script_message.h"
@@ -19,18 +16,13 @@
 #define PREFIX_BYTES 4
 #define HEADER_BYTES SCRIPT_HEADER_BYTES
 
-enum stream_mode {
-    STREAM_FRAMES,
-    STREAM_RAW /* a body, or out of step: no frames any more */
-};
-
 /* Directions remembered; beyond it the oldest are forgotten. */
 #define STREAM_COUNT_MAX 512
 
 /* One direction of a connection. */
 struct script_stream {
-    uint64_t key; /* the connection and the direction */
-    enum stream_mode mode;
+    uint64_t key;             /* the connection and the direction */
+    bool is_raw;              /* a body, or out of step: no frames any more */
     struct rp_buffer partial; /* the beginning of a frame */
     bool is_withheld;         /* and it was not passed on */
 };
@@ -77,8 +69,7 @@ static struct script_stream *stream_of(struct script_attacker *attacker,
     stream = sim_calloc(1, sizeof *stream);
     stream->key = key_of(passage);
     rp_buffer_init(&stream->partial, sim_libc_alloc(), RP_FRAME_LENGTH_MAX + PREFIX_BYTES);
-    sim_must_succeed(rp_table_put(&attacker->streams,
-                                  rp_view_make(&stream->key, sizeof stream->key), stream, NULL));
+    sim_table_put(&attacker->streams, rp_view_make(&stream->key, sizeof stream->key), stream);
     return stream;
 }
 
@@ -96,16 +87,6 @@ static bool is_frame_begin(struct rp_view bytes)
     size_t length = frame_length(bytes.bytes);
     return length > PREFIX_BYTES && length <= PREFIX_BYTES + RP_FRAME_LENGTH_MAX &&
            strcmp(rp_message_type_name(bytes.bytes[PREFIX_BYTES]), "Unknown") != 0;
-}
-
-/* What follows this frame in its stream. */
-static enum stream_mode mode_after(struct rp_view frame)
-{
-    switch (frame.bytes[PREFIX_BYTES]) {
-    case RP_MSG_FETCH_FILE_ACK:
-    case RP_MSG_REPLICATE_SYNC_ACK: return STREAM_RAW;
-    default: return STREAM_FRAMES;
-    }
 }
 
 /* ---- Frames --------------------------------------------------------------------------------------- */
@@ -164,6 +145,8 @@ static void pass_frame(struct passing *passing, struct rp_view bytes, bool is_ou
     struct script_passing seen = {attacker, passing->passage, bytes.bytes[PREFIX_BYTES],
                                   .frame = bytes};
     const bool is_seen = !is_probe(attacker, bytes);
+    passing->stream->is_raw =
+        seen.type == RP_MSG_FETCH_FILE_ACK || seen.type == RP_MSG_REPLICATE_SYNC_ACK;
     if (is_seen) {
         script_give_captures(&seen);
     }
@@ -195,46 +178,22 @@ static void keep_partial(struct passing *passing, struct rp_view bytes)
 {
     struct script_stream *stream = passing->stream;
     bool was_empty = stream->partial.length_bytes == 0;
-    if (rp_buffer_append(&stream->partial, bytes) != 0) {
-        stream->mode = STREAM_RAW;
-        sim_builder_append(&passing->out, bytes);
-        return;
-    }
+    sim_must_succeed(rp_buffer_append(&stream->partial, bytes)); /* at most one frame */
     struct rp_view begin = rp_buffer_view(&stream->partial);
     if (was_empty) {
         stream->is_withheld = is_awaited(passing->attacker, passing->passage, begin);
     }
-    if (stream->is_withheld) {
-        passing->is_changed = true;
-    } else {
+    passing->is_changed |= stream->is_withheld;
+    if (!stream->is_withheld) {
         sim_builder_append(&passing->out, bytes);
     }
-}
-
-/* Complete with `count` more bytes. */
-static void complete_partial(struct passing *passing, struct rp_view bytes, size_t count)
-{
-    struct script_stream *stream = passing->stream;
-    struct rp_view last = rp_view_make(bytes.bytes, count);
-    bool is_out = !stream->is_withheld;
-    if (is_out) {
-        sim_builder_append(&passing->out, last);
-    } else {
-        passing->is_changed = true;
-    }
-    RP_ASSERT(rp_buffer_append(&stream->partial, last) == 0);
-    struct rp_view frame = rp_buffer_view(&stream->partial);
-    stream->mode = mode_after(frame);
-    pass_frame(passing, frame, is_out);
-    rp_buffer_clear(&stream->partial);
-    stream->is_withheld = false;
 }
 
 /* Not a frame after all: what was kept goes on its way. */
 static void lose_step(struct passing *passing)
 {
     struct script_stream *stream = passing->stream;
-    stream->mode = STREAM_RAW;
+    stream->is_raw = true;
     if (stream->is_withheld) {
         sim_builder_append(&passing->out, rp_buffer_view(&stream->partial));
         passing->is_changed = true;
@@ -245,7 +204,7 @@ static void lose_step(struct passing *passing)
 static void go_through(struct passing *passing, struct rp_view bytes)
 {
     struct script_stream *stream = passing->stream;
-    while (bytes.length_bytes > 0 && stream->mode == STREAM_FRAMES) {
+    while (bytes.length_bytes > 0 && !stream->is_raw) {
         uint8_t copy[HEADER_BYTES];
         const struct rp_view header = peek_header(stream, bytes, copy);
         if (!is_frame_begin(header)) {
@@ -260,11 +219,12 @@ static void go_through(struct passing *passing, struct rp_view bytes)
             return;
         }
         if (stream->partial.length_bytes > 0) {
-            complete_partial(passing, bytes, missing);
+            keep_partial(passing, rp_view_make(bytes.bytes, missing));
+            pass_frame(passing, rp_buffer_view(&stream->partial), !stream->is_withheld);
+            rp_buffer_clear(&stream->partial);
+            stream->is_withheld = false;
         } else {
-            struct rp_view frame = rp_view_make(bytes.bytes, missing);
-            stream->mode = mode_after(frame);
-            pass_frame(passing, frame, false);
+            pass_frame(passing, rp_view_make(bytes.bytes, missing), false);
         }
         bytes = rp_view_make(bytes.bytes + missing, bytes.length_bytes - missing);
     }
@@ -328,7 +288,7 @@ static void see_passage(void *context, const struct sim_net_passage *passage,
         return;
     }
     struct passing passing = {attacker, passage, stream_of(attacker, passage), {0}, false};
-    if (passing.stream->mode != STREAM_FRAMES) {
+    if (passing.stream->is_raw) {
         return;
     }
     go_through(&passing, bytes);
@@ -346,25 +306,20 @@ void script_tap_begin(struct script_attacker *attacker)
     if (attacker->is_blind) {
         return; /* nothing intelligible passes: captures wait for ever, rules meet nothing */
     }
-    attacker->tap = (struct sim_net_tap){.context = attacker,
-                                         .left = attacker->left,
-                                         .right = attacker->right,
-                                         .passes = see_passage,
-                                         .sees_consensus = true};
-    attacker->is_tapped = true;
+    attacker->tap.context = attacker;
+    attacker->tap.passes = see_passage;
+    attacker->tap.sees_consensus = true;
     sim_net_tap(sim_world_net(attacker->script->world), &attacker->tap);
 }
 
 void script_tap_end(struct script_attacker *attacker)
 {
-    if (attacker->is_tapped) {
-        attacker->is_tapped = false;
-        sim_net_untap(sim_world_net(attacker->script->world), &attacker->tap);
+    if (attacker->tap.passes == NULL) {
+        return;
     }
+    sim_net_untap(sim_world_net(attacker->script->world), &attacker->tap);
     while (rp_table_count(&attacker->streams) > 0) {
         forget_oldest(attacker);
     }
-    if (attacker->is_on_path) { /* otherwise the table was never initialized */
-        rp_table_clear(&attacker->streams);
-    }
+    rp_table_clear(&attacker->streams);
 }

@@ -31,13 +31,15 @@ struct script_hostile_options {
 
 #define SCRIPT_GRACE_NS (30 * RP_NS_PER_S) /* the default of the option `grace` */
 
+/* Returns true if a call that polls has waited for `limit_ns`. `since` is 0 at first, and is passed on as the context
+ * of each sleep. */
+bool script_has_waited(lua_State *lua, lua_KContext *since, rp_time_ns limit_ns);
 /* A call that follows a flush polls until the path is registered, for at most a minute. Returns true while it should
- * sleep for SCRIPT_REGISTERED_POLL_NS. `since` is 0 at first, and is passed on as the context of that sleep. */
+ * sleep for SCRIPT_REGISTERED_POLL_NS. */
 #define SCRIPT_REGISTERED_POLL_NS (5 * RP_NS_PER_MS)
-bool script_awaits_registration(struct sim_world *world, struct rp_view path, lua_KContext *since);
-/* Sleeps briefly while a node is down and continues in `again`, so that a workload survives restarts. `since` is 0 at
- * first, and is passed on as the context of the sleep. If the scenario's `run` function itself waits for five minutes,
- * the property `liveness` is violated with `reason` as its message. */
+bool script_awaits_registration(lua_State *lua, struct rp_view path, lua_KContext *since);
+/* Sleeps briefly while a node is down and continues in `again`, so that a workload survives restarts. If the
+ * scenario's `run` function itself waits for five minutes, the property `liveness` is violated with `reason`. */
 int script_wait_for_process(lua_State *lua, const char *reason, lua_KContext since,
                             lua_KFunction again);
 /* Raises an error if the node is a reader whose files the leader would not register. */

@@ -22,7 +22,7 @@ static int call_check(lua_State *lua)
     struct script *script = script_of(lua);
     const char *message = "a check failed";
     if (!lua_isnoneornil(lua, 3)) {
-        script_tostring(lua, 3, NULL);
+        script_tostring(lua, 3);
         message = script_keep_zeros(lua);
     }
     luaL_where(lua, 1);

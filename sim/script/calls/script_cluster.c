@@ -4,7 +4,6 @@
 
 #include <stdlib.h>
 
-#include "protocol/base/error.h"
 #include "protocol/base/quantity.h"
 #include "sim/cluster/recover.h"
 #include "sim/workload/rotate.h"
@@ -12,11 +11,6 @@
 #include "sim/workload/workload.h"
 
 /* ---- Nodes -------------------------------------------------------------------------------------- */
-
-static bool is_text(struct rp_view view, const char *text)
-{
-    return rp_view_equal(view, rp_view_text(text));
-}
 
 struct node_filter {
     const char *role, *zone; /* NULL: any */
@@ -35,8 +29,8 @@ static bool is_wanted(const struct node_filter *filter, const struct sim_pod *po
                       struct sim_world *world)
 {
     return !sim_pod_is_gone(pod) &&
-           (filter->role == NULL || is_text(sim_pod_role(pod), filter->role)) &&
-           (filter->zone == NULL || is_text(sim_pod_zone(pod), filter->zone)) &&
+           (filter->role == NULL || rp_view_is(sim_pod_role(pod), filter->role)) &&
+           (filter->zone == NULL || rp_view_is(sim_pod_zone(pod), filter->zone)) &&
            (!filter->has_up || sim_pod_is_up(pod) == filter->is_up) &&
            (!filter->has_release || sim_pod_release(pod) == filter->release) &&
            (!filter->has_votes || votes(pod, world) == filter->is_voter);
@@ -116,31 +110,25 @@ static int call_leader(lua_State *lua)
 }
 
 /* A twin is the same pod once more, on another machine: only what a rescheduling changes may differ. */
-static int add_twin(lua_State *lua, struct sim_pod *pod, const struct sim_add_spec *spec,
-                    struct sim_pod **twin_out)
-{
-    if (spec->role != NULL && !is_text(sim_pod_role(pod), spec->role)) {
-        luaL_error(
-            lua,
-            "c:add: the id is taken by a %s; a second pod with that id must have the same role",
-            script_push_view(lua, sim_pod_role(pod)));
-    }
-    int error = sim_pod_twin_as(pod, spec, twin_out);
-    if (error == 0) {
-        sim_pod_start(*twin_out);
-    }
-    return error;
-}
-
 static int add_pod(lua_State *lua, struct sim_add_spec *spec, struct sim_pod **pod_out)
 {
     struct sim_world *world = script_world(lua);
     struct sim_pod *first = spec->id == NULL ? NULL : sim_world_pod(world, rp_view_text(spec->id));
-    if (first != NULL && !sim_pod_is_gone(first)) {
-        return add_twin(lua, first, spec, pod_out);
+    if (first == NULL || sim_pod_is_gone(first)) {
+        spec->role = spec->role == NULL ? "reader" : spec->role;
+        return sim_world_add(world, spec, pod_out);
     }
-    spec->role = spec->role == NULL ? "reader" : spec->role;
-    return sim_world_add(world, spec, pod_out);
+    if (spec->role != NULL && !rp_view_is(sim_pod_role(first), spec->role)) {
+        luaL_error(
+            lua,
+            "c:add: the id is taken by a %s; a second pod with that id must have the same role",
+            script_push_view(lua, sim_pod_role(first)));
+    }
+    int error = sim_pod_twin_as(first, spec, pod_out);
+    if (error == 0) {
+        sim_pod_start(*pod_out);
+    }
+    return error;
 }
 
 static void read_new_volume(const struct script_value *value)

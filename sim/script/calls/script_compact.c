@@ -1,5 +1,4 @@
 /* c:compact, n:rewrite and n:query (docs/calls.md). */
-#include "protocol/base/error.h"
 #include "protocol/node/node.h"
 #include "sim/cluster/truth.h"
 #include "sim/script/calls/calls.h"
@@ -38,11 +37,6 @@ static void compact_done(void *context, int error, struct rp_view path)
 /* What has just been flushed is on its way, and a pod that compacts may be about to boot. */
 #define INPUTS_WAIT_NS (60 * RP_NS_PER_S)
 
-static bool is_over(lua_State *lua, lua_KContext since, rp_time_ns limit_ns)
-{
-    return since != 0 && sim_world_now(script_world(lua)) + 1 - (rp_time_ns)since >= limit_ns;
-}
-
 struct compaction {
     uint64_t input_count;
     rp_time_ns timeout_ns;
@@ -68,7 +62,8 @@ static int compact(lua_State *lua, int status, lua_KContext since)
     struct sim_compact_wait wait = {compact_done, script_running_task(lua)};
     int error =
         sim_compact(script_world(lua), options.input_count, options.timeout_ns, &wait, note);
-    if (error == RP_ERR_STOPPED || (error != 0 && !is_over(lua, since, INPUTS_WAIT_NS))) {
+    if (error == RP_ERR_STOPPED ||
+        (error != 0 && !script_has_waited(lua, &since, INPUTS_WAIT_NS))) {
         return script_wait_for_process(lua, note, since, compact);
     }
     if (error != 0) {
@@ -102,27 +97,6 @@ static const struct rp_file_entry *find_entry(struct sim_pod *pod, struct rp_vie
     return is_in_force ? rp_manifest_file(manifest, path) : NULL;
 }
 
-/* Committed, though the node that is asked has not applied it yet. */
-static bool is_in_truth(struct sim_pod *pod, struct rp_view path)
-{
-    const struct sim_truth_file *file = sim_truth_file(sim_world_truth(sim_pod_world(pod)), path);
-    return file != NULL && file->is_registered;
-}
-
-/* A live run knows the size of a registered file, but not its database and measurement. */
-static const struct rp_file_entry *make_live_entry(struct sim_pod *pod, struct rp_view path,
-                                                   struct rp_file_entry *entry_out)
-{
-    if (!is_in_truth(pod, path)) {
-        return NULL;
-    }
-    const struct sim_truth_file *file = sim_truth_file(sim_world_truth(sim_pod_world(pod)), path);
-    *entry_out = (struct rp_file_entry){.size_bytes = file->size_bytes,
-                                        .database = rp_view_text("db"),
-                                        .measurement = rp_view_text("cpu")};
-    return entry_out;
-}
-
 static const struct script_option rewrite_options[] = {
     {"bytes", SCRIPT_FILE_SIZE, .to = SCRIPT_MEMBER(struct sim_flush_spec, size_bytes),
      .by_default = "the same size"},
@@ -142,11 +116,17 @@ static int rewrite(lua_State *lua, int status, lua_KContext since)
     if (!sim_pod_is_up(pod)) {
         return script_wait_for_process(lua, "the node is down", since, rewrite);
     }
-    struct rp_file_entry live_entry;
-    const struct rp_file_entry *entry =
-        sim_pod_node(pod) != NULL ? find_entry(pod, path) : make_live_entry(pod, path, &live_entry);
-    if (entry == NULL &&
-        (is_in_truth(pod, path) || script_awaits_registration(sim_pod_world(pod), path, &since))) {
+    const struct sim_truth_file *file = sim_truth_file(sim_world_truth(sim_pod_world(pod)), path);
+    const bool is_committed = file != NULL && file->is_registered;
+    /* A live run knows the size of a registered file, but not its database and measurement. */
+    const struct rp_file_entry live_entry = {.size_bytes = is_committed ? file->size_bytes : 0,
+                                             .database = rp_view_text("db"),
+                                             .measurement = rp_view_text("cpu")};
+    const struct rp_file_entry *entry = sim_pod_node(pod) != NULL ? find_entry(pod, path)
+                                        : is_committed            ? &live_entry
+                                                                  : NULL;
+    /* The node may not have applied a committed file yet. */
+    if (entry == NULL && (is_committed || script_awaits_registration(lua, path, &since))) {
         return script_sleep(lua, SCRIPT_REGISTERED_POLL_NS, since, rewrite);
     }
     if (entry == NULL || entry->size_bytes < 0) {

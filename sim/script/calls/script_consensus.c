@@ -2,7 +2,6 @@
  * (docs/calls.md). Each sleeps until it has happened. */
 #include "sim/script/calls/calls.h"
 
-#include "protocol/base/error.h"
 #include "sim/workload/consensus_control.h"
 
 #define CHOSEN_TIMEOUT_NS (120 * RP_NS_PER_S)

@@ -1,5 +1,4 @@
 /* Calls about a node's disk and memory: faults, size, scrub and snapshots (docs/calls.md). */
-#include "protocol/base/error.h"
 #include "sim/cluster/pod_memory.h"
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/script/calls/calls.h"
@@ -29,14 +28,6 @@ static void read_fault(const struct script_value *value)
      .summary = (about)},
 static const struct script_option disk_options[] = {FAULT_DISK_TABLE(DISK_OPTION){0}};
 
-/* `stuck` counts from this call, also when it is as long as the last one. */
-static void unstick(struct sim_pod *pod)
-{
-    struct fault_disk_spec faults = sim_store_faults(sim_pod_store(pod));
-    faults.stuck_ns = 0;
-    sim_store_set_faults(sim_pod_store(pod), &faults);
-}
-
 static int node_disk(lua_State *lua)
 {
     struct script_disk_options options = {.is_any = false};
@@ -44,6 +35,11 @@ static int node_disk(lua_State *lua)
     struct sim_pod *pod = script_self(lua);
     struct fault_disk_spec faults = sim_store_faults(sim_pod_store(pod));
     script_read_options(lua, &options);
+    /* `stuck` counts from this call, also when it is as long as the last one. */
+    if (changes[FAULT_DISK_STUCK].is_given) {
+        faults.stuck_ns = 0;
+        sim_store_set_faults(sim_pod_store(pod), &faults);
+    }
     if (!options.is_any) {
         memset(&faults, 0, sizeof faults);
     }
@@ -52,9 +48,6 @@ static int node_disk(lua_State *lua)
             fault_disk_change(&faults, (enum fault_disk_kind)row, changes[row].is_set,
                               changes[row].value);
         }
-    }
-    if (changes[FAULT_DISK_STUCK].is_given) {
-        unstick(pod);
     }
     sim_pod_set_disk(pod, &faults);
     return 0;

@@ -6,7 +6,6 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
-#include "protocol/base/error.h"
 #include "protocol/node/node.h"
 #include "sim/cluster/report.h"
 #include "sim/script/calls/calls.h"
@@ -147,17 +146,6 @@ static const struct script_option flush_options[] = {
 #define PROCESS_WAIT_NS (300 * RP_NS_PER_S)
 #define PROCESS_POLL_NS (20 * RP_NS_PER_MS)
 
-/* With `every` it is load, which goes on after an outage; at once it is one act, which an outage ends.
- * A reader that led may lead no more when it is back, and then its files would never be registered. */
-static void set_patience(const struct script_task *task, const struct sim_pod *pod,
-                         struct sim_flush_spec *spec)
-{
-    bool is_reader = rp_view_equal(sim_pod_role(pod), rp_view_text("reader"));
-    if (spec->every_ns.high > 0 && !is_reader) {
-        spec->patience_ns = task->is_main ? PROCESS_WAIT_NS : RP_TIME_NEVER;
-    }
-}
-
 static int flush_on(lua_State *lua, struct sim_pod *pod, bool is_any_writer)
 {
     struct script *script = script_of(lua);
@@ -166,7 +154,11 @@ static int flush_on(lua_State *lua, struct sim_pod *pod, bool is_any_writer)
         .file_count = 1, .size_bytes = {65536, 65536}, .database = "db", .measurement = "cpu"};
     char note[160] = "";
     script_read_options(lua, &spec);
-    set_patience(task, pod, &spec);
+    /* With `every` it is load, which goes on after an outage; at once it is one act, which an outage ends.
+     * A reader that led may lead no more when it is back, and then its files would never be registered. */
+    if (spec.every_ns.high > 0 && !rp_view_is(sim_pod_role(pod), "reader")) {
+        spec.patience_ns = task->is_main ? PROCESS_WAIT_NS : RP_TIME_NEVER;
+    }
     spec.is_for_any_writer = spec.patience_ns > 0 && is_any_writer;
     uint64_t file_count = spec.from_count > 0 ? spec.from_count : spec.file_count;
     if (file_count > SCRIPT_FILE_COUNT_MAX ||
@@ -186,7 +178,7 @@ static bool has_writer(struct sim_world *world)
 {
     for (size_t index = 0; index < sim_world_pod_count(world); index += 1) {
         const struct sim_pod *pod = sim_world_pod_at(world, index);
-        if (!sim_pod_is_gone(pod) && rp_view_equal(sim_pod_role(pod), rp_view_text("writer"))) {
+        if (!sim_pod_is_gone(pod) && rp_view_is(sim_pod_role(pod), "writer")) {
             return true;
         }
     }
@@ -216,8 +208,7 @@ static int cluster_flush(lua_State *lua)
 void script_check_writes(lua_State *lua, struct sim_pod *pod)
 {
     const struct script_call *call = script_running_call(lua);
-    if (rp_view_equal(sim_pod_role(pod), rp_view_text("reader")) &&
-        sim_world_leader(sim_pod_world(pod)) != pod) {
+    if (rp_view_is(sim_pod_role(pod), "reader") && sim_world_leader(sim_pod_world(pod)) != pod) {
         luaL_error(lua,
                    "%s: %s is a reader, whose files the leader does not register; %s on a writer",
                    call->name, script_push_label(lua, pod), script_call_method(call));
@@ -283,23 +274,24 @@ const struct script_call script_flush_calls[] = {
 
 #define REGISTERED_WAIT_NS (60 * RP_NS_PER_S)
 
-bool script_awaits_registration(struct sim_world *world, struct rp_view path, lua_KContext *since)
+bool script_has_waited(lua_State *lua, lua_KContext *since, rp_time_ns limit_ns)
 {
-    rp_time_ns now_ns = sim_world_now(world);
-    if (*since == 0) {
-        *since = (lua_KContext)now_ns + 1; /* 0 means: not yet */
-    }
-    bool is_over = now_ns + 1 - (rp_time_ns)*since >= REGISTERED_WAIT_NS;
-    return !is_over && sim_workload_is_on_its_way(world, path);
+    const lua_KContext now = (lua_KContext)script_now(lua) + 1; /* 0 means: not yet */
+    *since = *since == 0 ? now : *since;
+    return (rp_time_ns)(now - *since) >= limit_ns;
+}
+
+bool script_awaits_registration(lua_State *lua, struct rp_view path, lua_KContext *since)
+{
+    return !script_has_waited(lua, since, REGISTERED_WAIT_NS) &&
+           sim_workload_is_on_its_way(script_world(lua), path);
 }
 
 int script_wait_for_process(lua_State *lua, const char *reason, lua_KContext since,
                             lua_KFunction again)
 {
-    rp_time_ns now_ns = sim_world_now(script_world(lua));
-    since = since == 0 ? (lua_KContext)now_ns + 1 : since; /* 0 means: not yet */
     /* Load beside the story may wait out an outage of any length. */
-    if (script_running_task(lua)->is_main && now_ns + 1 - (rp_time_ns)since >= PROCESS_WAIT_NS) {
+    if (script_has_waited(lua, &since, PROCESS_WAIT_NS) && script_running_task(lua)->is_main) {
         char detail[256];
         (void)snprintf(detail, sizeof detail, "%s timed out: %s", script_call_name(lua), reason);
         script_story_timed_out(script_of(lua), "story/wait", detail);

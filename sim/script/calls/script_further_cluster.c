@@ -1,5 +1,4 @@
 /* c:cluster: further clusters in the same world (docs/calls.md). */
-#include "protocol/base/error.h"
 #include "sim/run/run.h"
 #include "sim/script/calls/calls.h"
 #include "sim/script/declare/script_declare.h"
@@ -29,11 +28,9 @@ static void set_secret(lua_State *lua, struct sim_cluster_spec *cluster, const c
     char own[300], note[160] = "";
     (void)snprintf(own, sizeof own, "the secret of the cluster %.200s", name);
     const char *secret = is_shared ? receiver->config.shared_secret : own;
-    int error = rp_config_set_text(&cluster->config, rp_view_text("shared_secret"),
-                                   rp_view_text(secret), note);
-    if (error != 0) {
-        luaL_error(lua, "c:cluster: shared_secret: %s",
-                   note[0] == '\0' ? rp_strerror(error) : note);
+    if (rp_config_set_text(&cluster->config, rp_view_text("shared_secret"), rp_view_text(secret),
+                           note) != 0) {
+        luaL_error(lua, "c:cluster: shared_secret: %s", note);
     }
 }
 
@@ -50,8 +47,7 @@ static void declare(lua_State *lua, struct sim_cluster_spec *cluster)
     lua_settop(lua, 2);
     (void)lua_getfield(lua, 1, "params");
     script_declare_cluster(lua, 2, SCRIPT_FURTHER_CLUSTER, cluster);
-    uint64_t node_count = (uint64_t)cluster->writer_count + cluster->reader_count +
-                          cluster->compactor_count + sim_world_node_count(script_world(lua));
+    uint64_t node_count = sim_cluster_node_count(cluster) + sim_world_node_count(script_world(lua));
     if (node_count > SCRIPT_NODE_COUNT_MAX) {
         luaL_error(lua, "c:cluster: more than %d nodes in all clusters",
                    (int)SCRIPT_NODE_COUNT_MAX);

@@ -54,15 +54,6 @@ static bool matches(void *context, struct rp_view path)
 
 /* ---- The filter ---------------------------------------------------------------------------------- */
 
-static struct rp_view text_at(lua_State *lua, int index, const char *what)
-{
-    if (lua_type(lua, index) != LUA_TSTRING) {
-        luaL_error(lua, "%s: expected a list of paths or a pattern, got %s", what,
-                   luaL_typename(lua, index));
-    }
-    return script_view(lua, index);
-}
-
 /* Leaves the filter of the value at `paths` on the stack; the strings are kept in its user value. */
 static struct filter *push_filter(lua_State *lua, int paths)
 {
@@ -82,7 +73,11 @@ static struct filter *push_filter(lua_State *lua, int paths)
         } else {
             lua_pushvalue(lua, paths);
         }
-        filter->texts[row] = text_at(lua, -1, "n:hostile: paths");
+        if (lua_type(lua, -1) != LUA_TSTRING) {
+            luaL_error(lua, "n:hostile: paths: expected a list of paths or a pattern, got %s",
+                       luaL_typename(lua, -1));
+        }
+        filter->texts[row] = script_view(lua, -1);
         lua_rawseti(lua, -2, (lua_Integer)row + 1);
     }
     filter->count = count;
@@ -91,15 +86,6 @@ static struct filter *push_filter(lua_State *lua, int paths)
         (void)script_find(lua, rp_view_text("a"), filter->texts[0]); /* its errors belong here */
     }
     return filter;
-}
-
-/* The filter (or nil) on top of the stack takes the place of the pod's former one. */
-static void keep_filter(lua_State *lua, const struct sim_pod *pod)
-{
-    (void)luaL_getsubtable(lua, LUA_REGISTRYINDEX, FILTERS_KEY);
-    lua_pushvalue(lua, -2);
-    lua_rawsetp(lua, -2, pod);
-    lua_pop(lua, 2);
 }
 
 /* ---- The call -------------------------------------------------------------------------------------- */
@@ -144,7 +130,10 @@ static int node_hostile(lua_State *lua)
         options.spec.matches = matches;
     }
     sim_pod_set_hostile(script_self(lua), is_set ? &options.spec : NULL, options.duration_ns);
-    keep_filter(lua, script_self(lua));
+    /* The filter (or nil) on top of the stack takes the place of the pod's former one. */
+    (void)luaL_getsubtable(lua, LUA_REGISTRYINDEX, FILTERS_KEY);
+    lua_pushvalue(lua, -2);
+    lua_rawsetp(lua, -2, script_self(lua));
     return 0;
 }
 

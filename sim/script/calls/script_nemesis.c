@@ -1,6 +1,5 @@
 /* c:nemesis (docs/scenario-api.md, Random faults). A nemesis with actions or events is scheduled by
  * sim/nemesis/driver.lua, and this file gives that module what the ordinary calls do not offer. */
-#include "protocol/base/error.h"
 #include "sim/cluster/recover.h"
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/world_state.h"
@@ -117,12 +116,6 @@ static void push_driver_function(lua_State *lua, const char *name)
     lua_remove(lua, -2);
 }
 
-static void set_seconds(lua_State *lua, const char *key, rp_time_ns time_ns)
-{
-    lua_pushnumber(lua, (lua_Number)time_ns / (lua_Number)RP_NS_PER_S);
-    lua_setfield(lua, -2, key);
-}
-
 /* Calls driver.start(c, options, native). */
 static void start_driver(lua_State *lua, struct sim_nemesis *nemesis,
                          const struct sim_nemesis_spec *spec)
@@ -146,11 +139,11 @@ static void start_driver(lua_State *lua, struct sim_nemesis *nemesis,
     lua_newtable(lua);
     lua_pushlightuserdata(lua, nemesis);
     luaL_setfuncs(lua, natives, 1);
-    set_seconds(lua, "every_min_s", spec->every_ns.low);
-    set_seconds(lua, "every_max_s", spec->every_ns.high);
-    set_seconds(lua, "heal_min_s", spec->heal_ns.low);
-    set_seconds(lua, "heal_max_s", spec->heal_ns.high);
-    set_seconds(lua, "until_s", spec->until_ns);
+    script_set_seconds(lua, "every_min_s", spec->every_ns.low);
+    script_set_seconds(lua, "every_max_s", spec->every_ns.high);
+    script_set_seconds(lua, "heal_min_s", spec->heal_ns.low);
+    script_set_seconds(lua, "heal_max_s", spec->heal_ns.high);
+    script_set_seconds(lua, "until_s", spec->until_ns);
     lua_call(lua, 3, 0);
 }
 

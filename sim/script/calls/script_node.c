@@ -1,7 +1,6 @@
 /* A node's handle: fields, life, clock, disk and what it sees (docs/calls.md). */
 #include <jansson.h>
 
-#include "protocol/base/error.h"
 #include "protocol/node/node.h"
 #include "protocol/raft/generation.h"
 #include "sim/cluster/history.h"
@@ -279,13 +278,13 @@ static int node_has(lua_State *lua)
 }
 
 /* All zero and not ready when it is down. */
-static void inspect(struct sim_pod *pod, struct rp_node_inspection *inspection_out)
+static struct rp_node_inspection inspect(struct sim_pod *pod)
 {
-    struct rp_node *node = sim_pod_node(pod);
-    memset(inspection_out, 0, sizeof *inspection_out);
-    if (node != NULL) {
-        rp_node_inspect(node, inspection_out);
+    struct rp_node_inspection inspection = {0};
+    if (sim_pod_node(pod) != NULL) {
+        rp_node_inspect(sim_pod_node(pod), &inspection);
     }
+    return inspection;
 }
 
 /* Returns the latest report of a real process, or NULL if the node is simulated or has not answered yet. */
@@ -402,9 +401,8 @@ static void add_catchup_counters(lua_State *lua, const struct rp_catchup_status 
 /* Of all its lives; those of the walk and the gauges: of this life. */
 static int node_stats(lua_State *lua)
 {
-    struct rp_node_inspection inspection;
     const struct sim_node_counters node = sim_pod_counters(script_self_node(lua));
-    inspect(script_self_node(lua), &inspection);
+    const struct rp_node_inspection inspection = inspect(script_self_node(lua));
     lua_newtable(lua);
     add_catchup_counters(lua, &inspection.catchup);
     if (live_report(lua) != NULL) {
@@ -418,8 +416,7 @@ static int node_stats(lua_State *lua)
 
 static int node_status(lua_State *lua)
 {
-    struct rp_node_inspection inspection;
-    inspect(script_self_node(lua), &inspection);
+    const struct rp_node_inspection inspection = inspect(script_self_node(lua));
     lua_newtable(lua);
     for (size_t index = 0; index < RP_CATCHUP_STATUS_COUNT; index += 1) {
         script_set_integer(lua, rp_catchup_status_name(index),

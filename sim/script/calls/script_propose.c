@@ -1,6 +1,5 @@
 /* n:propose and c:delete: commands as a member with the secret may send them, and the answer that it
  * gets (docs/calls.md). */
-#include "protocol/base/error.h"
 #include "protocol/manifest/command.h"
 #include "protocol/manifest/manifest.h"
 #include "protocol/node/node.h"
@@ -47,7 +46,7 @@ static int delete_file(lua_State *lua, int status, lua_KContext since)
     struct sim_world *world = script_world(lua);
     const struct rp_view path = script_view(lua, 2);
     (void)status;
-    if (script_awaits_registration(world, path, &since)) {
+    if (script_awaits_registration(lua, path, &since)) {
         return script_sleep(lua, SCRIPT_REGISTERED_POLL_NS, since, delete_file);
     }
     if (sim_world_leader(world) == NULL && sim_world_primary_writer(world) == NULL) {
@@ -154,34 +153,15 @@ static void check_fits(const struct payload *payload, int error)
 
 static void append(struct payload *payload, const char *text)
 {
-    check_fits(payload, rp_buffer_append(payload->json, rp_view_text(text)));
-}
-
-static void append_string(struct payload *payload, struct rp_view text)
-{
-    check_fits(payload, rp_json_append_text(payload->json, text));
+    check_fits(payload, rp_buffer_append_text(payload->json, text));
 }
 
 static void append_key(struct payload *payload, const char *key)
 {
     append(payload, payload->is_first ? "" : ",");
     payload->is_first = false;
-    append_string(payload, rp_view_text(key));
+    check_fits(payload, rp_json_append_text(payload->json, rp_view_text(key)));
     append(payload, ":");
-}
-
-/* A number is seconds since 1970. */
-static void append_time(struct payload *payload, int64_t unix_s)
-{
-    append(payload, "\"");
-    check_fits(payload,
-               rp_wall_time_append(payload->json, (struct rp_wall_time){.unix_s = unix_s}));
-    append(payload, "\"");
-}
-
-static bool is_time_key(const char *key)
-{
-    return strcmp(key, "created_at") == 0 || strcmp(key, "partition_time") == 0;
 }
 
 /* The value on top of the stack, as the kind it is: refusable ones are what this call is for. */
@@ -189,11 +169,15 @@ static void append_value(struct payload *payload, const char *key)
 {
     lua_State *lua = payload->lua;
     if (lua_type(lua, -1) == LUA_TSTRING) {
-        append_string(payload, script_view(lua, -1));
+        check_fits(payload, rp_json_append_text(payload->json, script_view(lua, -1)));
     } else if (lua_type(lua, -1) == LUA_TBOOLEAN) {
         append(payload, lua_toboolean(lua, -1) ? "true" : "false");
-    } else if (lua_isinteger(lua, -1) && is_time_key(key)) {
-        append_time(payload, lua_tointeger(lua, -1));
+    } else if (lua_isinteger(lua, -1) &&
+               (strcmp(key, "created_at") == 0 || strcmp(key, "partition_time") == 0)) {
+        const struct rp_wall_time time = {.unix_s = lua_tointeger(lua, -1)};
+        append(payload, "\"");
+        check_fits(payload, rp_wall_time_append(payload->json, time));
+        append(payload, "\"");
     } else if (lua_isinteger(lua, -1)) {
         check_fits(payload, rp_json_append_int(payload->json, lua_tointeger(lua, -1)));
     } else {
@@ -296,17 +280,15 @@ static void append_payload(struct payload *payload, int fields, const struct com
         check_fits(payload, rp_buffer_append(payload->json, script_view(lua, -1)));
         return;
     }
-    static const char *const wrappers[] = {
-        [PAYLOAD_FILE] = "{\"file\":{", [PAYLOAD_NODE] = "{\"node\":{"};
-    bool is_wrapped = command->kind == PAYLOAD_FILE || command->kind == PAYLOAD_NODE;
-    append(payload, is_wrapped ? wrappers[command->kind] : "{");
+    const bool is_file = command->kind == PAYLOAD_FILE, is_node = command->kind == PAYLOAD_NODE;
+    append(payload, is_file ? "{\"file\":{" : is_node ? "{\"node\":{" : "{");
     if (command->kind == PAYLOAD_BATCH) {
         append_operations(payload, fields);
     } else {
         append_fields(payload, push_inner(lua, fields, command) ? lua_gettop(lua) : fields,
                       command);
     }
-    append(payload, is_wrapped ? "}}" : "}");
+    append(payload, is_file || is_node ? "}}" : "}");
 }
 
 /* Appends the command at `fields`, which check_fields has accepted. */

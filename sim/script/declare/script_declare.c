@@ -8,12 +8,12 @@
 #include "sim/script/record/script_record.h"
 #include "sim/script/scheduler/script_story.h"
 
-void script_declaration_clear(struct script_declaration *declaration)
+void script_about_clear(struct script_about *about)
 {
-    free(declaration->name);
-    free(declaration->about);
-    free(declaration->params_json);
-    memset(declaration, 0, sizeof *declaration);
+    free(about->name);
+    free(about->about);
+    free(about->params_json);
+    about->name = about->about = about->params_json = NULL;
 }
 
 /* ---- The file ------------------------------------------------------------------------------------ */
@@ -106,13 +106,6 @@ static bool call_reading(struct script *script, lua_CFunction function,
 
 /* ---- Name, parameters ---------------------------------------------------------------------------- */
 
-static void check_name(lua_State *lua, const char *name)
-{
-    if (name[0] == '\0' || strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789-") != strlen(name)) {
-        luaL_error(lua, "name: '%s' may contain only a-z, 0-9 and -", name);
-    }
-}
-
 /* The name on top of the stack. */
 static enum sim_property take_property(lua_State *lua, const char *what)
 {
@@ -172,18 +165,21 @@ static int declare_head(lua_State *lua)
     if (!script_get(lua, 2, "name")) {
         return luaL_error(lua, "name: is missing");
     }
-    check_name(lua, script_take_text(lua, -1, "name"));
-    declaration->name = sim_copy_text(lua_tostring(lua, -1));
+    const char *name = script_take_text(lua, -1, "name");
+    if (name[0] == '\0' || strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789-") != strlen(name)) {
+        luaL_error(lua, "name: '%s' may contain only a-z, 0-9 and -", name);
+    }
+    declaration->head.name = sim_copy_text(name);
     script_record_section(lua, "name");
     if (script_get(lua, 2, "about")) {
-        declaration->about = sim_copy_text(script_take_text(lua, -1, "about"));
+        declaration->head.about = sim_copy_text(script_take_text(lua, -1, "about"));
         script_record_section(lua, "about");
     }
     if (script_get(lua, 2, "phase")) {
-        declaration->phase = (int64_t)script_take_count(lua, -1, "phase", 100);
+        declaration->head.phase = (int64_t)script_take_count(lua, -1, "phase", 100);
     }
     if (script_get(lua, 2, "breaks")) {
-        declare_breaks(lua, &declaration->breaks);
+        declare_breaks(lua, &declaration->head.breaks);
     }
     for (size_t index = 0; index < declaration->set_count; index += 1) {
         const char *set = declaration->sets[index];
@@ -193,7 +189,7 @@ static int declare_head(lua_State *lua)
         }
     }
     (void)script_get(lua, 2, "params");
-    declaration->params_json =
+    declaration->head.params_json =
         script_push_params(lua, lua_gettop(lua), declaration->sets, declaration->set_count);
     script_record_section(lua, "params");
     return 1;

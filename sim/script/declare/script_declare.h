@@ -3,20 +3,16 @@
 #define REPLISIM_SIM_SCRIPT_DECLARE_SCRIPT_DECLARE_H
 
 #include "sim/result/expect.h"
-#include "sim/script/declare/breaks.h"
+#include "sim/script/declare/about.h"
 #include "sim/script/values/options.h"
 
 /* What the table says besides the world's spec. */
 struct script_declaration {
     const char *const *sets; /* borrowed; the caller's settings from the command line */
     size_t set_count;
-    char *name, *about; /* owned */
-    int64_t phase;
-    char *params_json; /* owned */
+    struct script_about head;
     struct sim_expect expect;
-    struct script_breaks breaks;
 };
-void script_declaration_clear(struct script_declaration *declaration);
 
 /* Runs the file, and reads name, about, phase, breaks and params with the `sets` over them. Leaves the returned table
  * and the parameters on the stack. False: `script->error`. */

@@ -44,7 +44,7 @@ static void select_unowned_nodes(lua_State *lua, struct nodes_to_adopt *adoption
         for (size_t index = 0; index < all_count; index += 1) {
             struct sim_pod *node = sim_world_pod_at(world, index);
             bool is_free = !sim_pod_is_gone(node) && !sim_kube_node_has_controller(node);
-            if (is_free && rp_view_equal(sim_pod_role(node), rp_view_text(*role)) &&
+            if (is_free && rp_view_is(sim_pod_role(node), *role) &&
                 (adoption->role == NULL || adoption->role == *role) &&
                 find_node_or_its_replacement(adoption, adoption->count, node) == NULL) {
                 adoption->nodes[adoption->count++] = node;
@@ -329,8 +329,7 @@ static int call_events(lua_State *lua)
     lua_newtable(lua);
     for (size_t row = 0; row < count; row += 1) {
         lua_createtable(lua, 0, 5);
-        lua_pushnumber(lua, (lua_Number)events[row].at_ns / (lua_Number)RP_NS_PER_S);
-        lua_setfield(lua, -2, "time");
+        script_set_seconds(lua, "time", events[row].at_ns);
         script_set_text(lua, "reason", events[row].reason);
         script_set_text(lua, "pod", events[row].pod_name);
         script_set_text(lua, "message", events[row].message);

@@ -35,9 +35,8 @@ static int node_pod(lua_State *lua)
     lua_createtable(lua, 0, 5);
     script_set_text(lua, "name", status.name);
     script_set_text(lua, "state", status.state);
-    if (status.machine != NULL) {
-        script_set_text(lua, "machine", sim_machine_name(status.machine));
-    }
+    script_set_text(lua, "machine",
+                    status.machine == NULL ? NULL : sim_machine_name(status.machine));
     script_set_flag(lua, "ready", status.is_ready);
     script_set_integer(lua, "restarts", status.restart_count);
     return 1;

@@ -21,8 +21,7 @@ bool script_find(lua_State *lua, struct rp_view subject, struct rp_view pattern)
     return is_found;
 }
 
-/* Passes all arguments to Lua's original library function, which is the upvalue. */
-static int call_original_lua_function(lua_State *lua)
+int script_call_original(lua_State *lua)
 {
     lua_pushvalue(lua, lua_upvalueindex(1));
     lua_insert(lua, 1);
@@ -46,7 +45,7 @@ static int string_rep(lua_State *lua)
                           (int)(SCRIPT_STRING_BYTES_MAX >> 20));
     }
     script_spend(lua, (uint64_t)count + (uint64_t)count * piece / 16);
-    return call_original_lua_function(lua);
+    return script_call_original(lua);
 }
 
 /* Converts each argument of %s first, so that no address appears in the result. */
@@ -69,11 +68,11 @@ static int string_format(lua_State *lua)
             return luaL_error(lua, "'%%p' is not available to scenarios: addresses differ");
         }
         if (kind == 's' && argument <= lua_gettop(lua)) {
-            script_tostring(lua, argument, NULL);
+            script_tostring(lua, argument);
             lua_replace(lua, argument);
         }
     }
-    return call_original_lua_function(lua);
+    return script_call_original(lua);
 }
 
 /* ---- table.* ----------------------------------------------------------------------------------- */
@@ -88,13 +87,13 @@ static int table_concat(lua_State *lua)
 {
     lua_Integer last = lua_isnoneornil(lua, 4) ? luaL_len(lua, 1) : luaL_checkinteger(lua, 4);
     script_spend(lua, range_length(luaL_optinteger(lua, 3, 1), last));
-    return call_original_lua_function(lua);
+    return script_call_original(lua);
 }
 
 static int table_move(lua_State *lua)
 {
     script_spend(lua, range_length(luaL_checkinteger(lua, 2), luaL_checkinteger(lua, 3)));
-    return call_original_lua_function(lua);
+    return script_call_original(lua);
 }
 
 static int table_insert(lua_State *lua)
@@ -103,7 +102,7 @@ static int table_insert(lua_State *lua)
     if (lua_gettop(lua) == 3) {
         script_spend(lua, range_length(luaL_checkinteger(lua, 2), luaL_len(lua, 1)));
     }
-    return call_original_lua_function(lua);
+    return script_call_original(lua);
 }
 
 static int table_remove(lua_State *lua)
@@ -112,7 +111,7 @@ static int table_remove(lua_State *lua)
     if (lua_gettop(lua) >= 2) {
         script_spend(lua, range_length(luaL_checkinteger(lua, 2), luaL_len(lua, 1)));
     }
-    return call_original_lua_function(lua);
+    return script_call_original(lua);
 }
 
 static int table_unpack(lua_State *lua)
@@ -120,7 +119,7 @@ static int table_unpack(lua_State *lua)
     lua_Integer last = lua_isnoneornil(lua, 3) ? luaL_len(lua, 1) : luaL_checkinteger(lua, 3);
     uint64_t count = range_length(luaL_optinteger(lua, 2, 1), last);
     script_spend(lua, count > 1000000 ? 0 : count); /* Lua's own unpack refuses larger counts. */
-    return call_original_lua_function(lua);
+    return script_call_original(lua);
 }
 
 /* ---- sort ------------------------------------------------------------------------------------- */

@@ -88,7 +88,7 @@ static bool is_top_key_less(lua_State *lua)
 }
 
 /* Leaves the keys of the table at `table` on the stack, as a sorted list. */
-static lua_Integer push_sorted_keys(lua_State *lua, int table)
+static void push_sorted_keys(lua_State *lua, int table)
 {
     lua_Integer count = 0;
     lua_newtable(lua);
@@ -99,28 +99,21 @@ static lua_Integer push_sorted_keys(lua_State *lua, int table)
         lua_rawseti(lua, -3, ++count);
     }
     script_sort(lua, count, 4, is_top_key_less);
-    return count;
 }
 
-/* Upvalues: the keys, how many, and the last one given. A field cleared meanwhile is left out. */
+/* Upvalues: the keys, and how many of them were visited. A field cleared meanwhile is left out. */
 static int next_pair(lua_State *lua)
 {
-    lua_Integer count = lua_tointeger(lua, lua_upvalueindex(2));
-    lua_Integer at = lua_tointeger(lua, lua_upvalueindex(3));
-    lua_settop(lua, 1);
-    while (at < count) {
-        at += 1;
-        lua_rawgeti(lua, lua_upvalueindex(1), at);
+    lua_Integer at = lua_tointeger(lua, lua_upvalueindex(2));
+    for (lua_settop(lua, 1); lua_rawgeti(lua, lua_upvalueindex(1), ++at) != LUA_TNIL;
+         lua_pop(lua, 2)) {
+        lua_pushinteger(lua, at);
+        lua_replace(lua, lua_upvalueindex(2));
         lua_pushvalue(lua, -1);
         if (lua_rawget(lua, 1) != LUA_TNIL) {
-            lua_pushinteger(lua, at);
-            lua_replace(lua, lua_upvalueindex(3));
             return 2;
         }
-        lua_pop(lua, 2);
     }
-    lua_pushinteger(lua, at);
-    lua_replace(lua, lua_upvalueindex(3));
     return 0;
 }
 
@@ -134,10 +127,9 @@ static int sorted_pairs(lua_State *lua)
     }
     luaL_checktype(lua, 1, LUA_TTABLE);
     lua_settop(lua, 1);
-    lua_Integer count = push_sorted_keys(lua, 1);
-    lua_pushinteger(lua, count);
+    push_sorted_keys(lua, 1);
     lua_pushinteger(lua, 0);
-    lua_pushcclosure(lua, next_pair, 3);
+    lua_pushcclosure(lua, next_pair, 2);
     lua_pushvalue(lua, 1);
     lua_pushnil(lua);
     return 3;
@@ -176,10 +168,9 @@ static int sorted_next(lua_State *lua)
 
 bool script_next(lua_State *lua, int table)
 {
-    lua_pushvalue(lua, table);
     lua_pushcfunction(lua, sorted_next);
-    lua_rotate(lua, -3, 1);
-    lua_rotate(lua, -2, 1);
+    lua_pushvalue(lua, table);
+    lua_rotate(lua, -3, 2);
     lua_call(lua, 2, 2);
     const bool has_next = !lua_isnil(lua, -2);
     lua_pop(lua, has_next ? 0 : 2);
@@ -201,7 +192,7 @@ static lua_Integer number_of(lua_State *lua, int index)
     return number;
 }
 
-const char *script_tostring(lua_State *lua, int index, size_t *length_out)
+const char *script_tostring(lua_State *lua, int index)
 {
     index = lua_absindex(lua, index);
     int type = lua_type(lua, index);
@@ -211,7 +202,7 @@ const char *script_tostring(lua_State *lua, int index, size_t *length_out)
     }
     if (has_text || type == LUA_TNIL || type == LUA_TBOOLEAN || type == LUA_TNUMBER ||
         type == LUA_TSTRING) {
-        return luaL_tolstring(lua, index, length_out);
+        return luaL_tolstring(lua, index, NULL);
     }
     const char *kind = luaL_typename(lua, index);
     if (luaL_getmetafield(lua, index, "__name") == LUA_TSTRING) {
@@ -219,10 +210,9 @@ const char *script_tostring(lua_State *lua, int index, size_t *length_out)
     } else {
         lua_pushnil(lua);
     }
-    int64_t number = number_of(lua, index);
-    lua_pushfstring(lua, "%s: %I", kind, (LUAI_UACINT)number);
+    lua_pushfstring(lua, "%s: %I", kind, (LUAI_UACINT)number_of(lua, index));
     lua_remove(lua, -2);
-    return lua_tolstring(lua, -1, length_out);
+    return lua_tostring(lua, -1);
 }
 
 const char *script_keep_zeros(lua_State *lua)
@@ -249,7 +239,7 @@ const char *script_keep_zeros(lua_State *lua)
 static int to_text(lua_State *lua)
 {
     luaL_checkany(lua, 1);
-    script_tostring(lua, 1, NULL);
+    script_tostring(lua, 1);
     return 1;
 }
 
@@ -280,7 +270,7 @@ static int print_line(lua_State *lua)
         if (index > 1) {
             luaL_addchar(&buffer, '\t');
         }
-        script_tostring(lua, index, NULL);
+        script_tostring(lua, index);
         luaL_addvalue(&buffer);
     }
     luaL_pushresult(&buffer);

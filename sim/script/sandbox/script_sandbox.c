@@ -6,13 +6,11 @@
 /* For realpath; before any header. */
 #define _XOPEN_SOURCE 700
 
-#include "sim/base/memory.h"
 #include "sim/script/sandbox/script_state.h"
 
 #include <errno.h>
 #include <stdlib.h>
 
-#include "protocol/base/error.h"
 #include "sim/base/lua/host.h"
 #include "sim/base/printable.h"
 #include "sim/script/sandbox/helper.h"
@@ -64,8 +62,6 @@ static void *allocate(void *context, void *pointer, size_t old_bytes, size_t new
     return sim_must(realloc(pointer, new_bytes));
 }
 
-static void end_by_limit(lua_State *lua, const char *what);
-
 /* Lua's own bound is two hundred thousand calls. A stack of that size is copied and looked through again and
  * again: twenty such errors, each caught, took half a minute. Finds out in as many steps as there are calls. */
 static void check_depth(lua_State *lua)
@@ -94,27 +90,31 @@ static void count_hook(lua_State *lua, lua_Debug *activation)
 {
     struct script *script = script_of(lua);
     (void)activation;
-    script->work += HOOK_INSTRUCTIONS;
-    if (script->is_over || script->work > SCRIPT_INSTRUCTIONS_MAX) {
-        end_by_limit(lua, "50 million instructions without sleeping");
-    }
+    script_spend(lua, HOOK_INSTRUCTIONS);
     if (script->memory.used_bytes > SCRIPT_MEMORY_BYTES_MAX / 4) {
         script_write_place(lua, script->memory.place, sizeof script->memory.place);
     }
     check_depth(lua);
 }
 
-static void end_by_limit(lua_State *lua, const char *what)
+/* Records the first limit that is hit. `known_place` is used if the stack of `thread` shows no place. */
+static void record_limit(lua_State *thread, const char *what, const char *known_place)
 {
-    struct script *script = script_of(lua);
+    struct script *script = script_of(thread);
     if (!script->is_over) {
         char place[256];
         char text[SCRIPT_TEXT_MAX];
         script->is_over = true;
-        script_write_place(lua, place, sizeof place);
-        (void)snprintf(text, sizeof text, "%sthe script was stopped: %s", place, what);
+        script_write_place(thread, place, sizeof place);
+        (void)snprintf(text, sizeof text, "%sthe script was stopped: %s",
+                       place[0] != '\0' ? place : known_place, what);
         script_place_error(script, text);
     }
+}
+
+static void end_by_limit(lua_State *lua, const char *what)
+{
+    record_limit(lua, what, "");
     lua_sethook(lua, count_hook, LUA_MASKCOUNT, 1);
     luaL_checkstack(lua, 1, NULL);
     lua_pushliteral(lua, "the script was stopped by a limit");
@@ -170,13 +170,16 @@ void script_copy_error(char error_out[SCRIPT_TEXT_MAX], const char *message)
 /* In place of the error value on top: its text, without addresses. */
 static int value_to_text(lua_State *lua)
 {
-    script_tostring(lua, -1, NULL);
+    script_tostring(lua, -1);
     script_keep_zeros(lua);
     return 1;
 }
 
-void script_take_error(struct script *script, lua_State *thread)
+void script_take_error(struct script *script, lua_State *thread, int status)
 {
+    if (status == LUA_ERRMEM) { /* The stack of a call by script_pcall is gone by now. */
+        record_limit(thread, "256 MiB of memory", script->memory.place);
+    }
     if (script->is_over) {
         return; /* the limit told already, and where */
     }
@@ -205,7 +208,7 @@ static int handle_error(lua_State *lua)
         return 1;
     }
     lua_settop(lua, 1);
-    const char *message = script_tostring(lua, 1, NULL);
+    const char *message = script_tostring(lua, 1);
     if (!has_place(message)) {
         script_write_place(lua, place, sizeof place);
         lua_pushstring(lua, place);
@@ -213,20 +216,6 @@ static int handle_error(lua_State *lua)
         lua_concat(lua, 2);
     }
     return 1;
-}
-
-void script_out_of_memory(struct script *script, lua_State *thread)
-{
-    if (!script->is_over) {
-        char place[256];
-        char text[SCRIPT_TEXT_MAX];
-        script->is_over = true;
-        script_write_place(thread, place, sizeof place);
-        /* The stack of a call by script_pcall is gone by now. */
-        (void)snprintf(text, sizeof text, "%sthe script was stopped: 256 MiB of memory",
-                       place[0] != '\0' ? place : script->memory.place);
-        script_place_error(script, text);
-    }
 }
 
 bool script_pcall(struct script *script, int argument_count, int result_count)
@@ -238,18 +227,11 @@ bool script_pcall(struct script *script, int argument_count, int result_count)
     lua_insert(lua, function);
     int status = lua_pcall(lua, argument_count, result_count, function);
     lua_remove(lua, function);
-    if (status == LUA_OK && !script->is_over) {
-        return true;
-    }
-    if (status == LUA_ERRMEM) {
-        script_out_of_memory(script, lua);
-    } else if (status != LUA_OK) {
-        script_take_error(script, lua);
-    }
     if (status != LUA_OK) {
+        script_take_error(script, lua, status);
         lua_pop(lua, 1);
     }
-    return false;
+    return status == LUA_OK && !script->is_over;
 }
 
 bool script_pcall_with(struct script *script, lua_CFunction function, const void *data,
@@ -264,12 +246,8 @@ bool script_pcall_with(struct script *script, lua_CFunction function, const void
 
 static int finish_protected(lua_State *lua, int status, lua_KContext extra)
 {
-    struct script *script = script_of(lua);
-    if (status == LUA_ERRMEM && !script->is_over) {
+    if (status == LUA_ERRMEM || script_of(lua)->is_over) {
         end_by_limit(lua, "256 MiB of memory");
-    }
-    if (script->is_over) {
-        end_by_limit(lua, "");
     }
     if (status != LUA_OK && status != LUA_YIELD) {
         lua_pushboolean(lua, 0);
@@ -360,25 +338,20 @@ bool script_load_text(lua_State *lua, const char *name, struct rp_view text)
 bool script_load(lua_State *lua, struct script *script, const char *name)
 {
     struct sim_text *text = &script->loading;
+    sim_text_clear(text);
     char *resolved = script_resolve(script, name);
-    int cause = errno;
-    int error = RP_ERR_IO;
-    if (resolved != NULL && sim_text_is_database(resolved)) {
-        free(resolved);
+    const bool is_database = resolved != NULL && sim_text_is_database(resolved);
+    const int error = resolved == NULL || is_database ? RP_ERR_IO : sim_text_read(resolved, text);
+    const int cause = errno;
+    free(resolved);
+    if (is_database) {
         lua_pushfstring(lua, "is a database, not a scenario; replisim report %s shows its contents",
                         script->path);
         return false;
     }
-    if (resolved != NULL) {
-        sim_text_clear(text);
-        error = sim_text_read(resolved, text);
-        cause = errno;
-    }
-    free(resolved);
     if (error != 0) {
         lua_pushfstring(lua, "cannot read '%s': %s", name,
                         error == RP_ERR_TOO_LARGE ? "too long for a scenario"
-                        : error == RP_ERR_NOMEM   ? rp_strerror(error)
                         : cause != 0              ? strerror(cause)
                                                   : "outside the scenario's folder");
         return false;
@@ -449,21 +422,12 @@ static int require_file(lua_State *lua)
 /* `load` of text only. Upvalue: the stock function. */
 static int load_text(lua_State *lua)
 {
-    bool has_environment = lua_gettop(lua) >= 4;
-    lua_settop(lua, 4);
-    lua_pushvalue(lua, lua_upvalueindex(1));
-    lua_pushvalue(lua, 1);
-    lua_pushvalue(lua, 2);
+    lua_settop(lua, lua_gettop(lua) >= 4
+                        ? 4
+                        : 3); /* A fourth argument is the environment, even if it is nil. */
     lua_pushliteral(lua, "t");
-    if (has_environment) {
-        lua_pushvalue(lua, 4);
-    }
-    lua_call(lua, has_environment ? 4 : 3, 2);
-    if (!lua_isnil(lua, -2)) {
-        lua_pop(lua, 1);
-        return 1;
-    }
-    return 2;
+    lua_replace(lua, 3);
+    return script_call_original(lua);
 }
 
 /* ---- What a scenario sees -------------------------------------------------------------------- */
@@ -483,10 +447,7 @@ static int set_metatable(lua_State *lua)
         }
     }
     lua_settop(lua, 2);
-    lua_pushvalue(lua, lua_upvalueindex(1));
-    lua_insert(lua, 1);
-    lua_call(lua, 2, 1);
-    return 1;
+    return script_call_original(lua);
 }
 
 static int collect_garbage(lua_State *lua)
@@ -502,7 +463,7 @@ static void wrap_global(lua_State *lua, const char *name, lua_CFunction wrapper)
     lua_setglobal(lua, name);
 }
 
-static void open_libraries(lua_State *lua)
+static int open_sandbox(lua_State *lua)
 {
     static const luaL_Reg libraries[] = {
         {LUA_GNAME, luaopen_base},        {LUA_TABLIBNAME, luaopen_table},
@@ -527,11 +488,6 @@ static void open_libraries(lua_State *lua)
     lua_newtable(lua);
     lua_pushcclosure(lua, require_file, 1);
     lua_setglobal(lua, "require");
-}
-
-static int open_sandbox(lua_State *lua)
-{
-    open_libraries(lua);
     script_open_pairs(lua);
     script_open_libraries(lua);
     script_open_helpers(lua);

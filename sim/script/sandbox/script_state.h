@@ -15,11 +15,6 @@
 #include "sim/result/result.h"
 #include "sim/script/sandbox/constants.h"
 
-struct script_attacker;
-struct script_memo;
-struct script_record;
-struct script_story;
-
 struct script_memory {
     uint64_t used_bytes;
     uint64_t made_bytes; /* of all blocks since the script last slept */
@@ -95,9 +90,7 @@ bool script_pcall(struct script *script, int argument_count, int result_count);
 bool script_pcall_with(struct script *script, lua_CFunction function, const void *data,
                        int result_count);
 /* Makes `script->error` of the error value on top of `thread`, whose stack still shows where. */
-void script_take_error(struct script *script, lua_State *thread);
-/* The limit of memory was hit in `thread`, whose stack shows where if it still can. */
-void script_out_of_memory(struct script *script, lua_State *thread);
+void script_take_error(struct script *script, lua_State *thread, int status);
 /* Copies an error message, with unprintable bytes escaped. */
 void script_copy_error(char error_out[SCRIPT_TEXT_MAX], const char *message);
 /* The nearest Lua line at or below the running or sleeping function, as "name:line: "; "" when there is
@@ -118,6 +111,8 @@ char *script_resolve(const struct script *script, const char *name);
 /* Installs the bounded or deterministic replacements of standard functions. */
 void script_open_pairs(lua_State *lua);     /* pairs, next, tostring, print */
 void script_open_libraries(lua_State *lua); /* string, table, math.random */
+/* Passes all arguments to Lua's original library function, which is the upvalue. */
+int script_call_original(lua_State *lua);
 /* A line in the run's log, with the virtual time, as print makes it. */
 void script_say(struct script *script, const char *text);
 
@@ -133,7 +128,7 @@ lua_Integer script_draw_between(lua_State *lua, struct sim_rng *rng, lua_Integer
 bool script_find(lua_State *lua, struct rp_view subject, struct rp_view pattern);
 
 /* As luaL_tolstring, but without addresses: tables and functions are numbered by first use. */
-const char *script_tostring(lua_State *lua, int index, size_t *length_out);
+const char *script_tostring(lua_State *lua, int index);
 /* The text on top may hold zero bytes, which would end it elsewhere: each becomes C0 80, which is shown as \x00
  * (sim/base/printable.h). Gives the text, which stays on top. */
 const char *script_keep_zeros(lua_State *lua);

@@ -34,13 +34,6 @@ struct script_condition {
 
 /* ---- Conditions -------------------------------------------------------------------------------- */
 
-/* An instant of its own, so that a time that is up is noticed then. */
-static void touch_instant(void *context, uint64_t argument)
-{
-    (void)context;
-    (void)argument;
-}
-
 /* A goal without `holds` stands for the Lua function on top of the stack, which is taken. */
 static struct script_condition *add_condition(lua_State *lua, enum script_condition_kind kind,
                                               struct script_goal goal, rp_time_ns timeout_ns)
@@ -54,7 +47,7 @@ static struct script_condition *add_condition(lua_State *lua, enum script_condit
     memcpy(condition->what, goal.what, what_bytes);
     if (timeout_ns != RP_TIME_NEVER) {
         condition->due_ns = script_now(lua) + timeout_ns;
-        (void)sim_world_at(script->world, condition->due_ns, touch_instant, script, 0);
+        script_story_touch(script->story, condition->due_ns, 0);
     }
     *script->story->last = condition;
     script->story->last = &condition->next;
@@ -89,7 +82,6 @@ static void end_condition(struct script *script, struct script_condition *condit
         script->story->every_event_count -= 1;
     }
     luaL_unref(script->lua, LUA_REGISTRYINDEX, condition->function_reference);
-    condition->function_reference = LUA_NOREF;
     if (condition->goal.let_go != NULL) {
         condition->goal.let_go(condition->goal.context);
         condition->goal.let_go = NULL;
@@ -154,9 +146,8 @@ static void fail_condition(struct script *script, struct script_condition *condi
         used = strlen(detail);
         condition->goal.describe(condition->goal.context, detail + used, sizeof detail - used);
     }
-    enum script_condition_kind kind = condition->kind;
     end_condition(script, condition);
-    switch (kind) {
+    switch (condition->kind) {
     case SCRIPT_CONDITION_WAIT: script_story_timed_out(script, "story/wait", detail); break;
     case SCRIPT_CONDITION_EVENTUALLY:
         sim_world_fail_liveness(script->world, "story/eventually", detail);
@@ -175,21 +166,14 @@ static void look_at(struct script *script, struct script_condition *condition)
     if (script->story->is_dropped || condition->is_over) {
         return;
     }
-    if (condition->kind == SCRIPT_CONDITION_ALWAYS) {
-        if (!holds) {
-            fail_condition(script, condition);
-        }
-        return;
-    }
-    if (holds) {
-        struct script_task *task = condition->task;
-        bool is_wait = condition->kind == SCRIPT_CONDITION_WAIT;
+    if (condition->kind == SCRIPT_CONDITION_ALWAYS && !holds) {
+        fail_condition(script, condition);
+    } else if (condition->kind == SCRIPT_CONDITION_WAIT && holds) {
         end_condition(script, condition);
-        if (is_wait) {
-            script_task_complete(task, NULL, NULL);
-        } else {
-            script_story_end_if_complete(script);
-        }
+        script_task_complete(condition->task, NULL, NULL);
+    } else if (condition->kind == SCRIPT_CONDITION_EVENTUALLY && holds) {
+        end_condition(script, condition);
+        script_story_end_if_complete(script);
     }
 }
 
@@ -231,7 +215,7 @@ void script_conditions_after_instant(void *context)
         }
     }
     sweep_conditions(story);
-    if (story->events != NULL) { /* c:rotate stops nodes from within its condition. */
+    if (story->events.queue.count > 0) { /* c:rotate stops nodes from within its condition. */
         script_events_deliver(story);
     }
 }
@@ -247,7 +231,7 @@ void script_conditions_after_event(void *context)
             look_at(script, condition);
         }
     }
-    if (story->events != NULL) {
+    if (story->events.queue.count > 0) {
         script_events_deliver(story);
     }
 }
@@ -271,10 +255,8 @@ static void look_again(void *context, uint64_t number)
 {
     struct script *script = context;
     struct script_condition *condition = script->story->first;
-    for (; condition != NULL; condition = condition->next) {
-        if (!condition->is_over && condition->number == number) {
-            break;
-        }
+    while (condition != NULL && (condition->is_over || condition->number != number)) {
+        condition = condition->next;
     }
     if (condition == NULL || script->story->is_dropped) {
         return;
@@ -293,16 +275,10 @@ void script_conditions_end(struct script *script)
     }
 }
 
-void script_conditions_free(struct script_story *story)
+void script_conditions_free(struct script *script)
 {
-    for (struct script_condition *condition = story->first; condition != NULL;) {
-        struct script_condition *next = condition->next;
-        if (condition->goal.let_go != NULL) {
-            condition->goal.let_go(condition->goal.context);
-        }
-        free(condition);
-        condition = next;
-    }
+    script_conditions_end(script);
+    sweep_conditions(script->story);
 }
 
 /* ---- wait, settle, always, eventually ----------------------------------------------------------- */
@@ -325,7 +301,7 @@ static int call_wait(lua_State *lua)
 {
     script_take_function(lua, 2, "c:wait");
     uint64_t timeout_ns = option_timeout(lua, 3, "c:wait: timeout");
-    const char *what = lua_isnoneornil(lua, 4) ? "a wait timed out" : script_tostring(lua, 4, NULL);
+    const char *what = lua_isnoneornil(lua, 4) ? "a wait timed out" : script_tostring(lua, 4);
     lua_pushvalue(lua, 2);
     return script_await(lua, (struct script_goal){.what = what}, timeout_ns, 0, return_true);
 }

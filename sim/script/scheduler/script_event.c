@@ -1,15 +1,9 @@
-#include "sim/script/scheduler/script_event.h"
-
+/* Delivers protocol events (sim/cluster/protocol_event.h) to a scenario. A node reports them from inside its own code,
+ * where nothing may act on it. They are therefore queued, and delivered as soon as the node has returned, before the
+ * simulator runs its next event. */
 #include <stdlib.h>
 
 #include "sim/script/scheduler/script_story_internal.h"
-
-struct script_events {
-    struct script_listener *listeners; /* owned; oldest first */
-    SIM_ARRAY(struct sim_protocol_occurrence) queue;
-    uint64_t delivered_count; /* occurrences that have left the queue */
-    bool is_delivering;
-};
 
 /* ---- Delivery ---------------------------------------------------------------------------------- */
 
@@ -21,13 +15,9 @@ static void enqueue(void *context, struct sim_protocol_occurrence occurrence)
 
 void *script_listen(struct script *script, struct script_listener listener, size_t size_bytes)
 {
-    struct script_story *story = script->story;
-    if (story->events == NULL) {
-        story->events = sim_calloc(1, sizeof *story->events);
-        sim_protocol_events_watch(script->world,
-                                  (struct sim_protocol_watch){story->events, enqueue});
-    }
-    struct script_events *events = story->events;
+    struct script_events *events = &script->story->events;
+    events->is_watching = true;
+    sim_protocol_events_watch(script->world, (struct sim_protocol_watch){events, enqueue});
     struct script_listener **link = &events->listeners;
     while (*link != NULL) {
         link = &(*link)->next;
@@ -41,14 +31,9 @@ void *script_listen(struct script *script, struct script_listener listener, size
     return *link;
 }
 
-const struct script_listener *script_listeners(const struct script *script)
-{
-    return script->story->events == NULL ? NULL : script->story->events->listeners;
-}
-
 static void deliver_one(struct script_story *story, size_t index)
 {
-    struct script_events *events = story->events;
+    struct script_events *events = &story->events;
     const struct sim_protocol_occurrence occurrence = events->queue.items[index];
     const uint64_t number = events->delivered_count++;
     bool begins_step = true;
@@ -73,7 +58,7 @@ static void deliver_one(struct script_story *story, size_t index)
 
 void script_events_deliver(struct script_story *story)
 {
-    struct script_events *events = story->events;
+    struct script_events *events = &story->events;
     events->is_delivering = true;
     for (size_t index = 0; index < events->queue.count; index += 1) {
         deliver_one(story, index);
@@ -82,18 +67,14 @@ void script_events_deliver(struct script_story *story)
     events->is_delivering = false;
 }
 
-void script_events_free(struct script_events *events)
+void script_events_clear(struct script_events *events)
 {
-    if (events == NULL) {
-        return;
-    }
     while (events->listeners != NULL) {
         struct script_listener *listener = events->listeners;
         events->listeners = listener->next;
         free(listener);
     }
     free(events->queue.items);
-    free(events);
 }
 
 /* ---- wait_event, protocol_events --------------------------------------------------------------- */

@@ -6,7 +6,6 @@
 #include "sim/cluster/service.h"
 #include "sim/nemesis/node_fault.h"
 #include "sim/script/record/script_record.h"
-#include "sim/script/scheduler/script_event.h"
 #include "sim/script/scheduler/script_story_internal.h"
 
 /* ---- c:fault_at -------------------------------------------------------------------------------- */
@@ -94,7 +93,7 @@ static bool has_node(struct sim_world *world, const char *name)
 
 bool script_steps_report_unused(const struct script *script, char *error_out, size_t error_bytes)
 {
-    for (const struct script_listener *each = script_listeners(script); each != NULL;
+    for (const struct script_listener *each = script->story->events.listeners; each != NULL;
          each = each->next) {
         if (each->occurred != on_trigger || each->is_over) {
             continue;

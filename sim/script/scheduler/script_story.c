@@ -5,7 +5,6 @@
 
 #include <stdlib.h>
 
-#include "sim/cluster/protocol_event.h"
 #include "sim/script/record/script_record.h"
 #include "sim/workload/workload.h"
 
@@ -16,8 +15,9 @@
 
 static void end_story(struct script_story *story, const char *error)
 {
-    if (!story->is_dropped) {
-        story->is_dropped = true;
+    const bool is_reported = story->is_dropped || story->clock.end == NULL;
+    story->is_dropped = true;
+    if (!is_reported) {
         story->clock.end(story->clock.context, error);
     }
 }
@@ -83,11 +83,8 @@ static void run_task(struct script_task *task, int argument_count)
         RP_ASSERT(result_count == 0 && task->call != NULL);
         return;
     }
-    if (status == LUA_ERRMEM) {
-        script_out_of_memory(script, task->thread);
-    }
     if (status != LUA_OK || script->is_over) {
-        script_take_error(script, task->thread);
+        script_take_error(script, task->thread, status);
         script_story_fail(script);
         return;
     }
@@ -125,13 +122,17 @@ static void do_nothing(void *context, uint64_t argument)
     (void)argument;
 }
 
+void script_story_touch(struct script_story *story, rp_time_ns at_ns, uint64_t argument)
+{
+    story->clock.schedule(story->clock.context, at_ns, do_nothing, NULL, argument);
+}
+
 void script_task_resume_now(struct script_task *task)
 {
     struct script_story *story = task->script->story;
     RP_ASSERT(story->running == NULL);
     if (!story->is_dropped) {
-        /* This event makes sure that conditions are evaluated again in this instant. */
-        story->clock.schedule(story->clock.context, 0, do_nothing, NULL, task->number);
+        script_story_touch(story, 0, task->number);
         resume_event(task, task->number);
     }
 }
@@ -357,7 +358,7 @@ void script_story_drop(struct script *script)
     script->story->is_dropped = true;
     script_record_end(script);
     script_conditions_end(script);
-    if (script->story->events != NULL) {
+    if (script->story->events.is_watching) {
         sim_protocol_events_watch(script->world, (struct sim_protocol_watch){0});
     }
 }
@@ -369,10 +370,11 @@ void script_story_new(struct script *script, const struct script_clock *clock)
     script->story->last = &script->story->first;
 }
 
-void script_story_free(struct script_story *story)
+void script_story_free(struct script *script)
 {
-    script_conditions_free(story);
-    script_events_free(story->events);
+    struct script_story *story = script->story;
+    script_conditions_free(script);
+    script_events_clear(&story->events);
     for (struct script_task *task = story->tasks; task != NULL;) {
         struct script_task *next = task->next;
         free(task);

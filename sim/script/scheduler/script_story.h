@@ -11,7 +11,7 @@ struct script_clock {
     /* Calls `run` at `at_ns`. Events of one time run in the order in which they were scheduled. */
     void (*schedule)(void *context, rp_time_ns at_ns, sim_event_fn run, void *run_context,
                      uint64_t argument);
-    /* Reports once that the scenario has ended. `error` is NULL unless it failed. */
+    /* Reports once that the scenario has ended. `error` is NULL unless it failed. The function may be NULL. */
     void (*end)(void *context, const char *error);
     size_t task_count_max;       /* coroutines that exist at one time */
     uint64_t instant_sleeps_max; /* sleeps that begin at one instant */
@@ -34,7 +34,7 @@ struct script_task {
 };
 
 void script_story_new(struct script *script, const struct script_clock *clock);
-void script_story_free(struct script_story *story);
+void script_story_free(struct script *script);
 /* Takes `run` from the scenario's table at `table`, and its argument from the top of the stack. */
 void script_story_set(lua_State *lua, int table);
 /* These functions are the members of struct sim_story. Their argument is the script. */
@@ -87,6 +87,6 @@ void script_task_complete(struct script_task *task, lua_CFunction push, const vo
 /* Returns a completion handler that resumes the running task without results. */
 struct sim_wait script_task_wait(lua_State *lua);
 
-extern const struct script_call script_time_calls[], script_condition_calls[];
+extern const struct script_call script_time_calls[], script_condition_calls[], script_event_calls[];
 
 #endif

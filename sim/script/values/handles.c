@@ -42,12 +42,10 @@ void *script_self(lua_State *lua)
 
 struct sim_pod *script_self_node(lua_State *lua)
 {
-    const struct script_handle *handle = script_to_handle(lua, 1, SCRIPT_OBJECT_NODE);
-    if (handle == NULL) {
+    if (script_to_handle(lua, 1, SCRIPT_OBJECT_NODE) == NULL) {
         luaL_error(lua, "call a node's method with a colon, as in n:up()");
     }
-    RP_ASSERT(handle != NULL && handle->subject != NULL);
-    return handle->subject;
+    return script_self(lua);
 }
 
 const char *script_self_name(lua_State *lua)
@@ -155,7 +153,7 @@ bool script_push_field(lua_State *lua)
     }
     if (script_self_name(lua) != NULL) {
         lua_pushstring(lua, script_self_name(lua));
-        return lua_type(lua, 2) == LUA_TSTRING && strcmp(lua_tostring(lua, 2), "name") == 0;
+        return script_is_text(lua, 2, "name");
     }
     /* A cluster keeps its fields in its user value. */
     const bool has_fields = lua_getiuservalue(lua, 1, 1) == LUA_TTABLE;
@@ -235,14 +233,10 @@ struct sim_pod **script_take_nodes(lua_State *lua, int index, const char *what, 
     struct sim_world *world = script_world(lua);
     index = lua_absindex(lua, index);
     bool is_list = lua_istable(lua, index);
-    bool is_all =
-        lua_type(lua, index) == LUA_TSTRING && strcmp(lua_tostring(lua, index), "all") == 0;
-    size_t count = 1;
-    if (is_list) {
-        count = (size_t)luaL_len(lua, index);
-    } else if (is_all) {
-        count = sim_world_pod_count(world);
-    }
+    bool is_all = script_is_text(lua, index, "all");
+    const size_t count = is_list  ? (size_t)luaL_len(lua, index)
+                         : is_all ? sim_world_pod_count(world)
+                                  : 1;
     if (count > SCRIPT_NODE_COUNT_MAX) {
         luaL_error(lua, "%s: too many nodes", what);
     }

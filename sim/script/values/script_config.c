@@ -1,5 +1,4 @@
 /* Reads configuration keys from `config` tables and from --config on the command line. */
-#include "protocol/base/error.h"
 #include "sim/script/values/handles.h"
 
 /* ---- One key ----------------------------------------------------------------------------------- */
@@ -38,21 +37,11 @@ const char *script_config_key_refusal(const char *name)
                : NULL;
 }
 
-static void reject_reserved_config_key(lua_State *lua, const char *prefix, struct rp_view key)
-{
-    const char *name = (const char *)key.bytes; /* Lua's strings end with a zero byte. */
-    const char *reason = script_config_key_refusal(name);
-    if (reason != NULL && strlen(name) == key.length_bytes) {
-        luaL_error(lua, "%s%s: cannot be set: %s", prefix, name, reason);
-    }
-}
-
 /* Sets the configuration key at stack index `key` to the value at `key` + 1. Errors put `prefix` before the key. */
 static void set_config_key(lua_State *lua, int key, const char *prefix, struct rp_config *config)
 {
-    struct rp_config_value value;
+    struct rp_config_value value = {0};
     char note[160] = "";
-    memset(&value, 0, sizeof value);
     struct rp_view name = script_plain_config_key(script_take_path(lua, key, prefix));
     switch (lua_type(lua, key + 1)) {
     case LUA_TBOOLEAN:
@@ -72,7 +61,11 @@ static void set_config_key(lua_State *lua, int key, const char *prefix, struct r
         luaL_error(lua, "%s%s: expected a value, got %s", prefix, lua_tostring(lua, key),
                    luaL_typename(lua, key + 1));
     }
-    reject_reserved_config_key(lua, prefix, name);
+    const char *text = (const char *)name.bytes; /* Lua's strings end with a zero byte. */
+    const char *refusal = script_config_key_refusal(text);
+    if (refusal != NULL && strlen(text) == name.length_bytes) {
+        luaL_error(lua, "%s%s: cannot be set: %s", prefix, text, refusal);
+    }
     int error = rp_config_set(config, name, &value, note);
     if (error == RP_ERR_NOT_FOUND) {
         raise_unknown_config_key(lua, prefix, lua_tostring(lua, key));

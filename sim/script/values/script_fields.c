@@ -1,6 +1,5 @@
 #include "sim/script/values/script_fields.h"
 
-#include "protocol/base/error.h"
 #include "protocol/base/quantity.h"
 #include "protocol/release_version.h"
 
@@ -71,6 +70,11 @@ bool script_get_computed(lua_State *lua, int table, const char *key, int params)
 }
 
 /* ---- Literals -------------------------------------------------------------------------------- */
+
+bool script_is_text(lua_State *lua, int index, const char *text)
+{
+    return lua_type(lua, index) == LUA_TSTRING && strcmp(lua_tostring(lua, index), text) == 0;
+}
 
 static void refuse(lua_State *lua, int index, const char *what, const char *wanted)
 {
@@ -176,14 +180,20 @@ uint64_t script_draw_size(lua_State *lua, int index, const char *what)
     return script_draw(lua, index, take_size_range(lua, index, what), false);
 }
 
+static uint64_t check_max(lua_State *lua, const char *what, uint64_t count, uint64_t max)
+{
+    if (count > max) {
+        luaL_error(lua, "%s: %I is above the limit of %I", what, (LUAI_UACINT)count,
+                   (LUAI_UACINT)max);
+    }
+    return count;
+}
+
 uint64_t script_draw_count(lua_State *lua, int index, const char *what, uint64_t max)
 {
     struct sim_range range = take_range(lua, index, what, SCRIPT_RANGE_COUNT,
                                         "a whole number of 0 or more, or a range such as \"3..7\"");
-    if (range.high > max) {
-        luaL_error(lua, "%s: %I is above the limit of %I", what, (LUAI_UACINT)range.high,
-                   (LUAI_UACINT)max);
-    }
+    (void)check_max(lua, what, range.high, max);
     return script_draw(lua, index, range, false);
 }
 
@@ -212,13 +222,9 @@ uint64_t script_take_rate(lua_State *lua, int index, const char *what)
 
 uint64_t script_take_count(lua_State *lua, int index, const char *what, uint64_t max)
 {
-    const uint64_t count =
-        take_whole(lua, index, what, rp_quantity_count, 0, "a whole number of 0 or more");
-    if (count > max) {
-        luaL_error(lua, "%s: %I is above the limit of %I", what, (LUAI_UACINT)count,
-                   (LUAI_UACINT)max);
-    }
-    return count;
+    return check_max(
+        lua, what,
+        take_whole(lua, index, what, rp_quantity_count, 0, "a whole number of 0 or more"), max);
 }
 
 sim_chance script_take_chance(lua_State *lua, int index, const char *what)
@@ -264,9 +270,8 @@ const char *script_take_text(lua_State *lua, int index, const char *what)
     if (lua_type(lua, index) != LUA_TSTRING) {
         refuse(lua, index, what, "a string");
     }
-    size_t length_bytes = 0;
-    const char *text = lua_tolstring(lua, index, &length_bytes);
-    if (strlen(text) != length_bytes) {
+    const char *text = lua_tostring(lua, index);
+    if (strlen(text) != lua_rawlen(lua, index)) {
         luaL_error(lua, "%s: a NUL byte is not allowed here", what);
     }
     return text;
@@ -333,6 +338,12 @@ void script_set_text(lua_State *lua, const char *key, const char *text)
 void script_set_integer(lua_State *lua, const char *key, uint64_t number)
 {
     lua_pushinteger(lua, (lua_Integer)number);
+    lua_setfield(lua, -2, key);
+}
+
+void script_set_seconds(lua_State *lua, const char *key, rp_time_ns time_ns)
+{
+    lua_pushnumber(lua, (lua_Number)time_ns / (lua_Number)RP_NS_PER_S);
     lua_setfield(lua, -2, key);
 }
 

@@ -22,6 +22,8 @@ void script_compute(lua_State *lua, int params);
 /* Works like script_get, but applies script_compute to a function. */
 bool script_get_computed(lua_State *lua, int table, const char *key, int params);
 
+bool script_is_text(lua_State *lua, int index, const char *text);
+
 /* As a single one, or drawn from a range of them: at this use. */
 uint64_t script_draw_duration(lua_State *lua, int index, const char *what);
 struct sim_range script_take_duration_range(lua_State *lua, int index, const char *what);
@@ -58,6 +60,7 @@ const char *script_push_view(lua_State *lua, struct rp_view view);
 void script_set_view(lua_State *lua, const char *key, struct rp_view view);
 void script_set_text(lua_State *lua, const char *key, const char *text);
 void script_set_integer(lua_State *lua, const char *key, uint64_t number);
+void script_set_seconds(lua_State *lua, const char *key, rp_time_ns time_ns);
 void script_set_flag(lua_State *lua, const char *key, bool flag);
 /* Pushes a new table with the fields of `base`, overridden by those of `changes`. Ignores what is not a table. */
 void script_push_merged(lua_State *lua, int base, int changes);

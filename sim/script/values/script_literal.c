@@ -8,27 +8,19 @@
 
 int script_literal_duration(struct rp_view text, enum script_sign sign, int64_t *duration_ns_out)
 {
-    int64_t duration_ns = 0;
-    int error = rp_quantity_duration(text, RP_NS_PER_S, &duration_ns);
-    if (error != 0) {
-        return error;
-    }
-    if (duration_ns > SCRIPT_DURATION_MAX_NS || duration_ns < -SCRIPT_DURATION_MAX_NS ||
-        (duration_ns < 0 && sign == SCRIPT_UNSIGNED)) {
-        return RP_ERR_TYPE;
-    }
-    *duration_ns_out = duration_ns;
-    return 0;
+    const int64_t least_ns = sign == SCRIPT_SIGNED ? -SCRIPT_DURATION_MAX_NS : 0;
+    const int error = rp_quantity_duration(text, RP_NS_PER_S, duration_ns_out);
+    return error == 0 && (*duration_ns_out < least_ns || *duration_ns_out > SCRIPT_DURATION_MAX_NS)
+               ? RP_ERR_TYPE
+               : error;
 }
 
 int script_literal_seconds(double seconds, enum script_sign sign, int64_t *duration_ns_out)
 {
     double magnitude = seconds < 0 ? -seconds : seconds;
     /* Written so that NaN is refused too. */
-    if (!(magnitude <= (double)SCRIPT_DURATION_MAX_NS / 1e9)) {
-        return RP_ERR_TYPE;
-    }
-    if (seconds < 0 && sign == SCRIPT_UNSIGNED) {
+    if (!(magnitude <= (double)SCRIPT_DURATION_MAX_NS / 1e9) ||
+        (seconds < 0 && sign == SCRIPT_UNSIGNED)) {
         return RP_ERR_TYPE;
     }
     /* Whole seconds apart, so that a late absolute time keeps its nanoseconds. */
@@ -42,37 +34,22 @@ int script_literal_seconds(double seconds, enum script_sign sign, int64_t *durat
 int script_literal_count(double number, uint64_t *count_out)
 {
     /* 2^53: beyond it a Lua float no longer names one whole number. */
-    if (!(number >= 0 && number <= 9007199254740992.0)) {
+    if (!(number >= 0 && number <= 9007199254740992.0) || (double)(uint64_t)number != number) {
         return RP_ERR_TYPE;
     }
-    uint64_t count = (uint64_t)number;
-    if ((double)count != number) {
-        return RP_ERR_TYPE;
-    }
-    *count_out = count;
+    *count_out = (uint64_t)number;
     return 0;
-}
-
-int script_literal_size(struct rp_view text, uint64_t *size_bytes_out)
-{
-    return rp_quantity_size(text, 1, size_bytes_out);
 }
 
 /* ---- Ranges ---------------------------------------------------------------------------------- */
 
 static int read_end(struct rp_view text, enum script_range_kind kind, uint64_t *value_out)
 {
-    int64_t duration_ns = 0;
-    int error = 0;
     switch (kind) {
-    case SCRIPT_RANGE_DURATION:
-        error = script_literal_duration(text, SCRIPT_UNSIGNED, &duration_ns);
-        *value_out = (uint64_t)duration_ns;
-        break;
-    case SCRIPT_RANGE_SIZE: error = script_literal_size(text, value_out); break;
-    case SCRIPT_RANGE_COUNT: error = rp_quantity_count(text, value_out); break;
+    case SCRIPT_RANGE_SIZE: return rp_quantity_size(text, 1, value_out);
+    case SCRIPT_RANGE_COUNT: return rp_quantity_count(text, value_out);
+    default: return script_literal_duration(text, SCRIPT_UNSIGNED, (int64_t *)value_out);
     }
-    return error;
 }
 
 /* Where the two dots of a range are; the length when there are none. */
@@ -108,21 +85,14 @@ int script_literal_range(struct rp_view text, enum script_range_kind kind,
                          struct sim_range *range_out)
 {
     struct rp_view low, high;
-    struct sim_range range = {0, 0};
     int error = split_range(text, &low, &high);
     if (error == 0) {
-        error = read_end(low, kind, &range.low);
+        error = read_end(low, kind, &range_out->low);
     }
     if (error == 0) {
-        error = read_end(high, kind, &range.high);
+        error = read_end(high, kind, &range_out->high);
     }
-    if (error == 0 && range.low > range.high) {
-        error = RP_ERR_TYPE;
-    }
-    if (error == 0) {
-        *range_out = range;
-    }
-    return error;
+    return error == 0 && range_out->low > range_out->high ? RP_ERR_TYPE : error;
 }
 
 int script_literal_signed_range(struct rp_view text, int64_t *low_ns_out, int64_t *high_ns_out)

@@ -22,8 +22,6 @@ RP_MUST_USE int script_literal_duration(struct rp_view text, enum script_sign si
                                         int64_t *duration_ns_out);
 RP_MUST_USE int script_literal_seconds(double seconds, enum script_sign sign,
                                        int64_t *duration_ns_out);
-/* "64KiB", "1MB"; without a unit it counts bytes. */
-RP_MUST_USE int script_literal_size(struct rp_view text, uint64_t *size_bytes_out);
 /* A count, or a size in bytes, given as a number. */
 RP_MUST_USE int script_literal_count(double number, uint64_t *count_out);
 /* "1ms..5ms", "3..7", or a single literal of the kind. Ends without a unit mean what a plain number

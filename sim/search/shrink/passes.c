@@ -1,6 +1,7 @@
 #include "sim/search/shrink/passes.h"
 
 #include "protocol/base/panic.h"
+#include "protocol/base/quantity.h"
 #include "protocol/release.h"
 #include "sim/base/lua/host.h"
 #include "sim/base/text.h"
@@ -38,7 +39,7 @@ static void push_clamped_count(lua_State *lua, uint64_t count)
 static int size(lua_State *lua)
 {
     uint64_t size_bytes = 0;
-    int error = script_literal_size(text_argument(lua), &size_bytes);
+    int error = rp_quantity_size(text_argument(lua), 1, &size_bytes);
     push_clamped_count(lua, size_bytes);
     return error == 0;
 }

@@ -160,7 +160,7 @@ TEST(durations_are_exact_or_refused, .end = ROWS(durations))
 TEST(sizes_are_whole_bytes, .end = ROWS(sizes))
 {
     uint64_t size = 0;
-    int error = script_literal_size(rp_view_text(sizes[_i].text), &size);
+    int error = rp_quantity_size(rp_view_text(sizes[_i].text), 1, &size);
     ck_assert_msg(error == sizes[_i].error, "row %d '%s': %d", _i, sizes[_i].text, error);
     ck_assert_msg(error != 0 || size == sizes[_i].expected, "row %d '%s'", _i, sizes[_i].text);
 }
