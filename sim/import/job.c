@@ -23,8 +23,16 @@ bool import_fail(struct import_job *job, struct import_file_location place, cons
     return false;
 }
 
+bool import_fail_for_memory(struct import_job *job, struct import_file_location place)
+{
+    return import_fail(
+        job, place,
+        "too many objects: their relevant fields take more than %zu MiB; export only one namespace",
+        job->memory_bytes_max >> 20);
+}
+
 bool import_check_memory(struct import_job *job, struct import_file_location place)
 {
-    return job->kept_bytes > IMPORT_MEMORY_BYTES ? import_fail(job, place, IMPORT_MEMORY_ADVICE)
-                                                 : !import_has_failed(job);
+    return job->kept_bytes > job->memory_bytes_max ? import_fail_for_memory(job, place)
+                                                   : !import_has_failed(job);
 }

@@ -5,9 +5,9 @@
 #include "sim/base/arena.h"
 #include "sim/import/import.h"
 
-#define IMPORT_MEMORY_BYTES ((size_t)128 << 20)
-#define IMPORT_MEMORY_ADVICE                                                                       \
-    "too many objects: their relevant fields take more than 128 MiB; export only one namespace"
+/* The memory limits. An incident needs about 300 bytes for each event and 2 KiB for each pod. */
+#define IMPORT_MANIFESTS_MIB_MAX 256u
+#define IMPORT_INCIDENT_MIB_MAX  2048u
 
 struct import_file_location {
     const char *file;
@@ -20,12 +20,14 @@ struct import_job {
     struct sim_alloc_scope scope;         /* owns memory that is released when the import ends */
     struct rp_arena arena;                /* allocates from `scope` */
     size_t kept_bytes;                    /* an estimate of the memory that the readers hold */
+    size_t memory_bytes_max;              /* for the readers and Lua together */
 };
 
 /* Records the job's first error and returns false. */
 bool import_fail(struct import_job *job, struct import_file_location place, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 bool import_has_failed(const struct import_job *job);
+bool import_fail_for_memory(struct import_job *job, struct import_file_location place);
 /* Fails the job if the readers hold too much memory. Returns false if the job has failed for any reason. */
 bool import_check_memory(struct import_job *job, struct import_file_location place);
 

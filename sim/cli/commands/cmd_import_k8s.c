@@ -169,8 +169,9 @@ const struct cli_command cli_import_k8s_command = {
         "every and bytes; the parameter after is how long a replay continues after the last "
         "event.\n\n"
         "The input is JSON or YAML in UTF-8 or UTF-16, a directory of such files (without its "
-        "subdirectories), or - for standard input. The limits are 8 MiB per object, 128 MiB of "
-        "relevant objects, 1,000 pods, and 24 h and 20,000 lines per incident.\n",
+        "subdirectories), or - for standard input. The limits are 8 MiB per object, 256 MiB of "
+        "memory for manifests and 2 GiB for events, 1,000 pods, and 24 h and 20,000 lines per "
+        "incident.\n",
     .options = option_rows,
     .epilogue = "exit codes:\n"
                 "  0  the scenario was written\n"

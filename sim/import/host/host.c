@@ -7,8 +7,12 @@
 #include "sim/import/host/native.h"
 #include "sim/import/read/items.h"
 
-/* Garbage takes time, so the sum of all allocations is limited too. The sum restarts with each object that is read. */
-#define ALLOCATED_BYTES_MAX (8 * IMPORT_MEMORY_BYTES)
+#define INCIDENT_MODULE "sim.import.incident.incident"
+
+/* Garbage takes time, so the sum of all allocations is limited too. After each object that is read, it may reach this
+ * many bytes plus a multiple of the memory in use. */
+#define ALLOWANCE_BYTES  ((size_t)1 << 30)
+#define ALLOWANCE_FACTOR 8
 
 struct import_run {
     struct import_job job;
@@ -20,7 +24,7 @@ struct import_run {
     json_t *output;        /* owned; the result of the function */
     lua_State *lua;
     const struct import_parsed_object *item; /* the object that is being passed to Lua */
-    size_t heap_bytes, allocated_bytes;
+    size_t heap_bytes, allowance_bytes;
     bool is_limited;
 };
 
@@ -29,12 +33,12 @@ static void *allocate_within_limit(void *context, void *block, size_t old_bytes,
     struct import_run *run = context;
     old_bytes = block == NULL ? 0 : old_bytes;
     const size_t heap_bytes = run->heap_bytes - old_bytes + new_bytes;
-    if (new_bytes > old_bytes) {
-        if (run->is_limited && (heap_bytes + run->job.kept_bytes > IMPORT_MEMORY_BYTES ||
-                                run->allocated_bytes > ALLOCATED_BYTES_MAX)) {
+    if (run->is_limited && new_bytes > old_bytes) {
+        if (heap_bytes + run->job.kept_bytes > run->job.memory_bytes_max ||
+            new_bytes - old_bytes > run->allowance_bytes) {
             return NULL;
         }
-        run->allocated_bytes += new_bytes - old_bytes;
+        run->allowance_bytes -= new_bytes - old_bytes;
     }
     run->heap_bytes = heap_bytes;
     if (new_bytes == 0) {
@@ -50,7 +54,7 @@ static void fail_with_lua_error(struct import_job *job, struct import_file_locat
 {
     char shown[IMPORT_SHOWN_BYTES];
     if (strcmp(message, "not enough memory") == 0) {
-        (void)import_fail(job, place, IMPORT_MEMORY_ADVICE);
+        (void)import_fail_for_memory(job, place);
     }
     (void)import_fail(job, place, "internal error: %s", import_printable(message, shown));
 }
@@ -117,7 +121,7 @@ static void consume_item(void *context, const struct import_parsed_object *item)
     struct import_run *run = reading->run;
     lua_State *lua = run->lua;
     run->item = item;
-    run->allocated_bytes = 0;
+    run->allowance_bytes = ALLOWANCE_BYTES + ALLOWANCE_FACTOR * run->heap_bytes;
     lua_pushcfunction(lua, call_consumer);
     lua_pushlightuserdata(lua, run);
     lua_pushvalue(lua, 2);
@@ -224,6 +228,7 @@ static void call_import(lua_State *lua, void *context)
     sim_lua_push_json(lua, run->options);
     lua_setfield(lua, -2, "options");
     sim_lua_push_function(lua, run->module, run->function);
+    run->allowance_bytes = ALLOWANCE_BYTES;
     run->is_limited = true;
     lua_call(lua, 0, 1);
     run->is_limited = false;
@@ -236,7 +241,10 @@ static json_t *run_import(struct import_run run, const struct import_options *op
 {
     struct sim_builder error = {0};
     *result_out = (struct import_result){.scenario = NULL};
-    run.job = (struct import_job){.options = options, .result = result_out};
+    const size_t memory_mib_max = strcmp(run.module, INCIDENT_MODULE) == 0
+                                      ? IMPORT_INCIDENT_MIB_MAX
+                                      : IMPORT_MANIFESTS_MIB_MAX;
+    run.job = (struct import_job){options, result_out, .memory_bytes_max = memory_mib_max << 20};
     sim_alloc_scope_init(&run.job.scope, sim_libc_alloc());
     rp_arena_init(&run.job.arena, &run.job.scope.alloc);
     run.options = options_json(&run);
@@ -269,8 +277,7 @@ bool import_incident(const struct import_file *events, const struct import_file 
                      const struct import_options *options, struct import_result *result_out)
 {
     const struct import_file files[] = {*events, pods == NULL ? *events : *pods};
-    return import_scenario("sim.import.incident.incident", files, pods == NULL ? 1 : 2, options,
-                           result_out);
+    return import_scenario(INCIDENT_MODULE, files, pods == NULL ? 1 : 2, options, result_out);
 }
 
 bool import_manifests(const struct import_file *files, size_t file_count,

@@ -150,6 +150,7 @@ local function new_event_record(event, reference, message)
     series = native.hash(text_at(event, "metadata.name")), line = place.line,
   }
   if field:find("^spec%.initContainers") or field:find("^spec%.ephemeralContainers") then
+    record.container = nil -- With a ninth field, the table would double in size.
     record.is_init_container = true
   end
   return record

@@ -2,7 +2,8 @@
 --
 -- A record is an event, which Kubernetes may have aggregated from `count` occurrences between `first_s` and `last_s`,
 -- or a time in the status of a pod (`is_from_status`). It has a `type`, a `reason` and a `line`. Its `container` is nil
--- if it concerns the whole pod. `series` is a hash of the event's name, which identifies updates of the same event.
+-- if it concerns the whole pod or `is_init_container`. `series` is a hash of the event's name, which identifies updates
+-- of the same event.
 --
 -- A step is one occurrence, with a `time_s`, a `type`, a `reason` and an `object`. It may be `is_estimated` or
 -- `is_from_status`. It `is_late` if it is a repeated BackOff event, whose crash may have been reported already.

@@ -95,6 +95,21 @@ int import_input_next_byte(struct import_input *input)
     return byte;
 }
 
+size_t import_input_next_plain_text(struct import_input *input, char *text_out, size_t room_bytes)
+{
+    static const bool is_structure[128] = {
+        ['"'] = 1, [','] = 1, ['['] = 1, [']'] = 1, ['{'] = 1, ['}'] = 1};
+    const uint8_t *text = (const uint8_t *)input->bytes + input->at;
+    size_t length = 0;
+    while (length < room_bytes && text[length] >= ' ' && text[length] < 128 &&
+           !is_structure[text[length]]) {
+        length += 1;
+    }
+    memcpy(text_out, text, length);
+    input->at += length;
+    return length;
+}
+
 const char *import_input_peek_text(struct import_input *input)
 {
     refill_buffer(input);

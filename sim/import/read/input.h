@@ -26,6 +26,8 @@ struct import_input {
 /* Both functions return the next byte, or IMPORT_END. Only the second consumes the byte. */
 int import_input_peek(struct import_input *input);
 int import_input_next_byte(struct import_input *input);
+/* Consumes and copies printable ASCII, up to the next byte that structures JSON. Returns its length, which may be 0. */
+size_t import_input_next_plain_text(struct import_input *input, char *text_out, size_t room_bytes);
 /* Returns true if the file begins like JSON. Consumes nothing. */
 bool import_input_is_json(struct import_input *input);
 /* Returns the next 4,000 bytes or more, or the rest of the file, without consuming them. The text is valid until the

@@ -54,24 +54,27 @@ static bool fail_expected(struct json_reader *reader, const char *cause)
     return fail_syntax(reader, cause);
 }
 
-/* Feeds Jansson one byte per call, because Jansson discards bytes that it has read ahead. Jansson would read past a
- * number or keyword to find its end, so this function reports end of input there. */
+/* Feeds Jansson in pieces within which no value can end, because Jansson discards bytes that it has read ahead.
+ * Jansson would read past a number or keyword to find its end, so this function reports end of input there. */
 static size_t feed_json_parser(void *buffer, size_t room_bytes, void *context)
 {
     struct json_reader *reader = context;
-    (void)room_bytes;
-    if (reader->is_word) {
-        int next = import_input_peek(reader->input);
-        if (next == ',' || next == '}' || next == ']' || is_blank(next)) {
-            return 0;
-        }
+    struct import_item_size *size = &reader->items->size;
+    const int next = reader->is_word ? import_input_peek(reader->input) : 0;
+    if (next == ',' || next == '}' || next == ']' || is_blank(next)) {
+        return 0;
     }
-    int byte = import_input_next_byte(reader->input);
-    reader->is_truncated = byte == IMPORT_END;
-    reader->items->size.text_bytes += 1;
-    reader->items->size.value_count += byte == ',' || byte == '{' || byte == '[';
-    *(char *)buffer = (char)byte;
-    return reader->is_truncated || import_is_item_too_large(reader->items->size) ? 0 : 1;
+    size_t length =
+        reader->is_word ? 0 : import_input_next_plain_text(reader->input, buffer, room_bytes);
+    if (length == 0) {
+        const int byte = import_input_next_byte(reader->input);
+        reader->is_truncated = byte == IMPORT_END;
+        size->value_count += byte == ',' || byte == '{' || byte == '[';
+        *(char *)buffer = (char)byte;
+        length = 1;
+    }
+    size->text_bytes += length;
+    return reader->is_truncated || import_is_item_too_large(*size) ? 0 : length;
 }
 
 /* Jansson reads all numbers as reals, so that none is too large. This turns whole numbers back into integers. */

@@ -425,20 +425,39 @@ TEST(every_truncation_is_refused)
     sim_text_clear(&text);
 }
 
-/* The importer's memory is limited to 128 MiB. Each Service has 1,111 copies of a text of 7,000
- * bytes, so 20 exceed the limit. */
+/* The importer's memory is limited to 256 MiB for manifests. Each Service has 1,111 copies of a
+ * text of 7,000 bytes, so 40 exceed the limit. */
 TEST(kept_objects_are_limited)
 {
     struct sim_builder text = {NULL, 0, 0};
-    for (int count = 0; count < 20; count += 1) {
+    for (int count = 0; count < 40; count += 1) {
         sim_builder_text(&text, "---\nkind: Service\na: &a ");
         memset(sim_builder_extend(&text, 7000), 'x', 7000);
         sim_builder_text(&text, "\nb: &b " TEN("*a") "c: &c " TEN("*b") "d: " TEN("*c"));
     }
     struct import_result result = import_with_defaults(text.bytes, NULL);
     ck_assert_msg(import_starts_with(result.error, "in:") &&
-                      strstr(result.error, "more than 128 MiB") != NULL,
+                      strstr(result.error, "more than 256 MiB") != NULL,
                   "%s", result.error);
+    sim_builder_clear(&text);
+}
+
+/* Events of all namespaces are mostly about other applications. Those of 100,000 pods need more than 128 MiB. */
+TEST(events_of_a_large_cluster_are_accepted, .is_left_out = !is_long)
+{
+    struct sim_builder text = {NULL, 0, 0};
+    for (int pod = 0; pod < 100000; pod += 1) {
+        sim_builder_format(&text,
+                           "{\"regarding\": {\"kind\": \"Pod\", \"name\": \"app%d-0\"}, "
+                           "\"reason\": \"Killing\", \"eventTime\": \"2026-03-14T10:00:00Z\"}\n",
+                           pod);
+    }
+    const struct import_options options = {.selections = (const char *[]){"app7"},
+                                           .selection_count = 1};
+    struct import_result result = import_with_options(sim_builder_view(&text), "", options);
+    ck_assert_str_eq(result.error, "");
+    ck_assert_ptr_nonnull(strstr(result.summary, "99999 events of other applications"));
+    import_result_clear(&result);
     sim_builder_clear(&text);
 }
 
