@@ -5,11 +5,19 @@
 
 #include "sim/cluster/world_internal.h"
 
-/* ---- Leases: in the hands of another cluster ----------------------------------------------------- */
-
-static struct rp_view lease_host(const struct sim_lease *lease)
+static void remove_host(struct sim_released_hosts *hosts, size_t row)
 {
-    return rp_view_text(lease->host);
+    hosts->count -= 1;
+    memmove(&hosts->rows[row], &hosts->rows[row + 1], (hosts->count - row) * sizeof hosts->rows[0]);
+}
+
+static void add_host(struct sim_released_hosts *hosts, const struct sim_pod *pod, const char *host)
+{
+    if (hosts->count == SIM_RELEASED_HOST_MAX) {
+        remove_host(hosts, 0);
+    }
+    hosts->rows[hosts->count].pod = pod;
+    memcpy(hosts->rows[hosts->count++].host, host, SIM_ADDRESS_BYTES_MAX);
 }
 
 static bool may_hold(const struct sim_pod *pod, const struct sim_pod *former)
@@ -33,93 +41,58 @@ static struct sim_pod *pick_holder(struct sim_run *run, const struct sim_pod *fo
     return NULL;
 }
 
-static void end_lease(struct sim_run *run, size_t row)
+/* A NULL `target` ends the forwarding. */
+static void forward_lease(struct sim_run *run, size_t row, const char *target)
 {
-    sim_net_forward(run->net, lease_host(&run->leases[row]), rp_view_make(NULL, 0));
-    run->lease_count -= 1;
-    memmove(&run->leases[row], &run->leases[row + 1],
-            (run->lease_count - row) * sizeof run->leases[0]);
-}
-
-static bool lease_out(struct sim_run *run, const struct sim_pod *former)
-{
-    struct sim_pod *holder = pick_holder(run, former);
-    if (holder == NULL) {
-        return false;
-    }
-    if (run->lease_count == SIM_VACANCY_MAX) {
-        end_lease(run, 0);
-    }
-    struct sim_lease *lease = &run->leases[run->lease_count++];
-    run->lease_total += 1;
-    lease->holder = holder;
-    memcpy(lease->host, former->host, sizeof lease->host);
-    sim_net_forward(run->net, lease_host(lease), rp_view_text(holder->host));
-    return true;
+    sim_net_forward(run->net, rp_view_text(run->leases.rows[row].host), rp_view_text(target));
 }
 
 /* A pod that moves takes along what it holds. */
 void sim_pod_keep_leases(struct sim_pod *pod)
 {
     struct sim_run *run = pod->world->run;
-    for (size_t row = 0; row < run->lease_count; row += 1) {
-        if (run->leases[row].holder == pod) {
-            sim_net_forward(run->net, lease_host(&run->leases[row]), rp_view_text(pod->host));
+    for (size_t row = 0; row < run->leases.count; row += 1) {
+        if (run->leases.rows[row].pod == pod) {
+            forward_lease(run, row, pod->host);
         }
     }
-}
-
-/* ---- Vacancies: nobody's until somebody needs one ------------------------------------------------ */
-
-static void end_vacancy(struct sim_run *run, size_t row)
-{
-    run->vacancy_count -= 1;
-    memmove(&run->vacancies[row], &run->vacancies[row + 1],
-            (run->vacancy_count - row) * sizeof run->vacancies[0]);
 }
 
 void sim_pod_vacate(struct sim_pod *pod)
 {
     struct sim_run *run = pod->world->run;
     sim_net_vacate(run->net, sim_pod_address(pod));
-    if (!run->is_address_reused || lease_out(run, pod)) {
+    if (!run->is_address_reused) {
         return;
     }
-    if (run->vacancy_count == SIM_VACANCY_MAX) {
-        end_vacancy(run, 0);
+    const struct sim_pod *holder = pick_holder(run, pod);
+    if (holder == NULL) {
+        add_host(&run->vacancies, pod, pod->host);
+        return;
     }
-    struct sim_vacancy *vacancy = &run->vacancies[run->vacancy_count++];
-    vacancy->former = pod;
-    memcpy(vacancy->host, pod->host, sizeof vacancy->host);
+    if (run->leases.count == SIM_RELEASED_HOST_MAX) {
+        forward_lease(run, 0, NULL);
+    }
+    add_host(&run->leases, holder, pod->host);
+    forward_lease(run, run->leases.count - 1, holder->host);
+    run->lease_total += 1;
 }
 
-/* The oldest address that another pod left. */
-static bool take_vacancy(struct sim_pod *pod)
-{
-    struct sim_run *run = pod->world->run;
-    size_t row = 0;
-    while (row < run->vacancy_count && run->vacancies[row].former == pod) {
-        row += 1;
-    }
-    if (row == run->vacancy_count) {
-        return false;
-    }
-    memcpy(pod->host, run->vacancies[row].host, sizeof pod->host);
-    end_vacancy(run, row);
-    return true;
-}
-
-static void draw_host(struct sim_pod *pod)
-{
-    uint64_t number = ++pod->world->run->address_count;
-    (void)snprintf(pod->host, sizeof pod->host, "10.%u.%u.%u", (unsigned)(number >> 16 & 255),
-                   (unsigned)(number >> 8 & 255), (unsigned)(number & 255));
-}
-
+/* The oldest address that another pod left, or else a new one. */
 void sim_pod_new_address(struct sim_pod *pod)
 {
-    if (!take_vacancy(pod)) {
-        draw_host(pod);
+    struct sim_released_hosts *vacancies = &pod->world->run->vacancies;
+    size_t row = 0;
+    while (row < vacancies->count && vacancies->rows[row].pod == pod) {
+        row += 1;
+    }
+    if (row < vacancies->count) {
+        memcpy(pod->host, vacancies->rows[row].host, sizeof pod->host);
+        remove_host(vacancies, row);
+    } else {
+        uint64_t number = ++pod->world->run->address_count;
+        (void)snprintf(pod->host, sizeof pod->host, "10.%u.%u.%u", (unsigned)(number >> 16 & 255),
+                       (unsigned)(number >> 8 & 255), (unsigned)(number & 255));
     }
     (void)snprintf(pod->address, sizeof pod->address, "%.100s:9100", pod->host);
     sim_pod_advertised(pod, ":9200", pod->raft_address);
@@ -133,8 +106,8 @@ void sim_world_stale_names(struct sim_world *world, rp_time_ns stale_ns, bool is
     if (is_address_reused) {
         return;
     }
-    run->vacancy_count = 0;
-    while (run->lease_count > 0) {
-        end_lease(run, run->lease_count - 1);
+    run->vacancies.count = 0;
+    while (run->leases.count > 0) {
+        forward_lease(run, --run->leases.count, NULL);
     }
 }

@@ -106,7 +106,7 @@ struct sim_check_port {
     /* The pod's files and log were restored from a snapshot. */
     void (*disk_restored)(struct check_pod *pod);
 
-    /* ---- Network and memory (port_watch.h) ---- */
+    /* ---- Network and memory (port_watch.c) ---- */
     void (*conn_opened)(struct check_pod *pod, uint64_t conn, bool is_inbound);
     /* The node receives bytes, and processes them until call_ends. */
     void (*call_begins)(struct check_pod *pod, uint64_t conn, struct rp_chunk bytes);

@@ -1,9 +1,7 @@
 #include "sim/cluster/converge.h"
 
 #include "protocol/limits.h"
-#include "sim/cluster/truth.h"
 #include "sim/cluster/world_internal.h"
-#include "sim/net/net.h"
 
 /* ---- Arithmetic that stays at the most ------------------------------------------------------- */
 
@@ -79,15 +77,14 @@ static rp_time_ns backoffs(uint64_t attempts)
 }
 
 /* Of one file, when every worker of every other node has its share of the slowest link. */
-static rp_time_ns transfer(const struct sim_converge *converge)
+static rp_time_ns transfer(const struct sim_converge *converge, uint64_t size_bytes)
 {
     if (converge->slowest_bytes_per_s == 0) {
         return 0;
     }
-    uint64_t sharers = times(greatest(converge->workers, 1), greatest(converge->candidates, 1));
-    uint64_t bytes = times(converge->size_max_bytes, sharers);
-    uint64_t whole_s = bytes / converge->slowest_bytes_per_s;
-    return times(plus(whole_s, 1), RP_NS_PER_S);
+    uint64_t sharers = times(greatest(converge->workers, 1), converge->candidates);
+    uint64_t bytes = times(size_bytes, sharers);
+    return times(plus(bytes / converge->slowest_bytes_per_s, 1), RP_NS_PER_S);
 }
 
 void sim_converge_finish(struct sim_converge *converge, uint64_t node_count, uint64_t entry_count,
@@ -95,14 +92,13 @@ void sim_converge_finish(struct sim_converge *converge, uint64_t node_count, uin
 {
     uint64_t workers = greatest(converge->workers, 1);
     converge->candidates = node_count > 1 ? node_count - 1 : 1;
-    converge->entry_count = entry_count;
-    converge->size_max_bytes = size_max_bytes;
     converge->rescan_ns = RP_RESCAN_FIRST_NS;
     converge->fetches_ns =
         times(times(converge->attempts, converge->candidates), converge->fetch_timeout_ns);
     converge->backoffs_ns = backoffs(converge->attempts);
     uint64_t rounds = entry_count / workers + (entry_count % workers != 0);
-    rp_time_ns each_ns = plus(plus(converge->dial_ns, converge->ack_ns), transfer(converge));
+    rp_time_ns each_ns =
+        plus(plus(converge->dial_ns, converge->ack_ns), transfer(converge, size_max_bytes));
     converge->transfers_ns = times(rounds, each_ns);
     converge->health_ns = times(3, converge->health_interval_ns);
     converge->total_ns = plus(plus(plus(converge->rescan_ns, converge->fetches_ns),
@@ -112,38 +108,34 @@ void sim_converge_finish(struct sim_converge *converge, uint64_t node_count, uin
 
 /* ---- A world's ------------------------------------------------------------------------------- */
 
-static uint64_t greatest_size(struct sim_world *world)
+static struct sim_converge converge_of(struct sim_world *world, uint64_t bytes_per_s)
 {
-    uint64_t most_bytes = 0;
-    size_t place = sim_truth_place(world->truth, rp_view_text(""));
-    const struct sim_truth_file *file;
-    while ((file = sim_truth_registered(world->truth, &place)) != NULL) {
-        most_bytes = greatest(most_bytes, file->version == NULL ? 0 : file->version->length_bytes);
+    struct sim_converge converge;
+    uint64_t up_count = 0, size_max_bytes = 0;
+    sim_converge_begin(&converge, &world->spec);
+    converge.slowest_bytes_per_s = least(converge.slowest_bytes_per_s, bytes_per_s);
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        if (sim_pod_is_up(world->pods[index])) {
+            add_config(&converge, &world->pods[index]->config);
+            up_count += 1;
+        }
     }
-    return most_bytes;
+    const struct sim_truth_file *file;
+    for (size_t place = 0; (file = sim_truth_registered(world->truth, &place)) != NULL;) {
+        size_max_bytes =
+            greatest(size_max_bytes, file->version == NULL ? 0 : file->version->length_bytes);
+    }
+    sim_converge_finish(&converge, up_count, sim_truth_registered_count(world->truth),
+                        size_max_bytes);
+    return converge;
 }
 
 void sim_world_converge(struct sim_world *world, struct sim_converge *converge_out)
 {
-    uint64_t up_count = 0;
-    sim_converge_begin(converge_out, &world->spec);
-    for (size_t index = 0; index < world->pod_count; index += 1) {
-        const struct sim_pod *pod = world->pods[index];
-        if (sim_pod_is_up(pod)) {
-            add_config(converge_out, sim_pod_config(pod));
-            up_count += 1;
-        }
-    }
-    sim_converge_finish(converge_out, up_count, sim_truth_registered_count(world->truth),
-                        greatest_size(world));
+    *converge_out = converge_of(world, 0);
 }
 
 rp_time_ns sim_world_converge_at(struct sim_world *world, uint64_t bytes_per_s)
 {
-    struct sim_converge converge;
-    sim_world_converge(world, &converge);
-    converge.slowest_bytes_per_s = least(converge.slowest_bytes_per_s, bytes_per_s);
-    sim_converge_finish(&converge, converge.candidates + 1, converge.entry_count,
-                        converge.size_max_bytes);
-    return converge.total_ns;
+    return converge_of(world, bytes_per_s).total_ns;
 }

@@ -22,7 +22,7 @@ struct sim_converge {
     rp_time_ns dial_ns, ack_ns;
     uint64_t slowest_bytes_per_s; /* 0: takes no time */
     /* Of the cluster. */
-    uint64_t candidates, entry_count, size_max_bytes;
+    uint64_t candidates;
     /* The terms, and their sum. */
     rp_time_ns rescan_ns, fetches_ns, backoffs_ns, transfers_ns, health_ns, total_ns;
 };

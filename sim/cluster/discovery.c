@@ -21,11 +21,11 @@ static void set_dns_record(struct sim_world *world, const char *key, const char 
                            const char *host)
 {
     if (host[0] == '\0') {
-        sim_dns_remove(world->dns, sim_world_true_now(world), rp_view_text(key));
+        sim_dns_remove(world->run->dns, sim_world_true_now(world), rp_view_text(key));
         return;
     }
-    sim_dns_set(world->dns, sim_world_true_now(world), rp_view_text(service), rp_view_text(key),
-                rp_view_text(host));
+    sim_dns_set(world->run->dns, sim_world_true_now(world), rp_view_text(service),
+                rp_view_text(key), rp_view_text(host));
 }
 
 void sim_pod_publish(struct sim_pod *pod, const char *host)
@@ -72,11 +72,9 @@ void sim_pod_advertised(const struct sim_pod *pod, const char *port,
 
 static void add_seed(struct sim_builder *seeds, const struct sim_pod *pod, struct rp_view id)
 {
-    char address[2 * SIM_ADDRESS_BYTES_MAX];
-    (void)snprintf(address, sizeof address, POD_NAME PORT ",", clamp_pod_id_length(id.length_bytes),
-                   (const char *)id.bytes, pod->world->spec.cluster.name);
     if (!rp_view_equal(id, sim_pod_id(pod))) { /* as in Arc, a node is not its own seed */
-        sim_builder_text(seeds, address);
+        sim_builder_format(seeds, POD_NAME PORT ",", clamp_pod_id_length(id.length_bytes),
+                           (const char *)id.bytes, pod->world->spec.cluster.name);
     }
 }
 

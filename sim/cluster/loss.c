@@ -2,6 +2,8 @@
 
 #include <stdio.h>
 
+#include "sim/base/builder.h"
+#include "sim/base/memory.h"
 #include "sim/cluster/world_internal.h"
 
 const char *sim_loss_cause_name(enum sim_loss_cause cause)
@@ -101,90 +103,60 @@ static void format_duration(rp_time_ns duration_ns, char text_out[32])
     }
 }
 
-/* Explains the loss of a file that no disk had when its registration was committed. The writer may lose its disk
- * between proposing the registration and the commit. */
-static void explain_missing_at_commit(const struct sim_truth_file *file,
-                                      char text_out[SIM_LOSS_TEXT_BYTES])
+/* Returns the cause of a loss, followed by `when` and `rest`. */
+static char *explain(const struct sim_copies *copies, const char *when, const char *rest)
 {
-    const struct sim_pod *pod = file->copies.pod;
-    char before[32];
-    if (pod != NULL && pod->volume_lost_ns != 0 && pod->volume_lost_ns <= file->copies.lost_ns) {
-        format_duration(file->copies.lost_ns - pod->volume_lost_ns, before);
-        (void)snprintf(text_out, SIM_LOSS_TEXT_BYTES,
-                       "%s lost its volume with the only copy %s before the commit", pod->label,
-                       before);
-    } else {
-        (void)snprintf(text_out, SIM_LOSS_TEXT_BYTES, "no disk had it when it was committed");
-    }
+    /* The words before and after the pod's name. */
+    static const struct {
+        const char *before, *after;
+    } PHRASES[] = {
+        [SIM_LOSS_VOLUME] = {"", " was killed and lost its volume"},
+        [SIM_LOSS_RESTORED] = {"the volume of ", " was restored from a snapshot"},
+        [SIM_LOSS_POWER] = {"", " lost it in a crash, before it was synced,"},
+        [SIM_LOSS_DAMAGED] = {"it was damaged on the disk of ", ""},
+        [SIM_LOSS_REMOVED] = {"the scenario removed it from the disk of ", ""},
+        [SIM_LOSS_DELETED] = {"", " deleted it"},
+        [SIM_LOSS_OVERWRITTEN] = {"", " overwrote it with a version that was never committed,"},
+        [SIM_LOSS_ABSENT] = {"", " never had a complete copy"},
+    };
+    RP_ASSERT(copies->cause >= SIM_LOSS_VOLUME && copies->cause <= SIM_LOSS_ABSENT);
+    const char *after = copies->cause == SIM_LOSS_VOLUME && copies->was_stopped
+                            ? " was stopped gracefully and lost its volume"
+                            : PHRASES[copies->cause].after;
+    return sim_format("%s%s%s %s %s", PHRASES[copies->cause].before, copies->pod->label, after,
+                      when, rest);
 }
 
-/* The words before and after the pod's name in the explanation of a loss. */
-struct loss_phrase {
-    const char *before, *after;
-};
-
-static struct loss_phrase phrase_for_loss_cause(const struct sim_copies *copies)
+char *sim_loss_explain_unregistered(const struct sim_copies *copies)
 {
-    switch (copies->cause) {
-    case SIM_LOSS_VOLUME:
-        return (struct loss_phrase){"", copies->was_stopped
-                                            ? " was stopped gracefully and lost its volume"
-                                            : " was killed and lost its volume"};
-    case SIM_LOSS_RESTORED:
-        return (struct loss_phrase){"the volume of ", " was restored from a snapshot"};
-    case SIM_LOSS_POWER:
-        return (struct loss_phrase){"", " lost it in a crash, before it was synced,"};
-    case SIM_LOSS_DAMAGED: return (struct loss_phrase){"it was damaged on the disk of ", ""};
-    case SIM_LOSS_REMOVED:
-        return (struct loss_phrase){"the scenario removed it from the disk of ", ""};
-    case SIM_LOSS_DELETED: return (struct loss_phrase){"", " deleted it"};
-    case SIM_LOSS_OVERWRITTEN:
-        return (struct loss_phrase){"", " overwrote it with a version that was never committed,"};
-    case SIM_LOSS_ABSENT: return (struct loss_phrase){"", " never had a complete copy"};
-    case SIM_LOSS_UNDONE:
-    case SIM_LOSS_UNREGISTERED:
-    case SIM_LOSS_NONE: break;
-    }
-    return (struct loss_phrase){"", ""};
+    return explain(copies, "before", "the file was registered");
 }
 
-void sim_loss_explain_unregistered(const struct sim_copies *copies,
-                                   char text_out[SIM_LOSS_TEXT_BYTES])
-{
-    struct loss_phrase words = phrase_for_loss_cause(copies);
-    (void)snprintf(text_out, SIM_LOSS_TEXT_BYTES, "%s%s%s before the file was registered",
-                   words.before, copies->pod->label, words.after);
-}
-
-void sim_loss_explain_undone(const struct sim_copies *undoing, bool is_shown,
-                             char text_out[SIM_LOSS_TEXT_BYTES])
-{
-    (void)snprintf(text_out, SIM_LOSS_TEXT_BYTES,
-                   "the cluster continued from the log of %s, which lacked its registration; %s",
-                   undoing->pod->label,
-                   is_shown ? "a disk still has the file, but no query reads it"
-                            : "no disk has it any more");
-}
-
-void sim_loss_say(const struct sim_truth_file *file, char text_out[SIM_LOSS_TEXT_BYTES])
+char *sim_loss_explain(const struct sim_truth_file *file)
 {
     const struct sim_copies *copies = &file->copies;
-    char after[32];
-    text_out[0] = '\0';
-    if (copies->cause == SIM_LOSS_ABSENT) {
-        explain_missing_at_commit(file, text_out);
-    } else if (copies->cause != SIM_LOSS_NONE && copies->lost_ns < file->commit_ns) {
-        struct loss_phrase words = phrase_for_loss_cause(copies);
-        (void)snprintf(text_out, SIM_LOSS_TEXT_BYTES, "%s%s%s before it became current again",
-                       words.before, copies->pod->label, words.after);
-    } else if (copies->cause != SIM_LOSS_NONE) {
-        struct loss_phrase words = phrase_for_loss_cause(copies);
-        /* The rows of a merge or a rewrite had copies in the files that it was made from. */
-        bool was_alone =
-            copies->count_max == 1 && (file->version == NULL || file->version->source_count == 0);
-        format_duration(copies->lost_ns - file->commit_ns, after);
-        (void)snprintf(text_out, SIM_LOSS_TEXT_BYTES, "%s%s%s %s after the commit; %s",
-                       words.before, copies->pod->label, words.after, after,
-                       was_alone ? "it was never replicated" : "that was the last copy");
+    const struct sim_pod *pod = copies->pod;
+    char duration[32];
+    if (copies->cause == SIM_LOSS_NONE) {
+        return sim_copy_text("");
     }
+    if (copies->cause == SIM_LOSS_ABSENT) {
+        /* The writer may lose its disk between proposing the registration and the commit. */
+        if (pod == NULL || pod->volume_lost_ns == 0 || pod->volume_lost_ns > copies->lost_ns) {
+            return sim_format("no disk had it when it was committed");
+        }
+        format_duration(copies->lost_ns - pod->volume_lost_ns, duration);
+        return sim_format("%s lost its volume with the only copy %s before the commit", pod->label,
+                          duration);
+    }
+    if (copies->lost_ns < file->commit_ns) {
+        return explain(copies, "before", "it became current again");
+    }
+    /* The rows of a merge or a rewrite had copies in the files that it was made from. */
+    const bool was_alone =
+        copies->count_max == 1 && (file->version == NULL || file->version->source_count == 0);
+    format_duration(copies->lost_ns - file->commit_ns, duration);
+    return explain(copies, duration,
+                   was_alone ? "after the commit; it was never replicated"
+                             : "after the commit; that was the last copy");
 }

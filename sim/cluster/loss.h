@@ -64,13 +64,8 @@ void sim_loss_version(struct sim_copies *copies, const struct sim_pod *pod,
 #define SIM_LOSS_MARK "gone-" /* followed by the cause */
 void sim_loss_mark(const struct sim_pod *pod, struct rp_view path, enum sim_loss_cause cause);
 
-#define SIM_LOSS_TEXT_BYTES 320
-/* Writes why the file is lost, as a sentence without a final period. */
-void sim_loss_say(const struct sim_truth_file *file, char text_out[SIM_LOSS_TEXT_BYTES]);
-void sim_loss_explain_unregistered(const struct sim_copies *copies,
-                                   char text_out[SIM_LOSS_TEXT_BYTES]);
-/* Explains an undone registration. `is_shown` means that some disk still has the bytes. */
-void sim_loss_explain_undone(const struct sim_copies *undoing, bool is_shown,
-                             char text_out[SIM_LOSS_TEXT_BYTES]);
+/* These functions return why a file is lost, as a sentence without a final period. The caller frees it. */
+char *sim_loss_explain(const struct sim_truth_file *file);
+char *sim_loss_explain_unregistered(const struct sim_copies *copies);
 
 #endif

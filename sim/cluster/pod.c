@@ -51,10 +51,7 @@ enum rp_release sim_pod_release(const struct sim_pod *pod)
 
 enum sim_pod_state sim_pod_state(const struct sim_pod *pod)
 {
-    if (pod->is_frozen && pod->state != SIM_POD_DOWN) {
-        return SIM_POD_PAUSED;
-    }
-    return pod->state;
+    return pod->is_frozen && pod->state != SIM_POD_DOWN ? SIM_POD_PAUSED : pod->state;
 }
 
 bool sim_pod_is_up(const struct sim_pod *pod)
@@ -85,6 +82,15 @@ struct rp_consensus_status sim_pod_consensus_status(const struct sim_pod *pod)
                                         .term = report->term};
 }
 
+struct rp_node_inspection sim_pod_inspect(const struct sim_pod *pod)
+{
+    struct rp_node_inspection inspection = {0};
+    if (pod->node != NULL) {
+        rp_node_inspect(pod->node, &inspection);
+    }
+    return inspection;
+}
+
 uint64_t sim_pod_life(const struct sim_pod *pod)
 {
     return pod->life;
@@ -113,11 +119,6 @@ struct sim_world *sim_pod_world(struct sim_pod *pod)
 bool sim_pod_is_gone(const struct sim_pod *pod)
 {
     return pod->is_gone;
-}
-
-struct sim_pod *sim_pod_successor(const struct sim_pod *pod)
-{
-    return pod->successor;
 }
 
 struct sim_store *sim_pod_store(struct sim_pod *pod)
@@ -250,25 +251,6 @@ void sim_pod_new_folder(struct sim_pod *pod)
     pod->folder = sim_raft_folder_new(&world->alloc, raft_id);
 }
 
-void sim_pod_new_volume(struct sim_pod *pod)
-{
-    struct sim_world *world = pod->world;
-    const struct sim_storage_spec *storage = &world->spec.storage;
-    struct sim_store_spec spec = {
-        .name = sim_pod_label(pod),
-        .number = pod->number,
-        .owner = pod,
-        .read_bytes_per_s = storage->read_bytes_per_s,
-        .write_bytes_per_s = storage->write_bytes_per_s,
-        .hash_bytes_per_s = storage->hash_bytes_per_s == 0 ? SIM_HASH_BYTES_PER_S : 0,
-        .sync_ns = storage->sync_ns,
-        .latency_ns = storage->latency_ns,
-        .capacity_bytes = storage->capacity_bytes,
-    };
-    pod->store = sim_store_new(world->disks, &spec);
-    sim_pod_new_folder(pod);
-}
-
 bool sim_pod_has(struct sim_pod *pod, struct rp_view path)
 {
     const struct sim_truth *truth = pod->world->truth;
@@ -291,7 +273,7 @@ bool sim_pod_has(struct sim_pod *pod, struct rp_view path)
 
 bool sim_pod_holds_all(const struct sim_pod *pod)
 {
-    return sim_truth_missing_count(pod->world->truth, pod) == 0;
+    return pod->missing_count == 0;
 }
 
 int sim_pod_sha256(struct sim_pod *pod, struct rp_view path, char hex_out[64])
@@ -341,28 +323,34 @@ size_t sim_pod_counted_voters(const struct sim_pod *pod, uint64_t *ids_out, size
     }
     const struct rp_bridge *bridge = sim_consensus_raft_bridge(pod->raft);
     size_t member_count = rp_bridge_members(bridge, NULL, 0), count = 0;
-    struct rp_member_view *members =
-        sim_must(rp_allocate(sim_libc_alloc(), (member_count + 1) * sizeof *members));
+    struct rp_member_view *members = sim_calloc(member_count + 1, sizeof *members);
     (void)rp_bridge_members(bridge, members, member_count);
     for (size_t row = 0; row < member_count; row += 1) {
         if (members[row].rank == RP_MEMBER_VOTER && count++ < max) {
             ids_out[count - 1] = members[row].raft_id;
         }
     }
-    rp_release(sim_libc_alloc(), members);
+    free(members);
     return count;
 }
 
 void sim_pod_mark(const struct sim_pod *pod, const char *name, struct rp_view text)
 {
-    sim_trace_mark(pod->world->trace, sim_event_queue_now(pod->world->queue), name,
-                   sim_pod_label(pod), text);
+    sim_trace_mark(pod->world->trace, sim_world_true_now(pod->world), name, sim_pod_label(pod),
+                   text);
 }
 
 void sim_pod_publish_fault(const struct sim_pod *pod, struct sim_fault_record fault)
 {
     fault.node = sim_pod_label(pod);
-    sim_trace_fault(pod->world->trace, sim_event_queue_now(pod->world->queue), &fault);
+    sim_trace_fault(pod->world->trace, sim_world_true_now(pod->world), &fault);
+}
+
+void sim_pod_record_fault(const struct sim_pod *pod, const char *name, enum sim_fault_kind kind,
+                          struct rp_view text)
+{
+    sim_reach_fault(sim_world_reach(pod->world), name);
+    sim_pod_publish_fault(pod, (struct sim_fault_record){kind, .text = text});
 }
 
 void sim_pod_scrub(struct sim_pod *pod)
@@ -400,15 +388,13 @@ static int write_back(struct sim_pod *pod, struct rp_view path, bool is_damage, 
 
 int sim_pod_remove(struct sim_pod *pod, struct rp_view path)
 {
-    sim_pod_publish_fault(pod, (struct sim_fault_record){SIM_FAULT_REMOVE, .text = path});
-    sim_reach_fault(sim_world_reach(pod->world), "remove");
+    sim_pod_record_fault(pod, "remove", SIM_FAULT_REMOVE, path);
     return damaged(pod, write_back(pod, path, false, sim_store_remove(current_store(pod), path)));
 }
 
 int sim_pod_corrupt(struct sim_pod *pod, struct rp_view path, enum sim_store_damage kind)
 {
-    sim_reach_fault(sim_world_reach(pod->world), "corrupt");
-    sim_pod_publish_fault(pod, (struct sim_fault_record){SIM_FAULT_CORRUPT, .text = path});
+    sim_pod_record_fault(pod, "corrupt", SIM_FAULT_CORRUPT, path);
     const int error = sim_store_damage(current_store(pod), path, kind);
     return damaged(pod, write_back(pod, path, true, error));
 }
@@ -514,11 +500,9 @@ static int64_t furthest_wall(const struct sim_run *run)
     return furthest_ns;
 }
 
-static void hostile_over(void *context, uint64_t argument)
+static void hostile_over(void *pod, uint64_t argument)
 {
-    struct sim_pod *pod = context;
     (void)argument;
-    pod->hostile_event = 0;
     sim_pod_set_hostile(pod, NULL, 0);
 }
 
@@ -549,16 +533,14 @@ static void note_hostile(const struct sim_pod *pod, rp_time_ns duration_ns)
 void sim_pod_set_hostile(struct sim_pod *pod, const struct fault_hostile_spec *spec,
                          rp_time_ns duration_ns)
 {
-    static const struct fault_hostile_spec HONEST;
     if (spec == NULL && !pod->is_hostile) {
         return;
     }
     sim_world_cancel(pod->world, pod->hostile_event);
-    pod->hostile_event = 0;
     pod->is_hostile = spec != NULL;
     pod->was_hostile = true;
     pod->world->check->turns_hostile(pod->checked);
-    pod->hostile_spec = spec == NULL ? HONEST : *spec;
+    pod->hostile_spec = spec == NULL ? (struct fault_hostile_spec){0} : *spec;
     note_hostile(pod, duration_ns);
     if (pod->hostile != NULL) {
         fault_hostile_set(pod->hostile, spec);
@@ -653,18 +635,15 @@ void sim_pod_set_capacity(struct sim_pod *pod, uint64_t capacity_bytes)
 
 void sim_pod_heal(struct sim_pod *pod)
 {
-    static const struct fault_disk_spec HEALTHY;
     if (!sim_store_is_healthy(pod->store)) {
-        sim_pod_set_disk(pod, &HEALTHY);
+        sim_pod_set_disk(pod, &(struct fault_disk_spec){0});
     }
     sim_pod_mend_snapshot(pod);
     sim_pod_set_hostile(pod, NULL, 0);
     sim_pod_set_memory_fault(pod, 0, 0);
     set_wall(pod, furthest_wall(pod->world->run));
     pod->stop_at_event = 0;
-    if (pod->is_frozen) {
-        sim_pod_thaw(pod);
-    }
+    sim_pod_thaw(pod);
 }
 
 /* Those that say how things are now, not how often something happened. */
@@ -676,11 +655,8 @@ static bool is_gauge(const char *name)
 /* Reads the counters of the running process, or zeros. */
 static void read_counters(const struct sim_pod *pod, uint64_t values_out[RP_PULL_COUNTER_COUNT])
 {
-    struct rp_node_inspection inspection = {0};
+    const struct rp_node_inspection inspection = sim_pod_inspect(pod);
     const json_t *reported = pod->node == NULL && pod->report != NULL ? pod->report->stats : NULL;
-    if (pod->node != NULL) {
-        rp_node_inspect(pod->node, &inspection);
-    }
     for (size_t row = 0; row < RP_PULL_COUNTER_COUNT; row += 1) {
         values_out[row] =
             reported != NULL
@@ -710,17 +686,4 @@ struct sim_node_counters sim_pod_counters(struct sim_pod *pod)
         node.counters[row].value = pod->counters[row] + values[row];
     }
     return node;
-}
-
-/* ---- Birth and death ----------------------------------------------------------------------------- */
-
-void sim_pod_clear(struct sim_pod *pod)
-{
-    sim_pod_free_snapshots(pod);
-    sim_store_free(pod->store);
-    sim_raft_folder_free(pod->folder);
-    sim_clock_free(pod->clock);
-    rp_entry_pool_free(pod->pool);
-    rp_entry_pool_free(pod->memory_fault.pool);
-    rp_config_clear(&pod->config);
 }

@@ -60,13 +60,9 @@ struct sim_world *sim_pod_world(struct sim_pod *pod);
 bool sim_pod_is_gone(
     const struct sim_pod *pod); /* replaced by a new identity: never starts again */
 
-/* Who was last ordered to take its place under another identity; NULL: nobody. */
-struct sim_pod *sim_pod_successor(const struct sim_pod *pod);
-
-/* Completion of something that takes virtual time. Comes from an event, exactly once; error 0, or
- * RP_ERR_STOPPED when the node died first, RP_ERR_CANCELLED when the story was dropped. */
+/* Completion of something that takes virtual time. It is an event with the argument 0, unless the run ends first. */
 struct sim_wait {
-    void (*done)(void *context, int error);
+    sim_event_fn done;
     void *context;
 };
 
@@ -82,8 +78,7 @@ void sim_pod_set_config(struct sim_pod *pod, const struct rp_config *config);
 void sim_pod_pause(struct sim_pod *pod, rp_time_ns duration_ns);
 /* Returns false if the process is not frozen. Otherwise `run` is called from an event when it thaws or ends, before its
  * overdue timers, like a request that has waited in a socket. */
-bool sim_pod_defer_if_frozen(struct sim_pod *pod, void (*run)(void *context, uint64_t argument),
-                             void *context);
+bool sim_pod_defer_if_frozen(struct sim_pod *pod, sim_event_fn run, void *context);
 
 struct sim_replace_spec {
     bool is_new_identity;
@@ -100,13 +95,11 @@ struct sim_replace_spec {
 RP_MUST_USE int sim_pod_replace(struct sim_pod *pod, const struct sim_replace_spec *spec,
                                 struct sim_pod **successor_out);
 
-/* A second pod with the id, role, zone, release and configuration of `pod`, which may be up or down. It has an
- * empty volume and a new address, and does not boot before sim_pod_start. Errors: RP_ERR_FULL
+/* A second pod with the id, role, zone, release and configuration of `pod`, which may be up or down, except for what
+ * `changes` sets. It has an empty volume and a new address, and does not boot before sim_pod_start. Errors: RP_ERR_FULL
  * (SIM_NODE_COUNT_MAX), RP_ERR_INVALID (a name such as "reader-2#2" is another pod's id). */
-RP_MUST_USE int sim_pod_twin(struct sim_pod *pod, struct sim_pod **twin_out);
-/* The same with the release, configuration, zone and capacity of `changes`, where it has them. */
-RP_MUST_USE int sim_pod_twin_as(struct sim_pod *pod, const struct sim_add_spec *changes,
-                                struct sim_pod **twin_out);
+RP_MUST_USE int sim_pod_twin(struct sim_pod *pod, const struct sim_add_spec *changes,
+                             struct sim_pod **twin_out);
 
 /* Fetches are answered badly from now on, in later lives too, until another call, `duration_ns` (0:
  * no end) or the end of the story. NULL: honest again. The spec is copied; what its `context` points

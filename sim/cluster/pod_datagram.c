@@ -33,9 +33,9 @@ static const struct message_block *holder_of(struct rp_chunk chunk)
                : NULL;
 }
 
-/* One reference, the caller's; */
-static struct rp_block *block_new(struct sim_world *world, struct sim_raft_message *message,
-                                  bool is_authentic, uint64_t bytes_hash)
+/* The caller gets the only reference. */
+static struct message_block *block_new(struct sim_world *world, struct sim_raft_message *message,
+                                       bool is_authentic, uint64_t bytes_hash)
 {
     struct message_block *holder = sim_must(rp_allocate(&world->alloc, sizeof *holder));
     holder->block = (struct rp_block){&MESSAGE_BLOCK, 1, (const uint8_t *)"", 1};
@@ -43,7 +43,7 @@ static struct rp_block *block_new(struct sim_world *world, struct sim_raft_messa
     holder->message = sim_raft_message_retain(message);
     holder->is_authentic = is_authentic;
     holder->bytes_hash = bytes_hash;
-    return &holder->block;
+    return holder;
 }
 
 void sim_world_trust_consensus(struct sim_world *world)
@@ -65,7 +65,7 @@ void sim_pod_send_message(void *context, struct rp_view address, struct sim_raft
     if (pod->endpoint == NULL || address.length_bytes == 0) {
         return;
     }
-    struct rp_block *block = block_new(pod->world, message, true, 0);
+    struct rp_block *block = &block_new(pod->world, message, true, 0)->block;
     address = sim_pod_connected_address(pod, message, address);
     sim_net_datagram(pod->endpoint, address, rp_chunk_of(block), size_bytes);
     rp_block_release(block);
@@ -206,11 +206,10 @@ int sim_pod_raft_chunk(struct sim_pod *receiver, struct rp_view bytes, struct rp
     if (error != 0) {
         return error;
     }
-    struct rp_block *block = block_new(world, message, is_authentic, hash_of(bytes));
-    memcpy(((struct message_block *)(void *)block)->mac,
-           bytes.bytes + bytes.length_bytes - RP_SHA256_HEX, RP_SHA256_HEX);
+    struct message_block *holder = block_new(world, message, is_authentic, hash_of(bytes));
+    memcpy(holder->mac, bytes.bytes + bytes.length_bytes - RP_SHA256_HEX, RP_SHA256_HEX);
     sim_raft_message_release(message);
-    *chunk_out = rp_chunk_of(block);
+    *chunk_out = rp_chunk_of(&holder->block);
     return 0;
 }
 

@@ -4,6 +4,7 @@
 #include "sim/base/memory.h"
 #include "sim/cluster/history.h"
 #include "sim/cluster/pod_memory.h"
+#include "sim/cluster/reads.h"
 #include "sim/cluster/world_internal.h"
 #include "sim/engine/heap.h"
 
@@ -20,23 +21,16 @@ static sim_event schedule(struct sim_pod *pod, rp_time_ns delay_ns, sim_event_fn
     return sim_world_after(pod->world, delay_ns, SIM_EVENT_POD, run, pod, pod->number);
 }
 
-static enum sim_serving serving_of(const struct sim_pod *pod)
-{
-    if (pod->keeper == NULL) {
-        return SIM_SERVING_IF_READY;
-    }
-    const bool admits_queries = pod->node != NULL
-                                    ? !rp_node_is_query_gated(pod->node)
-                                    : pod->report != NULL && !pod->report->is_query_gated;
-    return pod->is_in_service && admits_queries ? SIM_SERVING_YES : SIM_SERVING_NO;
-}
-
 /* Reports whether the node answers queries. A frozen node does not. */
 static void note_serving(struct sim_pod *pod)
 {
     static const char *const TEXTS[] = {
         [SIM_SERVING_IF_READY] = "", [SIM_SERVING_NO] = "no", [SIM_SERVING_YES] = "yes"};
-    enum sim_serving serving = serving_of(pod);
+    enum sim_serving serving = SIM_SERVING_IF_READY;
+    if (pod->keeper != NULL) {
+        serving =
+            pod->is_in_service && !sim_pod_is_query_gated(pod) ? SIM_SERVING_YES : SIM_SERVING_NO;
+    }
     if (serving != pod->serving) {
         pod->serving = serving;
         sim_pod_mark(pod, "serving", rp_view_text(TEXTS[serving]));
@@ -172,7 +166,32 @@ static void on_crashed(void *context, uint64_t argument)
     }
 }
 
-static void on_consensus_failed(void *context, const char *reason);
+static void end_failed(void *context, uint64_t argument)
+{
+    struct sim_pod *pod = context;
+    (void)argument;
+    pod->crash_event = 0;
+    end_life(pod, true, false);
+}
+
+static void note_failure(struct sim_pod *pod, const char *reason)
+{
+    (void)snprintf(pod->boot_note, sizeof pod->boot_note, "%s", reason);
+    sim_world_log(pod->world, sim_pod_label(pod), reason);
+}
+
+/* The process ends with an error. Unless it lacked memory it would do so again, so nobody but a keeper starts it. */
+static void on_consensus_failed(void *context, const char *reason)
+{
+    struct sim_pod *pod = context;
+    note_failure(pod, reason);
+    if (pod->crash_event == 0) {
+        sim_pod_hold(pod);
+        pod->is_frozen = true; /* no event reaches a process that is gone */
+        pod->crash_event =
+            schedule(pod, 0, pod->memory_fault.chance != 0 ? on_crashed : end_failed);
+    }
+}
 
 static void observe(void *context, const struct rp_observation *observation)
 {
@@ -216,28 +235,6 @@ static void note_raft(void *context, enum sim_raft_note note, const uint64_t det
     }
 }
 
-static void end_failed(void *context, uint64_t argument)
-{
-    struct sim_pod *pod = context;
-    (void)argument;
-    pod->crash_event = 0;
-    end_life(pod, true, false);
-}
-
-/* The process ends with an error. Unless it lacked memory it would do so again, so nobody but a keeper starts it. */
-static void on_consensus_failed(void *context, const char *reason)
-{
-    struct sim_pod *pod = context;
-    (void)snprintf(pod->boot_note, sizeof pod->boot_note, "%s", reason);
-    sim_world_log(pod->world, sim_pod_label(pod), reason);
-    if (pod->crash_event == 0) {
-        sim_pod_hold(pod);
-        pod->is_frozen = true; /* no event reaches a process that is gone */
-        pod->crash_event =
-            schedule(pod, 0, pod->memory_fault.chance != 0 ? on_crashed : end_failed);
-    }
-}
-
 static int make_raft(struct sim_pod *pod)
 {
     struct sim_world *world = pod->world;
@@ -258,7 +255,7 @@ static int make_raft(struct sim_pod *pod)
         .disk_latency_ns = world->spec.storage.latency_ns,
         .disk_sync_ns = world->spec.storage.sync_ns,
         .forced_generation = sim_history_take_order(pod),
-        .traits = sim_world_traits(pod->world, pod->release),
+        .traits = sim_world_traits(world, pod->release),
         .founders = world->founders,
         .founder_count = pod->is_bootstrap ? world->founder_count : 0,
         .log = pod->ports.log,
@@ -364,8 +361,7 @@ static int make_ports(struct sim_pod *pod)
         make_ideal(pod);
     }
     if (error == 0) {
-        pod->watch = sim_port_watch_new(world->check, pod->checked, world->truth,
-                                        &world->run->memory, &pod->ports);
+        sim_pod_watch_ports(pod);
     }
     return error;
 }
@@ -391,27 +387,14 @@ static void free_consensus(struct sim_pod *pod, bool is_kill, bool is_host)
     pod->ideal = NULL;
 }
 
-/* Whoever awaited the end of this life is told from an event of its own. */
-struct told_wait {
-    struct sim_wait wait;
-    struct sim_world *world;
-};
-
-static void tell_wait(void *context, uint64_t argument)
+/* Each wait ends in an event of its own. */
+static void end_waits(struct sim_pod *pod, enum sim_event_kind kind, const struct sim_wait *waits,
+                      size_t *count)
 {
-    struct told_wait *told = context;
-    (void)argument;
-    struct sim_wait wait = told->wait;
-    sim_world_let_go(told->world, told);
-    wait.done(wait.context, 0);
-}
-
-static void tell_soon(struct sim_world *world, const struct sim_wait *wait)
-{
-    struct told_wait *told = sim_world_hold(world, sizeof *told);
-    told->wait = *wait;
-    told->world = world;
-    (void)sim_event_queue_add(world->queue, 0, SIM_EVENT_POD, tell_wait, told, 0);
+    for (size_t row = 0; row < *count; row += 1) {
+        (void)sim_world_after(pod->world, 0, kind, waits[row].done, waits[row].context, 0);
+    }
+    *count = 0;
 }
 
 bool sim_pod_defer_if_frozen(struct sim_pod *pod, sim_event_fn run, void *context)
@@ -420,18 +403,14 @@ bool sim_pod_defer_if_frozen(struct sim_pod *pod, sim_event_fn run, void *contex
         return false;
     }
     *SIM_APPEND_IN(&pod->world->held.alloc, pod->deferred, pod->deferred_count, pod->deferred_max) =
-        (struct sim_deferred){run, context};
+        (struct sim_wait){run, context};
     return true;
 }
 
 static void unfreeze(struct sim_pod *pod)
 {
     pod->is_frozen = false;
-    for (size_t row = 0; row < pod->deferred_count; row += 1) {
-        (void)sim_world_after(pod->world, 0, SIM_EVENT_WORKLOAD, pod->deferred[row].run,
-                              pod->deferred[row].context, 0);
-    }
-    pod->deferred_count = 0;
+    end_waits(pod, SIM_EVENT_WORKLOAD, pod->deferred, &pod->deferred_count);
 }
 
 static void end_life(struct sim_pod *pod, bool is_kill, bool is_host)
@@ -445,7 +424,7 @@ static void end_life(struct sim_pod *pod, bool is_kill, bool is_host)
     cancel_event(pod, &pod->thaw_event);
     cancel_event(pod, &pod->crash_event);
     cancel_event(pod, &pod->hash_event);
-    cancel_event(pod, &pod->life_event);
+    cancel_event(pod, &pod->stopped_event);
     world->check->life_ends(pod->checked, is_kill);
     sim_lag_life_ends(world->run->copies, pod->number, sim_world_true_now(world));
     sim_pod_keep_counters(pod);
@@ -457,8 +436,6 @@ static void end_life(struct sim_pod *pod, bool is_kill, bool is_host)
         rp_node_free(pod->node);
         pod->node = NULL;
     }
-    sim_port_watch_free(pod->watch);
-    pod->watch = NULL;
     fault_hostile_free(pod->hostile);
     pod->hostile = NULL;
     free_consensus(pod, is_kill, is_host);
@@ -492,10 +469,7 @@ static void end_life(struct sim_pod *pod, bool is_kill, bool is_host)
     sim_pod_note_state(pod);
     sim_trace_note(world->trace, is_kill ? "life-killed" : "life-stopped", pod->label,
                    strlen(pod->label));
-    for (size_t row = 0; row < pod->wait_count; row += 1) {
-        tell_soon(world, &pod->waits[row]);
-    }
-    pod->wait_count = 0;
+    end_waits(pod, SIM_EVENT_POD, pod->waits, &pod->wait_count);
     sim_pod_notify_keeper(pod);
 }
 
@@ -503,8 +477,7 @@ static void end_life(struct sim_pod *pod, bool is_kill, bool is_host)
 
 static void fail_boot(struct sim_pod *pod, const char *note)
 {
-    (void)snprintf(pod->boot_note, sizeof pod->boot_note, "%s", note);
-    sim_world_log(pod->world, sim_pod_label(pod), note);
+    note_failure(pod, note);
     pod->state = SIM_POD_BOOTING;
     end_life(pod, true, false);
 }
@@ -523,7 +496,7 @@ static struct rp_entry_pool *pool_of(struct sim_pod *pod)
          (pod->world->spec.seed % 4 == 0 && pod->world->spec.cluster.file_count == 0))) {
         sim_must_succeed(rp_entry_pool_new(&pod->world->alloc, &pod->pool));
     }
-    return pod->pool != NULL ? pod->pool : pod->world->pool;
+    return pod->pool != NULL ? pod->pool : pod->world->run->pool;
 }
 
 static int make_node(struct sim_pod *pod, char note[160])
@@ -538,20 +511,10 @@ static int make_node(struct sim_pod *pod, char note[160])
         .has_clustering_license = pod->world->spec.cluster.has_clustering_license,
     };
     int error = rp_node_new(&options, &pod->node, note);
-    if (error != 0) {
-        return error;
+    if (error == 0) {
+        sim_pod_watch_node(pod);
     }
-    const struct rp_consensus_events *events =
-        sim_port_watch_consensus(pod->watch, rp_node_consensus_events(pod->node));
-    const struct rp_net_events *heard =
-        sim_port_watch_events(pod->watch, rp_node_net_events(pod->node));
-    sim_endpoint_events(pod->endpoint, fault_hostile_events(pod->hostile, heard));
-    if (pod->raft != NULL) {
-        sim_consensus_raft_bind(pod->raft, events);
-    } else {
-        sim_consensus_ideal_bind(pod->ideal, events);
-    }
-    return 0;
+    return error;
 }
 
 /* Returns false with the reason in `note`. */
@@ -647,11 +610,9 @@ void sim_pod_start(struct sim_pod *pod)
 
 /* ---- Stop and kill ------------------------------------------------------------------------------------- */
 
-static void end_stopped(void *context, uint64_t argument)
+static void end_stopped(void *pod, uint64_t argument)
 {
-    struct sim_pod *pod = context;
     (void)argument;
-    pod->life_event = 0;
     end_life(pod, false, false);
 }
 
@@ -660,7 +621,7 @@ static void on_node_stopped(void *context)
 {
     struct sim_pod *pod = context;
     pod->is_stopped = true;
-    pod->life_event = schedule(pod, 0, end_stopped);
+    pod->stopped_event = schedule(pod, 0, end_stopped);
 }
 
 /* A process that was ready has crashed, and is restarted as a simulated one is. Any other has refused to run. */
@@ -670,17 +631,13 @@ void sim_pod_exited(struct sim_pod *pod, const char *error)
         on_node_stopped(pod);
         return;
     }
-    error = error != NULL ? error : "the process exited with code 0";
-    (void)snprintf(pod->boot_note, sizeof pod->boot_note, "%s", error);
-    sim_world_log(pod->world, sim_pod_label(pod), error);
+    note_failure(pod, error != NULL ? error : "the process exited with code 0");
     pod->crash_event = schedule(pod, 0, sim_pod_is_ready(pod) ? on_crashed : end_failed);
 }
 
-static void on_grace_over(void *context, uint64_t argument)
+static void on_grace_over(void *pod, uint64_t argument)
 {
-    struct sim_pod *pod = context;
     (void)argument;
-    pod->grace_event = 0;
     sim_pod_kill(pod, false);
 }
 
@@ -708,33 +665,24 @@ static void begin_stop(struct sim_pod *pod)
     rp_ignore(rp_node_stop(pod->node, on_node_stopped, pod));
 }
 
-static void begin_grace(struct sim_pod *pod, rp_time_ns grace_ns)
-{
-    struct sim_world *world = pod->world;
-    pod->state = SIM_POD_STOPPING;
-    pod->grace_ns = grace_ns;
-    sim_reach_fault(sim_world_reach(world), "stop");
-    sim_pod_publish_fault(pod, (struct sim_fault_record){.kind = SIM_FAULT_STOP});
-    pod->grace_event = schedule(pod, grace_ns, on_grace_over);
-    sim_pod_note_state(pod);
-    world->check->stop_begins(pod->checked);
-}
-
 void sim_pod_stop(struct sim_pod *pod, rp_time_ns grace_ns, const struct sim_wait *wait)
 {
     struct sim_world *world = pod->world;
     sim_pod_cancel_boot(pod);
-    if (pod->state == SIM_POD_DOWN) {
-        if (wait != NULL) {
-            tell_soon(world, wait);
-        }
-        return;
-    }
     if (wait != NULL) {
         *SIM_APPEND_IN(&world->held.alloc, pod->waits, pod->wait_count, pod->wait_max) = *wait;
     }
+    if (pod->state == SIM_POD_DOWN) {
+        end_waits(pod, SIM_EVENT_POD, pod->waits, &pod->wait_count);
+        return;
+    }
     if (pod->state != SIM_POD_STOPPING) { /* else the node is told again, within the first grace */
-        begin_grace(pod, grace_ns);
+        pod->state = SIM_POD_STOPPING;
+        pod->grace_ns = grace_ns;
+        sim_pod_record_fault(pod, "stop", SIM_FAULT_STOP, rp_view_text(NULL));
+        pod->grace_event = schedule(pod, grace_ns, on_grace_over);
+        sim_pod_note_state(pod);
+        world->check->stop_begins(pod->checked);
     }
     if (!pod->is_frozen) { /* else it hears of it when it thaws */
         begin_stop(pod);
@@ -744,10 +692,7 @@ void sim_pod_stop(struct sim_pod *pod, rp_time_ns grace_ns, const struct sim_wai
 void sim_pod_kill(struct sim_pod *pod, bool is_host)
 {
     if (pod->state != SIM_POD_DOWN) {
-        sim_reach_fault(sim_world_reach(pod->world), "kill");
-        sim_pod_publish_fault(
-            pod,
-            (struct sim_fault_record){SIM_FAULT_KILL, .text = rp_view_text(is_host ? "host" : "")});
+        sim_pod_record_fault(pod, "kill", SIM_FAULT_KILL, rp_view_text(is_host ? "host" : ""));
     }
     sim_pod_cancel_boot(pod);
     end_life(pod, true, is_host);
@@ -789,11 +734,9 @@ void sim_pod_thaw(struct sim_pod *pod)
     }
 }
 
-static void on_thaw(void *context, uint64_t argument)
+static void on_thaw(void *pod, uint64_t argument)
 {
-    struct sim_pod *pod = context;
     (void)argument;
-    pod->thaw_event = 0;
     sim_pod_thaw(pod);
 }
 
@@ -802,8 +745,7 @@ void sim_pod_pause(struct sim_pod *pod, rp_time_ns duration_ns)
     if (pod->state == SIM_POD_DOWN) {
         return;
     }
-    sim_reach_fault(sim_world_reach(pod->world), "pause");
-    sim_pod_publish_fault(pod, (struct sim_fault_record){.kind = SIM_FAULT_PAUSE});
+    sim_pod_record_fault(pod, "pause", SIM_FAULT_PAUSE, rp_view_text(NULL));
     cancel_event(pod, &pod->thaw_event);
     sim_pod_hold(pod);
     pod->is_frozen = true;

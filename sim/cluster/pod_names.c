@@ -37,28 +37,23 @@ struct rp_view sim_pod_name(const struct sim_pod *pod)
     return rp_view_text(pod->has_twin ? pod->rank_name : pod->id);
 }
 
-static struct sim_pod *newest_pod_with_same_id(struct sim_world *world, struct sim_pod *first)
+struct sim_pod *sim_world_pod(struct sim_world *world, struct rp_view node_id)
 {
-    struct sim_pod *newest = first;
-    for (size_t index = 0; index < world->pod_count; index += 1) {
+    struct sim_pod *newest = rp_table_get(&world->pods_by_id, node_id);
+    for (size_t index = 0; newest != NULL && newest->has_twin && index < world->pod_count;
+         index += 1) {
         struct sim_pod *pod = world->pods[index];
-        if (has_id(pod, sim_pod_id(first)) && (newest->is_gone || !pod->is_gone)) {
+        if (has_id(pod, node_id) && (newest->is_gone || !pod->is_gone)) {
             newest = pod;
         }
     }
     return newest;
 }
 
-struct sim_pod *sim_world_pod(struct sim_world *world, struct rp_view node_id)
-{
-    struct sim_pod *first = rp_table_get(&world->pods_by_id, node_id);
-    return first != NULL && first->has_twin ? newest_pod_with_same_id(world, first) : first;
-}
-
 static struct sim_pod *find_pod_by_numbered_name(struct sim_world *world, struct rp_view name)
 {
     for (size_t index = 0; index < world->pod_count; index += 1) {
-        if (rp_view_equal(rp_view_text(world->pods[index]->rank_name), name)) {
+        if (rp_view_is(name, world->pods[index]->rank_name)) {
             return world->pods[index];
         }
     }
@@ -79,20 +74,10 @@ struct sim_pod *sim_world_once_named(struct sim_world *world, struct rp_view nam
 
 /* ---- Twins ------------------------------------------------------------------------------------ */
 
-static uint32_t count_pods_with_id(const struct sim_world *world, struct rp_view node_id)
-{
-    uint32_t count = 0;
-    for (size_t index = 0; index < world->pod_count; index += 1) {
-        count += has_id(world->pods[index], node_id);
-    }
-    return count;
-}
-
-int sim_pod_twin_as(struct sim_pod *pod, const struct sim_add_spec *changes,
-                    struct sim_pod **twin_out)
+int sim_pod_twin(struct sim_pod *pod, const struct sim_add_spec *changes, struct sim_pod **twin_out)
 {
     struct sim_world *world = pod->world;
-    const struct sim_add_spec spec = {
+    struct sim_add_spec spec = {
         .role = pod->role,
         .id = pod->id,
         .has_release = true,
@@ -106,19 +91,15 @@ int sim_pod_twin_as(struct sim_pod *pod, const struct sim_add_spec *changes,
     if (sim_world_pod(world, rp_view_text(pod->rank_name)) != NULL) {
         return RP_ERR_INVALID; /* the numbered name for the new pod is already another pod's id */
     }
-    int error = sim_world_new_ranked(world, &spec, count_pods_with_id(world, sim_pod_id(pod)) + 1,
-                                     twin_out);
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        spec.twin_count += has_id(world->pods[index], sim_pod_id(pod));
+    }
+    int error = sim_world_new_pod(world, &spec, twin_out);
     world->has_namesakes = world->has_namesakes || error == 0;
     for (size_t index = 0; error == 0 && index < world->pod_count; index += 1) {
         world->pods[index]->has_twin |= has_id(world->pods[index], sim_pod_id(pod));
     }
     return error;
-}
-
-int sim_pod_twin(struct sim_pod *pod, struct sim_pod **twin_out)
-{
-    static const struct sim_add_spec SAME;
-    return sim_pod_twin_as(pod, &SAME, twin_out);
 }
 
 /* ---- Aliases (behaviour.md 16) --------------------------------------------------------------- */
@@ -178,7 +159,7 @@ struct sim_pod *sim_pod_means(struct sim_pod *pod, struct rp_view name)
     if (!world->has_namesakes) {
         return meant;
     }
-    const struct rp_manifest *manifest = pod->node == NULL ? NULL : rp_node_manifest(pod->node);
+    const struct rp_manifest *manifest = sim_pod_manifest(pod);
     const struct rp_node_record *record =
         manifest == NULL ? NULL : rp_manifest_node(manifest, name);
     for (size_t index = 0; index < world->pod_count; index += 1) {
@@ -204,9 +185,6 @@ struct sim_pod *sim_world_origin(struct sim_world *world, const struct rp_observ
 struct rp_view sim_pod_peer_label(struct sim_pod *pod, const struct rp_observation *seen)
 {
     const struct sim_pod *peer = NULL;
-    if (!pod->world->has_namesakes) {
-        return seen->peer_id;
-    }
     if (seen->kind == RP_SEE_DIAL || seen->kind == RP_SEE_ACK || seen->kind == RP_SEE_FETCH_END) {
         peer = sim_pod_means(pod, seen->peer_id);
     } else if (seen->kind == RP_SEE_FILE_REGISTERED) {

@@ -1,5 +1,4 @@
 /* Replaces a pod by its successor, and moves or wipes its volume. */
-#include "sim/base/memory.h"
 #include "sim/cluster/world_internal.h"
 
 /* Held until the old life is over. */
@@ -34,7 +33,7 @@ static void lose_volume(struct sim_pod *pod, const struct fault_disk_spec *old_f
     }
     sim_pod_mark(pod, "volume-lost", rp_view_text(""));
     pod->harm = SIM_LOSS_VOLUME;
-    pod->volume_lost_ns = sim_event_queue_now(pod->world->queue);
+    pod->volume_lost_ns = sim_world_true_now(pod->world);
     sim_store_wipe(pod->store);
     pod->harm = SIM_LOSS_NONE;
     if (was_sick) {
@@ -88,7 +87,7 @@ static void hand_on_volume(struct sim_pod *old, struct sim_pod *successor)
 
 bool sim_pod_is_idle(const struct sim_pod *pod)
 {
-    return pod->state == SIM_POD_DOWN && pod->boot_event == 0 && pod->replace_count == 0;
+    return sim_pod_stays_down(pod) && pod->replace_count == 0;
 }
 
 void sim_pod_leave_address(struct sim_pod *pod)
@@ -120,13 +119,10 @@ void sim_pod_retire(struct sim_pod *pod, struct sim_pod *heir)
     }
 }
 
-static void on_old_life_over(void *context, int error)
+static void on_old_life_over(void *context, uint64_t argument)
 {
     struct succession *succession = context;
-    if (error != 0) { /* the run is over */
-        sim_world_let_go(succession->pod->world, succession);
-        return;
-    }
+    (void)argument;
     struct sim_pod *pod = succession->pod;
     struct sim_pod *successor = succession->successor;
     struct sim_world *world = pod->world;
@@ -145,8 +141,7 @@ static void on_old_life_over(void *context, int error)
         sim_pod_new_address(pod);
     }
     if (succession->spec.start_delay_ns != RP_TIME_NEVER) {
-        sim_pod_boot_at(successor,
-                        sim_event_queue_now(world->queue) + succession->spec.start_delay_ns);
+        sim_pod_boot_at(successor, sim_world_true_now(world) + succession->spec.start_delay_ns);
     }
     sim_world_let_go(world, succession);
     pod->replace_count -= 1;

@@ -1,8 +1,10 @@
-#include "sim/cluster/port_watch.h"
-
-#include "sim/base/memory.h"
-#include "sim/cluster/check_port.h"
-#include "sim/cluster/truth.h"
+/* The ports of one life, watched from outside: what the node asks of the network, of consensus and of
+ * memory passes through here on its way, unchanged, and the checkers hear of it.
+ *
+ *   node <--- port watch ---> whatever decorates or implements the ports
+ *
+ * It lies next to the node, so it sees what the node itself does, not what faults make of it. */
+#include "sim/cluster/world_internal.h"
 
 struct sim_port_watch {
     struct sim_alloc_watch *memory;     /* borrowed */
@@ -11,8 +13,8 @@ struct sim_port_watch {
     struct sim_truth *truth; /* borrowed */
     struct rp_net_port net;
     struct rp_consensus_port consensus;
-    struct rp_net_events node_events, events;
-    struct rp_consensus_events node_log, log;
+    struct rp_net_events node_events;
+    struct rp_consensus_events node_log;
 };
 
 /* ---- Calls of the node ------------------------------------------------------------------------- */
@@ -279,49 +281,38 @@ static bool on_expects_member(void *context)
 
 /* ---- Birth and death ----------------------------------------------------------------------------- */
 
-struct sim_port_watch *sim_port_watch_new(const struct sim_check_port *check, struct check_pod *pod,
-                                          struct sim_truth *truth, struct sim_alloc_watch *memory,
-                                          struct rp_ports *ports)
+void sim_pod_watch_ports(struct sim_pod *pod)
 {
-    struct sim_port_watch *watch = sim_allocate(memory->below, sizeof *watch);
-    watch->memory = memory;
-    watch->check = check;
-    watch->pod = pod;
-    watch->truth = truth;
-    watch->net = ports->net;
-    watch->consensus = ports->consensus;
-    watch->events = (struct rp_net_events){watch,       on_accepted, on_connected,
-                                           on_received, on_writable, on_ended};
-    ports->alloc = &memory->alloc;
+    struct sim_world *world = pod->world;
+    struct rp_ports *ports = &pod->ports;
+    struct sim_port_watch *watch =
+        pod->watch != NULL ? pod->watch : sim_world_hold(world, sizeof *watch);
+    *watch =
+        (struct sim_port_watch){&world->run->memory, world->check, pod->checked,
+                                world->truth,        ports->net,   .consensus = ports->consensus};
+    pod->watch = watch;
+    ports->alloc = &watch->memory->alloc;
     ports->net = (struct rp_net_port){watch,     net_listen, net_listen_stop, net_dial,  net_send,
                                       net_pause, net_close,  net_abort,       net_unsent};
     ports->consensus = (struct rp_consensus_port){
         watch, start, status,   is_member, awaits_vote, propose, read_index,  admit,
         expel, route, departed, transfer,  leave,       stop,    peer_session};
-    return watch;
 }
 
-const struct rp_net_events *sim_port_watch_events(struct sim_port_watch *watch,
-                                                  const struct rp_net_events *node_events)
+void sim_pod_watch_node(struct sim_pod *pod)
 {
-    watch->node_events = *node_events;
-    return &watch->events;
-}
-
-const struct rp_consensus_events *
-sim_port_watch_consensus(struct sim_port_watch *watch,
-                         const struct rp_consensus_events *node_events)
-{
-    watch->node_log = *node_events;
-    watch->log = (struct rp_consensus_events){
+    struct sim_port_watch *watch = pod->watch;
+    const struct rp_net_events net = {watch,       on_accepted, on_connected,
+                                      on_received, on_writable, on_ended};
+    const struct rp_consensus_events log = {
         watch,       on_apply,        on_restore,        on_snapshot, on_leader_changed,
         on_describe, on_vote_settled, on_expects_member, on_preview,  on_hold};
-    return &watch->log;
-}
-
-void sim_port_watch_free(struct sim_port_watch *watch)
-{
-    if (watch != NULL) {
-        rp_release(watch->memory->below, watch);
+    watch->node_events = *rp_node_net_events(pod->node);
+    watch->node_log = *rp_node_consensus_events(pod->node);
+    sim_endpoint_events(pod->endpoint, fault_hostile_events(pod->hostile, &net));
+    if (pod->raft != NULL) {
+        sim_consensus_raft_bind(pod->raft, &log);
+    } else {
+        sim_consensus_ideal_bind(pod->ideal, &log);
     }
 }

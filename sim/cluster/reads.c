@@ -30,13 +30,14 @@ bool sim_pod_is_query_gated(const struct sim_pod *pod)
 
 bool sim_pod_reads(struct sim_pod *pod, struct rp_view path)
 {
+    struct rp_node *node = sim_pod_node(pod);
     /* A real process is taken to read every file on its disk, as Arc does. */
-    const struct rp_manifest *manifest = pod->node == NULL ? NULL : rp_node_manifest(pod->node);
+    const struct rp_manifest *manifest = node == NULL ? NULL : rp_node_manifest(node);
     if (manifest == NULL || !rp_manifest_knows_merges(manifest)) {
         return true;
     }
     const struct rp_file_entry *entry = rp_manifest_file(manifest, path);
-    bool is_outdated = rp_node_has_outdated(sim_pod_node(pod), path);
+    bool is_outdated = rp_node_has_outdated(node, path);
     if (entry != NULL && (!is_outdated || is_entry_on_disk((const void *)&pod, entry))) {
         return !rp_manifest_is_waiting(manifest, path);
     }

@@ -20,15 +20,6 @@ static bool is_up(const struct sim_pod *pod)
     return !pod->is_gone && (sim_pod_is_up(pod) || pod->boot_event != 0);
 }
 
-static bool is_among(const struct sim_pod *pod, const struct sim_pod *const *pods, size_t pod_count)
-{
-    size_t row = 0;
-    while (row < pod_count && pods[row] != pod) {
-        row += 1;
-    }
-    return row < pod_count;
-}
-
 /* ---- The log --------------------------------------------------------------------------------- */
 
 struct voters {
@@ -48,7 +39,7 @@ static void find_voters(const struct sim_world *world, struct voters *voters)
     voters->count = 0;
     for (size_t index = 0; index < world->pod_count; index += 1) {
         const struct sim_pod *pod = world->pods[index];
-        if (pod->is_gone || pod->folder == NULL || sim_pod_is_foreign(pod)) {
+        if (pod->is_gone || sim_pod_is_foreign(pod)) {
             continue;
         }
         struct sim_raft_end end = sim_raft_folder_end(pod->folder);
@@ -70,8 +61,7 @@ static const struct sim_pod *pod_of_log(const struct sim_world *world, uint64_t 
     const struct sim_pod *found = NULL;
     for (size_t index = 0; index < world->pod_count; index += 1) {
         const struct sim_pod *pod = world->pods[index];
-        if (!pod->is_gone && pod->folder != NULL &&
-            sim_raft_folder_raft_id(pod->folder) == raft_id) {
+        if (!pod->is_gone && sim_raft_folder_raft_id(pod->folder) == raft_id) {
             found = pod;
             if (is_up(pod)) {
                 break;
@@ -83,7 +73,7 @@ static const struct sim_pod *pod_of_log(const struct sim_world *world, uint64_t 
 
 static bool has_vote(const struct voters *voters, const struct sim_pod *pod)
 {
-    uint64_t raft_id = pod->folder == NULL ? 0 : sim_raft_folder_raft_id(pod->folder);
+    uint64_t raft_id = sim_raft_folder_raft_id(pod->folder);
     size_t row = 0;
     while (row < voters->count && voters->ids[row] != raft_id) {
         row += 1;
@@ -98,9 +88,19 @@ struct absence {
     enum sim_recover_loss loss;
 };
 
-static bool is_volume_lost(const struct absence *absence)
+static bool is_absent(const struct absence *absence, const struct sim_pod *pod)
 {
-    return absence->loss == SIM_RECOVER_LOSS_VOLUME;
+    for (size_t row = 0; row < absence->pod_count; row += 1) {
+        if (absence->pods[row] == pod) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool has_lost_volume(const struct absence *absence, const struct sim_pod *pod)
+{
+    return absence->loss == SIM_RECOVER_LOSS_VOLUME && is_absent(absence, pod);
 }
 
 /* Of `pods` the largest group that `is_alike` puts together; of equal ones that of the first pod. */
@@ -135,10 +135,9 @@ static struct sim_recover_log judge_raft(const struct sim_world *world,
     struct sim_recover_log log = {.voter_count = voters.count};
     for (size_t row = 0; row < voters.count; row += 1) {
         const struct sim_pod *pod = pod_of_log(world, voters.ids[row]);
-        bool is_absent = pod != NULL && is_among(pod, absence->pods, absence->pod_count);
-        if (pod == NULL || (is_absent && is_volume_lost(absence))) {
+        if (pod == NULL || has_lost_volume(absence, pod)) {
             log.lost_count += 1;
-        } else if (is_up(pod) && !is_absent) {
+        } else if (is_up(pod) && !is_absent(absence, pod)) {
             up[up_count++] = pod;
             empty_count += sim_raft_folder_last_index(pod->folder) == 0;
         } else {
@@ -162,10 +161,9 @@ static struct sim_recover_log judge_ideal(const struct sim_world *world,
     bool has_up = false, has_down = false;
     for (size_t index = 0; index < world->pod_count; index += 1) {
         const struct sim_pod *pod = world->pods[index];
-        bool is_absent = is_among(pod, absence->pods, absence->pod_count);
-        bool is_lost = pod->is_gone || (is_absent && is_volume_lost(absence));
+        bool is_lost = pod->is_gone || has_lost_volume(absence, pod);
         if (!is_lost && sim_ideal_log_is_member(world->ideal_log, pod->ideal_raft_id)) {
-            bool runs = is_up(pod) && !is_absent && !is_outside(pod);
+            bool runs = is_up(pod) && !is_absent(absence, pod) && !is_outside(pod);
             has_up = has_up || runs;
             has_down = has_down || !runs;
         }
@@ -181,16 +179,16 @@ static struct sim_recover_log judge_ideal(const struct sim_world *world,
 static struct sim_recover_log judge_live(const struct sim_world *world,
                                          const struct absence *absence)
 {
+    if (absence->pod_count == 0) {
+        return (struct sim_recover_log){.voter_count = 1, .up_count = 1};
+    }
     size_t member_count = 0, down_count = 0;
     for (size_t index = 0; index < world->pod_count; index += 1) {
         const struct sim_pod *pod = world->pods[index];
         if (!pod->is_gone && !is_outside(pod)) {
             member_count += 1;
-            down_count += !is_up(pod) || is_among(pod, absence->pods, absence->pod_count);
+            down_count += !is_up(pod) || is_absent(absence, pod);
         }
-    }
-    if (absence->pod_count == 0) {
-        return (struct sim_recover_log){.voter_count = 1, .up_count = 1};
     }
     const size_t voter_max = world->spec.cluster.voter_max;
     const size_t voter_count = member_count < voter_max ? member_count : voter_max;
@@ -358,7 +356,7 @@ static bool has_joined(const struct sim_world *world, const struct sim_pod *pod)
     if (world->spec.cluster.consensus == SIM_CONSENSUS_IDEAL) {
         return sim_ideal_log_is_member(world->ideal_log, pod->ideal_raft_id);
     }
-    return pod->folder != NULL && sim_raft_folder_end(pod->folder).index != 0;
+    return sim_raft_folder_end(pod->folder).index != 0;
 }
 
 static bool has_taker(struct sim_world *world, struct sim_pod *pod, bool is_newcomer_one)
@@ -431,12 +429,9 @@ static bool is_taken(const struct sim_world *world, const struct sim_pod *pod,
     if (pod->is_gone || !sim_truth_holds(world->truth, pod, file)) {
         return false;
     }
-    switch (loss) {
-    case SIM_RECOVER_LOSS_PROCESS: return is_up(pod);
-    case SIM_RECOVER_LOSS_UNSYNCED: return !sim_store_is_durable(pod->store, file->path);
-    case SIM_RECOVER_LOSS_VOLUME: break;
-    }
-    return true;
+    return loss == SIM_RECOVER_LOSS_PROCESS
+               ? is_up(pod)
+               : loss == SIM_RECOVER_LOSS_VOLUME || !sim_store_is_durable(pod->store, file->path);
 }
 
 static bool is_kept(const struct sim_world *world, const struct absence *absence,
@@ -446,8 +441,7 @@ static bool is_kept(const struct sim_world *world, const struct absence *absence
         const struct sim_pod *pod = world->pods[index];
         if (is_staying(pod) && !pod->is_hostile && is_reachable(asker, pod) &&
             sim_truth_holds(world->truth, pod, file) &&
-            !(is_among(pod, absence->pods, absence->pod_count) &&
-              is_taken(world, pod, file, absence->loss))) {
+            !(is_absent(absence, pod) && is_taken(world, pod, file, absence->loss))) {
             return true;
         }
     }
@@ -461,7 +455,7 @@ bool sim_recover_can_spare(struct sim_world *world, struct sim_pod *const *pods,
     bool is_leader_possible =
         loss == SIM_RECOVER_LOSS_UNSYNCED ||
         judge_leader(judge_log(world, &absence)) == SIM_RECOVER_LEADER_POSSIBLE;
-    size_t place = sim_truth_place(world->truth, rp_view_text(""));
+    size_t place = 0;
     const struct sim_truth_file *file;
     while (is_leader_possible && (file = sim_truth_registered(world->truth, &place)) != NULL) {
         bool is_any_taken = false;

@@ -2,7 +2,6 @@
  * out. */
 #include <inttypes.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "sim/base/builder.h"
 #include "sim/base/memory.h"
@@ -16,12 +15,6 @@
 /* A longer list of holders is cut. */
 #define HOLDERS_BYTES_MAX 383
 
-/* "": the scenario's own. */
-static const char *cluster_of(const struct sim_world *world)
-{
-    return sim_world_is_first(world) ? "" : world->spec.cluster.name;
-}
-
 /* Takes the reason over. A later note of the same subject says nothing new, and is dropped. */
 static void add_note(struct sim_world *world, const char *what, struct rp_view path, char *reason)
 {
@@ -30,7 +23,8 @@ static void add_note(struct sim_world *world, const char *what, struct rp_view p
     char *name = sim_printable_view(path);
     for (size_t row = 0; row < count; row += 1) {
         const struct sim_unrecoverable *noted = &result->unrecoverable[row];
-        if (strcmp(noted->what, what) == 0 && strcmp(noted->cluster, cluster_of(world)) == 0 &&
+        if (strcmp(noted->what, what) == 0 &&
+            strcmp(noted->cluster, sim_world_prefix(world)) == 0 &&
             strcmp(noted->path, name) == 0) {
             free(name);
             free(reason);
@@ -41,7 +35,7 @@ static void add_note(struct sim_world *world, const char *what, struct rp_view p
         sim_must(realloc(result->unrecoverable, (count + 1) * sizeof *result->unrecoverable));
     result->unrecoverable[count] = (struct sim_unrecoverable){
         .what = what,
-        .cluster = sim_copy_text(cluster_of(world)),
+        .cluster = sim_copy_text(sim_world_prefix(world)),
         .path = name,
         .reason = reason,
     };
@@ -153,10 +147,10 @@ static void note_file(struct sim_world *world, const struct sim_truth_file *file
         add_note(world, "file", file->path,
                  sim_copy_text("it is registered, but no node ever wrote a file with this hash"));
     } else if (status == SIM_RECOVER_FILE_LOST) {
-        char loss[SIM_LOSS_TEXT_BYTES];
-        sim_loss_say(file, loss);
+        char *loss = sim_loss_explain(file);
         add_note(world, "file", file->path,
                  sim_format("no intact copy is left on any disk: %s", loss));
+        free(loss);
     }
 }
 
@@ -164,9 +158,8 @@ static void note_file(struct sim_world *world, const struct sim_truth_file *file
 static uint64_t count_lost(struct sim_world *world)
 {
     uint64_t count = 0;
-    size_t place = sim_truth_place(world->truth, rp_view_text(""));
     const struct sim_truth_file *file;
-    while ((file = sim_truth_registered(world->truth, &place)) != NULL) {
+    for (size_t place = 0; (file = sim_truth_registered(world->truth, &place)) != NULL;) {
         count += file->copies.cause != SIM_LOSS_NONE;
     }
     return count;

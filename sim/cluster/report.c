@@ -115,9 +115,8 @@ static void take_manifest(struct sim_pod *pod, const struct sim_report *report)
             sim_truth_take_registration(world->truth, &seen, pod->reports.asked_ns);
         }
     }
-    size_t place = sim_truth_place(world->truth, rp_view_text(""));
-    for (const struct sim_truth_file *file;
-         (file = sim_truth_registered(world->truth, &place)) != NULL;) {
+    const struct sim_truth_file *file;
+    for (size_t place = 0; (file = sim_truth_registered(world->truth, &place)) != NULL;) {
         if (!is_listed(report, file->path)) {
             take_absence(pod, file);
         }

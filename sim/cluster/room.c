@@ -11,7 +11,7 @@
 static uint64_t missing_bytes(const struct sim_pod *pod)
 {
     struct sim_truth *truth = pod->world->truth;
-    size_t place = sim_truth_place(truth, rp_view_text(""));
+    size_t place = 0;
     const struct sim_truth_file *file = NULL;
     uint64_t sum_bytes = 0;
     while (pod->missing_count > 0 && (file = sim_truth_registered(truth, &place)) != NULL) {
@@ -32,8 +32,7 @@ static uint64_t reclaimable_bytes(const struct sim_pod *pod)
         const struct sim_content *content = sim_store_content(pod->store, file->path);
         sum_bytes += file->departure == SIM_MERGED && content != NULL ? content->length_bytes : 0;
     }
-    cursor = sim_truth_place(pod->world->truth, rp_view_text(""));
-    while ((file = sim_truth_registered(pod->world->truth, &cursor)) != NULL) {
+    for (cursor = 0; (file = sim_truth_registered(pod->world->truth, &cursor)) != NULL;) {
         const struct sim_content *content = sim_store_content(pod->store, file->path);
         bool is_useless = content != NULL && !sim_truth_holds(pod->world->truth, pod, file);
         sum_bytes += is_useless ? content->length_bytes : 0;
@@ -75,9 +74,7 @@ void sim_room_explain_all(struct sim_world *world, char *text, size_t text_bytes
     size_t explained_count = 0;
     for (size_t index = 0; index < world->pod_count && explained_count < EXPLAINED_PODS_MAX;
          index += 1) {
-        if (sim_pod_is_up(world->pods[index]) &&
-            append_space_shortage(world->pods[index], text, text_bytes)) {
-            explained_count += 1;
-        }
+        const struct sim_pod *pod = world->pods[index];
+        explained_count += sim_pod_is_up(pod) && append_space_shortage(pod, text, text_bytes);
     }
 }

@@ -30,9 +30,7 @@ void sim_rows_begin(const struct rp_alloc *alloc, struct sim_version *version,
 {
     RP_ASSERT(version->part_count == 0);
     if (source_count == 0) {
-        struct sim_rows *rows = sim_allocate(alloc, sizeof *rows);
-        add_rows_to_version(alloc, version, rows);
-        return;
+        add_rows_to_version(alloc, version, sim_allocate(alloc, sizeof(struct sim_rows)));
     }
     for (size_t row = 0; row < source_count; row += 1) {
         version->sources =

@@ -41,6 +41,7 @@ struct sim_version {
     const struct sim_version **sources;
     struct sim_rows **parts;
     size_t source_count, part_count;
+    struct sim_version *older; /* the previous version of this path, or NULL */
 };
 
 /* Returns false for a rewrite of one version, and for a new file. */
@@ -49,7 +50,7 @@ static inline bool sim_version_is_merge(const struct sim_version *version)
     return version->source_count > 0 && !rp_view_equal(version->sources[0]->path, version->path);
 }
 
-/* The state that decides whether queries must return a set of rows (answers.h). */
+/* The state that decides whether queries must return a set of rows (service.h). */
 enum sim_rows_demand {
     SIM_ROWS_EXEMPT, /* nothing: the rows are not promised yet, or are deleted or lost */
     SIM_ROWS_FRESH,  /* the rows at most once */
@@ -66,7 +67,7 @@ struct sim_rows {
     bool is_untraceable; /* see sim_rows_coincide */
     /* The true time at which the rows were first acknowledged or committed; 0 before that. */
     rp_time_ns promised_ns;
-    /* The remaining members belong to answers.c. */
+    /* The remaining members belong to service.c. */
     size_t slot;     /* from 1; 0 until the rows are counted */
     bool is_overdue; /* the lag tolerance has passed */
     enum sim_rows_demand demand;

@@ -41,9 +41,19 @@ struct sim_service_pod {
     struct lane lane;
 };
 
+struct change {
+    struct sim_pod *pod;
+    struct rp_view path;
+};
+
+struct deadline {
+    struct sim_rows *rows;
+    rp_time_ns at_ns;
+};
+
 struct sim_service {
     struct sim_world *world;
-    struct sim_answers *answers;
+    const struct rp_alloc *alloc;
     rp_time_ns sample_at_ns; /* the instant after which the next sample is due */
     struct sim_service_pod **pods;
     size_t pod_count, pod_max;
@@ -52,7 +62,168 @@ struct sim_service {
     const char *leader;
     struct outage incomplete, no_reader, no_leader;
     struct lane leaders;
+
+    struct sim_rows **slots; /* all rows that were seen, by `slot` - 1 */
+    size_t slot_count, slot_max;
+    struct change *changes; /* since the last update */
+    size_t change_count, change_max;
+    /* The ends of tolerances, in order. Those before `next_deadline` have passed. */
+    struct deadline *deadlines;
+    size_t next_deadline, deadline_count, deadline_max;
+    struct sim_rows **stranded; /* rows whose tolerance starts again when their pod does */
+    size_t stranded_count, stranded_max;
 };
+
+/* ---- Missing and doubled rows ----------------------------------------------------------------- */
+
+/* A query costs as much as there are files (sim/workload/query.h), so the counts are incremental. A process is scanned
+ * once, when its counts are first needed. After that only the rows of changed paths are counted again. */
+
+static bool has_rows_on_disk(const struct sim_pod *pod, const struct sim_rows *rows)
+{
+    for (size_t row = rows->holder_count; row-- > 0;) { /* The newest is the most likely. */
+        const struct sim_version *holder = rows->holders[row];
+        if (sim_store_verify(pod->store, holder->path, holder->key, holder->length_bytes)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns true if a disk has the rows, ignoring the pods that are down after a crash at or before `crashed_by_ns`. */
+static bool is_on_any_disk(const struct sim_world *world, const struct sim_rows *rows,
+                           rp_time_ns crashed_by_ns)
+{
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        const struct sim_pod *pod = world->pods[index];
+        if ((pod->crashed_ns == 0 || pod->crashed_ns > crashed_by_ns) &&
+            has_rows_on_disk(pod, rows)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns true if the rows had no time to be copied, and wait on the disk of a crashed pod. */
+static bool is_stranded(const struct sim_world *world, const struct sim_rows *rows)
+{
+    return !is_on_any_disk(world, rows, rows->promised_ns + world->spec.lag_tolerance_ns) &&
+           is_on_any_disk(world, rows, 0);
+}
+
+static bool is_scanned(const struct sim_pod *pod)
+{
+    return sim_pod_has_process(pod) && pod->answers.life == pod->life;
+}
+
+/* Adds the rows to the pod's counts, or with a `sign` of -1 takes them out. */
+static void tally(struct sim_pod_answers *counts, const struct sim_rows *rows, int sign)
+{
+    uint8_t read_count = rows->slot < counts->slot_max ? counts->read_counts[rows->slot] : 0;
+    counts->missing_count += (uint64_t)(sign * (rows->demand == SIM_ROWS_DUE && read_count == 0));
+    counts->doubled_count += (uint64_t)(sign * (rows->demand != SIM_ROWS_EXEMPT && read_count > 1));
+}
+
+static void count_reads(struct sim_service *service, struct sim_pod *pod, struct sim_rows *rows)
+{
+    struct sim_pod_answers *counts = &pod->answers;
+    size_t read_count = sim_pod_read_count(pod, rows);
+    counts->read_counts = sim_dense_reserve(service->alloc, counts->read_counts, &counts->slot_max,
+                                            rows->slot + 1, 1);
+    counts->read_counts[rows->slot] = read_count < 2 ? (uint8_t)read_count : 2;
+    tally(counts, rows, 1);
+}
+
+static void update_demand(struct sim_service *service, struct sim_rows *rows)
+{
+    struct sim_world *world = service->world;
+    if (rows->slot == 0) {
+        *SIM_APPEND_IN(service->alloc, service->slots, service->slot_count, service->slot_max) =
+            rows;
+        rows->slot = service->slot_count;
+    }
+    /* Rows that are never registered have a measure of their own. Here they would hide all other missing rows. */
+    enum sim_rows_demand demand =
+        rows->is_overdue && rows->is_committed ? SIM_ROWS_DUE : SIM_ROWS_FRESH;
+    if (rows->promised_ns == 0 || rows->is_deleted || rows->is_undone || rows->is_untraceable ||
+        !is_on_any_disk(world, rows, 0)) {
+        demand = SIM_ROWS_EXEMPT;
+    }
+    const struct sim_rows before = *rows;
+    rows->demand = demand;
+    for (size_t index = 0; demand != before.demand && index < world->pod_count; index += 1) {
+        tally(&world->pods[index]->answers, &before, -1);
+        tally(&world->pods[index]->answers, rows, 1);
+    }
+}
+
+static void apply_change(struct sim_service *service, const struct change *change)
+{
+    const struct sim_version *version = NULL;
+    while ((version = sim_truth_older(service->world->truth, change->path, version)) != NULL) {
+        for (size_t part = 0; part < version->part_count; part += 1) {
+            update_demand(service, version->parts[part]);
+            if (change->pod != NULL && is_scanned(change->pod)) {
+                tally(&change->pod->answers, version->parts[part], -1);
+                count_reads(service, change->pod, version->parts[part]);
+            }
+        }
+    }
+}
+
+static void start_tolerance(struct sim_service *service, struct sim_rows *rows, rp_time_ns from_ns)
+{
+    *SIM_APPEND_IN(service->alloc, service->deadlines, service->deadline_count,
+                   service->deadline_max) =
+        (struct deadline){rows, from_ns + service->world->spec.lag_tolerance_ns};
+}
+
+/* Applies the changes, and returns when the next tolerance ends, or RP_TIME_NEVER. */
+static rp_time_ns update_answers(struct sim_service *service, rp_time_ns now_ns)
+{
+    for (size_t row = 0; row < service->change_count; row += 1) {
+        const struct change *change = &service->changes[row];
+        if (row == 0 || change->pod != change[-1].pod ||
+            change->path.bytes != change[-1].path.bytes) {
+            apply_change(service, change);
+        }
+    }
+    service->change_count = 0;
+    for (size_t row = service->stranded_count; row-- > 0;) {
+        if (!is_stranded(service->world, service->stranded[row])) {
+            start_tolerance(service, service->stranded[row], now_ns);
+            service->stranded[row] = service->stranded[--service->stranded_count];
+        }
+    }
+    for (; service->next_deadline < service->deadline_count; service->next_deadline += 1) {
+        const struct deadline *deadline = &service->deadlines[service->next_deadline];
+        if (deadline->at_ns > now_ns) {
+            return deadline->at_ns;
+        }
+        if (is_stranded(service->world, deadline->rows)) {
+            *SIM_APPEND_IN(service->alloc, service->stranded, service->stranded_count,
+                           service->stranded_max) = deadline->rows;
+        } else {
+            deadline->rows->is_overdue = true;
+            update_demand(service, deadline->rows);
+        }
+    }
+    return RP_TIME_NEVER;
+}
+
+static const struct sim_pod_answers *answers_of(struct sim_service *service, struct sim_pod *pod)
+{
+    if (!is_scanned(pod)) {
+        const struct rp_manifest *manifest = sim_pod_manifest(pod);
+        pod->answers.follows_manifest = manifest != NULL && rp_manifest_knows_merges(manifest);
+        pod->answers.life = pod->life;
+        pod->answers.missing_count = pod->answers.doubled_count = 0;
+        for (size_t row = 0; row < service->slot_count; row += 1) {
+            count_reads(service, pod, service->slots[row]);
+        }
+    }
+    return &pod->answers;
+}
 
 /* ---- Recording -------------------------------------------------------------------------------- */
 
@@ -104,7 +275,7 @@ static enum pod_state state_of(const struct sim_pod *node)
     if (node->keeper == NULL || node->is_gone) {
         return ABSENT;
     }
-    if (node->node == NULL && node->process == NULL) {
+    if (!sim_pod_has_process(node)) {
         return DOWN;
     }
     if (!node->is_in_service || node->is_frozen) {
@@ -120,7 +291,7 @@ static bool sample_node(struct sim_service *service, struct sim_pod *node)
     enum pod_state state = state_of(node);
     bool is_queried = state == ANSWERING && strcmp(node->role, "compactor") != 0;
     if (is_queried) {
-        const struct sim_pod_answers *counts = sim_answers_of(service->answers, node);
+        const struct sim_pod_answers *counts = answers_of(service, node);
         pod->missing_count += counts->missing_count;
         pod->doubled_count += counts->doubled_count;
         state = counts->missing_count != 0 ? MISSING : counts->doubled_count != 0 ? DOUBLED : state;
@@ -161,7 +332,7 @@ static void sample(struct sim_service *service, rp_time_ns true_ns)
     const rp_time_ns now_ns = true_ns - world->run->zero_ns;
     bool has_reader = false;
     uint64_t wrong_count = 0;
-    service->sample_at_ns = sim_answers_update(service->answers, true_ns);
+    service->sample_at_ns = update_answers(service, true_ns);
     for (size_t index = 0; index < world->pod_count; index += 1) {
         struct sim_pod *node = world->pods[index];
         has_reader |= node->service_pod != NULL && sample_node(service, node);
@@ -169,13 +340,12 @@ static void sample(struct sim_service *service, rp_time_ns true_ns)
     for (size_t index = 0; index < service->pod_count; index += 1) {
         wrong_count += record_pod(service->pods[index], now_ns);
     }
-    const char *leader = service->is_leader_known ? service->leader : leader_name(world);
-    service->leader = leader;
+    service->leader = service->is_leader_known ? service->leader : leader_name(world);
     service->is_leader_known = true;
     record_outage(&service->incomplete, wrong_count, now_ns);
     record_outage(&service->no_reader, !has_reader, now_ns);
-    record_outage(&service->no_leader, leader == NULL, now_ns);
-    extend_lane(&service->leaders, (struct span){now_ns, leader, leader == NULL});
+    record_outage(&service->no_leader, service->leader == NULL, now_ns);
+    extend_lane(&service->leaders, (struct span){now_ns, service->leader, service->leader == NULL});
 }
 
 void sim_service_advance(struct sim_service *service, rp_time_ns now_ns)
@@ -197,18 +367,26 @@ void sim_service_changed(struct sim_world *world)
 
 void sim_service_path_changed(struct sim_world *world, struct sim_pod *pod, struct rp_view path)
 {
-    if (world->service != NULL) {
-        sim_answers_changed(world->service->answers, pod, path);
-        world->service->sample_at_ns = sim_world_true_now(world);
+    struct sim_service *service = world->service;
+    if (service != NULL) {
+        *SIM_APPEND_IN(service->alloc, service->changes, service->change_count,
+                       service->change_max) = (struct change){pod, path};
+        service->sample_at_ns = sim_world_true_now(world);
     }
 }
 
 void sim_service_promised(struct sim_world *world, struct sim_rows *rows)
 {
-    if (world->service != NULL) {
-        sim_answers_promised(world->service->answers, rows);
-        world->service->sample_at_ns = sim_world_true_now(world);
+    if (world->service == NULL) {
+        return;
     }
+    if (rows->promised_ns < world->run->zero_ns) {
+        rows->is_overdue = true; /* The cluster began with these rows. */
+    } else {
+        start_tolerance(world->service, rows, rows->promised_ns);
+    }
+    update_demand(world->service, rows);
+    world->service->sample_at_ns = sim_world_true_now(world);
 }
 
 void sim_service_observe(struct sim_pod *pod, const struct rp_observation *seen)
@@ -229,6 +407,21 @@ void sim_service_observe(struct sim_pod *pod, const struct rp_observation *seen)
     }
 }
 
+static void begin_measuring(struct sim_world *world)
+{
+    world->service = sim_world_hold(world, sizeof *world->service);
+    world->service->world = world;
+    world->service->alloc = &world->held.alloc;
+    const struct sim_version *version;
+    for (size_t cursor = 0; (version = sim_truth_next_version(world->truth, &cursor)) != NULL;) {
+        if (version->source_count == 0 && version->parts[0]->promised_ns != 0) {
+            sim_service_promised(world, version->parts[0]);
+        } else if (version->source_count == 0) {
+            update_demand(world->service, version->parts[0]);
+        }
+    }
+}
+
 void sim_service_name_pod(struct sim_pod *node, const char *name, const char *controller)
 {
     struct sim_world *world = node->world;
@@ -237,9 +430,7 @@ void sim_service_name_pod(struct sim_pod *node, const char *name, const char *co
         return;
     }
     if (world->service == NULL) {
-        world->service = sim_world_hold(world, sizeof *world->service);
-        world->service->world = world;
-        world->service->answers = sim_answers_new(world);
+        begin_measuring(world);
     }
     struct sim_service *service = world->service;
     size_t index = 0;
@@ -247,7 +438,7 @@ void sim_service_name_pod(struct sim_pod *node, const char *name, const char *co
         index += 1;
     }
     if (index == service->pod_count) {
-        *SIM_APPEND_IN(&world->held.alloc, service->pods, service->pod_count, service->pod_max) =
+        *SIM_APPEND_IN(service->alloc, service->pods, service->pod_count, service->pod_max) =
             sim_world_hold(world, sizeof(struct sim_service_pod));
         service->pods[index]->name = name;
         service->pods[index]->controller = controller;

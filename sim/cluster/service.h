@@ -7,10 +7,21 @@
 #define REPLISIM_SIM_CLUSTER_SERVICE_H
 
 #include "protocol/observe.h"
-#include "sim/cluster/answers.h"
+#include "sim/cluster/pod.h"
+#include "sim/cluster/rows.h"
 
 struct sim_service;
 struct sim_service_pod;
+
+/* The numbers of flushed files whose rows a query on one pod would miss or read twice. */
+struct sim_pod_answers {
+    uint64_t life;         /* the process that was scanned; 0 if a scan is needed */
+    bool follows_manifest; /* the node's manifest decides which files a query reads (reads.h) */
+    uint64_t missing_count, doubled_count;
+    uint8_t
+        *read_counts; /* by `sim_rows.slot`: from how many files a query reads the rows, up to 2 */
+    size_t slot_max;
+};
 
 /* Gives a node the name of its pod. The first call for the scenario's own cluster starts the measurement. The strings
  * must live as long as the world. */
@@ -20,8 +31,9 @@ const char *sim_service_pod_name(const struct sim_pod *node);
 
 /* Reports that a pod's state or the leader may have changed. */
 void sim_service_changed(struct sim_world *world);
-/* These functions forward to sim_answers_changed and sim_answers_promised. */
+/* Records that the pod's disk or manifest has changed at an interned path. With a NULL pod, the committed manifest has. */
 void sim_service_path_changed(struct sim_world *world, struct sim_pod *pod, struct rp_view path);
+/* Starts the lag tolerance of rows that have just been acknowledged or committed. */
 void sim_service_promised(struct sim_world *world, struct sim_rows *rows);
 void sim_service_observe(struct sim_pod *pod, const struct rp_observation *seen);
 

@@ -5,25 +5,17 @@
 #include "protocol/maintenance/completion.h"
 #include "protocol/maintenance/reconcile.h"
 #include "protocol/manifest/command_decode.h"
-#include "sim/base/memory.h"
+#include "sim/base/arena.h"
 #include "sim/cluster/world_internal.h"
-#include "sim/base/dense.h"
 
 /* A path and its present, and the set of pods whose disk shows that, as bits by pod number. */
 struct file_record {
     struct sim_truth_file file; /* first */
     uint64_t *holder_bits;      /* owned */
     size_t word_count;
-    uint64_t origin_pod; /* number, or UINT64_MAX */
-    uint32_t number;     /* in the order of first commit, from 0 */
+    uint32_t number; /* in the order of first commit, from 0 */
     const struct sim_lag_version
         *committed; /* the current version; borrowed from the run's copies */
-};
-
-struct version_record {
-    struct sim_version version;    /* first */
-    struct version_record *former; /* of its path; NULL: it is the first */
-    uint8_t sha256[];
 };
 
 struct put_file {
@@ -34,18 +26,18 @@ struct put_file {
 
 struct sim_truth {
     struct sim_world *world;
-    const struct rp_alloc *alloc;
-    struct sim_paths *paths;   /* the run's */
-    struct sim_dense versions; /* version_record, owned: in the order in which they were made */
-    struct sim_dense files;    /* file_record, owned: in the order of first commit */
+    const struct rp_alloc *alloc; /* the world's: what is not released goes with it */
+    struct rp_arena records;      /* versions, files and puts */
+    struct sim_paths *paths;      /* the run's */
+    struct sim_dense versions;    /* in the order in which they were made */
+    struct sim_dense files;       /* file_record: in the order of first commit */
     size_t version_count, file_count;
     bool has_sources;                    /* some version was made from others */
-    struct sim_dense latest_of, file_of; /* the same by number of the path; borrowed */
-    struct sim_alloc_scope rows;         /* all of them, and who holds them */
-    struct sim_dense puts;  /* the latest put_file by number of the path, allocated in `rows` */
-    struct rp_view command; /* that is being applied; empty: none */
-    const struct rp_command *decoded; /* the same, once somebody asked what is in it */
-    size_t operation_next;            /* in it: those before have been heard of */
+    struct sim_dense latest_of, file_of; /* the same by number of the path */
+    struct sim_dense puts;               /* the latest put_file by number of the path */
+    struct rp_view command;              /* that is being applied; empty: none */
+    const struct rp_command *decoded;    /* the same, once somebody asked what is in it */
+    size_t operation_next;               /* in it: those before have been heard of */
     size_t registered_count;
     size_t gone_count;        /* registered, and on no disk */
     uint64_t last_index;      /* of the last command taken over */
@@ -56,32 +48,14 @@ struct sim_truth {
     size_t sorted_count, sorted_max;
 };
 
-struct sim_truth *sim_truth_new(struct sim_world *world, const struct rp_alloc *alloc)
+struct sim_truth *sim_truth_new(struct sim_world *world)
 {
-    struct sim_truth *truth = sim_allocate(alloc, sizeof *truth);
+    struct sim_truth *truth = sim_world_hold(world, sizeof *truth);
     truth->world = world;
-    truth->alloc = alloc;
-    sim_alloc_scope_init(&truth->rows, alloc);
+    truth->alloc = &world->held.alloc;
+    rp_arena_init(&truth->records, truth->alloc);
     truth->paths = sim_world_paths(world);
     return truth;
-}
-
-void sim_truth_free(struct sim_truth *truth)
-{
-    if (truth == NULL) {
-        return;
-    }
-    size_t cursor = 0;
-    for (struct file_record *record; (record = sim_dense_next(&truth->files, &cursor)) != NULL;) {
-        rp_release(truth->alloc, record->holder_bits);
-    }
-    sim_alloc_scope_clear(&truth->rows);
-    sim_dense_release_all(truth->alloc, &truth->versions);
-    sim_dense_release_all(truth->alloc, &truth->files);
-    rp_release(truth->alloc, (void *)truth->latest_of.items);
-    rp_release(truth->alloc, (void *)truth->file_of.items);
-    rp_release(truth->alloc, truth->sorted);
-    rp_release(truth->alloc, truth);
 }
 
 /* ---- Versions -------------------------------------------------------------------------------------- */
@@ -90,7 +64,7 @@ void sim_truth_free(struct sim_truth *truth)
 #define NAME_BYTES_MAX (RP_PATH_BYTES_MAX + 255)
 
 /* NULL: no flush wrote that path. */
-static struct version_record *latest_of(const struct sim_truth *truth, struct rp_view path)
+static struct sim_version *latest_of(const struct sim_truth *truth, struct rp_view path)
 {
     return sim_dense_get(&truth->latest_of, sim_paths_get(truth->paths, path)->number);
 }
@@ -98,63 +72,76 @@ static struct version_record *latest_of(const struct sim_truth *truth, struct rp
 static struct sim_version *version_of(const struct sim_truth *truth, struct rp_view path,
                                       struct rp_view sha256)
 {
-    struct version_record *record = latest_of(truth, path);
-    while (record != NULL && !rp_view_equal(record->version.sha256, sha256)) {
-        record = record->former;
+    struct sim_version *version = latest_of(truth, path);
+    while (version != NULL && !rp_view_equal(version->sha256, sha256)) {
+        version = version->older;
     }
-    return record == NULL ? NULL : &record->version;
+    return version;
 }
 
-static void add_version(struct sim_truth *truth, struct version_record *record)
+static bool shows(const struct sim_content *content, const struct sim_version *version)
 {
-    uint32_t number = sim_paths_get(truth->paths, record->version.path)->number;
-    record->former = sim_dense_get(&truth->latest_of, number);
-    if (record->former != NULL) {
-        record->former->version.has_others = record->version.has_others = true;
-    }
-    sim_dense_put(truth->alloc, &truth->latest_of, number, record);
-    sim_dense_put(truth->alloc, &truth->versions, truth->version_count++, record);
+    return content != NULL && version != NULL &&
+           sim_content_is(content, version->key, version->length_bytes);
 }
 
 const struct sim_version *sim_truth_shown(const struct sim_truth *truth, struct rp_view path,
                                           const struct sim_content *content)
 {
-    const struct version_record *record = content == NULL ? NULL : latest_of(truth, path);
-    while (record != NULL &&
-           !sim_content_is(content, record->version.key, record->version.length_bytes)) {
-        record = record->former;
+    const struct sim_version *version = content == NULL ? NULL : latest_of(truth, path);
+    while (version != NULL && !shows(content, version)) {
+        version = version->older;
     }
-    return record == NULL ? NULL : &record->version;
+    return version;
 }
 
 /* What was read for it, and with that its rows. */
-static void give_rows(struct sim_truth *truth, struct version_record *record,
+static void give_rows(struct sim_truth *truth, struct sim_version *version,
                       const struct sim_flushed *flushed)
 {
-    const struct rp_alloc *alloc = &truth->rows.alloc;
     const struct sim_version **sources =
-        sim_must(rp_allocate(alloc, (flushed->source_count + 1) * sizeof sources[0]));
+        sim_allocate(truth->alloc, (flushed->source_count + 1) * sizeof sources[0]);
     size_t count = 0;
     for (size_t row = 0; row < flushed->source_count; row += 1) {
         struct rp_view path = flushed->sources[row];
-        const struct sim_version *source =
-            sim_truth_shown(truth, path, sim_store_content(sim_pod_store(flushed->pod), path));
-        sources[count] = source;
-        count += source != NULL;
+        sources[count] = sim_truth_shown(truth, path, sim_store_content(flushed->pod->store, path));
+        count += sources[count] != NULL;
     }
     truth->has_sources = truth->has_sources || count != 0;
-    sim_rows_begin(alloc, &record->version, sources, count);
+    sim_rows_begin(truth->alloc, version, sources, count);
     if (count == 0 && flushed->source_count == 1 &&
         rp_view_equal(flushed->sources[0], flushed->path)) {
-        record->version.parts[0]->is_untraceable = true; /* a rewrite of a damaged copy */
+        version->parts[0]->is_untraceable = true; /* a rewrite of a damaged copy */
     }
-    rp_release(alloc, (void *)sources);
+    rp_release(truth->alloc, (void *)sources);
+}
+
+static struct sim_version *add_version(struct sim_truth *truth, const struct sim_flushed *flushed)
+{
+    const struct sim_path *path = sim_paths_get(truth->paths, flushed->path);
+    struct sim_version *version = sim_arena_allocate(&truth->records, sizeof *version);
+    *version = (struct sim_version){
+        .path = path->text,
+        .sha256 = sim_arena_copy(&truth->records, flushed->sha256),
+        .key = flushed->key,
+        .length_bytes = flushed->length_bytes,
+        .flushed_ns = sim_world_true_now(truth->world),
+        .is_known = true,
+        .older = sim_dense_get(&truth->latest_of, path->number),
+    };
+    if (version->older != NULL) {
+        version->older->has_others = version->has_others = true;
+    }
+    sim_loss_version(&version->copies, flushed->pod, SIM_LOSS_ABSENT);
+    give_rows(truth, version, flushed);
+    sim_dense_put(truth->alloc, &truth->latest_of, path->number, version);
+    sim_dense_put(truth->alloc, &truth->versions, truth->version_count++, version);
+    return version;
 }
 
 static void record_writer_knowledge(struct sim_version *version, struct sim_pod *pod)
 {
-    const struct rp_node *node = sim_pod_node(pod);
-    const struct rp_manifest *manifest = node == NULL ? NULL : rp_node_manifest(node);
+    const struct rp_manifest *manifest = sim_pod_manifest(pod);
     if (manifest != NULL) {
         const struct rp_file_entry *entry = rp_manifest_file(manifest, version->path);
         bool is_unused = entry == NULL && rp_manifest_deletion(manifest, version->path) == 0;
@@ -168,39 +155,21 @@ static void record_writer_knowledge(struct sim_version *version, struct sim_pod 
 
 int sim_truth_flushed(struct sim_truth *truth, const struct sim_flushed *flushed)
 {
-    const struct rp_view sha256 = flushed->sha256;
-    if (flushed->path.length_bytes + sha256.length_bytes > NAME_BYTES_MAX) {
+    if (flushed->path.length_bytes + flushed->sha256.length_bytes > NAME_BYTES_MAX) {
         return RP_ERR_INVALID;
     }
-    const struct rp_view path = sim_paths_get(truth->paths, flushed->path)->text;
-    struct sim_version *known = version_of(truth, path, sha256);
-    if (known != NULL) { /* the same bytes under the same name again, maybe by somebody else */
-        known->origin_pod = sim_pod_number(flushed->pod);
-        known->repeat_count += 1;
-        if (known->key != flushed->key) {
-            sim_rows_coincide(known);
+    struct sim_version *version = version_of(truth, flushed->path, flushed->sha256);
+    if (version == NULL) {
+        version = add_version(truth, flushed);
+    } else { /* the same bytes under the same name again, maybe by somebody else */
+        version->repeat_count += 1;
+        if (version->key != flushed->key) {
+            sim_rows_coincide(version);
         }
-        known->flusher_bits |= UINT64_C(1) << (known->origin_pod % 64);
-        record_writer_knowledge(known, flushed->pod);
-        return 0;
     }
-    struct version_record *record =
-        sim_allocate(truth->alloc, sizeof *record + sha256.length_bytes);
-    uint8_t *text = record->sha256;
-    record->version = (struct sim_version){
-        .path = path,
-        .sha256 = rp_view_place(&text, sha256),
-        .key = flushed->key,
-        .length_bytes = flushed->length_bytes,
-        .origin_pod = sim_pod_number(flushed->pod),
-        .flusher_bits = UINT64_C(1) << (sim_pod_number(flushed->pod) % 64),
-        .flushed_ns = sim_world_true_now(truth->world),
-        .is_known = true,
-    };
-    sim_loss_version(&record->version.copies, flushed->pod, SIM_LOSS_ABSENT);
-    record_writer_knowledge(&record->version, flushed->pod);
-    give_rows(truth, record, flushed);
-    add_version(truth, record);
+    version->origin_pod = flushed->pod->number;
+    version->flusher_bits |= UINT64_C(1) << (version->origin_pod % 64);
+    record_writer_knowledge(version, flushed->pod);
     return 0;
 }
 
@@ -212,9 +181,9 @@ static struct put_file *latest_put(const struct sim_truth *truth, struct rp_view
 void sim_truth_put(struct sim_truth *truth, struct rp_view path, sim_body_key key,
                    uint64_t length_bytes)
 {
-    struct put_file *put = sim_allocate(&truth->rows.alloc, sizeof *put);
+    struct put_file *put = sim_arena_allocate(&truth->records, sizeof *put);
     *put = (struct put_file){latest_put(truth, path), key, length_bytes};
-    sim_dense_put(&truth->rows.alloc, &truth->puts, sim_paths_get(truth->paths, path)->number, put);
+    sim_dense_put(truth->alloc, &truth->puts, sim_paths_get(truth->paths, path)->number, put);
 }
 
 bool sim_truth_was_put(const struct sim_truth *truth, struct rp_view path)
@@ -225,7 +194,7 @@ bool sim_truth_was_put(const struct sim_truth *truth, struct rp_view path)
 /* Makes a version of a file that the scenario has put on the disk and that the node recovers (behaviour.md 2). */
 static void adopt_put_file(struct sim_truth *truth, struct sim_pod *pod, struct rp_view path)
 {
-    const struct sim_content *content = sim_store_content(sim_pod_store(pod), path);
+    const struct sim_content *content = sim_store_content(pod->store, path);
     const struct put_file *put = content == NULL ? NULL : latest_put(truth, path);
     while (put != NULL && !sim_content_is(content, put->key, put->length_bytes)) {
         put = put->former;
@@ -244,8 +213,7 @@ static void adopt_put_file(struct sim_truth *truth, struct sim_pod *pod, struct 
 
 const struct sim_version *sim_truth_next_version(const struct sim_truth *truth, size_t *cursor)
 {
-    const struct version_record *record = sim_dense_next(&truth->versions, cursor);
-    return record == NULL ? NULL : &record->version;
+    return sim_dense_next(&truth->versions, cursor);
 }
 
 const struct sim_version *sim_truth_version(const struct sim_truth *truth, struct rp_view path,
@@ -257,9 +225,7 @@ const struct sim_version *sim_truth_version(const struct sim_truth *truth, struc
 const struct sim_version *sim_truth_older(const struct sim_truth *truth, struct rp_view path,
                                           const struct sim_version *version)
 {
-    const struct version_record *newer = (const struct version_record *)(const void *)version;
-    const struct version_record *record = newer == NULL ? latest_of(truth, path) : newer->former;
-    return record == NULL ? NULL : &record->version;
+    return version == NULL ? latest_of(truth, path) : version->older;
 }
 
 /* Records that clients may rely on the version's rows from now on. */
@@ -290,11 +256,11 @@ bool sim_truth_was_flushed(const struct sim_truth *truth, struct rp_view path)
 
 bool sim_truth_shares_rows(const struct sim_truth *truth, struct rp_view path)
 {
-    const struct version_record *record = truth->has_sources ? latest_of(truth, path) : NULL;
-    while (record != NULL && !sim_rows_are_shared(&record->version)) {
-        record = record->former;
+    const struct sim_version *version = truth->has_sources ? latest_of(truth, path) : NULL;
+    while (version != NULL && !sim_rows_are_shared(version)) {
+        version = version->older;
     }
-    return record != NULL;
+    return version != NULL;
 }
 
 /* ---- Holders ---------------------------------------------------------------------------------------- */
@@ -322,13 +288,12 @@ static void flip_holder(struct sim_truth *truth, struct file_record *record, uin
 static bool is_newer(const struct sim_truth *truth, const struct file_record *record,
                      const struct sim_content *content)
 {
-    const struct version_record *version =
+    const struct sim_version *version =
         content == NULL ? NULL : latest_of(truth, record->file.path);
-    while (version != NULL && &version->version != record->file.version &&
-           !sim_content_is(content, version->version.key, version->version.length_bytes)) {
-        version = version->former;
+    while (version != NULL && version != record->file.version && !shows(content, version)) {
+        version = version->older;
     }
-    return version != NULL && &version->version != record->file.version;
+    return version != NULL && version != record->file.version;
 }
 
 /* After any change of what the pod has or should have. `content`: what its disk shows under the path now. */
@@ -363,11 +328,10 @@ static bool is_gone(const struct file_record *record)
 static void set_holder(struct sim_truth *truth, struct file_record *record, struct sim_pod *pod,
                        bool is_holder, enum sim_loss_cause cause)
 {
-    uint64_t number = sim_pod_number(pod);
-    if (is_holder_of(record, number) == is_holder) {
+    if (is_holder_of(record, pod->number) == is_holder) {
         return;
     }
-    flip_holder(truth, record, number);
+    flip_holder(truth, record, pod->number);
     if (record->file.is_registered) {
         pod->missing_count += is_holder ? (uint64_t)-1 : 1;
     }
@@ -376,28 +340,19 @@ static void set_holder(struct sim_truth *truth, struct file_record *record, stru
     truth->gone_count += is_gone(record);
 }
 
-static bool shows(const struct file_record *record, const struct sim_content *content)
-{
-    const struct sim_version *version = record->file.version;
-    return content != NULL && version != NULL &&
-           sim_content_is(content, version->key, version->length_bytes);
-}
-
 /* A new version, or none any more: every disk is looked at once. Gives how many show it. */
 static size_t recount(struct sim_truth *truth, struct file_record *record, bool was_registered)
 {
     size_t holder_count = 0;
     sim_service_path_changed(truth->world, NULL, record->file.path);
-    for (size_t index = 0; index < sim_world_pod_count(truth->world); index += 1) {
-        struct sim_pod *pod = sim_world_pod_at(truth->world, index);
-        uint64_t number = sim_pod_number(pod);
-        bool was_holder = is_holder_of(record, number);
+    for (size_t index = 0; index < truth->world->pod_count; index += 1) {
+        struct sim_pod *pod = truth->world->pods[index];
+        bool was_holder = is_holder_of(record, pod->number);
         pod->missing_count -= was_registered && !was_holder;
-        const struct sim_content *content =
-            sim_store_content(sim_pod_store(pod), record->file.path);
-        bool is_holder = shows(record, content);
+        const struct sim_content *content = sim_store_content(pod->store, record->file.path);
+        bool is_holder = shows(content, record->file.version);
         if (is_holder != was_holder) {
-            flip_holder(truth, record, number);
+            flip_holder(truth, record, pod->number);
         }
         pod->missing_count += record->file.is_registered && !is_holder;
         (void)note_lacking(truth, record, pod, content);
@@ -411,7 +366,7 @@ bool sim_truth_holds(const struct sim_truth *truth, const struct sim_pod *pod,
 {
     (void)truth;
     const struct file_record *record = (const struct file_record *)(const void *)file;
-    return is_holder_of(record, sim_pod_number(pod));
+    return is_holder_of(record, pod->number);
 }
 
 uint64_t sim_truth_missing_count(const struct sim_truth *truth, const struct sim_pod *pod)
@@ -435,20 +390,12 @@ static struct file_record *file_of(struct sim_truth *truth, struct rp_view text)
     if (record != NULL) {
         return record;
     }
-    record = sim_allocate(truth->alloc, sizeof *record);
+    record = sim_arena_allocate(&truth->records, sizeof *record);
     record->file.path = path->text;
-    record->origin_pod = UINT64_MAX;
     record->number = (uint32_t)truth->file_count++;
     sim_dense_put(truth->alloc, &truth->files, record->number, record);
     sim_dense_put(truth->alloc, &truth->file_of, path->number, record);
     return record;
-}
-
-static void set_registered(struct sim_truth *truth, struct file_record *record, bool is_registered)
-{
-    truth->registered_count -= record->file.is_registered;
-    truth->registered_count += is_registered;
-    record->file.is_registered = is_registered;
 }
 
 /* Returns when a holder got its copy. A live run can learn of a commit after the first copies have arrived. */
@@ -461,20 +408,21 @@ static rp_time_ns arrival_ns(const struct sim_pod *pod, struct rp_view path, rp_
 }
 
 /* Each node owes the new version, but for its maker. */
-static void owe_copies(struct sim_truth *truth, struct file_record *record, uint64_t index)
+static void owe_copies(struct sim_truth *truth, struct file_record *record,
+                       const struct sim_pod *origin, uint64_t index)
 {
     struct sim_lag_copies *copies = truth->world->run->copies;
     const rp_time_ns commit_ns = record->file.commit_ns;
     record->committed = sim_lag_commits(copies, record->file.path, index, commit_ns);
     for (size_t place = 0; place < truth->world->pod_count; place += 1) {
-        uint64_t number = truth->world->pods[place]->number;
-        sim_lag_lapses(copies, record->file.path, number, SIM_LAG_SUPERSEDED);
-        if (number != record->origin_pod) {
-            sim_lag_owes(copies, record->committed, number, commit_ns);
+        const struct sim_pod *pod = truth->world->pods[place];
+        sim_lag_lapses(copies, record->file.path, pod->number, SIM_LAG_SUPERSEDED);
+        if (pod != origin) {
+            sim_lag_owes(copies, record->committed, pod->number, commit_ns);
         }
-        if (is_holder_of(record, number)) {
-            sim_lag_arrives(copies, record->file.path, number,
-                            arrival_ns(truth->world->pods[place], record->file.path, commit_ns));
+        if (is_holder_of(record, pod->number)) {
+            sim_lag_arrives(copies, record->file.path, pod->number,
+                            arrival_ns(pod, record->file.path, commit_ns));
         }
     }
 }
@@ -503,19 +451,19 @@ static void register_at(struct sim_truth *truth, const struct rp_observation *se
     record->file.former = was_registered ? record->file.version : NULL;
     sim_rows_registered(version, record->file.former);
     promise_rows(truth, version);
-    set_registered(truth, record, true);
+    truth->registered_count += !was_registered;
+    record->file.is_registered = true;
     record->file.version = version;
     record->file.sha256 = version != NULL ? version->sha256 : rp_view_make(NULL, 0);
     record->file.size_bytes = seen->size_bytes;
     record->file.lsn = seen->lsn;
     record->file.commit_ns = commit_ns;
     struct sim_pod *origin = sim_world_origin(truth->world, seen);
-    record->origin_pod = origin == NULL ? UINT64_MAX : sim_pod_number(origin);
     record->file.origin_node_id =
         origin == NULL ? rp_view_make(NULL, 0) : sim_pod_went_by(origin, seen->peer_id);
     size_t holder_count = recount(truth, record, was_registered);
     if (!was_registered || !is_renewed) {
-        owe_copies(truth, record, seen->value);
+        owe_copies(truth, record, origin, seen->value);
     }
     sim_loss_registered(&record->file, truth->world, holder_count, is_renewed);
     truth->gone_count += is_gone(record);
@@ -574,9 +522,13 @@ static enum sim_departure departure_of(struct sim_truth *truth, const struct rp_
 static void take_out(struct sim_truth *truth, struct file_record *record,
                      enum sim_departure departure)
 {
+    if (departure == SIM_DELETED) {
+        sim_rows_deleted(record->file.version);
+    }
     truth->gone_count -= is_gone(record);
     record->file.departure = departure;
-    set_registered(truth, record, false);
+    truth->registered_count -= 1;
+    record->file.is_registered = false;
     record->file.delete_ns = sim_world_true_now(truth->world);
     (void)recount(truth, record, true);
     for (size_t place = 0; place < truth->world->pod_count; place += 1) {
@@ -604,15 +556,12 @@ static void on_deleted(struct sim_truth *truth, const struct rp_observation *see
         }
         return;
     }
-    if (departure == SIM_DELETED) {
-        sim_rows_deleted(record->file.version);
-    }
     take_out(truth, record, departure);
 }
 
 bool sim_truth_is_from(const struct sim_truth *truth, const struct sim_pod *pod)
 {
-    return truth->last_pod == sim_pod_number(pod) && truth->last_life == sim_pod_life(pod);
+    return truth->last_pod == pod->number && truth->last_life == pod->life;
 }
 
 /* Whoever flushed the file relies on it from here on. */
@@ -630,7 +579,7 @@ static void on_job_noted(struct sim_truth *truth, struct sim_pod *pod,
 {
     struct sim_version *version = version_of(truth, seen->path, seen->sha256);
     if (version != NULL && sim_pod_release(pod) == RP_RELEASE_CURRENT) {
-        version->has_unsynced_job = sim_store_faults(sim_pod_store(pod)).lies_about_sync;
+        version->has_unsynced_job = sim_store_faults(pod->store).lies_about_sync;
     }
 }
 
@@ -658,11 +607,10 @@ void sim_truth_observe(struct sim_truth *truth, struct sim_pod *pod,
         return;
     }
     truth->last_index = observation->value;
-    truth->last_pod = sim_pod_number(pod);
-    truth->last_life = sim_pod_life(pod);
-    const struct rp_node *node = sim_pod_node(pod);
-    if (node != NULL && rp_node_manifest(node) != NULL) {
-        truth->forgotten_index = rp_manifest_forgotten_index(rp_node_manifest(node));
+    truth->last_pod = pod->number;
+    truth->last_life = pod->life;
+    if (sim_pod_manifest(pod) != NULL) {
+        truth->forgotten_index = rp_manifest_forgotten_index(sim_pod_manifest(pod));
     }
     if (observation->kind == RP_SEE_FILE_REGISTERED) {
         on_registered(truth, observation);
@@ -699,9 +647,6 @@ static void take_deleted(struct sim_truth *truth, struct file_record *record,
                          const struct rp_manifest *manifest)
 {
     bool is_merged = rp_manifest_successor(manifest, record->file.path).length_bytes != 0;
-    if (!is_merged) {
-        sim_rows_deleted(record->file.version);
-    }
     take_out(truth, record, is_merged ? SIM_MERGED : SIM_DELETED);
 }
 
@@ -748,10 +693,8 @@ static void take_in(struct sim_truth *truth, const struct rp_file_entry *entry)
  * merge may have been registered without coming into force. */
 static void mark_undone_versions(struct sim_truth *truth, const struct rp_manifest *manifest)
 {
-    size_t cursor = 0;
-    for (struct version_record *record;
-         (record = sim_dense_next(&truth->versions, &cursor)) != NULL;) {
-        struct sim_version *version = &record->version;
+    for (size_t number = 0; number < truth->version_count; number += 1) {
+        struct sim_version *version = truth->versions.items[number];
         const struct rp_file_entry *entry = rp_manifest_file(manifest, version->path);
         const uint64_t known_lsn =
             entry != NULL ? entry->lsn : rp_manifest_deletion(manifest, version->path);
@@ -767,10 +710,8 @@ static void mark_undone_versions(struct sim_truth *truth, const struct rp_manife
 /* Takes over each flush that was both registered and deleted by entries that were not committed until now. */
 static void take_short_lived(struct sim_truth *truth, const struct rp_manifest *manifest)
 {
-    size_t cursor = 0;
-    for (struct version_record *record;
-         (record = sim_dense_next(&truth->versions, &cursor)) != NULL;) {
-        const struct sim_version *version = &record->version;
+    for (size_t number = 0; number < truth->version_count; number += 1) {
+        struct sim_version *version = truth->versions.items[number];
         const uint64_t index = rp_manifest_deletion(manifest, version->path);
         if (index != 0 && !sim_version_is_merge(version) &&
             find_file(truth, version->path) == NULL) {
@@ -788,10 +729,8 @@ static void take_short_lived(struct sim_truth *truth, const struct rp_manifest *
 /* Marks the undone versions that a deletion prevails over, since the manifest may forget that deletion later. */
 static void mark_overruled_versions(struct sim_truth *truth, const struct rp_manifest *manifest)
 {
-    size_t cursor = 0;
-    for (struct version_record *record;
-         (record = sim_dense_next(&truth->versions, &cursor)) != NULL;) {
-        struct sim_version *version = &record->version;
+    for (size_t number = 0; number < truth->version_count; number += 1) {
+        struct sim_version *version = truth->versions.items[number];
         if (version->was_registered && rp_manifest_deletion(manifest, version->path) != 0) {
             version->is_overruled =
                 version->was_undone ||
@@ -883,12 +822,9 @@ void sim_truth_take_removal(struct sim_truth *truth, const struct sim_pod *pod, 
     record->file.is_deletion_requested = false;
     if (departure == SIM_UNDONE) {
         undo(truth, record, pod);
-        return;
+    } else {
+        take_out(truth, record, departure);
     }
-    if (departure == SIM_DELETED) {
-        sim_rows_deleted(record->file.version);
-    }
-    take_out(truth, record, departure);
 }
 
 /* ---- Disks -------------------------------------------------------------------------------------------- */
@@ -896,12 +832,9 @@ void sim_truth_take_removal(struct sim_truth *truth, const struct sim_pod *pod, 
 /* Only its completion file tells the output of a merge from a flush (behaviour.md 12.2). */
 static void lose_unsynced_jobs(struct sim_truth *truth, const struct sim_pod *pod)
 {
-    size_t cursor = 0;
-    for (const struct sim_version *version;
-         (version = sim_truth_next_version(truth, &cursor)) != NULL;) {
-        if (version->has_unsynced_job && version->origin_pod == pod->number) {
-            version_of(truth, version->path, version->sha256)->has_lost_job = true;
-        }
+    for (size_t number = 0; number < truth->version_count; number += 1) {
+        struct sim_version *version = truth->versions.items[number];
+        version->has_lost_job |= version->has_unsynced_job && version->origin_pod == pod->number;
     }
 }
 
@@ -916,12 +849,12 @@ void sim_truth_visible(struct sim_truth *truth, struct sim_pod *pod, struct rp_v
     }
     struct file_record *record = find_file(truth, path);
     if (record != NULL) {
-        set_holder(truth, record, pod, shows(record, content), cause);
+        set_holder(truth, record, pod, shows(content, record->file.version), cause);
         note_copy(truth, record, pod, content);
     }
-    struct version_record *latest = latest_of(truth, path);
-    if (latest != NULL && sim_truth_shown(truth, path, content) != &latest->version) {
-        sim_loss_version(&latest->version.copies, pod, cause);
+    struct sim_version *latest = latest_of(truth, path);
+    if (latest != NULL && !shows(content, latest)) {
+        sim_loss_version(&latest->copies, pod, cause);
     }
 }
 
@@ -942,7 +875,7 @@ void sim_truth_life_begins(struct sim_truth *truth, struct sim_pod *pod)
         return;
     }
     for (struct file_record *record; (record = sim_dense_next(&truth->files, &cursor)) != NULL;) {
-        note_copy(truth, record, pod, sim_store_content(sim_pod_store(pod), record->file.path));
+        note_copy(truth, record, pod, sim_store_content(pod->store, record->file.path));
     }
 }
 
@@ -951,9 +884,8 @@ void sim_truth_volume_changed(struct sim_truth *truth, struct sim_pod *pod)
 {
     size_t cursor = 0;
     for (struct file_record *record; (record = sim_dense_next(&truth->files, &cursor)) != NULL;) {
-        const struct sim_content *content =
-            sim_store_content(sim_pod_store(pod), record->file.path);
-        set_holder(truth, record, pod, shows(record, content), SIM_LOSS_VOLUME);
+        const struct sim_content *content = sim_store_content(pod->store, record->file.path);
+        set_holder(truth, record, pod, shows(content, record->file.version), SIM_LOSS_VOLUME);
         note_copy(truth, record, pod, content);
     }
 }
@@ -1014,32 +946,29 @@ size_t sim_truth_place(struct sim_truth *truth, struct rp_view path)
     return low;
 }
 
-const struct sim_truth_file *sim_truth_registered(struct sim_truth *truth, size_t *place)
+static const struct sim_truth_file *next_file(struct sim_truth *truth, size_t *place,
+                                              bool is_registered)
 {
+    if (*place == 0) {
+        sort_files(truth);
+    }
     while (*place < truth->sorted_count) {
-        const struct sim_truth_file *file = &truth->sorted[*place]->file;
-        *place += 1;
-        if (file->is_registered) {
+        const struct sim_truth_file *file = &truth->sorted[(*place)++]->file;
+        if (file->is_registered == is_registered) {
             return file;
         }
     }
     return NULL;
 }
 
+const struct sim_truth_file *sim_truth_registered(struct sim_truth *truth, size_t *place)
+{
+    return next_file(truth, place, true);
+}
+
 const struct sim_truth_file *sim_truth_deleted(struct sim_truth *truth, size_t *cursor)
 {
-    if (truth->registered_count == truth->file_count) {
-        return NULL;
-    }
-    sort_files(truth);
-    while (*cursor < truth->sorted_count) {
-        const struct sim_truth_file *file = &truth->sorted[*cursor]->file;
-        *cursor += 1;
-        if (!file->is_registered) {
-            return file;
-        }
-    }
-    return NULL;
+    return truth->registered_count == truth->file_count ? NULL : next_file(truth, cursor, false);
 }
 
 size_t sim_truth_registered_count(const struct sim_truth *truth)
@@ -1085,11 +1014,10 @@ size_t sim_truth_version_count(const struct sim_truth *truth)
 size_t sim_truth_missing(struct sim_truth *truth, const struct sim_pod *pod,
                          const struct sim_truth_file **files_out, size_t max)
 {
-    sort_files(truth);
     size_t count = 0;
-    for (size_t index = 0; index < truth->sorted_count && count < max; index += 1) {
-        const struct sim_truth_file *file = &truth->sorted[index]->file;
-        if (file->is_registered && !sim_truth_holds(truth, pod, file)) {
+    const struct sim_truth_file *file;
+    for (size_t place = 0; count < max && (file = next_file(truth, &place, true)) != NULL;) {
+        if (!sim_truth_holds(truth, pod, file)) {
             files_out[count++] = file;
         }
     }

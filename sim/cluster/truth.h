@@ -30,8 +30,8 @@ struct sim_truth_file {
     bool is_deletion_requested;        /* see sim_truth_expect_deletion */
 };
 
-struct sim_truth *sim_truth_new(struct sim_world *world, const struct rp_alloc *alloc);
-void sim_truth_free(struct sim_truth *truth);
+/* The result lives as long as the world. */
+struct sim_truth *sim_truth_new(struct sim_world *world);
 
 /* A flush made this body; called before the node can show it. */
 struct sim_flushed {
@@ -68,8 +68,8 @@ bool sim_truth_shares_rows(const struct sim_truth *truth, struct rp_view path);
 size_t sim_truth_version_count(const struct sim_truth *truth); /* that flushes made */
 /* NULL: never committed. */
 const struct sim_truth_file *sim_truth_file(const struct sim_truth *truth, struct rp_view path);
-/* Iterates over the files that are registered now, in path order. Start with the place of the first wanted path, or
- * of "". NULL at the end. */
+/* Iterates over the files that are registered now, in path order. Start with 0, or with the place of the first
+ * wanted path. NULL at the end. */
 size_t sim_truth_place(struct sim_truth *truth, struct rp_view path);
 const struct sim_truth_file *sim_truth_registered(struct sim_truth *truth, size_t *place);
 /* Files that were committed once and are not registered now, in path order: start with `*cursor` 0;

@@ -101,7 +101,7 @@ bool sim_pod_meets_working_cluster(const struct sim_pod *pod)
     size_t peer_count = 0;
     for (size_t index = 0; index < pod->world->pod_count; index += 1) {
         const struct sim_pod *other = pod->world->pods[index];
-        if (other == pod || (other->node == NULL && other->process == NULL)) {
+        if (other == pod || !sim_pod_has_process(other)) {
             continue;
         }
         if (!sim_recover_could_serve(pod->world, pod, other) ||
@@ -167,20 +167,14 @@ static struct sim_snapshot_damage random_snapshot_damage(const struct sim_pod *p
                                         sim_world_traits(pod->world, pod->life_release)};
 }
 
-static void publish_snapshot_fault(struct sim_pod *pod, const char *which)
-{
-    sim_reach_fault(sim_world_reach(pod->world), "corrupt_snapshot");
-    sim_pod_publish_fault(
-        pod, (struct sim_fault_record){SIM_FAULT_CORRUPT, .text = rp_view_text(which)});
-}
-
 bool sim_pod_corrupt_snapshot(struct sim_pod *pod, enum fault_snapshot_kind kind)
 {
     const struct sim_snapshot_damage damage = random_snapshot_damage(pod, kind);
     if (sim_raft_folder_damage(pod->folder, &damage) != 0) {
         return false;
     }
-    publish_snapshot_fault(pod, "the stored snapshot");
+    sim_pod_record_fault(pod, "corrupt_snapshot", SIM_FAULT_CORRUPT,
+                         rp_view_text("the stored snapshot"));
     return true;
 }
 
@@ -188,7 +182,8 @@ void sim_pod_corrupt_next_snapshot(struct sim_pod *pod, enum fault_snapshot_kind
 {
     const struct sim_snapshot_damage damage = random_snapshot_damage(pod, kind);
     sim_raft_folder_damage_next(pod->folder, &damage);
-    publish_snapshot_fault(pod, "the next snapshot");
+    sim_pod_record_fault(pod, "corrupt_snapshot", SIM_FAULT_CORRUPT,
+                         rp_view_text("the next snapshot"));
 }
 
 void sim_pod_mend_snapshot(struct sim_pod *pod)

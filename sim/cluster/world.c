@@ -5,9 +5,7 @@
 
 #include "sim/base/builder.h"
 #include "sim/base/memory.h"
-#include "sim/cluster/recover.h"
 #include "sim/cluster/history.h"
-#include "sim/cluster/service.h"
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/world_internal.h"
 
@@ -28,6 +26,19 @@ char *sim_world_format(struct sim_world *world, const char *format, ...)
     char *copy = sim_world_hold(world, text.length_bytes + 1);
     rp_view_copy(copy, sim_builder_view(&text));
     sim_builder_clear(&text);
+    return copy;
+}
+
+const struct rp_config *sim_world_hold_config(struct sim_world *world,
+                                              const struct rp_config *config)
+{
+    if (config == NULL) {
+        return NULL;
+    }
+    struct rp_config source = *config, *copy = sim_world_hold(world, sizeof *copy);
+    source.alloc = &world->held.alloc;
+    sim_must_succeed(rp_config_copy(&source, copy));
+    copy->alloc = config->alloc; /* A copy of the copy may outlive the world. */
     return copy;
 }
 
@@ -99,6 +110,11 @@ bool sim_world_is_first(const struct sim_world *world)
     return world == world->run->worlds[0];
 }
 
+const char *sim_world_prefix(const struct sim_world *world)
+{
+    return sim_world_is_first(world) ? "" : world->spec.cluster.name;
+}
+
 struct sim_world *sim_world_make(struct sim_run *run, const struct sim_world_spec *spec)
 {
     struct sim_world *world = sim_allocate(&run->alloc, sizeof *world);
@@ -108,10 +124,7 @@ struct sim_world *sim_world_make(struct sim_run *run, const struct sim_world_spe
         .queue = run->queue,
         .trace = run->trace,
         .bodies = run->bodies,
-        .dns = run->dns,
         .net = run->net,
-        .disks = run->disks,
-        .pool = run->pool,
         .check = run->check,
     };
     sim_alloc_scope_init(&world->held, &run->alloc);
@@ -120,31 +133,32 @@ struct sim_world *sim_world_make(struct sim_run *run, const struct sim_world_spe
     *SIM_APPEND_IN(&run->alloc, run->worlds, run->world_count, run->world_max) = world;
     sim_world_spec_copy(spec, &world->spec);
     /* Clusters of one run draw different raft ids. */
-    sim_rng_init(&world->identities, spec->seed, "raft-ids",
-                 rp_view_text(sim_world_is_first(world) ? NULL : spec->cluster.name), 0);
+    sim_rng_init(&world->identities, spec->seed, "raft-ids", rp_view_text(sim_world_prefix(world)),
+                 0);
     world->ideal_log = sim_ideal_log_new(&world->alloc);
-    world->truth = sim_truth_new(world, &world->alloc);
+    world->truth = sim_truth_new(world);
     return world;
 }
 
 void sim_world_end_lives(struct sim_world *world)
 {
     for (size_t index = 0; index < world->pod_count; index += 1) {
-        struct sim_pod *pod = world->pods[index];
-        for (size_t row = 0; row < pod->wait_count; row += 1) {
-            pod->waits[row].done(pod->waits[row].context, RP_ERR_CANCELLED);
-        }
-        pod->wait_count = 0;
-        sim_pod_kill(pod, false);
+        sim_pod_kill(world->pods[index], false);
     }
 }
 
 void sim_world_clear(struct sim_world *world)
 {
     for (size_t index = 0; index < world->pod_count; index += 1) {
-        sim_pod_clear(world->pods[index]);
+        struct sim_pod *pod = world->pods[index];
+        sim_pod_free_snapshots(pod);
+        sim_store_free(pod->store);
+        sim_raft_folder_free(pod->folder);
+        sim_clock_free(pod->clock);
+        rp_entry_pool_free(pod->pool);
+        rp_entry_pool_free(pod->memory_fault.pool);
+        rp_config_clear(&pod->config);
     }
-    sim_truth_free(world->truth);
     sim_ideal_log_free(world->ideal_log);
     sim_alloc_scope_clear(&world->held);
     sim_world_spec_clear(&world->spec);
@@ -178,7 +192,6 @@ struct sim_pod *sim_world_pod_at(struct sim_world *world, size_t index)
     return world->pods[index];
 }
 
-/* The leader of the highest term among those that believe they lead. */
 const struct sim_live_port *sim_world_live(const struct sim_world *world)
 {
     return world->run->live;
@@ -189,6 +202,7 @@ void sim_world_needs_simulation(struct sim_world *world, const char *reason)
     world->run->live_obstacle = reason;
 }
 
+/* The leader of the highest term among those that believe they lead. */
 struct sim_pod *sim_world_leader(struct sim_world *world)
 {
     struct sim_pod *leader = NULL;
@@ -238,15 +252,16 @@ struct sim_pod *sim_world_primary_writer(struct sim_world *world)
     return NULL;
 }
 
-static const struct sim_node_spec *exception_of(const struct sim_world *world, const char *id)
+/* Returns the exceptions that the cluster declares for this id, or none. */
+static struct sim_node_spec exception_of(const struct sim_world *world, const char *id)
 {
     const struct sim_cluster_spec *cluster = &world->spec.cluster;
     for (size_t row = 0; row < cluster->exception_count; row += 1) {
         if (strcmp(cluster->exceptions[row].id, id) == 0) {
-            return &cluster->exceptions[row];
+            return cluster->exceptions[row];
         }
     }
-    return NULL;
+    return (struct sim_node_spec){0};
 }
 
 int64_t sim_run_epoch_unix_ns(const struct sim_run *run)
@@ -255,18 +270,32 @@ int64_t sim_run_epoch_unix_ns(const struct sim_run *run)
                              : SIM_WALL_AT_ZERO_S * (int64_t)RP_NS_PER_S - (int64_t)run->zero_ns;
 }
 
+static void make_volume(struct sim_pod *pod)
+{
+    const struct sim_storage_spec *storage = &pod->world->spec.storage;
+    struct sim_store_spec spec = {
+        .name = sim_pod_label(pod),
+        .number = pod->number,
+        .owner = pod,
+        .read_bytes_per_s = storage->read_bytes_per_s,
+        .write_bytes_per_s = storage->write_bytes_per_s,
+        .hash_bytes_per_s = storage->hash_bytes_per_s == 0 ? SIM_HASH_BYTES_PER_S : 0,
+        .sync_ns = storage->sync_ns,
+        .latency_ns = storage->latency_ns,
+        .capacity_bytes = storage->capacity_bytes,
+    };
+    pod->store = sim_store_new(pod->world->run->disks, &spec);
+    sim_pod_new_folder(pod);
+}
+
 static void fill_pod(struct sim_world *world, struct sim_pod *pod, const struct sim_add_spec *spec)
 {
-    const struct sim_node_spec *exception = exception_of(world, pod->id);
-    const struct rp_config *config = spec->config;
-    const char *zone = spec->zone;
-    pod->release = spec->has_release ? spec->release : world->spec.cluster.release;
-    if (exception != NULL) {
-        pod->release =
-            exception->has_release && !spec->has_release ? exception->release : pod->release;
-        config = config == NULL ? exception->config : config;
-        zone = zone == NULL ? exception->zone : zone;
-    }
+    const struct sim_node_spec exception = exception_of(world, pod->id);
+    const struct rp_config *config = spec->config != NULL ? spec->config : exception.config;
+    const char *zone = spec->zone != NULL ? spec->zone : exception.zone;
+    pod->release = spec->has_release       ? spec->release
+                   : exception.has_release ? exception.release
+                                           : world->spec.cluster.release;
     pod->zone = sim_world_format(world, "%s", zone == NULL ? "" : zone);
     sim_must_succeed(
         rp_config_copy(config == NULL ? &world->spec.cluster.config : config, &pod->config));
@@ -277,11 +306,11 @@ static void fill_pod(struct sim_world *world, struct sim_pod *pod, const struct 
     pod->site = sim_net_site(world->net, sim_pod_label(pod));
     pod->clock = sim_clock_new(&world->alloc, world->queue, sim_run_epoch_unix_ns(world->run));
     sim_pod_new_address(pod);
-    sim_pod_new_volume(pod);
+    make_volume(pod);
     if (spec->has_capacity) {
         sim_store_set_capacity(pod->store, spec->capacity_bytes);
-    } else if (exception != NULL && exception->has_capacity) {
-        sim_store_set_capacity(pod->store, exception->capacity_bytes);
+    } else if (exception.has_capacity) {
+        sim_store_set_capacity(pod->store, exception.capacity_bytes);
     }
 }
 
@@ -320,8 +349,8 @@ static char *next_id(struct sim_world *world, const char *role)
     }
 }
 
-int sim_world_new_ranked(struct sim_world *world, const struct sim_add_spec *spec, uint32_t rank,
-                         struct sim_pod **pod_out)
+int sim_world_new_pod(struct sim_world *world, const struct sim_add_spec *spec,
+                      struct sim_pod **pod_out)
 {
     struct sim_run *run = world->run;
     if (run->pod_count >= SIM_NODE_COUNT_MAX) {
@@ -329,8 +358,8 @@ int sim_world_new_ranked(struct sim_world *world, const struct sim_add_spec *spe
     }
     char *id =
         spec->id != NULL ? sim_world_format(world, "%s", spec->id) : next_id(world, spec->role);
-    char *rank_name = sim_world_format(world, "%s#%u", id, (unsigned)rank);
-    const char *name = rank == 1 ? id : rank_name;
+    char *rank_name = sim_world_format(world, "%s#%u", id, (unsigned)spec->twin_count + 1);
+    const char *name = spec->twin_count == 0 ? id : rank_name;
     const struct sim_pod *named = sim_world_named(world, rp_view_text(name));
     char *label = make_label(world, name);
     if (!is_label_free(world, label) || (named != NULL && named->has_twin)) {
@@ -359,13 +388,6 @@ int sim_world_new_ranked(struct sim_world *world, const struct sim_add_spec *spe
     sim_truth_pod_added(world->truth, pod);
     *pod_out = pod;
     return 0;
-}
-
-/* A pod on an empty volume that does not boot yet. */
-int sim_world_new_pod(struct sim_world *world, const struct sim_add_spec *spec,
-                      struct sim_pod **pod_out)
-{
-    return sim_world_new_ranked(world, spec, 1, pod_out);
 }
 
 int sim_world_add(struct sim_world *world, const struct sim_add_spec *spec,
@@ -468,63 +490,56 @@ struct sim_result *sim_world_result(struct sim_world *world)
 struct violation_words {
     const char *property, *place, *detail;
     struct rp_view node_id;
-    bool has_release;
+    const struct sim_pod *pod; /* or NULL */
     enum rp_release release;
-    bool is_of_closing;
-    const struct sim_unmet *unmet; /* or NULL */
-    const char *pod_name;          /* or NULL */
+    struct sim_unmet unmet[SIM_UNMET_COUNT];
 };
-
-/* Two waits in vain are judged each by what they name (sim/result/expect.c). */
-static bool is_as_unmet(const struct sim_violation *known, const struct violation_words *words)
-{
-    bool is_same = true;
-    for (size_t row = 0; words->unmet != NULL && row < SIM_UNMET_COUNT; row += 1) {
-        is_same = is_same && known->unmet[row].releases == words->unmet[row].releases;
-    }
-    return is_same;
-}
 
 static bool is_repeat(const struct sim_violation *known, const struct violation_words *words)
 {
+    /* Two waits in vain are judged each by what they name (sim/result/expect.c). */
+    for (size_t row = 0; row < SIM_UNMET_COUNT; row += 1) {
+        if (known->unmet[row].releases != words->unmet[row].releases) {
+            return false;
+        }
+    }
     bool is_check = strcmp(words->property, "scenario-check") == 0;
     return strcmp(known->property, words->property) == 0 &&
-           strcmp(known->place, words->place) == 0 && known->has_release == words->has_release &&
-           known->release == words->release &&
-           rp_view_equal(rp_view_text(known->node), words->node_id) && is_as_unmet(known, words) &&
+           strcmp(known->place, words->place) == 0 && known->has_release == (words->pod != NULL) &&
+           known->release == words->release && rp_view_is(words->node_id, known->node) &&
            (!is_check || strcmp(known->detail, words->detail) == 0);
 }
 
 static void add_violation(struct sim_world *world, const struct violation_words *words)
 {
-    struct sim_result *result = &world->run->result;
-    if (sim_bodies_are_abandoned(world->run->bodies)) {
+    struct sim_run *run = world->run;
+    if (sim_bodies_are_abandoned(run->bodies)) {
         return; /* A hash that was cut short may be the cause. */
     }
-    for (size_t row = 0; row < result->violation_count; row += 1) {
-        if (is_repeat(&result->violations[row], words)) {
+    for (size_t row = 0; row < run->result.violation_count; row += 1) {
+        if (is_repeat(&run->result.violations[row], words)) {
             return;
         }
     }
-    struct sim_violation *violation = sim_result_add_violation(result);
+    const char *pod_name = sim_service_pod_name(words->pod);
+    struct sim_violation *violation = sim_result_add_violation(&run->result);
     *violation = (struct sim_violation){
         .property = sim_copy_text(words->property),
         .time_ns = sim_world_now(world),
         .node = sim_copy_view(words->node_id),
-        .pod = words->pod_name != NULL ? sim_copy_text(words->pod_name) : NULL,
+        .pod = pod_name != NULL ? sim_copy_text(pod_name) : NULL,
         .place = sim_copy_text(words->place),
         .detail = sim_copy_text(words->detail),
-        .has_release = words->has_release,
+        .has_release = words->pod != NULL,
         .release = words->release,
-        .is_of_closing = words->is_of_closing,
-        .is_in_final_checks = world->run->phase >= SIM_PHASE_CLOSING,
+        .is_of_closing = words->pod != NULL && run->restart_began_ns != 0 &&
+                         words->pod->life_began_ns >= run->restart_began_ns,
+        .is_in_final_checks = run->phase >= SIM_PHASE_CLOSING,
     };
-    if (words->unmet != NULL) {
-        memcpy(violation->unmet, words->unmet, SIM_UNMET_COUNT * sizeof *words->unmet);
-    }
+    memcpy(violation->unmet, words->unmet, sizeof words->unmet);
     sim_trace_note(world->trace, "violation", words->property, strlen(words->property));
-    if (world->run->watch.violated != NULL) {
-        world->run->watch.violated(world->run->watch.context, world, violation);
+    if (run->watch.violated != NULL) {
+        run->watch.violated(run->watch.context, world, violation);
     }
 }
 
@@ -537,26 +552,18 @@ void sim_world_fail(struct sim_world *world, const char *property, struct rp_vie
 void sim_world_fail_unmet(struct sim_world *world, const char *place, const char *detail,
                           const struct sim_unmet *unmet)
 {
-    const char *property = sim_property_name(SIM_PROP_LIVENESS);
-    add_violation(world, &(struct violation_words){property, place, detail,
-                                                   .node_id = rp_view_text(""), .unmet = unmet});
+    struct violation_words words = {sim_property_name(SIM_PROP_LIVENESS), place, .detail = detail};
+    memcpy(words.unmet, unmet, sizeof words.unmet);
+    add_violation(world, &words);
 }
 
 void sim_world_violate_as(struct sim_world *world, const char *property, struct sim_pod *pod,
                           enum rp_release release, const char *place, const char *detail)
 {
-    struct violation_words words = {.property = property, .place = place, .detail = detail};
-    if (pod != NULL) {
-        words.node_id = sim_pod_label(pod);
-    } else { /* of that cluster as a whole */
-        words.node_id = rp_view_text(sim_world_is_first(world) ? "" : world->spec.cluster.name);
-    }
-    words.pod_name = sim_service_pod_name(pod);
-    words.has_release = pod != NULL;
-    words.is_of_closing = pod != NULL && world->run->restart_began_ns != 0 &&
-                          pod->life_began_ns >= world->run->restart_began_ns;
-    words.release = release;
-    add_violation(world, &words);
+    const struct rp_view node_id =
+        pod != NULL ? sim_pod_label(pod) : rp_view_text(sim_world_prefix(world));
+    add_violation(world, &(struct violation_words){property, place, detail, node_id, pod,
+                                                   .release = release});
 }
 
 void sim_world_violate(struct sim_world *world, const char *property, struct sim_pod *pod,

@@ -233,6 +233,7 @@ struct sim_add_spec {
     const char *zone;               /* or NULL */
     bool has_capacity;              /* else that of `capacities`, or of `storage` */
     uint64_t capacity_bytes;
+    uint32_t twin_count; /* pods that already have this id; only sim_pod_twin sets it */
 };
 /* A new pod on an empty volume; it boots by itself. Errors: RP_ERR_INVALID (id taken). */
 RP_MUST_USE int sim_world_add(struct sim_world *world, const struct sim_add_spec *spec,

@@ -5,7 +5,6 @@
 
 #include "protocol/limits.h"
 #include "protocol/registration/forward_server.h"
-#include "protocol/release.h"
 #include "sim/base/memory.h"
 #include "sim/cluster/recover.h"
 #include "sim/cluster/volume_snapshot.h"
@@ -84,31 +83,28 @@ void sim_world_note_macs(struct sim_world *world, const struct sim_pod *pod)
 
 /* ---- Refusals ---------------------------------------------------------------------------------- */
 
-/* Releases are part of it: a pod may come back as another. */
-struct cut_off_key {
-    uint64_t colon, nul; /* numbers of the pods */
-    uint64_t colon_release, nul_release;
-    uint64_t cause;
-};
+/* The two sides of a pair, as in struct sim_cut_off. */
+enum { COLON, NUL, SIDE_COUNT };
 
 struct cut_off {
-    struct cut_off_key key;
+    /* Releases are part of it: a pod may come back as another. */
+    struct cut_off_key {
+        uint64_t numbers[SIDE_COUNT], releases[SIDE_COUNT], cause;
+    } key;
     uint64_t refused_count;
-    uint64_t asker;                   /* number of the pod that was refused last */
-    int64_t colon_off_ns, nul_off_ns; /* of the clocks, when they were furthest apart */
-    bool is_colon_odd, is_nul_odd;
+    uint64_t asker;             /* number of the pod that was refused last */
+    int64_t off_ns[SIDE_COUNT]; /* of the clocks, when they were furthest apart */
+    bool is_odd[SIDE_COUNT];
 };
 
 static struct cut_off *find_cut_off(struct sim_world *world, const struct cut_off_key *key)
 {
-    struct rp_view name = rp_view_make(key, sizeof *key);
-    struct cut_off *pair = rp_table_get(&world->cut_offs, name);
-    if (pair != NULL) {
-        return pair;
+    struct cut_off *pair = rp_table_get(&world->cut_offs, rp_view_make(key, sizeof *key));
+    if (pair == NULL) {
+        pair = sim_world_hold(world, sizeof *pair);
+        pair->key = *key;
+        sim_table_put(&world->cut_offs, rp_view_make(&pair->key, sizeof pair->key), pair);
     }
-    pair = sim_world_hold(world, sizeof *pair);
-    pair->key = *key;
-    sim_table_put(&world->cut_offs, rp_view_make(&pair->key, sizeof pair->key), pair);
     return pair;
 }
 
@@ -123,14 +119,14 @@ static void judge_odd(struct cut_off *pair, const struct sim_pod *colon, const s
                       const struct sim_pod *core)
 {
     if (pair->key.cause == SIM_CUT_OFF_CLOCK) {
-        pair->is_nul_odd = distance(pair->nul_off_ns, 0) > distance(pair->colon_off_ns, 0);
-        pair->is_colon_odd = !pair->is_nul_odd;
+        pair->is_odd[NUL] = distance(pair->off_ns[NUL], 0) > distance(pair->off_ns[COLON], 0);
+        pair->is_odd[COLON] = !pair->is_odd[NUL];
     } else if (pair->key.cause == SIM_CUT_OFF_UNKNOWN) {
-        pair->is_nul_odd = pair->asker == pair->key.nul;
-        pair->is_colon_odd = !pair->is_nul_odd;
+        pair->is_odd[NUL] = pair->asker == pair->key.numbers[NUL];
+        pair->is_odd[COLON] = !pair->is_odd[NUL];
     } else if (!sim_world_can_talk(colon, nul)) { /* else: as it was while they could not */
-        pair->is_colon_odd = core != NULL && !sim_world_can_talk(colon, core);
-        pair->is_nul_odd = core == NULL || !sim_world_can_talk(nul, core);
+        pair->is_odd[COLON] = core != NULL && !sim_world_can_talk(colon, core);
+        pair->is_odd[NUL] = core == NULL || !sim_world_can_talk(nul, core);
     }
 }
 
@@ -140,15 +136,14 @@ static void count_refusal(struct sim_world *world, const struct sim_pod *pod,
     int macs = macs_of(pod->release), peer_macs = macs_of(peer->release);
     bool is_colon = macs == peer_macs ? pod->number < peer->number : macs < peer_macs;
     const struct sim_pod *colon = is_colon ? pod : peer, *nul = is_colon ? peer : pod;
-    struct cut_off_key key = {colon->number, nul->number, (uint64_t)colon->release,
-                              (uint64_t)nul->release, (uint64_t)cause};
+    struct cut_off_key key = {{colon->number, nul->number}, {colon->release, nul->release}, cause};
     struct cut_off *pair = find_cut_off(world, &key);
     int64_t colon_off_ns = sim_clock_off(colon->clock), nul_off_ns = sim_clock_off(nul->clock);
     pair->refused_count += 1;
     pair->asker = peer->number;
-    if (distance(colon_off_ns, nul_off_ns) >= distance(pair->colon_off_ns, pair->nul_off_ns)) {
-        pair->colon_off_ns = colon_off_ns;
-        pair->nul_off_ns = nul_off_ns;
+    if (distance(colon_off_ns, nul_off_ns) >= distance(pair->off_ns[COLON], pair->off_ns[NUL])) {
+        pair->off_ns[COLON] = colon_off_ns;
+        pair->off_ns[NUL] = nul_off_ns;
     }
     /* They may agree by the end. Rollouts of a release to many nodes make too many pairs for this. */
     if (pair->refused_count == 1 && cause != SIM_CUT_OFF_RELEASE) {
@@ -158,7 +153,7 @@ static void count_refusal(struct sim_world *world, const struct sim_pod *pod,
 
 static bool is_forwarded(const struct rp_observation *seen)
 {
-    return rp_view_equal(seen->code, rp_view_text("forward"));
+    return rp_view_is(seen->code, "forward");
 }
 
 /* Was it the clocks that made the request stale? Not when it was on its way, or held back, for longer than a
@@ -195,7 +190,7 @@ static void see_refused(struct sim_world *world, const struct sim_pod *pod,
 static void see_accepted(struct sim_world *world, const struct sim_pod *pod,
                          const struct sim_pod *peer, const struct rp_observation *seen)
 {
-    const struct rp_manifest *manifest = pod->node == NULL ? NULL : rp_node_manifest(pod->node);
+    const struct rp_manifest *manifest = sim_pod_manifest(pod);
     if (manifest != NULL && rp_manifest_node(manifest, seen->peer_id) == NULL) {
         count_refusal(world, pod, peer, SIM_CUT_OFF_UNKNOWN);
     }
@@ -226,26 +221,23 @@ void sim_world_cut_off_see(struct sim_world *world, struct sim_pod *pod,
 
 static int order_of_keys(const void *left_pointer, const void *right_pointer)
 {
-    const struct cut_off *left = *(struct cut_off *const *)left_pointer;
-    const struct cut_off *right = *(struct cut_off *const *)right_pointer;
-    const uint64_t lefts[] = {left->key.colon, left->key.nul, left->key.colon_release,
-                              left->key.nul_release, left->key.cause};
-    const uint64_t rights[] = {right->key.colon, right->key.nul, right->key.colon_release,
-                               right->key.nul_release, right->key.cause};
-    for (size_t row = 0; row < sizeof lefts / sizeof lefts[0]; row += 1) {
-        if (lefts[row] != rights[row]) {
-            return lefts[row] < rights[row] ? -1 : 1;
+    uint64_t left[sizeof(struct cut_off_key) / sizeof(uint64_t)], right[sizeof left / sizeof *left];
+    memcpy(left, &(*(struct cut_off *const *)left_pointer)->key, sizeof left);
+    memcpy(right, &(*(struct cut_off *const *)right_pointer)->key, sizeof right);
+    for (size_t row = 0; row < sizeof left / sizeof *left; row += 1) {
+        if (left[row] != right[row]) {
+            return left[row] < right[row] ? -1 : 1;
         }
     }
     return 0;
 }
 
-static void set_side(struct sim_cut_off_side *side, const struct sim_pod *pod, uint64_t release,
-                     int64_t off_ns)
+static struct sim_cut_off_side side_of(const struct sim_run *run, const struct cut_off *pair,
+                                       int side)
 {
-    side->node = sim_copy_text(pod->label);
-    side->release = rp_release_name((enum rp_release)release);
-    side->clock_off_s = (double)off_ns / 1e9;
+    return (struct sim_cut_off_side){sim_copy_text(run->pods[pair->key.numbers[side]]->label),
+                                     rp_release_name((enum rp_release)pair->key.releases[side]),
+                                     pair->is_odd[side], (double)pair->off_ns[side] / 1e9};
 }
 
 static void list_pairs(struct sim_world *world, struct sim_cut_off_list *list)
@@ -258,18 +250,13 @@ static void list_pairs(struct sim_world *world, struct sim_cut_off_list *list)
     }
     qsort(pairs, used, sizeof(struct cut_off *), order_of_keys);
     for (size_t row = 0; row < used; row += 1) {
-        const struct cut_off_key *key = &pairs[row]->key;
-        const struct sim_pod *colon = world->run->pods[key->colon];
-        const struct sim_pod *nul = world->run->pods[key->nul];
-        struct sim_cut_off *told =
-            SIM_APPEND_IN(sim_libc_alloc(), list->rows, list->count, list->capacity);
-        judge_odd(pairs[row], colon, nul, core);
-        set_side(&told->colon, colon, key->colon_release, pairs[row]->colon_off_ns);
-        set_side(&told->nul, nul, key->nul_release, pairs[row]->nul_off_ns);
-        told->colon.is_odd = pairs[row]->is_colon_odd;
-        told->nul.is_odd = pairs[row]->is_nul_odd;
-        told->cause = (enum sim_cut_off_cause)key->cause;
-        told->refused_count = pairs[row]->refused_count;
+        struct cut_off *pair = pairs[row];
+        struct sim_pod **pods = world->run->pods;
+        judge_odd(pair, pods[pair->key.numbers[COLON]], pods[pair->key.numbers[NUL]], core);
+        *SIM_APPEND_IN(sim_libc_alloc(), list->rows, list->count, list->capacity) =
+            (struct sim_cut_off){side_of(world->run, pair, COLON), side_of(world->run, pair, NUL),
+                                 (enum sim_cut_off_cause)pair->key.cause,
+                                 .refused_count = pair->refused_count};
     }
     free(pairs);
 }
@@ -284,8 +271,8 @@ static void list_alone(const struct sim_world *world, struct sim_cut_off_list *l
         }
         struct sim_cut_off *told =
             SIM_APPEND_IN(sim_libc_alloc(), list->rows, list->count, list->capacity);
-        set_side(&told->colon, pod, (uint64_t)pod->life_release, 0);
-        told->colon.is_odd = true;
+        told->colon = (struct sim_cut_off_side){sim_copy_text(pod->label),
+                                                rp_release_name(pod->life_release), .is_odd = true};
         told->cause = pod->judgement == RP_CONFIG_STANDALONE ? SIM_CUT_OFF_STANDALONE
                                                              : SIM_CUT_OFF_NOT_STARTED;
         (void)rp_config_judge(&pod->config, rp_release_traits(pod->life_release),
@@ -297,13 +284,4 @@ void sim_world_list_cut_offs(struct sim_world *world, struct sim_cut_off_list *l
 {
     list_pairs(world, list);
     list_alone(world, list);
-}
-
-void sim_world_sum_up_cut_offs(struct sim_world *world)
-{
-    struct sim_result *result = &world->run->result;
-    struct sim_cut_off_list list = {result->cut_offs, result->cut_off_count, result->cut_off_count};
-    sim_world_list_cut_offs(world, &list);
-    result->cut_offs = list.rows;
-    result->cut_off_count = list.count;
 }

@@ -18,9 +18,6 @@ void sim_pod_receive_message(void *pod, const struct sim_net_arrival *arrival,
 
 /* world.c */
 bool sim_world_is_first(const struct sim_world *world);
-/* As sim_world_new_pod. `rank`: 1 for the first pod with that id, 2 for its twin. */
-RP_MUST_USE int sim_world_new_ranked(struct sim_world *world, const struct sim_add_spec *spec,
-                                     uint32_t rank, struct sim_pod **pod_out);
 void sim_world_see(struct sim_world *world, struct sim_pod *pod,
                    const struct rp_observation *observation);
 
@@ -57,6 +54,12 @@ char *sim_pod_seed_addresses(const struct sim_pod *pod);
 /* Returns the value of `raft_bootstrap` for a start of the pod at this moment. */
 bool sim_pod_bootstraps(struct sim_pod *pod);
 
+/* port_watch.c */
+/* Wraps the pod's ports for the network, consensus and memory, so that the checkers see what the node does. */
+void sim_pod_watch_ports(struct sim_pod *pod);
+/* Connects the new node to the network and to consensus, through the watch. */
+void sim_pod_watch_node(struct sim_pod *pod);
+
 /* pod_member.c */
 /* Called at each start, before the ports are made. */
 void sim_pod_prepare_member(struct sim_pod *pod);
@@ -72,19 +75,18 @@ struct rp_view sim_pod_connected_address(const struct sim_pod *pod,
                                          struct rp_view address);
 
 /* pod.c, pod_life.c, address.c */
-/* Returns the leadership and the term as the running process sees them, or zeros. */
-struct rp_consensus_status sim_pod_consensus_status(const struct sim_pod *pod);
+/* Counts a fault under `name` in the result, and publishes it in the trace. */
+void sim_pod_record_fault(const struct sim_pod *pod, const char *name, enum sim_fault_kind kind,
+                          struct rp_view text);
 void sim_pod_place_config(struct sim_pod *pod);
 void sim_pod_keep_leases(struct sim_pod *pod); /* at the address of its new life */
 void sim_pod_new_address(struct sim_pod *pod);
 void sim_pod_vacate(struct sim_pod *pod); /* its host answers no more */
 void sim_pod_new_folder(struct sim_pod *pod);
-void sim_pod_new_volume(struct sim_pod *pod);
 /* Call this after anything that may change the state or the readiness of the process. */
 void sim_pod_note_state(struct sim_pod *pod);
 void sim_pod_notify_keeper(const struct sim_pod *pod);
 void sim_pod_keep_counters(struct sim_pod *pod);
 void sim_pod_thaw(struct sim_pod *pod);
-void sim_pod_clear(struct sim_pod *pod); /* frees all that the world does not hold */
 
 #endif

@@ -4,7 +4,6 @@
 
 #include "protocol/limits.h"
 #include "sim/base/memory.h"
-#include "sim/cluster/converge.h"
 #include "sim/cluster/world_internal.h"
 
 int sim_world_make_nodes(struct sim_world *world, char note_out[160])
@@ -96,11 +95,8 @@ rp_time_ns sim_world_founding_ns(const struct sim_cluster_spec *cluster)
 /* What a node that does not run, or has not caught up, waits for. */
 static void say_state(const struct sim_pod *pod, char *text_out, size_t text_bytes)
 {
-    struct rp_node_inspection inspection = {.is_idle = true};
+    const struct rp_node_inspection inspection = sim_pod_inspect(pod);
     const char *what = "is waiting for the manifest";
-    if (pod->state == SIM_POD_UP && pod->node != NULL) {
-        rp_node_inspect(pod->node, &inspection);
-    }
     const struct rp_catchup_status *catchup = &inspection.catchup;
     int64_t owed_count =
         catchup->catchup_inflight + catchup->catchup_failed + catchup->catchup_dropped;
@@ -211,12 +207,11 @@ bool sim_world_check_leader(struct sim_world *world, char note_out[160])
         return false;
     }
     if (leader != wanted) {
-        char warning[256];
-        (void)snprintf(warning, sizeof warning,
-                       "cluster.leader: %.80s lost the leadership during set-up, so the scenario "
-                       "begins with another leader.",
-                       wanted->label);
-        sim_world_warn(world, warning);
+        sim_world_warn(world,
+                       sim_world_format(world,
+                                        "cluster.leader: %.80s lost the leadership during set-up, "
+                                        "so the scenario begins with another leader.",
+                                        wanted->label));
     }
     return true;
 }
@@ -228,25 +223,6 @@ bool sim_world_check_leader(struct sim_world *world, char note_out[160])
 static char *copy_text(const char *text)
 {
     return text == NULL ? NULL : sim_copy_text(text);
-}
-
-/* A simulated cluster replicates unless the scenario says otherwise. */
-static void init_config(struct rp_config *config)
-{
-    static const struct {
-        const char *key;
-        const char *value;
-    } SETTINGS[] = {
-        {"enabled", "true"},
-        {"replication_enabled", "true"},
-        {"shared_secret", "the secret of the simulated cluster"},
-    };
-    sim_must_succeed(rp_config_init(config, sim_libc_alloc()));
-    for (size_t row = 0; row < sizeof SETTINGS / sizeof SETTINGS[0]; row += 1) {
-        char note[160];
-        sim_must_succeed(rp_config_set_text(config, rp_view_text(SETTINGS[row].key),
-                                            rp_view_text(SETTINGS[row].value), note));
-    }
 }
 
 void sim_world_spec_init(struct sim_world_spec *spec)
@@ -268,7 +244,13 @@ void sim_world_spec_init(struct sim_world_spec *spec)
     spec->storage.latency_ns = (struct sim_range){50 * RP_NS_PER_US, 200 * RP_NS_PER_US};
     spec->storage.capacity_bytes = 1024 * GIB;
     spec->limit_ns = 30 * 60 * RP_NS_PER_S;
-    init_config(&spec->cluster.config);
+    /* A simulated cluster replicates unless the scenario says otherwise. */
+    struct rp_config *config = &spec->cluster.config;
+    char note[160];
+    sim_must_succeed(rp_config_init(config, sim_libc_alloc()));
+    sim_must_succeed(rp_config_set_text(config, rp_view_text("shared_secret"),
+                                        rp_view_text("the secret of the simulated cluster"), note));
+    config->is_enabled = config->is_replication_enabled = true;
     for (enum rp_release release = 0; release < RP_RELEASE_COUNT; release += 1) {
         spec->cluster.traits[release] = *rp_release_traits(release);
     }

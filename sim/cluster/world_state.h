@@ -13,7 +13,6 @@
 #include "sim/cluster/check_port.h"
 #include "sim/cluster/live_port.h"
 #include "sim/cluster/pod.h"
-#include "sim/cluster/port_watch.h"
 #include "sim/cluster/protocol_event.h"
 #include "sim/cluster/report.h"
 #include "sim/cluster/service.h"
@@ -58,11 +57,6 @@ struct sim_raft_connection {
 };
 #define SIM_RAFT_CONNECTION_MAX 16
 
-struct sim_deferred {
-    sim_event_fn run;
-    void *context;
-};
-
 struct sim_pod {
     struct sim_world *world;
     struct check_pod *checked; /* the checkers' record of this pod; borrowed */
@@ -77,16 +71,16 @@ struct sim_pod {
     const char *own_label; /* points into `label`, after the cluster name prefix */
     /* The latest alternative node name that the pod used, or NULL; owned by the world. */
     struct sim_alias *alias;
-    bool has_twin; /* another pod has or had the same node id */
     enum sim_pod_state state;
+    bool has_twin; /* another pod has or had the same node id */
     bool is_gone, is_bootstrap;
     bool is_in_service;                  /* the pod's supervisor routes queries to it */
-    enum sim_serving serving;            /* whether the pod answers queries, as last traced */
     struct sim_service_pod *service_pod; /* borrowed: the record of its Kubernetes pod, or NULL */
     struct sim_pod_answers answers;
     /* Borrowed: the pod that replaced this one under a new identity, or NULL. */
     struct sim_pod *successor;
     const struct sim_pod_keeper *keeper; /* borrowed: the pod's supervisor, or NULL */
+    enum sim_serving serving;            /* whether the pod answers queries, as last traced */
     uint32_t replace_count; /* calls of sim_pod_replace that wait for the process to end */
     char boot_note[320];    /* why its last boot failed, or "" */
     /* The result of validating the configuration at the last boot. */
@@ -120,25 +114,23 @@ struct sim_pod {
     rp_time_ns life_began_ns;
     uint64_t event_count;
     bool is_frozen, is_kill_at_event;
-    bool is_stopped; /* the node has finished stopping; a scheduled event will end the process */
-    bool is_deaf;    /* the node receives no more Raft messages (RP_STALLED_PORT_BLOCKED) */
+    bool is_stopped;  /* the node has finished stopping; a scheduled event will end the process */
+    bool is_deaf;     /* the node receives no more Raft messages (RP_STALLED_PORT_BLOCKED) */
+    bool was_member;  /* the leader had the node as a member when this process started */
+    bool is_log_late; /* the release's trait, until this process receives an AppendEntries */
     /* When the current freeze began, and the total duration of earlier freezes, by the pod's own clock. Time spent
      * hashing files counts as a freeze. */
     rp_time_ns frozen_since_ns, frozen_ns;
     rp_time_ns hashed_at_ns; /* when hashing ends, while hash_event is pending */
     sim_event hash_event;
     uint64_t stop_at_event; /* 0 means never */
-    /* The pending event that ends the grace period, ends a pause, or boots the pod. */
-    sim_event life_event;
-    sim_event grace_event, boot_event, thaw_event, chosen_event, crash_event;
+    sim_event boot_event, grace_event, stopped_event, thaw_event, chosen_event, crash_event;
     rp_time_ns grace_ns; /* the grace period of the current stop */
     /* When this stop begins to differ from one with the default shutdown_timeout; 0 if it does not. */
     rp_time_ns misfit_ns;
     struct sim_rng random[RP_RANDOM_PURPOSE_COUNT];
     struct sim_rng handshake_random;
     rp_time_ns life_ended_ns, term_began_ns; /* of the previous process; of the node's Raft term */
-    bool was_member;       /* the leader had the node as a member when this process started */
-    bool is_log_late;      /* the release's trait, until this process receives an AppendEntries */
     rp_time_ns deaf_at_ns; /* when failing handshakes will have blocked the port; 0 if none fail */
     struct sim_raft_connection connections[SIM_RAFT_CONNECTION_MAX];
     struct sim_hasher hasher;
@@ -147,7 +139,7 @@ struct sim_pod {
     struct sim_endpoint *endpoint;
     /* The fault injector between the network endpoint and the node. */
     struct fault_hostile *hostile;
-    struct sim_port_watch *watch; /* wraps the node's ports */
+    struct sim_port_watch *watch; /* wraps the node's ports; all its processes use the same */
     /* The pool of manifest entries; owned, or NULL if the pod uses the world's pool. */
     struct rp_entry_pool *pool;
     struct sim_consensus_raft *raft;
@@ -157,7 +149,7 @@ struct sim_pod {
     const struct sim_report *report; /* borrowed; NULL until the process has been asked */
     struct sim_wait *waits;          /* callbacks to run when the current process ends */
     size_t wait_count, wait_max;
-    struct sim_deferred *deferred; /* requests that wait for a frozen process */
+    struct sim_wait *deferred; /* requests that wait for a frozen process */
     size_t deferred_count, deferred_max;
     struct sim_report_history reports;
 
@@ -186,24 +178,21 @@ struct sim_pod {
         has_shutdown_timeout; /* the running process has set that key; `config` may be the next one's */
     bool is_name_withdrawn; /* it advertises a DNS name that has no record */
     bool was_stopped;       /* the last process stopped gracefully */
-    /* While the pod is down: when it was killed outside a graceful stop. Otherwise 0. */
-    rp_time_ns crashed_ns;
     /* The cause to record for lost copies while a volume fault is being applied. */
     enum sim_loss_cause harm;
+    /* While the pod is down: when it was killed outside a graceful stop. Otherwise 0. */
+    rp_time_ns crashed_ns;
     rp_time_ns volume_lost_ns; /* when it last lost a volume; 0 if never */
 };
 
-/* A host address that a pod used earlier and has released. */
-struct sim_vacancy {
-    const struct sim_pod *former;
-    char host[SIM_ADDRESS_BYTES_MAX];
-};
-#define SIM_VACANCY_MAX 64
-
-/* A released host address that has been reassigned: a pod of another cluster now answers there too. */
-struct sim_lease {
-    struct sim_pod *holder;
-    char host[SIM_ADDRESS_BYTES_MAX];
+/* Host addresses that pods have released, oldest first. */
+#define SIM_RELEASED_HOST_MAX 64
+struct sim_released_hosts {
+    struct {
+        const struct sim_pod *pod;
+        char host[SIM_ADDRESS_BYTES_MAX];
+    } rows[SIM_RELEASED_HOST_MAX];
+    size_t count;
 };
 
 /* The state that all clusters of a run share: time, network, disks, names, addresses and the result. */
@@ -213,7 +202,6 @@ struct sim_run {
     struct sim_alloc_watch memory; /* counts the nodes' allocations */
     struct sim_alloc_watch
         pool_memory; /* for the pools in pod_memory.c, whose entries checkers may keep */
-    uint64_t seed;
     struct sim_event_queue *queue;
     struct sim_trace *trace;
     struct sim_bodies *bodies;
@@ -239,23 +227,21 @@ struct sim_run {
     size_t pod_count, pod_max;
     uint64_t address_count;
     bool is_address_reused;
-    struct sim_vacancy vacancies[SIM_VACANCY_MAX]; /* oldest first */
-    size_t vacancy_count;
-    struct sim_lease leases[SIM_VACANCY_MAX]; /* oldest first */
-    size_t lease_count;
-    uint64_t lease_total; /* the number of address reassignments (struct sim_lease) so far */
+    struct sim_released_hosts vacancies; /* unused addresses, with the pods that had them */
+    struct sim_released_hosts
+        leases;           /* addresses at which a pod of another cluster now answers too */
+    uint64_t lease_total; /* the number of leases so far */
 
     enum sim_phase phase;
-    rp_time_ns zero_ns, limit_ns;
+    rp_time_ns zero_ns;
     int64_t live_epoch_unix_ns; /* the real wall clock when a live run was created */
     rp_time_ns live_rest_ns;    /* how long a live run waits for the cluster to become idle */
     rp_time_ns longest_rest_ns; /* the longest time that the cluster needed to become idle */
     const char *live_obstacle; /* what this run has relied on that a real node cannot do, or NULL */
     const struct sim_pod *last_leader; /* when the scenario ended; NULL if no node led */
-    enum sim_closing closing;
-    rp_time_ns restart_began_ns; /* start of the final rolling restart; 0 before it */
+    rp_time_ns restart_began_ns;       /* start of the final rolling restart; 0 before it */
     const struct sim_story *story;
-    bool is_story_done, is_story_dropped, is_interrupted;
+    bool is_story_done, is_interrupted;
     struct sim_run
         *rehearsal; /* borrowed: a trial set-up in progress, which an interrupt ends too */
     bool is_consensus_trusting; /* see sim_world_trust_consensus */
@@ -268,6 +254,7 @@ struct sim_run {
     uint64_t pull_end_count;    /* pulls that ended during the scenario */
 
     uint32_t nemesis_count;
+    bool has_nemesis_acted; /* see sim_nemesis_note_action */
     /* Owned: recorded decisions to replay; NULL to make them at random. */
     struct sim_decision *replayed;
     size_t replayed_count, decision_max;
@@ -281,10 +268,7 @@ struct sim_world {
     struct sim_event_queue *queue;
     struct sim_trace *trace;
     struct sim_bodies *bodies;
-    struct sim_dns *dns;
     struct sim_net *net;
-    struct sim_disks *disks;
-    struct rp_entry_pool *pool;
     const struct sim_check_port *check;
 
     struct sim_ideal_log *ideal_log;
@@ -315,12 +299,40 @@ struct sim_world {
     struct sim_service *service;       /* NULL unless the pods' service is being measured */
 };
 
+/* Returns true if the pod has a simulated node or a real process. */
+static inline bool sim_pod_has_process(const struct sim_pod *pod)
+{
+    return pod->node != NULL || pod->process != NULL;
+}
+
+/* Returns true if the pod is down and no boot is scheduled. */
+static inline bool sim_pod_stays_down(const struct sim_pod *pod)
+{
+    return pod->state == SIM_POD_DOWN && pod->boot_event == 0;
+}
+
+/* Returns the manifest of the pod's simulated node, or NULL. */
+static inline const struct rp_manifest *sim_pod_manifest(const struct sim_pod *pod)
+{
+    return pod->node == NULL ? NULL : rp_node_manifest(pod->node);
+}
+
+/* Returns the state of the pod's simulated node, or zeros. */
+struct rp_node_inspection sim_pod_inspect(const struct sim_pod *pod);
+/* Returns the leadership and the term as the running process sees them, or zeros. */
+struct rp_consensus_status sim_pod_consensus_status(const struct sim_pod *pod);
+
+/* Returns the name of a further cluster, or "" for the scenario's own. */
+const char *sim_world_prefix(const struct sim_world *world);
 /* Returns zeroed memory. If nobody releases it earlier, it is freed with the world. */
 void *sim_world_hold(struct sim_world *world, size_t size_bytes);
 void sim_world_let_go(struct sim_world *world, void *block);
 /* Returns a formatted text in memory from sim_world_hold. */
 char *sim_world_format(struct sim_world *world, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
+/* Returns a copy that lives as long as the world. NULL stays NULL. */
+const struct rp_config *sim_world_hold_config(struct sim_world *world,
+                                              const struct rp_config *config);
 /* Schedules an event of this kind after a delay. */
 sim_event sim_world_after(struct sim_world *world, rp_time_ns delay_ns, enum sim_event_kind kind,
                           sim_event_fn run, void *context, uint64_t argument);
@@ -343,9 +355,9 @@ void sim_world_clear(struct sim_world *world); /* frees everything but the struc
  * invariants that were not met. All arguments are copied. */
 void sim_world_fail_unmet(struct sim_world *world, const char *place, const char *detail,
                           const struct sim_unmet *unmet);
+/* Creates a pod on an empty volume, without booting it. Errors: see sim_world_add. */
 RP_MUST_USE int sim_world_new_pod(struct sim_world *world, const struct sim_add_spec *spec,
                                   struct sim_pod **pod_out);
-void sim_world_sum_up_cut_offs(struct sim_world *world);
 void sim_pod_heal(struct sim_pod *pod); /* ends all faults of this pod */
 
 /* ---- Coarse pieces (pod_coarse.c) ------------------------------------------------------------- */

@@ -38,13 +38,14 @@ uint32_t kube_pod_count_round_down(struct sim_kube_int_or_percent amount, uint32
 static void add_ordinal_slot(struct sim_controller *controller, const char *role,
                              enum rp_release release, const struct rp_config *config)
 {
-    struct kube_ordinal_slot *member = sim_world_hold(controller->kube->world, sizeof *member);
+    struct sim_world *world = controller->kube->world;
+    struct kube_ordinal_slot *member = sim_world_hold(world, sizeof *member);
     member->ordinal = controller->member_count;
     member->role = role;
     member->release = release;
-    sim_must_succeed(rp_config_copy(config, &member->config));
-    *SIM_APPEND_IN(&controller->kube->world->held.alloc, controller->members,
-                   controller->member_count, controller->member_max) = member;
+    member->config = sim_world_hold_config(world, config);
+    *SIM_APPEND_IN(&world->held.alloc, controller->members, controller->member_count,
+                   controller->member_max) = member;
 }
 
 /* ---- Pods ------------------------------------------------------------------------------------- */
@@ -73,7 +74,7 @@ bool kube_pod_is_available(const struct kube_pod *pod)
         return false;
     }
     return pod->ready_since_ns == 0 ||
-           kube_is_due_or_schedule_sync(pod->controller->kube,
+           kube_is_due_or_schedule_sync(pod->kube,
                                         pod->ready_since_ns + pod->controller->spec.min_ready_ns);
 }
 
@@ -82,6 +83,7 @@ static struct kube_pod *add_pod(struct sim_controller *controller, size_t ordina
 {
     struct sim_kubernetes *kube = controller->kube;
     struct kube_pod *pod = sim_world_hold(kube->world, sizeof *pod), **link = &kube->pods;
+    pod->kube = kube;
     pod->controller = controller;
     pod->member = controller->members[ordinal];
     pod->revision = revision;
@@ -113,7 +115,7 @@ static int find_or_create_node(struct sim_controller *controller,
         return sim_world_new_pod(controller->kube->world, &add, node_out);
     }
     if (former->keeper != NULL) {
-        return sim_pod_twin(former, node_out);
+        return sim_pod_twin(former, &(struct sim_add_spec){0}, node_out);
     }
     *node_out = former;
     return 0;
@@ -134,7 +136,7 @@ struct kube_pod *kube_create_pod(struct sim_controller *controller, size_t ordin
         return NULL;
     }
     sim_pod_set_release(node, template->has_release ? template->release : member->release);
-    sim_pod_set_config(node, template->config != NULL ? template->config : &member->config);
+    sim_pod_set_config(node, template->config != NULL ? template->config : member->config);
     struct kube_pod *pod = add_pod(controller, ordinal, revision, node);
     kube_record_event(pod, "Created", "");
     return pod;
@@ -171,7 +173,7 @@ void sim_kube_pod_delete(struct sim_pod *node, rp_time_ns grace_ns)
     if (grace_ns != RP_TIME_NEVER && (!was_deleted || grace_ns < pod->grace_ns)) {
         pod->grace_ns = grace_ns; /* a second deletion can only shorten the grace period */
     }
-    kube_sync(pod->controller->kube);
+    kube_sync(pod->kube);
 }
 
 /* ---- Revisions -------------------------------------------------------------------------------- */
@@ -182,10 +184,7 @@ static struct kube_revision *add_revision(struct sim_controller *controller,
     struct kube_revision *revision = sim_world_hold(controller->kube->world, sizeof *revision);
     struct kube_revision **link = &controller->revisions;
     revision->template = *template;
-    if (template->config != NULL) {
-        sim_must_succeed(rp_config_copy(template->config, &revision->config));
-        revision->template.config = &revision->config;
-    }
+    revision->template.config = sim_world_hold_config(controller->kube->world, template->config);
     while (*link != NULL) {
         link = &(*link)->next;
     }
@@ -214,9 +213,8 @@ static void store_controller_spec(struct sim_controller *controller,
     for (size_t row = 0; row < spec->machine_count; row += 1) {
         machines[row] = spec->machines[row];
     }
-    sim_world_let_go(controller->kube->world, (void *)controller->machines);
     controller->spec = *spec;
-    controller->spec.machines = controller->machines = machines;
+    controller->spec.machines = machines;
     controller->kube->has_max_unavailable_gate |= spec->has_max_unavailable;
     set_desired_revision(controller, revision);
 }
@@ -239,7 +237,7 @@ int sim_controller_undo_rollout(struct sim_controller *controller)
     return 0;
 }
 
-/* ---- Creating and freeing -------------------------------------------------------------------- */
+/* ---- Creating -------------------------------------------------------------------------------- */
 
 static bool has_enough_machines(const struct sim_controller_spec *spec, size_t node_count)
 {
@@ -292,18 +290,6 @@ int sim_controller_new(struct sim_kubernetes *kube, const char *name, const char
     kube_sync(kube);
     *controller_out = controller;
     return 0;
-}
-
-void kube_controller_free(struct sim_controller *controller)
-{
-    for (struct kube_revision *each = controller->revisions; each != NULL; each = each->next) {
-        if (each->template.config != NULL) {
-            rp_config_clear(&each->config);
-        }
-    }
-    for (size_t ordinal = 0; ordinal < controller->member_count; ordinal += 1) {
-        rp_config_clear(&controller->members[ordinal]->config);
-    }
 }
 
 /* ---- Access ----------------------------------------------------------------------------------- */

@@ -14,11 +14,6 @@
  * kubelet may see volume sizes that are a minute old. */
 #define MEASURE_NS (10 * RP_NS_PER_S)
 
-static struct sim_kubernetes *kubernetes_of_pod(const struct kube_pod *pod)
-{
-    return pod->controller->kube;
-}
-
 static bool reaches_control_plane(const struct kube_pod *pod)
 {
     return pod->machine != NULL && pod->machine->fault == SIM_MACHINE_SOUND;
@@ -28,7 +23,7 @@ void kube_set_ready(struct kube_pod *pod, bool is_ready)
 {
     if (pod->is_ready != is_ready && !pod->is_unlisted) {
         pod->is_ready = is_ready;
-        pod->ready_since_ns = kube_now(kubernetes_of_pod(pod));
+        pod->ready_since_ns = kube_now(pod->kube);
         kube_record_event(pod, is_ready ? "Ready" : "NotReady", "");
     }
 }
@@ -48,7 +43,7 @@ static void record_container_start(struct kube_pod *pod)
     pod->restart_count += pod->has_run;
     pod->is_running = pod->has_run = true;
     pod->is_backing_off = false;
-    pod->began_ns = kube_now(kubernetes_of_pod(pod));
+    pod->began_ns = kube_now(pod->kube);
     pod->measure_at_ns = pod->began_ns + MEASURE_NS;
     pod->start_at_ns = RP_TIME_NEVER;
 }
@@ -69,7 +64,7 @@ void kube_kubelet_adopt_process(struct kube_pod *pod)
 /* The first restart comes at once. The waits before later ones double. */
 static void schedule_container_restart(struct kube_pod *pod)
 {
-    rp_time_ns now_ns = kube_now(kubernetes_of_pod(pod));
+    rp_time_ns now_ns = kube_now(pod->kube);
     rp_time_ns wait_ns = now_ns - pod->began_ns > BACK_OFF_RESET_NS ? 0 : pod->back_off_ns;
     pod->back_off_ns = wait_ns == 0 ? BACK_OFF_FIRST_NS : 2 * wait_ns;
     if (pod->back_off_ns > BACK_OFF_MAX_NS) {
@@ -130,7 +125,7 @@ static void detect_container_changes(struct kube_pod *pod)
 
 static void start_container(struct kube_pod *pod)
 {
-    struct sim_kubernetes *kube = kubernetes_of_pod(pod);
+    struct sim_kubernetes *kube = pod->kube;
     if (pod->node->boot_event != 0 || pod->node->replace_count != 0 || !kube_mount_volume(pod)) {
         return;
     }
@@ -143,7 +138,7 @@ static void start_container(struct kube_pod *pod)
 
 void kube_stop_container(struct kube_pod *pod, rp_time_ns grace_ns, const char *why)
 {
-    rp_time_ns now_ns = kube_now(kubernetes_of_pod(pod));
+    rp_time_ns now_ns = kube_now(pod->kube);
     rp_time_ns hook_ns = pod->revision->template.pre_stop_ns;
     rp_time_ns term_at_ns = now_ns + (hook_ns < grace_ns ? hook_ns : grace_ns);
     rp_time_ns kill_at_ns =
@@ -159,7 +154,7 @@ void kube_stop_container(struct kube_pod *pod, rp_time_ns grace_ns, const char *
 
 static void send_due_stop_signals(struct kube_pod *pod)
 {
-    struct sim_kubernetes *kube = kubernetes_of_pod(pod);
+    struct sim_kubernetes *kube = pod->kube;
     rp_time_ns crash_after_ns = pod->revision->template.crash_after_ns;
     if (kube_is_due_or_schedule_sync(kube, pod->kill_at_ns) ||
         (crash_after_ns != RP_TIME_NEVER &&
@@ -186,12 +181,12 @@ void sim_kube_pod_evict(struct sim_pod *node, const char *reason, rp_time_ns gra
 {
     struct kube_pod *pod = kube_pod_of_node(node);
     RP_ASSERT(pod != NULL && pod->machine != NULL);
-    rp_time_ns until_ns = kube_now(kubernetes_of_pod(pod)) + pressure_ns;
+    rp_time_ns until_ns = kube_now(pod->kube) + pressure_ns;
     if (until_ns > pod->machine->pressure_until_ns) {
         pod->machine->pressure_until_ns = until_ns;
     }
     evict_pod(pod, reason, grace_ns);
-    kube_sync(kubernetes_of_pod(pod));
+    kube_sync(pod->kube);
 }
 
 /* The sizeLimit of an emptyDir refuses no write. The kubelet measures usage periodically and evicts the pod. */
@@ -199,11 +194,11 @@ static void enforce_empty_dir_limit(struct kube_pod *pod)
 {
     uint64_t limit_bytes = pod->revision->template.size_limit_bytes;
     if (limit_bytes == 0 || pod->is_ending ||
-        !kube_is_due_or_schedule_sync(kubernetes_of_pod(pod), pod->measure_at_ns)) {
+        !kube_is_due_or_schedule_sync(pod->kube, pod->measure_at_ns)) {
         return;
     }
-    pod->measure_at_ns = kube_now(kubernetes_of_pod(pod)) + MEASURE_NS;
-    kubernetes_of_pod(pod)->has_changed = true;
+    pod->measure_at_ns = kube_now(pod->kube) + MEASURE_NS;
+    pod->kube->has_changed = true;
     if (sim_store_used_bytes(pod->node->store) > limit_bytes) {
         evict_pod(pod, "its emptyDir exceeds the sizeLimit", 0);
     }
@@ -287,7 +282,7 @@ bool kube_kubelet_sync(struct kube_pod *pod)
         sync_pod_from_api_server(pod);
     }
     detect_container_changes(pod);
-    if (kubernetes_of_pod(pod)->is_over && !pod->is_deleted) {
+    if (pod->kube->is_over && !pod->is_deleted) {
         release_node_from_kubelet(pod);
         return true;
     }
@@ -306,6 +301,6 @@ bool kube_kubelet_sync(struct kube_pod *pod)
     kube_unbind_pod(pod);
     sim_pod_keep(pod->node, NULL);
     kube_unmount_volume(pod);
-    kubernetes_of_pod(pod)->has_changed = true;
+    pod->kube->has_changed = true;
     return false;
 }

@@ -32,16 +32,13 @@ void kube_record_event(struct kube_pod *pod, const char *reason, const char *mes
 
 static void on_sync_due(void *context, uint64_t argument)
 {
-    struct sim_kubernetes *kube = context;
     (void)argument;
-    kube->sync_event = 0;
-    kube_sync(kube);
+    kube_sync(context);
 }
 
 static void schedule_next_sync(struct sim_kubernetes *kube)
 {
-    (void)sim_event_queue_cancel(kube->world->queue, kube->sync_event);
-    kube->sync_event = 0;
+    sim_world_cancel(kube->world, kube->sync_event);
     if (kube->sync_at_ns != RP_TIME_NEVER) {
         kube->sync_event = sim_event_queue_add(kube->world->queue, kube->sync_at_ns, SIM_EVENT_POD,
                                                on_sync_due, kube, 0);
@@ -104,17 +101,15 @@ void kube_sync(struct sim_kubernetes *kube)
     do {
         kube->has_changed = false;
         kube->sync_at_ns = RP_TIME_NEVER;
-        for (struct sim_machine *machine = kube->machines; machine != NULL;
-             machine = machine->next) {
-            kube_machine_sync(machine);
+        for (struct sim_machine *each = kube->machines; each != NULL; each = each->next) {
+            kube_machine_sync(each);
         }
         sync_pods(kube);
         for (struct sim_controller *each = kube->controllers; each != NULL; each = each->next) {
             sync_controller(each);
         }
-        for (struct sim_machine *machine = kube->machines; machine != NULL;
-             machine = machine->next) {
-            kube_drain_sync(machine);
+        for (struct sim_machine *each = kube->machines; each != NULL; each = each->next) {
+            kube_drain_sync(each);
         }
     } while (kube->has_changed);
     kube->is_syncing = false;
@@ -142,14 +137,4 @@ void sim_kubernetes_end(struct sim_world *world)
         world->kubernetes->is_over = true;
         kube_sync(world->kubernetes);
     }
-}
-
-void sim_kubernetes_free(struct sim_world *world)
-{
-    struct sim_controller *controller =
-        world->kubernetes == NULL ? NULL : world->kubernetes->controllers;
-    for (; controller != NULL; controller = controller->next) {
-        kube_controller_free(controller);
-    }
-    world->kubernetes = NULL;
 }

@@ -27,7 +27,6 @@ struct sim_kubernetes *sim_kubernetes_get_or_create(struct sim_world *world);
 /* Ends Kubernetes' control when the scenario is over. Nodes recover, wanted pods start at once, and their processes
  * are released so that the final checks can restart them. Nothing is probed or updated afterwards. */
 void sim_kubernetes_end(struct sim_world *world);
-void sim_kubernetes_free(struct sim_world *world);
 
 /* ---- The fields of a Kubernetes manifest ----------------------------------------------------- */
 

@@ -45,9 +45,8 @@ struct sim_machine {
 struct kube_revision {
     struct kube_revision *next; /* the next newer revision */
     struct sim_pod_template template;
-    struct rp_config config; /* owned when the template points to it */
-    uint32_t desired_count;  /* Deployment: the pods that this revision should have */
-    uint32_t total_max;      /* Deployment: replicas + maxSurge when desired_count was last set */
+    uint32_t desired_count; /* Deployment: the pods that this revision should have */
+    uint32_t total_max;     /* Deployment: replicas + maxSurge when desired_count was last set */
 };
 
 /* The state that outlives pods: one ordinal of a StatefulSet, or a whole Deployment. */
@@ -59,7 +58,7 @@ struct kube_ordinal_slot {
     size_t ordinal;
     const char *role;
     enum rp_release release; /* the default, like `config`, if the pod template sets none */
-    struct rp_config config; /* owned */
+    const struct rp_config *config;
 };
 
 struct kube_endpoint_change;
@@ -70,7 +69,6 @@ struct sim_controller {
     char name[SIM_KUBE_NAME_BYTES];
     const char *role;
     struct sim_controller_spec spec;
-    struct sim_machine **machines; /* the array that spec.machines points to */
     struct kube_revision *revisions;
     struct kube_revision *update;   /* the desired revision */
     struct kube_revision *previous; /* the previous revision, or NULL */
@@ -97,6 +95,7 @@ struct kube_probe {
 
 struct kube_pod {
     struct kube_pod *next;
+    struct sim_kubernetes *kube;
     struct sim_controller *controller;
     struct kube_ordinal_slot *member;
     struct kube_revision *revision;
@@ -152,7 +151,6 @@ void kube_delete_pod(struct kube_pod *pod, const char *why);
 bool kube_pod_is_available(const struct kube_pod *pod);
 /* Removes the pod from the API after a forced deletion or a confirmed end. Its name becomes free. */
 void kube_remove_pod_from_api(struct kube_pod *pod);
-void kube_controller_free(struct sim_controller *controller);
 
 /* ---- statefulset.c, deployment.c -------------------------------------------------------------- */
 

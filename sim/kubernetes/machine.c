@@ -86,7 +86,7 @@ void kube_machine_sync(struct sim_machine *machine)
 
 static void apply_machine_isolation(struct kube_pod *pod)
 {
-    struct sim_net *net = pod->controller->kube->world->net;
+    struct sim_net *net = pod->kube->world->net;
     bool is_isolated = pod->machine->fault == SIM_MACHINE_ISOLATED;
     if (pod->cut_off != NULL && (!is_isolated || pod->cut_off != pod->node)) {
         sim_net_end_isolation(net, pod->cut_off->site);
@@ -174,7 +174,7 @@ struct sim_machine *kube_pick_machine(const struct kube_pod *pod)
     struct sim_machine *best = NULL;
     kube_count_pods_per_machine(controller, true);
     for (size_t row = 0; row < controller->spec.machine_count; row += 1) {
-        struct sim_machine *machine = controller->machines[row];
+        struct sim_machine *machine = controller->spec.machines[row];
         bool is_excluded =
             pod->revision->template.has_anti_affinity && machine->colocated_count > 0;
         if (!is_excluded && kube_is_schedulable(machine) &&
@@ -198,7 +198,7 @@ void kube_bind_pod(struct kube_pod *pod, struct sim_machine *machine)
 void kube_unbind_pod(struct kube_pod *pod)
 {
     if (pod->cut_off != NULL) {
-        sim_net_end_isolation(pod->controller->kube->world->net, pod->cut_off->site);
+        sim_net_end_isolation(pod->kube->world->net, pod->cut_off->site);
     }
     if (pod->machine != NULL) {
         pod->machine->pod_count -= 1;

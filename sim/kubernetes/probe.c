@@ -28,7 +28,7 @@ static void schedule_first_probe(struct kube_pod *pod, enum sim_probe_kind kind)
     const struct sim_probe_spec *spec = pod_probe_spec(pod, kind);
     rp_time_ns delay_ns = spec->initial_delay_ns != 0 ? spec->initial_delay_ns : spec->period_ns;
     if (spec->is_set) {
-        pod->probes[kind].due_ns = kube_now(pod->controller->kube) + delay_ns;
+        pod->probes[kind].due_ns = kube_now(pod->kube) + delay_ns;
     }
 }
 
@@ -69,13 +69,12 @@ static void record_probe_success(struct kube_pod *pod, enum sim_probe_kind kind)
 /* The leader cannot reach a pod by a name that DNS publishes only once the pod is ready. */
 static void warn_if_unready_for_lack_of_dns(const struct kube_pod *pod)
 {
-    struct sim_world *world = sim_pod_world(pod->node);
+    struct sim_world *world = pod->kube->world;
     const struct kube_probe *probe = &pod->probes[SIM_PROBE_READINESS];
     const rp_time_ns failing_ns =
         probe->failure_count * pod_probe_spec(pod, SIM_PROBE_READINESS)->period_ns;
-    if (sim_world_spec(world)->cluster.advertises_names && pod->published == NULL &&
-        !pod->is_deleted && !pod->controller->spec.publishes_not_ready &&
-        failing_ns >= 60 * RP_NS_PER_S) {
+    if (world->spec.cluster.advertises_names && pod->published == NULL && !pod->is_deleted &&
+        !pod->controller->spec.publishes_not_ready && failing_ns >= 60 * RP_NS_PER_S) {
         sim_world_warn(
             world,
             "A pod stays unready because DNS does not resolve the name that it advertises: the "
@@ -123,7 +122,7 @@ static bool node_passes_probe(struct sim_pod *node, enum sim_probe_test test)
 /* Runs the probe if it is due. A paused process has until the probe's timeout to answer. */
 static void sync_probe(struct kube_pod *pod, enum sim_probe_kind kind)
 {
-    struct sim_kubernetes *kube = pod->controller->kube;
+    struct sim_kubernetes *kube = pod->kube;
     const struct sim_probe_spec *spec = pod_probe_spec(pod, kind);
     struct kube_probe *probe = &pod->probes[kind];
     if (!kube_is_due_or_schedule_sync(kube, probe->due_ns)) {

@@ -1,3 +1,4 @@
+#include "sim/base/builder.h"
 #include "sim/base/memory.h"
 #include "sim/nemesis/nemesis_internal.h"
 
@@ -39,22 +40,20 @@ static void last(struct sim_nemesis *nemesis, const struct sim_decision *decisio
 /* "partition/pair: reader-1, writer-1", as much of it as fits. */
 static void mark_decision(struct sim_world *world, const struct sim_decision *decision)
 {
-    char text[256];
-    int length = snprintf(text, sizeof text, "%s/%s", sim_trouble_name(decision->kind),
-                          sim_variant_at(decision->kind, decision->variant)->name);
+    struct sim_builder text = {0};
+    sim_builder_format(&text, "%s/%s", sim_trouble_name(decision->kind),
+                       sim_variant_at(decision->kind, decision->variant)->name);
     for (uint32_t node = 0; node < decision->node_count; node += 1) {
-        if (length >= 0 && (size_t)length < sizeof text) {
-            length += snprintf(text + length, sizeof text - (size_t)length, "%s%s",
-                               node == 0 ? ": " : ", ", decision->nodes[node]);
-        }
+        sim_builder_format(&text, "%s%s", node == 0 ? ": " : ", ", decision->nodes[node]);
     }
-    sim_trace_mark(world->trace, sim_event_queue_now(world->queue),
+    sim_trace_mark(world->trace, sim_world_true_now(world),
                    decision->is_applied ? "decision" : "decision-void", rp_view_text(""),
-                   rp_view_text(text));
+                   rp_view_make(text.bytes, text.length_bytes < 255 ? text.length_bytes : 255));
+    sim_builder_clear(&text);
 }
 
 /* Takes the decision into the result. */
-static void record(struct sim_world *world, struct sim_decision *decision)
+static void record(struct sim_world *world, const struct sim_decision *decision)
 {
     struct sim_run *run = world->run;
     struct sim_result *result = &run->result;
@@ -70,7 +69,6 @@ static void record(struct sim_world *world, struct sim_decision *decision)
     mark_decision(world, decision);
     *SIM_APPEND_IN(sim_libc_alloc(), result->decisions, result->decision_count, run->decision_max) =
         *decision;
-    memset(decision, 0, sizeof *decision);
     if (run->watch.decided != NULL) {
         run->watch.decided(run->watch.context, world,
                            &result->decisions[result->decision_count - 1]);
@@ -108,19 +106,16 @@ static void wait_for_next(struct sim_nemesis *nemesis)
     }
 }
 
-static enum sim_trouble draw_kind(struct sim_nemesis *nemesis)
+/* One of the kinds that are set, each as likely. */
+static enum sim_trouble draw_kind(struct sim_nemesis *nemesis, const bool kinds[SIM_TROUBLE_COUNT])
 {
+    enum sim_trouble set[SIM_TROUBLE_COUNT];
     uint64_t count = 0;
-    for (int kind = 0; kind < SIM_TROUBLE_COUNT; kind += 1) {
-        count += nemesis->kinds[kind];
+    for (enum sim_trouble kind = 0; kind < SIM_TROUBLE_COUNT; kind += 1) {
+        set[count] = kind;
+        count += kinds[kind];
     }
-    uint64_t chosen = sim_rng_below(&nemesis->rng, count);
-    int kind = 0;
-    while (!nemesis->kinds[kind] || chosen > 0) {
-        chosen -= nemesis->kinds[kind];
-        kind += 1;
-    }
-    return (enum sim_trouble)kind;
+    return set[sim_rng_below(&nemesis->rng, count)];
 }
 
 /* Of a trouble that no duration has it is 0. */
@@ -138,16 +133,12 @@ static void draw_duration(struct sim_nemesis *nemesis, struct sim_decision *deci
 static void draw_decision(struct sim_nemesis *nemesis, enum sim_trouble wanted)
 {
     struct sim_world *world = nemesis->world;
-    struct sim_decision decision;
-    for (int try = 0; try < NEMESIS_TRIES; try += 1) {
-        memset(&decision, 0, sizeof decision);
-        enum sim_trouble kind = wanted == SIM_TROUBLE_COUNT ? draw_kind(nemesis) : wanted;
-        decision.kind = kind;
-        decision.is_applied = nemesis_draw(nemesis, kind, &decision);
-        if (decision.is_applied || try + 1 == NEMESIS_TRIES) {
-            break;
-        }
+    struct sim_decision decision = {0};
+    for (int try = 0; try < NEMESIS_TRIES && !decision.is_applied; try += 1) {
         sim_decision_clear(&decision);
+        decision = (struct sim_decision){
+            .kind = wanted == SIM_TROUBLE_COUNT ? draw_kind(nemesis, nemesis->kinds) : wanted};
+        decision.is_applied = nemesis_draw(nemesis, &decision);
     }
     decision.index = (uint32_t)world->run->result.decision_count;
     decision.source = nemesis->number;
@@ -160,7 +151,6 @@ static void tick(void *context, uint64_t argument)
 {
     struct sim_nemesis *nemesis = context;
     (void)argument;
-    nemesis->tick_event = 0;
     draw_decision(nemesis, SIM_TROUBLE_COUNT);
     wait_for_next(nemesis);
 }
@@ -179,33 +169,21 @@ void sim_nemesis_inject(struct sim_nemesis *nemesis, enum sim_trouble kind, stru
 
 void sim_nemesis_note_action(struct sim_nemesis *nemesis)
 {
-    nemesis->has_acted = true;
-}
-
-bool sim_nemesis_has_acted(const struct sim_world *world)
-{
-    const struct sim_nemesis *nemesis = world->nemeses;
-    while (nemesis != NULL && !nemesis->has_acted) {
-        nemesis = nemesis->next;
-    }
-    return nemesis != NULL;
+    nemesis->world->run->has_nemesis_acted = true;
 }
 
 static void draw_swarm(struct sim_nemesis *nemesis)
 {
     const bool *asked = nemesis->spec.kinds;
-    size_t asked_count = 0, count = 0;
+    bool has_any = false;
     for (int kind = 0; kind < SIM_TROUBLE_COUNT; kind += 1) {
-        asked_count += asked[kind];
         nemesis->kinds[kind] =
             asked[kind] && (!nemesis->spec.is_swarm || sim_rng_below(&nemesis->rng, 2) == 1);
-        count += nemesis->kinds[kind];
+        has_any = has_any || nemesis->kinds[kind];
     }
-    uint64_t chosen = sim_rng_below(&nemesis->rng, asked_count);
-    for (int kind = 0; count == 0 && kind < SIM_TROUBLE_COUNT; kind += 1) {
-        nemesis->kinds[kind] = asked[kind] && chosen == 0;
-        count += nemesis->kinds[kind];
-        chosen -= asked[kind] && chosen > 0;
+    const enum sim_trouble fallback = draw_kind(nemesis, asked);
+    if (!has_any) {
+        nemesis->kinds[fallback] = true;
     }
 }
 
@@ -234,7 +212,6 @@ static void replay_tick(void *context, uint64_t argument)
     struct sim_world *world = nemesis->world;
     struct sim_decision decision;
     (void)argument;
-    nemesis->tick_event = 0;
     sim_decision_copy(&world->run->replayed[nemesis->replayed_next], &decision);
     carry_out(nemesis, &decision);
     nemesis->replayed_next += 1;
@@ -308,7 +285,6 @@ void sim_nemesis_end_all(struct sim_world *world)
 {
     for (struct sim_nemesis *nemesis = world->nemeses; nemesis != NULL; nemesis = nemesis->next) {
         sim_world_cancel(world, nemesis->tick_event);
-        nemesis->tick_event = 0;
         for (struct nemesis_trouble *trouble = world->troubles, *next; trouble != NULL;
              trouble = next) {
             next = trouble->next;

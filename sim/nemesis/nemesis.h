@@ -45,8 +45,6 @@ bool sim_nemesis_may_lose_volume(const struct sim_nemesis *nemesis, struct sim_p
 bool sim_nemesis_may_discard_volume(const struct sim_nemesis *nemesis, struct sim_pod *pod);
 /* Counts an action of the driver as an effect of the nemesis, so that the run is not vacuous. */
 void sim_nemesis_note_action(struct sim_nemesis *nemesis);
-/* Returns true if any nemesis of the cluster has performed an action. */
-bool sim_nemesis_has_acted(const struct sim_world *world);
 
 /* From now on each nemesis of this run does those of these decisions that are its own (by `source`),
  * instead of drawing: those that were applied, at their times, each as far as the world then admits

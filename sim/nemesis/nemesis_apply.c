@@ -126,7 +126,7 @@ static void set_link(struct sim_net *net, sim_site from, sim_site to,
         }
     }
     sim_net_set_link(net, from, to, &faults);
-    if (decision->variant == SIM_LINK_STALL && !is_over) {
+    if (decision->variant == SIM_LINK_STALL) {
         sim_net_stall(net, from, to, decision->duration_ns);
     }
 }
@@ -268,12 +268,9 @@ static bool set_stat_errors(const struct change *change)
     fault_disk_change(&faults, FAULT_DISK_STAT_ERROR, !change->is_over,
                       chance_of(change->decision));
     sim_pod_set_disk(change->pod, &faults);
-    if (change->is_over) {
-        return true;
-    }
-    if (change->decision->variant == SIM_STAT_SCRUB) {
+    if (!change->is_over && change->decision->variant == SIM_STAT_SCRUB) {
         sim_pod_scrub(change->pod);
-    } else {
+    } else if (!change->is_over) {
         restart_at_once(change->pod);
     }
     return true;
@@ -424,8 +421,7 @@ static bool carry_out(const struct change *change)
 
 bool nemesis_apply(struct sim_world *world, const struct sim_decision *decision)
 {
-    const struct change change = {world, decision, pod_of(world, decision), false};
-    return carry_out(&change);
+    return carry_out(&(struct change){world, decision, pod_of(world, decision), false});
 }
 
 /* Who has the volume now; NULL: it is lost. */

@@ -88,20 +88,13 @@ static bool is_cut_alone(const struct sim_pod *pod)
     return false;
 }
 
-/* A successor that waits for the end of its predecessor: one pod between them. */
-static bool is_unborn(const struct sim_pod *pod)
-{
-    return pod->life == 0 && pod->boot_event == 0;
-}
-
 /* Down, frozen, not ready (again), or cut off alone. */
 static bool is_down(struct sim_world *world, const struct sim_pod *pod)
 {
-    if (pod->is_gone || is_unborn(pod) || sim_world_is_outside(world, pod)) {
-        return false;
-    }
-    return is_cut_alone(pod) || pod->state != SIM_POD_UP || pod->is_frozen ||
-           !sim_pod_is_ready(pod);
+    /* A successor that waits for the end of its predecessor: one pod between them. */
+    const bool is_unborn = pod->life == 0 && pod->boot_event == 0;
+    return !pod->is_gone && !is_unborn && !sim_world_is_outside(world, pod) &&
+           (is_cut_alone(pod) || pod->is_frozen || !sim_pod_is_ready(pod));
 }
 
 static uint32_t down_count(struct sim_world *world)
@@ -171,12 +164,6 @@ static bool may_lose_power(const struct sim_nemesis *nemesis, struct sim_pod *po
             sim_recover_can_spare(nemesis->world, &pod, 1, SIM_RECOVER_LOSS_UNSYNCED));
 }
 
-static bool may_lose_copy(const struct sim_nemesis *nemesis, const struct sim_pod *pod,
-                          const struct sim_truth_file *file)
-{
-    return nemesis->spec.may_destroy || sim_recover_can_spare_copy(nemesis->world, pod, file);
-}
-
 /* ---- Whom ------------------------------------------------------------------------------------- */
 
 /* Its process runs, and neither a stop nor a freeze is on its way already. */
@@ -216,19 +203,13 @@ static bool may_be_rotated(struct sim_nemesis *nemesis, struct sim_pod *pod, uin
            (!nemesis_is_volume_lost(variant) || sim_nemesis_may_discard_volume(nemesis, pod));
 }
 
-static uint32_t hostile_count(const struct sim_world *world)
-{
-    uint32_t count = 0;
-    for (size_t index = 0; index < world->pod_count; index += 1) {
-        count += !world->pods[index]->is_gone && sim_pod_is_hostile(world->pods[index]);
-    }
-    return count;
-}
-
 static bool may_be_hostile(const struct sim_nemesis *nemesis, const struct sim_pod *pod)
 {
-    uint32_t max = nemesis->spec.down_max > 1 ? nemesis->spec.down_max : 1;
-    return !sim_pod_is_hostile(pod) && hostile_count(nemesis->world) < max;
+    uint32_t count = 0;
+    for (size_t index = 0; index < pod->world->pod_count; index += 1) {
+        count += !pod->world->pods[index]->is_gone && pod->world->pods[index]->is_hostile;
+    }
+    return !pod->is_hostile && (count == 0 || count < nemesis->spec.down_max);
 }
 
 static bool may_be_killed(const struct sim_nemesis *nemesis, struct sim_pod *pod, bool is_host)
@@ -279,11 +260,8 @@ static struct sim_pod *draw_victim(struct sim_nemesis *nemesis, const struct sim
         return nemesis->target;
     }
     for (size_t index = 0; index < world->pod_count; index += 1) {
-        if (is_victim(nemesis, decision, world->pods[index])) {
-            count += 1;
-            if (below(nemesis, count) == 0) {
-                chosen = world->pods[index];
-            }
+        if (is_victim(nemesis, decision, world->pods[index]) && below(nemesis, ++count) == 0) {
+            chosen = world->pods[index];
         }
     }
     return chosen;
@@ -302,9 +280,8 @@ static struct sim_pod *name_victim(struct sim_nemesis *nemesis, struct sim_decis
 static bool name_pair(struct sim_nemesis *nemesis, struct sim_decision *decision)
 {
     struct sim_pod *first = name_victim(nemesis, decision);
-    struct sim_pod *second = NULL;
     for (int try = 0; first != NULL && try < NEMESIS_TRIES; try += 1) {
-        second = draw_victim(nemesis, decision);
+        struct sim_pod *second = draw_victim(nemesis, decision);
         if (second != NULL && second != first) {
             name(decision, second);
             return true;
@@ -322,8 +299,7 @@ static bool name_halves(struct sim_nemesis *nemesis, struct sim_decision *decisi
         return false;
     }
     size_t count = 0;
-    struct sim_pod **pods =
-        sim_must(rp_allocate(&world->alloc, (world->pod_count + 1) * sizeof *pods));
+    struct sim_pod **pods = sim_world_hold(world, world->pod_count * sizeof *pods);
     for (size_t index = 0; index < world->pod_count; index += 1) {
         if (is_running(world->pods[index])) {
             pods[count++] = world->pods[index];
@@ -338,7 +314,7 @@ static bool name_halves(struct sim_nemesis *nemesis, struct sim_decision *decisi
     for (size_t row = 0; row < count; row += 1) {
         name(decision, pods[row]);
     }
-    rp_release(&world->alloc, pods);
+    sim_world_let_go(world, pods);
     decision->left_count = (uint32_t)(count / 2);
     return count >= 2;
 }
@@ -405,7 +381,8 @@ static bool may_damage(const struct sim_nemesis *nemesis, const struct sim_pod *
 {
     bool has_bytes = file->size_bytes > 1 || decision->kind == SIM_TROUBLE_REMOVE;
     return has_bytes && memchr(file->path.bytes, 0, file->path.length_bytes) == NULL &&
-           sim_truth_holds(nemesis->world->truth, pod, file) && may_lose_copy(nemesis, pod, file);
+           sim_truth_holds(nemesis->world->truth, pod, file) &&
+           (nemesis->spec.may_destroy || sim_recover_can_spare_copy(nemesis->world, pod, file));
 }
 
 static bool draw_file(struct sim_nemesis *nemesis, struct sim_decision *decision)
@@ -413,12 +390,11 @@ static bool draw_file(struct sim_nemesis *nemesis, struct sim_decision *decision
     struct sim_truth *truth = nemesis->world->truth;
     const struct sim_truth_file *file, *chosen = NULL;
     const struct sim_pod *pod = name_victim(nemesis, decision);
-    size_t place = sim_truth_place(truth, rp_view_text(""));
+    size_t place = 0;
     uint64_t count = 0;
     while (pod != NULL && (file = sim_truth_registered(truth, &place)) != NULL) {
-        if (may_damage(nemesis, pod, decision, file)) {
-            count += 1;
-            chosen = below(nemesis, count) == 0 ? file : chosen;
+        if (may_damage(nemesis, pod, decision, file) && below(nemesis, ++count) == 0) {
+            chosen = file;
         }
     }
     if (chosen == NULL) {
@@ -463,11 +439,10 @@ static bool draw_rogue(struct sim_nemesis *nemesis, struct sim_decision *decisio
 
 #define DRAW_ROW(kind, text, about, variants, draw, set, is_undone) [kind] = draw,
 
-bool nemesis_draw(struct sim_nemesis *nemesis, enum sim_trouble kind, struct sim_decision *decision)
+bool nemesis_draw(struct sim_nemesis *nemesis, struct sim_decision *decision)
 {
     static bool (*const draw[SIM_TROUBLE_COUNT])(struct sim_nemesis *, struct sim_decision *) = {
         SIM_TROUBLE_TABLE(DRAW_ROW)};
-    decision->kind = kind;
     draw_variant(nemesis, decision);
-    return draw[kind](nemesis, decision);
+    return draw[decision->kind](nemesis, decision);
 }

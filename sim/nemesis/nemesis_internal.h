@@ -28,7 +28,6 @@ struct sim_nemesis {
     sim_event tick_event;
     size_t replayed_next;   /* in the world's list */
     struct sim_pod *target; /* borrowed; the preferred victim of the current draw, or NULL */
-    bool has_acted;
     struct sim_nemesis *next;
 };
 
@@ -46,10 +45,9 @@ static inline bool nemesis_is_volume_lost(uint32_t rotate_variant)
     return rotate_variant == SIM_ROTATE_STABLE_LOST || rotate_variant == SIM_ROTATE_NEW_LOST;
 }
 
-/* nemesis_draw.c: a decision of that kind, due at once, complete but for index, source and time. False:
+/* nemesis_draw.c: completes a decision that has its kind, but for index, source and time. False:
  * there is nothing that it could be done to. */
-bool nemesis_draw(struct sim_nemesis *nemesis, enum sim_trouble kind,
-                  struct sim_decision *decision);
+bool nemesis_draw(struct sim_nemesis *nemesis, struct sim_decision *decision);
 
 /* nemesis_apply.c: false when the world does not admit it (any more). */
 bool nemesis_apply(struct sim_world *world, const struct sim_decision *decision);

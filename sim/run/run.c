@@ -5,12 +5,9 @@
 
 #include "sim/base/memory.h"
 #include "sim/check/check.h"
-#include "sim/cluster/world_state.h"
 #include "sim/engine/heap.h"
 #include "sim/judge/judge.h"
-#include "sim/kubernetes/kubernetes.h"
 #include "sim/run/run_internal.h"
-#include "sim/workload/compact.h"
 
 /* ---- Watching ------------------------------------------------------------------------------------- */
 
@@ -141,20 +138,13 @@ static void clear_result(struct sim_result *result)
     json_decref(result->live);
 }
 
-static void end_world(struct sim_world *world)
-{
-    sim_world_end_lives(world);
-    sim_kubernetes_free(world);
-    sim_compact_drop_all(world);
-    world->check->destroy(world->checks);
-    world->checks = NULL;
-}
-
 /* With all its worlds. */
 static void run_free(struct sim_run *run)
 {
     for (size_t row = 0; row < run->world_count; row += 1) {
-        end_world(run->worlds[row]);
+        sim_world_end_lives(run->worlds[row]);
+        run->check->destroy(run->worlds[row]->checks);
+        run->worlds[row]->checks = NULL;
     }
     sim_net_free(run->net);
     for (size_t row = 0; row < run->world_count; row += 1) {
@@ -188,15 +178,15 @@ static void run_free(struct sim_run *run)
 
 /* ---- Birth ---------------------------------------------------------------------------------------- */
 
-static void make_parts(struct sim_run *run, uint64_t permutation_key)
+static void make_parts(struct sim_run *run, const struct sim_world_spec *spec)
 {
     const struct rp_alloc *alloc = &run->alloc;
     run->queue = sim_event_queue_new(alloc);
     sim_event_queue_watch(run->queue, &(struct sim_event_watch){run, on_event});
-    sim_event_queue_permute(run->queue, permutation_key);
+    sim_event_queue_permute(run->queue, spec->shared_permutation_key);
     run->trace = sim_trace_new(alloc);
     run->bodies = sim_bodies_new(alloc);
-    run->dns = sim_dns_new(alloc, run->seed);
+    run->dns = sim_dns_new(alloc, spec->seed);
     sim_paths_init(&run->paths, alloc);
     run->copies = sim_lag_copies_new(alloc, &run->paths);
     run->staleness = sim_staleness_new(alloc);
@@ -206,7 +196,7 @@ static void make_parts(struct sim_run *run, uint64_t permutation_key)
     sim_must_succeed(rp_entry_pool_new(alloc, &run->pool));
 }
 
-static void make_net_and_disks(struct sim_run *run, const struct sim_network_spec *network)
+static void make_net_and_disks(struct sim_run *run, const struct sim_world_spec *spec)
 {
     struct sim_net_spec net = {
         .alloc = &run->alloc,
@@ -215,17 +205,17 @@ static void make_net_and_disks(struct sim_run *run, const struct sim_network_spe
         .dns = run->dns,
         .reach = &run->result.reach,
         .coarse = &run->coarse,
-        .seed = run->seed,
-        .latency_ns = network->latency_ns,
-        .bandwidth_bytes_per_s = network->bandwidth_bytes_per_s,
-        .loss = network->loss,
+        .seed = spec->seed,
+        .latency_ns = spec->network.latency_ns,
+        .bandwidth_bytes_per_s = spec->network.bandwidth_bytes_per_s,
+        .loss = spec->network.loss,
     };
     struct sim_disks_spec disks = {
         .alloc = &run->alloc,
         .queue = run->queue,
         .bodies = run->bodies,
         .reach = &run->result.reach,
-        .seed = run->seed,
+        .seed = spec->seed,
         .watch = {run, on_visible, on_vanished, on_called, on_damaged, on_staged},
         .coarse = &run->coarse,
         .complete_route = sim_pod_complete_route,
@@ -252,16 +242,13 @@ static struct sim_run *run_new(const struct sim_world_spec *spec)
     run->alloc = *sim_heap_alloc(heap);
     sim_alloc_watch_init(&run->memory, &run->alloc);
     sim_alloc_watch_init(&run->pool_memory, &run->alloc);
-    run->seed = spec->seed;
     run->zero_ns = setup_length(&spec->cluster);
-    run->limit_ns = spec->limit_ns;
-    run->closing = spec->closing;
     run->check = spec->is_judged_from_outside ? &SIM_JUDGE_PORT : &SIM_CHECK_PORT;
     run->result.seed = spec->seed;
     memcpy(run->result.is_without, spec->is_without, sizeof spec->is_without);
     run->result.is_closing_short = spec->closing == SIM_CLOSING_SHORT;
-    make_parts(run, spec->shared_permutation_key);
-    make_net_and_disks(run, &spec->network);
+    make_parts(run, spec);
+    make_net_and_disks(run, spec);
     return run;
 }
 

@@ -74,14 +74,9 @@ static bool lacks_log(const struct sim_world *world, const struct rp_node_inspec
 
 enum quiet { QUIET, BUSY_IN_VAIN, BUSY };
 
-static bool knows_leader(const struct sim_pod *pod)
-{
-    return pod->report != NULL && pod->report->leader_id.length_bytes > 0;
-}
-
 static enum quiet judge_process(struct sim_pod *pod)
 {
-    if (!knows_leader(pod) ||
+    if (!sim_pod_consensus_status(pod).has_leader ||
         pod->report->file_count != sim_truth_registered_count(pod->world->truth)) {
         return BUSY;
     }
@@ -94,11 +89,8 @@ static enum quiet judge_process(struct sim_pod *pod)
 /* One-shot timers belong to waits, and whoever waits is not idle (rp_node_inspection). */
 static enum quiet judge_pod(struct sim_pod *pod)
 {
-    if (pod->state == SIM_POD_DOWN) {
-        return pod->boot_event == 0 ? QUIET : BUSY;
-    }
-    if (sim_world_is_outside(pod->world, pod)) {
-        return QUIET; /* it goes on asking to be let in, for ever */
+    if (sim_pod_stays_down(pod) || sim_world_is_outside(pod->world, pod)) {
+        return QUIET; /* who is outside goes on asking to be let in, for ever */
     }
     if (pod->state != SIM_POD_UP || pod->is_frozen) {
         return BUSY;
@@ -106,8 +98,7 @@ static enum quiet judge_pod(struct sim_pod *pod)
     if (pod->process != NULL) {
         return judge_process(pod);
     }
-    struct rp_node_inspection inspection;
-    rp_node_inspect(pod->node, &inspection);
+    const struct rp_node_inspection inspection = sim_pod_inspect(pod);
     if (!inspection.has_leader || inspection.serve_count > 0) {
         return BUSY; /* a serve to a host that fell silent ends by its limit */
     }
@@ -211,12 +202,9 @@ static bool is_at_rest(struct sim_run *run, struct rest *rest)
 static bool has_waiting_output(const struct sim_run *run)
 {
     for (size_t index = 0; index < run->pod_count; index += 1) {
-        struct rp_node_inspection inspection = {0};
-        if (run->pods[index]->state == SIM_POD_UP && run->live == NULL) {
-            rp_node_inspect(run->pods[index]->node, &inspection);
-        }
-        if (inspection.manifest != NULL &&
-            rp_manifest_next_waiting(inspection.manifest, rp_view_make(NULL, 0)) != NULL) {
+        const struct rp_manifest *manifest = sim_pod_manifest(run->pods[index]);
+        if (run->pods[index]->state == SIM_POD_UP && manifest != NULL &&
+            rp_manifest_next_waiting(manifest, rp_view_make(NULL, 0)) != NULL) {
             return true;
         }
     }
@@ -236,7 +224,7 @@ static bool come_to_rest(struct sim_run *run)
         if (is_at_rest(run, &rest)) {
             return true;
         }
-        if (!sim_run_until(run, sim_run_now(run) + REST_POLL_NS)) {
+        if (!sim_run_for(run, REST_POLL_NS)) {
             return false;
         }
     }
@@ -245,11 +233,7 @@ static bool come_to_rest(struct sim_run *run)
 
 static bool has_only_periodic_work(struct sim_pod *pod)
 {
-    struct rp_node_inspection inspection = {0};
-    if (pod->state == SIM_POD_UP && pod->node != NULL) {
-        rp_node_inspect(pod->node, &inspection);
-    }
-    return inspection.has_only_periodic_work;
+    return pod->state == SIM_POD_UP && sim_pod_inspect(pod).has_only_periodic_work;
 }
 
 /* Several checks need an idle node, and the scrubs of all nodes may never pause at once. So each node is checked in a
@@ -262,7 +246,7 @@ static bool await_pause_of_periodic_work(struct sim_pod *pod)
     }
     const rp_time_ns end_ns = begin_rest(run).end_ns;
     while (has_only_periodic_work(pod) || judge_run(run) == BUSY) {
-        if (sim_run_now(run) >= end_ns || !sim_run_until(run, sim_run_now(run) + PAUSE_POLL_NS)) {
+        if (sim_run_now(run) >= end_ns || !sim_run_for(run, PAUSE_POLL_NS)) {
             return run->is_interrupted;
         }
     }
@@ -308,10 +292,9 @@ static bool is_back(struct sim_world *world, struct sim_pod *pod)
         return false;
     }
     if (pod->process != NULL) {
-        return knows_leader(pod) && !waits_for_file(world, pod);
+        return sim_pod_consensus_status(pod).has_leader && !waits_for_file(world, pod);
     }
-    struct rp_node_inspection inspection;
-    rp_node_inspect(pod->node, &inspection);
+    const struct rp_node_inspection inspection = sim_pod_inspect(pod);
     return inspection.has_leader && inspection.is_joined && inspection.is_missing_any &&
            !waits_for_file(world, pod);
 }
@@ -328,8 +311,7 @@ static void wait_for_back(struct sim_world *world, struct sim_pod *const *pods, 
             back += is_back(world, pods[row]);
         }
         /* If they do not come back, the check at rest says why. */
-        if (back == count || !can_have_leader(world) ||
-            !sim_run_until(run, sim_run_now(run) + RP_NS_PER_S / 4)) {
+        if (back == count || !can_have_leader(world) || !sim_run_for(run, RP_NS_PER_S / 4)) {
             return;
         }
     }
@@ -340,7 +322,7 @@ static void wait_for_down(struct sim_run *run, struct sim_pod *const *pods, size
     rp_time_ns bound_ns = sim_run_now(run) + 35 * RP_NS_PER_S;
     for (size_t row = 0; row < count; row += 1) {
         while (pods[row]->state != SIM_POD_DOWN && sim_run_now(run) < bound_ns) {
-            if (!sim_run_until(run, sim_run_now(run) + RP_NS_PER_S / 10)) {
+            if (!sim_run_for(run, RP_NS_PER_S / 10)) {
                 return;
             }
         }
@@ -356,55 +338,42 @@ static size_t voters_spared(struct sim_world *world)
     return log.up_count > majority + 1 ? log.up_count - majority : 1;
 }
 
-struct group {
-    struct sim_pod **pods;
-    size_t count, max;
-};
-
-/* The next pods from `*index` on that are up; a voter too many opens the next group. */
-static void form_group(struct sim_world *world, struct group *group, size_t pod_count,
-                       size_t *index)
+/* Gives the number of the next pods from `*index` on that are up; a voter too many opens the next group. */
+static size_t form_group(struct sim_world *world, size_t pod_count, size_t *index,
+                         struct sim_pod **group_out, size_t max)
 {
-    size_t voter_count = 0;
-    size_t voter_max = voters_spared(world);
-    group->count = 0;
-    for (; *index < pod_count && group->count < group->max; *index += 1) {
+    size_t count = 0, voter_count = 0, voter_max = voters_spared(world);
+    for (; *index < pod_count && count < max; *index += 1) {
         struct sim_pod *pod = world->pods[*index];
-        if (pod->state != SIM_POD_UP) {
-            continue;
+        if (pod->state == SIM_POD_UP) {
+            voter_count += sim_recover_is_voter(world, pod);
+            if (voter_count > voter_max) {
+                break;
+            }
+            group_out[count++] = pod;
         }
-        bool is_voter = sim_recover_is_voter(world, pod);
-        if (is_voter && voter_count == voter_max) {
-            return;
-        }
-        voter_count += is_voter;
-        group->pods[group->count++] = pod;
     }
-}
-
-static void restart_group(struct sim_world *world, const struct group *group)
-{
-    for (size_t row = 0; row < group->count; row += 1) {
-        sim_pod_stop(group->pods[row], GRACE_NS, NULL);
-    }
-    wait_for_down(world->run, group->pods, group->count);
-    for (size_t row = 0; row < group->count; row += 1) {
-        sim_pod_start(group->pods[row]);
-    }
-    wait_for_back(world, group->pods, group->count);
+    return count;
 }
 
 /* Groups of max(1, nodes / 10), never a majority of voters; what is down stays down. */
 static void restart_rolling(struct sim_world *world)
 {
-    struct group group = {.max = up_count(world) / 10 > 1 ? up_count(world) / 10 : 1};
-    group.pods = sim_calloc(group.max, sizeof(struct sim_pod *));
-    size_t pod_count = world->pod_count;
+    const size_t pod_count = world->pod_count,
+                 max = up_count(world) / 10 > 1 ? up_count(world) / 10 : 1;
+    struct sim_pod **group = sim_calloc(max, sizeof(struct sim_pod *));
     for (size_t index = 0; index < pod_count && !world->run->is_interrupted;) {
-        form_group(world, &group, pod_count, &index);
-        restart_group(world, &group);
+        const size_t count = form_group(world, pod_count, &index, group, max);
+        for (size_t row = 0; row < count; row += 1) {
+            sim_pod_stop(group[row], GRACE_NS, NULL);
+        }
+        wait_for_down(world->run, group, count);
+        for (size_t row = 0; row < count; row += 1) {
+            sim_pod_start(group[row]);
+        }
+        wait_for_back(world, group, count);
     }
-    free(group.pods);
+    free(group);
 }
 
 /* ---- The end --------------------------------------------------------------------------------- */
@@ -438,7 +407,7 @@ static void thin_out(struct sim_run *run)
         if (pod->state == SIM_POD_UP) {
             stop_for_good(pod);
             left_count -= 1;
-            (void)sim_run_until(run, sim_run_now(run) + STOP_GAP_NS);
+            (void)sim_run_for(run, STOP_GAP_NS);
         }
     }
 }
@@ -464,7 +433,7 @@ static void stop_all(struct sim_run *run)
     }
     wait_for_down(run, run->pods, run->pod_count);
     if (!run->is_interrupted) {
-        (void)sim_run_until(run, sim_run_now(run) + RP_NS_PER_S);
+        (void)sim_run_for(run, RP_NS_PER_S);
         for (size_t row = 0; row < run->world_count; row += 1) {
             run->check->end(run->worlds[row]->checks);
         }
@@ -481,7 +450,7 @@ void sim_run_close(struct sim_run *run)
     rest_and_check(run);
     sim_trace_mark(run->trace, sim_run_now(run), "rest", rp_view_text(""), rp_view_text(""));
     sim_run_sum_up(run); /* lag and counters as of the first rest */
-    if (run->closing == SIM_CLOSING_FULL && !run->is_interrupted) {
+    if (!run->result.is_closing_short && !run->is_interrupted) {
         run->restart_began_ns = sim_run_now(run);
         for (size_t row = 0; row < run->world_count; row += 1) {
             restart_rolling(run->worlds[row]);

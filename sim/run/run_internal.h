@@ -22,8 +22,8 @@ void sim_run_note_lost(struct sim_run *run);
 void sim_run_end_staleness(struct sim_run *run);
 void sim_run_note_staleness(struct sim_run *run);
 
-/* Runs until the given virtual time, without clock skew. Returns false if the run was interrupted. */
-bool sim_run_until(struct sim_run *run, rp_time_ns until_ns);
+/* Runs for the given virtual time, without clock skew. Returns false if the run was interrupted. */
+bool sim_run_for(struct sim_run *run, rp_time_ns duration_ns);
 
 /* Starts to poll the simulated nodes for the outside judge, as a driver polls real ones (sim/cluster/report.h). */
 void sim_run_begin_polling(struct sim_run *run);

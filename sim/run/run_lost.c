@@ -1,8 +1,8 @@
 /* Adds to a run's result the list of files that its clusters have lost. */
 #include <math.h>
-#include <stdio.h>
 #include <stdlib.h>
 
+#include "sim/base/builder.h"
 #include "sim/base/json_value.h"
 #include "sim/base/memory.h"
 #include "sim/cluster/volume_snapshot.h"
@@ -13,9 +13,8 @@ struct lost_file {
     const struct sim_copies *copies;
     struct rp_view path;
     uint64_t size_bytes;
-    const struct sim_truth_file *file; /* NULL if it was never registered */
-    const struct sim_version
-        *undone; /* set instead of `file` if the registration was rolled back */
+    const struct sim_truth_file
+        *file; /* NULL if it was never registered, or if that was rolled back */
     const struct sim_version *version; /* NULL if no flush made the file */
 };
 
@@ -72,7 +71,7 @@ static void add_file_if_lost(struct lost_file_list *losses, struct sim_world *wo
     if (file->copies.cause != SIM_LOSS_NONE && !was_merged_or_rewritten(file) &&
         !are_merge_sources_on_disk(world, file->version)) {
         *SIM_APPEND(*losses) = (struct lost_file){
-            world, &file->copies, file->path, true_size_bytes(file), file, NULL, file->version};
+            world, &file->copies, file->path, true_size_bytes(file), file, file->version};
     }
 }
 
@@ -90,7 +89,7 @@ static void add_unregistered_if_lost(struct lost_file_list *losses, struct sim_w
 {
     if (is_unregistered(version) && !is_version_on_any_disk(world, version)) {
         *SIM_APPEND(*losses) = (struct lost_file){
-            world, &version->copies, version->path, version->length_bytes, NULL, NULL, version};
+            world, &version->copies, version->path, version->length_bytes, NULL, version};
     }
 }
 
@@ -106,14 +105,12 @@ static void warn_if_stranded_on_volume(struct sim_world *world, const struct sim
         const struct sim_pod *pod = world->pods[index];
         if (!sim_pod_is_ready(pod) && (sim_pod_has_double(pod) || sim_pod_is_foreign(pod)) &&
             sim_store_verify(pod->store, version->path, version->key, version->length_bytes)) {
-            char text[SIM_WARNING_BYTES_MAX];
-            const struct rp_view label = sim_pod_label(pod);
-            (void)snprintf(text, sizeof text,
-                           "Files that were confirmed and never registered are stranded on the "
-                           "volume of %.*s, "
-                           "which cannot rejoin the cluster with its data folder.",
-                           (int)label.length_bytes, (const char *)label.bytes);
+            char *text =
+                sim_format("Files that were confirmed and never registered are stranded on the "
+                           "volume of %s, which cannot rejoin the cluster with its data folder.",
+                           pod->label);
             sim_warnings_add(&world->run->result.warnings, text, true);
+            free(text);
         }
     }
 }
@@ -138,24 +135,21 @@ static void add_rolled_back_if_lost(struct lost_file_list *losses, struct sim_wo
     const struct sim_truth_file *file = sim_truth_file(world->truth, version->path);
     if (file->version != version || file->copies.cause == SIM_LOSS_NONE) {
         *SIM_APPEND(*losses) = (struct lost_file){
-            world, &version->undoing, version->path, version->length_bytes, NULL, version, version};
+            world, &version->undoing, version->path, version->length_bytes, NULL, version};
     }
 }
 
 static void collect_lost_files(struct lost_file_list *losses, struct sim_world *world)
 {
     const struct sim_truth_file *file;
-    size_t place = sim_truth_place(world->truth, rp_view_text(""));
-    while ((file = sim_truth_registered(world->truth, &place)) != NULL) {
+    for (size_t place = 0; (file = sim_truth_registered(world->truth, &place)) != NULL;) {
         add_file_if_lost(losses, world, file);
     }
-    size_t cursor = 0;
-    while ((file = sim_truth_deleted(world->truth, &cursor)) != NULL) {
+    for (size_t place = 0; (file = sim_truth_deleted(world->truth, &place)) != NULL;) {
         add_file_if_lost(losses, world, file);
     }
-    cursor = 0;
     const struct sim_version *version;
-    while ((version = sim_truth_next_version(world->truth, &cursor)) != NULL) {
+    for (size_t cursor = 0; (version = sim_truth_next_version(world->truth, &cursor)) != NULL;) {
         add_unregistered_if_lost(losses, world, version);
         add_rolled_back_if_lost(losses, world, version);
         warn_if_stranded_on_volume(world, version);
@@ -233,35 +227,37 @@ static void add_files_to_service(struct sim_run *run, const struct lost_file_lis
     json_object_set_new(run->result.service, "avoidable_loss", tally_json(&avoidable));
 }
 
-static struct sim_lost describe_loss(const struct sim_run *run, const struct lost_file *lost)
+static struct sim_lost describe_loss(const struct lost_file *lost)
 {
-    char reason[SIM_LOSS_TEXT_BYTES];
     const struct sim_copies *copies = lost->copies;
-    bool is_first = lost->world == run->worlds[0];
-    bool is_committed = lost->file != NULL || lost->undone != NULL;
     const char *pod_name = sim_service_pod_name(copies->pod);
-    rp_time_ns commit_ns = 0;
-    if (lost->file != NULL) {
-        commit_ns = lost->file->commit_ns;
-        sim_loss_say(lost->file, reason);
-    } else if (lost->undone != NULL) {
-        commit_ns = lost->undone->undone_commit_ns;
-        sim_loss_explain_undone(copies, is_version_on_any_disk(lost->world, lost->undone), reason);
-    } else {
-        sim_loss_explain_unregistered(copies, reason);
-    }
-    return (struct sim_lost){
+    struct sim_lost described = {
         .path = sim_copy_view(lost->path),
-        .cluster = sim_copy_text(is_first ? "" : lost->world->spec.cluster.name),
+        .cluster = sim_copy_text(sim_world_prefix(lost->world)),
         .size_bytes = lost->size_bytes,
-        .committed_s = is_committed ? sim_world_seconds(lost->world, commit_ns) : NAN,
+        .committed_s = NAN,
         .time_s = sim_world_seconds(lost->world, copies->lost_ns),
         .node = sim_copy_text(copies->pod == NULL ? "" : copies->pod->label),
-        .cause = sim_loss_cause_name(is_committed ? copies->cause : SIM_LOSS_UNREGISTERED),
-        .reason = sim_copy_text(reason),
+        .cause = sim_loss_cause_name(copies->cause),
         .pod = pod_name == NULL ? NULL : sim_copy_text(pod_name),
         .had_time = had_time_to_be_copied(lost),
     };
+    if (lost->file != NULL) {
+        described.committed_s = sim_world_seconds(lost->world, lost->file->commit_ns);
+        described.reason = sim_loss_explain(lost->file);
+    } else if (copies->cause == SIM_LOSS_UNDONE) {
+        described.committed_s = sim_world_seconds(lost->world, lost->version->undone_commit_ns);
+        described.reason = sim_format(
+            "the cluster continued from the log of %s, which lacked its registration; %s",
+            described.node,
+            is_version_on_any_disk(lost->world, lost->version)
+                ? "a disk still has the file, but no query reads it"
+                : "no disk has it any more");
+    } else {
+        described.cause = sim_loss_cause_name(SIM_LOSS_UNREGISTERED);
+        described.reason = sim_loss_explain_unregistered(copies);
+    }
+    return described;
 }
 
 void sim_run_note_lost(struct sim_run *run)
@@ -285,7 +281,7 @@ void sim_run_note_lost(struct sim_run *run)
     for (size_t row = 0; row < losses.count; row += 1) {
         result->lost_bytes += losses.items[row].size_bytes;
         if (row < listed) {
-            result->lost[row] = describe_loss(run, &losses.items[row]);
+            result->lost[row] = describe_loss(&losses.items[row]);
         }
     }
     result->lost_count = losses.count;

@@ -23,10 +23,10 @@ static bool step(struct sim_run *run)
     if (run->watch.lives != NULL && sim_event_queue_run_count(run->queue) % LIFE_EVENTS == 0) {
         run->watch.lives(run->watch.context, run->worlds[0]);
     }
-    if (is_story && !run->is_story_dropped && run->story->event != NULL) {
+    if (is_story && run->story->event != NULL) {
         run->story->event(run->story->context);
     }
-    if (is_story && !run->is_story_dropped && run->story->instant != NULL &&
+    if (is_story && run->story->instant != NULL &&
         sim_event_queue_next_time(run->queue) > sim_run_now(run)) {
         run->story->instant(run->story->context);
     }
@@ -42,7 +42,7 @@ static bool has_event_by(struct sim_run *run, rp_time_ns until_ns)
     return !run->is_interrupted && sim_event_queue_next_time(run->queue) <= until_ns;
 }
 
-bool sim_run_until(struct sim_run *run, rp_time_ns until_ns)
+static bool run_until(struct sim_run *run, rp_time_ns until_ns)
 {
     while (has_event_by(run, until_ns)) {
         if (!step(run)) {
@@ -53,6 +53,11 @@ bool sim_run_until(struct sim_run *run, rp_time_ns until_ns)
         sim_event_queue_advance(run->queue, until_ns);
     }
     return !run->is_interrupted;
+}
+
+bool sim_run_for(struct sim_run *run, rp_time_ns duration_ns)
+{
+    return run_until(run, sim_run_now(run) + duration_ns);
 }
 
 /* ---- Set-up -------------------------------------------------------------------------------------------- */
@@ -120,18 +125,13 @@ struct setup {
     rp_time_ns fill_ns; /* and then, until they have what the cluster begins with */
 };
 
-static bool is_begun_with_files(const struct sim_world *world)
-{
-    return world->spec.cluster.file_count > 0;
-}
-
 /* Runs a rehearsal in steps of a second, until the cluster is up and, if there is a `fill`, has its files. Returns false if
  * that does not happen. */
 static bool rehearse_until_done(struct sim_run *run, struct sim_world *world,
                                 const struct sim_fill *fill, char note_out[160])
 {
     while (sim_run_now(world->run) < SETUP_MAX_NS && !run->is_interrupted) {
-        (void)sim_run_until(world->run, sim_run_now(world->run) + RP_NS_PER_S);
+        (void)sim_run_for(world->run, RP_NS_PER_S);
         if (fill == NULL ? sim_world_has_come_up(world, note_out) : sim_fill_is_over(fill, true)) {
             return true;
         }
@@ -154,8 +154,8 @@ static int rehearse(struct sim_run *run, struct setup *length, char note_out[160
     }
     const rp_time_ns up_ns = sim_run_now(world->run) + SETUP_SPARE_NS;
     length->up_ns = up_ns > length->up_ns ? up_ns : length->up_ns;
-    if (error == 0 && is_begun_with_files(world)) {
-        (void)sim_run_until(world->run, length->up_ns);
+    if (error == 0 && world->spec.cluster.file_count > 0) {
+        (void)run_until(world->run, length->up_ns);
         error = sim_fill_begin(world, &fill, note_out);
         if (error == 0 && !rehearse_until_done(run, world, fill, note_out)) {
             error = RP_ERR_TIMEOUT;
@@ -175,7 +175,7 @@ static int fill(struct sim_run *run, char note_out[160])
     if (error != 0) {
         return error;
     }
-    if (!sim_run_until(run, run->zero_ns)) {
+    if (!run_until(run, run->zero_ns)) {
         return RP_ERR_CANCELLED;
     }
     if (!sim_fill_is_over(fill, false)) {
@@ -210,14 +210,13 @@ static int set_up(struct sim_run *run, char note_out[160])
     } else {
         sim_world_boot_all(world);
     }
-    if (!sim_run_until(run, length.up_ns)) {
+    if (!run_until(run, length.up_ns)) {
         return RP_ERR_CANCELLED;
     }
     if (!sim_world_has_come_up(world, note_out)) {
         return RP_ERR_TIMEOUT;
     }
-    error = is_begun_with_files(world) ? fill(run, note_out) : 0;
-    return error == 0 && !sim_world_check_leader(world, note_out) ? RP_ERR_INVALID : error;
+    return world->spec.cluster.file_count > 0 ? fill(run, note_out) : 0;
 }
 
 #define LIVE_SETUP_MAX_NS (90 * RP_NS_PER_S)
@@ -243,7 +242,7 @@ static int fill_live(struct sim_run *run, char note_out[160])
                            run->result.error != NULL ? run->result.error
                                                      : "not every node had them when set-up ended");
             error = RP_ERR_TIMEOUT;
-        } else if (!sim_run_until(run, sim_run_now(run) + SIM_REPORT_INTERVAL_NS)) {
+        } else if (!sim_run_for(run, SIM_REPORT_INTERVAL_NS)) {
             error = RP_ERR_CANCELLED;
         }
     }
@@ -262,7 +261,7 @@ static int set_up_live(struct sim_run *run, char note_out[160])
         return error;
     }
     sim_world_boot_all(world);
-    while (!is_up && sim_run_until(run, sim_run_now(run) + SIM_REPORT_INTERVAL_NS)) {
+    while (!is_up && sim_run_for(run, SIM_REPORT_INTERVAL_NS)) {
         const bool is_hopeless = has_failed_to_start(world) || sim_run_now(run) > LIVE_SETUP_MAX_NS;
         is_up =
             (is_hopeless || sim_run_now(run) >= least_ns) && sim_world_has_come_up(world, note_out);
@@ -270,15 +269,17 @@ static int set_up_live(struct sim_run *run, char note_out[160])
             return RP_ERR_TIMEOUT;
         }
     }
-    error = !is_up ? RP_ERR_CANCELLED : is_begun_with_files(world) ? fill_live(run, note_out) : 0;
+    error = !is_up                               ? RP_ERR_CANCELLED
+            : world->spec.cluster.file_count > 0 ? fill_live(run, note_out)
+                                                 : 0;
     /* As in a simulation, time 0 is a whole second of the wall clock, since signatures count whole seconds. */
     const rp_time_ns wall_ns = (rp_time_ns)run->live_epoch_unix_ns + sim_run_now(run);
-    if (error == 0 && !sim_run_until(run, sim_run_now(run) + RP_NS_PER_S - wall_ns % RP_NS_PER_S)) {
+    if (error == 0 && !sim_run_for(run, RP_NS_PER_S - wall_ns % RP_NS_PER_S)) {
         error = RP_ERR_CANCELLED;
     }
     run->zero_ns = sim_run_now(run);
     sim_trace_set_zero(run->trace, run->zero_ns);
-    return error == 0 && !sim_world_check_leader(world, note_out) ? RP_ERR_INVALID : error;
+    return error;
 }
 
 /* ---- The story --------------------------------------------------------------------------------------------- */
@@ -339,11 +340,8 @@ void sim_world_watch_run(struct sim_world *world, const struct sim_run_watch *wa
 
 static void drop_story(struct sim_run *run)
 {
-    if (!run->is_story_dropped) {
-        run->is_story_dropped = true;
-        if (run->story->dropped != NULL) {
-            run->story->dropped(run->story->context);
-        }
+    if (run->story->dropped != NULL) {
+        run->story->dropped(run->story->context);
     }
 }
 
@@ -352,9 +350,9 @@ static void run_story(struct sim_run *run)
     run->phase = SIM_PHASE_STORY;
     sim_trace_mark(run->trace, sim_run_now(run), "phase", rp_view_text(""), rp_view_text("story"));
     sim_lag_story_begins(run->copies, sim_run_now(run));
-    rp_time_ns limit_ns = run->zero_ns + run->limit_ns;
+    const rp_time_ns limit_ns = run->worlds[0]->spec.limit_ns;
     (void)sim_event_queue_add(run->queue, 0, SIM_EVENT_STORY, begin_story, run, 0);
-    while (!run->is_story_done && has_event_by(run, limit_ns)) {
+    while (!run->is_story_done && has_event_by(run, run->zero_ns + limit_ns)) {
         if (!step(run)) {
             break;
         }
@@ -363,7 +361,7 @@ static void run_story(struct sim_run *run)
         char detail[128];
         (void)snprintf(detail, sizeof detail,
                        "the scenario did not finish within its `limit` of %llu s of virtual time",
-                       (unsigned long long)(run->limit_ns / RP_NS_PER_S));
+                       (unsigned long long)(limit_ns / RP_NS_PER_S));
         sim_world_fail_liveness(run->worlds[0], "story/limit", detail);
     }
     run->result.virtual_seconds = sim_world_seconds(run->worlds[0], sim_run_now(run));
@@ -403,6 +401,9 @@ int sim_world_run(struct sim_world *world, const struct sim_story *story, char n
         sim_run_begin_polling(run);
     }
     int error = run->live != NULL ? set_up_live(run, note_out) : set_up(run, note_out);
+    if (error == 0 && !sim_world_check_leader(world, note_out)) {
+        error = RP_ERR_INVALID;
+    }
     if (error != 0) {
         drop_story(run);
         finish(run);

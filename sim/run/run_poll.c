@@ -54,8 +54,7 @@ static void list_members(struct poller *poller, const struct sim_pod *pod,
 static void name_roles(const struct sim_pod *pod, const struct rp_manifest *manifest,
                        struct sim_report *report)
 {
-    const struct rp_consensus_status status =
-        pod->ports.consensus.status(pod->ports.consensus.state);
+    const struct rp_consensus_status status = sim_pod_consensus_status(pod);
     const struct rp_node_record *primary = rp_manifest_primary_writer(manifest);
     report->is_leader = status.is_leader;
     report->term = status.term;

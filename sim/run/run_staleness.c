@@ -8,8 +8,7 @@
 void sim_run_end_staleness(struct sim_run *run)
 {
     for (size_t number = 0; number < run->pod_count; number += 1) {
-        const struct sim_pod *pod = run->pods[number];
-        if (pod->state == SIM_POD_DOWN && pod->boot_event == 0) { /* the scenario leaves it down */
+        if (sim_pod_stays_down(run->pods[number])) {
             sim_staleness_retire_node(run->staleness, number);
         }
     }

@@ -1,7 +1,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/run/run_internal.h"
-#include "sim/nemesis/nemesis.h"
+#include "sim/result/cut_off.h"
 
 /* The numbers of a run: lag, counters, sizes. */
 
@@ -9,24 +9,18 @@
 static void note_vacuous(struct sim_run *run)
 {
     struct sim_result *result = &run->result;
-    uint64_t counts[SIM_TROUBLE_COUNT], applied_count = 0;
-    sim_nemesis_count(result->decisions, result->decision_count, counts);
-    for (size_t kind = 0; kind < SIM_TROUBLE_COUNT; kind += 1) {
-        applied_count += counts[kind];
+    bool has_acted = run->has_nemesis_acted;
+    for (size_t row = 0; row < result->decision_count; row += 1) {
+        has_acted = has_acted || result->decisions[row].is_applied;
     }
-    for (size_t row = 0; row < run->world_count; row += 1) {
-        applied_count += sim_nemesis_has_acted(run->worlds[row]);
-    }
-    result->is_vacuous =
-        run->nemesis_count != 0 && (applied_count == 0 || run->pull_end_count == 0);
+    result->is_vacuous = run->nemesis_count != 0 && (!has_acted || run->pull_end_count == 0);
 }
 
 /* The story left some nodes stopped: nothing starts them any more. */
 static void close_copies(struct sim_run *run)
 {
     for (size_t number = 0; number < run->pod_count; number += 1) {
-        const struct sim_pod *pod = run->pods[number];
-        if (pod->state == SIM_POD_DOWN && pod->boot_event == 0) {
+        if (sim_pod_stays_down(run->pods[number])) {
             sim_lag_retires(run->copies, number);
         }
     }
@@ -49,7 +43,6 @@ void sim_run_sum_up(struct sim_run *run)
     struct sim_result *result = &run->result;
     close_copies(run);
     result->nodes = run->pod_count;
-    result->files = 0;
     result->counters = sim_calloc(run->pod_count + 1, sizeof *result->counters);
     result->counters_count = run->pod_count;
     for (size_t index = 0; index < run->pod_count; index += 1) {
@@ -57,8 +50,11 @@ void sim_run_sum_up(struct sim_run *run)
         result->counters[index].node = sim_copy_text(run->pods[index]->label);
     }
     note_vacuous(run);
+    struct sim_cut_off_list cut_offs = {0};
     for (size_t row = 0; row < run->world_count; row += 1) {
         result->files += sim_truth_registered_count(run->worlds[row]->truth);
-        sim_world_sum_up_cut_offs(run->worlds[row]);
+        sim_world_list_cut_offs(run->worlds[row], &cut_offs);
     }
+    result->cut_offs = cut_offs.rows;
+    result->cut_off_count = cut_offs.count;
 }

@@ -6,7 +6,6 @@
 #include "sim/base/builder.h"
 #include "sim/cluster/recover.h"
 #include "sim/cluster/room.h"
-#include "sim/cluster/truth.h"
 #include "sim/run/run_internal.h"
 #include "sim/result/cut_off.h"
 #include "sim/workload/workload.h"
@@ -26,31 +25,15 @@ static bool misses_what_is_held(struct sim_world *world, struct sim_pod *pod)
     return row < count;
 }
 
-/* Everything is there, and yet it does not say that it is ready. */
-static bool is_late_to_be_ready(const struct sim_pod *pod)
-{
-    return pod->missing_count == 0 && !sim_pod_is_ready(pod);
-}
-
 static void look_at(struct sim_pod *pod, struct sim_unmet unmet[SIM_UNMET_COUNT])
 {
     const bool is_unmet[SIM_UNMET_COUNT] = {
         misses_what_is_held(pod->world, pod),
-        is_late_to_be_ready(pod),
+        pod->missing_count == 0 && !sim_pod_is_ready(pod), /* it has everything, and is not ready */
         sim_workload_has_registrations(pod),
     };
     for (size_t row = 0; row < SIM_UNMET_COUNT; row += 1) {
         unmet[row].releases |= is_unmet[row] ? 1u << pod->life_release : 0;
-    }
-}
-
-static void find_unmet(struct sim_world *world, struct sim_unmet unmet[SIM_UNMET_COUNT])
-{
-    for (size_t index = 0; index < world->run->pod_count; index += 1) {
-        struct sim_pod *pod = world->run->pods[index];
-        if (pod->state == SIM_POD_UP && !sim_world_is_outside(pod->world, pod)) {
-            look_at(pod, unmet);
-        }
     }
 }
 
@@ -73,7 +56,12 @@ void sim_world_fail_liveness(struct sim_world *world, const char *place, const c
         {SIM_PROP_CONVERGES, 0}, {SIM_PROP_BECOMES_READY, 0}, {SIM_PROP_REGISTERS_ALL, 0}};
     struct sim_builder reasons = {0};
     char text[2048];
-    find_unmet(world, unmet);
+    for (size_t index = 0; index < world->run->pod_count; index += 1) {
+        struct sim_pod *pod = world->run->pods[index];
+        if (pod->state == SIM_POD_UP && !sim_world_is_outside(pod->world, pod)) {
+            look_at(pod, unmet);
+        }
+    }
     for (size_t row = 0; row < SIM_UNMET_COUNT; row += 1) {
         if (unmet[row].releases != 0) {
             sim_builder_text(&reasons, reasons.length_bytes == 0 ? "; failing properties: " : ", ");

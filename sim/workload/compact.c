@@ -4,7 +4,8 @@
 #include <stdlib.h>
 
 #include "protocol/base/list.h"
-#include "sim/base/memory.h"
+#include "sim/base/arena.h"
+#include "sim/base/builder.h"
 #include "sim/cluster/world_state.h"
 #include "sim/workload/workload.h"
 
@@ -19,10 +20,8 @@ struct sim_compaction {
     struct rp_compact_request request;
     struct rp_flush_request single;
     sim_body_key key;
-    char job_id[48];
-    char path[RP_PATH_BYTES_MAX + 128];
-    const struct rp_file_entry **inputs; /* owned array of references, oldest first */
-    struct rp_view *sources;             /* owned; views into the inputs */
+    struct rp_arena arena;   /* holds `sources` and the texts of the request */
+    struct rp_view *sources; /* oldest first */
     size_t input_count, deleted_count;
     bool is_busy; /* the node has the request */
     bool is_told;
@@ -87,10 +86,13 @@ static int compare_inputs(const void *left, const void *right)
     return order != 0 ? order : rp_view_compare((*a)->path, (*b)->path);
 }
 
-/* Where the measurement to compact begins; `count` when there is none. */
-static size_t choose_measurement(const struct input_list *list, size_t wanted)
+/* Sorts the list. Gives where the measurement to compact begins; `count` when there is none. */
+static size_t choose_measurement(struct input_list *list, size_t wanted)
 {
     size_t chosen = list->count;
+    if (list->count > 0) {
+        qsort((void *)list->items, list->count, sizeof list->items[0], compare_inputs);
+    }
     for (size_t first = 0; first < list->count;) {
         size_t end = first + 1;
         while (end < list->count &&
@@ -106,43 +108,60 @@ static size_t choose_measurement(const struct input_list *list, size_t wanted)
     return chosen;
 }
 
-static int choose_inputs(struct sim_compaction *compaction, size_t wanted)
+static struct rp_view keep_text(struct sim_compaction *compaction, char *text)
 {
-    struct input_list list = {0};
-    const struct rp_alloc *alloc = &compaction->world->alloc;
-    list_inputs(compaction->pod, &list);
-    if (list.count > 0) {
-        qsort((void *)list.items, list.count, sizeof list.items[0], compare_inputs);
+    const struct rp_view copy = sim_arena_copy(&compaction->arena, rp_view_text(text));
+    free(text);
+    return copy;
+}
+
+/* "db/cpu/.../compacted-compactor-1-000007.parquet", beside its oldest source. */
+static void name_output(struct sim_compaction *compaction, unsigned long long number)
+{
+    struct rp_view oldest = compaction->sources[0];
+    size_t folder_bytes = oldest.length_bytes;
+    while (folder_bytes > 0 && oldest.bytes[folder_bytes - 1] != '/') {
+        folder_bytes -= 1;
     }
-    size_t first = choose_measurement(&list, wanted);
-    bool is_found = first < list.count;
-    if (is_found) {
-        compaction->inputs = sim_allocate(alloc, wanted * sizeof compaction->inputs[0]);
-        compaction->sources = sim_allocate(alloc, wanted * sizeof compaction->sources[0]);
-        for (size_t row = 0; row < wanted; row += 1) {
-            compaction->inputs[row] = rp_file_entry_retain(list.items[first + row]);
-            compaction->sources[row] = compaction->inputs[row]->path;
-        }
-        compaction->input_count = wanted;
+    if (folder_bytes + 96 > RP_PATH_BYTES_MAX) {
+        folder_bytes = 0; /* the name would be too long there */
     }
-    free((void *)list.items);
-    return is_found ? 0 : RP_ERR_NOT_FOUND;
+    compaction->request.path =
+        keep_text(compaction, sim_format("%.*s%scompacted-%.40s-%06llu.parquet", (int)folder_bytes,
+                                         (const char *)oldest.bytes, folder_bytes == 0 ? "db/" : "",
+                                         compaction->pod->id, number));
+    compaction->request.job_id = keep_text(compaction, sim_format("job-%06llu", number));
+}
+
+static void take_inputs(struct sim_compaction *compaction,
+                        const struct rp_file_entry *const *inputs, size_t count)
+{
+    struct sim_world *world = compaction->world;
+    struct rp_compact_request *request = &compaction->request;
+    struct rp_arena *arena = &compaction->arena;
+    request->sources = compaction->sources =
+        sim_arena_allocate(arena, count * sizeof compaction->sources[0]);
+    request->source_count = compaction->input_count = count;
+    request->database = sim_arena_copy(arena, inputs[0]->database);
+    request->measurement = sim_arena_copy(arena, inputs[0]->measurement);
+    request->partition_time = inputs[0]->partition_time;
+    for (size_t row = 0; row < count; row += 1) {
+        const struct rp_file_entry *input = inputs[row];
+        compaction->sources[row] = sim_arena_copy(arena, input->path);
+        /* Arc's releases register negative sizes. */
+        request->size_bytes +=
+            input->size_bytes >= 0
+                ? (uint64_t)input->size_bytes
+                : sim_store_content(compaction->pod->store, input->path)->length_bytes;
+    }
+    const uint64_t number = ++world->run->compaction_number;
+    const sim_body_key key =
+        sim_body_key_make(world->spec.seed, rp_view_text("compaction"), number, false);
+    compaction->key = sim_body_key_share(world->bodies, key, request->size_bytes, 0);
+    name_output(compaction, number);
 }
 
 /* ---- The end ------------------------------------------------------------------------------------- */
-
-static void destroy(struct sim_compaction *compaction)
-{
-    struct sim_world *world = compaction->world;
-    RP_LIST_REMOVE(world->compactions, compaction);
-    for (size_t row = 0; row < compaction->input_count; row += 1) {
-        rp_file_entry_release(compaction->inputs[row]);
-    }
-    (void)sim_event_queue_cancel(world->queue, compaction->deadline);
-    rp_release(&world->alloc, (void *)compaction->inputs);
-    rp_release(&world->alloc, compaction->sources);
-    rp_release(&world->alloc, compaction);
-}
 
 /* The manifest decides: its leader may have committed the output although the node died, or gave up, before it
  * heard of that. */
@@ -162,7 +181,10 @@ static void tell(void *context, uint64_t argument)
     if (!compaction->is_given_up) {
         answer(compaction, compaction->error);
     }
-    destroy(compaction);
+    RP_LIST_REMOVE(compaction->world->compactions, compaction);
+    sim_world_cancel(compaction->world, compaction->deadline);
+    rp_arena_clear(&compaction->arena);
+    sim_world_let_go(compaction->world, compaction);
 }
 
 /* The node may have the request for longer. */
@@ -170,7 +192,6 @@ static void give_up(void *context, uint64_t argument)
 {
     struct sim_compaction *compaction = context;
     (void)argument;
-    compaction->deadline = 0;
     if (!compaction->is_told) {
         compaction->is_given_up = true;
         answer(compaction, RP_ERR_TIMEOUT);
@@ -193,12 +214,6 @@ static void end_compaction(struct sim_compaction *compaction, int error)
 
 /* ---- By single commands ---------------------------------------------------------------------------- */
 
-static bool has_died(const struct sim_compaction *compaction)
-{
-    const struct sim_pod *pod = compaction->pod;
-    return pod->node == NULL || pod->life != compaction->life;
-}
-
 static void delete_next(struct sim_compaction *compaction);
 
 static void on_deleted(void *context, const struct sim_propose_result *result)
@@ -219,7 +234,8 @@ static void delete_next(struct sim_compaction *compaction)
         return;
     }
     char reason[64];
-    (void)snprintf(reason, sizeof reason, "compaction:%s", compaction->job_id);
+    (void)snprintf(reason, sizeof reason, "compaction:%s",
+                   (const char *)compaction->request.job_id.bytes);
     struct sim_propose_wait wait = {on_deleted, compaction};
     sim_workload_delete(compaction->world, compaction->sources[compaction->deleted_count],
                         rp_view_text(reason), &wait);
@@ -230,7 +246,7 @@ static void await_output(void *context, uint64_t argument)
 {
     struct sim_compaction *compaction = context;
     (void)argument;
-    if (has_died(compaction)) {
+    if (compaction->pod->node == NULL || compaction->pod->life != compaction->life) {
         end_compaction(compaction, RP_ERR_STOPPED);
         return;
     }
@@ -294,56 +310,6 @@ static void on_compacted(struct rp_compact_request *request, int error)
     end_compaction(compaction, error);
 }
 
-/* "db/cpu/.../compacted-compactor-1-000007.parquet", beside its oldest source. */
-static void name_output(struct sim_compaction *compaction)
-{
-    struct sim_world *world = compaction->world;
-    struct rp_view oldest = compaction->sources[0];
-    unsigned long long number = ++world->run->compaction_number;
-    size_t folder_bytes = oldest.length_bytes;
-    while (folder_bytes > 0 && oldest.bytes[folder_bytes - 1] != '/') {
-        folder_bytes -= 1;
-    }
-    if (folder_bytes + 96 > RP_PATH_BYTES_MAX) {
-        folder_bytes = 0; /* the name would be too long there */
-    }
-    int length =
-        snprintf(compaction->path, sizeof compaction->path, "%.*s%scompacted-%.40s-%06llu.parquet",
-                 (int)folder_bytes, (const char *)oldest.bytes, folder_bytes == 0 ? "db/" : "",
-                 compaction->pod->id, number);
-    RP_ASSERT(length > 0);
-    (void)snprintf(compaction->job_id, sizeof compaction->job_id, "job-%06llu", number);
-    compaction->request.path = rp_view_make(compaction->path, (size_t)length);
-    compaction->request.job_id = rp_view_text(compaction->job_id);
-    compaction->key =
-        sim_body_key_make(world->spec.seed, rp_view_text("compaction"), number, false);
-}
-
-static void fill_request(struct sim_compaction *compaction)
-{
-    struct rp_compact_request *request = &compaction->request;
-    const struct rp_file_entry *oldest = compaction->inputs[0];
-    name_output(compaction);
-    request->done = on_compacted;
-    request->context = compaction;
-    request->database = oldest->database;
-    request->measurement = oldest->measurement;
-    request->partition_time = oldest->partition_time;
-    request->read = read_body;
-    request->sources = compaction->sources;
-    request->source_count = compaction->input_count;
-    for (size_t row = 0; row < compaction->input_count; row += 1) {
-        const struct rp_file_entry *input = compaction->inputs[row];
-        /* Arc's releases register negative sizes. */
-        request->size_bytes +=
-            input->size_bytes >= 0
-                ? (uint64_t)input->size_bytes
-                : sim_store_content(compaction->pod->store, input->path)->length_bytes;
-    }
-    compaction->key =
-        sim_body_key_share(compaction->world->bodies, compaction->key, request->size_bytes, 0);
-}
-
 /* ---- Beginning ------------------------------------------------------------------------------------- */
 
 /* Truth hears of the version when its hash is known, which is within the node's call and before the
@@ -352,6 +318,9 @@ static void begin_compaction(struct sim_compaction *compaction)
 {
     struct sim_truth *truth = compaction->world->truth;
     struct rp_compact_request *request = &compaction->request;
+    request->done = on_compacted;
+    request->context = compaction;
+    request->read = read_body;
     compaction->is_busy = true;
     if (rp_node_can_compact(compaction->pod->node)) {
         rp_node_compact(compaction->pod->node, request);
@@ -422,31 +391,25 @@ int sim_compact(struct sim_world *world, uint64_t input_count, rp_time_ns timeou
         (void)snprintf(note_out, 160, "%.60s is frozen", pod->id);
         return RP_ERR_STOPPED;
     }
-    struct sim_compaction *compaction = sim_allocate(&world->alloc, sizeof *compaction);
-    compaction->world = world;
-    compaction->pod = pod;
-    compaction->life = pod->life;
-    compaction->wait = *wait;
-    RP_LIST_ADD(world->compactions, compaction);
-    int error = choose_inputs(compaction, (size_t)input_count);
-    if (error != 0) {
+    struct input_list list = {0};
+    list_inputs(pod, &list);
+    const size_t first = choose_measurement(&list, (size_t)input_count);
+    if (first == list.count) {
         (void)snprintf(note_out, 160, "%.60s does not have %llu files of one measurement", pod->id,
                        (unsigned long long)input_count);
-        destroy(compaction);
-        return error;
+        free((void *)list.items);
+        return RP_ERR_NOT_FOUND;
     }
-    fill_request(compaction);
+    struct sim_compaction *compaction = sim_world_hold(world, sizeof *compaction);
+    *compaction = (struct sim_compaction){world, pod, pod->life, .wait = *wait};
+    rp_arena_init(&compaction->arena, &world->held.alloc);
+    RP_LIST_ADD(world->compactions, compaction);
+    take_inputs(compaction, list.items + first, (size_t)input_count);
+    free((void *)list.items);
     compaction->deadline =
         sim_world_after(world, timeout_ns, SIM_EVENT_WORKLOAD, give_up, compaction, 0);
     begin_compaction(compaction);
     return 0;
-}
-
-void sim_compact_drop_all(struct sim_world *world)
-{
-    while (world->compactions != NULL) {
-        destroy(world->compactions);
-    }
 }
 
 bool sim_compact_is_busy(const struct sim_pod *pod)

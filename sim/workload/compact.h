@@ -26,7 +26,4 @@ RP_MUST_USE int sim_compact(struct sim_world *world, uint64_t input_count, rp_ti
 /* Is a compaction of that pod under way? */
 bool sim_compact_is_busy(const struct sim_pod *pod);
 
-/* Likewise all compactions. */
-void sim_compact_drop_all(struct sim_world *world);
-
 #endif

@@ -6,14 +6,9 @@
 
 #define MEMBERS_MAX 4096
 
-static struct rp_consensus_status status_of(struct sim_pod *pod)
-{
-    return pod->ports.consensus.status(pod->ports.consensus.state);
-}
-
 bool sim_chosen_is_running(const struct sim_pod *pod)
 {
-    return pod->node != NULL && (pod->state == SIM_POD_UP || pod->state == SIM_POD_PAUSED);
+    return pod->node != NULL && pod->state == SIM_POD_UP;
 }
 
 bool sim_chosen_is_booting(const struct sim_pod *pod)
@@ -37,7 +32,7 @@ int sim_chosen_snapshot(struct sim_pod *pod, uint64_t *mark_out)
     if (sim_world_leader(pod->world) == NULL) {
         return RP_ERR_NO_LEADER;
     }
-    *mark_out = status_of(pod).applied_index;
+    *mark_out = sim_pod_consensus_status(pod).applied_index;
     if (pod->raft != NULL) {
         uint64_t former_index = sim_raft_folder_snapshot_index(pod->folder);
         *mark_out = *mark_out > former_index ? *mark_out : former_index + 1;
@@ -63,13 +58,14 @@ int sim_chosen_truncate(struct sim_world *world, uint64_t *mark_out)
     if (leader == NULL) {
         return RP_ERR_NO_LEADER;
     }
-    *mark_out = status_of(leader).applied_index;
+    *mark_out = sim_pod_consensus_status(leader).applied_index;
     if (leader->raft == NULL) {
         return sim_ideal_log_truncate(world->ideal_log, leader->ideal);
     }
     for (size_t index = 0; index < world->pod_count; index += 1) {
         struct sim_pod *pod = world->pods[index];
-        if (sim_chosen_is_running(pod) && pod->raft != NULL && status_of(pod).has_leader) {
+        if (sim_chosen_is_running(pod) && pod->raft != NULL &&
+            sim_pod_consensus_status(pod).has_leader) {
             rp_bridge_snapshot_soon(sim_consensus_raft_bridge(pod->raft), 0);
         }
     }
@@ -132,16 +128,15 @@ int sim_chosen_transfer(struct sim_pod *pod)
     if (leader == pod) {
         return 0;
     }
-    uint64_t raft_id = status_of(pod).raft_id;
+    uint64_t raft_id = sim_pod_consensus_status(pod).raft_id;
     if (leader->raft == NULL) {
         return sim_ideal_log_lead(pod->world->ideal_log, raft_id);
     }
     int error = judge_vote(leader, raft_id);
-    if (error != 0) {
-        return error;
+    if (error == 0) {
+        rp_ignore(rp_bridge_hand_over(sim_consensus_raft_bridge(leader->raft), raft_id));
     }
-    rp_ignore(rp_bridge_hand_over(sim_consensus_raft_bridge(leader->raft), raft_id));
-    return 0;
+    return error;
 }
 
 int sim_chosen_election(struct sim_world *world, uint64_t *term_out)
@@ -150,7 +145,7 @@ int sim_chosen_election(struct sim_world *world, uint64_t *term_out)
     if (leader == NULL) {
         return RP_ERR_NO_LEADER;
     }
-    *term_out = status_of(leader).term;
+    *term_out = sim_pod_consensus_status(leader).term;
     if (leader->raft == NULL) {
         sim_ideal_log_elect(world->ideal_log);
         return 0;
@@ -161,5 +156,5 @@ int sim_chosen_election(struct sim_world *world, uint64_t *term_out)
 bool sim_chosen_is_elected(struct sim_world *world, uint64_t term)
 {
     struct sim_pod *leader = sim_world_leader(world);
-    return leader != NULL && status_of(leader).term > term;
+    return leader != NULL && sim_pod_consensus_status(leader).term > term;
 }

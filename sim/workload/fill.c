@@ -2,13 +2,11 @@
 
 #include <stdio.h>
 
-#include "protocol/base/error.h"
 #include "protocol/manifest/command.h"
-#include "protocol/manifest/manifest.h"
-#include "protocol/node/node.h"
 #include "protocol/wire/auth.h"
 #include "sim/base/memory.h"
 #include "sim/cluster/world_state.h"
+#include "sim/workload/settle.h"
 #include "sim/workload/workload.h"
 
 #define BATCH_FILES       256u
@@ -267,8 +265,7 @@ static int flush_live_files(struct sim_fill *fill, char note_out[160])
 static bool has_live_files(const struct sim_pod *pod)
 {
     const size_t registered_count = sim_truth_registered_count(pod->world->truth);
-    return pod->report != NULL && !pod->report->is_busy && !sim_workload_has_registrations(pod) &&
-           pod->report->file_count >= registered_count &&
+    return sim_pod_looks_idle(pod) && pod->report->file_count >= registered_count &&
            (pod->missing_count == 0 || !pod->config.is_replication_enabled);
 }
 

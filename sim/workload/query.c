@@ -5,56 +5,48 @@
 
 #define PAGE_MAX 256
 
-struct query {
-    struct sim_pod *pod;
-    struct rp_view prefix;
-    struct sim_query_answer answer;
-};
-
 /* ---- What is missing ------------------------------------------------------------------------------ */
 
 /* Itself, or all that was merged into it. */
-static bool has_rows(const struct query *query, const struct sim_version *version)
+static bool has_rows(struct sim_pod *pod, const struct sim_version *version)
 {
-    if (sim_pod_reads_version(query->pod, version)) {
+    if (sim_pod_reads_version(pod, version)) {
         return true;
     }
-    size_t row = 0;
-    while (row < version->source_count && sim_version_is_merge(version) &&
-           has_rows(query, version->sources[row])) {
-        row += 1;
+    bool has_all = sim_version_is_merge(version);
+    for (size_t row = 0; has_all && row < version->source_count; row += 1) {
+        has_all = has_rows(pod, version->sources[row]);
     }
-    return row > 0 && row == version->source_count;
+    return has_all;
 }
 
 /* A version that no flush made has no bytes to compare with: its size must do. */
-static bool is_read(const struct query *query, const struct sim_truth_file *file)
+static bool is_read(struct sim_pod *pod, const struct sim_truth_file *file)
 {
-    if (file->version != NULL && file->version->is_known) {
-        return has_rows(query, file->version);
+    if (file->version != NULL) {
+        return has_rows(pod, file->version);
     }
-    const struct sim_content *content = sim_store_content(query->pod->store, file->path);
+    const struct sim_content *content = sim_store_content(pod->store, file->path);
     return content != NULL && file->size_bytes >= 0 &&
            content->length_bytes == (uint64_t)file->size_bytes;
 }
 
-static void look_at_manifest(struct query *query)
+static void look_at_manifest(struct sim_pod *pod, struct rp_view prefix,
+                             struct sim_query_answer *answer)
 {
-    struct sim_truth *truth = query->pod->world->truth;
-    size_t place = sim_truth_place(truth, query->prefix);
+    size_t place = sim_truth_place(pod->world->truth, prefix);
     const struct sim_truth_file *file;
-    while ((file = sim_truth_registered(truth, &place)) != NULL &&
-           rp_view_starts_with(file->path, query->prefix)) {
-        query->answer.looked_count += 1;
-        if (!is_read(query, file)) {
-            query->answer.missing_count += 1;
-            if (query->pod->is_damaged_unseen && query->pod->life_release == RP_RELEASE_CURRENT) {
+    while ((file = sim_truth_registered(pod->world->truth, &place)) != NULL &&
+           rp_view_starts_with(file->path, prefix)) {
+        answer->looked_count += 1;
+        if (!is_read(pod, file)) {
+            answer->missing_count += 1;
+            if (pod->is_damaged_unseen && pod->life_release == RP_RELEASE_CURRENT) {
                 sim_world_needs_simulation(
-                    query->pod->world,
-                    "n:query found a damaged file but cannot report it to a real node");
+                    pod->world, "n:query found a damaged file but cannot report it to a real node");
             }
-            if (query->pod->node != NULL) {
-                rp_node_missed(query->pod->node, file->path, file->sha256);
+            if (pod->node != NULL) {
+                rp_node_missed(pod->node, file->path, file->sha256);
             }
         }
     }
@@ -62,73 +54,61 @@ static void look_at_manifest(struct query *query)
 
 /* ---- What is read twice ---------------------------------------------------------------------------- */
 
-static bool is_registered(const struct query *query, struct rp_view path)
+/* Is it read and not registered, while some of its rows are in another file as well? */
+static bool is_duplicate(struct sim_pod *pod, struct rp_view path)
 {
-    const struct sim_truth_file *file = sim_truth_file(query->pod->world->truth, path);
-    return file != NULL && file->is_registered;
-}
-
-/* Are some of its rows in another file as well? */
-static bool is_read_twice(const struct query *query, struct rp_view path)
-{
-    struct sim_pod *pod = query->pod;
+    const struct sim_truth_file *file = sim_truth_file(pod->world->truth, path);
+    if ((file != NULL && file->is_registered) || !sim_pod_reads(pod, path)) {
+        return false;
+    }
     const struct sim_version *version =
         sim_truth_shown(pod->world->truth, path, sim_store_content(pod->store, path));
-    size_t part = 0;
-    while (version != NULL && part < version->part_count &&
-           sim_pod_read_count(pod, version->parts[part]) < 2) {
-        part += 1;
+    for (size_t part = 0; version != NULL && part < version->part_count; part += 1) {
+        if (sim_pod_read_count(pod, version->parts[part]) >= 2) {
+            return true;
+        }
     }
-    return version != NULL && part < version->part_count;
+    return false;
 }
 
-static void look_at_name(struct query *query, struct rp_view path)
+static void look_at_disk(struct sim_pod *pod, struct rp_view prefix,
+                         struct sim_query_answer *answer)
 {
-    query->answer.looked_count += 1;
-    query->answer.duplicated_count += !is_registered(query, path) &&
-                                      sim_pod_reads(query->pod, path) && is_read_twice(query, path);
-}
-
-static void look_at_disk(struct query *query)
-{
-    struct rp_view names[PAGE_MAX];
-    struct rp_view cursor = query->prefix;
-    if (cursor.length_bytes > 0 && sim_store_content(query->pod->store, cursor) != NULL) {
-        look_at_name(query, cursor);
+    struct rp_view names[PAGE_MAX], cursor = prefix;
+    if (prefix.length_bytes > 0 && sim_store_content(pod->store, prefix) != NULL) {
+        answer->looked_count += 1;
+        answer->duplicated_count += is_duplicate(pod, prefix);
     }
-    for (bool has_more = true; has_more;) {
-        size_t count = sim_pod_files(query->pod, cursor, names, PAGE_MAX);
-        has_more = count == PAGE_MAX;
+    for (size_t count = PAGE_MAX; count == PAGE_MAX;) {
+        count = sim_pod_files(pod, cursor, names, PAGE_MAX);
         for (size_t row = 0; row < count; row += 1) {
-            if (rp_view_starts_with(names[row], query->prefix)) {
-                look_at_name(query, names[row]);
-            } else {
-                has_more = false;
-            }
             cursor = names[row];
+            if (!rp_view_starts_with(cursor, prefix)) {
+                return;
+            }
+            answer->looked_count += 1;
+            answer->duplicated_count += is_duplicate(pod, cursor);
         }
     }
 }
 
 int sim_query(struct sim_pod *pod, struct rp_view prefix, struct sim_query_answer *answer_out)
 {
-    struct query query = {.pod = pod, .prefix = prefix};
-    memset(answer_out, 0, sizeof *answer_out);
-    if (pod->node == NULL && pod->process == NULL) {
+    *answer_out = (struct sim_query_answer){0};
+    if (!sim_pod_has_process(pod)) {
         return RP_ERR_STOPPED;
     }
-    query.answer.is_gated = sim_pod_is_query_gated(pod);
-    if (query.answer.is_gated && pod->node != NULL) {
+    answer_out->is_gated = sim_pod_is_query_gated(pod);
+    if (answer_out->is_gated && pod->node != NULL) {
         (void)rp_node_query(pod->node, prefix); /* refused there, and counted */
-    } else if (!query.answer.is_gated) {
-        look_at_manifest(&query);
-        look_at_disk(&query);
+    } else if (!answer_out->is_gated) {
+        look_at_manifest(pod, prefix, answer_out);
+        look_at_disk(pod, prefix, answer_out);
         /* A paused process answers nothing, and has not seen the writes that its disk has completed meanwhile. */
         if (!pod->is_frozen) {
             pod->world->check->query(pod->checked);
         }
+        answer_out->is_complete = answer_out->missing_count == 0;
     }
-    query.answer.is_complete = !query.answer.is_gated && query.answer.missing_count == 0;
-    *answer_out = query.answer;
     return 0;
 }

@@ -1,9 +1,6 @@
 #include "sim/workload/rotate.h"
 
-#include <stdlib.h>
-
-#include "sim/base/memory.h"
-#include "sim/result/reach.h"
+#include "sim/cluster/world_state.h"
 
 struct slot {
     struct sim_pod *successor; /* borrowed; NULL: free */
@@ -17,9 +14,8 @@ struct sim_rotation {
     struct sim_pod **pods;
     size_t next_index;
     struct slot *slots;
-    uint32_t slot_count;
+    size_t slot_count;
     struct sim_rotation_spec spec; /* its `pods` are not used */
-    struct rp_config config;       /* owned if the spec points to it */
     struct sim_pod *late;          /* borrowed */
 };
 
@@ -41,37 +37,19 @@ struct sim_rotation *sim_rotation_new(struct sim_world *world, const struct sim_
                                       struct sim_rng *rng)
 {
     RP_ASSERT(spec->unavailable_max > 0);
-    struct sim_rotation *rotation = sim_calloc(1, sizeof *rotation);
+    struct sim_rotation *rotation = sim_world_hold(world, sizeof *rotation);
     sim_reach_fault(sim_world_reach(world), "rotate");
     /* More slots than pods are never used. */
-    rotation->slot_count = spec->unavailable_max;
-    if (rotation->slot_count > spec->pod_count) {
-        rotation->slot_count = (uint32_t)spec->pod_count;
-    }
+    rotation->slot_count =
+        spec->unavailable_max < spec->pod_count ? spec->unavailable_max : spec->pod_count;
     rotation->world = world;
     rotation->rng = rng;
     rotation->spec = *spec;
-    rotation->pods = sim_calloc(spec->pod_count, sizeof *rotation->pods);
-    rotation->slots = sim_calloc(rotation->slot_count, sizeof *rotation->slots);
-    if (spec->each.config != NULL) {
-        sim_must_succeed(rp_config_copy(spec->each.config, &rotation->config));
-        rotation->spec.each.config = &rotation->config;
-    }
+    rotation->spec.each.config = sim_world_hold_config(world, spec->each.config);
+    rotation->pods = sim_world_hold(world, spec->pod_count * sizeof *rotation->pods);
+    rotation->slots = sim_world_hold(world, rotation->slot_count * sizeof *rotation->slots);
     take_pods(rotation, spec);
     return rotation;
-}
-
-void sim_rotation_free(struct sim_rotation *rotation)
-{
-    if (rotation == NULL) {
-        return;
-    }
-    if (rotation->spec.each.config != NULL) {
-        rp_config_clear(&rotation->config);
-    }
-    free(rotation->pods);
-    free(rotation->slots);
-    free(rotation);
 }
 
 /* False: no successor can be made. */
@@ -100,13 +78,11 @@ static bool replace_next(struct sim_rotation *rotation, struct slot *slot)
  * and time counts anew. */
 static void follow(struct sim_rotation *rotation, struct slot *slot)
 {
-    struct sim_pod *next = sim_pod_successor(slot->successor);
-    while (next != NULL) {
-        slot->successor = next;
+    while (slot->successor->successor != NULL) {
+        slot->successor = slot->successor->successor;
         slot->life_before = 0;
         slot->late_ns = sim_world_now(rotation->world) + rotation->spec.each.grace_ns +
                         rotation->spec.ready_timeout_ns;
-        next = sim_pod_successor(next);
     }
 }
 
@@ -118,7 +94,7 @@ static bool is_slot_ready(const struct slot *slot)
 enum sim_rotation_state sim_rotation_step(struct sim_rotation *rotation)
 {
     bool is_busy = false;
-    for (uint32_t index = 0; index < rotation->slot_count; index += 1) {
+    for (size_t index = 0; index < rotation->slot_count; index += 1) {
         struct slot *slot = &rotation->slots[index];
         if (slot->successor != NULL) {
             follow(rotation, slot);

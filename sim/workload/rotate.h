@@ -20,10 +20,9 @@ struct sim_rotation_spec {
 
 struct sim_rotation;
 
-/* Copies the spec, also its configuration. `unavailable_max` is at least 1. */
+/* Copies the spec, also its configuration. The rotation lives as long as the world. */
 struct sim_rotation *sim_rotation_new(struct sim_world *world, const struct sim_rotation_spec *spec,
                                       struct sim_rng *rng);
-void sim_rotation_free(struct sim_rotation *rotation);
 
 enum sim_rotation_state {
     SIM_ROTATION_GOES_ON,

@@ -1,8 +1,8 @@
 #include "sim/workload/settle.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 
+#include "sim/base/builder.h"
 #include "sim/base/memory.h"
 #include "sim/cluster/recover.h"
 #include "sim/cluster/world_state.h"
@@ -150,108 +150,88 @@ bool sim_settling_is_over(struct sim_settling *settling)
 
 /* ---- Birth and death ------------------------------------------------------------------------- */
 
-static void judge_damage(struct sim_world *world)
+struct sim_settling *sim_settling_new(struct sim_world *world)
 {
+    struct sim_settling *settling =
+        sim_world_hold(world, sizeof *settling + world->pod_count * sizeof(bool));
+    settling->world = world;
+    settling->version_count = sim_truth_version_count(world->truth);
+    settling->pod_count = world->pod_count;
+    settling->unsettled_ns = sim_world_true_now(world);
     for (size_t index = 0; index < world->pod_count; index += 1) {
         if (world->pods[index]->is_damaged_unseen) {
             sim_pod_scrub(world->pods[index]);
         }
     }
-}
-
-struct sim_settling *sim_settling_new(struct sim_world *world)
-{
-    struct sim_settling *settling =
-        sim_allocate(&world->alloc, sizeof *settling + world->pod_count * sizeof(bool));
-    settling->world = world;
-    settling->version_count = sim_truth_version_count(world->truth);
-    settling->pod_count = world->pod_count;
-    settling->unsettled_ns = sim_world_true_now(world);
-    judge_damage(world);
     return settling;
 }
 
 void sim_settling_free(struct sim_settling *settling)
 {
-    if (settling != NULL) {
-        rp_release(&settling->world->alloc, settling);
-    }
+    sim_world_let_go(settling->world, settling);
 }
 
 /* ---- What is missing ------------------------------------------------------------------------- */
 
-static const char *holder_text(enum sim_recover_file status)
+static void add_missing(struct sim_builder *text, struct sim_pod *pod)
 {
-    switch (status) {
-    case SIM_RECOVER_FILE_HELD: return "";
-    case SIM_RECOVER_FILE_DOWN: return ": no running node has it";
-    case SIM_RECOVER_FILE_LOST: break;
-    }
-    return ": no node has it";
-}
-
-static size_t add_text(char *text, size_t text_bytes, size_t used, const char *format, ...)
-    __attribute__((format(printf, 4, 5)));
-static size_t add_text(char *text, size_t text_bytes, size_t used, const char *format, ...)
-{
-    va_list arguments;
-    va_start(arguments, format);
-    int written = vsnprintf(text + used, text_bytes - used, format, arguments);
-    va_end(arguments);
-    used += written < 0 ? 0 : (size_t)written;
-    return used < text_bytes ? used : text_bytes - 1;
-}
-
-static size_t add_missing(struct sim_pod *pod, char *text, size_t text_bytes, size_t used)
-{
+    static const char *const HOLDERS[] = {[SIM_RECOVER_FILE_HELD] = "",
+                                          [SIM_RECOVER_FILE_DOWN] = ": no running node has it",
+                                          [SIM_RECOVER_FILE_LOST] = ": no node has it"};
     const struct sim_truth_file *files[3];
     size_t count = sim_truth_missing(pod->world->truth, pod, files, 3);
-    used = add_text(text, text_bytes, used, "%llu missing", (unsigned long long)pod->missing_count);
+    sim_builder_format(text, "%llu missing", (unsigned long long)pod->missing_count);
     for (size_t row = 0; row < count; row += 1) {
-        used = add_text(text, text_bytes, used, "%s%.*s%s", row == 0 ? " (" : ", ",
-                        (int)files[row]->path.length_bytes, (const char *)files[row]->path.bytes,
-                        holder_text(sim_recover_file(pod->world, files[row])));
+        sim_builder_format(text, "%s%.*s%s", row == 0 ? " (" : ", ",
+                           (int)files[row]->path.length_bytes, (const char *)files[row]->path.bytes,
+                           HOLDERS[sim_recover_file(pod->world, files[row])]);
     }
-    return add_text(text, text_bytes, used, "%s%s", count == 0 ? "" : ")",
-                    pod->is_damaged_unseen
-                        ? " (damaged on disk, which its release detects only at startup)"
-                        : "");
+    sim_builder_text(text, count == 0 ? "" : ")");
+    if (pod->is_damaged_unseen) {
+        sim_builder_text(text, " (damaged on disk, which its release detects only at startup)");
+    }
 }
 
-size_t sim_unsettled_text(struct sim_pod *pod, char *text_out, size_t text_bytes)
+static void add_unsettled(struct sim_builder *text, struct sim_pod *pod)
 {
     struct sim_pod *leader = sim_world_leader(pod->world);
-    size_t used = add_text(text_out, text_bytes, 0, "%s: ", pod->label);
+    sim_builder_format(text, "%s%s: ", text->length_bytes == 0 ? "" : "; ", pod->label);
     if (pod->state != SIM_POD_UP) {
-        return add_text(text_out, text_bytes, used, "not running");
+        sim_builder_text(text, "not running");
+    } else if (leader != NULL && !sim_world_can_talk(pod, leader)) {
+        sim_builder_format(text,
+                           "differs from the leader, %s, in its secret, cluster name or MAC format",
+                           leader->label);
+    } else if (lacks_any(pod)) {
+        add_missing(text, pod);
+    } else if (sim_workload_has_registrations(pod)) {
+        sim_builder_format(text, "files are waiting to be registered%s",
+                           leader == NULL ? ", and there is no leader" : "");
+    } else {
+        sim_builder_format(text, "has every file but is busy%s",
+                           leader == NULL ? "; there is no leader" : "");
     }
-    if (leader != NULL && !sim_world_can_talk(pod, leader)) {
-        return add_text(text_out, text_bytes, used,
-                        "differs from the leader, %s, in its secret, cluster name or MAC format",
-                        leader->label);
-    }
-    if (lacks_any(pod)) {
-        return add_missing(pod, text_out, text_bytes, used);
-    }
-    if (sim_workload_has_registrations(pod)) {
-        return add_text(text_out, text_bytes, used, "files are waiting to be registered%s",
-                        leader == NULL ? ", and there is no leader" : "");
-    }
-    return add_text(text_out, text_bytes, used, "has every file but is busy%s",
-                    leader == NULL ? "; there is no leader" : "");
+}
+
+void sim_unsettled_text(struct sim_pod *pod, char *text_out, size_t text_bytes)
+{
+    struct sim_builder text = {0};
+    add_unsettled(&text, pod);
+    (void)snprintf(text_out, text_bytes, "%s", text.bytes);
+    sim_builder_clear(&text);
 }
 
 void sim_settling_text(const struct sim_settling *settling, char *text_out, size_t text_bytes)
 {
     struct sim_world *world = settling->world;
-    size_t used = 0;
-    text_out[0] = '\0';
-    for (size_t index = 0; index < world->pod_count; index += 1) {
+    struct sim_builder text = {0};
+    for (size_t index = 0; index < world->pod_count && text.length_bytes < text_bytes; index += 1) {
         if (!pod_is_settled(world->pods[index])) {
-            used = add_text(text_out, text_bytes, used, "%s", used == 0 ? "" : "; ");
-            used += sim_unsettled_text(world->pods[index], text_out + used, text_bytes - used);
+            add_unsettled(&text, world->pods[index]);
         }
     }
+    (void)snprintf(text_out, text_bytes, "%s", text.bytes == NULL ? "" : text.bytes);
+    sim_builder_clear(&text);
 }
 
 /* ---- Deletions that are repeated ------------------------------------------------------------- */

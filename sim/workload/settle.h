@@ -15,11 +15,10 @@ void sim_retention_insist(struct sim_world *world, struct rp_view path);
 struct sim_settling;
 
 struct sim_settling *sim_settling_new(struct sim_world *world);
-void sim_settling_free(struct sim_settling *settling); /* NULL is fine */
-/* To be asked after each instant. */
+void sim_settling_free(struct sim_settling *settling); /* To be asked after each instant. */
 bool sim_settling_is_over(struct sim_settling *settling);
-/* What keeps that pod from having everything, for a message: "reader-1: 2 missing (...)". Its length. */
-size_t sim_unsettled_text(struct sim_pod *pod, char *text_out, size_t text_bytes);
+/* What keeps that pod from having everything, for a message: "reader-1: 2 missing (...)". */
+void sim_unsettled_text(struct sim_pod *pod, char *text_out, size_t text_bytes);
 /* The same of everybody that is waited for. */
 void sim_settling_text(const struct sim_settling *settling, char *text_out, size_t text_bytes);
 

@@ -32,17 +32,15 @@ struct sim_flush {
     struct sim_flush_spec spec;
     struct real_file *real_files; /* or NULL */
     uint64_t next_file;
-    bool is_told;
     uint64_t number; /* of this workload: names its streams */
     uint64_t life;   /* in which it began: without patience it dies with it */
     struct sim_rng rng;
     struct rp_flush_request request;
     struct rp_signed_request admission;
-    bool is_busy;               /* the node has the request */
-    bool is_asking, is_refused; /* within the call; and the node's queue is full */
-    rp_time_ns failed_ns;       /* since when nothing could be stored; 0: the last file was */
-    char path[RP_PATH_BYTES_MAX + 1];
-    size_t path_bytes;
+    bool is_busy;                     /* the node has the request */
+    bool is_asking, is_refused;       /* within the call; and the node's queue is full */
+    rp_time_ns failed_ns;             /* since when nothing could be stored; 0: the last file was */
+    char path[RP_PATH_BYTES_MAX + 1]; /* of the request */
     sim_body_key key;
     sim_body_key generated_key; /* from which `key` was derived */
     struct rp_view *stored;     /* owned */
@@ -79,10 +77,6 @@ static void tell(void *context, uint64_t argument)
 
 static void end_flush(struct sim_flush *flush, int error)
 {
-    if (flush->is_told) {
-        return;
-    }
-    flush->is_told = true;
     flush->error = error;
     schedule(flush, 0, tell);
 }
@@ -120,6 +114,22 @@ static void offer_later(struct sim_flush *flush, int error)
     schedule(flush, RETRY_PAUSE_NS, resume);
 }
 
+static void on_stored(struct sim_flush *flush)
+{
+    const struct rp_flush_request *request = &flush->request;
+    sim_truth_acknowledged(flush->world->truth, request->path,
+                           rp_view_make(request->sha256, RP_SHA256_HEX));
+    flush->failed_ns = 0;
+    flush->next_file += 1;
+    *SIM_APPEND_IN(&flush->world->held.alloc, flush->stored, flush->stored_count,
+                   flush->stored_max) = sim_arena_copy(&flush->arena, request->path);
+    if (flush->next_file == flush->spec.file_count) {
+        end_flush(flush, 0);
+    } else {
+        schedule(flush, sim_rng_range(&flush->rng, flush->spec.every_ns), resume);
+    }
+}
+
 static void on_flushed(struct rp_flush_request *request, int error)
 {
     struct sim_flush *flush = request->context;
@@ -134,27 +144,13 @@ static void on_flushed(struct rp_flush_request *request, int error)
     flush->is_refused = error == RP_ERR_FULL && flush->world->run->live != NULL;
     if (error == RP_ERR_OVERTAKEN && flush->world->run->live != NULL) { /* see on_admitted */
         end_flush(flush, 0);
-        return;
-    }
-    if (error == RP_ERR_INVALID) { /* the path, which stays what it is */
+    } else if (error == RP_ERR_INVALID) { /* the path, which stays what it is */
         end_flush(flush, error);
-        return;
-    }
-    if (error != 0) {
+    } else if (error != 0) {
         offer_later(flush, error);
-        return;
+    } else {
+        on_stored(flush);
     }
-    sim_truth_acknowledged(flush->world->truth, request->path,
-                           rp_view_make(request->sha256, RP_SHA256_HEX));
-    flush->failed_ns = 0;
-    flush->next_file += 1;
-    *SIM_APPEND_IN(&flush->world->held.alloc, flush->stored, flush->stored_count,
-                   flush->stored_max) = sim_arena_copy(&flush->arena, request->path);
-    if (flush->next_file == flush->spec.file_count) {
-        end_flush(flush, 0);
-        return;
-    }
-    schedule(flush, sim_rng_range(&flush->rng, flush->spec.every_ns), resume);
 }
 
 size_t sim_workload_name(const struct sim_pod *pod, const char *database, const char *measurement,
@@ -171,23 +167,21 @@ size_t sim_workload_name(const struct sim_pod *pod, const char *database, const 
 }
 
 /* The hour is the wall clock's of the node. */
-static void name_file(struct sim_flush *flush)
+static struct rp_view name_file(struct sim_flush *flush)
 {
     if (flush->spec.path.length_bytes != 0) {
-        flush->path_bytes = flush->spec.path.length_bytes;
-        memcpy(flush->path, flush->spec.path.bytes, flush->path_bytes);
-        return;
+        return flush->spec.path;
     }
     if (flush->real_files != NULL) {
         int length = snprintf(flush->path, sizeof flush->path, "%s/%s/%s", flush->spec.database,
                               flush->spec.measurement, flush->real_files[flush->next_file].name);
-        flush->path_bytes = length < 0 ? 0 : (size_t)length;
-        return;
+        return rp_view_make(flush->path, length < 0 ? 0 : (size_t)length);
     }
     int64_t wall_s = sim_clock_wall(flush->pod->clock) / (int64_t)RP_NS_PER_S;
-    flush->path_bytes =
-        sim_workload_name(flush->pod, flush->spec.database, flush->spec.measurement, wall_s,
-                          ++flush->world->run->flush_number, flush->path, sizeof flush->path);
+    return rp_view_make(flush->path,
+                        sim_workload_name(flush->pod, flush->spec.database, flush->spec.measurement,
+                                          wall_s, ++flush->world->run->flush_number, flush->path,
+                                          sizeof flush->path));
 }
 
 /* Returns true if the path ends like those of sim_workload_name and of merged files. */
@@ -261,7 +255,7 @@ static bool finds_process(struct sim_flush *flush)
         flush->pod = primary;
         is_running = true;
     }
-    return is_running && (flush->pod->node != NULL || flush->pod->process != NULL) &&
+    return is_running && sim_pod_has_process(flush->pod) &&
            (flush->pod->life == flush->life || flush->spec.patience_ns > 0);
 }
 
@@ -283,7 +277,6 @@ static void submit_file(struct sim_flush *flush)
     struct rp_flush_request *request = &flush->request;
     request->done = on_flushed;
     request->context = flush;
-    request->path = rp_view_make(flush->path, flush->path_bytes);
     request->database = rp_view_text(flush->spec.database);
     request->measurement = rp_view_text(flush->spec.measurement);
     request->partition_time.unix_s =
@@ -309,9 +302,7 @@ static void submit_file(struct sim_flush *flush)
     flush->is_asking = false;
     if (flush->is_refused) {
         offer_later(flush, RP_ERR_FULL);
-        return;
-    }
-    if (flush->is_busy) {
+    } else if (flush->is_busy) {
         const struct sim_flushed flushed = {
             .path = request->path,
             .sha256 = rp_view_make(request->sha256, RP_SHA256_HEX),
@@ -363,8 +354,12 @@ static void flush_next(struct sim_flush *flush)
         return;
     }
     if (!flush->is_refused) {
-        name_file(flush);
+        flush->request.path = name_file(flush);
         make_body(flush);
+    }
+    if (flush->request.path.length_bytes > RP_PATH_BYTES_MAX) { /* `path` has only its beginning */
+        end_flush(flush, RP_ERR_INVALID);
+        return;
     }
     if (flush->request.request_id == 0 || pod->process != NULL) {
         submit_file(flush);
@@ -373,7 +368,7 @@ static void flush_next(struct sim_flush *flush)
     flush->admission = (struct rp_signed_request){
         .done = on_admitted,
         .context = flush,
-        .path = rp_view_make(flush->path, flush->path_bytes),
+        .path = flush->request.path,
         .request_id = flush->request.request_id,
         .skips_barrier = sim_rng_below(&flush->rng, 2) == 0, /* the client's choice */
     };
@@ -395,19 +390,10 @@ static int read_file(struct sim_flush *flush, const char *name, struct real_file
     struct rp_buffer bytes;
     rp_buffer_init(&bytes, &flush->world->alloc, (size_t)1 << 30);
     int error = 0;
-    for (;;) {
-        uint8_t *room = NULL;
-        size_t before = bytes.length_bytes;
-        error = rp_buffer_extend(&bytes, 65536, &room);
-        if (error != 0) {
-            break;
-        }
-        size_t got = fread(room, 1, 65536, file);
-        bytes.length_bytes = before + got;
-        if (got == 0) {
-            error = ferror(file) ? RP_ERR_IO : 0;
-            break;
-        }
+    while (error == 0 && !feof(file)) {
+        uint8_t piece[65536];
+        const size_t got = fread(piece, 1, sizeof piece, file);
+        error = ferror(file) ? RP_ERR_IO : rp_buffer_append(&bytes, rp_view_make(piece, got));
     }
     (void)fclose(file);
     if (error == 0) {
@@ -422,11 +408,6 @@ static int read_file(struct sim_flush *flush, const char *name, struct real_file
 
 /* ---- Beginning ------------------------------------------------------------------------------------------ */
 
-static const char *copy_text(struct sim_flush *flush, const char *text)
-{
-    return (const char *)sim_arena_copy(&flush->arena, rp_view_text(text)).bytes;
-}
-
 static struct sim_flush *new_flush(struct sim_pod *pod, const struct sim_flush_spec *spec,
                                    const struct sim_flush_wait *wait)
 {
@@ -437,9 +418,10 @@ static struct sim_flush *new_flush(struct sim_pod *pod, const struct sim_flush_s
     flush->wait = *wait;
     rp_arena_init(&flush->arena, &world->held.alloc);
     flush->spec = *spec;
-    flush->spec.database = copy_text(flush, spec->database == NULL ? "db" : spec->database);
+    flush->spec.database =
+        sim_arena_text(&flush->arena, spec->database == NULL ? "db" : spec->database);
     flush->spec.measurement =
-        copy_text(flush, spec->measurement == NULL ? "cpu" : spec->measurement);
+        sim_arena_text(&flush->arena, spec->measurement == NULL ? "cpu" : spec->measurement);
     flush->spec.path = sim_arena_copy(&flush->arena, spec->path);
     if (spec->from_count != 0) {
         flush->spec.file_count = spec->from_count;
@@ -500,7 +482,7 @@ int sim_workload_flush(struct sim_pod *pod, const struct sim_flush_spec *spec,
     }
     struct sim_flush *flush = new_flush(pod, spec, wait);
     for (size_t row = 0; row < spec->from_count; row += 1) {
-        flush->real_files[row].name = copy_text(flush, spec->from_names[row]);
+        flush->real_files[row].name = sim_arena_text(&flush->arena, spec->from_names[row]);
         int error = read_file(flush, spec->from_paths[row], &flush->real_files[row], note_out);
         if (error != 0) {
             destroy(flush);
@@ -515,9 +497,9 @@ int sim_workload_flush(struct sim_pod *pod, const struct sim_flush_spec *spec,
     }
     if (flush->spec.file_count == 0) {
         end_flush(flush, 0);
-        return 0;
+    } else {
+        schedule(flush, 0, resume);
     }
-    schedule(flush, 0, resume);
     return 0;
 }
 
@@ -541,7 +523,6 @@ bool sim_workload_progress(const struct sim_world *world, const void *context, u
 /* ---- Deletes -------------------------------------------------------------------------------------------- */
 
 struct sim_deletion {
-    struct sim_world *world;
     struct rp_node_proposal proposal;
     struct sim_propose_wait wait;
     struct sim_propose_result result;
@@ -558,7 +539,7 @@ static void tell_deletion(void *context, uint64_t argument)
     if (deletion->wait.done != NULL) {
         deletion->wait.done(deletion->wait.context, &deletion->result);
     }
-    sim_world_let_go(deletion->world, deletion);
+    sim_world_let_go(deletion->pod->world, deletion);
 }
 
 static void end_deletion(struct sim_deletion *deletion, int error, const char *code,
@@ -570,8 +551,7 @@ static void end_deletion(struct sim_deletion *deletion, int error, const char *c
         .code = code,
         .text = error == 0 ? "" : text,
     };
-    (void)sim_event_queue_add(deletion->world->queue, 0, SIM_EVENT_WORKLOAD, tell_deletion,
-                              deletion, 0);
+    (void)sim_world_after(deletion->pod->world, 0, SIM_EVENT_WORKLOAD, tell_deletion, deletion, 0);
 }
 
 static void on_proposed(struct rp_node_proposal *proposal, int error)
@@ -579,16 +559,17 @@ static void on_proposed(struct rp_node_proposal *proposal, int error)
     end_deletion(proposal->context, error, proposal->code, proposal->text);
 }
 
-static struct sim_deletion *deletion_new(struct sim_world *world, struct rp_view command,
+static struct sim_deletion *deletion_new(struct sim_pod *pod, struct rp_view command,
                                          const struct sim_propose_wait *wait)
 {
-    struct sim_deletion *deletion = sim_world_hold(world, sizeof *deletion + command.length_bytes);
+    struct sim_deletion *deletion =
+        sim_world_hold(pod->world, sizeof *deletion + command.length_bytes);
+    deletion->pod = pod;
+    deletion->life = pod->life;
     deletion->command_bytes = command.length_bytes;
     rp_view_copy(deletion->command, command);
-    deletion->world = world;
     deletion->wait = wait != NULL ? *wait : (struct sim_propose_wait){0};
-    deletion->proposal.done = on_proposed;
-    deletion->proposal.context = deletion;
+    deletion->proposal = (struct rp_node_proposal){.done = on_proposed, .context = deletion};
     return deletion;
 }
 
@@ -608,10 +589,7 @@ static void submit_command(void *context, uint64_t argument)
 void sim_workload_propose(struct sim_pod *pod, struct rp_view command,
                           const struct sim_propose_wait *wait)
 {
-    struct sim_deletion *deletion = deletion_new(pod->world, command, wait);
-    deletion->pod = pod;
-    deletion->life = pod->life;
-    submit_command(deletion, 0);
+    submit_command(deletion_new(pod, command, wait), 0);
 }
 
 bool sim_workload_has_registrations(const struct sim_pod *pod)
@@ -619,8 +597,7 @@ bool sim_workload_has_registrations(const struct sim_pod *pod)
     if (pod->node == NULL) {
         return sim_report_has_registrations(pod);
     }
-    struct rp_node_inspection inspection;
-    rp_node_inspect(pod->node, &inspection);
+    const struct rp_node_inspection inspection = sim_pod_inspect(pod);
     return inspection.registrar.queue_depth + inspection.registrar.under_way_count > 0;
 }
 
@@ -643,35 +620,25 @@ static void on_live_deletion(void *deletion, int error)
                  error == RP_ERR_STOPPED ? "the node is down" : rp_strerror(error));
 }
 
-/* Real programs accept deletions from clients on a writer only. */
-static void delete_live(struct sim_world *world, struct rp_view path,
-                        const struct sim_propose_wait *wait)
-{
-    struct sim_pod *pod = sim_world_primary_writer(world);
-    pod = pod != NULL ? pod : world->pods[0];
-    sim_pod_live_volumes(pod)->delete_file(pod, path, on_live_deletion,
-                                           deletion_new(world, rp_view_text(""), wait));
-}
-
 void sim_workload_delete(struct sim_world *world, struct rp_view path, struct rp_view reason,
                          const struct sim_propose_wait *wait)
 {
+    /* Real programs accept deletions from clients on a writer only. */
+    struct sim_pod *pod = world->run->live != NULL ? NULL : sim_world_leader(world);
+    pod = pod != NULL ? pod : sim_world_primary_writer(world);
+    pod = pod != NULL ? pod : world->pods[0];
     if (world->run->live != NULL) {
-        delete_live(world, path, wait);
+        world->run->live->volumes->delete_file(pod, path, on_live_deletion,
+                                               deletion_new(pod, rp_view_text(""), wait));
         return;
-    }
-    struct sim_pod *pod = sim_world_leader(world);
-    if (pod == NULL) {
-        pod = sim_world_primary_writer(world);
     }
     struct rp_buffer command;
     rp_buffer_init(&command, &world->alloc, RP_FRAME_LENGTH_MAX);
     int error = rp_command_encode_delete(&command, path, reason);
-    pod = pod != NULL ? pod : world->pods[0];
     if (error == 0) {
         sim_workload_propose(pod, rp_buffer_view(&command), wait);
     } else {
-        end_deletion(deletion_new(world, rp_view_text(""), wait), error, "", rp_strerror(error));
+        end_deletion(deletion_new(pod, rp_view_text(""), wait), error, "", rp_strerror(error));
     }
     rp_buffer_clear(&command);
 }
@@ -679,7 +646,6 @@ void sim_workload_delete(struct sim_world *world, struct rp_view path, struct rp
 /* ---- Anti-entropy --------------------------------------------------------------------------------------- */
 
 struct sim_reconciliation {
-    struct sim_world *world;
     struct sim_pod *pod;
     uint64_t life; /* of the process that was asked */
     struct rp_node_reconcile request;
@@ -692,7 +658,7 @@ static void tell_reconciliation(void *context, uint64_t argument)
     struct sim_reconciliation *reconciliation = context;
     (void)argument;
     reconciliation->wait.done(reconciliation->wait.context, &reconciliation->report);
-    sim_world_let_go(reconciliation->world, reconciliation);
+    sim_world_let_go(reconciliation->pod->world, reconciliation);
 }
 
 static void on_reconciled(struct rp_node_reconcile *request,
@@ -702,8 +668,8 @@ static void on_reconciled(struct rp_node_reconcile *request,
     reconciliation->report = *report;
     reconciliation->report.sample = NULL;
     reconciliation->report.sample_count = 0;
-    (void)sim_event_queue_add(reconciliation->world->queue, 0, SIM_EVENT_WORKLOAD,
-                              tell_reconciliation, reconciliation, 0);
+    (void)sim_world_after(reconciliation->pod->world, 0, SIM_EVENT_WORKLOAD, tell_reconciliation,
+                          reconciliation, 0);
 }
 
 static void submit_reconciliation(void *context, uint64_t argument)
@@ -721,15 +687,12 @@ static void submit_reconciliation(void *context, uint64_t argument)
 
 void sim_workload_reconcile(struct sim_pod *pod, bool is_act, const struct sim_reconcile_wait *wait)
 {
-    struct sim_world *world = pod->world;
-    struct sim_reconciliation *reconciliation = sim_world_hold(world, sizeof *reconciliation);
-    reconciliation->world = world;
-    reconciliation->wait = *wait;
-    reconciliation->request.done = on_reconciled;
-    reconciliation->request.context = reconciliation;
-    reconciliation->request.is_act = is_act;
-    reconciliation->pod = pod;
-    reconciliation->life = pod->life;
+    struct sim_reconciliation *reconciliation = sim_world_hold(pod->world, sizeof *reconciliation);
+    *reconciliation = (struct sim_reconciliation){
+        pod,
+        pod->life,
+        {.done = on_reconciled, .context = reconciliation, .is_act = is_act},
+        .wait = *wait};
     submit_reconciliation(reconciliation, 0);
 }
 

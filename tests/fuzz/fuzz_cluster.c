@@ -106,10 +106,10 @@ static void remove_path(struct story *story)
 
 /* ---- What goes wrong ------------------------------------------------------------------------- */
 
-static void stopped(void *context, int error)
+static void stopped(void *context, uint64_t argument)
 {
     (void)context;
-    (void)error;
+    (void)argument;
 }
 
 static void end_life(struct story *story)

@@ -124,7 +124,7 @@ static int add_pod(lua_State *lua, struct sim_add_spec *spec, struct sim_pod **p
             "c:add: the id is taken by a %s; a second pod with that id must have the same role",
             script_push_view(lua, sim_pod_role(first)));
     }
-    int error = sim_pod_twin_as(first, spec, pod_out);
+    int error = sim_pod_twin(first, spec, pod_out);
     if (error == 0) {
         sim_pod_start(*pod_out);
     }
@@ -228,11 +228,6 @@ static bool rotation_holds(void *context, struct script *script)
     return false;
 }
 
-static void free_rotation(void *context)
-{
-    sim_rotation_free(context);
-}
-
 /* Reads a count, or a share of the pods, rounded up as Kubernetes does for a StatefulSet. */
 static void read_unavailable(const struct script_value *value)
 {
@@ -303,7 +298,7 @@ static int call_rotate(lua_State *lua)
                           (int)SCRIPT_NODE_COUNT_MAX);
     }
     struct sim_rotation *rotation = sim_rotation_new(script_world(lua), &spec, &script->draw_rng);
-    const struct script_goal goal = {"rotate", rotation_holds, rotation, .let_go = free_rotation};
+    const struct script_goal goal = {"rotate", rotation_holds, .context = rotation};
     return script_await(lua, goal, RP_TIME_NEVER, 0, NULL);
 }
 

@@ -166,9 +166,9 @@ void script_task_complete(struct script_task *task, lua_CFunction push, const vo
     resume_at(task, 0);
 }
 
-static void wake_by_wait(void *context, int error)
+static void wake_by_wait(void *context, uint64_t argument)
 {
-    (void)error; /* a node that died first has stopped as well */
+    (void)argument;
     script_task_complete(context, NULL, NULL);
 }
 

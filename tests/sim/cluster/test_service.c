@@ -1,4 +1,4 @@
-/* sim/cluster/service.c and answers.c: what the clients of pods see. The cases are in tests/sim/stories/service.lua. */
+/* sim/cluster/service.c: what the clients of pods see. The cases are in tests/sim/stories/service.lua. */
 #include <stdio.h>
 #include <string.h>
 

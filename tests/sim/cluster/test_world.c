@@ -340,10 +340,10 @@ struct frozen_story {
     rp_time_ns ended_ns;
 };
 
-static void end_frozen(void *context, int error)
+static void end_frozen(void *context, uint64_t argument)
 {
     struct frozen_story *story = context;
-    ck_assert_int_eq(error, 0);
+    ck_assert_uint_eq(argument, 0);
     story->is_ended = true;
     story->ended_ns = sim_world_now(story->world);
     sim_world_story_done(story->world);
