@@ -18,6 +18,8 @@ static const struct story_row rows[] = {
     {"early_fetch", "release=phase3", "memory-safe", true},
     {"early_fetch", "release=arc", "memory-safe", false},
     {"early_fetch", "release=current", "memory-safe", false},
+    /* The first release would accept any path. */
+    {"long_name", "release=phase2", "scenario-check", false},
     /* behaviour.md 12.1: no second look at what was registered again within the grace. */
     {"paths", "story=again_in_grace release=arc", "no-wrong-delete", true},
     {"paths", "story=again_in_grace release=arc-26.09", "no-wrong-delete", false},
