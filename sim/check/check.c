@@ -30,7 +30,7 @@ static void list_handlers(struct sim_checks *checks)
     }
 }
 
-struct sim_checks *sim_checks_new(struct sim_world *world, const struct rp_alloc *alloc)
+static struct sim_checks *sim_checks_new(struct sim_world *world, const struct rp_alloc *alloc)
 {
     struct sim_checks *checks = sim_allocate(alloc, sizeof *checks);
     checks->world = world;
@@ -62,7 +62,7 @@ static void release_kept_config(struct check_pod *pod)
     }
 }
 
-void sim_checks_free(struct sim_checks *checks)
+static void sim_checks_free(struct sim_checks *checks)
 {
     if (checks == NULL) {
         return;
@@ -76,7 +76,8 @@ void sim_checks_free(struct sim_checks *checks)
     rp_release(alloc, checks);
 }
 
-void sim_checks_disable(struct sim_checks *checks, enum sim_property property)
+/* A property switched off reports nothing (sim_world_spec; for tests of the checkers). */
+static void sim_checks_disable(struct sim_checks *checks, enum sim_property property)
 {
     RP_ASSERT((unsigned)property < SIM_PROPERTY_COUNT);
     checks->is_disabled[property] = true;
@@ -166,9 +167,11 @@ static void visible(struct check_pod *pod, struct rp_view path, struct rp_view s
                     const struct sim_content *content, bool is_by_node)
 {
     path = sim_paths_get(pod->checks->paths, path)->text;
-    check_raise_visible(pod, path, sha256, content, is_by_node);
+    check_raise_appeared(pod, path);
     if (is_by_node) {
-        check_raise_published(pod, path, content);
+        check_raise_published(pod, path, sha256, content);
+    } else {
+        check_raise_put(pod, path);
     }
 }
 
@@ -207,6 +210,70 @@ static void turns_hostile(struct check_pod *pod)
     pod->checks->has_hostile = true;
 }
 
+/* ---- At rest, and at the end ---------------------------------------------------------------------- */
+
+/* What a node that takes no part in replication, or is cut off, holds and says proves nothing. */
+static bool is_judged(struct check_pod *pod)
+{
+    return sim_pod_state(pod->pod) == SIM_POD_UP && check_manifest_of(pod) != NULL &&
+           (pod->config->is_replication_enabled) &&
+           !sim_world_is_outside(pod->checks->world, pod->pod);
+}
+
+/* Runs the checks at quiescence, or when it did not come. `await_idle`, which may be NULL, is called before each pod is
+ * checked. It may advance the simulation, and returns false if that pod has not become idle in time. */
+static void sim_checks_rest(struct sim_checks *checks, enum sim_rest_end end,
+                            bool (*await_idle)(struct sim_pod *pod))
+{
+    struct check_idle rest = {.is_live = end != SIM_REST_EXCUSED, .entry_budget = ENTRY_BUDGET};
+    for (struct check_pod *pod = checks->pods; pod != NULL; pod = pod->next) {
+        rest.is_late = end == SIM_REST_LATE || (await_idle != NULL && !await_idle(pod->pod));
+        if (is_judged(pod)) {
+            rp_node_inspect(sim_pod_node(pod->pod), &rest.inspection);
+            rest.missing_count = sim_truth_missing_count(sim_world_truth(checks->world), pod->pod);
+            check_raise_idle(pod, &rest);
+        }
+    }
+    for (int row = 0; row < CHECKER_COUNT; row += 1) {
+        if (ROWS[row]->idle_all != NULL) {
+            ROWS[row]->idle_all(checks, rest.is_live);
+        }
+    }
+}
+
+/* After the stop of everything, while pods' resources can still be counted. */
+static void sim_checks_end(struct sim_checks *checks)
+{
+    for (int row = 0; row < CHECKER_COUNT; row += 1) {
+        if (ROWS[row]->finish_all != NULL) {
+            ROWS[row]->finish_all(checks);
+        }
+    }
+    for (struct check_pod *pod = checks->pods; pod != NULL; pod = pod->next) {
+        check_raise_finish(pod);
+    }
+}
+
+/* Returns true if the scenario has damaged or removed the pod's copy, and a rescan would not notice that, since it
+ * relies on an earlier verification. */
+static bool sim_checks_is_damage_unnoticed(const struct check_pod *pod, struct rp_view path)
+{
+    return check_traits(pod)->presence == RP_PRESENT_VERIFIED && check_store_is_exempt(pod, path);
+}
+
+/* Runs when no node is left. A leaked block has no known owner, so the violation names the whole cluster. */
+static void sim_checks_memory(struct sim_checks *checks, uint64_t block_count)
+{
+    if (block_count != 0 && !checks->is_disabled[SIM_PROP_NO_LEAKS]) {
+        char detail[96];
+        (void)snprintf(detail, sizeof detail,
+                       "%llu memory blocks are still allocated after all nodes have exited",
+                       (unsigned long long)block_count);
+        sim_world_violate(checks->world, sim_property_name(SIM_PROP_NO_LEAKS), NULL, "end/memory",
+                          detail);
+    }
+}
+
 #define FORWARD(name, ...) .name = check_raise_##name,
 const struct sim_check_port SIM_CHECK_PORT = {
     .create = sim_checks_new,
@@ -229,62 +296,3 @@ const struct sim_check_port SIM_CHECK_PORT = {
     .command = command,
     CHECK_PORT_EVENTS(FORWARD) /* each with its comma */
 };
-
-/* ---- At rest, and at the end ---------------------------------------------------------------------- */
-
-/* What a node that takes no part in replication, or is cut off, holds and says proves nothing. */
-static bool is_judged(struct check_pod *pod)
-{
-    return sim_pod_state(pod->pod) == SIM_POD_UP && check_manifest_of(pod) != NULL &&
-           (pod->config->is_replication_enabled) &&
-           !sim_world_is_outside(pod->checks->world, pod->pod);
-}
-
-void sim_checks_rest(struct sim_checks *checks, enum sim_rest_end end,
-                     bool (*await_idle)(struct sim_pod *pod))
-{
-    struct check_idle rest = {.is_live = end != SIM_REST_EXCUSED, .entry_budget = ENTRY_BUDGET};
-    for (struct check_pod *pod = checks->pods; pod != NULL; pod = pod->next) {
-        rest.is_late = end == SIM_REST_LATE || (await_idle != NULL && !await_idle(pod->pod));
-        if (is_judged(pod)) {
-            rp_node_inspect(sim_pod_node(pod->pod), &rest.inspection);
-            rest.missing_count = sim_truth_missing_count(sim_world_truth(checks->world), pod->pod);
-            check_raise_idle(pod, &rest);
-        }
-    }
-    for (int row = 0; row < CHECKER_COUNT; row += 1) {
-        if (ROWS[row]->idle_all != NULL) {
-            ROWS[row]->idle_all(checks, rest.is_live);
-        }
-    }
-}
-
-void sim_checks_end(struct sim_checks *checks)
-{
-    for (int row = 0; row < CHECKER_COUNT; row += 1) {
-        if (ROWS[row]->finish_all != NULL) {
-            ROWS[row]->finish_all(checks);
-        }
-    }
-    for (struct check_pod *pod = checks->pods; pod != NULL; pod = pod->next) {
-        check_raise_finish(pod);
-    }
-}
-
-bool sim_checks_is_damage_unnoticed(const struct check_pod *pod, struct rp_view path)
-{
-    return check_traits(pod)->presence == RP_PRESENT_VERIFIED && check_store_is_exempt(pod, path);
-}
-
-/* A leaked block has no known owner, so the violation names the whole cluster. */
-void sim_checks_memory(struct sim_checks *checks, uint64_t block_count)
-{
-    if (block_count != 0 && !checks->is_disabled[SIM_PROP_NO_LEAKS]) {
-        char detail[96];
-        (void)snprintf(detail, sizeof detail,
-                       "%llu memory blocks are still allocated after all nodes have exited",
-                       (unsigned long long)block_count);
-        sim_world_violate(checks->world, sim_property_name(SIM_PROP_NO_LEAKS), NULL, "end/memory",
-                          detail);
-    }
-}

@@ -49,7 +49,7 @@ enum sim_rest_end {
 };
 
 struct sim_check_port {
-    /* ---- The run; sim/check/check.h describes these members ---- */
+    /* ---- The run; sim/check/check.c describes these members ---- */
     struct sim_checks *(*create)(struct sim_world *world, const struct rp_alloc *alloc);
     void (*destroy)(struct sim_checks *checks);
     void (*disable)(struct sim_checks *checks, enum sim_property property);

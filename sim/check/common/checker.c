@@ -4,7 +4,6 @@
 #include <stdio.h>
 
 #include "sim/cluster/room.h"
-#include "sim/cluster/volume_snapshot.h"
 
 /* ---- Verdicts --------------------------------------------------------------------------------- */
 

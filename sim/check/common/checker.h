@@ -139,11 +139,15 @@ struct check_idle {
     CHECK_PORT_EVENTS(X)                                                                           \
     X(process_begins, (pod), CHECK_POD)                                                            \
     X(process_ends, (pod, is_crash), CHECK_POD, bool is_crash)                                     \
-    X(visible, (pod, path, sha256, content, is_by_node), CHECK_POD, struct rp_view path,           \
-      struct rp_view sha256, const struct sim_content *content, bool is_by_node)                   \
-    X(published, (pod, path, content), CHECK_FILE) /* after `visible`, if the node wrote it */     \
+    X(appeared, (pod, path), CHECK_POD, struct rp_view path)                                       \
+    /* After `appeared`, if the node wrote the file. It was staged for the hash `sha256`. */       \
+    X(published, (pod, path, sha256, content), CHECK_POD, struct rp_view path,                     \
+      struct rp_view sha256, const struct sim_content *content)                                    \
+    X(put, (pod, path), CHECK_POD, struct rp_view path) /* if the scenario wrote it */             \
     X(vanished, (pod, path), CHECK_POD, struct rp_view path)                                       \
-    X(removed, (pod, path, content), CHECK_FILE) /* after `vanished`, if the node deleted it */    \
+    /* After `vanished`, if the node deleted the file. */                                          \
+    X(removed, (pod, path, content), CHECK_POD, struct rp_view path,                               \
+      const struct sim_content *content)                                                           \
     X(called, (pod, call, path), CHECK_POD, enum sim_store_call call, struct rp_view path)         \
     X(disk_restored, (pod), CHECK_POD)                                                             \
     X(command, (pod, index, term, bytes), CHECK_POD, uint64_t index, uint64_t term,                \
@@ -155,8 +159,7 @@ struct check_idle {
     /* check_store.c raises these when a pulled file appears, and when its bytes are wrong. */     \
     X(pull_visible, (pod, path), CHECK_POD, struct rp_view path)                                   \
     X(forged, (pod, path), CHECK_POD, struct rp_view path)
-#define CHECK_POD  struct check_pod *pod
-#define CHECK_FILE CHECK_POD, struct rp_view path, const struct sim_content *content
+#define CHECK_POD struct check_pod *pod
 
 typedef void check_observe_fn(struct check_pod *pod, const struct rp_observation *seen);
 

@@ -15,10 +15,10 @@ struct medium {
 /* ---- Syncs ------------------------------------------------------------------------------------ */
 
 /* A disk that the scenario told to lie is not the node's fault. */
-static void on_published(struct check_pod *pod, struct rp_view path,
+static void on_published(struct check_pod *pod, struct rp_view path, struct rp_view sha256,
                          const struct sim_content *content)
 {
-    (void)content;
+    (void)sha256, (void)content;
     struct syncs *syncs = pod->process_state[CHECK_CRASH];
     const struct sim_store *store = sim_pod_store(pod->pod);
     struct medium *medium = pod->state[CHECK_CRASH];

@@ -1,7 +1,6 @@
 /* registers-all: what a writer flushed and has not seen registered yet. Such a version stays on its disk though its
  * manifest shows another one (behaviour.md 7.8), which query-complete asks for. */
 #include "protocol/base/error.h"
-#include "protocol/limits.h"
 #include "protocol/registration/registrar.h"
 #include "sim/check/files/files.h"
 
@@ -224,16 +223,6 @@ static void on_damaged(struct check_pod *pod, struct rp_view path)
     }
 }
 
-static void on_visible(struct check_pod *pod, struct rp_view path, struct rp_view sha256,
-                       const struct sim_content *content, bool is_by_node)
-{
-    (void)sha256;
-    (void)content;
-    if (!is_by_node) {
-        on_damaged(pod, path);
-    }
-}
-
 static bool is_excused(const struct flush *flush)
 {
     struct rp_view sha256 = rp_view_make(flush->sha256, RP_SHA256_HEX);
@@ -385,7 +374,7 @@ const struct checker checker_flush = {
     .on[RP_SEE_PUBLISH_BEGIN] = on_publish_begin,
     .on[RP_SEE_REGISTER_DONE] = on_register_done,
     .damaged = on_damaged,
-    .visible = on_visible,
+    .put = on_damaged,
     .process_ends = life_ends,
     .idle_all = rest_all,
     .disk_moved = on_disk_moved,

@@ -24,10 +24,9 @@ static void on_change(struct check_pod *pod, const struct rp_observation *seen)
     }
 }
 
-static void on_visible(struct check_pod *pod, struct rp_view path, struct rp_view sha256,
-                       const struct sim_content *content, bool is_by_node)
+static void on_appeared(struct check_pod *pod, struct rp_view path)
 {
-    (void)path, (void)sha256, (void)content, (void)is_by_node;
+    (void)path;
     on_change(pod, NULL);
 }
 
@@ -128,6 +127,6 @@ const struct checker checker_orphans = {
     .on[RP_SEE_RECONCILE_LISTED] = on_listed,
     .on[RP_SEE_RECONCILE_DELETE] = on_delete,
     .on[RP_SEE_RECONCILE_END] = on_end,
-    .visible = on_visible,
+    .appeared = on_appeared,
     .vanished = on_vanished,
 };

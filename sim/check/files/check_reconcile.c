@@ -40,10 +40,8 @@ struct run {
 
 /* ---- Ages ----------------------------------------------------------------------------------------- */
 
-static void on_visible(struct check_pod *pod, struct rp_view path, struct rp_view sha256,
-                       const struct sim_content *content, bool is_by_node)
+static void on_visible(struct check_pod *pod, struct rp_view path)
 {
-    (void)sha256, (void)content, (void)is_by_node;
     if (pod->config->is_reconciliation_enabled) {
         struct appearance *appearance =
             check_record(pod->state[CHECK_RECONCILE], pod->checks->alloc, path, sizeof *appearance);
@@ -274,6 +272,6 @@ const struct checker checker_reconcile = {
     .on[RP_SEE_RECONCILE_SWEPT] = on_swept,
     .on[RP_SEE_RECONCILE_END] = on_end,
     .idle = on_idle,
-    .visible = on_visible,
+    .appeared = on_visible,
     .vanished = on_vanished,
 };

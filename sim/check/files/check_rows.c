@@ -200,9 +200,10 @@ static void on_register_done(struct check_pod *pod, const struct rp_observation 
     }
 }
 
-static void on_published(struct check_pod *pod, struct rp_view path,
+static void on_published(struct check_pod *pod, struct rp_view path, struct rp_view sha256,
                          const struct sim_content *content)
 {
+    (void)sha256;
     const struct sim_version *version =
         sim_truth_shares_rows(CHECK_TRUTH(pod), path) ? CHECK_SHOWN(pod, path, content) : NULL;
     if (version != NULL) {

@@ -272,13 +272,15 @@ static void check_bytes(struct check_pod *pod, struct rp_view path,
     }
 }
 
-static void on_visible(struct check_pod *pod, struct rp_view path, struct rp_view sha256,
-                       const struct sim_content *content, bool is_by_node)
+/* A hand put it there: what the node makes of it is judged later. */
+static void on_put(struct check_pod *pod, struct rp_view path)
 {
-    if (!is_by_node) { /* a hand put it there: what the node makes of it is judged later */
-        damage_note(pod, path)->is_put = true;
-        return;
-    }
+    damage_note(pod, path)->is_put = true;
+}
+
+static void on_visible(struct check_pod *pod, struct rp_view path, struct rp_view sha256,
+                       const struct sim_content *content)
+{
     damage_forget(check_store_damage(pod, path));
     struct check_path *record = check_path_find(pod, path);
     struct rp_view asked = record != NULL && record->is_publishing
@@ -341,7 +343,8 @@ const struct checker checker_store = {
     .on[RP_SEE_SERVE_BYTES] = on_serve_bytes,
     .process_begins = life_begins,
     .called = on_called,
-    .visible = on_visible,
+    .put = on_put,
+    .published = on_visible,
     .damaged = on_damaged,
     .disk_restored = on_disk_restored,
     .disk_moved = on_disk_moved,

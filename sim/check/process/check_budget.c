@@ -1,7 +1,5 @@
 /* Checks step-budget. */
 #include "protocol/limits.h"
-#include "protocol/manifest/manifest.h"
-#include "protocol/replication/catchup.h"
 #include "sim/check/common/checker.h"
 
 /* State for a life of a pod. */

@@ -4,7 +4,6 @@
  * latter it does. */
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
-#include "protocol/replication/fetch_client.h"
 #include "sim/check/common/checker.h"
 
 /* A fetch that the node serves. */

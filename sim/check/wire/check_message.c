@@ -6,7 +6,6 @@
  * connection causes nothing and costs what has come: exact-stream, bounded-allocation. */
 #include <xxhash.h>
 
-#include "protocol/base/error.h"
 #include "protocol/limits.h"
 #include "protocol/registration/forward_server.h"
 #include "protocol/release.h"

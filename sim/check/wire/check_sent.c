@@ -2,7 +2,6 @@
  *
  * The length and type of every frame are checked. Keys and MACs are checked only in the first frame of each
  * combination of release, type and length, because a bug in the shared code affects all such frames. */
-#include "protocol/wire/message.h"
 #include "sim/base/hash_set.h"
 #include "sim/check/wire/wire.h"
 

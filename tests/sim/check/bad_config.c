@@ -58,7 +58,7 @@ static void reconciled_while_disabled(struct sim_world *world)
 static void stray_deleted(struct sim_world *world)
 {
     world->pods[WRITER].release = RP_RELEASE_ARC;
-    sim_checks_disable(world->checks, SIM_PROP_RECONCILE_CONSERVATIVE);
+    SIM_CHECK_PORT.disable(world->checks, SIM_PROP_RECONCILE_CONSERVATIVE);
     fake_see_file(world, WRITER, RP_SEE_RECONCILE_DELETE, fake_version(world, "db/cpu/a"),
                   RP_RECONCILE_FILE, 0);
 }
@@ -94,7 +94,7 @@ static void deleted_file_recovered(struct sim_world *world)
     world->pods[OTHER].release = RP_RELEASE_ARC_26_09;
     story_crash(world, OTHER);
     fake_life_begins(world, OTHER);
-    sim_checks_disable(world->checks, SIM_PROP_MANIFEST_AGREEMENT);
+    SIM_CHECK_PORT.disable(world->checks, SIM_PROP_MANIFEST_AGREEMENT);
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
     fake_delete(world, "db/cpu/a");
     fake_see_file(world, WRITER, RP_SEE_FLUSH_QUEUED, file, 1, 0);

@@ -297,7 +297,7 @@ static void peer_without_node_record(struct sim_world *world)
 
 static void leaked_memory(struct sim_world *world)
 {
-    sim_checks_memory(world->checks, 1);
+    SIM_CHECK_PORT.memory(world->checks, 1);
 }
 
 const struct bad_story bad_of_connections[] = {

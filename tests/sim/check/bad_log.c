@@ -70,7 +70,7 @@ static void needed_voter_leaves(struct sim_world *world)
         world->pods[pod].is_standby = pod != WRITER;
     }
     story_stop(world, WRITER, RP_NS_PER_S);
-    sim_checks_rest(world->checks, SIM_REST_EXCUSED, NULL);
+    SIM_CHECK_PORT.rest(world->checks, SIM_REST_EXCUSED, NULL);
 }
 
 static void leader_on_a_full_volume(struct sim_world *world)

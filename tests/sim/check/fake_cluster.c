@@ -611,7 +611,7 @@ struct sim_world *fake_cluster_new(void)
     world->disks = sim_disks_new(&disks);
     ck_assert_int_eq(rp_entry_pool_new(alloc, &world->pool), 0);
     sim_paths_init(&world->paths, alloc);
-    world->checks = sim_checks_new(world, alloc);
+    world->checks = SIM_CHECK_PORT.create(world, alloc);
     for (int number = 0; number < FAKE_POD_COUNT; number += 1) {
         pod_make(world, number);
     }
@@ -620,7 +620,7 @@ struct sim_world *fake_cluster_new(void)
 
 void fake_cluster_free(struct sim_world *world)
 {
-    sim_checks_free(world->checks);
+    SIM_CHECK_PORT.destroy(world->checks);
     sim_paths_clear(&world->paths);
     sim_alloc_scope_clear(&world->truth.rows);
     for (int number = 0; number < FAKE_POD_COUNT; number += 1) {

@@ -330,7 +330,7 @@ void story_receive(struct sim_world *world, int pod, uint64_t conn, size_t lengt
 
 void story_rest(struct sim_world *world)
 {
-    sim_checks_rest(world->checks, SIM_REST_QUIET, NULL);
+    SIM_CHECK_PORT.rest(world->checks, SIM_REST_QUIET, NULL);
 }
 
 void story_stop(struct sim_world *world, int number, rp_time_ns duration_ns)
@@ -361,7 +361,7 @@ void story_stop_all(struct sim_world *world)
     for (int pod = 0; pod < FAKE_POD_COUNT; pod += 1) {
         story_stop(world, pod, RP_NS_PER_S);
     }
-    sim_checks_end(world->checks);
+    SIM_CHECK_PORT.end(world->checks);
 }
 
 static void on_staged(struct rp_store_request *request, int error)

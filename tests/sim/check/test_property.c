@@ -196,8 +196,8 @@ static void queried_without_a_file(struct sim_world *world)
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
     story_pull(world, READER, file);
     story_become_ready(world, READER);
-    sim_checks_disable(world->checks, SIM_PROP_NO_WRONG_DELETE);
-    sim_checks_disable(world->checks, SIM_PROP_ROWS_STAY);
+    SIM_CHECK_PORT.disable(world->checks, SIM_PROP_NO_WRONG_DELETE);
+    SIM_CHECK_PORT.disable(world->checks, SIM_PROP_ROWS_STAY);
     fake_remove_by_node(world, READER, file);
     SIM_CHECK_PORT.query(world->pods[READER].checked);
 }
@@ -382,7 +382,7 @@ static void busy_at_rest(struct sim_world *world)
 {
     story_all_ready(world);
     world->pods[READER].node.inspection.is_idle = false;
-    sim_checks_rest(world->checks, SIM_REST_LATE, NULL);
+    SIM_CHECK_PORT.rest(world->checks, SIM_REST_LATE, NULL);
 }
 
 static void not_ready_at_rest(struct sim_world *world)
@@ -432,7 +432,7 @@ static void stop_too_long_after_the_handover(struct sim_world *world)
     fake_pass(world, RP_NS_PER_S);
     fake_see_value(world, READER, RP_SEE_HANDOVER_END, 0, 0);
     fake_pass(world, RP_STOP_TOTAL_NS + 1);
-    sim_checks_end(world->checks);
+    SIM_CHECK_PORT.end(world->checks);
 }
 
 static void stop_that_does_not_wait_for_a_flush(struct sim_world *world)
@@ -477,7 +477,7 @@ static void stop_that_never_ends(struct sim_world *world)
 {
     SIM_CHECK_PORT.stop_begins(world->pods[READER].checked);
     fake_pass(world, RP_STOP_TOTAL_NS + 1);
-    sim_checks_end(world->checks);
+    SIM_CHECK_PORT.end(world->checks);
 }
 
 static void connections_at_rest(struct sim_world *world)
@@ -668,7 +668,7 @@ TEST(disabled_property_is_silent, .end = bad_count())
 {
     const struct bad_story *bad = bad_at(_i);
     struct sim_world *world = fake_cluster_new();
-    sim_checks_disable(world->checks, bad->property);
+    SIM_CHECK_PORT.disable(world->checks, bad->property);
     bad->run(world);
     ck_assert_msg(world->seen_count == 0, "%s", bad->name);
     fake_cluster_free(world);
