@@ -8,6 +8,7 @@
 
 #include "sim/base/builder.h"
 #include "sim/base/json_value.h"
+#include "sim/base/lua/host.h"
 #include "sim/base/memory.h"
 #include "sim/result/result.h"
 
@@ -338,55 +339,6 @@ static const json_t *find_pod(const json_t *service, const char *name)
     return json_array_get(pods, row);
 }
 
-/* Formats a number of files, or a duration as format.rough_seconds does in Lua. */
-static void format_amount(enum sim_unit unit, double value, char text_out[48])
-{
-    if (unit == SIM_UNIT_COUNT) {
-        (void)snprintf(text_out, 48, "%.0f file%s", value, value == 1 ? "" : "s");
-    } else if (value < 119.5) {
-        (void)snprintf(text_out, 48, "%.*f s", value < 0.95, fmax(value, 0.1));
-    } else if (value < 119.5 * 60) {
-        (void)snprintf(text_out, 48, "%.0f min", value / 60);
-    } else {
-        (void)snprintf(text_out, 48, "%g h", round(value / 360) / 10);
-    }
-}
-
-static char *describe_incomplete(const json_t *pod, const char *total)
-{
-    const json_t *missing = json_object_get(pod, "missing");
-    const json_t *doubled = json_object_get(pod, "doubled");
-    const bool is_doubled = number_at(doubled, "seconds") > number_at(missing, "seconds");
-    char files[48], own[48];
-    const double file_count = number_at(is_doubled ? doubled : missing, "files_max");
-    format_amount(SIM_UNIT_COUNT, file_count, files);
-    format_amount(SIM_UNIT_SECONDS, number_at(pod, "incomplete_s"), own);
-    const bool is_all = strcmp(own, total) == 0;
-    return sim_format("%s answers queries with the rows of %s%s %s, for %s%s%s",
-                      sim_json_get_text(pod, "name"), file_count > 1 ? "up to " : "", files,
-                      is_doubled ? "doubled" : "missing", own,
-                      is_all ? "" : ", and all pods together for ", is_all ? "" : total);
-}
-
-/* Describes a measure of `service` in the words of `replisim check`. The caller frees the text. */
-static char *describe_service(enum sim_measure measure, const json_t *pod, double value)
-{
-    const char *name = pod == NULL ? "a node" : sim_json_get_text(pod, "name");
-    char amount[48];
-    format_amount(sim_measure_unit(measure), value, amount);
-    switch (measure) {
-    case SIM_MEASURE_INCOMPLETE: return describe_incomplete(pod, amount);
-    case SIM_MEASURE_NO_READER: return sim_format("no reader answers queries for %s", amount);
-    case SIM_MEASURE_NO_LEADER:
-        return sim_format("the cluster has no leader to register new files for %s", amount);
-    case SIM_MEASURE_UNREGISTERED:
-        return sim_format("%s acknowledges %s that the cluster never registers", name, amount);
-    default:
-        return sim_format("%s %s lost with %s, although there was time to make a copy", amount,
-                          value == 1 ? "is" : "are", name);
-    }
-}
-
 static void apply_service_limit(struct sim_result *result, const struct sim_limit *limit)
 {
     const char *name = sim_measure_name(limit->measure);
@@ -401,7 +353,9 @@ static void apply_service_limit(struct sim_result *result, const struct sim_limi
         sim_warnings_add(&result->warnings, text, true);
     } else if (value > limit->amount) {
         const json_t *pod = find_pod(result->service, sim_json_get_text(member, "pod"));
-        char *what = describe_service(limit->measure, pod, value);
+        char *what =
+            sim_lua_text("sim.result.service_limit", "text",
+                         json_pack("{ss sf sO*}", "measure", name, "value", value, "pod", pod));
         char *detail = sim_format("%s (at most %s=%s allowed)", what, name, limit->text);
         (void)snprintf(text, sizeof text, LIMIT_PLACE "%s", name);
         add_judgement(result, text, sim_json_get_text(pod, "node"),

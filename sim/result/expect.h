@@ -10,8 +10,7 @@ struct sim_result;
 
 struct sim_expect {
     bool has_violates;
-    enum sim_property violates; /* must be seen at least once */
-    bool is_accepting;
+    enum sim_property violates;     /* must be seen at least once */
     bool accepts[RP_RELEASE_COUNT]; /* exceptions of these releases are no failures */
     bool
         is_reporting_properties; /* `properties = "report"`: their violations do not fail the run */

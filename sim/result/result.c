@@ -134,23 +134,20 @@ static json_t *make_unrecoverable(const struct sim_result *result)
     return list;
 }
 
-static json_t *make_lost_file(const struct sim_lost *lost)
-{
-    return json_pack("{so so so so so ss so so*}", "path", sim_json_text(lost->path), "size_bytes",
-                     sim_json_count(lost->size_bytes), "committed_s",
-                     sim_json_real(lost->committed_s), "time_s", sim_json_real(lost->time_s),
-                     "node", sim_json_text(lost->node), "cause", lost->cause, "reason",
-                     sim_json_text(lost->reason), "cluster", unless_empty(lost->cluster));
-}
-
 static json_t *make_lost(const struct sim_result *result)
 {
     json_t *files = json_array();
     for (size_t i = 0; i < result->lost_listed_count; i++) {
-        json_t *file = make_lost_file(&result->lost[i]);
+        const struct sim_lost *lost = &result->lost[i];
+        json_t *file =
+            json_pack("{so so so so so ss so so*}", "path", sim_json_text(lost->path), "size_bytes",
+                      sim_json_count(lost->size_bytes), "committed_s",
+                      sim_json_real(lost->committed_s), "time_s", sim_json_real(lost->time_s),
+                      "node", sim_json_text(lost->node), "cause", lost->cause, "reason",
+                      sim_json_text(lost->reason), "cluster", unless_empty(lost->cluster));
         if (result->service != NULL) {
-            json_object_set_new(file, "pod", sim_json_text(result->lost[i].pod));
-            json_object_set_new(file, "had_time", json_boolean(result->lost[i].had_time));
+            json_object_set_new(file, "pod", sim_json_text(lost->pod));
+            json_object_set_new(file, "had_time", json_boolean(lost->had_time));
         }
         json_array_append_new(files, file);
     }

@@ -352,7 +352,7 @@ static const struct script_option expect_options[] = {
      .read = read_violates,
      .summary = "the run passes only if this property is violated, and no other except known "
                 "violations of the release"},
-    {"accept", SCRIPT_LIST, .given = EXPECT(is_accepting), .read = read_accept, .pass = 1,
+    {"accept", SCRIPT_LIST, .read = read_accept, .pass = 1,
      .summary = "releases whose known violations do not fail the run"},
     {"judge", SCRIPT_EITHER, .to = EXPECT(is_judging_current_only), .read = read_judge,
      .words = SCRIPT_WORDS("all", "current"), .by_default = "all",

@@ -85,7 +85,6 @@ TEST(verdict_follows_the_expectation, .end = ROWS(rows))
     struct sim_result result;
     memset(&expect, 0, sizeof expect);
     memset(&result, 0, sizeof result);
-    expect.is_accepting = row->accepts_arc;
     expect.accepts[RP_RELEASE_ARC] = row->accepts_arc;
     if (row->violates != NULL) {
         expect.has_violates = sim_property_parse(rp_view_text(row->violates), &expect.violates);
@@ -143,7 +142,7 @@ TEST(wait_is_judged_by_what_it_names, .end = ROWS(wait_rows))
     memset(&result, 0, sizeof result);
     expect.has_violates = row->has_violates;
     expect.violates = row->violates;
-    expect.is_accepting = expect.accepts[RP_RELEASE_ARC] = row->accepts_arc;
+    expect.accepts[RP_RELEASE_ARC] = row->accepts_arc;
     add_wait(&result, row->first, row->second, row->release);
     add_violation(&result, "liveness", ""); /* names nothing */
     sim_expect_apply(&expect, &result, NULL, release_of);
