@@ -266,7 +266,7 @@ static int make_raft(struct sim_pod *pod)
     };
     int error = sim_consensus_raft_new(&params, &pod->raft);
     if (error == 0) {
-        pod->ports.consensus = sim_consensus_raft_port(pod->raft);
+        pod->ports.consensus = rp_bridge_port(sim_consensus_raft_bridge(pod->raft));
     }
     return error;
 }

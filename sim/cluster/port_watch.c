@@ -4,6 +4,7 @@
  *   node <--- port watch ---> whatever decorates or implements the ports
  *
  * It lies next to the node, so it sees what the node itself does, not what faults make of it. */
+#include "protocol/raft/bridge.h"
 #include "sim/cluster/world_internal.h"
 
 struct sim_port_watch {
@@ -311,7 +312,7 @@ void sim_pod_watch_node(struct sim_pod *pod)
     watch->node_log = *rp_node_consensus_events(pod->node);
     sim_endpoint_events(pod->endpoint, fault_hostile_events(pod->hostile, &net));
     if (pod->raft != NULL) {
-        sim_consensus_raft_bind(pod->raft, &log);
+        rp_bridge_bind(sim_consensus_raft_bridge(pod->raft), &log);
     } else {
         sim_consensus_ideal_bind(pod->ideal, &log);
     }

@@ -744,17 +744,6 @@ int sim_consensus_raft_new(const struct sim_consensus_raft_params *params,
     return 0;
 }
 
-void sim_consensus_raft_bind(struct sim_consensus_raft *member,
-                             const struct rp_consensus_events *events)
-{
-    rp_bridge_bind(member->bridge, events);
-}
-
-struct rp_consensus_port sim_consensus_raft_port(struct sim_consensus_raft *member)
-{
-    return rp_bridge_port(member->bridge);
-}
-
 void sim_consensus_raft_kill(struct sim_consensus_raft *member, bool is_power_loss)
 {
     if (member == NULL) {

@@ -164,10 +164,6 @@ struct sim_consensus_raft_params {
 /* Errors: RP_ERR_NOMEM, RP_ERR_INVALID. */
 RP_MUST_USE int sim_consensus_raft_new(const struct sim_consensus_raft_params *params,
                                        struct sim_consensus_raft **member_out);
-/* The events of the node, before its start. */
-void sim_consensus_raft_bind(struct sim_consensus_raft *member,
-                             const struct rp_consensus_events *events);
-struct rp_consensus_port sim_consensus_raft_port(struct sim_consensus_raft *member);
 /* A message reached this life. One without a MAC that verifies, of another cluster or secret, for
  * another raft id, for another life, or taken before, never reaches libraft. True: it was taken.
  * `is_trusting` is for tests of the checkers: a member that asks none of this. */
@@ -180,7 +176,7 @@ void sim_consensus_raft_delay_log(struct sim_consensus_raft *member, uint64_t te
 void sim_consensus_raft_kill(struct sim_consensus_raft *member, bool is_power_loss);
 /* After the `done` of stop, or before start. NULL is fine. */
 void sim_consensus_raft_free(struct sim_consensus_raft *member);
-/* For inspection (bridge.h). */
+/* For the port, the events of the node, and inspection (bridge.h). */
 struct rp_bridge *sim_consensus_raft_bridge(struct sim_consensus_raft *member);
 
 #endif

@@ -1,6 +1,5 @@
 #include "sim/consensus/raft_wire.h"
 
-#include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "sim/base/memory.h"
 #include "sim/consensus/consensus_raft_internal.h"
@@ -129,14 +128,11 @@ void sim_raft_message_encode(const struct sim_raft_message *message, uint64_t se
     rp_release(message->alloc, entries);
 }
 
-static int message_of(const struct rp_alloc *alloc, const struct rp_raft_message *wire,
-                      struct sim_raft_message **message_out)
+static struct sim_raft_message *message_of(const struct rp_alloc *alloc,
+                                           const struct rp_raft_message *wire)
 {
-    struct sim_raft_message *message = raft_message_new(
-        alloc, wire->kind, wire->source, wire->target, wire->source_address, wire->cluster_name);
-    if (message == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct sim_raft_message *message = sim_must(raft_message_new(
+        alloc, wire->kind, wire->source, wire->target, wire->source_address, wire->cluster_name));
     /* A forged text may contain a NUL, which ends it. */
     message->wire.source_address = rp_view_text((const char *)message->wire.source_address.bytes);
     message->wire.cluster_name = rp_view_text((const char *)message->wire.cluster_name.bytes);
@@ -148,16 +144,11 @@ static int message_of(const struct rp_alloc *alloc, const struct rp_raft_message
         body.install_snapshot.data =
             (struct raft_buffer){(void *)(uintptr_t)wire->data.bytes, wire->data.length_bytes};
     }
-    int error = rp_raft_kind_is_ours(wire->kind)
-                    ? raft_message_fill_aux(message, wire->data)
-                    : raft_message_fill(message, &body, &(struct sim_raft_folder){0},
-                                        &(struct raft_loans){.alloc = alloc});
-    if (error != 0) {
-        sim_raft_message_release(message);
-        return error;
-    }
-    *message_out = message;
-    return 0;
+    sim_must_succeed(rp_raft_kind_is_ours(wire->kind)
+                         ? raft_message_fill_aux(message, wire->data)
+                         : raft_message_fill(message, &body, &(struct sim_raft_folder){0},
+                                             &(struct raft_loans){.alloc = alloc}));
+    return message;
 }
 
 int sim_raft_message_decode(const struct rp_alloc *alloc, struct rp_view bytes,
@@ -165,26 +156,21 @@ int sim_raft_message_decode(const struct rp_alloc *alloc, struct rp_view bytes,
                             struct sim_raft_message **message_out, bool *is_authentic_out)
 {
     struct rp_raft_message wire;
-    struct rp_raft_signer *signer = NULL;
     int error = rp_raft_message_decode(bytes, &wire);
     if (error != 0) {
         return error;
     }
-    error = receiver == NULL ? 0 : rp_raft_signer_new(alloc, receiver->secret, &signer);
-    if (error == 0) {
-        error = message_of(alloc, &wire, message_out);
+    *is_authentic_out = false;
+    if (receiver != NULL) {
+        struct rp_raft_signer *signer = NULL;
+        sim_must_succeed(rp_raft_signer_new(alloc, receiver->secret, &signer));
+        rp_raft_signer_accept_second(signer, receiver->second_secret);
+        *is_authentic_out = rp_raft_is_authentic(signer, bytes);
+        rp_raft_signer_free(signer);
     }
-    if (error == 0) {
-        *is_authentic_out = false;
-        if (receiver != NULL) {
-            rp_raft_signer_accept_second(signer, receiver->second_secret);
-            *is_authentic_out = rp_raft_is_authentic(signer, bytes);
-        }
-        (*message_out)->secrets =
-            *is_authentic_out ? receiver->secrets : (struct sim_secrets){0, 0};
-        (*message_out)->size_bytes = bytes.length_bytes;
-    }
-    rp_raft_signer_free(signer);
+    *message_out = message_of(alloc, &wire);
+    (*message_out)->secrets = *is_authentic_out ? receiver->secrets : (struct sim_secrets){0, 0};
+    (*message_out)->size_bytes = bytes.length_bytes;
     rp_raft_message_clear(&wire);
-    return error;
+    return 0;
 }

@@ -89,7 +89,7 @@ uint64_t sim_dns_stale_count(const struct sim_dns *dns)
 
 static bool is_entry_stale(const struct sim_dns *dns, rp_time_ns now_ns, const struct entry *entry)
 {
-    return dns->stale_ns != 0 && now_ns - entry->changed_ns < dns->stale_ns;
+    return now_ns - entry->changed_ns < dns->stale_ns;
 }
 
 static struct rp_view visible_host(const struct entry *entry, bool is_stale)

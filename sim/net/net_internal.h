@@ -270,9 +270,6 @@ size_t net_piece_max(const struct sim_net *net, const struct net_link *link);
 struct net_transit *net_transit_new(struct sim_net *net, struct net_link *link,
                                     struct sim_flow **flows, size_t size_bytes);
 void net_transit_free(struct net_transit *transit);
-/* Adds the bandwidth limits of the link to the route of a coarse piece. */
-void net_add_coarse_lines(struct sim_net *net, const struct net_link *link, struct sim_flow **flows,
-                          struct sim_coarse *piece);
 
 /* net_link.c */
 struct net_link *net_link(struct sim_net *net, sim_site from, sim_site to);

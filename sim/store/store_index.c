@@ -1,5 +1,5 @@
 /* Interns the names of published (not staged) files across all disks of a run. Disks mostly hold the same files, so
- * each name's text, sort position and number are stored only once. */
+ * each name's text, sort position and number are stored only once. A disk's table holds its objects by that number. */
 #include <stdlib.h>
 
 #include "protocol/base/panic.h"
@@ -120,7 +120,7 @@ static int compare_record_names(const void *left, const void *right)
 }
 
 /* Sorts only the names that are new, and merges them in from the end. */
-void store_index_sort(struct store_index *index)
+static void sort_index(struct store_index *index)
 {
     const size_t size_bytes = sizeof(struct store_record *);
     size_t new_count = index->count - index->ordered_count;
@@ -143,7 +143,7 @@ void store_index_sort(struct store_index *index)
 
 size_t store_index_from(struct store_index *index, struct rp_view name)
 {
-    store_index_sort(index);
+    sort_index(index);
     return lower_bound_by_name(index, index->count, name);
 }
 
@@ -151,4 +151,118 @@ size_t store_index_after(struct store_index *index, struct rp_view name)
 {
     size_t place = store_index_from(index, name);
     return place + (place < index->count && rp_view_equal(index->order[place]->name, name));
+}
+
+/* ---- Objects and tables ------------------------------------------------------------------------ */
+
+struct store_object *store_object_new(const struct sim_store *store)
+{
+    struct store_object *object = rp_allocate_zeroed(store_alloc(store), sizeof *object);
+    if (object != NULL) {
+        object->reference_count = 1;
+        sim_content_init(&object->content, store->disks->spec.bodies);
+    }
+    return object;
+}
+
+struct store_object *store_object_copy(const struct sim_store *store,
+                                       const struct store_object *object)
+{
+    struct store_object *copy = store_object_new(store);
+    if (copy == NULL || sim_content_copy(&object->content, &copy->content) != 0) {
+        store_object_release(store_alloc(store), copy);
+        return NULL;
+    }
+    copy->is_plain = object->is_plain;
+    copy->identity = object->identity;
+    copy->mtime_unix_ns = object->mtime_unix_ns;
+    return copy;
+}
+
+void store_object_release(const struct rp_alloc *alloc, struct store_object *object)
+{
+    if (object == NULL) {
+        return;
+    }
+    object->reference_count -= 1;
+    if (object->reference_count == 0) {
+        sim_content_clear(&object->content);
+        rp_release(alloc, object);
+    }
+}
+
+void store_table_clear(struct store_table *table)
+{
+    size_t place = 0;
+    while (table->count > 0) {
+        store_table_remove(table, store_table_next(table, &place));
+    }
+    rp_release(table->index->alloc, (void *)table->objects);
+    *table = (struct store_table){.index = table->index};
+}
+
+static int grow(struct store_table *table)
+{
+    size_t room = table->index->room;
+    struct store_object **objects = rp_resize(table->index->alloc, (void *)table->objects,
+                                              room * sizeof(struct store_object *));
+    if (objects == NULL) {
+        return RP_ERR_NOMEM;
+    }
+    memset((void *)(objects + table->room), 0,
+           (room - table->room) * sizeof(struct store_object *));
+    table->objects = objects;
+    table->room = room;
+    return 0;
+}
+
+int store_table_put(struct store_table *table, struct store_record *record,
+                    struct store_object *object)
+{
+    if (record->number >= table->room && grow(table) != 0) {
+        store_object_release(table->index->alloc, object);
+        return RP_ERR_NOMEM;
+    }
+    struct store_object *old = table->objects[record->number];
+    table->objects[record->number] = object;
+    table->count += old == NULL;
+    record->holder_count += old == NULL;
+    store_object_release(table->index->alloc, old);
+    return 0;
+}
+
+void store_table_remove(struct store_table *table, struct store_record *record)
+{
+    store_object_release(table->index->alloc, table->objects[record->number]);
+    table->objects[record->number] = NULL;
+    table->count -= 1;
+    record->holder_count -= 1;
+}
+
+struct store_record *store_table_next(const struct store_table *table, size_t *place)
+{
+    while (*place < table->index->count) {
+        struct store_record *record = table->index->order[(*place)++];
+        if (store_table_get(table, record) != NULL) {
+            return record;
+        }
+    }
+    return NULL;
+}
+
+struct store_record *store_table_previous(const struct store_table *table, size_t *place)
+{
+    while (*place > 0) {
+        struct store_record *record = table->index->order[--(*place)];
+        if (store_table_get(table, record) != NULL) {
+            return record;
+        }
+    }
+    return NULL;
+}
+
+size_t store_table_end(const struct store_table *table)
+{
+    sort_index(table->index);
+    return table->index->count;
 }

@@ -138,13 +138,10 @@ void store_index_init(struct store_index *index, const struct rp_alloc *alloc);
 void store_index_clear(struct store_index *index); /* after its tables */
 /* The record of that name, which is not empty; made if there is none. NULL: no memory. */
 struct store_record *store_index_add(struct store_index *index, struct rp_view name);
-/* Brings all of `order` into bytewise order, until a name is added. */
-void store_index_sort(struct store_index *index);
-/* These sort too. The place in `order` of the first name from `name` on, and of the first after it. */
+/* These sort the index. The place in `order` of the first name from `name` on, and of the first after it. */
 size_t store_index_from(struct store_index *index, struct rp_view name);
 size_t store_index_after(struct store_index *index, struct rp_view name);
 
-/* store_table.c */
 static inline struct store_object *store_table_get(const struct store_table *table,
                                                    const struct store_record *record)
 {

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "protocol/base/error.h"
+#include "protocol/raft/bridge.h"
 
 #define JOIN_INTERVAL_NS (500 * RP_NS_PER_MS)
 
@@ -326,8 +327,8 @@ void node_start(struct node *node)
                                          .snapshot = on_snapshot,
                                          .leader_changed = on_leader_changed,
                                          .describe_member = on_describe};
-    sim_consensus_raft_bind(node->member, &events);
-    node->port = sim_consensus_raft_port(node->member);
+    rp_bridge_bind(sim_consensus_raft_bridge(node->member), &events);
+    node->port = rp_bridge_port(sim_consensus_raft_bridge(node->member));
     bool is_bootstrap = node->number == 0 && node->life == 1;
     ck_assert_int_eq(node->port.start(node->port.state, is_bootstrap), 0);
     sim_event_queue_add(cluster->queue, sim_event_queue_now(cluster->queue) + 1, SIM_EVENT_TEST,
