@@ -80,8 +80,6 @@
 /* behaviour.md 10.4 */
 #define RP_RESCAN_FIRST_NS (60 * RP_NS_PER_S)
 #define RP_RESCAN_MAX_NS   (240 * RP_NS_PER_S)
-/* The default of `replication_reconciliation_interval_seconds`. */
-#define RP_RESCAN_PERIOD_NS (300 * RP_NS_PER_S)
 
 /* behaviour.md 7.3: names on the disk are compared with the manifest so often. Twice within the ten minutes
  * that are promised, so that a listing may fail once. */

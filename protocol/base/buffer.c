@@ -15,6 +15,18 @@ void rp_buffer_init(struct rp_buffer *buffer, const struct rp_alloc *alloc, size
     *buffer = (struct rp_buffer){.alloc = alloc, .max_bytes = max_bytes};
 }
 
+void *rp_grow(const struct rp_alloc *alloc, void *array, size_t *capacity, size_t count,
+              size_t item_bytes)
+{
+    if (count < *capacity) {
+        return array;
+    }
+    size_t wanted = *capacity == 0 ? 64 : *capacity * 2;
+    void *grown = rp_resize(alloc, array, wanted * item_bytes);
+    *capacity = grown == NULL ? *capacity : wanted;
+    return grown;
+}
+
 void rp_buffer_clear(struct rp_buffer *buffer)
 {
     if (buffer->alloc != NULL) {

@@ -74,6 +74,11 @@ RP_MUST_USE static inline int rp_buffer_set(struct rp_buffer *buffer, struct rp_
     return rp_buffer_append(buffer, view);
 }
 
+/* Makes room for one more item in an array that holds `count` of `*capacity` items. Returns the array, which may have
+ * moved, or NULL if memory is short. The old array then stays valid. */
+void *rp_grow(const struct rp_alloc *alloc, void *array, size_t *capacity, size_t count,
+              size_t item_bytes);
+
 /* Memory for one step or one message: allocations are bumped off blocks, freed in one go. */
 struct rp_arena_block;
 struct rp_arena {

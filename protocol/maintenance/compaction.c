@@ -41,7 +41,7 @@ struct job {
     rp_time_ns
         lacked_ns; /* every answer since then was that no node has the output; 0: the last was not */
     enum rp_compaction_progress progress;
-    bool is_removal_wanted, is_removing, has_removal_failed;
+    bool is_removing, has_removal_failed;
     size_t output_removed_count; /* given up: outputs whose removal was asked for */
 };
 
@@ -50,9 +50,7 @@ struct rp_compaction_watcher {
     const struct rp_alloc *alloc;
     char *node_id;         /* owned */
     struct rp_view origin; /* that text, or a borrowed one */
-    struct plan (*plan)(const struct rp_compaction_watcher *compaction, const struct job *job,
-                        bool is_current);
-    bool is_merging; /* outputs wait until they take the place of their sources */
+    bool is_merging;       /* outputs wait until they take the place of their sources */
     const struct rp_manifest *manifest; /* as of the last look */
     struct job *jobs;                   /* in order of arrival */
     uint64_t next_ticket, asked_ticket; /* the question that is open; 0: none */
@@ -62,11 +60,8 @@ struct rp_compaction_watcher {
 
 /* ---- Two ways to look at a job --------------------------------------------------------------- */
 
-static struct plan plan_watched(const struct rp_compaction_watcher *compaction,
-                                const struct job *job, bool is_current)
+static struct plan plan_watched(const struct job *job)
 {
-    (void)compaction;
-    (void)is_current;
     struct plan plan = {
         .has_registers =
             job->completion.state != RP_COMPLETION_WRITING_OUTPUT && !job->is_registered,
@@ -85,14 +80,14 @@ static bool is_left(const struct rp_completion_source *source, const struct rp_m
 }
 
 /* The output that takes the place of a source. Ours have one. */
-static const struct rp_completion_output *output_of(const struct job *job, size_t source)
+static const struct rp_file_record *output_of(const struct job *job, size_t source)
 {
     RP_ASSERT(job->completion.output_count > 0);
     return &job->completion.outputs[source % job->completion.output_count];
 }
 
 /* How many sources are left for one of the outputs. */
-static size_t sources_left(const struct job *job, const struct rp_completion_output *output,
+static size_t sources_left(const struct job *job, const struct rp_file_record *output,
                            const struct rp_manifest *manifest)
 {
     size_t count = 0;
@@ -119,19 +114,11 @@ static size_t count_unnamed(const struct job *job, const struct rp_manifest *man
 }
 
 static struct rp_file_record record_of(const struct rp_compaction_watcher *compaction,
-                                       const struct rp_completion_output *output)
+                                       const struct rp_file_record *output)
 {
-    struct rp_file_record record = {
-        .path = output->path,
-        .sha256 = output->sha256,
-        .size_bytes = output->size_bytes,
-        .database = output->database,
-        .measurement = output->measurement,
-        .partition_time = output->partition_time,
-        .origin_node_id = compaction->origin,
-        .tier = rp_view_text("hot"),
-        .created_at = output->created_at,
-    };
+    struct rp_file_record record = *output;
+    record.origin_node_id = compaction->origin;
+    record.tier = rp_view_text("hot");
     return record;
 }
 
@@ -145,7 +132,7 @@ struct sight {
 };
 
 static void see_output(const struct rp_compaction_watcher *compaction,
-                       const struct rp_completion_output *output, struct sight *sight)
+                       const struct rp_file_record *output, struct sight *sight)
 {
     const struct rp_manifest *manifest = compaction->manifest;
     const struct rp_file_entry *entry = rp_manifest_file(manifest, output->path);
@@ -245,12 +232,10 @@ int rp_compaction_new(const struct rp_traits *traits, const struct rp_alloc *all
     }
     rp_view_copy(id, node_id);
     compaction->replace_count_max = traits->limits.merge_batch;
-    bool is_until_seen = traits->compaction == RP_COMPACTION_UNTIL_SEEN;
     compaction->alloc = alloc;
     compaction->node_id = id;
     compaction->origin = rp_view_text(id);
-    compaction->plan = is_until_seen ? plan_merge : plan_watched;
-    compaction->is_merging = is_until_seen;
+    compaction->is_merging = traits->compaction == RP_COMPACTION_UNTIL_SEEN;
     compaction->stop_deadline_ns = RP_TIME_NEVER;
     rp_buffer_init(&compaction->command, alloc, RP_COMPLETION_BYTES_MAX);
     *compaction_out = compaction;
@@ -294,13 +279,14 @@ static struct job *find_job(const struct rp_compaction_watcher *compaction, stru
     return job;
 }
 
-static void add_job(struct rp_compaction_watcher *compaction, struct job *job)
+/* Returns the pointer to a job in the list. With NULL it returns the end of the list. */
+static struct job **place_of(struct rp_compaction_watcher *compaction, const struct job *job)
 {
     struct job **place = &compaction->jobs;
-    while (*place != NULL) {
+    while (*place != job) {
         place = &(*place)->next;
     }
-    *place = job;
+    return place;
 }
 
 /* The next state of a job that is known already. */
@@ -328,7 +314,7 @@ int rp_compaction_put(struct rp_compaction_watcher *compaction, struct rp_view j
     job->progress = RP_COMPACTION_OPEN;
     struct job *known = find_job(compaction, job->completion.job_id);
     if (known == NULL) {
-        add_job(compaction, job);
+        *place_of(compaction, NULL) = job;
         return 0;
     }
     renew_job(known, job);
@@ -371,7 +357,7 @@ static void add_outputs(struct draft *draft)
     const struct rp_compaction_watcher *compaction = draft->compaction;
     const struct rp_completion *completion = &draft->job->completion;
     for (size_t i = 0; i < completion->output_count; i++) {
-        const struct rp_completion_output *output = &completion->outputs[i];
+        const struct rp_file_record *output = &completion->outputs[i];
         struct rp_batch_operation *operation = add_operation(draft, RP_CMD_REGISTER_FILE);
         draft->records[i] = record_of(compaction, output);
         operation->file = &draft->records[i];
@@ -380,11 +366,12 @@ static void add_outputs(struct draft *draft)
     }
 }
 
-static void add_deletion(struct draft *draft, struct rp_view path)
+static struct rp_batch_operation *add_deletion(struct draft *draft, struct rp_view path)
 {
     struct rp_batch_operation *operation = add_operation(draft, RP_CMD_DELETE_FILE);
     operation->delete_path = path;
     operation->delete_reason = draft->reason;
+    return operation;
 }
 
 /* The version that was read; of a source that does not say, the one that is there. */
@@ -392,13 +379,12 @@ static void add_replacement(struct draft *draft, size_t source)
 {
     const struct rp_manifest *manifest = draft->compaction->manifest;
     const struct rp_completion_source *read = &draft->job->completion.sources[source];
-    const struct rp_completion_output *output = output_of(draft->job, source);
+    const struct rp_file_record *output = output_of(draft->job, source);
     const struct rp_file_entry *entry = rp_manifest_file(manifest, read->path);
     if (entry == NULL || !is_left(read, manifest) || has_named(draft->job, source, manifest)) {
         return;
     }
-    add_deletion(draft, read->path);
-    struct rp_batch_operation *operation = &draft->operations[draft->count - 1];
+    struct rp_batch_operation *operation = add_deletion(draft, read->path);
     operation->delete_sha256 = entry->sha256;
     if (rp_manifest_is_waiting(manifest, output->path)) {
         operation->replaced_by = output->path;
@@ -412,9 +398,9 @@ static void add_taking_back(struct draft *draft)
     for (size_t i = 0; i < completion->output_count; i++) {
         struct rp_view path = completion->outputs[i].path;
         if (rp_manifest_is_waiting(draft->compaction->manifest, path)) {
-            add_deletion(draft, path);
-            draft->operations[draft->count - 1].delete_sha256 = completion->outputs[i].sha256;
-            draft->operations[draft->count - 1].takes_back = true;
+            struct rp_batch_operation *operation = add_deletion(draft, path);
+            operation->delete_sha256 = completion->outputs[i].sha256;
+            operation->takes_back = true;
         }
     }
 }
@@ -481,12 +467,6 @@ static int encode_batch(struct rp_compaction_watcher *compaction, const struct j
 
 /* ---- Looking --------------------------------------------------------------------------------- */
 
-static void conclude(struct job *job, enum rp_compaction_progress progress)
-{
-    job->progress = progress;
-    job->is_removal_wanted = true;
-}
-
 /* The manifest shows what came of the last proposal, so it need not be waited out. */
 static bool has_moved(const struct job *job, const struct plan *plan)
 {
@@ -498,11 +478,12 @@ static void look_at(struct rp_compaction_watcher *compaction, struct job *job, b
     if (job->ticket != 0 || job->progress != RP_COMPACTION_OPEN) {
         return;
     }
-    struct plan plan = compaction->plan(compaction, job, is_current);
+    struct plan plan =
+        compaction->is_merging ? plan_merge(compaction, job, is_current) : plan_watched(job);
     bool is_resting =
         compaction->now_ns < job->rest_until_ns && !has_moved(job, &plan) && plan.step != STEP_ASK;
     if (plan.step == STEP_DONE || plan.step == STEP_GIVE_UP) {
-        conclude(job, plan.step == STEP_DONE ? RP_COMPACTION_DONE : RP_COMPACTION_GIVEN_UP);
+        job->progress = plan.step == STEP_DONE ? RP_COMPACTION_DONE : RP_COMPACTION_GIVEN_UP;
     } else if (plan.step != STEP_NONE && !is_resting &&
                compaction->now_ns < compaction->stop_deadline_ns) {
         job->plan = plan;
@@ -557,7 +538,7 @@ static bool next_removal(struct rp_compaction_watcher *compaction,
                          struct rp_compaction_action *action_out)
 {
     for (struct job *job = compaction->jobs; job != NULL; job = job->next) {
-        if (!job->is_removal_wanted || job->is_removing) {
+        if (job->progress == RP_COMPACTION_OPEN || job->is_removing) {
             continue;
         }
         action_out->job_id = job->completion.job_id;
@@ -592,14 +573,6 @@ static bool is_fate_unknown(int error)
     return error == 0 || error == RP_ERR_TIMEOUT || error == RP_ERR_LEADERSHIP_LOST;
 }
 
-static void on_applied(struct job *job)
-{
-    job->is_registered = job->is_registered || job->plan.has_registers;
-    if (job->plan.has_deletes) {
-        conclude(job, RP_COMPACTION_DONE);
-    }
-}
-
 static struct job *find_proposed(const struct rp_compaction_watcher *compaction, uint64_t ticket)
 {
     struct job *job = ticket == 0 ? NULL : compaction->jobs;
@@ -622,8 +595,9 @@ void rp_compaction_answered(struct rp_compaction_watcher *compaction, uint64_t t
         job->rest_until_ns = now_ns + RP_COMPACTION_PATIENCE_NS;
     }
     job->ask_again_ns = now_ns + RP_COMPACTION_LOOK_NS; /* others have only just heard of it */
-    if (error == 0) {
-        on_applied(job);
+    job->is_registered = job->is_registered || (error == 0 && job->plan.has_registers);
+    if (error == 0 && job->plan.has_deletes) {
+        job->progress = RP_COMPACTION_DONE;
     }
 }
 
@@ -704,11 +678,7 @@ void rp_compaction_removed(struct rp_compaction_watcher *compaction, struct rp_v
         job->has_removal_failed = true; /* the next look asks again */
         return;
     }
-    struct job **place = &compaction->jobs;
-    while (*place != job) {
-        place = &(*place)->next;
-    }
-    *place = job->next;
+    *place_of(compaction, job) = job->next;
     job_free(compaction, job);
 }
 
@@ -716,7 +686,7 @@ void rp_compaction_give_up(struct rp_compaction_watcher *compaction, struct rp_v
 {
     struct job *job = find_job(compaction, job_id);
     if (job != NULL) {
-        conclude(job, RP_COMPACTION_GIVEN_UP);
+        job->progress = RP_COMPACTION_GIVEN_UP;
     }
 }
 
@@ -728,7 +698,7 @@ static int adopt(struct job *job, const struct rp_file_entry *output)
     if (completion->outputs == NULL) {
         return RP_ERR_NOMEM;
     }
-    completion->outputs[0] = (struct rp_completion_output){.created_at = output->created_at};
+    completion->outputs[0] = (struct rp_file_record){.created_at = output->created_at};
     completion->output_count = job->output_removed_count = 1;
     completion->state = RP_COMPLETION_OUTPUT_WRITTEN;
     int error = rp_arena_copy(&job->arena, output->path, &completion->outputs[0].path);
@@ -753,7 +723,7 @@ int rp_compaction_take_back(struct rp_compaction_watcher *compaction,
         job_free(compaction, job);
         return error;
     }
-    add_job(compaction, job);
+    *place_of(compaction, NULL) = job;
     return 0;
 }
 

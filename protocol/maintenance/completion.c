@@ -8,7 +8,7 @@
 /* As in the file. */
 struct file {
     struct rp_view job_id, state;
-    struct rp_completion_output *outputs;
+    struct rp_file_record *outputs;
     size_t output_count;
     bool has_outputs;
     struct rp_completion_source *sources;
@@ -17,16 +17,16 @@ struct file {
 };
 
 static const struct rp_json_field OUTPUT_FIELDS[] = {
-    {RP_JSON_FIELD(struct rp_completion_output, path, "path", RP_JSON_TEXT)},
-    {RP_JSON_FIELD(struct rp_completion_output, sha256, "sha256", RP_JSON_TEXT)},
-    {RP_JSON_FIELD(struct rp_completion_output, size_bytes, "size_bytes", RP_JSON_INT)},
-    {RP_JSON_FIELD(struct rp_completion_output, database, "database", RP_JSON_TEXT)},
-    {RP_JSON_FIELD(struct rp_completion_output, measurement, "measurement", RP_JSON_TEXT)},
-    {RP_JSON_FIELD(struct rp_completion_output, partition_time, "partition_time", RP_JSON_TIME)},
-    {RP_JSON_FIELD(struct rp_completion_output, created_at, "created_at", RP_JSON_TIME)},
+    {RP_JSON_FIELD(struct rp_file_record, path, "path", RP_JSON_TEXT)},
+    {RP_JSON_FIELD(struct rp_file_record, sha256, "sha256", RP_JSON_TEXT)},
+    {RP_JSON_FIELD(struct rp_file_record, size_bytes, "size_bytes", RP_JSON_INT)},
+    {RP_JSON_FIELD(struct rp_file_record, database, "database", RP_JSON_TEXT)},
+    {RP_JSON_FIELD(struct rp_file_record, measurement, "measurement", RP_JSON_TEXT)},
+    {RP_JSON_FIELD(struct rp_file_record, partition_time, "partition_time", RP_JSON_TIME)},
+    {RP_JSON_FIELD(struct rp_file_record, created_at, "created_at", RP_JSON_TIME)},
 };
 static const struct rp_json_shape OUTPUT_SHAPE =
-    RP_JSON_SHAPE(struct rp_completion_output, OUTPUT_FIELDS);
+    RP_JSON_SHAPE(struct rp_file_record, OUTPUT_FIELDS);
 
 static const struct rp_json_field SOURCE_FIELDS[] = {
     {RP_JSON_FIELD(struct rp_completion_source, path, "path", RP_JSON_TEXT)},
@@ -94,8 +94,7 @@ int rp_completion_name(struct rp_view job_id, struct rp_buffer *name_out)
 bool rp_completion_parse_name(struct rp_view name, struct rp_view *job_id_out)
 {
     struct rp_view prefix = rp_view_text(RP_COMPLETION_PREFIX);
-    if (name.length_bytes <= prefix.length_bytes ||
-        !rp_view_equal(rp_view_make(name.bytes, prefix.length_bytes), prefix)) {
+    if (!rp_view_starts_with(name, prefix)) {
         return false;
     }
     *job_id_out =
@@ -111,7 +110,7 @@ static bool makes_sense(const struct rp_completion *completion)
         return false;
     }
     for (size_t i = 0; i < completion->output_count; i++) {
-        const struct rp_completion_output *output = &completion->outputs[i];
+        const struct rp_file_record *output = &completion->outputs[i];
         if (output->path.length_bytes == 0 || output->size_bytes < 0) {
             return false;
         }

@@ -12,7 +12,7 @@
 
 #include "protocol/base/buffer.h"
 #include "protocol/base/types.h"
-#include "protocol/wire/json.h"
+#include "protocol/manifest/command.h"
 
 #define RP_COMPLETION_PREFIX "compaction:"
 
@@ -22,12 +22,6 @@ enum rp_completion_state {
     RP_COMPLETION_SOURCES_DELETED
 };
 
-struct rp_completion_output {
-    struct rp_view path, sha256;
-    int64_t size_bytes;
-    struct rp_view database, measurement;
-    struct rp_wall_time partition_time, created_at;
-};
 struct rp_completion_source {
     struct rp_view path;
     struct rp_view sha256; /* of the version that was read; empty: not known */
@@ -37,8 +31,8 @@ struct rp_completion_source {
 struct rp_completion {
     struct rp_view job_id; /* 1 to RP_COMPLETION_JOB_BYTES_MAX letters, digits, '-', '_' and '.' */
     enum rp_completion_state state;
-    struct rp_completion_output *outputs;
-    size_t output_count; /* at least 1 */
+    struct rp_file_record *outputs; /* only the fields above are saved */
+    size_t output_count;            /* at least 1 */
     struct rp_completion_source *sources;
     size_t source_count;
 };

@@ -1,42 +1,39 @@
 #include "protocol/maintenance/reconcile_internal.h"
 
+#include <stdio.h>
+
+#include "protocol/base/calendar.h"
+
 /* How long the schedule sleeps at most before it looks at the wall clock again, which may jump. */
 #define SCHEDULE_SLEEP_MAX_NS (3600 * RP_NS_PER_S)
 
 /* ---- Release differences ------------------------------------------------------------------------ */
 
-/* The only reader of the trait; see the head of reconcile.h. */
-static struct reconcile_rules rules_of(enum rp_reconciliation reconciliation)
-{
-    switch (reconciliation) {
-    case RP_RECONCILE_NONE: break;
-    case RP_RECONCILE_OWN_COPY_GONE:
-        return (struct reconcile_rules){.is_there = true,
-                                        .request_overrules = true,
-                                        .acts_on_partial = true,
-                                        .judges_by_name = true,
-                                        .sweeps_are_apart = true,
-                                        .prefix_segments = 2};
-    case RP_RECONCILE_OWN_COPY_GONE_WHEN_READY:
-        return (struct reconcile_rules){.is_there = true,
-                                        .request_overrules = true,
-                                        .acts_on_partial = true,
-                                        .judges_by_name = true,
-                                        .sweeps_are_apart = true,
-                                        .entries_need_ready = true,
-                                        .compares_all_files = true,
-                                        .prefix_segments = 2};
-    case RP_RECONCILE_HELD_NOWHERE:
-        return (struct reconcile_rules){.is_there = true,
-                                        .asks_peers = true,
-                                        .needs_caught_up = true,
-                                        .needs_sighting = true,
-                                        .spares_pending = true,
-                                        .compares_all_files = true,
-                                        .prefix_segments = 1};
-    }
-    return (struct reconcile_rules){.prefix_segments = 2};
-}
+/* By trait `reconciliation`; see the head of reconcile.h. */
+static const struct reconcile_rules RULES[] = {
+    [RP_RECONCILE_NONE] = {.prefix_segments = 2},
+    [RP_RECONCILE_OWN_COPY_GONE] = {.is_there = true,
+                                    .request_overrules = true,
+                                    .acts_on_partial = true,
+                                    .judges_by_name = true,
+                                    .sweeps_are_apart = true,
+                                    .prefix_segments = 2},
+    [RP_RECONCILE_OWN_COPY_GONE_WHEN_READY] = {.is_there = true,
+                                               .request_overrules = true,
+                                               .acts_on_partial = true,
+                                               .judges_by_name = true,
+                                               .sweeps_are_apart = true,
+                                               .entries_need_ready = true,
+                                               .compares_all_files = true,
+                                               .prefix_segments = 2},
+    [RP_RECONCILE_HELD_NOWHERE] = {.is_there = true,
+                                   .asks_peers = true,
+                                   .needs_caught_up = true,
+                                   .needs_sighting = true,
+                                   .spares_pending = true,
+                                   .compares_all_files = true,
+                                   .prefix_segments = 1},
+};
 
 /* ---- Birth and death ---------------------------------------------------------------------------- */
 
@@ -48,69 +45,18 @@ static bool is_complete_host(const struct rp_reconcile_host *host)
            host->is_ready != NULL && host->wall_unix_ns != NULL;
 }
 
-static void default_count(uint32_t *count, uint32_t value)
-{
-    *count = *count == 0 ? value : *count;
-}
-
-static void default_time(rp_time_ns *time_ns, rp_time_ns value_ns)
-{
-    *time_ns = *time_ns == 0 ? value_ns : *time_ns;
-}
-
-/* behaviour.md 12.3 */
-static void apply_defaults(struct rp_reconcile_settings *settings)
-{
-    default_time(&settings->grace_ns, RP_RECONCILE_GRACE_NS);
-    default_time(&settings->skew_ns, RP_RECONCILE_SKEW_NS);
-    default_time(&settings->list_timeout_ns, RP_RECONCILE_LIST_TIMEOUT_NS);
-    default_time(&settings->run_timeout_ns, RP_RECONCILE_RUN_TIMEOUT_NS);
-    default_count(&settings->manifest_cap, RP_RECONCILE_MANIFEST_CAP);
-    default_count(&settings->delete_cap, RP_RECONCILE_DELETE_CAP);
-    default_count(&settings->batch, RP_RECONCILE_BATCH);
-    default_count(&settings->sample_max, RP_RECONCILE_SAMPLE);
-    default_count(&settings->root_walk_max, RP_RECONCILE_ROOT_WALK);
-    default_count(&settings->recheck_max, RP_RECONCILE_RECHECKS);
-    if (settings->sample_max > RP_RECONCILE_SAMPLE_MAX) {
-        settings->sample_max = RP_RECONCILE_SAMPLE_MAX;
-    }
-    if (settings->recheck_max > RP_RECONCILE_RECHECKS_MAX) {
-        settings->recheck_max = RP_RECONCILE_RECHECKS_MAX;
-    }
-}
-
-static int refuse(char note_out[160], const char *text)
-{
-    size_t length = strlen(text);
-    memcpy(note_out, text, length + 1);
-    return RP_ERR_INVALID;
-}
-
-static int judge(const struct rp_reconcile_settings *settings, char note_out[160])
-{
-    note_out[0] = '\0';
-    if (settings->traits == NULL) {
-        return refuse(note_out, "reconciliation: no release is given");
-    }
-    if (!is_complete_host(settings->host)) {
-        return refuse(note_out, "reconciliation: a function of the host is missing");
-    }
-    if (settings->self_id.length_bytes == 0) {
-        return refuse(note_out, "reconciliation: a node of a cluster needs its id");
-    }
-    return 0;
-}
-
 int rp_reconcile_new(const struct rp_reconcile_settings *settings, const struct rp_alloc *alloc,
                      struct rp_reconcile **reconcile_out, char note_out[160])
 {
-    struct rp_view text = settings->schedule.length_bytes == 0 ? rp_view_text(RP_RECONCILE_SCHEDULE)
-                                                               : settings->schedule;
-    struct rp_schedule schedule;
-    int error = judge(settings, note_out);
-    if (error == 0) {
-        error = rp_schedule_parse(text, &schedule, note_out);
+    if (settings->traits == NULL || !is_complete_host(settings->host) ||
+        settings->self_id.length_bytes == 0) {
+        (void)snprintf(
+            note_out, 160,
+            "reconciliation: the release, a function of the host or the node's id is missing");
+        return RP_ERR_INVALID;
     }
+    struct rp_schedule schedule;
+    int error = rp_schedule_parse(settings->schedule, &schedule, note_out);
     if (error != 0) {
         return error;
     }
@@ -119,17 +65,17 @@ int rp_reconcile_new(const struct rp_reconcile_settings *settings, const struct 
     if (reconcile == NULL) {
         return RP_ERR_NOMEM;
     }
-    if (id_length > 0) {
-        memcpy(reconcile + 1, settings->self_id.bytes, id_length);
-    }
+    rp_view_copy(reconcile + 1, settings->self_id);
     reconcile->alloc = alloc;
-    reconcile->rules = rules_of(settings->traits->reconciliation);
+    reconcile->rules = RULES[settings->traits->reconciliation];
     reconcile->page_size = settings->traits->limits.page_size;
     reconcile->host = *settings->host;
     reconcile->settings = *settings;
     reconcile->settings.host = NULL;
     reconcile->settings.schedule = rp_view_make(NULL, 0);
-    apply_defaults(&reconcile->settings);
+    if (settings->recheck_max > RP_RECONCILE_RECHECKS_MAX) {
+        reconcile->settings.recheck_max = RP_RECONCILE_RECHECKS_MAX;
+    }
     reconcile->self_id = rp_view_make(reconcile + 1, id_length);
     reconcile->schedule = schedule;
     reconcile->next_unix_s = RP_SCHEDULE_NEVER;
@@ -173,29 +119,6 @@ void rp_reconcile_free(struct rp_reconcile *reconcile)
     rp_release(reconcile->alloc, reconcile);
 }
 
-int reconcile_grow(struct rp_reconcile *reconcile, void **array, size_t *max, size_t count,
-                   size_t item_bytes)
-{
-    if (count < *max) {
-        return 0;
-    }
-    size_t wanted = *max == 0 ? 64 : *max * 2;
-    void *grown = rp_resize(reconcile->alloc, *array, wanted * item_bytes);
-    if (grown == NULL) {
-        return RP_ERR_NOMEM;
-    }
-    *array = grown;
-    *max = wanted;
-    return 0;
-}
-
-struct rp_view reconcile_top(struct rp_view path)
-{
-    const uint8_t *slash =
-        path.length_bytes == 0 ? NULL : memchr(path.bytes, '/', path.length_bytes);
-    return rp_view_make(path.bytes, slash == NULL ? 0 : (size_t)(slash - path.bytes));
-}
-
 /* ---- Actions ------------------------------------------------------------------------------------ */
 
 struct rp_reconcile_action *reconcile_mark(struct rp_reconcile *reconcile,
@@ -227,8 +150,8 @@ static bool next_call(struct rp_reconcile *reconcile, struct rp_reconcile_action
     }
     for (uint32_t slot = 0; reconcile->slots != NULL && slot < reconcile->settings.recheck_max;
          slot += 1) {
-        if (reconcile->slots[slot].state == SLOT_WANTED) {
-            reconcile->slots[slot].state = SLOT_OUT;
+        if (reconcile->slots[slot].state == CALL_WANTED) {
+            reconcile->slots[slot].state = CALL_OUT;
             reconcile_sweep_fill(reconcile, slot, action_out);
             return true;
         }
@@ -322,6 +245,8 @@ static void name_run(struct rp_reconcile *reconcile, enum rp_reconcile_cause cau
     report->cause = cause;
     report->is_act = is_act;
     report->began_ns = now_ns;
+    reconcile->list_deadline_ns = rp_time_add(now_ns, reconcile->settings.list_timeout_ns);
+    reconcile->run_deadline_ns = rp_time_add(now_ns, reconcile->settings.run_timeout_ns);
     reconcile_mark(reconcile, RP_RECONCILE_DO_BEGIN);
 }
 
@@ -332,15 +257,6 @@ static void take_snapshot(struct rp_reconcile *reconcile, rp_time_ns now_ns)
     } else if (reconcile_list_begin(reconcile) != 0) {
         reconcile_finish(reconcile, RP_RECONCILE_NOMEM, now_ns);
     }
-}
-
-/* A look that is under way becomes the run that is asked for: both begin with the same listing. */
-static void adopt_look(struct rp_reconcile *reconcile, enum rp_reconcile_cause cause, bool is_act,
-                       rp_time_ns now_ns)
-{
-    name_run(reconcile, cause, is_act, now_ns);
-    reconcile->list_deadline_ns = rp_time_add(now_ns, reconcile->settings.list_timeout_ns);
-    reconcile->run_deadline_ns = rp_time_add(now_ns, reconcile->settings.run_timeout_ns);
 }
 
 static enum rp_reconcile_end refusal(const struct rp_reconcile *reconcile)
@@ -369,16 +285,17 @@ static enum rp_reconcile_end trigger(struct rp_reconcile *reconcile, enum rp_rec
 {
     enum rp_reconcile_end why_not = refusal(reconcile);
     if (why_not != RP_RECONCILE_COMPLETE) {
-        reconcile->refused_count += 1;
         return why_not;
     }
-    if (reconcile->phase != RECONCILE_IDLE) {
-        adopt_look(reconcile, cause, is_act, now_ns);
-        return RP_RECONCILE_COMPLETE;
+    /* A look that is under way becomes the run that is asked for: both begin with the same listing. */
+    bool has_look = reconcile->phase != RECONCILE_IDLE;
+    if (!has_look) {
+        begin_run(reconcile, cause, now_ns);
     }
-    begin_run(reconcile, cause, now_ns);
     name_run(reconcile, cause, is_act, now_ns);
-    take_snapshot(reconcile, now_ns);
+    if (!has_look) {
+        take_snapshot(reconcile, now_ns);
+    }
     return RP_RECONCILE_COMPLETE;
 }
 
@@ -395,9 +312,8 @@ enum rp_reconcile_end rp_reconcile_trigger(struct rp_reconcile *reconcile, bool 
 
 static int64_t wall_s(const struct rp_reconcile *reconcile)
 {
-    int64_t wall_ns = reconcile->host.wall_unix_ns(reconcile->host.context);
-    int64_t per_s = (int64_t)RP_NS_PER_S;
-    return wall_ns / per_s - (wall_ns % per_s < 0);
+    return rp_floor_div(reconcile->host.wall_unix_ns(reconcile->host.context),
+                        (int64_t)RP_NS_PER_S);
 }
 
 static void arm_schedule(struct rp_reconcile *reconcile, rp_time_ns now_ns)
@@ -496,19 +412,9 @@ bool rp_reconcile_is_idle(const struct rp_reconcile *reconcile)
            reconcile->marker_count == 0;
 }
 
-void rp_reconcile_status(const struct rp_reconcile *reconcile,
-                         struct rp_reconcile_status *status_out)
+uint64_t rp_reconcile_run_count(const struct rp_reconcile *reconcile)
 {
-    size_t count = reconcile->history_count;
-    *status_out = (struct rp_reconcile_status){
-        .is_enabled = reconcile->rules.is_there && reconcile->settings.is_enabled,
-        .is_running = reconcile->phase != RECONCILE_IDLE && !is_look(reconcile),
-        .is_dry_run = reconcile->settings.is_dry_run,
-        .next_unix_s = reconcile->next_unix_s,
-        .run_count = reconcile->run_count,
-        .refused_count = reconcile->refused_count,
-        .last = count == 0 ? NULL : &reconcile->history[(count - 1) % RP_RECONCILE_HISTORY].report,
-    };
+    return reconcile->run_count;
 }
 
 static const struct {

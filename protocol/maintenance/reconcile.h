@@ -42,21 +42,9 @@
 struct rp_reconcile;
 
 /* behaviour.md 12.3 */
-#define RP_RECONCILE_SCHEDULE        "17 4 * * *"
-#define RP_RECONCILE_GRACE_NS        (24 * 3600 * RP_NS_PER_S)
-#define RP_RECONCILE_SKEW_NS         (300 * RP_NS_PER_S)
-#define RP_RECONCILE_LIST_TIMEOUT_NS (300 * RP_NS_PER_S)
-#define RP_RECONCILE_RUN_TIMEOUT_NS  (1800 * RP_NS_PER_S)
-#define RP_RECONCILE_MANIFEST_CAP    200000u
-#define RP_RECONCILE_DELETE_CAP      10000u
-#define RP_RECONCILE_BATCH           1000u
-#define RP_RECONCILE_SAMPLE          10u
-#define RP_RECONCILE_SAMPLE_MAX      100u
-#define RP_RECONCILE_ROOT_WALK       1000u
-#define RP_RECONCILE_RECHECKS        8u
-#define RP_RECONCILE_RECHECKS_MAX    64u
-#define RP_RECONCILE_HISTORY         2u
-#define RP_RECONCILE_REASON          "reconcile-orphan-manifest"
+#define RP_RECONCILE_RECHECKS_MAX 64u
+#define RP_RECONCILE_HISTORY      2u
+#define RP_RECONCILE_REASON       "reconcile-orphan-manifest"
 
 /* What the node may be asked at once; none of these may change the machine. */
 struct rp_reconcile_host {
@@ -77,14 +65,14 @@ struct rp_reconcile_host {
     int64_t (*wall_unix_ns)(void *context);
 };
 
-/* 0 means the default of 12.3 for every number. */
+/* Every number is at least 1. protocol/config.c has the defaults. */
 struct rp_reconcile_settings {
     const struct rp_traits *traits;
     const struct rp_reconcile_host *host; /* copied; every member is needed */
     struct rp_view self_id;               /* copied */
     bool is_enabled, is_dry_run;
     bool keeps_strays;       /* files outside of the layout of the database are told, not deleted */
-    struct rp_view schedule; /* empty: the default */
+    struct rp_view schedule; /* a cron expression */
     rp_time_ns grace_ns, skew_ns, list_timeout_ns, run_timeout_ns;
     uint32_t manifest_cap, delete_cap, batch, sample_max, root_walk_max, recheck_max;
 };
@@ -161,14 +149,8 @@ struct rp_reconcile_report {
 RP_MUST_USE enum rp_reconcile_end rp_reconcile_trigger(struct rp_reconcile *reconcile,
                                                        bool wants_act, rp_time_ns now_ns);
 
-struct rp_reconcile_status {
-    bool is_enabled, is_running, is_dry_run;
-    int64_t next_unix_s; /* RP_SCHEDULE_NEVER: none */
-    uint64_t run_count, refused_count;
-    const struct rp_reconcile_report *last; /* NULL: none finished yet */
-};
-void rp_reconcile_status(const struct rp_reconcile *reconcile,
-                         struct rp_reconcile_status *status_out);
+/* Returns how many runs have begun, which is the number of the latest. */
+uint64_t rp_reconcile_run_count(const struct rp_reconcile *reconcile);
 /* No run and no look under way. */
 bool rp_reconcile_is_idle(const struct rp_reconcile *reconcile);
 
@@ -213,13 +195,9 @@ void rp_reconcile_listed(struct rp_reconcile *reconcile, const struct rp_store_l
 /* An error, or RP_ERR_CANCELLED, counts as present: nothing is deleted on a guess. */
 void rp_reconcile_stated(struct rp_reconcile *reconcile, uint32_t slot, bool is_present, int error,
                          rp_time_ns now_ns);
-enum rp_reconcile_holding {
-    RP_RECONCILE_HELD,         /* somebody has a file under that name */
-    RP_RECONCILE_HELD_BY_NONE, /* every known node said that it has none */
-    RP_RECONCILE_UNTOLD        /* somebody did not answer, or not clearly */
-};
-void rp_reconcile_asked(struct rp_reconcile *reconcile, uint32_t slot,
-                        enum rp_reconcile_holding holding, rp_time_ns now_ns);
+/* `may_be_held` is false only if every known node said that it has no such file. */
+void rp_reconcile_asked(struct rp_reconcile *reconcile, uint32_t slot, bool may_be_held,
+                        rp_time_ns now_ns);
 void rp_reconcile_proposed(struct rp_reconcile *reconcile, int error, rp_time_ns now_ns);
 void rp_reconcile_removed(struct rp_reconcile *reconcile, uint32_t slot, int error,
                           rp_time_ns now_ns);

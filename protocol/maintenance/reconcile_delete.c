@@ -90,8 +90,8 @@ static void keep_item(struct rp_reconcile *reconcile, size_t item, uint64_t *cou
 
 /* ---- Slots -------------------------------------------------------------------------------------- */
 
-/* Is a call of this phase due for the item? What needs none is done with at once. */
-static bool is_call_due(struct rp_reconcile *reconcile, size_t item)
+/* Checks the item against the manifest again. An item that is no longer an orphan is kept, and needs no call. */
+static bool is_still_orphan(struct rp_reconcile *reconcile, size_t item)
 {
     uint64_t *kept_count = &reconcile_report(reconcile)->recheck_kept_count;
     if (reconcile->items[item].is_kept) {
@@ -109,12 +109,12 @@ static bool is_call_due(struct rp_reconcile *reconcile, size_t item)
 static bool feed_slots(struct rp_reconcile *reconcile)
 {
     for (uint32_t slot = 0; slot < reconcile->settings.recheck_max; slot += 1) {
-        while (reconcile->slots[slot].state == SLOT_FREE &&
+        while (reconcile->slots[slot].state == CALL_NONE &&
                reconcile->item_next < reconcile->item_count) {
             size_t item = reconcile->item_next;
             reconcile->item_next += 1;
-            if (is_call_due(reconcile, item)) {
-                reconcile->slots[slot] = (struct reconcile_slot){SLOT_WANTED, item};
+            if (is_still_orphan(reconcile, item)) {
+                reconcile->slots[slot] = (struct reconcile_slot){CALL_WANTED, item};
                 reconcile->action_count += reconcile->phase == RECONCILE_REMOVING;
             } else {
                 reconcile->item_done_count += 1;
@@ -152,13 +152,9 @@ static void begin_phase(struct rp_reconcile *reconcile, enum reconcile_phase pha
 /* What the second look left. An entry that changed while others were looked at stays as well. */
 static void make_proposal(struct rp_reconcile *reconcile)
 {
-    uint64_t *kept_count = &reconcile_report(reconcile)->recheck_kept_count;
     reconcile->proposal_count = 0;
     for (size_t item = 0; item < reconcile->item_count; item += 1) {
-        if (!reconcile->items[item].is_kept && !is_entry_same(reconcile, item)) {
-            keep_item(reconcile, item, kept_count);
-        }
-        if (!reconcile->items[item].is_kept) {
+        if (is_still_orphan(reconcile, item)) {
             const struct reconcile_orphan *orphan = orphan_of(reconcile, item);
             reconcile->proposal[reconcile->proposal_count] = orphan->entry;
             reconcile->proposal_ages_ns[reconcile->proposal_count] = orphan->age_ns;
@@ -329,21 +325,21 @@ static bool take_answer(struct rp_reconcile *reconcile, enum reconcile_phase pha
         return false;
     }
     RP_ASSERT(slot < reconcile->settings.recheck_max);
-    RP_ASSERT(reconcile->slots[slot].state == SLOT_OUT);
-    reconcile->slots[slot].state = SLOT_FREE;
+    RP_ASSERT(reconcile->slots[slot].state == CALL_OUT);
+    reconcile->slots[slot].state = CALL_NONE;
     reconcile->item_done_count += 1;
     *item_out = reconcile->slots[slot].item;
     return true;
 }
 
-void rp_reconcile_asked(struct rp_reconcile *reconcile, uint32_t slot,
-                        enum rp_reconcile_holding holding, rp_time_ns now_ns)
+void rp_reconcile_asked(struct rp_reconcile *reconcile, uint32_t slot, bool may_be_held,
+                        rp_time_ns now_ns)
 {
     size_t item = 0;
     if (!take_answer(reconcile, RECONCILE_ASKING, slot, &item)) {
         return;
     }
-    if (holding != RP_RECONCILE_HELD_BY_NONE) {
+    if (may_be_held) {
         keep_item(reconcile, item, &reconcile_report(reconcile)->held_count);
     }
     go_on(reconcile, now_ns);

@@ -7,11 +7,6 @@
 
 /* ---- Names ---------------------------------------------------------------------------------------- */
 
-static bool is_internal(struct rp_view segment)
-{
-    return segment.bytes[0] == '.' || segment.bytes[0] == '_';
-}
-
 /* How many segments; 0 when one of them is empty, hidden or internal. */
 static size_t count_segments(struct rp_view path)
 {
@@ -21,7 +16,7 @@ static size_t count_segments(struct rp_view path)
         while (end < path.length_bytes && path.bytes[end] != '/') {
             end += 1;
         }
-        if (end == begin || is_internal(rp_view_make(path.bytes + begin, end - begin))) {
+        if (end == begin || path.bytes[begin] == '.' || path.bytes[begin] == '_') {
             return 0;
         }
         begin = end + 1;
@@ -73,11 +68,6 @@ static rp_time_ns stamped_age(const struct rp_reconcile *reconcile, int64_t mtim
     return mtime_unix_ns <= 0 || mtime_unix_ns > at_ns
                ? 0
                : (rp_time_ns)at_ns - (rp_time_ns)mtime_unix_ns;
-}
-
-static rp_time_ns grace_and_skew(const struct rp_reconcile *reconcile)
-{
-    return rp_time_add(reconcile->settings.grace_ns, reconcile->settings.skew_ns);
 }
 
 /* ---- Sightings ------------------------------------------------------------------------------------ */
@@ -161,13 +151,14 @@ static int add_orphan(struct rp_reconcile *reconcile, const struct reconcile_orp
         reconcile_report(reconcile)->is_truncated = true;
         return 0;
     }
-    void *array = reconcile->orphans;
-    int error = reconcile_grow(reconcile, &array, &reconcile->orphan_max, reconcile->orphan_count,
-                               sizeof *reconcile->orphans);
-    reconcile->orphans = array;
-    if (error != 0) {
-        return error;
+    struct reconcile_orphan *orphans =
+        rp_grow(reconcile->alloc, reconcile->orphans, &reconcile->orphan_max,
+                reconcile->orphan_count, sizeof *orphans);
+    if (orphans == NULL) {
+        return RP_ERR_NOMEM;
     }
+    reconcile->orphans = orphans;
+    int error = 0;
     struct reconcile_orphan *place = &reconcile->orphans[reconcile->orphan_count];
     *place = *orphan;
     if (orphan->kind == RP_RECONCILE_FILE) {
@@ -210,7 +201,8 @@ static int judge_file(struct rp_reconcile *reconcile, const struct rp_store_list
 {
     struct rp_reconcile_report *report = reconcile_report(reconcile);
     rp_time_ns age_ns = stamped_age(reconcile, item->mtime_unix_ns, now_ns);
-    bool is_old = age_ns >= grace_and_skew(reconcile), is_ripe = true;
+    bool is_old = age_ns >= rp_time_add(reconcile->settings.grace_ns, reconcile->settings.skew_ns),
+         is_ripe = true;
     if (reconcile->rules.needs_sighting) {
         struct reconcile_sighting now = {.kind = RP_RECONCILE_FILE,
                                          .version = (uint64_t)item->mtime_unix_ns,
@@ -299,14 +291,10 @@ static int take_sample(struct rp_reconcile *reconcile)
     if (views == NULL) {
         return RP_ERR_NOMEM;
     }
-    size_t count = 0;
-    int error = sample_kind(reconcile, views, &count, RP_RECONCILE_ENTRY);
-    if (error == 0) {
-        error = sample_kind(reconcile, views, &count, RP_RECONCILE_FILE);
-    }
     report->sample = views;
-    report->sample_count = count;
-    return error;
+    int error = sample_kind(reconcile, views, &report->sample_count, RP_RECONCILE_ENTRY);
+    return error != 0 ? error
+                      : sample_kind(reconcile, views, &report->sample_count, RP_RECONCILE_FILE);
 }
 
 int reconcile_diff_end(struct rp_reconcile *reconcile, rp_time_ns now_ns)
@@ -326,9 +314,7 @@ int reconcile_diff_end(struct rp_reconcile *reconcile, rp_time_ns now_ns)
 void reconcile_diff_clear(struct rp_reconcile *reconcile)
 {
     for (size_t at = 0; at < reconcile->orphan_count; at += 1) {
-        if (reconcile->orphans[at].entry != NULL) {
-            rp_file_entry_release(reconcile->orphans[at].entry);
-        }
+        rp_file_entry_release(reconcile->orphans[at].entry);
     }
     rp_release(reconcile->alloc, reconcile->orphans);
     reconcile->orphans = NULL;

@@ -61,9 +61,9 @@ struct reconcile_record {
     struct rp_arena arena; /* the sample */
 };
 
-enum reconcile_slot_state { SLOT_FREE, SLOT_WANTED, SLOT_OUT };
+enum reconcile_call { CALL_NONE, CALL_WANTED, CALL_OUT };
 struct reconcile_slot {
-    enum reconcile_slot_state state;
+    enum reconcile_call state;
     size_t item; /* index into the batch */
 };
 
@@ -76,8 +76,6 @@ enum reconcile_phase {
     RECONCILE_PROPOSING, /* manifest sweep */
     RECONCILE_REMOVING   /* storage sweep */
 };
-
-enum reconcile_call { CALL_NONE, CALL_WANTED, CALL_OUT };
 
 /* A batch of the sweep that is under way. */
 struct reconcile_item {
@@ -98,7 +96,7 @@ struct rp_reconcile {
     int64_t start_wall_ns;
     int64_t next_unix_s;
     rp_time_ns schedule_deadline_ns;
-    uint64_t run_count, refused_count, pass;
+    uint64_t run_count, pass;
     struct reconcile_record history[RP_RECONCILE_HISTORY];
     size_t history_count;      /* ever */
     struct rp_table sightings; /* -> owned reconcile_sighting */
@@ -147,11 +145,6 @@ struct rp_reconcile_action *reconcile_mark(struct rp_reconcile *reconcile,
                                            enum rp_reconcile_action_kind kind);
 /* Ends the run with its report; what is outstanding is cancelled. */
 void reconcile_finish(struct rp_reconcile *reconcile, enum rp_reconcile_end end, rp_time_ns now_ns);
-/* An array of `item_bytes` each, with room for one more. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int reconcile_grow(struct rp_reconcile *reconcile, void **array, size_t *max,
-                               size_t count, size_t item_bytes);
-/* The top folder of a path; empty: it has none. */
-struct rp_view reconcile_top(struct rp_view path);
 
 /* reconcile_list.c */
 /* Takes the snapshot and plans the listing. Errors: RP_ERR_NOMEM. */

@@ -15,34 +15,30 @@ static bool is_kept(const struct rp_reconcile *reconcile, const struct rp_file_e
 
 static int keep(struct rp_reconcile *reconcile, const struct rp_file_entry *entry)
 {
-    void *array = (void *)reconcile->kept;
-    int error = reconcile_grow(reconcile, &array, &reconcile->kept_max, reconcile->kept_count,
-                               sizeof *reconcile->kept);
-    reconcile->kept = array;
-    if (error == 0) {
-        reconcile->kept[reconcile->kept_count] = rp_file_entry_retain(entry);
-        reconcile->kept_count += 1;
+    const struct rp_file_entry **kept =
+        rp_grow(reconcile->alloc, (void *)reconcile->kept, &reconcile->kept_max,
+                reconcile->kept_count, sizeof *kept);
+    if (kept == NULL) {
+        return RP_ERR_NOMEM;
     }
-    return error;
+    reconcile->kept = kept;
+    kept[reconcile->kept_count++] = rp_file_entry_retain(entry);
+    return 0;
 }
 
 static int append_view(struct rp_reconcile *reconcile, struct rp_view **views, size_t *max,
                        size_t *count, struct rp_view view)
 {
-    void *array = *views;
-    struct rp_view copy = {NULL, 0};
-    if (*count > 0 && rp_view_equal((*views)[*count - 1], view)) {
+    if (view.length_bytes == 0 || (*count > 0 && rp_view_equal((*views)[*count - 1], view))) {
         return 0; /* paths come in order, so most prefixes repeat */
     }
-    int error = reconcile_grow(reconcile, &array, max, *count, sizeof **views);
-    *views = array;
-    if (error == 0) {
-        error = rp_arena_copy(&reconcile->arena, view, &copy);
+    struct rp_view *grown = rp_grow(reconcile->alloc, *views, max, *count, sizeof *grown);
+    if (grown == NULL) {
+        return RP_ERR_NOMEM;
     }
-    if (error == 0) {
-        (*views)[*count] = copy;
-        *count += 1;
-    }
+    *views = grown;
+    int error = rp_arena_copy(&reconcile->arena, view, &grown[*count]);
+    *count += error == 0;
     return error;
 }
 
@@ -62,21 +58,14 @@ static struct rp_view prefix_of(struct rp_view path, unsigned segments)
 
 static int take_entry(struct rp_reconcile *reconcile, const struct rp_file_entry *entry)
 {
-    struct rp_view database = prefix_of(entry->path, 1);
-    int error = 0;
-    if (database.length_bytes > 0) {
-        error = append_view(reconcile, &reconcile->databases, &reconcile->database_max,
-                            &reconcile->database_count, database);
-    }
     bool is_compared = is_kept(reconcile, entry);
-    if (error == 0 && is_compared) {
-        error = keep(reconcile, entry);
-    }
-    is_compared = is_compared || reconcile->rules.compares_all_files;
-    struct rp_view prefix = prefix_of(entry->path, reconcile->rules.prefix_segments);
-    if (error == 0 && is_compared && prefix.length_bytes > 0) {
+    int error = append_view(reconcile, &reconcile->databases, &reconcile->database_max,
+                            &reconcile->database_count, prefix_of(entry->path, 1));
+    error = error == 0 && is_compared ? keep(reconcile, entry) : error;
+    if (error == 0 && (is_compared || reconcile->rules.compares_all_files)) {
         error = append_view(reconcile, &reconcile->prefixes, &reconcile->prefix_max,
-                            &reconcile->prefix_count, prefix);
+                            &reconcile->prefix_count,
+                            prefix_of(entry->path, reconcile->rules.prefix_segments));
     }
     return error;
 }
@@ -88,36 +77,16 @@ static void drop_covered(struct rp_reconcile *reconcile)
     size_t kept = 0;
     for (size_t at = 0; at < reconcile->prefix_count; at += 1) {
         struct rp_view prefix = reconcile->prefixes[at];
-        bool is_covered = false;
         while (kept > 0 && rp_view_starts_with(reconcile->prefixes[kept - 1], prefix)) {
             kept -= 1; /* equal, or longer: this one covers it */
         }
-        is_covered = kept > 0 && rp_view_starts_with(prefix, reconcile->prefixes[kept - 1]);
+        bool is_covered = kept > 0 && rp_view_starts_with(prefix, reconcile->prefixes[kept - 1]);
         if (!is_covered) {
             reconcile->prefixes[kept] = prefix;
             kept += 1;
         }
     }
     reconcile->prefix_count = kept;
-}
-
-static int take_page(struct rp_reconcile *reconcile, const struct rp_file_entry **page,
-                     size_t count)
-{
-    int error = 0;
-    for (size_t row = 0; row < count; row += 1) {
-        if (error == 0) {
-            error = take_entry(reconcile, page[row]);
-        }
-    }
-    return error;
-}
-
-static void release_all(const struct rp_file_entry **entries, size_t count)
-{
-    for (size_t row = 0; row < count; row += 1) {
-        rp_file_entry_release(entries[row]);
-    }
 }
 
 static int read_manifest(struct rp_reconcile *reconcile, const struct rp_file_entry **page)
@@ -128,17 +97,15 @@ static int read_manifest(struct rp_reconcile *reconcile, const struct rp_file_en
     int error = 0;
     for (size_t count = reconcile->page_size; error == 0 && count == reconcile->page_size;) {
         count = host->page(host->context, cursor, page, reconcile->page_size);
-        error = take_page(reconcile, page, count);
-        if (last != NULL) {
-            rp_file_entry_release(last);
+        for (size_t row = 0; error == 0 && row < count; row += 1) {
+            error = take_entry(reconcile, page[row]);
         }
+        rp_file_entry_release(last);
         last = count == 0 ? NULL : rp_file_entry_retain(page[count - 1]);
         cursor = last == NULL ? cursor : last->path;
-        release_all(page, count);
+        rp_file_entries_release(page, count);
     }
-    if (last != NULL) {
-        rp_file_entry_release(last);
-    }
+    rp_file_entry_release(last);
     return error;
 }
 
@@ -187,7 +154,7 @@ void reconcile_list_fill(const struct rp_reconcile *reconcile,
 
 void reconcile_list_clear(struct rp_reconcile *reconcile)
 {
-    release_all(reconcile->kept, reconcile->kept_count);
+    rp_file_entries_release(reconcile->kept, reconcile->kept_count);
     rp_release(reconcile->alloc, (void *)reconcile->kept);
     rp_release(reconcile->alloc, reconcile->kept_seen);
     rp_release(reconcile->alloc, reconcile->prefixes);
@@ -195,9 +162,9 @@ void reconcile_list_clear(struct rp_reconcile *reconcile)
     reconcile->kept = NULL;
     reconcile->kept_seen = NULL;
     reconcile->prefixes = reconcile->databases = NULL;
+    reconcile->database_count = reconcile->database_max = 0;
     reconcile->kept_count = reconcile->kept_max = 0;
     reconcile->prefix_count = reconcile->prefix_max = reconcile->prefix_index = 0;
-    reconcile->database_count = reconcile->database_max = 0;
     reconcile->is_root_walk = reconcile->is_in_database = false;
     reconcile->root_walked_count = 0;
     reconcile->list_call = CALL_NONE;
@@ -257,14 +224,14 @@ static bool is_hidden(struct rp_view top)
  * database to be gone into. Errors: RP_ERR_NOMEM. */
 static int look_at_root(struct rp_reconcile *reconcile, struct rp_view path, bool *is_over_out)
 {
-    struct rp_view top = reconcile_top(path);
+    struct rp_view database = prefix_of(path, 1);
     *is_over_out = false;
-    if (path.length_bytes == 0 || memchr(path.bytes, '/', path.length_bytes) == NULL) {
+    if (database.length_bytes == 0) {
         int error = rp_buffer_set(&reconcile->root_cursor, path);
         return error == 0 ? next_prefix(reconcile) : error;
     }
+    struct rp_view top = rp_view_make(path.bytes, database.length_bytes - 1);
     int error = skip_folder(reconcile, top);
-    struct rp_view database = rp_view_make(path.bytes, top.length_bytes + 1);
     if (error != 0 || top.length_bytes == 0 || is_hidden(top) ||
         is_listed_prefix(reconcile, database)) {
         return error == 0 ? next_prefix(reconcile) : error;
@@ -279,16 +246,6 @@ static int look_at_root(struct rp_reconcile *reconcile, struct rp_view path, boo
     reconcile->list_call = CALL_WANTED;
     rp_buffer_reset(&reconcile->list_cursor);
     return rp_buffer_set(&reconcile->list_prefix, database);
-}
-
-static int take_items(struct rp_reconcile *reconcile, const struct rp_store_list_item *items,
-                      size_t item_count, rp_time_ns now_ns)
-{
-    int error = 0;
-    for (size_t row = 0; error == 0 && row < item_count; row += 1) {
-        error = reconcile_diff_file(reconcile, &items[row], reconcile->is_root_walk, now_ns);
-    }
-    return error;
 }
 
 void rp_reconcile_listed(struct rp_reconcile *reconcile, const struct rp_store_list_item *items,
@@ -312,7 +269,9 @@ void rp_reconcile_listed(struct rp_reconcile *reconcile, const struct rp_store_l
         is_over = item_count == 0;
         failure = is_over ? 0 : look_at_root(reconcile, items[0].path, &is_over);
     } else {
-        failure = take_items(reconcile, items, item_count, now_ns);
+        for (size_t row = 0; failure == 0 && row < item_count; row += 1) {
+            failure = reconcile_diff_file(reconcile, &items[row], reconcile->is_root_walk, now_ns);
+        }
         if (failure == 0 && has_more && item_count > 0) {
             failure = rp_buffer_set(&reconcile->list_cursor, items[item_count - 1].path);
             reconcile->list_call = CALL_WANTED;

@@ -97,6 +97,21 @@ struct rp_file_record {
 RP_MUST_USE int rp_file_entry_new(const struct rp_alloc *alloc, const struct rp_file_record *file,
                                   uint64_t lsn, const struct rp_file_entry **entry_out);
 
+static inline void rp_file_entries_release(const struct rp_file_entry *const *entries, size_t count)
+{
+    for (size_t row = 0; row < count; row += 1) {
+        rp_file_entry_release(entries[row]);
+    }
+}
+
+/* Returns true if both versions have the same size and hash. */
+static inline bool rp_file_entry_same_content(const struct rp_file_entry *left,
+                                              const struct rp_file_entry *right)
+{
+    return left == right ||
+           (left->size_bytes == right->size_bytes && rp_view_equal(left->sha256, right->sha256));
+}
+
 /* Same path, hash, origin and created_at: the identity of a registration (behaviour.md 2). */
 bool rp_file_entry_same_registration(const struct rp_file_entry *left,
                                      const struct rp_file_entry *right);

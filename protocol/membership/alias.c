@@ -15,9 +15,7 @@ struct rp_view rp_alias_of(struct rp_view name, uint64_t raft_id, char text[RP_A
             length_bytes -= 1;
         }
     }
-    if (length_bytes > 0) {
-        memcpy(text, name.bytes, length_bytes);
-    }
+    rp_view_copy(text, rp_view_make(name.bytes, length_bytes));
     text[length_bytes++] = '~';
     for (int digit = DIGIT_COUNT - 1; digit >= 0; digit -= 1) {
         text[length_bytes++] = "0123456789abcdef"[raft_id >> (4 * digit) & 15u];

@@ -158,9 +158,7 @@ static void set_state_text(struct rp_peers *peers, struct slot *slot, struct rp_
     size_t length = text.length_bytes;
     length = length > RP_PEER_STATE_TEXT_MAX ? RP_PEER_STATE_TEXT_MAX : length;
     slot->peer.state = rp_peer_state_parse(text);
-    if (length > 0) {
-        memcpy(slot->peer.state_text, text.bytes, length);
-    }
+    rp_view_copy(slot->peer.state_text, rp_view_make(text.bytes, length));
     slot->peer.state_text[length] = '\0';
     update_lists(peers, slot);
 }
@@ -190,27 +188,19 @@ void rp_peers_rename_self(struct rp_peers *peers, struct rp_view self_id)
 
 /* ---- Registering ----------------------------------------------------------------------------- */
 
-static struct rp_view keep_text(struct slot *slot, size_t *used, struct rp_view text)
-{
-    uint8_t *at = slot->texts + *used;
-    rp_view_copy(at, text);
-    *used += text.length_bytes;
-    return rp_view_make(at, text.length_bytes);
-}
-
 static struct slot *make_slot(const struct rp_peers *peers, const struct rp_peer_record *record)
 {
     size_t texts_bytes =
         record->id.length_bytes + record->role.length_bytes + record->address.length_bytes;
     struct slot *slot = rp_allocate_zeroed(peers->alloc, sizeof *slot + texts_bytes);
-    size_t used = 0;
     if (slot == NULL) {
         return NULL;
     }
     slot->places[LIST_HEALTHY] = slot->places[LIST_STRANGERS] = NOT_LISTED;
-    slot->peer.id = keep_text(slot, &used, record->id);
-    slot->peer.address = keep_text(slot, &used, record->address);
-    slot->peer.role = keep_text(slot, &used, record->role);
+    uint8_t *at = slot->texts;
+    slot->peer.id = rp_view_place(&at, record->id);
+    slot->peer.address = rp_view_place(&at, record->address);
+    slot->peer.role = rp_view_place(&at, record->role);
     slot->peer.raft_id = record->raft_id;
     slot->peer.recorded_index = record->recorded_index;
     slot->peer.joined_unix_s = record->joined_unix_s;
@@ -581,22 +571,12 @@ struct candidate_list {
     bool prefers_responsive;
     /* A request names its addressee, and another node at that address refuses it. So each name is a candidate. */
     bool is_asked_by_name;
-    struct rp_candidate *candidates;
+    const struct rp_peer **candidates;
     size_t count;
     size_t max;
     uint16_t *by_address; /* 1 + index into candidates, 0 empty */
     size_t slot_count;
 };
-
-static bool is_demoted(const struct rp_candidate_query *query, struct rp_view id)
-{
-    for (size_t index = 0; index < query->demoted_count; index += 1) {
-        if (rp_view_equal(query->demoted_ids[index], id)) {
-            return true;
-        }
-    }
-    return false;
-}
 
 #define NOT_LATE       0
 #define LATE_UNREACHED 1
@@ -604,13 +584,9 @@ static bool is_demoted(const struct rp_candidate_query *query, struct rp_view id
 /* Who is asked after the others, and in which order: lower is earlier.
  * - Never reached at its present address: a fresh node does not spend a dial time-out on each file of an
  *   origin that is gone.
- * - Stalled a while ago: by when. One silent peer would else hold a worker once for each file.
- * - Wrong bytes came from it for this path: they end the attempt, so everybody else is asked before. */
+ * - Stalled a while ago: by when. One silent peer would else hold a worker once for each file. */
 static rp_time_ns lateness(const struct candidate_list *list, const struct rp_peer *peer)
 {
-    if (is_demoted(list->query, peer->id)) {
-        return RP_TIME_NEVER;
-    }
     if (!list->prefers_responsive) {
         return NOT_LATE;
     }
@@ -620,19 +596,18 @@ static rp_time_ns lateness(const struct candidate_list *list, const struct rp_pe
     return peer->is_reached ? NOT_LATE : LATE_UNREACHED;
 }
 
-static void add_candidate(struct candidate_list *list, const struct rp_peer *peer, bool is_origin)
+static void add_candidate(struct candidate_list *list, const struct rp_peer *peer)
 {
     size_t slot = (size_t)((rp_table_hash(peer->address) >> 32) * list->slot_count >> 32);
     while (list->by_address[slot] != 0) {
         if (!list->is_asked_by_name &&
-            rp_view_equal(list->candidates[list->by_address[slot] - 1].address, peer->address)) {
+            rp_view_equal(list->candidates[list->by_address[slot] - 1]->address, peer->address)) {
             return;
         }
         slot = slot + 1 == list->slot_count ? 0 : slot + 1;
     }
     if (list->count < list->max) {
-        list->candidates[list->count] =
-            (struct rp_candidate){peer->id, peer->address, is_origin, peer};
+        list->candidates[list->count] = peer;
         list->count += 1;
         list->by_address[slot] = (uint16_t)list->count;
     }
@@ -665,78 +640,60 @@ static size_t draw_below(uint64_t *key, size_t bound)
     return (size_t)((next_draw(key) >> 32) * bound >> 32);
 }
 
-struct late_peers {
-    const struct rp_peer *peers[RP_PEER_COUNT_MAX];
+/* The healthy peers, while they are put in order. */
+struct candidate_draw {
+    struct candidate_list *list;
+    const struct rp_peer *origin; /* or NULL */
+    uint64_t key;
+    const struct slot *slots[RP_PEER_COUNT_MAX]; /* those of our own zone come first */
+    size_t near_count, count;
+    const struct rp_peer *late[RP_PEER_COUNT_MAX]; /* sorted by `lateness` */
     rp_time_ns lateness[RP_PEER_COUNT_MAX];
-    size_t count;
+    size_t late_count;
 };
 
-/* Equals stay as they came. Only the few that stalled lately are ever passed over: each of them cost a
- * worker a time-out. */
-static void put_off(struct late_peers *late, const struct rp_peer *peer, rp_time_ns lateness)
+/* Late peers of equal lateness stay as they came. Only the few that stalled lately are ever passed over: each of them
+ * cost a worker a time-out. */
+static void add_or_put_off(struct candidate_draw *draw, const struct rp_peer *peer)
 {
-    size_t place = late->count;
-    for (; place > 0 && late->lateness[place - 1] > lateness; place -= 1) {
-        late->peers[place] = late->peers[place - 1];
-        late->lateness[place] = late->lateness[place - 1];
-    }
-    late->peers[place] = peer;
-    late->lateness[place] = lateness;
-    late->count += 1;
-}
-
-static void add_or_put_off(struct candidate_list *list, struct late_peers *late,
-                           const struct rp_peer *peer, bool is_origin)
-{
-    rp_time_ns late_by = lateness(list, peer);
+    rp_time_ns late_by = lateness(draw->list, peer);
     if (late_by == NOT_LATE) {
-        add_candidate(list, peer, is_origin);
-    } else {
-        put_off(late, peer, late_by);
+        add_candidate(draw->list, peer);
+        return;
     }
+    size_t place = draw->late_count++;
+    for (; place > 0 && draw->lateness[place - 1] > late_by; place -= 1) {
+        draw->late[place] = draw->late[place - 1];
+        draw->lateness[place] = draw->lateness[place - 1];
+    }
+    draw->late[place] = peer;
+    draw->lateness[place] = late_by;
 }
 
-/* Healthy nodes, those of our own zone first. */
-struct healthy_order {
-    const struct slot *slots[RP_PEER_COUNT_MAX];
-    size_t near_count;
-    size_t count;
-};
-
-static void order_by_zone(const struct rp_peers *peers, bool prefers_near,
-                          struct healthy_order *order)
+static void order_by_zone(struct candidate_draw *draw, const struct list *healthy)
 {
-    order->near_count = 0;
-    order->count = peers->lists[LIST_HEALTHY].count;
-    for (size_t index = 0; index < order->count; index += 1) {
-        const struct slot *slot = peers->lists[LIST_HEALTHY].slots[index];
-        order->slots[index] = slot;
-        if (prefers_near && slot->peer.is_near) {
-            order->slots[index] = order->slots[order->near_count];
-            order->slots[order->near_count] = slot;
-            order->near_count += 1;
+    draw->near_count = 0;
+    draw->count = healthy->count;
+    for (size_t index = 0; index < draw->count; index += 1) {
+        const struct slot *slot = healthy->slots[index];
+        draw->slots[index] = slot;
+        if (draw->list->prefers_responsive && slot->peer.is_near) {
+            draw->slots[index] = draw->slots[draw->near_count];
+            draw->slots[draw->near_count++] = slot;
         }
     }
 }
 
-struct candidate_draw {
-    struct candidate_list *list;
-    struct healthy_order order;
-    struct late_peers late;
-    const struct rp_peer *origin; /* or NULL */
-    uint64_t key;
-};
-
 /* Those from `begin` on and before `end`, but the origin, drawn one after another. */
 static void add_drawn(struct candidate_draw *draw, size_t begin, size_t end)
 {
-    const struct slot **slots = draw->order.slots;
+    const struct slot **slots = draw->slots;
     for (size_t index = begin; index < end && draw->list->count < draw->list->max; index += 1) {
         size_t drawn = index + draw_below(&draw->key, end - index);
         const struct slot *slot = slots[drawn];
         slots[drawn] = slots[index];
         if (&slot->peer != draw->origin) {
-            add_or_put_off(draw->list, &draw->late, &slot->peer, false);
+            add_or_put_off(draw, &slot->peer);
         }
     }
 }
@@ -748,28 +705,28 @@ static void add_healthy(const struct rp_peers *peers, const struct rp_peer *orig
 {
     struct candidate_draw draw;
     draw.list = list;
-    draw.late.count = 0;
+    draw.late_count = 0;
     draw.origin = origin;
     draw.key = list->query->shuffle_key;
-    order_by_zone(peers, list->prefers_responsive, &draw.order);
+    order_by_zone(&draw, &peers->lists[LIST_HEALTHY]);
     bool is_origin_first =
-        list->query->is_fresh || draw.order.near_count == 0 || (origin != NULL && origin->is_near);
+        list->query->is_fresh || draw.near_count == 0 || (origin != NULL && origin->is_near);
     if (origin != NULL && is_origin_first) {
-        add_or_put_off(list, &draw.late, origin, true);
+        add_or_put_off(&draw, origin);
     }
-    add_drawn(&draw, 0, draw.order.near_count);
+    add_drawn(&draw, 0, draw.near_count);
     if (origin != NULL && !is_origin_first) {
-        add_or_put_off(list, &draw.late, origin, true);
+        add_or_put_off(&draw, origin);
     }
-    add_drawn(&draw, draw.order.near_count, draw.order.count);
-    for (size_t index = 0; index < draw.late.count; index += 1) {
-        add_candidate(list, draw.late.peers[index], draw.late.peers[index] == origin);
+    add_drawn(&draw, draw.near_count, draw.count);
+    for (size_t index = 0; index < draw.late_count; index += 1) {
+        add_candidate(list, draw.late[index]);
     }
 }
 
 size_t rp_peers_candidates(const struct rp_peers *peers, const struct rp_traits *traits,
                            const struct rp_candidate_query *query,
-                           struct rp_candidate *candidates_out, size_t max)
+                           const struct rp_peer **candidates_out, size_t max)
 {
     uint16_t by_address[ADDRESS_SLOTS_MAX];
     struct candidate_list list = {
@@ -786,7 +743,7 @@ size_t rp_peers_candidates(const struct rp_peers *peers, const struct rp_traits 
     if (traits->candidates != RP_CANDIDATES_ORIGIN) {
         add_healthy(peers, origin, &list);
     } else if (origin != NULL) {
-        add_candidate(&list, origin, true);
+        add_candidate(&list, origin);
     }
     return list.count;
 }

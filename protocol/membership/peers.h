@@ -175,8 +175,8 @@ void rp_peers_left(struct rp_peers *peers, struct rp_view id, int64_t signed_uni
 
 /* NULL: unknown. */
 const struct rp_peer *rp_peers_get(const struct rp_peers *peers, struct rp_view id);
-/* Of several the last to be recorded: it runs, the others had the folder before. Looks at all of them, unless it
- * was asked the same before and no record with that raft id has changed. */
+/* Returns NULL for raft id 0. Of several records it returns the latest: that node runs, and the others had its folder
+ * before. The answer is cached until a record with that raft id changes. */
 const struct rp_peer *rp_peers_get_by_raft_id(struct rp_peers *peers, uint64_t raft_id);
 /* Another number whenever a record was registered or removed: answers of get_by_raft_id hold as long as it
  * stays the same. */
@@ -199,18 +199,8 @@ enum rp_peer_state rp_peer_state_parse(struct rp_view text);
 
 /* ---- Candidates ------------------------------------------------------------------------------ */
 
-/* Views lent until the registry's next change. */
-struct rp_candidate {
-    struct rp_view node_id, address;
-    bool is_origin;
-    const struct rp_peer *peer; /* lent as long */
-};
-
 struct rp_candidate_query {
     struct rp_view origin_node_id;
-    /* Peers that delivered wrong bytes for this path: they come last. */
-    const struct rp_view *demoted_ids;
-    size_t demoted_count;
     /* Order among equals: one 64-bit draw per call from the purpose RP_RANDOM_CANDIDATES. */
     uint64_t shuffle_key;
     rp_time_ns now_ns;
@@ -225,9 +215,9 @@ struct rp_candidate_query {
  * - origin if healthy, then every other healthy node in random order, those of our own zone first. Unless
  *   the file is fresh, a distant origin comes after our own zone. Those that were never reached come after those that were, the origin first among them; then those that stalled, the one
  *   that did so longest ago first.
- * Costs O(healthy nodes), independent of dead ones. Demoted nodes keep their mutual order. */
+ * Costs O(healthy nodes), independent of dead ones. The peers are lent until the registry's next change. */
 size_t rp_peers_candidates(const struct rp_peers *peers, const struct rp_traits *traits,
                            const struct rp_candidate_query *query,
-                           struct rp_candidate *candidates_out, size_t max);
+                           const struct rp_peer **candidates_out, size_t max);
 
 #endif

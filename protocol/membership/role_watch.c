@@ -23,7 +23,6 @@ bool rp_role_watch_check(struct rp_role_watch *watch, rp_time_ns now_ns, size_t 
     }
     watch->has_warned[warning] = true;
     watch->warned_ns[warning] = now_ns;
-    watch->warning_count[warning] += 1;
     *warning_out = warning;
     return true;
 }

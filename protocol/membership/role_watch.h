@@ -14,7 +14,6 @@ struct rp_role_watch {
     rp_time_ns interval_ns; /* 0: never warns */
     rp_time_ns warned_ns[RP_ROLE_WARNING_COUNT];
     bool has_warned[RP_ROLE_WARNING_COUNT];
-    uint64_t warning_count[RP_ROLE_WARNING_COUNT]; /* of those that were told */
 };
 
 void rp_role_watch_init(struct rp_role_watch *watch, rp_time_ns interval_ns);

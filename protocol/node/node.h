@@ -145,8 +145,8 @@ void rp_node_compact(struct rp_node *node, struct rp_compact_request *request);
 /* False: its release has no completion files, rp_node_compact is RP_ERR_UNSUPPORTED. */
 bool rp_node_can_compact(const struct rp_node *node);
 
-/* For a host that puts a file on the disk itself: from now on the node holds the object of `stat` for one that it has
- * stored and verified. The entry is retained, so many nodes can share one. */
+/* Reports a file whose bytes were all hashed on their way to the disk, by a pull or by a host that puts it there itself.
+ * `stat` is of the published file. The entry is retained, so many nodes can share one. */
 void rp_node_has_stored(struct rp_node *node, const struct rp_file_entry *entry,
                         const struct rp_store_stat *stat);
 

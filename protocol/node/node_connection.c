@@ -35,9 +35,6 @@ static void drop_first_piece(struct node_link *link)
 {
     struct node_link_piece *piece = link->first;
     link->first = piece->next;
-    if (link->first == NULL) {
-        link->last = NULL;
-    }
     rp_block_release(piece->chunk.block);
     rp_release(link->node->ports.alloc, piece);
 }
@@ -45,7 +42,7 @@ static void drop_first_piece(struct node_link *link)
 /* Forgets the handle. The caller closes the connection at the port, if it is still open. */
 static void detach(struct node_link *link)
 {
-    RP_ASSERT(node_link_is_open(link));
+    RP_ASSERT(link->conn.number != 0);
     while (link->first != NULL) {
         drop_first_piece(link);
     }
@@ -59,14 +56,9 @@ static int keep_piece(struct node_link *link, struct rp_chunk chunk)
     if (piece == NULL) {
         return RP_ERR_NOMEM;
     }
-    piece->next = NULL;
-    piece->chunk = chunk;
+    *piece = (struct node_link_piece){.chunk = chunk};
     (void)rp_block_retain(chunk.block);
-    if (link->last == NULL) {
-        link->first = piece;
-    } else {
-        link->last->next = piece;
-    }
+    *(link->first == NULL ? &link->first : &link->last->next) = piece;
     link->last = piece;
     return 0;
 }
@@ -74,11 +66,11 @@ static int keep_piece(struct node_link *link, struct rp_chunk chunk)
 /* Keeps a reference to the bytes that the port does not take at once. Errors: RP_ERR_NOMEM. */
 static int send_chunk(struct node_link *link, struct rp_chunk chunk)
 {
-    if (!node_link_is_open(link) || chunk.length_bytes == 0) {
+    if (link->conn.number == 0 || chunk.length_bytes == 0) {
         return 0;
     }
     size_t taken = 0;
-    if (node_link_is_drained(link)) {
+    if (link->first == NULL) {
         const struct rp_net_port *net = &link->node->ports.net;
         taken = net->send(net->state, link->conn.number, chunk);
     }
@@ -90,8 +82,8 @@ static int send_chunk(struct node_link *link, struct rp_chunk chunk)
 
 size_t node_link_send_some(struct node_link *link, struct rp_chunk chunk)
 {
-    RP_ASSERT(node_link_is_drained(link));
-    if (!node_link_is_open(link)) {
+    RP_ASSERT(link->first == NULL);
+    if (link->conn.number == 0) {
         return chunk.length_bytes;
     }
     return link->node->ports.net.send(link->node->ports.net.state, link->conn.number, chunk);
@@ -110,14 +102,14 @@ int node_link_send_view(struct node_link *link, struct rp_view bytes)
 
 void node_link_pause(struct node_link *link, bool is_paused)
 {
-    if (node_link_is_open(link) && !link->node->is_dead) {
+    if (link->conn.number != 0 && !link->node->is_dead) {
         link->node->ports.net.pause(link->node->ports.net.state, link->conn.number, is_paused);
     }
 }
 
 void node_link_close(struct node_link *link)
 {
-    if (node_link_is_open(link)) {
+    if (link->conn.number != 0) {
         rp_conn conn = link->conn.number;
         detach(link);
         if (!link->node->is_dead) {
@@ -128,7 +120,7 @@ void node_link_close(struct node_link *link)
 
 void node_link_abort(struct node_link *link)
 {
-    if (node_link_is_open(link)) {
+    if (link->conn.number != 0) {
         rp_conn conn = link->conn.number;
         detach(link);
         if (!link->node->is_dead) {
@@ -190,10 +182,7 @@ static bool push_pieces(struct node_link *link)
 static void on_writable(void *context, rp_conn conn)
 {
     struct node_link *link = find(context, conn);
-    if (link == NULL || !push_pieces(link)) {
-        return;
-    }
-    if (link->vtable->drained != NULL) {
+    if (link != NULL && push_pieces(link) && link->vtable->drained != NULL) {
         link->vtable->drained(link->owner);
     }
 }
@@ -229,13 +218,9 @@ struct node_exchange {
     struct rp_node *node;
     struct rp_timer timer;
     struct rp_frame_reader reader;
-    struct rp_block *frame; /* owned, until it is sent */
-    rp_time_ns reply_timeout_ns;
-    bool is_close_awaited;
+    struct rp_block *frame;         /* owned, until it is sent */
+    struct node_exchange_spec spec; /* its views are valid only while it begins */
     int dial_error;
-    void (*done)(void *owner, int error, const struct rp_frame *reply);
-    void (*let_go)(void *owner);
-    void *owner;
     struct node_exchange *previous, *next;
     max_align_t owner_memory[];
 };
@@ -257,9 +242,7 @@ static void finish(struct node_exchange *exchange, int error, const struct rp_fr
     struct rp_node *node = exchange->node;
     /* `done` may advance a stop, which cancels the listed exchanges. */
     RP_LIST_REMOVE(node->exchanges, exchange);
-    if (exchange->done != NULL) {
-        exchange->done(exchange->owner, error, reply);
-    }
+    exchange->spec.done(exchange->spec.owner, error, reply);
     destroy(exchange);
     node_stop_advance(node);
 }
@@ -278,9 +261,9 @@ static void on_exchange_connected(void *owner, int error)
         rp_block_release(exchange->frame);
         exchange->frame = NULL;
     }
-    if (error == 0 && exchange->reply_timeout_ns != 0) {
-        node_arm_after(exchange->node, &exchange->timer, exchange->reply_timeout_ns);
-    } else if (error != 0 || !exchange->is_close_awaited) {
+    if (error == 0 && exchange->spec.reply_timeout_ns != 0) {
+        node_arm_after(exchange->node, &exchange->timer, exchange->spec.reply_timeout_ns);
+    } else if (error != 0 || !exchange->spec.is_close_awaited) {
         finish(exchange, error, NULL);
     }
 }
@@ -316,11 +299,7 @@ int node_exchange_begin(struct rp_node *node, const struct node_exchange_spec *s
         return RP_ERR_NOMEM;
     }
     exchange->node = node;
-    exchange->reply_timeout_ns = spec->reply_timeout_ns;
-    exchange->is_close_awaited = spec->is_close_awaited;
-    exchange->done = spec->done;
-    exchange->let_go = spec->let_go;
-    exchange->owner = spec->owner;
+    exchange->spec = *spec;
     node_link_init(&exchange->link, node, &EXCHANGE_VTABLE, exchange);
     node_timer_init(&exchange->timer, on_exchange_timer, exchange);
     rp_frame_reader_init(&exchange->reader, node->ports.alloc);
@@ -330,7 +309,7 @@ int node_exchange_begin(struct rp_node *node, const struct node_exchange_spec *s
         return error;
     }
     if (spec->owner_bytes != 0) {
-        exchange->owner = *spec->owner_out = exchange->owner_memory;
+        exchange->spec.owner = *spec->owner_out = exchange->owner_memory;
     }
     RP_LIST_ADD(node->exchanges, exchange);
     node->exchange_count += 1;
@@ -345,8 +324,8 @@ void node_exchange_cancel_all(struct rp_node *node)
     while (node->exchanges != NULL) {
         struct node_exchange *exchange = node->exchanges;
         RP_LIST_REMOVE(node->exchanges, exchange);
-        if (exchange->let_go != NULL) {
-            exchange->let_go(exchange->owner);
+        if (exchange->spec.let_go != NULL) {
+            exchange->spec.let_go(exchange->spec.owner);
         }
         destroy(exchange);
     }

@@ -41,14 +41,6 @@ RP_MUST_USE int node_link_adopt(struct node_link *link, rp_conn conn);
 size_t node_link_send_some(struct node_link *link, struct rp_chunk chunk);
 /* Copies the bytes into a block first. Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int node_link_send_view(struct node_link *link, struct rp_view bytes);
-static inline bool node_link_is_open(const struct node_link *link)
-{
-    return link->conn.number != 0;
-}
-static inline bool node_link_is_drained(const struct node_link *link)
-{
-    return link->first == NULL;
-}
 void node_link_pause(struct node_link *link, bool is_paused);
 void node_link_close(struct node_link *link); /* orderly; closed already: nothing */
 void node_link_abort(struct node_link *link);

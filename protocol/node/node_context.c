@@ -1,6 +1,5 @@
 #include "protocol/node/node_context.h"
 
-#include "protocol/base/calendar.h"
 #include "protocol/base/digits.h"
 
 int64_t node_wall_s(const struct rp_node *node)
@@ -8,18 +7,9 @@ int64_t node_wall_s(const struct rp_node *node)
     return node_wall_time(node).unix_s;
 }
 
-struct rp_wall_time node_wall_time_of(int64_t unix_ns)
-{
-    int64_t seconds = rp_floor_div(unix_ns, (int64_t)RP_NS_PER_S);
-    return (struct rp_wall_time){
-        .unix_s = seconds,
-        .nsec = (int32_t)(unix_ns - seconds * (int64_t)RP_NS_PER_S),
-    };
-}
-
 struct rp_wall_time node_wall_time(const struct rp_node *node)
 {
-    return node_wall_time_of(node_wall_ns(node));
+    return rp_wall_time_of(node_wall_ns(node));
 }
 
 void node_timer_init(struct rp_timer *timer, void (*fire)(void *context), void *context)
@@ -143,7 +133,7 @@ int node_sign(struct rp_node *node, enum rp_auth_kind kind, const struct rp_mess
         .kind = kind,
         .nonce = rp_view_make(nonce, RP_NONCE_HEX),
         .node_id = node_id(node),
-        .cluster = node_cluster(node),
+        .cluster = node->cluster,
         .timestamp = *timestamp,
         .message = message,
     };

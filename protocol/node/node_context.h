@@ -69,10 +69,9 @@ struct rp_node {
     struct rp_peers *peers; /* kept by membership */
     bool is_joined;
     struct rp_view name, cluster, zone; /* borrowed from `config` */
-    struct rp_view
-        alias; /* empty, or the name that it goes by from now on; borrowed from membership */
-    struct rp_presence *presence;                        /* which files are here */
-    struct rp_readiness *readiness;                      /* which are still to come */
+    struct rp_view alias;           /* empty, or its name from now on; borrowed from membership */
+    struct rp_presence *presence;   /* which files are here */
+    struct rp_readiness *readiness; /* which are still to come */
     node_file_fact_fn *file_facts[NODE_FILE_FACT_COUNT]; /* set by the parts that know them */
     struct rp_arena scratch;                             /* one message at a time */
     struct rp_buffer frame;                              /* one outgoing frame at a time */
@@ -157,7 +156,6 @@ static inline int64_t node_wall_ns(const struct rp_node *node)
 int64_t node_wall_s(const struct rp_node *node);
 /* The zone is UTC. */
 struct rp_wall_time node_wall_time(const struct rp_node *node);
-struct rp_wall_time node_wall_time_of(int64_t unix_ns);
 
 void node_timer_init(struct rp_timer *timer, void (*fire)(void *context), void *context);
 void node_arm_at(struct rp_node *node, struct rp_timer *timer, rp_time_ns deadline_ns);
@@ -188,10 +186,6 @@ static inline struct rp_consensus_status node_consensus_status(const struct rp_n
 static inline struct rp_view node_id(const struct rp_node *node)
 {
     return node->alias.length_bytes != 0 ? node->alias : node->name;
-}
-static inline struct rp_view node_cluster(const struct rp_node *node)
-{
-    return node->cluster;
 }
 
 static inline bool node_is_reader(const struct rp_node *node)

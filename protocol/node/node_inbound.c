@@ -3,32 +3,6 @@
 #include "protocol/base/list.h"
 #include "protocol/node/node_context.h"
 
-struct node_inbound {
-    struct rp_node *node;
-    struct node_link link;
-    struct rp_timer timer;
-    struct rp_frame_reader reader;
-    const struct node_session_type *type; /* NULL: the first frame has not come */
-    rp_time_ns accepted_ns;
-    uint64_t number; /* in the order of acceptance, from 1 */
-    struct node_inbound *previous, *next;
-};
-
-struct rp_node *node_inbound_node(const struct node_inbound *inbound)
-{
-    return inbound->node;
-}
-
-uint64_t node_inbound_number(const struct node_inbound *inbound)
-{
-    return inbound->number;
-}
-
-struct node_link *node_inbound_link(struct node_inbound *inbound)
-{
-    return &inbound->link;
-}
-
 static void destroy(struct node_inbound *inbound)
 {
     struct rp_node *node = inbound->node;

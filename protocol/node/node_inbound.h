@@ -6,8 +6,6 @@
 #include "protocol/node/node_connection.h"
 #include "protocol/wire/message.h"
 
-struct node_inbound;
-
 struct node_session_type {
     struct node_link_owner events; /* the connection's events, once the session has taken over */
     /* Called when the connection is aborted. The session ends without an answer. */
@@ -15,13 +13,20 @@ struct node_session_type {
     bool is_transfer; /* the session sends a file's contents */
 };
 
+struct node_inbound {
+    struct rp_node *node;
+    struct node_link link;
+    struct rp_timer timer;
+    struct rp_frame_reader reader;
+    const struct node_session_type *type; /* NULL: the first frame has not come */
+    rp_time_ns accepted_ns;
+    uint64_t number; /* in the order of acceptance, from 1 */
+    struct node_inbound *previous, *next;
+};
+
 /* The session gets all further events. It ends with node_inbound_end, or is cancelled. */
 void node_inbound_attach(struct node_inbound *inbound, const struct node_session_type *type,
                          void *session);
-struct rp_node *node_inbound_node(const struct node_inbound *inbound);
-struct node_link *node_inbound_link(struct node_inbound *inbound);
-/* Returns the connection's number in the order of acceptance, from 1. */
-uint64_t node_inbound_number(const struct node_inbound *inbound);
 /* Sends a message, or closes the connection if it cannot be encoded or sent. */
 void node_inbound_answer(struct node_inbound *inbound, const struct rp_message *message);
 /* Closes the connection (what was sent is delivered) and frees `inbound`. */

@@ -17,18 +17,13 @@
 #define RP_FLUSH_NOTE_NAME_BYTES (sizeof RP_FLUSH_NOTE_PREFIX - 1 + 32)
 
 struct rp_flush_note {
-    struct rp_view path, sha256;
-    int64_t size_bytes;
-    struct rp_view database, measurement;
-    struct rp_wall_time partition_time;
+    struct rp_file_record file; /* its origin, tier and creation time are not saved */
     /* The log index at the time of the flush; the registration has a later one. */
     uint64_t known_index;
-    struct rp_lineage lineage; /* as in struct rp_file_record */
-    uint64_t request_id;       /* as in struct rp_file_record */
 };
 
 /* Writes the note's name, which is derived from path and hash. It is not NUL-terminated. */
-void rp_flush_note_name(const struct rp_flush_note *note, char name_out[RP_FLUSH_NOTE_NAME_BYTES]);
+void rp_flush_note_name(const struct rp_file_record *file, char name_out[RP_FLUSH_NOTE_NAME_BYTES]);
 /* Errors: RP_ERR_TOO_LARGE, RP_ERR_NOMEM, RP_ERR_UNENCODABLE. */
 RP_MUST_USE int rp_flush_note_encode(const struct rp_flush_note *note, struct rp_buffer *json);
 /* Decodes a note into the arena. Errors: RP_ERR_SYNTAX, RP_ERR_TYPE, RP_ERR_INVALID (no path, a negative size),

@@ -157,19 +157,17 @@ static void finish_waiting(struct rp_forward_client *client, int error)
 int rp_forward_client_new(const struct rp_forward_client_settings *settings,
                           struct rp_forward_client **client_out)
 {
-    size_t id_bytes = settings->node_id.length_bytes;
-    size_t cluster_bytes = settings->cluster.length_bytes;
+    size_t text_bytes = settings->node_id.length_bytes + settings->cluster.length_bytes;
     struct rp_forward_client *client =
-        rp_allocate_zeroed(settings->alloc, sizeof *client + id_bytes + cluster_bytes);
+        rp_allocate_zeroed(settings->alloc, sizeof *client + text_bytes);
     if (client == NULL) {
         return RP_ERR_NOMEM;
     }
     client->settings = *settings;
     client->alloc = settings->alloc;
-    rp_view_copy(client->texts, settings->node_id);
-    rp_view_copy(client->texts + id_bytes, settings->cluster);
-    client->settings.node_id = rp_view_make(client->texts, id_bytes);
-    client->settings.cluster = rp_view_make(client->texts + id_bytes, cluster_bytes);
+    uint8_t *at = client->texts;
+    client->settings.node_id = rp_view_place(&at, settings->node_id);
+    client->settings.cluster = rp_view_place(&at, settings->cluster);
     rp_buffer_init(&client->address, client->alloc, RP_PATH_BYTES_MAX);
     rp_buffer_init(&client->leader_id, client->alloc, RP_FRAME_LENGTH_MAX);
     rp_buffer_init(&client->frame, client->alloc, RP_FRAME_LENGTH_MAX + 4u);
@@ -274,26 +272,23 @@ static int encode_request(struct rp_forward_client *client, struct request *requ
                                   .timestamp = request->timestamp,
                                   .addressee = rp_buffer_view(&client->leader_id),
                                   .command = command};
+    struct rp_message message = {.type = RP_MSG_FORWARD_APPLY};
+    message.as.forward_apply = (struct rp_forward_apply){
+        .command_json = {command, true},
+        .node_id = client->settings.node_id,
+        .nonce = nonce,
+        .timestamp = request->timestamp,
+        .hmac = rp_view_make(mac_hex, RP_SHA256_HEX),
+    };
     int error = rp_auth_sign(client->settings.auth, &tuple, mac_hex);
     if (error == 0 && wants_binding(client)) {
         tuple.kind = RP_AUTH_BOUND_FORWARD;
         error = rp_auth_sign(client->settings.auth, &tuple, bound_hex);
-    }
-    if (error != 0) {
-        return error;
-    }
-    struct rp_message message = {.type = RP_MSG_FORWARD_APPLY};
-    message.as.forward_apply.command_json.view = command;
-    message.as.forward_apply.command_json.is_present = true;
-    message.as.forward_apply.node_id = client->settings.node_id;
-    message.as.forward_apply.nonce = nonce;
-    message.as.forward_apply.timestamp = request->timestamp;
-    message.as.forward_apply.hmac = rp_view_make(mac_hex, RP_SHA256_HEX);
-    if (wants_binding(client)) {
         message.as.forward_apply.bound_hmac = rp_view_make(bound_hex, RP_SHA256_HEX);
     }
     rp_buffer_reset(&client->frame);
-    return rp_message_encode(client->settings.traits, &message, &client->frame);
+    return error != 0 ? error
+                      : rp_message_encode(client->settings.traits, &message, &client->frame);
 }
 
 static void dial(struct rp_forward_client *client)

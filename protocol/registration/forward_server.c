@@ -139,9 +139,10 @@ static enum rp_forward_verdict judge_command(const struct rp_forward_host *host,
                                     request->command_json.view);
 }
 
-enum rp_forward_verdict rp_forward_judge(const struct rp_forward_host *host,
-                                         const struct rp_forward_apply *request,
-                                         struct rp_arena *arena)
+/* The arena is scratch. Errors of memory show as RP_FORWARD_BAD_COMMAND. */
+static enum rp_forward_verdict judge_request(const struct rp_forward_host *host,
+                                             const struct rp_forward_apply *request,
+                                             struct rp_arena *arena)
 {
     struct rp_view role;
     if (host->auth == NULL) {
@@ -249,10 +250,7 @@ static void answer(struct rp_forward_server *server, struct rp_view code, struct
 
 static void answer_verdict(struct rp_forward_server *server, enum rp_forward_verdict verdict)
 {
-    struct rp_view code;
-    struct rp_view error;
-    rp_forward_verdict_texts(verdict, &code, &error);
-    answer(server, code, error);
+    answer(server, rp_view_text(TEXTS[verdict].code), rp_view_text(TEXTS[verdict].error));
 }
 
 /* wire.md 5.5: anything that is no ForwardApply ends the loop without a word. */
@@ -273,7 +271,7 @@ static void take_request(struct rp_forward_server *server, uint8_t type, struct 
         return;
     }
     server->timestamp = request->timestamp;
-    server->verdict = rp_forward_judge(&server->host, request, &server->arena);
+    server->verdict = judge_request(&server->host, request, &server->arena);
     server->wants_judged = true;
     if (server->verdict != RP_FORWARD_PROPOSE) {
         answer_verdict(server, server->verdict);
@@ -330,7 +328,7 @@ static void proposed(struct rp_forward_server *server, const struct rp_forward_s
     }
     server->is_proposing = false;
     server->wants_propose = false;
-    int error = event->error != 0 ? event->error : event->apply_error;
+    int error = event->error;
     if (error == 0) {
         answer_verdict(server, RP_FORWARD_PROPOSE);
     } else if (error == RP_ERR_NOT_LEADER) {

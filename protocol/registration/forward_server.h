@@ -1,6 +1,6 @@
 /* The leader's side of a forward connection, from its first frame on (behaviour.md 3, wire.md 5.5).
  *
- * Two parts. `rp_forward_judge` is the order of checks for one request. The session around it takes
+ * Each request is checked in the order of the verdicts below. The session takes
  * bytes, answers one request at a time, waits up to RP_FORWARD_IDLE_NS for each next frame, and
  * closes on anything that is no ForwardApply. A machine without ports: `step`, then `next`. */
 #ifndef REPLISIM_PROTOCOL_REGISTRATION_FORWARD_SERVER_H
@@ -56,12 +56,7 @@ struct rp_forward_host {
     uint64_t connection; /* of this session, in the order of acceptance */
 };
 
-/* The arena is scratch. Errors of memory show as RP_FORWARD_BAD_COMMAND. */
-enum rp_forward_verdict rp_forward_judge(const struct rp_forward_host *host,
-                                         const struct rp_forward_apply *request,
-                                         struct rp_arena *arena);
-
-/* The last of these checks, which a leader also applies to its own commands. `is_bound`: the sender signs the second
+/* The last check of a request, which a leader also applies to its own commands. `is_bound`: the sender signs the second
  * MAC. Returns RP_FORWARD_PROPOSE, RP_FORWARD_ORIGIN_REFUSED, or RP_FORWARD_BAD_COMMAND when memory is short. */
 enum rp_forward_verdict rp_forward_judge_origins(const struct rp_traits *traits,
                                                  const struct rp_alloc *alloc,
@@ -73,7 +68,7 @@ struct rp_forward_server;
 enum rp_forward_server_event_kind {
     RP_FORWARD_SERVER_EV_FIRST,    /* payload: JSON of the 0x30 frame that opened the session */
     RP_FORWARD_SERVER_EV_RECEIVED, /* payload: bytes after that frame, any split */
-    RP_FORWARD_SERVER_EV_PROPOSED, /* answers DO_PROPOSE: error, apply_error */
+    RP_FORWARD_SERVER_EV_PROPOSED, /* answers DO_PROPOSE: error */
     RP_FORWARD_SERVER_EV_ENDED,    /* the peer sends no more, or reset: close */
     RP_FORWARD_SERVER_EV_TIMER
 };
@@ -82,8 +77,7 @@ struct rp_forward_server_event {
     rp_time_ns now_ns;
     struct rp_view payload; /* borrowed for the call */
     uint64_t ticket;        /* PROPOSED: one that is no longer waited for is ignored */
-    int error;              /* PROPOSED: of the consensus port */
-    int apply_error;        /* PROPOSED: refusal by the state machine */
+    int error;              /* PROPOSED: of the consensus port, or a refusal by the state machine */
 };
 
 enum rp_forward_server_action_kind {

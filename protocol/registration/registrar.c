@@ -177,11 +177,6 @@ const struct rp_file_record *rp_registrar_pending(const struct rp_registrar *reg
     return item == NULL ? NULL : &item->file;
 }
 
-bool rp_registrar_is_pending(const struct rp_registrar *registrar, struct rp_view path)
-{
-    return rp_registrar_pending(registrar, path) != NULL;
-}
-
 /* ---- Life ------------------------------------------------------------------------------------ */
 
 static bool keeps_until_seen(const struct rp_registrar *registrar)
@@ -438,23 +433,19 @@ static void widen_window(struct rp_registrar *registrar)
 static void take_answer_for(struct rp_registrar *registrar, const struct rp_registrar_event *event,
                             struct item *item)
 {
-    if (event->error == 0) {
-        if (!keeps_until_seen(registrar)) {
-            finish(registrar, item, RP_REGISTER_DONE);
-            return;
-        }
-        widen_window(registrar);
-        wait_until(registrar, item, ANSWERED, registrar->now_ns + RP_PROPOSE_TIMEOUT_NS);
-        return;
-    }
-    if (event->is_unknown_command) {
+    if (event->error != 0 && event->is_unknown_command) {
         item->command_type = RP_CMD_REGISTER_FILE;
     }
-    if (keeps_until_seen(registrar) && event->is_proven && is_final_refusal(event->error)) {
+    if (event->error == 0 && !keeps_until_seen(registrar)) {
+        finish(registrar, item, RP_REGISTER_DONE);
+    } else if (event->error == 0) {
+        widen_window(registrar);
+        wait_until(registrar, item, ANSWERED, registrar->now_ns + RP_PROPOSE_TIMEOUT_NS);
+    } else if (keeps_until_seen(registrar) && event->is_proven && is_final_refusal(event->error)) {
         refuse(registrar, item, event->error);
-        return;
+    } else {
+        fail_try(registrar, item, event->error);
     }
-    fail_try(registrar, item, event->error);
 }
 
 /* All records of a batch have the same ticket. */
@@ -575,12 +566,7 @@ static void stamp(const struct rp_registrar *registrar, struct item *item)
         return;
     }
     item->unseen_count = 0;
-    int64_t second_ns = (int64_t)RP_NS_PER_S;
-    int64_t nsec = registrar->wall_unix_ns % second_ns;
-    nsec = nsec < 0 ? nsec + second_ns : nsec;
-    time->unix_s = (registrar->wall_unix_ns - nsec) / second_ns;
-    time->nsec = (int32_t)nsec;
-    time->offset_s = 0;
+    *time = rp_wall_time_of(registrar->wall_unix_ns);
 }
 
 /* From here on the log may bring it, and its deletion. */
@@ -643,19 +629,6 @@ static void stop(struct rp_registrar *registrar)
     }
 }
 
-static void stop_batched(struct rp_registrar *registrar)
-{
-    RP_ASSERT(!keeps_until_seen(registrar));
-    stop(registrar);
-    registrar->is_last_act = true;
-}
-
-static void stop_now(struct rp_registrar *registrar)
-{
-    stop(registrar);
-    registrar->drain_ns = registrar->now_ns;
-}
-
 int rp_registrar_step(struct rp_registrar *registrar, const struct rp_registrar_event *event)
 {
     forget_told(registrar);
@@ -672,8 +645,15 @@ int rp_registrar_step(struct rp_registrar *registrar, const struct rp_registrar_
     case RP_REGISTRAR_EV_TIMER: break;
     case RP_REGISTRAR_EV_RECOVERED: error = take_recovered(registrar, event); break;
     case RP_REGISTRAR_EV_STOP: stop(registrar); break;
-    case RP_REGISTRAR_EV_STOP_NOW: stop_now(registrar); break;
-    case RP_REGISTRAR_EV_STOP_BATCHED: stop_batched(registrar); break;
+    case RP_REGISTRAR_EV_STOP_NOW:
+        stop(registrar);
+        registrar->drain_ns = registrar->now_ns;
+        break;
+    case RP_REGISTRAR_EV_STOP_BATCHED:
+        RP_ASSERT(!keeps_until_seen(registrar));
+        stop(registrar);
+        registrar->is_last_act = true;
+        break;
     }
     look_at_clock(registrar);
     return error;

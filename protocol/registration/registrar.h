@@ -136,9 +136,7 @@ rp_time_ns rp_registrar_deadline(const struct rp_registrar *registrar);
 struct rp_registrar_counters rp_registrar_counters(const struct rp_registrar *registrar);
 /* Nothing is queued, proposed or resting. */
 bool rp_registrar_is_idle(const struct rp_registrar *registrar);
-/* A record of that path is queued, proposed or resting. Linear in their number. */
-bool rp_registrar_is_pending(const struct rp_registrar *registrar, struct rp_view path);
-/* That record, or NULL; valid until the next step. */
+/* Returns the record of that path that is queued, proposed or resting, or NULL. It is valid until the next step. */
 const struct rp_file_record *rp_registrar_pending(const struct rp_registrar *registrar,
                                                   struct rp_view path);
 

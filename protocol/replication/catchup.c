@@ -53,10 +53,7 @@ struct rp_catchup {
 
 static size_t high_water(const struct rp_catchup_settings *settings)
 {
-    uint64_t queue_max = settings->queue_max == 0 ? 1024 : settings->queue_max;
-    bool is_ratio = settings->high_water_ppm > 0 && settings->high_water_ppm < 1000000;
-    uint64_t ppm = is_ratio ? settings->high_water_ppm : 800000;
-    uint64_t mark = queue_max * ppm / 1000000;
+    uint64_t mark = (uint64_t)settings->queue_max * settings->high_water_ppm / 1000000;
     return mark == 0 ? 1 : (size_t)mark;
 }
 
@@ -73,17 +70,14 @@ int rp_catchup_new(const struct rp_catchup_settings *settings, const struct rp_a
         rp_release(alloc, catchup);
         return RP_ERR_NOMEM;
     }
-    if (id_length > 0) {
-        memcpy(catchup + 1, settings->self_id.bytes, id_length);
-    }
+    rp_view_copy(catchup + 1, settings->self_id);
     catchup->alloc = alloc;
     catchup->traits = settings->traits;
     catchup->readiness = settings->readiness;
     catchup->self_id = rp_view_make(catchup + 1, id_length);
     catchup->is_enabled = settings->is_enabled;
     catchup->high_water = high_water(settings);
-    catchup->barrier_timeout_ns =
-        settings->barrier_timeout_ns == 0 ? 10 * RP_NS_PER_S : settings->barrier_timeout_ns;
+    catchup->barrier_timeout_ns = settings->barrier_timeout_ns;
     catchup->walk_deadline_ns = catchup->barrier_deadline_ns = RP_TIME_NEVER;
     *catchup_out = catchup;
     return 0;
@@ -91,11 +85,7 @@ int rp_catchup_new(const struct rp_catchup_settings *settings, const struct rp_a
 
 static void drop_page(struct rp_catchup *catchup)
 {
-    for (size_t i = 0; i < catchup->page_count; i += 1) {
-        if (catchup->page[i] != NULL) {
-            rp_file_entry_release(catchup->page[i]);
-        }
-    }
+    rp_file_entries_release(catchup->page, catchup->page_count);
     catchup->page_count = catchup->page_index = 0;
 }
 
@@ -105,9 +95,7 @@ void rp_catchup_free(struct rp_catchup *catchup)
         return;
     }
     drop_page(catchup);
-    if (catchup->last != NULL) {
-        rp_file_entry_release(catchup->last);
-    }
+    rp_file_entry_release(catchup->last);
     rp_release(catchup->alloc, (void *)catchup->page);
     rp_release(catchup->alloc, catchup);
 }
@@ -200,27 +188,13 @@ static void begin_walk(struct rp_catchup *catchup, const struct rp_catchup_facts
     ask_page(catchup);
 }
 
-/* What could not be tagged is treated as if the queue had refused it: the gate stays shut. */
-static void tag(struct rp_catchup *catchup, const struct rp_file_entry *entry)
-{
-    if (uses_tags(catchup) && rp_readiness_tag(catchup->readiness, entry->path) != 0) {
-        rp_readiness_untaggable(catchup->readiness);
-    }
-}
-
 static void offer(struct rp_catchup *catchup, const struct rp_file_entry *entry)
 {
-    if (!is_skipped_own(catchup, entry)) {
-        tag(catchup, entry);
+    if (uses_tags(catchup) && !is_skipped_own(catchup, entry)) {
+        rp_readiness_tag(catchup->readiness, entry->path);
     }
     catchup->state = WALK_OFFER;
     push(catchup, RP_CATCHUP_DO_OFFER)->entry = entry;
-}
-
-static void throttle(struct rp_catchup *catchup, rp_time_ns now_ns)
-{
-    catchup->state = WALK_THROTTLE;
-    catchup->walk_deadline_ns = rp_time_add(now_ns, RP_WALK_PAUSE_NS);
 }
 
 static void end_page(struct rp_catchup *catchup, const struct rp_catchup_facts *facts)
@@ -239,49 +213,22 @@ static void go_on(struct rp_catchup *catchup, rp_time_ns now_ns,
                   const struct rp_catchup_facts *facts)
 {
     struct rp_catchup_counters *counters = rp_readiness_catchup(catchup->readiness);
-    while (catchup->page_index < catchup->page_count) {
-        const struct rp_file_entry *entry = catchup->page[catchup->page_index];
-        if (entry != NULL && facts->queue_depth >= catchup->high_water) {
-            throttle(catchup, now_ns);
-            return;
-        }
-        catchup->page_index += 1;
+    if (catchup->page_index == catchup->page_count) {
+        end_page(catchup, facts);
+    } else if (facts->queue_depth >= catchup->high_water) {
+        catchup->state = WALK_THROTTLE;
+        catchup->walk_deadline_ns = rp_time_add(now_ns, RP_WALK_PAUSE_NS);
+    } else {
         catchup->walked_count += 1;
         counters->entries_walked += 1;
-        if (entry != NULL) {
-            offer(catchup, entry);
-            return;
-        }
-    }
-    end_page(catchup, facts);
-}
-
-static void keep_cursor(struct rp_catchup *catchup)
-{
-    for (size_t i = catchup->page_count; i > 0; i -= 1) {
-        if (catchup->page[i - 1] != NULL) {
-            if (catchup->last != NULL) {
-                rp_file_entry_release(catchup->last);
-            }
-            catchup->last = rp_file_entry_retain(catchup->page[i - 1]);
-            return;
-        }
-    }
-}
-
-static void release_all(const struct rp_catchup_event *event)
-{
-    for (size_t i = 0; event->error == 0 && i < event->entry_count; i += 1) {
-        if (event->entries[i] != NULL) {
-            rp_file_entry_release(event->entries[i]);
-        }
+        offer(catchup, catchup->page[catchup->page_index++]);
     }
 }
 
 static void on_page(struct rp_catchup *catchup, const struct rp_catchup_event *event)
 {
     if (catchup->state != WALK_PAGE) {
-        release_all(event);
+        rp_file_entries_release(event->entries, event->entry_count);
         return;
     }
     if (event->error != 0) {
@@ -295,7 +242,10 @@ static void on_page(struct rp_catchup *catchup, const struct rp_catchup_event *e
     catchup->page_count = event->entry_count;
     catchup->page_index = 0;
     catchup->is_last_page = event->is_last;
-    keep_cursor(catchup);
+    if (catchup->page_count > 0) {
+        rp_file_entry_release(catchup->last);
+        catchup->last = rp_file_entry_retain(catchup->page[catchup->page_count - 1]);
+    }
     go_on(catchup, event->now_ns, &event->facts);
 }
 
@@ -450,10 +400,7 @@ static void on_cancel(struct rp_catchup *catchup, const struct rp_catchup_event 
 
 void rp_catchup_step(struct rp_catchup *catchup, const struct rp_catchup_event *event)
 {
-    if (catchup->is_cancelled) {
-        if (event->kind == RP_CATCHUP_EV_PAGE) {
-            release_all(event);
-        }
+    if (catchup->is_cancelled && event->kind != RP_CATCHUP_EV_PAGE) {
         return;
     }
     switch (event->kind) {

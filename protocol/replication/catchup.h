@@ -29,11 +29,11 @@ struct rp_catchup;
 
 struct rp_catchup_settings {
     const struct rp_traits *traits;
-    struct rp_view self_id;         /* copied */
-    bool is_enabled;                /* the kill switch: false ends START at once, not complete */
-    uint32_t queue_max;             /* the puller's; 0: 1024 */
-    uint32_t high_water_ppm;        /* outside 1..999999: 800000 */
-    rp_time_ns barrier_timeout_ns;  /* 0: 10 s */
+    struct rp_view self_id;  /* copied */
+    bool is_enabled;         /* the kill switch: false ends START at once, not complete */
+    uint32_t queue_max;      /* the puller's */
+    uint32_t high_water_ppm; /* the share of it at which the walk pauses */
+    rp_time_ns barrier_timeout_ns;
     struct rp_readiness *readiness; /* borrowed for the machine's life */
 };
 
@@ -61,8 +61,7 @@ struct rp_catchup_event {
     struct rp_catchup_facts facts;
     int error;
     uint64_t index;
-    /* The array is borrowed for the call; the references in it pass to the machine. NULL entries are
-     * walked and skipped. At most RP_WALK_PAGE_MAX. */
+    /* The array is borrowed for the call; the references in it pass to the machine. At most RP_WALK_PAGE_MAX. */
     const struct rp_file_entry *const *entries;
     size_t entry_count;
     bool is_last;

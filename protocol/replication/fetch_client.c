@@ -138,11 +138,6 @@ static bool knows_offsets(const struct rp_fetch_client *client)
     return client->request.traits->wire_fields == RP_WIRE_ACK_CODES_AND_OFFSETS;
 }
 
-static bool is_whole_bound(const struct rp_fetch_client *client)
-{
-    return client->request.traits->body_deadline == RP_BODY_BOUND;
-}
-
 /* wire.md 6 */
 static rp_time_ns ack_timeout(const struct rp_fetch_client *client)
 {
@@ -236,7 +231,8 @@ rp_time_ns rp_fetch_client_deadline(const struct rp_fetch_client *client)
     }
     /* wire.md 6: where the deadline of the connection is lost with the first framed operation, only
      * the dial still knows it. */
-    bool has_whole = is_whole_bound(client) || client->state == CLIENT_DIALLING;
+    bool has_whole =
+        client->request.traits->body_deadline == RP_BODY_BOUND || client->state == CLIENT_DIALLING;
     return has_whole && client->whole_deadline_ns < client->phase_deadline_ns
                ? client->whole_deadline_ns
                : client->phase_deadline_ns;
@@ -276,23 +272,6 @@ static void on_start(struct rp_fetch_client *client, rp_time_ns now_ns)
     push(client, RP_FETCH_DO_CONNECT);
 }
 
-static struct rp_auth_tuple make_tuple(const struct rp_fetch_client *client, enum rp_auth_kind kind,
-                                       int64_t timestamp)
-{
-    const struct rp_fetch_request *request = &client->request;
-    struct rp_auth_tuple tuple = {
-        .kind = kind,
-        .nonce = request->nonce,
-        .node_id = request->node_id,
-        .cluster = request->cluster,
-        .timestamp = timestamp,
-        .path = request->path,
-        .addressee = request->addressee,
-        .byte_offset = request->byte_offset,
-    };
-    return tuple;
-}
-
 static bool wants_binding(const struct rp_fetch_client *client)
 {
     return client->request.traits->fetch_binding == RP_FETCH_BINDING_ADDRESSEE &&
@@ -302,7 +281,17 @@ static bool wants_binding(const struct rp_fetch_client *client)
 static int encode_request(struct rp_fetch_client *client, int64_t timestamp, struct rp_buffer *out)
 {
     char mac[RP_SHA256_HEX], bound_mac[RP_SHA256_HEX];
-    struct rp_auth_tuple tuple = make_tuple(client, RP_AUTH_FETCH, timestamp);
+    const struct rp_fetch_request *request = &client->request;
+    struct rp_auth_tuple tuple = {
+        .kind = RP_AUTH_FETCH,
+        .nonce = request->nonce,
+        .node_id = request->node_id,
+        .cluster = request->cluster,
+        .timestamp = timestamp,
+        .path = request->path,
+        .addressee = request->addressee,
+        .byte_offset = request->byte_offset,
+    };
     int error = rp_auth_sign(client->request.auth, &tuple, mac);
     struct rp_message message = {.type = RP_MSG_FETCH_FILE};
     struct rp_fetch_file *fetch = &message.as.fetch_file;
@@ -419,12 +408,6 @@ static void take_body(struct rp_fetch_client *client, struct rp_chunk chunk)
     offer_unsunk(client);
 }
 
-static void drop_unsunk(struct rp_fetch_client *client)
-{
-    rp_block_release(client->unsunk.block);
-    memset(&client->unsunk, 0, sizeof client->unsunk);
-}
-
 /* The hash runs over what the sink took: those are the bytes that will be published. */
 static void on_sunk(struct rp_fetch_client *client, const struct rp_fetch_event *event)
 {
@@ -445,7 +428,8 @@ static void on_sunk(struct rp_fetch_client *client, const struct rp_fetch_event 
         offer_unsunk(client);
         return;
     }
-    drop_unsunk(client);
+    rp_block_release(client->unsunk.block);
+    memset(&client->unsunk, 0, sizeof client->unsunk);
     if (client->sunk_bytes == client->body_size_bytes) {
         verify(client);
     } else if (client->has_ended) {
@@ -581,11 +565,9 @@ static void on_ended(struct rp_fetch_client *client, int error)
 
 void rp_fetch_client_step(struct rp_fetch_client *client, const struct rp_fetch_event *event)
 {
-    if (client->state == CLIENT_FINISHED) {
-        return;
-    }
-    if (client->state == CLIENT_NEW && event->kind != RP_FETCH_EV_START &&
-        event->kind != RP_FETCH_EV_CANCEL) {
+    bool is_early = client->state == CLIENT_NEW && event->kind != RP_FETCH_EV_START &&
+                    event->kind != RP_FETCH_EV_CANCEL;
+    if (is_early || client->state == CLIENT_FINISHED) {
         return;
     }
     switch (event->kind) {

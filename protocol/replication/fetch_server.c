@@ -31,12 +31,10 @@ struct rp_fetch_server {
     enum rp_serve_refusal refusal;
     bool is_reader_open;
     bool is_store_outstanding;
-    uint64_t asked_bytes;  /* of the last read */
-    uint64_t remaining;    /* announced and not yet read; whole objects: unused */
-    bool is_object_at_end; /* whole objects: the last read came short */
-    struct rp_block *ack;  /* owned */
-    struct rp_chunk body;  /* owned reference: the last read */
-    size_t sent_bytes;     /* of `ack` or `body` */
+    uint64_t asked_bytes;   /* of the last read */
+    uint64_t remaining;     /* announced and not yet read; whole objects: unused */
+    bool is_object_at_end;  /* whole objects: the last read came short */
+    struct rp_chunk unsent; /* owned reference: the rest of the ack, or of the last read */
     bool is_send_outstanding;
     uint64_t body_bytes; /* taken by the connection so far */
     size_t action_first, action_count;
@@ -53,14 +51,6 @@ const char *rp_serve_refusal_name(enum rp_serve_refusal refusal)
 {
     RP_ASSERT(refusal < RP_SERVE_REFUSAL_COUNT);
     return REFUSALS[refusal];
-}
-
-const char *rp_serve_outcome_name(enum rp_serve_outcome outcome)
-{
-    static const char *const NAMES[] = {"served",    "refused",   "cut_short", "peer_gone",
-                                        "timed_out", "cancelled", "no_memory"};
-    RP_ASSERT(outcome <= RP_SERVE_NO_MEMORY);
-    return NAMES[outcome];
 }
 
 /* ---- Actions ---------------------------------------------------------------------------------- */
@@ -139,11 +129,8 @@ void rp_fetch_server_free(struct rp_fetch_server *server)
         return;
     }
     rp_buffer_clear(&server->awaited_path);
-    rp_block_release(server->ack);
-    rp_block_release(server->body.block);
-    if (server->entry != NULL) {
-        rp_file_entry_release(server->entry);
-    }
+    rp_block_release(server->unsent.block);
+    rp_file_entry_release(server->entry);
     rp_release(server->alloc, server);
 }
 
@@ -170,11 +157,11 @@ uint64_t rp_fetch_server_offset(const struct rp_fetch_server *server)
 
 /* ---- Acks ------------------------------------------------------------------------------------- */
 
-static void offer_ack(struct rp_fetch_server *server)
+static void offer_unsent(struct rp_fetch_server *server)
 {
-    struct rp_chunk whole = rp_chunk_of(server->ack);
-    push(server, RP_SERVE_DO_SEND)->chunk =
-        rp_chunk_slice(whole, server->sent_bytes, whole.length_bytes - server->sent_bytes);
+    struct rp_serve_action *action = push(server, RP_SERVE_DO_SEND);
+    action->chunk = server->unsent;
+    action->body_bytes = server->state == SERVER_SENDING ? server->unsent.length_bytes : 0;
     server->is_send_outstanding = true;
 }
 
@@ -185,7 +172,8 @@ static int build_ack(struct rp_fetch_server *server, const struct rp_fetch_file_
     rp_buffer_init(&buffer, server->alloc, RP_FRAME_LENGTH_MAX + 4);
     int error = rp_message_encode(server->traits, &message, &buffer);
     if (error == 0) {
-        error = rp_block_copy(server->alloc, rp_buffer_view(&buffer), &server->ack);
+        error = rp_block_copy(server->alloc, rp_buffer_view(&buffer), &server->unsent.block);
+        server->unsent.length_bytes = buffer.length_bytes;
     }
     rp_buffer_clear(&buffer);
     return error;
@@ -230,7 +218,7 @@ static void refuse_with_text(struct rp_fetch_server *server, enum rp_serve_refus
     }
     server->state = SERVER_REFUSING;
     server->deadline_ns = rp_time_add(now_ns, RP_SERVE_ERROR_ACK_TIMEOUT_NS);
-    offer_ack(server);
+    offer_unsent(server);
 }
 
 static void refuse(struct rp_fetch_server *server, enum rp_serve_refusal refusal, rp_time_ns now_ns)
@@ -299,7 +287,7 @@ static void accept(struct rp_fetch_server *server, rp_time_ns now_ns)
     }
     server->state = SERVER_ACKING;
     server->deadline_ns = rp_time_add(now_ns, RP_SERVE_ACK_TIMEOUT_NS);
-    offer_ack(server);
+    offer_unsent(server);
 }
 
 /* ---- Release differences ---------------------------------------------------------------------- */
@@ -375,13 +363,6 @@ static enum rp_serve_refusal check_mac(const struct rp_fetch_server *server,
     return is_replay(server, facts, message) ? RP_SERVE_REFUSED_REPLAY : RP_SERVE_REFUSED_NOT;
 }
 
-static enum rp_serve_refusal check_caller(const struct rp_fetch_server *server,
-                                          const struct rp_serve_facts *facts,
-                                          const struct rp_fetch_file *message)
-{
-    return facts->auth == NULL ? RP_SERVE_REFUSED_NO_SECRET : check_mac(server, facts, message);
-}
-
 static enum rp_serve_refusal check_manifest(struct rp_fetch_server *server,
                                             const struct rp_serve_facts *facts, struct rp_view path)
 {
@@ -428,7 +409,9 @@ static void on_start(struct rp_fetch_server *server, const struct rp_serve_event
 {
     const struct rp_fetch_file *message = event->message;
     server->serve_timeout_ns = event->facts->serve_timeout_ns;
-    enum rp_serve_refusal refusal = check_caller(server, event->facts, message);
+    enum rp_serve_refusal refusal = event->facts->auth == NULL
+                                        ? RP_SERVE_REFUSED_NO_SECRET
+                                        : check_mac(server, event->facts, message);
     if (refusal != RP_SERVE_REFUSED_NOT) {
         refuse(server, refusal, event->now_ns);
         return;
@@ -528,15 +511,6 @@ static void on_opened(struct rp_fetch_server *server, const struct rp_serve_even
     }
 }
 
-static void offer_body(struct rp_fetch_server *server)
-{
-    struct rp_serve_action *action = push(server, RP_SERVE_DO_SEND);
-    action->chunk = rp_chunk_slice(server->body, server->sent_bytes,
-                                   server->body.length_bytes - server->sent_bytes);
-    action->body_bytes = action->chunk.length_bytes;
-    server->is_send_outstanding = true;
-}
-
 static void on_read(struct rp_fetch_server *server, const struct rp_serve_event *event)
 {
     size_t length = event->chunk.length_bytes;
@@ -552,11 +526,10 @@ static void on_read(struct rp_fetch_server *server, const struct rp_serve_event 
     }
     server->remaining -= is_announced(server) ? length : 0;
     rp_block_retain(event->chunk.block);
-    rp_block_release(server->body.block);
-    server->body = event->chunk;
-    server->sent_bytes = 0;
+    rp_block_release(server->unsent.block);
+    server->unsent = event->chunk;
     server->state = SERVER_SENDING;
-    offer_body(server);
+    offer_unsent(server);
 }
 
 /* ---- Sending ---------------------------------------------------------------------------------- */
@@ -596,25 +569,19 @@ static void on_sent(struct rp_fetch_server *server, const struct rp_serve_event 
         return;
     }
     server->is_send_outstanding = false;
-    bool is_body = server->state == SERVER_SENDING;
-    size_t length = is_body ? server->body.length_bytes : server->ack->length_bytes;
-    RP_ASSERT(event->taken_bytes <= length - server->sent_bytes);
-    server->sent_bytes += event->taken_bytes;
-    server->body_bytes += is_body ? event->taken_bytes : 0;
-    if (server->sent_bytes == length) {
+    size_t taken = event->taken_bytes;
+    RP_ASSERT(taken <= server->unsent.length_bytes);
+    server->unsent = rp_chunk_slice(server->unsent, taken, server->unsent.length_bytes - taken);
+    server->body_bytes += server->state == SERVER_SENDING ? taken : 0;
+    if (server->unsent.length_bytes == 0) {
         on_all_sent(server, event->now_ns);
     }
 }
 
 static void on_writable(struct rp_fetch_server *server)
 {
-    if (!is_sending(server) || server->is_send_outstanding) {
-        return;
-    }
-    if (server->state == SERVER_SENDING) {
-        offer_body(server);
-    } else {
-        offer_ack(server);
+    if (is_sending(server) && !server->is_send_outstanding) {
+        offer_unsent(server);
     }
 }
 

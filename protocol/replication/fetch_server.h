@@ -153,16 +153,14 @@ bool rp_fetch_server_next(struct rp_fetch_server *server, struct rp_serve_action
  * RP_TIME_NEVER before START and after the end. */
 rp_time_ns rp_fetch_server_deadline(const struct rp_fetch_server *server);
 
-/* The entry being served, NULL before check 5 passed: to find the servers of a path that the
- * manifest loses. Borrowed. */
 /* The path whose registration it waits for; empty: none. */
 struct rp_view rp_fetch_server_awaited(const struct rp_fetch_server *server);
+/* The entry being served, NULL before check 5 passed: to find the servers of a path that the
+ * manifest loses. Borrowed. */
 const struct rp_file_entry *rp_fetch_server_entry(const struct rp_fetch_server *server);
 /* The offset asked for; 0 in releases without offsets. */
 uint64_t rp_fetch_server_offset(const struct rp_fetch_server *server);
 
 const char *rp_serve_refusal_name(enum rp_serve_refusal refusal);
-/* "served", "refused", "cut_short", "peer_gone", "timed_out", "cancelled", "no_memory". */
-const char *rp_serve_outcome_name(enum rp_serve_outcome outcome);
 
 #endif

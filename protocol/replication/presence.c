@@ -1,7 +1,6 @@
 #include "protocol/replication/presence.h"
 
 #include "protocol/base/error.h"
-#include "protocol/base/panic.h"
 #include "protocol/base/table.h"
 
 /* The object that was hashed, and as what. The size is the entry's. */
@@ -95,7 +94,7 @@ static struct slot *find(const struct rp_presence *presence, struct rp_view path
     }
 }
 
-static const struct record *lookup(const struct rp_presence *presence, struct rp_view path)
+static struct record *lookup(const struct rp_presence *presence, struct rp_view path)
 {
     return presence->record_count == 0 ? NULL
                                        : record_at(presence, find(presence, path, hash_of(path)));
@@ -103,12 +102,12 @@ static const struct record *lookup(const struct rp_presence *presence, struct rp
 
 /* Files are mostly judged in the order in which they came. The next record is at hand then, while a
  * slot lies anywhere in memory. */
-static const struct record *lookup_next(struct rp_presence *presence, struct rp_view path)
+static struct record *lookup_next(struct rp_presence *presence, struct rp_view path)
 {
     size_t row = presence->next_judged;
     bool is_next =
         row < presence->record_count && rp_view_equal(presence->records[row].entry->path, path);
-    const struct record *record = is_next ? &presence->records[row] : lookup(presence, path);
+    struct record *record = is_next ? &presence->records[row] : lookup(presence, path);
     if (record != NULL) {
         presence->next_judged = (size_t)(record - presence->records) + 1;
     }
@@ -220,12 +219,6 @@ void rp_presence_forget(struct rp_presence *presence, struct rp_view path)
 
 /* ---- Verdicts --------------------------------------------------------------------------------- */
 
-static bool is_same_version(const struct rp_file_entry *left, const struct rp_file_entry *right)
-{
-    return left == right ||
-           (left->size_bytes == right->size_bytes && rp_view_equal(left->sha256, right->sha256));
-}
-
 static bool is_right_size(const struct rp_file_entry *entry, const struct rp_store_stat *stat)
 {
     return entry->size_bytes >= 0 && stat->size_bytes == (uint64_t)entry->size_bytes;
@@ -256,15 +249,15 @@ static enum rp_presence_verdict judge_content(struct rp_presence *presence,
     if (!stat->is_present || !is_right_size(entry, stat)) {
         return judge_absent(presence, entry->path, stat);
     }
-    const struct record *record = lookup_next(presence, entry->path);
-    bool is_known =
-        record != NULL && is_same_version(record->entry, entry) && is_of_object(record, stat);
+    struct record *record = lookup_next(presence, entry->path);
+    bool is_known = record != NULL && rp_file_entry_same_content(record->entry, entry) &&
+                    is_of_object(record, stat);
     if (!is_known) {
         return RP_PRESENCE_HASH_NEEDED;
     }
     /* A file is stored before it is registered, so its record may hold a private copy of the manifest's entry. */
     const struct rp_file_entry *former = record->entry;
-    presence->records[record - presence->records].entry = rp_file_entry_retain(entry);
+    record->entry = rp_file_entry_retain(entry);
     rp_file_entry_release(former);
     return RP_PRESENCE_PRESENT;
 }
@@ -335,14 +328,14 @@ void rp_presence_verified(struct rp_presence *presence, const struct rp_file_ent
 bool rp_presence_holds(const struct rp_presence *presence, const struct rp_file_entry *entry)
 {
     const struct record *record = lookup(presence, entry->path);
-    return record != NULL && is_same_version(record->entry, entry);
+    return record != NULL && rp_file_entry_same_content(record->entry, entry);
 }
 
 void rp_presence_stamp(struct rp_presence *presence, struct rp_view path, rp_time_ns now_ns)
 {
-    const struct record *record = lookup(presence, path);
+    struct record *record = lookup(presence, path);
     if (record != NULL) {
-        presence->records[record - presence->records].hashed_ns = now_ns;
+        record->hashed_ns = now_ns;
     }
 }
 
@@ -350,11 +343,12 @@ bool rp_presence_is_fresh(const struct rp_presence *presence, const struct rp_fi
                           rp_time_ns since_ns)
 {
     const struct record *record = lookup(presence, entry->path);
-    return record != NULL && is_same_version(record->entry, entry) && record->hashed_ns > since_ns;
+    return record != NULL && rp_file_entry_same_content(record->entry, entry) &&
+           record->hashed_ns > since_ns;
 }
 
 bool rp_presence_holds_other(const struct rp_presence *presence, const struct rp_file_entry *entry)
 {
     const struct record *record = lookup(presence, entry->path);
-    return record != NULL && !is_same_version(record->entry, entry);
+    return record != NULL && !rp_file_entry_same_content(record->entry, entry);
 }

@@ -47,29 +47,15 @@ void rp_progress_free(struct rp_progress *progress)
 
 /* ---- Files ----------------------------------------------------------------------------------------- */
 
-static bool ensure_file_capacity(struct rp_progress *progress)
-{
-    if (progress->count < progress->count_max) {
-        return true;
-    }
-    size_t count_max = progress->count_max == 0 ? 64 : progress->count_max * 2;
-    struct checked_file *files =
-        rp_resize(progress->alloc, progress->files, count_max * sizeof *files);
-    if (files == NULL) {
-        return false;
-    }
-    progress->files = files;
-    progress->count_max = count_max;
-    return true;
-}
-
 void rp_progress_add(struct rp_progress *progress, const struct rp_file_entry *entry,
                      const struct rp_store_stat *stat)
 {
-    if (ensure_file_capacity(progress)) {
-        progress->files[progress->count] =
+    struct checked_file *files = rp_grow(progress->alloc, progress->files, &progress->count_max,
+                                         progress->count, sizeof *files);
+    if (files != NULL) {
+        progress->files = files;
+        files[progress->count++] =
             (struct checked_file){rp_file_entry_retain(entry), stat->identity, stat->mtime_unix_ns};
-        progress->count += 1;
     }
 }
 

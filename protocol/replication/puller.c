@@ -17,12 +17,6 @@ static const char *const COUNTER_NAMES[] = {
 #undef COUNTER_NAME
 };
 
-static const size_t COUNTER_OFFSETS[] = {
-#define COUNTER_OFFSET(name) offsetof(struct rp_pull_counters, name),
-    RP_PULL_COUNTER_TABLE(COUNTER_OFFSET)
-#undef COUNTER_OFFSET
-};
-
 const char *rp_pull_counter_name(size_t index)
 {
     RP_ASSERT(index < RP_PULL_COUNTER_COUNT);
@@ -33,7 +27,7 @@ uint64_t rp_pull_counter_value(const struct rp_pull_counters *counters, size_t i
 {
     RP_ASSERT(index < RP_PULL_COUNTER_COUNT);
     uint64_t value;
-    memcpy(&value, (const uint8_t *)counters + COUNTER_OFFSETS[index], sizeof value);
+    memcpy(&value, (const uint8_t *)counters + index * sizeof value, sizeof value);
     return value;
 }
 
@@ -74,13 +68,6 @@ void rp_puller_list_remove(struct job *job)
     RP_QUEUE_REMOVE(job->list->first, job->list->last, job);
     job->list->count -= 1;
     job->list = NULL;
-}
-
-/* `fresh` takes the place of `old`, which leaves the list. */
-static void list_replace(struct job *old, struct job *fresh)
-{
-    list_insert(old->list, old, fresh);
-    rp_puller_list_remove(old);
 }
 
 /* ---- Jobs ------------------------------------------------------------------------------------- */
@@ -157,7 +144,7 @@ void rp_puller_note_missing(struct rp_puller *puller, rp_time_ns now_ns)
 {
     puller->is_missing_any = true;
     puller->has_missed = true;
-    if (rp_puller_rescans(puller, RP_RESCAN_WHILE_MISSING) && !puller->is_stopped &&
+    if (puller->traits->rescan == RP_RESCAN_WHILE_MISSING && !puller->is_stopped &&
         !puller->is_rescanning && puller->rescan_deadline_ns == RP_TIME_NEVER) {
         puller->is_rescan_timed = true;
         puller->rescan_deadline_ns = next_rescan_ns(puller, now_ns);
@@ -173,17 +160,10 @@ void rp_puller_begin_rescan(struct rp_puller *puller)
     puller->counters.rescans += 1;
 }
 
-/* behaviour.md 10.4 */
-static void double_interval(struct rp_puller *puller)
-{
-    rp_time_ns doubled = puller->rescan_interval_ns * 2;
-    puller->rescan_interval_ns = doubled < RP_RESCAN_MAX_NS ? doubled : RP_RESCAN_MAX_NS;
-}
-
 /* As soon as may be, instead of when its time has come. */
-static void hasten_rescan(struct rp_puller *puller, rp_time_ns now_ns)
+void rp_puller_hasten_rescan(struct rp_puller *puller, rp_time_ns now_ns)
 {
-    if (!rp_puller_rescans(puller, RP_RESCAN_WHILE_MISSING) || !puller->is_missing_any ||
+    if (puller->traits->rescan != RP_RESCAN_WHILE_MISSING || !puller->is_missing_any ||
         puller->is_stopped) {
         return;
     }
@@ -205,7 +185,7 @@ static void hasten_rescan(struct rp_puller *puller, rp_time_ns now_ns)
 
 void rp_puller_walked(struct rp_puller *puller, rp_time_ns now_ns)
 {
-    if (rp_puller_rescans(puller, RP_RESCAN_INTERVAL) && !puller->is_stopped) {
+    if (puller->traits->rescan == RP_RESCAN_INTERVAL && !puller->is_stopped) {
         puller->rescan_deadline_ns = rp_time_add(now_ns, puller->rescan_period_ns);
     }
 }
@@ -220,7 +200,7 @@ void rp_puller_rescanned(struct rp_puller *puller, uint64_t missing_count, rp_ti
     if (puller->is_stopped) {
         return;
     }
-    if (rp_puller_rescans(puller, RP_RESCAN_INTERVAL)) {
+    if (puller->traits->rescan == RP_RESCAN_INTERVAL) {
         puller->is_missing_any = puller->has_missed;
         rp_puller_walked(puller, now_ns);
         return;
@@ -233,19 +213,16 @@ void rp_puller_rescanned(struct rp_puller *puller, uint64_t missing_count, rp_ti
     }
     puller->is_missing_any = true;
     if (puller->is_rescan_timed) {
-        double_interval(puller);
+        /* behaviour.md 10.4 */
+        rp_time_ns doubled = puller->rescan_interval_ns * 2;
+        puller->rescan_interval_ns = doubled < RP_RESCAN_MAX_NS ? doubled : RP_RESCAN_MAX_NS;
     }
     puller->is_rescan_timed = true;
     puller->rescan_deadline_ns = next_rescan_ns(puller, now_ns);
     if (puller->is_rescan_wanted) {
         puller->is_rescan_wanted = false;
-        hasten_rescan(puller, now_ns);
+        rp_puller_hasten_rescan(puller, now_ns);
     }
-}
-
-void rp_puller_peer_arrived(struct rp_puller *puller, rp_time_ns now_ns)
-{
-    hasten_rescan(puller, now_ns);
 }
 
 void rp_puller_peer_started(struct rp_puller *puller, rp_time_ns now_ns)
@@ -260,28 +237,11 @@ void rp_puller_note_room(struct rp_puller *puller, rp_time_ns now_ns)
 {
     if (puller->has_refused && puller->queue.count <= puller->queue_max / 2) {
         puller->has_refused = false;
-        hasten_rescan(puller, now_ns);
+        rp_puller_hasten_rescan(puller, now_ns);
     }
 }
 
 /* ---- Birth and death -------------------------------------------------------------------------- */
-
-static void apply_settings(struct rp_puller *puller, const struct rp_puller_settings *settings)
-{
-    puller->traits = settings->traits;
-    puller->worker_count = settings->worker_count == 0 ? 4 : settings->worker_count;
-    puller->queue_max = settings->queue_max == 0 ? 1024 : settings->queue_max;
-    puller->attempt_max = settings->attempt_max == 0 ? 3 : settings->attempt_max;
-    puller->backoff_first_ns =
-        settings->backoff_first_ns == 0 ? RP_BACKOFF_FIRST_NS : settings->backoff_first_ns;
-    puller->fetch_timeout_ns =
-        settings->fetch_timeout_ns == 0 ? 60 * RP_NS_PER_S : settings->fetch_timeout_ns;
-    puller->rescan_period_ns =
-        settings->rescan_period_ns == 0 ? RP_RESCAN_PERIOD_NS : settings->rescan_period_ns;
-    puller->rescan_deadline_ns = puller->peer_started_ns = RP_TIME_NEVER;
-    puller->rescan_interval_ns = RP_RESCAN_FIRST_NS;
-    puller->ready_first = puller->ready_last = RP_PULL_NO_WORKER;
-}
 
 static int make_workers(struct rp_puller *puller)
 {
@@ -311,7 +271,15 @@ int rp_puller_new(const struct rp_puller_settings *settings, const struct rp_all
     puller->alloc = alloc;
     memcpy(puller + 1, settings->self_id.bytes, id_length);
     puller->self_id = rp_view_make(puller + 1, id_length);
-    apply_settings(puller, settings);
+    puller->traits = settings->traits;
+    puller->worker_count = settings->worker_count;
+    puller->queue_max = settings->queue_max;
+    puller->attempt_max = settings->attempt_max;
+    puller->fetch_timeout_ns = settings->fetch_timeout_ns;
+    puller->rescan_period_ns = settings->rescan_period_ns;
+    puller->rescan_deadline_ns = puller->peer_started_ns = RP_TIME_NEVER;
+    puller->rescan_interval_ns = RP_RESCAN_FIRST_NS;
+    puller->ready_first = puller->ready_last = RP_PULL_NO_WORKER;
     rp_table_init(&puller->in_flight, alloc);
     rp_demotions_init(&puller->demotions, alloc);
     if (make_workers(puller) != 0) {
@@ -344,9 +312,7 @@ void rp_puller_free(struct rp_puller *puller)
     free_list(puller, &puller->pausing);
     free_list(puller, &puller->paused);
     free_list(puller, &puller->ended);
-    if (puller->lent != NULL) {
-        rp_file_entry_release(puller->lent);
-    }
+    rp_file_entry_release(puller->lent);
     rp_table_clear(&puller->in_flight);
     rp_demotions_clear(&puller->demotions);
     rp_release(puller->alloc, puller->workers);
@@ -416,11 +382,6 @@ static enum rp_announce_result drop(struct rp_puller *puller, rp_time_ns now_ns)
     return RP_ANNOUNCE_DROPPED;
 }
 
-bool rp_puller_is_same_content(const struct rp_file_entry *left, const struct rp_file_entry *right)
-{
-    return left->size_bytes == right->size_bytes && rp_view_equal(left->sha256, right->sha256);
-}
-
 static struct worker *worker_of(struct rp_puller *puller, const struct job *job)
 {
     return job->worker == RP_PULL_NO_WORKER ? NULL : &puller->workers[job->worker];
@@ -437,18 +398,14 @@ static bool is_served(struct rp_puller *puller, const struct job *job,
         return false;
     }
     /* Two versions in one batch have one LSN, and the one that is announced last counts. */
-    return entry->lsn < latest->entry->lsn || rp_puller_is_same_content(entry, latest->entry);
+    return entry->lsn < latest->entry->lsn || rp_file_entry_same_content(entry, latest->entry);
 }
 
 /* In the queue that of the older version; one that paused has none there. */
 static void take_place(struct rp_puller *puller, struct job *old, struct job *fresh)
 {
-    if (old->list == &puller->queue) {
-        list_replace(old, fresh);
-    } else {
-        rp_puller_list_remove(old);
-        rp_puller_list_append(&puller->queue, fresh);
-    }
+    list_insert(&puller->queue, old->list == &puller->queue ? old : puller->queue.last, fresh);
+    rp_puller_list_remove(old);
 }
 
 static enum rp_announce_result replace(struct rp_puller *puller, struct job *job,
@@ -511,6 +468,16 @@ static enum rp_announce_result enqueue(struct rp_puller *puller, const struct rp
     return RP_ANNOUNCE_QUEUED;
 }
 
+/* An own file that is taken for present without a look. */
+static bool skips_own(const struct rp_puller *puller, const struct rp_file_entry *entry,
+                      enum rp_announce_source source)
+{
+    enum rp_own_files rule = puller->traits->own_files;
+    bool is_trusted = rule == RP_OWN_FILES_SKIPPED ||
+                      (rule == RP_OWN_FILES_WALKED && source == RP_ANNOUNCE_APPLIED);
+    return is_trusted && rp_view_equal(entry->origin_node_id, puller->self_id);
+}
+
 /* behaviour.md 7.2 */
 void rp_puller_skip(struct rp_puller *puller)
 {
@@ -524,7 +491,7 @@ enum rp_announce_result rp_puller_announce(struct rp_puller *puller,
     if (puller->is_stopped) {
         return RP_ANNOUNCE_STOPPED;
     }
-    if (rp_puller_skips_own(puller, entry, source)) {
+    if (skips_own(puller, entry, source)) {
         puller->counters.skipped_self += 1;
         return RP_ANNOUNCE_SELF;
     }
@@ -543,7 +510,7 @@ enum rp_announce_result rp_puller_announce(struct rp_puller *puller,
 
 void rp_puller_deleted(struct rp_puller *puller, struct rp_view path, rp_time_ns now_ns)
 {
-    if (!rp_puller_hears_deletions(puller)) {
+    if (puller->traits->pull_membership != RP_PULL_MEMBERSHIP_HEARD) {
         return;
     }
     (void)rp_demotions_forget(&puller->demotions, path);
@@ -586,21 +553,9 @@ uint32_t rp_puller_worker_count(const struct rp_puller *puller)
     return puller->worker_count;
 }
 
-uint32_t rp_puller_busy_count(const struct rp_puller *puller)
-{
-    return puller->busy_count;
-}
-
 bool rp_puller_is_in_flight(const struct rp_puller *puller, struct rp_view path)
 {
     return rp_table_get(&puller->in_flight, path) != NULL;
-}
-
-const struct rp_file_entry *rp_puller_worker_entry(const struct rp_puller *puller, uint32_t worker)
-{
-    RP_ASSERT(worker < puller->worker_count);
-    const struct job *job = puller->workers[worker].job;
-    return job == NULL ? NULL : job->entry;
 }
 
 bool rp_puller_is_missing_any(const struct rp_puller *puller)

@@ -31,13 +31,10 @@ struct rp_puller;
 
 struct rp_puller_settings {
     const struct rp_traits *traits;
-    struct rp_view self_id;      /* copied */
-    uint32_t worker_count;       /* 0: 4 */
-    uint32_t queue_max;          /* 0: 1024 */
-    uint32_t attempt_max;        /* 0: 3 */
-    rp_time_ns backoff_first_ns; /* 0: RP_BACKOFF_FIRST_NS */
-    rp_time_ns fetch_timeout_ns; /* 0: 60 s; one try at one peer, publishing included */
-    rp_time_ns rescan_period_ns; /* 0: 300 s; RP_RESCAN_INTERVAL only */
+    struct rp_view self_id;                        /* copied */
+    uint32_t worker_count, queue_max, attempt_max; /* at least 1 */
+    rp_time_ns fetch_timeout_ns;                   /* one try at one peer, publishing included */
+    rp_time_ns rescan_period_ns;                   /* RP_RESCAN_INTERVAL only */
 };
 
 /* Errors: RP_ERR_NOMEM, RP_ERR_INVALID (no self id). Not started: announcements are queued already,
@@ -192,8 +189,8 @@ void rp_puller_rescanned(struct rp_puller *puller, uint64_t missing_count, rp_ti
  * later, and again a period after the end of each. */
 void rp_puller_walked(struct rp_puller *puller, rp_time_ns now_ns);
 
-/* A peer joined or became healthy: what is missing is looked for at once. */
-void rp_puller_peer_arrived(struct rp_puller *puller, rp_time_ns now_ns);
+/* Looks for missing files as soon as it may, for example because a peer has joined or become healthy. */
+void rp_puller_hasten_rescan(struct rp_puller *puller, rp_time_ns now_ns);
 
 /* A peer has started. DNS may lag behind its address, so rescans for what is missing now follow each other
  * after 2 s, 4 s, 8 s and so on. */
@@ -245,11 +242,8 @@ size_t rp_puller_queue_depth(const struct rp_puller *puller);
 /* Returns true if another file would be dropped, or would displace one that is between two attempts. */
 bool rp_puller_is_full(const struct rp_puller *puller);
 uint32_t rp_puller_worker_count(const struct rp_puller *puller);
-uint32_t rp_puller_busy_count(const struct rp_puller *puller);
 /* Queued or with a worker. */
 bool rp_puller_is_in_flight(const struct rp_puller *puller, struct rp_view path);
-/* The worker's job; NULL: idle. Borrowed until the next change. */
-const struct rp_file_entry *rp_puller_worker_entry(const struct rp_puller *puller, uint32_t worker);
 /* Something failed or was dropped since the last rescan that found nothing missing. */
 bool rp_puller_is_missing_any(const struct rp_puller *puller);
 /* A rescan is under way, or has its time. */

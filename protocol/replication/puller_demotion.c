@@ -1,18 +1,13 @@
 #include "protocol/replication/puller_demotion.h"
 
-struct demoted_peer {
-    struct rp_view name; /* owned bytes */
-};
-
 struct demoted_path {
-    struct rp_view path; /* owned bytes */
-    struct demoted_peer peers[RP_DEMOTION_PEER_MAX];
+    struct rp_view path;                        /* owned bytes */
+    struct rp_view peers[RP_DEMOTION_PEER_MAX]; /* their names; owned bytes */
     size_t peer_count;
 };
 
 void rp_demotions_init(struct rp_demotions *demotions, const struct rp_alloc *alloc)
 {
-    demotions->alloc = alloc;
     rp_table_init(&demotions->paths, alloc);
 }
 
@@ -38,7 +33,7 @@ static void free_path(const struct rp_alloc *alloc, struct demoted_path *record)
         return;
     }
     for (size_t i = 0; i < record->peer_count; i += 1) {
-        free_text(alloc, record->peers[i].name);
+        free_text(alloc, record->peers[i]);
     }
     free_text(alloc, record->path);
     rp_release(alloc, record);
@@ -49,8 +44,7 @@ void rp_demotions_clear(struct rp_demotions *demotions)
     size_t cursor = 0;
     struct demoted_path *record;
     while ((record = rp_table_next(&demotions->paths, &cursor)) != NULL) {
-        rp_table_remove(&demotions->paths, record->path);
-        free_path(demotions->alloc, record);
+        (void)rp_demotions_forget(demotions, record->path);
     }
     rp_table_clear(&demotions->paths);
 }
@@ -58,7 +52,7 @@ void rp_demotions_clear(struct rp_demotions *demotions)
 bool rp_demotions_forget(struct rp_demotions *demotions, struct rp_view path)
 {
     struct demoted_path *record = rp_table_remove(&demotions->paths, path);
-    free_path(demotions->alloc, record);
+    free_path(demotions->paths.alloc, record);
     return record != NULL;
 }
 
@@ -70,7 +64,7 @@ static struct rp_view name_of(const struct rp_pull_candidate *peer)
 
 static void remove_peer(const struct rp_alloc *alloc, struct demoted_path *record, size_t index)
 {
-    free_text(alloc, record->peers[index].name);
+    free_text(alloc, record->peers[index]);
     record->peer_count -= 1;
     memmove(&record->peers[index], &record->peers[index + 1],
             (record->peer_count - index) * sizeof record->peers[0]);
@@ -79,19 +73,10 @@ static void remove_peer(const struct rp_alloc *alloc, struct demoted_path *recor
 static size_t find_peer(const struct demoted_path *record, struct rp_view name)
 {
     size_t index = 0;
-    while (index < record->peer_count && !rp_view_equal(record->peers[index].name, name)) {
+    while (index < record->peer_count && !rp_view_equal(record->peers[index], name)) {
         index += 1;
     }
     return index;
-}
-
-static void forget_oldest(struct rp_demotions *demotions)
-{
-    size_t cursor = 0;
-    struct demoted_path *oldest = rp_table_next(&demotions->paths, &cursor);
-    if (oldest != NULL) {
-        (void)rp_demotions_forget(demotions, oldest->path);
-    }
 }
 
 static struct demoted_path *open_path(struct rp_demotions *demotions, size_t path_max,
@@ -102,18 +87,14 @@ static struct demoted_path *open_path(struct rp_demotions *demotions, size_t pat
         return record;
     }
     if (rp_table_count(&demotions->paths) >= path_max) {
-        forget_oldest(demotions);
+        size_t cursor = 0;
+        const struct demoted_path *oldest = rp_table_next(&demotions->paths, &cursor);
+        (void)rp_demotions_forget(demotions, oldest->path);
     }
-    record = rp_allocate_zeroed(demotions->alloc, sizeof *record);
-    if (record == NULL) {
-        return NULL;
-    }
-    if (!copy_text(demotions->alloc, path, &record->path)) {
-        rp_release(demotions->alloc, record);
-        return NULL;
-    }
-    if (rp_table_put(&demotions->paths, record->path, record, NULL) != 0) {
-        free_path(demotions->alloc, record);
+    record = rp_allocate_zeroed(demotions->paths.alloc, sizeof *record);
+    if (record == NULL || !copy_text(demotions->paths.alloc, path, &record->path) ||
+        rp_table_put(&demotions->paths, record->path, record, NULL) != 0) {
+        free_path(demotions->paths.alloc, record);
         return NULL;
     }
     return record;
@@ -124,16 +105,16 @@ void rp_demotions_add(struct rp_demotions *demotions, size_t path_max, struct rp
 {
     struct rp_view name;
     struct demoted_path *record = open_path(demotions, path_max, path);
-    if (record == NULL || !copy_text(demotions->alloc, name_of(peer), &name)) {
+    if (record == NULL || !copy_text(demotions->paths.alloc, name_of(peer), &name)) {
         return;
     }
     size_t known = find_peer(record, name);
     if (known < record->peer_count) {
-        remove_peer(demotions->alloc, record, known);
+        remove_peer(demotions->paths.alloc, record, known);
     } else if (record->peer_count == RP_DEMOTION_PEER_MAX) {
-        remove_peer(demotions->alloc, record, 0);
+        remove_peer(demotions->paths.alloc, record, 0);
     }
-    record->peers[record->peer_count].name = name;
+    record->peers[record->peer_count] = name;
     record->peer_count += 1;
 }
 
@@ -155,6 +136,6 @@ void rp_demotions_order(const struct rp_demotions *demotions, struct rp_view pat
 {
     const struct demoted_path *record = rp_table_get(&demotions->paths, path);
     for (size_t i = 0; record != NULL && i < record->peer_count; i += 1) {
-        move_to_end(candidates, count, record->peers[i].name);
+        move_to_end(candidates, count, record->peers[i]);
     }
 }

@@ -10,15 +10,14 @@
 #define RP_DEMOTION_PEER_MAX 16
 
 struct rp_demotions {
-    const struct rp_alloc *alloc; /* borrowed */
-    struct rp_table paths;        /* path -> owned record */
+    struct rp_table paths; /* path -> owned record */
 };
 
 void rp_demotions_init(struct rp_demotions *demotions, const struct rp_alloc *alloc);
 void rp_demotions_clear(struct rp_demotions *demotions);
 
 /* The peer goes to the very end for this path. A lack of memory leaves it where it was. At most `path_max`
- * paths are remembered. */
+ * paths are remembered, which is at least 1. */
 void rp_demotions_add(struct rp_demotions *demotions, size_t path_max, struct rp_view path,
                       const struct rp_pull_candidate *peer);
 /* False: nobody sent wrong bytes for it. */

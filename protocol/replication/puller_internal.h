@@ -61,7 +61,7 @@ struct rp_puller {
     struct rp_view self_id; /* owned bytes */
     uint32_t worker_count, attempt_max;
     size_t queue_max;
-    rp_time_ns backoff_first_ns, fetch_timeout_ns;
+    rp_time_ns fetch_timeout_ns;
     bool is_started, is_stopped;
     struct job_list queue;
     struct job_list pausing; /* the node has not been told yet */
@@ -99,16 +99,10 @@ void rp_puller_forget_in_flight(struct rp_puller *puller, struct job *job);
 void rp_puller_begin_rescan(struct rp_puller *puller);
 /* After jobs left the queue: files that it refused may have room now. */
 void rp_puller_note_room(struct rp_puller *puller, rp_time_ns now_ns);
-bool rp_puller_is_same_content(const struct rp_file_entry *left, const struct rp_file_entry *right);
 
 /* ---- puller_worker.c ---- */
 
 bool rp_puller_is_versioned(const struct rp_puller *puller);
-/* An own file that is taken for present without a look. */
-bool rp_puller_skips_own(const struct rp_puller *puller, const struct rp_file_entry *entry,
-                         enum rp_announce_source source);
-bool rp_puller_rescans(const struct rp_puller *puller, enum rp_rescan rule);
-bool rp_puller_hears_deletions(const struct rp_puller *puller);
 /* All jobs without a worker. */
 size_t rp_puller_waiting_count(const struct rp_puller *puller);
 /* Gives queued jobs to idle workers. */

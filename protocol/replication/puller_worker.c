@@ -10,21 +10,6 @@ bool rp_puller_is_versioned(const struct rp_puller *puller)
     return puller->traits->dedup == RP_DEDUP_VERSION;
 }
 
-bool rp_puller_skips_own(const struct rp_puller *puller, const struct rp_file_entry *entry,
-                         enum rp_announce_source source)
-{
-    enum rp_own_files rule = puller->traits->own_files;
-    bool is_trusted = rule == RP_OWN_FILES_SKIPPED ||
-                      (rule == RP_OWN_FILES_WALKED && source == RP_ANNOUNCE_APPLIED);
-    return is_trusted && rp_view_equal(entry->origin_node_id, puller->self_id);
-}
-
-/* behaviour.md 7.3: a job that found no peer at all in its last attempt. */
-static bool no_peers_fails(const struct rp_puller *puller)
-{
-    return puller->traits->no_peers == RP_NO_PEERS_FAILS;
-}
-
 /* behaviour.md 7.3: only a puller that walks several peers tells a cancelled try from a failed one. */
 static bool ends_when_cancelled(const struct rp_puller *puller)
 {
@@ -47,21 +32,6 @@ static struct mismatch_rule mismatch_rule(const struct rp_traits *traits)
         [RP_MISMATCH_DEMOTES_PEER] = {.count_max = 1, .is_demoting = true, .path_max = 4096},
     };
     return RULES[traits->after_mismatch];
-}
-
-bool rp_puller_hears_deletions(const struct rp_puller *puller)
-{
-    return puller->traits->pull_membership == RP_PULL_MEMBERSHIP_HEARD;
-}
-
-bool rp_puller_rescans(const struct rp_puller *puller, enum rp_rescan rule)
-{
-    return puller->traits->rescan == rule;
-}
-
-static bool frees_worker(const struct rp_puller *puller)
-{
-    return puller->traits->backoff == RP_BACKOFF_FREES_WORKER;
 }
 
 /* behaviour.md 7.6: the first attempt never looks for what an earlier pull left. */
@@ -225,9 +195,9 @@ static void end_worker(struct rp_puller *puller, struct worker *worker,
 }
 
 /* behaviour.md 7.3: first * 2^(attempt - 1), capped. */
-static rp_time_ns backoff(const struct rp_puller *puller, uint32_t attempt)
+static rp_time_ns backoff(uint32_t attempt)
 {
-    rp_time_ns wait_ns = puller->backoff_first_ns;
+    rp_time_ns wait_ns = RP_BACKOFF_FIRST_NS;
     for (uint32_t i = 1; i < attempt && wait_ns < RP_BACKOFF_MAX_NS; i += 1) {
         wait_ns *= 2;
     }
@@ -249,8 +219,8 @@ static void pause_job(struct rp_puller *puller, struct worker *worker, rp_time_n
 
 static void back_off(struct rp_puller *puller, struct worker *worker, rp_time_ns now_ns)
 {
-    rp_time_ns due_ns = rp_time_add(now_ns, backoff(puller, worker->job->attempt));
-    if (frees_worker(puller) && !worker->job->has_sunk) {
+    rp_time_ns due_ns = rp_time_add(now_ns, backoff(worker->job->attempt));
+    if (puller->traits->backoff == RP_BACKOFF_FREES_WORKER && !worker->job->has_sunk) {
         pause_job(puller, worker, due_ns, now_ns);
     } else {
         enter(puller, worker, WORKER_BACKOFF, due_ns);
@@ -268,15 +238,12 @@ static void fail_attempt(struct rp_puller *puller, struct worker *worker, rp_tim
 
 static bool end_if_abandoned(struct rp_puller *puller, struct worker *worker, rp_time_ns now_ns)
 {
-    if (worker->abandonment == ABANDON_STOP) {
-        end_worker(puller, worker, RP_PULL_CANCELLED, now_ns);
-        return true;
+    bool is_stop = worker->abandonment == ABANDON_STOP;
+    if (!is_stop && worker->abandonment != ABANDON_OBSOLETE) {
+        return false;
     }
-    if (worker->abandonment == ABANDON_OBSOLETE) {
-        end_worker(puller, worker, RP_PULL_OBSOLETE, now_ns);
-        return true;
-    }
-    return false;
+    end_worker(puller, worker, is_stop ? RP_PULL_CANCELLED : RP_PULL_OBSOLETE, now_ns);
+    return true;
 }
 
 /* Asks the node to give up, or ends the job at once where nothing is out. */
@@ -383,10 +350,8 @@ bool rp_puller_next(struct rp_puller *puller, struct rp_pull_action *action_out)
 {
     memset(action_out, 0, sizeof *action_out);
     action_out->worker = RP_PULL_NO_WORKER;
-    if (puller->lent != NULL) {
-        rp_file_entry_release(puller->lent);
-        puller->lent = NULL;
-    }
+    rp_file_entry_release(puller->lent);
+    puller->lent = NULL;
     if (puller->ended.count > 0) {
         give_end(puller, action_out);
         return true;
@@ -457,7 +422,8 @@ static void try_candidate(struct rp_puller *puller, struct worker *worker, rp_ti
 static void found_no_peers(struct rp_puller *puller, struct worker *worker, rp_time_ns now_ns)
 {
     puller->counters.peer_lookup_failure += 1;
-    if (no_peers_fails(puller)) {
+    /* behaviour.md 7.3: a job that found no peer at all in its last attempt. */
+    if (puller->traits->no_peers == RP_NO_PEERS_FAILS) {
         fail_attempt(puller, worker, now_ns);
     } else {
         back_off(puller, worker, now_ns); /* after the last attempt too; see on_backoff_over */
@@ -508,13 +474,6 @@ void rp_puller_resolved(struct rp_puller *puller, uint32_t index,
     }
 }
 
-static void count_try(struct rp_puller *puller, enum rp_pull_try result)
-{
-    puller->counters.checksum_mismatch += result == RP_TRY_CHECKSUM_MISMATCH;
-    puller->counters.bad_offset_server += result == RP_TRY_BAD_OFFSET;
-    puller->counters.bad_offset_backend += result == RP_TRY_BAD_OFFSET_BACKEND;
-}
-
 void rp_puller_sunk(struct rp_puller *puller, uint32_t index, uint64_t byte_offset,
                     uint64_t sunk_bytes)
 {
@@ -559,7 +518,9 @@ void rp_puller_fetched(struct rp_puller *puller, uint32_t index, enum rp_pull_tr
 {
     struct worker *worker = answering(puller, index, WORKER_FETCHING);
     bool is_late = worker->abandonment == ABANDON_TIMEOUT;
-    count_try(puller, result);
+    puller->counters.checksum_mismatch += result == RP_TRY_CHECKSUM_MISMATCH;
+    puller->counters.bad_offset_server += result == RP_TRY_BAD_OFFSET;
+    puller->counters.bad_offset_backend += result == RP_TRY_BAD_OFFSET_BACKEND;
     if (result == RP_TRY_OK) {
         (void)rp_demotions_forget(&puller->demotions, worker->job->entry->path);
         end_worker(puller, worker, RP_PULL_PULLED, now_ns);
@@ -592,7 +553,7 @@ bool rp_puller_may_publish(const struct rp_puller *puller, uint32_t index,
         return true;
     }
     return worker->abandonment == ABANDON_NOT && manifest_entry != NULL &&
-           rp_puller_is_same_content(manifest_entry, worker->job->entry);
+           rp_file_entry_same_content(manifest_entry, worker->job->entry);
 }
 
 void rp_puller_publishing(struct rp_puller *puller, uint32_t index, rp_time_ns now_ns)

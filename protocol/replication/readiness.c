@@ -221,19 +221,14 @@ static void clear_trouble(struct rp_readiness *readiness, struct mark *mark)
     set(&mark->was_dropped, &readiness->dropped_count, false);
 }
 
-int rp_readiness_tag(struct rp_readiness *readiness, struct rp_view path)
+void rp_readiness_tag(struct rp_readiness *readiness, struct rp_view path)
 {
     struct mark *mark = open_mark(readiness, path);
     if (mark == NULL) {
-        return RP_ERR_NOMEM;
+        readiness->unmarked_drops += 1;
+        return;
     }
     set_tagged(readiness, mark, true);
-    return 0;
-}
-
-void rp_readiness_untaggable(struct rp_readiness *readiness)
-{
-    readiness->unmarked_drops += 1;
 }
 
 bool rp_readiness_has_untagged(const struct rp_readiness *readiness)
@@ -253,19 +248,15 @@ void rp_readiness_dropped(struct rp_readiness *readiness, struct rp_view path)
 
 void rp_readiness_announced(struct rp_readiness *readiness, struct rp_view path)
 {
-    if (!is_careful(readiness) || readiness->has_barrier || !readiness->has_puller) {
-        return;
-    }
-    if (rp_readiness_tag(readiness, path) != 0) {
-        rp_readiness_untaggable(readiness);
+    if (is_careful(readiness) && readiness->has_puller && !readiness->has_barrier) {
+        rp_readiness_tag(readiness, path);
     }
 }
 
 void rp_readiness_lost(struct rp_readiness *readiness, struct rp_view path)
 {
-    if (is_careful(readiness) && readiness->has_puller && !readiness->was_ready &&
-        rp_readiness_tag(readiness, path) != 0) {
-        rp_readiness_untaggable(readiness);
+    if (is_careful(readiness) && readiness->has_puller && !readiness->was_ready) {
+        rp_readiness_tag(readiness, path);
     }
 }
 
@@ -447,8 +438,8 @@ bool rp_readiness_lacks_failed_only(const struct rp_readiness *readiness)
     }
     return is_careful(readiness) && readiness->is_started && !readiness->is_stopped &&
            readiness->has_barrier && readiness->is_vote_settled && readiness->is_walk_complete &&
-           readiness->tagged_count == 0 && rp_readiness_dropped_count(readiness) == 0 &&
-           readiness->failed_count > 0;
+           readiness->tagged_count == 0 && readiness->dropped_count == 0 &&
+           readiness->unmarked_drops == 0 && readiness->failed_count > 0;
 }
 
 bool rp_readiness_next_failed(const struct rp_readiness *readiness, size_t *cursor,
@@ -526,31 +517,10 @@ struct rp_catchup_counters *rp_readiness_catchup(struct rp_readiness *readiness)
     return &readiness->catchup;
 }
 
-uint64_t rp_readiness_tagged_count(const struct rp_readiness *readiness)
-{
-    return readiness->tagged_count;
-}
-
-uint64_t rp_readiness_failed_count(const struct rp_readiness *readiness)
-{
-    return readiness->failed_count;
-}
-
-uint64_t rp_readiness_dropped_count(const struct rp_readiness *readiness)
-{
-    return readiness->dropped_count + readiness->unmarked_drops;
-}
-
 static const char *const STATUS_NAMES[] = {
 #define STATUS_NAME(name, is_time) #name,
     RP_CATCHUP_STATUS_TABLE(STATUS_NAME)
 #undef STATUS_NAME
-};
-
-static const size_t STATUS_OFFSETS[] = {
-#define STATUS_OFFSET(name, is_time) offsetof(struct rp_catchup_status, name),
-    RP_CATCHUP_STATUS_TABLE(STATUS_OFFSET)
-#undef STATUS_OFFSET
 };
 
 const char *rp_catchup_status_name(size_t index)
@@ -563,7 +533,7 @@ int64_t rp_catchup_status_value(const struct rp_catchup_status *status, size_t i
 {
     RP_ASSERT(index < RP_CATCHUP_STATUS_COUNT);
     int64_t value;
-    memcpy(&value, (const uint8_t *)status + STATUS_OFFSETS[index], sizeof value);
+    memcpy(&value, (const uint8_t *)status + index * sizeof value, sizeof value);
     return value;
 }
 
@@ -589,7 +559,7 @@ void rp_readiness_status(const struct rp_readiness *readiness,
     status_out->dropped = (int64_t)counters->dropped;
     status_out->catchup_inflight = (int64_t)readiness->tagged_count;
     status_out->catchup_failed = (int64_t)readiness->failed_count;
-    status_out->catchup_dropped = (int64_t)rp_readiness_dropped_count(readiness);
+    status_out->catchup_dropped = (int64_t)(readiness->dropped_count + readiness->unmarked_drops);
     status_out->queue_depth = (int64_t)counters->queue_depth;
     status_out->inflight_count = (int64_t)counters->inflight_count;
 }

@@ -33,10 +33,9 @@ void rp_readiness_free(struct rp_readiness *readiness);
 void rp_readiness_start(struct rp_readiness *readiness, bool has_puller);
 void rp_readiness_stop(struct rp_readiness *readiness); /* not ready from here on */
 
-/* Catch-up waits for this path. Idempotent. Errors: RP_ERR_NOMEM; the caller then calls
- * rp_readiness_untaggable, which keeps the gate shut until a rescan finds nothing missing. */
-RP_MUST_USE int rp_readiness_tag(struct rp_readiness *readiness, struct rp_view path);
-void rp_readiness_untaggable(struct rp_readiness *readiness);
+/* Catch-up waits for this path. Idempotent. Without memory the gate stays shut until a rescan finds
+ * nothing missing. */
+void rp_readiness_tag(struct rp_readiness *readiness, struct rp_view path);
 bool rp_readiness_has_untagged(const struct rp_readiness *readiness);
 /* The queue refused a path: untag it and, if it was tagged, record the drop. */
 void rp_readiness_dropped(struct rp_readiness *readiness, struct rp_view path);
@@ -162,8 +161,5 @@ int64_t rp_catchup_status_value(const struct rp_catchup_status *status, size_t i
 
 /* For the walk to count into. */
 struct rp_catchup_counters *rp_readiness_catchup(struct rp_readiness *readiness);
-uint64_t rp_readiness_tagged_count(const struct rp_readiness *readiness);
-uint64_t rp_readiness_failed_count(const struct rp_readiness *readiness);
-uint64_t rp_readiness_dropped_count(const struct rp_readiness *readiness);
 
 #endif

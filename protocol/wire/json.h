@@ -142,5 +142,7 @@ RP_MUST_USE int rp_wall_time_append(struct rp_buffer *text_out, struct rp_wall_t
 RP_MUST_USE int rp_wall_time_parse(struct rp_view text, struct rp_wall_time *time_out);
 /* Nanoseconds since 1970. A time beyond the years 1678 to 2262 is taken as the end of what the number can hold. */
 int64_t rp_wall_time_unix_ns(struct rp_wall_time time);
+/* Converts nanoseconds since 1970 to a time in UTC. */
+struct rp_wall_time rp_wall_time_of(int64_t unix_ns);
 
 #endif

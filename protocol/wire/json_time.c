@@ -208,6 +208,13 @@ int rp_wall_time_parse(struct rp_view text, struct rp_wall_time *time_out)
     return RP_OK;
 }
 
+struct rp_wall_time rp_wall_time_of(int64_t unix_ns)
+{
+    int64_t seconds = rp_floor_div(unix_ns, (int64_t)RP_NS_PER_S);
+    return (struct rp_wall_time){.unix_s = seconds,
+                                 .nsec = (int32_t)(unix_ns - seconds * (int64_t)RP_NS_PER_S)};
+}
+
 int64_t rp_wall_time_unix_ns(struct rp_wall_time time)
 {
     const int64_t second_max = INT64_MAX / (int64_t)RP_NS_PER_S - 1;

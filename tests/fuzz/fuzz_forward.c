@@ -357,8 +357,9 @@ static void answer_propose(struct world *world)
     struct rp_forward_server_event event = {.kind = RP_FORWARD_SERVER_EV_PROPOSED,
                                             .ticket = world->ticket};
     event.error = ERRORS[fuzz_below(world->input, sizeof ERRORS / sizeof ERRORS[0])];
-    event.apply_error = fuzz_byte(world->input) >= 240 ? RP_ERR_INVALID : 0;
-    world->requests[world->proposed].is_applied = event.error == 0 && event.apply_error == 0;
+    bool is_refused = fuzz_byte(world->input) >= 240;
+    event.error = event.error == 0 && is_refused ? RP_ERR_INVALID : event.error;
+    world->requests[world->proposed].is_applied = event.error == 0;
     world->is_proposing = false;
     step_server(world, event);
 }

@@ -286,12 +286,10 @@ static inline void server_receive(struct rp_view bytes)
         (struct rp_forward_server_event){.kind = RP_FORWARD_SERVER_EV_RECEIVED, .payload = bytes});
 }
 
-static inline void server_proposed(int error, int apply_error)
+static inline void server_proposed(int error)
 {
-    server_step((struct rp_forward_server_event){.kind = RP_FORWARD_SERVER_EV_PROPOSED,
-                                                 .ticket = server_ticket,
-                                                 .error = error,
-                                                 .apply_error = apply_error});
+    server_step((struct rp_forward_server_event){
+        .kind = RP_FORWARD_SERVER_EV_PROPOSED, .ticket = server_ticket, .error = error});
 }
 
 /* A request of the client, on its way: the bytes are in `sent`. */

@@ -7,6 +7,7 @@
 #include <stdio.h>
 
 #include "protocol/base/error.h"
+#include "protocol/config.h"
 #include "protocol/maintenance/reconcile.h"
 #include "tests/lib/test_alloc.h"
 
@@ -30,6 +31,7 @@ static struct {
     struct test_alloc memory;
     struct rp_reconcile_host host;
     struct rp_reconcile_settings settings;
+    char schedule[32];
     struct rp_reconcile *machine;
     rp_time_ns now_ns;
     int64_t wall_step_ns; /* how far the wall clock was put forward */
@@ -256,15 +258,10 @@ static void bench_stat(const struct rp_reconcile_action *action)
 static void bench_ask(const struct rp_reconcile_action *action)
 {
     struct rp_view path = action->entry->path;
-    enum rp_reconcile_holding holding = RP_RECONCILE_HELD_BY_NONE;
+    bool is_held = bench.held_path != NULL && rp_view_is(path, bench.held_path);
+    bool is_untold = bench.untold_path != NULL && rp_view_is(path, bench.untold_path);
     bench.ask_count += 1;
-    if (bench.held_path != NULL && rp_view_equal(path, rp_view_text(bench.held_path))) {
-        holding = RP_RECONCILE_HELD;
-    }
-    if (bench.untold_path != NULL && rp_view_equal(path, rp_view_text(bench.untold_path))) {
-        holding = RP_RECONCILE_UNTOLD;
-    }
-    rp_reconcile_asked(bench.machine, action->slot, holding, bench.now_ns);
+    rp_reconcile_asked(bench.machine, action->slot, is_held || is_untold, bench.now_ns);
 }
 
 static void bench_propose(const struct rp_reconcile_action *action)
@@ -349,12 +346,28 @@ static inline void bench_setup(void)
         .is_ready = bench_is_ready,
         .wall_unix_ns = bench_wall,
     };
+    /* The numbers and the schedule are the defaults of the configuration. */
+    struct rp_config config;
+    ck_assert_int_eq(rp_config_init(&config, &bench.memory.alloc), 0);
+    (void)snprintf(bench.schedule, sizeof bench.schedule, "%s", config.reconciliation_schedule);
     bench.settings = (struct rp_reconcile_settings){
         .traits = rp_release_traits(RP_RELEASE_ARC),
         .host = &bench.host,
         .self_id = rp_view_text("self"),
         .is_enabled = true,
+        .schedule = rp_view_text(bench.schedule),
+        .grace_ns = config.reconciliation_grace_ns,
+        .skew_ns = config.reconciliation_skew_ns,
+        .list_timeout_ns = config.reconciliation_list_timeout_ns,
+        .run_timeout_ns = config.reconciliation_run_timeout_ns,
+        .manifest_cap = config.reconciliation_manifest_cap,
+        .delete_cap = config.reconciliation_delete_cap,
+        .batch = config.reconciliation_batch,
+        .sample_max = config.reconciliation_sample,
+        .root_walk_max = config.reconciliation_root_walk,
+        .recheck_max = config.reconciliation_rechecks,
     };
+    rp_config_clear(&config);
 }
 
 static inline void bench_new(enum rp_release release)

@@ -430,19 +430,14 @@ static void begin_grace(struct delete_worker *worker, struct queued_delete *item
 
 static void on_queued_removed(void *owner, int error);
 
-static void skip_registered(struct delete_worker *worker)
+static void remove_next(struct delete_worker *worker)
 {
     struct rp_node *node = worker->node;
+    struct node_deletes *deletes = node->deletes;
     while (is_listed(node) && worker->batch != NULL &&
            rp_manifest_file(node->manifest, worker->batch->entry->path) != NULL) {
         drop_first(node, &worker->batch);
     }
-}
-
-static void remove_next(struct delete_worker *worker)
-{
-    struct node_deletes *deletes = worker->node->deletes;
-    skip_registered(worker);
     struct queued_delete *item = deletes->queue;
     if (worker->batch != NULL) {
         node_file_remove(&worker->call, on_queued_removed, worker->batch->entry->path, "deleted");
@@ -455,27 +450,19 @@ static void remove_next(struct delete_worker *worker)
     }
 }
 
-/* What a pull has staged goes as well. */
-static bool remove_part(struct delete_worker *worker)
-{
-    struct rp_node *node = worker->node;
-    worker->is_file_gone = !worker->is_file_gone && is_listed(node) && !node->is_dead;
-    if (worker->is_file_gone) {
-        node_file_remove(&worker->call, on_queued_removed,
-                         node_part_file_name(node, worker->batch->entry->path), NULL);
-    }
-    return worker->is_file_gone;
-}
-
 static void on_queued_removed(void *owner, int error)
 {
     (void)error; /* the copy stays */
     struct delete_worker *worker = owner;
-    if (remove_part(worker)) {
+    struct rp_node *node = worker->node;
+    worker->is_file_gone = !worker->is_file_gone && is_listed(node) && !node->is_dead;
+    if (worker->is_file_gone) { /* what a pull has staged goes as well */
+        node_file_remove(&worker->call, on_queued_removed,
+                         node_part_file_name(node, worker->batch->entry->path), NULL);
         return;
     }
-    drop_first(worker->node, &worker->batch);
-    if (!worker->node->is_dead) {
+    drop_first(node, &worker->batch);
+    if (!node->is_dead) {
         remove_next(worker);
     }
 }

@@ -139,10 +139,8 @@ void node_file_remove(struct node_call *call, node_done_fn *done, struct rp_view
                       const char *why)
 {
     struct rp_node *node = call->node;
-    struct rp_observation seen = {.kind = RP_SEE_REMOVED, .path = path};
     if (why != NULL) {
-        seen.code = rp_view_text(why);
-        node_see(node, &seen);
+        NODE_SEE(node, .kind = RP_SEE_REMOVED, .path = path, .code = rp_view_text(why));
     }
     rp_presence_forget(node->presence, path);
     NODE_STORE(remove, call, done, path);

@@ -19,38 +19,34 @@ static void close_file_and_complete(struct node_note *note, int error)
     call_done_callback(note, error == 0 && node_is_ended(node) ? RP_ERR_STOPPED : error);
 }
 
-static void read_next_chunk(struct node_note *note);
+static void on_read(void *owner, int error);
+
+static void read_next_chunk(struct node_note *note, int error)
+{
+    if (error != 0 || node_is_ended(note->call.node)) {
+        close_file_and_complete(note, error);
+    } else {
+        NODE_STORE(read, &note->call, on_read, note->handle, note->text.length_bytes,
+                   RP_BODY_CHUNK_BYTES);
+    }
+}
 
 static void on_read(void *owner, int error)
 {
     struct node_note *note = owner;
     struct rp_view piece = rp_chunk_view(note->call.request.chunk);
-    bool has_more = error == 0 && piece.length_bytes != 0 && !node_is_ended(note->call.node);
-    if (has_more) {
-        error = rp_buffer_append(&note->text, piece);
-    }
-    if (has_more && error == 0) {
-        read_next_chunk(note);
-    } else {
+    if (error != 0 || piece.length_bytes == 0 || node_is_ended(note->call.node)) {
         close_file_and_complete(note, error);
+    } else {
+        read_next_chunk(note, rp_buffer_append(&note->text, piece));
     }
-}
-
-static void read_next_chunk(struct node_note *note)
-{
-    NODE_STORE(read, &note->call, on_read, note->handle, note->text.length_bytes,
-               RP_BODY_CHUNK_BYTES);
 }
 
 static void on_read_opened(void *owner, int error)
 {
     struct node_note *note = owner;
     note->handle = error == 0 ? note->call.request.handle : 0;
-    if (error != 0 || node_is_ended(note->call.node)) {
-        close_file_and_complete(note, error);
-    } else {
-        read_next_chunk(note);
-    }
+    read_next_chunk(note, error);
 }
 
 void node_note_read(struct node_note *note, struct rp_view path, node_done_fn *done)

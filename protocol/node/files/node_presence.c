@@ -248,17 +248,10 @@ static struct rp_store_request *begin_call(struct node_check *check, node_done_f
 static void see(struct node_check *check, bool is_present, bool is_damaged)
 {
     const struct rp_file_entry *entry = check->entry;
-    struct rp_observation seen = {
-        .kind = is_present ? RP_SEE_PRESENT : RP_SEE_ABSENT,
-        .path = entry->path,
-        .sha256 = entry->sha256,
-        .size_bytes = entry->size_bytes,
-        .lsn = entry->lsn,
-        .code = rp_view_text(check->has_wrong_size ? "size" : NULL),
-        .value = is_damaged ? 1 : 0,
-        .value2 = check->offset_bytes, /* hashed for this verdict */
-    };
-    node_see(check->node, &seen);
+    NODE_SEE(check->node, .kind = is_present ? RP_SEE_PRESENT : RP_SEE_ABSENT, .path = entry->path,
+             .sha256 = entry->sha256, .size_bytes = entry->size_bytes, .lsn = entry->lsn,
+             .code = rp_view_text(check->has_wrong_size ? "size" : NULL), .value = is_damaged,
+             .value2 = check->offset_bytes); /* hashed for this verdict */
 }
 
 static void conclude(struct node_check *check, enum rp_presence_verdict verdict)
@@ -367,19 +360,18 @@ static void on_second_stat(void *owner, int error)
     bool is_same = error == 0 && again->is_present && again->identity == check->stat.identity &&
                    again->size_bytes == check->stat.size_bytes &&
                    again->mtime_unix_ns == check->stat.mtime_unix_ns;
-    if (!is_over(check, error) && !is_same &&
-        rp_presence_judge(check->node->presence, check->entry, again) == RP_PRESENCE_PRESENT) {
-        conclude(check,
-                 RP_PRESENCE_PRESENT); /* a repeated flush has stored the same bytes meanwhile */
-        return;
+    if (is_same && !check->is_cancelled) {
+        error = node_hash_open(check->node, &check->hash);
     }
-    if (is_over(check, error) || !is_same) {
+    if (is_over(check, error)) {
         conclude(check, RP_PRESENCE_ABSENT);
         return;
     }
-    if (node_hash_open(check->node, &check->hash) != 0) {
-        check->has_failed = true;
-        conclude(check, RP_PRESENCE_ABSENT);
+    if (!is_same) {
+        /* A repeated flush may have stored the same bytes meanwhile. */
+        bool is_present =
+            rp_presence_judge(check->node->presence, check->entry, again) == RP_PRESENCE_PRESENT;
+        conclude(check, is_present ? RP_PRESENCE_PRESENT : RP_PRESENCE_ABSENT);
         return;
     }
     rp_presence_hash_begins(check->node->presence, check->entry->path, &check->stat);
@@ -503,8 +495,8 @@ void node_check_clear(struct node_check *check)
     check->hash = NULL;
 }
 
-void node_presence_published(struct rp_node *node, const struct rp_file_entry *entry,
-                             const struct rp_store_stat *stat)
+void rp_node_has_stored(struct rp_node *node, const struct rp_file_entry *entry,
+                        const struct rp_store_stat *stat)
 {
     if (stat->is_present) {
         rp_presence_verified(node->presence, entry, stat);
@@ -521,17 +513,11 @@ void node_presence_stored(struct rp_node *node, const struct rp_file_record *fil
 {
     const struct rp_file_entry *entry = NULL;
     if (rp_file_entry_new(node->ports.alloc, file, 0, &entry) == 0) {
-        node_presence_published(node, entry, stat);
+        rp_node_has_stored(node, entry, stat);
         rp_file_entry_release(entry);
     } else {
         rp_presence_forget(node->presence, file->path);
     }
-}
-
-void rp_node_has_stored(struct rp_node *node, const struct rp_file_entry *entry,
-                        const struct rp_store_stat *stat)
-{
-    node_presence_published(node, entry, stat);
 }
 
 /* ---- The beginning of a file ---------------------------------------------------------------------- */
@@ -589,8 +575,6 @@ static void on_prefix_opened(void *owner, int error)
     read_prefix(prefix);
 }
 
-static void stat_prefix(struct node_prefix *prefix);
-
 static void on_prefix_stated(void *owner, int error)
 {
     struct node_prefix *prefix = owner;
@@ -598,7 +582,7 @@ static void on_prefix_stated(void *owner, int error)
     bool is_shown = error == 0 && stat->is_present;
     if (!is_shown && !prefix->is_part && !prefix->is_cancelled) {
         prefix->is_part = true;
-        stat_prefix(prefix);
+        NODE_STORE(stat, &prefix->call, on_prefix_stated, prefix_name(prefix));
         return;
     }
     bool is_usable = is_shown && (prefix->is_part || prefix->takes_final);
@@ -610,11 +594,6 @@ static void on_prefix_stated(void *owner, int error)
         return;
     }
     NODE_STORE(read_open, &prefix->call, on_prefix_opened, prefix_name(prefix));
-}
-
-static void stat_prefix(struct node_prefix *prefix)
-{
-    NODE_STORE(stat, &prefix->call, on_prefix_stated, prefix_name(prefix));
 }
 
 void node_prefix_init(struct node_prefix *prefix, struct rp_node *node, struct rp_hash *hash,
@@ -633,7 +612,7 @@ void node_prefix_begin(struct node_prefix *prefix, const struct rp_file_entry *e
     prefix->is_part = false;
     prefix->hashed_bytes = 0;
     prefix->deadline_ns = node_now(prefix->node) + RP_PREFIX_HASH_TIMEOUT_NS;
-    stat_prefix(prefix);
+    NODE_STORE(stat, &prefix->call, on_prefix_stated, prefix_name(prefix));
 }
 
 void node_prefix_cancel(struct node_prefix *prefix)

@@ -47,11 +47,7 @@ void node_check_again(struct node_check *check, const struct rp_file_entry *entr
 void node_check_cancel(struct node_check *check);
 /* Frees memory, also in the middle of a check. */
 void node_check_clear(struct node_check *check);
-/* A file was published whose bytes were all hashed on their way in; `stat` is of the published
- * file. */
-void node_presence_published(struct rp_node *node, const struct rp_file_entry *entry,
-                             const struct rp_store_stat *stat);
-/* The same for a file that has no entry yet. Out of memory: it is hashed when it is next checked. */
+/* Like rp_node_has_stored, for a file that has no entry yet. Out of memory: it is hashed when it is next checked. */
 void node_presence_stored(struct rp_node *node, const struct rp_file_record *file,
                           const struct rp_store_stat *stat);
 

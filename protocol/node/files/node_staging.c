@@ -16,6 +16,14 @@ struct node_sink_kind {
 
 /* ---- For all kinds -------------------------------------------------------------------------- */
 
+static rp_store_handle take_writer(struct node_sink *sink)
+{
+    rp_store_handle writer = sink->writer;
+    sink->writer = 0;
+    sink->size_bytes = 0;
+    return writer;
+}
+
 /* Ends the outstanding operation. */
 static void answer(struct node_sink *sink, int error)
 {
@@ -77,9 +85,7 @@ static bool open_file(struct node_sink *sink, int name_error, enum rp_stage_mode
 
 static void close_file(struct node_sink *sink)
 {
-    rp_store_handle writer = sink->writer;
-    sink->writer = 0;
-    sink->size_bytes = 0;
+    rp_store_handle writer = take_writer(sink);
     if (writer != 0 && !sink->node->is_dead) {
         sink->node->ports.store.file_close(sink->node->ports.store.state, writer);
     }
@@ -218,25 +224,9 @@ static void on_stale_gone(void *owner, int error)
 
 static void discard(struct node_sink *sink, node_done_fn *done)
 {
-    rp_store_handle writer = sink->writer;
-    sink->writer = 0;
-    sink->size_bytes = 0;
+    rp_store_handle writer = take_writer(sink);
     sink->is_removing = true;
     NODE_STORE(stage_discard, &sink->call, done, writer);
-}
-
-static void open_writer(struct node_sink *sink)
-{
-    NODE_STORE(stage_open, &sink->call, on_opened, sink->entry->path, sink->entry->sha256,
-               RP_STAGE_TRUNCATE);
-}
-
-static void publish_now(struct node_sink *sink)
-{
-    rp_store_handle writer = sink->writer;
-    sink->writer = 0; /* gone afterwards, whatever the result */
-    sink->size_bytes = 0;
-    NODE_STORE(stage_publish, &sink->call, on_published, writer);
 }
 
 /* The next call of an operation that needs a fresh writer. */
@@ -247,9 +237,11 @@ static void advance(struct node_sink *sink)
     } else if (sink->writer != 0 && sink->is_stale) {
         discard(sink, on_stale_gone);
     } else if (sink->writer == 0) {
-        open_writer(sink);
+        NODE_STORE(stage_open, &sink->call, on_opened, sink->entry->path, sink->entry->sha256,
+                   RP_STAGE_TRUNCATE);
     } else if (sink->is_publishing) {
-        publish_now(sink);
+        /* The writer is gone afterwards, whatever the result. */
+        NODE_STORE(stage_publish, &sink->call, on_published, take_writer(sink));
     } else {
         write_pending(sink);
     }
@@ -320,11 +312,6 @@ bool node_sink_begin(struct node_sink *sink, const struct rp_file_entry *entry,
     return is_pending;
 }
 
-int node_sink_error(const struct node_sink *sink)
-{
-    return sink->open_error;
-}
-
 int node_sink_write(struct node_sink *sink, struct rp_chunk chunk, node_done_fn *done)
 {
     if (sink->open_error != 0) {
@@ -371,11 +358,6 @@ bool node_sink_is_busy(const struct node_sink *sink)
     return sink->done != NULL;
 }
 
-bool node_sink_holds(const struct node_sink *sink)
-{
-    return sink->writer != 0;
-}
-
 void node_sink_cancel(struct node_sink *sink)
 {
     sink->is_cancelled = true;
@@ -384,14 +366,10 @@ void node_sink_cancel(struct node_sink *sink)
     }
 }
 
-rp_store_handle node_sink_detach(struct node_sink *sink, uint64_t *size_bytes_out)
+rp_store_handle node_sink_detach(struct node_sink *sink)
 {
     RP_ASSERT(!node_sink_is_busy(sink));
-    rp_store_handle writer = sink->writer;
-    *size_bytes_out = sink->size_bytes;
-    sink->writer = 0;
-    sink->size_bytes = 0;
-    return writer;
+    return take_writer(sink);
 }
 
 void node_sink_attach(struct node_sink *sink, rp_store_handle writer, uint64_t size_bytes)

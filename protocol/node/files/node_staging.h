@@ -32,15 +32,15 @@ struct node_sink {
     node_done_fn *done; /* of the outstanding operation */
     void *owner;
     const struct rp_file_entry *entry; /* borrowed from the try */
-    struct rp_hash *hash; /* borrowed: the owner updates it with what each write took */
-    rp_store_handle writer;
+    struct rp_hash *hash;    /* borrowed: the owner updates it with what each write took */
+    rp_store_handle writer;  /* 0: nothing is open */
     struct rp_buffer name;   /* TEMP, PART_FILE: of the staging file */
     struct rp_chunk pending; /* PRIVATE: to be written once the writer is open; a reference */
     struct rp_chunk written; /* of the last write, while `done` runs */
     uint64_t offset_bytes;   /* where the try goes on */
     uint64_t size_bytes;     /* in the staging object */
     size_t taken_bytes;      /* of the last write */
-    int open_error;
+    int open_error;     /* why there is nothing to write into; RP_ERR_UNSUPPORTED: cannot append */
     bool is_stale;      /* PRIVATE: what is staged belongs to an earlier try */
     bool is_publishing; /* PRIVATE: an empty file is opened only to be published */
     bool has_file;      /* TEMP, PART_FILE: the staging file is there, open or not */
@@ -54,11 +54,9 @@ void node_sink_init(struct node_sink *sink, struct rp_node *node, void *owner);
 void node_sink_clear(struct node_sink *sink);
 
 /* A try begins at `offset_bytes` of the entry, which outlives the try. True: `done` comes, always
- * with 0; false: ready. That the opening failed shows in node_sink_error and by every write. */
+ * with 0; false: ready. That the opening failed shows in `open_error` and by every write. */
 bool node_sink_begin(struct node_sink *sink, const struct rp_file_entry *entry,
                      uint64_t offset_bytes, node_done_fn *done);
-/* 0, or why there is nothing to write into; RP_ERR_UNSUPPORTED: the store cannot append. */
-int node_sink_error(const struct node_sink *sink);
 /* 0: `done` comes, and taken_bytes tells how much was taken (maybe less than all). Else refused. */
 RP_MUST_USE int node_sink_write(struct node_sink *sink, struct rp_chunk chunk, node_done_fn *done);
 /* Under the final name; `is_whole`: the bytes that came are those that were asked for. 0: `done`
@@ -68,12 +66,11 @@ RP_MUST_USE int node_sink_publish(struct node_sink *sink, bool is_whole, node_do
  * something stayed behind); false: nothing had to be done. Not while busy. */
 bool node_sink_drop(struct node_sink *sink, node_done_fn *done);
 bool node_sink_is_busy(const struct node_sink *sink); /* an answer of this try is outstanding */
-bool node_sink_holds(const struct node_sink *sink);   /* something is open */
 void node_sink_cancel(struct node_sink *sink);
 
-/* PRIVATE: what is staged outlives the pull. Not while busy. Lets go of the writer and tells how
- * much is staged; and the way back, into a sink that holds nothing. */
-rp_store_handle node_sink_detach(struct node_sink *sink, uint64_t *size_bytes_out);
+/* PRIVATE: what is staged outlives the pull. Not while busy. The first call takes the writer out
+ * of the sink, and the second gives one to a sink that has none. */
+rp_store_handle node_sink_detach(struct node_sink *sink);
 void node_sink_attach(struct node_sink *sink, rp_store_handle writer, uint64_t size_bytes);
 
 #endif

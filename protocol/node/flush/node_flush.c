@@ -47,6 +47,15 @@ static void finish(struct node_flush *flush, int error)
     }
 }
 
+/* Returns the first flush of this path from `flush` on, or NULL. */
+static const struct node_flush *find_flush(const struct node_flush *flush, struct rp_view path)
+{
+    while (flush != NULL && !rp_view_equal(flush->request->path, path)) {
+        flush = flush->next;
+    }
+    return flush;
+}
+
 /* behaviour.md 1.2 */
 static struct rp_view origin_of(const struct node_flush *flush)
 {
@@ -161,22 +170,6 @@ static void give_up(struct node_flush *flush, int error)
     NODE_STORE(stage_discard, &flush->call, on_discarded, writer);
 }
 
-static struct rp_flush_note note_of(const struct node_flush *flush)
-{
-    const struct rp_flush_request *request = flush->request;
-    return (struct rp_flush_note){
-        .path = request->path,
-        .sha256 = rp_view_make(request->sha256, RP_SHA256_HEX),
-        .size_bytes = (int64_t)request->size_bytes,
-        .database = request->database,
-        .measurement = request->measurement,
-        .partition_time = request->partition_time,
-        .known_index = rp_manifest_applied_index(flush->node->manifest),
-        .lineage = flush->lineage,
-        .request_id = request->request_id,
-    };
-}
-
 static void on_noted(void *owner, int error)
 {
     struct node_flush *flush = owner;
@@ -185,8 +178,8 @@ static void on_noted(void *owner, int error)
         return;
     }
     char name[RP_FLUSH_NOTE_NAME_BYTES];
-    struct rp_flush_note note = note_of(flush);
-    rp_flush_note_name(&note, name);
+    struct rp_file_record record = record_of(flush);
+    rp_flush_note_name(&record, name);
     node_flush_noted(flush->node, name);
     flush->needs_note = false;
     store_body(flush);
@@ -196,9 +189,10 @@ static void on_noted(void *owner, int error)
 static void write_note(struct node_flush *flush)
 {
     char name[RP_FLUSH_NOTE_NAME_BYTES];
-    struct rp_flush_note note = note_of(flush);
+    struct rp_flush_note note = {record_of(flush),
+                                 rp_manifest_applied_index(flush->node->manifest)};
     struct rp_buffer json;
-    rp_flush_note_name(&note, name);
+    rp_flush_note_name(&note.file, name);
     node_flush_note_keep(flush->node, name);
     rp_buffer_init(&json, flush->node->ports.alloc, RP_FRAME_LENGTH_MAX);
     int error = rp_flush_note_encode(&note, &json);
@@ -210,14 +204,6 @@ static void write_note(struct node_flush *flush)
     if (error != 0) {
         finish(flush, error);
     }
-}
-
-/* The body was hashed before it was stored. */
-static void note_presence(struct node_flush *flush)
-{
-    struct rp_node *node = flush->node;
-    struct rp_file_record record = record_of(flush);
-    node_presence_stored(node, &record, &flush->call.request.stat);
 }
 
 /* A pull that has found these bytes absent would fetch them in vain. */
@@ -241,30 +227,24 @@ static void on_published(void *owner, int error)
         give_up(flush, error);
         return;
     }
-    note_presence(flush);
-    node_flush_note_stored(flush->node, flush->request->path);
-    node_delete_replaced(flush->node, flush->request->path);
-    struct rp_observation seen = {
-        .kind = RP_SEE_PUBLISHED,
-        .path = flush->request->path,
-        .sha256 = rp_view_make(flush->request->sha256, RP_SHA256_HEX),
-        .size_bytes = (int64_t)flush->request->size_bytes,
-        .value = 1, /* an own flush */
-    };
-    node_see(flush->node, &seen);
+    struct rp_node *node = flush->node;
+    struct rp_file_record record = record_of(flush);
+    node_presence_stored(node, &record, &flush->call.request.stat); /* it was hashed before */
+    node_flush_note_stored(node, record.path);
+    node_delete_replaced(node, record.path);
+    NODE_SEE(node, .kind = RP_SEE_PUBLISHED, .path = record.path, .sha256 = record.sha256,
+             .size_bytes = record.size_bytes, .value = 1); /* an own flush */
     restart_pull(flush);
     if (flush->is_unregistered) {
         finish(flush, 0);
         return;
     }
-    struct rp_node *node = flush->node;
-    struct rp_file_record record = record_of(flush);
     if (node->traits->registration == RP_REGISTER_UNTIL_SEEN) {
         /* As a later life would tell it (node_recovery.c). */
-        record.created_at = node_wall_time_of(flush->call.request.stat.mtime_unix_ns);
+        record.created_at = rp_wall_time_of(flush->call.request.stat.mtime_unix_ns);
     }
-    finish(flush, node_registrar_queue_reserved(node, &record, flush->request->is_update,
-                                                flush->reservation));
+    finish(flush,
+           node_registrar_queue(node, &record, flush->request->is_update, flush->reservation));
     node_registrar_run(node);
 }
 
@@ -367,11 +347,6 @@ int node_flush_check(struct rp_node *node, struct rp_flush_request *request)
 
 /* ---- Rewrites (behaviour.md 1.9) -------------------------------------------------------------- */
 
-static bool names_version(const struct rp_node *node, const struct rp_flush_request *request)
-{
-    return request->is_update && rp_manifest_knows_merges(node->manifest);
-}
-
 /* A rewrite has to know which version it overwrites. So it waits for the notes of earlier processes, and never runs
  * concurrently with another flush of its path. A signed request keeps its path until it is registered or dropped: a
  * later flush would keep its id out of the log. No flush begins while a pull publishes the path (node_files.c). */
@@ -445,7 +420,7 @@ static struct node_flush *new_flush(struct rp_node *node, struct rp_flush_reques
 {
     const struct rp_file_record *parent = NULL;
     struct rp_view read = rp_view_make(NULL, 0);
-    if (names_version(node, request)) {
+    if (request->is_update && rp_manifest_knows_merges(node->manifest)) {
         const struct rp_file_entry *entry = rp_manifest_file(node->manifest, request->path);
         parent = rp_registrar_pending(node->flushes->registrar, request->path);
         read = request->read_sha256.length_bytes != 0 || entry == NULL ? request->read_sha256
@@ -558,15 +533,6 @@ bool node_flush_is_idle(const struct rp_node *node)
            node_recovery_is_idle(node) && !node_recovery_is_using_disk(node);
 }
 
-static bool has_flush(const struct rp_node *node, struct rp_view path)
-{
-    const struct node_flush *flush = node->flushes->first;
-    while (flush != NULL && !rp_view_equal(flush->request->path, path)) {
-        flush = flush->next;
-    }
-    return flush != NULL;
-}
-
 bool node_flush_has_version(const struct rp_node *node, const struct rp_file_record *record)
 {
     for (const struct node_flush *flush = node->flushes->first; flush != NULL;
@@ -584,12 +550,14 @@ bool node_flush_has_version(const struct rp_node *node, const struct rp_file_rec
 /* Pulls of older releases pay no attention to flushes. */
 static bool is_stored(const struct rp_node *node, struct rp_view path)
 {
-    return rp_manifest_knows_merges(node->manifest) && has_flush(node, path);
+    return rp_manifest_knows_merges(node->manifest) &&
+           find_flush(node->flushes->first, path) != NULL;
 }
 
 static bool is_pending(const struct rp_node *node, struct rp_view path)
 {
-    return has_flush(node, path) || rp_registrar_is_pending(node->flushes->registrar, path);
+    return find_flush(node->flushes->first, path) != NULL ||
+           rp_registrar_pending(node->flushes->registrar, path) != NULL;
 }
 
 bool node_flush_is_path_busy(const struct rp_node *node, struct rp_view path)

@@ -50,5 +50,7 @@ void node_flush_notes_start(struct rp_node *node);
 void node_recovery_start(struct rp_node *node);
 /* Lists the disk again for files to register, because the manifest has lost a file that nobody deleted. */
 void node_recovery_again(struct rp_node *node);
+/* Reports that an entry was deleted or replaced, which takes a place in the manifest's memory. */
+void node_recovery_count_removal(struct rp_node *node);
 
 #endif

@@ -25,15 +25,13 @@ struct node_flushes {
  * publishes the path. */
 bool node_flush_is_path_busy(const struct rp_node *node, struct rp_view path);
 
+/* Returns true if these bytes are being stored at this path, or wait for their registration. */
+bool node_flush_has_version(const struct rp_node *node, const struct rp_file_record *record);
+
 /* ---- node_request.c ---- */
 
 /* Ends all waiting requests. One that waits for a port ends with the port's answer. */
 void node_requests_cancel(struct rp_node *node);
-
-/* ---- node_flush.c ---- */
-
-/* Returns true if these bytes are being stored at this path, or wait for their registration. */
-bool node_flush_has_version(const struct rp_node *node, const struct rp_file_record *record);
 
 /* ---- node_registrar.c ---- */
 
@@ -41,13 +39,10 @@ RP_MUST_USE int node_registrar_init(struct rp_node *node);
 /* Returns true if the registrar's queue has room. Ask before storing a flush, because a stored file must be
  * registered. */
 bool node_registrar_has_room(const struct rp_node *node, size_t coming_count);
-/* Queues a file that recovery has found. The caller then calls node_registrar_run. Errors: as rp_registrar_step. */
+/* Queues a file, and consumes its reservation, which may be NULL. The caller then calls node_registrar_run. Errors: as
+ * rp_registrar_step. */
 RP_MUST_USE int node_registrar_queue(struct rp_node *node, const struct rp_file_record *record,
-                                     bool is_update);
-/* Does the same for a flush, and consumes its reservation, which may be NULL. */
-RP_MUST_USE int node_registrar_queue_reserved(struct rp_node *node,
-                                              const struct rp_file_record *record, bool is_update,
-                                              struct rp_registrar_reservation *reservation);
+                                     bool is_update, struct rp_registrar_reservation *reservation);
 /* Queues a file that an earlier process left on the disk. Errors: RP_ERR_NOMEM, RP_ERR_STOPPED. */
 RP_MUST_USE int node_registrar_queue_recovered(struct rp_node *node,
                                                const struct rp_file_record *record,
@@ -76,6 +71,8 @@ void node_recovery_run(struct rp_node *node);
 void node_recovery_stop(struct rp_node *node);
 /* Returns true once the manifest has everything that was committed before this process started. */
 bool node_recovery_has_replayed_log(const struct rp_node *node);
+/* Returns true if the next process could tell a new file from the copy of a deleted one. */
+bool node_recovery_can_find_flushes(const struct rp_node *node);
 bool node_recovery_is_idle(const struct rp_node *node);
 /* Also covers the listings that register nothing, for which a stop does not wait. */
 bool node_recovery_is_using_disk(const struct rp_node *node);

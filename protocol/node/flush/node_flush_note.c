@@ -2,7 +2,6 @@
 #include "protocol/node/files/node_files.h"
 #include "protocol/node/files/node_presence.h"
 #include "protocol/node/flush/node_flush_internal.h"
-#include "protocol/node/flush/node_recovery.h"
 #include "protocol/registration/partition.h"
 #include "protocol/wire/path.h"
 
@@ -123,7 +122,7 @@ static void untrack_note(struct node_flush_notes *notes, struct tracked_flush_no
     rp_release(notes->node->ports.alloc, noted);
 }
 
-static void remove_next_obsolete_note(struct node_flush_notes *notes);
+static void remove_next_obsolete_note(void *context);
 
 /* Continues after a note file was deleted. A note that a new flush has rewritten meanwhile stays in the list. */
 static void on_note_removed(void *owner, int error)
@@ -146,8 +145,9 @@ static void on_note_removed(void *owner, int error)
 }
 
 /* Removes the notes that are no longer needed, one after another. */
-static void remove_next_obsolete_note(struct node_flush_notes *notes)
+static void remove_next_obsolete_note(void *context)
 {
+    struct node_flush_notes *notes = context;
     struct tracked_flush_note *noted = notes->noted;
     while (noted != NULL && !noted->is_over) {
         noted = noted->next;
@@ -160,18 +160,12 @@ static void remove_next_obsolete_note(struct node_flush_notes *notes)
     }
 }
 
-static void on_removal_retry_timer(void *context)
-{
-    remove_next_obsolete_note(context);
-}
-
 void node_flush_note_mark_obsolete(struct rp_node *node, const struct rp_file_record *record)
 {
     struct node_flush_notes *notes = node->flushes->notes;
     if (notes->noted != NULL && !node_flush_has_version(node, record)) {
         char name[RP_FLUSH_NOTE_NAME_BYTES];
-        struct rp_flush_note note = {.path = record->path, .sha256 = record->sha256};
-        rp_flush_note_name(&note, name);
+        rp_flush_note_name(record, name);
         struct tracked_flush_note *noted = find_note_by_name(notes, name);
         if (noted != NULL) {
             noted->is_over = true;
@@ -185,7 +179,7 @@ void node_flush_note_mark_obsolete(struct rp_node *node, const struct rp_file_re
 /* Until all notes are read, no file that they may name is removed or overwritten (node_files.c). After ten minutes
  * of failed reading the node goes on without them. */
 
-static void read_next_note(struct node_flush_notes *notes);
+static void read_next_note(void *context);
 
 static void finish_reading_notes(struct node_flush_notes *notes)
 {
@@ -224,19 +218,10 @@ static void discard_current_note(struct node_flush_notes *notes)
 static int queue_file_for_registration(struct node_flush_notes *notes)
 {
     const struct rp_flush_note *left = &notes->left;
-    struct rp_file_record record = {
-        .path = left->path,
-        .sha256 = left->sha256,
-        .size_bytes = left->size_bytes,
-        .database = left->database,
-        .measurement = left->measurement,
-        .partition_time = left->partition_time,
-        .origin_node_id = node_id(notes->node),
-        .tier = rp_view_text("hot"),
-        .created_at = node_wall_time_of(notes->check.stat.mtime_unix_ns),
-        .lineage = left->lineage,
-        .request_id = left->request_id,
-    };
+    struct rp_file_record record = left->file;
+    record.origin_node_id = node_id(notes->node);
+    record.tier = rp_view_text("hot");
+    record.created_at = rp_wall_time_of(notes->check.stat.mtime_unix_ns);
     int error = node_registrar_queue_recovered(notes->node, &record, left->known_index);
     if (error != 0 && error != RP_ERR_NOMEM) {
         node_log(notes->node, RP_LOG_WARN,
@@ -270,13 +255,11 @@ static void on_file_verified(void *owner, bool is_present)
         retry_reading_notes(notes);
         return;
     }
-    if (is_present) {
-        if (queue_file_for_registration(notes) == RP_ERR_NOMEM) {
-            retry_reading_notes(notes);
-            return;
-        }
-    } else {
+    if (!is_present) {
         discard_current_note(notes);
+    } else if (queue_file_for_registration(notes) == RP_ERR_NOMEM) {
+        retry_reading_notes(notes);
+        return;
     }
     read_next_note(notes);
 }
@@ -287,11 +270,11 @@ static int verify_file_named_in_note(struct node_flush_notes *notes)
     struct rp_flush_note *left = &notes->left;
     rp_arena_reset(&notes->arena);
     int error = rp_flush_note_decode(rp_buffer_view(&notes->note.text), &notes->arena, left);
-    if (error == 0 && rp_path_admit(node->traits, left->path) != RP_PATH_OK) {
+    if (error == 0 && rp_path_admit(node->traits, left->file.path) != RP_PATH_OK) {
         error = RP_ERR_INVALID;
     }
     struct rp_file_record record = {
-        .path = left->path, .sha256 = left->sha256, .size_bytes = left->size_bytes};
+        .path = left->file.path, .sha256 = left->file.sha256, .size_bytes = left->file.size_bytes};
     if (error == 0) {
         error = rp_file_entry_new(node->ports.alloc, &record, 0, &notes->checked);
     }
@@ -332,8 +315,7 @@ static void on_note_listed(void *owner, int error)
         return;
     }
     struct rp_view name = error == 0 ? page->items[0].path : rp_view_make(NULL, 0);
-    rp_buffer_reset(&notes->cursor);
-    if (error != 0 || rp_buffer_append(&notes->cursor, name) != 0) {
+    if (error != 0 || rp_buffer_set(&notes->cursor, name) != 0) {
         retry_reading_notes(notes);
     } else if (name.length_bytes != RP_FLUSH_NOTE_NAME_BYTES) {
         read_next_note(notes); /* this file is not a note */
@@ -343,8 +325,9 @@ static void on_note_listed(void *owner, int error)
     }
 }
 
-static void read_next_note(struct node_flush_notes *notes)
+static void read_next_note(void *context)
 {
+    struct node_flush_notes *notes = context;
     NODE_STORE(list, &notes->call, on_note_listed, rp_view_text(RP_FLUSH_NOTE_PREFIX),
                rp_buffer_view(&notes->cursor), 1);
 }
@@ -353,11 +336,6 @@ static bool has_unread_flush_notes(const struct rp_node *node, struct rp_view pa
 {
     (void)path;
     return node->flushes->notes->is_unread;
-}
-
-static void on_retry(void *context)
-{
-    read_next_note(context);
 }
 
 /* ---- Creation and shutdown ------------------------------------------------------------------------ */
@@ -400,9 +378,9 @@ static int init_part(struct rp_node *node, void *state)
     node->flushes->notes = notes;
     notes->node = node;
     node_call_init(&notes->tidy_call, node, notes);
-    node_timer_init(&notes->tidy_timer, on_removal_retry_timer, notes);
+    node_timer_init(&notes->tidy_timer, remove_next_obsolete_note, notes);
     node_call_init(&notes->call, node, notes);
-    node_timer_init(&notes->retry_timer, on_retry, notes);
+    node_timer_init(&notes->retry_timer, read_next_note, notes);
     node_note_init(&notes->note, node, RP_FRAME_LENGTH_MAX, notes);
     rp_buffer_init(&notes->cursor, node->ports.alloc, RP_FRAME_LENGTH_MAX);
     rp_arena_init(&notes->arena, node->ports.alloc);

@@ -1,5 +1,3 @@
-#include "protocol/node/flush/node_recovery.h"
-
 #include "protocol/node/files/node_files.h"
 #include "protocol/node/files/node_presence.h"
 #include "protocol/node/flush/node_flush_internal.h"
@@ -200,10 +198,10 @@ static int register_file(struct node_recovery *recovery)
         .partition_time = partition.time,
         .origin_node_id = node_id(node),
         .tier = rp_view_text("hot"),
-        .created_at = node_wall_time_of(recovery->stat.mtime_unix_ns),
+        .created_at = rp_wall_time_of(recovery->stat.mtime_unix_ns),
     };
     node_presence_stored(node, &record, &recovery->stat);
-    return node_registrar_queue(node, &record, false);
+    return node_registrar_queue(node, &record, false, NULL);
 }
 
 static void close_file_and_continue(struct node_recovery *recovery, int error)
@@ -294,10 +292,10 @@ static void open_next_unregistered_file(struct node_recovery *recovery)
 
 /* ---- Judging unknown files ------------------------------------------------------------------------ */
 
-/* Returns true if the manifest remembers the deletion of every file that may still have a copy on this disk. */
-static bool has_full_deletion_history(const struct node_recovery *recovery)
+/* The manifest must remember the deletion of every file that may still have a copy on this disk. */
+bool node_recovery_can_find_flushes(const struct rp_node *node)
 {
-    return rp_manifest_forgotten_index(recovery->node->manifest) <= recovery->clean_index;
+    return rp_manifest_forgotten_index(node->manifest) <= node->flushes->recovery->clean_index;
 }
 
 static void report_files_in_doubt(struct node_recovery *recovery)
@@ -336,7 +334,7 @@ static void on_clean_index_read(void *owner, int error)
     error = error == 0 ? decode_clean_index(recovery) : error;
     if (error != 0 && error != RP_ERR_NOT_FOUND && error != RP_ERR_TOO_LARGE) {
         schedule_retry(recovery);
-    } else if (!has_full_deletion_history(recovery)) {
+    } else if (!node_recovery_can_find_flushes(recovery->node)) {
         if (recovery->is_registering) {
             report_files_in_doubt(recovery);
         }
@@ -539,11 +537,6 @@ void node_recovery_count_removal(struct rp_node *node)
 {
     node->flushes->recovery->removal_count += 1;
     schedule_listing_if_due(node->flushes->recovery);
-}
-
-bool node_recovery_can_find_flushes(const struct rp_node *node)
-{
-    return has_full_deletion_history(node->flushes->recovery);
 }
 
 bool node_recovery_has_replayed_log(const struct rp_node *node)

@@ -16,14 +16,6 @@ static struct rp_registrar_event make_registrar_event(const struct rp_node *node
     };
 }
 
-static void emit_flush_queued_event(struct rp_node *node, const struct rp_file_record *record,
-                                    int error)
-{
-    NODE_SEE(node, .kind = RP_SEE_FLUSH_QUEUED, .error = error, .path = record->path,
-             .sha256 = record->sha256, .size_bytes = record->size_bytes,
-             .value = rp_registrar_counters(node->flushes->registrar).queue_depth);
-}
-
 static bool retries_until_in_manifest(const struct rp_node *node)
 {
     return node->traits->registration == RP_REGISTER_UNTIL_SEEN;
@@ -37,13 +29,8 @@ static bool may_have_older_versions(const struct rp_node *node, struct rp_view p
            rp_manifest_file(node->manifest, path) != NULL;
 }
 
-int node_registrar_queue(struct rp_node *node, const struct rp_file_record *record, bool is_update)
-{
-    return node_registrar_queue_reserved(node, record, is_update, NULL);
-}
-
-int node_registrar_queue_reserved(struct rp_node *node, const struct rp_file_record *record,
-                                  bool is_update, struct rp_registrar_reservation *reservation)
+int node_registrar_queue(struct rp_node *node, const struct rp_file_record *record, bool is_update,
+                         struct rp_registrar_reservation *reservation)
 {
     struct rp_registrar_event event = make_registrar_event(node, RP_REGISTRAR_EV_FLUSHED);
     event.command_type = is_update ? RP_CMD_UPDATE_FILE : RP_CMD_REGISTER_FILE;
@@ -55,7 +42,9 @@ int node_registrar_queue_reserved(struct rp_node *node, const struct rp_file_rec
         rp_registrar_unreserve(node->flushes->registrar, reservation);
         error = 0; /* the next process registers it */
     }
-    emit_flush_queued_event(node, record, error);
+    NODE_SEE(node, .kind = RP_SEE_FLUSH_QUEUED, .error = error, .path = record->path,
+             .sha256 = record->sha256, .size_bytes = record->size_bytes,
+             .value = rp_registrar_counters(node->flushes->registrar).queue_depth);
     return error;
 }
 
@@ -217,20 +206,15 @@ static void handle_registration_result(struct rp_node *node,
     }
 }
 
-/* Files of an earlier process may be proposed once the manifest is known to be current. */
-static void check_recovered_files(struct rp_node *node)
-{
-    if (node_is_manifest_current(node) &&
-        rp_registrar_counters(node->flushes->registrar).held_count > 0) {
-        rp_registrar_compare(node->flushes->registrar, node->manifest, true);
-    }
-}
-
 void node_registrar_run(struct rp_node *node)
 {
     struct node_flushes *flushes = node->flushes;
     struct rp_registrar_action action;
-    check_recovered_files(node);
+    /* Files of an earlier process may be proposed once the manifest is known to be current. */
+    if (node_is_manifest_current(node) &&
+        rp_registrar_counters(node->flushes->registrar).held_count > 0) {
+        rp_registrar_compare(node->flushes->registrar, node->manifest, true);
+    }
     while (rp_registrar_next(flushes->registrar, &action)) {
         switch (action.kind) {
         case RP_REGISTRAR_DO_PROPOSE:

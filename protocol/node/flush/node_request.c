@@ -1,5 +1,4 @@
 #include "protocol/base/list.h"
-#include "protocol/node/files/node_files.h"
 #include "protocol/node/flush/node_flush_internal.h"
 
 /* Admits signed requests, so that a repeated one overwrites or deletes nothing (behaviour.md 1.10).
@@ -30,9 +29,7 @@ static void finish(struct node_request *waiting, int error)
 {
     struct rp_node *node = waiting->node;
     struct rp_signed_request *request = waiting->request;
-    if (!node->is_dead) {
-        node_disarm(node, &waiting->timer);
-    }
+    node_disarm(node, &waiting->timer);
     RP_LIST_REMOVE(node->flushes->requests, waiting);
     rp_release(node->ports.alloc, waiting);
     request->done(request, error);

@@ -231,19 +231,12 @@ const struct rp_consensus_events *rp_node_consensus_events(struct rp_node *node)
 
 /* ---- Start ------------------------------------------------------------------------------------------ */
 
-/* behaviour.md 13.3: consensus, puller and walk, listener, health, discovery; or the listener first. */
-
-/* Do pulls and deletions hear of the files that consensus restores and applies while it starts? */
-static bool hears_from_birth(const struct rp_node *node)
-{
-    return node->traits->callbacks == RP_CALLBACKS_FROM_BIRTH;
-}
-
 static int start_consensus(struct rp_node *node)
 {
     /* The files of the stored log count as missing from now on. */
     rp_readiness_set_manifest(node->readiness, node_now(node), NULL);
-    node->are_callbacks_attached = hears_from_birth(node);
+    /* Do pulls and deletions hear of the files that consensus restores and applies while it starts? */
+    node->are_callbacks_attached = node->traits->callbacks == RP_CALLBACKS_FROM_BIRTH;
     int error =
         node->ports.consensus.start(node->ports.consensus.state, node->config.is_raft_bootstrap);
     node->are_callbacks_attached = true;
@@ -270,33 +263,25 @@ static int listen(struct rp_node *node)
     return node->ports.net.listen(node->ports.net.state);
 }
 
-/* When consensus fails to start, the listener is closed again and nothing runs. No peer is accepted before
- * the start returns. */
-static int start_listening_first(struct rp_node *node)
+/* behaviour.md 13.3: the listener starts first or last, by release. No peer is accepted before the start returns. A
+ * listener that starts first is closed again if consensus fails. If one that starts last fails, the rest goes on, and no
+ * peer can connect. */
+static int start_services(struct rp_node *node)
 {
-    int error = listen(node);
+    bool listens_first = node->traits->start_order == RP_START_LISTENER_FIRST;
+    int error = listens_first ? listen(node) : 0;
     if (error != 0) {
         return error;
     }
     error = start_consensus(node);
     if (error != 0) {
-        node->ports.net.listen_stop(node->ports.net.state);
+        if (listens_first) {
+            node->ports.net.listen_stop(node->ports.net.state);
+        }
         return error;
     }
     start_pulling(node);
-    return 0;
-}
-
-/* behaviour.md 13.3: consensus and catch-up run before peers can connect. They go on when the listener
- * fails; then no peer can connect at all. */
-static int start_walking_first(struct rp_node *node)
-{
-    int error = start_consensus(node);
-    if (error != 0) {
-        return error;
-    }
-    start_pulling(node);
-    if (listen(node) != 0) {
+    if (!listens_first && listen(node) != 0) {
         node_log(node, RP_LOG_ERROR,
                  "cannot listen at coordinator_addr: peers cannot fetch files from this node");
     }
@@ -311,8 +296,7 @@ int rp_node_start(struct rp_node *node)
     }
     node->phase = NODE_RUNNING;
     node->is_accepting = node->is_flush_open = true;
-    int error = node->traits->start_order == RP_START_LISTENER_FIRST ? start_listening_first(node)
-                                                                     : start_walking_first(node);
+    int error = start_services(node);
     if (error != 0) {
         node->phase = NODE_STOPPED;
         return error;
@@ -378,8 +362,7 @@ void rp_node_inspect(struct rp_node *node, struct rp_node_inspection *inspection
     inspection_out->manifest = node->manifest;
     inspection_out->puller = *rp_puller_counters(node_puller(node));
     inspection_out->registrar = node_registrar_counters(node);
-    rp_readiness_status(node->readiness, rp_puller_counters(node_puller(node)),
-                        &inspection_out->catchup);
+    rp_node_catchup_status(node, &inspection_out->catchup);
     inspection_out->is_ready = rp_node_is_ready(node);
     inspection_out->is_degraded = rp_readiness_is_degraded(node->readiness);
     inspection_out->is_leader = status.is_leader;

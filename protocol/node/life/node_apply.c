@@ -2,7 +2,6 @@
 
 #include "protocol/node/files/node_files.h"
 #include "protocol/node/flush/node_flush.h"
-#include "protocol/node/flush/node_recovery.h"
 #include "protocol/node/maintenance/node_maintenance.h"
 #include "protocol/node/membership/node_membership.h"
 #include "protocol/node/node_context.h"
@@ -180,16 +179,12 @@ static int on_restore(void *context, struct rp_view snapshot)
     struct rp_node *node = context;
     end_pulls_of_stand_ins(node);
     int error = rp_manifest_restore(node->manifest, snapshot, 0);
-    struct rp_observation seen = {
-        .kind = RP_SEE_RESTORED,
-        .value = rp_manifest_applied_index(node->manifest),
-        .error = error,
-    };
     if (error == 0) {
         node_registrar_restored(node);
         node_leftovers_begin(node);
     }
-    node_see(node, &seen);
+    NODE_SEE(node, .kind = RP_SEE_RESTORED, .value = rp_manifest_applied_index(node->manifest),
+             .error = error);
     node_kick(node);
     return error;
 }

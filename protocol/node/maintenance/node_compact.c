@@ -95,19 +95,10 @@ static void tell_progress(struct node_compaction *compaction)
 
 /* ---- Notes: the completion file ----------------------------------------------------------------- */
 
-static void see_state(struct node_job *job)
-{
-    NODE_SEE(job->compaction->node, .kind = RP_SEE_COMPACTION, .path = job->output.path,
-             .sha256 = rp_view_make(job->output.sha256, RP_SHA256_HEX),
-             .size_bytes = (int64_t)job->output.size_bytes,
-             .code = rp_view_text(rp_completion_state_name(job->state)),
-             .value = job->request->source_count);
-}
-
 static int encode_note(struct node_job *job, struct rp_buffer *json)
 {
     const struct rp_compact_request *request = job->request;
-    struct rp_completion_output output = {
+    struct rp_file_record output = {
         .path = request->path,
         .sha256 = rp_view_make(job->output.sha256, RP_SHA256_HEX),
         .size_bytes = (int64_t)request->size_bytes,
@@ -142,27 +133,19 @@ static void store_output(struct node_job *job)
     node_flush_store(job->compaction->node, &job->output);
 }
 
-static void wait_for_watcher(struct node_job *job)
-{
-    job->is_waiting = true;
-    arm_look(job->compaction);
-}
-
 static void remove_source(struct node_job *job);
 
 static void go_on(struct node_job *job)
 {
-    switch (job->state) {
-    case RP_COMPLETION_WRITING_OUTPUT: store_output(job); break;
-    case RP_COMPLETION_OUTPUT_WRITTEN:
-        if (rp_compaction_removes_sources(job->compaction->watcher)) {
-            arm_look(job->compaction);
-            remove_source(job);
-        } else {
-            wait_for_watcher(job);
-        }
-        break;
-    case RP_COMPLETION_SOURCES_DELETED: wait_for_watcher(job); break;
+    if (job->state == RP_COMPLETION_WRITING_OUTPUT) {
+        store_output(job);
+        return;
+    }
+    job->is_waiting = job->state == RP_COMPLETION_SOURCES_DELETED ||
+                      !rp_compaction_removes_sources(job->compaction->watcher);
+    arm_look(job->compaction);
+    if (!job->is_waiting) {
+        remove_source(job);
     }
 }
 
@@ -202,7 +185,11 @@ static void on_noted(void *owner, int error)
         note_failed(job, error);
         return;
     }
-    see_state(job);
+    NODE_SEE(job->compaction->node, .kind = RP_SEE_COMPACTION, .path = job->output.path,
+             .sha256 = rp_view_make(job->output.sha256, RP_SHA256_HEX),
+             .size_bytes = (int64_t)job->output.size_bytes,
+             .code = rp_view_text(rp_completion_state_name(job->state)),
+             .value = job->request->source_count);
     go_on(job);
 }
 
@@ -534,14 +521,12 @@ static bool is_abandoned(const struct node_compaction *compaction,
 static void take_back_abandoned(struct node_compaction *compaction)
 {
     const struct rp_manifest *manifest = compaction->node->manifest;
-    const struct rp_file_entry *output = NULL;
-    do {
-        output = rp_manifest_next_waiting(manifest,
-                                          output == NULL ? rp_view_make(NULL, 0) : output->path);
-        if (output != NULL && is_abandoned(compaction, output)) {
+    const struct rp_file_entry *output = rp_manifest_next_waiting(manifest, rp_view_make(NULL, 0));
+    for (; output != NULL; output = rp_manifest_next_waiting(manifest, output->path)) {
+        if (is_abandoned(compaction, output)) {
             rp_ignore(rp_compaction_take_back(compaction->watcher, output)); /* or the next time */
         }
-    } while (output != NULL);
+    }
 }
 
 /* Jobs of an earlier process wait until the manifest is current, and until the notes of flushes are read: a flush may
@@ -598,27 +583,22 @@ static void arm_look(struct node_compaction *compaction)
 
 /* ---- Calls from the node's other parts --------------------------------------------------------------- */
 
-static bool has_watcher(const struct rp_node *node)
+bool rp_node_can_compact(const struct rp_node *node)
 {
     return node->compaction != NULL && node->compaction->watcher != NULL;
 }
 
 static bool is_output(const struct rp_node *node, struct rp_view path)
 {
-    return has_watcher(node) && (node->compaction->is_scanning ||
-                                 rp_compaction_is_output(node->compaction->watcher, path));
-}
-
-bool rp_node_can_compact(const struct rp_node *node)
-{
-    return has_watcher(node);
+    return rp_node_can_compact(node) && (node->compaction->is_scanning ||
+                                         rp_compaction_is_output(node->compaction->watcher, path));
 }
 
 /* The origin goes on at once, from an event of its own. */
 void node_compact_changed(struct rp_node *node, const struct rp_file_entry *output)
 {
     struct node_compaction *compaction = node->compaction;
-    if (!has_watcher(node)) {
+    if (!rp_node_can_compact(node)) {
         return;
     }
     if (rp_view_equal(output->origin_node_id, node_id(node)) && compaction->began_ns != 0) {
@@ -639,7 +619,7 @@ void node_compact_start(struct rp_node *node)
 {
     struct node_compaction *compaction = node->compaction;
     compaction->began_ns = node_now(node);
-    if (has_watcher(node) && !node_is_reader(node)) {
+    if (rp_node_can_compact(node) && !node_is_reader(node)) {
         compaction->is_scanning = true;
         node_leftovers_find_jobs(node);
     }
@@ -669,7 +649,7 @@ void node_compact_has_all(struct rp_node *node)
 rp_time_ns node_compact_stop(struct rp_node *node)
 {
     struct node_compaction *compaction = node->compaction;
-    if (!has_watcher(node)) {
+    if (!rp_node_can_compact(node)) {
         return 0;
     }
     bool is_reference = rp_compaction_removes_sources(compaction->watcher);
@@ -688,7 +668,7 @@ rp_time_ns node_compact_stop(struct rp_node *node)
 bool node_compact_is_stopped(const struct rp_node *node)
 {
     const struct node_compaction *compaction = node->compaction;
-    return !has_watcher(node) || compaction->proposal_count == 0 ||
+    return !rp_node_can_compact(node) || compaction->proposal_count == 0 ||
            node_now(node) >= compaction->stop_deadline_ns;
 }
 
@@ -759,12 +739,12 @@ static int begin_job(struct rp_node *node, struct node_job *job)
 
 void rp_node_compact(struct rp_node *node, struct rp_compact_request *request)
 {
-    bool is_able = node->phase == NODE_RUNNING && has_watcher(node);
-    struct node_job *job = is_able ? new_job(node, request) : NULL;
-    int error = job == NULL ? RP_ERR_NOMEM : begin_job(node, job);
-    if (!is_able) {
-        error = node->phase == NODE_RUNNING ? RP_ERR_UNSUPPORTED : RP_ERR_STOPPED;
+    if (node->phase != NODE_RUNNING || !rp_node_can_compact(node)) {
+        request->done(request, node->phase == NODE_RUNNING ? RP_ERR_UNSUPPORTED : RP_ERR_STOPPED);
+        return;
     }
+    struct node_job *job = new_job(node, request);
+    int error = job == NULL ? RP_ERR_NOMEM : begin_job(node, job);
     if (error != 0) {
         if (job != NULL) {
             free_job(job);
@@ -779,7 +759,7 @@ void rp_node_compact(struct rp_node *node, struct rp_compact_request *request)
 bool node_compact_is_idle(const struct rp_node *node)
 {
     const struct node_compaction *compaction = node->compaction;
-    if (!has_watcher(node)) {
+    if (!rp_node_can_compact(node)) {
         return true;
     }
     return compaction->jobs == NULL && !compaction->is_scanning && compaction->removal_count == 0 &&

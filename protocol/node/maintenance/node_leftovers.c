@@ -1,7 +1,6 @@
 #include "protocol/node/maintenance/node_maintenance.h"
 
 #include "protocol/maintenance/completion.h"
-#include "protocol/manifest/command_decode.h"
 #include "protocol/node/files/node_files.h"
 #include "protocol/node/node_context.h"
 
@@ -122,7 +121,7 @@ static void on_timer(void *context)
 
 /* ---- Completion files ---------------------------------------------------------------------------- */
 
-static void find_next_job(struct node_leftovers *leftovers);
+static void find_next_job(void *context);
 
 /* All of it again, when the disk may be better. */
 static void job_failed(struct node_leftovers *leftovers)
@@ -179,15 +178,11 @@ static void on_job_listed(void *owner, int error)
     }
 }
 
-static void find_next_job(struct node_leftovers *leftovers)
+static void find_next_job(void *context)
 {
+    struct node_leftovers *leftovers = context;
     NODE_STORE(list, &leftovers->job.call, on_job_listed, rp_view_text(RP_COMPLETION_PREFIX),
                rp_buffer_view(&leftovers->job_cursor), 1);
-}
-
-static void on_job_timer(void *context)
-{
-    find_next_job(context);
 }
 
 void node_leftovers_find_jobs(struct rp_node *node)
@@ -232,7 +227,7 @@ static int init_part(struct rp_node *node, void *state)
     leftovers->node = node;
     node_call_init(&leftovers->call, node, leftovers);
     node_timer_init(&leftovers->timer, on_timer, leftovers);
-    node_timer_init(&leftovers->job_timer, on_job_timer, leftovers);
+    node_timer_init(&leftovers->job_timer, find_next_job, leftovers);
     node_note_init(&leftovers->job, node, RP_COMPLETION_BYTES_MAX, leftovers);
     rp_buffer_init(&leftovers->job_cursor, node->ports.alloc, RP_FRAME_LENGTH_MAX);
     rp_buffer_init(&leftovers->cursor, node->ports.alloc, RP_FRAME_LENGTH_MAX);

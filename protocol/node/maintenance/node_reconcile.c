@@ -13,10 +13,8 @@ struct reconcile_call {
     uint32_t slot;
     struct node_call call;
     struct node_ask ask;
-    bool is_removing;
     bool is_doubted; /* registered while its file is being removed: the removal is called back */
-    char *removing;  /* owned copy of the path that is being removed */
-    size_t removing_bytes;
+    struct rp_buffer removing; /* the path that is being removed; empty: none */
 };
 
 struct node_reconcile {
@@ -91,12 +89,6 @@ static void see_entry(struct rp_node *node, const struct rp_file_entry *entry, r
              .value2 = age_ns);
 }
 
-static void see_file(struct rp_node *node, struct rp_view path, rp_time_ns age_ns)
-{
-    NODE_SEE(node, .kind = RP_SEE_RECONCILE_DELETE, .path = path, .value = RP_RECONCILE_FILE,
-             .value2 = age_ns);
-}
-
 /* ---- Storage ------------------------------------------------------------------------------------ */
 
 static void on_listed(void *owner, int error)
@@ -106,12 +98,6 @@ static void on_listed(void *owner, int error)
     rp_reconcile_listed(reconcile->machine, request->items, request->item_count, request->has_more,
                         error, node_now(reconcile->node));
     node_settle(reconcile->node);
-}
-
-static void list(struct node_reconcile *reconcile, const struct rp_reconcile_action *action)
-{
-    NODE_STORE(list, &reconcile->list_call, on_listed, action->prefix, action->cursor,
-               action->item_max);
 }
 
 static void on_stated(void *owner, int error)
@@ -128,10 +114,9 @@ static void on_removed(void *owner, int error)
     struct reconcile_call *call = owner;
     struct node_reconcile *reconcile = call->owner;
     struct rp_node *node = reconcile->node;
-    call->is_removing = call->is_doubted = false;
+    call->is_doubted = false;
     reconcile->removing_count -= 1;
-    rp_release(node->ports.alloc, call->removing);
-    call->removing = NULL;
+    rp_buffer_clear(&call->removing);
     rp_reconcile_removed(reconcile->machine, call->slot, error, node_now(node));
     node_settle(node);
 }
@@ -139,16 +124,13 @@ static void on_removed(void *owner, int error)
 static void remove_file(struct reconcile_call *call, const struct rp_reconcile_action *action)
 {
     struct rp_node *node = call->owner->node;
-    call->removing = rp_allocate(node->ports.alloc, action->path.length_bytes);
-    if (call->removing == NULL) {
+    if (rp_buffer_set(&call->removing, action->path) != 0) {
         rp_reconcile_removed(call->owner->machine, call->slot, RP_ERR_NOMEM, node_now(node));
         return;
     }
-    memcpy(call->removing, action->path.bytes, action->path.length_bytes);
-    call->removing_bytes = action->path.length_bytes;
-    call->is_removing = true;
     call->owner->removing_count += 1;
-    see_file(node, action->path, action->age_ns);
+    NODE_SEE(node, .kind = RP_SEE_RECONCILE_DELETE, .path = action->path,
+             .value = RP_RECONCILE_FILE, .value2 = action->age_ns);
     node_file_remove(&call->call, on_removed, action->path, "orphan");
 }
 
@@ -159,8 +141,8 @@ void node_reconcile_registered(struct rp_node *node, struct rp_view path)
     for (uint32_t slot = 0; reconcile->removing_count > 0 && slot < reconcile->call_count;
          slot += 1) {
         struct reconcile_call *call = &reconcile->calls[slot];
-        if (call->is_removing &&
-            rp_view_equal(rp_view_make(call->removing, call->removing_bytes), path)) {
+        if (call->removing.length_bytes > 0 &&
+            rp_view_equal(rp_buffer_view(&call->removing), path)) {
             call->is_doubted = reconcile->has_doubt = true;
         }
     }
@@ -180,13 +162,8 @@ static void call_back(struct node_reconcile *reconcile)
 
 static void on_answered(void *owner, enum node_ask_answer answer)
 {
-    static const enum rp_reconcile_holding HOLDINGS[] = {
-        [NODE_ASK_HELD] = RP_RECONCILE_HELD,
-        [NODE_ASK_BY_NONE] = RP_RECONCILE_HELD_BY_NONE,
-        [NODE_ASK_UNTOLD] = RP_RECONCILE_UNTOLD,
-    };
     struct reconcile_call *call = owner;
-    rp_reconcile_asked(call->owner->machine, call->slot, HOLDINGS[answer],
+    rp_reconcile_asked(call->owner->machine, call->slot, answer != NODE_ASK_BY_NONE,
                        node_now(call->owner->node));
 }
 
@@ -288,9 +265,7 @@ void rp_node_reconcile(struct rp_node *node, struct rp_node_reconcile *request)
     reconcile->waiting = request;
     request->refusal = rp_reconcile_trigger(reconcile->machine, request->is_act, node_now(node));
     if (request->refusal == RP_RECONCILE_COMPLETE) {
-        struct rp_reconcile_status status;
-        rp_reconcile_status(reconcile->machine, &status);
-        request->number = status.run_count;
+        request->number = rp_reconcile_run_count(reconcile->machine);
         node_kick(node);
     } else {
         node_arm_after(node, &reconcile->reply_timer, 0);
@@ -315,6 +290,7 @@ static int make_calls(struct node_reconcile *reconcile)
         struct reconcile_call *call = &reconcile->calls[slot];
         call->owner = reconcile;
         call->slot = slot;
+        rp_buffer_init(&call->removing, alloc, RP_FRAME_LENGTH_MAX);
         node_call_init(&call->call, reconcile->node, call);
         node_ask_init(&call->ask, reconcile->node, on_answered, call);
     }
@@ -343,7 +319,7 @@ static void refuse_call(struct node_reconcile *reconcile, const struct rp_reconc
         rp_reconcile_stated(reconcile->machine, action->slot, true, RP_ERR_NOMEM, now_ns);
         break;
     case RP_RECONCILE_DO_ASK:
-        rp_reconcile_asked(reconcile->machine, action->slot, RP_RECONCILE_UNTOLD, now_ns);
+        rp_reconcile_asked(reconcile->machine, action->slot, true, now_ns);
         break;
     default: rp_reconcile_removed(reconcile->machine, action->slot, RP_ERR_NOMEM, now_ns); break;
     }
@@ -383,7 +359,10 @@ static void carry_out(struct node_reconcile *reconcile, const struct rp_reconcil
         NODE_SEE(node, .kind = RP_SEE_RECONCILE_BEGIN, .value = report->number,
                  .value2 = report->is_act ? 1 : 0);
         break;
-    case RP_RECONCILE_DO_LIST: list(reconcile, action); break;
+    case RP_RECONCILE_DO_LIST:
+        NODE_STORE(list, &reconcile->list_call, on_listed, action->prefix, action->cursor,
+                   action->item_max);
+        break;
     case RP_RECONCILE_DO_LISTED:
         NODE_SEE(node, .kind = RP_SEE_RECONCILE_LISTED, .value = report->listed_count,
                  .value2 = report->is_partial ? 0 : 1, .report = report);
@@ -502,22 +481,17 @@ static int init_part(struct rp_node *node, void *state)
     return make_machine(reconcile);
 }
 
-static void tell_all_cancelled(struct node_reconcile *reconcile)
+static void clear_part(struct rp_node *node)
 {
+    struct node_reconcile *reconcile = node->reconcile;
     while (reconcile->waiting != NULL) {
         struct rp_node_reconcile *request = reconcile->waiting;
         struct rp_reconcile_report report = {.end = RP_RECONCILE_CANCELLED};
         reconcile->waiting = request->next;
         request->done(request, &report);
     }
-}
-
-static void clear_part(struct rp_node *node)
-{
-    struct node_reconcile *reconcile = node->reconcile;
-    tell_all_cancelled(reconcile);
     for (uint32_t slot = 0; slot < reconcile->call_count; slot += 1) {
-        rp_release(node->ports.alloc, reconcile->calls[slot].removing);
+        rp_buffer_clear(&reconcile->calls[slot].removing);
         node_ask_clear(&reconcile->calls[slot].ask);
     }
     rp_release(node->ports.alloc, reconcile->calls);

@@ -96,10 +96,10 @@ static const struct rp_file_entry *take_next(struct node_scrub *scrub)
     const struct rp_file_entry *entry = NULL;
     size_t count = rp_manifest_page(node->manifest, rp_buffer_view(&scrub->cursor), &entry, 1);
     rp_buffer_reset(&scrub->cursor);
-    if (count != 0 && rp_buffer_append(&scrub->cursor, entry->path) != 0) {
-        rp_buffer_reset(&scrub->cursor); /* out of memory: from the beginning, later */
+    if (count != 0) { /* without memory it starts from the beginning, later */
+        rp_ignore(rp_buffer_append(&scrub->cursor, entry->path));
     }
-    return count == 0 ? NULL : entry;
+    return entry;
 }
 
 static void on_timer(void *context)
@@ -168,7 +168,7 @@ static size_t compare(struct rp_node *node, struct listing *listing,
     return row;
 }
 
-static void list_names(struct node_scrub *scrub);
+static void list_names(void *context);
 
 static void go_on_after(struct node_scrub *scrub, struct rp_view path, bool is_held_up)
 {
@@ -209,20 +209,14 @@ static void on_listed(void *owner, int error)
         last = page[taken - 1]->path;
     }
     go_on_after(scrub, last, listing.is_held_up);
-    for (size_t row = 0; row < count; row += 1) {
-        rp_file_entry_release(page[row]);
-    }
+    rp_file_entries_release(page, count);
 }
 
-static void list_names(struct node_scrub *scrub)
+static void list_names(void *context)
 {
+    struct node_scrub *scrub = context;
     NODE_STORE(list, &scrub->names_call, on_listed, rp_view_make(NULL, 0),
                rp_buffer_view(&scrub->names_cursor), scrub->node->traits->limits.page_size);
-}
-
-static void on_names_timer(void *context)
-{
-    list_names(context);
 }
 
 /* ---- For others ---------------------------------------------------------------------------------- */
@@ -306,7 +300,7 @@ static int init_part(struct rp_node *node, void *state)
     rp_buffer_init(&scrub->cursor, node->ports.alloc, RP_FRAME_LENGTH_MAX);
     node_check_init(&scrub->check, node, on_checked, scrub);
     node_call_init(&scrub->names_call, node, scrub);
-    node_timer_init(&scrub->names_timer, on_names_timer, scrub);
+    node_timer_init(&scrub->names_timer, list_names, scrub);
     rp_buffer_init(&scrub->names_cursor, node->ports.alloc, RP_FRAME_LENGTH_MAX);
     return 0;
 }

@@ -30,7 +30,7 @@ static void free_join(struct node_join *join)
 static void send_signed_join_answer(struct node_inbound *inbound, struct rp_view nonce,
                                     struct rp_message *message)
 {
-    struct rp_node *node = node_inbound_node(inbound);
+    struct rp_node *node = inbound->node;
     char mac[RP_SHA256_HEX];
     if (rp_auth_sign_answer(node->auth, nonce, node_wall_s(node), message, mac) == 0) {
         node_inbound_answer(inbound, message);
@@ -206,7 +206,7 @@ static const struct node_session_type SESSION = {.events = {.ended = on_connecti
 static void record_and_admit_joiner(struct node_inbound *inbound,
                                     const struct rp_join_request *request)
 {
-    struct rp_node *node = node_inbound_node(inbound);
+    struct rp_node *node = inbound->node;
     char alias[RP_ALIAS_BYTES_MAX];
     struct node_join *join = rp_allocate_zeroed(node->ports.alloc, sizeof *join);
     if (join == NULL) {
@@ -237,10 +237,8 @@ static void record_and_admit_joiner(struct node_inbound *inbound,
 static void redirect_to_leader(struct node_inbound *inbound, struct rp_view nonce,
                                const struct rp_consensus_status *status)
 {
-    struct rp_node *node = node_inbound_node(inbound);
-    const struct rp_peer *leader =
-        status->leader_raft_id == 0 ? NULL
-                                    : rp_peers_get_by_raft_id(node->peers, status->leader_raft_id);
+    struct rp_node *node = inbound->node;
+    const struct rp_peer *leader = rp_peers_get_by_raft_id(node->peers, status->leader_raft_id);
     struct rp_message message = {.type = RP_MSG_LEADER_INFO};
     /* A leader that is leaving will soon have a successor, which is not known yet. */
     if (status->is_leader) {
@@ -260,8 +258,8 @@ static bool refuse_if_wrong_data_folder(struct node_inbound *inbound,
 {
     char mac[RP_SHA256_HEX];
     struct rp_message message = {.type = RP_MSG_LEADER_INFO};
-    if (!node_folder_refuse_if_invalid(node_inbound_node(inbound), request, status,
-                                       &message.as.leader_info, mac)) {
+    if (!node_folder_refuse_if_invalid(inbound->node, request, status, &message.as.leader_info,
+                                       mac)) {
         return false;
     }
     send_signed_join_answer(inbound, request->auth_nonce, &message);
@@ -270,14 +268,14 @@ static bool refuse_if_wrong_data_folder(struct node_inbound *inbound,
 
 static bool has_our_cluster_name(const struct rp_node *node, const struct rp_join_request *request)
 {
-    return rp_view_equal(request->cluster_name, node_cluster(node));
+    return rp_view_equal(request->cluster_name, node->cluster);
 }
 
 static void send_cluster_name_mismatch(struct node_inbound *inbound, struct rp_view theirs)
 {
-    struct rp_node *node = node_inbound_node(inbound);
-    const struct rp_view parts[] = {rp_view_text("cluster name mismatch: expected "),
-                                    node_cluster(node), rp_view_text(", got "), theirs};
+    struct rp_node *node = inbound->node;
+    const struct rp_view parts[] = {rp_view_text("cluster name mismatch: expected "), node->cluster,
+                                    rp_view_text(", got "), theirs};
     struct rp_message message = {.type = RP_MSG_JOIN_RESPONSE};
     struct rp_buffer text;
     rp_buffer_init(&text, node->ports.alloc, RP_FRAME_LENGTH_MAX);
@@ -305,7 +303,7 @@ static bool refuse_if_probe(struct node_inbound *inbound, const struct rp_join_r
 static bool refuse_if_wrong_cluster_name(struct node_inbound *inbound,
                                          const struct rp_join_request *request)
 {
-    struct rp_node *node = node_inbound_node(inbound);
+    struct rp_node *node = inbound->node;
     if (node->traits->join_refusal == RP_JOIN_REFUSAL_ALIKE ||
         has_our_cluster_name(node, request)) {
         return false;
@@ -321,7 +319,7 @@ static bool refuse_if_wrong_cluster_name(struct node_inbound *inbound,
 static bool refuse_if_unknown_role(struct node_inbound *inbound,
                                    const struct rp_join_request *request)
 {
-    struct rp_node *node = node_inbound_node(inbound);
+    struct rp_node *node = inbound->node;
     bool is_known = rp_role_of(node->traits, request->role).length_bytes > 0;
     if (!is_known) {
         struct rp_buffer text;
@@ -367,13 +365,13 @@ static void learn_raft_address_from_join(struct rp_node *node,
 
 void node_join_handle_request(struct node_inbound *inbound, const struct rp_message *message)
 {
-    struct rp_node *node = node_inbound_node(inbound);
+    struct rp_node *node = inbound->node;
     const struct rp_join_request *request = &message->as.join_request;
     struct rp_auth_tuple tuple = {
         .kind = RP_AUTH_JOIN,
         .nonce = request->auth_nonce,
         .node_id = request->node_id,
-        .cluster = node_cluster(node),
+        .cluster = node->cluster,
         .timestamp = request->auth_timestamp,
         .message = message,
     };

@@ -174,7 +174,7 @@ static struct rp_auth_tuple verdict_auth_tuple(const struct rp_node *node, struc
                                                struct rp_view verdict)
 {
     return (struct rp_auth_tuple){
-        .kind = RP_AUTH_FOLDER, .nonce = nonce, .cluster = node_cluster(node), .command = verdict};
+        .kind = RP_AUTH_FOLDER, .nonce = nonce, .cluster = node->cluster, .command = verdict};
 }
 
 bool node_folder_refuse_if_invalid(struct rp_node *node, const struct rp_join_request *request,

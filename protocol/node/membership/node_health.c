@@ -15,10 +15,9 @@ static bool is_unwritable(const struct rp_node *node)
 
 struct heartbeat_target {
     struct rp_node *node;
-    size_t address_bytes;
-    size_t id_bytes;
+    struct rp_view id, address; /* in `bytes` */
     bool is_greeting;
-    uint8_t bytes[]; /* id, then address */
+    uint8_t bytes[];
 };
 
 /* wire.md 5.2: a peer that refuses a heartbeat closes without an answer. */
@@ -41,10 +40,8 @@ static void note_refusal(struct rp_node *node, struct rp_view id)
 static bool is_of_own_zone(struct rp_node *node, const struct rp_frame *reply)
 {
     struct rp_message message;
-    if (node->zone.length_bytes == 0) {
-        return false;
-    }
-    return node_decode(node, reply, &message) == 0 && message.type == RP_MSG_HEARTBEAT_ACK &&
+    return node->zone.length_bytes != 0 && node_decode(node, reply, &message) == 0 &&
+           message.type == RP_MSG_HEARTBEAT_ACK &&
            rp_view_equal(message.as.heartbeat_ack.zone, node->zone);
 }
 
@@ -53,12 +50,12 @@ static void on_heartbeat_done(void *owner, int error, const struct rp_frame *rep
 {
     struct heartbeat_target *target = owner;
     struct rp_node *node = target->node;
-    struct rp_view id = rp_view_make(target->bytes, target->id_bytes);
+    struct rp_view id = target->id;
     node->membership->is_dial_answered = node->membership->is_dial_answered || error == 0;
     if (error == RP_ERR_CLOSED) {
         note_refusal(node, id);
     }
-    struct rp_view address = rp_view_make(target->bytes + target->id_bytes, target->address_bytes);
+    struct rp_view address = target->address;
     rp_peers_reached(node->peers, id, address, error == 0);
     if (error == 0) {
         rp_peers_located(node->peers, id, address, is_of_own_zone(node, reply));
@@ -68,17 +65,6 @@ static void on_heartbeat_done(void *owner, int error, const struct rp_frame *rep
     if (target->is_greeting) {
         node_greeting_answered(node);
     }
-}
-
-static void fill_target(struct heartbeat_target *target, struct rp_node *node,
-                        const struct rp_peer *peer, bool is_greeting)
-{
-    target->node = node;
-    target->id_bytes = peer->id.length_bytes;
-    target->address_bytes = peer->address.length_bytes;
-    target->is_greeting = is_greeting;
-    memcpy(target->bytes, peer->id.bytes, peer->id.length_bytes);
-    memcpy(target->bytes + target->id_bytes, peer->address.bytes, target->address_bytes);
 }
 
 int node_heartbeat_encode(struct rp_node *node, const struct rp_heartbeat *question,
@@ -111,7 +97,7 @@ static void send_heartbeat(struct rp_node *node, const struct rp_peer *peer, boo
     if (node_heartbeat_encode(node, &(struct rp_heartbeat){0}, &frame) != 0) {
         return;
     }
-    void *target;
+    void *owner;
     struct node_exchange_spec spec = {
         .address = peer->address,
         .frame = frame,
@@ -120,12 +106,17 @@ static void send_heartbeat(struct rp_node *node, const struct rp_peer *peer, boo
         .done = on_heartbeat_done,
         .owner_bytes = offsetof(struct heartbeat_target, bytes) + peer->id.length_bytes +
                        peer->address.length_bytes,
-        .owner_out = &target,
+        .owner_out = &owner,
     };
     if (node_exchange_begin(node, &spec) != 0) {
         return;
     }
-    fill_target(target, node, peer, is_greeting);
+    struct heartbeat_target *target = owner;
+    uint8_t *at = target->bytes;
+    target->node = node;
+    target->id = rp_view_place(&at, peer->id);
+    target->address = rp_view_place(&at, peer->address);
+    target->is_greeting = is_greeting;
     if (is_greeting) {
         node_greeting_sent(node);
     }
@@ -305,7 +296,7 @@ static bool heartbeat_is_authentic(struct rp_node *node, const struct rp_message
         .kind = RP_AUTH_HEARTBEAT,
         .nonce = heartbeat->auth_nonce,
         .node_id = heartbeat->node_id,
-        .cluster = node_cluster(node),
+        .cluster = node->cluster,
         .timestamp = heartbeat->auth_timestamp,
         .message = message,
     };
@@ -323,7 +314,7 @@ static struct rp_view reported_state(const struct rp_node *node,
 /* wire.md 5.2: an unauthenticated one gets no answer at all. */
 void node_heartbeat_received(struct node_inbound *inbound, const struct rp_message *request)
 {
-    struct rp_node *node = node_inbound_node(inbound);
+    struct rp_node *node = inbound->node;
     const struct rp_heartbeat *heartbeat = &request->as.heartbeat;
     /* Even a heartbeat that is refused shows that this node can be reached. A forged one can keep a
      * leader in place, as it would stay without the check. */
@@ -335,7 +326,7 @@ void node_heartbeat_received(struct node_inbound *inbound, const struct rp_messa
                                      reported_state(node, heartbeat), node_now(node));
         }
         rp_peers_set_unwritable(node->peers, heartbeat->node_id, heartbeat->is_unwritable,
-                                node_inbound_number(inbound));
+                                inbound->number);
         struct rp_message message = {.type = RP_MSG_HEARTBEAT_ACK};
         message.as.heartbeat_ack.node_id = node_id(node);
         message.as.heartbeat_ack.timestamp = node_wall_time(node);

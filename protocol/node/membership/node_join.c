@@ -17,7 +17,7 @@ static struct rp_node_record own_record(const struct rp_node *node)
         .id = node_id(node),
         .name = node_id(node),
         .role = rp_view_text(node->config.role),
-        .cluster_name = node_cluster(node),
+        .cluster_name = node->cluster,
         .address = rp_view_text(node->config.advertise_addr),
         .state = rp_view_text("healthy"),
         .raft_id = status.raft_id,
@@ -62,7 +62,7 @@ static struct rp_auth_tuple tuple_of(const struct rp_node *node,
         .kind = RP_AUTH_BOUND_JOIN,
         .nonce = request->auth_nonce,
         .node_id = request->node_id,
-        .cluster = node_cluster(node),
+        .cluster = node->cluster,
         .timestamp = request->auth_timestamp,
         .addressee = addressee,
         .statement =
@@ -154,9 +154,7 @@ static bool is_misrecorded(const struct rp_node *node)
                         status.applied_index >= status.commit_index;
     bool is_about_us = is_caught_up || own->raft_id == status.raft_id ||
                        node_had_name(node, node_id(node), status.raft_id);
-    const struct rp_peer *leader =
-        status.leader_raft_id == 0 ? NULL
-                                   : rp_peers_get_by_raft_id(node->peers, status.leader_raft_id);
+    const struct rp_peer *leader = rp_peers_get_by_raft_id(node->peers, status.leader_raft_id);
     return is_about_us && leader != NULL && leader->is_bound_fetch;
 }
 
@@ -214,15 +212,9 @@ void node_self_record_check(struct rp_node *node)
 void node_join_see(struct rp_node *node, enum rp_observation_kind kind,
                    const struct rp_join_request *request, struct rp_view peer_id, bool is_for_us)
 {
-    struct rp_observation seen = {
-        .kind = kind,
-        .peer_id = peer_id,
-        .peer_address = request->coord_addr,
-        .value = is_for_us,
-        .join = request,
-    };
     if (node->auth != NULL) { /* without a secret it proves nothing */
-        node_see(node, &seen);
+        NODE_SEE(node, .kind = kind, .peer_id = peer_id, .peer_address = request->coord_addr,
+                 .value = is_for_us, .join = request);
     }
 }
 
@@ -600,8 +592,8 @@ static void on_discovery_timer(void *context)
     if (node->phase != NODE_RUNNING) {
         return;
     }
-    if (status.is_loading &&
-        node_folder_is_checked(node)) { /* a join must name what the log knows */
+    /* A join must name what the log knows. */
+    if (status.is_loading && node_folder_is_checked(node)) {
         node_arm_after(node, &node->membership->discovery_timer, LOADING_PAUSE_NS);
         return;
     }

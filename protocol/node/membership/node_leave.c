@@ -116,14 +116,9 @@ struct removal {
     struct rp_node *node;
     struct node_consensus_call call;
     struct rp_node_proposal proposal;
-    size_t id_bytes;
-    uint8_t id[];
+    struct rp_view id; /* in `bytes` */
+    uint8_t bytes[];
 };
-
-static struct rp_view id_of(const struct removal *removal)
-{
-    return rp_view_make(removal->id, removal->id_bytes);
-}
 
 static void on_unrecorded(struct rp_node_proposal *proposal, int error)
 {
@@ -131,7 +126,7 @@ static void on_unrecorded(struct rp_node_proposal *proposal, int error)
     struct removal *removal = proposal->context;
     struct rp_node *node = removal->node;
     if (!node->is_dead) {
-        (void)rp_peers_remove(node->peers, id_of(removal));
+        (void)rp_peers_remove(node->peers, removal->id);
     }
     rp_release(node->ports.alloc, removal);
 }
@@ -142,7 +137,7 @@ static void on_expelled(void *owner, int error)
     struct removal *removal = owner;
     struct rp_node *node = removal->node;
     rp_buffer_reset(&node->command);
-    if (node->is_dead || rp_command_encode_remove_node(&node->command, id_of(removal)) != 0) {
+    if (node->is_dead || rp_command_encode_remove_node(&node->command, removal->id) != 0) {
         rp_release(node->ports.alloc, removal);
         return;
     }
@@ -159,8 +154,8 @@ static void begin_removal(struct rp_node *node, struct rp_view id, uint64_t raft
         return;
     }
     removal->node = node;
-    removal->id_bytes = id.length_bytes;
-    memcpy(removal->id, id.bytes, id.length_bytes);
+    uint8_t *at = removal->bytes;
+    removal->id = rp_view_place(&at, id);
     node_consensus_call_init(&removal->call, node, on_expelled, removal);
     NODE_CONSENSUS(expel, &removal->call, raft_id);
 }
@@ -186,7 +181,7 @@ static bool is_authentic(struct rp_node *node, const struct rp_message *message)
         .kind = RP_AUTH_LEAVE,
         .nonce = leave->auth_nonce,
         .node_id = leave->node_id,
-        .cluster = node_cluster(node),
+        .cluster = node->cluster,
         .timestamp = leave->auth_timestamp,
         .message = message,
     };

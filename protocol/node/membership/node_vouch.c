@@ -56,7 +56,7 @@ static struct rp_auth_tuple ack_auth_tuple(const struct rp_node *node,
     return (struct rp_auth_tuple){
         .kind = RP_AUTH_LACKING,
         .node_id = ack->node_id,
-        .cluster = node_cluster(node),
+        .cluster = node->cluster,
         .timestamp = ack->auth_timestamp,
         .command = rp_buffer_view(&node->command),
     };

@@ -10,7 +10,6 @@ struct forwarded_call {
     struct node_forwarded *session; /* NULL: gone */
     struct rp_timer timer;
     uint64_t ticket;
-    bool is_answered;
 };
 
 struct node_forwarded {
@@ -21,25 +20,19 @@ struct node_forwarded {
     struct forwarded_call *call; /* the one in flight */
 };
 
-static void run_session(struct node_forwarded *session);
+static void step_session(struct node_forwarded *session, struct rp_forward_server_event *event);
 
 static void answer_session(struct forwarded_call *call, int error)
 {
     struct node_forwarded *session = call->session;
-    if (session == NULL || call->is_answered) {
+    if (session == NULL) {
         return;
     }
-    call->is_answered = true;
     session->call = NULL;
     call->session = NULL;
     struct rp_forward_server_event event = {
-        .kind = RP_FORWARD_SERVER_EV_PROPOSED,
-        .now_ns = node_now(session->node),
-        .ticket = call->ticket,
-        .error = error,
-    };
-    rp_forward_server_step(session->server, &event);
-    run_session(session);
+        .kind = RP_FORWARD_SERVER_EV_PROPOSED, .ticket = call->ticket, .error = error};
+    step_session(session, &event);
 }
 
 static void on_forwarded_done(void *owner, int error)
@@ -110,16 +103,11 @@ static void see_judged(struct rp_node *node, const struct rp_forward_server_acti
 {
     bool is_authentic =
         action->verdict == RP_FORWARD_PROPOSE || action->verdict > RP_FORWARD_REPLAY;
-    struct rp_observation seen = {
-        .kind = is_authentic ? RP_SEE_REQUEST_ACCEPTED : RP_SEE_REQUEST_REFUSED,
-        .code = rp_view_text("forward"),
-        .value = is_authentic ? (uint64_t)action->timestamp : (uint64_t)action->verdict,
-        .peer_id = action->sender,
-    };
-    if (is_authentic) {
-        seen.sha256 = action->nonce;
-    }
-    node_see(node, &seen);
+    NODE_SEE(node, .kind = is_authentic ? RP_SEE_REQUEST_ACCEPTED : RP_SEE_REQUEST_REFUSED,
+             .code = rp_view_text("forward"),
+             .value = is_authentic ? (uint64_t)action->timestamp : (uint64_t)action->verdict,
+             .peer_id = action->sender,
+             .sha256 = is_authentic ? action->nonce : rp_view_make(NULL, 0));
 }
 
 static void run_session(struct node_forwarded *session)
@@ -131,7 +119,7 @@ static void run_session(struct node_forwarded *session)
         case RP_FORWARD_SERVER_DO_JUDGED: see_judged(node, &action); break;
         case RP_FORWARD_SERVER_DO_PROPOSE: propose_for(session, action.ticket, action.data); break;
         case RP_FORWARD_SERVER_DO_SEND:
-            rp_ignore(node_link_send_view(node_inbound_link(session->inbound), action.data));
+            rp_ignore(node_link_send_view(&session->inbound->link, action.data));
             break;
         case RP_FORWARD_SERVER_DO_CLOSE: {
             struct node_inbound *inbound = session->inbound;
@@ -242,12 +230,12 @@ static const struct node_session_type SESSION = {
 
 void node_forwarded_begin(struct node_inbound *inbound, struct rp_view payload, struct rp_view rest)
 {
-    struct rp_node *node = node_inbound_node(inbound);
+    struct rp_node *node = inbound->node;
     struct node_forwarded *session = rp_allocate_zeroed(node->ports.alloc, sizeof *session);
     struct rp_forward_host host = {
         .traits = node->traits,
         .auth = node->auth,
-        .cluster = node_cluster(node),
+        .cluster = node->cluster,
         .self_id = node_id(node),
         .alloc = node->ports.alloc,
         .context = node,
@@ -258,7 +246,7 @@ void node_forwarded_begin(struct node_inbound *inbound, struct rp_view payload, 
         .is_leader = host_is_leader,
         .is_bound_sender = node_is_bound_sender,
         .is_latest_connection = host_is_latest_connection,
-        .connection = node_inbound_number(inbound),
+        .connection = inbound->number,
     };
     if (session == NULL || rp_forward_server_new(&host, &session->server) != 0) {
         rp_release(node->ports.alloc, session);

@@ -207,15 +207,11 @@ static void remove_pending(struct node_proposals *proposals, struct node_pending
 }
 
 /* The first one that may be answered or freed; NULL: none. It stays in the list until it may be freed. */
-static struct node_pending_proposal *take_done(struct rp_node *node)
+static struct node_pending_proposal *first_done(struct rp_node *node)
 {
-    struct node_proposals *proposals = node->proposals;
-    for (struct node_pending_proposal *pending = proposals->newest_done; pending != NULL;
+    for (struct node_pending_proposal *pending = node->proposals->newest_done; pending != NULL;
          pending = pending->next) {
         if (pending->is_done && (pending->proposal != NULL || !is_open(&pending->commit))) {
-            if (!is_open(&pending->commit)) {
-                remove_pending(proposals, pending);
-            }
             return pending;
         }
     }
@@ -232,11 +228,12 @@ static void answer(struct rp_node_proposal *proposal, int error, const char *cod
 static void on_propose_timer(void *context)
 {
     struct rp_node *node = context;
-    for (struct node_pending_proposal *pending; (pending = take_done(node)) != NULL;) {
+    for (struct node_pending_proposal *pending; (pending = first_done(node)) != NULL;) {
         const struct node_pending_proposal ended = *pending;
         RP_ASSERT(ended.is_done);
         pending->proposal = NULL;
         if (!is_open(&pending->commit)) {
+            remove_pending(node->proposals, pending);
             rp_release(node->ports.alloc, pending);
         }
         if (ended.proposal != NULL) {
@@ -397,9 +394,7 @@ void node_propose_leader_changed(struct rp_node *node)
     }
     proposals->leader_raft_id = status.leader_raft_id;
     proposals->peers_version = version;
-    const struct rp_peer *leader =
-        status.leader_raft_id == 0 ? NULL
-                                   : rp_peers_get_by_raft_id(node->peers, status.leader_raft_id);
+    const struct rp_peer *leader = rp_peers_get_by_raft_id(node->peers, status.leader_raft_id);
     bool is_other = leader != NULL && !leader->is_self;
     struct rp_view address = is_other ? leader->address : rp_view_make(NULL, 0);
     struct rp_view id = is_other ? leader->id : rp_view_make(NULL, 0);
@@ -489,7 +484,7 @@ static int init_part(struct rp_node *node, void *state)
         .traits = node->traits,
         .auth = node->auth,
         .node_id = node_id(node),
-        .cluster = node_cluster(node),
+        .cluster = node->cluster,
         .alloc = node->ports.alloc,
         .stamp_context = node,
         .stamp = stamp,

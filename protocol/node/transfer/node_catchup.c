@@ -58,9 +58,7 @@ static int give_present(struct rp_node *node, struct rp_view cursor, struct rp_c
 static void drop_list(struct rp_node *node)
 {
     struct page_list *list = &node->catchup->list;
-    for (size_t row = 0; row < list->count; row += 1) {
-        rp_file_entry_release(list->entries[row]);
-    }
+    rp_file_entries_release(list->entries, list->count);
     rp_release(node->ports.alloc, (void *)list->entries);
     *list = (struct page_list){0};
 }
@@ -81,10 +79,9 @@ static int fill_list(struct rp_node *node)
     return 0;
 }
 
-static int give_copied(struct rp_node *node, struct rp_view cursor, struct rp_catchup_event *page)
+static int give_copied(struct rp_node *node, struct rp_catchup_event *page)
 {
     struct page_list *list = &node->catchup->list;
-    (void)cursor; /* the copy is gone through once */
     int error = fill_list(node);
     while (error == 0 && list->next < list->count &&
            page->entry_count < node->traits->limits.page_size) {
@@ -137,7 +134,7 @@ int node_walk_page(struct rp_node *node, struct rp_view cursor, struct rp_catchu
 {
     *page = (struct rp_catchup_event){.kind = RP_CATCHUP_EV_PAGE, .entries = node->catchup->page};
     switch (node->traits->walk_pages) {
-    case RP_WALK_FULL_COPY: return give_copied(node, cursor, page);
+    case RP_WALK_FULL_COPY: return give_copied(node, page);
     case RP_WALK_EMPTY_PAGE_ENDS: return give_keyed(node, cursor, page);
     case RP_WALK_TO_THE_END: break;
     }
@@ -159,22 +156,17 @@ bool node_walk_is_wanted(const struct rp_node *node)
     return node->config.is_replication_enabled && node->config.is_replication_catchup_enabled;
 }
 
-static struct rp_catchup_facts facts_now(const struct rp_node *node)
+static void step(struct rp_node *node, struct rp_catchup_event *event)
 {
     struct rp_consensus_status status = node_consensus_status(node);
-    return (struct rp_catchup_facts){
+    event->now_ns = node_now(node);
+    event->facts = (struct rp_catchup_facts){
         .has_leader = status.has_leader,
         .is_leader = status.is_leader,
         .applied_index = status.applied_index,
         .queue_depth = rp_puller_queue_depth(node_puller(node)),
         .wall_unix_ns = node_wall_ns(node),
     };
-}
-
-static void step(struct rp_node *node, struct rp_catchup_event *event)
-{
-    event->now_ns = node_now(node);
-    event->facts = facts_now(node);
     rp_catchup_step(node->catchup->machine, event);
 }
 
@@ -350,32 +342,28 @@ static void offer(struct rp_node *node, const struct rp_file_entry *listed)
     rp_file_entry_release(entry);
 }
 
-static void see_walk(struct rp_node *node, enum rp_observation_kind kind, uint64_t value,
-                     uint64_t value2, int error)
-{
-    NODE_SEE(node, .kind = kind, .value = value, .value2 = value2, .error = error);
-}
-
 static void carry_out(struct rp_node *node, const struct rp_catchup_action *action)
 {
     switch (action->kind) {
     case RP_CATCHUP_DO_BARRIER: ask_barrier(node, action->deadline_ns); break;
     case RP_CATCHUP_DO_BARRIER_END:
         forget_barrier(node); /* its time may be over */
-        see_walk(node, RP_SEE_BARRIER_END, action->index, 0, action->error);
+        NODE_SEE(node, .kind = RP_SEE_BARRIER_END, .value = action->index, .error = action->error);
         if (action->error == 0) {
             node_registrar_barrier_passed(node);
         }
         break;
     case RP_CATCHUP_DO_BEGIN:
-        see_walk(node, RP_SEE_WALK_BEGIN, rp_manifest_applied_index(node->manifest),
-                 rp_manifest_file_count(node->manifest), 0);
+        NODE_SEE(node, .kind = RP_SEE_WALK_BEGIN,
+                 .value = rp_manifest_applied_index(node->manifest),
+                 .value2 = rp_manifest_file_count(node->manifest));
         break;
     case RP_CATCHUP_DO_PAGE: give_page(node, action->cursor); break;
     case RP_CATCHUP_DO_OFFER: offer(node, action->entry); break;
     case RP_CATCHUP_DO_END:
         drop_list(node);
-        see_walk(node, RP_SEE_WALK_END, action->walked_count, action->is_complete ? 1 : 0, 0);
+        NODE_SEE(node, .kind = RP_SEE_WALK_END, .value = action->walked_count,
+                 .value2 = action->is_complete ? 1 : 0);
         if (node_walk_is_wanted(node)) {
             rp_puller_walked(node_puller(node), node_now(node));
         }
@@ -431,7 +419,7 @@ static void end_rescan(struct rp_node *node)
     if (!rp_puller_is_missing_any(node_puller(node))) {
         rp_readiness_all_present(node->readiness);
     }
-    see_walk(node, RP_SEE_RESCAN, node->catchup->missing_count, 0, 0);
+    NODE_SEE(node, .kind = RP_SEE_RESCAN, .value = node->catchup->missing_count);
 }
 
 /* Announces the missing files of one page, as far as the puller's queue has room. False: pause
@@ -455,17 +443,13 @@ static bool rescan_page(struct rp_node *node)
         node->catchup->missing_count += 1;
         node_pull_announce(node, node->catchup->page[taken], RP_ANNOUNCE_RESCAN);
     }
-    if (taken > 0) {
-        if (rp_buffer_set(&node->catchup->rescan_cursor, node->catchup->page[taken - 1]->path) !=
-            0) {
-            taken = 0; /* out of memory: this page again, later */
-        }
+    if (taken > 0 &&
+        rp_buffer_set(&node->catchup->rescan_cursor, node->catchup->page[taken - 1]->path) != 0) {
+        taken = 0; /* out of memory: this page again, later */
     }
     bool is_last = taken == count && count < page_size;
     bool is_held_up = taken < count;
-    for (size_t row = 0; row < count; row += 1) {
-        rp_file_entry_release(node->catchup->page[row]);
-    }
+    rp_file_entries_release(node->catchup->page, count);
     if (is_last) {
         end_rescan(node);
     } else if (is_held_up) {
@@ -513,7 +497,7 @@ void node_ready_check(struct rp_node *node)
         const char *staleness = rp_readiness_staleness(node->readiness);
         NODE_SEE(node, .kind = RP_SEE_READY, .value = is_ready ? 1 : 0,
                  .value2 = rp_readiness_is_degraded(node->readiness) ? 1 : 0,
-                 .code = staleness == NULL ? rp_view_make(NULL, 0) : rp_view_text(staleness));
+                 .code = rp_view_text(staleness));
     }
 }
 

@@ -6,10 +6,8 @@ static void connect_peer(struct node_fetch *fetch, struct rp_view address)
 {
     int error = node_link_dial(&fetch->link, address);
     if (error != 0) {
-        struct rp_fetch_event event = {.kind = RP_FETCH_EV_CONNECTED,
-                                       .now_ns = node_now(fetch->node),
-                                       .wall_unix_s = node_wall_s(fetch->node),
-                                       .error = error};
+        struct rp_fetch_event event = {
+            .kind = RP_FETCH_EV_CONNECTED, .now_ns = node_now(fetch->node), .error = error};
         rp_fetch_client_step(fetch->client, &event);
     }
 }
@@ -58,26 +56,19 @@ static void on_connected(void *owner, int error)
     struct node_fetch *fetch = owner;
     struct rp_fetch_event event = {
         .kind = RP_FETCH_EV_CONNECTED, .wall_unix_s = node_wall_s(fetch->node), .error = error};
-    struct rp_observation seen = {
-        .kind = RP_SEE_SIGNED,
-        .code = rp_view_text("fetch"),
-        .path = fetch->path,
-        .peer_id = fetch->peer_id,
-        .sha256 = rp_view_make(fetch->nonce, RP_NONCE_HEX),
-        .value = (uint64_t)event.wall_unix_s,
-        .value2 = fetch->byte_offset,
-    };
     if (error == 0) { /* the request is signed once it is connected */
-        node_see(fetch->node, &seen);
+        NODE_SEE(fetch->node, .kind = RP_SEE_SIGNED, .code = rp_view_text("fetch"),
+                 .path = fetch->path, .peer_id = fetch->peer_id,
+                 .sha256 = rp_view_make(fetch->nonce, RP_NONCE_HEX),
+                 .value = (uint64_t)event.wall_unix_s, .value2 = fetch->byte_offset);
     }
     node_fetch_step(fetch, &event);
 }
 
 static void on_received(void *owner, struct rp_chunk chunk)
 {
-    struct node_fetch *fetch = owner;
     struct rp_fetch_event event = {.kind = RP_FETCH_EV_RECEIVED, .chunk = chunk};
-    node_fetch_step(fetch, &event);
+    node_fetch_step(owner, &event);
 }
 
 static void on_drained(void *owner)
@@ -125,7 +116,7 @@ int node_fetch_prepare(struct node_fetch *fetch, struct rp_fetch_request *reques
     request->traits = node->traits;
     request->auth = node->auth;
     request->node_id = node_id(node);
-    request->cluster = node_cluster(node);
+    request->cluster = node->cluster;
     request->nonce = rp_view_make(fetch->nonce, RP_NONCE_HEX);
     request->fetch_timeout_ns = node->config.replication_fetch_timeout_ns;
     fetch->path = request->path;

@@ -27,19 +27,16 @@ struct node_lost {
 static void free_file_list(struct node_lost *lost)
 {
     node_ask_end(&lost->ask);
-    for (size_t row = 0; row < lost->file_count; row += 1) {
-        rp_file_entry_release(lost->files[row]);
-    }
+    rp_file_entries_release(lost->files, lost->file_count);
     rp_release(lost->node->ports.alloc, (void *)lost->files);
     lost->files = NULL;
     lost->file_count = lost->asked_count = 0;
     lost->may_peer_have_any = false;
 }
 
-static void on_timer(void *context)
+static void on_timer(void *node)
 {
-    struct node_lost *lost = context;
-    node_settle(lost->node);
+    node_settle(node);
 }
 
 /* Lists the files whose pull failed. If memory is short, the list stays empty until the next event. */
@@ -83,13 +80,12 @@ static void report_lost_file(struct node_lost *lost, const struct rp_file_entry 
     const char *text = rp_readiness_has_caught_up(node->readiness)
                            ? "a file is lost, no node has an intact copy: "
                            : "ready without a file that no node has: ";
-    rp_buffer_reset(&lost->text);
     /* What an earlier process left under this name may be the output of an abandoned merge. */
     if (!rp_readiness_has_caught_up(node->readiness)) {
         node_delete_doubt(node, entry);
     }
     node_see_entry(node, RP_SEE_GIVEN_UP, entry, 0, 0, 0);
-    if (rp_buffer_append(&lost->text, rp_view_text(text)) == 0 &&
+    if (rp_buffer_set(&lost->text, rp_view_text(text)) == 0 &&
         rp_buffer_append(&lost->text, entry->path) == 0 && node->ports.log.write != NULL) {
         node->ports.log.write(node->ports.log.state, RP_LOG_WARN, rp_buffer_view(&lost->text));
     }
@@ -186,17 +182,16 @@ static int init_part(struct rp_node *node, void *state)
     lost->node = node;
     lost->began_ns = node_now(node);
     node_ask_init(&lost->ask, node, on_holder_search_done, lost);
-    node_timer_init(&lost->timer, on_timer, lost);
+    node_timer_init(&lost->timer, on_timer, node);
     rp_buffer_init(&lost->text, node->ports.alloc, RP_FRAME_LENGTH_MAX);
     return 0;
 }
 
 static void clear_part(struct rp_node *node)
 {
-    struct node_lost *lost = node->lost;
-    free_file_list(lost);
-    node_ask_clear(&lost->ask);
-    rp_buffer_clear(&lost->text);
+    free_file_list(node->lost);
+    node_ask_clear(&node->lost->ask);
+    rp_buffer_clear(&node->lost->text);
 }
 
 const struct node_part NODE_LOST_PART = {sizeof(struct node_lost), init_part, clear_part};

@@ -31,18 +31,12 @@ void node_partial_free(struct node_partial *partial)
     rp_release(alloc, partial);
 }
 
-static bool is_version(const struct rp_file_entry *left, const struct rp_file_entry *right)
-{
-    return left != NULL && left->size_bytes == right->size_bytes &&
-           rp_view_equal(left->sha256, right->sha256);
-}
-
 /* The pointer to it in the list; NULL lies there when there is none. */
 static struct node_partial **find(struct rp_node *node, const struct rp_file_entry *entry)
 {
     struct node_partial **link = &node->pulls->partials;
     while (*link != NULL && !(rp_view_equal((*link)->entry->path, entry->path) &&
-                              is_version((*link)->entry, entry))) {
+                              rp_file_entry_same_content((*link)->entry, entry))) {
         link = &(*link)->next;
     }
     return link;
@@ -102,7 +96,8 @@ void node_partial_tidy(struct rp_node *node)
     node->pulls->partial_index = index;
     for (struct node_partial **link = &node->pulls->partials; *link != NULL;) {
         const struct rp_file_entry *entry = (*link)->entry;
-        if (is_version(node_file_wanted(node, entry->path), entry)) {
+        const struct rp_file_entry *wanted = node_file_wanted(node, entry->path);
+        if (wanted != NULL && rp_file_entry_same_content(wanted, entry)) {
             link = &(*link)->next;
         } else {
             discard(unlink_partial(link));
@@ -136,7 +131,7 @@ void node_partial_make_room(struct rp_node *node, uint64_t needed_bytes)
     }
     for (uint32_t row = 0; row < pulls->worker_count; row += 1) {
         struct node_worker *worker = &pulls->workers[row];
-        if (!node_sink_holds(&worker->sink)) {
+        if (worker->sink.writer == 0) {
             continue;
         }
         if (worker->state == NODE_WORKER_FETCHING || worker->state == NODE_WORKER_ENDING) {
@@ -183,14 +178,13 @@ bool node_partial_put(struct node_worker *worker, const struct rp_file_entry *en
     }
     node->pulls->partial_count += !partial->has_place;
     partial->has_place = true;
-    uint64_t staged_bytes = 0;
+    RP_ASSERT(worker->sink.size_bytes == worker->progress.kept_bytes);
     worker->partial = NULL;
     rp_file_entry_release(partial->entry);
     partial->entry = rp_file_entry_retain(entry);
     partial->hash = node_worker_swap_hash(worker, partial->hash);
-    partial->writer = node_sink_detach(&worker->sink, &staged_bytes);
+    partial->writer = node_sink_detach(&worker->sink);
     partial->progress = worker->progress;
-    RP_ASSERT(staged_bytes == partial->progress.kept_bytes);
     partial->next = node->pulls->partials;
     node->pulls->partials = partial;
     return true;
@@ -199,7 +193,7 @@ bool node_partial_put(struct node_worker *worker, const struct rp_file_entry *en
 void node_partial_take(struct node_worker *worker)
 {
     struct node_partial **link = find(worker->node, worker->entry);
-    if (*link == NULL || node_sink_holds(&worker->sink)) {
+    if (*link == NULL || worker->sink.writer != 0) {
         return;
     }
     struct node_partial *partial = unlink_partial(link);
@@ -215,14 +209,13 @@ void node_partial_leave(struct node_worker *worker)
 {
     struct node_partial *partial = worker->partial;
     worker->partial = NULL;
-    uint64_t staged_bytes = 0;
     memset(&worker->progress, 0, sizeof worker->progress);
-    if (!node_sink_holds(&worker->sink)) {
+    if (worker->sink.writer == 0) {
         node_partial_free(partial);
         return;
     }
     RP_ASSERT(partial != NULL);
-    partial->writer = node_sink_detach(&worker->sink, &staged_bytes);
+    partial->writer = node_sink_detach(&worker->sink);
     discard(partial);
 }
 

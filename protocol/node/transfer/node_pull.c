@@ -94,19 +94,19 @@ static size_t list_candidates(struct node_worker *worker, bool *is_any_responsiv
         .now_ns = node_now(node),
         .is_fresh = is_fresh(node, entry),
     };
-    struct rp_candidate *peers = node->pulls->peers;
+    const struct rp_peer **peers = node->pulls->peers;
     size_t count = rp_peers_candidates(node->peers, node->traits, &query, peers, RP_PEER_COUNT_MAX);
     *is_any_responsive_out = false;
     for (size_t row = 0; row < count && !*is_any_responsive_out; row += 1) {
-        *is_any_responsive_out = is_responsive(peers[row].peer, query.now_ns);
+        *is_any_responsive_out = is_responsive(peers[row], query.now_ns);
     }
     bool is_choosy = drops_unresponsive(worker, *is_any_responsive_out);
     size_t kept = 0;
     for (size_t row = 0; row < count; row += 1) {
-        if (!is_choosy || is_responsive(peers[row].peer, query.now_ns) ||
-            is_promising(worker, peers[row].node_id)) {
+        if (!is_choosy || is_responsive(peers[row], query.now_ns) ||
+            is_promising(worker, peers[row]->id)) {
             node->pulls->candidates[kept++] =
-                (struct rp_pull_candidate){peers[row].node_id, peers[row].address};
+                (struct rp_pull_candidate){peers[row]->id, peers[row]->address};
         }
     }
     return kept;
@@ -399,8 +399,8 @@ void node_pull_run(struct rp_node *node)
     }
     if (rp_readiness_has_untagged(node->readiness) &&
         !rp_puller_is_missing_any(node->pulls->puller)) {
-        rp_puller_note_missing(node->pulls->puller,
-                               node_now(node)); /* Only a rescan opens the gate. */
+        /* Only a rescan opens the gate. */
+        rp_puller_note_missing(node->pulls->puller, node_now(node));
     }
     node_partial_tidy(node);
     node_arm_at(node, &node->pulls->timer, rp_puller_deadline(node->pulls->puller));
@@ -525,7 +525,7 @@ void node_pull_undone(struct rp_node *node, struct rp_view path)
 
 void node_pull_hope(struct rp_node *node)
 {
-    rp_puller_peer_arrived(node->pulls->puller, node_now(node));
+    rp_puller_hasten_rescan(node->pulls->puller, node_now(node));
     node_kick(node);
 }
 
@@ -614,7 +614,7 @@ static void clear_part(struct rp_node *node)
     node_partial_drop_all(node);
     node_room_end(node);
     rp_release(node->ports.alloc, pulls->workers);
-    rp_release(node->ports.alloc, pulls->peers);
+    rp_release(node->ports.alloc, (void *)pulls->peers);
     rp_release(node->ports.alloc, pulls->candidates);
     rp_puller_free(pulls->puller);
 }

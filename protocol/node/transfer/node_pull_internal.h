@@ -108,7 +108,7 @@ struct node_pulls {
     struct rp_timer timer;
     struct rp_timer greeting_timer; /* armed while answers to greetings are waited for */
     size_t greeting_count;
-    struct rp_candidate *peers;           /* scratch, RP_PEER_COUNT_MAX */
+    const struct rp_peer **peers;         /* scratch, RP_PEER_COUNT_MAX */
     struct rp_pull_candidate *candidates; /* scratch, as many */
 
     /* node_partial.c */

@@ -1,8 +1,6 @@
 #include "protocol/node/files/node_files.h"
 #include "protocol/node/transfer/node_pull_internal.h"
 
-static void end_try(struct node_worker *worker);
-
 /* ---- The end of a try --------------------------------------------------------------------------- */
 
 static void answer(struct node_worker *worker, enum rp_pull_try result)
@@ -201,29 +199,23 @@ bool node_try_is_unlisted(const struct rp_node *node, const struct rp_file_entry
            rp_manifest_file(node->manifest, entry->path) == NULL;
 }
 
-static void end_published(struct node_worker *worker)
-{
-    if (node_try_is_unlisted(worker->node, worker->entry) && !worker->node->is_dead) {
-        worker->verdict = RP_TRY_OBSOLETE;
-        node_file_remove(&worker->call, on_removed, worker->entry->path, "deleted");
-    } else {
-        answer(worker, RP_TRY_OK);
-    }
-}
-
 static void on_published(void *owner, int error)
 {
     struct node_worker *worker = owner;
     struct rp_node *node = worker->node;
     worker->progress.kept_bytes = 0;
     node_see_entry(node, RP_SEE_PUBLISHED, worker->entry, 0, 0, error);
-    bool is_good = error == 0 && is_whole(worker);
-    if (is_good) {
-        node_presence_published(node, worker->entry, &worker->sink.published);
-        worker->is_cancelled = false; /* too late: the file is published */
-        end_published(worker);
-    } else {
+    if (error != 0 || !is_whole(worker)) {
         fail(worker, RP_TRY_FAILED); /* behaviour.md 7.5: byte count != expected */
+        return;
+    }
+    rp_node_has_stored(node, worker->entry, &worker->sink.published);
+    worker->is_cancelled = false; /* too late: the file is published */
+    if (node_try_is_unlisted(node, worker->entry) && !node->is_dead) {
+        worker->verdict = RP_TRY_OBSOLETE;
+        node_file_remove(&worker->call, on_removed, worker->entry->path, "deleted");
+    } else {
+        answer(worker, RP_TRY_OK);
     }
 }
 
@@ -270,18 +262,13 @@ void node_try_sunk(void *owner, int error)
     worker->node->pulls->transfer->sunk(worker, error, taken_bytes);
 }
 
-static enum rp_pull_try try_of(enum rp_fetch_outcome outcome)
-{
-    switch (outcome) {
-    case RP_FETCH_OK: return RP_TRY_OK;
-    case RP_FETCH_NOT_ON_PEER: return RP_TRY_NOT_ON_PEER;
-    case RP_FETCH_BAD_OFFSET: return RP_TRY_BAD_OFFSET;
-    case RP_FETCH_CHECKSUM_MISMATCH: return RP_TRY_CHECKSUM_MISMATCH;
-    case RP_FETCH_FAILED: return RP_TRY_FAILED;
-    case RP_FETCH_CANCELLED: return RP_TRY_CANCELLED;
-    }
-    return RP_TRY_FAILED;
-}
+static const enum rp_pull_try TRIES[] = {
+    [RP_FETCH_NOT_ON_PEER] = RP_TRY_NOT_ON_PEER,
+    [RP_FETCH_BAD_OFFSET] = RP_TRY_BAD_OFFSET,
+    [RP_FETCH_CHECKSUM_MISMATCH] = RP_TRY_CHECKSUM_MISMATCH,
+    [RP_FETCH_FAILED] = RP_TRY_FAILED,
+    [RP_FETCH_CANCELLED] = RP_TRY_CANCELLED,
+};
 
 void node_try_finished(struct node_worker *worker, enum rp_fetch_outcome outcome,
                        enum rp_fetch_class class, bool is_body_begun)
@@ -294,7 +281,7 @@ void node_try_finished(struct node_worker *worker, enum rp_fetch_outcome outcome
     if (outcome == RP_FETCH_OK) {
         publish(worker);
     } else {
-        fail(worker, try_of(outcome));
+        fail(worker, TRIES[outcome]);
     }
 }
 
@@ -348,7 +335,7 @@ static bool may_fetch(const struct node_worker *worker)
 
 static void start_transfer(struct node_worker *worker)
 {
-    int error = node_sink_error(&worker->sink);
+    int error = worker->sink.open_error;
     if (worker->is_cancelled) {
         fail(worker, RP_TRY_CANCELLED);
     } else if (error == RP_ERR_UNSUPPORTED && worker->byte_offset > 0) {
@@ -402,13 +389,6 @@ static bool is_kept_for(const struct node_worker *worker)
                          rp_view_make(worker->progress.peer_id, worker->progress.peer_id_bytes));
 }
 
-static void remember_peer(struct node_worker *worker, struct rp_view peer_id)
-{
-    worker->peer_id_bytes = peer_id.length_bytes < sizeof worker->peer_id ? peer_id.length_bytes
-                                                                          : sizeof worker->peer_id;
-    rp_view_copy(worker->peer_id, rp_view_make(peer_id.bytes, worker->peer_id_bytes));
-}
-
 void node_try_begin(struct node_worker *worker, const struct rp_pull_action *action)
 {
     worker->state = NODE_WORKER_PREPARING;
@@ -422,7 +402,10 @@ void node_try_begin(struct node_worker *worker, const struct rp_pull_action *act
     worker->is_body_begun = false;
     worker->is_cancelled = false;
     worker->has_run_out = false;
-    remember_peer(worker, action->candidate.node_id);
+    struct rp_view peer_id = action->candidate.node_id;
+    worker->peer_id_bytes = peer_id.length_bytes < sizeof worker->peer_id ? peer_id.length_bytes
+                                                                          : sizeof worker->peer_id;
+    rp_view_copy(worker->peer_id, rp_view_make(peer_id.bytes, worker->peer_id_bytes));
     if (worker->resume == RP_RESUME_PART || worker->resume == RP_RESUME_PART_IF_ABSENT) {
         node_prefix_begin(&worker->prefix, worker->entry, worker->resume == RP_RESUME_PART);
         return;
@@ -459,13 +442,6 @@ void node_try_cancel(struct node_worker *worker)
 
 /* ---- Bytes from the network (behaviour.md 6) ----------------------------------------------------- */
 
-static void see_dial(struct node_worker *worker)
-{
-    NODE_SEE(worker->node, .kind = RP_SEE_DIAL, .path = worker->entry->path,
-             .peer_id = node_try_peer(worker), .peer_address = worker->candidate.address,
-             .value = worker->attempt, .value2 = worker->byte_offset);
-}
-
 static void see_ack(struct node_worker *worker)
 {
     const struct rp_fetch_ack *ack = rp_fetch_client_ack(worker->fetch.client);
@@ -475,14 +451,6 @@ static void see_ack(struct node_worker *worker)
     if (ack->is_version_asked) {
         rp_readiness_offered(worker->node->readiness, worker->entry->path);
     }
-}
-
-static void see_fetch_end(struct node_worker *worker, const struct rp_fetch_action *action)
-{
-    NODE_SEE(worker->node, .kind = RP_SEE_FETCH_END, .error = action->error,
-             .path = worker->entry->path, .peer_id = node_try_peer(worker),
-             .code = rp_view_text(rp_fetch_class_name(action->class)),
-             .value = (uint64_t)action->outcome, .value2 = action->sunk_bytes);
 }
 
 static bool is_body_begun(const struct node_worker *worker)
@@ -528,7 +496,10 @@ static bool is_broken_off_again(struct node_worker *worker, const struct rp_fetc
 
 static void on_client_finish(struct node_worker *worker, const struct rp_fetch_action *action)
 {
-    see_fetch_end(worker, action);
+    NODE_SEE(worker->node, .kind = RP_SEE_FETCH_END, .error = action->error,
+             .path = worker->entry->path, .peer_id = node_try_peer(worker),
+             .code = rp_view_text(rp_fetch_class_name(action->class)),
+             .value = (uint64_t)action->outcome, .value2 = action->sunk_bytes);
     judge_peer(worker, action);
     if (action->class == RP_FETCH_CLASS_CHECKSUM && action->sunk_bytes > 0 &&
         worker->node->traits->presence == RP_PRESENT_VERIFIED && !worker->node->is_stopping) {
@@ -606,7 +577,9 @@ static void begin(struct node_worker *worker)
     }
     look_up_address(worker);
     watch_if_peer_has_left(worker);
-    see_dial(worker);
+    NODE_SEE(worker->node, .kind = RP_SEE_DIAL, .path = worker->entry->path,
+             .peer_id = node_try_peer(worker), .peer_address = worker->candidate.address,
+             .value = worker->attempt, .value2 = worker->byte_offset);
     node_fetch_begin(&worker->fetch, worker->candidate.address);
 }
 

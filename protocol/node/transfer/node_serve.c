@@ -27,12 +27,11 @@ struct node_serve {
     rp_store_handle reader;
     struct node_serve *previous, *next; /* while it is in `awaiting` */
     bool is_awaiting;
-    uint64_t number;           /* names the connection for observers */
-    struct rp_view claimed_id; /* borrowed, while a refusal is being seen */
-    int64_t timestamp;         /* of the request */
+    uint64_t number;   /* names the connection for observers */
+    int64_t timestamp; /* of the request */
 };
 
-static void run(struct node_serve *serve);
+static bool run(struct node_serve *serve, const struct rp_fetch_file *request);
 
 static void set_awaiting(struct node_serve *serve, bool is_awaiting)
 {
@@ -68,11 +67,16 @@ static void let_go(struct node_serve *serve)
     }
 }
 
+/* A session that was cancelled has only waited for the answer to its store call. */
 static void step(struct node_serve *serve, struct rp_serve_event *event)
 {
+    if (serve->inbound == NULL) {
+        destroy(serve);
+        return;
+    }
     event->now_ns = node_now(serve->node);
     rp_fetch_server_step(serve->server, event);
-    run(serve);
+    (void)run(serve, NULL);
 }
 
 static void on_timer(void *context)
@@ -86,10 +90,6 @@ static void on_timer(void *context)
 static void on_stated(void *owner, int error)
 {
     struct node_serve *serve = owner;
-    if (serve->inbound == NULL) {
-        destroy(serve);
-        return;
-    }
     struct rp_serve_event event = {
         .kind = RP_SERVE_EV_STATED,
         .error = error,
@@ -103,10 +103,6 @@ static void on_opened(void *owner, int error)
     struct node_serve *serve = owner;
     if (error == 0) {
         serve->reader = serve->call.request.handle;
-    }
-    if (serve->inbound == NULL) {
-        destroy(serve);
-        return;
     }
     const struct rp_file_entry *entry = rp_fetch_server_entry(serve->server);
     struct rp_serve_event event = {
@@ -122,14 +118,8 @@ static void on_opened(void *owner, int error)
 static void on_read(void *owner, int error)
 {
     struct node_serve *serve = owner;
-    if (serve->inbound == NULL) {
-        destroy(serve);
-        return;
-    }
-    struct rp_serve_event event = {.kind = RP_SERVE_EV_READ_DONE, .error = error};
-    if (error == 0) {
-        event.chunk = serve->call.request.chunk;
-    }
+    struct rp_serve_event event = {
+        .kind = RP_SERVE_EV_READ_DONE, .error = error, .chunk = serve->call.request.chunk};
     step(serve, &event);
 }
 
@@ -146,19 +136,25 @@ static void see(struct node_serve *serve, enum rp_observation_kind kind,
         seen.size_bytes = entry->size_bytes;
         seen.lsn = entry->lsn;
     }
-    if (kind == RP_SEE_SERVE_BEGIN) {
-        seen.value = rp_fetch_server_offset(serve->server);
-    } else {
-        seen.value = action->body_bytes;
-    }
+    seen.value =
+        kind == RP_SEE_SERVE_BEGIN ? rp_fetch_server_offset(serve->server) : action->body_bytes;
     node_see(serve->node, &seen);
 }
 
-static void see_refused(struct node_serve *serve, const struct rp_serve_action *action)
+static void see_accepted(struct node_serve *serve, const struct rp_fetch_file *request)
+{
+    RP_ASSERT(request != NULL);
+    NODE_SEE(serve->node, .kind = RP_SEE_REQUEST_ACCEPTED, .code = rp_view_text("fetch"),
+             .path = request->path, .peer_id = request->node_id, .sha256 = request->nonce,
+             .value = (uint64_t)request->timestamp, .value2 = (uint64_t)request->byte_offset);
+}
+
+static void see_refused(struct node_serve *serve, const struct rp_serve_action *action,
+                        const struct rp_fetch_file *request)
 {
     NODE_SEE(serve->node, .kind = RP_SEE_REQUEST_REFUSED, .code = rp_view_text("fetch"),
              .value = (uint64_t)action->refusal, .value2 = serve->number,
-             .peer_id = serve->claimed_id,
+             .peer_id = request == NULL ? rp_view_make(NULL, 0) : request->node_id,
              .error = action->refusal == RP_SERVE_REFUSED_EXPIRED ? RP_ERR_TIME : 0,
              .lsn = (uint64_t)serve->timestamp);
 }
@@ -193,21 +189,19 @@ static bool may_go_on(const struct node_serve *serve)
 static void read_next(struct node_serve *serve, const struct rp_serve_action *action)
 {
     struct rp_store_request *request = node_call_begin(&serve->call, on_read);
-    request->destination = node_inbound_link(serve->inbound)->conn.number;
+    request->destination = serve->inbound->link.conn.number;
     node_read_next(serve->node, request, serve->reader, action->offset_bytes, action->left_bytes);
 }
 
 static void send_chunk(struct node_serve *serve, const struct rp_serve_action *action)
 {
-    struct rp_serve_event event = {.kind = RP_SERVE_EV_SENT};
+    struct rp_serve_event event = {.kind = RP_SERVE_EV_SENT, .now_ns = node_now(serve->node)};
     if (action->body_bytes != 0 && !may_go_on(serve)) {
         event.kind = RP_SERVE_EV_CANCEL;
-        event.now_ns = node_now(serve->node);
         rp_fetch_server_step(serve->server, &event);
         return;
     }
-    event.taken_bytes = node_link_send_some(node_inbound_link(serve->inbound), action->chunk);
-    event.now_ns = node_now(serve->node);
+    event.taken_bytes = node_link_send_some(&serve->inbound->link, action->chunk);
     if (action->body_bytes != 0) {
         serve->node->serving->credit_bytes += event.taken_bytes;
         see(serve, RP_SEE_SERVE_BYTES, action);
@@ -222,16 +216,12 @@ void node_serve_check_stream(struct rp_node *node)
         node->serving->has_stream || (node->is_joined && node_consensus_status(node).has_leader);
 }
 
-static bool has_context(const struct rp_node *node)
-{
-    return node->traits->serve_context == RP_SERVE_CONTEXT_FROM_START || node->serving->has_stream;
-}
-
 /* behaviour.md 5.1, check 7: the first step that needs the handler's context. False: there is
  * none, and the process has crashed. */
 static bool ask_existence(struct node_serve *serve, struct rp_view path)
 {
-    if (!has_context(serve->node)) {
+    if (serve->node->traits->serve_context != RP_SERVE_CONTEXT_FROM_START &&
+        !serve->node->serving->has_stream) {
         node_crash(serve->node, "a fetch came before the WAL stream began: no context");
         return false;
     }
@@ -240,12 +230,13 @@ static bool ask_existence(struct node_serve *serve, struct rp_view path)
 }
 
 /* False: the session is freed, or the process has crashed. */
-static bool carry_out(struct node_serve *serve, const struct rp_serve_action *action)
+static bool carry_out(struct node_serve *serve, const struct rp_serve_action *action,
+                      const struct rp_fetch_file *request)
 {
     switch (action->kind) {
-    case RP_SERVE_DO_REPORT_ACCEPTED: break; /* seen where the MAC is known: node_serve_begin */
+    case RP_SERVE_DO_REPORT_ACCEPTED: see_accepted(serve, request); break;
     case RP_SERVE_DO_REPORT_REFUSED:
-        see_refused(serve, action);
+        see_refused(serve, action, request);
         if (rp_fetch_server_entry(serve->server) != NULL) {
             take_report(serve);
         }
@@ -257,7 +248,7 @@ static bool carry_out(struct node_serve *serve, const struct rp_serve_action *ac
     case RP_SERVE_DO_CANCEL_STORE: node_call_cancel(&serve->call); break;
     case RP_SERVE_DO_READ_CLOSE: node_read_close(serve->node, &serve->reader); break;
     case RP_SERVE_DO_SEND: send_chunk(serve, action); break;
-    case RP_SERVE_DO_CLOSE: node_link_close(node_inbound_link(serve->inbound)); break;
+    case RP_SERVE_DO_CLOSE: node_link_close(&serve->inbound->link); break;
     case RP_SERVE_DO_FINISH: {
         if (rp_fetch_server_entry(serve->server) != NULL) {
             see(serve, RP_SEE_SERVE_END, action);
@@ -271,15 +262,17 @@ static bool carry_out(struct node_serve *serve, const struct rp_serve_action *ac
     return true;
 }
 
-static void run(struct node_serve *serve)
+/* `request` is NULL after the first step, since its texts are gone. Returns false as carry_out does. */
+static bool run(struct node_serve *serve, const struct rp_fetch_file *request)
 {
     struct rp_serve_action action;
     while (rp_fetch_server_next(serve->server, &action)) {
-        if (!carry_out(serve, &action)) {
-            return;
+        if (!carry_out(serve, &action, request)) {
+            return false;
         }
     }
     node_arm_at(serve->node, &serve->timer, rp_fetch_server_deadline(serve->server));
+    return true;
 }
 
 /* ---- Facts ------------------------------------------------------------------------------------ */
@@ -319,13 +312,6 @@ void node_serve_registered(struct rp_node *node)
     }
 }
 
-static void see_accepted(struct node_serve *serve, const struct rp_fetch_file *request)
-{
-    NODE_SEE(serve->node, .kind = RP_SEE_REQUEST_ACCEPTED, .code = rp_view_text("fetch"),
-             .path = request->path, .peer_id = request->node_id, .sha256 = request->nonce,
-             .value = (uint64_t)request->timestamp, .value2 = (uint64_t)request->byte_offset);
-}
-
 /* The first step. Observers hear here that the request was accepted, while its texts are valid. */
 static void start(struct node_serve *serve, const struct rp_fetch_file *request)
 {
@@ -333,7 +319,7 @@ static void start(struct node_serve *serve, const struct rp_fetch_file *request)
     struct rp_serve_facts facts = {
         .auth = node->auth,
         .self_id = node_id(node),
-        .cluster = node_cluster(node),
+        .cluster = node->cluster,
         .wall_unix_s = node_wall_s(node),
         .serve_timeout_ns = node->config.replication_serve_timeout_ns,
         .has_consensus = true,
@@ -352,21 +338,9 @@ static void start(struct node_serve *serve, const struct rp_fetch_file *request)
         .facts = &facts,
     };
     rp_fetch_server_step(serve->server, &event);
-    struct rp_serve_action action;
-    while (rp_fetch_server_next(serve->server, &action)) {
-        if (action.kind == RP_SERVE_DO_REPORT_ACCEPTED) {
-            see_accepted(serve, request);
-        }
-        serve->claimed_id = rp_view_make(NULL, 0);
-        if (action.kind == RP_SERVE_DO_REPORT_REFUSED) {
-            serve->claimed_id = request->node_id;
-        }
-        if (!carry_out(serve, &action)) {
-            return;
-        }
+    if (run(serve, request)) {
+        set_awaiting(serve, rp_fetch_server_awaited(serve->server).length_bytes > 0);
     }
-    set_awaiting(serve, rp_fetch_server_awaited(serve->server).length_bytes > 0);
-    node_arm_at(node, &serve->timer, rp_fetch_server_deadline(serve->server));
 }
 
 /* ---- From the connection ---------------------------------------------------------------------- */
@@ -402,7 +376,7 @@ static const struct node_session_type SESSION = {
 
 void node_serve_begin(struct node_inbound *inbound, const struct rp_fetch_file *request)
 {
-    struct rp_node *node = node_inbound_node(inbound);
+    struct rp_node *node = inbound->node;
     struct node_serve *serve = rp_allocate_zeroed(node->ports.alloc, sizeof *serve);
     if (serve == NULL ||
         rp_fetch_server_new(node->traits, node->ports.alloc, &serve->server) != 0) {

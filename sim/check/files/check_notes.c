@@ -41,7 +41,7 @@ static bool needs_flush_note(const struct check_pod *pod, const struct sim_versi
 static struct rp_view name_note(struct rp_view path, struct rp_view sha256,
                                 char bytes[RP_FLUSH_NOTE_NAME_BYTES])
 {
-    rp_flush_note_name(&(struct rp_flush_note){.path = path, .sha256 = sha256}, bytes);
+    rp_flush_note_name(&(struct rp_file_record){.path = path, .sha256 = sha256}, bytes);
     return rp_view_make(bytes, RP_FLUSH_NOTE_NAME_BYTES);
 }
 

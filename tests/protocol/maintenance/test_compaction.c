@@ -62,7 +62,7 @@ static void put_job(const char *job_id, enum rp_completion_state state, const ch
 {
     static char names[9000][32];
     static struct rp_completion_source sources[9000];
-    struct rp_completion_output outputs[1] = {{
+    struct rp_file_record outputs[1] = {{
         .path = rp_view_text(output),
         .sha256 = rp_view_text(HASH),
         .size_bytes = 30,
@@ -216,7 +216,7 @@ TEST(file_survives_the_round_trip, .end = 3)
     struct rp_arena arena;
     struct rp_buffer json;
     struct rp_completion read;
-    struct rp_completion_output outputs[2] = {
+    struct rp_file_record outputs[2] = {
         {.path = rp_view_text("db/a"), .sha256 = rp_view_text(HASH), .size_bytes = INT64_MAX},
         {.path = rp_view_text("db/\"b\""),
          .database = rp_view_text("db"),

@@ -275,7 +275,9 @@ static const struct {
 TEST(cap_counts_both_kinds, .end = ROWS(cap_rows))
 {
     bench.settings.delete_cap = cap_rows[_i].cap;
-    bench.settings.batch = cap_rows[_i].batch;
+    if (cap_rows[_i].batch != 0) {
+        bench.settings.batch = cap_rows[_i].batch;
+    }
     bench_add_entry("db/cpu/a.parquet", "self");
     bench_add_entry("db/cpu/b.parquet", "self");
     bench_add_file("db/cpu/x.parquet", 100);

@@ -15,7 +15,7 @@
 static struct test_alloc memory;
 static struct rp_peers *peers;
 static char story[STORY_MAX]; /* "id:change " for each change */
-static struct rp_candidate found[RP_PEER_COUNT_MAX];
+static const struct rp_peer *found[RP_PEER_COUNT_MAX];
 
 static void note_change(void *context, const struct rp_peer *peer, enum rp_peer_change change)
 {
@@ -85,14 +85,10 @@ static void reach_all(void)
     }
 }
 
-static size_t candidates(enum rp_release release, const char *origin, const char *demoted,
-                         uint64_t shuffle_key)
+static size_t candidates(enum rp_release release, const char *origin, uint64_t shuffle_key)
 {
-    struct rp_view demoted_id = rp_view_text(demoted);
     struct rp_candidate_query query = {
         .origin_node_id = rp_view_text(origin),
-        .demoted_ids = &demoted_id,
-        .demoted_count = demoted == NULL ? 0 : 1,
         .shuffle_key = shuffle_key,
     };
     return rp_peers_candidates(peers, rp_release_traits(release), &query, found, RP_PEER_COUNT_MAX);
@@ -100,7 +96,7 @@ static size_t candidates(enum rp_release release, const char *origin, const char
 
 static bool is_found(size_t index, const char *id)
 {
-    return rp_view_equal(found[index].node_id, rp_view_text(id));
+    return rp_view_equal(found[index]->id, rp_view_text(id));
 }
 
 /* ---- Tests: what is kept agrees with a look at all ------------------------------------------- */
@@ -256,7 +252,7 @@ TEST(registry_is_bounded)
     ck_assert_int_eq(try_register("n0", "n0:2", "healthy"), 0);
     ck_assert_int_eq(try_register("", "e:1", "healthy"), RP_ERR_INVALID);
     ck_assert_uint_eq(rp_peers_count(peers), RP_PEER_COUNT_MAX);
-    ck_assert_uint_eq(candidates(RP_RELEASE_CURRENT, "n5", NULL, 1), RP_PEER_COUNT_MAX);
+    ck_assert_uint_eq(candidates(RP_RELEASE_CURRENT, "n5", 1), RP_PEER_COUNT_MAX);
 }
 
 /* TestRegistry, clone isolation: what was registered is kept by value. */
@@ -284,8 +280,8 @@ TEST(registering_again_replaces_the_record)
     ck_assert(!peer->has_heartbeat);
     ck_assert_uint_eq(peer->failed_check_count, 0);
     ck_assert_uint_eq(peer->born_sequence, born);
-    ck_assert_uint_eq(candidates(RP_RELEASE_CURRENT, "a", NULL, 1), 2);
-    ck_assert(rp_view_equal(found[0].address, rp_view_text("a:2")));
+    ck_assert_uint_eq(candidates(RP_RELEASE_CURRENT, "a", 1), 2);
+    ck_assert(rp_view_equal(found[0]->address, rp_view_text("a:2")));
     add("a", "a:2", "healthy");
     ck_assert_str_eq(story, "a:added b:added a:moved a:replaced ");
 }
@@ -442,10 +438,10 @@ TEST(odd_state_is_kept_until_the_next_check)
     ck_assert_int_eq(state_of("a"), RP_PEER_OTHER);
     ck_assert_uint_eq(strlen(rp_peers_get(peers, rp_view_text("a"))->state_text),
                       RP_PEER_STATE_TEXT_MAX);
-    ck_assert_uint_eq(candidates(RP_RELEASE_ARC, "", NULL, 1), 0);
+    ck_assert_uint_eq(candidates(RP_RELEASE_ARC, "", 1), 0);
     tick(2);
     ck_assert_int_eq(state_of("a"), RP_PEER_HEALTHY);
-    ck_assert_uint_eq(candidates(RP_RELEASE_ARC, "", NULL, 1), 1);
+    ck_assert_uint_eq(candidates(RP_RELEASE_ARC, "", 1), 1);
     ck_assert(!beat("nobody", "healthy", 1));
     ck_assert_uint_eq(rp_peers_count(peers), 1);
 }
@@ -468,26 +464,22 @@ static const struct {
     const char *name;
     enum rp_release release;
     const char *origin;
-    const char *demoted;
     size_t count;
     const char *first; /* NULL: any */
     const char *last;
 } ORDERS[] = {
-    {"phase2 asks the origin", RP_RELEASE_PHASE2, "w", NULL, 1, "w", "w"},
-    {"phase2 asks a dead origin", RP_RELEASE_PHASE2, "dead", NULL, 1, "dead", "dead"},
-    {"phase2 knows no other", RP_RELEASE_PHASE2, "gone", NULL, 0, NULL, NULL},
-    {"phase3: origin first", RP_RELEASE_PHASE3, "w", NULL, 3, "w", NULL},
-    {"phase3: a dead origin too", RP_RELEASE_PHASE3, "dead", NULL, 4, "dead", NULL},
-    {"arc: a dead origin too", RP_RELEASE_ARC, "dead", NULL, 4, "dead", NULL},
-    {"arc: unknown origin", RP_RELEASE_ARC, "gone", NULL, 3, NULL, NULL},
-    {"arc: no origin", RP_RELEASE_ARC, "", NULL, 3, NULL, NULL},
-    {"arc: self as origin", RP_RELEASE_ARC, "self", NULL, 3, NULL, NULL},
-    {"arc: unreachable origin", RP_RELEASE_ARC, "mute", NULL, 3, NULL, NULL},
-    {"current: origin first", RP_RELEASE_CURRENT, "w", NULL, 3, "w", NULL},
-    {"current: no dead origin", RP_RELEASE_CURRENT, "dead", NULL, 3, NULL, NULL},
-    {"current: demoted last", RP_RELEASE_CURRENT, "w", "r1", 3, "w", "r1"},
-    {"current: demoted origin last", RP_RELEASE_CURRENT, "w", "w", 3, NULL, "w"},
-    {"current: demoted stranger", RP_RELEASE_CURRENT, "w", "x", 3, "w", NULL},
+    {"phase2 asks the origin", RP_RELEASE_PHASE2, "w", 1, "w", "w"},
+    {"phase2 asks a dead origin", RP_RELEASE_PHASE2, "dead", 1, "dead", "dead"},
+    {"phase2 knows no other", RP_RELEASE_PHASE2, "gone", 0, NULL, NULL},
+    {"phase3: origin first", RP_RELEASE_PHASE3, "w", 3, "w", NULL},
+    {"phase3: a dead origin too", RP_RELEASE_PHASE3, "dead", 4, "dead", NULL},
+    {"arc: a dead origin too", RP_RELEASE_ARC, "dead", 4, "dead", NULL},
+    {"arc: unknown origin", RP_RELEASE_ARC, "gone", 3, NULL, NULL},
+    {"arc: no origin", RP_RELEASE_ARC, "", 3, NULL, NULL},
+    {"arc: self as origin", RP_RELEASE_ARC, "self", 3, NULL, NULL},
+    {"arc: unreachable origin", RP_RELEASE_ARC, "mute", 3, NULL, NULL},
+    {"current: origin first", RP_RELEASE_CURRENT, "w", 3, "w", NULL},
+    {"current: no dead origin", RP_RELEASE_CURRENT, "dead", 3, NULL, NULL},
 };
 
 /* resolver-includes-self, resolver-origin-only; the lists of behaviour.md 9.1 under 20 shuffles. */
@@ -501,7 +493,7 @@ TEST(candidates_follow_the_release, .end = ROWS(ORDERS))
     add("mute", "", "healthy");
     reach_all();
     for (uint64_t key = 0; key < 20; key += 1) {
-        size_t count = candidates(ORDERS[_i].release, ORDERS[_i].origin, ORDERS[_i].demoted, key);
+        size_t count = candidates(ORDERS[_i].release, ORDERS[_i].origin, key);
         ck_assert_msg(count == ORDERS[_i].count, "%s: %zu", ORDERS[_i].name, count);
         ck_assert_msg(ORDERS[_i].first == NULL || is_found(0, ORDERS[_i].first), "%s, first",
                       ORDERS[_i].name);
@@ -509,7 +501,6 @@ TEST(candidates_follow_the_release, .end = ROWS(ORDERS))
                       ORDERS[_i].name);
         for (size_t index = 0; index < count; index += 1) {
             ck_assert(!is_found(index, "self") && !is_found(index, "mute"));
-            ck_assert(found[index].is_origin == is_found(index, ORDERS[_i].origin));
         }
     }
 }
@@ -521,9 +512,9 @@ TEST(arc_asks_an_address_once_and_current_each_name)
     add("new", "x:1", "healthy");
     add("b", "b:1", "healthy");
     for (uint64_t key = 0; key < 20; key += 1) {
-        ck_assert_uint_eq(candidates(RP_RELEASE_ARC, "new", NULL, key), 2);
+        ck_assert_uint_eq(candidates(RP_RELEASE_ARC, "new", key), 2);
         ck_assert(is_found(0, "new") && is_found(1, "b"));
-        ck_assert_uint_eq(candidates(RP_RELEASE_CURRENT, "new", NULL, key), 3);
+        ck_assert_uint_eq(candidates(RP_RELEASE_CURRENT, "new", key), 3);
     }
 }
 
@@ -532,18 +523,18 @@ TEST(order_is_drawn_evenly_from_the_key)
 {
     int first_counts[8] = {0};
     char id[8] = "n0";
-    struct rp_candidate kept[8];
+    const struct rp_peer *kept[8];
     for (int index = 0; index < 8; index += 1) {
         id[1] = (char)('0' + index);
         add(id, id, "healthy");
     }
     for (uint64_t key = 0; key < 4000; key += 1) {
-        ck_assert_uint_eq(candidates(RP_RELEASE_CURRENT, "", NULL, key), 8);
+        ck_assert_uint_eq(candidates(RP_RELEASE_CURRENT, "", key), 8);
         memcpy(kept, found, sizeof kept);
-        first_counts[found[0].node_id.bytes[1] - '0'] += 1;
-        candidates(RP_RELEASE_CURRENT, "", NULL, key);
+        first_counts[found[0]->id.bytes[1] - '0'] += 1;
+        candidates(RP_RELEASE_CURRENT, "", key);
         for (size_t index = 0; index < 8; index += 1) {
-            ck_assert(rp_view_equal(kept[index].node_id, found[index].node_id));
+            ck_assert(rp_view_equal(kept[index]->id, found[index]->id));
         }
     }
     for (int index = 0; index < 8; index += 1) {
@@ -559,18 +550,18 @@ TEST(those_never_reached_come_after_those_that_were)
     add("r1", "r1:1", "healthy");
     add("r2", "r2:1", "healthy");
     for (uint64_t key = 0; key < 20; key += 1) {
-        ck_assert_uint_eq(candidates(RP_RELEASE_CURRENT, "w", NULL, key), 3);
+        ck_assert_uint_eq(candidates(RP_RELEASE_CURRENT, "w", key), 3);
         ck_assert(is_found(0, "w")); /* nobody was reached: the usual order */
     }
     rp_peers_reached(peers, rp_view_text("r2"), rp_view_text("r2:1"), true);
     for (uint64_t key = 0; key < 20; key += 1) {
-        ck_assert_uint_eq(candidates(RP_RELEASE_CURRENT, "w", NULL, key), 3);
+        ck_assert_uint_eq(candidates(RP_RELEASE_CURRENT, "w", key), 3);
         ck_assert(is_found(0, "r2") && is_found(1, "w") && is_found(2, "r1"));
-        ck_assert_uint_eq(candidates(RP_RELEASE_ARC, "w", NULL, key), 3);
+        ck_assert_uint_eq(candidates(RP_RELEASE_ARC, "w", key), 3);
         ck_assert(is_found(0, "w"));
     }
     add("r2", "r2:2", "healthy"); /* another address: not reached there */
-    ck_assert_uint_eq(candidates(RP_RELEASE_CURRENT, "w", NULL, 7), 3);
+    ck_assert_uint_eq(candidates(RP_RELEASE_CURRENT, "w", 7), 3);
     ck_assert(is_found(0, "w"));
 }
 
@@ -620,21 +611,6 @@ TEST(those_that_stalled_come_last_for_a_while)
     expect_order(RP_RELEASE_CURRENT, 31, (const char *const[]){"w", NULL, NULL, "new"});
 }
 
-/* Wrong bytes end an attempt: who only stalled is asked before, or it might never be. */
-TEST(those_that_stalled_come_before_wrong_bytes)
-{
-    struct rp_view demoted = rp_view_text("w");
-    struct rp_candidate_query query = {rp_view_text("w"), &demoted, 1, 0, 2 * RP_NS_PER_S, false};
-    add("w", "w:1", "healthy");
-    add("r1", "r1:1", "healthy");
-    reach_all();
-    rp_peers_stalled(peers, rp_view_text("r1"), RP_NS_PER_S);
-    ck_assert_uint_eq(rp_peers_candidates(peers, rp_release_traits(RP_RELEASE_CURRENT), &query,
-                                          found, RP_PEER_COUNT_MAX),
-                      2);
-    ck_assert(is_found(0, "r1") && is_found(1, "w"));
-}
-
 static void locate(const char *id, const char *address, bool is_near)
 {
     rp_peers_located(peers, rp_view_text(id), rp_view_text(address), is_near);
@@ -674,36 +650,33 @@ TEST(own_zone_comes_before_a_distant_origin, .end = ROWS(ZONES))
         for (size_t index = 0; index < 4; index += 1) {
             ck_assert_msg(ZONES[_i].order[index] == NULL || is_found(index, ZONES[_i].order[index]),
                           "%s: place %zu", ZONES[_i].name, index);
-            ck_assert(found[index].is_origin == is_found(index, "w"));
         }
     }
 }
 
-static bool is_first(const char *id, const char *demoted)
+static bool is_first(const char *id)
 {
-    struct rp_view demoted_id = rp_view_text(demoted == NULL ? "" : demoted);
-    struct rp_candidate_query query = {rp_view_text("w"), &demoted_id, 1, 0, RP_NS_PER_S, false};
+    struct rp_candidate_query query = {.origin_node_id = rp_view_text("w"), .now_ns = RP_NS_PER_S};
     ck_assert_uint_eq(rp_peers_candidates(peers, rp_release_traits(RP_RELEASE_CURRENT), &query,
                                           found, RP_PEER_COUNT_MAX),
                       2);
     return is_found(0, id);
 }
 
-/* A neighbour that sent wrong bytes, stalled or does not answer is asked after a distant origin. */
+/* A neighbour that stalled or does not answer is asked after a distant origin. */
 TEST(own_zone_does_not_excuse_a_late_peer)
 {
     add("w", "w:1", "healthy");
     add("r1", "r1:1", "healthy");
     reach_all();
     locate("r1", "r1:1", true);
-    ck_assert(is_first("r1", NULL));
-    ck_assert(is_first("w", "r1"));
+    ck_assert(is_first("r1"));
     rp_peers_stalled(peers, rp_view_text("r1"), 1);
-    ck_assert(is_first("w", NULL));
+    ck_assert(is_first("w"));
     rp_peers_delivered(peers, rp_view_text("r1"));
-    ck_assert(is_first("r1", NULL));
+    ck_assert(is_first("r1"));
     rp_peers_reached(peers, rp_view_text("r1"), rp_view_text("r1:1"), false);
-    ck_assert(is_first("w", NULL));
+    ck_assert(is_first("w"));
 }
 
 /* A pod may come back in another zone, at another address. */
@@ -721,15 +694,16 @@ TEST(zone_is_that_of_the_present_address)
     ck_assert_uint_eq(rp_peers_count(peers), 1);
 }
 
-/* Asked for fewer, the best come, and a demoted peer does not take the place of a good one. */
+/* Asked for fewer, the best come, and a peer that stalled does not take the place of a good one. */
 TEST(short_list_holds_the_best)
 {
     add("w", "w:1", "healthy");
     add("a", "a:1", "healthy");
     add("b", "b:1", "healthy");
     reach_all();
-    struct rp_view demoted[] = {rp_view_text("w"), rp_view_text("a")};
-    struct rp_candidate_query query = {rp_view_text("w"), demoted, 2, 0, 0, false};
+    rp_peers_stalled(peers, rp_view_text("w"), 1);
+    rp_peers_stalled(peers, rp_view_text("a"), 1);
+    struct rp_candidate_query query = {.origin_node_id = rp_view_text("w"), .now_ns = RP_NS_PER_S};
     for (query.shuffle_key = 0; query.shuffle_key < 20; query.shuffle_key += 1) {
         ck_assert_uint_eq(
             rp_peers_candidates(peers, rp_release_traits(RP_RELEASE_CURRENT), &query, found, 1), 1);

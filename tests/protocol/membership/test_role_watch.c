@@ -38,7 +38,6 @@ TEST(each_is_told_once_a_minute)
         ck_assert(!told(&watch, at_s, 0, RP_ROLE_NO_COMPACTOR));
     }
     ck_assert(told(&watch, 65, 0, RP_ROLE_NO_COMPACTOR));
-    ck_assert_uint_eq(watch.warning_count[RP_ROLE_NO_COMPACTOR], 2);
 }
 
 /* TestHealth_SeparateTimersForFlappingMisconfig: none and several in turn are told of once each. */
@@ -50,7 +49,6 @@ TEST(kinds_have_their_own_time)
         ck_assert_int_eq(told(&watch, at_s, 0, RP_ROLE_NO_COMPACTOR), at_s == 0);
         ck_assert_int_eq(told(&watch, at_s + 5, 3, RP_ROLE_MANY_COMPACTORS), at_s == 0);
     }
-    ck_assert_uint_eq(watch.warning_count[RP_ROLE_MANY_COMPACTORS], 1);
 }
 
 /* TestHealth_WarnDisabled: an interval of zero says nothing. */

@@ -260,7 +260,7 @@ static void call_signed(const char *state)
         .kind = RP_AUTH_HEARTBEAT,
         .nonce = rp_view_text("00"),
         .node_id = rp_view_text("reader-2"),
-        .cluster = node_cluster(bench.node),
+        .cluster = bench.node->cluster,
         .timestamp = node_wall_s(bench.node),
     };
     ck_assert_int_eq(rp_auth_sign(bench.node->auth, &tuple, mac), 0);

@@ -41,7 +41,7 @@ static struct rp_join_request request_of(void)
         .node_id = rp_view_text("reader-1"),
         .node_name = rp_view_text("reader-1"),
         .role = rp_view_text("reader"),
-        .cluster_name = node_cluster(bench.node),
+        .cluster_name = bench.node->cluster,
         .raft_addr = rp_view_text("10.0.0.2:9200"),
         .coord_addr = rp_view_text("10.0.0.2:9100"),
         .auth_nonce = rp_view_text("00"),

@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "protocol/node/flush/node_flush.h"
+#include "protocol/replication/puller_internal.h"
 #include "tests/lib/pull_bench.h"
 #include "tests/lib/test.h"
 
@@ -128,7 +129,7 @@ TEST(no_peers_ends_as_the_release_says, .end = RP_RELEASE_COUNT)
     ck_assert_uint_eq(counters->peer_lookup_failure, 3);
     ck_assert_uint_eq(counters->failed, is_current ? 1 : 0);
     ck_assert_uint_eq(counters->pulled, 0);
-    ck_assert_uint_eq(rp_puller_busy_count(node_puller(bench.node)), 0);
+    ck_assert_uint_eq(node_puller(bench.node)->busy_count, 0);
     pull_bench_end(&bench);
 }
 

@@ -13,28 +13,28 @@ TEST(note_comes_back_as_it_was)
     struct rp_buffer json;
     struct rp_arena arena;
     struct rp_flush_note read;
-    struct rp_flush_note note = {
-        .path = rp_view_text("db/a \"b\""),
-        .sha256 = rp_view_text("00ff"),
-        .size_bytes = 7,
-        .database = rp_view_text("db"),
-        .partition_time = {1775923200, 0, 0},
-        .known_index = UINT64_MAX,
-        .lineage = {rp_view_text("ee"), {rp_view_make("\0\xff", 2), true}}};
+    struct rp_flush_note note = {.known_index = UINT64_MAX};
+    note.file =
+        (struct rp_file_record){.path = rp_view_text("db/a \"b\""),
+                                .sha256 = rp_view_text("00ff"),
+                                .size_bytes = 7,
+                                .database = rp_view_text("db"),
+                                .partition_time = {1775923200, 0, 0},
+                                .lineage = {rp_view_text("ee"), {rp_view_make("\0\xff", 2), true}}};
     test_alloc_init(&memory);
     rp_buffer_init(&json, &memory.alloc, 1 << 20);
     rp_arena_init(&arena, &memory.alloc);
     ck_assert_int_eq(rp_flush_note_encode(&note, &json), 0);
     ck_assert_int_eq(rp_flush_note_decode(rp_buffer_view(&json), &arena, &read), 0);
     rp_buffer_clear(&json); /* the decoded note must not point into the JSON */
-    ck_assert(rp_view_equal(read.path, note.path));
-    ck_assert(rp_view_equal(read.sha256, note.sha256));
-    ck_assert(rp_view_equal(read.database, note.database));
-    ck_assert_int_eq(read.size_bytes, 7);
-    ck_assert_int_eq(read.partition_time.unix_s, 1775923200);
+    ck_assert(rp_view_equal(read.file.path, note.file.path));
+    ck_assert(rp_view_equal(read.file.sha256, note.file.sha256));
+    ck_assert(rp_view_equal(read.file.database, note.file.database));
+    ck_assert_int_eq(read.file.size_bytes, 7);
+    ck_assert_int_eq(read.file.partition_time.unix_s, 1775923200);
     ck_assert_uint_eq(read.known_index, UINT64_MAX);
-    ck_assert(rp_view_equal(read.lineage.hashes, note.lineage.hashes));
-    ck_assert(rp_view_equal(read.lineage.identities.view, note.lineage.identities.view));
+    ck_assert(rp_view_equal(read.file.lineage.hashes, note.file.lineage.hashes));
+    ck_assert(rp_view_equal(read.file.lineage.identities.view, note.file.lineage.identities.view));
     rp_arena_clear(&arena);
     ck_assert_uint_eq(memory.live_count, 0);
 }
@@ -47,9 +47,9 @@ TEST(each_version_has_its_name)
     } VERSIONS[] = {{"db/a", "00"}, {"db/a", "01"}, {"db/b", "00"}, {"db/a0", "0"}};
     char names[ROWS(VERSIONS)][RP_FLUSH_NOTE_NAME_BYTES];
     for (int row = 0; row < ROWS(VERSIONS); row += 1) {
-        struct rp_flush_note note = {.path = rp_view_text(VERSIONS[row].path),
-                                     .sha256 = rp_view_text(VERSIONS[row].sha256)};
-        rp_flush_note_name(&note, names[row]);
+        struct rp_file_record file = {.path = rp_view_text(VERSIONS[row].path),
+                                      .sha256 = rp_view_text(VERSIONS[row].sha256)};
+        rp_flush_note_name(&file, names[row]);
         ck_assert_int_eq(memcmp(names[row], "flush:", 6), 0);
         ck_assert_ptr_null(memchr(names[row], '/', RP_FLUSH_NOTE_NAME_BYTES));
         for (int other = 0; other < row; other += 1) {

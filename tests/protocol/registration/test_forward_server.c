@@ -10,7 +10,7 @@ TEST(round_trip_proposes_and_acks)
     for (size_t i = 0; i < sent.length_bytes; i++) {
         server_receive(rp_view_make(sent.bytes + i, 1));
     }
-    server_proposed(0, 0);
+    server_proposed(0);
     ck_assert_str_eq(server_story, "judged 0 propose " DELETE_COMMAND " send ");
     client_receive(rp_buffer_view(&acks));
     ck_assert_str_eq(story, "connect l:1 send end 1=0 ");
@@ -217,14 +217,14 @@ TEST(arc_names_no_addressee, .setup = setup_arc, .teardown = teardown)
 }
 
 struct result_row {
-    int error, apply_error;
+    int error;
     const char *told;
 };
 static const struct result_row RESULTS[] = {
-    {0, 0, "end 1=0 "},
-    {0, RP_ERR_INVALID, "end 1=-16:apply_failed "},
-    {RP_ERR_LEADERSHIP_LOST, 0, "end 1=-16:apply_failed "},
-    {RP_ERR_NOT_LEADER, 0, "close end 1=-15:not_leader "},
+    {0, "end 1=0 "},
+    {RP_ERR_INVALID, "end 1=-16:apply_failed "},
+    {RP_ERR_LEADERSHIP_LOST, "end 1=-16:apply_failed "},
+    {RP_ERR_NOT_LEADER, "close end 1=-15:not_leader "},
 };
 
 /* What came of the proposal, as the client hears it. */
@@ -232,7 +232,7 @@ TEST(result_of_proposal_reaches_client, .end = ROWS(RESULTS))
 {
     request(DELETE_COMMAND);
     server_receive(rp_buffer_view(&sent));
-    server_proposed(RESULTS[_i].error, RESULTS[_i].apply_error);
+    server_proposed(RESULTS[_i].error);
     story[0] = '\0';
     client_receive(rp_buffer_view(&acks));
     ck_assert_str_eq(story, RESULTS[_i].told);
@@ -246,7 +246,7 @@ TEST(slow_proposal_is_answered_as_failed)
     now_ns = rp_forward_server_deadline(server);
     ck_assert_uint_eq(now_ns, RP_NS_PER_S + RP_PROPOSE_TIMEOUT_NS);
     server_step((struct rp_forward_server_event){.kind = RP_FORWARD_SERVER_EV_TIMER});
-    server_proposed(0, 0);
+    server_proposed(0);
     ck_assert_str_eq(server_story, "judged 0 propose " DELETE_COMMAND " send ");
 }
 
@@ -255,7 +255,7 @@ TEST(idle_session_is_closed)
 {
     request(DELETE_COMMAND);
     server_receive(rp_buffer_view(&sent));
-    server_proposed(0, 0);
+    server_proposed(0);
     server_story[0] = '\0';
     now_ns += RP_FORWARD_IDLE_NS - 1;
     server_receive(rp_view_make("\0", 1));
@@ -276,7 +276,7 @@ TEST(second_request_waits_for_first_answer)
     ck_assert_str_eq(server_story, "judged 0 propose " DELETE_COMMAND " ");
     server_story[0] = '\0';
     facts.is_fresh_nonce = false;
-    server_proposed(0, 0);
+    server_proposed(0);
     ck_assert_str_eq(server_story, "send judged 3 send ");
     free(twice);
 }

@@ -30,6 +30,13 @@ static struct {
     int barrier_end_error;
 } bench;
 
+static struct rp_catchup_status readiness_status(void)
+{
+    struct rp_catchup_status status;
+    rp_readiness_status(bench.readiness, &(struct rp_pull_counters){0}, &status);
+    return status;
+}
+
 static void setup(enum rp_release release, struct rp_catchup_settings settings, size_t entry_count)
 {
     memset(&bench, 0, sizeof bench);
@@ -39,6 +46,11 @@ static void setup(enum rp_release release, struct rp_catchup_settings settings, 
     rp_readiness_start(bench.readiness, true);
     rp_readiness_vote_settled(bench.readiness);
     settings.traits = traits;
+    settings.queue_max = settings.queue_max == 0 ? 1024 : settings.queue_max;
+    settings.high_water_ppm = settings.high_water_ppm == 0 ? 800000 : settings.high_water_ppm;
+    if (settings.barrier_timeout_ns == 0) {
+        settings.barrier_timeout_ns = 10 * RP_NS_PER_S;
+    }
     settings.readiness = bench.readiness;
     settings.self_id = rp_view_text("self");
     ck_assert_int_eq(rp_catchup_new(&settings, &bench.alloc.alloc, &bench.catchup), 0);
@@ -110,7 +122,7 @@ static void act(const struct rp_catchup_action *action)
         break;
     case RP_CATCHUP_DO_OFFER:
         bench.offer_count += 1;
-        bench.tagged_at_offer = rp_readiness_tagged_count(bench.readiness);
+        bench.tagged_at_offer = (size_t)readiness_status().catchup_inflight;
         bench.facts.queue_depth += bench.fills_queue;
         give((struct rp_catchup_event){.kind = RP_CATCHUP_EV_OFFERED, .result = bench.result});
         break;
@@ -191,13 +203,13 @@ TEST(high_water_pauses_the_walk)
     teardown();
 }
 
-/* behaviour.md 7.1, 10.2: floor(capacity x mark), at least 1; odd marks take the default. */
+/* behaviour.md 7.1, 10.2: floor(capacity x mark), at least 1. */
 TEST(high_water_is_never_zero, .end = 4)
 {
     static const struct {
         uint32_t queue_max, ppm;
         size_t mark;
-    } ROWS[] = {{1024, 800000, 819}, {0, 0, 819}, {1, 1, 1}, {1024, 1000000, 819}};
+    } ROWS[] = {{1024, 800000, 819}, {1, 999999, 1}, {1, 1, 1}, {16777216, 999999, 16777199}};
     struct rp_catchup_settings settings = {.queue_max = ROWS[_i].queue_max,
                                            .high_water_ppm = ROWS[_i].ppm};
     setup(RP_RELEASE_CURRENT, settings, 0);
@@ -264,8 +276,8 @@ TEST(results_are_classified, .end = 4)
     bench.entries[0].origin_node_id = rp_view_text(ROWS[_i].is_own ? "self" : "writer");
     step(RP_CATCHUP_EV_START);
     fire(); /* the first poll for a leader */
-    ck_assert_uint_eq(rp_readiness_tagged_count(bench.readiness), ROWS[_i].tagged);
-    ck_assert_uint_eq(rp_readiness_dropped_count(bench.readiness), ROWS[_i].dropped);
+    ck_assert_uint_eq((size_t)readiness_status().catchup_inflight, ROWS[_i].tagged);
+    ck_assert_uint_eq((size_t)readiness_status().catchup_dropped, ROWS[_i].dropped);
     ck_assert_uint_eq(counters()->enqueued, ROWS[_i].enqueued);
     ck_assert_uint_eq(counters()->skipped_local, ROWS[_i].skipped);
     teardown();

@@ -2,7 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "protocol/replication/puller.h"
+#include "protocol/replication/puller_internal.h"
 #include "tests/lib/fetch_bench.h"
 #include "tests/lib/test.h"
 
@@ -44,6 +44,11 @@ static void setup(enum rp_release release, struct rp_puller_settings settings)
     bench.results = "o";
     settings.traits = rp_release_traits(release);
     settings.self_id = rp_view_text("self");
+    settings.worker_count = settings.worker_count == 0 ? 4 : settings.worker_count;
+    settings.queue_max = settings.queue_max == 0 ? 1024 : settings.queue_max;
+    settings.attempt_max = settings.attempt_max == 0 ? 3 : settings.attempt_max;
+    settings.fetch_timeout_ns = 60 * RP_NS_PER_S;
+    settings.rescan_period_ns = 300 * RP_NS_PER_S;
     ck_assert_int_eq(rp_puller_new(&settings, &bench.alloc.alloc, &bench.puller), 0);
 }
 
@@ -462,7 +467,7 @@ TEST(rescans_while_anything_is_missing)
     setup(RP_RELEASE_CURRENT, (struct rp_puller_settings){.worker_count = 1, .attempt_max = 1});
     struct rp_file_entry entry = make_entry("db/a", "h", 1);
     rp_puller_start(bench.puller, 0);
-    rp_puller_peer_arrived(bench.puller, 0);
+    rp_puller_hasten_rescan(bench.puller, 0);
     drain();
     ck_assert_uint_eq(bench.rescan_count, 0);
     bench.results = "f";
@@ -477,7 +482,7 @@ TEST(rescans_while_anything_is_missing)
         rp_puller_rescanned(bench.puller, 1, bench.now_ns);
     }
     bench.now_ns += SECONDS(5);
-    rp_puller_peer_arrived(bench.puller, bench.now_ns);
+    rp_puller_hasten_rescan(bench.puller, bench.now_ns);
     drain();
     ck_assert_uint_eq(bench.rescan_count, 7);
     rp_puller_rescanned(bench.puller, 0, bench.now_ns);
@@ -500,7 +505,7 @@ TEST(rescans_soon_after_a_peer_has_started)
     ck_assert_uint_eq(rp_puller_deadline(bench.puller), SECONDS(60));
     bench.now_ns = SECONDS(10);
     rp_puller_peer_started(bench.puller, bench.now_ns);
-    rp_puller_peer_arrived(bench.puller, bench.now_ns);
+    rp_puller_hasten_rescan(bench.puller, bench.now_ns);
     for (size_t i = 0; i < sizeof AT_S / sizeof *AT_S; i++) {
         drain();
         rp_puller_rescanned(bench.puller, 1, bench.now_ns);
@@ -524,7 +529,7 @@ TEST(rescans_at_an_interval)
     ck_assert_uint_eq(bench.rescan_count, 0); /* the walk is not over */
     rp_puller_walked(bench.puller, bench.now_ns);
     run_until(SECONDS(699));
-    rp_puller_peer_arrived(bench.puller, bench.now_ns);
+    rp_puller_hasten_rescan(bench.puller, bench.now_ns);
     drain();
     ck_assert_uint_eq(bench.rescan_count, 0);
     run_until(SECONDS(710));
@@ -609,12 +614,12 @@ TEST(backlog_keeps_all_workers_busy)
         announce(&entries[i]);
     }
     drain();
-    ck_assert_uint_eq(rp_puller_busy_count(bench.puller), 3);
+    ck_assert_uint_eq(bench.puller->busy_count, 3);
     ck_assert_uint_eq(counters()->queue_depth, 2);
     rp_puller_checked(bench.puller, 1, true, 0);
     drain();
-    ck_assert_uint_eq(rp_puller_busy_count(bench.puller), 3);
-    ck_assert_ptr_eq(rp_puller_worker_entry(bench.puller, 1), &entries[3]);
+    ck_assert_uint_eq(bench.puller->busy_count, 3);
+    ck_assert_ptr_eq(bench.puller->workers[1].job->entry, &entries[3]);
     teardown();
 }
 
@@ -635,11 +640,11 @@ TEST(rewritten_file_lets_the_others_pass)
     drain();
     rp_puller_checked(bench.puller, 0, false, 0);
     drain();
-    ck_assert_ptr_eq(rp_puller_worker_entry(bench.puller, 0), &cold);
+    ck_assert_ptr_eq(bench.puller->workers[0].job->entry, &cold);
     ck_assert(rp_puller_is_in_flight(bench.puller, hot.path));
     rp_puller_checked(bench.puller, 0, true, 0);
     drain();
-    ck_assert_ptr_eq(rp_puller_worker_entry(bench.puller, 0), &rewritten);
+    ck_assert_ptr_eq(bench.puller->workers[0].job->entry, &rewritten);
     teardown();
 }
 
@@ -663,7 +668,7 @@ static void setup_failures(enum rp_release release)
 TEST(backoff_frees_the_worker_in_current, .end = 2)
 {
     setup_failures(_i == 0 ? RP_RELEASE_CURRENT : RP_RELEASE_ARC);
-    ck_assert_uint_eq(rp_puller_busy_count(bench.puller), _i == 0 ? 0 : 4);
+    ck_assert_uint_eq(bench.puller->busy_count, _i == 0 ? 0 : 4);
     ck_assert_uint_eq(counters()->inflight_count, 4);
     ck_assert(!rp_puller_is_idle(bench.puller));
     ck_assert_int_eq(announce(&fail_once[0]), RP_ANNOUNCE_DUPLICATE);
@@ -680,18 +685,18 @@ TEST(retries_have_half_of_the_workers)
     struct rp_file_entry fresh[] = {make_entry("db/x", "h", 2), make_entry("db/y", "h", 2)};
     bench.is_silent = true;
     run_until(SECONDS(5));
-    ck_assert_uint_eq(rp_puller_busy_count(bench.puller), 2);
+    ck_assert_uint_eq(bench.puller->busy_count, 2);
     announce(&fresh[0]);
     announce(&fresh[1]);
     drain();
-    ck_assert_uint_eq(rp_puller_busy_count(bench.puller), 4);
+    ck_assert_uint_eq(bench.puller->busy_count, 4);
     rp_puller_checked(bench.puller, 2, true, bench.now_ns);
     drain();
-    ck_assert_uint_eq(rp_puller_busy_count(bench.puller), 3);
+    ck_assert_uint_eq(bench.puller->busy_count, 3);
     rp_puller_checked(bench.puller, 0, true,
                       bench.now_ns); /* a retry: the next one has its place */
     drain();
-    ck_assert_uint_eq(rp_puller_busy_count(bench.puller), 3);
+    ck_assert_uint_eq(bench.puller->busy_count, 3);
     teardown();
 }
 
@@ -744,7 +749,7 @@ TEST(begun_file_keeps_its_worker)
     rp_puller_sunk(bench.puller, 0, 0, 5);
     rp_puller_fetched(bench.puller, 0, RP_TRY_FAILED, 0);
     drain();
-    ck_assert_uint_eq(rp_puller_busy_count(bench.puller), 1);
+    ck_assert_uint_eq(bench.puller->busy_count, 1);
     teardown();
 }
 

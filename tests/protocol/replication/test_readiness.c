@@ -89,7 +89,7 @@ static void tell(char letter)
     bool is_ready = false;
     switch (letter) {
     case '.': (void)rp_readiness_poll(readiness, &is_ready); break;
-    case 't': ck_assert_int_eq(rp_readiness_tag(readiness, PATH), 0); break;
+    case 't': rp_readiness_tag(readiness, PATH); break;
     case 'b': pass_barrier(); break;
     case 'u': rp_readiness_barrier_passed(readiness); break;
     case 'm': rp_readiness_vote_settled(readiness); break;

@@ -176,9 +176,11 @@ static json_t *stats_seen(void)
     set_number(stats, "catchup_entries_walked", catchup->entries_walked);
     set_number(stats, "catchup_enqueued", catchup->enqueued);
     set_number(stats, "catchup_skipped_local", catchup->skipped_local);
-    set_number(stats, "catchup_inflight", rp_readiness_tagged_count(readiness));
-    set_number(stats, "catchup_failed", rp_readiness_failed_count(readiness));
-    set_number(stats, "catchup_dropped", rp_readiness_dropped_count(readiness));
+    struct rp_catchup_status status;
+    rp_readiness_status(readiness, &(struct rp_pull_counters){0}, &status);
+    set_number(stats, "catchup_inflight", (uint64_t)status.catchup_inflight);
+    set_number(stats, "catchup_failed", (uint64_t)status.catchup_failed);
+    set_number(stats, "catchup_dropped", (uint64_t)status.catchup_dropped);
     json_object_set_new(stats, "catchup_started", json_boolean(catchup->started_at_unix_ns != 0));
     json_object_set_new(stats, "catchup_completed",
                         json_boolean(catchup->completed_at_unix_ns != 0));

@@ -574,8 +574,8 @@ static void pod_make(struct sim_world *world, int number)
     pod->config.replication_retry_max_attempts = 3;
     pod->config.scrub_interval_ns = 86400 * RP_NS_PER_S;
     pod->config.shutdown_timeout_ns = RP_SHUTDOWN_TIMEOUT_NS;
-    pod->config.reconciliation_list_timeout_ns = RP_RECONCILE_LIST_TIMEOUT_NS;
-    pod->config.reconciliation_run_timeout_ns = RP_RECONCILE_RUN_TIMEOUT_NS;
+    pod->config.reconciliation_list_timeout_ns = 300 * RP_NS_PER_S;
+    pod->config.reconciliation_run_timeout_ns = 1800 * RP_NS_PER_S;
     pod->config.health_check_interval_ns = 5 * RP_NS_PER_S;
     pod->config.replication_fetch_timeout_ns = 60 * RP_NS_PER_S;
     pod->config.replication_serve_timeout_ns = 120 * RP_NS_PER_S;

@@ -135,7 +135,7 @@ struct rp_view story_write_note(struct sim_world *world, const struct fake_file 
 {
     struct rp_view name = rp_view_make(name_out, RP_FLUSH_NOTE_NAME_BYTES);
     rp_flush_note_name(
-        &(struct rp_flush_note){.path = file->version.path, .sha256 = file->version.sha256},
+        &(struct rp_file_record){.path = file->version.path, .sha256 = file->version.sha256},
         name_out);
     ck_assert_int_eq(sim_store_put(world->pods[WRITER].store, name, 1, 0, 0), 0);
     return name;
