@@ -23,7 +23,7 @@ struct import_run {
     const json_t *objects; /* borrowed; the input if there are no files */
     json_t *output;        /* owned; the result of the function */
     lua_State *lua;
-    const struct import_parsed_object *item; /* the object that is being passed to Lua */
+    struct import_event_file_info source; /* describes the file that is being read */
     size_t heap_bytes, allowance_bytes;
     bool is_limited;
 };
@@ -95,10 +95,10 @@ static void add_key_lines(lua_State *lua, const struct import_parsed_object *ite
     lua_pop(lua, 1);
 }
 
-/* The arguments are the run, and the arguments `consume` and `is_incident` of native.read. */
+/* The arguments are the item, and the arguments `consume` and `is_incident` of native.read. */
 static int call_consumer(lua_State *lua)
 {
-    const struct import_parsed_object *item = ((struct import_run *)lua_touserdata(lua, 1))->item;
+    const struct import_parsed_object *item = lua_touserdata(lua, 1);
     lua_pushvalue(lua, 2);
     sim_lua_push_json(lua, item->value);
     if (item->lines != NULL && !lua_toboolean(lua, 3)) {
@@ -109,42 +109,36 @@ static int call_consumer(lua_State *lua)
     return 1;
 }
 
-struct file_reading {
-    struct import_run *run;
-    struct import_event_file_info source;
-};
-
 /* No Lua error may pass through a reader, which would then leak its memory. */
-static void consume_item(void *context, const struct import_parsed_object *item)
+static void consume_item(void *context, struct import_parsed_object item)
 {
-    struct file_reading *reading = context;
-    struct import_run *run = reading->run;
+    struct import_run *run = context;
     lua_State *lua = run->lua;
-    run->item = item;
     run->allowance_bytes = ALLOWANCE_BYTES + ALLOWANCE_FACTOR * run->heap_bytes;
     lua_pushcfunction(lua, call_consumer);
-    lua_pushlightuserdata(lua, run);
+    lua_pushlightuserdata(lua, &item);
     lua_pushvalue(lua, 2);
     lua_pushvalue(lua, 3);
     if (lua_pcall(lua, 3, 1, 0) != LUA_OK) {
-        fail_with_lua_error(&run->job, item->place, lua_tostring(lua, -1));
+        fail_with_lua_error(&run->job, item.place, lua_tostring(lua, -1));
     } else if (lua_toboolean(lua, -1)) {
-        import_count_skipped_line(&reading->source, item->place.line);
+        import_count_skipped_line(&run->source, item.place.line);
     }
     lua_pop(lua, 1);
 }
 
 static int read_file(lua_State *lua)
 {
-    struct file_reading reading = {.run = lua_touserdata(lua, lua_upvalueindex(1))};
-    struct import_event_file_info *source = &reading.source;
-    const struct import_file *file = &reading.run->files[luaL_checkinteger(lua, 1) - 1];
+    struct import_run *run = lua_touserdata(lua, lua_upvalueindex(1));
+    struct import_event_file_info *source = &run->source;
+    const struct import_file *file = &run->files[luaL_checkinteger(lua, 1) - 1];
     char name[IMPORT_SHOWN_BYTES];
     const struct import_file shown = {import_printable(file->name, name), file->stream};
+    *source = (struct import_event_file_info){0};
     lua_settop(lua, 3);
-    const struct import_item_consumer consumer = {&reading, consume_item,
+    const struct import_item_consumer consumer = {run, consume_item,
                                                   lua_toboolean(lua, 3) ? source : NULL};
-    if (!import_read_items(&reading.run->job, &shown, consumer)) {
+    if (!import_read_items(&run->job, &shown, consumer)) {
         return luaL_error(lua, "refused");
     }
     lua_pushinteger(lua, (lua_Integer)source->skipped_count);
@@ -156,11 +150,6 @@ static int read_file(lua_State *lua)
 }
 
 /* ---- Running an import ----------------------------------------------------------------------- */
-
-static json_t *text_or_null(const char *text)
-{
-    return text == NULL ? json_null() : json_string_nocheck(text);
-}
 
 static json_t *texts_json(const char *const *texts, size_t count)
 {
@@ -180,14 +169,15 @@ static json_t *options_json(const struct import_run *run)
     json_t *files = json_array(), *configs = json_array();
     for (size_t index = 0; index < run->file_count; index += 1) {
         char name[IMPORT_SHOWN_BYTES];
-        (void)json_array_append_new(files,
-                                    text_or_null(import_printable(run->files[index].name, name)));
+        (void)json_array_append_new(
+            files, json_string_nocheck(import_printable(run->files[index].name, name)));
     }
     for (size_t index = 0; index < options->config_count; index += 1) {
         const struct import_config *config = &options->configs[index];
-        (void)json_array_append_new(
-            configs, json_pack("{so so so}", "file", text_or_null(config->file), "key",
-                               text_or_null(config->key), "text", text_or_null(config->text)));
+        (void)json_array_append_new(configs, json_pack("{so* so* so*}", "file",
+                                                       json_string_nocheck(config->file), "key",
+                                                       json_string_nocheck(config->key), "text",
+                                                       json_string_nocheck(config->text)));
     }
     const struct sim_json_member members[] = {
         {"files", files},
@@ -195,14 +185,14 @@ static json_t *options_json(const struct import_run *run)
         {"selections", texts_json(options->selections, options->selection_count)},
         {"roles", texts_json(options->roles, options->role_count)},
         {"replicas", texts_json(options->replicas, options->replicas_count)},
-        {"namespace", text_or_null(options->namespace_name)},
-        {"container", text_or_null(options->container)},
-        {"release", text_or_null(options->release)},
-        {"other_release", text_or_null(options->other_release)},
+        {"namespace", json_string_nocheck(options->namespace_name)},
+        {"container", json_string_nocheck(options->container)},
+        {"release", json_string_nocheck(options->release)},
+        {"other_release", json_string_nocheck(options->other_release)},
         {"release_images", json_deep_copy(options->release_images)},
         {"is_verbose", json_boolean(options->is_verbose)},
         {"is_strict", json_boolean(options->is_strict)},
-        {"volume", text_or_null(volumes[options->volume])},
+        {"volume", json_string_nocheck(volumes[options->volume])},
         {"since_s", json_integer(options->since_unix_s)},
         {"until_s", json_integer(options->until_unix_s)},
         {"objects", json_deep_copy(run->objects)},

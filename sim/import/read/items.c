@@ -178,7 +178,7 @@ static void pass_item_to_consumer(struct import_reader *reader,
                           "this is not a Kubernetes object; kubectl prints those with -o json or "
                           "-o yaml");
     } else if (elements == NULL || !is_list_kind(import_json_string(item->value, "kind"))) {
-        reader->consumer.consume(reader->consumer.context, item);
+        reader->consumer.consume(reader->consumer.context, *item);
         (void)import_check_memory(reader->job, item->place);
     } else {
         /* The parsers split the top-level list themselves, so this list is empty, a YAML alias, or nested. */

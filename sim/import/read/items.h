@@ -27,7 +27,7 @@ struct import_event_file_info {
 
 struct import_item_consumer {
     void *context;
-    void (*consume)(void *context, const struct import_parsed_object *item);
+    void (*consume)(void *context, struct import_parsed_object item);
     /* NULL for manifests. If set, event tables, logs and the output of `kubectl cluster-info dump` are read too. */
     struct import_event_file_info *source;
 };
@@ -62,8 +62,7 @@ struct import_reader {
     json_t *lines;                     /* owned; the line numbers of the current item, or NULL */
     /* The items of a typed list, such as a StatefulSetList, take their kind from the list, whose `kind` may follow
      * them. They are held back until then. */
-    const json_t
-        *list; /* the list's other members so far; NULL outside a list and for a bare array */
+    const json_t *list; /* its other members so far; NULL outside a list and for a bare array */
     SIM_ARRAY(struct import_parsed_object) held;
 };
 

@@ -28,8 +28,8 @@ struct event_row {
     struct event_age first, last;
     int64_t count;
     int64_t created_s; /* from the event's name in `-o wide`; 0 if unknown */
-    int64_t tie_index,
-        *tie_count; /* this row's index among the rows of the same age, and their count */
+    /* This row's index among the rows of the same age, and their count. */
+    int64_t tie_index, *tie_count;
 };
 
 typedef SIM_ARRAY(struct event_row *) row_array;

@@ -14,8 +14,7 @@ struct yaml_reader {
     struct import_input *input;
     yaml_parser_t parser;
     yaml_event_t event; /* owned; the current event */
-    json_t
-        *anchors; /* owned; anchor name -> [JSON value, text bytes, value count, nesting depth] */
+    json_t *anchors;    /* owned; name -> [value, text bytes, value count, nesting depth] */
     struct import_item_size anchored; /* the size of all anchored values of the document */
     size_t fed_line;                  /* the line that the parser gets next */
     size_t fed_bytes;                 /* the bytes passed to libyaml since the current item began */
@@ -121,7 +120,7 @@ static bool check_nesting_depth(struct yaml_reader *reader, size_t depth)
 
 /* ---- Values: the caller owns each result, which is NULL if the job has failed ---------------- */
 
-/* Returns NULL if the text is not a number. Underscores are ignored after the first character. */
+/* Returns NULL if the text is not a finite number. Underscores are ignored after the first character. */
 static json_t *parse_plain_number(const char *text)
 {
     char digits[128] = "", *end = NULL;
@@ -140,8 +139,7 @@ static json_t *parse_plain_number(const char *text)
     }
     double number = strtod(digits, &end);
     bool is_decimal = *end == '\0' && strspn(digits, "+-.0123456789eE") == length;
-    return is_decimal ? import_new_json_number(number)
-                      : NULL; /* An infinite number also gives NULL. */
+    return is_decimal ? import_new_json_number(number) : NULL;
 }
 
 /* Follows YAML 1.1 as far as kubectl does: dates and numbers such as 1:30 stay strings. */

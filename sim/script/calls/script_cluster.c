@@ -8,7 +8,6 @@
 #include "sim/cluster/recover.h"
 #include "sim/workload/rotate.h"
 #include "sim/workload/settle.h"
-#include "sim/workload/workload.h"
 
 /* ---- Nodes -------------------------------------------------------------------------------------- */
 
