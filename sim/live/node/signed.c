@@ -105,7 +105,8 @@ static void send_with_retries(const struct live_signed_request *request, const c
 enum live_signed_result live_signed_send(const struct live_signed_request *request,
                                          char reason_out[LIVE_REASON_BYTES])
 {
-    struct request_attempt attempt = {.reason = reason_out};
+    struct request_attempt attempt = {.status = 0};
+    attempt.reason = reason_out;
     struct rp_buffer path;
     rp_buffer_init(&path, sim_libc_alloc(), SIZE_MAX / 2);
     sim_must_succeed(real_http_percent_encode(rp_view_text(request->path), &path));
