@@ -1,10 +1,10 @@
 #include "sim/search/matrix.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/arguments.h"
 #include "sim/base/failure.h"
+#include "sim/base/json_value.h"
 #include "sim/base/process/pool.h"
 #include "sim/result/expect.h"
 #include "sim/result/result.h"
@@ -12,7 +12,6 @@
 
 /* A worker sends this record through a pipe, so it has no pointers. */
 struct row_result {
-    bool is_complete;
     enum script_end end;
     uint64_t violation_counts[SIM_PROPERTY_COUNT];
     uint64_t lost_file_count;
@@ -26,7 +25,8 @@ struct matrix_row {
     const char *set;            /* owned; the scenario setting that selects the release */
     enum sim_property property; /* the expected violation, or SIM_PROPERTY_COUNT for a pass */
     struct row_result report;
-    bool is_timed_out;
+    enum sweep_end end;
+    bool is_expected;
 };
 
 static void add_row(struct matrix *matrix, const char *path, const char *scenario,
@@ -86,8 +86,7 @@ static int run_row(void *context, void *row, int result_file)
     struct script_outcome outcome;
     sim_must_succeed(script_run_file(&options, &outcome));
     const struct sim_result *result = outcome.result;
-    struct row_result report = {.is_complete = true,
-                                .end = outcome.end,
+    struct row_result report = {.end = outcome.end,
                                 .lost_file_count = result != NULL ? result->lost_count : 0};
     (void)snprintf(report.error, sizeof report.error, "%s", outcome.error);
     for (size_t i = 0; result != NULL && i < result->violation_count; i++) {
@@ -102,23 +101,41 @@ static int run_row(void *context, void *row, int result_file)
     return 0;
 }
 
+static enum sweep_end end_of(const struct row_result *report)
+{
+    if (report->end == SCRIPT_END_ERROR || report->end == SCRIPT_END_BROKEN) {
+        return (enum sweep_end)report->end;
+    }
+    for (int property = 0; property < SIM_PROPERTY_COUNT; property++) {
+        if (report->violation_counts[property] > 0) {
+            return SWEEP_END_FAIL;
+        }
+    }
+    return SWEEP_END_PASS;
+}
+
 static bool collect_worker_result(void *context, const struct process_ended *ended)
 {
-    const struct matrix *matrix = context;
+    struct matrix *matrix = context;
     struct matrix_row *row = ended->job;
-    char *error = row->report.error;
-    row->is_timed_out = ended->is_killed;
-    if (process_take_report(ended, &row->report, sizeof row->report)) {
-        return true;
-    }
-    if (ended->is_killed) {
-        (void)snprintf(error, SCRIPT_TEXT_MAX, "timed out after %g s of real time",
+    struct row_result *report = &row->report;
+    row->end = ended->is_killed ? SWEEP_END_TIMEOUT : SWEEP_END_CRASH;
+    if (process_take_report(ended, report, sizeof *report)) {
+        row->end = end_of(report);
+        row->is_expected =
+            matrix->has_release ? row->end != SWEEP_END_BROKEN
+            : row->property == SIM_PROPERTY_COUNT
+                ? report->end == SCRIPT_END_PASS
+                : report->end == SCRIPT_END_FAIL && report->violation_counts[row->property] > 0;
+    } else if (ended->is_killed) {
+        (void)snprintf(report->error, SCRIPT_TEXT_MAX, "timed out after %g s of real time",
                        matrix->timeout_s);
     } else if (ended->is_signalled) {
-        (void)snprintf(error, SCRIPT_TEXT_MAX, "crashed: %s", strsignal(ended->signal));
+        (void)snprintf(report->error, SCRIPT_TEXT_MAX, "crashed: %s", strsignal(ended->signal));
     } else {
-        (void)snprintf(error, SCRIPT_TEXT_MAX, "crashed: exit code %d", ended->code);
+        (void)snprintf(report->error, SCRIPT_TEXT_MAX, "crashed: exit code %d", ended->code);
     }
+    matrix->has_surprise |= !row->is_expected;
     return true;
 }
 
@@ -149,53 +166,14 @@ bool matrix_run(struct matrix *matrix, struct sim_builder *error_out)
 
 /* ---- Results ------------------------------------------------------------------------------------ */
 
-static enum sweep_end row_outcome(const struct matrix_row *row)
-{
-    const struct row_result *report = &row->report;
-    if (row->is_timed_out || !report->is_complete) {
-        return row->is_timed_out ? SWEEP_END_TIMEOUT : SWEEP_END_CRASH;
-    }
-    if (report->end == SCRIPT_END_ERROR || report->end == SCRIPT_END_BROKEN) {
-        return report->end == SCRIPT_END_ERROR ? SWEEP_END_ERROR : SWEEP_END_BROKEN;
-    }
-    for (int property = 0; property < SIM_PROPERTY_COUNT; property++) {
-        if (report->violation_counts[property] > 0) {
-            return SWEEP_END_FAIL;
-        }
-    }
-    return SWEEP_END_PASS;
-}
-
-static bool row_ended_as_expected(const struct matrix *matrix, const struct matrix_row *row)
-{
-    const struct row_result *report = &row->report;
-    if (matrix->has_release) {
-        return sweep_end_code(row_outcome(row)) != SCRIPT_END_BROKEN;
-    }
-    return report->is_complete &&
-           (row->property == SIM_PROPERTY_COUNT
-                ? report->end == SCRIPT_END_PASS
-                : report->end == SCRIPT_END_FAIL && report->violation_counts[row->property] > 0);
-}
-
-bool matrix_is_as_expected(const struct matrix *matrix)
-{
-    bool is_all = true;
-    for (size_t i = 0; i < matrix->rows.count; i++) {
-        is_all = is_all && row_ended_as_expected(matrix, &matrix->rows.items[i]);
-    }
-    return is_all;
-}
-
 static json_t *row_json(const struct matrix *matrix, const struct matrix_row *row, bool for_view)
 {
     const struct row_result *report = &row->report;
-    const bool is_expected = row_ended_as_expected(matrix, row);
     json_t *seen = json_object();
-    for (int property = 0; property < SIM_PROPERTY_COUNT; property += 1) {
+    for (enum sim_property property = 0; property < SIM_PROPERTY_COUNT; property += 1) {
         if (report->violation_counts[property] > 0) {
-            json_object_set_new(seen, sim_property_name((enum sim_property)property),
-                                json_integer((json_int_t)report->violation_counts[property]));
+            json_object_set_new(seen, sim_property_name(property),
+                                sim_json_count(report->violation_counts[property]));
         }
     }
     json_t *object = json_pack("{so so}", "scenario", json_string_nocheck(row->scenario), "file",
@@ -204,9 +182,9 @@ static json_t *row_json(const struct matrix *matrix, const struct matrix_row *ro
         row->property == SIM_PROPERTY_COUNT ? NULL : sim_property_name(row->property);
     json_object_update_new(object,
                            matrix->has_release
-                               ? json_pack("{ss}", "end", sweep_end_name(row_outcome(row)))
+                               ? json_pack("{ss}", "end", sweep_end_name(row->end))
                                : json_pack("{ss ss? sb}", "release", rp_release_name(row->release),
-                                           "property", property, "as_declared", is_expected));
+                                           "property", property, "as_declared", row->is_expected));
     json_object_update_new(
         object,
         json_pack("{so sI so}", "seen", seen, "lost", (json_int_t)report->lost_file_count, "error",
@@ -217,7 +195,7 @@ static json_t *row_json(const struct matrix *matrix, const struct matrix_row *ro
                                json_pack("{sb sb so?}", "is_first",
                                          row == matrix->rows.items || row->path != row[-1].path,
                                          "has_failed", report->end == SCRIPT_END_FAIL, "arguments",
-                                         is_expected ? NULL : script_arguments(&options)));
+                                         row->is_expected ? NULL : script_arguments(&options)));
     }
     return object;
 }
@@ -228,25 +206,24 @@ static void add_totals(const struct matrix *matrix, json_t *document)
     size_t end_counts[SWEEP_END_COUNT] = {0}, property_counts[SIM_PROPERTY_COUNT] = {0};
     json_t *ends = json_object(), *properties = json_array();
     for (size_t i = 0; i < matrix->rows.count; i++) {
-        enum sweep_end end = row_outcome(&matrix->rows.items[i]);
+        enum sweep_end end = matrix->rows.items[i].end;
         end_counts[end] += 1;
-        for (int property = 0; property < SIM_PROPERTY_COUNT && end == SWEEP_END_FAIL; property++) {
+        for (enum sim_property property = 0; property < SIM_PROPERTY_COUNT && end == SWEEP_END_FAIL;
+             property++) {
             property_counts[property] +=
                 matrix->rows.items[i].report.violation_counts[property] > 0;
         }
     }
-    for (int end = 0; end < SWEEP_END_COUNT; end++) {
+    for (enum sweep_end end = 0; end < SWEEP_END_COUNT; end++) {
         if (end_counts[end] > 0) {
-            json_object_set_new(ends, sweep_end_name((enum sweep_end)end),
-                                json_integer((json_int_t)end_counts[end]));
+            json_object_set_new(ends, sweep_end_name(end), sim_json_count(end_counts[end]));
         }
     }
     for (size_t count = matrix->rows.count; count > 0; count--) {
-        for (int property = 0; property < SIM_PROPERTY_COUNT; property++) {
+        for (enum sim_property property = 0; property < SIM_PROPERTY_COUNT; property++) {
             if (property_counts[property] == count) {
                 json_array_append_new(properties,
-                                      json_pack("{ss sI}", "property",
-                                                sim_property_name((enum sim_property)property),
+                                      json_pack("{ss sI}", "property", sim_property_name(property),
                                                 "scenarios", (json_int_t)count));
             }
         }
@@ -262,7 +239,7 @@ json_t *matrix_json(const struct matrix *matrix, bool for_view)
         json_object_set_new(document, "release", json_string(rp_release_name(matrix->release)));
         add_totals(matrix, document);
     } else {
-        json_object_set_new(document, "as_declared", json_boolean(matrix_is_as_expected(matrix)));
+        json_object_set_new(document, "as_declared", json_boolean(!matrix->has_surprise));
     }
     for (size_t i = 0; i < matrix->rows.count; i++) {
         json_array_append_new(rows, row_json(matrix, &matrix->rows.items[i], for_view));

@@ -20,6 +20,9 @@ struct matrix {
     bool has_release;    /* Every scenario runs as `release`, whatever it declares. */
     enum rp_release release;
     SIM_ARRAY(struct matrix_row) rows; /* kept until the process ends */
+    /* matrix_run sets this if a run did not end as declared. With `has_release`, only a run that crashed, timed out or
+     * hit a bug of replisim counts. */
+    bool has_surprise;
 };
 
 /* Adds a row for each release that the scenario is to run with. The path is borrowed. */
@@ -27,9 +30,6 @@ void matrix_add(struct matrix *matrix, const char *path, const struct script_abo
 /* Runs all rows. Returns false if a process could not be started. */
 bool matrix_run(struct matrix *matrix, struct sim_builder *error_out);
 
-/* Without `has_release`, returns true if every run ended as declared. With it, returns true unless a run crashed, timed
- * out or hit a bug of replisim. */
-bool matrix_is_as_expected(const struct matrix *matrix);
 /* Returns the output of `matrix --json`, except for the seed. Its strings may be invalid UTF-8. With `for_view`, each
  * row also has what sim/cli/views/matrix.lua needs. */
 json_t *matrix_json(const struct matrix *matrix, bool for_view);

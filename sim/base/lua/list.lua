@@ -38,17 +38,25 @@ function list.group(items, key_of)
   return groups
 end
 
---- Sorts a list in place by the keys of its items. Items with equal keys keep their order.
+--- Sorts a list in place, and returns it. Each result of `keys_of` is a key, which breaks ties in the earlier ones.
+--- Items with equal keys keep their order.
 ---@generic T
 ---@param items T[] distinct tables
----@param key_of fun(item: T): string|number
-function list.sort_by(items, key_of)
-  local keys, places = {}, {}
-  for index, item in ipairs(items) do keys[item], places[item] = key_of(item), index end
-  table.sort(items, function(a, b)
-    if keys[a] ~= keys[b] then return keys[a] < keys[b] end
-    return places[a] < places[b]
+---@param keys_of fun(item: T): ...: string|number
+---@return T[]
+function list.sort_by(items, keys_of)
+  local keys = {}
+  for index, item in ipairs(items) do
+    keys[item] = { keys_of(item) }
+    table.insert(keys[item], index)
+  end
+  table.sort(items, function(left, right)
+    for index, key in ipairs(keys[left]) do
+      if key ~= keys[right][index] then return key < keys[right][index] end
+    end
+    return false
   end)
+  return items
 end
 
 return list

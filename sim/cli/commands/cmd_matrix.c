@@ -19,38 +19,37 @@ static bool take_path(const char *word)
 }
 
 /* Returns false after printing an error. */
-static bool add_rows(struct matrix *matrix)
+static bool add_rows(void)
 {
-    const char *folder = cli_find_folder(matrix->has_release ? "scenarios" : "scenarios/reference");
+    const char *folder = cli_find_folder(given.has_release ? "scenarios" : "scenarios/reference");
     bool is_read = scenarios.count > 0 || take_path(folder);
     for (size_t i = 0; is_read && i < scenarios.count; i++) {
         struct script_about about;
-        cli_watch_alarm(matrix->timeout_s);
+        cli_watch_alarm(given.timeout_s);
         cli_watch_script(scenarios.items[i]);
         is_read = script_read_about(scenarios.items[i], &about) == 0;
         cli_watch_end();
         if (is_read) {
-            matrix_add(matrix, scenarios.items[i], &about);
+            matrix_add(&given, scenarios.items[i], &about);
         } else {
             cli_error("%s", about.error);
         }
         script_about_clear(&about);
     }
     return is_read &&
-           (matrix->rows.count > 0 || cli_refuse("none of these scenarios declares a property that "
-                                                 "an Arc release violates (`breaks`)"));
+           (given.rows.count > 0 || cli_refuse("none of these scenarios declares a property that "
+                                               "an Arc release violates (`breaks`)"));
 }
 
 /* Returns false after printing an error. The seed is added as text, because Jansson's integers are signed. */
-static bool print(const struct matrix *matrix)
+static bool print(void)
 {
     char seed[24];
-    (void)snprintf(seed, sizeof seed, "%" PRIu64, matrix->seed);
-    json_t *document = matrix_json(matrix, !is_json);
+    (void)snprintf(seed, sizeof seed, "%" PRIu64, given.seed);
+    json_t *document = matrix_json(&given, !is_json);
     if (!is_json) {
         json_object_set_new(document, "seed", json_string(seed));
-        return cli_view(stdout, matrix->has_release ? "matrix.release" : "matrix.declared",
-                        document);
+        return cli_view(stdout, given.has_release ? "matrix.release" : "matrix.declared", document);
     }
     char *text = json_dumps(document, JSON_COMPACT | JSON_ENSURE_ASCII);
     json_decref(document);
@@ -65,15 +64,15 @@ static bool print(const struct matrix *matrix)
 static int matrix_command(void)
 {
     struct sim_builder error = {0};
-    if (!add_rows(&given)) {
+    if (!add_rows()) {
         return CLI_EXIT_WRONG;
     }
-    if (!(matrix_run(&given, &error) || cli_refuse_with(&error)) || !print(&given)) {
+    if (!(matrix_run(&given, &error) || cli_refuse_with(&error)) || !print()) {
         return CLI_EXIT_BROKEN;
     }
-    return matrix_is_as_expected(&given) ? CLI_EXIT_PASS
-           : given.has_release           ? CLI_EXIT_BROKEN
-                                         : CLI_EXIT_FAIL;
+    return !given.has_surprise ? CLI_EXIT_PASS
+           : given.has_release ? CLI_EXIT_BROKEN
+                               : CLI_EXIT_FAIL;
 }
 
 static const struct cli_option option_rows[] = {

@@ -6,7 +6,6 @@
 #include "sim/base/json_value.h"
 #include "sim/cli/commands/commands.h"
 #include "sim/search/explain/explain.h"
-#include "sim/search/shrink/passes.h"
 
 #define TRIES_DEFAULT 3000
 
@@ -199,14 +198,13 @@ static int write_result(json_t *document)
     (void)json_object_update_new(document, json_pack("{so so?}", "own_arguments",
                                                      shrink_arguments(&given.request, path), "out",
                                                      json_string_nocheck(given.out)));
-    json_t *text = shrink_lua_call("sim.search.shrink.file", "text", json_incref(document), NULL);
+    json_t *text = shrink_render("text", document);
     int code = given.out == NULL ? write_output(failure, json_string_value(text))
                                  : write_file(failure, json_string_value(text));
     end_line();
     if (code == CLI_EXIT_PASS && given.is_json) {
-        code = cli_print_json(
-            shrink_lua_call("sim.search.shrink.file", "summary", json_incref(document), NULL),
-            JSON_COMPACT | JSON_ENSURE_ASCII | JSON_REAL_PRECISION(6));
+        code = cli_print_json(shrink_render("summary", document),
+                              JSON_COMPACT | JSON_ENSURE_ASCII | JSON_REAL_PRECISION(6));
     } else if (code == CLI_EXIT_PASS && (!given.is_quiet || given.out != NULL)) {
         cli_view(given.out == NULL ? stderr : stdout, "explain.shrunk", json_incref(document));
     }

@@ -1,6 +1,7 @@
 -- Replication lag in the summaries of a run and of a sweep. A lag of nil is infinite.
 local format = require "sim.base.lua.format"
 local lag_sections = require "reports.run.lag_sections"
+local list = require "sim.base.lua.list"
 local read_result = require "reports.run.result".read
 local terminal = require "sim.cli.views.terminal"
 local lag = {}
@@ -70,10 +71,7 @@ end
 function lag.of_sweep(out, scenarios, has_one_seed)
   if #scenarios == 0 then return end
   local function seconds(value) return format.seconds(value or math.huge) end
-  for index, row in ipairs(scenarios) do row.index, row.max = index, row.max or math.huge end
-  table.sort(scenarios, function(left, right)
-    return left.max > right.max or left.max == right.max and left.index < right.index
-  end)
+  list.sort_by(scenarios, function(row) return -(row.max or math.huge) end)
   local shown, rest = terminal.head(scenarios, SCENARIOS_SHOWN)
   local width = 24
   for _, row in ipairs(shown) do width = math.max(width, math.min(#row.scenario, 60)) end

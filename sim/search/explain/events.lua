@@ -1,6 +1,6 @@
 -- Keeps the latest events of a run. An earlier run of the same scenario has shown how it fails, so events can be sorted
 -- by relevance as they occur: "file" if the failure names their file, "property" if they share a topic with the
--- property that failed (topics.h), "routine" if they occur in any run, and else "other".
+-- property that failed (explain.c), "routine" if they occur in any run, and else "other".
 local evidence = require "sim.search.explain.evidence"
 
 local events = {}

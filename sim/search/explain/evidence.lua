@@ -1,4 +1,6 @@
 -- Selects, from the events that witness.lua recorded, those that explain a failure, and describes them in words.
+local list = require "sim.base.lua.list"
+
 local evidence = {}
 
 local LINES_MAX = 20
@@ -178,11 +180,7 @@ function evidence.choose(seen, relevance, count_max)
       end
     end
   end
-  table.sort(chosen, function(left, right)
-    if left.time_s ~= right.time_s then return left.time_s < right.time_s end
-    return left.number < right.number
-  end)
-  return chosen
+  return list.sort_by(chosen, function(event) return event.time_s, event.number end)
 end
 
 --- Describes an event in words. If several files or file versions occur, the description names the one concerned.
@@ -211,10 +209,9 @@ end
 function evidence.sections(seen)
   local sections, shown_count = {}, 0
   local function add(relevance, heading, count_max)
-    local lines = {}
-    for index, event in ipairs(evidence.choose(seen, relevance, count_max)) do
-      lines[index] = format_event_line(seen, event, relevance ~= "file")
-    end
+    local lines = list.map(evidence.choose(seen, relevance, count_max), function(event)
+      return format_event_line(seen, event, relevance ~= "file")
+    end)
     if #lines > 0 then sections[#sections + 1] = { heading = heading, lines = lines } end
     shown_count = shown_count + #lines
   end

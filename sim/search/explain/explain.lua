@@ -4,6 +4,8 @@ local Trials = require "sim.search.shrink.trials"
 local edit = require "sim.search.shrink.edit"
 local evidence = require "sim.search.explain.evidence"
 local guards = require "sim.search.shrink.guards"
+local list = require "sim.base.lua.list"
+local native = require "sim.search.shrink.native"
 local picture = require "sim.search.explain.picture"
 local recording = require "sim.search.shrink.recording"
 local report = require "sim.search.shrink.report"
@@ -56,9 +58,9 @@ local function rerun_without_each_fault(small, record, trials)
   local faults = units.faults(units.analyze(text))
   for _, index in ipairs(small.replay.kept) do
     local fault = faults[index]
-    local run = not trials.system.is_interrupted()
+    local run = not native.is_interrupted()
       and trials:run(function() return trials:simulate(edit.apply(text, { fault })) end)
-    if trials.system.is_interrupted() then break end
+    if native.is_interrupted() then break end
     local one_line = text:sub(fault.node.first, fault.node.last):gsub("[ \t\n]+", " ")
     local without = describe_trial_outcome(small.failure, run)
     table.insert(without == "passes" and necessary or contributing, {
@@ -85,14 +87,11 @@ local function object(members)
 end
 
 local function faults_to_json(faults)
-  local list = {}
-  for _, tried in ipairs(faults) do
+  return list.map(faults, function(tried)
     local without = tried.without == "passes" and "holds" or tried.without
-    if utf8.len(tried.fault) and utf8.len(without) then
-      list[#list + 1] = object { { "fault", tried.fault }, { "without", without } }
-    end
-  end
-  return list
+    return utf8.len(tried.fault) and utf8.len(without)
+      and object { { "fault", tried.fault }, { "without", without } }
+  end)
 end
 
 --- Omits the faults and events whose text is not UTF-8, which JSON cannot hold.
@@ -128,7 +127,7 @@ local function run_with_witness(small, trials)
   local run = trials:run(function()
     local run = trials:simulate(small.text, true, function(job)
       local time_s = small.last.time_s
-      return trials.system.witness(recorder, failure.property, failure.place, time_s, job)
+      return native.witness(recorder, failure.property, failure.place, time_s, job)
     end)
     run.evidence, run.recorder_error = not recorder.error and recorder.evidence, recorder.error
     return run
@@ -140,10 +139,9 @@ end
 
 --- Explains the failure of a shrunk scenario. Returns the explain.Explanation fields to set on the shrinker's result.
 ---@param small explain.Explanation
----@param system shrink.System
 ---@return table
-function explain.run(small, system)
-  local trials = Trials.new(small, system)
+function explain.run(small)
+  local trials = Trials.new(small)
   local found = { sections = {}, omitted_count = 0, picture = "" }
   local record = recording.read(small.record)
   found.necessary, found.contributing = rerun_without_each_fault(small, record, trials)
@@ -153,7 +151,7 @@ function explain.run(small, system)
   if recorder_error then
     found.error = "internal error while recording the events before the failure: " .. recorder_error
     found.exit_code = EXIT_BROKEN
-  elseif not (seen or small.failure.is_crash or system.is_interrupted()) then
+  elseif not (seen or small.failure.is_crash or native.is_interrupted()) then
     found.error = "warning: the events before the failure could not be recorded: " .. run.error
   end
   -- Recording stops at the loss, so files that are rescued later would count as lost. Use the full run's report.
@@ -164,7 +162,7 @@ function explain.run(small, system)
     found.sections, found.omitted_count = evidence.sections(seen)
     found.picture = picture(seen, small.message)
   end
-  found.is_cut_short = small.is_cut_short or system.is_interrupted()
+  found.is_cut_short = small.is_cut_short or native.is_interrupted()
   for key, value in pairs(found) do small[key] = value end
   found.json = explanation_to_json(small)
   return found

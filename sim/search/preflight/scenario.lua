@@ -1,4 +1,6 @@
 -- Writes the scenario of an operation: the user's cluster, its load, and waits that follow the cluster's progress.
+local map = require("sim.base.lua.list").map
+
 local scenario = {}
 
 --- Arc looks for missing files every five minutes, and the kubelet's longest back-off is as long.
@@ -150,9 +152,7 @@ end
 ---@param texts string[]
 ---@return string
 function scenario.list(texts)
-  local literals = {}
-  for index, text in ipairs(texts) do literals[index] = scenario.quote(text) end
-  return ("{ %s }"):format(table.concat(literals, ", "))
+  return ("{ %s }"):format(table.concat(map(texts, scenario.quote), ", "))
 end
 
 --- Returns the values of "key = value" fragments by key.

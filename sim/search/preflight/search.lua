@@ -7,6 +7,7 @@
 local candidate = require "sim.search.preflight.candidate"
 local changes = require "sim.search.preflight.changes"
 local judge = require "sim.search.preflight.judge"
+local list = require "sim.base.lua.list"
 local patch = require "sim.search.preflight.patch"
 local trial = require "sim.search.preflight.trial"
 local words = require "reports.lag.words"
@@ -87,26 +88,8 @@ local DEFECTS = {
     "reference-stopped-leader-keeps-its-vote" },
 }
 
-local function filter(list, is_wanted)
-  local kept = {}
-  for _, element in ipairs(list) do kept[#kept + 1] = is_wanted(element) and element or nil end
-  return kept
-end
-
--- Sorts by the lists of numbers that `keys` returns. Ties keep their order.
-local function sort_by(list, keys)
-  local ranks = {}
-  for index, element in ipairs(list) do
-    ranks[element] = keys(element)
-    table.insert(ranks[element], index)
-  end
-  table.sort(list, function(left, right)
-    for index, key in ipairs(ranks[left]) do
-      if key ~= ranks[right][index] then return key < ranks[right][index] end
-    end
-    return false
-  end)
-  return list
+local function filter(items, is_wanted)
+  return list.map(items, function(item) return is_wanted(item) and item end)
 end
 
 local function is_spent(state)
@@ -204,8 +187,7 @@ local function extent(symptom) return symptom.seconds or symptom.files or 1 end
 
 -- Screens the candidates in batches, and returns the first that is confirmed.
 local function first_confirmed(state, candidates, symptom)
-  local jobs = {}
-  for index, tried in ipairs(candidates) do jobs[index] = witness_job(state, tried, symptom) end
+  local jobs = list.map(candidates, function(tried) return witness_job(state, tried, symptom) end)
   for index, tried in ipairs(candidates) do
     if symptom.seed and is_spent(state) then return nil end
     trial.run(state, index % BATCH == 1 and table.move(jobs, index, index + BATCH - 1, 1, {}) or {})
@@ -226,19 +208,17 @@ end
 
 -- Returns the candidates with one more change that can help this kind of symptom, and that change the operation.
 local function extensions(base, symptom, kind, is_slow)
-  local found = {}
-  for _, change in ipairs(changes) do
+  return list.map(changes, function(change)
     local tried = (change.is_slow or false) == is_slow and change.helps:find(kind, 1, true)
       and candidate.with(base, change)
-    if tried and is_affected(base, tried, symptom) then found[#found + 1] = tried end
-  end
-  return found
+    return tried and is_affected(base, tried, symptom) and tried
+  end)
 end
 
 -- Returns each pair once. Those with a change that helped on its own come first, and then the smallest.
 local function pairs_of(singles, symptom)
   local found, is_done, rank = {}, {}, {}
-  sort_by(singles, function(single) return { single.is_promising and 0 or 1 } end)
+  list.sort_by(singles, function(single) return single.is_promising and 0 or 1 end)
   for _, single in ipairs(singles) do
     local first = single.steps[1].change
     is_done[first] = true
@@ -251,7 +231,7 @@ local function pairs_of(singles, symptom)
       end
     end
   end
-  return sort_by(found, function(pair) return rank[pair] end)
+  return list.sort_by(found, function(pair) return table.unpack(rank[pair]) end)
 end
 
 -- Says which of the candidates for the symptom were tried.
@@ -397,8 +377,8 @@ local function rank(state, symptom)
   local is_slight = symptom.kind ~= "lost" and symptom.rate < RARE
     or symptom.seconds and symptom.seconds < 2 * (symptom.limit_s or 0)
   local is_planned = state.outcomes[symptom.operation].operation.is_planned
-  return { symptom.is_accepted and 1 or 0, is_defect and 1 or 0, is_slight and 1 or 0,
-    COSTS[symptom.kind], is_planned and 0 or 1, -#symptom.failed_seeds }
+  return symptom.is_accepted and 1 or 0, is_defect and 1 or 0, is_slight and 1 or 0,
+    COSTS[symptom.kind], is_planned and 0 or 1, -#symptom.failed_seeds
 end
 
 -- Adds a finding for each group of open symptoms that agree in kind, defect and how far the search got.
@@ -441,7 +421,7 @@ function search.find(context, outcomes)
       trial.measure_rate(symptom, outcome)
     end
   end
-  sort_by(state.open, function(symptom) return rank(state, symptom) end)
+  list.sort_by(state.open, function(symptom) return rank(state, symptom) end)
   for _, is_slow_pass in ipairs(context.no_fixes and {} or { false, true }) do
     state.is_slow_pass = is_slow_pass
     for _, lead in ipairs(state.open) do -- `adopt` replaces state.open with a shorter list.

@@ -4,6 +4,7 @@
 -- faults, or on a correct implementation. Control runs test these cases: each control run of a shrunk candidate must
 -- end no worse than the same control run of the original scenario (trials.lua).
 local edit = require "sim.search.shrink.edit"
+local list = require "sim.base.lua.list"
 local lua_tree = require "sim.search.shrink.lua_tree"
 local native = require "sim.search.shrink.native"
 local units = require "sim.search.shrink.units"
@@ -19,14 +20,11 @@ end
 ---@param text string
 ---@return string
 function control.as_current(text)
-  local tree, edits = units.analyze(text), {}
-  for _, node in ipairs(tree.nodes) do
-    local content = node.kind == "string" and lua_tree.source(tree, node):sub(2, -2)
-    if content and native.is_arc_release(content) and is_assigned_literal(text, node) then
-      edits[#edits + 1] = edit.replacement(node, '"current"')
-    end
-  end
-  return edit.apply(text, edits)
+  local tree = units.analyze(text)
+  return edit.apply(text, list.map(tree.nodes, function(node)
+    return node.kind == "string" and native.is_arc_release(lua_tree.source(tree, node):sub(2, -2))
+      and is_assigned_literal(text, node) and edit.replacement(node, '"current"')
+  end))
 end
 
 ---@param text string

@@ -1,6 +1,7 @@
 -- Adds and removes guards. A guard is a pcall around a recorded call, which lets the scenario continue when the
 -- file, node or attacker that the call needs has been removed.
 local edit = require "sim.search.shrink.edit"
+local list = require "sim.base.lua.list"
 local lua_tree = require "sim.search.shrink.lua_tree"
 
 local guards = {}
@@ -17,13 +18,11 @@ end
 ---@param tree shrink.Tree
 ---@return shrink.Node[]
 function guards.find(tree)
-  local found = {}
-  for _, node in ipairs(tree.nodes) do
+  return list.map(tree.nodes, function(node)
     local source = node.kind == "statement" and lua_tree.source(tree, node) or ""
     local is_wrapped = source:sub(1, #OPENING) == OPENING and source:sub(-#CLOSING) == CLOSING
-    if is_wrapped and #source > #OPENING + #CLOSING then found[#found + 1] = node end
-  end
-  return found
+    return is_wrapped and #source > #OPENING + #CLOSING and node
+  end)
 end
 
 --- Replaces pcall wrappers with the statements that they wrap.

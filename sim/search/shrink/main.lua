@@ -1,5 +1,6 @@
 -- Runs the scenario as it is, and then searches for a small one that fails in the same way (search.lua).
 local Trials = require "sim.search.shrink.trials"
+local native = require "sim.search.shrink.native"
 local search = require "sim.search.shrink.search"
 
 local main = {}
@@ -37,19 +38,18 @@ end
 
 --- Completes the request to a shrink.Small, or returns an error.
 ---@param request shrink.Small only the members that shrink_make_small sets
----@param system shrink.System
 ---@return shrink.Small|{ error: string, exit_code: integer }
-function main.run(request, system)
-  local small, began_s = setmetatable(request, nil), system.now() -- It gains members.
-  local trials = Trials.new(small, system)
+function main.run(request)
+  local small, began_s = setmetatable(request, nil), native.now() -- It gains members.
+  local trials = Trials.new(small)
   trials.prefers_loss = small.is_no_loss
   small.first, small.record = trials:record()
   local obstacle = find_obstacle(small, small.first)
   if obstacle then return { error = obstacle, exit_code = EXIT_WRONG } end
-  aim(trials, small, system.now() - began_s)
+  aim(trials, small, native.now() - began_s)
   local problem = search.run(small, trials)
   small.try_count, small.run_count = trials.try_count, trials.run_count
-  small.wall_s = system.now() - began_s
+  small.wall_s = native.now() - began_s
   return not problem and small or {
     error = ("%s: %s at %s with seed %s: %s"):format(small.path, small.failure.property,
       small.failure.place, small.seed, problem),

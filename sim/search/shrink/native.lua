@@ -1,5 +1,5 @@
 ---@meta
--- Declares the records of a search, the callbacks of shrink.c, and the functions of this module (passes.c).
+-- Declares the records of a search, and the functions that shrink.c adds to this module.
 
 ---@class shrink.Failure how a run failed; two runs that fail alike have the same cause, as far as one can tell
 ---@field is_crash boolean
@@ -67,7 +67,7 @@
 --- `is_dropped` kills a job, and `is_stopped` all of them. `start_error` is set if a process cannot be started.
 ---@alias shrink.Pool table
 
----@class shrink.System
+---@class shrink.Native
 ---@field run_pool fun(pool: shrink.Pool, count: integer, timeout_s: number): boolean returns false if it was stopped
 ---@field simulate fun(job: shrink.Job): shrink.Facts
 ---@field witness fun(witness: table, property: string, place: string, time_s: number, job: shrink.Job): shrink.Facts
@@ -77,8 +77,6 @@
 ---@field now fun(): number
 ---@field is_interrupted fun(): boolean
 ---@field show_progress fun(phase: string, fault_count: integer, run_count: integer, run_s: number)
-
----@class shrink.Native
 ---@field call_kind fun(method: string): "fault"|"work"|"wait"|"time"|"judge"|"look"|"random"|"unknown"
 ---@field duration fun(text: string): integer? parses a signed duration to nanoseconds
 ---@field size fun(text: string): integer? parses a size to bytes

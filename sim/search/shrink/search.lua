@@ -7,6 +7,7 @@ local edit = require "sim.search.shrink.edit"
 local flatten = require "sim.search.shrink.flatten"
 local fold = require "sim.search.shrink.fold"
 local guards = require "sim.search.shrink.guards"
+local list = require "sim.base.lua.list"
 local lua_tree = require "sim.search.shrink.lua_tree"
 local nodes = require "sim.search.shrink.nodes"
 local recording = require "sim.search.shrink.recording"
@@ -63,9 +64,7 @@ function Search:remove(removable, how)
     return edit.apply(text, edits)
   end
   local kept = reduce(groups, function(parts)
-    local candidates = {}
-    for index, part in ipairs(parts) do candidates[index] = keeping(part) end
-    return self.trials:first_failing(candidates)
+    return self.trials:first_failing(list.map(parts, keeping))
   end, function() return self.trials:is_over() end, not how.is_thorough)
   if #kept < #groups then self:keep(keeping(kept)) end
   return kept

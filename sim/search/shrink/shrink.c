@@ -1,4 +1,4 @@
-/* Provides processes, the clock and the simulator to the search. native.lua declares them as shrink.System. */
+/* Calls the Lua modules of the search, and provides the functions that native.lua declares. */
 #include "sim/search/shrink/shrink.h"
 
 #include <errno.h>
@@ -7,17 +7,89 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "protocol/base/quantity.h"
 #include "protocol/base/table.h"
+#include "protocol/release.h"
 #include "sim/base/json_value.h"
 #include "sim/base/lua/host.h"
 #include "sim/base/process/pool.h"
+#include "sim/base/text.h"
+#include "sim/script/api.h"
 #include "sim/script/script.h"
+#include "sim/script/values/script_literal.h"
 #include "sim/search/shrink/trial.h"
 
 static const struct shrink_request *request_of(lua_State *lua)
 {
-    const struct shrink_system *system = shrink_lua_context(lua);
-    return system->request;
+    return shrink_system_of(lua)->request;
+}
+
+/* ---- The texts of scenarios ------------------------------------------------------------------- */
+
+static struct rp_view text_argument(lua_State *lua)
+{
+    size_t length_bytes = 0;
+    const char *bytes = luaL_checklstring(lua, 1, &length_bytes);
+    return rp_view_make(bytes, length_bytes);
+}
+
+static int call_kind(lua_State *lua)
+{
+    struct rp_view name = text_argument(lua);
+    lua_pushstring(
+        lua, script_call_text(script_call_named((const char *)name.bytes, name.length_bytes)));
+    return 1;
+}
+
+static int duration(lua_State *lua)
+{
+    int64_t duration_ns = 0;
+    int error = script_literal_duration(text_argument(lua), SCRIPT_SIGNED, &duration_ns);
+    lua_pushinteger(lua, duration_ns);
+    return error == 0;
+}
+
+static void push_clamped_count(lua_State *lua, uint64_t count)
+{
+    lua_pushinteger(lua, count > LUA_MAXINTEGER ? LUA_MAXINTEGER : (lua_Integer)count);
+}
+
+static int size(lua_State *lua)
+{
+    uint64_t size_bytes = 0;
+    int error = rp_quantity_size(text_argument(lua), 1, &size_bytes);
+    push_clamped_count(lua, size_bytes);
+    return error == 0;
+}
+
+static int range(lua_State *lua)
+{
+    static const char *const names[] = {"duration", "size", NULL};
+    static const enum script_range_kind kinds[] = {SCRIPT_RANGE_DURATION, SCRIPT_RANGE_SIZE};
+    struct sim_range parsed = {0};
+    enum script_range_kind kind = kinds[luaL_checkoption(lua, 2, NULL, names)];
+    int error = script_literal_range(text_argument(lua), kind, &parsed);
+    push_clamped_count(lua, parsed.low);
+    push_clamped_count(lua, parsed.high);
+    return error == 0 ? 2 : 0;
+}
+
+static int is_arc_release(lua_State *lua)
+{
+    enum rp_release release = RP_RELEASE_CURRENT;
+    lua_pushboolean(lua, rp_release_parse(text_argument(lua), &release) &&
+                             release != RP_RELEASE_CURRENT);
+    return 1;
+}
+
+static int read_source(lua_State *lua)
+{
+    struct sim_text text;
+    bool is_read = sim_text_read(luaL_checkstring(lua, 1), &text) == 0 &&
+                   strlen(text.bytes) == text.length_bytes;
+    lua_pushstring(lua, is_read ? text.bytes : NULL);
+    sim_text_clear(&text);
+    return 1;
 }
 
 /* ---- Processes. The first value on the stack is a shrink.Pool, and a job points to its number. - */
@@ -104,13 +176,13 @@ static int run_pool(lua_State *lua)
 
 static int simulate(lua_State *lua)
 {
-    shrink_simulate(lua, shrink_lua_context(lua), NULL);
+    shrink_simulate(lua, NULL);
     return 1;
 }
 
 static int open_record(lua_State *lua)
 {
-    struct shrink_system *system = shrink_lua_context(lua);
+    struct shrink_system *system = shrink_system_of(lua);
     system->record = tmpfile();
     lua_pushstring(lua, system->record == NULL ? strerror(errno) : NULL);
     return 1;
@@ -118,7 +190,7 @@ static int open_record(lua_State *lua)
 
 static int close_record(lua_State *lua)
 {
-    struct shrink_system *system = shrink_lua_context(lua);
+    struct shrink_system *system = shrink_system_of(lua);
     luaL_Buffer text;
     char block[4096];
     luaL_buffinit(lua, &text);
@@ -160,21 +232,61 @@ static int show_progress(lua_State *lua)
     return 0;
 }
 
-json_t *shrink_system_call(const struct shrink_request *request, const char *module,
-                           json_t *argument, lua_CFunction witness)
+/* ---- Calling Lua ------------------------------------------------------------------------------ */
+
+void shrink_open_native(lua_State *lua, struct shrink_system *system)
 {
-    const luaL_Reg functions[] = {{"run_pool", run_pool},
-                                  {"simulate", simulate},
-                                  {"witness", witness},
-                                  {"open_record", open_record},
-                                  {"close_record", close_record},
-                                  {"hash", hash},
-                                  {"now", now},
-                                  {"is_interrupted", is_interrupted},
-                                  {"show_progress", show_progress},
-                                  {NULL, NULL}};
-    struct shrink_system system = {.request = request};
-    return shrink_lua_call(module, "run", argument, &(struct shrink_callbacks){functions, &system});
+    const luaL_Reg functions[] = {
+        {"call_kind", call_kind},
+        {"duration", duration},
+        {"size", size},
+        {"range", range},
+        {"is_arc_release", is_arc_release},
+        {"read_source", read_source},
+        {"run_pool", run_pool},
+        {"simulate", simulate},
+        {"witness", system->witness},
+        {"open_record", open_record},
+        {"close_record", close_record},
+        {"hash", hash},
+        {"now", now},
+        {"is_interrupted", is_interrupted},
+        {"show_progress", show_progress},
+        {NULL, NULL},
+    };
+    lua_getglobal(lua, "require");
+    lua_pushliteral(lua, "sim.search.shrink.native");
+    lua_call(lua, 1, 1);
+    lua_pushlightuserdata(lua, system);
+    luaL_setfuncs(lua, functions, 1);
+    lua_pop(lua, 1);
+}
+
+struct call {
+    struct shrink_system system;
+    const char *module, *function;
+    json_t *argument, *result;
+};
+
+static void call_function(lua_State *lua, void *context)
+{
+    struct call *call = context;
+    shrink_open_native(lua, &call->system);
+    sim_lua_push_function(lua, call->module, call->function);
+    sim_lua_push_json(lua, call->argument);
+    lua_call(lua, 1, 1);
+    call->result = sim_lua_to_json(lua);
+}
+
+json_t *shrink_call(struct shrink_system system, const char *module, const char *function,
+                    json_t *argument)
+{
+    struct call call = {system, module, function, argument, NULL};
+    struct sim_builder error = {0};
+    if (sim_lua_run(call_function, &call, &error) != 0) {
+        rp_panic(__FILE__, __LINE__, error.bytes);
+    }
+    return call.result;
 }
 
 /* ---- The search ------------------------------------------------------------------------------- */
@@ -199,5 +311,13 @@ json_t *shrink_make_small(const struct shrink_request *request)
         "property", request->property, "is_faults_only", request->is_faults_only, "is_no_loss",
         request->is_no_loss, "timeout_s", request->timeout_s, "budget_s", request->budget_s,
         "tries_max", sim_json_count(request->tries_max));
-    return shrink_system_call(request, "sim.search.shrink.main", document, NULL);
+    json_t *small = shrink_call((struct shrink_system){.request = request},
+                                "sim.search.shrink.main", "run", document);
+    json_decref(document);
+    return small;
+}
+
+json_t *shrink_render(const char *function, json_t *written)
+{
+    return shrink_call((struct shrink_system){0}, "sim.search.shrink.file", function, written);
 }

@@ -41,6 +41,9 @@ json_t *shrink_make_small(const struct shrink_request *request);
 /* Returns the arguments (sim/base/arguments.h) that run the small scenario, or the original if `small_path` is NULL. */
 json_t *shrink_arguments(const struct shrink_request *request, const char *small_path);
 
+/* Returns the result of a function of file.lua for a shrink.Written. The caller owns it. */
+json_t *shrink_render(const char *function, json_t *written);
+
 /* Runs the scenario file with a new process of this program, and returns whether it ends in this shrink.Failure. */
 bool shrink_fails_alone(const char *path, uint64_t seed, const json_t *failure);
 /* Does the same with a text, in a temporary file. */

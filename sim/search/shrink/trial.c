@@ -34,12 +34,10 @@ bool shrink_is_target(const json_t *target, const char *property, const char *pl
                       const char *detail)
 {
     char check[CHECK_BYTES];
-    if (strcmp(property, sim_json_get_text(target, "property")) != 0 ||
-        strcmp(place, sim_json_get_text(target, "place")) != 0) {
-        return false;
-    }
     take_check(place, detail, check);
-    return strcmp(check, sim_json_get_text(target, "check")) == 0;
+    return strcmp(property, sim_json_get_text(target, "property")) == 0 &&
+           strcmp(place, sim_json_get_text(target, "place")) == 0 &&
+           strcmp(check, sim_json_get_text(target, "check")) == 0;
 }
 
 /* ---- Watching the run ------------------------------------------------------------------------- */
@@ -77,10 +75,9 @@ static void on_record(void *context, const struct sim_trace_record *record)
 static void world_begins(void *context, struct sim_world *world)
 {
     struct watched *watched = context;
-    const struct sim_trace_listener listener = {watched, on_record};
     watched->world = world;
     watched->record_count = 0;
-    sim_trace_listen(sim_world_trace(world), &listener);
+    sim_trace_listen(sim_world_trace(world), &(struct sim_trace_listener){watched, on_record});
     if (watched->observer != NULL) {
         watched->observer->begin(watched->observer->context, world);
     }
@@ -163,10 +160,10 @@ static void run_text(const struct shrink_request *request, struct script_options
     free((void *)sets);
 }
 
-void shrink_simulate(lua_State *lua, const struct shrink_system *system,
-                     const struct shrink_observer *observer)
+void shrink_simulate(lua_State *lua, const struct shrink_observer *observer)
 {
     static const char *const ends[] = {"pass", "fail", "error", "broken", "inconclusive"};
+    const struct shrink_system *system = shrink_system_of(lua);
     json_t *job = sim_lua_to_json(lua);
     struct script_outcome outcome;
     struct watched watched = {.target = json_object_get(job, "target"),

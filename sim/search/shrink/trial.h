@@ -2,7 +2,8 @@
 #ifndef REPLISIM_SIM_SEARCH_SHRINK_TRIAL_H
 #define REPLISIM_SIM_SEARCH_SHRINK_TRIAL_H
 
-#include "sim/search/shrink/passes.h"
+#include <lauxlib.h>
+
 #include "sim/search/shrink/shrink.h"
 
 struct sim_world;
@@ -13,22 +14,29 @@ struct shrink_observer {
     void (*end)(void *context);
 };
 
-/* The context of the callbacks of shrink.System (native.lua). */
+/* The context of the functions that native.lua declares. */
 struct shrink_system {
     const struct shrink_request *request;
-    FILE *record; /* owned; may be NULL (sim/script/record/script_record.h) */
+    FILE *record;          /* owned; may be NULL (sim/script/record/script_record.h) */
+    lua_CFunction witness; /* may be NULL */
 };
 
+static inline struct shrink_system *shrink_system_of(lua_State *lua)
+{
+    return lua_touserdata(lua, lua_upvalueindex(1));
+}
+
 /* Replaces the shrink.Job on top of the stack with its shrink.Facts. `observer` may be NULL. */
-void shrink_simulate(lua_State *lua, const struct shrink_system *system,
-                     const struct shrink_observer *observer);
+void shrink_simulate(lua_State *lua, const struct shrink_observer *observer);
 
 /* Returns true if a violation with these members is the target, a shrink.Failure or NULL. */
 bool shrink_is_target(const json_t *target, const char *property, const char *place,
                       const char *detail);
 
-/* Works like shrink_lua_call, with a shrink.System as the callbacks. `witness` is its function of that name, or NULL. */
-json_t *shrink_system_call(const struct shrink_request *request, const char *module,
-                           json_t *argument, lua_CFunction witness);
+/* Calls a function in a new Lua state. The caller owns the result. A Lua error is a bug, and aborts the program. */
+json_t *shrink_call(struct shrink_system system, const char *module, const char *function,
+                    json_t *argument);
+/* Fills the module sim.search.shrink.native. shrink_call does this itself. */
+void shrink_open_native(lua_State *lua, struct shrink_system *system);
 
 #endif

@@ -1,6 +1,7 @@
 -- Finds out whether texts still fail as the first run did. Each run has its own process, so that a crash is an answer
 -- too, and several run in parallel. The order in which they end does not change what is found.
 local control = require "sim.search.shrink.control"
+local native = require "sim.search.shrink.native"
 local report = require "sim.search.shrink.report"
 local serial = require "sim.search.shrink.serial"
 
@@ -9,7 +10,6 @@ local TIMEOUT_DEFAULT_S = 3600
 local BAD, OTHER, PASSING = 1, 2, 3
 
 ---@class shrink.Trials
----@field system shrink.System
 ---@field request shrink.Small
 ---@field target? shrink.Failure
 ---@field prefers_loss? boolean a lost file takes precedence over other failures
@@ -28,19 +28,18 @@ local Trials = {}
 Trials.__index = Trials
 
 ---@param request shrink.Small
----@param system shrink.System
 ---@return shrink.Trials
-function Trials.new(request, system)
+function Trials.new(request)
   return setmetatable({
-    request = request, system = system, target = request.failure, controls = {}, known = {},
+    request = request, target = request.failure, controls = {}, known = {},
     timeout_s = request.timeout_s > 0 and request.timeout_s or TIMEOUT_DEFAULT_S,
-    deadline_s = request.budget_s > 0 and system.now() + request.budget_s or math.huge,
+    deadline_s = request.budget_s > 0 and native.now() + request.budget_s or math.huge,
     phase = "", fault_count = 0, run_s = 0, shown_s = 0, try_count = 0, run_count = 0,
   }, Trials)
 end
 
 local function is_stopped(self)
-  return self.system.is_interrupted() or self.system.now() > self.deadline_s
+  return native.is_interrupted() or native.now() > self.deadline_s
 end
 
 --- Returns true after an interrupt, or when time or tries have run out.
@@ -53,8 +52,8 @@ end
 ---@param phase? string
 function Trials:show(phase)
   self.phase = phase or self.phase
-  self.system.show_progress(self.phase, self.fault_count, self.run_count, self.run_s)
-  self.shown_s = self.system.now()
+  native.show_progress(self.phase, self.fault_count, self.run_count, self.run_s)
+  self.shown_s = native.now()
 end
 
 --- Runs a text in this process, or without one the scenario file. A cut run ends when it fails as the target.
@@ -63,7 +62,7 @@ end
 ---@param simulate? fun(job: shrink.Job): shrink.Facts
 ---@return shrink.Report
 function Trials:simulate(text, is_cut, simulate)
-  local facts = (simulate or self.system.simulate) {
+  local facts = (simulate or native.simulate) {
     text = text, target = self.target, is_cut = is_cut, record_max = is_cut and self.record_max,
     is_followed = #self.controls > 0,
   }
@@ -80,7 +79,7 @@ local function run_pool(self, pool, count)
     local crash_signal = not is_killed and signal or nil
     pool.take(index, serial.decode(output) or report.incomplete(message, crash_signal))
   end
-  return self.system.run_pool(pool, count, math.max(self.timeout_s, 1))
+  return native.run_pool(pool, count, math.max(self.timeout_s, 1))
 end
 
 --- Calls `work` in a worker process, and returns its report.
@@ -91,7 +90,7 @@ function Trials:run(work, ignores_interrupt)
   local pool, run = { run = work }, nil
   function pool.is_needed() return true end
   function pool.is_dropped() return false end
-  function pool.is_stopped() return not ignores_interrupt and self.system.is_interrupted() end
+  function pool.is_stopped() return not ignores_interrupt and native.is_interrupted() end
   function pool.take(_, ended) run = ended end
   run_pool(self, pool, 1)
   return run or report.incomplete(pool.start_error or "killed by another process")
@@ -102,10 +101,10 @@ end
 ---@param ignores_interrupt? boolean
 ---@return shrink.Report, string
 function Trials:record(text, ignores_interrupt)
-  local problem = self.system.open_record()
+  local problem = native.open_record()
   if problem then return report.incomplete(problem), "" end
   local run = self:run(function() return self:simulate(text) end, ignores_interrupt)
-  return run, self.system.close_record()
+  return run, native.close_record()
 end
 
 local function standing_of(self, run)
@@ -147,7 +146,7 @@ end
 ---@param texts string[]
 ---@return integer?
 function Trials:first_failing(texts)
-  local pool, first, hash = {}, #texts + 1, self.system.hash
+  local pool, first, hash = {}, #texts + 1, native.hash
   function pool.run(index) return simulate_with_controls(self, texts[index]) end
   function pool.is_dropped(index) return index > first end
   function pool.is_needed(index)
@@ -164,7 +163,7 @@ function Trials:first_failing(texts)
     if is_alike then first = math.min(first, index) end
   end
   function pool.is_stopped()
-    if self.system.now() - self.shown_s > 0.5 then self:show() end
+    if native.now() - self.shown_s > 0.5 then self:show() end
     return is_stopped(self)
   end
   local is_complete = run_pool(self, pool, #texts)

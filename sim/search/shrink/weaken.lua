@@ -4,6 +4,7 @@
 -- occurrence. It returns the variants to try, the largest change first, or nil if there are fewer occurrences.
 local edit = require "sim.search.shrink.edit"
 local guards = require "sim.search.shrink.guards"
+local list = require "sim.base.lua.list"
 local lua_tree = require "sim.search.shrink.lua_tree"
 local native = require "sim.search.shrink.native"
 local units = require "sim.search.shrink.units"
@@ -20,12 +21,10 @@ local ROUNDINGS_NS = { SECOND, 100 * MS, MS }
 local GAPS_NS = { 100 * MS, SECOND, 5 * SECOND, 20 * SECOND }
 
 local function shorter_durations(duration_ns)
-  local values = {}
-  for _, ms in ipairs(DURATIONS_MS) do
-    if ms * MS <= duration_ns * 0.75 and (ms >= 1000 or duration_ns < 10 * SECOND) then
-      values[#values + 1] = edit.duration(ms * MS)
-    end
-  end
+  local values = list.map(DURATIONS_MS, function(ms)
+    return ms * MS <= duration_ns * 0.75 and (ms >= 1000 or duration_ns < 10 * SECOND)
+      and edit.duration(ms * MS)
+  end)
   for _, step_ns in ipairs(ROUNDINGS_NS) do
     local missing_ns = -duration_ns % step_ns
     if missing_ns > 0 then values[#values + 1] = edit.duration(duration_ns + missing_ns) end
@@ -34,11 +33,7 @@ local function shorter_durations(duration_ns)
 end
 
 local function counts_up_to(count_max, template)
-  local values = {}
-  for _, count in ipairs(COUNTS) do
-    if count <= count_max then values[#values + 1] = template:format(count) end
-  end
-  return values
+  return list.map(COUNTS, function(count) return count <= count_max and template:format(count) end)
 end
 
 local function rounded_time_candidates(time_ns)
@@ -103,25 +98,20 @@ end
 
 --- Returns the text with `change` applied to the time of every c:at.
 local function with_times(tree, change)
-  local edits = {}
-  for _, node in ipairs(tree.nodes) do
+  return edit.apply(tree.text, list.map(tree.nodes, function(node)
     local time_ns = units.scheduled_ns(tree, node)
-    if time_ns and change(time_ns) ~= time_ns then
-      edits[#edits + 1] = edit.replacement(node, edit.seconds(change(time_ns)))
-    end
-  end
-  return edit.apply(tree.text, edits)
+    return time_ns and change(time_ns) ~= time_ns
+      and edit.replacement(node, edit.seconds(change(time_ns)))
+  end))
 end
 
 --- Returns variants of the scenario in which the times of all calls of c:at are rounded, the coarsest first.
 ---@param tree shrink.Tree
 ---@return string[]
 function weaken.all_times(tree)
-  local variants = {}
-  for index, step_ns in ipairs(ROUNDINGS_NS) do
-    variants[index] = with_times(tree, function(time_ns) return time_ns + -time_ns % step_ns end)
-  end
-  return variants
+  return list.map(ROUNDINGS_NS, function(step_ns)
+    return with_times(tree, function(time_ns) return time_ns + -time_ns % step_ns end)
+  end)
 end
 
 --- Shortens the time gap before the `number`-th c:at in time order. All later calls move earlier by the same amount.
@@ -129,19 +119,15 @@ end
 ---@param number integer
 ---@return string[]?
 function weaken.gap(tree, number)
-  local times_ns, variants = {}, {}
-  for _, node in ipairs(tree.nodes) do times_ns[#times_ns + 1] = units.scheduled_ns(tree, node) end
+  local times_ns = list.map(tree.nodes, function(node) return units.scheduled_ns(tree, node) end)
   if number > #times_ns then return nil end
   table.sort(times_ns)
   local gap_ns = times_ns[number] - (times_ns[number - 1] or 0)
-  for _, shorter_ns in ipairs(GAPS_NS) do
-    if shorter_ns * 4 // 3 < gap_ns then
-      variants[#variants + 1] = with_times(tree, function(time_ns)
-        return time_ns >= times_ns[number] and time_ns - gap_ns + shorter_ns or time_ns
-      end)
-    end
-  end
-  return variants
+  return list.map(GAPS_NS, function(shorter_ns)
+    return shorter_ns * 4 // 3 < gap_ns and with_times(tree, function(time_ns)
+      return time_ns >= times_ns[number] and time_ns - gap_ns + shorter_ns or time_ns
+    end)
+  end)
 end
 
 --- Removes the pcall wrapper (guards.lua) from one call.

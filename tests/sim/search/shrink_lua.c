@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "sim/base/lua/host.h"
-#include "sim/search/shrink/passes.h"
+#include "sim/search/shrink/trial.h"
 
 static const char prelude[] =
     "local text = ... "
@@ -20,7 +20,8 @@ struct lua_evaluation {
 static void run_lua_chunk(lua_State *lua, void *context)
 {
     struct lua_evaluation *evaluation = context;
-    shrink_lua_open_native(lua);
+    static struct shrink_system system;
+    shrink_open_native(lua, &system);
     if (luaL_loadstring(lua, evaluation->chunk.bytes) != LUA_OK) {
         (void)lua_error(lua);
     }
