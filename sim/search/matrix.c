@@ -2,7 +2,6 @@
 
 #include <string.h>
 
-#include "sim/base/arguments.h"
 #include "sim/base/failure.h"
 #include "sim/base/json_value.h"
 #include "sim/base/process/pool.h"

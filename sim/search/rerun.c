@@ -151,13 +151,15 @@ static void run_jobs(struct search_reruns *reruns, struct rerun_job *jobs, size_
                                            .ended = check_rerun_fingerprint,
                                            .context = reruns};
     struct process_pool *pool = process_pool_new(&spec);
+    char note[PROCESS_NOTE_BYTES];
     for (size_t i = 0; i < count; i++) {
-        char note[PROCESS_NOTE_BYTES];
+        struct rerun_job *job = &jobs[i];
         while (!process_pool_has_room(pool)) {
             (void)process_pool_wait(pool, 1);
         }
-        if (process_pool_start(pool, &jobs[i], note) != 0) {
-            give_up(&jobs[i], note, "");
+        if (worst_run_text(job, "fingerprint") != NULL && can_rerun_job(job) &&
+            process_pool_start(pool, job, note) != 0) {
+            give_up(job, note, "");
         }
     }
     while (process_pool_running(pool) > 0) {
@@ -176,17 +178,12 @@ bool search_reruns_run(struct search_reruns *reruns, json_t *scenarios,
     if (!process_temporary_folder(reruns->folder)) {
         return sim_fail(error_out, "%s: %s", reruns->folder, strerror(errno));
     }
-    size_t group_count = json_array_size(scenarios), count = 0;
-    struct rerun_job *jobs = sim_calloc(group_count, sizeof *jobs);
-    for (size_t i = 0; i < group_count; i++) {
-        struct rerun_job job = {.scenario = json_array_get(scenarios, i)};
-        job.arguments = sim_arguments_parse(worst_run_text(&job, "repeat"));
-        if (worst_run_text(&job, "fingerprint") != NULL && can_rerun_job(&job)) {
-            snprintf(job.folder, sizeof job.folder, "%s/%zu", reruns->folder, i + 1);
-            jobs[count++] = job;
-        } else {
-            json_decref(job.arguments);
-        }
+    const size_t count = json_array_size(scenarios);
+    struct rerun_job *jobs = sim_calloc(count, sizeof *jobs);
+    for (size_t i = 0; i < count; i++) {
+        jobs[i].scenario = json_array_get(scenarios, i);
+        jobs[i].arguments = sim_arguments_parse(worst_run_text(&jobs[i], "repeat"));
+        snprintf(jobs[i].folder, sizeof jobs[i].folder, "%s/%zu", reruns->folder, i + 1);
     }
     run_jobs(reruns, jobs, count);
     for (size_t i = 0; i < count; i++) {

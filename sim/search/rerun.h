@@ -13,8 +13,8 @@ struct search_reruns {
     double (*now)(void);               /* seconds of a monotonic clock */
     int (*run)(int argc, char **argv); /* Executes `replisim run`, and returns its exit code. */
 
-    char folder
-        [200]; /* a temporary folder with a subfolder for each run, which the caller removes */
+    /* A temporary folder with a subfolder for each run, which the caller removes. */
+    char folder[200];
 };
 
 /* Reruns the worst run of each of a report's `scenarios`, and sets two members there: `rerun_folder` if it has plots,

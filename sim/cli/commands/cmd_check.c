@@ -469,6 +469,7 @@ static const struct cli_option option_rows[] = {
 
 const struct cli_command cli_check_command = {
     .name = "check",
+    .group = "Check a Kubernetes deployment",
     .summary = "checks whether Kubernetes manifests lose data or serve incomplete results",
     .usage = "MANIFEST.yaml|DIRECTORY|-... [OPTION...] [--to NEW...]",
     .prose =

@@ -379,6 +379,7 @@ static const struct cli_option option_rows[] = {
 
 const struct cli_command cli_fuzz_command = {
     .name = "fuzz",
+    .group = "Test an implementation of the protocol",
     .summary = "feeds random input to one part of the protocol, or to a running node",
     .usage = "TARGET [OPTION...]\n"
              "--peer HOST:PORT --secret-file FILE [OPTION...]\n"

@@ -209,6 +209,7 @@ static const struct cli_option option_rows[] = {
 
 const struct cli_command cli_list_command = {
     .name = "list",
+    .group = "Find, write and run scenarios",
     .summary = "lists scenarios, faults, properties, configuration keys, releases and calls",
     .usage = "[TOPIC]\n"
              "scenarios [FOLDER|FILE.lua|WORD...] [--markdown]\n"

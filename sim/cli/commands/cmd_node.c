@@ -174,6 +174,7 @@ static const struct cli_option option_rows[] = {
 
 const struct cli_command cli_node_command = {
     .name = "node",
+    .group = "Run real nodes",
     .summary = "runs a node as a real process, over TCP and TLS",
     .usage = "[OPTION...]",
     .prose = "Runs one node as a real process, with the same protocol code as the simulations. It "

@@ -292,6 +292,7 @@ static const struct cli_option option_rows[] = {
 
 const struct cli_command cli_report_command = {
     .name = "report",
+    .group = "Measure replication lag",
     .summary = "summarizes the replication lag of many runs, and detects regressions",
     .usage = "FILE... [OPTION...]",
     .prose =

@@ -330,6 +330,7 @@ static const struct cli_option explain_options[] = {
 
 const struct cli_command cli_explain_command = {
     .name = "explain",
+    .group = "Investigate a failure",
     .summary = "finds the faults that cause a failure, and shows the events before it",
     .usage = "FILE.lua --seed N [OPTION...]",
     .prose = "Explains why a run fails. It reruns the scenario with fewer and fewer faults, "

@@ -19,18 +19,6 @@ const struct cli_command *const cli_commands[] = {
     &cli_flush_command,    &cli_delete_command,     NULL,
 };
 
-/* Returns the heading of the group that starts with this command in `cli_commands`, or NULL. */
-static const char *group_heading(const struct cli_command *command)
-{
-    return command == &cli_check_command     ? "Check a Kubernetes deployment"
-           : command == &cli_list_command    ? "Find, write and run scenarios"
-           : command == &cli_explain_command ? "Investigate a failure"
-           : command == &cli_report_command  ? "Measure replication lag"
-           : command == &cli_fuzz_command    ? "Test an implementation of the protocol"
-           : command == &cli_node_command    ? "Run real nodes"
-                                             : NULL;
-}
-
 const struct cli_command *cli_command_find(const char *name)
 {
     size_t i = 0;
@@ -51,7 +39,7 @@ static json_t *command_json(const struct cli_command *command)
     }
     return json_pack("{ss ss ss ss so ss ss?}", "name", command->name, "summary", command->summary,
                      "usage", command->usage, "prose", command->prose, "options", rows, "epilogue",
-                     command->epilogue, "group", group_heading(command));
+                     command->epilogue, "group", command->group);
 }
 
 static json_t *program_json(void)

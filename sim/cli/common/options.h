@@ -63,6 +63,7 @@ struct cli_option {
 /* sim/cli/views/help.lua describes the markup of the texts. */
 struct cli_command {
     const char *name;
+    const char *group;   /* the heading in the overview, if a group of commands starts here */
     const char *summary; /* one line that starts with a verb */
     const char *usage;   /* what follows "replisim NAME", one line for each form */
     const char *prose;   /* printed above the options */

@@ -199,15 +199,6 @@ int sweep_db_open(const char *path, const struct sweep_identity *identity, enum 
 
 /* ---- Reading only ------------------------------------------------------------------------------ */
 
-/* Is there a log with runs that the file itself lacks? */
-static bool has_log(const struct sweep_db *db)
-{
-    struct stat about;
-    char path[4096];
-    snprintf(path, sizeof path, "%s-wal", db->file);
-    return stat(path, &about) == 0 && about.st_size > 0;
-}
-
 /* "file:..." with every byte escaped that means something there. */
 static char *make_uri(const char *file, const char *query)
 {
@@ -266,8 +257,13 @@ static bool open_reader(struct sweep_db *db)
     if (!is_log_refused(db)) {
         return false;
     }
-    return has_log(db) ? read_folded(db)
-                       : try_reading(db, "?mode=ro&immutable=1", SQLITE_OPEN_READONLY);
+    /* Is there a log with runs that the file itself lacks? */
+    char *log = sim_format("%s-wal", db->file);
+    struct stat about;
+    const bool has_log = stat(log, &about) == 0 && about.st_size > 0;
+    free(log);
+    return has_log ? read_folded(db)
+                   : try_reading(db, "?mode=ro&immutable=1", SQLITE_OPEN_READONLY);
 }
 
 int sweep_db_read(const char *path, struct sweep_db **db_out, char note_out[SWEEP_NOTE_BYTES])

@@ -35,7 +35,7 @@ struct sweep_db {
     char note[SWEEP_NOTE_BYTES];
 };
 
-/* ---- db_error.c -------------------------------------------------------------------------------- */
+/* ---- db_sql.c ---------------------------------------------------------------------------------- */
 
 /* Records an error whose message starts with the path. Returns false. */
 bool sweep_db_fail(struct sweep_db *db, int error, const char *format, ...)
@@ -44,8 +44,6 @@ bool sweep_db_fail(struct sweep_db *db, int error, const char *format, ...)
 bool sweep_db_explain(struct sweep_db *db, int error);
 /* Converts the outcome of an operation to the status and note of db.h. */
 int sweep_db_outcome(const struct sweep_db *db, bool is_done, char note_out[SWEEP_NOTE_BYTES]);
-
-/* ---- db_sql.c ---------------------------------------------------------------------------------- */
 
 /* Returns the statement with its parameters bound, or NULL after an error. Statements are prepared once.
  *

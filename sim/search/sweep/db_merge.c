@@ -231,10 +231,7 @@ static bool flush(const char *path)
 {
     int handle = open(path, O_RDONLY | O_CLOEXEC);
     bool is_flushed = handle >= 0 && fsync(handle) == 0;
-    if (handle >= 0) {
-        close(handle);
-    }
-    return is_flushed;
+    return handle >= 0 && close(handle) == 0 && is_flushed;
 }
 
 /* A name that somebody took meanwhile is left to him; not every file system has links. */
