@@ -78,7 +78,7 @@ void sim_pod_vacate(struct sim_pod *pod)
     run->lease_total += 1;
 }
 
-/* The oldest address that another pod left, or else a new one. */
+/* Takes the oldest address that another pod has released, or else a new one. */
 void sim_pod_new_address(struct sim_pod *pod)
 {
     struct sim_released_hosts *vacancies = &pod->world->run->vacancies;

@@ -23,7 +23,6 @@ struct sim_check_consensus {
     const char *kind;
     uint64_t term;
     uint64_t source; /* raft id */
-    /* The message is a leader's request that the pod start an election now. */
     bool is_pre_vote;
     bool is_call;          /* a leader asks the pod to start an election */
     bool is_authentic;     /* a member produced exactly these bytes */

@@ -44,11 +44,9 @@ static void find_voters(const struct sim_world *world, struct voters *voters)
         }
         struct sim_raft_end end = sim_raft_folder_end(pod->folder);
         if (voters->count == 0 || is_fresher(end, freshest)) {
-            struct voters found;
-            found.count = sim_raft_folder_voters(pod->folder, found.ids, VOTERS_MAX);
-            found.count = found.count < VOTERS_MAX ? found.count : VOTERS_MAX;
-            if (found.count > 0) {
-                *voters = found;
+            size_t count = sim_raft_folder_voters(pod->folder, voters->ids, VOTERS_MAX);
+            if (count > 0) {
+                voters->count = count < VOTERS_MAX ? count : VOTERS_MAX;
                 freshest = end;
             }
         }

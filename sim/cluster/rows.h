@@ -21,9 +21,7 @@ struct sim_version {
     /* These two are from the writer's manifest: how much it had forgotten at the first flush, and its applied index at
      * the latest one if it did not know the path. `unused_until_index` is 0 if it did. */
     uint64_t forgotten_index, unused_until_index;
-    uint64_t listed_lsn; /* of the entry that this manifest had for the path, or 0 */
-    /* False if a member registered this version directly, without a flush. */
-    bool is_known;
+    uint64_t listed_lsn;      /* of the entry that this manifest had for the path, or 0 */
     bool was_registered;      /* the version was registered at some time */
     bool has_others;          /* a different version was also flushed under this path */
     struct sim_copies copies; /* how the last copy was lost; the counts are unused */

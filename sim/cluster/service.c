@@ -5,7 +5,6 @@
 #include "sim/base/json_value.h"
 #include "sim/base/memory.h"
 #include "sim/cluster/reads.h"
-#include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/world_internal.h"
 
 #define SPAN_COUNT_MAX 200

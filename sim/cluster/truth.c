@@ -126,7 +126,6 @@ static struct sim_version *add_version(struct sim_truth *truth, const struct sim
         .key = flushed->key,
         .length_bytes = flushed->length_bytes,
         .flushed_ns = sim_world_true_now(truth->world),
-        .is_known = true,
         .older = sim_dense_get(&truth->latest_of, path->number),
     };
     if (version->older != NULL) {
@@ -387,14 +386,13 @@ static struct file_record *file_of(struct sim_truth *truth, struct rp_view text)
 {
     const struct sim_path *path = sim_paths_get(truth->paths, text);
     struct file_record *record = sim_dense_get(&truth->file_of, path->number);
-    if (record != NULL) {
-        return record;
+    if (record == NULL) {
+        record = sim_arena_allocate(&truth->records, sizeof *record);
+        record->file.path = path->text;
+        record->number = (uint32_t)truth->file_count++;
+        sim_dense_put(truth->alloc, &truth->files, record->number, record);
+        sim_dense_put(truth->alloc, &truth->file_of, path->number, record);
     }
-    record = sim_arena_allocate(&truth->records, sizeof *record);
-    record->file.path = path->text;
-    record->number = (uint32_t)truth->file_count++;
-    sim_dense_put(truth->alloc, &truth->files, record->number, record);
-    sim_dense_put(truth->alloc, &truth->file_of, path->number, record);
     return record;
 }
 
@@ -743,12 +741,11 @@ static void mark_overruled_versions(struct sim_truth *truth, const struct rp_man
 void sim_truth_follow(struct sim_truth *truth, const struct sim_pod *pod,
                       const struct rp_manifest *manifest)
 {
-    size_t cursor = 0;
     truth->last_index = rp_manifest_applied_index(manifest);
     truth->last_pod = UINT64_MAX; /* nobody's callbacks of that index are news */
     mark_undone_versions(truth, manifest);
-    for (struct file_record *record; (record = sim_dense_next(&truth->files, &cursor)) != NULL;) {
-        compare_with(truth, record, pod, manifest);
+    for (size_t number = 0; number < truth->file_count; number += 1) {
+        compare_with(truth, truth->files.items[number], pod, manifest);
     }
     take_short_lived(truth, manifest);
     const struct rp_file_entry *entry = NULL;
@@ -861,9 +858,8 @@ void sim_truth_visible(struct sim_truth *truth, struct sim_pod *pod, struct rp_v
 void sim_truth_pod_added(struct sim_truth *truth, struct sim_pod *pod)
 {
     pod->missing_count = truth->registered_count;
-    size_t cursor = 0;
-    for (struct file_record *record; (record = sim_dense_next(&truth->files, &cursor)) != NULL;) {
-        (void)note_lacking(truth, record, pod, NULL);
+    for (size_t number = 0; number < truth->file_count; number += 1) {
+        (void)note_lacking(truth, truth->files.items[number], pod, NULL);
     }
 }
 

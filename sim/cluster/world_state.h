@@ -9,7 +9,6 @@
 #include "protocol/base/table.h"
 #include "protocol/manifest/entry_pool.h"
 #include "protocol/node/node.h"
-#include "protocol/replication/fetch_client.h"
 #include "sim/cluster/check_port.h"
 #include "sim/cluster/live_port.h"
 #include "sim/cluster/pod.h"

@@ -106,7 +106,7 @@ static void wait_for_next(struct sim_nemesis *nemesis)
     }
 }
 
-/* One of the kinds that are set, each as likely. */
+/* Draws one of the kinds that are set, with equal probability. */
 static enum sim_trouble draw_kind(struct sim_nemesis *nemesis, const bool kinds[SIM_TROUBLE_COUNT])
 {
     enum sim_trouble set[SIM_TROUBLE_COUNT];

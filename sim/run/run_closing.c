@@ -90,7 +90,7 @@ static enum quiet judge_process(struct sim_pod *pod)
 static enum quiet judge_pod(struct sim_pod *pod)
 {
     if (sim_pod_stays_down(pod) || sim_world_is_outside(pod->world, pod)) {
-        return QUIET; /* who is outside goes on asking to be let in, for ever */
+        return QUIET; /* A node outside the cluster never stops asking to join. */
     }
     if (pod->state != SIM_POD_UP || pod->is_frozen) {
         return BUSY;
@@ -338,7 +338,7 @@ static size_t voters_spared(struct sim_world *world)
     return log.up_count > majority + 1 ? log.up_count - majority : 1;
 }
 
-/* Gives the number of the next pods from `*index` on that are up; a voter too many opens the next group. */
+/* Collects the next running pods from `*index` on, and returns their number. A voter too many begins the next group. */
 static size_t form_group(struct sim_world *world, size_t pod_count, size_t *index,
                          struct sim_pod **group_out, size_t max)
 {

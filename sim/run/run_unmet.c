@@ -29,7 +29,7 @@ static void look_at(struct sim_pod *pod, struct sim_unmet unmet[SIM_UNMET_COUNT]
 {
     const bool is_unmet[SIM_UNMET_COUNT] = {
         misses_what_is_held(pod->world, pod),
-        pod->missing_count == 0 && !sim_pod_is_ready(pod), /* it has everything, and is not ready */
+        pod->missing_count == 0 && !sim_pod_is_ready(pod), /* complete, but not ready */
         sim_workload_has_registrations(pod),
     };
     for (size_t row = 0; row < SIM_UNMET_COUNT; row += 1) {

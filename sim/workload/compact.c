@@ -86,7 +86,7 @@ static int compare_inputs(const void *left, const void *right)
     return order != 0 ? order : rp_view_compare((*a)->path, (*b)->path);
 }
 
-/* Sorts the list. Gives where the measurement to compact begins; `count` when there is none. */
+/* Sorts the list, and returns where the measurement to compact begins, or `count` if there is none. */
 static size_t choose_measurement(struct input_list *list, size_t wanted)
 {
     size_t chosen = list->count;

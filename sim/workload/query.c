@@ -54,7 +54,7 @@ static void look_at_manifest(struct sim_pod *pod, struct rp_view prefix,
 
 /* ---- What is read twice ---------------------------------------------------------------------------- */
 
-/* Is it read and not registered, while some of its rows are in another file as well? */
+/* Returns true if a query reads this unregistered file, and reads some of its rows in another file too. */
 static bool is_duplicate(struct sim_pod *pod, struct rp_view path)
 {
     const struct sim_truth_file *file = sim_truth_file(pod->world->truth, path);

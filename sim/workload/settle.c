@@ -3,7 +3,6 @@
 #include <stdio.h>
 
 #include "sim/base/builder.h"
-#include "sim/base/memory.h"
 #include "sim/cluster/recover.h"
 #include "sim/cluster/world_state.h"
 #include "sim/workload/workload.h"

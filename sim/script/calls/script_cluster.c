@@ -214,7 +214,7 @@ static bool rotation_holds(void *context, struct script *script)
     struct sim_pod *late = sim_rotation_late(rotation);
     struct rp_view id = sim_pod_label(late);
     char detail[512], why[320];
-    (void)sim_unsettled_text(late, why, sizeof why);
+    sim_unsettled_text(late, why, sizeof why);
     if (state == SIM_ROTATION_LATE) {
         (void)snprintf(detail, sizeof detail, "rotate: %.*s was not ready by ready_timeout (%s)",
                        (int)id.length_bytes, (const char *)id.bytes, why);

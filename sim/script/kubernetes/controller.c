@@ -182,7 +182,7 @@ static void describe_rollout(void *context, char *text_out, size_t text_bytes)
     struct sim_pod *node = NULL;
     sim_controller_explain_wait(context, why, &node);
     if (node != NULL && sim_pod_is_up(node)) {
-        (void)sim_unsettled_text(node, unsettled, sizeof unsettled);
+        sim_unsettled_text(node, unsettled, sizeof unsettled);
     }
     (void)snprintf(text_out, text_bytes, "%s%s%s", why, unsettled[0] == '\0' ? "" : "; ",
                    unsettled);

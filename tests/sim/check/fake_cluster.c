@@ -658,7 +658,6 @@ static const struct fake_file *version_make(struct sim_world *world, const char 
         .key = key,
         .length_bytes = FAKE_LENGTH_BYTES,
         .origin_pod = WRITER,
-        .is_known = true,
     };
     const struct sim_version *sources[] = {source == NULL ? NULL : &source->version};
     sim_rows_begin(&truth->rows.alloc, &file->version, sources, source == NULL ? 0 : 1);
