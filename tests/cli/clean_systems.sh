@@ -1,10 +1,11 @@
 #!/bin/sh
-# Installs the packages in clean Debian systems, and runs what is in them. Takes minutes, debootstrap, root.
+# Follows the README in clean Debian systems, from the packages and from a checkout. Needs debootstrap and root.
 #
 # usage: sh tests/cli/clean_systems.sh FOLDER [SUITE...]      default: bookworm trixie
 #   e.g.  cmake --workflow --preset package && sudo sh tests/cli/clean_systems.sh build/package
 #   ROOTS   where the systems are made and their archives kept for the next time (FOLDER/roots)
 #   MIRROR  the Debian mirror (debootstrap's default)
+#   WAYS    any of "package tarball source" (all); source runs the tests of HEAD, and takes longest
 # FOLDER holds the .deb and the tarball.
 set -eu
 
@@ -12,6 +13,14 @@ set -eu
 if [ "${1:-}" = --inside ]; then
     export PATH=/usr/sbin:/usr/bin:/sbin:/bin DEBIAN_FRONTEND=noninteractive
     mount -t proc proc /proc
+    mount -t tmpfs tmpfs /dev/shm
+    if [ "$2" = source ]; then
+        mkdir /replisim && cd /replisim
+        tar -xf /packages/source.tar
+        sh sim/quickstart.sh
+        sh tests/run.sh
+        exit 0
+    fi
     apt-get update -q
     if [ "$2" = package ]; then
         apt-get install -y -q /packages/replisim_*.deb
@@ -33,6 +42,13 @@ if [ "${1:-}" = --inside ]; then
     [ -s report/index.html ] && [ -s report/staleness.svg ]
     replisim sweep "$data/scenarios/rotation" --seeds 1..2 --db night.db
     replisim fuzz frame --time 1 --corpus corpus
+    # These are the README's three uses.
+    replisim check --example | replisim check - --data 10GiB --only rolling-restart --seeds 3 >check.txt || [ $? = 1 ]
+    grep '^FAIL  Arc' check.txt
+    replisim fuzz fetch_server --time 10
+    replisim sweep rolling --seeds 1..10 --db lag.db
+    replisim report lag.db --out lag
+    grep -q '<svg' lag/index.html
     exit 0
 fi
 
@@ -52,13 +68,14 @@ for suite in "$@"; do
         mv "$roots/new.tar" "$roots/$suite.tar"
         rm -rf "$roots/new"
     fi
-    for way in package tarball; do
+    for way in ${WAYS:-package tarball source}; do
         clean=$roots/$suite-$way
         rm -rf "$clean"
         mkdir -p "$clean"
         tar -xf "$roots/$suite.tar" -C "$clean"
         mkdir "$clean/packages"
         cp "$packages"/replisim_*.deb "$packages"/replisim-*.tar.gz "$0" "$clean/packages"
+        git -C "$(dirname "$0")/../.." archive HEAD >"$clean/packages/source.tar"
         cp /etc/resolv.conf "$clean/etc/resolv.conf"
         echo force-unsafe-io >"$clean/etc/dpkg/dpkg.cfg.d/fast"
         # The namespaces remove all mounts and processes when the command ends.
