@@ -21,13 +21,15 @@ local function new_screen(colours)
   return screen
 end
 
-local function print_lag(screen, scenario)
+local function print_lag(screen, scenario, seeds_min)
   local has_p99 = scenario.copies >= words.P99_COPIES_MIN
   screen.line("  lag          p50 %s%s, max %s (%s)", words.estimate(scenario.lag.p50),
     has_p99 and ", p99 " .. words.estimate(scenario.lag.p99) or "",
     words.seconds(scenario.slowest_s), words.worst_run(scenario))
   if not scenario.is_distributed and scenario.seeds > 1 then
     screen.line("               of the median run: these results have no lag histograms")
+  elseif scenario.seeds >= seeds_min then
+    screen.line("               over all copies of all runs, with 95 %% confidence intervals")
   end
   if scenario.refill_p99 then
     screen.line("  refill       after a lost disk: p99 %s", words.seconds(scenario.refill_p99))
@@ -73,7 +75,7 @@ local function print_scenario(screen, report, scenario)
     screen.line("  release      %s", remarks.release(scenario.remarks))
   end
   if scenario.copies > 0 then
-    print_lag(screen, scenario)
+    print_lag(screen, scenario, report.seeds_min)
     print_stages(screen, scenario, report.stages)
     if scenario.behind_runs > 0 then
       screen.line("  stale        a ready node was more than %s behind in %s%s",

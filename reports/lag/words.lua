@@ -195,17 +195,17 @@ local function readiness(totals, fresh_s)
   if totals.behind_runs == 0 then
     -- Do not report that all is well if a run failed, or if files were lost or never arrived.
     if totals.lost_files > 0 or totals.missing > 0 or totals.failed_runs > 0 then return "" end
-    return ("No node reported ready while more than %s behind. "):format(
+    return ("No ready node was more than %s behind. "):format(
       format.seconds(fresh_s))
   end
   local how_far = format.seconds(totals.ready_stalest or fresh_s)
   for _, node in ipairs(totals.seeds == 1 and totals.nodes or {}) do
     if node.ready_stalest and node.ready_stalest == totals.ready_stalest then
-      return ("%s reported ready while up to %s behind. "):format(
+      return ("%s was ready although it was %s behind. "):format(
         node.node:sub(1, 100), how_far)
     end
   end
-  return ("In %s a node reported ready while %s %s behind. "):format(
+  return ("In %s, a ready node was behind, by %s %s. "):format(
     words.behind_runs(totals), totals.ready_stalest and "up to" or "more than", how_far)
 end
 

@@ -8,9 +8,10 @@ local function files(count) return ("%.0f file%s"):format(count, count == 1 and 
 local function describe_incomplete(pod, seconds)
   local kind = pod.doubled.seconds > pod.missing.seconds and "doubled" or "missing"
   local own, total = format.rough_seconds(pod.incomplete_s), format.rough_seconds(seconds)
-  return ("%s answers queries with the rows of %s%s %s, for %s%s"):format(pod.name,
-    pod[kind].files_max > 1 and "up to " or "", files(pod[kind].files_max), kind, own,
-    own == total and "" or ", and all pods together for " .. total)
+  return ("queries on %s %s %s%s for %s%s"):format(pod.name,
+    kind == "doubled" and "return duplicate rows from" or "miss",
+    pod[kind].files_max > 1 and "up to " or "", files(pod[kind].files_max), own,
+    own == total and "" or "; the total for all pods is " .. total)
 end
 
 ---@param excess { measure: string, value: number, pod: table? } `pod` is an entry of `service.pods`

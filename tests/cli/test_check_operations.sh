@@ -78,7 +78,7 @@ has check.json '"partition/unregistered/store"' 'that the cluster never register
 
 edit sound.yaml 's|/readyz|/healthz|'
 check 1 scale edited.yaml
-has check.json '"scale/incomplete/replisim"' 'replisim-3 answers queries with the rows of up to'
+has check.json '"scale/incomplete/replisim"' 'queries on replisim-3 miss up to'
 check 0 scale edited.yaml --at-most incomplete=5m
 
 edit sound.yaml 's/maxUnavailable: 1/maxUnavailable: 3/'
@@ -211,12 +211,12 @@ has check.json '"writers": 3'
         s/^  volumeClaimTemplates.*/      volumes: [{name: data, emptyDir: {}}]/' arc.yaml
 } >deployment.yaml
 check 1 scale deployment.yaml
-has check.json 'again, a new pod of cache answers queries' '"incomplete_pod": "a new pod of cache"'
+has check.json 'again, queries on a new pod of cache miss' '"incomplete_pod": "a new pod of cache"'
 lacks out/index.html cache-reader
 
 edit arc.yaml 's/26.09.4/26.06.3/; s/replicas: 1/replicas: 3/'
 run check edited.yaml --only partition --seeds 1 --data 10MiB --json
-has out.txt 'Arc 26.06.3 may behave differently from what is simulated' 'These changes were tried, and none fixes it'
+has out.txt 'Arc 26.06.3 may behave differently from what is simulated' 'Changing these did not help'
 
 # An accepted finding in the manifests does not make a check pass that has run nothing.
 edit arc.yaml '/SHARED_SECRET/d'

@@ -209,14 +209,14 @@ sqlite3 ready.db "UPDATE presence SET behind_seconds = 0, ready_stalest_seconds 
 cp a.db behind.db
 sqlite3 behind.db "UPDATE presence SET behind_seconds = 3, ready_stalest_seconds = 4 WHERE node = 'reader-1'"
 run report ready.db behind.db --out whole
-answer='In 12 of 13 runs a node reported ready while up to 4 s behind\. No copy is missing, and the slowest took 5'
+answer='In 12 of 13 runs, a ready node was behind, by up to 4 s\. No copy is missing, and the slowest took 5'
 [ "$(head -n 1 out.txt | grep -c "^$answer")" -eq 1 ] || fail "not the answer over all scenarios: $(head -n 3 out.txt)"
 grep -q "$answer" whole/index.html || fail "the answer over all scenarios is not on the page"
 says '^report: whole/index.html$' "pages"
 run report behind.db --against a.db
-says '^Now: In 12 of 12 runs a node reported ready while up to 4 s behind' "the answer beside a comparison"
+says '^Now: In 12 of 12 runs, a ready node was behind, by up to 4 s' "the answer beside a comparison"
 run report behind.db --against a.db --markdown
-says '^Now: In 12 of 12 runs a node reported ready' "the answer beside a comparison in Markdown"
+says '^Now: In 12 of 12 runs, a ready node was behind' "the answer beside a comparison in Markdown"
 run report ready.db behind.db --markdown
 says "$answer" "the answer over all scenarios in Markdown"
 

@@ -7,7 +7,7 @@ local wording = require "reports.check.wording"
 
 local view = {}
 
-local WIDTH, LABEL_WIDTH, NOTES_MAX = 100, 11, 3
+local WIDTH, LABEL_WIDTH, NOTES_MAX, DEFAULT_SEEDS = 100, 11, 3, 10
 -- These are the colours of verdicts, of the tones of cells, and of labels.
 local COLOURS = {
   pass = "green", fail = "red", error = "red", bad = "red", warn = "yellow", warning = "yellow",
@@ -93,6 +93,9 @@ function view.table(out, check)
   out.raw("\n%s\n", grid.terminal(fit_table(check), function(tone, text)
     return out.paint(COLOURS[tone], text)
   end))
+  if check.verdict == "fail" and not check.no_fixes then
+    out.raw("Searching for fixes can take several minutes; --no-fixes skips it.\n")
+  end
 end
 
 local function first_notes(check, notes)
@@ -108,6 +111,10 @@ local function next_steps(check)
   elseif check.verdict == "pass" then
     local advice = check.load.defaults.data and "Give the real amount of data, as in --data 500GiB."
       or "Check each change in CI (docs/check.md)."
+    if #check.seeds < DEFAULT_SEEDS then
+      advice = ("Few seeds can miss a rare failure, so also run --seeds %d. %s"):format(
+        DEFAULT_SEEDS, advice)
+    end
     return { { "next", { advice } } }
   end
   local file = format.shell_word((check.folder or "OUT") .. "/check.json")

@@ -526,4 +526,13 @@ row(7, "writers", ANY, replicas("writer", 3, "@ has fewer than three pods, so it
   .. "the loss of one."))
 row(9, "newer-release", ANY, newer_release, FOR_ALL)
 
+--- How messages refer to the changes whose names do not say which setting they change.
+changes.SETTINGS = {
+  ["published-addresses"] = "publishNotReadyAddresses", ["seeds"] = "seed addresses",
+  ["pre-stop"] = "preStop", ["pod-management"] = "podManagementPolicy",
+  ["min-ready"] = "minReadySeconds", ["long-min-ready"] = "a long minReadySeconds",
+  ["readers"] = "number of readers", ["voters"] = "number of voters",
+  ["writers"] = "number of writers", ["newer-release"] = "Arc version",
+}
+
 return changes

@@ -163,11 +163,11 @@ local function find_incomplete(run, add, limit_s)
     local last_state = pod.lane[#pod.lane].state
     local is_lasting = outage.at_end and (last_state == "missing" or last_state == "doubled")
     local others = format.rough_seconds(outage.seconds) == format.rough_seconds(pod.incomplete_s)
-      and "" or (" (all pods together: %s)"):format(format.rough_seconds(outage.seconds))
+      and "" or ("; the total for all pods is %s"):format(format.rough_seconds(outage.seconds))
     add("incomplete", is_failure, { pod = pod.name, files = files, seconds = seconds },
-      ("%s answers queries with the rows of %s%s %s, for %s%s"):format(pod.title,
-        files > 1 and "up to " or "", words.counted(files, "file"),
-        is_doubled and "doubled" or "missing", duration_text(pod.incomplete_s, is_lasting), others))
+      ("queries on %s %s %s%s for %s%s"):format(pod.title,
+        is_doubled and "return duplicate rows from" or "miss", files > 1 and "up to " or "",
+        words.counted(files, "file"), duration_text(pod.incomplete_s, is_lasting), others))
   end
 end
 

@@ -179,13 +179,13 @@ function report.json(source)
   }))
 end
 
---- Returns what the views read: report.json with `is_verbose`, and for each finding the member `service` of its run
+--- Returns what the views read: report.json with two options, and for each finding the member `service` of its run
 --- `before` and `after` the fix.
 ---@param source preflight.Report
 ---@return table
 function report.document(source)
   local document = report.json(source)
-  document.is_verbose = source.is_verbose
+  document.is_verbose, document.no_fixes = source.is_verbose, source.context.no_fixes
   for index, finding in ipairs(source.findings or {}) do
     document.findings[index].before = printable(finding.symptoms[1].service)
     document.findings[index].after = printable(finding.fix and finding.fix.service)

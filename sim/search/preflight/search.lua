@@ -234,6 +234,11 @@ local function pairs_of(singles, symptom)
   return list.sort_by(found, function(pair) return table.unpack(rank[pair]) end)
 end
 
+local function title_of(single)
+  local name = single.steps[1].change.name
+  return changes.SETTINGS[name] or name:gsub("-", " ")
+end
+
 -- Says which of the candidates for the symptom were tried.
 local function describe_failure(state, symptom, candidates, has_fixes)
   if state.base.context.target and symptom.operation ~= "upgrade" then
@@ -251,18 +256,18 @@ local function describe_failure(state, symptom, candidates, has_fixes)
   local both = filter(candidates, function(tried) return #tried.steps == 2 end)
   local names, pair_count = {}, #filter(both, function(pair) return pair.is_tried end)
   for _, single in ipairs(singles) do
-    names[#names + 1] = single.is_tried and single.steps[1].change.name or nil
+    names[#names + 1] = single.is_tried and title_of(single) or nil
   end
   local is_cut_short = #names < #singles or pair_count < #both
   local texts = { #singles == 0 and "No fix that replisim knows applies here."
-    or #names > 0 and ("These changes were tried, and none fixes it: %s.%s"):format(
+    or #names > 0 and ("Changing these did not help: %s.%s"):format(
       table.concat(names, ", "), pair_count == 0 and "" or (" Combining two changes does not help \z
       either (%s tried)."):format(words.counted(pair_count, "pair"))) or nil }
   texts[#texts + 1] = is_cut_short and ("The search used up its budget; --only %s \z
     gives this operation all of it."):format(symptom.operation) or nil
   local near = filter(singles, function(single) return single.side_effect end)[1]
-  texts[#texts + 1] = near and ("The change %s removes it, but was rejected because it causes \z
-    another finding: %s"):format(near.steps[1].change.name, near.side_effect.sentence)
+  texts[#texts + 1] = near and ("One change (%s) removes it, but was rejected because it causes \z
+    another finding: %s"):format(title_of(near), near.side_effect.sentence)
   local _, workload = patch.find(state.base.context.model.workloads, "name", symptom.workload)
   if symptom.seed and workload and workload.kind == "Deployment" then
     texts[#texts + 1] = ("Try %s as a StatefulSet with a volume claim, since no patch can \z
