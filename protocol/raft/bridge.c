@@ -3,6 +3,7 @@
 #include <limits.h>
 #include <stdio.h>
 
+#include "protocol/base/bytes.h"
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "protocol/raft/bridge_internal.h"
@@ -48,7 +49,7 @@ void rp_bridge_fail(struct rp_bridge *bridge, const char *reason)
 
 int rp_bridge_error_of(const struct rp_bridge *bridge, int status)
 {
-    if (bridge->is_stopping) {
+    if (status != 0 && bridge->is_stopping) {
         return RP_ERR_STOPPED;
     }
     switch (status) {
@@ -62,12 +63,16 @@ int rp_bridge_error_of(const struct rp_bridge *bridge, int status)
     }
 }
 
-void rp_bridge_begin(struct rp_consensus_request *request)
+bool rp_bridge_begin(struct rp_bridge *bridge, struct rp_consensus_request *request)
 {
     RP_ASSERT(request->done != NULL && request->port_handle == 0);
     request->port_handle = HANDLE_IN_FLIGHT;
     request->index = 0;
     request->apply_error = 0;
+    if (bridge->is_stopping) {
+        rp_bridge_finish(bridge, request, RP_ERR_STOPPED);
+    }
+    return !bridge->is_stopping;
 }
 
 /* Queues the completion without memory of its own: the request's handle links the list, and a
@@ -107,14 +112,32 @@ bool rp_bridge_is_leader(const struct rp_bridge *bridge)
     return bridge->is_started && bridge->raft.state == RAFT_LEADER;
 }
 
+/* behaviour.md 17: a member is kept out of consensus while its node checks the data folder. */
+static enum rp_hold hold_of(const struct rp_bridge *bridge)
+{
+    if (bridge->is_abandoned) {
+        return RP_HOLD_NONE; /* the node is gone, but the closing library may still send */
+    }
+    const enum rp_hold hold =
+        bridge->events.hold == NULL ? RP_HOLD_NONE : bridge->events.hold(bridge->events.context);
+    return bridge->has_contact && hold != RP_HOLD_ISOLATED ? RP_HOLD_NONE : hold;
+}
+
+void rp_bridge_send_aux(struct rp_bridge *bridge, uint64_t target_raft_id, struct rp_view bytes)
+{
+    if (hold_of(bridge) != RP_HOLD_ISOLATED) {
+        bridge->params.world.send_aux(bridge->params.world.context, target_raft_id, bytes);
+    }
+}
+
 /* libraft's standbys believe in a leader for ever; ours only while it speaks. */
-static uint64_t leader_of(struct rp_bridge *bridge)
+uint64_t rp_bridge_leader(struct rp_bridge *bridge)
 {
     if (!bridge->is_started || bridge->is_close_called) {
         return 0;
     }
     if (bridge->raft.state == RAFT_LEADER) {
-        return rp_bridge_hold(bridge) == RP_HOLD_NONE ? bridge->raft.id : 0;
+        return hold_of(bridge) == RP_HOLD_NONE ? bridge->raft.id : 0;
     }
     raft_id id = 0;
     const char *address = NULL;
@@ -123,11 +146,11 @@ static uint64_t leader_of(struct rp_bridge *bridge)
         return 0;
     }
     rp_time_ns heard = rp_members_last_heard(bridge->members, id);
-    rp_time_ns patience = 3 * (rp_time_ns)bridge->params.election_timeout_ms * RP_NS_PER_MS;
+    rp_time_ns patience = 3 * bridge->election_timeout_ns;
     return heard != RP_TIME_NEVER && rp_bridge_now(bridge) - heard <= patience ? id : 0;
 }
 
-static uint64_t applied_of(struct rp_bridge *bridge)
+uint64_t rp_bridge_applied(struct rp_bridge *bridge)
 {
     uint64_t applied = bridge->is_started ? raft_last_applied(&bridge->raft) : 0;
     return applied > bridge->restored_index ? applied : bridge->restored_index;
@@ -136,22 +159,11 @@ static uint64_t applied_of(struct rp_bridge *bridge)
 /* The leader gives votes as long as there are too few (voters.h), and that takes it a moment. */
 static bool awaits_vote(const struct rp_bridge *bridge)
 {
-    const struct raft_configuration *configuration = &bridge->raft.configuration;
-    bool is_member = false;
-    unsigned voters = 0;
-    for (unsigned i = 0; i < configuration->n; i++) {
-        bool is_voter = configuration->servers[i].role == RAFT_VOTER;
-        if (configuration->servers[i].id == bridge->raft.id) {
-            if (is_voter) {
-                return false;
-            }
-            is_member = true;
-        }
-        voters += is_voter;
-    }
+    const struct raft_server *own = rp_guards_server(&bridge->raft, bridge->raft.id);
     struct rp_member self = {.vote = RP_VOTE_NEVER};
     uint64_t born_index = 0;
-    return is_member && voters < bridge->params.voter_max &&
+    return own != NULL && own->role != RAFT_VOTER &&
+           rp_members_voter_count(bridge->members) < bridge->params.voter_max &&
            bridge->events.describe_member != NULL &&
            bridge->events.describe_member(bridge->events.context, bridge->raft.id, &self,
                                           &born_index) &&
@@ -164,7 +176,7 @@ static void look_around(struct rp_bridge *bridge)
     if (bridge->is_stopping || bridge->is_abandoned || bridge->is_failed) {
         return;
     }
-    uint64_t leader = leader_of(bridge);
+    uint64_t leader = rp_bridge_leader(bridge);
     if (leader != bridge->known_leader || rp_bridge_is_leader(bridge) != bridge->was_leader) {
         bridge->known_leader = leader;
         bridge->was_leader = rp_bridge_is_leader(bridge);
@@ -178,7 +190,7 @@ static void look_around(struct rp_bridge *bridge)
         bridge->is_vote_news = true;
         rp_bridge_drain_soon(bridge);
     }
-    uint64_t applied = applied_of(bridge);
+    uint64_t applied = rp_bridge_applied(bridge);
     if (applied != bridge->applied_seen) {
         bridge->applied_seen = applied;
         rp_read_index_applied(bridge->read_index);
@@ -266,7 +278,7 @@ static void on_receive(struct raft_io *io, struct raft_message *message)
 {
     struct rp_bridge *bridge = bridge_of(io);
     RP_ASSERT(!bridge->is_close_called); /* the library may have freed its log */
-    const bool is_isolated = rp_bridge_hold(bridge) == RP_HOLD_ISOLATED;
+    const bool is_isolated = hold_of(bridge) == RP_HOLD_ISOLATED;
     bridge->has_contact |= !is_isolated;
     if (is_isolated || is_of_earlier_history(&bridge->raft, message) ||
         is_contradicted(bridge, message)) {
@@ -289,9 +301,7 @@ static void on_receive(struct raft_io *io, struct raft_message *message)
         bridge->leader_commit_index = message->append_entries.leader_commit;
         bridge->leader_sent_index =
             message->append_entries.prev_log_index + message->append_entries.n_entries;
-        bridge->leader_commit_until_ns =
-            rp_bridge_now(bridge) +
-            3 * (rp_time_ns)bridge->params.election_timeout_ms * RP_NS_PER_MS;
+        bridge->leader_commit_until_ns = rp_bridge_now(bridge) + 3 * bridge->election_timeout_ns;
     }
     rp_guards_receive(&bridge->guards, message);
     rp_bridge_stepped(bridge);
@@ -307,7 +317,7 @@ static int send_between(struct raft_io *io, struct raft_io_send *request,
     }
     struct raft_message copy = *message;
     /* Closing may complete the read of a snapshot that is to be sent, when the node is gone already. */
-    if (bridge->is_close_called || rp_bridge_hold(bridge) >= RP_HOLD_MESSAGES) {
+    if (bridge->is_close_called || hold_of(bridge) >= RP_HOLD_MESSAGES) {
         copy.server_id = 0; /* the io completes a message without an address, and drops it */
         copy.server_address = "";
     }
@@ -323,15 +333,32 @@ static int start_between(struct raft_io *io, unsigned msecs, raft_io_tick_cb tic
     return bridge->io_start(io, msecs, on_tick, on_receive);
 }
 
+/* The library applies a stored log only once it knows what is committed, and a misplaced folder never learns that. So the
+ * node is shown the stored commands while they are loaded. */
+static int load_between(struct raft_io *io, raft_term *term, raft_id *vote,
+                        struct raft_snapshot **snapshot, raft_index *start_index,
+                        struct raft_entry *entries[], size_t *count)
+{
+    const struct rp_bridge *bridge = bridge_of(io);
+    const int status = bridge->io_load(io, term, vote, snapshot, start_index, entries, count);
+    for (size_t at = 0; status == 0 && bridge->events.preview != NULL && at < *count; at += 1) {
+        const struct raft_entry *entry = &(*entries)[at];
+        if (entry->type == RAFT_COMMAND) {
+            bridge->events.preview(bridge->events.context, *start_index + at,
+                                   rp_view_make(entry->buf.base, entry->buf.len));
+        }
+    }
+    return status;
+}
+
 /* ---- Start and stop -------------------------------------------------------------------------- */
 
 int rp_bridge_address_make(struct rp_view host, uint64_t raft_id,
                            char text_out[RP_BRIDGE_ADDRESS_BYTES])
 {
     const size_t text_bytes = RP_BRIDGE_ADDRESS_BYTES;
-    if (host.length_bytes + 1 + ID_HEX + 1 > text_bytes ||
-        (host.length_bytes > 0 && (memchr(host.bytes, '#', host.length_bytes) != NULL ||
-                                   memchr(host.bytes, 0, host.length_bytes) != NULL))) {
+    if (host.length_bytes + 1 + ID_HEX + 1 > text_bytes || rp_view_has_byte(host, '#') ||
+        rp_view_has_byte(host, 0)) {
         return RP_ERR_INVALID;
     }
     rp_view_copy(text_out, host);
@@ -369,7 +396,7 @@ void rp_bridge_start_soon(struct rp_bridge *bridge)
 static int port_start(void *state, bool is_bootstrap)
 {
     struct rp_bridge *bridge = state;
-    RP_ASSERT(bridge->has_events && !bridge->is_started && !bridge->is_start_due);
+    RP_ASSERT(bridge->events.apply != NULL && !bridge->is_started && !bridge->is_start_due);
     if (bridge->params.force.generation != 0) {
         return rp_bridge_force(bridge);
     }
@@ -419,14 +446,14 @@ static void close_library(struct rp_bridge *bridge)
 static void port_stop(void *state, struct rp_consensus_request *request)
 {
     struct rp_bridge *bridge = state;
-    rp_bridge_begin(request);
     RP_ASSERT(!bridge->is_stopping);
+    (void)rp_bridge_begin(bridge, request);
     bridge->is_stopping = true;
     bridge->is_start_due = false;
     bridge->stop_request = request;
     rp_members_stop(bridge->members);
     rp_read_index_stop(bridge->read_index);
-    rp_bridge_drop_deferred(bridge);
+    rp_bridge_submit_deferred(bridge);
     rp_bridge_drain_soon(bridge);
 }
 
@@ -438,7 +465,7 @@ void rp_bridge_abandon(struct rp_bridge *bridge)
     bridge->clock.disarm(bridge->clock.state, &bridge->drain);
     rp_members_stop(bridge->members);
     rp_read_index_stop(bridge->read_index);
-    rp_bridge_drop_deferred(bridge);
+    rp_bridge_submit_deferred(bridge);
     close_library(bridge);
 }
 
@@ -516,9 +543,9 @@ static struct rp_consensus_status port_status(void *state)
     status.has_contact = bridge->has_contact;
     status.is_contradicted = bridge->contradicted_index != 0;
     status.session = bridge->is_stopping ? 0 : bridge->params.guard->session;
-    status.applied_index = applied_of(bridge);
+    status.applied_index = rp_bridge_applied(bridge);
     if (bridge->is_started && !bridge->is_close_called) {
-        status.leader_raft_id = leader_of(bridge);
+        status.leader_raft_id = rp_bridge_leader(bridge);
         status.is_leader = rp_bridge_is_leader(bridge) && status.leader_raft_id != 0;
         status.has_leader = status.leader_raft_id != 0;
         status.term = bridge->raft.current_term;
@@ -538,22 +565,11 @@ static bool port_awaits_vote(void *state)
     return bridge->has_said_awaits_vote;
 }
 
-/* Returns false after failing the request, because the bridge is stopping. */
-static bool begin_request(struct rp_bridge *bridge, struct rp_consensus_request *request)
-{
-    rp_bridge_begin(request);
-    if (bridge->is_stopping) {
-        rp_bridge_finish(bridge, request, RP_ERR_STOPPED);
-        return false;
-    }
-    return true;
-}
-
 static void port_read_index(void *state, struct rp_consensus_request *request,
                             rp_time_ns deadline_ns)
 {
     struct rp_bridge *bridge = state;
-    if (begin_request(bridge, request)) {
+    if (rp_bridge_begin(bridge, request)) {
         look_around(bridge); /* a hold may have ended, and a stuck disk delays the next tick */
         rp_read_index_ask(bridge->read_index, request, deadline_ns);
     }
@@ -563,7 +579,7 @@ static void port_admit(void *state, struct rp_consensus_request *request,
                        const struct rp_member *member, rp_time_ns deadline_ns)
 {
     struct rp_bridge *bridge = state;
-    if (begin_request(bridge, request)) {
+    if (rp_bridge_begin(bridge, request)) {
         rp_members_admit(bridge->members, request, member, deadline_ns);
     }
 }
@@ -571,26 +587,19 @@ static void port_admit(void *state, struct rp_consensus_request *request,
 static bool port_is_member(void *state, uint64_t raft_id)
 {
     const struct rp_bridge *bridge = state;
-    const struct raft_configuration *configuration = &bridge->raft.configuration;
-    bool is_found = false;
-    if (!bridge->is_started || bridge->is_close_called) {
-        return false;
-    }
-    for (unsigned i = 0; i < configuration->n && !is_found; i++) {
-        is_found = configuration->servers[i].id == raft_id;
-    }
-    return is_found;
+    return bridge->is_started && !bridge->is_close_called &&
+           rp_guards_server(&bridge->raft, raft_id) != NULL;
 }
 
 static void port_expel(void *state, struct rp_consensus_request *request, uint64_t raft_id)
 {
     struct rp_bridge *bridge = state;
-    if (begin_request(bridge, request)) {
+    if (rp_bridge_begin(bridge, request)) {
         rp_members_expel(bridge->members, request, raft_id);
     }
 }
 
-static void port_route(void *state, uint64_t raft_id, struct rp_view raft_address)
+void rp_bridge_route(void *state, uint64_t raft_id, struct rp_view raft_address)
 {
     struct rp_bridge *bridge = state;
     bridge->params.world.route(bridge->params.world.context, raft_id, raft_address);
@@ -608,7 +617,7 @@ static void port_departed(void *state, uint64_t raft_id)
 static void port_transfer(void *state, struct rp_consensus_request *request, rp_time_ns deadline_ns)
 {
     struct rp_bridge *bridge = state;
-    if (begin_request(bridge, request)) {
+    if (rp_bridge_begin(bridge, request)) {
         rp_members_transfer(bridge->members, request, deadline_ns);
     }
 }
@@ -616,9 +625,18 @@ static void port_transfer(void *state, struct rp_consensus_request *request, rp_
 static void port_leave(void *state, struct rp_consensus_request *request, rp_time_ns deadline_ns)
 {
     struct rp_bridge *bridge = state;
-    if (begin_request(bridge, request)) {
+    if (rp_bridge_begin(bridge, request)) {
         rp_members_leave(bridge->members, request, deadline_ns);
     }
+}
+
+static uint64_t port_peer_session(void *state, uint64_t raft_id, bool *is_active_out)
+{
+    const struct rp_bridge *bridge = state;
+    const rp_time_ns heard_ns = rp_members_last_heard(bridge->members, raft_id);
+    *is_active_out =
+        heard_ns != RP_TIME_NEVER && rp_bridge_now(bridge) - heard_ns < bridge->election_timeout_ns;
+    return rp_raft_guard_peer_session(bridge->params.guard, raft_id);
 }
 
 struct rp_consensus_port rp_bridge_port(struct rp_bridge *bridge)
@@ -633,12 +651,12 @@ struct rp_consensus_port rp_bridge_port(struct rp_bridge *bridge)
         .read_index = port_read_index,
         .admit = port_admit,
         .expel = port_expel,
-        .route = port_route,
+        .route = rp_bridge_route,
         .departed = port_departed,
         .transfer = port_transfer,
         .leave = port_leave,
         .stop = port_stop,
-        .peer_session = rp_bridge_peer_session,
+        .peer_session = port_peer_session,
     };
 }
 
@@ -651,74 +669,7 @@ void rp_bridge_aux_received(struct rp_bridge *bridge, uint64_t source_raft_id, s
     }
 }
 
-/* ---- What the two helpers see ---------------------------------------------------------------- */
-
-static const struct rp_consensus_events *host_events(void *context)
-{
-    const struct rp_bridge *bridge = context;
-    return &bridge->events;
-}
-
-static bool host_is_leader(void *context)
-{
-    return rp_bridge_is_leader(context);
-}
-
-static uint64_t host_leader(void *context)
-{
-    return leader_of(context);
-}
-
-static uint64_t host_applied(void *context)
-{
-    return applied_of(context);
-}
-
-static uint64_t host_command(void *context)
-{
-    const struct rp_bridge *bridge = context;
-    return bridge->command_index;
-}
-
-static void host_send_aux(void *context, uint64_t target_raft_id, struct rp_view bytes)
-{
-    struct rp_bridge *bridge = context;
-    if (rp_bridge_hold(bridge) != RP_HOLD_ISOLATED) {
-        bridge->params.world.send_aux(bridge->params.world.context, target_raft_id, bytes);
-    }
-}
-
-static void host_finish(void *context, struct rp_consensus_request *request, int error)
-{
-    rp_bridge_finish(context, request, error);
-}
-
 /* ---- Birth and death ------------------------------------------------------------------------- */
-
-static int create_helpers(struct rp_bridge *bridge)
-{
-    const struct rp_bridge_params *params = &bridge->params;
-    rp_time_ns election_ns = (rp_time_ns)params->election_timeout_ms * RP_NS_PER_MS;
-    struct rp_members_params members = {
-        .alloc = bridge->alloc,
-        .clock = bridge->clock,
-        .host = {bridge, host_events, port_route, host_finish, host_leader, host_send_aux},
-        .raft = &bridge->raft,
-        .voter_max = params->voter_max,
-        .is_vote_by_join = params->is_vote_by_join,
-        .election_timeout_ns = election_ns,
-    };
-    struct rp_read_index_params read_index = {
-        .alloc = bridge->alloc,
-        .clock = bridge->clock,
-        .host = {bridge, host_is_leader, host_leader, host_applied, host_command, rp_bridge_barrier,
-                 host_send_aux, host_finish},
-        .retry_ns = election_ns,
-        .nonce_first = (uint64_t)bridge->clock.wall_unix_ns(bridge->clock.state),
-    };
-    int error = rp_members_new(&members, &bridge->members);
-    return error != 0 ? error : rp_read_index_new(&read_index, &bridge->read_index);
-}
 
 static int create_library(struct rp_bridge *bridge)
 {
@@ -737,7 +688,7 @@ static int create_library(struct rp_bridge *bridge)
     bridge->io_start = params->io->start;
     params->io->start = start_between;
     bridge->io_load = params->io->load;
-    params->io->load = rp_bridge_load;
+    params->io->load = load_between;
     bridge->guards.send = params->io->send;
     params->io->send = send_between;
     raft_set_election_timeout(&bridge->raft, params->election_timeout_ms);
@@ -772,12 +723,12 @@ int rp_bridge_new(const struct rp_bridge_params *params, struct rp_bridge **brid
     bridge->alloc = params->alloc;
     bridge->clock = params->clock;
     bridge->params = *params;
-    bridge->drain.fire = on_drain;
-    bridge->drain.context = bridge;
-    int error = create_helpers(bridge);
-    if (error == 0) {
-        error = create_library(bridge);
-    }
+    bridge->election_timeout_ns = params->election_timeout_ms * RP_NS_PER_MS;
+    bridge->drain = (struct rp_timer){.fire = on_drain, .context = bridge};
+    bridge->members = rp_members_new(bridge);
+    bridge->read_index = rp_read_index_new(bridge);
+    int error = bridge->members == NULL || bridge->read_index == NULL ? RP_ERR_NOMEM
+                                                                      : create_library(bridge);
     bridge->params.raft_address = rp_view_make(NULL, 0); /* the library has its copy */
     if (error != 0) {
         discard(bridge);
@@ -790,7 +741,6 @@ int rp_bridge_new(const struct rp_bridge_params *params, struct rp_bridge **brid
 void rp_bridge_bind(struct rp_bridge *bridge, const struct rp_consensus_events *events)
 {
     bridge->events = *events;
-    bridge->has_events = true;
 }
 
 void rp_bridge_free(struct rp_bridge *bridge)

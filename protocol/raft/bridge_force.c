@@ -80,13 +80,11 @@ static int replay_log_into_snapshot(struct rp_manifest *manifest, const struct r
 static int build_snapshot_state(const struct rp_bridge *bridge, const struct rp_stored_log *log,
                                 uint64_t index, struct raft_buffer *buffer_out)
 {
-    static const struct rp_manifest_events UNHEARD;
     struct rp_entry_pool *pool = NULL;
     struct rp_manifest *manifest = NULL;
     int error = rp_entry_pool_new(bridge->alloc, &pool);
     if (error == 0) {
-        error =
-            rp_manifest_new(bridge->params.force.traits, bridge->alloc, pool, &UNHEARD, &manifest);
+        error = rp_manifest_new(bridge->params.force.traits, bridge->alloc, pool, NULL, &manifest);
     }
     if (error == 0) {
         error = replay_log_into_snapshot(manifest, log, index, buffer_out);

@@ -54,7 +54,7 @@ static int fsm_apply(struct raft_fsm *fsm, const struct raft_buffer *buffer, voi
     }
     bridge->command_index = index;
     rp_bridge_plan_snapshot(bridge);
-    if (rp_read_index_waiting(bridge->read_index) > 0) {
+    if (rp_read_index_is_waiting(bridge->read_index)) {
         rp_bridge_drain_soon(bridge); /* looks around once last_applied has moved */
     }
     return 0; /* a refused command is an outcome, never an error to libraft */

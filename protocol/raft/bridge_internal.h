@@ -46,6 +46,7 @@ struct rp_bridge {
     const struct rp_alloc *alloc;
     struct rp_clock_port clock;
     struct rp_bridge_params params;
+    rp_time_ns election_timeout_ns;
     struct rp_consensus_events events;
     struct raft raft;
     struct raft_fsm fsm;
@@ -67,7 +68,6 @@ struct rp_bridge {
     struct proposal *deferred_first, *deferred_last;
     struct rp_consensus_request *stop_request;
 
-    bool has_events;
     bool has_contact;
     bool is_start_due;
     bool is_starting; /* inside raft_start */
@@ -104,8 +104,15 @@ void rp_bridge_tell(const struct rp_bridge *bridge, enum rp_log_level level, con
 void rp_bridge_fail(struct rp_bridge *bridge, const char *reason);
 int rp_bridge_error_of(const struct rp_bridge *bridge, int status);
 bool rp_bridge_is_leader(const struct rp_bridge *bridge);
-/* A request of the node begins, and its completion is queued. */
-void rp_bridge_begin(struct rp_consensus_request *request);
+/* Returns the raft id of the leader, or 0 if that is unknown. */
+uint64_t rp_bridge_leader(struct rp_bridge *bridge);
+uint64_t rp_bridge_applied(struct rp_bridge *bridge);
+/* Sends a message of our own (aux_message.h), which may be lost. */
+void rp_bridge_send_aux(struct rp_bridge *bridge, uint64_t target_raft_id, struct rp_view bytes);
+void rp_bridge_route(void *state, uint64_t raft_id, struct rp_view raft_address);
+/* Begins a request of the node. Returns false after failing it, because the bridge is stopping. */
+bool rp_bridge_begin(struct rp_bridge *bridge, struct rp_consensus_request *request);
+/* Queues the completion of a request. */
 void rp_bridge_finish(struct rp_bridge *bridge, struct rp_consensus_request *request, int error);
 
 /* ---- bridge_damage.c ------------------------------------------------------------------------- */
@@ -137,20 +144,10 @@ void rp_bridge_fsm_init(struct rp_bridge *bridge);
 /* When the library takes its next snapshot by itself. */
 void rp_bridge_plan_snapshot(struct rp_bridge *bridge);
 
-/* ---- bridge_hold.c --------------------------------------------------------------------------- */
-
-/* Takes the place of the io's `load`. */
-int rp_bridge_load(struct raft_io *io, raft_term *term, raft_id *vote,
-                   struct raft_snapshot **snapshot, raft_index *start_index,
-                   struct raft_entry *entries[], size_t *count);
-enum rp_hold rp_bridge_hold(const struct rp_bridge *bridge);
-uint64_t rp_bridge_peer_session(void *state, uint64_t raft_id, bool *is_active_out);
-
 /* ---- bridge_propose.c ------------------------------------------------------------------------ */
 
 void rp_bridge_propose(void *state, struct rp_consensus_request *request, struct rp_view command);
+/* Submits the proposals that were made from inside the library. A stopping bridge fails them. */
 void rp_bridge_submit_deferred(struct rp_bridge *bridge);
-void rp_bridge_drop_deferred(struct rp_bridge *bridge);
-int rp_bridge_barrier(void *context);
 
 #endif

@@ -1,31 +1,22 @@
 #include "protocol/base/error.h"
 #include "protocol/raft/bridge_internal.h"
 
-struct barrier {
-    struct raft_barrier barrier;
-    struct rp_bridge *bridge;
-};
-
 static void on_applied(struct raft_apply *apply, int status, void *result)
 {
     struct proposal *proposal = apply->data;
     struct rp_bridge *bridge = proposal->bridge;
-    struct rp_consensus_request *request = proposal->request;
-    if (bridge->is_abandoned) {
-        rp_release(bridge->alloc, proposal);
-        return;
+    if (!bridge->is_abandoned) {
+        proposal->request->index = apply->index;
+        proposal->request->apply_error = status == 0 && result != NULL ? *(const int *)result : 0;
+        rp_bridge_finish(bridge, proposal->request, rp_bridge_error_of(bridge, status));
     }
-    request->index = apply->index;
-    request->apply_error = status == 0 && result != NULL ? *(const int *)result : 0;
-    int error = status == 0 ? 0 : rp_bridge_error_of(bridge, status);
     rp_release(bridge->alloc, proposal);
-    rp_bridge_finish(bridge, request, error);
 }
 
 static void submit(struct rp_bridge *bridge, struct proposal *proposal)
 {
     int status = RAFT_NOTLEADER;
-    if (rp_bridge_is_leader(bridge)) {
+    if (rp_bridge_is_leader(bridge) && !bridge->is_stopping) {
         const struct rp_bridge_world *world = &bridge->params.world;
         if (world->shorten != NULL) {
             world->shorten(world->context, raft_last_index(&bridge->raft) + 1, &proposal->buffer);
@@ -58,9 +49,7 @@ static struct proposal *proposal_new(struct rp_bridge *bridge, struct rp_view co
 void rp_bridge_propose(void *state, struct rp_consensus_request *request, struct rp_view command)
 {
     struct rp_bridge *bridge = state;
-    rp_bridge_begin(request);
-    if (bridge->is_stopping) {
-        rp_bridge_finish(bridge, request, RP_ERR_STOPPED);
+    if (!rp_bridge_begin(bridge, request)) {
         return;
     }
     struct proposal *proposal = proposal_new(bridge, command);
@@ -92,46 +81,4 @@ void rp_bridge_submit_deferred(struct rp_bridge *bridge)
         }
         submit(bridge, proposal);
     }
-}
-
-void rp_bridge_drop_deferred(struct rp_bridge *bridge)
-{
-    while (bridge->deferred_first != NULL) {
-        struct proposal *proposal = bridge->deferred_first;
-        bridge->deferred_first = proposal->next;
-        if (!bridge->is_abandoned) {
-            rp_bridge_finish(bridge, proposal->request, RP_ERR_STOPPED);
-        }
-        raft_free(proposal->buffer.base);
-        rp_release(bridge->alloc, proposal);
-    }
-    bridge->deferred_last = NULL;
-}
-
-static void on_barrier(struct raft_barrier *request, int status)
-{
-    struct barrier *barrier = request->data;
-    struct rp_bridge *bridge = barrier->bridge;
-    rp_release(bridge->alloc, barrier);
-    rp_read_index_barrier_done(bridge->read_index,
-                               status == 0 ? 0 : rp_bridge_error_of(bridge, status));
-}
-
-int rp_bridge_barrier(void *context)
-{
-    struct rp_bridge *bridge = context;
-    if (!rp_bridge_is_leader(bridge)) {
-        return RP_ERR_NOT_LEADER;
-    }
-    struct barrier *barrier = rp_allocate_zeroed(bridge->alloc, sizeof *barrier);
-    if (barrier == NULL) {
-        return RP_ERR_NOMEM;
-    }
-    barrier->bridge = bridge;
-    barrier->barrier.data = barrier;
-    int status = raft_barrier(&bridge->raft, &barrier->barrier, on_barrier);
-    if (status != 0) {
-        rp_release(bridge->alloc, barrier);
-    }
-    return status == 0 ? 0 : rp_bridge_error_of(bridge, status);
 }

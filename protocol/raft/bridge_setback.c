@@ -44,7 +44,7 @@ void rp_bridge_watch_answer(struct rp_bridge *bridge, uint64_t raft_id,
                             const struct raft_append_entries_result *answer)
 {
     struct bridge_setback *setback = &bridge->setback;
-    const rp_time_ns patience_ns = (rp_time_ns)bridge->params.election_timeout_ms * RP_NS_PER_MS;
+    const rp_time_ns patience_ns = bridge->election_timeout_ns;
     raft_index match_index = 0;
     if (!rp_bridge_is_leader(bridge) || answer->term != bridge->raft.current_term ||
         raft_match_index(&bridge->raft, raft_id, &match_index) != 0) {

@@ -7,7 +7,6 @@ void rp_contacts_clear(struct rp_contacts *contacts)
     rp_release(contacts->alloc, contacts->rows);
     contacts->rows = NULL;
     contacts->count = 0;
-    contacts->capacity = 0;
 }
 
 static size_t place_of(const struct rp_contacts *contacts, uint64_t raft_id)
@@ -24,30 +23,18 @@ struct rp_contact *rp_contacts_find(const struct rp_contacts *contacts, uint64_t
                : NULL;
 }
 
-static bool has_room(struct rp_contacts *contacts)
-{
-    if (contacts->count < contacts->capacity) {
-        return true;
-    }
-    size_t capacity = contacts->capacity == 0 ? 8 : 2 * contacts->capacity;
-    struct rp_contact *rows = rp_resize(contacts->alloc, contacts->rows, capacity * sizeof *rows);
-    if (rows == NULL) {
-        return false;
-    }
-    contacts->rows = rows;
-    contacts->capacity = capacity;
-    return true;
-}
-
 struct rp_contact *rp_contacts_obtain(struct rp_contacts *contacts, uint64_t raft_id)
 {
     const size_t place = contacts->latest = place_of(contacts, raft_id);
     struct rp_contact *found = rp_contacts_find(contacts, raft_id);
-    if (found != NULL || !has_room(contacts)) {
+    struct rp_contact *rows = found != NULL
+                                  ? NULL
+                                  : rp_id_rows_insert(contacts->alloc, contacts->rows, sizeof *rows,
+                                                      contacts->count, place, raft_id);
+    if (rows == NULL) {
         return found;
     }
-    memmove(contacts->rows + place + 1, contacts->rows + place,
-            (contacts->count - place) * sizeof *contacts->rows);
+    contacts->rows = rows;
     contacts->count += 1;
     contacts->rows[place] = (struct rp_contact){
         .raft_id = raft_id,

@@ -19,7 +19,7 @@ struct rp_contact {
 struct rp_contacts {
     const struct rp_alloc *alloc;
     struct rp_contact *rows;
-    size_t count, capacity;
+    size_t count;
     size_t latest; /* where the row was that was obtained last */
 };
 

@@ -1,4 +1,4 @@
-/* Binary search in rows that begin with a raft id and are sorted by it. */
+/* Arrays of rows that begin with a raft id and are sorted by it. */
 #ifndef REPLISIM_PROTOCOL_RAFT_ID_ROWS_H
 #define REPLISIM_PROTOCOL_RAFT_ID_ROWS_H
 
@@ -26,6 +26,20 @@ static inline size_t rp_id_rows_place(const void *rows, size_t row_bytes, size_t
         low += is_above * (count - count / 2);
     }
     return low;
+}
+
+/* Inserts a zeroed row for the id at its place. Returns the array, which may have moved, or NULL if memory is short. */
+static inline void *rp_id_rows_insert(const struct rp_alloc *alloc, void *rows, size_t row_bytes,
+                                      size_t count, size_t place, uint64_t raft_id)
+{
+    char *grown = rp_resize(alloc, rows, (count + 1) * row_bytes);
+    if (grown != NULL) {
+        char *row = grown + place * row_bytes;
+        memmove(row + row_bytes, row, (count - place) * row_bytes);
+        memset(row, 0, row_bytes);
+        memcpy(row, &raft_id, sizeof raft_id);
+    }
+    return grown;
 }
 
 #endif

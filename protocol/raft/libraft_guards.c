@@ -191,11 +191,6 @@ static void skip_recently_sent_entries(struct rp_guards *guards, raft_id id,
     }
 }
 
-static void reset_last_sent_index(struct rp_guards *guards, raft_id id)
-{
-    guards->sent[id % RP_GUARDS_SENT_MAX].last_index = 0;
-}
-
 int rp_guards_send(struct rp_guards *guards, struct raft_io_send *request,
                    const struct raft_message *message, raft_io_send_cb done)
 {
@@ -222,12 +217,6 @@ bool rp_guards_may_snapshot(const struct rp_guards *guards)
     const struct raft *raft = guards->raft;
     return raft->configuration_uncommitted_index == 0 ||
            raft->configuration_uncommitted_index > raft->last_applied;
-}
-
-static void drop_snapshot(struct raft_install_snapshot *snapshot)
-{
-    raft_configuration_close(&snapshot->conf);
-    raft_free(snapshot->data.base);
 }
 
 /* ---- Entries --------------------------------------------------------------------------------- */
@@ -353,8 +342,7 @@ static void receive_entries(struct rp_guards *guards, struct raft_message *messa
             break;
         }
         if (!deliver_first_entries(guards, message, count)) { /* out of memory: drop the message */
-            raft_free(request->entries[0].batch);
-            raft_free(request->entries);
+            rp_guards_drop(message);
             return;
         }
     }
@@ -363,13 +351,11 @@ static void receive_entries(struct rp_guards *guards, struct raft_message *messa
 
 /* ---- Votes ----------------------------------------------------------------------------------- */
 
-/* Returns this node's entry in the configuration if it is a member without a vote, and otherwise NULL. */
-static struct raft_server *own_server_if_non_voter(const struct raft *raft)
+struct raft_server *rp_guards_server(const struct raft *raft, raft_id id)
 {
     for (unsigned at = 0; at < raft->configuration.n; at += 1) {
-        struct raft_server *server = &raft->configuration.servers[at];
-        if (server->id == raft->id && server->role != RAFT_VOTER) {
-            return server;
+        if (raft->configuration.servers[at].id == id) {
+            return &raft->configuration.servers[at];
         }
     }
     return NULL;
@@ -379,8 +365,8 @@ static struct raft_server *own_server_if_non_voter(const struct raft *raft)
 static void receive_vote_request(struct rp_guards *guards, struct raft_message *message)
 {
     struct raft *raft = guards->raft;
-    struct raft_server *seat = own_server_if_non_voter(raft);
-    if (seat == NULL || raft->state != RAFT_FOLLOWER) {
+    struct raft_server *seat = rp_guards_server(raft, raft->id);
+    if (seat == NULL || seat->role == RAFT_VOTER || raft->state != RAFT_FOLLOWER) {
         guards->receive(raft->io, message);
         return;
     }
@@ -418,20 +404,17 @@ int rp_guards_grant_vote(struct raft *raft, struct raft_change *request, raft_id
 {
     struct raft_configuration *members = &raft->configuration;
     const raft_id extra_id = UINT64_MAX;
-    unsigned at = 0;
-    while (at < members->n && members->servers[at].id != id) {
-        at += 1;
-    }
-    int status = at == members->n ? RAFT_NOTFOUND
-                                  : raft_configuration_add(members, extra_id, "#", RAFT_SPARE);
+    int status = rp_guards_server(raft, id) == NULL
+                     ? RAFT_NOTFOUND
+                     : raft_configuration_add(members, extra_id, "#", RAFT_SPARE);
     if (status != 0) {
         return status;
     }
-    const int role = members->servers[at].role;
-    members->servers[at].role = RAFT_VOTER;
+    const int role = rp_guards_server(raft, id)->role;
+    rp_guards_server(raft, id)->role = RAFT_VOTER;
     status = raft_remove(raft, request, extra_id, done);
     if (members->servers[members->n - 1].id == extra_id) { /* the change was refused */
-        members->servers[at].role = role;
+        rp_guards_server(raft, id)->role = role;
         members->n -= 1;
         raft_free(members->servers[members->n].address);
     }
@@ -468,11 +451,11 @@ void rp_guards_receive(struct rp_guards *guards, struct raft_message *message)
         receive_entries(guards, message);
     } else if (message->type == RAFT_INSTALL_SNAPSHOT &&
                (guards->raft->legacy.snapshot_taking || guards->raft->snapshot.installing)) {
-        drop_snapshot(&message->install_snapshot);
+        rp_guards_drop(message);
     } else if (message->type != RAFT_REQUEST_VOTE_RESULT || guards->raft->state == RAFT_CANDIDATE) {
         if (message->type == RAFT_APPEND_ENTRIES_RESULT &&
             message->append_entries_result.rejected > 0) {
-            reset_last_sent_index(guards, message->server_id);
+            guards->sent[message->server_id % RP_GUARDS_SENT_MAX].last_index = 0;
         }
         guards->receive(guards->raft->io, message);
     }
@@ -504,7 +487,8 @@ void rp_guards_drop(struct raft_message *message)
     if (message->type == RAFT_APPEND_ENTRIES) {
         skip_entries(&message->append_entries, message->append_entries.n_entries);
     } else if (message->type == RAFT_INSTALL_SNAPSHOT) {
-        drop_snapshot(&message->install_snapshot);
+        raft_configuration_close(&message->install_snapshot.conf);
+        raft_free(message->install_snapshot.data.base);
     }
 }
 

@@ -49,6 +49,8 @@ int rp_guards_send(struct rp_guards *guards, struct raft_io_send *request,
 void rp_guards_call_back(const struct rp_guards *guards);
 /* Returns true if the library may take a snapshot of its own now. */
 bool rp_guards_may_snapshot(const struct rp_guards *guards);
+/* Returns the member's entry in the configuration, or NULL. */
+struct raft_server *rp_guards_server(const struct raft *raft, raft_id id);
 /* Returns the term of an entry that is being applied. */
 raft_term rp_guards_term_of(const struct raft *raft, raft_index index);
 

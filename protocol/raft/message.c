@@ -3,6 +3,7 @@
 #include <openssl/crypto.h>
 #include <stddef.h>
 
+#include "protocol/base/bytes.h"
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "protocol/raft/aux_message.h"
@@ -14,6 +15,27 @@
 /* An encoded entry or member takes at least this many bytes. */
 #define ROW_BYTES        24u
 #define MEMBER_COUNT_MAX 4096u
+
+static void *libraft_heap_allocate(void *state, size_t size_bytes)
+{
+    (void)state;
+    return raft_malloc(size_bytes);
+}
+
+static void *libraft_heap_resize(void *state, void *pointer, size_t size_bytes)
+{
+    (void)state;
+    return raft_realloc(pointer, size_bytes);
+}
+
+static void libraft_heap_release(void *state, void *pointer)
+{
+    (void)state;
+    raft_free(pointer);
+}
+
+const struct rp_alloc RP_RAFT_HEAP = {NULL, libraft_heap_allocate, libraft_heap_resize,
+                                      libraft_heap_release};
 
 /* ---- Fields ------------------------------------------------------------------------------------ */
 
@@ -311,53 +333,37 @@ struct message_codec {
     int error; /* the first error, after which nothing is done */
 };
 
-static void write_u64_big_endian(uint8_t *bytes, uint64_t number)
+/* Reads or writes exactly `length_bytes` bytes. A view that was read is borrowed from the input. */
+static void read_or_write_raw(struct message_codec *walk, uint64_t length_bytes,
+                              struct rp_view *view)
 {
-    for (unsigned at = 0; at < NUMBER_BYTES; at += 1) {
-        bytes[at] = (uint8_t)(number >> (56 - 8 * at));
+    if (walk->error != 0) {
+        return;
+    }
+    if (walk->out != NULL) {
+        walk->error = rp_buffer_append(walk->out, *view);
+    } else if (length_bytes > walk->in.length_bytes) {
+        walk->error = RP_ERR_INVALID;
+    } else {
+        *view = rp_view_make(walk->in.bytes, (size_t)length_bytes);
+        walk->in = rp_view_skip(walk->in, view->length_bytes);
     }
 }
 
 static void read_or_write_u64(struct message_codec *walk, uint64_t *number)
 {
     uint8_t bytes[NUMBER_BYTES];
-    if (walk->error != 0) {
-        return;
-    }
-    if (walk->out != NULL) {
-        write_u64_big_endian(bytes, *number);
-        walk->error = rp_buffer_append(walk->out, rp_view_make(bytes, sizeof bytes));
-        return;
-    }
-    if (walk->in.length_bytes < sizeof bytes) {
-        walk->error = RP_ERR_INVALID;
-        return;
-    }
-    *number = 0;
-    for (unsigned at = 0; at < NUMBER_BYTES; at += 1) {
-        *number = *number << 8 | walk->in.bytes[at];
-    }
-    walk->in = rp_view_make(walk->in.bytes + NUMBER_BYTES, walk->in.length_bytes - NUMBER_BYTES);
+    rp_store_big_endian(bytes, sizeof bytes, *number);
+    struct rp_view view = rp_view_make(bytes, sizeof bytes);
+    read_or_write_raw(walk, sizeof bytes, &view);
+    *number = rp_load_big_endian(view.bytes, sizeof bytes);
 }
 
 static void read_or_write_bytes(struct message_codec *walk, struct rp_view *view)
 {
     uint64_t length_bytes = view->length_bytes;
     read_or_write_u64(walk, &length_bytes);
-    if (walk->error != 0) {
-        return;
-    }
-    if (walk->out != NULL) {
-        walk->error = rp_buffer_append(walk->out, *view);
-        return;
-    }
-    if (length_bytes > walk->in.length_bytes) {
-        walk->error = RP_ERR_INVALID;
-        return;
-    }
-    *view = rp_view_make(walk->in.bytes, (size_t)length_bytes);
-    walk->in =
-        rp_view_make(walk->in.bytes + length_bytes, walk->in.length_bytes - (size_t)length_bytes);
+    read_or_write_raw(walk, length_bytes, view);
 }
 
 static void read_or_write_row(struct message_codec *walk, uint64_t *first, uint64_t *second,
@@ -438,17 +444,6 @@ static void write_members(struct message_codec *walk, const struct raft_install_
     }
 }
 
-/* Returns a NUL-terminated copy in the library's memory. */
-static char *copy_text(struct rp_view view)
-{
-    char *text = raft_malloc(view.length_bytes + 1);
-    if (text != NULL) {
-        rp_view_copy(text, view);
-        text[view.length_bytes] = 0;
-    }
-    return text;
-}
-
 static void read_member(struct message_codec *walk, struct raft_configuration *members)
 {
     uint64_t id = 0;
@@ -458,7 +453,7 @@ static void read_member(struct message_codec *walk, struct raft_configuration *m
     if (walk->error != 0) {
         return;
     }
-    char *text = copy_text(address);
+    char *text = rp_view_duplicate(&RP_RAFT_HEAP, address);
     bool is_added = text != NULL && id != 0 && role <= RAFT_SPARE &&
                     raft_configuration_add(members, id, text, (int)role) == 0;
     raft_free(text);
@@ -528,7 +523,7 @@ void rp_raft_message_seal(uint8_t *head, size_t head_bytes, struct rp_view data,
                           struct rp_raft_signer *signer, char mac_out[MAC_BYTES])
 {
     RP_ASSERT(head_bytes >= SESSION_AT + NUMBER_BYTES);
-    write_u64_big_endian(head + SESSION_AT, session);
+    rp_store_big_endian(head + SESSION_AT, NUMBER_BYTES, session);
     hmac_of_two_parts(signer, signer->key, rp_view_make(head, head_bytes), data, mac_out);
 }
 
@@ -542,9 +537,6 @@ int rp_raft_message_decode(struct rp_view bytes, struct rp_raft_message *message
         .in = rp_view_make(bytes.bytes + 1, bytes.length_bytes - 1 - MAC_BYTES)};
     rp_raft_message_init(message_out, (enum rp_raft_kind)bytes.bytes[0]);
     read_or_write_header(&walk, message_out);
-    if (walk.error != 0) {
-        return walk.error;
-    }
     if (message_out->kind == RP_RAFT_APPEND) {
         read_entries(&walk, &message_out->body.append_entries);
     } else if (message_out->kind == RP_RAFT_SNAPSHOT) {

@@ -22,6 +22,9 @@ struct rp_raft_message {
     struct rp_view data; /* a snapshot, or the payload of a non-libraft message kind */
 };
 
+/* libraft's allocator. */
+extern const struct rp_alloc RP_RAFT_HEAP;
+
 /* Returns the kind of a message that the library sends. */
 enum rp_raft_kind rp_raft_kind_of(const struct raft_message *body);
 /* Returns the message kind of a non-empty payload that a member passed to `send_aux` (bridge.h). */

@@ -8,35 +8,24 @@ static size_t find_peer_row_index(const struct rp_raft_guard *guard, uint64_t ra
     return rp_id_rows_place(guard->rows, sizeof *guard->rows, guard->count, raft_id, guard->latest);
 }
 
-static bool ensure_row_capacity(struct rp_raft_guard *guard)
-{
-    if (guard->count < guard->capacity) {
-        return true;
-    }
-    size_t capacity = guard->capacity == 0 ? 4 : 2 * guard->capacity;
-    struct rp_raft_guard_row *rows = rp_resize(guard->alloc, guard->rows, capacity * sizeof *rows);
-    if (rows == NULL) {
-        return false;
-    }
-    guard->rows = rows;
-    guard->capacity = capacity;
-    return true;
-}
-
 static struct rp_raft_guard_peer *find_or_add_peer(struct rp_raft_guard *guard, uint64_t raft_id)
 {
     const size_t place = guard->latest = find_peer_row_index(guard, raft_id);
     if (place < guard->count && guard->rows[place].raft_id == raft_id) {
         return guard->rows[place].peer;
     }
-    struct rp_raft_guard_peer *peer =
-        ensure_row_capacity(guard) ? rp_allocate_zeroed(guard->alloc, sizeof *peer) : NULL;
-    if (peer != NULL) {
-        memmove(guard->rows + place + 1, guard->rows + place,
-                (guard->count - place) * sizeof *guard->rows);
-        guard->count += 1;
-        guard->rows[place] = (struct rp_raft_guard_row){raft_id, peer};
+    struct rp_raft_guard_peer *peer = rp_allocate_zeroed(guard->alloc, sizeof *peer);
+    struct rp_raft_guard_row *rows =
+        peer == NULL ? NULL
+                     : rp_id_rows_insert(guard->alloc, guard->rows, sizeof *rows, guard->count,
+                                         place, raft_id);
+    if (rows == NULL) {
+        rp_release(guard->alloc, peer);
+        return NULL;
     }
+    rows[place].peer = peer;
+    guard->rows = rows;
+    guard->count += 1;
     return peer;
 }
 

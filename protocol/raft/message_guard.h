@@ -35,7 +35,7 @@ struct rp_raft_guard {
     uint64_t raft_id, session; /* this node's raft id and session */
     struct rp_view cluster_name;
     struct rp_raft_guard_row *rows; /* owned; sorted by raft id */
-    size_t count, capacity;
+    size_t count;
     size_t latest; /* the index of the row that was used last */
 };
 

@@ -1,8 +1,10 @@
 #include "protocol/raft/read_index.h"
 
+#include "protocol/base/bytes.h"
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "protocol/raft/aux_message.h"
+#include "protocol/raft/bridge_internal.h"
 
 /* Our messages: a kind, the asker's nonce, and in an answer the index; little-endian. */
 #define ASK_BYTES    9
@@ -22,9 +24,10 @@ struct question {
     struct question *next;
     struct rp_consensus_request *request;
     enum question_state state;
-    rp_time_ns deadline_ns, retry_at_ns;
+    rp_time_ns deadline_ns;
+    rp_time_ns retry_at_ns; /* QUESTION_ASKED */
     uint64_t nonce;
-    uint64_t index;
+    uint64_t index; /* QUESTION_WAITING */
     uint64_t round; /* QUESTION_BARRIER: of which barrier */
     bool was_asked;
 };
@@ -34,55 +37,29 @@ struct asker {
 };
 
 struct rp_read_index {
-    const struct rp_alloc *alloc;
-    struct rp_clock_port clock;
-    struct rp_read_index_host host;
-    rp_time_ns retry_ns;
+    struct rp_bridge *bridge;
     uint64_t nonce_next;
-
     struct question *first; /* owned, in order of asking */
-    size_t waiting_count;
-    struct asker *askers; /* owned, in order of arrival */
+    struct asker *askers;   /* owned, in order of arrival */
     size_t asker_count, asker_capacity;
     uint64_t round_next;    /* number of the barrier that new questions will wait for */
     bool is_barrier_wanted; /* somebody waits for that one */
-    bool is_barrier_flying;
-    uint64_t round_flying;
+    bool is_barrier_flying; /* the library has `barrier`, of the round before that one */
+    struct raft_barrier barrier;
     bool is_stopped;
     struct rp_timer timer;
 };
 
-static rp_time_ns now_of(const struct rp_read_index *read_index)
-{
-    return read_index->clock.now_ns(read_index->clock.state);
-}
-
 static void run_at(struct rp_read_index *read_index, rp_time_ns at_ns)
 {
     if (!read_index->is_stopped) {
-        read_index->clock.arm(read_index->clock.state, &read_index->timer, at_ns);
+        read_index->bridge->clock.arm(read_index->bridge->clock.state, &read_index->timer, at_ns);
     }
 }
 
 static void run_soon(struct rp_read_index *read_index)
 {
-    run_at(read_index, now_of(read_index));
-}
-
-static void put_number(uint8_t *bytes, uint64_t number)
-{
-    for (int i = 0; i < 8; i++) {
-        bytes[i] = (uint8_t)(number >> (8 * i));
-    }
-}
-
-static uint64_t get_number(const uint8_t *bytes)
-{
-    uint64_t number = 0;
-    for (int i = 0; i < 8; i++) {
-        number |= (uint64_t)bytes[i] << (8 * i);
-    }
-    return number;
+    run_at(read_index, rp_bridge_now(read_index->bridge));
 }
 
 /* ---- Questions of our own -------------------------------------------------------------------- */
@@ -99,40 +76,38 @@ static void ask_leader(struct rp_read_index *read_index, struct question *questi
         question->nonce = read_index->nonce_next;
         read_index->nonce_next += 1;
     }
-    put_number(bytes + 1, question->nonce);
+    rp_store_little_endian(bytes + 1, question->nonce);
     question->state = QUESTION_ASKED;
     question->was_asked = true;
-    question->retry_at_ns = now_of(read_index) + read_index->retry_ns;
-    read_index->host.send_aux(read_index->host.context, leader_raft_id,
-                              rp_view_make(bytes, sizeof bytes));
+    question->retry_at_ns =
+        rp_bridge_now(read_index->bridge) + read_index->bridge->election_timeout_ns;
+    rp_bridge_send_aux(read_index->bridge, leader_raft_id, rp_view_make(bytes, sizeof bytes));
 }
 
 static void ask(struct rp_read_index *read_index, struct question *question)
 {
-    if (read_index->host.is_leader(read_index->host.context)) {
+    if (rp_bridge_is_leader(read_index->bridge)) {
         question->state = QUESTION_BARRIER;
         question->was_asked = true;
         question->round = read_index->round_next;
-        question->retry_at_ns = RP_TIME_NEVER;
         read_index->is_barrier_wanted = true;
         return;
     }
-    uint64_t leader = read_index->host.leader_raft_id(read_index->host.context);
+    uint64_t leader = rp_bridge_leader(read_index->bridge);
     if (leader != 0) {
         ask_leader(read_index, question, leader);
     } else {
-        question->state = QUESTION_NEW;
-        question->retry_at_ns = RP_TIME_NEVER; /* the next leader_changed asks */
+        question->state = QUESTION_NEW; /* the next leader_changed asks */
     }
 }
 
 static enum verdict judge(struct rp_read_index *read_index, struct question *question)
 {
     if (question->state == QUESTION_WAITING &&
-        read_index->host.applied_index(read_index->host.context) >= question->index) {
+        rp_bridge_applied(read_index->bridge) >= question->index) {
         return VERDICT_DONE;
     }
-    rp_time_ns now_ns = now_of(read_index);
+    rp_time_ns now_ns = rp_bridge_now(read_index->bridge);
     if (now_ns >= question->deadline_ns) {
         return VERDICT_LATE;
     }
@@ -148,9 +123,8 @@ static void end(struct rp_read_index *read_index, struct question *question, int
     if (error == 0) {
         question->request->index = question->index;
     }
-    read_index->waiting_count -= 1;
-    read_index->host.finish(read_index->host.context, question->request, error);
-    rp_release(read_index->alloc, question);
+    rp_bridge_finish(read_index->bridge, question->request, error);
+    rp_release(read_index->bridge->alloc, question);
 }
 
 static void arm_next(struct rp_read_index *read_index)
@@ -164,7 +138,7 @@ static void arm_next(struct rp_read_index *read_index)
         }
     }
     if (next_ns == RP_TIME_NEVER) {
-        read_index->clock.disarm(read_index->clock.state, &read_index->timer);
+        read_index->bridge->clock.disarm(read_index->bridge->clock.state, &read_index->timer);
     } else {
         run_at(read_index, next_ns);
     }
@@ -194,11 +168,9 @@ static void on_timer(void *context)
 void rp_read_index_ask(struct rp_read_index *read_index, struct rp_consensus_request *request,
                        rp_time_ns deadline_ns)
 {
-    struct question *question = rp_allocate_zeroed(read_index->alloc, sizeof *question);
-    if (question == NULL || read_index->is_stopped) {
-        rp_release(read_index->alloc, question);
-        read_index->host.finish(read_index->host.context, request,
-                                read_index->is_stopped ? RP_ERR_STOPPED : RP_ERR_TIMEOUT);
+    struct question *question = rp_allocate_zeroed(read_index->bridge->alloc, sizeof *question);
+    if (question == NULL) {
+        rp_bridge_finish(read_index->bridge, request, RP_ERR_TIMEOUT);
         return;
     }
     question->request = request;
@@ -209,7 +181,6 @@ void rp_read_index_ask(struct rp_read_index *read_index, struct rp_consensus_req
         link = &(*link)->next;
     }
     *link = question;
-    read_index->waiting_count += 1;
     run_soon(read_index);
 }
 
@@ -219,77 +190,65 @@ static void answer(struct rp_read_index *read_index, const struct asker *asker, 
 {
     uint8_t bytes[ANSWER_BYTES];
     bytes[0] = RP_AUX_INDEX_ANSWER;
-    put_number(bytes + 1, asker->nonce);
-    put_number(bytes + 9, index);
-    read_index->host.send_aux(read_index->host.context, asker->raft_id,
-                              rp_view_make(bytes, sizeof bytes));
+    rp_store_little_endian(bytes + 1, asker->nonce);
+    rp_store_little_endian(bytes + 9, index);
+    rp_bridge_send_aux(read_index->bridge, asker->raft_id, rp_view_make(bytes, sizeof bytes));
 }
 
-/* Takes the askers of a round out, in order; the later ones stay. */
-static void settle_askers(struct rp_read_index *read_index, uint64_t round, int error)
+/* Ends the round of the last barrier, and puts its questions into `state`. That is QUESTION_WAITING if the barrier was
+ * committed; only then do the askers get an answer. Those of later rounds stay. */
+static void end_round(struct rp_read_index *read_index, enum question_state state)
 {
-    uint64_t index = read_index->host.command_index(read_index->host.context);
+    const uint64_t round = read_index->round_next - 1, index = read_index->bridge->command_index;
     size_t kept = 0;
+    read_index->is_barrier_flying = false;
     for (size_t i = 0; i < read_index->asker_count; i++) {
         struct asker asker = read_index->askers[i];
         if (asker.round != round) {
             read_index->askers[kept] = asker;
             kept += 1;
-        } else if (error == 0) {
+        } else if (state == QUESTION_WAITING) {
             answer(read_index, &asker, index);
         }
     }
     read_index->asker_count = kept;
-}
-
-static void settle_questions(struct rp_read_index *read_index, uint64_t round, int error)
-{
-    uint64_t index = read_index->host.command_index(read_index->host.context);
     for (struct question *question = read_index->first; question != NULL;
          question = question->next) {
         if (question->state == QUESTION_BARRIER && question->round == round) {
-            question->state = error == 0 ? QUESTION_WAITING : QUESTION_NEW;
-            question->index = error == 0 ? index : 0;
+            question->state = state;
+            question->index = index;
+            question->retry_at_ns =
+                rp_bridge_now(read_index->bridge) + read_index->bridge->election_timeout_ns;
         }
+    }
+}
+
+static void on_barrier(struct raft_barrier *barrier, int status)
+{
+    struct rp_read_index *read_index = barrier->data;
+    if (read_index->is_stopped) {
+        return;
+    }
+    RP_ASSERT(read_index->is_barrier_flying);
+    end_round(read_index, status == 0 ? QUESTION_WAITING : QUESTION_NEW);
+    if (read_index->first != NULL || read_index->is_barrier_wanted) {
+        run_soon(read_index); /* we are inside the library: the next barrier has to wait */
     }
 }
 
 /* A barrier answers only what was asked before it was proposed: linearizable reads. */
 static void start_barrier(struct rp_read_index *read_index)
 {
+    struct rp_bridge *bridge = read_index->bridge;
     if (!read_index->is_barrier_wanted || read_index->is_barrier_flying) {
         return;
     }
-    uint64_t round = read_index->round_next;
     read_index->round_next += 1;
     read_index->is_barrier_wanted = false;
     read_index->is_barrier_flying = true;
-    read_index->round_flying = round;
-    int error = read_index->host.barrier(read_index->host.context);
-    if (error != 0) {
-        read_index->is_barrier_flying = false;
-        settle_askers(read_index, round, error);
-        for (struct question *question = read_index->first; question != NULL;
-             question = question->next) {
-            if (question->state == QUESTION_BARRIER && question->round == round) {
-                question->state = QUESTION_ASKED; /* once more after the usual pause */
-                question->retry_at_ns = now_of(read_index) + read_index->retry_ns;
-            }
-        }
-    }
-}
-
-void rp_read_index_barrier_done(struct rp_read_index *read_index, int error)
-{
-    if (read_index->is_stopped) {
-        return;
-    }
-    RP_ASSERT(read_index->is_barrier_flying);
-    read_index->is_barrier_flying = false;
-    settle_askers(read_index, read_index->round_flying, error);
-    settle_questions(read_index, read_index->round_flying, error);
-    if (read_index->first != NULL || read_index->is_barrier_wanted) {
-        run_soon(read_index); /* we are inside the library: the next barrier has to wait */
+    if (!rp_bridge_is_leader(bridge) ||
+        raft_barrier(&bridge->raft, &read_index->barrier, on_barrier) != 0) {
+        end_round(read_index, QUESTION_ASKED); /* once more after the usual pause */
     }
 }
 
@@ -304,7 +263,7 @@ static bool grow_askers(struct rp_read_index *read_index)
     }
     size_t capacity = read_index->asker_capacity == 0 ? 16 : 2 * read_index->asker_capacity;
     struct asker *askers =
-        rp_resize(read_index->alloc, read_index->askers, capacity * sizeof *askers);
+        rp_resize(read_index->bridge->alloc, read_index->askers, capacity * sizeof *askers);
     if (askers == NULL) {
         return false;
     }
@@ -315,7 +274,7 @@ static bool grow_askers(struct rp_read_index *read_index)
 
 static void received_ask(struct rp_read_index *read_index, uint64_t source_raft_id, uint64_t nonce)
 {
-    if (!read_index->host.is_leader(read_index->host.context) || !grow_askers(read_index)) {
+    if (!rp_bridge_is_leader(read_index->bridge) || !grow_askers(read_index)) {
         return; /* the asker asks again */
     }
     read_index->askers[read_index->asker_count] =
@@ -344,9 +303,10 @@ void rp_read_index_received(struct rp_read_index *read_index, uint64_t source_ra
         return;
     }
     if (bytes.bytes[0] == RP_AUX_INDEX_ASK && bytes.length_bytes == ASK_BYTES) {
-        received_ask(read_index, source_raft_id, get_number(bytes.bytes + 1));
+        received_ask(read_index, source_raft_id, rp_load_little_endian(bytes.bytes + 1));
     } else if (bytes.bytes[0] == RP_AUX_INDEX_ANSWER && bytes.length_bytes == ANSWER_BYTES) {
-        received_answer(read_index, get_number(bytes.bytes + 1), get_number(bytes.bytes + 9));
+        received_answer(read_index, rp_load_little_endian(bytes.bytes + 1),
+                        rp_load_little_endian(bytes.bytes + 9));
     }
 }
 
@@ -354,7 +314,7 @@ void rp_read_index_received(struct rp_read_index *read_index, uint64_t source_ra
 
 void rp_read_index_applied(struct rp_read_index *read_index)
 {
-    uint64_t applied = read_index->host.applied_index(read_index->host.context);
+    uint64_t applied = rp_bridge_applied(read_index->bridge);
     for (const struct question *question = read_index->first; question != NULL;
          question = question->next) {
         if (question->state == QUESTION_WAITING && question->index <= applied) {
@@ -372,7 +332,7 @@ void rp_read_index_leader_changed(struct rp_read_index *read_index)
             question->state = QUESTION_NEW;
         }
     }
-    if (!read_index->host.is_leader(read_index->host.context)) {
+    if (!rp_bridge_is_leader(read_index->bridge)) {
         read_index->asker_count = 0; /* they hear of the new leader as well */
     }
     if (read_index->first != NULL) {
@@ -385,7 +345,7 @@ void rp_read_index_leader_changed(struct rp_read_index *read_index)
 void rp_read_index_stop(struct rp_read_index *read_index)
 {
     read_index->is_stopped = true;
-    read_index->clock.disarm(read_index->clock.state, &read_index->timer);
+    read_index->bridge->clock.disarm(read_index->bridge->clock.state, &read_index->timer);
     while (read_index->first != NULL) {
         struct question *question = read_index->first;
         read_index->first = question->next;
@@ -394,41 +354,29 @@ void rp_read_index_stop(struct rp_read_index *read_index)
     read_index->asker_count = 0;
 }
 
-size_t rp_read_index_waiting(const struct rp_read_index *read_index)
+bool rp_read_index_is_waiting(const struct rp_read_index *read_index)
 {
-    return read_index->waiting_count;
+    return read_index->first != NULL;
 }
 
-int rp_read_index_new(const struct rp_read_index_params *params,
-                      struct rp_read_index **read_index_out)
+struct rp_read_index *rp_read_index_new(struct rp_bridge *bridge)
 {
-    struct rp_read_index *read_index = rp_allocate_zeroed(params->alloc, sizeof *read_index);
-    if (read_index == NULL) {
-        return RP_ERR_NOMEM;
+    struct rp_read_index *read_index = rp_allocate_zeroed(bridge->alloc, sizeof *read_index);
+    if (read_index != NULL) {
+        read_index->bridge = bridge;
+        /* Each process has nonces of its own, so that it ignores the answers to an earlier one. */
+        read_index->nonce_next = (uint64_t)bridge->clock.wall_unix_ns(bridge->clock.state);
+        read_index->barrier.data = read_index;
+        read_index->timer = (struct rp_timer){.fire = on_timer, .context = read_index};
     }
-    read_index->alloc = params->alloc;
-    read_index->clock = params->clock;
-    read_index->host = params->host;
-    read_index->retry_ns = params->retry_ns;
-    read_index->nonce_next = params->nonce_first;
-    read_index->round_next = 1;
-    read_index->timer.fire = on_timer;
-    read_index->timer.context = read_index;
-    *read_index_out = read_index;
-    return 0;
+    return read_index;
 }
 
 void rp_read_index_free(struct rp_read_index *read_index)
 {
-    if (read_index == NULL) {
-        return;
+    if (read_index != NULL) {
+        rp_read_index_stop(read_index);
+        rp_release(read_index->bridge->alloc, read_index->askers);
+        rp_release(read_index->bridge->alloc, read_index);
     }
-    read_index->clock.disarm(read_index->clock.state, &read_index->timer);
-    while (read_index->first != NULL) {
-        struct question *question = read_index->first;
-        read_index->first = question->next;
-        rp_release(read_index->alloc, question);
-    }
-    rp_release(read_index->alloc, read_index->askers);
-    rp_release(read_index->alloc, read_index);
 }

@@ -11,34 +11,12 @@
 
 #include "protocol/ports.h"
 
+struct rp_bridge;
 struct rp_read_index;
 
-/* What it needs of the bridge. None of these calls back into this module. */
-struct rp_read_index_host {
-    void *context;
-    bool (*is_leader)(void *context);
-    uint64_t (*leader_raft_id)(void *context); /* 0: unknown */
-    /* Applied so far, of the whole log and of commands alone. */
-    uint64_t (*applied_index)(void *context);
-    uint64_t (*command_index)(void *context);
-    /* Proposes a barrier; rp_read_index_barrier_done follows when this gives 0. */
-    int (*barrier)(void *context);
-    void (*send_aux)(void *context, uint64_t target_raft_id, struct rp_view bytes);
-    void (*finish)(void *context, struct rp_consensus_request *request, int error);
-};
-
-struct rp_read_index_params {
-    const struct rp_alloc *alloc;
-    struct rp_clock_port clock;
-    struct rp_read_index_host host;
-    rp_time_ns retry_ns;
-    uint64_t nonce_first; /* distinct from life to life: an answer to a former life is no answer */
-};
-
-/* Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int rp_read_index_new(const struct rp_read_index_params *params,
-                                  struct rp_read_index **read_index_out);
-/* Disarms; requests in flight are forgotten (stop them first). NULL is fine. */
+/* Returns NULL if memory is short. */
+struct rp_read_index *rp_read_index_new(struct rp_bridge *bridge);
+/* After the library was closed. NULL is fine. */
 void rp_read_index_free(struct rp_read_index *read_index);
 
 void rp_read_index_ask(struct rp_read_index *read_index, struct rp_consensus_request *request,
@@ -46,12 +24,11 @@ void rp_read_index_ask(struct rp_read_index *read_index, struct rp_consensus_req
 /* A message of a member; anything malformed is dropped. */
 void rp_read_index_received(struct rp_read_index *read_index, uint64_t source_raft_id,
                             struct rp_view bytes);
-void rp_read_index_barrier_done(struct rp_read_index *read_index, int error);
 /* Something was applied. */
 void rp_read_index_applied(struct rp_read_index *read_index);
 void rp_read_index_leader_changed(struct rp_read_index *read_index);
 /* Ends every request with RP_ERR_STOPPED; nothing comes after it. */
 void rp_read_index_stop(struct rp_read_index *read_index);
-size_t rp_read_index_waiting(const struct rp_read_index *read_index);
+bool rp_read_index_is_waiting(const struct rp_read_index *read_index);
 
 #endif

@@ -1,16 +1,7 @@
 #include "protocol/raft/routes.h"
 
+#include "protocol/base/bytes.h"
 #include "protocol/raft/id_rows.h"
-
-char *rp_raft_text(const struct rp_alloc *alloc, struct rp_view view)
-{
-    char *text = rp_allocate(alloc, view.length_bytes + 1);
-    if (text != NULL) {
-        rp_view_copy(text, view);
-        text[view.length_bytes] = 0;
-    }
-    return text;
-}
 
 static size_t find_route_index(const struct rp_raft_routes *routes, uint64_t raft_id)
 {
@@ -30,21 +21,13 @@ static struct rp_view address_at(const struct rp_raft_routes *routes, size_t pla
 
 static bool insert_route(struct rp_raft_routes *routes, size_t place, uint64_t raft_id)
 {
-    if (routes->count == routes->capacity) {
-        size_t capacity = routes->capacity == 0 ? 8 : 2 * routes->capacity;
-        struct rp_raft_route *rows =
-            rp_resize(routes->alloc, routes->rows, capacity * sizeof *rows);
-        if (rows == NULL) {
-            return false;
-        }
+    struct rp_raft_route *rows =
+        rp_id_rows_insert(routes->alloc, routes->rows, sizeof *rows, routes->count, place, raft_id);
+    if (rows != NULL) {
         routes->rows = rows;
-        routes->capacity = capacity;
+        routes->count += 1;
     }
-    memmove(routes->rows + place + 1, routes->rows + place,
-            (routes->count - place) * sizeof *routes->rows);
-    routes->count += 1;
-    routes->rows[place] = (struct rp_raft_route){raft_id, NULL, 0};
-    return true;
+    return rows != NULL;
 }
 
 void rp_raft_routes_set(struct rp_raft_routes *routes, uint64_t raft_id, struct rp_view address)
@@ -55,7 +38,7 @@ void rp_raft_routes_set(struct rp_raft_routes *routes, uint64_t raft_id, struct 
     if (is_same || address.length_bytes == 0) {
         return;
     }
-    char *text = rp_raft_text(routes->alloc, address);
+    char *text = rp_view_duplicate(routes->alloc, address);
     if (text == NULL ||
         (!is_route_at_index(routes, place, raft_id) && !insert_route(routes, place, raft_id))) {
         rp_release(routes->alloc, text); /* out of memory: the address will be reported again */

@@ -14,7 +14,7 @@ struct rp_raft_route {
 struct rp_raft_routes {
     const struct rp_alloc *alloc;
     struct rp_raft_route *rows;
-    size_t count, capacity;
+    size_t count;
     size_t latest; /* the index of the row that was set last */
 };
 
@@ -23,8 +23,5 @@ void rp_raft_routes_set(struct rp_raft_routes *routes, uint64_t raft_id, struct 
 /* Returns the address, borrowed until the next set, or an empty view if it is unknown. */
 struct rp_view rp_raft_routes_get(const struct rp_raft_routes *routes, uint64_t raft_id);
 void rp_raft_routes_clear(struct rp_raft_routes *routes);
-
-/* Returns a NUL-terminated copy, or NULL if memory is short. */
-char *rp_raft_text(const struct rp_alloc *alloc, struct rp_view view);
 
 #endif

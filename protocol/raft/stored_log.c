@@ -1,5 +1,6 @@
 #include "protocol/raft/stored_log.h"
 
+#include "protocol/base/bytes.h"
 #include "protocol/base/error.h"
 
 static const uint8_t SNAPSHOT_MAGIC[4] = {'R', 'P', 'B', '1'};
@@ -16,12 +17,8 @@ int rp_snapshot_wrap(uint64_t index, const struct rp_block *state, struct raft_b
         return RAFT_NOMEM;
     }
     memcpy(bytes, SNAPSHOT_MAGIC, sizeof SNAPSHOT_MAGIC);
-    for (unsigned at = 0; at < INDEX_BYTES; at += 1) {
-        bytes[sizeof SNAPSHOT_MAGIC + at] = (uint8_t)(index >> (8 * at));
-    }
-    if (state->length_bytes > 0) {
-        memcpy(bytes + SNAPSHOT_HEADER_BYTES, state->bytes, state->length_bytes);
-    }
+    rp_store_little_endian(bytes + sizeof SNAPSHOT_MAGIC, index);
+    rp_view_copy(bytes + SNAPSHOT_HEADER_BYTES, rp_view_make(state->bytes, state->length_bytes));
     *buffer_out = (struct raft_buffer){bytes, length_bytes};
     return 0;
 }
@@ -33,12 +30,8 @@ bool rp_snapshot_unwrap(struct rp_view snapshot, uint64_t *index_out, struct rp_
         memcmp(bytes, SNAPSHOT_MAGIC, sizeof SNAPSHOT_MAGIC) != 0) {
         return false;
     }
-    *index_out = 0;
-    for (unsigned at = 0; at < INDEX_BYTES; at += 1) {
-        *index_out |= (uint64_t)bytes[sizeof SNAPSHOT_MAGIC + at] << (8 * at);
-    }
-    *state_out =
-        rp_view_make(bytes + SNAPSHOT_HEADER_BYTES, snapshot.length_bytes - SNAPSHOT_HEADER_BYTES);
+    *index_out = rp_load_little_endian(bytes + sizeof SNAPSHOT_MAGIC);
+    *state_out = rp_view_skip(snapshot, SNAPSHOT_HEADER_BYTES);
     return true;
 }
 

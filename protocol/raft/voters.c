@@ -1,8 +1,7 @@
+#include "protocol/base/bytes.h"
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "protocol/limits.h"
-#include "protocol/raft/bridge.h"
-#include "protocol/raft/libraft_guards.h"
 #include "protocol/raft/voters_internal.h"
 
 #define POLICY_INTERVAL_NS RP_NS_PER_S
@@ -12,7 +11,7 @@
 
 rp_time_ns members_now(const struct rp_members *members)
 {
-    return members->clock.now_ns(members->clock.state);
+    return rp_bridge_now(members->bridge);
 }
 
 bool members_lead(const struct rp_members *members)
@@ -23,7 +22,7 @@ bool members_lead(const struct rp_members *members)
 static void run_at(struct rp_members *members, rp_time_ns at_ns)
 {
     if (!members->is_stopped) {
-        members->clock.arm(members->clock.state, &members->timer, at_ns);
+        members->bridge->clock.arm(members->bridge->clock.state, &members->timer, at_ns);
     }
 }
 
@@ -32,23 +31,7 @@ void members_run_soon(struct rp_members *members)
     run_at(members, members_now(members));
 }
 
-void members_finish(struct rp_members *members, struct rp_consensus_request *request, int error)
-{
-    members->host.finish(members->host.context, request, error);
-}
-
-const struct raft_server *members_server(const struct rp_members *members, uint64_t raft_id)
-{
-    const struct raft_configuration *configuration = &members->raft->configuration;
-    for (unsigned i = 0; i < configuration->n; i++) {
-        if (configuration->servers[i].id == raft_id) {
-            return &configuration->servers[i];
-        }
-    }
-    return NULL;
-}
-
-unsigned members_voter_count(const struct rp_members *members)
+unsigned rp_members_voter_count(const struct rp_members *members)
 {
     const struct raft_configuration *configuration = &members->raft->configuration;
     unsigned count = 0;
@@ -62,7 +45,7 @@ unsigned members_voter_count(const struct rp_members *members)
 
 static bool is_configured(void *context, uint64_t raft_id)
 {
-    return members_server(context, raft_id) != NULL;
+    return rp_guards_server(context, raft_id) != NULL;
 }
 
 /* NULL: no memory; the member then counts as silent, which is safe. */
@@ -71,7 +54,7 @@ struct rp_contact *members_contact(struct rp_members *members, uint64_t raft_id)
     /* Whoever left the configuration is forgotten; such ids would pile up over a life of rotations. */
     if (members->contacts.count >= 64 &&
         members->contacts.count >= 2 * (size_t)members->raft->configuration.n) {
-        rp_contacts_trim(&members->contacts, is_configured, members);
+        rp_contacts_trim(&members->contacts, is_configured, members->raft);
     }
     return rp_contacts_obtain(&members->contacts, raft_id);
 }
@@ -169,28 +152,24 @@ bool members_add(struct rp_members *members, uint64_t raft_id, struct rp_view ad
     if (rp_bridge_address_make(address, raft_id, configured) != 0) {
         return false;
     }
-    members->change.data = members;
     int status = raft_add(members->raft, &members->change, raft_id, configured, on_changed);
     return changed(members, status, raft_id, false);
 }
 
 bool members_assign(struct rp_members *members, uint64_t raft_id, int role)
 {
-    members->change.data = members;
     int status = raft_assign(members->raft, &members->change, raft_id, role, on_changed);
     return changed(members, status, raft_id, role == RAFT_VOTER);
 }
 
 bool members_grant_vote(struct rp_members *members, uint64_t raft_id)
 {
-    members->change.data = members;
     int status = rp_guards_grant_vote(members->raft, &members->change, raft_id, on_changed);
     return changed(members, status, raft_id, true);
 }
 
 bool members_remove(struct rp_members *members, uint64_t raft_id)
 {
-    members->change.data = members;
     int status = raft_remove(members->raft, &members->change, raft_id, on_changed);
     return changed(members, status, raft_id, false);
 }
@@ -204,8 +183,8 @@ static void wish_end(struct rp_members *members, struct wish *wish, int error)
         link = &(*link)->next;
     }
     *link = wish->next;
-    members_finish(members, wish->request, error);
-    rp_release(members->alloc, wish);
+    rp_bridge_finish(members->bridge, wish->request, error);
+    rp_release(members->bridge->alloc, wish);
 }
 
 bool members_is_wished(const struct rp_members *members, uint64_t raft_id)
@@ -237,13 +216,13 @@ static uint64_t predecessor_of(const struct rp_members *members, const struct wi
 
 bool members_remove_if_allowed(struct rp_members *members, uint64_t raft_id)
 {
-    const struct raft_server *server = members_server(members, raft_id);
+    const struct raft_server *server = rp_guards_server(members->raft, raft_id);
     if (server == NULL) {
         return false;
     }
     /* Arc does not ask whether the remaining voters are reachable. */
     bool is_allowed = server->role != RAFT_VOTER ||
-                      (members->is_vote_by_join ? members_voter_count(members) > 1
+                      (members->is_vote_by_join ? rp_members_voter_count(members) > 1
                                                 : members_may_lose(members, raft_id));
     return is_allowed && members_remove(members, raft_id);
 }
@@ -255,7 +234,7 @@ static bool pursue_admit(struct rp_members *members, struct wish *wish)
     if (predecessor != 0 && members_remove_if_allowed(members, predecessor)) {
         return true;
     }
-    const struct raft_server *server = members_server(members, wish->raft_id);
+    const struct raft_server *server = rp_guards_server(members->raft, wish->raft_id);
     struct rp_contact *contact = members_contact(members, wish->raft_id);
     if (contact != NULL) {
         contact->admitted_ns = members_now(members);
@@ -272,25 +251,24 @@ static bool pursue_admit(struct rp_members *members, struct wish *wish)
 
 static bool pursue_expel(struct rp_members *members, struct wish *wish)
 {
-    if (members_server(members, wish->raft_id) == NULL) {
+    if (rp_guards_server(members->raft, wish->raft_id) == NULL) {
         wish_end(members, wish, 0);
         return false;
     }
     return members_remove_if_allowed(members, wish->raft_id);
 }
 
-static bool pursue_wishes(struct rp_members *members)
+/* Ends the wishes that are late, and pursues the others if `can_change` is set. True: a change is under way. */
+static bool pursue_wishes(struct rp_members *members, bool can_change)
 {
-    struct wish *wish = members->wishes;
-    while (wish != NULL) {
-        struct wish *next = wish->next;
+    for (struct wish *wish = members->wishes, *next; wish != NULL; wish = next) {
+        next = wish->next;
         if (members_now(members) >= wish->deadline_ns) {
             wish_end(members, wish, RP_ERR_TIMEOUT);
-        } else if (wish->kind == WISH_ADMIT ? pursue_admit(members, wish)
-                                            : pursue_expel(members, wish)) {
+        } else if (can_change && (wish->kind == WISH_ADMIT ? pursue_admit(members, wish)
+                                                           : pursue_expel(members, wish))) {
             return true;
         }
-        wish = next;
     }
     return false;
 }
@@ -334,8 +312,9 @@ static void arm_next(struct rp_members *members)
     }
 }
 
-void rp_members_run(struct rp_members *members)
+static void on_timer(void *context)
 {
+    struct rp_members *members = context;
     if (members->is_stopped) {
         return;
     }
@@ -347,26 +326,14 @@ void rp_members_run(struct rp_members *members)
         end_wishes(members, RP_ERR_NOT_LEADER);
     } else if (may_change(members)) {
         if (members->is_vote_by_join) {
-            (void)(members_run_by_join(members) || pursue_wishes(members));
-        } else if (!members_give_leave(members) && !pursue_wishes(members)) {
+            (void)(members_run_by_join(members) || pursue_wishes(members, true));
+        } else if (!members_give_leave(members) && !pursue_wishes(members, true)) {
             members_run_policy(members);
         }
     } else {
-        struct wish *wish = members->wishes;
-        while (wish != NULL) {
-            struct wish *next = wish->next;
-            if (members_now(members) >= wish->deadline_ns) {
-                wish_end(members, wish, RP_ERR_TIMEOUT);
-            }
-            wish = next;
-        }
+        (void)pursue_wishes(members, false);
     }
     arm_next(members);
-}
-
-static void on_timer(void *context)
-{
-    rp_members_run(context);
 }
 
 void rp_members_leader_changed(struct rp_members *members)
@@ -382,7 +349,7 @@ void rp_members_leader_changed(struct rp_members *members)
     }
     members->was_leader = is_leader;
     members->is_leave_awaited = is_leader; /* as far as we know: the first look tells */
-    if (members->host.leader_raft_id(members->host.context) == 0) {
+    if (rp_bridge_leader(members->bridge) == 0) {
         members->leaderless_since_ns = members_now(members);
     }
     members_repeat_leave(members);
@@ -392,17 +359,18 @@ void rp_members_leader_changed(struct rp_members *members)
 /* ---- The port's calls ------------------------------------------------------------------------ */
 
 static struct wish *wish_new(struct rp_members *members, enum wish_kind kind,
-                             struct rp_consensus_request *request, uint64_t raft_id)
+                             struct rp_consensus_request *request, uint64_t raft_id,
+                             rp_time_ns deadline_ns)
 {
-    struct wish *wish = rp_allocate_zeroed(members->alloc, sizeof *wish);
+    struct wish *wish = rp_allocate_zeroed(members->bridge->alloc, sizeof *wish);
     if (wish == NULL) {
-        members_finish(members, request, RP_ERR_NOMEM);
+        rp_bridge_finish(members->bridge, request, RP_ERR_NOMEM);
         return NULL;
     }
     wish->kind = kind;
     wish->request = request;
     wish->raft_id = raft_id;
-    wish->deadline_ns = RP_TIME_NEVER;
+    wish->deadline_ns = deadline_ns;
     struct wish **link = &members->wishes;
     while (*link != NULL) {
         link = &(*link)->next;
@@ -417,42 +385,36 @@ static bool is_usable(const struct rp_member *member)
     struct rp_view address = member->raft_address;
     return member->raft_id != 0 && member->node_id.length_bytes <= NAME_BYTES_MAX &&
            address.length_bytes > 0 && address.length_bytes < ADDRESS_BYTES_MAX &&
-           memchr(address.bytes, '#', address.length_bytes) == NULL &&
-           memchr(address.bytes, 0, address.length_bytes) == NULL;
+           !rp_view_has_byte(address, '#') && !rp_view_has_byte(address, 0);
 }
 
 void rp_members_admit(struct rp_members *members, struct rp_consensus_request *request,
                       const struct rp_member *member, rp_time_ns deadline_ns)
 {
     if (!members_lead(members) || !is_usable(member)) {
-        members_finish(members, request,
-                       members_lead(members) ? RP_ERR_INVALID : RP_ERR_NOT_LEADER);
+        rp_bridge_finish(members->bridge, request,
+                         members_lead(members) ? RP_ERR_INVALID : RP_ERR_NOT_LEADER);
         return;
     }
-    struct wish *wish = wish_new(members, WISH_ADMIT, request, member->raft_id);
+    struct wish *wish = wish_new(members, WISH_ADMIT, request, member->raft_id, deadline_ns);
     if (wish == NULL) {
         return;
     }
-    wish->deadline_ns = deadline_ns;
     wish->node_id_bytes = member->node_id.length_bytes;
-    if (wish->node_id_bytes > 0) {
-        memcpy(wish->node_id, member->node_id.bytes, wish->node_id_bytes);
-    }
+    rp_view_copy(wish->node_id, member->node_id);
     memcpy(wish->address, member->raft_address.bytes, member->raft_address.length_bytes);
-    members->host.route(members->host.context, member->raft_id, member->raft_address);
+    rp_bridge_route(members->bridge, member->raft_id, member->raft_address);
 }
 
 void rp_members_expel(struct rp_members *members, struct rp_consensus_request *request,
                       uint64_t raft_id)
 {
     if (!members_lead(members)) {
-        members_finish(members, request, RP_ERR_NOT_LEADER);
+        rp_bridge_finish(members->bridge, request, RP_ERR_NOT_LEADER);
         return;
     }
-    struct wish *wish = wish_new(members, WISH_EXPEL, request, raft_id);
-    if (wish != NULL) {
-        wish->deadline_ns = members_now(members) + RP_JOIN_MEMBER_TIMEOUT_NS;
-    }
+    (void)wish_new(members, WISH_EXPEL, request, raft_id,
+                   members_now(members) + RP_JOIN_MEMBER_TIMEOUT_NS);
 }
 
 /* ---- Birth and death ------------------------------------------------------------------------- */
@@ -460,7 +422,7 @@ void rp_members_expel(struct rp_members *members, struct rp_consensus_request *r
 void rp_members_stop(struct rp_members *members)
 {
     members->is_stopped = true;
-    members->clock.disarm(members->clock.state, &members->timer);
+    members->bridge->clock.disarm(members->bridge->clock.state, &members->timer);
     end_wishes(members, RP_ERR_STOPPED);
     if (members->transfer_request != NULL) {
         members_transfer_end(members, RP_ERR_STOPPED);
@@ -470,37 +432,27 @@ void rp_members_stop(struct rp_members *members)
     }
 }
 
-int rp_members_new(const struct rp_members_params *params, struct rp_members **members_out)
+struct rp_members *rp_members_new(struct rp_bridge *bridge)
 {
-    struct rp_members *members = rp_allocate_zeroed(params->alloc, sizeof *members);
-    if (members == NULL) {
-        return RP_ERR_NOMEM;
+    struct rp_members *members = rp_allocate_zeroed(bridge->alloc, sizeof *members);
+    if (members != NULL) {
+        members->bridge = bridge;
+        members->raft = &bridge->raft;
+        members->contacts.alloc = bridge->alloc;
+        members->voter_max = bridge->params.voter_max == 0 ? 1 : bridge->params.voter_max;
+        members->is_vote_by_join = bridge->params.is_vote_by_join;
+        members->election_timeout_ns = bridge->election_timeout_ns;
+        members->change.data = members->transfer.data = members->barrier.data = members;
+        members->timer = (struct rp_timer){.fire = on_timer, .context = members};
     }
-    members->alloc = params->alloc;
-    members->contacts.alloc = params->alloc;
-    members->clock = params->clock;
-    members->host = params->host;
-    members->raft = params->raft;
-    members->voter_max = params->voter_max == 0 ? 1 : params->voter_max;
-    members->is_vote_by_join = params->is_vote_by_join;
-    members->election_timeout_ns = params->election_timeout_ns;
-    members->timer.fire = on_timer;
-    members->timer.context = members;
-    *members_out = members;
-    return 0;
+    return members;
 }
 
 void rp_members_free(struct rp_members *members)
 {
-    if (members == NULL) {
-        return;
+    if (members != NULL) {
+        rp_members_stop(members);
+        rp_contacts_clear(&members->contacts);
+        rp_release(members->bridge->alloc, members);
     }
-    members->clock.disarm(members->clock.state, &members->timer);
-    while (members->wishes != NULL) {
-        struct wish *wish = members->wishes;
-        members->wishes = wish->next;
-        rp_release(members->alloc, wish);
-    }
-    rp_contacts_clear(&members->contacts);
-    rp_release(members->alloc, members);
 }

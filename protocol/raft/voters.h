@@ -20,31 +20,11 @@
 
 #include "protocol/ports.h"
 
-struct raft;
+struct rp_bridge;
 struct rp_members;
 
-struct rp_members_host {
-    void *context;
-    const struct rp_consensus_events *(*events)(void *context);
-    void (*route)(void *context, uint64_t raft_id, struct rp_view raft_address);
-    void (*finish)(void *context, struct rp_consensus_request *request, int error);
-    uint64_t (*leader_raft_id)(void *context); /* 0: unknown */
-    void (*send_aux)(void *context, uint64_t target_raft_id, struct rp_view bytes);
-};
-
-struct rp_members_params {
-    const struct rp_alloc *alloc;
-    struct rp_clock_port clock;
-    struct rp_members_host host;
-    struct raft *raft; /* borrowed; initialised before the first call but new and free */
-    uint32_t voter_max;
-    bool is_vote_by_join;
-    rp_time_ns election_timeout_ns;
-};
-
-/* Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int rp_members_new(const struct rp_members_params *params,
-                               struct rp_members **members_out);
+/* Returns NULL if memory is short. The bridge's library must be initialised before any call but the free. */
+struct rp_members *rp_members_new(struct rp_bridge *bridge);
 /* After the library was closed. NULL is fine. */
 void rp_members_free(struct rp_members *members);
 
@@ -75,9 +55,8 @@ void rp_members_departed(struct rp_members *members, uint64_t raft_id);
 void rp_members_returned(struct rp_members *members, uint64_t raft_id);
 /* RP_TIME_NEVER: not in this life. */
 rp_time_ns rp_members_last_heard(const struct rp_members *members, uint64_t raft_id);
+unsigned rp_members_voter_count(const struct rp_members *members);
 void rp_members_leader_changed(struct rp_members *members);
-/* Looks for something to do; cheap when there is nothing. Not from inside the library. */
-void rp_members_run(struct rp_members *members);
 /* Ends every request with RP_ERR_STOPPED and makes no change any more. */
 void rp_members_stop(struct rp_members *members);
 

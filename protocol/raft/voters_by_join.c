@@ -7,7 +7,7 @@
  * libraft does so only to a new one. */
 bool rp_members_renew(struct rp_members *members, uint64_t raft_id)
 {
-    const struct raft_server *server = members_server(members, raft_id);
+    const struct raft_server *server = rp_guards_server(members->raft, raft_id);
     if (!members->is_vote_by_join || server == NULL ||
         (server->role == RAFT_VOTER && !members_may_lose(members, raft_id))) {
         return false;

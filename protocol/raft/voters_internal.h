@@ -2,10 +2,8 @@
 #ifndef REPLISIM_PROTOCOL_RAFT_VOTERS_INTERNAL_H
 #define REPLISIM_PROTOCOL_RAFT_VOTERS_INTERNAL_H
 
-#include <raft.h>
-
+#include "protocol/raft/bridge_internal.h"
 #include "protocol/raft/contacts.h"
-#include "protocol/raft/voters.h"
 
 #define NAME_BYTES_MAX    256
 #define ADDRESS_BYTES_MAX 300
@@ -25,9 +23,7 @@ struct wish {
 };
 
 struct rp_members {
-    const struct rp_alloc *alloc;
-    struct rp_clock_port clock;
-    struct rp_members_host host;
+    struct rp_bridge *bridge;
     struct raft *raft;
     uint32_t voter_max;
     bool is_vote_by_join;
@@ -70,11 +66,7 @@ struct rp_members {
 /* voters.c */
 rp_time_ns members_now(const struct rp_members *members);
 bool members_lead(const struct rp_members *members);
-/* Returns NULL if the raft id is not in the configuration. */
-const struct raft_server *members_server(const struct rp_members *members, uint64_t raft_id);
-unsigned members_voter_count(const struct rp_members *members);
 void members_run_soon(struct rp_members *members);
-void members_finish(struct rp_members *members, struct rp_consensus_request *request, int error);
 /* Heard of lately, and not gone; ourselves always. */
 bool members_is_reachable(const struct rp_members *members, uint64_t raft_id);
 /* For how long nobody heard of it, since we lead. */

@@ -11,7 +11,7 @@
 static void send_kind(struct rp_members *members, uint64_t raft_id, enum rp_aux_kind kind)
 {
     uint8_t byte = (uint8_t)kind;
-    members->host.send_aux(members->host.context, raft_id, rp_view_make(&byte, 1));
+    rp_bridge_send_aux(members->bridge, raft_id, rp_view_make(&byte, 1));
 }
 
 bool members_asks_leave(const struct rp_members *members, const struct rp_contact *contact)
@@ -74,8 +74,8 @@ static void ask_when_due(struct rp_members *members)
  * and no change could make the set of voters safer. */
 static bool do_all_vote(const struct rp_members *members)
 {
-    const struct rp_consensus_events *events = members->host.events(members->host.context);
-    return members_voter_count(members) == members->raft->configuration.n &&
+    const struct rp_consensus_events *events = &members->bridge->events;
+    return rp_members_voter_count(members) == members->raft->configuration.n &&
            (events->expects_member == NULL || !events->expects_member(events->context));
 }
 
@@ -99,9 +99,9 @@ static bool do_all_stop(const struct rp_members *members, rp_time_ns since_ns)
  * may be cut off from one that still counts on its vote. */
 static bool is_waiting_useless(const struct rp_members *members)
 {
-    const struct raft_server *self = members_server(members, members->raft->id);
+    const struct raft_server *self = rp_guards_server(members->raft, members->raft->id);
     rp_time_ns timeout_ns = members->election_timeout_ns;
-    bool is_leaderless = members->host.leader_raft_id(members->host.context) == 0 &&
+    bool is_leaderless = rp_bridge_leader(members->bridge) == 0 &&
                          members_now(members) - members->leaderless_since_ns >= timeout_ns;
     if (self == NULL || self->role != RAFT_VOTER) {
         return is_leaderless || do_all_stop(members, 0);
@@ -111,7 +111,7 @@ static bool is_waiting_useless(const struct rp_members *members)
     }
     /* The whole cluster stops at once, with all the voters that it is configured to have. */
     rp_time_ns began_ns = members->leave_began_ns;
-    return members_voter_count(members) >= members->voter_max &&
+    return rp_members_voter_count(members) >= members->voter_max &&
            do_all_stop(members, began_ns > 2 * timeout_ns ? began_ns - 2 * timeout_ns : 0);
 }
 
@@ -120,7 +120,7 @@ void members_leave_end(struct rp_members *members, int error)
     struct rp_consensus_request *request = members->leave_request;
     members->leave_request = NULL;
     members->has_left = true;
-    members_finish(members, request, error);
+    rp_bridge_finish(members->bridge, request, error);
 }
 
 /* A leader hands over first, and then asks its successor. */
@@ -141,8 +141,8 @@ void members_pursue_leave(struct rp_members *members)
 
 void members_repeat_leave(struct rp_members *members)
 {
-    if (members->has_left && members->host.leader_raft_id(members->host.context) != 0) {
-        send_kind(members, members->host.leader_raft_id(members->host.context), RP_AUX_LEAVE_TAKEN);
+    if (members->has_left && rp_bridge_leader(members->bridge) != 0) {
+        send_kind(members, rp_bridge_leader(members->bridge), RP_AUX_LEAVE_TAKEN);
     }
 }
 
@@ -150,7 +150,7 @@ void rp_members_leave(struct rp_members *members, struct rp_consensus_request *r
                       rp_time_ns deadline_ns)
 {
     if (members->leave_request != NULL) {
-        members_finish(members, request, RP_ERR_BUSY);
+        rp_bridge_finish(members->bridge, request, RP_ERR_BUSY);
         return;
     }
     members->leave_request = request;
@@ -217,7 +217,7 @@ static bool knows_who_is_there(const struct rp_members *members)
 static bool make_room(struct rp_members *members, uint64_t raft_id)
 {
     const struct raft_configuration *configuration = &members->raft->configuration;
-    if (members_voter_count(members) <= fewest_voters(members)) {
+    if (rp_members_voter_count(members) <= fewest_voters(members)) {
         return false;
     }
     for (unsigned i = 0; i < configuration->n; i++) {
@@ -258,7 +258,7 @@ bool members_give_leave(struct rp_members *members)
 static void take_leave(struct rp_members *members, uint64_t source_raft_id)
 {
     if (members->leave_request != NULL && !members_lead(members) &&
-        members->host.leader_raft_id(members->host.context) == source_raft_id) {
+        rp_bridge_leader(members->bridge) == source_raft_id) {
         tell_all(members, RP_AUX_LEAVE_TAKEN);
         members_leave_end(members, 0);
     }

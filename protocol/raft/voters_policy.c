@@ -40,7 +40,7 @@ static unsigned role_order_of(struct rp_view role)
 bool members_describe(const struct rp_members *members, uint64_t raft_id,
                       struct rp_member *member_out, uint64_t *born_index_out)
 {
-    const struct rp_consensus_events *events = members->host.events(members->host.context);
+    const struct rp_consensus_events *events = &members->bridge->events;
     *member_out = (struct rp_member){.raft_id = raft_id};
     *born_index_out = 0;
     return events->describe_member != NULL &&
@@ -225,7 +225,7 @@ static uint64_t first_standby(const struct rp_members *members, bool is_to_be_se
 static bool may_shrink(const struct rp_members *members)
 {
     struct description first = {0};
-    unsigned voters = members_voter_count(members);
+    unsigned voters = rp_members_voter_count(members);
     return voters > members->voter_max ||
            (members_now(members) - members->stop_seen_ns >= members->election_timeout_ns &&
             (voters > SAFE_VOTER_COUNT || first_standby(members, false, &first) != 0));

@@ -58,7 +58,6 @@ static uint64_t heir_of(const struct rp_members *members)
 /* False: the library does not take it. */
 static bool ask_heir(struct rp_members *members, uint64_t heir)
 {
-    members->transfer.data = members;
     members->is_transfer_flying = true; /* it may end within the call */
     if (raft_transfer(members->raft, &members->transfer, heir, on_transferred) != 0) {
         members->is_transfer_flying = false;
@@ -81,7 +80,6 @@ static void on_level(struct raft_barrier *barrier, int status)
 
 static bool level_first(struct rp_members *members, uint64_t heir)
 {
-    members->barrier.data = members;
     members->heir_due = heir;
     members->is_levelling = true;
     members->is_transfer_flying = true;
@@ -126,7 +124,7 @@ void members_transfer_end(struct rp_members *members, int error)
 {
     struct rp_consensus_request *request = members->transfer_request;
     members->transfer_request = NULL;
-    members_finish(members, request, error);
+    rp_bridge_finish(members->bridge, request, error);
 }
 
 void members_pursue_transfer(struct rp_members *members)
@@ -154,7 +152,7 @@ void rp_members_transfer(struct rp_members *members, struct rp_consensus_request
                          rp_time_ns deadline_ns)
 {
     if (!members_lead(members) || members->transfer_request != NULL) {
-        members_finish(members, request, members_lead(members) ? RP_ERR_BUSY : 0);
+        rp_bridge_finish(members->bridge, request, members_lead(members) ? RP_ERR_BUSY : 0);
         return;
     }
     members->transfer_request = request;

@@ -44,7 +44,7 @@ struct host {
     struct real_store *store;
     struct rp_hasher *hasher;
     struct real_consensus *consensus;
-    struct real_lag *lag;
+    struct real_lag lag;
     struct real_failure_log refusals;
     struct real_join_progress_log milestones;
     struct rp_observer
@@ -74,9 +74,7 @@ static void write_log(void *state, enum rp_log_level level, struct rp_view text)
     struct host *host = state;
     const struct rp_log_port log = real_log_rate_limited_port(host->log);
     if (level == RP_LOG_ERROR) {
-        size_t length = text.length_bytes < sizeof host->last_error ? text.length_bytes
-                                                                    : sizeof host->last_error - 1;
-        (void)snprintf(host->last_error, sizeof host->last_error, "%.*s", (int)length,
+        (void)snprintf(host->last_error, sizeof host->last_error, "%.*s", (int)text.length_bytes,
                        (const char *)text.bytes);
     }
     log.write(log.state, level, text);
@@ -148,7 +146,7 @@ static void close_all_components(struct host *host)
         real_clock_close(host->clock);
     }
     rp_node_free(host->node);
-    real_lag_free(host->lag);
+    real_lag_clear(&host->lag);
     if (host->is_surrounded && host->spec->around.closed != NULL) {
         host->spec->around.closed(host->spec->around.context);
     }
@@ -257,7 +255,7 @@ static struct real_status_source status_source_of(const struct host *host)
     return (struct real_status_source){host->node,
                                        &host->config,
                                        host->spec->release,
-                                       host->lag,
+                                       &host->lag.metrics,
                                        real_consensus_bridge(host->consensus),
                                        port->status(port->state)};
 }
@@ -478,7 +476,7 @@ static int open_consensus(struct host *host)
     if (error != 0) {
         return report_invalid_address(host, "raft_bind_addr", host->config.raft_bind_addr, error);
     }
-    host->ports.consensus = real_consensus_port(host->consensus);
+    host->ports.consensus = rp_bridge_port(real_consensus_bridge(host->consensus));
     return rp_config_set_text(&host->config, rp_view_text("raft_advertise_addr"),
                               rp_view_text(real_consensus_address(host->consensus)), note);
 }
@@ -528,7 +526,7 @@ static void on_data_folder_refused_by_peer(struct host *host, const struct rp_ob
 static void dispatch_observation(void *context, const struct rp_observation *seen)
 {
     struct host *host = context;
-    rp_observe(real_lag_observer(host->lag), seen);
+    real_lag_observe(&host->lag, seen);
     real_failure_log_observe(&host->refusals, seen);
     real_join_progress_log_observe(&host->milestones, seen);
     if (seen->kind == RP_SEE_JOIN_END && seen->error == RP_ERR_UNSUPPORTED) {
@@ -583,14 +581,12 @@ static int start_node(struct host *host)
 static int open_node(struct host *host)
 {
     const struct real_host_spec *spec = host->spec;
-    int error = real_lag_new(spec->alloc, &host->node_ports.clock,
-                             rp_view_text(host->config.node_id), &host->lag);
-    if (error == 0) {
-        error = rp_entry_pool_new(spec->alloc, &host->pool);
-    }
+    int error = rp_entry_pool_new(spec->alloc, &host->pool);
     if (error != 0) {
         return error;
     }
+    real_lag_init(&host->lag, spec->alloc, &host->node_ports.clock,
+                  rp_view_text(host->config.node_id));
     host->refusals =
         (struct real_failure_log){.clock = host->node_ports.clock, .log = host->node_ports.log};
     host->observer = (struct rp_observer){host, dispatch_observation};
@@ -606,7 +602,8 @@ static int open_node(struct host *host)
                                      &host->ports.clock, &host->ports.consensus, host->ports.log);
         rp_node_guard_joins(host->node);
         real_net_set_event_handlers(host->net, net_events_of(host));
-        real_consensus_set_event_handlers(host->consensus, rp_node_consensus_events(host->node));
+        rp_bridge_bind(real_consensus_bridge(host->consensus),
+                       rp_node_consensus_events(host->node));
         error = start_node(host);
     }
     return error;

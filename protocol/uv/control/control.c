@@ -1,13 +1,16 @@
 #include "protocol/uv/control/control.h"
 
-#include <openssl/crypto.h>
 #include <stdio.h>
 
+#include "protocol/base/bytes.h"
 #include "protocol/base/error.h"
 #include "protocol/base/list.h"
 #include "protocol/limits.h"
-#include "protocol/uv/control/control_internal.h"
+#include "protocol/registration/partition.h"
+#include "protocol/uv/control/http.h"
 #include "protocol/uv/ports/log.h"
+#include "protocol/uv/ports/net.h"
+#include "protocol/wire/nonce_cache.h"
 
 #define ANSWER_BYTES_MAX (UINT32_C(16) << 20)
 #define NONCES_MAX       100000u
@@ -15,6 +18,46 @@
 #define FLUSH_PATH       "/flush/"
 #define DELETE_PATH      "/delete/"
 #define NEXT_PAGE        "/manifest?after="
+
+struct control_conn {
+    struct real_control *control;
+    rp_conn id;
+    struct rp_buffer head;         /* the received part of the request's head */
+    struct rp_buffer text;         /* the response, which `answer` points into */
+    struct rp_chunk answer;        /* the unsent part of the response */
+    struct control_upload *upload; /* frees itself; NULL if there is none */
+    rp_time_ns active_ns;          /* when bytes last moved */
+    struct control_conn *previous, *next;
+};
+
+/* A signed flush or delete request, from its HTTP header until its response. */
+struct control_upload {
+    struct real_control *control;
+    struct control_conn *conn; /* NULL once it has closed */
+    struct control_upload *previous, *next;
+    uint64_t length_bytes, written_bytes;
+    struct rp_hash *hash;
+    struct rp_chunk chunk; /* being written; owned reference */
+    struct rp_store_request call;
+    bool is_writing; /* `call` is in flight */
+    bool is_with_host;
+    int error; /* the error to report in the response */
+    struct real_request request;
+    char path[]; /* the request points to this copy */
+};
+
+struct real_control {
+    const struct rp_alloc *alloc;
+    struct real_control_options spec;
+    struct real_net *net;
+    struct rp_net_port port;
+    struct rp_nonce_cache *nonces;
+    struct rp_timer timer;
+    struct control_conn *conns;
+    struct control_upload *uploads;
+};
+
+static void abandon_upload(struct control_upload *upload);
 
 /* ---- Connections ------------------------------------------------------------------------------- */
 
@@ -33,7 +76,7 @@ static void free_connection(struct control_conn *conn)
     struct real_control *control = conn->control;
     RP_LIST_REMOVE(control->conns, conn);
     if (conn->upload != NULL) {
-        control_upload_on_disconnect(conn->upload);
+        abandon_upload(conn->upload);
     }
     rp_block_release(conn->answer.block);
     rp_buffer_clear(&conn->head);
@@ -112,8 +155,9 @@ static void send_rest_of_response(struct control_conn *conn)
     }
 }
 
-void control_send_response(struct control_conn *conn, unsigned status, const char *type,
-                           struct rp_view body)
+/* Sends the HTTP response and closes the connection. */
+static void send_response(struct control_conn *conn, unsigned status, const char *type,
+                          struct rp_view body)
 {
     struct rp_buffer text;
     rp_buffer_init(&text, conn->control->alloc, ANSWER_BYTES_MAX + 256);
@@ -144,12 +188,275 @@ static void log_refusal(const struct control_conn *conn, const char *cause)
     }
 }
 
-void control_send_error(struct control_conn *conn, unsigned status, const char *text)
+/* Answers with the body {"error":"..."}. */
+static void send_error(struct control_conn *conn, unsigned status, const char *text)
 {
     char body[256];
     log_refusal(conn, text);
     int length = snprintf(body, sizeof body, "{\"error\":\"%s\"}\n", text);
-    control_send_response(conn, status, "application/json", rp_view_make(body, (size_t)length));
+    send_response(conn, status, "application/json", rp_view_make(body, (size_t)length));
+}
+
+/* ---- Uploads ------------------------------------------------------------------------------------ */
+
+/* The body of a flush goes straight into a staging object of the store, which the node publishes, so a file needs its
+ * size on the disk once. A deletion has no body and writes no file. */
+
+/* The HTTP status for each error. A client may repeat a request after 503. */
+static const struct {
+    int error;
+    unsigned status;
+    const char *text; /* NULL selects the error's own text */
+} REFUSALS[] = {
+    {RP_ERR_AUTH, 400, "the body does not match the signature"},
+    {RP_ERR_INVALID, 400, "the path is too long, or cannot be stored on this disk"},
+    {RP_ERR_NOT_FOUND, 404, "the path is not in the manifest"},
+    {RP_ERR_OVERTAKEN, 409, "this request was sent before, and has taken effect"},
+    {RP_ERR_NO_LEADER, 503, "the node has no leader, or the leader does not answer"},
+    {RP_ERR_TIMEOUT, 503, "the leader has not confirmed a change of this path in time"},
+    {RP_ERR_FULL, 503,
+     "the node is checking its data folder, or too many files are waiting to be registered"},
+    {RP_ERR_BUSY, 503, "the node is freeing space, or is receiving the same request"},
+    {RP_ERR_STOPPED, 503, "the node is stopping"},
+    {RP_ERR_IO, 500, "I/O error on the node's volume: its log names the file and the cause"},
+    {RP_ERR_NO_SPACE, 507, NULL},
+};
+
+static void respond_with_error(struct control_conn *conn, int error)
+{
+    unsigned status = 500;
+    const char *text = NULL;
+    for (size_t row = 0; row < sizeof REFUSALS / sizeof REFUSALS[0]; row += 1) {
+        if (REFUSALS[row].error == error) {
+            status = REFUSALS[row].status;
+            text = REFUSALS[row].text;
+        }
+    }
+    send_error(conn, status, text != NULL ? text : rp_strerror(error));
+}
+
+/* Frees the upload without calling a port. */
+static void free_upload(struct control_upload *upload)
+{
+    struct real_control *control = upload->control;
+    RP_LIST_REMOVE(control->uploads, upload);
+    if (upload->conn != NULL) {
+        upload->conn->upload = NULL;
+    }
+    rp_block_release(upload->chunk.block);
+    rp_hash_close(upload->hash);
+    rp_release(control->alloc, upload);
+}
+
+static void respond_and_free_upload(struct control_upload *upload)
+{
+    struct control_conn *conn = upload->conn;
+    const struct real_request *request = &upload->request;
+    const int error = upload->error;
+    char body[160] = "{\"deleted\":true}\n";
+    if (!request->is_delete) {
+        (void)snprintf(body, sizeof body,
+                       "{\"sha256\":\"%.*s\",\"size_bytes\":%llu,\"replaced\":%s}\n", RP_SHA256_HEX,
+                       request->file.sha256, (unsigned long long)upload->length_bytes,
+                       request->has_found_file ? "true" : "false");
+    }
+    free_upload(upload);
+    if (conn != NULL && error != 0) {
+        respond_with_error(conn, error);
+    } else if (conn != NULL) {
+        send_response(conn, 200, "application/json", rp_view_text(body));
+    }
+}
+
+static struct rp_store_request *begin_store_request(struct control_upload *upload,
+                                                    void (*done)(struct rp_store_request *call,
+                                                                 int error))
+{
+    upload->is_writing = true;
+    upload->call = (struct rp_store_request){.done = done, .context = upload, .hash = upload->hash};
+    return &upload->call;
+}
+
+static void on_staging_file_discarded(struct rp_store_request *call, int error)
+{
+    (void)error;
+    respond_and_free_upload(call->context);
+}
+
+/* Responds, after removing from the disk any body that the node has not taken. */
+static void discard_staged_and_respond(struct control_upload *upload, int error)
+{
+    const struct rp_store_port *store = &upload->control->spec.store;
+    upload->error = error;
+    if (upload->request.file.staged == 0) {
+        respond_and_free_upload(upload);
+        return;
+    }
+    store->stage_discard(store->state, begin_store_request(upload, on_staging_file_discarded),
+                         upload->request.file.staged);
+}
+
+/* ---- The body of an upload ---------------------------------------------------------------------- */
+
+static void on_request_done(struct real_request *request, int error)
+{
+    discard_staged_and_respond(request->context, error);
+}
+
+static void verify_hash_and_submit(struct control_upload *upload)
+{
+    const struct real_control_callbacks *host = &upload->control->spec.host;
+    char sha256[RP_SHA256_HEX];
+    rp_hash_finish(upload->hash, sha256);
+    if (memcmp(upload->request.file.sha256, sha256, RP_SHA256_HEX) != 0) {
+        discard_staged_and_respond(upload, RP_ERR_AUTH);
+        return;
+    }
+    upload->is_with_host = true;
+    host->run(host->context, &upload->request);
+}
+
+static void on_body_chunk_written(struct rp_store_request *call, int error);
+
+/* Continues after a store call: writes more, submits the complete body, resumes reading, or fails the upload. */
+static void continue_upload(struct control_upload *upload, int error)
+{
+    struct real_control *control = upload->control;
+    const struct rp_store_port *store = &control->spec.store;
+    upload->is_writing = false;
+    if ((error == RP_ERR_NO_SPACE || error == RP_ERR_IO) &&
+        control->spec.host.write_failed(control->spec.host.context, error, upload->length_bytes)) {
+        discard_staged_and_respond(upload, RP_ERR_BUSY);
+    } else if (error != 0 || upload->conn == NULL) {
+        discard_staged_and_respond(upload, error);
+    } else if (upload->chunk.length_bytes > 0) {
+        store->stage_write(store->state, begin_store_request(upload, on_body_chunk_written),
+                           upload->request.file.staged, upload->chunk);
+    } else if (upload->written_bytes == upload->length_bytes) {
+        verify_hash_and_submit(upload);
+    } else {
+        rp_block_release(upload->chunk.block);
+        upload->chunk = (struct rp_chunk){.block = NULL};
+        upload->conn->active_ns = control->spec.clock.now_ns(control->spec.clock.state);
+        control->port.pause(control->port.state, upload->conn->id, false);
+    }
+}
+
+static void on_body_chunk_written(struct rp_store_request *call, int error)
+{
+    struct control_upload *upload = call->context;
+    size_t taken_bytes = error == 0 ? call->taken_bytes : 0;
+    rp_hash_update(upload->hash, rp_chunk_slice(upload->chunk, 0, taken_bytes));
+    upload->written_bytes += taken_bytes;
+    upload->chunk =
+        rp_chunk_slice(upload->chunk, taken_bytes, upload->chunk.length_bytes - taken_bytes);
+    continue_upload(upload, error);
+}
+
+static void on_staging_file_opened(struct rp_store_request *call, int error)
+{
+    struct control_upload *upload = call->context;
+    upload->request.file.staged = error == 0 ? call->handle : 0;
+    continue_upload(upload, error);
+}
+
+/* Takes a piece of the body; the connection is paused until it is written. */
+static void receive_body(struct control_upload *upload, struct rp_chunk chunk)
+{
+    struct control_conn *conn = upload->conn;
+    uint64_t left = upload->length_bytes - upload->written_bytes;
+    if (upload->chunk.block != NULL || upload->error != 0 || left == 0) {
+        return; /* bytes after the body, or after a failure */
+    }
+    upload->chunk =
+        rp_chunk_slice(chunk, 0, chunk.length_bytes < left ? chunk.length_bytes : (size_t)left);
+    (void)rp_block_retain(chunk.block);
+    conn->control->port.pause(conn->control->port.state, conn->id, true);
+    if (!upload->is_writing) {
+        continue_upload(upload, 0);
+    }
+}
+
+/* Drops an upload whose connection is gone, unless it was already submitted to the node. */
+static void abandon_upload(struct control_upload *upload)
+{
+    upload->conn = NULL;
+    if (!upload->is_writing && !upload->is_with_host) {
+        discard_staged_and_respond(upload, RP_ERR_CLOSED);
+    }
+}
+
+/* ---- The head of an upload ---------------------------------------------------------------------- */
+
+static struct control_upload *new_upload(struct control_conn *conn, struct rp_view path,
+                                         const struct real_control_signed_fields *order,
+                                         bool is_delete)
+{
+    struct real_control *control = conn->control;
+    const struct rp_hash_port *hash = &control->spec.hash;
+    struct rp_partition partition = {0};
+    struct control_upload *upload =
+        rp_allocate_zeroed(control->alloc, sizeof *upload + path.length_bytes);
+    if (upload == NULL || hash->open(hash->state, &upload->hash) != 0) {
+        rp_release(control->alloc, upload);
+        return NULL;
+    }
+    rp_hash_begin(upload->hash);
+    memcpy(upload->path, path.bytes, path.length_bytes);
+    path = rp_view_make(upload->path, path.length_bytes);
+    (void)rp_partition_parse_path(path, &partition);
+    upload->request = (struct real_request){.done = on_request_done,
+                                            .context = upload,
+                                            .is_delete = is_delete,
+                                            .file = {.path = path,
+                                                     .database = partition.database,
+                                                     .measurement = partition.measurement,
+                                                     .partition_time = partition.time,
+                                                     .size_bytes = order->length_bytes,
+                                                     .has_sha256 = true,
+                                                     .request_id = real_control_request_id(order)}};
+    memcpy(upload->request.file.sha256, order->sha256.bytes, RP_SHA256_HEX);
+    upload->control = control;
+    upload->conn = conn;
+    upload->length_bytes = order->length_bytes;
+    RP_LIST_ADD(control->uploads, upload);
+    conn->upload = upload;
+    return upload;
+}
+
+/* Begins a request whose signature is valid. Returns false if no body is expected; the connection may be gone then. */
+static bool begin_upload(struct control_conn *conn, struct rp_view path,
+                         const struct real_control_signed_fields *order, bool is_delete)
+{
+    const struct rp_store_port *store = &conn->control->spec.store;
+    /* behaviour.md 3: the leader refuses a reader's commands. */
+    if (conn->control->spec.is_reader) {
+        send_error(conn, 403,
+                   is_delete ? "this node is a reader: send the deletion to a writer"
+                             : "this node is a reader: send the file to a writer");
+        return false;
+    }
+    const char *defect = !is_delete                ? real_request_check_path(path)
+                         : order->length_bytes > 0 ? "a deletion must not have a body"
+                                                   : NULL;
+    if (defect != NULL) {
+        send_error(conn, 400, defect);
+        return false;
+    }
+    struct control_upload *upload = new_upload(conn, path, order, is_delete);
+    if (upload == NULL) {
+        respond_with_error(conn, RP_ERR_NOMEM);
+        return false;
+    }
+    if (is_delete) {
+        verify_hash_and_submit(upload);
+        return false;
+    }
+    /* Name the staging file after the request's nonce, not the file's hash: a pull of the same version may be using the
+     * staging file that is named after the hash. */
+    store->stage_open(store->state, begin_store_request(upload, on_staging_file_opened), path,
+                      order->nonce, RP_STAGE_TRUNCATE);
+    return order->length_bytes > 0;
 }
 
 /* ---- Requests ---------------------------------------------------------------------------------- */
@@ -160,23 +467,23 @@ static void respond_with_callback_output(struct control_conn *conn,
 {
     int error = write(conn->control->spec.host.context, &conn->text);
     if (error != 0) {
-        control_send_error(conn, 500, rp_strerror(error));
+        send_error(conn, 500, rp_strerror(error));
         return;
     }
-    control_send_response(conn, 200, type, rp_buffer_view(&conn->text));
+    send_response(conn, 200, type, rp_buffer_view(&conn->text));
 }
 
 static void answer_readiness(struct control_conn *conn, bool is_ready)
 {
-    control_send_response(conn, is_ready ? 200 : 503, "text/plain",
-                          rp_view_text(is_ready ? "ready\n" : "not ready\n"));
+    send_response(conn, is_ready ? 200 : 503, "text/plain",
+                  rp_view_text(is_ready ? "ready\n" : "not ready\n"));
 }
 
 static void handle_get_request(struct control_conn *conn, struct rp_view target)
 {
     const struct real_control_callbacks *host = &conn->control->spec.host;
     if (rp_view_is(target, "/healthz") || rp_view_is(target, "/health")) {
-        control_send_response(conn, 200, "text/plain", rp_view_text("ok\n"));
+        send_response(conn, 200, "text/plain", rp_view_text("ok\n"));
     } else if (rp_view_is(target, "/readyz")) {
         answer_readiness(conn, host->is_ready(host->context));
     } else if (rp_view_is(target, "/ready")) {
@@ -186,8 +493,8 @@ static void handle_get_request(struct control_conn *conn, struct rp_view target)
     } else if (rp_view_is(target, "/status")) {
         respond_with_callback_output(conn, host->write_status, "application/json");
     } else {
-        control_send_error(
-            conn, 404, "not found: use /healthz, /readyz, /health, /ready, /metrics or /status");
+        send_error(conn, 404,
+                   "not found: use /healthz, /readyz, /health, /ready, /metrics or /status");
     }
 }
 
@@ -234,17 +541,6 @@ static const char *authorization_error(struct control_conn *conn, const struct r
                : "this request was sent before";
 }
 
-static void send_100_continue(struct control_conn *conn)
-{
-    struct rp_net_port *port = &conn->control->port;
-    struct rp_block *block = NULL;
-    if (rp_block_copy(conn->control->alloc, rp_view_text(REAL_HTTP_CONTINUE), &block) == 0) {
-        (void)port->send(port->state, conn->id,
-                         rp_chunk_of(block)); /* the send buffer is still empty, so this fits */
-        rp_block_release(block);
-    }
-}
-
 static void handle_signed_request(struct control_conn *conn, const struct real_http_head *head)
 {
     struct real_control_signed_fields order;
@@ -252,19 +548,19 @@ static void handle_signed_request(struct control_conn *conn, const struct real_h
     size_t prefix = strlen(is_delete ? DELETE_PATH : FLUSH_PATH);
     const char *reason = authorization_error(conn, head, &order);
     if (reason != NULL) {
-        control_send_error(conn, 403, reason);
+        send_error(conn, 403, reason);
         return;
     }
-    struct rp_view target =
-        rp_view_make(head->target.bytes + prefix, head->target.length_bytes - prefix);
-    if (real_http_percent_decode(target, &conn->text) != 0) {
-        control_send_error(conn, 400, "invalid percent-encoding in the path");
+    if (real_http_percent_decode(rp_view_skip(head->target, prefix), &conn->text) != 0) {
+        send_error(conn, 400, "invalid percent-encoding in the path");
         return;
     }
-    if (control_upload_begin(conn, rp_buffer_view(&conn->text), &order, is_delete)) {
+    if (begin_upload(conn, rp_buffer_view(&conn->text), &order, is_delete)) {
         conn->upload->request.skips_barrier = head->skips_barrier;
         if (head->is_awaited) {
-            send_100_continue(conn);
+            /* The send buffer is still empty, so this fits. */
+            (void)real_net_send_copy(conn->control->alloc, &conn->control->port, conn->id,
+                                     rp_view_text(REAL_HTTP_CONTINUE));
         }
     }
 }
@@ -287,13 +583,12 @@ static void send_manifest_page(struct control_conn *conn, struct rp_view target)
     const size_t prefix = begins_with(target, NEXT_PAGE) ? strlen(NEXT_PAGE) : target.length_bytes;
     struct rp_buffer after;
     rp_buffer_init(&after, conn->control->alloc, REAL_HTTP_HEAD_BYTES_MAX);
-    if (real_http_percent_decode(rp_view_make(target.bytes + prefix, target.length_bytes - prefix),
-                                 &after) != 0) {
-        control_send_error(conn, 400, "invalid percent-encoding in the path");
+    if (real_http_percent_decode(rp_view_skip(target, prefix), &after) != 0) {
+        send_error(conn, 400, "invalid percent-encoding in the path");
     } else if (host->write_manifest(host->context, rp_buffer_view(&after), &conn->text) != 0) {
-        control_send_error(conn, 500, "out of memory");
+        send_error(conn, 500, "out of memory");
     } else {
-        control_send_response(conn, 200, "application/json", rp_buffer_view(&conn->text));
+        send_response(conn, 200, "application/json", rp_buffer_view(&conn->text));
     }
     rp_buffer_clear(&after);
 }
@@ -304,12 +599,12 @@ static void handle_manifest_or_scrub(struct control_conn *conn, const struct rea
     struct real_control_signed_fields order;
     const char *reason = authorization_error(conn, head, &order);
     if (reason != NULL) {
-        control_send_error(conn, 403, reason);
+        send_error(conn, 403, reason);
     } else if (is_read_only(head)) {
         send_manifest_page(conn, head->target);
     } else {
         host->scrub(host->context);
-        control_send_response(conn, 200, "application/json", rp_view_text("{}\n"));
+        send_response(conn, 200, "application/json", rp_view_text("{}\n"));
     }
 }
 
@@ -321,12 +616,12 @@ static void dispatch_request(struct control_conn *conn, const struct real_http_h
     } else if (is_read_only(head)) {
         handle_get_request(conn, head->path);
     } else if (is_upload_limit_reached(conn->control)) {
-        control_send_error(conn, 503, "too many concurrent uploads");
+        send_error(conn, 503, "too many concurrent uploads");
     } else if (rp_view_is(head->method, "POST") &&
                (begins_with(head->target, FLUSH_PATH) || begins_with(head->target, DELETE_PATH))) {
         handle_signed_request(conn, head);
     } else {
-        control_send_error(conn, 405, "use GET, or POST to /flush/PATH, /delete/PATH or /scrub");
+        send_error(conn, 405, "use GET, or POST to /flush/PATH, /delete/PATH or /scrub");
     }
 }
 
@@ -345,17 +640,14 @@ static void receive_request_head(struct control_conn *conn, struct rp_chunk chun
     switch (real_http_parse_head(rp_buffer_view(&conn->head), &head)) {
     case REAL_HTTP_MORE: return;
     case REAL_HTTP_READY: dispatch_request(conn, &head); break;
-    case REAL_HTTP_BAD: control_send_error(conn, 400, "this is not an HTTP/1.x request"); return;
-    case REAL_HTTP_TOO_LARGE: control_send_error(conn, 431, "the header is too long"); return;
-    case REAL_HTTP_NO_LENGTH:
-        control_send_error(conn, 411, "the body needs a Content-Length");
-        return;
+    case REAL_HTTP_BAD: send_error(conn, 400, "this is not an HTTP/1.x request"); return;
+    case REAL_HTTP_TOO_LARGE: send_error(conn, 431, "the header is too long"); return;
+    case REAL_HTTP_NO_LENGTH: send_error(conn, 411, "the body needs a Content-Length"); return;
     }
     conn = find_connection(control, id); /* the connection may have been closed by now */
     size_t begun = head.head_bytes - former;
     if (conn != NULL && conn->upload != NULL && chunk.length_bytes > begun) {
-        control_upload_receive_chunk(conn->upload,
-                                     rp_chunk_slice(chunk, begun, chunk.length_bytes - begun));
+        receive_body(conn->upload, rp_chunk_slice(chunk, begun, chunk.length_bytes - begun));
     }
 }
 
@@ -368,7 +660,7 @@ static void on_received(void *context, rp_conn id, struct rp_chunk chunk)
     }
     conn->active_ns = control->spec.clock.now_ns(control->spec.clock.state);
     if (conn->upload != NULL) {
-        control_upload_receive_chunk(conn->upload, chunk);
+        receive_body(conn->upload, chunk);
     } else if (conn->answer.length_bytes == 0) {
         receive_request_head(conn, chunk);
     }
@@ -401,48 +693,6 @@ static void on_connection_ended(void *context, rp_conn id, int error)
 
 /* ---- Creation and shutdown --------------------------------------------------------------------- */
 
-static void free_control(struct real_control *control)
-{
-    if (control->secret != NULL) {
-        OPENSSL_cleanse(control->secret, control->spec.secret.length_bytes);
-    }
-    if (control->second_secret != NULL) {
-        OPENSSL_cleanse(control->second_secret, control->spec.second_secret.length_bytes);
-    }
-    rp_nonce_cache_free(control->nonces);
-    rp_release(control->alloc, control->second_secret);
-    rp_release(control->alloc, control->secret);
-    rp_release(control->alloc, control->cluster_name);
-    rp_release(control->alloc, control);
-}
-
-static char *copy_to_owned_string(const struct rp_alloc *alloc, struct rp_view *text)
-{
-    char *bytes = rp_allocate(alloc, text->length_bytes + 1);
-    if (bytes != NULL) {
-        rp_view_copy(bytes, *text);
-        bytes[text->length_bytes] = '\0';
-        *text = rp_view_make(bytes, text->length_bytes);
-    }
-    return bytes;
-}
-
-static int init_secrets_and_network(struct real_control *control)
-{
-    struct real_control_options *spec = &control->spec;
-    control->secret = copy_to_owned_string(control->alloc, &spec->secret);
-    control->second_secret = copy_to_owned_string(control->alloc, &spec->second_secret);
-    control->cluster_name = copy_to_owned_string(control->alloc, &spec->cluster_name);
-    if (control->secret == NULL || control->second_secret == NULL ||
-        control->cluster_name == NULL) {
-        return RP_ERR_NOMEM;
-    }
-    const struct real_net_spec net = {.listen_address = spec->address, .log = spec->log};
-    int error = rp_nonce_cache_new(rp_release_traits(RP_RELEASE_CURRENT), control->alloc,
-                                   NONCES_MAX, &control->nonces);
-    return error != 0 ? error : real_net_new(control->alloc, control->loop, &net, &control->net);
-}
-
 int real_control_new(const struct rp_alloc *alloc, uv_loop_t *loop,
                      const struct real_control_options *spec, struct real_control **control_out)
 {
@@ -451,11 +701,12 @@ int real_control_new(const struct rp_alloc *alloc, uv_loop_t *loop,
         return RP_ERR_NOMEM;
     }
     control->alloc = alloc;
-    control->loop = loop;
     control->spec = *spec;
-    control->timer.fire = on_idle_check_timer;
-    control->timer.context = control;
-    int error = init_secrets_and_network(control);
+    control->timer = (struct rp_timer){.fire = on_idle_check_timer, .context = control};
+    const struct real_net_spec net = {.listen_address = spec->address, .log = spec->log};
+    int error = rp_nonce_cache_new(rp_release_traits(RP_RELEASE_CURRENT), alloc, NONCES_MAX,
+                                   &control->nonces);
+    error = error != 0 ? error : real_net_new(alloc, loop, &net, &control->net);
     if (error == 0) {
         const struct rp_net_events events = {.context = control,
                                              .accepted = on_accepted,
@@ -482,7 +733,7 @@ unsigned real_control_listen_port(const struct real_control *control)
 void real_control_close(struct real_control *control)
 {
     while (control->uploads != NULL) {
-        control_upload_free(control->uploads);
+        free_upload(control->uploads);
     }
     while (control->conns != NULL) {
         abort_connection(control->conns);
@@ -491,5 +742,6 @@ void real_control_close(struct real_control *control)
         real_net_close(control->net);
     }
     control->spec.clock.disarm(control->spec.clock.state, &control->timer);
-    free_control(control);
+    rp_nonce_cache_free(control->nonces);
+    rp_release(control->alloc, control);
 }

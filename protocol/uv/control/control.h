@@ -47,8 +47,8 @@ struct real_control_callbacks {
 
 struct real_control_options {
     struct rp_view address;              /* "host:port", copied; port 0: any */
-    struct rp_view secret, cluster_name; /* copied */
-    struct rp_view second_secret;        /* copied; also accepted; may be empty */
+    struct rp_view secret, cluster_name; /* borrowed */
+    struct rp_view second_secret;        /* borrowed; also accepted; may be empty */
     struct real_control_callbacks host;  /* copied */
     bool is_reader;                      /* a reader refuses flushes and deletions */
     struct rp_store_port store;          /* the node's store */

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <strings.h>
 
+#include "protocol/base/bytes.h"
 #include "protocol/base/error.h"
 
 /* ---- Requests ---------------------------------------------------------------------------------- */
@@ -15,7 +16,7 @@ static struct rp_view consume_word(struct rp_view *rest)
     size_t length = blank == NULL ? rest->length_bytes : (size_t)(blank - rest->bytes);
     struct rp_view word = rp_view_make(rest->bytes, length);
     length += blank == NULL ? 0 : 1;
-    *rest = rp_view_make(rest->bytes + length, rest->length_bytes - length);
+    *rest = rp_view_skip(*rest, length);
     return word;
 }
 
@@ -28,7 +29,7 @@ static bool equals_ignoring_case(struct rp_view text, const char *name)
 static struct rp_view trim_whitespace(struct rp_view text)
 {
     while (text.length_bytes > 0 && (text.bytes[0] == ' ' || text.bytes[0] == '\t')) {
-        text = rp_view_make(text.bytes + 1, text.length_bytes - 1);
+        text = rp_view_skip(text, 1);
     }
     while (text.length_bytes > 0 && (text.bytes[text.length_bytes - 1] == ' ' ||
                                      text.bytes[text.length_bytes - 1] == '\t')) {
@@ -59,8 +60,7 @@ static enum real_http_verdict parse_header_field(struct rp_view line, struct rea
         return REAL_HTTP_BAD;
     }
     struct rp_view name = rp_view_make(line.bytes, (size_t)(colon - line.bytes));
-    struct rp_view value =
-        trim_whitespace(rp_view_make(colon + 1, line.length_bytes - name.length_bytes - 1));
+    struct rp_view value = trim_whitespace(rp_view_skip(line, name.length_bytes + 1));
     if (equals_ignoring_case(name, "content-length")) {
         uint64_t former = head->length_bytes;
         bool is_read = parse_content_length(value, &head->length_bytes);
@@ -83,6 +83,9 @@ static enum real_http_verdict parse_header_field(struct rp_view line, struct rea
 /* Consumes a line and returns it without its line end. Returns false if no line is complete. */
 static bool consume_line(struct rp_view bytes, size_t *at, struct rp_view *line_out)
 {
+    if (*at == bytes.length_bytes) {
+        return false;
+    }
     const uint8_t *begin = bytes.bytes + *at;
     const uint8_t *end = memchr(begin, '\n', bytes.length_bytes - *at);
     if (end == NULL) {
@@ -105,9 +108,7 @@ static struct rp_view strip_scheme_and_host(struct rp_view target)
         equals_ignoring_case(rp_view_make(target.bytes, scheme_bytes), "http://")) {
         slash = memchr(target.bytes + scheme_bytes, '/', target.length_bytes - scheme_bytes);
     }
-    return slash == NULL
-               ? target
-               : rp_view_make(slash, target.length_bytes - (size_t)(slash - target.bytes));
+    return slash == NULL ? target : rp_view_skip(target, (size_t)(slash - target.bytes));
 }
 
 static struct rp_view path_without_query(struct rp_view target)
@@ -129,42 +130,26 @@ static enum real_http_verdict parse_request_line(struct rp_view line, struct rea
     return is_right ? REAL_HTTP_READY : REAL_HTTP_BAD;
 }
 
-static enum real_http_verdict incomplete_head_status(struct rp_view bytes)
-{
-    return bytes.length_bytes >= REAL_HTTP_HEAD_BYTES_MAX ? REAL_HTTP_TOO_LARGE : REAL_HTTP_MORE;
-}
-
 enum real_http_verdict real_http_parse_head(struct rp_view bytes, struct real_http_head *head_out)
 {
     struct rp_view line;
     bool has_length = false;
     *head_out = (struct real_http_head){.head_bytes = 0};
-    if (bytes.length_bytes == 0 || !consume_line(bytes, &head_out->head_bytes, &line)) {
-        return incomplete_head_status(bytes);
-    }
-    enum real_http_verdict verdict = parse_request_line(line, head_out);
-    while (verdict == REAL_HTTP_READY) {
-        if (head_out->head_bytes == bytes.length_bytes ||
-            !consume_line(bytes, &head_out->head_bytes, &line)) {
-            return incomplete_head_status(bytes);
+    for (bool is_first = true; consume_line(bytes, &head_out->head_bytes, &line);
+         is_first = false) {
+        if (!is_first && line.length_bytes == 0) {
+            return REAL_HTTP_READY;
         }
-        if (line.length_bytes == 0) {
-            break;
+        enum real_http_verdict verdict = is_first ? parse_request_line(line, head_out)
+                                                  : parse_header_field(line, head_out, &has_length);
+        if (verdict != REAL_HTTP_READY) {
+            return verdict;
         }
-        verdict = parse_header_field(line, head_out, &has_length);
     }
-    return verdict;
+    return bytes.length_bytes >= REAL_HTTP_HEAD_BYTES_MAX ? REAL_HTTP_TOO_LARGE : REAL_HTTP_MORE;
 }
 
 /* ---- Texts ------------------------------------------------------------------------------------- */
-
-static int hex_digit(uint8_t byte)
-{
-    int lower = byte | 0x20;
-    return byte >= '0' && byte <= '9'     ? byte - '0'
-           : lower >= 'a' && lower <= 'f' ? lower - 'a' + 10
-                                          : -1;
-}
 
 int real_http_percent_decode(struct rp_view text, struct rp_buffer *out)
 {
@@ -172,12 +157,12 @@ int real_http_percent_decode(struct rp_view text, struct rp_buffer *out)
     for (size_t index = 0; index < text.length_bytes && error == 0; index += 1) {
         uint8_t byte = text.bytes[index];
         if (byte == '%') {
-            int high = index + 2 < text.length_bytes ? hex_digit(text.bytes[index + 1]) : -1;
-            int low = high < 0 ? -1 : hex_digit(text.bytes[index + 2]);
-            if (low < 0) {
+            if (index + 2 >= text.length_bytes || rp_hex_value(text.bytes[index + 1]) > 15 ||
+                rp_hex_value(text.bytes[index + 2]) > 15) {
                 return RP_ERR_SYNTAX;
             }
-            byte = (uint8_t)(high << 4 | low);
+            byte = (uint8_t)(rp_hex_value(text.bytes[index + 1]) << 4 |
+                             rp_hex_value(text.bytes[index + 2]));
             index += 2;
         }
         error = rp_buffer_append_byte(out, byte);

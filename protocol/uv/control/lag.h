@@ -6,6 +6,7 @@
 #ifndef REPLISIM_PROTOCOL_UV_CONTROL_LAG_H
 #define REPLISIM_PROTOCOL_UV_CONTROL_LAG_H
 
+#include "protocol/base/table.h"
 #include "protocol/observe.h"
 #include "protocol/ports.h"
 
@@ -19,13 +20,19 @@ struct real_lag_metrics {
 };
 extern const double REAL_LAG_BOUNDS_S[REAL_LAG_BOUND_COUNT];
 
-struct real_lag;
+struct real_lag {
+    struct rp_clock_port clock;
+    struct rp_view node_id; /* borrowed */
+    int64_t born_unix_ns;
+    struct rp_table owed; /* the awaited files by path; owned */
+    struct real_lag_metrics metrics;
+};
 
-/* Starts measuring now. `node_id` is borrowed. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int real_lag_new(const struct rp_alloc *alloc, const struct rp_clock_port *clock,
-                             struct rp_view node_id, struct real_lag **lag_out);
-const struct rp_observer *real_lag_observer(const struct real_lag *lag);
-const struct real_lag_metrics *real_lag_metrics(const struct real_lag *lag);
-void real_lag_free(struct real_lag *lag); /* call it after freeing the node */
+/* Starts measuring now. */
+void real_lag_init(struct real_lag *lag, const struct rp_alloc *alloc,
+                   const struct rp_clock_port *clock, struct rp_view node_id);
+/* Call this with every observation of the node. */
+void real_lag_observe(struct real_lag *lag, const struct rp_observation *seen);
+void real_lag_clear(struct real_lag *lag); /* a zeroed struct is allowed */
 
 #endif

@@ -59,11 +59,9 @@ static void write_gauge(struct text_writer *writer, const char *name, const char
 static void write_counter(struct text_writer *writer, const char *name, const char *help,
                           uint64_t value)
 {
-    print(
-        writer,
-        "# HELP replisim_%s_total %s\n# TYPE replisim_%s_total counter\nreplisim_%s_total %" PRIu64
-        "\n",
-        name, help, name, name, value);
+    char full[80];
+    (void)snprintf(full, sizeof full, "%s_total", name);
+    write_metric(writer, "counter", full, help, value);
 }
 
 /* The rows follow the order of RP_PULL_COUNTER_TABLE. */
@@ -180,10 +178,10 @@ int real_metrics_write(const struct real_status_source *subject, struct rp_buffe
     write_counter(&writer, "queries_refused", "queries refused during catch-up",
                   seen.query_refused_count);
     write_pull_metrics(&writer, &seen.puller);
-    write_lag_histogram(&writer, real_lag_metrics(subject->lag));
+    write_lag_histogram(&writer, subject->lag);
     write_counter(&writer, "refilled",
                   "files fetched that predate this process or that it had lost",
-                  real_lag_metrics(subject->lag)->refill_count);
+                  subject->lag->refill_count);
     return writer.error;
 }
 
@@ -249,13 +247,6 @@ static void write_manifest(struct text_writer *writer, const struct real_status_
     print(writer, "]");
 }
 
-static void write_last_log_position(struct text_writer *writer, struct rp_log_end end)
-{
-    print(writer,
-          ",\"log\":{\"generation\":%" PRIu64 ",\"term\":%" PRIu64 ",\"index\":%" PRIu64 "}",
-          rp_generation_of_index(end.index), end.term, end.index);
-}
-
 static void write_leader_and_primary(struct text_writer *writer,
                                      const struct real_status_source *subject,
                                      const struct rp_manifest *manifest)
@@ -289,7 +280,7 @@ int real_status_write(const struct real_status_source *subject, struct rp_buffer
     struct text_writer writer = {out, 0};
     struct rp_node_inspection seen;
     const struct rp_config *config = subject->config;
-    const struct real_lag_metrics *lag = real_lag_metrics(subject->lag);
+    const struct real_lag_metrics *lag = subject->lag;
     rp_node_inspect(subject->node, &seen);
     write_string(&writer, "{\"node_id\":", rp_view_text(config->node_id));
     if (!rp_view_is(rp_node_name(subject->node), config->node_id)) {
@@ -308,7 +299,10 @@ int real_status_write(const struct real_status_source *subject, struct rp_buffer
         write_string(&writer, ",\"stale\":", rp_view_text(rp_node_staleness(subject->node)));
     }
     print(&writer, ",\"voters\":%zu", count_voters(subject->consensus));
-    write_last_log_position(&writer, rp_bridge_log_end(subject->consensus));
+    const struct rp_log_end end = rp_bridge_log_end(subject->consensus);
+    print(&writer,
+          ",\"log\":{\"generation\":%" PRIu64 ",\"term\":%" PRIu64 ",\"index\":%" PRIu64 "}",
+          rp_generation_of_index(end.index), end.term, end.index);
     if (seen.manifest != NULL) {
         write_manifest(&writer, subject, seen.manifest);
         write_leader_and_primary(&writer, subject, seen.manifest);

@@ -9,7 +9,7 @@ struct real_status_source {
     struct rp_node *node;           /* borrowed, like all pointers here */
     const struct rp_config *config; /* secrets are never output */
     enum rp_release release;
-    const struct real_lag *lag;
+    const struct real_lag_metrics *lag;
     const struct rp_bridge *consensus;
     struct rp_consensus_status consensus_status;
 };

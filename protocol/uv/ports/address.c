@@ -3,12 +3,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "protocol/base/bytes.h"
 #include "protocol/base/error.h"
 
 static bool copy_text(struct rp_view text, char *target, size_t target_bytes)
 {
-    if (text.length_bytes >= target_bytes ||
-        (text.length_bytes > 0 && memchr(text.bytes, 0, text.length_bytes) != NULL)) {
+    if (text.length_bytes >= target_bytes || rp_view_has_byte(text, 0)) {
         return false;
     }
     rp_view_copy(target, text);
@@ -46,9 +46,7 @@ int real_address_parse(struct rp_view text, struct real_address *address_out)
     while (colon > 0 && text.bytes[colon - 1] != ':') {
         colon -= 1;
     }
-    if (colon == 0 ||
-        !parse_port(rp_view_make(text.bytes + colon, text.length_bytes - colon), address_out,
-                    &port) ||
+    if (colon == 0 || !parse_port(rp_view_skip(text, colon), address_out, &port) ||
         !parse_host(rp_view_make(text.bytes, colon - 1), address_out)) {
         return RP_ERR_INVALID;
     }

@@ -29,6 +29,14 @@ struct disk_synced_folders {
 
 /* ---- Path resolution -------------------------------------------------------------------------- */
 
+void disk_close_fd(int *fd)
+{
+    if (*fd >= 0) {
+        (void)close(*fd);
+        *fd = -1;
+    }
+}
+
 /* Opens a name below the root. Returns -1 and sets errno, as openat does. */
 static int open_beneath_root(int root_fd, const char *name, int flags)
 {
@@ -95,10 +103,7 @@ static int open_folder(const struct disk *disk, const char *folder, bool is_made
     if (*fd_out >= 0 && (!is_made || disk->durable->keys[key % DURABLE_COUNT] == key)) {
         return 0;
     }
-    if (*fd_out >= 0) {
-        (void)close(*fd_out);
-        *fd_out = -1;
-    }
+    disk_close_fd(fd_out);
     /* ENOSYS and EPERM come from an old kernel or a sandbox. */
     return is_made || errno == ENOSYS || errno == EPERM
                ? open_path_by_components(disk, folder, is_made, fd_out)
@@ -122,33 +127,27 @@ int disk_open_parent_folder(const struct disk *disk, const char *name, bool is_m
 
 /* ---- Files ------------------------------------------------------------------------------------ */
 
-static void convert_stat(const struct stat *found, struct rp_store_stat *stat_out)
-{
-    struct rp_mixer mixer;
-    rp_mixer_begin(&mixer);
-    rp_mixer_number(&mixer, (uint64_t)found->st_ino);
-    rp_mixer_number(&mixer, (uint64_t)found->st_size);
-    rp_mixer_number(&mixer, (uint64_t)found->st_ctim.tv_sec);
-    rp_mixer_number(&mixer, (uint64_t)found->st_ctim.tv_nsec);
-    rp_mixer_number(&mixer, (uint64_t)found->st_mtim.tv_sec);
-    rp_mixer_number(&mixer, (uint64_t)found->st_mtim.tv_nsec);
-    rp_mixer_finish(&mixer);
-    *stat_out = (struct rp_store_stat){
-        .is_present = true,
-        .size_bytes = (uint64_t)found->st_size,
-        .identity = mixer.low,
-        .mtime_unix_ns =
-            (int64_t)found->st_mtim.tv_sec * (int64_t)RP_NS_PER_S + found->st_mtim.tv_nsec,
-    };
-}
-
 void disk_stat_fd(int fd, struct rp_store_stat *stat_out)
 {
     struct stat found;
+    struct rp_mixer mixer;
     memset(stat_out, 0, sizeof *stat_out);
-    if (fstat(fd, &found) == 0 && S_ISREG(found.st_mode)) {
-        convert_stat(&found, stat_out);
+    if (fstat(fd, &found) != 0 || !S_ISREG(found.st_mode)) {
+        return;
     }
+    rp_mixer_begin(&mixer);
+    rp_mixer_number(&mixer, (uint64_t)found.st_ino);
+    rp_mixer_number(&mixer, (uint64_t)found.st_size);
+    rp_mixer_number(&mixer, (uint64_t)found.st_ctim.tv_sec);
+    rp_mixer_number(&mixer, (uint64_t)found.st_ctim.tv_nsec);
+    rp_mixer_number(&mixer, (uint64_t)found.st_mtim.tv_sec);
+    rp_mixer_number(&mixer, (uint64_t)found.st_mtim.tv_nsec);
+    rp_mixer_finish(&mixer);
+    stat_out->is_present = true;
+    stat_out->size_bytes = (uint64_t)found.st_size;
+    stat_out->identity = mixer.low;
+    stat_out->mtime_unix_ns =
+        (int64_t)found.st_mtim.tv_sec * (int64_t)RP_NS_PER_S + found.st_mtim.tv_nsec;
 }
 
 /* Returns true if the errno means that no file of that name can exist. */
@@ -241,11 +240,6 @@ int disk_remove(const struct disk *disk, const char *name)
 
 /* ---- Bytes ------------------------------------------------------------------------------------ */
 
-static ssize_t write_once(int fd, off_t offset_bytes, struct iovec pieces[2])
-{
-    return offset_bytes < 0 ? writev(fd, pieces, 2) : pwritev(fd, pieces, 2, offset_bytes);
-}
-
 int disk_write(int fd, off_t offset_bytes, const struct rp_view pieces[2], size_t *written_out)
 {
     size_t total = pieces[0].length_bytes + pieces[1].length_bytes;
@@ -259,8 +253,9 @@ int disk_write(int fd, off_t offset_bytes, const struct rp_view pieces[2], size_
             left[i].iov_len = pieces[i].length_bytes - skip;
             skipped -= skip;
         }
-        ssize_t written =
-            write_once(fd, offset_bytes < 0 ? -1 : offset_bytes + (off_t)*written_out, left);
+        ssize_t written = offset_bytes < 0
+                              ? writev(fd, left, 2)
+                              : pwritev(fd, left, 2, offset_bytes + (off_t)*written_out);
         if (written < 0 && errno != EINTR) {
             return errno;
         }
@@ -296,9 +291,7 @@ static int sync_parent(const char *folder)
     (void)snprintf(parent, sizeof parent, "%s/..", folder);
     int fd = open(parent, FOLDER_FLAGS);
     int error = (fd < 0 ? errno == EACCES : fsync(fd) == 0) ? 0 : errno;
-    if (fd >= 0) {
-        (void)close(fd);
-    }
+    disk_close_fd(&fd);
     if (error != 0) {
         (void)rmdir(folder);
     }
@@ -349,9 +342,7 @@ int disk_open(const char *folder, struct disk *disk_out)
 
 void disk_close(struct disk *disk)
 {
-    if (disk->stage_fd >= 0) {
-        (void)close(disk->stage_fd);
-    }
+    disk_close_fd(&disk->stage_fd);
     (void)close(disk->root_fd);
     free(disk->durable);
 }

@@ -26,6 +26,8 @@ void disk_close(struct disk *disk);
 void disk_for_each_staged_file(const struct disk *disk,
                                void (*found)(void *context, const char *name), void *context);
 
+/* Closes the descriptor unless it is -1, and sets it to -1. */
+void disk_close_fd(int *fd);
 /* Returns true if the errno means that no such file can exist: a folder is missing, or a link is in the way. */
 bool disk_errno_means_absent(int error);
 /* Sets `is_present` to false if the name is missing, a folder or a link. */
@@ -59,12 +61,12 @@ struct disk_list {
     bool is_dot_hidden; /* names that begin with a dot are skipped */
     /* The remaining members are results. */
     struct rp_arena arena;
-    struct rp_store_list_item *items; /* in the arena */
+    struct rp_buffer items; /* of struct rp_store_list_item, whose paths are in the arena */
     size_t item_count;
     bool has_more;
 };
 
-/* Reads the folders between the cursor and the last item, and no others. The caller clears the arena. */
+/* Reads the folders between the cursor and the last item, and no others. The caller clears arena and items. */
 RP_MUST_USE int disk_list(const struct disk *disk, struct disk_list *list);
 
 #endif

@@ -10,12 +10,6 @@
 
 #include "protocol/uv/ports/disk.h"
 
-struct list_page_builder {
-    const struct disk *disk;
-    struct disk_list *list;
-    size_t item_capacity;
-};
-
 /* Returns true if `path`, or for a folder (with a final slash) any name below it, may belong on this page. */
 static bool may_match_list_page(const struct disk_list *list, struct rp_view path)
 {
@@ -52,10 +46,9 @@ static unsigned char dirent_type_of(int folder_fd, const struct dirent *entry)
     return S_ISDIR(found.st_mode) ? DT_DIR : S_ISREG(found.st_mode) ? DT_REG : DT_UNKNOWN;
 }
 
-static int collect_dirent_path(const struct list_page_builder *page, struct rp_view folder,
-                               int folder_fd, const struct dirent *entry, struct rp_buffer *paths)
+static int collect_dirent_path(struct disk_list *list, struct rp_view folder, int folder_fd,
+                               const struct dirent *entry, struct rp_buffer *paths)
 {
-    struct disk_list *list = page->list;
     unsigned char kind = dirent_type_of(folder_fd, entry);
     size_t name_bytes = strlen(entry->d_name);
     size_t length_bytes = folder.length_bytes + name_bytes + (kind == DT_DIR);
@@ -78,7 +71,7 @@ static int collect_dirent_path(const struct list_page_builder *page, struct rp_v
 }
 
 /* Reads the relevant paths of a folder, sorts them, and closes the folder. */
-static int read_folder(const struct list_page_builder *page, struct rp_view folder, int folder_fd,
+static int read_folder(struct disk_list *list, struct rp_view folder, int folder_fd,
                        struct rp_buffer *paths)
 {
     DIR *entries = fdopendir(folder_fd);
@@ -92,7 +85,7 @@ static int read_folder(const struct list_page_builder *page, struct rp_view fold
     for (const struct dirent *entry = readdir(entries); entry != NULL && error == 0;
          entry = readdir(entries)) {
         if (!is_ignored_name(entry->d_name, folder.length_bytes == 0)) {
-            error = collect_dirent_path(page, folder, folder_fd, entry, paths);
+            error = collect_dirent_path(list, folder, folder_fd, entry, paths);
         }
         errno = 0;
     }
@@ -105,10 +98,9 @@ static int read_folder(const struct list_page_builder *page, struct rp_view fold
     return error;
 }
 
-static int add_file_to_page(struct list_page_builder *page, int folder_fd, struct rp_view path,
+static int add_file_to_page(struct disk_list *list, int folder_fd, struct rp_view path,
                             const char *base)
 {
-    struct disk_list *list = page->list;
     struct stat found;
     int error = fstatat(folder_fd, base, &found, AT_SYMLINK_NOFOLLOW) == 0 ? 0 : errno;
     if (error != 0 || !S_ISREG(found.st_mode)) {
@@ -118,30 +110,18 @@ static int add_file_to_page(struct list_page_builder *page, int folder_fd, struc
         list->has_more = true;
         return 0;
     }
-    if (list->item_count == page->item_capacity) {
-        size_t capacity = page->item_capacity == 0 ? 64 : page->item_capacity * 2;
-        struct rp_store_list_item *items =
-            rp_arena_allocate(&list->arena, capacity * sizeof *items);
-        if (items == NULL) {
-            return ENOMEM;
-        }
-        if (list->item_count > 0) {
-            memcpy(items, list->items, list->item_count * sizeof *items);
-        }
-        list->items = items;
-        page->item_capacity = capacity;
-    }
-    list->items[list->item_count++] = (struct rp_store_list_item){
+    const struct rp_store_list_item item = {
         .path = path,
         .size_bytes = (uint64_t)found.st_size,
         .mtime_unix_ns =
             (int64_t)found.st_mtim.tv_sec * (int64_t)RP_NS_PER_S + found.st_mtim.tv_nsec,
     };
-    return 0;
+    error = rp_buffer_append(&list->items, rp_view_make(&item, sizeof item));
+    list->item_count = list->items.length_bytes / sizeof item;
+    return error != 0 ? ENOMEM : 0;
 }
 
-static int open_folder_to_list(const struct list_page_builder *page, struct rp_view folder,
-                               int *fd_out)
+static int open_folder_to_list(const struct disk *disk, struct rp_view folder, int *fd_out)
 {
     char name[4096];
     const char *base;
@@ -150,59 +130,50 @@ static int open_folder_to_list(const struct list_page_builder *page, struct rp_v
     }
     rp_view_copy(name, folder);
     name[folder.length_bytes] = 0;
-    return disk_open_parent_folder(page->disk, name, false, fd_out, &base);
+    return disk_open_parent_folder(disk, name, false, fd_out, &base);
 }
 
-static void close_folder_if_open(int *fd)
-{
-    if (*fd >= 0) {
-        (void)close(*fd);
-        *fd = -1;
-    }
-}
-
-static int visit_file(struct list_page_builder *page, struct rp_view folder, struct rp_view path,
-                      int *folder_fd)
+static int visit_file(const struct disk *disk, struct disk_list *list, struct rp_view folder,
+                      struct rp_view path, int *folder_fd)
 {
     char base[256];
     size_t length = path.length_bytes - folder.length_bytes;
     memcpy(base, path.bytes + folder.length_bytes, length); /* a file name has at most 255 bytes */
     base[length] = 0;
-    int error = *folder_fd < 0 ? open_folder_to_list(page, folder, folder_fd) : 0;
-    return error == 0 ? add_file_to_page(page, *folder_fd, path, base) : error;
+    int error = *folder_fd < 0 ? open_folder_to_list(disk, folder, folder_fd) : 0;
+    return error == 0 ? add_file_to_page(list, *folder_fd, path, base) : error;
 }
 
 /* Lists `folder`, whose name is "" or ends with a slash. Its descriptor is closed while subfolders are read, as trees
  * can be deep. */
-static int list_folder(struct list_page_builder *page, struct rp_view folder)
+static int list_folder(const struct disk *disk, struct disk_list *list, struct rp_view folder)
 {
     struct rp_buffer paths;
     int fd = -1;
-    rp_buffer_init(&paths, page->list->arena.alloc, SIZE_MAX);
-    int error = open_folder_to_list(page, folder, &fd);
-    error = error != 0 ? error : read_folder(page, folder, fd, &paths);
+    rp_buffer_init(&paths, list->arena.alloc, SIZE_MAX);
+    int error = open_folder_to_list(disk, folder, &fd);
+    error = error != 0 ? error : read_folder(list, folder, fd, &paths);
     fd = -1;
     const struct rp_view *path = (const struct rp_view *)(const void *)paths.bytes;
     size_t left = paths.length_bytes / sizeof *path; /* if 0, `path` is NULL */
-    for (; left > 0 && error == 0 && !page->list->has_more; left -= 1, path += 1) {
+    for (; left > 0 && error == 0 && !list->has_more; left -= 1, path += 1) {
         if (path->bytes[path->length_bytes - 1] == '/') {
-            close_folder_if_open(&fd);
-            error = list_folder(page, *path);
+            disk_close_fd(&fd);
+            error = list_folder(disk, list, *path);
         } else {
-            error = visit_file(page, folder, *path, &fd);
+            error = visit_file(disk, list, folder, *path, &fd);
         }
     }
-    close_folder_if_open(&fd);
+    disk_close_fd(&fd);
     rp_buffer_clear(&paths);
     return disk_errno_means_absent(error) ? 0 : error; /* removed meanwhile */
 }
 
 int disk_list(const struct disk *disk, struct disk_list *list)
 {
-    struct list_page_builder page = {.disk = disk, .list = list};
     struct rp_view folder = list->prefix;
     while (folder.length_bytes > 0 && folder.bytes[folder.length_bytes - 1] != '/') {
         folder.length_bytes -= 1;
     }
-    return list_folder(&page, folder);
+    return list_folder(disk, list, folder);
 }

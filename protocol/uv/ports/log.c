@@ -26,43 +26,33 @@ struct real_log {
     uv_timer_t retry; /* does not keep the loop running */
     int fd;
     enum rp_log_level least;
-    struct rp_buffer node_id;
+    struct rp_view node_id;   /* borrowed */
     struct rp_buffer line;    /* scratch */
     struct rp_buffer waiting; /* lines not yet written to `fd` */
     uint64_t lost_count;
     struct rate_limit_bucket kinds[KIND_COUNT];
 };
 
-static const char *level_name(enum rp_log_level level)
-{
-    static const char *const NAMES[] = {"debug", "info", "warn", "error"};
-    return NAMES[level];
-}
-
 /* ---- Lines ------------------------------------------------------------------------------------ */
-
-static int append_time(struct rp_buffer *line)
-{
-    struct timespec now;
-    RP_ASSERT(clock_gettime(CLOCK_REALTIME, &now) == 0);
-    struct rp_wall_time time = {now.tv_sec, (int32_t)now.tv_nsec, 0};
-    return rp_wall_time_append(line, time);
-}
 
 static int format_json_line(struct real_log *log, enum rp_log_level level, struct rp_view text,
                             uint64_t suppressed_count)
 {
+    static const char *const LEVELS[] = {"debug", "info", "warn", "error"};
+    struct timespec now;
     char end[48];
+    RP_ASSERT(clock_gettime(CLOCK_REALTIME, &now) == 0);
+    const struct rp_wall_time time = {now.tv_sec, (int32_t)now.tv_nsec, 0};
     (void)snprintf(end, sizeof end, ",\"suppressed\":%llu}\n",
                    (unsigned long long)suppressed_count);
     struct rp_buffer *line = &log->line;
     rp_buffer_reset(line);
     int error = rp_buffer_append_text(line, "{\"time\":\"");
-    error = error != 0 ? error : append_time(line);
+    error = error != 0 ? error : rp_wall_time_append(line, time);
     error = error != 0 ? error : rp_buffer_append_text(line, "\",\"level\":\"");
-    error = error != 0 ? error : rp_buffer_append_text(line, level_name(level));
+    error = error != 0 ? error : rp_buffer_append_text(line, LEVELS[level]);
     error = error != 0 ? error : rp_buffer_append_text(line, "\",\"node\":");
-    error = error != 0 ? error : rp_json_append_text(line, rp_buffer_view(&log->node_id));
+    error = error != 0 ? error : rp_json_append_text(line, log->node_id);
     error = error != 0 ? error : rp_buffer_append_text(line, ",\"text\":");
     error = error != 0 ? error : rp_json_append_text(line, text);
     return error != 0 ? error : rp_buffer_append_text(line, suppressed_count == 0 ? "}\n" : end);
@@ -230,14 +220,6 @@ void real_log_printf(const struct rp_log_port *port, enum rp_log_level level, co
 
 /* ---- Creation and shutdown -------------------------------------------------------------------- */
 
-static void log_free(struct real_log *log)
-{
-    rp_buffer_clear(&log->node_id);
-    rp_buffer_clear(&log->line);
-    rp_buffer_clear(&log->waiting);
-    rp_release(log->alloc, log);
-}
-
 int real_log_new(const struct rp_alloc *alloc, uv_loop_t *loop, const struct real_log_spec *spec,
                  struct real_log **log_out)
 {
@@ -248,14 +230,9 @@ int real_log_new(const struct rp_alloc *alloc, uv_loop_t *loop, const struct rea
     log->alloc = alloc;
     log->fd = spec->fd;
     log->least = spec->least;
-    rp_buffer_init(&log->node_id, alloc, SIZE_MAX);
+    log->node_id = spec->node_id;
     rp_buffer_init(&log->line, alloc, REAL_LOG_WAITING_BYTES_MAX);
     rp_buffer_init(&log->waiting, alloc, REAL_LOG_WAITING_BYTES_MAX);
-    int error = rp_buffer_append(&log->node_id, spec->node_id);
-    if (error != 0) {
-        log_free(log);
-        return error;
-    }
     RP_ASSERT(uv_timer_init(loop, &log->retry) == 0);
     uv_unref((uv_handle_t *)&log->retry);
     log->retry.data = log;
@@ -271,7 +248,10 @@ struct rp_log_port real_log_port(struct real_log *log)
 
 static void on_closed(uv_handle_t *handle)
 {
-    log_free(handle->data);
+    struct real_log *log = handle->data;
+    rp_buffer_clear(&log->line);
+    rp_buffer_clear(&log->waiting);
+    rp_release(log->alloc, log);
 }
 
 void real_log_close(struct real_log *log)

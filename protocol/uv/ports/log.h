@@ -19,7 +19,7 @@ struct real_log;
 
 struct real_log_spec {
     int fd;                  /* borrowed and maybe shared, so its flags are not changed */
-    struct rp_view node_id;  /* copied */
+    struct rp_view node_id;  /* borrowed */
     enum rp_log_level least; /* lower levels are not written */
 };
 

@@ -1,6 +1,15 @@
+/* Connections, the listener and epoll. Each connection is registered once, for all events. libuv's own streams
+ * re-register whenever they wait for a different event, which costs more than sending a small file. */
+#define _GNU_SOURCE /* accept4 */
 #include "protocol/uv/ports/net.h"
 
+#include <errno.h>
+#include <fcntl.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <stdlib.h>
+#include <sys/epoll.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -10,8 +19,11 @@
 #include "protocol/uv/ports/log.h"
 #include "protocol/uv/ports/net_internal.h"
 
-#define SWEEP_MS      500
-#define LAST_WORDS_MS 2000 /* time for closed connections to deliver their bytes at shutdown */
+#define BACKLOG        1024
+#define EVENT_MAX      64
+#define FIXED_FD_COUNT 32u /* roughly the files that a node has open without connections */
+#define SWEEP_MS       500
+#define LAST_WORDS_MS  2000 /* time for closed connections to deliver their bytes at shutdown */
 
 /* ---- Parts ------------------------------------------------------------------------------------ */
 
@@ -48,6 +60,65 @@ void net_log_conn_failure(struct real_net *net, const char *host, const char *re
                     host == NULL ? "from a peer" : "to ", host == NULL ? "" : host, reason);
 }
 
+/* ---- Sockets ------------------------------------------------------------------------------------ */
+
+socklen_t net_sockaddr_length(const struct sockaddr *address)
+{
+    return address->sa_family == AF_INET6 ? sizeof(struct sockaddr_in6)
+                                          : sizeof(struct sockaddr_in);
+}
+
+bool net_socket_add_to_epoll(struct net_conn *conn)
+{
+    struct epoll_event event = {.events = EPOLLIN | EPOLLOUT | EPOLLRDHUP | EPOLLET,
+                                .data.ptr = conn};
+    return epoll_ctl(conn->net->poll_fd, EPOLL_CTL_ADD, conn->fd, &event) == 0;
+}
+
+static void open_spare_fd(struct real_net *net)
+{
+    if (net->reserve_fd < 0 && net->listen_fd >= 0) {
+        net->reserve_fd = fcntl(net->poll_fd, F_DUPFD_CLOEXEC, 0);
+    }
+}
+
+/* Closes the reserve descriptor. Returns false if there was none. */
+static bool close_spare_fd(struct real_net *net)
+{
+    bool is_released = net->reserve_fd >= 0 && close(net->reserve_fd) == 0;
+    net->reserve_fd = -1;
+    return is_released;
+}
+
+/* epoll forgets a socket that is closed, as long as no other process has it: a process with a node must not fork. */
+void net_socket_close(struct net_conn *conn)
+{
+    if (conn->fd >= 0) {
+        (void)close(conn->fd);
+        conn->fd = -1;
+        open_spare_fd(conn->net);
+    }
+}
+
+/* Enables TCP keepalive as net.h describes. Returns false with errno set. */
+static bool enable_keepalive(int fd)
+{
+    int on = 1, idle_s = REAL_NET_IDLE_S, pause_s = REAL_NET_PROBE_S, count = REAL_NET_PROBE_COUNT;
+    return setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof on) == 0 &&
+           setsockopt(fd, IPPROTO_TCP, TCP_KEEPIDLE, &idle_s, sizeof idle_s) == 0 &&
+           setsockopt(fd, IPPROTO_TCP, TCP_KEEPINTVL, &pause_s, sizeof pause_s) == 0 &&
+           setsockopt(fd, IPPROTO_TCP, TCP_KEEPCNT, &count, sizeof count) == 0;
+}
+
+static void pause_accepting(struct real_net *net, bool is_held_up)
+{
+    struct epoll_event event = {.events = is_held_up ? 0 : EPOLLIN, .data.ptr = net};
+    if (net->listen_fd >= 0) {
+        (void)epoll_ctl(net->poll_fd, EPOLL_CTL_MOD, net->listen_fd, &event);
+    }
+    net->is_held_up = is_held_up;
+}
+
 /* ---- Connections ------------------------------------------------------------------------------ */
 
 /* Resets the oldest connection in `phase` if the phase is full. Well-behaved peers leave the phase quickly. */
@@ -65,7 +136,7 @@ static void evict_oldest_if_phase_full(struct real_net *net, enum net_phase phas
 
 static void on_timeout_check_timer(uv_timer_t *sweep);
 
-void net_start_sweep_timer(struct real_net *net)
+static void start_sweep_timer(struct real_net *net)
 {
     if (!uv_is_active((uv_handle_t *)&net->sweep)) {
         RP_ASSERT(uv_timer_start(&net->sweep, on_timeout_check_timer, SWEEP_MS, SWEEP_MS) == 0);
@@ -85,7 +156,7 @@ void net_conn_set_phase(struct net_conn *conn, enum net_phase phase)
     conn->phase = phase;
     conn->since_ms = uv_now(net->loop);
     if (phase != NET_OPEN && phase != NET_CLOSED) {
-        net_start_sweep_timer(net);
+        start_sweep_timer(net);
     }
 }
 
@@ -117,7 +188,7 @@ bool net_conn_assign_handle(struct net_conn *conn)
     return conn->handle.number != 0;
 }
 
-void net_conn_release_handle(struct net_conn *conn)
+static void release_handle(struct net_conn *conn)
 {
     if (conn->handle.number != 0) {
         rp_handles_remove(&conn->net->handles, &conn->handle);
@@ -135,11 +206,11 @@ void net_conn_destroy(struct net_conn *conn)
     if (conn->phase == NET_CLOSED) {
         return;
     }
-    net_conn_release_handle(conn);
+    release_handle(conn);
     net_socket_close(conn);
     net_conn_set_phase(conn, NET_CLOSED);
-    if (conn->dial != NULL) {
-        net_dial_cancel_lookup(conn->dial);
+    if (conn->dial != NULL && conn->dial->is_resolving) {
+        (void)uv_cancel((uv_req_t *)&conn->dial->lookup); /* only if the lookup has not begun */
     }
     net_conn_schedule_work(conn);
 }
@@ -156,13 +227,14 @@ void net_conn_reset(struct net_conn *conn)
 static void free_conn(struct net_conn *conn)
 {
     struct real_net *net = conn->net;
-    if (conn->dial != NULL && net_dial_is_resolving(conn->dial)) {
+    if (conn->dial != NULL && conn->dial->is_resolving) {
         return; /* the DNS callback schedules this call again */
     }
     net->phase_count[NET_CLOSED] -= 1;
     RP_QUEUE_REMOVE(net->first, net->last, conn);
     net_stream_clear(conn);
-    net_dial_free(conn);
+    uv_freeaddrinfo(conn->dial == NULL ? NULL : conn->dial->found);
+    rp_release(net->alloc, conn->dial);
     rp_release(net->alloc, conn);
     release_net_reference(net);
 }
@@ -230,7 +302,7 @@ static void check_conn_timeouts(struct net_conn *conn, uint64_t now_ms)
     } else if (conn->phase == NET_OPEN && conn->dial != NULL && !conn->is_probed) {
         /* Enable TCP keepalive at the first timeout check and not at connect time, since most fetches end sooner. The
          * dial has kept the timer for that check running. */
-        conn->is_probed = net_socket_enable_keepalive(conn->fd);
+        conn->is_probed = enable_keepalive(conn->fd);
     }
 }
 
@@ -242,7 +314,7 @@ static void on_timeout_check_timer(uv_timer_t *sweep)
         check_conn_timeouts(conn, now_ms);
     }
     if (net->is_held_up) {
-        net_socket_pause_accepting(net, false);
+        pause_accepting(net, false);
     }
     if (net->phase_count[NET_DIALING] + net->phase_count[NET_SHAKING] +
             net->phase_count[NET_LINGERING] ==
@@ -251,7 +323,151 @@ static void on_timeout_check_timer(uv_timer_t *sweep)
     }
 }
 
+/* ---- Accepting ---------------------------------------------------------------------------------- */
+
+static bool is_idle(const struct net_conn *conn)
+{
+    return conn->dial == NULL && conn->fd >= 0 &&
+           (conn->phase == NET_LINGERING ? conn->is_shut : !conn->is_claimed);
+}
+
+/* Ends the oldest idle connection if there are at least `count_max`. */
+static void drop_oldest_idle_conn(struct real_net *net, size_t count_max)
+{
+    struct net_conn *oldest = NULL;
+    size_t count = 0;
+    for (struct net_conn *conn = net->first; conn != NULL && net->part_count >= count_max;
+         conn = conn->next) {
+        oldest = oldest == NULL && is_idle(conn) ? conn : oldest;
+        count += is_idle(conn);
+    }
+    if (oldest == NULL || count < count_max) {
+        return;
+    }
+    if (oldest->phase != NET_LINGERING) {
+        real_log_printf(
+            &net->log, RP_LOG_WARN, "closed the oldest of %zu idle connections on port %u: %s",
+            count, real_net_listen_port(net),
+            count < REAL_NET_IDLE_MAX ? "the limit on open files (ulimit -n) allows no more"
+                                      : "the connection limit is reached");
+    }
+    net_stream_fail(oldest, RP_ERR_RESET);
+}
+
+static int accept_socket(struct real_net *net)
+{
+    drop_oldest_idle_conn(net, net->idle_max);
+    int fd = accept4(net->listen_fd, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
+    if (fd >= 0 || (errno != EMFILE && errno != ENFILE)) {
+        return fd;
+    }
+    if (!close_spare_fd(net)) {
+        drop_oldest_idle_conn(net, 1);
+        (void)close_spare_fd(net); /* the reserve was reopened on the descriptor just freed */
+    }
+    return accept4(net->listen_fd, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
+}
+
+static void accept_one(struct real_net *net)
+{
+    int fd = accept_socket(net);
+    if (fd < 0 && (errno == EAGAIN || errno == EINTR || errno == ECONNABORTED)) {
+        return;
+    }
+    if (fd < 0) {
+        net_log_conn_failure(net, NULL, strerror(errno)); /* most likely too many open files */
+        pause_accepting(net, true);
+        start_sweep_timer(net);
+        return;
+    }
+    struct net_conn *conn = net_conn_new(net, NULL, net->tls != NULL ? NET_SHAKING : NET_OPEN);
+    if (conn == NULL) {
+        (void)close(fd);
+        return;
+    }
+    conn->fd = fd;
+    if (net_socket_add_to_epoll(conn)) {
+        net_stream_begin(conn);
+    } else {
+        net_conn_destroy(conn);
+    }
+}
+
+/* Handles epoll's events. Connections that end meanwhile stay in memory until the next loop iteration. The listener is
+ * handled last, so that a request that has arrived is read before its connection can be dropped as idle. */
+static void on_epoll_events(uv_poll_t *poll, int status, int events)
+{
+    struct real_net *net = poll->data;
+    struct epoll_event found[EVENT_MAX];
+    (void)status;
+    (void)events;
+    bool has_caller = false;
+    int count = epoll_wait(net->poll_fd, found, EVENT_MAX, 0);
+    for (int i = 0; i < count; i += 1) {
+        if (found[i].data.ptr != net) {
+            net_stream_handle_events(found[i].data.ptr, found[i].events);
+        } else {
+            has_caller = true;
+        }
+    }
+    if (has_caller && net->listen_fd >= 0) {
+        accept_one(net);
+    }
+}
+
+/* Returns how many idle connections a listener may keep. The limit is low because a node has three listeners, and needs
+ * most descriptors for files and for connections that are in use. */
+static size_t idle_connection_limit(void)
+{
+    struct rlimit files = {.rlim_cur = RLIM_INFINITY};
+    (void)getrlimit(RLIMIT_NOFILE, &files);
+    rlim_t share = files.rlim_cur < FIXED_FD_COUNT + 16 ? 2 : (files.rlim_cur - FIXED_FD_COUNT) / 8;
+    return share < REAL_NET_IDLE_MAX ? (size_t)share : REAL_NET_IDLE_MAX;
+}
+
 /* ---- Listening -------------------------------------------------------------------------------- */
+
+static void port_listen_stop(void *state)
+{
+    struct real_net *net = state;
+    if (net->listen_fd >= 0) {
+        (void)close(net->listen_fd);
+        net->listen_fd = -1;
+    }
+    (void)close_spare_fd(net);
+    net->is_held_up = false;
+}
+
+static int bind_and_listen(int fd, const struct sockaddr *address)
+{
+    int on = 1, off = 0;
+    bool is_set =
+        setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) == 0 &&
+        /* Accepted connections inherit these options. With TCP_NODELAY an answer does not wait for an acknowledgement. */
+        enable_keepalive(fd) && setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on) == 0 &&
+        (address->sa_family != AF_INET6 ||
+         setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof off) == 0);
+    return is_set && bind(fd, address, net_sockaddr_length(address)) == 0 &&
+                   listen(fd, BACKLOG) == 0
+               ? 0
+               : errno;
+}
+
+/* Returns 0 or an errno. */
+static int listen_at(struct real_net *net, const struct sockaddr *address)
+{
+    struct epoll_event event = {.events = EPOLLIN, .data.ptr = net};
+    net->listen_fd = socket(address->sa_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    int error = net->listen_fd < 0 ? errno : bind_and_listen(net->listen_fd, address);
+    if (error == 0 && epoll_ctl(net->poll_fd, EPOLL_CTL_ADD, net->listen_fd, &event) != 0) {
+        error = errno;
+    }
+    if (error != 0) {
+        port_listen_stop(net);
+    }
+    open_spare_fd(net);
+    return error;
+}
 
 /* Resolves the name synchronously, since a starting node has nothing else to do. */
 static int resolve_listen_address(struct real_net *net, struct sockaddr_storage *socket_out)
@@ -271,11 +487,6 @@ static int resolve_listen_address(struct real_net *net, struct sockaddr_storage 
     return status;
 }
 
-static void port_listen_stop(void *state)
-{
-    net_socket_listen_stop(state);
-}
-
 /* An empty host listens on IPv6 and IPv4, or on IPv4 alone where the system has no IPv6. */
 static int port_listen(void *state)
 {
@@ -284,12 +495,12 @@ static int port_listen(void *state)
     if (!net->has_address || net->is_closed) {
         return net->is_closed ? RP_ERR_IO : 0;
     }
-    net_socket_listen_stop(net);
+    port_listen_stop(net);
     int status = resolve_listen_address(net, &socket);
-    status = status != 0 ? status : -net_socket_listen(net, (const struct sockaddr *)&socket);
+    status = status != 0 ? status : -listen_at(net, (const struct sockaddr *)&socket);
     if ((status == UV_EAFNOSUPPORT || status == UV_EADDRNOTAVAIL) && net->address.host[0] == 0) {
         status = uv_ip4_addr("0.0.0.0", atoi(net->address.port), (struct sockaddr_in *)&socket);
-        status = status != 0 ? status : -net_socket_listen(net, (const struct sockaddr *)&socket);
+        status = status != 0 ? status : -listen_at(net, (const struct sockaddr *)&socket);
     }
     if (status != 0) {
         real_log_printf(&net->log, RP_LOG_ERROR, "cannot listen at %s:%s: %s", net->address.host,
@@ -343,7 +554,7 @@ static void port_close(void *state, rp_conn handle)
     if (conn == NULL) {
         return;
     }
-    net_conn_release_handle(conn);
+    release_handle(conn);
     if (conn->phase == NET_OPEN && conn->has_sent && conn->error == 0) {
         net_stream_close_gracefully(conn);
     } else {
@@ -378,6 +589,16 @@ struct rp_net_port real_net_port(struct real_net *net)
     return port;
 }
 
+bool real_net_send_copy(const struct rp_alloc *alloc, const struct rp_net_port *port, rp_conn conn,
+                        struct rp_view bytes)
+{
+    struct rp_block *block = NULL;
+    bool is_sent = rp_block_copy(alloc, bytes, &block) == 0 &&
+                   port->send(port->state, conn, rp_chunk_of(block)) == bytes.length_bytes;
+    rp_block_release(block);
+    return is_sent;
+}
+
 /* ---- Creation and shutdown -------------------------------------------------------------------- */
 
 int real_net_new(const struct rp_alloc *alloc, uv_loop_t *loop, const struct real_net_spec *spec,
@@ -397,14 +618,17 @@ int real_net_new(const struct rp_alloc *alloc, uv_loop_t *loop, const struct rea
     net->loop = loop;
     net->tls = spec->tls;
     net->log = spec->log;
-    int error = net_sockets_open(net);
-    if (error != 0) {
+    net->listen_fd = net->reserve_fd = -1;
+    net->idle_max = idle_connection_limit();
+    net->poll_fd = epoll_create1(EPOLL_CLOEXEC);
+    if (net->poll_fd < 0) {
         rp_release(alloc, net);
-        return error;
+        return RP_ERR_NOMEM;
     }
+    RP_ASSERT(uv_poll_init(loop, &net->poll, net->poll_fd) == 0);
+    RP_ASSERT(uv_poll_start(&net->poll, UV_READABLE, on_epoll_events) == 0);
     RP_ASSERT(uv_timer_init(loop, &net->sweep) == 0 && uv_idle_init(loop, &net->soon) == 0);
-    net->sweep.data = net;
-    net->soon.data = net;
+    net->poll.data = net->sweep.data = net->soon.data = net;
     net->part_count = 3;
     *net_out = net;
     return 0;

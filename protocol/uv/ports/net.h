@@ -50,6 +50,9 @@ void real_net_set_event_handlers(struct real_net *net, const struct rp_net_event
 void real_net_set_tls_host(struct real_net *net, const char *host);
 /* The port is valid until the loop runs again after real_net_close. */
 struct rp_net_port real_net_port(struct real_net *net);
+/* Sends a copy of a few bytes. Returns false unless the port takes all of them. */
+bool real_net_send_copy(const struct rp_alloc *alloc, const struct rp_net_port *port, rp_conn conn,
+                        struct rp_view bytes);
 /* Returns the TCP port of the listening socket, or 0 if there is none. */
 unsigned real_net_listen_port(const struct real_net *net);
 /* Returns REAL_NET_IDLE_MAX, or about an eighth of the limit on open files if that is less. */

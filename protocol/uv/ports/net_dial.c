@@ -10,41 +10,6 @@
 /* After this long without an answer, the next address is tried. The last address has as long as the node allows. */
 #define ATTEMPT_MS 1000
 
-struct net_dial {
-    struct real_address address;
-    uv_getaddrinfo_t lookup;
-    struct addrinfo *found; /* owned */
-    struct addrinfo *next;  /* not tried yet */
-    int error;              /* errno of the last connect attempt; 0 while in progress */
-    bool is_resolving;
-    bool is_connecting;
-};
-
-const char *net_dial_host(const struct net_dial *dial)
-{
-    return dial->address.host;
-}
-
-bool net_dial_is_resolving(const struct net_dial *dial)
-{
-    return dial->is_resolving;
-}
-
-void net_dial_cancel_lookup(struct net_dial *dial)
-{
-    if (dial->is_resolving) {
-        (void)uv_cancel((uv_req_t *)&dial->lookup); /* only if the lookup has not begun */
-    }
-}
-
-void net_dial_free(struct net_conn *conn)
-{
-    if (conn->dial != NULL) {
-        uv_freeaddrinfo(conn->dial->found);
-        rp_release(conn->net->alloc, conn->dial);
-    }
-}
-
 /* ---- Attempts ---------------------------------------------------------------------------------- */
 
 static int dial_error_from_errno(int error)

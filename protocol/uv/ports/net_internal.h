@@ -16,7 +16,16 @@
 
 enum net_phase { NET_DIALING, NET_SHAKING, NET_OPEN, NET_LINGERING, NET_CLOSED };
 
-struct net_dial; /* names and addresses of a dial (net_dial.c) */
+/* The name and the addresses of a dial. */
+struct net_dial {
+    struct real_address address;
+    uv_getaddrinfo_t lookup;
+    struct addrinfo *found; /* owned */
+    struct addrinfo *next;  /* not tried yet */
+    int error;              /* errno of the last connect attempt; 0 while in progress */
+    bool is_resolving;      /* the lookup's callback will schedule the connection */
+    bool is_connecting;
+};
 
 /* Bytes that the kernel has not accepted yet. */
 struct net_piece {
@@ -83,7 +92,7 @@ struct real_net {
     uint8_t raw[NET_RAW_BYTES]; /* for TLS records, and bytes to discard */
 };
 
-/* ---- net.c: connections ----------------------------------------------------------------------- */
+/* ---- net.c: connections and sockets ----------------------------------------------------------- */
 
 /* Creates a connection without a handle. It takes ownership of `dial`, which is NULL for an inbound connection. Returns
  * NULL if memory is short. */
@@ -91,48 +100,27 @@ struct net_conn *net_conn_new(struct real_net *net, struct net_dial *dial, enum 
 void net_conn_set_phase(struct net_conn *conn, enum net_phase phase);
 /* Gives the connection a handle. Returns false if memory is short. */
 RP_MUST_USE bool net_conn_assign_handle(struct net_conn *conn);
-void net_conn_release_handle(struct net_conn *conn); /* the node gets no more events */
 /* Closes without notifying the node. Queued bytes may be lost, but those in the kernel are delivered. The memory
  * stays valid until the loop's next turn. */
 void net_conn_destroy(struct net_conn *conn);
 void net_conn_reset(struct net_conn *conn); /* like net_conn_destroy, but sends a TCP reset */
 /* Schedules the connection to be served from the loop, outside all calls of the node. */
 void net_conn_schedule_work(struct net_conn *conn);
-/* Starts the timer that checks connections for timeouts every half second. */
-void net_start_sweep_timer(struct real_net *net);
 /* Logs why a connection failed. `host` is the dialled host, or NULL for an inbound connection. */
 void net_log_conn_failure(struct real_net *net, const char *host, const char *reason);
-
-/* ---- net_socket.c: sockets and epoll ------------------------------------------------------------ */
-
-/* Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int net_sockets_open(struct real_net *net);
-/* Enables TCP keepalive as net.h describes. Returns false with errno set. */
-RP_MUST_USE bool net_socket_enable_keepalive(int fd);
 /* Registers the connection's socket with epoll. Returns false if the kernel is out of resources. */
 RP_MUST_USE bool net_socket_add_to_epoll(struct net_conn *conn);
 void net_socket_close(struct net_conn *conn);
-/* Returns 0 or an errno. */
-RP_MUST_USE int net_socket_listen(struct real_net *net, const struct sockaddr *address);
-void net_socket_listen_stop(struct real_net *net);
-/* Pauses or resumes accepting connections. */
-void net_socket_pause_accepting(struct real_net *net, bool is_held_up);
 socklen_t net_sockaddr_length(const struct sockaddr *address);
 
 /* ---- net_dial.c ------------------------------------------------------------------------------- */
 
 RP_MUST_USE int net_dial_peer(struct real_net *net, struct rp_view address, rp_conn *conn_out);
-const char *net_dial_host(const struct net_dial *dial);
 /* Handles socket events of a connection attempt. Returns false if they do not concern the dial. */
 RP_MUST_USE bool net_dial_handle_events(struct net_conn *conn, uint32_t events);
 /* Tries the peer's next address if the last connect attempt has ended. Returns false if it has not. */
 RP_MUST_USE bool net_dial_try_next_address(struct net_conn *conn);
-/* Cancels the DNS lookup of a dial that the node has given up. */
-void net_dial_cancel_lookup(struct net_dial *dial);
-/* Returns true while libuv resolves the host name. The lookup's callback then schedules the connection. */
-bool net_dial_is_resolving(const struct net_dial *dial);
 void net_dial_check_timeout(struct net_conn *conn, uint64_t now_ms);
-void net_dial_free(struct net_conn *conn);
 
 /* ---- net_stream.c: bytes ---------------------------------------------------------------------- */
 

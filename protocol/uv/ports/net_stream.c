@@ -179,6 +179,19 @@ static void flush_send_queue(struct net_conn *conn)
     }
 }
 
+/* Ends the stream once the kernel has all bytes. Closing with unread bytes would reset the connection, and the peer
+ * might lose what it was sent. So input is read until the peer has closed too. */
+static void shut_down_writes_if_drained(struct net_conn *conn)
+{
+    if (conn->phase != NET_LINGERING || conn->first_piece != NULL || conn->is_shut) {
+        return;
+    }
+    conn->is_shut = true;
+    if (conn->is_peer_ended || conn->is_at_end || shutdown(conn->fd, SHUT_WR) != 0) {
+        net_conn_destroy(conn);
+    }
+}
+
 /* Returns false if memory is short. */
 static bool write_chunk(struct net_conn *conn, struct rp_chunk chunk)
 {
@@ -317,7 +330,7 @@ static void advance_tls_handshake(struct net_conn *conn)
     int error = real_tls_handshake(conn->tls, &is_done);
     bool is_told = flush_tls(conn); /* after a failed handshake, this sends the TLS alert */
     if (error != 0) {
-        const char *host = conn->dial == NULL ? NULL : net_dial_host(conn->dial);
+        const char *host = conn->dial == NULL ? NULL : conn->dial->address.host;
         net_log_conn_failure(conn->net, host, real_tls_failure_reason(conn->tls));
     }
     if (error != 0 || !is_told) {
@@ -412,8 +425,6 @@ static void read_all(struct net_conn *conn)
     }
 }
 
-static void shut_down_writes_if_drained(struct net_conn *conn);
-
 void net_stream_handle_events(struct net_conn *conn, uint32_t events)
 {
     if (conn->phase == NET_CLOSED || (conn->dial != NULL && net_dial_handle_events(conn, events))) {
@@ -437,7 +448,7 @@ void net_stream_begin(struct net_conn *conn)
     if (net->tls == NULL) {
         report_conn_open(conn);
     } else if (conn->dial != NULL) {
-        const char *host = net->tls_host != NULL ? net->tls_host : net_dial_host(conn->dial);
+        const char *host = net->tls_host != NULL ? net->tls_host : conn->dial->address.host;
         if (real_tls_new(net->tls, host, &conn->tls) != 0) {
             net_stream_fail(conn, RP_ERR_RESET);
         } else {
@@ -474,19 +485,6 @@ void net_stream_run_pending_work(struct net_conn *conn)
 }
 
 /* ---- Graceful close --------------------------------------------------------------------------- */
-
-/* Ends the stream once the kernel has all bytes. Closing with unread bytes would reset the connection, and the peer
- * might lose what it was sent. So input is read until the peer has closed too. */
-static void shut_down_writes_if_drained(struct net_conn *conn)
-{
-    if (conn->phase != NET_LINGERING || conn->first_piece != NULL || conn->is_shut) {
-        return;
-    }
-    conn->is_shut = true;
-    if (conn->is_peer_ended || conn->is_at_end || shutdown(conn->fd, SHUT_WR) != 0) {
-        net_conn_destroy(conn);
-    }
-}
 
 void net_stream_close_gracefully(struct net_conn *conn)
 {

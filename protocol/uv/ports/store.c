@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "protocol/base/bytes.h"
 #include "protocol/base/error.h"
 #include "protocol/base/list.h"
 #include "protocol/base/panic.h"
@@ -19,51 +20,26 @@
 
 /* ---- Handles ----------------------------------------------------------------------------------- */
 
+/* Returns 0 if memory is short. */
 static rp_store_handle handle_allocate(struct real_store *store, struct store_file *file)
 {
-    uint32_t place = store->first_free;
-    if (place == 0) {
-        uint32_t slot_count = store->slot_count == 0 ? 64 : store->slot_count * 2;
-        struct store_handle_slot *slots =
-            rp_resize(store->alloc, store->slots, slot_count * sizeof *slots);
-        if (slots == NULL) {
-            return 0;
-        }
-        for (uint32_t at = slot_count; at > store->slot_count; at -= 1) {
-            slots[at - 1] = (struct store_handle_slot){NULL, 0, store->first_free};
-            store->first_free = at;
-        }
-        store->slots = slots;
-        store->slot_count = slot_count;
-        place = store->first_free;
+    file->handle = ++store->last_handle;
+    if (rp_table_put(&store->handles, rp_view_make(&file->handle, sizeof file->handle), file,
+                     NULL) != 0) {
+        return 0;
     }
-    struct store_handle_slot *slot = &store->slots[place - 1];
-    store->first_free = slot->next_free;
-    slot->file = file;
     file->reference_count += 1;
-    return (uint64_t)slot->generation << 32 | place;
+    return file->handle;
 }
 
 static struct store_file *handle_find(const struct real_store *store, rp_store_handle handle)
 {
-    uint32_t place = (uint32_t)handle;
-    if (place == 0 || place > store->slot_count) {
-        return NULL;
-    }
-    const struct store_handle_slot *slot = &store->slots[place - 1];
-    return slot->generation == (uint32_t)(handle >> 32) ? slot->file : NULL;
+    return rp_table_get(&store->handles, rp_view_make(&handle, sizeof handle));
 }
 
 static void handle_close(struct real_store *store, rp_store_handle handle)
 {
-    struct store_file *file = handle_find(store, handle);
-    if (file != NULL) {
-        uint32_t place = (uint32_t)handle;
-        struct store_handle_slot *slot = &store->slots[place - 1];
-        *slot = (struct store_handle_slot){NULL, slot->generation + 1, store->first_free};
-        store->first_free = place;
-        store_file_release(file);
-    }
+    store_file_release(rp_table_remove(&store->handles, rp_view_make(&handle, sizeof handle)));
 }
 
 /* ---- Files ------------------------------------------------------------------------------------ */
@@ -87,13 +63,19 @@ void store_file_release(struct store_file *file)
     }
     file->reference_count -= 1;
     if (file->reference_count == 0) {
-        if (file->fd >= 0) {
-            (void)close(file->fd);
-        }
+        disk_close_fd(&file->fd);
         rp_block_release(file->whole);
         rp_release(file->alloc, file->held);
         rp_release(file->alloc, file->name);
         rp_release(file->alloc, file);
+    }
+}
+
+static void release_files(struct store_file *first)
+{
+    for (struct store_file *file = first, *next; file != NULL; file = next) {
+        next = file->next;
+        store_file_release(file);
     }
 }
 
@@ -134,15 +116,11 @@ static struct store_file *add_staging_file(struct real_store *store, const char 
     return stage;
 }
 
-static bool set_store_file_name(struct store_file *stage, const char *name)
+static bool set_store_file_name(struct store_file *file, const char *name)
 {
-    size_t length_bytes = strlen(name) + 1;
-    rp_release(stage->alloc, stage->name);
-    stage->name = rp_allocate(stage->alloc, length_bytes);
-    if (stage->name != NULL) {
-        memcpy(stage->name, name, length_bytes);
-    }
-    return stage->name != NULL;
+    rp_release(file->alloc, file->name);
+    file->name = rp_view_duplicate(file->alloc, rp_view_text(name));
+    return file->name != NULL;
 }
 
 static void begin_stage_open(struct store_job *job)
@@ -326,15 +304,12 @@ static void start_next_in_serial_queue(struct store_job *job)
 static void job_free(struct store_job *job)
 {
     const struct rp_alloc *alloc = job->store->alloc;
-    while (job->leftovers != NULL) {
-        struct store_file *stage = job->leftovers;
-        RP_LIST_REMOVE(job->leftovers, stage);
-        store_file_release(stage);
-    }
+    release_files(job->leftovers);
     store_file_release(job->file);
     rp_hash_ahead_free(job->ahead);
     rp_block_release(job->chunk.block);
     rp_arena_clear(&job->list.arena);
+    rp_buffer_clear(&job->list.items);
     rp_release(alloc, job);
 }
 
@@ -392,7 +367,7 @@ static void copy_job_result_to_request(const struct store_job *job,
     request->port_handle = 0;
     request->stat = job->stat;
     request->taken_bytes = job->taken_bytes;
-    request->items = job->list.items;
+    request->items = (const struct rp_store_list_item *)(const void *)job->list.items.bytes;
     request->item_count = job->list.item_count;
     request->has_more = job->list.has_more;
     request->free_bytes = job->free_bytes;
@@ -433,14 +408,13 @@ void store_run_job_callbacks(struct real_store *store)
 
 /* ---- The port ----------------------------------------------------------------------------------- */
 
-/* Creates a job with copies of `name` and of the call's second argument. Returns NULL if the store is closed. */
-static struct store_job *job_new(struct real_store *store, enum store_job_kind kind,
-                                 struct rp_store_request *request, struct rp_view name,
-                                 struct rp_view second)
+static const struct rp_view NO_TEXT;
+
+/* Creates a job with copies of `name` and of the call's second argument. */
+static struct store_job *job_new_with_texts(struct real_store *store, enum store_job_kind kind,
+                                            struct rp_store_request *request, struct rp_view name,
+                                            struct rp_view second)
 {
-    if (store->is_closed) {
-        return NULL;
-    }
     struct store_job *job =
         rp_allocate_zeroed(store->alloc, sizeof *job + name.length_bytes + second.length_bytes + 2);
     RP_ASSERT(job != NULL); /* a call can fail only through `done`, which needs the job */
@@ -453,13 +427,17 @@ static struct store_job *job_new(struct real_store *store, enum store_job_kind k
     rp_view_copy(job->text, name);
     rp_view_copy(job->text + name.length_bytes + 1, second);
     rp_arena_init(&job->list.arena, store->alloc);
-    if (request != NULL) {
-        request->port_handle = (uint64_t)(uintptr_t)job;
-    }
+    rp_buffer_init(&job->list.items, store->alloc, SIZE_MAX);
     return job;
 }
 
-/* Creates a job for `path`. If the path is unusable, ends the call with `refusal` and returns NULL. */
+static struct store_job *job_new(struct real_store *store, enum store_job_kind kind,
+                                 struct rp_store_request *request)
+{
+    return job_new_with_texts(store, kind, request, NO_TEXT, NO_TEXT);
+}
+
+/* Creates a job for `path`. If the path is unusable, the call will end with `refusal`. */
 static struct store_job *job_new_for_path(struct real_store *store, enum store_job_kind kind,
                                           struct rp_store_request *request, struct rp_view path,
                                           struct rp_view second, int refusal)
@@ -468,12 +446,11 @@ static struct store_job *job_new_for_path(struct real_store *store, enum store_j
     rp_buffer_init(&name, store->alloc, SIZE_MAX);
     int error = store_append_disk_name(store, path, &name);
     struct rp_view text = rp_view_make(name.bytes, error == 0 ? name.length_bytes - 1 : 0);
-    struct store_job *job = job_new(store, kind, request, text, second);
+    struct store_job *job = job_new_with_texts(store, kind, request, text, second);
+    job->key = rp_table_hash(text);
+    job->is_refused = error != 0;
+    job->error = error == RP_ERR_INVALID ? refusal : error;
     rp_buffer_clear(&name);
-    if (job != NULL && error != 0) {
-        store_defer_job_completion(job, error == RP_ERR_INVALID ? refusal : error);
-        return NULL;
-    }
     return job;
 }
 
@@ -488,39 +465,39 @@ static void prepare_hashing(struct store_job *job, size_t length_bytes)
 static void set_job_chunk(struct store_job *job, struct rp_chunk chunk)
 {
     job->chunk = chunk;
-    (void)(chunk.block == NULL ? NULL : rp_block_retain(chunk.block));
+    (void)rp_block_retain(chunk.block);
     prepare_hashing(job, chunk.length_bytes);
 }
 
-static void enqueue_job_by_name(struct store_job *job)
+/* Starts a job. If `is_ordered` is set, it waits for the earlier jobs with its key. A closed store drops it. */
+static void submit(struct store_job *job, bool is_ordered)
 {
-    if (job != NULL) {
-        uint64_t key = rp_table_hash(rp_view_text(job->name));
-        if (job->kind == STORE_JOB_STAGE_OPEN || job->kind == STORE_JOB_FILE_OPEN) {
-            job->key = key;
-        }
-        enqueue_in_serial_queue(job, key);
+    if (job->store->is_closed) {
+        job_free(job);
+        return;
+    }
+    job->request->port_handle = (uint64_t)(uintptr_t)job;
+    if (job->is_refused) {
+        store_defer_job_completion(job, job->error);
+    } else if (is_ordered) {
+        enqueue_in_serial_queue(job, job->key);
+    } else {
+        job_begin(job);
     }
 }
 
-/* Queues a job for an open handle. A writer's job waits for earlier jobs on the same file name. */
-static void enqueue_job_by_handle(struct store_job *job, rp_store_handle handle)
+/* A writer's job waits for earlier jobs on the same file name. */
+static void submit_for_writer(struct store_job *job, rp_store_handle writer)
 {
-    if (job != NULL) {
-        const struct store_file *file = handle_find(job->store, handle);
-        job->handle = handle;
-        enqueue_in_serial_queue(job, file == NULL ? 0 : file->key);
-    }
-}
-
-static struct rp_view empty_view(void)
-{
-    return rp_view_text(NULL);
+    const struct store_file *file = handle_find(job->store, writer);
+    job->handle = writer;
+    job->key = file == NULL ? 0 : file->key;
+    submit(job, true);
 }
 
 static void port_stat(void *state, struct rp_store_request *request, struct rp_view path)
 {
-    enqueue_job_by_name(job_new_for_path(state, STORE_JOB_STAT, request, path, empty_view(), 0));
+    submit(job_new_for_path(state, STORE_JOB_STAT, request, path, NO_TEXT, 0), true);
 }
 
 static void port_stage_open(void *state, struct rp_store_request *request, struct rp_view path,
@@ -528,70 +505,56 @@ static void port_stage_open(void *state, struct rp_store_request *request, struc
 {
     struct store_job *job =
         job_new_for_path(state, STORE_JOB_STAGE_OPEN, request, path, sha256_hex, RP_ERR_INVALID);
-    if (job != NULL) {
-        job->mode = mode;
-        enqueue_job_by_name(job);
-    }
+    job->mode = mode;
+    submit(job, true);
 }
 
 static void port_stage_write(void *state, struct rp_store_request *request, rp_store_handle writer,
                              struct rp_chunk chunk)
 {
-    struct store_job *job = job_new(state, STORE_JOB_WRITE, request, empty_view(), empty_view());
-    if (job != NULL) {
-        set_job_chunk(job, chunk);
-        enqueue_job_by_handle(job, writer);
-    }
+    struct store_job *job = job_new(state, STORE_JOB_WRITE, request);
+    set_job_chunk(job, chunk);
+    submit_for_writer(job, writer);
 }
 
 static void port_stage_publish(void *state, struct rp_store_request *request,
                                rp_store_handle writer)
 {
-    enqueue_job_by_handle(job_new(state, STORE_JOB_PUBLISH, request, empty_view(), empty_view()),
-                          writer);
+    submit_for_writer(job_new(state, STORE_JOB_PUBLISH, request), writer);
 }
 
 static void port_stage_discard(void *state, struct rp_store_request *request,
                                rp_store_handle writer)
 {
-    enqueue_job_by_handle(job_new(state, STORE_JOB_DISCARD, request, empty_view(), empty_view()),
-                          writer);
+    submit_for_writer(job_new(state, STORE_JOB_DISCARD, request), writer);
 }
 
 static void port_stage_sweep(void *state, struct rp_store_request *request)
 {
-    struct store_job *job = job_new(state, STORE_JOB_SWEEP, request, empty_view(), empty_view());
-    if (job != NULL) {
-        job_begin(job);
-    }
+    submit(job_new(state, STORE_JOB_SWEEP, request), false);
 }
 
 static void port_file_open(void *state, struct rp_store_request *request, struct rp_view path,
                            enum rp_stage_mode mode)
 {
     struct store_job *job =
-        job_new_for_path(state, STORE_JOB_FILE_OPEN, request, path, empty_view(), RP_ERR_INVALID);
-    if (job != NULL) {
-        job->mode = mode;
-        enqueue_job_by_name(job);
-    }
+        job_new_for_path(state, STORE_JOB_FILE_OPEN, request, path, NO_TEXT, RP_ERR_INVALID);
+    job->mode = mode;
+    submit(job, true);
 }
 
 /* A removed file's space is freed when its last reader closes, which is slow for a large file. */
 static void port_handle_close(void *state, rp_store_handle handle)
 {
-    struct real_store *store = state;
-    struct store_file *file = handle_find(store, handle);
-    bool is_long = file != NULL && file->fd >= 0 && file->size_bytes > STORE_LONG_BYTES &&
-                   file->reference_count == 1;
-    struct store_job *job =
-        is_long ? job_new(store, STORE_JOB_CLOSE, NULL, empty_view(), empty_view()) : NULL;
-    if (job != NULL) {
+    struct store_file *file = handle_find(state, handle);
+    if (file != NULL && file->fd >= 0 && file->size_bytes > STORE_LONG_BYTES &&
+        file->reference_count == 1) {
+        struct store_job *job = job_new(state, STORE_JOB_CLOSE, NULL);
         job->file = file;
         file->reference_count += 1;
         queue_for_disk_io(job);
     }
-    handle_close(store, handle);
+    handle_close(state, handle);
 }
 
 static void port_file_rename(void *state, struct rp_store_request *request, struct rp_view from,
@@ -601,41 +564,38 @@ static void port_file_rename(void *state, struct rp_store_request *request, stru
     struct rp_buffer second;
     rp_buffer_init(&second, store->alloc, SIZE_MAX);
     int error = store_append_disk_name(store, to, &second);
-    struct store_job *job =
-        job_new_for_path(store, STORE_JOB_RENAME, request, from,
-                         error == 0 ? rp_buffer_view(&second) : empty_view(), RP_ERR_NOT_FOUND);
-    if (job != NULL && error != 0) {
-        store_defer_job_completion(job, error);
-    } else {
-        enqueue_job_by_name(job);
+    struct store_job *job = job_new_for_path(store, STORE_JOB_RENAME, request, from,
+                                             rp_buffer_view(&second), RP_ERR_NOT_FOUND);
+    if (!job->is_refused && error != 0) {
+        job->is_refused = true;
+        job->error = error;
     }
+    submit(job, true);
     rp_buffer_clear(&second);
 }
 
 static void port_read_open(void *state, struct rp_store_request *request, struct rp_view path)
 {
-    enqueue_job_by_name(job_new_for_path(state, STORE_JOB_READ_OPEN, request, path, empty_view(),
-                                         RP_ERR_NOT_FOUND));
+    submit(job_new_for_path(state, STORE_JOB_READ_OPEN, request, path, NO_TEXT, RP_ERR_NOT_FOUND),
+           true);
 }
 
 /* A reader's content never changes, so reads need not wait for other calls. */
 static void port_read(void *state, struct rp_store_request *request, rp_store_handle reader,
                       uint64_t offset_bytes, size_t length_bytes)
 {
-    struct store_job *job = job_new(state, STORE_JOB_READ, request, empty_view(), empty_view());
-    if (job != NULL) {
-        job->handle = reader;
-        job->offset_bytes = offset_bytes;
-        job->length_bytes = length_bytes;
-        prepare_hashing(job, length_bytes);
-        job_begin(job);
-    }
+    struct store_job *job = job_new(state, STORE_JOB_READ, request);
+    job->handle = reader;
+    job->offset_bytes = offset_bytes;
+    job->length_bytes = length_bytes;
+    prepare_hashing(job, length_bytes);
+    submit(job, false);
 }
 
 static void port_remove(void *state, struct rp_store_request *request, struct rp_view path)
 {
-    enqueue_job_by_name(
-        job_new_for_path(state, STORE_JOB_REMOVE, request, path, empty_view(), RP_ERR_NOT_FOUND));
+    submit(job_new_for_path(state, STORE_JOB_REMOVE, request, path, NO_TEXT, RP_ERR_NOT_FOUND),
+           true);
 }
 
 /* Returns true if the folders in the prefix have valid names. */
@@ -652,36 +612,25 @@ static void port_list(void *state, struct rp_store_request *request, struct rp_v
                       struct rp_view cursor, size_t item_max)
 {
     struct real_store *store = state;
-    struct store_job *job = job_new(store, STORE_JOB_LIST, request, prefix, cursor);
-    if (job == NULL) {
-        return;
-    }
+    struct store_job *job = job_new_with_texts(store, STORE_JOB_LIST, request, prefix, cursor);
     job->list.prefix = rp_view_make(job->name, prefix.length_bytes);
     job->list.cursor = rp_view_make(job->second, cursor.length_bytes);
     job->list.item_max = item_max;
     job->list.is_dot_hidden = !rp_path_is_stored_as_is(store->traits);
-    if (is_valid_list_prefix(prefix)) {
-        job_begin(job);
-    } else {
-        store_defer_job_completion(job, 0);
-    }
+    job->is_refused = !is_valid_list_prefix(prefix);
+    submit(job, false);
 }
 
 static void port_space(void *state, struct rp_store_request *request)
 {
-    struct store_job *job = job_new(state, STORE_JOB_SPACE, request, empty_view(), empty_view());
-    if (job != NULL) {
-        job_begin(job);
-    }
+    submit(job_new(state, STORE_JOB_SPACE, request), false);
 }
 
 static void port_hash_ahead(void *state, struct rp_store_request *request, struct rp_chunk chunk)
 {
-    struct store_job *job = job_new(state, STORE_JOB_HASH, request, empty_view(), empty_view());
-    if (job != NULL) {
-        set_job_chunk(job, chunk);
-        job_begin(job);
-    }
+    struct store_job *job = job_new(state, STORE_JOB_HASH, request);
+    set_job_chunk(job, chunk);
+    submit(job, false);
 }
 
 /* A job that still waits ends without effect. A job that is already running keeps its result. */
@@ -749,6 +698,7 @@ int real_store_new(const struct rp_alloc *alloc, uv_loop_t *loop,
     store->loop = loop;
     store->traits = spec->traits;
     store->log = spec->log;
+    rp_table_init(&store->handles, alloc);
     store->folder_bytes = strlen(spec->folder);
     disk_for_each_staged_file(&store->disk, register_leftover_staging_file, store);
     RP_ASSERT(uv_idle_init(loop, &store->idle) == 0 && uv_check_init(loop, &store->told) == 0 &&
@@ -796,14 +746,11 @@ void real_store_close(struct real_store *store)
     }
     drop_jobs(&store->ready);
     drop_jobs(&store->ended);
-    for (uint32_t place = 1; place <= store->slot_count; place += 1) {
-        handle_close(store, (uint64_t)store->slots[place - 1].generation << 32 | place);
+    size_t cursor = 0;
+    for (struct store_file *file; (file = rp_table_next(&store->handles, &cursor)) != NULL;) {
+        handle_close(store, file->handle);
     }
-    while (store->stages != NULL) {
-        struct store_file *stage = store->stages;
-        RP_LIST_REMOVE(store->stages, stage);
-        store_file_release(stage);
-    }
+    release_files(store->stages);
     uv_close((uv_handle_t *)&store->idle, on_closed);
     uv_close((uv_handle_t *)&store->told, on_closed);
     uv_close((uv_handle_t *)&store->dispatch, on_closed);

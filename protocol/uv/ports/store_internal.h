@@ -3,6 +3,7 @@
 #ifndef REPLISIM_PROTOCOL_UV_PORTS_STORE_INTERNAL_H
 #define REPLISIM_PROTOCOL_UV_PORTS_STORE_INTERNAL_H
 
+#include "protocol/base/table.h"
 #include "protocol/limits.h"
 #include "protocol/uv/ports/disk.h"
 #include "protocol/uv/ports/store.h"
@@ -27,6 +28,7 @@ struct store_file {
     const struct rp_alloc *alloc;
     enum store_file_kind kind;
     unsigned reference_count; /* held by its handle, its jobs and the staging list */
+    rp_store_handle handle;   /* its key in `handles` */
     int fd;                   /* -1 while it is not open */
     uint64_t size_bytes;      /* the number of bytes already written to disk */
     uint64_t key;             /* selects the queue that orders calls on this file */
@@ -68,6 +70,7 @@ struct store_job {
     enum store_job_kind kind;
     struct rp_store_request *request; /* may be NULL; unused once the store is closed */
     bool is_cancelled;
+    bool is_refused;             /* its name is unusable, so it ends with `error` at once */
     rp_store_handle handle;      /* the call's handle, or 0 */
     struct store_file *file;     /* owned reference */
     struct rp_chunk chunk;       /* owned reference: bytes to write, or that were read */
@@ -75,7 +78,7 @@ struct store_job {
     enum rp_stage_mode mode;
     uint64_t offset_bytes;
     size_t length_bytes;
-    uint64_t key; /* the queue key (store_file.key) for the file that this job opens */
+    uint64_t key;                 /* selects its queue, and that of the file that it opens */
     struct store_file *leftovers; /* owned; orphaned staging files to remove */
     /* The following members are results. */
     int error;        /* RP_ERR_* */
@@ -117,12 +120,6 @@ struct store_job_batch {
     struct store_queue jobs;
 };
 
-struct store_handle_slot {
-    struct store_file *file;
-    uint32_t generation;
-    uint32_t next_free; /* 1 + the next free index; 0 at the end */
-};
-
 struct real_store {
     const struct rp_alloc *alloc;
     uv_loop_t *loop;
@@ -142,8 +139,8 @@ struct real_store {
     size_t ready_count;
     unsigned trip_count, trip_count_max; /* job batches in the thread pool */
     struct store_file *stages;           /* owned */
-    struct store_handle_slot *slots;     /* owned */
-    uint32_t slot_count, first_free;
+    struct rp_table handles;             /* the open files by handle; owned references */
+    rp_store_handle last_handle;         /* numbers are never reused */
     struct store_serial_queue lanes[STORE_LANE_COUNT];
 };
 
@@ -180,6 +177,5 @@ void store_release_reference(struct real_store *store);
 
 /* Runs all jobs of a batch, on a worker thread or on the loop's thread. The latter passes `store->landing`. */
 void store_job_batch_run(struct store_job_batch *trip, struct store_publish_folder *landing);
-void store_publish_folder_close(struct store_publish_folder *landing);
 
 #endif

@@ -1,26 +1,17 @@
 /* Maps paths to the on-disk names of final files and staging files. */
 #include <stdio.h>
 
+#include "protocol/base/bytes.h"
 #include "protocol/base/digest.h"
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
 #include "protocol/uv/ports/store_internal.h"
 #include "protocol/wire/path.h"
 
-static bool is_in_reserved_folder(struct rp_view name)
-{
-    size_t length = sizeof DISK_PRIVATE - 1;
-    return name.length_bytes >= length && memcmp(name.bytes, DISK_PRIVATE, length) == 0 &&
-           (name.length_bytes == length || name.bytes[length] == '/');
-}
-
 bool store_name_is_usable(struct rp_view name)
 {
     size_t begin = 0;
     for (size_t at = 0; at <= name.length_bytes; at += 1) {
-        if (at < name.length_bytes && name.bytes[at] == 0) {
-            return false;
-        }
         if (at == name.length_bytes || name.bytes[at] == '/') {
             struct rp_view part = rp_view_make(name.bytes + begin, at - begin);
             if (part.length_bytes == 0 || part.length_bytes > 255 || rp_view_is(part, ".") ||
@@ -30,7 +21,9 @@ bool store_name_is_usable(struct rp_view name)
             begin = at + 1;
         }
     }
-    return name.length_bytes < RP_PATH_BYTES_MAX && !is_in_reserved_folder(name);
+    return name.length_bytes < RP_PATH_BYTES_MAX && !rp_view_has_byte(name, 0) &&
+           !rp_view_is(name, DISK_PRIVATE) &&
+           !rp_view_starts_with(name, rp_view_text(DISK_PRIVATE "/"));
 }
 
 /* Maps a path to its on-disk name. The suffix of a partial download is removed first and appended to the result. */
@@ -38,9 +31,7 @@ static int map_path_to_disk_name(const struct real_store *store, struct rp_view 
                                  struct rp_buffer *name, bool *is_refused_out)
 {
     struct rp_view suffix = rp_path_part_suffix(store->traits);
-    size_t base_bytes = path.length_bytes - suffix.length_bytes;
-    bool is_part = suffix.length_bytes > 0 && path.length_bytes > suffix.length_bytes &&
-                   memcmp(path.bytes + base_bytes, suffix.bytes, suffix.length_bytes) == 0;
+    bool is_part = path.length_bytes > suffix.length_bytes && rp_view_has_suffix(path, suffix);
     suffix = is_part ? suffix : rp_view_text(NULL);
     int error = rp_path_local_name(
         store->traits, rp_view_make(path.bytes, path.length_bytes - suffix.length_bytes),

@@ -37,18 +37,10 @@ static void record_job_errno(struct store_job *job, int system_error)
 
 /* ---- Staging objects ---------------------------------------------------------------------------- */
 
-static void close_file(struct store_file *file)
-{
-    if (file->fd >= 0) {
-        (void)close(file->fd);
-        file->fd = -1;
-    }
-}
-
 /* The file is closed here, on the worker thread, because closing frees its space. */
 static void unlink_staging_file(const struct disk *disk, struct store_file *stage)
 {
-    close_file(stage);
+    disk_close_fd(&stage->fd);
     if (stage->has_file) {
         (void)unlinkat(disk->stage_fd, stage->stage_name, 0);
         stage->has_file = false;
@@ -107,11 +99,6 @@ static void run_stage_open(const struct disk *disk, struct store_job *job)
     stage->size_bytes = stat.size_bytes;
 }
 
-static void run_discard(const struct disk *disk, struct store_job *job)
-{
-    unlink_staging_file(disk, job->file);
-}
-
 static void run_remove(const struct disk *disk, struct store_job *job)
 {
     for (struct store_file *stage = job->leftovers; stage != NULL; stage = stage->next) {
@@ -139,14 +126,6 @@ static void write_bytes_for_publish(const struct disk *disk, struct store_job *j
     bool has_others = job->previous != NULL || job->next != NULL;
     if (job->error == 0 && has_others && !disk->is_memory) {
         (void)sync_file_range(job->file->fd, 0, 0, SYNC_FILE_RANGE_WRITE);
-    }
-}
-
-void store_publish_folder_close(struct store_publish_folder *landing)
-{
-    if (landing->fd >= 0) {
-        (void)close(landing->fd);
-        landing->fd = -1;
     }
 }
 
@@ -208,7 +187,7 @@ static int open_publish_folder(const struct disk *disk, struct store_publish_fol
         return 0;
     }
     sync_folder_or_undo_renames(disk, landing, job);
-    store_publish_folder_close(landing);
+    disk_close_fd(&landing->fd);
     landing->first = job;
     landing->folder_bytes = folder_bytes;
     memcpy(landing->folder, name, folder_bytes);
@@ -227,7 +206,7 @@ static int rename_staged_with_retries(const struct disk *disk, struct store_publ
         error = error != 0 ? error : rename_staged_into_folder(disk, landing->fd, base, job);
         if (error != 0) {
             sync_folder_or_undo_renames(disk, landing, job);
-            store_publish_folder_close(landing);
+            disk_close_fd(&landing->fd);
         }
     }
     return error;
@@ -349,7 +328,7 @@ static int read_whole_file(const struct store_job *job, struct store_file *file)
     if (error == 0) {
         file->whole = chunk.block;
         file->size_bytes = chunk.length_bytes;
-        close_file(file);
+        disk_close_fd(&file->fd);
     }
     return error;
 }
@@ -393,9 +372,8 @@ static void run_stat(const struct disk *disk, struct store_job *job)
     }
     if (disk_open_parent_folder(disk, job->name, false, &folder_fd, &base) == ENOTDIR) {
         record_job_errno(job, ENOTDIR);
-    } else if (folder_fd >= 0) {
-        (void)close(folder_fd);
     }
+    disk_close_fd(&folder_fd);
 }
 
 /* ---- Trips ----------------------------------------------------------------------------------------- */
@@ -407,14 +385,14 @@ static void run_disk_job(const struct disk *disk, struct store_job *job)
     case STORE_JOB_STAGE_OPEN: run_stage_open(disk, job); break;
     case STORE_JOB_WRITE: run_write(disk, job); break;
     case STORE_JOB_PUBLISH: write_bytes_for_publish(disk, job); break;
-    case STORE_JOB_DISCARD: run_discard(disk, job); break;
+    case STORE_JOB_DISCARD: unlink_staging_file(disk, job->file); break;
     case STORE_JOB_REMOVE:
     case STORE_JOB_SWEEP: run_remove(disk, job); break;
     case STORE_JOB_FILE_OPEN: run_file_open(disk, job); break;
     case STORE_JOB_RENAME: run_rename(disk, job); break;
     case STORE_JOB_READ_OPEN: run_read_open(disk, job); break;
     case STORE_JOB_READ: run_read(job); break;
-    case STORE_JOB_CLOSE: close_file(job->file); break;
+    case STORE_JOB_CLOSE: disk_close_fd(&job->file->fd); break;
     case STORE_JOB_LIST: record_job_errno(job, disk_list(disk, &job->list)); break;
     case STORE_JOB_SPACE: run_free_space_query(disk, job); break;
     case STORE_JOB_HASH: break;

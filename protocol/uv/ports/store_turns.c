@@ -19,9 +19,9 @@ void store_release_reference(struct real_store *store)
 {
     store->part_count -= 1;
     if (store->part_count == 0) {
-        store_publish_folder_close(&store->landing);
+        disk_close_fd(&store->landing.fd);
         disk_close(&store->disk);
-        rp_release(store->alloc, store->slots);
+        rp_table_clear(&store->handles);
         rp_release(store->alloc, store);
     }
 }
@@ -31,7 +31,7 @@ static void run_batch_on_worker(uv_work_t *work)
     struct store_job_batch *trip = work->data;
     struct store_publish_folder landing = {.fd = -1};
     store_job_batch_run(trip, &landing);
-    store_publish_folder_close(&landing);
+    disk_close_fd(&landing.fd);
 }
 
 static void on_batch_finished(uv_work_t *work, int status)
@@ -129,7 +129,7 @@ static void run_quick_jobs_on_loop(struct real_store *store)
         return;
     }
     if (uv_now(store->loop) - store->landing.since_ms > LANDING_MS) {
-        store_publish_folder_close(&store->landing);
+        disk_close_fd(&store->landing.fd);
         store->landing.since_ms = uv_now(store->loop);
     }
     store_job_batch_run(&trip, &store->landing);

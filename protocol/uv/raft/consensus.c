@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "protocol/base/bytes.h"
 #include "protocol/base/error.h"
 #include "protocol/raft/bridge.h"
 #include "protocol/raft/routes.h"
@@ -18,20 +19,16 @@
 #define SPACE_CHECK_MS      1000u
 #define SPACE_WARNING_MS    60000u
 
-/* A sent message whose libraft completion callback has not run yet. */
+/* A sent message whose libraft completion callback has not run yet. The release of the block runs it. So the block of a
+ * snapshot can borrow its bytes from libraft until the last one is sent. */
 struct pending_send {
+    struct rp_block block; /* must be the first member */
+    const struct rp_alloc *alloc;
     struct pending_send *next;
     struct raft_io_send *request;
     raft_io_send_cb done;
-    struct rp_block *snapshot; /* owned reference; its release completes the request */
-};
-
-/* A block that borrows a snapshot's bytes from libraft until the last byte is sent. */
-struct borrowed_snapshot_block {
-    struct rp_block block; /* must be the first member */
-    const struct rp_alloc *alloc;
-    struct raft_io_send *request;
-    raft_io_send_cb done;
+    bool is_snapshot;
+    int status;
 };
 
 struct real_consensus {
@@ -100,51 +97,21 @@ static void run_pending_send_callbacks(struct real_consensus *consensus, int sta
     consensus->sent_last = NULL;
     while (sent != NULL) {
         struct pending_send *next = sent->next;
-        if (sent->snapshot != NULL) {
-            rp_block_release(sent->snapshot);
-        } else {
-            sent->done(sent->request, status);
-        }
-        rp_release(consensus->alloc, sent);
+        sent->status = sent->is_snapshot ? 0 : status;
+        rp_block_release(&sent->block);
         sent = next;
     }
 }
 
-static void on_snapshot_block_released(struct rp_block_kind const *kind, void *block)
+static void on_send_released(struct rp_block_kind const *kind, void *block)
 {
-    struct borrowed_snapshot_block *lent = block;
+    struct pending_send *sent = block;
     (void)kind;
-    lent->done(lent->request, 0);
-    rp_release(lent->alloc, lent);
+    sent->done(sent->request, sent->status);
+    rp_release(sent->alloc, sent);
 }
 
-static const struct rp_block_kind LENT = {"consensus snapshot", on_snapshot_block_released, NULL};
-
-/* Wraps a snapshot's bytes in a block. Returns NULL if memory is short. */
-static struct rp_block *wrap_snapshot_in_block(const struct real_consensus *consensus,
-                                               const struct pending_send *sent,
-                                               const struct raft_buffer *data)
-{
-    struct borrowed_snapshot_block *lent = rp_allocate_zeroed(consensus->alloc, sizeof *lent);
-    if (lent == NULL) {
-        return NULL;
-    }
-    lent->block = (struct rp_block){&LENT, 1, data->base, data->len};
-    lent->alloc = consensus->alloc;
-    lent->request = sent->request;
-    lent->done = sent->done;
-    return &lent->block;
-}
-
-static void append_pending_send(struct real_consensus *consensus, struct pending_send *sent)
-{
-    if (consensus->sent_last == NULL) {
-        consensus->sent_first = sent;
-    } else {
-        consensus->sent_last->next = sent;
-    }
-    consensus->sent_last = sent;
-}
+static const struct rp_block_kind SENT = {"consensus message", on_send_released, NULL};
 
 static int io_send(struct raft_io *io, struct raft_io_send *request,
                    const struct raft_message *body, raft_io_send_cb done)
@@ -154,23 +121,25 @@ static int io_send(struct raft_io *io, struct raft_io_send *request,
     if (consensus->disk.is_closing) {
         return RAFT_CANCELED;
     }
-    struct pending_send *sent = rp_allocate_zeroed(consensus->alloc, sizeof *sent);
+    struct pending_send *sent = rp_allocate(consensus->alloc, sizeof *sent);
     if (sent == NULL) {
         return RAFT_NOMEM;
     }
-    sent->request = request;
-    sent->done = done;
-    if (message.kind == RP_RAFT_SNAPSHOT) {
-        const struct raft_buffer *data = &body->install_snapshot.data;
-        sent->snapshot = wrap_snapshot_in_block(consensus, sent, data);
-        if (sent->snapshot == NULL) {
-            rp_release(consensus->alloc, sent);
-            return RAFT_NOMEM;
-        }
-        message.data = rp_view_make(data->base, data->len);
+    const bool is_snapshot = message.kind == RP_RAFT_SNAPSHOT;
+    if (is_snapshot) {
+        message.data =
+            rp_view_make(body->install_snapshot.data.base, body->install_snapshot.data.len);
     }
-    send_to_member(consensus, &message, body->server_id, body->server_address, sent->snapshot);
-    append_pending_send(consensus, sent);
+    *sent =
+        (struct pending_send){.block = {&SENT, 1, message.data.bytes, message.data.length_bytes},
+                              .alloc = consensus->alloc,
+                              .request = request,
+                              .done = done,
+                              .is_snapshot = is_snapshot};
+    send_to_member(consensus, &message, body->server_id, body->server_address,
+                   is_snapshot ? &sent->block : NULL);
+    *(consensus->sent_last == NULL ? &consensus->sent_first : &consensus->sent_last->next) = sent;
+    consensus->sent_last = sent;
     return 0;
 }
 
@@ -202,7 +171,7 @@ static void deliver_to_libraft(struct real_consensus *consensus,
     if (message->kind == RP_RAFT_APPEND_RESULT) {
         mask_rejection_during_snapshot(consensus, message->source, &body.append_entries_result);
     }
-    char *address = rp_raft_text(consensus->alloc, message->source_address);
+    char *address = rp_view_duplicate(consensus->alloc, message->source_address);
     body.server_id = message->source;
     body.server_address = address == NULL ? "" : address;
     consensus->receive(&consensus->disk.io, &body);
@@ -320,6 +289,9 @@ static void on_loop_iteration(uv_check_t *turn)
 
 static void free_consensus(struct real_consensus *consensus)
 {
+    if (consensus->clock != NULL) {
+        real_clock_close(consensus->clock);
+    }
     rp_raft_routes_clear(&consensus->routes);
     rp_release(consensus->alloc, consensus->path);
     rp_release(consensus->alloc, consensus->cluster_name);
@@ -343,23 +315,17 @@ static void on_check_handle_closed(uv_handle_t *handle)
     struct real_consensus *consensus = handle->data;
     rp_bridge_free(consensus->bridge);
     real_raft_disk_clear(&consensus->disk);
-    real_clock_close(consensus->clock);
     free_consensus(consensus);
 }
 
-/* Frees `consensus` once its io is closed and real_consensus_close has run. A graceful stop closes the io first. */
-static void finish_close_if_io_closed(struct real_consensus *consensus)
-{
-    if (consensus->is_closing && consensus->is_io_closed) {
-        uv_close((uv_handle_t *)&consensus->turn, on_check_handle_closed);
-    }
-}
-
+/* `consensus` is freed once its io is closed and real_consensus_close has run. A graceful stop closes the io first. */
 static void on_io_closed(void *context)
 {
     struct real_consensus *consensus = context;
     consensus->is_io_closed = true;
-    finish_close_if_io_closed(consensus);
+    if (consensus->is_closing) {
+        uv_close((uv_handle_t *)&consensus->turn, on_check_handle_closed);
+    }
 }
 
 void real_consensus_close(struct real_consensus *consensus)
@@ -369,7 +335,7 @@ void real_consensus_close(struct real_consensus *consensus)
     rp_bridge_abandon(consensus->bridge);
     close_transport_and_net(consensus);
     if (was_io_closed) {
-        finish_close_if_io_closed(consensus);
+        uv_close((uv_handle_t *)&consensus->turn, on_check_handle_closed);
     }
 }
 
@@ -384,11 +350,11 @@ static char *advertised_raft_address(const struct real_consensus *consensus,
         config->raft_advertise_addr[0] != 0 ? config->raft_advertise_addr : config->raft_bind_addr;
     const size_t length = strlen(setting);
     if (length < 2 || strcmp(setting + length - 2, ":0") != 0) {
-        return rp_raft_text(consensus->alloc, rp_view_text(setting));
+        return rp_view_duplicate(consensus->alloc, rp_view_text(setting));
     }
     (void)snprintf(text, sizeof text, "%.*s%u", (int)(length - 1 < 300 ? length - 1 : 300), setting,
                    real_net_listen_port(consensus->net));
-    return rp_raft_text(consensus->alloc, rp_view_text(text));
+    return rp_view_duplicate(consensus->alloc, rp_view_text(text));
 }
 
 static int open_net(struct real_consensus *consensus, uv_loop_t *loop,
@@ -457,21 +423,13 @@ static int open_bridge(struct real_consensus *consensus, const struct real_conse
     return error;
 }
 
-static int open_disk(struct real_consensus *consensus, uv_loop_t *loop)
+static int open_disk_net_and_bridge(struct real_consensus *consensus, uv_loop_t *loop,
+                                    const struct real_consensus_spec *spec)
 {
     int error = real_raft_disk_open(&consensus->disk, consensus->alloc, loop, consensus->path,
                                     real_random_port());
     if (error != 0) {
         real_log_printf(&consensus->log, RP_LOG_ERROR, "%s", consensus->disk.folder.note);
-    }
-    return error;
-}
-
-static int open_disk_net_and_bridge(struct real_consensus *consensus, uv_loop_t *loop,
-                                    const struct real_consensus_spec *spec)
-{
-    int error = open_disk(consensus, loop);
-    if (error != 0) {
         return error;
     }
     error = open_net(consensus, loop, spec);
@@ -498,16 +456,13 @@ int real_consensus_new(const struct rp_alloc *alloc, uv_loop_t *loop,
     consensus->log = spec->log;
     consensus->failed = spec->failed;
     consensus->context = spec->context;
-    consensus->path = rp_raft_text(alloc, rp_view_text(spec->config->raft_data_dir));
-    consensus->cluster_name = rp_raft_text(alloc, rp_view_text(spec->config->cluster_name));
+    consensus->path = rp_view_duplicate(alloc, rp_view_text(spec->config->raft_data_dir));
+    consensus->cluster_name = rp_view_duplicate(alloc, rp_view_text(spec->config->cluster_name));
     int error = consensus->path == NULL || consensus->cluster_name == NULL
                     ? RP_ERR_NOMEM
                     : real_clock_new(alloc, loop, &consensus->clock);
     if (error == 0) {
         error = open_disk_net_and_bridge(consensus, loop, spec);
-        if (error != 0) {
-            real_clock_close(consensus->clock);
-        }
     }
     if (error != 0) {
         free_consensus(consensus);
@@ -523,17 +478,6 @@ int real_consensus_new(const struct rp_alloc *alloc, uv_loop_t *loop,
 const char *real_consensus_address(const struct real_consensus *consensus)
 {
     return consensus->address;
-}
-
-void real_consensus_set_event_handlers(struct real_consensus *consensus,
-                                       const struct rp_consensus_events *events)
-{
-    rp_bridge_bind(consensus->bridge, events);
-}
-
-struct rp_consensus_port real_consensus_port(struct real_consensus *consensus)
-{
-    return rp_bridge_port(consensus->bridge);
 }
 
 struct rp_bridge *real_consensus_bridge(struct real_consensus *consensus)

@@ -38,12 +38,8 @@ RP_MUST_USE int real_consensus_new(const struct rp_alloc *alloc, uv_loop_t *loop
 /* Returns this member's address, for `raft_advertise_addr` of its node: that setting, or `raft_bind_addr` where it is
  * empty, with the port that the system gave in place of 0. Borrowed. */
 const char *real_consensus_address(const struct real_consensus *consensus);
-/* Sets the node's event handlers. Call this before the node starts. */
-void real_consensus_set_event_handlers(struct real_consensus *consensus,
-                                       const struct rp_consensus_events *events);
-/* The port is valid until real_consensus_close. */
-struct rp_consensus_port real_consensus_port(struct real_consensus *consensus);
-/* Returns the bridge, for the status and for tests (bridge.h). */
+/* Returns the bridge (bridge.h), which takes the event handlers and has the port. It is valid until
+ * real_consensus_close. */
 struct rp_bridge *real_consensus_bridge(struct real_consensus *consensus);
 /* Stops all events and `done` callbacks. The object frees itself from the loop. Do not call this from within apply,
  * restore, snapshot or describe_member. */

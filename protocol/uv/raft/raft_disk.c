@@ -53,8 +53,12 @@ static void mark_disk_failed(struct real_raft_disk *disk, const char *what, cons
         (void)snprintf(disk->folder.note, sizeof disk->folder.note, "%s: cannot %s: %s",
                        disk->folder.path, what, reason);
     }
-    if (disk->failed != NULL) {
-        disk->failed(disk->context);
+}
+
+static void check_status(struct real_raft_disk *disk, const char *what, int status)
+{
+    if (status != 0) {
+        mark_disk_failed(disk, what, raft_strerror(status));
     }
 }
 
@@ -187,9 +191,7 @@ static struct raft_entry *copy_entries(const struct real_raft_disk *disk,
         const size_t padding = padding_bytes_for(&entries[at]);
         copies[at] = entries[at];
         copies[at].buf = (struct raft_buffer){place, entries[at].buf.len + padding};
-        if (entries[at].buf.len > 0) {
-            memcpy(place, entries[at].buf.base, entries[at].buf.len);
-        }
+        rp_view_copy(place, rp_view_make(entries[at].buf.base, entries[at].buf.len));
         memset(place + entries[at].buf.len, (int)padding, padding);
         place += entries[at].buf.len + padding;
     }
@@ -241,9 +243,7 @@ static int io_append(struct raft_io *io, struct raft_io_append *request,
     int status = call->entries == NULL ? RAFT_NOMEM
                                        : disk->library.append(io, &call->request.append,
                                                               call->entries, count, on_appended);
-    if (status != 0) {
-        mark_disk_failed(disk, "write entries", raft_strerror(status));
-    }
+    check_status(disk, "write entries", status);
     return 0;
 }
 
@@ -266,10 +266,7 @@ static int io_truncate(struct raft_io *io, raft_index index)
 {
     struct real_raft_disk *disk = disk_of(io);
     if (index < disk->next_index && prepare_log_truncation(disk, index)) {
-        int status = disk->library.truncate(io, index);
-        if (status != 0) {
-            mark_disk_failed(disk, "replace entries", raft_strerror(status));
-        }
+        check_status(disk, "replace entries", disk->library.truncate(io, index));
     }
     return 0;
 }
@@ -307,9 +304,7 @@ static int io_snapshot_put(struct raft_io *io, unsigned trailing,
     int status = disk->is_failed ? 0
                                  : disk->library.snapshot_put(io, trailing, &call->request.put,
                                                               snapshot, on_snapshot_written);
-    if (status != 0) {
-        mark_disk_failed(disk, "write a snapshot", raft_strerror(status));
-    }
+    check_status(disk, "write a snapshot", status);
     return 0;
 }
 
@@ -341,9 +336,7 @@ static int io_snapshot_get(struct raft_io *io, struct raft_io_snapshot_get *requ
     call->request.get.data = call;
     int status =
         disk->is_failed ? 0 : disk->library.snapshot_get(io, &call->request.get, on_snapshot_read);
-    if (status != 0) {
-        mark_disk_failed(disk, "read a snapshot", raft_strerror(status));
-    }
+    check_status(disk, "read a snapshot", status);
     return 0;
 }
 

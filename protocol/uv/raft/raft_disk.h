@@ -3,7 +3,7 @@
  * What is added to the library:
  *
  * - A failed write is never reported to libraft, which would later claim to have the entries. libraft retries
- *   most writes by itself. When it gives up on one, the member makes no more progress, `failed` is called, and the
+ *   most writes by itself. When it gives up on one, the member makes no more progress, `is_failed` is set, and the
  *   process must end.
  * - A log that lacks entries that were durable is refused (raft_folder.h).
  * - Commands may have any length. On disk each ends in 1 to 8 bytes of padding that hold the padding length, since the
@@ -32,7 +32,6 @@ struct real_raft_disk {
     bool is_closing;
     raft_io_close_cb close_done; /* the library's callback */
     /* The owner sets these before the bridge starts. `closed` is called once from the loop, after `io` has closed. */
-    void (*failed)(void *context);
     void (*closed)(void *context);
     void *context;
 };

@@ -1,3 +1,4 @@
+#define _GNU_SOURCE /* O_PATH */
 #include "protocol/uv/raft/raft_folder.h"
 
 #include <dirent.h>
@@ -22,6 +23,8 @@
 /* The file `synced` has a fixed length, so that one write replaces its content. */
 #define SYNCED_FORMAT "%020" PRIu64 "\n"
 #define SYNCED_BYTES  21
+#define REMEDY                                                                                     \
+    "Remove the folder %s: the node then joins as a new member, and the others send it their log"
 
 __attribute__((format(printf, 2, 3))) static int fail(struct real_raft_folder *folder,
                                                       const char *format, ...)
@@ -38,20 +41,22 @@ static int set_syscall_error(struct real_raft_folder *folder, const char *call, 
     return fail(folder, "%s/%s: cannot %s: %s", folder->path, name, call, strerror(errno));
 }
 
-static bool path_of(const struct real_raft_folder *folder, const char *name,
-                    char path_out[PATH_MAX])
+static bool has_file(const struct real_raft_folder *folder, const char *name)
 {
-    int length = snprintf(path_out, PATH_MAX, "%s/%s", folder->path, name);
-    return length > 0 && length < PATH_MAX;
+    return faccessat(folder->fd, name, F_OK, 0) == 0;
+}
+
+static int open_file(const struct real_raft_folder *folder, const char *name, int flags)
+{
+    return openat(folder->fd, name, flags | O_CLOEXEC, 0600);
 }
 
 /* ---- The member ------------------------------------------------------------------------------- */
 
 bool real_raft_folder_was_ever_used(const char *path)
 {
-    const struct real_raft_folder folder = {.path = path};
     char name[PATH_MAX];
-    return path_of(&folder, "member", name) && access(name, F_OK) == 0;
+    return snprintf(name, sizeof name, "%s/member", path) < PATH_MAX && access(name, F_OK) == 0;
 }
 
 static bool write_durably(int fd, const char *text)
@@ -80,31 +85,18 @@ static bool is_out_of_space(int error)
 static int write_member_file(struct real_raft_folder *folder)
 {
     char text[MEMBER_BYTES];
-    char path[PATH_MAX];
-    char new_path[PATH_MAX];
     (void)snprintf(text, sizeof text, MEMBER_FORMAT, folder->raft_id, folder->session);
-    if (!path_of(folder, "member", path) || !path_of(folder, "member.new", new_path)) {
-        return fail(folder, "%s: the path is too long", folder->path);
-    }
-    const bool is_new = access(path, F_OK) != 0;
-    int fd = is_new ? open(new_path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600)
-                    : open(path, O_WRONLY | O_CLOEXEC);
+    const bool is_new = !has_file(folder, "member");
+    int fd = is_new ? open_file(folder, "member.new", O_WRONLY | O_CREAT | O_TRUNC)
+                    : open_file(folder, "member", O_WRONLY);
     bool is_written = fd >= 0 && (write_durably(fd, text) || (!is_new && is_out_of_space(errno)));
     if (fd >= 0) {
         is_written = close(fd) == 0 && is_written;
     }
-    if (!is_written || (is_new && rename(new_path, path) != 0)) {
+    if (!is_written || (is_new && renameat(folder->fd, "member.new", folder->fd, "member") != 0)) {
         return set_syscall_error(folder, "write", "member");
     }
     return is_new ? sync_folder(folder) : 0;
-}
-
-static bool has_log(const struct real_raft_folder *folder)
-{
-    char first[PATH_MAX];
-    char second[PATH_MAX];
-    return path_of(folder, "metadata1", first) && path_of(folder, "metadata2", second) &&
-           (access(first, F_OK) == 0 || access(second, F_OK) == 0);
 }
 
 /* Returns false only if the folder is known to have neither a log segment nor a snapshot. */
@@ -128,9 +120,8 @@ static bool may_have_entries(const struct real_raft_folder *folder)
 static int remove_metadata(struct real_raft_folder *folder)
 {
     static const char *const NAMES[] = {"metadata1", "metadata2"};
-    char path[PATH_MAX];
     for (size_t row = 0; row < sizeof NAMES / sizeof NAMES[0]; row += 1) {
-        if (path_of(folder, NAMES[row], path) && unlink(path) != 0 && errno != ENOENT) {
+        if (unlinkat(folder->fd, NAMES[row], 0) != 0 && errno != ENOENT) {
             return set_syscall_error(folder, "remove", NAMES[row]);
         }
     }
@@ -148,21 +139,14 @@ static int parse_member_file(struct real_raft_folder *folder, int fd)
     text[length] = 0;
     if (sscanf(text, MEMBER_SCAN, &folder->raft_id, &folder->session) != 2 ||
         folder->raft_id == 0) {
-        return fail(folder,
-                    "%s/member is damaged. Remove the folder %s: the node then joins as a new "
-                    "member, and the others send it their log",
-                    folder->path, folder->path);
+        return fail(folder, "%s/member is damaged. " REMEDY, folder->path, folder->path);
     }
     return 0;
 }
 
 static int load_or_create_raft_id(struct real_raft_folder *folder, struct rp_random_port random)
 {
-    char path[PATH_MAX];
-    if (!path_of(folder, "member", path)) {
-        return fail(folder, "%s: the path is too long", folder->path);
-    }
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    int fd = open_file(folder, "member", O_RDONLY);
     if (fd >= 0) {
         int error = parse_member_file(folder, fd);
         close(fd);
@@ -178,11 +162,9 @@ static int load_or_create_raft_id(struct real_raft_folder *folder, struct rp_ran
         folder->raft_id = 0; /* peers could not tell the copies of a folder without a log apart */
     } else if (errno != ENOENT) {
         return set_syscall_error(folder, "open", "member");
-    } else if (has_log(folder)) {
-        return fail(folder,
-                    "%s/member is missing, but there is a log. Remove the folder %s: the node then "
-                    "joins as a new member, and the others send it their log",
-                    folder->path, folder->path);
+    } else if (has_file(folder, "metadata1") || has_file(folder, "metadata2")) {
+        return fail(folder, "%s/member is missing, but there is a log. " REMEDY, folder->path,
+                    folder->path);
     }
     while (folder->raft_id == 0) {
         random.fill(random.state, RP_RANDOM_NONCE, (uint8_t *)&folder->raft_id,
@@ -220,27 +202,20 @@ static int read_synced_index(struct real_raft_folder *folder)
     }
     folder->synced_index = length == SYNCED_BYTES ? strtoull(text, &end, 10) : 0;
     if (end != text + SYNCED_BYTES - 1) {
-        return fail(folder,
-                    "%s/synced is damaged. Remove the folder %s: the node then joins as a new "
-                    "member, and the others send it their log",
-                    folder->path, folder->path);
+        return fail(folder, "%s/synced is damaged. " REMEDY, folder->path, folder->path);
     }
     return 0;
 }
 
 static int open_and_lock_synced_file(struct real_raft_folder *folder)
 {
-    char path[PATH_MAX];
-    if (!path_of(folder, "synced", path)) {
-        return fail(folder, "%s: the path is too long", folder->path);
-    }
-    folder->synced_fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+    folder->fd = open(folder->path, O_PATH | O_DIRECTORY | O_CLOEXEC);
+    folder->synced_fd = folder->fd < 0 ? -1 : open_file(folder, "synced", O_RDWR | O_CREAT);
     if (folder->synced_fd < 0) {
         return set_syscall_error(folder, "open", "synced");
     }
     /* Some network file systems do not support locks. */
     if (flock(folder->synced_fd, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
-        close(folder->synced_fd);
         return fail(folder, "%s is in use by another process", folder->path);
     }
     return 0;
@@ -268,8 +243,7 @@ int real_raft_folder_check_last_index(struct real_raft_folder *folder, uint64_t 
     if (last_index < folder->synced_index) {
         return fail(folder,
                     "%s: the log ends at entry %" PRIu64 ", but %" PRIu64
-                    " were stored: its newest file is damaged. Remove the folder %s: the node then "
-                    "joins as a new member, and the others send it their log",
+                    " were stored: its newest file is damaged. " REMEDY,
                     folder->path, last_index, folder->synced_index, folder->path);
     }
     return write_synced_index(folder, last_index);
@@ -286,9 +260,7 @@ bool real_raft_folder_is_full(const struct real_raft_folder *folder)
 
 void real_raft_folder_reserve_space(const struct real_raft_folder *folder, uint64_t size_bytes)
 {
-    char path[PATH_MAX];
-    int fd =
-        path_of(folder, "reserve", path) ? open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600) : -1;
+    int fd = open_file(folder, "reserve", O_WRONLY | O_CREAT);
     if (fd < 0) {
         return;
     }
@@ -358,12 +330,11 @@ int real_raft_folder_open(struct real_raft_folder *folder, const char *path,
         return fail(folder, "%s: cannot create the folder: %s", path, strerror(error));
     }
     error = open_and_lock_synced_file(folder);
-    if (error != 0) {
-        return error;
+    if (error == 0) {
+        folder->was_full = real_raft_folder_is_full(folder);
+        real_raft_folder_reserve_space(folder, 0);
+        error = read_synced_index(folder);
     }
-    folder->was_full = real_raft_folder_is_full(folder);
-    real_raft_folder_reserve_space(folder, 0);
-    error = read_synced_index(folder);
     if (error == 0) {
         error = load_or_create_raft_id(folder, random);
     }
@@ -379,6 +350,6 @@ int real_raft_folder_open(struct real_raft_folder *folder, const char *path,
 
 void real_raft_folder_close(struct real_raft_folder *folder)
 {
-    close(folder->synced_fd);
-    folder->synced_fd = -1;
+    disk_close_fd(&folder->synced_fd);
+    disk_close_fd(&folder->fd);
 }

@@ -18,6 +18,7 @@
 
 struct real_raft_folder {
     const char *path; /* borrowed */
+    int fd;           /* the folder, to open names in it */
     uint64_t raft_id; /* never 0 */
     uint64_t session; /* this process's session number; higher than any earlier one */
     uint64_t synced_index;

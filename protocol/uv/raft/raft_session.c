@@ -1,9 +1,11 @@
 #include "protocol/uv/raft/raft_session.h"
 
 #include "protocol/base/buffer.h"
+#include "protocol/base/bytes.h"
 #include "protocol/raft/message.h"
 
 static const uint8_t MAGIC[4] = {'r', 'p', 'r', '1'};
+#define NUMBER_BYTES      8u
 #define TARGET_AT         4u
 #define SOURCE_AT         12u
 #define SOURCE_SESSION_AT 20u
@@ -14,22 +16,6 @@ static const uint8_t MAGIC[4] = {'r', 'p', 'r', '1'};
  * messages begin with smaller byte values, so a proof cannot be mistaken for one. */
 #define LISTENER 'L'
 #define DIALLER  'D'
-
-static void write_u64_big_endian(uint8_t *bytes, uint64_t number)
-{
-    for (unsigned at = 0; at < 8; at += 1) {
-        bytes[at] = (uint8_t)(number >> (56 - 8 * at));
-    }
-}
-
-static uint64_t read_u64_big_endian(const uint8_t *bytes)
-{
-    uint64_t number = 0;
-    for (unsigned at = 0; at < 8; at += 1) {
-        number = number << 8 | bytes[at];
-    }
-    return number;
-}
 
 static void draw_nonce(const struct real_raft_identity *self, uint8_t *bytes)
 {
@@ -79,9 +65,9 @@ void real_raft_build_greeting(const struct real_raft_identity *self, uint64_t ta
                               struct real_raft_session *session)
 {
     memcpy(session->greeting, MAGIC, sizeof MAGIC);
-    write_u64_big_endian(session->greeting + TARGET_AT, target);
-    write_u64_big_endian(session->greeting + SOURCE_AT, self->raft_id);
-    write_u64_big_endian(session->greeting + SOURCE_SESSION_AT, self->session);
+    rp_store_big_endian(session->greeting + TARGET_AT, NUMBER_BYTES, target);
+    rp_store_big_endian(session->greeting + SOURCE_AT, NUMBER_BYTES, self->raft_id);
+    rp_store_big_endian(session->greeting + SOURCE_SESSION_AT, NUMBER_BYTES, self->session);
     draw_nonce(self, session->greeting + GREETING_NONCE_AT);
 }
 
@@ -89,10 +75,10 @@ bool real_raft_answer_greeting(const struct real_raft_identity *self,
                                struct real_raft_session *session)
 {
     if (memcmp(session->greeting, MAGIC, sizeof MAGIC) != 0 ||
-        read_u64_big_endian(session->greeting + TARGET_AT) != self->raft_id) {
+        rp_load_big_endian(session->greeting + TARGET_AT, NUMBER_BYTES) != self->raft_id) {
         return false;
     }
-    write_u64_big_endian(session->answer, self->session);
+    rp_store_big_endian(session->answer, NUMBER_BYTES, self->session);
     draw_nonce(self, session->answer + ANSWER_NONCE_AT);
     return compute_handshake_mac(self, session, LISTENER,
                                  (char *)session->answer + REAL_RAFT_OPENING_BYTES);
@@ -114,15 +100,15 @@ bool real_raft_is_dialler_proof_valid(const struct real_raft_identity *self,
 
 uint64_t real_raft_source_id(const struct real_raft_session *session)
 {
-    return read_u64_big_endian(session->greeting + SOURCE_AT);
+    return rp_load_big_endian(session->greeting + SOURCE_AT, NUMBER_BYTES);
 }
 
 uint64_t real_raft_source_session(const struct real_raft_session *session)
 {
-    return read_u64_big_endian(session->greeting + SOURCE_SESSION_AT);
+    return rp_load_big_endian(session->greeting + SOURCE_SESSION_AT, NUMBER_BYTES);
 }
 
 uint64_t real_raft_target_session(const struct real_raft_session *session)
 {
-    return read_u64_big_endian(session->answer);
+    return rp_load_big_endian(session->answer, NUMBER_BYTES);
 }

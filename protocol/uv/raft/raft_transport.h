@@ -3,8 +3,8 @@
  * Each member sends on connections that it dials, and receives on inbound ones. So there are two connections between
  * two members, and a third one while a snapshot passes: heartbeats continue meanwhile.
  *
- *   message -> waits for a session -> signed -> sent          (raft_links.c)
- *   bytes -> greeting, proof -> MAC, number -> `received`     (raft_streams.c)
+ *   message -> waits for a session -> signed -> sent          (links)
+ *   bytes -> greeting, proof -> MAC, number -> `received`     (streams)
  *
  * Messages may be lost: those to a member that cannot be reached are dropped, and so are those that overflow its queue.
  * An unauthenticated peer costs a connection and a few hundred bytes, for five seconds; when there are many, the oldest

@@ -236,8 +236,8 @@ bool peer_start(struct peer *peer)
     if (real_consensus_new(&group->test.alloc, &group->loop, &spec, &peer->consensus) != 0) {
         return false;
     }
-    real_consensus_set_event_handlers(peer->consensus, &events);
-    peer->port = real_consensus_port(peer->consensus);
+    rp_bridge_bind(real_consensus_bridge(peer->consensus), &events);
+    peer->port = rp_bridge_port(real_consensus_bridge(peer->consensus));
     ck_assert_int_eq(peer->port.start(peer->port.state, peer->config.is_raft_bootstrap), 0);
     return true;
 }

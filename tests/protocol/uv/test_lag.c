@@ -77,8 +77,8 @@ TEST(refills_are_no_lag, .end = ROWS(ROWS))
     struct test_alloc test;
     test_alloc_init(&test);
     const struct rp_clock_port clock = {.state = &now_unix_ns, .wall_unix_ns = wall_unix_ns};
-    struct real_lag *lag = NULL;
-    ck_assert_int_eq(real_lag_new(&test.alloc, &clock, rp_view_text("reader"), &lag), 0);
+    struct real_lag lag;
+    real_lag_init(&lag, &test.alloc, &clock, rp_view_text("reader"));
     for (const struct observation_step *step = ROWS[_i].steps; step->version != NULL; step += 1) {
         const struct rp_observation seen = {.kind = step->kind,
                                             .path = rp_view_text("p"),
@@ -87,12 +87,12 @@ TEST(refills_are_no_lag, .end = ROWS(ROWS))
                                             .value = step->value,
                                             .stamp_unix_ns = BORN + step->made_s * S};
         now_unix_ns = BORN + step->at_s * S;
-        rp_observe(real_lag_observer(lag), &seen);
+        real_lag_observe(&lag, &seen);
     }
-    const struct real_lag_metrics *found = real_lag_metrics(lag);
+    const struct real_lag_metrics *found = &lag.metrics;
     ck_assert_msg(found->count == ROWS[_i].count && found->refill_count == ROWS[_i].refill_count &&
                       found->sum_ns == (uint64_t)(ROWS[_i].sum_s * S),
                   "%s: %d late, %d refills, %g s", ROWS[_i].name, (int)found->count,
                   (int)found->refill_count, (double)found->sum_ns / 1e9);
-    real_lag_free(lag);
+    real_lag_clear(&lag);
 }
