@@ -42,7 +42,7 @@ end
 --- Items with equal keys keep their order.
 ---@generic T
 ---@param items T[] distinct tables
----@param keys_of fun(item: T): ...: string|number
+---@param keys_of function returns any number of strings or numbers for an item
 ---@return T[]
 function list.sort_by(items, keys_of)
   local keys = {}

@@ -452,7 +452,10 @@ end
 
 local FOR_ALL = true
 local ANY = "lost unregistered stuck incomplete no_reader no_leader"
-local changes = {} ---@type preflight.Change[] by ascending size; of equal sizes the search prefers the earlier
+--- The changes, by ascending size. Of equal sizes the search prefers the earlier.
+---@class preflight.Changes
+---@field [integer] preflight.Change
+local changes = {}
 
 local function row(size, name, helps, propose, is_for_all)
   changes[#changes + 1] =
