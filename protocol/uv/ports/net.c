@@ -511,7 +511,7 @@ static int port_listen(void *state)
 
 unsigned real_net_listen_port(const struct real_net *net)
 {
-    struct sockaddr_storage socket;
+    struct sockaddr_storage socket = {0};
     socklen_t length = sizeof socket;
     if (net->listen_fd < 0 ||
         getsockname(net->listen_fd, (struct sockaddr *)&socket, &length) != 0) {
