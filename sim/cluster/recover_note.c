@@ -171,10 +171,11 @@ static void note_files(struct sim_world *world)
     if (pod == NULL || pod->missing_count == 0) {
         return;
     }
-    const struct sim_truth_file *files[FILES_TOLD];
-    size_t count = sim_truth_missing(world->truth, pod, files, FILES_TOLD);
-    for (size_t row = 0; row < count; row += 1) {
-        note_file(world, files[row]);
+    const struct sim_truth_file *file;
+    size_t count = 0, place = 0;
+    for (; count < FILES_TOLD && (file = sim_truth_next_missing(world->truth, pod, &place)) != NULL;
+         count += 1) {
+        note_file(world, file);
     }
     if (count == FILES_TOLD && pod->missing_count > FILES_TOLD &&
         pod->missing_count > count_lost(world)) {

@@ -1007,15 +1007,12 @@ size_t sim_truth_version_count(const struct sim_truth *truth)
     return truth->version_count;
 }
 
-size_t sim_truth_missing(struct sim_truth *truth, const struct sim_pod *pod,
-                         const struct sim_truth_file **files_out, size_t max)
+const struct sim_truth_file *sim_truth_next_missing(struct sim_truth *truth,
+                                                    const struct sim_pod *pod, size_t *place)
 {
-    size_t count = 0;
-    const struct sim_truth_file *file;
-    for (size_t place = 0; count < max && (file = next_file(truth, &place, true)) != NULL;) {
-        if (!sim_truth_holds(truth, pod, file)) {
-            files_out[count++] = file;
-        }
+    const struct sim_truth_file *file = NULL;
+    while (sim_truth_missing_count(truth, pod) > 0 &&
+           (file = next_file(truth, place, true)) != NULL && sim_truth_holds(truth, pod, file)) {
     }
-    return count;
+    return file;
 }

@@ -118,8 +118,8 @@ bool sim_truth_lacks_any(const struct sim_truth *truth, const struct sim_pod *po
  * same answer. */
 bool sim_truth_lacks_before(const struct sim_truth *truth, const struct sim_pod *pod,
                             rp_time_ns by_ns, size_t *cursor);
-/* The first few of them, in path order. */
-size_t sim_truth_missing(struct sim_truth *truth, const struct sim_pod *pod,
-                         const struct sim_truth_file **files_out, size_t max);
+/* Returns the next committed file that the pod is missing, in path order, or NULL. `*place` starts at 0. */
+const struct sim_truth_file *sim_truth_next_missing(struct sim_truth *truth,
+                                                    const struct sim_pod *pod, size_t *place);
 
 #endif

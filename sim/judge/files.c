@@ -2,9 +2,6 @@
 #include "protocol/limits.h"
 #include "sim/judge/state.h"
 
-/* At most this many missing files of a node are examined in one check. */
-#define MISSING_MAX 1024u
-
 /* ---- Copies ----------------------------------------------------------------------------------- */
 
 struct judge_copy *judge_copy_of(struct judge_pod *pod, struct rp_view path)
@@ -236,12 +233,11 @@ static bool peer_has_file(struct judge_pod *pod, const struct sim_truth_file *fi
 
 static void check_missing_files(struct judge_pod *pod)
 {
-    const struct sim_truth_file *files[MISSING_MAX];
-    const size_t count = sim_truth_missing(judge_truth(pod), pod->pod, files, MISSING_MAX);
-    for (size_t row = 0; row < count; row += 1) {
-        const struct rp_view path = files[row]->path;
-        if (!judge_is_damage_unnoticed((struct check_pod *)pod, path) &&
-            peer_has_file(pod, files[row])) {
+    const struct sim_truth_file *file;
+    for (size_t place = 0;
+         (file = sim_truth_next_missing(judge_truth(pod), pod->pod, &place)) != NULL;) {
+        const struct rp_view path = file->path;
+        if (!judge_is_damage_unnoticed((struct check_pod *)pod, path) && peer_has_file(pod, file)) {
             judge_check(pod, SIM_PROP_INTACT_BYTES,
                         sim_store_content(sim_pod_store(pod->pod), path) == NULL, "rest/visible",
                         "the content of %.*s does not match the manifest", CHECK_TEXT(path));

@@ -38,30 +38,24 @@ static void heal_all(struct sim_run *run)
 /* Returns true if the next rescan can bring a file, or will find that none is missing. */
 static bool waits_for_file(struct sim_world *world, struct sim_pod *pod)
 {
-    const struct sim_truth_file *files[1024];
-    if (pod->missing_count == 0) {
-        return true;
-    }
-    size_t count = sim_truth_missing(world->truth, pod, files, 1024);
-    for (size_t row = 0; row < count; row += 1) {
-        if (sim_recover_file_for(world, pod, files[row]) == SIM_RECOVER_FILE_HELD &&
-            !world->check->is_damage_unnoticed(pod->checked, files[row]->path)) {
+    const struct sim_truth_file *file;
+    for (size_t place = 0; (file = sim_truth_next_missing(world->truth, pod, &place)) != NULL;) {
+        if (sim_recover_file_for(world, pod, file) == SIM_RECOVER_FILE_HELD &&
+            !world->check->is_damage_unnoticed(pod->checked, file->path)) {
             return true;
         }
     }
-    return false;
+    return pod->missing_count == 0;
 }
 
 static bool lacks_lost_file(struct sim_pod *pod)
 {
-    const struct sim_truth_file *files[1024];
-    size_t count = sim_truth_missing(pod->world->truth, pod, files, 1024);
-    size_t row = 0;
-    while (row < count &&
-           sim_recover_file_for(pod->world, pod, files[row]) == SIM_RECOVER_FILE_HELD) {
-        row += 1;
+    const struct sim_truth_file *file;
+    size_t place = 0;
+    while ((file = sim_truth_next_missing(pod->world->truth, pod, &place)) != NULL &&
+           sim_recover_file_for(pod->world, pod, file) == SIM_RECOVER_FILE_HELD) {
     }
-    return row < count;
+    return file != NULL;
 }
 
 /* A leader that sent a snapshot while its follower was making one of its own tries again after half a

@@ -10,19 +10,14 @@
 #include "sim/result/cut_off.h"
 #include "sim/workload/workload.h"
 
-#define MISSING_LOOKED_AT 64
-
 static bool misses_what_is_held(struct sim_world *world, struct sim_pod *pod)
 {
-    const struct sim_truth_file *files[MISSING_LOOKED_AT];
-    size_t count = pod->missing_count == 0
-                       ? 0
-                       : sim_truth_missing(world->truth, pod, files, MISSING_LOOKED_AT);
-    size_t row = 0;
-    while (row < count && sim_recover_file(world, files[row]) != SIM_RECOVER_FILE_HELD) {
-        row += 1;
+    const struct sim_truth_file *file;
+    size_t place = 0;
+    while ((file = sim_truth_next_missing(world->truth, pod, &place)) != NULL &&
+           sim_recover_file(world, file) != SIM_RECOVER_FILE_HELD) {
     }
-    return row < count;
+    return file != NULL;
 }
 
 static void look_at(struct sim_pod *pod, struct sim_unmet unmet[SIM_UNMET_COUNT])

@@ -177,13 +177,14 @@ static void add_missing(struct sim_builder *text, struct sim_pod *pod)
     static const char *const HOLDERS[] = {[SIM_RECOVER_FILE_HELD] = "",
                                           [SIM_RECOVER_FILE_DOWN] = ": no running node has it",
                                           [SIM_RECOVER_FILE_LOST] = ": no node has it"};
-    const struct sim_truth_file *files[3];
-    size_t count = sim_truth_missing(pod->world->truth, pod, files, 3);
+    const struct sim_truth_file *file;
+    size_t count = 0, place = 0;
     sim_builder_format(text, "%llu missing", (unsigned long long)pod->missing_count);
-    for (size_t row = 0; row < count; row += 1) {
-        sim_builder_format(text, "%s%.*s%s", row == 0 ? " (" : ", ",
-                           (int)files[row]->path.length_bytes, (const char *)files[row]->path.bytes,
-                           HOLDERS[sim_recover_file(pod->world, files[row])]);
+    for (; count < 3 && (file = sim_truth_next_missing(pod->world->truth, pod, &place)) != NULL;
+         count += 1) {
+        sim_builder_format(text, "%s%.*s%s", count == 0 ? " (" : ", ", (int)file->path.length_bytes,
+                           (const char *)file->path.bytes,
+                           HOLDERS[sim_recover_file(pod->world, file)]);
     }
     sim_builder_text(text, count == 0 ? "" : ")");
     if (pod->is_damaged_unseen) {

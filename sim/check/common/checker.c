@@ -251,11 +251,19 @@ bool check_is_committed(const struct check_pod *pod, const struct sim_version *v
     return file != NULL && file->version == version;
 }
 
+const struct sim_truth_file *check_next_missing(const struct check_pod *pod, size_t *place)
+{
+    return sim_truth_next_missing(CHECK_TRUTH(pod), pod->pod, place);
+}
+
 size_t check_list_missing_files(const struct check_pod *pod,
                                 const struct sim_truth_file **files_out, size_t max)
 {
-    bool has_all = sim_truth_missing_count(CHECK_TRUTH(pod), pod->pod) == 0;
-    return has_all ? 0 : sim_truth_missing(CHECK_TRUTH(pod), pod->pod, files_out, max);
+    size_t count = 0, place = 0;
+    while (count < max && (files_out[count] = check_next_missing(pod, &place)) != NULL) {
+        count += 1;
+    }
+    return count;
 }
 
 struct check_pod *check_pod_by_number(const struct sim_checks *checks, uint64_t number)

@@ -430,6 +430,8 @@ const struct rp_file_entry *check_files_next(struct check_files *files);
 const struct sim_truth_file *check_committed(const struct check_pod *pod, struct rp_view path);
 /* Returns true if the committed manifest has this version. */
 bool check_is_committed(const struct check_pod *pod, const struct sim_version *version);
+/* Returns the next committed file that the pod is missing, or NULL. `*place` starts at 0. */
+const struct sim_truth_file *check_next_missing(const struct check_pod *pod, size_t *place);
 /* Lists up to `max` committed files that the pod is missing, and returns their number. */
 size_t check_list_missing_files(const struct check_pod *pod,
                                 const struct sim_truth_file **files_out, size_t max);

@@ -4,9 +4,6 @@
 #include "sim/check/files/files.h"
 #include "sim/cluster/converge.h"
 
-/* At most this many missing files of a node are examined in one check. */
-#define MISSING_MAX 4096u
-
 /* Extra time, beyond RP_ABSENT_NS, that a node gets to ask its peers for lost files before it must be ready. */
 #define SLACK_NS (60 * RP_NS_PER_S)
 
@@ -219,18 +216,17 @@ static rp_time_ns absent_peer_wait_start_ns(const struct check_pod *pod)
 static bool has_all_existing_files(struct check_pod *pod, const struct check_idle *idle)
 {
     const struct converge_process_state *state = pod->process_state[CHECK_CONVERGE];
-    const struct sim_truth_file *files[MISSING_MAX];
+    const struct sim_truth_file *file;
     rp_time_ns age_ns = check_now(pod->checks) - absent_peer_wait_start_ns(pod);
-    if (idle->missing_count == 0 || idle->missing_count > MISSING_MAX) {
-        return idle->missing_count == 0;
+    if (idle->missing_count == 0) {
+        return true;
     }
-    size_t count = check_list_missing_files(pod, files, MISSING_MAX);
     uint64_t pull_count = 1;
-    for (size_t row = 0; row < count; row += 1) {
-        if (may_any_pod_have_file(pod, files[row])) {
+    for (size_t place = 0; (file = check_next_missing(pod, &place)) != NULL;) {
+        if (may_any_pod_have_file(pod, file)) {
             return false;
         }
-        if (rp_manifest_has_replaced_any(check_manifest_of(pod), files[row]->path)) {
+        if (rp_manifest_has_replaced_any(check_manifest_of(pod), file->path)) {
             pull_count = 2;
         }
     }
@@ -244,10 +240,9 @@ static bool has_all_existing_files(struct check_pod *pod, const struct check_idl
 static void on_idle(struct check_pod *pod, struct check_idle *idle)
 {
     const struct rp_node_inspection *inspection = &idle->inspection;
-    const struct sim_truth_file *files[MISSING_MAX];
-    size_t count = check_list_missing_files(pod, files, MISSING_MAX);
-    for (size_t row = 0; row < count; row += 1) {
-        check_missing_file(pod, idle, files[row]);
+    const struct sim_truth_file *file;
+    for (size_t place = 0; (file = check_next_missing(pod, &place)) != NULL;) {
+        check_missing_file(pod, idle, file);
     }
     if (!idle->is_live) {
         return;

@@ -118,18 +118,16 @@ bool sim_truth_holds(const struct sim_truth *truth, const struct sim_pod *pod,
                             file->version->length_bytes);
 }
 
-size_t sim_truth_missing(struct sim_truth *truth, const struct sim_pod *pod,
-                         const struct sim_truth_file **files_out, size_t max)
+const struct sim_truth_file *sim_truth_next_missing(struct sim_truth *truth,
+                                                    const struct sim_pod *pod, size_t *place)
 {
-    size_t count = 0;
-    for (size_t row = 0; row < truth->file_count && count < max; row += 1) {
-        const struct sim_truth_file *file = &truth->files[row];
+    while (*place < truth->file_count) {
+        const struct sim_truth_file *file = &truth->files[(*place)++];
         if (file->is_registered && !sim_truth_holds(truth, pod, file)) {
-            files_out[count] = file;
-            count += 1;
+            return file;
         }
     }
-    return count;
+    return NULL;
 }
 
 uint64_t sim_truth_missing_count(const struct sim_truth *truth, const struct sim_pod *pod)

@@ -78,6 +78,29 @@ TEST(defect_of_arc_is_found, .end = ROWS(DEFECTS))
     script_outcome_clear(&outcome);
 }
 
+/* The first 4,100 missing files are lost for good. The last one is on a running peer, and Arc does not fetch it. */
+static const char MANY_LOST[] =
+    "return { name = 'many-lost', cluster = { writers = 1, readers = 1 }, closing = 'short',"
+    "  run = function(c) local writer, reader = c:node('writer-1'), c:node('reader-1')"
+    "  local lost = c:flush{ files = 4100, bytes = 1, every = '5ms' }"
+    "  local last = c:flush{ path = 'zz/cpu/a.parquet', bytes = 1 }[1] c:settle('5m')"
+    "  for _, path in ipairs(lost) do writer:remove(path) reader:remove(path) end"
+    "  writer:remove(last) writer:stop{} c:sleep(1) writer:start{} c:sleep('2m') end }";
+
+TEST(lost_files_do_not_hide_a_missing_one, .end = 2)
+{
+    const char *const sets[] = {"release=arc", "judge=outside"};
+    const struct script_options options = {.path = "many_lost.lua",
+                                           .text = MANY_LOST,
+                                           .sets = sets,
+                                           .set_count = 1 + (size_t)_i,
+                                           .seed = 1};
+    ck_assert_int_eq(script_run_file(&options, &outcome), 0);
+    ck_assert_msg(outcome.is_run, "%s", outcome.error);
+    assert_violated("converges", "rest/missing");
+    script_outcome_clear(&outcome);
+}
+
 /* ---- Falsified evidence ----------------------------------------------------------------------- */
 
 static const char HONEST[] =

@@ -105,7 +105,11 @@ static void compare_with_missing_files(void *context, uint64_t round)
     const struct sim_pod *pod =
         sim_world_pod_at(probe->world, round % sim_world_pod_count(probe->world));
     const struct sim_truth_file *files[MISSING_MAX];
-    const size_t count = sim_truth_missing(truth, pod, files, MISSING_MAX);
+    size_t count = 0, place = 0;
+    while (count < MISSING_MAX &&
+           (files[count] = sim_truth_next_missing(truth, pod, &place)) != NULL) {
+        count += 1;
+    }
     const rp_time_ns by_ns =
         count == 0 ? RP_TIME_NEVER : files[round % count]->commit_ns - round % 2;
     bool is_lacking = false;
