@@ -2,11 +2,13 @@
 #include "sim/base/process/temporary.h"
 
 #include <dirent.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "protocol/base/panic.h"
@@ -25,6 +27,9 @@ static void remove_tree(int parent, const char *name)
 {
     if (strcmp(name, ".") == 0 || strcmp(name, "..") == 0 || unlinkat(parent, name, 0) == 0) {
         return;
+    }
+    if (errno == EISDIR) { /* A program may have made its folder read-only. */
+        (void)fchmodat(parent, name, 0700, 0);
     }
     _Alignas(struct dirent64) char entries[2048];
     const int folder = openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);

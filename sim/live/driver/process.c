@@ -426,7 +426,10 @@ static void on_program_ended(uv_poll_t *watch, int error, int events)
     }
     lua_settop(lua, LOADED_INDEX);
     const bool is_our_signal = process->is_terminated && code == 128 + SIGTERM;
-    if (code > 128 && !is_our_signal && pod->world->check->crashed != NULL) {
+    /* A Go program that panics exits with code 2. Before a process is ready, it may refuse to run. */
+    const bool has_crashed =
+        code > 128 ? !is_our_signal : process->report.is_ready && !process->is_stop_wanted;
+    if (has_crashed && pod->world->check->crashed != NULL) {
         pod->world->check->crashed(pod->checked, rp_view_text(reason));
     }
     /* SIGTERM may end a starting program before it has installed its handler, or done any work. */
@@ -530,7 +533,6 @@ pid_t live_process_id(const struct live_process *process)
 
 void live_process_signal(struct live_process *process, enum sim_live_signal signal)
 {
-    const pid_t program = process->supervisor.program;
     if (process->supervisor.id == 0) {
         return;
     }
@@ -543,7 +545,7 @@ void live_process_signal(struct live_process *process, enum sim_live_signal sign
         process->paused_ns = uv_hrtime();
         cancel_report(process);
     } else if (signal == SIM_LIVE_RESUME && process->paused_ns != 0) {
-        (void)kill(-program, SIGCONT);
+        supervisor_resume(&process->supervisor);
         for (struct call *call = process->calls; call != NULL; call = call->next) {
             call->deadline_ns += uv_hrtime() - process->paused_ns;
         }

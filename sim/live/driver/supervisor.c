@@ -132,6 +132,13 @@ static void kill_child(void *context, pid_t child)
     (void)await_exit(child);
 }
 
+/* Signals a process and its descendants, whatever their process groups. */
+static void signal_tree(void *signal, pid_t process)
+{
+    (void)kill(process, *(int *)signal);
+    (void)supervisor_visit_children(process, signal_tree, signal);
+}
+
 /* Pauses the program when the owner asks for it, and confirms that. Returns false if the owner is gone. */
 static bool serve_pause_request(pid_t program)
 {
@@ -141,6 +148,7 @@ static bool serve_pause_request(pid_t program)
         return false;
     }
     (void)kill(-program, SIGSTOP);
+    (void)supervisor_visit_children(getpid(), signal_tree, &(int){SIGSTOP});
     (void)waitid(P_PID, (id_t)program, &child, WSTOPPED | WEXITED | WNOWAIT);
     (void)send(CHANNEL_FD, &request, sizeof request, MSG_NOSIGNAL);
     return true;
@@ -230,6 +238,12 @@ void supervisor_pause(const struct supervisor *supervisor)
     int request = 0;
     (void)send(supervisor->socket, &request, sizeof request, MSG_NOSIGNAL);
     (void)receive_int(supervisor->socket, &request);
+}
+
+void supervisor_resume(const struct supervisor *supervisor)
+{
+    (void)kill(-supervisor->program, SIGCONT);
+    (void)supervisor_visit_children(supervisor->id, signal_tree, &(int){SIGCONT});
 }
 
 int supervisor_stop(struct supervisor *supervisor)

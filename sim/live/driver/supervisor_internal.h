@@ -32,8 +32,9 @@ struct supervisor {
 /* Starts a program, whose output and errors go to `spec.output`. Returns false with errno set. */
 bool supervisor_start(struct supervisor *supervisor_out, const struct folder_guard *guard,
                       struct process_spec spec);
-/* Sends SIGSTOP to the program's group, and returns when all threads of the program have stopped. */
+/* Sends SIGSTOP to the program and its descendants, and returns when all threads of the program have stopped. */
 void supervisor_pause(const struct supervisor *supervisor);
+void supervisor_resume(const struct supervisor *supervisor);
 /* Kills the program and its descendants, and waits for their end. Returns the program's exit code, or 128 plus the
  * signal that has ended it. The caller closes the socket. */
 int supervisor_stop(struct supervisor *supervisor);

@@ -200,7 +200,8 @@ void live_load_flush(struct sim_pod *pod, struct rp_flush_request *request, sim_
     struct call *call = call_new(pod, request->path);
     call->request = request;
     call->version_count = sim_truth_version_count(world->truth);
-    if (!live_folder_is_confined(request->path)) {
+    if (!live_folder_is_confined(request->path) || !live_folder_is_confined(request->database) ||
+        !live_folder_is_confined(request->measurement)) {
         call->error = RP_ERR_INVALID;
         schedule(call, 0, check_flush);
         return;

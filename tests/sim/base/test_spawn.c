@@ -97,3 +97,16 @@ TEST(temporary_files_are_removed_when_memory_runs_out)
     ck_assert_int_eq(unlink("kept"), 0);
     ck_assert_int_eq(rmdir(folder), 0);
 }
+
+/* Permissions do not bind root, so the test gives up its rights. */
+TEST(read_only_folders_are_removed)
+{
+    char tree[] = "/tmp/replisim-read-only-XXXXXX";
+    ck_assert(geteuid() != 0 || seteuid(65534) == 0);
+    ck_assert(process_temporary_folder(tree));
+    ck_assert(chdir(tree) == 0 && mkdir("inner", 0700) == 0 && mkdir("inner/last", 0) == 0);
+    ck_assert(chmod("inner", 0500) == 0 && chdir("/") == 0);
+    process_temporary_remove(tree);
+    ck_assert(seteuid(getuid()) == 0);
+    ck_assert_int_ne(access(tree, F_OK), 0);
+}

@@ -323,6 +323,21 @@ TEST(only_a_foreign_signal_is_a_crash, .end = 2)
     ck_assert(has_crashed == (_i == 0));
 }
 
+#define EXITS_ON_REQUEST                                                                           \
+    "d.report = function() return { ready = true, is_leader = true } end "                         \
+    "d.start = function() return { 'sh', '-c', "                                                   \
+    "'until [ -d ../exit ]; do sleep 0.01; done; exit ' .. code } end"
+
+/* A Go program that panics exits with code 2. */
+TEST(an_exit_of_a_ready_process_is_a_crash, .end = 2)
+{
+    load_changed(_i == 0 ? "local code = 2 " EXITS_ON_REQUEST : "local code = 0 " EXITS_ON_REQUEST);
+    start_node();
+    ck_assert_int_eq(mkdir("exit", 0700), 0);
+    RUN_UNTIL(has_exited);
+    ck_assert(has_crashed);
+}
+
 TEST(secrets_get_one_random_suffix)
 {
     load("replisim");
@@ -402,6 +417,31 @@ TEST(nothing_outlives_its_owner, .end = 3)
     ck_assert_int_ne(access(rest + 1, F_OK), 0);
     for (int index = 0; index < 3; index += 1) {
         ck_assert(family[index] > 0 && kill(family[index], 0) != 0 && errno == ESRCH);
+    }
+    free(text);
+}
+
+static bool is_stopped(pid_t id)
+{
+    char *path = sim_format("/proc/%d/status", id);
+    const bool has_state = strstr(await_file(path), "State:\tT") != NULL;
+    free(path);
+    return has_state;
+}
+
+TEST(a_pause_reaches_all_descendants)
+{
+    start_shell(FAMILY);
+    char *text = sim_copy_text(await_file("family")), *rest = text;
+    for (int index = 0; index < 3; index += 1) {
+        const pid_t member = (pid_t)strtol(rest, &rest, 10);
+        live_process_signal(process, SIM_LIVE_PAUSE);
+        for (int count = 0; count < 400 && !is_stopped(member); count += 1) {
+            pause_briefly();
+        }
+        ck_assert(is_stopped(member));
+        live_process_signal(process, SIM_LIVE_RESUME);
+        ck_assert(!is_stopped(member));
     }
     free(text);
 }

@@ -376,6 +376,23 @@ TEST(confirmed_flush_without_a_file_ends_the_run, .end = 2)
     ck_assert_ptr_nonnull(strstr(world->run->result.error, "no new file appeared"));
 }
 
+/* A program that chooses its own paths builds them from these names. */
+TEST(database_and_measurement_do_not_lead_out_of_the_volume, .end = 2)
+{
+    int error = 0;
+    char note[160];
+    const struct sim_flush_spec spec = {1,
+                                        {100, 100},
+                                        .path = rp_view_text(PATH),
+                                        .database = _i == 0 ? "../.." : "db",
+                                        .measurement = _i == 1 ? "../.." : "cpu"};
+    const struct sim_flush_wait wait = {on_flush_failed, &error};
+    ck_assert_int_eq(sim_workload_flush(writer, &spec, &wait, note), 0);
+    run_for(MS);
+    ck_assert_int_ne(error, 0);
+    ck_assert(call.done == NULL);
+}
+
 TEST(program_may_choose_names_and_contents)
 {
     const struct sim_version *version = NULL;
