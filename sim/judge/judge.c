@@ -68,10 +68,10 @@ static void list_unjudged(struct judge *judge)
         count += result->is_not_judged[row];
     }
     result->is_judged_from_outside = true;
-    (void)snprintf(
-        text, sizeof text,
-        "%d of %d properties were not judged from outside; see not_judged in the result.", count,
-        SIM_PROPERTY_COUNT);
+    (void)snprintf(text, sizeof text,
+                   "This run did not check %d of the %d properties, which are not visible from "
+                   "outside a node. result.json lists them under not_judged.",
+                   count, SIM_PROPERTY_COUNT);
     sim_world_warn(judge->world, text);
 }
 

@@ -20,7 +20,7 @@ give "$control" rows.parquet
 
 # The only node waits for a successor, and logs why.
 kill -TERM "$first_pid"
-until_true 20 grep -q 'waiting for a peer that keeps running.*second signal' first.log ||
+until_true 20 grep -q 'no peer can take it.*second signal' first.log ||
     fail "the node does not log why it waits: $(cat first.log)"
 start second --role writer --seeds "$seed" --config shutdown_timeout=120
 second_pid=$pid seed=$peers

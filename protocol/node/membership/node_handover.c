@@ -361,12 +361,13 @@ static void send_handover_heartbeat(struct node_handover *handover, const struct
 static void log_why_shutdown_waits(struct node_handover *handover)
 {
 #define WAITING(reason)                                                                            \
-    "the stop is waiting for " reason ", for shutdown_timeout at most; a second signal ends it"
+    "shutdown delayed: " reason "; waiting up to shutdown_timeout, or until a second signal"
     const char *reason =
-        !handover->is_list_final ? WAITING("a leader, since this node may have unregistered files")
+        !handover->is_list_final
+            ? WAITING("this node may have unregistered files, and needs a leader")
         : handover->taker_count == 0
-            ? WAITING("a peer that keeps running, since this node may hold the last copy of a file")
-            : WAITING("peers to fetch or verify files of which this node may hold the last copy");
+            ? WAITING("this node may hold the last copy of a file, and no peer can take it")
+            : WAITING("peers are fetching or verifying files that may exist only on this node");
     if (reason != handover->logged_reason &&
         node_now(handover->node) - handover->began_ns >= RP_NS_PER_S) {
         handover->logged_reason = reason;
