@@ -158,6 +158,41 @@ done <<'END'
 27|s,/ready,/readyz,|readinessProbe would always fail
 END
 
+# ---- A check that depends on an absent Secret gives a warning that names both ----
+
+whole='s/envFrom: \[/&{secretRef: {name: extra}}, /'
+from='valueFrom: {secretKeyRef: {name: extra, key: k}}'
+add='s/^          env:$/&\n            - {name: ARC_'
+while IFS='|' read -r verdict script text; do
+    edited "$script"
+    quick edited.yaml --data 10MB --at-most unregistered=9
+    title=$script
+    has out.txt "\"verdict\": \"$verdict\"" "$text"
+    [ "$verdict" = fail ] || lacks out.txt cannot_start
+done <<END
+pass|$whole; s/8000/8080/|readinessProbe uses port 8080, but Arc's HTTP port is 8000 unless Secret extra
+pass|$whole; s/httpGet: .*/tcpSocket: {port: 8080}}/|readinessProbe uses port 8080
+pass|${add}SERVER_PORT, $from}/; s/8000/8080/|port 8080, but Arc's HTTP port is 8000 unless Secret extra
+pass|${add}P, $from}\n            - {name: ARC_SERVER_PORT, value: \$(ARC_P)}/|ARC_SERVER_PORT is not checked, because its value in Secret extra
+fail|$whole; ${add}SERVER_PORT, value: "8000"}/; s/port: 8000/port: 8080/|8000, so it would always fail
+fail|${add}SERVER_PORT, $from}/; s/name: extra/name: keys/; s/hunter2/&, k: "81"/|port, which is in a Secret, so it would
+pass|$whole; s/8000/&, scheme: HTTPS/|Secret extra corrects this by setting ARC_SERVER_TLS_ENABLED
+pass|${add}SERVER_TLS_ENABLED, $from}/|ARC_SERVER_TLS_ENABLED is not checked
+pass|${add}CLUSTER_ADVERTISE_ADDR, $from}/|ARC_CLUSTER_ADVERTISE_ADDR is not checked
+pass|$whole; /SHARED_SECRET/d|only if Secret extra sets ARC_CLUSTER_SHARED_SECRET, ARC_LICENSE_KEY.
+pass|$whole; /CLUSTER_ENABLED/d|only if Secret extra sets ARC_CLUSTER_ENABLED
+fail|$whole; /CLUSTER_ROLE/d|only if Secret extra sets ARC_CLUSTER_ROLE
+pass|$whole; s,/app/data,/data,|outside it, in /app/data/arc, unless Secret extra sets ARC_STORAGE_LOCAL_PATH
+pass|$whole; s,/app/data,&/arc,|raft_data_dir is not on the volume
+END
+{
+    cat arc.yaml
+    echo ---
+    sed -n '/StatefulSet/,$p' arc.yaml | sed 's/store/cache/; s/writer/reader/; s/name: keys/name: extra/'
+} >edited.yaml
+quick edited.yaml --data 10MB
+has out.txt 'store and cache form one cluster only if they agree in ARC_CLUSTER_SHARED_SECRET'
+
 # ---- --config: a file ranks below the variables, and a key above them; both become part of the scenario ----
 
 printf '[cluster]\r\nreplication_enabled = false\r\nreplication_pull_workers = 7\r\n' >arc.toml

@@ -111,6 +111,12 @@ function volume.read(controller)
   controller.claims, controller.volume = claims, { kind = "none", is_pinned = false }
   local mount, mount_index = container.find_data_mount(setup, claims)
   local _, claim_index, volume_index
+  if mount and setup:may_use_default_directory()
+    and mount ~= container.find_mount(setup, setup:data_directory()) then
+    setup:note("warning", "the simulation keeps the files on the volume %s. Arc stores them "
+      .. "outside it, in %s, unless %s sets ARC_STORAGE_LOCAL_PATH.", value.shown(mount, "name"),
+      native.printable(setup:data_directory()), setup.unread_source)
+  end
   if mount then
     _, claim_index = value.find(claims, "metadata.name", value.text(mount, "name"))
     _, volume_index = container.find_volume(setup, mount)

@@ -2,6 +2,7 @@
 -- are those of Arc's cmd/arc/main.go, internal/config/config.go and internal/cluster/coordinator.go.
 local Setup = require "sim.import.workload.setup"
 local container = require "sim.import.workload.container"
+local job = require "sim.import.job"
 local native = require "sim.import.native"
 local value = require "sim.import.value"
 
@@ -67,7 +68,8 @@ end
 local function check_arc_would_start(setup)
   for _, row in ipairs(REQUIREMENTS) do
     local flag, needed, what, effect = table.unpack(row)
-    if setup:is_on(flag) and setup:is_unset(needed) then
+    local is_on = setup:is_on(flag) or flag == "ARC_CLUSTER_ENABLED" and not setup.is_standalone
+    if is_on and setup:lacks(needed) then
       setup:problem("Set " .. needed .. ".",
         "%s without %s: %s is on, and %s is missing." .. ANYWAY, effect, what, flag, needed)
     end
@@ -85,8 +87,8 @@ local function check_arc_would_start(setup)
 end
 
 local function check_node_would_start(setup)
-  if not setup.is_standalone and setup:is_unset("ARC_CLUSTER_SHARED_SECRET")
-    and setup:is_unset("ARC_CLUSTER_SHARED_SECRET_FILE") then
+  if not setup.is_standalone and not setup:nonempty("ARC_CLUSTER_SHARED_SECRET_FILE")
+    and setup:lacks("ARC_CLUSTER_SHARED_SECRET") then
     setup:problem({ remedy = "Set ARC_CLUSTER_SHARED_SECRET.", is_doubtful = setup:may_differ() },
       "the node would not start without a shared secret: ARC_CLUSTER_SHARED_SECRET is missing."
       .. ANYWAY)
@@ -114,7 +116,8 @@ local function check_volumes(setup)
       path and path.is_secret and "from a Secret" or native.printable(setup:data_directory()))
   elseif mount.readOnly == true then
     setup:problem({ remedy = "Remove readOnly from the volumeMount.",
-      field = ("volumeMounts.%d.readOnly"):format(index) },
+      field = ("volumeMounts.%d.readOnly"):format(index),
+      variable = not path and "ARC_STORAGE_LOCAL_PATH" or nil },
       "the volume of the files is mounted read-only, so the node cannot store any." .. ANYWAY)
   end
   if value.has_key(mount, "subPathExpr") then
@@ -135,9 +138,10 @@ end
 local function check_membership(setup)
   local id = setup:nonempty("ARC_CLUSTER_NODE_ID")
   -- Without an advertised Raft address, Arc advertises the address on which it listens.
-  local lacks_raft_host = setup:is_unset("ARC_CLUSTER_RAFT_ADVERTISE_ADDR")
-    and (setup:is_unset("ARC_CLUSTER_RAFT_BIND_ADDR")
-      or setup:value("ARC_CLUSTER_RAFT_BIND_ADDR", ""):find("^:"))
+  local binds_no_host = not setup:nonempty("ARC_CLUSTER_RAFT_BIND_ADDR")
+    or setup:value("ARC_CLUSTER_RAFT_BIND_ADDR", ""):find("^:")
+  setup:lacks("ARC_CLUSTER_ENABLED")
+  setup:lacks("ARC_CLUSTER_ROLE")
   if setup.role == "writer" and setup:value("ARC_CLUSTER_ROLE") ~= "writer" then
     setup:note("warning", "ARC_CLUSTER_ROLE names no writer, reader or compactor. Arc's default "
       .. "role, standalone, is simulated as writer (--role).")
@@ -147,13 +151,13 @@ local function check_membership(setup)
     setup:note("warning", "ARC_CLUSTER_NODE_ID does not come from the pod's name. The simulation "
       .. "assumes that it is unique and survives the pod.")
   end
-  if setup:is_unset("ARC_CLUSTER_ADVERTISE_ADDR") then
+  if not setup:nonempty("ARC_CLUSTER_ADVERTISE_ADDR") then
     setup:note("assumed", "ARC_CLUSTER_ADVERTISE_ADDR is unset; peers can still reach the pods")
-  elseif lacks_raft_host then
+  elseif binds_no_host and setup:lacks("ARC_CLUSTER_RAFT_ADVERTISE_ADDR") then
     setup:note("warning", "ARC_CLUSTER_RAFT_ADVERTISE_ADDR is unset, so Arc advertises a Raft "
       .. "address without a host, which the leader cannot reach." .. ANYWAY)
   end
-  if setup:is_unset("ARC_LICENSE_KEY") and setup:is_unset("ARC_LICENSE_FILE_PATH") then
+  if not setup:nonempty("ARC_LICENSE_FILE_PATH") and setup:lacks("ARC_LICENSE_KEY") then
     setup:note("warning", "neither ARC_LICENSE_KEY nor ARC_LICENSE_FILE_PATH is set. Without a "
       .. "license Arc forms no cluster, and each pod runs standalone. The simulation assumes a "
       .. "license.")
@@ -174,8 +178,16 @@ function checks.run(setup)
     setup:problem("Set ARC_CLUSTER_REPLICATION_ENABLED=true.",
       "replication is off (ARC_CLUSTER_REPLICATION_ENABLED), so the pods copy no files.")
   end
-  if setup:knows_data_directory() then check_volumes(setup) end
+  if setup:knows_data_directory()
+    or setup:may_use_default_directory() and container.find_mount(setup, setup:data_directory())
+  then
+    check_volumes(setup)
+  end
   if setup.program == "arc" and not setup.is_standalone then check_membership(setup) end
+  if #setup.expected > 0 then
+    setup:note("warning", "the pods work as simulated only if %s sets %s.", setup.unread_source,
+      job.join(setup.expected))
+  end
   for _, setting in pairs(setup.settings) do
     if setting.warning then setup:note("warning", "%s.", setting.warning) end
   end

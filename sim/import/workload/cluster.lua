@@ -81,9 +81,9 @@ local function add_config_keys(self)
 end
 
 --- Refuses workloads that differ in `variable`, since their pods would reject each other. If there is no `default`,
---- workloads without the variable are not compared.
+--- workloads without the variable are not compared. Warns if the input leaves agreement open.
 local function refuse_mismatch(setups, variable, default)
-  local other_name, other_text
+  local other_name, other_text, first_name, first_origin
   for _, setup in ipairs(setups) do
     local text = setup:value(variable, setup:is_unset(variable) and default or nil)
     if text and is_clustered_arc(setup) then
@@ -92,6 +92,13 @@ local function refuse_mismatch(setups, variable, default)
           .. "workloads of one with --select", other_name, setup.workload.name, variable)
       end
       other_name, other_text = setup.workload.name, text
+    end
+    local origin = is_clustered_arc(setup) and (text or setup.absent_sources[variable]
+      or not setup:nonempty(variable) and default or setup.unread_source)
+    if origin and not first_origin then first_name, first_origin = setup.workload.name, origin end
+    if origin and origin ~= first_origin then
+      job.note("warning", "%s and %s form one cluster only if they agree in %s, which the input "
+        .. "does not show.", first_name, setup.workload.name, variable)
     end
   end
 end

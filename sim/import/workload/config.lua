@@ -42,6 +42,9 @@ local ASSUMPTIONS = {
   ARC_CLUSTER_ROLE = "the role from --role, a label or the name",
 }
 
+-- Parts of the names of variables that only have to be set. No check reads their values.
+local OPAQUE = { "_SECRET", "_KEY", "_FILE", "_HUB_ID" }
+
 -- The options of `replisim node` that stand for settings.
 local NODE_OPTIONS = {
   { option = "--data", variable = "ARC_STORAGE_LOCAL_PATH", suffix = "/files" },
@@ -95,6 +98,10 @@ local function apply(setup, setting, entry)
   if is_unknown and assumed and setup.program == "arc" then
     setup:note("warning", "the value of %s is not in the input. The simulation assumes %s.",
       variable, assumed)
+  elseif is_unknown and setup.absent_sources[variable]
+    and not contains(variable, table.unpack(OPAQUE)) then
+    setup:note("warning", "%s is not checked, because its value in %s is not in the input.",
+      variable, setup.absent_sources[variable])
   end
   if setting.is_in_command and setting.key then
     setup:note("warning", "the command sets %s. The assignment is assumed to apply to every pod.",
@@ -181,7 +188,7 @@ local function read_config_file(setup, mounted)
   if not path then return end
   local text = container.read_file(setup, path) or ""
   if contains(text, Setup.UNKNOWN) then
-    setup.has_unread_source = true
+    setup:add_unread_source(printable(path))
     setup:note("warning", "the text of %s is not in the input, and may change the verdict.",
       printable(path))
   else
@@ -239,7 +246,7 @@ local function apply_defaults(setup)
   local replication = { variable = "ARC_CLUSTER_REPLICATION_ENABLED", key = "replication_enabled",
     text = "false", is_bool = true }
   setup.is_standalone = enabled and not setup:is_on(enabled.variable)
-    or not enabled and is_arc and not setup.has_unread_source
+    or not enabled and is_arc and not setup.unread_source
   if setup.is_standalone and enabled then
     -- Only files in the file manifest can count as lost, so simulate standalone nodes as cluster members with
     -- replication off.
@@ -265,7 +272,8 @@ end
 ---@return import.Setup
 function config.read(workload, pod, spec, place)
   local setup = setmetatable({
-    workload = workload, pod = pod, container = spec, place = place, has_unread_source = not pod,
+    workload = workload, pod = pod, container = spec, place = place,
+    unread_source = not pod and "the pod" or nil, absent_sources = {}, expected = {},
     command = container.command_line(spec), settings = value.new_map(), ignored = {}, nodes = {},
     services = {},
   }, Setup)

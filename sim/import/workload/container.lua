@@ -187,13 +187,17 @@ local function resolve_field(setup, path)
   return key and value.has_key(map, key) and value.scalar(map[key]) or Setup.UNKNOWN
 end
 
---- Returns nil if the entry of `env` sets nothing.
+--- Returns nil if the entry of `env` sets nothing. The second result names the value's source.
 local function resolve_entry(setup, entry, variables)
-  local from = value.at(entry, "valueFrom")
-  if from == nil then return expand(value.scalar(value.at(entry, "value")), variables) end
+  local from, text = value.at(entry, "valueFrom"), value.scalar(value.at(entry, "value"))
+  if from == nil then
+    local source
+    for name in text:gmatch("%$%(([^$)]+)%)") do source = source or setup.absent_sources[name] end
+    return expand(text, variables), source
+  end
   local reference = resolve_reference(setup, from, "configMapKeyRef", "secretKeyRef")
   if not reference then return resolve_field(setup, text_at(from, "fieldRef.fieldPath")) end
-  return source_value(setup, reference, text_at(reference.spec, "key"), true)
+  return source_value(setup, reference, text_at(reference.spec, "key"), true), reference.name
 end
 
 --- Returns the variables of `envFrom` and `env`, with $(NAME) expanded.
@@ -201,21 +205,25 @@ end
 ---@return table<string, string>
 function container.resolve_variables(setup)
   local variables = value.new_map()
+  local function set(name, text, source)
+    if not text then return end
+    value.put(variables, name, text)
+    setup.absent_sources[name] = contains(text, Setup.UNKNOWN) and source or nil
+  end
   for _, entry in ipairs(value.list(setup.container, "envFrom")) do
     local reference = resolve_reference(setup, entry, "configMapRef", "secretRef")
     if reference and reference.entries then
       for key in pairs(reference.entries) do
-        value.put(variables, text_at(entry, "prefix") .. key, source_value(setup, reference, key))
+        set(text_at(entry, "prefix") .. key, source_value(setup, reference, key), reference.name)
       end
     elseif reference then
-      setup.has_unread_source = true
+      setup:add_unread_source(reference.name)
       setup:note("warning", "the variables of %s are unknown, and may change the verdict. "
         .. "Add it to the input.", reference.name)
     end
   end
   for _, entry in ipairs(value.list(setup.container, "env")) do
-    local text = resolve_entry(setup, entry, variables)
-    if text then value.put(variables, text_at(entry, "name"), text) end
+    set(text_at(entry, "name"), resolve_entry(setup, entry, variables))
   end
   return variables
 end

@@ -7,6 +7,7 @@ local probe = {}
 
 local ANYWAY = Setup.ANYWAY
 local CONTROL_ADDRESS = "ARC_CLUSTER_CONTROL_ADDR"
+local PEER_ADDRESS, RAFT_ADDRESS = "ARC_CLUSTER_COORDINATOR_ADDR", "ARC_CLUSTER_RAFT_BIND_ADDR"
 local SIMULATED_PATHS = value.set_of "/readyz /healthz /ready /health"
 
 -- Maps Arc's HTTP routes to the simulated probe paths.
@@ -35,13 +36,14 @@ local function request_path(spec)
   return path and Setup.clean_path(path:match("^[^? \n\"';|&)]*"))
 end
 
---- Returns the port in a setting such as "8000" or ":9100", or 0 if it is unknown or secret.
+--- Returns the port in a setting such as "8000" or ":9100". Returns `default` if the setting is
+--- unset or comes from an absent source, and 0 if the port is unknown for another reason.
 local function configured_port(setup, variable, default)
-  local text = setup:value(variable)
-  if not text or setup.settings[variable].is_secret then
-    return setup:is_unset(variable) and default or 0
-  end
-  local number = tonumber((text:match("^.*:(.*)") or text):match("^%s*([+-]?%d+)")) or 0
+  local text = (setup:nonempty(variable) or { text = "" }).text
+  local port = text:match("^.*:(.*)") or text
+  local number = not value.contains(port, Setup.POD, Setup.UNKNOWN)
+    and tonumber(port:match("^%s*([+-]?%d+)"))
+  if not number then return (text == "" or setup:hidden_source(variable)) and default or 0 end
   return math.tointeger(number) or math.maxinteger
 end
 
@@ -72,9 +74,10 @@ local function check_scheme(setup, name, handler)
   local has_tls = setup:is_on(variable)
   local scheme = has_tls and "HTTPS" or "HTTP"
   if (value.text(handler, "scheme") == "HTTPS") ~= has_tls
-    and (setup:value(variable) or setup:is_unset(variable)) then
+    and (setup:value(variable) or not setup:nonempty(variable)) then
     setup:problem({ remedy = ("Set scheme: %s in the %s."):format(scheme, name),
-      field = name .. ".httpGet.scheme", value = scheme, is_doubtful = setup:may_differ() },
+      field = name .. ".httpGet.scheme", value = scheme, variable = variable,
+      is_doubtful = setup:may_differ(variable) },
       "the %s has the wrong scheme: Arc serves only %s, because server.tls_enabled is %s."
       .. ANYWAY, name, scheme, has_tls and "on" or "off")
   end
@@ -83,18 +86,20 @@ end
 --- The kubelet connects to the pod's address, so it cannot reach a node that listens on loopback, as is the default.
 local function check_control_address(setup, handler)
   local address = setup:value(CONTROL_ADDRESS, "")
-  if setup:is_unset(CONTROL_ADDRESS) or address:find("^127%.") or address:find("^localhost:") then
+  if not setup:nonempty(CONTROL_ADDRESS) or address:find("^127%.")
+    or address:find("^localhost:") then
     setup:problem({
       remedy = "Set ARC_CLUSTER_CONTROL_ADDR=:9300. If the command has --listen, add --config "
         .. "control_addr=:9300 after it instead.",
-      is_doubtful = setup:may_differ() or may_reach_other_server(setup, handler),
+      variable = CONTROL_ADDRESS,
+      is_doubtful = setup:may_differ(CONTROL_ADDRESS) or may_reach_other_server(setup, handler),
     }, "the kubelet's probes cannot reach the node, because control_addr is on loopback." .. ANYWAY)
   end
 end
 
 local function may_be_peer_port(setup, port)
-  local peer_port = configured_port(setup, "ARC_CLUSTER_COORDINATOR_ADDR", 9100)
-  local raft_port = configured_port(setup, "ARC_CLUSTER_RAFT_BIND_ADDR", 9200)
+  local peer_port = configured_port(setup, PEER_ADDRESS, 9100)
+  local raft_port = configured_port(setup, RAFT_ADDRESS, 9200)
   return port == peer_port or port == raft_port or peer_port == 0 or raft_port == 0
 end
 
@@ -103,12 +108,17 @@ local function check_address(setup, name, spec)
   local kind = is_http and "httpGet" or "tcpSocket"
   local handler = value.at(spec, kind)
   local given, port = value.at(handler, "port"), handler_port(setup, handler)
-  local own_port = is_arc and configured_port(setup, "ARC_SERVER_PORT", 8000)
-    or configured_port(setup, CONTROL_ADDRESS, 0)
+  local variable = is_arc and "ARC_SERVER_PORT" or CONTROL_ADDRESS
+  local own_port = configured_port(setup, variable, is_arc and 8000 or 0)
+  local source = setup:hidden_source(variable)
+  local is_secret = setup:value(variable) and setup.settings[variable].is_secret
+  local own_text = is_secret and "which is in a Secret" or tostring(own_port)
   local needs_http_port = is_http or not may_be_peer_port(setup, port)
   local problem = {
     remedy = ("Give the %s the number of the node's HTTP port."):format(name),
-    field = ("%s.%s.port"):format(name, kind), value = own_port ~= 0 and tostring(own_port) or nil,
+    field = ("%s.%s.port"):format(name, kind),
+    value = own_port ~= 0 and not is_secret and not setup.absent_sources[variable] and own_text
+      or nil,
   }
   if type(given) == "string" and not given:find("%D") then
     setup:problem(problem,
@@ -119,10 +129,18 @@ local function check_address(setup, name, spec)
     setup:problem(problem, "the %s never succeeds, because the container declares no port named %s."
       .. ANYWAY, name, native.printable(given))
   elseif port ~= 0 and own_port ~= 0 and port ~= own_port and needs_http_port then
-    problem.is_doubtful = setup:may_differ() or may_reach_other_server(setup, handler)
-    setup:problem(problem, "the %s does not use %s HTTP port, %d, so it %s." .. ANYWAY, name,
-      is_arc and "Arc's" or "the node's", own_port,
-      problem.is_doubtful and "may fail" or "would always fail")
+    local owner = is_arc and "Arc's" or "the node's"
+    problem.is_doubtful = setup:may_differ(variable) or may_reach_other_server(setup, handler)
+      or not is_http and (setup:may_differ(PEER_ADDRESS) or setup:may_differ(RAFT_ADDRESS))
+    if source then
+      setup:note("warning", "the %s uses port %d, but %s HTTP port is %s unless %s changes it "
+        .. "(%s). A probe on the wrong port always fails. The simulation assumes that the port "
+        .. "is right.", name, port, owner, is_secret and "another" or own_text, source, variable)
+      if is_arc and is_http then check_scheme(setup, name, handler) end
+    else
+      setup:problem(problem, "the %s does not use %s HTTP port, %s, so it %s." .. ANYWAY, name,
+        owner, own_text, problem.is_doubtful and "may fail" or "would always fail")
+    end
   elseif is_arc and is_http and port == own_port then
     check_scheme(setup, name, handler)
   elseif handler ~= nil and needs_http_port and setup:runs_replisim_node() then

@@ -24,7 +24,9 @@ local value = require "sim.import.value"
 ---@field place table
 ---@field command string `command` and `args`, joined into one text for searching
 ---@field variables table<string, string> the container's environment
----@field has_unread_source boolean the configuration may hold more than the input shows
+---@field unread_source? string names the absent objects or files that may set any variable
+---@field absent_sources table<string, string> by variable, the object that has its unknown value
+---@field expected string[] required variables that only `unread_source` can set
 ---@field program? "arc"|"replisim"
 ---@field release string
 ---@field version? string the value of --release, or else the tag of an Arc image
@@ -77,12 +79,19 @@ end
 ---   value        the value that the field should have
 ---   object       the number of the object that has the field, if that is not the workload
 ---   is_doubtful  the input does not prove the mistake
+---   variable     the setting that decides it; the problem is doubtful if that may differ
 ---@param details table|string a string is the remedy
 ---@param template string
 ---@param ... any
 function Setup:problem(details, template, ...)
   local problem = type(details) == "table" and details or { remedy = details }
   problem.workload, problem.text = self.workload.name, template:format(...)
+  local source = problem.variable and self:hidden_source(problem.variable)
+  if source then
+    problem.text = ("%s The simulation assumes that %s corrects this by setting %s.")
+      :format(problem.text:gsub(Setup.ANYWAY, ""), source, problem.variable)
+  end
+  problem.is_doubtful = problem.is_doubtful or source ~= nil
   table.insert(job.problems, problem)
   self:note(problem.is_doubtful and "warning" or "severe", "%s", problem.text)
 end
@@ -94,10 +103,24 @@ function Setup:refuse(template, ...)
   job.fail(self.place, "%s: %s", self.workload.name, template:format(...))
 end
 
+--- Returns the name of the absent object or file that may determine the variable's value, or nil.
+---@param variable string
+---@return string?
+function Setup:hidden_source(variable)
+  -- An entry of `env` overrides `envFrom` and files, but may refer to their variables.
+  local setting = self:nonempty(variable)
+  local is_final = setting and not value.contains(setting.text, "$(")
+    and value.find(value.list(self.container, "env"), "name", variable)
+  return self.absent_sources[variable] or not is_final and self.unread_source or nil
+end
+
 --- Returns true if a missing source, an unknown image or the command may change the settings that the input shows.
+---@param variable? string consider only the sources of this variable
 ---@return boolean
-function Setup:may_differ()
-  return self.has_unread_source or not image.program(value.text(self.container, "image"))
+function Setup:may_differ(variable)
+  local source = self.unread_source
+  if variable then source = self:hidden_source(variable) end
+  return source ~= nil or not image.program(value.text(self.container, "image"))
     or self.program == "replisim" and value.contains(self.command, ".toml")
     or value.contains(self.command, "envsubst", "eval ", "sed ", "source ", ". /", ".sh")
 end
@@ -130,7 +153,23 @@ end
 ---@param variable string
 ---@return boolean
 function Setup:is_unset(variable)
-  return not self:nonempty(variable) and not self.has_unread_source
+  return not self:nonempty(variable) and not self.unread_source
+end
+
+--- Like is_unset, for a required variable. Adds it to `expected` if an unread source must set it.
+---@param variable string
+---@return boolean
+function Setup:lacks(variable)
+  if self.unread_source and not self:nonempty(variable) then
+    job.append_unique(self.expected, variable, math.huge)
+  end
+  return self:is_unset(variable)
+end
+
+--- Records that an object or file that is not in the input may set any variable.
+---@param name string
+function Setup:add_unread_source(name)
+  self.unread_source = (self.unread_source and self.unread_source .. " or " or "") .. name
 end
 
 --- A boolean setting that is unset or unknown is neither on nor off.
@@ -162,6 +201,13 @@ function Setup:knows_data_directory()
   if self.program == "arc" then return path ~= "" or self:is_unset("ARC_STORAGE_LOCAL_PATH") end
   -- A build of replisim may have any working directory.
   return self.program == "replisim" and value.starts_with(path, "/")
+end
+
+--- Returns true if Arc stores its files in the default directory unless an unread source sets one.
+---@return boolean
+function Setup:may_use_default_directory()
+  return self.program == "arc" and self.unread_source ~= nil
+    and not self:nonempty("ARC_STORAGE_LOCAL_PATH")
 end
 
 return Setup
