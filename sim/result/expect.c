@@ -355,7 +355,8 @@ static void apply_service_limit(struct sim_result *result, const struct sim_limi
         const json_t *pod = find_pod(result->service, sim_json_get_text(member, "pod"));
         char *what =
             sim_lua_text("sim.result.service_limit", "text",
-                         json_pack("{ss sf sO*}", "measure", name, "value", value, "pod", pod));
+                         json_pack("{ss sf sO* sO*}", "measure", name, "value", value, "pod", pod,
+                                   "pods", json_object_get(result->service, "pods")));
         char *detail = sim_format("%s (at most %s=%s allowed)", what, name, limit->text);
         (void)snprintf(text, sizeof text, LIMIT_PLACE "%s", name);
         add_judgement(result, text, sim_json_get_text(pod, "node"),

@@ -5,21 +5,51 @@ local service_limit = {}
 
 local function files(count) return ("%.0f file%s"):format(count, count == 1 and "" or "s") end
 
-local function describe_incomplete(pod, seconds)
-  local kind = pod.doubled.seconds > pod.missing.seconds and "doubled" or "missing"
-  local own, total = format.rough_seconds(pod.incomplete_s), format.rough_seconds(seconds)
-  return ("queries on %s %s %s%s for %s%s"):format(pod.name,
-    kind == "doubled" and "return duplicate rows from" or "miss",
-    pod[kind].files_max > 1 and "up to " or "", files(pod[kind].files_max), own,
-    own == total and "" or "; the total for all pods is " .. total)
+--- Returns the pod of each workload that gave wrong answers for the longest time.
+---@param pods table[] `service.pods`
+---@return table[]
+function service_limit.worst_pods(pods)
+  local worst, index_of = {}, {}
+  for _, pod in ipairs(pods) do
+    local index = index_of[pod.controller] or #worst + 1
+    if pod.incomplete_s > (worst[index] and worst[index].incomplete_s or 0) then
+      worst[index], index_of[pod.controller] = pod, index
+    end
+  end
+  return worst
 end
 
----@param excess { measure: string, value: number, pod: table? } `pod` is an entry of `service.pods`
+--- Returns "queries on NAME miss up to 3 files", and that number.
+---@param pod table an entry of `service.pods`
+---@param name string
+---@return string, integer
+function service_limit.wrong_answers(pod, name)
+  local is_doubled = pod.doubled.seconds > pod.missing.seconds
+  local count = (is_doubled and pod.doubled or pod.missing).files_max
+  return ("queries on %s %s %s%s"):format(name,
+    is_doubled and "return duplicate rows from" or "miss", count > 1 and "up to " or "",
+    files(count)), count
+end
+
+--- Names a pod of every affected workload, because `replisim check` has a symptom for each.
+local function describe_incomplete(excess)
+  local parts, total = {}, format.rough_seconds(excess.value)
+  for _, pod in ipairs(service_limit.worst_pods(excess.pods)) do
+    table.insert(parts, pod.name == excess.pod.name and 1 or #parts + 1, ("%s for %s"):format(
+      service_limit.wrong_answers(pod, pod.name), format.rough_seconds(pod.incomplete_s)))
+  end
+  if #parts > 1 or format.rough_seconds(excess.pod.incomplete_s) ~= total then
+    parts[#parts + 1] = "across all pods, results are incomplete for " .. total
+  end
+  return table.concat(parts, "; ")
+end
+
+---@param excess { measure: string, value: number, pod: table?, pods: table[] } see `service.pods`
 ---@return string
 function service_limit.text(excess)
   local measure, value = excess.measure, excess.value
   local name = excess.pod and excess.pod.name or "a node"
-  if measure == "incomplete" then return describe_incomplete(excess.pod, value) end
+  if measure == "incomplete" then return describe_incomplete(excess) end
   if measure == "no_reader" then
     return "no reader answers queries for " .. format.rough_seconds(value)
   end

@@ -211,8 +211,15 @@ has check.json '"writers": 3'
         s/^  volumeClaimTemplates.*/      volumes: [{name: data, emptyDir: {}}]/' arc.yaml
 } >deployment.yaml
 check 1 scale deployment.yaml
-has check.json 'again, queries on a new pod of cache miss' '"incomplete_pod": "a new pod of cache"'
+has check.json 'again, queries on a new pod of Deployment \"cache\" miss' '"incomplete_pod": "a new pod of cache"'
 lacks out/index.html cache-reader
+
+# Each workload has its own symptom, so the command that reproduces one must not show only the worst pod of all.
+edit deployment.yaml 's/replicas: 1/replicas: 3/; s/^  volumeClaimTemplates.*/      volumes: [{name: data, emptyDir: {}}]/'
+check 1 rolling-restart edited.yaml
+has check.json '"rolling-restart/incomplete/store"' '"rolling-restart/incomplete/cache"' \
+    's. Across all pods, results are incomplete for '
+has out.txt 'queries on store-' 'queries on cache-'
 
 edit arc.yaml 's/26.09.4/26.06.3/; s/replicas: 1/replicas: 3/'
 run check edited.yaml --only partition --seeds 1 --data 10MiB --json

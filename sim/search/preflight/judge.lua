@@ -1,6 +1,7 @@
 -- Judges the runs of an operation by what users notice.
 local format = require "sim.base.lua.format"
 local patch = require "sim.search.preflight.patch"
+local service_limit = require "sim.result.service_limit"
 local words = require "reports.lag.words"
 
 local judge = {}
@@ -78,20 +79,21 @@ judge.COSTS = {
 ---@field obstacle? string why the scenario gave up
 ---@field pods table<string, table> the elements of `service.pods` by name
 
---- Returns what users call a pod. A Deployment gives its pods random names, so the simulated ones mean nothing.
+--- Returns what users call a pod, in a table and in a sentence. A Deployment gives its pods random
+--- names, so the simulated ones mean nothing.
 local function title_of(context, pod)
   local _, old = patch.find(context.model.workloads, "name", pod.controller)
   local _, new = patch.find((context.target or context.model).workloads, "name", pod.controller)
-  if (old or new).kind ~= "Deployment" then return pod.name end
-  local is_old = old and patch.find(old.pods, "id", pod.node)
-  return (is_old and "a pod of " or "a new pod of ") .. pod.controller
+  if (old or new).kind ~= "Deployment" then return pod.name, pod.name end
+  local lead = old and patch.find(old.pods, "id", pod.node) and "a pod of " or "a new pod of "
+  return lead .. pod.controller, ('%sDeployment "%s"'):format(lead, pod.controller)
 end
 
---- Returns the run of a result, and sets `title` in each pod of its `service`.
+--- Returns the run of a result, and sets `title` and `subject` in each pod of its `service`.
 local function read_run(context, result)
   local run = { result = result, service = result.service, exceeds = {}, pods = {} }
   for _, pod in ipairs(result.service.pods) do
-    run.pods[pod.name], pod.title = pod, title_of(context, pod)
+    run.pods[pod.name], pod.title, pod.subject = pod, title_of(context, pod)
   end
   for _, violation in ipairs(result.violations) do
     local measure = violation.place:match("^expect/at%-most%-(.*)")
@@ -107,7 +109,7 @@ end
 
 local function workload_of_pod(run, name) return (run.pods[name] or {}).controller end
 
-local function title_of_pod(run, name) return run.pods[name] and run.pods[name].title or name end
+local function subject_of_pod(run, name) return (run.pods[name] or {}).subject or name end
 
 local function workload_of_role(run, role)
   local _, pod = patch.find(run.service.pods, "role", role)
@@ -124,7 +126,7 @@ local function find_lost(run, add)
   local pod = avoidable.pod or lost.files[1].pod
   add("lost", run.exceeds.lost or run.exceeds.avoidable_loss, { pod = pod, files = lost.count },
     ("%s (%s) %s lost%s%s"):format(words.counted(lost.count, "file"), format.bytes(lost.bytes),
-      lost.count == 1 and "is" or "are", pod and " with " .. title_of_pod(run, pod) or "",
+      lost.count == 1 and "is" or "are", pod and " with " .. subject_of_pod(run, pod) or "",
       avoidable.count == 0 and ", before there was time to make a copy" or ""))
 end
 
@@ -133,14 +135,14 @@ local function find_unregistered(run, add)
   if files.count == 0 then return end
   add("unregistered", run.exceeds.unregistered, { pod = files.pod, files = files.count },
     ("%s acknowledges %s that the cluster never registers, so no other pod gets the rows")
-      :format(title_of_pod(run, files.pod) or "a writer", words.counted(files.count, "file")))
+      :format(subject_of_pod(run, files.pod) or "a writer", words.counted(files.count, "file")))
 end
 
 local function find_stuck(run, add)
   if not run.obstacle then return end
   local pod, obstacle = run.pods[run.obstacle:match("pod ([^%s,]+)")], run.obstacle
   if pod and pod.title ~= pod.name then
-    obstacle = obstacle:gsub("pod [^%s,]+", function() return pod.title end, 1)
+    obstacle = obstacle:gsub("pod [^%s,]+", function() return pod.subject end, 1)
   end
   add("stuck", true, { pod = pod and pod.name }, "the operation never completes: " .. obstacle)
 end
@@ -148,26 +150,22 @@ end
 --- Adds a symptom for the worst pod of each workload. If the pods of no workload exceed the limit by themselves, the
 --- failure is that of the workload with the worst pod.
 local function find_incomplete(run, add, limit_s)
-  local outage, worst, total_s = run.service.incomplete, {}, {}
+  local outage, total_s = run.service.incomplete, {}
   for _, pod in ipairs(run.service.pods) do
-    local name = pod.controller
-    total_s[name] = (total_s[name] or 0) + pod.incomplete_s
-    if pod.incomplete_s > (worst[name] and worst[name].incomplete_s or 0) then worst[name] = pod end
+    total_s[pod.controller] = (total_s[pod.controller] or 0) + pod.incomplete_s
   end
-  for name, pod in pairs(worst) do
-    local is_doubled = pod.doubled.seconds > pod.missing.seconds
-    local files = (is_doubled and pod.doubled or pod.missing).files_max
+  for _, pod in ipairs(service_limit.worst_pods(run.service.pods)) do
+    local name, clause, files = pod.controller, service_limit.wrong_answers(pod, pod.subject)
     local seconds = math.min(total_s[name], outage.seconds)
     local is_failure = run.exceeds.incomplete
       and (seconds > limit_s or name == workload_of_pod(run, outage.pod))
     local last_state = pod.lane[#pod.lane].state
     local is_lasting = outage.at_end and (last_state == "missing" or last_state == "doubled")
     local others = format.rough_seconds(outage.seconds) == format.rough_seconds(pod.incomplete_s)
-      and "" or ("; the total for all pods is %s"):format(format.rough_seconds(outage.seconds))
+      and "" or ". Across all pods, results are incomplete for "
+      .. format.rough_seconds(outage.seconds)
     add("incomplete", is_failure, { pod = pod.name, files = files, seconds = seconds },
-      ("queries on %s %s %s%s for %s%s"):format(pod.title,
-        is_doubled and "return duplicate rows from" or "miss", files > 1 and "up to " or "",
-        words.counted(files, "file"), duration_text(pod.incomplete_s, is_lasting), others))
+      ("%s for %s%s"):format(clause, duration_text(pod.incomplete_s, is_lasting), others))
   end
 end
 
@@ -221,7 +219,7 @@ local function add_metrics(outcome, run)
   local service, takes = run.service, run.result.metrics.takes
   if service.incomplete.seconds > outcome.incomplete_s then
     outcome.incomplete_s = service.incomplete.seconds
-    outcome.incomplete_pod = title_of_pod(run, service.incomplete.pod)
+    outcome.incomplete_pod = run.pods[service.incomplete.pod].title
   end
   outcome.lost_files = math.max(outcome.lost_files, run.result.lost.count)
   outcome.unregistered_files = math.max(outcome.unregistered_files, service.unregistered.count)
