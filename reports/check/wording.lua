@@ -8,11 +8,18 @@ local words = require "reports.lag.words"
 local counted = words.counted
 local wording = {}
 
-local KINDS = {
-  lost = "lost files", unregistered = "unregistered files", incomplete = "incomplete results",
-  no_reader = "no reader", no_leader = "no leader", stuck = "no recovery",
-  cannot_start = "pods that cannot start", no_room = "a volume that is too small",
-  refused = "a change that Kubernetes refuses",
+-- The beginning of a sentence about a further symptom of a finding, by kind. %s is the workload.
+local ALSO = {
+  lost = "%s also loses files", incomplete = "%s also returns incomplete results",
+  unregistered = "%s also acknowledges files that are never registered",
+  no_reader = "The cluster also has no reader", no_leader = "The cluster also has no leader",
+  stuck = "%s also fails to recover", cannot_start = "%s also does not work as configured",
+  no_room = "%s also has too small a volume", refused = "Kubernetes also refuses the change to %s",
+}
+-- A property's rank is what a violation can cost. Only the table says what it did cost.
+local RISKS = {
+  ["data lost"] = "risk of data loss", ["wrong results"] = "risk of wrong results",
+  unavailable = "risk of an outage",
 }
 local RESULTS = {
   pass = { text = "ok" },
@@ -217,22 +224,24 @@ function wording.sentence(check, finding)
     #finding.failed_seeds .. " of " .. counted(#check.seeds, "seed"))
 end
 
---- Lists the further symptoms of a finding by kind: "lost files (node drain, node loss); no leader (pod crash)".
+--- Returns a sentence for each kind and workload among the further symptoms of a finding.
 local function further_symptoms(check, finding)
-  local is_further, titles, parts = {}, {}, {}
+  local is_further, titles, sentences = {}, {}, {}
   for index, id in ipairs(finding.symptoms) do is_further[id] = index > 1 end
   for _, operation in ipairs(check.operations) do
     for _, symptom in ipairs(operation.symptoms) do
-      local is_of_cluster = symptom.kind == "no_reader" or symptom.kind == "no_leader"
-      local other = not is_of_cluster and symptom.workload ~= finding.workload and symptom.workload
-      local subject = KINDS[symptom.kind] .. (other and " in " .. other or "")
+      local clause = ALSO[symptom.kind]:format(check.workloads[symptom.workload] or "The cluster")
       if is_further[symptom.id] then
-        titles[subject] = (titles[subject] and titles[subject] .. ", " or "") .. operation.title
+        titles[clause] = titles[clause] or {}
+        table.insert(titles[clause], '"' .. operation.title .. '"')
       end
     end
   end
-  for subject, text in pairs(titles) do parts[#parts + 1] = ("%s (%s)"):format(subject, text) end
-  return parts[1] and "This finding includes: " .. table.concat(parts, "; ") .. "."
+  for clause, names in pairs(titles) do
+    sentences[#sentences + 1] = ("%s in the operation%s %s."):format(clause,
+      #names > 1 and "s" or "", table.concat(names, ", "))
+  end
+  return sentences[1] and table.concat(sentences, " ")
 end
 
 --- Returns the row that lists the further symptoms of a finding. Even the short form of an accepted finding needs it,
@@ -300,7 +309,9 @@ function wording.internal(check)
   for _, items in ipairs(properties) do
     local where = list.map(items,
       function(item) return counted(item.runs, "run") .. " of " .. item.operation end)
-    rows[#rows + 1] = { "property", { ("%s, in %s: %s"):format(violations.title(items[1]),
+    local title = violations.title { property = items[1].property,
+      rank = RISKS[items[1].rank] or items[1].rank }
+    rows[#rows + 1] = { "property", { ("%s, in %s: %s"):format(title,
       table.concat(where, ", "), items[1].detail) } }
     rows[#rows + 1] = { "reproduce", { items[1].reproduce }, is_command = true }
   end

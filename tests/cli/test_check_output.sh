@@ -95,6 +95,12 @@ title='a defect of the release'
 run check "$sources/tests/data/check/arc-reader-empty-dir.yaml" --data 10MiB --seeds 1 --only partition
 has out.txt 'defect     In Arc 26.09.4, a registration'
 
+title='the rank of a property is not a loss'
+run check "$sources/tests/data/check/arc-no-query-gate.yaml" --data 10MiB --file-size 10MiB --ingest 3/s \
+    --seeds 1 --only rolling-restart --no-fixes --verbose
+has out.txt 'last-copy (risk of data loss)'
+lacks out.txt '(data lost)'
+
 title='no page'
 mkdir alone
 cp "$program" alone/replisim
@@ -164,8 +170,8 @@ expect 1 '' "$title"
 # shellcheck disable=SC2086 # several options
 GITHUB_STEP_SUMMARY=several.md GITHUB_ACTIONS=true run check $several --baseline several/check.json
 expect 0 '^::notice ' "$title"
-has out.txt '1. Accepted: ' 'This finding includes: no leader ('
-has several.md '**1. Accepted:**' 'This finding includes: no leader ('
+has out.txt '1. Accepted: ' 'The cluster also has no leader in the operation "'
+has several.md '**1. Accepted:**' 'The cluster also has no leader in the operation '
 
 title='the workflow'
 sed -n '/^        run: |$/,/^      - /s/^          //p' "$sources/docs/ci/check.yml" >step.sh

@@ -179,13 +179,19 @@ function report.json(source)
   }))
 end
 
---- Returns what the views read: report.json with two options, and for each finding the member `service` of its run
---- `before` and `after` the fix.
+--- Returns what the views read: report.json with two options, the titles of the `workloads`, and
+--- for each finding the member `service` of its run `before` and `after` the fix.
 ---@param source preflight.Report
 ---@return table
 function report.document(source)
   local document = report.json(source)
   document.is_verbose, document.no_fixes = source.is_verbose, source.context.no_fixes
+  document.workloads = {}
+  for _, model in ipairs({ source.context.model, source.context.target }) do
+    for _, workload in ipairs(model.workloads) do
+      document.workloads[workload.name] = ('%s "%s"'):format(workload.kind, workload.name)
+    end
+  end
   for index, finding in ipairs(source.findings or {}) do
     document.findings[index].before = printable(finding.symptoms[1].service)
     document.findings[index].after = printable(finding.fix and finding.fix.service)
