@@ -225,6 +225,14 @@ edit arc.yaml 's/26.09.4/26.06.3/; s/replicas: 1/replicas: 3/'
 run check edited.yaml --only partition --seeds 1 --data 10MiB --json
 has out.txt 'Arc 26.06.3 may behave differently from what is simulated' 'Changing these did not help'
 
+{
+    sed 's/replicas: 1/replicas: 3/' arc.yaml
+    echo ---
+    sed 's/name: store/name: merge/; s/value: writer/value: compactor/' arc.yaml
+} >merge.yaml
+run check merge.yaml --only pod-crash --seeds 1 --data 20MiB --file-size 1MiB --at-most incomplete=0s --json
+has out.txt 'return duplicate rows' 'a merged file and its sources count twice'
+
 # An accepted finding in the manifests does not make a check pass that has run nothing.
 edit arc.yaml '/SHARED_SECRET/d'
 check 1 partition edited.yaml

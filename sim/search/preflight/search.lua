@@ -365,7 +365,7 @@ end
 -- Returns the defect of Arc that explains the symptom, if the violated properties identify one.
 local function defect_of(state, symptom)
   local context = state.base.context
-  local kind = symptom.sentence:find(" doubled, ") and "doubled" or symptom.kind
+  local kind = symptom.sentence:find(" duplicate rows ") and "doubled" or symptom.kind
   for _, row in ipairs((context.target or context.model).is_arc and DEFECTS or {}) do
     if row[1]:find(kind, 1, true)
       and patch.find(state.outcomes[symptom.operation].violations, "property", row[2]) then
