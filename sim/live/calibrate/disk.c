@@ -1,5 +1,6 @@
 /* Measures a disk through the file store of a real node. Small files measure the latency of a store call and of a sync,
  * and a large file measures the throughput. */
+#include <openssl/rand.h>
 #include <stdio.h>
 
 #include "protocol/base/error.h"
@@ -142,23 +143,13 @@ static void on_log(void *state, enum rp_log_level level, struct rp_view text)
                    (const char *)text.bytes);
 }
 
-static void create_random_block(struct calibrate_disk *disk)
-{
-    uint8_t *bytes = NULL;
-    sim_must_succeed(rp_block_new(sim_libc_alloc(), PIECE_BYTES, &disk->block, &bytes));
-    uint64_t state = 1;
-    for (size_t i = 0; i < PIECE_BYTES; i += 1) {
-        state = state * UINT64_C(6364136223846793005) + 1;
-        bytes[i] = (uint8_t)(state >> 56); /* Random bytes defeat compression. */
-    }
-}
-
 bool calibrate_measure_disk(const char *folder, struct calibrate_samples *all,
                             struct sim_builder *error_out)
 {
     char note[160] = "out of memory";
     struct calibrate_disk disk = {.error = 0};
     struct real_store *store = NULL;
+    uint8_t *bytes = NULL;
     const struct real_store_spec spec = {
         .folder = folder, .traits = rp_release_traits(RP_RELEASE_CURRENT), .log = {&disk, on_log}};
     if (uv_loop_init(&disk.loop) != 0) {
@@ -169,7 +160,8 @@ bool calibrate_measure_disk(const char *folder, struct calibrate_samples *all,
         return sim_fail(error_out, "%s", note);
     }
     disk.port = real_store_port(store);
-    create_random_block(&disk);
+    sim_must_succeed(rp_block_new(sim_libc_alloc(), PIECE_BYTES, &disk.block, &bytes));
+    (void)RAND_bytes(bytes, PIECE_BYTES); /* Random bytes defeat compression. */
     measure_files(&disk, all);
     real_store_close(store);
     (void)uv_run(&disk.loop, UV_RUN_DEFAULT);

@@ -79,8 +79,8 @@ bool calibrate_measure_disk(const char *folder, struct calibrate_samples *all,
 struct calibrate_loopback; /* a loopback connection to a forked server process */
 /* Forks the loopback server process, so it must be called before any thread starts. Returns NULL on an error. */
 struct calibrate_loopback *calibrate_loopback_open(struct sim_builder *error_out);
-bool calibrate_measure_loopback(struct calibrate_loopback *loopback, struct calibrate_samples *all,
+bool calibrate_measure_loopback(struct calibrate_loopback *end, struct calibrate_samples *all,
                                 struct sim_builder *error_out);
-void calibrate_loopback_close(struct calibrate_loopback *loopback);
+void calibrate_loopback_close(struct calibrate_loopback *end);
 
 #endif
