@@ -25,7 +25,7 @@ enum peer_received { PEER_RECEIVED, PEER_ENDED, PEER_SILENT };
 struct peer_port {
     void *state;
     int (*dial)(void *state); /* returns a connection, or a negative number with errno set */
-    void (*hang_up)(void *state, int connection); /* ignores a negative connection */
+    void (*hang_up)(void *state, int connection);
     /* Returns false if the node accepts no more bytes. */
     bool (*send)(void *state, int connection, struct rp_view bytes);
     /* ENDED means that the node closed the connection, and SILENT that `timeout_ns` expired. */

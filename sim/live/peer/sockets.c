@@ -102,30 +102,9 @@ bool peer_connected_address(int connection, char address_out[PEER_ADDRESS_BYTES]
     return true;
 }
 
-static int dial(void *state)
+static enum peer_received receive_plain(int connection, rp_time_ns timeout_ns, uint8_t *buffer,
+                                        size_t buffer_bytes, size_t *length_out)
 {
-    const struct peer_target *peer = state;
-    return live_tcp_connect(peer->addresses, DIAL_TIMEOUT_S, NULL);
-}
-
-static void hang_up(void *state, int connection)
-{
-    (void)state;
-    if (connection >= 0) {
-        (void)close(connection);
-    }
-}
-
-static bool send_all(void *state, int connection, struct rp_view bytes)
-{
-    (void)state;
-    return live_tcp_send(connection, bytes);
-}
-
-static enum peer_received receive(void *state, int connection, rp_time_ns timeout_ns,
-                                  uint8_t *buffer, size_t buffer_bytes, size_t *length_out)
-{
-    (void)state;
     struct pollfd wait = {.fd = connection, .events = POLLIN};
     *length_out = 0;
     if (poll(&wait, 1, (int)(timeout_ns / RP_NS_PER_MS)) <= 0) {
@@ -145,19 +124,20 @@ bool peer_speaks_tls(struct peer_target *peer)
     enum { RECORD_ALERT = 21, RECORD_HANDSHAKE = 22 };
     uint8_t hello[4096], record_type = 0;
     size_t hello_bytes = real_tls_client_hello(sim_libc_alloc(), hello, sizeof hello), length = 0;
-    int connection = hello_bytes == 0 ? -1 : dial(peer);
-    if (connection >= 0 && send_all(peer, connection, rp_view_make(hello, hello_bytes))) {
-        (void)receive(peer, connection, DIAL_TIMEOUT_S * RP_NS_PER_S, &record_type, 1, &length);
+    int connection =
+        hello_bytes == 0 ? -1 : live_tcp_connect(peer->addresses, DIAL_TIMEOUT_S, NULL);
+    if (connection < 0) {
+        return false;
     }
-    hang_up(peer, connection);
+    if (live_tcp_send(connection, rp_view_make(hello, hello_bytes))) {
+        (void)receive_plain(connection, DIAL_TIMEOUT_S * RP_NS_PER_S, &record_type, 1, &length);
+    }
+    (void)close(connection);
     return record_type == RECORD_ALERT || record_type == RECORD_HANDSHAKE;
 }
 
-/* ---- Connections with TLS ---------------------------------------------------------------------- */
-
-static bool send_tls_output(struct peer_target *peer, int connection)
+static bool send_tls_output(struct real_tls *tls, int connection)
 {
-    struct real_tls *tls = peer->sessions.items[connection];
     uint8_t bytes[16384];
     bool is_sent = true;
     for (size_t length; is_sent && (length = real_tls_output_bytes(tls)) > 0;) {
@@ -168,82 +148,91 @@ static bool send_tls_output(struct peer_target *peer, int connection)
     return is_sent;
 }
 
-static enum peer_received receive_tls_input(struct peer_target *peer, int connection,
+static enum peer_received receive_tls_input(struct real_tls *tls, int connection,
                                             rp_time_ns until_ns)
 {
     const rp_time_ns now_ns = uv_hrtime();
     uint8_t bytes[16384];
     size_t length = 0;
-    enum peer_received received = receive(
-        peer, connection, until_ns > now_ns ? until_ns - now_ns : 0, bytes, sizeof bytes, &length);
-    sim_must_succeed(
-        real_tls_feed_received(peer->sessions.items[connection], rp_view_make(bytes, length)));
+    enum peer_received received = receive_plain(
+        connection, until_ns > now_ns ? until_ns - now_ns : 0, bytes, sizeof bytes, &length);
+    sim_must_succeed(real_tls_feed_received(tls, rp_view_make(bytes, length)));
     return received;
 }
 
-static void hang_up_tls(void *state, int connection)
-{
-    struct peer_target *peer = state;
-    if (connection >= 0) {
-        real_tls_shutdown(peer->sessions.items[connection]);
-        (void)send_tls_output(peer, connection);
-        real_tls_free(peer->sessions.items[connection]);
-        hang_up(peer, connection);
-    }
-}
-
 /* Returns NULL, or why the handshake failed. */
-static const char *shake_hands(struct peer_target *peer, int connection)
+static const char *shake_hands(struct real_tls *tls, int connection)
 {
     const rp_time_ns until_ns = uv_hrtime() + DIAL_TIMEOUT_S * RP_NS_PER_S;
-    struct real_tls *tls = peer->sessions.items[connection];
     for (bool is_done = false;;) {
         if (real_tls_handshake(tls, &is_done) != 0) {
             return real_tls_failure_reason(tls);
         }
-        (void)send_tls_output(peer, connection);
+        (void)send_tls_output(tls, connection);
         if (is_done) {
             return NULL;
         }
-        if (receive_tls_input(peer, connection, until_ns) != PEER_RECEIVED) {
+        if (receive_tls_input(tls, connection, until_ns) != PEER_RECEIVED) {
             return "the handshake did not finish";
         }
     }
 }
 
-static int dial_tls(void *state)
+/* ---- The port ---------------------------------------------------------------------------------- */
+
+/* Returns NULL for a connection without TLS. */
+static struct real_tls *session_of(const struct peer_target *peer, int connection)
+{
+    return peer->tls == NULL ? NULL : peer->sessions.items[connection];
+}
+
+static void hang_up(void *state, int connection)
+{
+    struct real_tls *tls = session_of(state, connection);
+    if (tls != NULL) {
+        real_tls_shutdown(tls);
+        (void)send_tls_output(tls, connection);
+        real_tls_free(tls);
+    }
+    (void)close(connection);
+}
+
+static int dial(void *state)
 {
     struct peer_target *peer = state;
-    int connection = dial(peer);
-    if (connection < 0) {
+    int connection = live_tcp_connect(peer->addresses, DIAL_TIMEOUT_S, NULL);
+    if (connection < 0 || peer->tls == NULL) {
         return connection;
     }
     while (peer->sessions.count <= (size_t)connection) {
         *SIM_APPEND(peer->sessions) = NULL;
     }
     sim_must_succeed(real_tls_new(peer->tls, peer->host, &peer->sessions.items[connection]));
-    const char *failure = shake_hands(peer, connection);
+    const char *failure = shake_hands(session_of(peer, connection), connection);
     if (failure == NULL) {
         return connection;
     }
     (void)snprintf(peer->tls_failure, sizeof peer->tls_failure, "%s", failure);
-    hang_up_tls(peer, connection);
+    hang_up(peer, connection);
     errno = EPROTO;
     return -1;
 }
 
-static bool send_tls(void *state, int connection, struct rp_view bytes)
+static bool send_all(void *state, int connection, struct rp_view bytes)
 {
-    struct peer_target *peer = state;
-    return real_tls_write(peer->sessions.items[connection], bytes) == 0 &&
-           send_tls_output(peer, connection);
+    struct real_tls *tls = session_of(state, connection);
+    return tls == NULL ? live_tcp_send(connection, bytes)
+                       : real_tls_write(tls, bytes) == 0 && send_tls_output(tls, connection);
 }
 
-static enum peer_received receive_tls(void *state, int connection, rp_time_ns timeout_ns,
-                                      uint8_t *buffer, size_t buffer_bytes, size_t *length_out)
+static enum peer_received receive(void *state, int connection, rp_time_ns timeout_ns,
+                                  uint8_t *buffer, size_t buffer_bytes, size_t *length_out)
 {
     struct peer_target *peer = state;
-    struct real_tls *tls = peer->sessions.items[connection];
+    struct real_tls *tls = session_of(peer, connection);
+    if (tls == NULL) {
+        return receive_plain(connection, timeout_ns, buffer, buffer_bytes, length_out);
+    }
     const rp_time_ns until_ns = uv_hrtime() + timeout_ns;
     enum peer_received received = PEER_RECEIVED;
     while (received == PEER_RECEIVED) {
@@ -255,7 +244,7 @@ static enum peer_received receive_tls(void *state, int connection, rp_time_ns ti
         if (error != 0 || *length_out > 0) {
             return error != 0 ? PEER_ENDED : PEER_RECEIVED;
         }
-        received = receive_tls_input(peer, connection, until_ns);
+        received = receive_tls_input(tls, connection, until_ns);
     }
     return received;
 }
@@ -284,13 +273,12 @@ static void pause_for(void *state, rp_time_ns span_ns)
 
 struct peer_port peer_target_port(struct peer_target *peer)
 {
-    const bool is_tls = peer->tls != NULL;
     return (struct peer_port){
         .state = peer,
-        .dial = is_tls ? dial_tls : dial,
-        .hang_up = is_tls ? hang_up_tls : hang_up,
-        .send = is_tls ? send_tls : send_all,
-        .receive = is_tls ? receive_tls : receive,
+        .dial = dial,
+        .hang_up = hang_up,
+        .send = send_all,
+        .receive = receive,
         .pause = pause_for,
         .now_ns = now_ns,
         .wall_unix_s = wall_unix_s,
