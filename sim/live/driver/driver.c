@@ -1,7 +1,9 @@
 /* Loads a driver into a Lua state of its own. */
+#define _GNU_SOURCE /* needed for GLOB_BRACE */
 #include "sim/live/driver/driver_internal.h"
 
 #include <errno.h>
+#include <glob.h>
 #include <limits.h>
 #include <lualib.h>
 #include <openssl/hmac.h>
@@ -177,6 +179,22 @@ const char *live_driver_create_folder(struct live_driver *driver, struct sim_bui
     return folder_guard_start(&driver->folder, error_out) ? driver->folder.path : NULL;
 }
 
+bool live_driver_enable_clocks(struct live_driver *driver, char note_out[160])
+{
+    glob_t found = {0};
+    if (driver->faketime_library == NULL &&
+        glob("{/usr/local,/usr}/{lib,lib64,lib/*-linux-*}/{,lib}faketime/libfaketimeMT.so.1",
+             GLOB_BRACE, NULL, &found) == 0) {
+        driver->faketime_library = sim_copy_text(found.gl_pathv[0]);
+    }
+    globfree(&found);
+    if (driver->faketime_library == NULL) {
+        (void)snprintf(note_out, 160,
+                       "clock faults need libfaketime, which is not installed (Debian: faketime)");
+    }
+    return driver->faketime_library != NULL;
+}
+
 bool live_driver_has(const struct live_driver *driver, const char *function)
 {
     const bool is_defined = lua_getfield(driver->lua, LOADED_INDEX, function) == LUA_TFUNCTION;
@@ -201,7 +219,7 @@ const char *live_driver_error(const struct live_driver *driver)
 
 void driver_fail(struct live_driver *driver, const char *reason)
 {
-    if (driver->error == NULL) {
+    if (driver->error == NULL && reason != NULL) {
         driver->error = sim_copy_text(reason);
     }
 }
@@ -211,9 +229,7 @@ bool live_driver_is_data_file(struct live_driver *driver, const char *path)
     lua_pushstring(driver->lua, path);
     driver_call_runtime(driver, "is_data_file", 2);
     const bool is_data_file = lua_toboolean(driver->lua, -2);
-    if (lua_isstring(driver->lua, -1)) {
-        driver_fail(driver, lua_tostring(driver->lua, -1));
-    }
+    driver_fail(driver, lua_tostring(driver->lua, -1));
     lua_settop(driver->lua, LOADED_INDEX);
     return is_data_file;
 }

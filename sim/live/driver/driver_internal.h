@@ -25,7 +25,7 @@ struct live_driver {
     rp_time_ns active_ns; /* when any process was last called, signalled or changed, by uv_hrtime */
 };
 
-/* Records the reason why the run cannot continue, unless there already is one. */
+/* Records the reason why the run cannot continue, unless it is NULL or there already is one. */
 void driver_fail(struct live_driver *driver, const char *reason);
 /* Calls a function of runtime.lua with the values above LOADED_INDEX, and leaves its results in their place. */
 void driver_call_runtime(struct live_driver *driver, const char *function, int result_count);
@@ -33,8 +33,5 @@ void driver_call_runtime(struct live_driver *driver, const char *function, int r
 /* Returns the fields of a driver's `node` table (node_settings.c), or NULL with the reason in `note_out`. */
 json_t *driver_describe_node(struct live_driver *driver, struct sim_pod *pod,
                              const struct live_addresses *addresses, char note_out[160]);
-
-/* Returns true if libfaketime controls the wall clocks of a running process and its descendants (faketime.c). */
-bool faketime_is_effective(pid_t process, char note_out[160]);
 
 #endif

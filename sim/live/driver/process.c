@@ -265,7 +265,6 @@ static void cancel_report(struct live_process *process)
 static void deliver_report(struct live_process *process, struct call *call)
 {
     struct live_driver *driver = process->driver;
-    char note[160];
     const bool is_first = process->report_table == LUA_NOREF;
     (void)lua_rawgeti(driver->lua, LUA_REGISTRYINDEX, process->report_table);
     (void)lua_rawgeti(driver->lua, LUA_REGISTRYINDEX, call->result);
@@ -280,9 +279,11 @@ static void deliver_report(struct live_process *process, struct call *call)
     process->report.answered_ns = sim_world_true_now(process->pod->world);
     cancel_report(process);
     /* The check must wait for the first answer, since a wrapper may not have started the real program before. */
-    if (driver->faketime_library != NULL && is_first &&
-        !faketime_is_effective(process->supervisor.program, note)) {
-        driver_fail(driver, note);
+    if (is_first) {
+        lua_pushinteger(push_state(process), process->supervisor.program);
+        driver_call_runtime(driver, "check_clock", 1);
+        driver_fail(driver, lua_tostring(driver->lua, -1));
+        lua_settop(driver->lua, LOADED_INDEX);
     }
     sim_pod_reported(process->pod, &process->report);
 }
@@ -421,9 +422,7 @@ static void on_program_ended(uv_poll_t *watch, int error, int events)
     lua_pushinteger(lua, code);
     driver_call_runtime(process->driver, "describe_exit", 2);
     (void)snprintf(reason, sizeof reason, "%s", lua_tostring(lua, -2));
-    if (!lua_isnil(lua, -1)) {
-        driver_fail(process->driver, lua_tostring(lua, -1));
-    }
+    driver_fail(process->driver, lua_tostring(lua, -1));
     lua_settop(lua, LOADED_INDEX);
     const bool is_our_signal = process->is_terminated && code == 128 + SIGTERM;
     /* A Go program that panics exits with code 2. Before a process is ready, it may refuse to run. */

@@ -4,6 +4,7 @@
 -- Lua state of its own, with all standard libraries.
 -- luacheck: read globals coroutine debug io os
 local native = ...
+local faketime = native.load_module("sim.live.driver.faketime")()
 local runtime = {}
 
 local REQUEST, RETURNED, FAILED, DRIVER_ERROR = 1, 2, 3, 4 -- enum step_outcome in process.c
@@ -268,16 +269,14 @@ function runtime.set_clock(process, offset_ns)
   return offset_ns ~= 0 and "the process was started without libfaketime" or nil
 end
 
-local function add_faketime(variables, library, clock_file)
-  variables.LD_PRELOAD = library .. ":" .. (variables.LD_PRELOAD or "")
-  variables.FAKETIME_TIMESTAMP_FILE = clock_file
-  variables.FAKETIME_NO_CACHE = "1"
-  variables.FAKETIME_DONT_FAKE_MONOTONIC = "1"
-  variables.FAKETIME_FORCE_MONOTONIC_FIX = "0"
-  variables.NO_FAKE_STAT = "1"
-  -- AddressSanitizer deadlocks if its allocator reads the clock while libfaketime initializes.
-  variables.ASAN_OPTIONS = (variables.ASAN_OPTIONS or "")
-    .. ":verify_asan_link_order=0:allocator_release_to_os_interval_ms=-1"
+--- Returns an error if libfaketime has no effect on a running process, or nil.
+---@param process table
+---@param pid integer
+---@return string?
+function runtime.check_clock(process, pid)
+  local obstacle = process.clock_file and faketime.find_obstacle(pid)
+  return obstacle and "clock faults are not possible: the driver's program ignores libfaketime, "
+    .. "because " .. obstacle
 end
 
 local function check_string(value, what)
@@ -309,12 +308,12 @@ end
 ---@param node table
 ---@param volume string
 ---@param scratch string
----@param faketime string? the library to preload
+---@param library string? libfaketime, if it is to be preloaded
 ---@param offset_ns integer
 ---@return table?, string[]|string?, string[]?
-function runtime.start(node, volume, scratch, faketime, offset_ns)
+function runtime.start(node, volume, scratch, library, offset_ns)
   local process = {
-    node = node, log_file = scratch .. "/output.log", clock_file = faketime and scratch .. "/clock",
+    node = node, log_file = scratch .. "/output.log", clock_file = library and scratch .. "/clock",
     files_version = 0, failure_count = 0,
   }
   local log <close> = io.open(process.log_file, "rb")
@@ -325,7 +324,7 @@ function runtime.start(node, volume, scratch, faketime, offset_ns)
   local clock_error = runtime.set_clock(process, offset_ns)
   local command, message = run_at_once(function() return describe_command(node) end)
   if clock_error or not command then return nil, clock_error or message end
-  if faketime then add_faketime(command[2], faketime, process.clock_file) end
+  if library then faketime.add_variables(command[2], library, process.clock_file) end
   local changes = { "" } -- the empty prefix removes all inherited variables
   for name, value in pairs(command[2]) do changes[#changes + 1] = name .. "=" .. value end
   process.program = command[1][1]

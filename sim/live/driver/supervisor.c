@@ -109,8 +109,8 @@ void folder_guard_stop(struct folder_guard *guard)
 
 /* ---- Programs ---------------------------------------------------------------------------------- */
 
-size_t supervisor_visit_children(pid_t parent, void (*visit)(void *context, pid_t child),
-                                 void *context)
+/* Calls `visit` with each child of a process and the signal. Returns their number. */
+static size_t visit_children(pid_t parent, void (*visit)(pid_t child, int signal), int signal)
 {
     char path[64], text[4096];
     (void)snprintf(path, sizeof path, "/proc/%d/task/%d/children", parent, parent);
@@ -120,23 +120,22 @@ size_t supervisor_visit_children(pid_t parent, void (*visit)(void *context, pid_
     text[length < 0 ? 0 : length] = '\0';
     size_t count = 0;
     for (char *at = text; strchr(at, ' ') != NULL; at += 1, count += 1) {
-        visit(context, (pid_t)strtol(at, &at, 10));
+        visit((pid_t)strtol(at, &at, 10), signal);
     }
     return count;
 }
 
-static void kill_child(void *context, pid_t child)
+static void end_child(pid_t child, int signal)
 {
-    (void)context;
-    (void)kill(child, SIGKILL);
+    (void)kill(child, signal);
     (void)await_exit(child);
 }
 
 /* Signals a process and its descendants, whatever their process groups. */
-static void signal_tree(void *signal, pid_t process)
+static void signal_tree(pid_t process, int signal)
 {
-    (void)kill(process, *(int *)signal);
-    (void)supervisor_visit_children(process, signal_tree, signal);
+    (void)kill(process, signal);
+    (void)visit_children(process, signal_tree, signal);
 }
 
 /* Pauses the program when the owner asks for it, and confirms that. Returns false if the owner is gone. */
@@ -148,7 +147,7 @@ static bool serve_pause_request(pid_t program)
         return false;
     }
     (void)kill(-program, SIGSTOP);
-    (void)supervisor_visit_children(getpid(), signal_tree, &(int){SIGSTOP});
+    (void)visit_children(getpid(), signal_tree, SIGSTOP);
     (void)waitid(P_PID, (id_t)program, &child, WSTOPPED | WEXITED | WNOWAIT);
     (void)send(CHANNEL_FD, &request, sizeof request, MSG_NOSIGNAL);
     return true;
@@ -202,7 +201,7 @@ static _Noreturn void supervise(struct process_spec spec)
         (void)kill(-program, SIGKILL);
         (void)kill(program, SIGKILL);
         code = await_exit(program);
-        while (supervisor_visit_children(getpid(), kill_child, NULL) > 0) {
+        while (visit_children(getpid(), end_child, SIGKILL) > 0) {
         }
         remove_faketime_objects(program);
     }
@@ -243,7 +242,7 @@ void supervisor_pause(const struct supervisor *supervisor)
 void supervisor_resume(const struct supervisor *supervisor)
 {
     (void)kill(-supervisor->program, SIGCONT);
-    (void)supervisor_visit_children(supervisor->id, signal_tree, &(int){SIGCONT});
+    (void)visit_children(supervisor->id, signal_tree, SIGCONT);
 }
 
 int supervisor_stop(struct supervisor *supervisor)

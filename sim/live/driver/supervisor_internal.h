@@ -39,8 +39,4 @@ void supervisor_resume(const struct supervisor *supervisor);
  * signal that has ended it. The caller closes the socket. */
 int supervisor_stop(struct supervisor *supervisor);
 
-/* Calls `visit` for each child of a process. Returns their number. */
-size_t supervisor_visit_children(pid_t parent, void (*visit)(void *context, pid_t child),
-                                 void *context);
-
 #endif
