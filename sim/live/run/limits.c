@@ -1,4 +1,5 @@
 /* Decides which scenarios can run live. Whatever real processes cannot do faithfully is refused. */
+#include "sim/base/failure.h"
 #include "sim/live/run/run_internal.h"
 
 #define VOTER_MAX      5u /* A real node has no setting for this. */
@@ -13,11 +14,9 @@ static const char working_calls[] =
     " c:manifest c:rotate c:flush c:delete c:attacker c:machine c:statefulset c:deployment"
     " c:controller n:up n:stop n:kill n:start n:restart n:pause n:replace n:clock n:ready n:has"
     " n:sha256 n:holds_all n:files n:stats n:status n:members n:corrupt n:remove n:put n:scrub"
-    " n:flush n:hostile n:query n:snapshot_volume n:restore_volume n:pod n:delete_pod "
-    "n:evict"
+    " n:flush n:hostile n:query n:snapshot_volume n:restore_volume n:pod n:delete_pod n:evict"
     " net:partition net:isolate net:heal net:link net:refuse net:blackhole net:firewall net:late"
     " net:segment net:stale_dns a:capture a:replay a:send a:tamper a:drop a:flood a:stop"
-    " n:hostile"
     " rng:int rng:chance rng:pick rng:shuffle rng:duration set:rollout set:patch set:undo"
     " set:scale set:wait set:pod set:pods set:status set:events m:cordon m:uncordon m:drain"
     " m:power_off m:disconnect m:recover m:destroy ";
@@ -108,17 +107,6 @@ const char *live_obstacle(void *context, const char *name, const char *key)
 
 /* ---- What the rehearsal shows -------------------------------------------------------------------- */
 
-static bool check_releases(const struct live_run *live, uint32_t releases,
-                           struct sim_builder *reason)
-{
-    const uint32_t lacking = releases & ~live_driver_releases(live->driver);
-    if (lacking != 0) {
-        sim_builder_format(reason, "the driver %s cannot run the release %s", live->options->driver,
-                           rp_release_name((enum rp_release)__builtin_ctz(lacking)));
-    }
-    return lacking == 0;
-}
-
 static bool check_sizes(const struct sim_world *world, struct sim_builder *reason)
 {
     uint64_t data_bytes = 0, largest_bytes = 0, capacity_bytes = UINT64_MAX;
@@ -156,21 +144,26 @@ static bool check_sizes(const struct sim_world *world, struct sim_builder *reaso
 bool live_check_rehearsal(const struct live_run *live, const struct script_outcome *rehearsal,
                           struct sim_builder *reason_out)
 {
-    const struct sim_cluster_spec *cluster = &rehearsal->world->spec.cluster;
-    if (rehearsal->world->run->live_obstacle != NULL) {
-        sim_builder_text(reason_out, rehearsal->world->run->live_obstacle);
-        return false;
+    const struct sim_world *world = rehearsal->world;
+    const size_t voter_max = world->spec.cluster.voter_max;
+    const uint32_t lacking = rehearsal->result->releases & ~live_driver_releases(live->driver);
+    char note[160];
+    if (world->run->live_obstacle != NULL) {
+        return sim_fail(reason_out, "%s", world->run->live_obstacle);
     }
-    if (cluster->consensus != SIM_CONSENSUS_RAFT) {
-        sim_builder_text(reason_out, "cluster.consensus is \"ideal\"");
-        return false;
+    if (world->spec.cluster.consensus != SIM_CONSENSUS_RAFT) {
+        return sim_fail(reason_out, "cluster.consensus is \"ideal\"");
     }
-    const size_t voter_max = cluster->voter_max, node_count = rehearsal->world->pod_count;
-    if (voter_max != VOTER_MAX && (node_count > voter_max || node_count > VOTER_MAX)) {
-        sim_builder_format(reason_out, "cluster.voters is %zu, and real nodes keep %u voters",
-                           voter_max, VOTER_MAX);
-        return false;
+    if (voter_max != VOTER_MAX && (world->pod_count > voter_max || world->pod_count > VOTER_MAX)) {
+        return sim_fail(reason_out, "cluster.voters is %zu, and real nodes keep %u voters",
+                        voter_max, VOTER_MAX);
     }
-    return check_releases(live, rehearsal->result->releases, reason_out) &&
-           check_sizes(rehearsal->world, reason_out);
+    if (lacking != 0) {
+        return sim_fail(reason_out, "the driver %s cannot run the release %s",
+                        live->options->driver,
+                        rp_release_name((enum rp_release)__builtin_ctz(lacking)));
+    }
+    return check_sizes(world, reason_out) &&
+           (!live->uses_clocks || live_driver_enable_clocks(live->driver, note) ||
+            sim_fail(reason_out, "%s", note));
 }

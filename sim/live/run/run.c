@@ -12,10 +12,14 @@
 #define RESTLESS_NS    (90 * RP_NS_PER_S)
 #define LOG_BYTES_MAX  ((size_t)1 << 20)
 
-static void end_with(struct script_outcome *outcome, enum script_end end, const char *text)
+__attribute__((format(printf, 3, 4))) static void
+end_with(struct script_outcome *outcome, enum script_end end, const char *format, ...)
 {
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(outcome->error, sizeof outcome->error, format, arguments);
+    va_end(arguments);
     outcome->end = end;
-    (void)snprintf(outcome->error, sizeof outcome->error, "%s", text);
     if (outcome->result != NULL) {
         outcome->result->verdict =
             end == SCRIPT_END_INCONCLUSIVE ? SIM_VERDICT_INCONCLUSIVE : SIM_VERDICT_ERROR;
@@ -37,15 +41,9 @@ static bool rehearse(struct live_run *live, struct script_options options,
     if (rehearsal->end != SCRIPT_END_PASS && rehearsal->end != SCRIPT_END_FAIL) {
         return false;
     }
-    char note[160];
-    if (live_check_rehearsal(live, rehearsal, &reason) && live->uses_clocks &&
-        !live_driver_enable_clocks(live->driver, note)) {
-        sim_builder_text(&reason, note);
-    }
-    if (reason.length_bytes > 0) {
-        char *text = sim_format("%s: cannot run live: %s", options.path, reason.bytes);
-        end_with(rehearsal, SCRIPT_END_ERROR, text);
-        free(text);
+    if (!live_check_rehearsal(live, rehearsal, &reason)) {
+        end_with(rehearsal, SCRIPT_END_ERROR, "%s: cannot run live: %s", options.path,
+                 reason.bytes);
     }
     sim_builder_clear(&reason);
     const rp_time_ns rehearsed_ns = rehearsal->world->run->longest_rest_ns;
@@ -82,13 +80,10 @@ static void conclude(const struct live_run *live, const struct script_outcome *r
         free(text);
     }
     if (result->verdict == SIM_VERDICT_FAIL && live->stall_ns > STALL_MAX_NS) {
-        char text[256];
-        (void)snprintf(
-            text, sizeof text,
-            "the machine was overloaded and stalled the run for %.1f s, which may have "
-            "caused its violations; repeat it on a quieter machine, or with fewer --jobs",
-            stall_s);
-        end_with(outcome, SCRIPT_END_INCONCLUSIVE, text);
+        end_with(outcome, SCRIPT_END_INCONCLUSIVE,
+                 "the machine was overloaded and stalled the run for %.1f s, which may have "
+                 "caused its violations; repeat it on a quieter machine, or with fewer --jobs",
+                 stall_s);
     } else if (result->verdict == SIM_VERDICT_FAIL) {
         outcome->end = SCRIPT_END_FAIL;
     }
@@ -141,9 +136,9 @@ static void run_live(struct live_run *live, struct script_options options,
         outcome->logs = read_logs(live, outcome->world);
     }
     if (live_driver_error(live->driver) != NULL) {
-        end_with(outcome, SCRIPT_END_ERROR, live_driver_error(live->driver));
+        end_with(outcome, SCRIPT_END_ERROR, "%s", live_driver_error(live->driver));
     } else if (proxy_error[0] != '\0') {
-        end_with(outcome, SCRIPT_END_ERROR, proxy_error);
+        end_with(outcome, SCRIPT_END_ERROR, "%s", proxy_error);
     } else if (outcome->world != NULL && outcome->result != NULL) {
         conclude(live, rehearsal, outcome);
     }
@@ -166,46 +161,31 @@ static char **sets_with_release(const struct live_run *live, struct script_optio
     return sets;
 }
 
-static void run_with_driver(struct live_run *live, struct script_outcome *outcome)
+static void run_with_loop(struct live_run *live, struct script_outcome *outcome)
 {
     struct script_options options = *live->options;
     struct script_outcome rehearsal;
-    char **sets = sets_with_release(live, &options);
     struct sim_builder error = {0};
+    live->driver = live_driver_load(options.driver, &live->loop, &error);
+    if (live->driver == NULL) {
+        end_with(outcome, SCRIPT_END_ERROR, "%s", error.bytes);
+        sim_builder_clear(&error);
+        return;
+    }
+    char **sets = sets_with_release(live, &options);
     if (!rehearse(live, options, &rehearsal)) {
         *outcome = rehearsal;
         rehearsal = (struct script_outcome){.world = NULL};
     } else if ((live->folder = live_driver_create_folder(live->driver, &error)) != NULL) {
         run_live(live, options, &rehearsal, outcome);
     } else {
-        end_with(outcome, SCRIPT_END_BROKEN, error.bytes);
+        end_with(outcome, SCRIPT_END_BROKEN, "%s", error.bytes);
     }
     script_outcome_clear(&rehearsal);
     sim_builder_clear(&error);
     free(sets[0]);
     free((void *)sets);
-}
-
-static void run_with_loop(const struct script_options *options, struct script_outcome *outcome_out)
-{
-    struct live_run live = {.options = options};
-    struct sim_builder error = {0};
-    *outcome_out = (struct script_outcome){.world = NULL};
-    const int status = uv_loop_init(&live.loop);
-    if (status != 0) {
-        end_with(outcome_out, SCRIPT_END_BROKEN, uv_strerror(status));
-        return;
-    }
-    live.driver = live_driver_load(options->driver, &live.loop, &error);
-    if (live.driver == NULL) {
-        end_with(outcome_out, SCRIPT_END_ERROR, error.bytes);
-    } else {
-        run_with_driver(&live, outcome_out);
-        live_driver_free(live.driver);
-    }
-    (void)uv_run(&live.loop, UV_RUN_DEFAULT); /* completes the closing of handles */
-    (void)uv_loop_close(&live.loop);
-    sim_builder_clear(&error);
+    live_driver_free(live->driver);
 }
 
 int live_or_simulated_run(const struct script_options *options, struct script_outcome *outcome_out)
@@ -213,7 +193,16 @@ int live_or_simulated_run(const struct script_options *options, struct script_ou
     if (options->driver == NULL) {
         return script_run_file(options, outcome_out);
     }
-    run_with_loop(options, outcome_out);
+    struct live_run live = {.options = options};
+    *outcome_out = (struct script_outcome){.world = NULL};
+    const int status = uv_loop_init(&live.loop);
+    if (status == 0) {
+        run_with_loop(&live, outcome_out);
+        (void)uv_run(&live.loop, UV_RUN_DEFAULT); /* completes the closing of handles */
+        (void)uv_loop_close(&live.loop);
+    } else {
+        end_with(outcome_out, SCRIPT_END_BROKEN, "%s", uv_strerror(status));
+    }
     if (outcome_out->arguments == NULL) {
         outcome_out->arguments = script_arguments(options);
     }

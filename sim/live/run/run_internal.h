@@ -35,7 +35,8 @@ char *live_scratch_folder(const struct live_run *live, const struct sim_pod *pod
 
 /* limits.c: This function is the member `obstacle` of struct script_live. */
 const char *live_obstacle(void *context, const char *name, const char *key);
-/* Returns false, with the reason, if the rehearsal shows that the scenario cannot run live. */
+/* Returns false, with the reason, if the rehearsal shows that the scenario cannot run live. Enables the driver's
+ * clocks if the scenario needs them. */
 bool live_check_rehearsal(const struct live_run *live, const struct script_outcome *rehearsal,
                           struct sim_builder *reason_out);
 
