@@ -43,6 +43,11 @@ run run t.lua --live replisim
 expect 3 'cannot create a folder' "a scenario that can run live"
 run run t.lua --live replisim --compare --set storage.write=300MiB/s
 expect 3 'cannot create a folder' "calibrated speeds with --compare"
+printf '[storage]\nsync = "1ms..2ms"\n[network]\nredial = "250ms"\n[cluster]\nrestart = "20ms"\n' >machine.toml
+run run t.lua --live replisim --compare --set machine.toml
+expect 3 'cannot create a folder' "the file of calibrate with --compare"
+run run t.lua --live replisim --set network.redial=250ms
+expect 2 'network.redial: cannot be used' "a calibrated value without --compare"
 run run t.lua --compare
 expect 2 'needs --live' "run --compare"
 run sweep t.lua --compare

@@ -74,16 +74,17 @@ static const char *call_obstacle(struct live_run *live, const char *call)
     return "it needs a simulated node";
 }
 
-/* The speeds in the output of `replisim calibrate` describe this machine, and so suit both sides of --compare. */
-static bool is_calibrated(const struct script_options *options, const char *key)
+/* The values in the output of `replisim calibrate` describe this machine, and so suit both sides of --compare. */
+static bool is_calibrated(const struct script_options *options, const char *table, const char *key)
 {
     char prefix[64];
-    const size_t length = (size_t)snprintf(prefix, sizeof prefix, "storage.%s=", key);
+    const size_t length = (size_t)snprintf(prefix, sizeof prefix, "%s.%s=", table, key);
     size_t index = 0;
     while (index < options->set_count && strncmp(options->sets[index], prefix, length) != 0) {
         index += 1;
     }
-    return options->is_compared && index < options->set_count;
+    return options->is_compared && is_listed(" storage network ", table) &&
+           index < options->set_count;
 }
 
 const char *live_obstacle(void *context, const char *name, const char *key)
@@ -98,7 +99,7 @@ const char *live_obstacle(void *context, const char *name, const char *key)
     for (size_t row = 0; row < sizeof refused_keys / sizeof refused_keys[0]; row += 1) {
         const char *table = refused_keys[row].table;
         if ((table == NULL || strcmp(table, name) == 0) && is_listed(refused_keys[row].keys, key) &&
-            !is_calibrated(live->options, key)) {
+            !is_calibrated(live->options, name, key)) {
             return refused_keys[row].reason;
         }
     }
