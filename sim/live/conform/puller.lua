@@ -111,10 +111,16 @@ local function run_files(member, record, needs_time)
   for number, item in ipairs(ITEMS) do
     if item.steps and item.needs_time == needs_time then
       running[number] =
-      member:offer(item[1], (assert(answer.parse(steps.join({ { FILE }, item.steps })))))
+        member:offer(item[1], (assert(answer.parse(steps.join({ { FILE }, item.steps })))))
     end
   end
-  local may_continue = record_request(member, record, COMMAND, "a registration", member:commit())
+  local failure = member:commit()
+  local may_continue = record_request(member, record, COMMAND, "a registration", failure)
+  if failure and needs_time then -- COMMAND keeps the verdict of the first registration.
+    for number in next, running do
+      record_request(member, record, number, "a registration", failure)
+    end
+  end
   while may_continue and next(running) do
     may_continue = member:wait(client.SECOND)
     for number, file in next, running do

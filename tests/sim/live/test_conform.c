@@ -1,9 +1,11 @@
-/* Tests the conformance suite itself (sim/live/conform/server.lua), on virtual time and against misbehaving peers. */
+/* Tests the conformance suite itself (sim/live/conform), on virtual time and against misbehaving peers. */
+#include <lauxlib.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "sim/live/peer/host.h"
 #include "sim/base/json_value.h"
+#include "sim/base/lua/host.h"
 #include "tests/lib/test.h"
 
 /* A peer that sends the start of its answer at once, and then one byte per second for an hour. */
@@ -144,4 +146,40 @@ TEST(a_trickling_body_is_given_up)
     char *note = fail_item(&peer, "fetch-body", 61);
     ck_assert_ptr_nonnull(strstr(note, "fewer bytes arrived within 60 s"));
     free(note);
+}
+
+/* Runs the catalogue of --listen with a mock of the listener, whose node answers only the first registration. */
+static void run_until_node_falls_silent(lua_State *lua, void *context)
+{
+    static const char SCRIPT[] =
+        "local loaded, commit_count = ..., 0\n"
+        "local member = { problems = {}, nonces = { a = true } }\n"
+        "function member.offer() return { is_judged = true, asked_count = 1 } end\n"
+        "function member.wait() return true end\n"
+        "function member.commit()\n"
+        "  commit_count = commit_count + 1\n"
+        "  return commit_count > 1 and 'timeout' or nil\n"
+        "end\n"
+        "loaded['sim.live.peer.native'] = { options = {}, traits = {}, FRAME_LENGTH_MAX = 1 << "
+        "20,\n"
+        "  now_ns = function() return 0 end, progress = function() end }\n"
+        "loaded['sim.live.peer.request'] = {}\n"
+        "loaded['sim.live.peer.membership'] = { run = function(test) return test(member) end }\n"
+        "return require('sim.live.conform.puller').run().report";
+    ck_assert_int_eq(luaL_loadstring(lua, SCRIPT), LUA_OK);
+    (void)luaL_getsubtable(lua, LUA_REGISTRYINDEX, LUA_LOADED_TABLE);
+    lua_call(lua, 1, 1);
+    *(json_t **)context = sim_lua_to_json(lua);
+}
+
+/* The items that wait for a timeout have a registration of their own. A node that has died by then must not pass. */
+TEST(a_failure_of_the_second_registration_fails_its_items)
+{
+    struct sim_builder error = {0};
+    json_t *report = NULL;
+    ck_assert_msg(sim_lua_run(run_until_node_falls_silent, (void *)&report, &error) == 0, "%s",
+                  error.bytes);
+    ck_assert_uint_eq(sim_json_get_count(report, "failed"), 3);
+    ck_assert_uint_eq(sim_json_get_count(report, "skipped"), 0);
+    json_decref(report);
 }
