@@ -6,7 +6,9 @@ local gnuplot = {}
 ---@class report.Output What render.c lets a report do. A failure to read the template or to write ends the report.
 ---@field folder string
 ---@field plots_folder string the absolute path of the *.gp files
----@field read fun(path: string): string?
+---@field read fun(path: string): string?, string?, boolean? returns the text, or nil, why, and whether the file exists
+---@field split_record function see csv.h
+---@field refuse fun(message: string) ends the report because of an unreadable or malformed input
 ---@field template fun(): string returns page.html.in
 ---@field write fun(name: string, text: string) writes a file of `folder`
 ---@field remove fun(name: string) removes a file of `folder`, if it exists

@@ -1,5 +1,6 @@
 -- Writes index.html of one run, with its plots.
 local columns = require "reports.run.columns"
+local files = require "reports.run.files"
 local format = require "sim.base.lua.format"
 local html = require "reports.run.html"
 local lag_sections = require "reports.run.lag_sections"
@@ -10,20 +11,6 @@ local remarks = require "reports.run.remarks"
 local violations = require "reports.run.violations"
 
 local run_page = {}
-
----@class run.Run The document that report.c makes of the result files.
----@field result table result.json as it was read, with all numbers as reals
----@field seed string
----@field arguments table? see sim/base/arguments.h
----@field remarks remarks.Remarks
----@field stages { key: string, label: string }[]
----@field faults { kind: string, node: string, detail: string, from_s: number, to_s: number }[]
----@field copy_count integer
----@field missing_count integer
----@field missing { node: string, path: string, committed_s: number }[] the first of the copies that never arrived
----@field staleness table? see staleness.h
----@field groups table[] see lag.h
----@field distribution table? see lag.h
 
 local function put_header(page, run, result)
   local is_complete = #result.without + #result.not_judged == 0
@@ -164,6 +151,7 @@ end
 ---@param output report.Output
 ---@return string?
 function run_page.write(run, output)
+  files.read(run, output)
   local page, result = html.page(), read_result(run.result, run.stages)
   local warning = plots.draw(run, result.pods, output)
   put_header(page, run, result)

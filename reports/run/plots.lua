@@ -1,4 +1,5 @@
--- Writes the variables and data blocks for the plots of one run, from the data that staleness.c and lag.c condensed.
+-- Writes the variables and data blocks for the plots of one run, from the data that files.lua has condensed.
+local files = require "reports.run.files"
 local format = require "sim.base.lua.format"
 local gnuplot = require "reports.run.gnuplot"
 
@@ -45,17 +46,17 @@ local function name_faults(faults)
   return (text == "" or #text > FAULTS_TEXT_MAX) and "a fault" or text
 end
 
---- Adds a data row "from to lane state" for each stretch of time with the same state. `slots` is a string with one
---- state digit per time slot. State 0 is not drawn.
+--- Adds a data row "from to lane state" for each stretch of time slots with the same state. State 0 is not drawn.
 local function add_slots(script, slots, axis_end, lane)
   local from = 0
-  while from < #slots do
-    local state = slots:sub(from + 1, from + 1)
-    local to = (slots:find("[^" .. state .. "]", from + 1) or #slots + 1) - 1
-    if state ~= "0" then
-      script:line("%.6g %.6g %d %s", from / #slots * axis_end, to / #slots * axis_end, lane, state)
+  for to, state in ipairs(slots) do
+    if state ~= slots[to + 1] then
+      if state ~= 0 then
+        script:line("%.6g %.6g %d %d", from / #slots * axis_end, to / #slots * axis_end,
+          lane, state)
+      end
+      from = to
     end
-    from = to
   end
 end
 
@@ -177,6 +178,7 @@ end
 ---@param output report.Output
 ---@return string?
 function plots.draw_staleness(run, output)
+  files.read(run, output)
   return begin_script(run, output, { gnuplot.WIDE, gnuplot.NARROW }):run()
 end
 

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "protocol/base/panic.h"
+#include "reports/run/csv.h"
 #include "reports/run/read.h"
 #include "sim/base/lua/host.h"
 #include "sim/base/process/spawn.h"
@@ -40,32 +41,41 @@ static int raise_write_error(lua_State *lua, const char *subject)
     return lua_error(lua);
 }
 
-/* Pushes the text of a file, or pushes nil and returns false. */
-static bool push_file_contents(lua_State *lua, const char *path, char note_out[REPORT_NOTE_BYTES])
+/* Ends the report because an input is unreadable or malformed. The message is on top of the stack. */
+static int raise_read_error(lua_State *lua)
 {
-    size_t length_bytes = 0;
-    char *text = report_read_text(path, &length_bytes, note_out);
-    const bool is_read = lua_pushstring(lua, text) != NULL;
-    free(text);
-    return is_read;
+    struct render_context *output = render_context_of(lua);
+    (void)snprintf(output->note, REPORT_NOTE_BYTES, "%s", luaL_checkstring(lua, -1));
+    output->status = REPORT_ERR_READ;
+    return lua_error(lua);
 }
 
+/* Returns the text of the file whose path is on top of the stack, or nil, a message and whether the file exists. */
 static int read_file(lua_State *lua)
 {
-    char ignored[REPORT_NOTE_BYTES];
-    (void)push_file_contents(lua, luaL_checkstring(lua, 1), ignored);
+    const char *path = luaL_checkstring(lua, -1);
+    char note[REPORT_NOTE_BYTES];
+    size_t length_bytes = 0;
+    char *text = report_read_text(path, &length_bytes, note);
+    if (text == NULL) {
+        lua_pushnil(lua);
+        lua_pushstring(lua, note);
+        lua_pushboolean(lua, access(path, F_OK) == 0);
+        return 3;
+    }
+    lua_pushlstring(lua, text, length_bytes);
+    free(text);
     return 1;
 }
 
 static int read_template(lua_State *lua)
 {
-    struct render_context *output = render_context_of(lua);
-    const char *path = lua_pushfstring(lua, "%s/../page.html.in", output->plots_folder);
-    if (!push_file_contents(lua, path, output->note)) {
-        output->status = REPORT_ERR_READ;
-        return lua_error(lua);
+    lua_pushfstring(lua, "%s/../page.html.in", render_context_of(lua)->plots_folder);
+    if (read_file(lua) == 1) {
+        return 1;
     }
-    return 1;
+    lua_pop(lua, 1);
+    return raise_read_error(lua);
 }
 
 static int write_file(lua_State *lua)
@@ -109,9 +119,14 @@ static int run_gnuplot(lua_State *lua)
 
 static void call_report_function(lua_State *lua, void *context)
 {
-    static const luaL_Reg functions[] = {{"read", read_file},      {"template", read_template},
-                                         {"write", write_file},    {"remove", remove_file},
-                                         {"gnuplot", run_gnuplot}, {NULL, NULL}};
+    static const luaL_Reg functions[] = {{"read", read_file},
+                                         {"template", read_template},
+                                         {"write", write_file},
+                                         {"remove", remove_file},
+                                         {"gnuplot", run_gnuplot},
+                                         {"refuse", raise_read_error},
+                                         {"split_record", report_csv_split_record},
+                                         {NULL, NULL}};
     struct render_context *output = context;
     sim_lua_push_function(lua, output->module, output->function);
     sim_lua_push_json(lua, output->document);

@@ -491,6 +491,8 @@ static const struct bad_row bad_rows[] = {
     {"no lag", "{}", NULL, "lag.csv"},
     {"an empty lag", "{}", "", "row 1 is malformed"},
     {"no column of lags", "{}", "node,path,committed_s\n", "row 1 is malformed"},
+    {"a column twice in place of another", "{}", "node,path,lag_s,lag_s\na,p,1,2\n",
+     "row 1 is malformed"},
     {"a row of three", "{}", "node,path,committed_s,lag_s\na,p,1\n", "row 2 is malformed"},
     {"a row of five", "{}", "node,path,committed_s,lag_s\na,p,1,2,3\n", "row 2 is malformed"},
     {"a quote that does not end", "{}", "node,path,committed_s,lag_s\na,\"p,1,2\n",
