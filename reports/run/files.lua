@@ -16,8 +16,8 @@ local files = {}
 ---@field missing_count integer
 ---@field missing { node: string, path: string, committed_s: number }[] the first of the copies that never arrived
 ---@field staleness staleness.Plot?
----@field groups lag.Group[]
----@field distribution lag.Distribution?
+---@field groups run.Group[]
+---@field distribution run.Distribution?
 
 local COLUMNS_MAX, MISSING_ROWS_MAX = 32, 200
 local TEXT_COLUMNS =
@@ -57,7 +57,9 @@ local function is_interval(row)
 end
 
 --- Reads the copies that arrived or are missing, and skips those that were no longer needed.
----@return lag.Copies
+---@param run run.Run
+---@param output report.Output
+---@return run.Copies
 local function read_copies(run, output)
   local copies = { nodes = {}, counts = {}, arrived_on = {}, lags_s = {}, stages_s = {} }
   for index in ipairs(run.stages) do copies.stages_s[index] = {} end

@@ -1,16 +1,16 @@
 -- Condenses the lags of any number of copies to what fits into plots.
 local lag = {}
 
----@class lag.Copies The last three members have an element for each copy that arrived, in the order of the file.
+---@class run.Copies The last three members have an element for each copy that arrived, in the order of the file.
 ---@field nodes string[] the nodes that needed a copy
 ---@field counts table<string, integer> how many copies each node needed
 ---@field arrived_on string[]
 ---@field lags_s number[]
 ---@field stages_s number[][] by stage, then by copy
 
----@alias lag.Group { name: string, slowest_s: number, shares: number[] } `shares` divides its time among the stages.
----@alias lag.Curve number[][] A point is { lag, percent arrived }.
----@alias lag.Distribution { all: lag.Curve, nodes: { node: string, colour: integer, points: lag.Curve }[] }
+---@alias run.Group { name: string, slowest_s: number, shares: number[] } `shares` is by stage.
+---@alias run.Curve number[][] A point is { lag, percent arrived }.
+---@alias run.Distribution { all: run.Curve, nodes: { node: string, colour: integer, points: run.Curve }[] }
 
 local POINTS_MAX = 2000 -- Curves are thinned to about this many points.
 
@@ -63,10 +63,10 @@ local function make_curve(copies, fastest_first, needed_count, node)
 end
 
 --- Returns the copies that arrived in groups from fast to slow, and their distribution if there are any.
----@param copies lag.Copies
+---@param copies run.Copies
 ---@param needed_count integer the number of copies, including missing ones
 ---@param coloured string[] the nodes that get a curve; the index selects the colour
----@return lag.Group[], lag.Distribution?
+---@return run.Group[], run.Distribution?
 function lag.condense(copies, needed_count, coloured)
   local lags_s, fastest_first, curves = copies.lags_s, {}, {}
   if #lags_s == 0 then return {}, nil end
