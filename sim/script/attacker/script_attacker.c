@@ -324,7 +324,7 @@ static void push_changed(lua_State *lua, int changes)
     bool is_typed = script_get(lua, 2, "type") &&
                     script_message_type(script_take_text(lua, -1, "a:replay: type"), &type);
     const char *name = is_typed ? lua_tostring(lua, -1) : NULL;
-    if (name == NULL || !script_get(lua, 2, "fields")) {
+    if (name == NULL || !script_get(lua, 2, "fields") || !lua_istable(lua, -1)) {
         luaL_error(lua, "a:replay: the first argument is not a capture");
     }
     int fields = lua_gettop(lua);

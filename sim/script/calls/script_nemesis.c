@@ -62,7 +62,7 @@ static int native_log_end(lua_State *lua)
 static int native_reaches(lua_State *lua)
 {
     const struct sim_pod *pod = script_self_node(lua);
-    const struct sim_pod *other = script_to_handle(lua, 2, SCRIPT_OBJECT_NODE)->subject;
+    const struct sim_pod *other = script_take_node(lua, 2, "reaches");
     struct sim_net *net = sim_world_net(script_world(lua));
     lua_pushboolean(lua, other->state == SIM_POD_UP && !other->is_frozen &&
                              sim_store_faults(other->store).stuck_ns == 0 &&
@@ -160,8 +160,9 @@ static void check_name(lua_State *lua, const char *list, const char *what, const
     push_driver_function(lua, list);
     lua_pushvalue(lua, 1);
     lua_call(lua, 1, 1);
+    script_take_table(lua, -1, list); /* A scenario can replace the driver's functions. */
     for (lua_Integer row = 1; !is_listed && lua_rawgeti(lua, top + 1, row) != LUA_TNIL; row += 1) {
-        is_listed = strcmp(lua_tostring(lua, -1), name) == 0;
+        is_listed = strcmp(script_take_text(lua, -1, list), name) == 0;
         rp_nearest_try(&nearest, lua_tostring(lua, -1)); /* The list keeps the string alive. */
         lua_pop(lua, 1);
     }

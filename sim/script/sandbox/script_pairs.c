@@ -104,6 +104,7 @@ static void push_sorted_keys(lua_State *lua, int table)
 /* Upvalues: the keys, and how many of them were visited. A field cleared meanwhile is left out. */
 static int next_pair(lua_State *lua)
 {
+    luaL_checktype(lua, 1, LUA_TTABLE);
     lua_Integer at = lua_tointeger(lua, lua_upvalueindex(2));
     for (lua_settop(lua, 1); lua_rawgeti(lua, lua_upvalueindex(1), ++at) != LUA_TNIL;
          lua_pop(lua, 2)) {

@@ -89,6 +89,7 @@ static const struct text_row refusals[] = {
     {"finalizer", "setmetatable({}, {__gc = print})", "__gc"},
     {"weak table", "setmetatable({}, {__mode = 'k'})", "__mode"},
     {"key without an order", "for k in pairs({[{}] = 1}) do end", "no fixed order"},
+    {"iterator without its table", "local step = pairs({1}) step(5)", "table expected"},
     {"require above", "require '../secret'", "scenario's folder"},
     {"require absolute", "require '/etc/passwd'", "scenario's folder"},
     {"require of nothing", "require 'no_such'", "no_such.lua"},

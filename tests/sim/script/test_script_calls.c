@@ -326,6 +326,22 @@ static const struct story_row mistakes[] = {
     {"of a node", "w:isready()", NULL, "n.isready: there is no such call or field"},
     {"of the network", "c.net:partitoin(w, r)", NULL,
      "c.net.partitoin: there is no such call or field (did you mean 'partition'?)"},
+    {"a capture without a table of fields",
+     "c:attacker{}:replay({type = 'FetchFile', fields = 1, to = w}, {fields = {type = "
+     "'Heartbeat'}})",
+     NULL, "a:replay: the first argument is not a capture"},
+    {"a driver whose list is a number",
+     "require('sim.nemesis.driver').list_events = function() return 1 end c:nemesis{events = "
+     "{'x'}}",
+     NULL, "list_events: expected a table, got number"},
+    {"a driver that lists a table",
+     "require('sim.nemesis.driver').list_events = function() return {{}} end c:nemesis{events = "
+     "{'x'}}",
+     NULL, "list_events: expected a string, got table"},
+    {"a driver that omits a node",
+     "require('sim.nemesis.driver').start = function(_, _, native) native.reaches(w) end "
+     "c:nemesis{faults = {'everything'}}",
+     NULL, "reaches: expected a node or its id"},
     {"a window twice", "c:window('a') c:window('b') c:window('a')", NULL,
      "c:window: 'a': a window of that name already exists"},
     {"a window without a name", "c:window('')", NULL,
