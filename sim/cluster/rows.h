@@ -42,6 +42,14 @@ struct sim_version {
     struct sim_version *older; /* the previous version of this path, or NULL */
 };
 
+/* Returns true if the content is exactly the bytes of the version. Either may be NULL. */
+static inline bool sim_content_is_version(const struct sim_content *content,
+                                          const struct sim_version *version)
+{
+    return content != NULL && version != NULL &&
+           sim_content_is(content, version->key, version->length_bytes);
+}
+
 /* Returns false for a rewrite of one version, and for a new file. */
 static inline bool sim_version_is_merge(const struct sim_version *version)
 {

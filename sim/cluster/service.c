@@ -81,8 +81,7 @@ struct sim_service {
 static bool has_rows_on_disk(const struct sim_pod *pod, const struct sim_rows *rows)
 {
     for (size_t row = rows->holder_count; row-- > 0;) { /* The newest is the most likely. */
-        const struct sim_version *holder = rows->holders[row];
-        if (sim_store_verify(pod->store, holder->path, holder->key, holder->length_bytes)) {
+        if (sim_pod_stores(pod, rows->holders[row])) {
             return true;
         }
     }

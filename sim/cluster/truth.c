@@ -79,17 +79,11 @@ static struct sim_version *version_of(const struct sim_truth *truth, struct rp_v
     return version;
 }
 
-static bool shows(const struct sim_content *content, const struct sim_version *version)
-{
-    return content != NULL && version != NULL &&
-           sim_content_is(content, version->key, version->length_bytes);
-}
-
 const struct sim_version *sim_truth_shown(const struct sim_truth *truth, struct rp_view path,
                                           const struct sim_content *content)
 {
     const struct sim_version *version = content == NULL ? NULL : latest_of(truth, path);
-    while (version != NULL && !shows(content, version)) {
+    while (version != NULL && !sim_content_is_version(content, version)) {
         version = version->older;
     }
     return version;
@@ -289,7 +283,8 @@ static bool is_newer(const struct sim_truth *truth, const struct file_record *re
 {
     const struct sim_version *version =
         content == NULL ? NULL : latest_of(truth, record->file.path);
-    while (version != NULL && version != record->file.version && !shows(content, version)) {
+    while (version != NULL && version != record->file.version &&
+           !sim_content_is_version(content, version)) {
         version = version->older;
     }
     return version != NULL && version != record->file.version;
@@ -349,7 +344,7 @@ static size_t recount(struct sim_truth *truth, struct file_record *record, bool 
         bool was_holder = is_holder_of(record, pod->number);
         pod->missing_count -= was_registered && !was_holder;
         const struct sim_content *content = sim_store_content(pod->store, record->file.path);
-        bool is_holder = shows(content, record->file.version);
+        bool is_holder = sim_content_is_version(content, record->file.version);
         if (is_holder != was_holder) {
             flip_holder(truth, record, pod->number);
         }
@@ -770,7 +765,7 @@ static rp_time_ns estimate_commit(const struct sim_truth *truth, const struct si
     rp_time_ns written_ns = version->flushed_ns, copied_ns = sim_world_true_now(truth->world);
     for (size_t index = 0; index < truth->world->pod_count; index += 1) {
         const struct sim_pod *pod = truth->world->pods[index];
-        if (sim_store_verify(pod->store, version->path, version->key, version->length_bytes)) {
+        if (sim_pod_stores(pod, version)) {
             const rp_time_ns stored_ns = arrival_ns(pod, version->path, version->flushed_ns);
             if (pod->number == version->origin_pod) {
                 written_ns = stored_ns;
@@ -846,11 +841,12 @@ void sim_truth_visible(struct sim_truth *truth, struct sim_pod *pod, struct rp_v
     }
     struct file_record *record = find_file(truth, path);
     if (record != NULL) {
-        set_holder(truth, record, pod, shows(content, record->file.version), cause);
+        set_holder(truth, record, pod, sim_content_is_version(content, record->file.version),
+                   cause);
         note_copy(truth, record, pod, content);
     }
     struct sim_version *latest = latest_of(truth, path);
-    if (latest != NULL && !shows(content, latest)) {
+    if (latest != NULL && !sim_content_is_version(content, latest)) {
         sim_loss_version(&latest->copies, pod, cause);
     }
 }
@@ -881,7 +877,8 @@ void sim_truth_volume_changed(struct sim_truth *truth, struct sim_pod *pod)
     size_t cursor = 0;
     for (struct file_record *record; (record = sim_dense_next(&truth->files, &cursor)) != NULL;) {
         const struct sim_content *content = sim_store_content(pod->store, record->file.path);
-        set_holder(truth, record, pod, shows(content, record->file.version), SIM_LOSS_VOLUME);
+        set_holder(truth, record, pod, sim_content_is_version(content, record->file.version),
+                   SIM_LOSS_VOLUME);
         note_copy(truth, record, pod, content);
     }
 }

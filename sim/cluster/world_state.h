@@ -316,6 +316,12 @@ static inline const struct rp_manifest *sim_pod_manifest(const struct sim_pod *p
     return pod->node == NULL ? NULL : rp_node_manifest(pod->node);
 }
 
+/* Returns true if the pod's disk has this version, intact. */
+static inline bool sim_pod_stores(const struct sim_pod *pod, const struct sim_version *version)
+{
+    return sim_store_verify(pod->store, version->path, version->key, version->length_bytes);
+}
+
 /* Returns the state of the pod's simulated node, or zeros. */
 struct rp_node_inspection sim_pod_inspect(const struct sim_pod *pod);
 /* Returns the leadership and the term as the running process sees them, or zeros. */

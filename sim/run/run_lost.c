@@ -35,8 +35,7 @@ static bool was_merged_or_rewritten(const struct sim_truth_file *file)
 static bool is_version_on_any_disk(const struct sim_world *world, const struct sim_version *version)
 {
     size_t index = 0;
-    while (index < world->pod_count && !sim_store_verify(world->pods[index]->store, version->path,
-                                                         version->key, version->length_bytes)) {
+    while (index < world->pod_count && !sim_pod_stores(world->pods[index], version)) {
         index += 1;
     }
     return index < world->pod_count;
@@ -104,7 +103,7 @@ static void warn_if_stranded_on_volume(struct sim_world *world, const struct sim
     for (size_t index = 0; index < world->pod_count; index += 1) {
         const struct sim_pod *pod = world->pods[index];
         if (!sim_pod_is_ready(pod) && (sim_pod_has_double(pod) || sim_pod_is_foreign(pod)) &&
-            sim_store_verify(pod->store, version->path, version->key, version->length_bytes)) {
+            sim_pod_stores(pod, version)) {
             char *text =
                 sim_format("Files that were confirmed and never registered are stranded on the "
                            "volume of %s, which cannot rejoin the cluster with its data folder.",

@@ -492,14 +492,6 @@ void check_forget_all(struct rp_table *table);
 
 /* ---- Comparisons ------------------------------------------------------------------------------ */
 
-/* Returns true if the content is exactly the bytes of the version. Either may be NULL. */
-static inline bool check_is_intact(const struct sim_content *content,
-                                   const struct sim_version *version)
-{
-    return content != NULL && version != NULL &&
-           sim_content_is(content, version->key, version->length_bytes);
-}
-
 static inline bool check_is_same_digest(struct rp_digest left, struct rp_digest right)
 {
     return left.low == right.low && left.high == right.high;

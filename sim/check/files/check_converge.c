@@ -156,7 +156,7 @@ static void check_missing_file(struct check_pod *pod, const struct check_idle *i
     }
     const struct sim_content *content = check_stored(pod, file->path);
     const struct sim_version *version = file->version;
-    if (content != NULL && version != NULL && !check_is_intact(content, version) &&
+    if (content != NULL && version != NULL && !sim_content_is_version(content, version) &&
         !is_only_copy_overwritten(pod, file, content) &&
         !is_known_damage_beyond_repair(pod, idle, file) &&
         !differs_for_lack_of_leader(pod, idle, file, content)) {

@@ -67,7 +67,7 @@ static void on_removed(struct check_pod *pod, struct rp_view path,
     const struct rp_file_entry *entry = check_entry(pod, path);
     bool may_go = entry == NULL || rp_manifest_is_waiting(check_manifest_of(pod), path) ||
                   check_marks_get(pod, &state->irrevocable, path) != 0 ||
-                  !check_is_intact(content, CHECK_VERSION(pod, path, entry->sha256));
+                  !sim_content_is_version(content, CHECK_VERSION(pod, path, entry->sha256));
     check_require(pod, SIM_PROP_NO_WRONG_DELETE, may_go, "unlink",
                   "the node removes %.*s, which is intact and in the manifest", CHECK_TEXT(path));
 }
@@ -82,8 +82,8 @@ static bool is_put_back(const struct check_pod *pod, const struct sim_truth_file
 static bool is_held(const void *context, const struct rp_file_entry *version)
 {
     const struct check_pod *pod = context;
-    return check_is_intact(check_stored(pod, version->path),
-                           CHECK_VERSION(pod, version->path, version->sha256));
+    return sim_content_is_version(check_stored(pod, version->path),
+                                  CHECK_VERSION(pod, version->path, version->sha256));
 }
 
 /* Its rows are in a merged file by now, which is not here: queries read this one. */

@@ -181,7 +181,7 @@ bool check_store_holds(struct check_pod *pod, struct rp_view path, struct rp_vie
         return false;
     }
     const struct sim_version *version = CHECK_VERSION(pod, path, sha256);
-    return version == NULL || check_is_intact(content, version);
+    return version == NULL || sim_content_is_version(content, version);
 }
 
 /* properties.md, outcome-accounting: pulled and present imply the right bytes, now. */

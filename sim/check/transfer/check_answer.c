@@ -171,7 +171,7 @@ static void check_chunk_matches_disk(struct check_pod *pod, const struct respons
     const struct sim_content *stored = sim_store_content(store, version->path);
     if (stored != NULL && !is_next_chunk_of_file(body, stored, bytes) &&
         sim_store_stat(store, version->path).identity == body->identity &&
-        check_is_intact(stored, version)) {
+        sim_content_is_version(stored, version)) {
         check_violate(pod, SIM_PROP_EXACT_STREAM, "sent/other-bytes",
                       "the data sent after offset %llu of %.*s differs from the file on disk",
                       (unsigned long long)body->next_bytes, CHECK_TEXT(version->path));

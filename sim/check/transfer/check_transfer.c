@@ -67,7 +67,7 @@ static void on_attempt(struct check_pod *pod, const struct rp_observation *seen)
     pull->is_doubtful = pull->was_found_absent = false; /* the next attempt looks again */
     const struct sim_content *content = check_stored(pod, seen->path);
     if (!was_doubtful && content != NULL &&
-        check_is_intact(content, CHECK_VERSION(pod, seen->path, seen->sha256)) &&
+        sim_content_is_version(content, CHECK_VERSION(pod, seen->path, seen->sha256)) &&
         !check_store_is_exempt(pod, seen->path) && !check_has_disk_fault(pod)) {
         check_violate(pod, SIM_PROP_TRANSFER_BUDGET, "attempt/present",
                       "the node asks peers for %.*s although its own copy is intact",
@@ -222,7 +222,7 @@ static void check_mismatch(struct check_pod *pod, const struct check_pull *pull,
     const struct sim_content *staged = staged_for(pod, pull, seen->path);
     const struct sim_version *version =
         CHECK_VERSION(pod, seen->path, rp_view_make(pull->sha256, RP_SHA256_HEX));
-    if (check_is_intact(staged, version)) {
+    if (sim_content_is_version(staged, version)) {
         check_violate(pod, SIM_PROP_OUTCOME_ACCOUNTING, "fetch-end/false-mismatch",
                       "%.*s arrived intact but is counted as a checksum mismatch",
                       CHECK_TEXT(seen->path));
