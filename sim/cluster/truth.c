@@ -2,11 +2,10 @@
 
 #include <stdlib.h>
 
-#include "protocol/maintenance/completion.h"
 #include "protocol/maintenance/reconcile.h"
 #include "protocol/manifest/command_decode.h"
 #include "sim/base/arena.h"
-#include "sim/cluster/world_internal.h"
+#include "sim/cluster/truth_internal.h"
 
 /* A path and its present, and the set of pods whose disk shows that, as bits by pod number. */
 struct file_record {
@@ -18,36 +17,6 @@ struct file_record {
         *committed; /* the current version; borrowed from the run's copies */
 };
 
-struct put_file {
-    struct put_file *former; /* the previous one of this path, or NULL */
-    sim_body_key key;
-    uint64_t length_bytes;
-};
-
-struct sim_truth {
-    struct sim_world *world;
-    const struct rp_alloc *alloc; /* the world's: what is not released goes with it */
-    struct rp_arena records;      /* versions, files and puts */
-    struct sim_paths *paths;      /* the run's */
-    struct sim_dense versions;    /* in the order in which they were made */
-    struct sim_dense files;       /* file_record: in the order of first commit */
-    size_t version_count, file_count;
-    bool has_sources;                    /* some version was made from others */
-    struct sim_dense latest_of, file_of; /* the same by number of the path */
-    struct sim_dense puts;               /* the latest put_file by number of the path */
-    struct rp_view command;              /* that is being applied; empty: none */
-    const struct rp_command *decoded;    /* the same, once somebody asked what is in it */
-    size_t operation_next;               /* in it: those before have been heard of */
-    size_t registered_count;
-    size_t gone_count;        /* registered, and on no disk */
-    uint64_t last_index;      /* of the last command taken over */
-    uint64_t forgotten_index; /* of the manifest after that command */
-    /* Whose callbacks of that index are taken, and in which life: a restart replays the log. */
-    uint64_t last_pod, last_life;
-    struct file_record **sorted; /* owned; the first `sorted_count` of `files` in path order */
-    size_t sorted_count, sorted_max;
-};
-
 struct sim_truth *sim_truth_new(struct sim_world *world)
 {
     struct sim_truth *truth = sim_world_hold(world, sizeof *truth);
@@ -56,204 +25,6 @@ struct sim_truth *sim_truth_new(struct sim_world *world)
     rp_arena_init(&truth->records, truth->alloc);
     truth->paths = sim_world_paths(world);
     return truth;
-}
-
-/* ---- Versions -------------------------------------------------------------------------------------- */
-
-/* Of path and hash together. */
-#define NAME_BYTES_MAX (RP_PATH_BYTES_MAX + 255)
-
-/* NULL: no flush wrote that path. */
-static struct sim_version *latest_of(const struct sim_truth *truth, struct rp_view path)
-{
-    return sim_dense_get(&truth->latest_of, sim_paths_get(truth->paths, path)->number);
-}
-
-static struct sim_version *version_of(const struct sim_truth *truth, struct rp_view path,
-                                      struct rp_view sha256)
-{
-    struct sim_version *version = latest_of(truth, path);
-    while (version != NULL && !rp_view_equal(version->sha256, sha256)) {
-        version = version->older;
-    }
-    return version;
-}
-
-const struct sim_version *sim_truth_shown(const struct sim_truth *truth, struct rp_view path,
-                                          const struct sim_content *content)
-{
-    const struct sim_version *version = content == NULL ? NULL : latest_of(truth, path);
-    while (version != NULL && !sim_content_is_version(content, version)) {
-        version = version->older;
-    }
-    return version;
-}
-
-/* What was read for it, and with that its rows. */
-static void give_rows(struct sim_truth *truth, struct sim_version *version,
-                      const struct sim_flushed *flushed)
-{
-    const struct sim_version **sources =
-        sim_allocate(truth->alloc, (flushed->source_count + 1) * sizeof sources[0]);
-    size_t count = 0;
-    for (size_t row = 0; row < flushed->source_count; row += 1) {
-        struct rp_view path = flushed->sources[row];
-        sources[count] = sim_truth_shown(truth, path, sim_store_content(flushed->pod->store, path));
-        count += sources[count] != NULL;
-    }
-    truth->has_sources = truth->has_sources || count != 0;
-    sim_rows_begin(truth->alloc, version, sources, count);
-    if (count == 0 && flushed->source_count == 1 &&
-        rp_view_equal(flushed->sources[0], flushed->path)) {
-        version->parts[0]->is_untraceable = true; /* a rewrite of a damaged copy */
-    }
-    rp_release(truth->alloc, (void *)sources);
-}
-
-static struct sim_version *add_version(struct sim_truth *truth, const struct sim_flushed *flushed)
-{
-    const struct sim_path *path = sim_paths_get(truth->paths, flushed->path);
-    struct sim_version *version = sim_arena_allocate(&truth->records, sizeof *version);
-    *version = (struct sim_version){
-        .path = path->text,
-        .sha256 = sim_arena_copy(&truth->records, flushed->sha256),
-        .key = flushed->key,
-        .length_bytes = flushed->length_bytes,
-        .flushed_ns = sim_world_true_now(truth->world),
-        .older = sim_dense_get(&truth->latest_of, path->number),
-    };
-    if (version->older != NULL) {
-        version->older->has_others = version->has_others = true;
-    }
-    sim_loss_version(&version->copies, flushed->pod, SIM_LOSS_ABSENT);
-    give_rows(truth, version, flushed);
-    sim_dense_put(truth->alloc, &truth->latest_of, path->number, version);
-    sim_dense_put(truth->alloc, &truth->versions, truth->version_count++, version);
-    return version;
-}
-
-static void record_writer_knowledge(struct sim_version *version, struct sim_pod *pod)
-{
-    const struct rp_manifest *manifest = sim_pod_manifest(pod);
-    if (manifest != NULL) {
-        const struct rp_file_entry *entry = rp_manifest_file(manifest, version->path);
-        bool is_unused = entry == NULL && rp_manifest_deletion(manifest, version->path) == 0;
-        version->listed_lsn = entry == NULL ? 0 : entry->lsn;
-        if (version->repeat_count == 0) {
-            version->forgotten_index = rp_manifest_forgotten_index(manifest);
-        }
-        version->unused_until_index = is_unused ? rp_manifest_applied_index(manifest) : 0;
-    }
-}
-
-int sim_truth_flushed(struct sim_truth *truth, const struct sim_flushed *flushed)
-{
-    if (flushed->path.length_bytes + flushed->sha256.length_bytes > NAME_BYTES_MAX) {
-        return RP_ERR_INVALID;
-    }
-    struct sim_version *version = version_of(truth, flushed->path, flushed->sha256);
-    if (version == NULL) {
-        version = add_version(truth, flushed);
-    } else { /* the same bytes under the same name again, maybe by somebody else */
-        version->repeat_count += 1;
-        if (version->key != flushed->key) {
-            sim_rows_coincide(version);
-        }
-    }
-    version->origin_pod = flushed->pod->number;
-    version->flusher_bits |= UINT64_C(1) << (version->origin_pod % 64);
-    record_writer_knowledge(version, flushed->pod);
-    return 0;
-}
-
-static struct put_file *latest_put(const struct sim_truth *truth, struct rp_view path)
-{
-    return sim_dense_get(&truth->puts, sim_paths_get(truth->paths, path)->number);
-}
-
-void sim_truth_put(struct sim_truth *truth, struct rp_view path, sim_body_key key,
-                   uint64_t length_bytes)
-{
-    struct put_file *put = sim_arena_allocate(&truth->records, sizeof *put);
-    *put = (struct put_file){latest_put(truth, path), key, length_bytes};
-    sim_dense_put(truth->alloc, &truth->puts, sim_paths_get(truth->paths, path)->number, put);
-}
-
-bool sim_truth_was_put(const struct sim_truth *truth, struct rp_view path)
-{
-    return latest_put(truth, path) != NULL;
-}
-
-/* Makes a version of a file that the scenario has put on the disk and that the node recovers (behaviour.md 2). */
-static void adopt_put_file(struct sim_truth *truth, struct sim_pod *pod, struct rp_view path)
-{
-    const struct sim_content *content = sim_store_content(pod->store, path);
-    const struct put_file *put = content == NULL ? NULL : latest_put(truth, path);
-    while (put != NULL && !sim_content_is(content, put->key, put->length_bytes)) {
-        put = put->former;
-    }
-    if (put != NULL) {
-        char sha256[RP_SHA256_HEX];
-        sim_content_sha256(content, sha256);
-        const struct sim_flushed flushed = {.path = path,
-                                            .sha256 = rp_view_make(sha256, sizeof sha256),
-                                            .key = put->key,
-                                            .length_bytes = put->length_bytes,
-                                            .pod = pod};
-        RP_ASSERT(sim_truth_flushed(truth, &flushed) == 0);
-    }
-}
-
-const struct sim_version *sim_truth_next_version(const struct sim_truth *truth, size_t *cursor)
-{
-    return sim_dense_next(&truth->versions, cursor);
-}
-
-const struct sim_version *sim_truth_version(const struct sim_truth *truth, struct rp_view path,
-                                            struct rp_view sha256)
-{
-    return version_of(truth, path, sha256);
-}
-
-const struct sim_version *sim_truth_older(const struct sim_truth *truth, struct rp_view path,
-                                          const struct sim_version *version)
-{
-    return version == NULL ? latest_of(truth, path) : version->older;
-}
-
-/* Records that clients may rely on the version's rows from now on. */
-static void promise_rows(struct sim_truth *truth, const struct sim_version *version)
-{
-    for (size_t part = 0; version != NULL && part < version->part_count; part += 1) {
-        if (version->parts[part]->promised_ns == 0) {
-            version->parts[part]->promised_ns = sim_world_true_now(truth->world);
-            sim_service_promised(truth->world, version->parts[part]);
-        }
-    }
-}
-
-void sim_truth_acknowledged(struct sim_truth *truth, struct rp_view path, struct rp_view sha256)
-{
-    const struct sim_version *version = version_of(truth, path, sha256);
-    promise_rows(truth, version);
-    /* With a full queue, Arc acknowledges a file and drops its registration. Clients rely on the file all the same. */
-    if (version != NULL && version->source_count == 0 && truth->world->service != NULL) {
-        version->parts[0]->is_accepted = true;
-    }
-}
-
-bool sim_truth_was_flushed(const struct sim_truth *truth, struct rp_view path)
-{
-    return latest_of(truth, path) != NULL;
-}
-
-bool sim_truth_shares_rows(const struct sim_truth *truth, struct rp_view path)
-{
-    const struct sim_version *version = truth->has_sources ? latest_of(truth, path) : NULL;
-    while (version != NULL && !sim_rows_are_shared(version)) {
-        version = version->older;
-    }
-    return version != NULL;
 }
 
 /* ---- Holders ---------------------------------------------------------------------------------------- */
@@ -282,7 +53,7 @@ static bool is_newer(const struct sim_truth *truth, const struct file_record *re
                      const struct sim_content *content)
 {
     const struct sim_version *version =
-        content == NULL ? NULL : latest_of(truth, record->file.path);
+        content == NULL ? NULL : sim_truth_older(truth, record->file.path, NULL);
     while (version != NULL && version != record->file.version &&
            !sim_content_is_version(content, version)) {
         version = version->older;
@@ -425,7 +196,7 @@ static void register_at(struct sim_truth *truth, const struct rp_observation *se
 {
     struct file_record *record = file_of(truth, seen->path);
     bool was_registered = record->file.is_registered;
-    struct sim_version *version = version_of(truth, seen->path, seen->sha256);
+    struct sim_version *version = truth_version_find(truth, seen->path, seen->sha256);
     if (was_registered && version == record->file.version && seen->lsn == record->file.lsn &&
         seen->lsn < seen->value) {
         record->file.former = version; /* a snapshot reports an earlier registration */
@@ -443,7 +214,7 @@ static void register_at(struct sim_truth *truth, const struct rp_observation *se
     bool is_renewed = version == record->file.version;
     record->file.former = was_registered ? record->file.version : NULL;
     sim_rows_registered(version, record->file.former);
-    promise_rows(truth, version);
+    truth_version_promise_rows(truth, version);
     truth->registered_count += !was_registered;
     record->file.is_registered = true;
     record->file.version = version;
@@ -538,7 +309,7 @@ static void on_deleted(struct sim_truth *truth, const struct rp_observation *see
         seen->successor.length_bytes != 0 ? SIM_MERGED : departure_of(truth, seen);
     if (!record->file.is_registered) {
         /* The output of a merge has waited, and either was given up or is unknown to a new history. */
-        const struct sim_version *output = version_of(truth, seen->path, seen->sha256);
+        const struct sim_version *output = truth_version_find(truth, seen->path, seen->sha256);
         /* Without a command, a node is restoring a snapshot, which repeats earlier deletions. */
         bool is_new = truth->command.length_bytes != 0 || (output != NULL && output->was_undone);
         if (is_new && output != record->file.version) {
@@ -557,39 +328,15 @@ bool sim_truth_is_from(const struct sim_truth *truth, const struct sim_pod *pod)
     return truth->last_pod == pod->number && truth->last_life == pod->life;
 }
 
-/* Whoever flushed the file relies on it from here on. */
-static void on_accepted(struct sim_truth *truth, const struct rp_observation *seen)
-{
-    const struct sim_version *version = sim_truth_version(truth, seen->path, seen->sha256);
-    if (seen->error == 0 && version != NULL && version->source_count == 0) {
-        version->parts[0]->is_accepted = true;
-        promise_rows(truth, version);
-    }
-}
-
-static void on_job_noted(struct sim_truth *truth, struct sim_pod *pod,
-                         const struct rp_observation *seen)
-{
-    struct sim_version *version = version_of(truth, seen->path, seen->sha256);
-    if (version != NULL && sim_pod_release(pod) == RP_RELEASE_CURRENT) {
-        version->has_unsynced_job = sim_store_faults(pod->store).lies_about_sync;
-    }
-}
-
 /* Each committed command is taken over from the first node that applies it. What a snapshot brings
  * was applied before by whoever made it. */
 void sim_truth_observe(struct sim_truth *truth, struct sim_pod *pod,
                        const struct rp_observation *observation)
 {
     if (observation->kind == RP_SEE_COMPACTION) {
-        on_job_noted(truth, pod, observation);
-    }
-    if (observation->kind == RP_SEE_FLUSH_QUEUED) {
-        if (version_of(truth, observation->path, observation->sha256) == NULL) {
-            adopt_put_file(truth, pod, observation->path);
-        }
-        on_accepted(truth, observation);
-        return;
+        truth_version_job_noted(truth, pod, observation);
+    } else if (observation->kind == RP_SEE_FLUSH_QUEUED) {
+        truth_version_queued(truth, pod, observation);
     }
     bool is_file =
         observation->kind == RP_SEE_FILE_REGISTERED || observation->kind == RP_SEE_FILE_DELETED;
@@ -616,7 +363,7 @@ void sim_truth_observe(struct sim_truth *truth, struct sim_pod *pod,
 
 static void undo(struct sim_truth *truth, struct file_record *record, const struct sim_pod *pod)
 {
-    struct sim_version *version = version_of(truth, record->file.path, record->file.sha256);
+    struct sim_version *version = truth_version_find(truth, record->file.path, record->file.sha256);
     if (version != NULL) {
         version->undoing = (struct sim_copies){
             .cause = SIM_LOSS_UNDONE, .lost_ns = sim_world_true_now(truth->world), .pod = pod};
@@ -646,7 +393,7 @@ static void take_deleted(struct sim_truth *truth, struct file_record *record,
 static bool is_version_of(const struct sim_truth *truth, const struct sim_truth_file *file,
                           const struct rp_file_entry *entry)
 {
-    return version_of(truth, file->path, entry->sha256) == file->version;
+    return truth_version_find(truth, file->path, entry->sha256) == file->version;
 }
 
 static void compare_with(struct sim_truth *truth, struct file_record *record,
@@ -784,11 +531,11 @@ void sim_truth_take_registration(struct sim_truth *truth, const struct rp_observ
     struct sim_world *world = truth->world;
     struct rp_observation completed = *seen;
     for (size_t index = 0;
-         index < world->pod_count && version_of(truth, seen->path, seen->sha256) == NULL;
+         index < world->pod_count && truth_version_find(truth, seen->path, seen->sha256) == NULL;
          index += 1) {
-        adopt_put_file(truth, world->pods[index], seen->path);
+        truth_version_adopt_put(truth, world->pods[index], seen->path);
     }
-    const struct sim_version *version = version_of(truth, seen->path, seen->sha256);
+    const struct sim_version *version = truth_version_find(truth, seen->path, seen->sha256);
     if (version != NULL && seen->peer_id.length_bytes == 0) {
         completed.peer_id = sim_pod_id(world->run->pods[version->origin_pod]);
     }
@@ -821,33 +568,17 @@ void sim_truth_take_removal(struct sim_truth *truth, const struct sim_pod *pod, 
 
 /* ---- Disks -------------------------------------------------------------------------------------------- */
 
-/* Only its completion file tells the output of a merge from a flush (behaviour.md 12.2). */
-static void lose_unsynced_jobs(struct sim_truth *truth, const struct sim_pod *pod)
-{
-    for (size_t number = 0; number < truth->version_count; number += 1) {
-        struct sim_version *version = truth->versions.items[number];
-        version->has_lost_job |= version->has_unsynced_job && version->origin_pod == pod->number;
-    }
-}
-
 void sim_truth_visible(struct sim_truth *truth, struct sim_pod *pod, struct rp_view path,
                        const struct sim_content *content, enum sim_loss_cause cause)
 {
     path = sim_paths_get(truth->paths, path)->text;
     sim_service_path_changed(truth->world, pod, path);
-    if (pod->harm == SIM_LOSS_POWER &&
-        rp_view_starts_with(path, rp_view_text(RP_COMPLETION_PREFIX))) {
-        lose_unsynced_jobs(truth, pod);
-    }
+    truth_version_visible(truth, pod, path, content, cause);
     struct file_record *record = find_file(truth, path);
     if (record != NULL) {
         set_holder(truth, record, pod, sim_content_is_version(content, record->file.version),
                    cause);
         note_copy(truth, record, pod, content);
-    }
-    struct sim_version *latest = latest_of(truth, path);
-    if (latest != NULL && !sim_content_is_version(content, latest)) {
-        sim_loss_version(&latest->copies, pod, cause);
     }
 }
 
@@ -997,11 +728,6 @@ bool sim_truth_lacks_before(const struct sim_truth *truth, const struct sim_pod 
         }
     }
     return false;
-}
-
-size_t sim_truth_version_count(const struct sim_truth *truth)
-{
-    return truth->version_count;
 }
 
 const struct sim_truth_file *sim_truth_next_missing(struct sim_truth *truth,
