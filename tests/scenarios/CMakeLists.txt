@@ -62,6 +62,9 @@ add_test(NAME scenarios.no_room_on_the_compactor
 set_tests_properties(scenarios.no_room_on_the_compactor PROPERTIES LABELS sim TIMEOUT 120
     PASS_REGULAR_EXPRESSION "PASS .*warning +A merge failed because the volume of compactor-1 has no room")
 
+add_test(NAME scenarios.many_voters COMMAND replisim run ${CMAKE_CURRENT_SOURCE_DIR}/quiet/many_voters.lua --seed 1)
+set_tests_properties(scenarios.many_voters PROPERTIES LABELS sim TIMEOUT 300)
+
 # Making room must not wait for ever for a second copy.
 foreach(setting peers=1 down=true)
     string(REGEX REPLACE "=.*" "" name ${setting})

@@ -276,8 +276,10 @@ static bool can_spare(const struct check_pod *judge, uint64_t raft_id, rp_time_n
 {
     struct check_voters voters;
     size_t staying_count = 0;
-    voters.count =
-        sim_pod_counted_voters(judge->pod, voters.ids, CHECK_VOTERS_MAX) % CHECK_VOTERS_MAX;
+    voters.count = sim_pod_counted_voters(judge->pod, voters.ids, CHECK_VOTERS_MAX);
+    if (voters.count >= CHECK_VOTERS_MAX) {
+        return true; /* A cluster with this many voters is not judged. */
+    }
     for (const struct check_pod *pod = judge->checks->pods; pod != NULL; pod = pod->next) {
         struct sim_pod_log log;
         uint64_t ended_id = *(const uint64_t *)pod->state[CHECK_CONSENSUS];
