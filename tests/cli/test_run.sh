@@ -227,6 +227,23 @@ run_on_terminal run long.lua --timeout 3 --quiet
 run run long.lua --timeout 3
 ! grep -q 'running for' err.txt || fail "progress without a terminal: $(cat err.txt)"
 
+# A time-out during the second run of --check-determinism is not a pass. The test sends the timer's signal itself, soon
+# after the first run has printed its last line.
+echo 'return { name = "twice", closing = "short", run = function(c)
+  for _ = 1, 150 do for _ = 1, 1000000 do end c:sleep("1s") end
+  print("ends")
+end }' >twice.lua
+: >err.txt
+"$program" run twice.lua --check-determinism --timeout 10m >out.txt 2>>err.txt &
+child=$!
+until [ -s err.txt ]; do sleep 0.05; done
+sleep 0.2
+kill -ALRM "$child"
+code=0
+wait "$child" || code=$?
+expect 3 'stopped by --timeout' "a time-out during the second run"
+! grep -q '^PASS' out.txt || fail "a time-out during the second run: $(cat out.txt)"
+
 # The name of a twin is in the plot as it is.
 run run "$sources/scenarios/rotation/two_readers_one_name.lua" --out twins
 [ ! -f twins/staleness.svg ] || grep -Eq 'reader-[0-9]#2' twins/staleness.svg || fail "a twin's name in a plot"

@@ -294,6 +294,14 @@ static void note_broken(struct script_outcome *outcome)
     }
 }
 
+static void note_timeout(struct script_outcome *outcome)
+{
+    snprintf(outcome->error, sizeof outcome->error,
+             "%s: stopped by --timeout after %g s of real time", given.script.path,
+             given.timeout_s);
+    note_broken(outcome);
+}
+
 static void note_wrong_hashes(struct run *run)
 {
     const struct sim_hash_check *check = &run->hashes;
@@ -348,10 +356,7 @@ static int run_and_tell(struct run *run, struct atomic_file *trace)
         return leave_interrupted(run, trace);
     }
     if (cli_watch_is_timed_out()) {
-        snprintf(run->outcome.error, sizeof run->outcome.error,
-                 "%s: stopped by --timeout after %g s of real time", given.script.path,
-                 given.timeout_s);
-        note_broken(&run->outcome);
+        note_timeout(&run->outcome);
     }
     if (run->hashes.differing_count > 0) {
         note_wrong_hashes(run);
@@ -365,6 +370,10 @@ static int run_and_tell(struct run *run, struct atomic_file *trace)
         }
         run->is_repeated = is_equal && !cli_watch_is_timed_out();
         code = is_equal ? code : CLI_EXIT_BROKEN;
+        if (code == CLI_EXIT_PASS && !run->is_repeated) { /* The second run timed out. */
+            note_timeout(&run->outcome);
+            code = CLI_EXIT_BROKEN;
+        }
     }
     return write_and_print(run, trace, code);
 }
