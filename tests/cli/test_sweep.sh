@@ -353,4 +353,15 @@ grep -q '^::error title=replisim::3 more causes are in the summary of this job$'
 [ "$(grep -c 'lua.*because of' page.md)" -eq 12 ] || fail "the page of the job: $(cat page.md)"
 grep -q '^  version: ' page.md || fail "a page without a version: $(cat page.md)"
 
+# --resume also notices a change if a path or a parameter is not UTF-8.
+latin=$(printf 'caf\351')
+echo 'return { name = "latin", params = { word = "" }, run = function() end }' >"$latin.lua"
+run sweep "$latin.lua" --seeds 1 --set "word=$latin" --db latin.db
+expect 0 '' "a path that is not UTF-8"
+run sweep "$latin.lua" --seeds 1 --set "word=${latin}s" --db latin.db --resume
+expect 2 'its parameters are' "another parameter that is not UTF-8"
+echo 'return { name = "latin", params = { word = "" }, run = function(c) c:check(false, "x") end }' >"$latin.lua"
+run sweep "$latin.lua" --seeds 1 --set "word=$latin" --db latin.db --resume
+expect 2 'has changed' "a changed file whose path is not UTF-8"
+
 finish

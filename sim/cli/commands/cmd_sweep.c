@@ -259,10 +259,10 @@ static const char *scenarios_json(void)
     json_t *list = json_array();
     for (size_t i = 0; i < given.scenarios.count; i++) {
         const struct sweep_scenario *scenario = &given.scenarios.items[i];
-        json_array_append_new(list,
-                              json_pack("{ss ss ss si}", "path", scenario->path, "name",
-                                        scenario->name, "digest", given.sources.items[i].digest,
-                                        "weight", (int)scenario->weight));
+        json_array_append_new(
+            list, json_pack("{so so ss si}", "path", sim_json_text(scenario->path), "name",
+                            sim_json_text(scenario->name), "digest", given.sources.items[i].digest,
+                            "weight", (int)scenario->weight));
     }
     return dump_and_release(list);
 }
@@ -271,7 +271,7 @@ static const char *params_json(const struct script_options *options)
 {
     json_t *list = json_array();
     for (size_t i = 0; i < options->set_count; i++) {
-        json_array_append_new(list, json_string(options->sets[i]));
+        json_array_append_new(list, sim_json_text(options->sets[i]));
     }
     for (size_t i = 0; i < options->without_count; i++) {
         json_array_append_new(
@@ -281,8 +281,9 @@ static const char *params_json(const struct script_options *options)
         json_array_append_new(list, json_string("--no-loss"));
     }
     if (options->driver != NULL) {
-        json_array_append_new(list, json_sprintf("--live %s%s", options->driver,
-                                                 options->is_compared ? " --compare" : ""));
+        const char *compare = options->is_compared ? " --compare" : "";
+        json_array_append_new(
+            list, sim_json_text(cli_keep(sim_format("--live %s%s", options->driver, compare))));
     }
     if (given.spec.memory_bytes > 0) {
         json_array_append_new(list,
