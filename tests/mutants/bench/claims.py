@@ -51,7 +51,7 @@ def judge_real_node(trial: Trial, kind: str, items: tuple[str, ...]) -> tuple[bo
 def judge_live(trial: Trial, name: str) -> tuple[bool, str]:
     """Checks that a scenario fails with real processes. An inconclusive run does not count."""
     ended = call([trial.builds.plain.make(), "run", ROOT / "scenarios" / f"{name}.lua", "--live", "replisim", "--quiet"],
-                 ROOT, {"TMPDIR": str(trial.scratch)})
+                 ROOT, {"TMPDIR": str(trial.scratch), "REPLISIM_NODE": str(trial.plain.program())})
     return ended.code == 1, f"{name}, live: exit code {ended.code}, " + (ended.out.splitlines() or ["no output"])[0]
 
 
