@@ -52,7 +52,8 @@ def judge_live(trial: Trial, name: str) -> tuple[bool, str]:
     """Checks that a scenario fails with real processes. An inconclusive run does not count."""
     ended = call([trial.builds.plain.make(), "run", ROOT / "scenarios" / f"{name}.lua", "--live", "replisim", "--quiet"],
                  ROOT, {"TMPDIR": str(trial.scratch), "REPLISIM_NODE": str(trial.plain.program())})
-    return ended.code == 1, f"{name}, live: exit code {ended.code}, " + (ended.out.splitlines() or ["no output"])[0]
+    lines = [line for line in ended.out.splitlines() if not line.startswith("  warning")] or ["no finding"]
+    return ended.code == 1, f"{name}, live: exit code {ended.code}, {lines[0]}"
 
 
 def judge_only(trial: Trial, library: Library, wanted: str) -> tuple[bool, str]:
