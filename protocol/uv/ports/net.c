@@ -511,14 +511,16 @@ static int port_listen(void *state)
 
 unsigned real_net_listen_port(const struct real_net *net)
 {
-    struct sockaddr_storage socket = {0};
+    /* The port has the same offset in the addresses of IPv4 and IPv6. */
+    _Static_assert(
+        offsetof(struct sockaddr_in, sin_port) == offsetof(struct sockaddr_in6, sin6_port), "port");
+    struct sockaddr_in6 socket = {0};
     socklen_t length = sizeof socket;
     if (net->listen_fd < 0 ||
         getsockname(net->listen_fd, (struct sockaddr *)&socket, &length) != 0) {
         return 0;
     }
-    return ntohs(socket.ss_family == AF_INET6 ? ((struct sockaddr_in6 *)&socket)->sin6_port
-                                              : ((struct sockaddr_in *)&socket)->sin_port);
+    return ntohs(socket.sin6_port);
 }
 
 size_t real_net_idle_connections_max(const struct real_net *net)
