@@ -11,7 +11,7 @@ set -eu
 
 # ---- Inside a clean system ----
 if [ "${1:-}" = --inside ]; then
-    export PATH=/usr/sbin:/usr/bin:/sbin:/bin DEBIAN_FRONTEND=noninteractive
+    export HOME=/tmp PATH=/usr/sbin:/usr/bin:/sbin:/bin DEBIAN_FRONTEND=noninteractive
     mount -t proc proc /proc
     mount -t tmpfs tmpfs /dev/shm
     if [ "$2" = source ]; then
