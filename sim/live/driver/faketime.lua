@@ -42,7 +42,7 @@ end
 ---@return string?
 function faketime.find_obstacle(pid)
   local obstacle
-  local maps = read_proc(pid, "maps") -- It is empty for a process that has ended, which has no clock.
+  local maps = read_proc(pid, "maps") -- A process that has ended has empty maps, and no clock.
   if is_go_program(pid) then
     obstacle = "it is written in Go"
   elseif maps ~= "" and not (maps and maps:find("/libfaketime", 1, true)) then
