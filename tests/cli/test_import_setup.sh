@@ -287,7 +287,7 @@ begin "seeds are unset, and a shell command sets raft_bootstrap"
 container='args: ["[ $HOSTNAME != metrics-0 ] || export ARC_CLUSTER_RAFT_BOOTSTRAP=true; exec ./arc"]'
 imports
 has s.lua 'seeds = { "writer-1", "writer-2", "writer-3" }' 'bootstrap = { "writer-1" }'
-has err.txt 'all writers are the seeds' 'metrics-0 (ordinal 0) bootstraps the cluster'
+has err.txt 'all writers are the seeds' 'do not set ARC_CLUSTER_RAFT_BOOTSTRAP. The simulation sets it on metrics-0'
 
 begin "seeds and raft_bootstrap are set"
 # shellcheck disable=SC2016
@@ -425,6 +425,46 @@ yes|names no volume|s/name: store, mountPath/name: stor, mountPath/
 yes|storage.local_path (/srv/files)|s,env: \[,&{name: ARC_STORAGE_LOCAL_PATH\, value: /srv/files}\, ,
 no|holds none of the files|s,/app/data,/wal,; s,env: \[,&{name: ARC_WAL_DIRECTORY\, value: /wal}\, ,
 no|Without a license|s/ARC_LICENSE_KEY/OTHER/
+yes|ADVERTISE_ADDR names a namespace in which|s/name: metrics}$/name: metrics, namespace: db}/; s/.peers:/.peers.test.svc:/
+no|ADVERTISE_ADDR names a namespace in which|s/name: metrics}$/name: metrics, namespace: db}/; s/.peers:/.peers.example.com:/
+yes|ADVERTISE_ADDR lacks the namespace|s/.peers:/.peers.svc.cluster.local:/
+no|the namespace that their addresses name|s/.peers:/.peers.db.svc:/
+yes|SEEDS names a namespace in which|s/name: metrics}$/name: metrics, namespace: db}/; s/env: \[/&{name: ARC_CLUSTER_SEEDS, value: "metrics-0.peers.test:9100"}, /
+yes|SEEDS names a namespace in which|s/name: metrics}$/name: metrics, namespace: db}/; s/env: \[/&{name: ARC_CLUSTER_SEEDS, value: "peers.test.svc:9100"}, /
+yes|ARC_CLUSTER_ADVERTISE_ADDR does not use the node|s/peers:9100/peers:8000/
+yes|RAFT_ADVERTISE_ADDR does not use the node|s/peers:9200/peers:9100/
+no|does not use the node|s/peers:9100/peers:8000/; s/^      containers:/&\n        - {name: proxy}/
+no|PodDisruptionBudget metrics selects none|1i {kind: PodDisruptionBudget, metadata: {name: metrics}, spec: {minAvailable: 2, selector: {matchLabels: {app: m}}}}
+no|with OnDelete|s/^  replicas: 3/&\n  updateStrategy: {type: OnDelete}/
+no|replicas is 0|1i {kind: StatefulSet, metadata: {name: spare}, spec: {replicas: 0, template: {spec: {containers: [{image: "arc:26.09.4", env: [{name: ARC_CLUSTER_ROLE, value: compactor}]}]}}}}
+END
+
+title="addresses in the namespace of the pods"
+sed 's/name: metrics}$/name: metrics, namespace: db}/; s/.peers:/.peers.db.svc.cluster.local.:/' in.yaml >edited.yaml
+run import-k8s edited.yaml --out s.lua
+lacks s.lua c:warn
+
+# Each row has the specs of two NetworkPolicies. Their rules add up.
+while IFS='|' read -r is_proven text first second; do
+    title="NetworkPolicy $first $second"
+    {
+        cat in.yaml
+        printf -- '---\n{kind: NetworkPolicy, metadata: {name: %s}, spec: {%s}}\n' a "$first" b "${second:-$first}"
+    } >edited.yaml
+    run check edited.yaml --data 20MiB --seeds 1 --only scale --no-fixes --json --out checked
+    has out.txt "$text"
+    [ "$text" = NetworkPolicy/a ] || lacks out.txt NetworkPolicy/a
+    if [ "$is_proven" = yes ]; then has out.txt /cannot_start/ '"advice"'; else lacks out.txt cannot_start; fi
+done <<'END'
+yes|blocks ingress on the peer port|podSelector: {}
+yes|blocks ingress on the peer port|ingress: [{ports: [{port: http}, {port: 9100, protocol: UDP}]}]
+yes|blocks ingress on the Raft port|ingress: [{ports: [{port: 9100}]}]
+yes|blocks egress on the peer port|ingress: [{}], egress: [{ports: [{port: 53}]}]
+yes|blocks egress on the peer port|policyTypes: [Egress]
+no|admit all pods|podSelector: {}|ingress: [{ports: [{port: 9000, endPort: 9200}]}]
+no|admit all pods|ingress: [{ports: [{protocol: TCP}]}], egress: []
+no|admit all pods|policyTypes: [Egress], egress: [{ports: [{port: named-by-peers}]}]
+no|NetworkPolicy/a|podSelector: {matchLabels: {app: other}}
 END
 
 begin "a writer that the importer adds takes the load"

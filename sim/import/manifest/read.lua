@@ -35,8 +35,8 @@ local read = {}
 
 local NAME_BYTES_MAX = 63
 local FILES_SHOWN_MAX, NODES_SHOWN_MAX = 3, 6
-local IMPORTED_KINDS =
-  value.set_of "StatefulSet Deployment Service PodDisruptionBudget PersistentVolumeClaim"
+local IMPORTED_KINDS = value.set_of [[
+  StatefulSet Deployment Service PodDisruptionBudget PersistentVolumeClaim NetworkPolicy]]
 
 local options = native.options
 
@@ -181,8 +181,14 @@ local function assign_node_ids(controller, counts)
   controller.node_ids = ids
   job.note("simulated", "%s %s, %s%s%s", controller.kind, controller.name, job.count(#ids, "pod"),
     #ids > 0 and ": " or "", job.join(ids, NODES_SHOWN_MAX))
-  if controller.is_held and #ids > 0 then
+  if #ids == 0 then
+    setup:note("warning", "replicas is 0, so the simulated cluster starts without these pods. If "
+      .. "an autoscaler adds them, set replicas to their usual number.")
+  elseif controller.is_held then
     setup:note("warning", "the rollout replaces no pod, because of `partition` or `paused`.")
+  elseif controller.is_on_delete then
+    setup:note("warning", "with OnDelete, Kubernetes replaces no pod by itself. The simulation "
+      .. "deletes one pod at a time, and waits until it is ready again.")
   end
   -- All pods have one template, so a node id that does not contain the pod's name is not unique.
   if #ids > 1 and not setup.is_standalone and setup:value("ARC_CLUSTER_NODE_ID") then
@@ -207,13 +213,13 @@ function read.cluster(controllers)
     combined.counts.writer = 1
     job.note("assumed", "no pod is a writer, so writer-1 is added, without a controller (--role)")
   end
-  ignored.report(documents, "ignored")
-  ignored.report(documents, "detail")
   for index, controller in ipairs(controllers) do
     references.check(controller)
     assign_node_ids(controller, combined.counts)
     combined.setups[index] = controller.setup
   end
+  ignored.report(documents, "ignored")
+  ignored.report(documents, "detail")
   cluster.combine(combined)
   return combined
 end

@@ -1,8 +1,10 @@
 -- Finds references that lead nowhere: selectors, volumeMounts and advertised addresses.
 local Setup = require "sim.import.workload.setup"
+local address = require "sim.import.workload.address"
 local container = require "sim.import.workload.container"
 local json = require "sim.base.lua.json"
 local native = require "sim.import.native"
+local network = require "sim.import.manifest.network"
 local related = require "sim.import.manifest.related"
 local value = require "sim.import.value"
 
@@ -10,7 +12,7 @@ local references = {}
 
 local contains, starts_with = value.contains, value.starts_with
 
--- Services
+-- Selectors
 
 --- Returns how many labels of the selector the document's pods have with the same value, and how many with any.
 local function count_labels(document, selector)
@@ -26,6 +28,10 @@ local function count_labels(document, selector)
   return equal_count, known_count
 end
 
+local function has_similar_name(controller, document)
+  return starts_with(controller.name, document.name) or starts_with(document.name, controller.name)
+end
+
 local function selects_any_pod(documents, selector)
   for _, document in ipairs(documents) do
     if count_labels(document, selector) == #json.keys(selector) then return true end
@@ -38,8 +44,7 @@ local function check_service(controller, service)
   local selector = value.map(service.value, "spec.selector")
   local equal_count, known_count = count_labels(controller.document, selector)
   local is_governing = value.text(controller.spec.value, "serviceName") == service.name
-  local is_similar = starts_with(controller.name, service.name)
-    or starts_with(service.name, controller.name)
+  local is_similar = has_similar_name(controller, service)
   if equal_count == #json.keys(selector) then return end
   if is_governing or is_similar and not selects_any_pod(controller.documents, selector) then
     -- An operator may add a label, such as that of a leader, to running pods.
@@ -53,6 +58,18 @@ local function check_service(controller, service)
   end
 end
 
+local function check_budget(controller, budget)
+  if not has_similar_name(controller, budget) then return end
+  for _, document in ipairs(controller.documents) do
+    if value.has(document.value, "spec.template")
+      and related.selects(value.at(budget.value, "spec.selector"), { document = document }) then
+      return
+    end
+  end
+  controller.setup:note("warning", "PodDisruptionBudget %s selects none of the pods, so it does "
+    .. "not limit evictions.", budget.name)
+end
+
 -- Advertised addresses
 
 local ADDRESS_REMEDIES = {
@@ -64,17 +81,17 @@ local ADDRESS_REMEDIES = {
 
 --- Returns why peers cannot reach a pod at the address, and whether that is doubtful. The cause does not quote the
 --- address, which may be secret.
-local function address_mistake(controller, address)
-  local domain = address:match("^[^.:]*(.*)")
-  if contains(address, "$") then
+local function host_mistake(controller, text)
+  local domain = text:match("^[^.:]*(.*)")
+  if contains(text, "$") then
     return "has a variable that is not expanded. Kubernetes expands only $(NAME), only in `env`, "
       .. "and only if NAME is defined earlier"
-  elseif not contains(address, Setup.POD, Setup.UNKNOWN) then
+  elseif not contains(text, Setup.POD, Setup.UNKNOWN) then
     return controller.replicas > 1
-      and "is the same for all pods, so peers cannot reach a particular one", domain == address
+      and "is the same for all pods, so peers cannot reach a particular one", domain == text
   end
   local label, rest = domain:match("^%.([^.:]*)(.*)")
-  if not label or contains(address, Setup.UNKNOWN) or contains(domain, Setup.POD)
+  if not label or contains(text, Setup.UNKNOWN) or contains(domain, Setup.POD)
     or related.find(controller, "Service", controller.name .. "-0")[1] then
     return nil -- The address is not of the form POD.SERVICE, or each pod has a Service of its own.
   end
@@ -85,23 +102,38 @@ local function address_mistake(controller, address)
     return "is not the pod's DNS name. A pod has one only under the serviceName of its StatefulSet",
       not service and (not controller.headless_service or may_be_external)
   end
+  local mistake, is_doubtful = address.namespace_mistake(controller.setup, rest)
+  if mistake then return mistake, is_doubtful end
   -- Kubernetes requires a headless Service, but CoreDNS also answers for others.
   return service and value.at(service.value, "spec.clusterIP") ~= "None"
     and "names a Service that is not headless, so the pod may have no DNS name", true
 end
 
---- Stops at the first address that is certainly wrong, because both usually have the same mistake.
+local function check_port(setup, kind)
+  local advertised = address.port(setup, kind.advertised, 0)
+  local bound = address.port(setup, kind.bound, kind.default)
+  if advertised == 0 or bound == 0 or advertised == bound then return end
+  setup:problem({
+    remedy = ("Advertise the port of %s, by default %d."):format(kind.bound, kind.default),
+    variable = kind.bound,
+    is_doubtful = setup.settings[kind.advertised].is_in_command or address.is_shared(setup)
+      or setup:may_differ(kind.bound),
+  }, "%s does not use the node's %s port." .. Setup.ANYWAY, kind.advertised, kind.name)
+end
+
+--- Stops at the first host that is certainly wrong, because both addresses usually have the same mistake.
 local function check_addresses(controller)
   local setup = controller.setup
-  for _, variable in ipairs { "ARC_CLUSTER_ADVERTISE_ADDR", "ARC_CLUSTER_RAFT_ADVERTISE_ADDR" } do
-    local address, mistake, is_doubtful = setup:nonempty(variable), nil, nil
-    if address then mistake, is_doubtful = address_mistake(controller, address.text) end
+  for _, kind in ipairs(address.PEER_PORTS) do
+    local setting, mistake, is_doubtful = setup:nonempty(kind.advertised), nil, nil
+    if setting then mistake, is_doubtful = host_mistake(controller, setting.text) end
     if mistake then
-      is_doubtful = is_doubtful or address.is_in_command or setup:may_differ()
+      is_doubtful = is_doubtful or setting.is_in_command or setup:may_differ()
       setup:problem({ remedy = ADDRESS_REMEDIES[controller.kind], is_doubtful = is_doubtful },
-        "%s %s." .. Setup.ANYWAY, variable, mistake)
+        "%s %s." .. Setup.ANYWAY, kind.advertised, mistake)
       if not is_doubtful then return end
     end
+    check_port(setup, kind)
   end
 end
 
@@ -162,7 +194,13 @@ function references.check(controller)
       "the selector does not match the labels of the pod template, so Kubernetes refuses the %s.",
       controller.kind)
   end
-  if not controller.setup.is_standalone then check_addresses(controller) end
+  for _, budget in ipairs(related.find(controller, "PodDisruptionBudget")) do
+    check_budget(controller, budget)
+  end
+  if not controller.setup.is_standalone then
+    check_addresses(controller)
+    network.check(controller)
+  end
   check_mount_names(controller, "initContainers")
   check_mount_names(controller, "containers")
   check_claim_is_used(controller)

@@ -1,5 +1,6 @@
 -- Combines the setups of all workloads. Shared settings become keys of `cluster`, and the rest per-node overrides.
 local Setup = require "sim.import.workload.setup"
+local address = require "sim.import.workload.address"
 local job = require "sim.import.job"
 local list = require "sim.base.lua.list"
 local native = require "sim.import.native"
@@ -136,45 +137,61 @@ end
 
 local function is_writer(node) return node.role == "writer" end
 
-local function first_label(address) return address:match("^[^.: \t\n]*") end
+local function first_label(seed) return seed:match("^[^.: \t\n]*") end
 
---- Returns true if the address, which names a pod of the setup, has a different Service or port than that pod.
-local function has_wrong_service_or_port(address, setup)
-  local domain = address:match("^%.(.*)", #first_label(address) + 1)
+--- Returns true if the seed address, which names a pod of the setup, has a different Service or port than that pod.
+local function has_wrong_service_or_port(seed, setup)
+  local domain = seed:match("^%.(.*)", #first_label(seed) + 1)
   local own_port = setup:value("ARC_CLUSTER_COORDINATOR_ADDR", ":9100"):match("^.*(:.*)")
   local has_service = #setup.services == 0
   for _, service in ipairs(setup.services) do
     has_service = has_service or domain and first_label(domain) == service
   end
-  local has_port = not own_port or address:match(":[^ \t\n]*") == own_port
-  return not value.contains(address, Setup.UNKNOWN) and not (has_service and has_port)
+  local has_port = not own_port or seed:match(":[^ \t\n]*") == own_port
+  return not value.contains(seed, Setup.UNKNOWN) and not (has_service and has_port)
 end
 
-local WRONG_SEED = {
-  text = "ARC_CLUSTER_SEEDS names a pod with the wrong Service or port, so a pod that restarts "
-    .. "cannot join through it." .. Setup.ANYWAY,
-  remedy = "Write each seed address as POD.SERVICE:PORT, with the StatefulSet's serviceName and "
-    .. "the port of coordinator_addr.",
-}
+local function report_seed(mistake, is_doubtful)
+  if not mistake then return end
+  local text = ("ARC_CLUSTER_SEEDS %s, so a pod that restarts cannot join through that address.")
+    :format(mistake) .. Setup.ANYWAY
+  table.insert(job.problems, { text = text, remedy = "Write each seed address as "
+    .. "POD.SERVICE:PORT, with the StatefulSet's serviceName and the port of coordinator_addr." })
+  job.note(is_doubtful and "warning" or "severe", "%s", text)
+end
 
---- Chooses the nodes that an address names, by their pod or by a Service that selects it. Warns about a wrong address.
+--- Chooses the nodes that an address names, by their pod or by a Service that selects it. Reports wrong addresses.
 local function choose_seeds(setups, seeds)
-  local by_label = {}
-  for address in seeds:gmatch("[^, \t\n][^,]*") do
-    local label = first_label(address)
+  local by_label, may_be_default = {}, false
+  for seed in seeds:gmatch("[^, \t\n][^,]*") do
+    local label = first_label(seed)
     by_label[label] = by_label[label] or {}
-    table.insert(by_label[label], address)
+    table.insert(by_label[label], seed)
+  end
+  -- The downward API yields "default" for a workload without a namespace, wherever that will run.
+  for _, setup in ipairs(setups) do
+    may_be_default = may_be_default or setup.workload.namespace == ""
+  end
+  local function check_namespace(setup, rest)
+    if not (may_be_default and rest:find("^%.default%f[.:]")) then
+      report_seed(address.namespace_mistake(setup, rest))
+    end
   end
   return choose_nodes(setups, function(node, setup)
     local is_listed = by_label[node.name]
-    for _, address in ipairs(by_label[node.name] or {}) do
-      if has_wrong_service_or_port(address, setup) then
-        table.insert(job.problems, WRONG_SEED)
-        job.note("severe", WRONG_SEED.text)
-        break
+    for _, seed in ipairs(by_label[node.name] or {}) do
+      if has_wrong_service_or_port(seed, setup) then
+        report_seed("names a pod with the wrong Service or port")
+      elseif #setup.services > 0 then
+        check_namespace(setup, seed:match("^[^.]*%.[^.:]*(.*)") or "")
       end
     end
-    for _, service in ipairs(setup.services) do is_listed = is_listed or by_label[service] end
+    for _, service in ipairs(setup.services) do
+      is_listed = is_listed or by_label[service]
+      for _, seed in ipairs(by_label[service] or {}) do
+        check_namespace(setup, seed:sub(#service + 1))
+      end
+    end
     return is_listed
   end)
 end
@@ -229,9 +246,8 @@ local function add_bootstrap_key(self)
     job.note("simulated", "raft_bootstrap at every start: %s", job.join(ids, IDS_SHOWN_MAX))
   elseif founder then
     ids = { founder.id }
-    job.note("assumed", "%s (ordinal 0) bootstraps the cluster, and has raft_bootstrap set at "
-      .. "every start. The manifests do not show %s; a shell command may set it",
-      founder.name, variable)
+    job.note("assumed", "the manifests do not set %s. The simulation sets it on %s at every start",
+      variable, founder.name)
   end
   if has_replaceable then
     job.note("warning", "Every new pod of a Deployment has raft_bootstrap, and may form a cluster "
@@ -243,9 +259,9 @@ end
 --- The DNS name of a StatefulSet's pod outlives the pod, unlike its IP address. Returns true if the pods advertise such
 --- a name, as in "arc-0.arc:9100" or "$(POD_NAME):9100".
 local function advertises_name(setup)
-  local address = setup.settings.ARC_CLUSTER_ADVERTISE_ADDR
-  return setup.workload.kind == "StatefulSet" and address
-    and address.text:find("[a-z" .. Setup.POD .. "]")
+  local setting = setup.settings.ARC_CLUSTER_ADVERTISE_ADDR
+  return setup.workload.kind == "StatefulSet" and setting
+    and setting.text:find("[a-z" .. Setup.POD .. "]")
 end
 
 --- Derives `keys` and `configs` from the setups: release, configuration, seeds and bootstrap. Refuses workloads that

@@ -1,5 +1,6 @@
 -- Maps the probes and the preStop hook of a container to those of a simulated pod.
 local Setup = require "sim.import.workload.setup"
+local address = require "sim.import.workload.address"
 local native = require "sim.import.native"
 local value = require "sim.import.value"
 
@@ -36,17 +37,6 @@ local function request_path(spec)
   return path and Setup.clean_path(path:match("^[^? \n\"';|&)]*"))
 end
 
---- Returns the port in a setting such as "8000" or ":9100". Returns `default` if the setting is
---- unset or comes from an absent source, and 0 if the port is unknown for another reason.
-local function configured_port(setup, variable, default)
-  local text = (setup:nonempty(variable) or { text = "" }).text
-  local port = text:match("^.*:(.*)") or text
-  local number = not value.contains(port, Setup.POD, Setup.UNKNOWN)
-    and tonumber(port:match("^%s*([+-]?%d+)"))
-  if not number then return (text == "" or setup:hidden_source(variable)) and default or 0 end
-  return math.tointeger(number) or math.maxinteger
-end
-
 --- Returns the number of the port that a probe's handler names, or 0.
 local function handler_port(setup, handler)
   local port = value.at(handler, "port")
@@ -61,12 +51,10 @@ local function may_reach_other_server(setup, handler)
   local port = handler_port(setup, handler)
   if value.has(handler, "host") then return true end
   if setup.program == "replisim" and port ~= 0
-    and port == configured_port(setup, CONTROL_ADDRESS, 9300) then
+    and port == address.port(setup, CONTROL_ADDRESS, 9300) then
     return false
   end
-  return #value.list(setup.pod, "spec.containers") > 1
-    or value.find(value.list(setup.pod, "spec.initContainers"), "restartPolicy", "Always") ~= nil
-    or value.at(setup.pod, "spec.hostNetwork") == true
+  return address.is_shared(setup)
 end
 
 local function check_scheme(setup, name, handler)
@@ -85,9 +73,8 @@ end
 
 --- The kubelet connects to the pod's address, so it cannot reach a node that listens on loopback, as is the default.
 local function check_control_address(setup, handler)
-  local address = setup:value(CONTROL_ADDRESS, "")
-  if not setup:nonempty(CONTROL_ADDRESS) or address:find("^127%.")
-    or address:find("^localhost:") then
+  local bound = setup:value(CONTROL_ADDRESS, "")
+  if not setup:nonempty(CONTROL_ADDRESS) or bound:find("^127%.") or bound:find("^localhost:") then
     setup:problem({
       remedy = "Set ARC_CLUSTER_CONTROL_ADDR=:9300. If the command has --listen, add --config "
         .. "control_addr=:9300 after it instead.",
@@ -98,8 +85,8 @@ local function check_control_address(setup, handler)
 end
 
 local function may_be_peer_port(setup, port)
-  local peer_port = configured_port(setup, PEER_ADDRESS, 9100)
-  local raft_port = configured_port(setup, RAFT_ADDRESS, 9200)
+  local peer_port = address.port(setup, PEER_ADDRESS, 9100)
+  local raft_port = address.port(setup, RAFT_ADDRESS, 9200)
   return port == peer_port or port == raft_port or peer_port == 0 or raft_port == 0
 end
 
@@ -109,7 +96,7 @@ local function check_address(setup, name, spec)
   local handler = value.at(spec, kind)
   local given, port = value.at(handler, "port"), handler_port(setup, handler)
   local variable = is_arc and "ARC_SERVER_PORT" or CONTROL_ADDRESS
-  local own_port = configured_port(setup, variable, is_arc and 8000 or 0)
+  local own_port = address.port(setup, variable, is_arc and 8000 or 0)
   local source = setup:hidden_source(variable)
   local is_secret = setup:value(variable) and setup.settings[variable].is_secret
   local own_text = is_secret and "which is in a Secret" or tostring(own_port)

@@ -1,0 +1,59 @@
+-- Reads the ports and DNS names in a node's settings. No text quotes an address, which may be secret.
+local Setup = require "sim.import.workload.setup"
+local job = require "sim.import.job"
+local value = require "sim.import.value"
+
+local address = {}
+
+--- The two ports on which peers connect to a node, with the settings that open and announce each.
+address.PEER_PORTS = {
+  { name = "peer", default = 9100,
+    bound = "ARC_CLUSTER_COORDINATOR_ADDR", advertised = "ARC_CLUSTER_ADVERTISE_ADDR" },
+  { name = "Raft", default = 9200,
+    bound = "ARC_CLUSTER_RAFT_BIND_ADDR", advertised = "ARC_CLUSTER_RAFT_ADVERTISE_ADDR" },
+}
+
+--- Returns the port in a setting such as "8000" or ":9100". Returns `default` if the setting is
+--- unset or comes from an absent source, and 0 if the port is unknown for another reason.
+---@param setup import.Setup
+---@param variable string
+---@param default integer
+---@return integer
+function address.port(setup, variable, default)
+  local text = (setup:nonempty(variable) or { text = "" }).text
+  local port = text:match("^.*:(.*)") or text
+  local number = not value.contains(port, Setup.POD, Setup.UNKNOWN)
+    and tonumber(port:match("^%s*([+-]?%d+)"))
+  if not number then return (text == "" or setup:hidden_source(variable)) and default or 0 end
+  return math.tointeger(number) or math.maxinteger
+end
+
+--- Returns true if a sidecar or a process of the host may listen on the pod's address too.
+---@param setup import.Setup
+---@return boolean
+function address.is_shared(setup)
+  return #value.list(setup.pod, "spec.containers") > 1
+    or value.find(value.list(setup.pod, "spec.initContainers"), "restartPolicy", "Always") ~= nil
+    or value.at(setup.pod, "spec.hostNetwork") == true
+end
+
+--- Returns why a DNS name does not lead to the namespace of the setup's pods, and whether that is doubtful.
+---@param setup import.Setup
+---@param rest string the part of an address after the Service, such as ".db.svc.cluster.local:9100"
+---@return string?, boolean?
+function address.namespace_mistake(setup, rest)
+  local label, domain = rest:match("^%.([^.:%s]+)([^:%s]*)")
+  local namespace = setup.workload.namespace
+  if not label or label == namespace or value.contains(label, Setup.UNKNOWN) then return nil end
+  if label == "svc" then return "lacks the namespace before .svc" end
+  if namespace ~= "" then
+    -- Any other domain may be served by a DNS server outside the cluster.
+    return "names a namespace in which the pods do not run",
+      domain ~= "" and not value.starts_with(domain .. ".", ".svc.")
+  elseif label ~= "default" then
+    job.note_about("assumed", setup.workload.name,
+      "the pods run in the namespace that their addresses name, since the manifests set none")
+  end
+end
+
+return address
