@@ -111,13 +111,20 @@ function words.change(change)
   return low == high and low or low .. " to " .. high
 end
 
---- Counts the compared metrics by verdict: "2 slower, 1 cannot tell, 5 same".
+local CHANGES = { slower = "slower", faster = "faster", ["cannot tell"] = "inconclusive",
+  same = "unchanged" }
+
+--- Counts the compared metrics by verdict: "2 metrics slower, 1 inconclusive, 5 unchanged".
 ---@param report lag.Report
 ---@return string
 function words.verdicts(report)
+  local is_first = true
   return table.concat(list.map({ "slower", "faster", "cannot tell", "same" }, function(outcome)
     local count = #document.changes(report, { outcome })
-    return count > 0 and count .. " " .. outcome
+    if count == 0 then return nil end
+    local amount = is_first and words.counted(count, "metric") or count
+    is_first = false
+    return amount .. " " .. CHANGES[outcome]
   end), ", ")
 end
 
@@ -157,8 +164,8 @@ function words.wall_time(comparison)
 end
 
 --- Explains why a comparison's quantiles differ from those of a scenario's summary.
-words.COMPARED_VALUES = "Lags in before and now are medians of the runs, and can differ from \z
-  quantiles over all copies."
+words.COMPARED_VALUES = "Each lag in this comparison is the median over the runs. The table of a \z
+  scenario pools all copies instead, so its values can differ."
 
 --- Returns "2 of 5 limits exceeded", or nil if there are no limits.
 ---@param report lag.Report

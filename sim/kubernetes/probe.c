@@ -108,8 +108,8 @@ static bool node_passes_probe(struct sim_pod *node, enum sim_probe_test test)
 {
     if (test == SIM_PROBE_CAUGHT_UP && sim_pod_release(node) != RP_RELEASE_CURRENT) {
         sim_world_warn(sim_pod_world(node),
-                       "A probe uses /readyz, which waits for catch-up. Arc has only /ready, which "
-                       "does not: set path = \"/ready\" to simulate it.");
+                       "The simulated probes wait for catch-up, but Arc's probes do not. To "
+                       "simulate Arc, set path = \"/ready\" in place of the default, /readyz.");
     }
     switch (test) {
     case SIM_PROBE_SERVES: return sim_pod_state(node) == SIM_POD_UP;

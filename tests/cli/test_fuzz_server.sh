@@ -81,5 +81,5 @@ expect 0 '' "a forwarded command for phase2"
 printf X | dd of="phase2/files/$old_file" bs=1 seek=100 conv=notrunc 2>/dev/null
 run fuzz --peer "$old_peers" --release phase2 --file "$old_file" --cases 1
 expect 1 '' "a damaged copy"
-shows 'bytes that it must not give' "a damaged copy"
+shows 'wrong or forbidden data' "a damaged copy"
 finish

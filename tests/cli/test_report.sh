@@ -84,8 +84,8 @@ fi
 # ---- Comparison with --against ----
 run report a.db --against a.db --gate lag.p99=5%
 expect 0 '' "against itself"
-says '^Replication lag: 2 same$' "against itself"
-says 'before and now are medians of the runs' "the two kinds of quantiles"
+says '^Replication lag: 2 metrics unchanged$' "against itself"
+says 'is the median over the runs' "the two kinds of quantiles"
 run sweep one.lua --seeds 1..2 --db few.db
 run report few.db --against few.db --gate lag.p99=5%
 expect 0 'only missing copies can fail a gate; run at least 7' "too few seeds for a gate"
@@ -326,7 +326,7 @@ size=$(wc -m <out.txt)
 if [ "$size" -le 50000 ] || [ "$size" -gt 65536 ]; then
     fail "Markdown: $size characters"
 fi
-says '^\*\*Replication lag: [0-9]+ same\*\*$' "Markdown: the answer first"
+says '^\*\*Replication lag: [0-9,]+ metrics unchanged\*\*$' "Markdown: the answer first"
 says '^The first [0-9]+ of [0-9]+ rows\.$' "Markdown"
 says '^replisim run ' "Markdown"
 

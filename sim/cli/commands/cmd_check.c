@@ -406,9 +406,9 @@ static const struct cli_option option_rows[] = {
      .help = "average file size; default 20MiB, less for volumes below 60GiB and more for data "
              "above 1TiB"},
     {"--ingest", "RATE", .text = &given.ingest,
-     .help = "new files or bytes in the whole cluster, such as 1/5s or 30GB/day; default 12/min. A "
-             "byte rate arrives as one file every 5 s, or as more if that would exceed "
-             "--file-size. Limits: from one file in 5 min to 20 a second"},
+     .help = "write rate of the whole cluster, in files (1/5s) or in bytes (30GB/day); default "
+             "12/min. Bytes are written every 5 s, in files of at most --file-size. Limits: from "
+             "one file in 5 min to 20 a second"},
     {"--disk", "RATE", .text = &given.disk, .help = "throughput of a volume; default 125MB/s"},
     {"--network", "RATE", .text = &given.network,
      .help = "bandwidth of a pod, such as 10Gbps; default 1Gbit/s"},
@@ -422,9 +422,9 @@ static const struct cli_option option_rows[] = {
      .help = "checks only rolling-restart, pod-crash, node-drain, node-loss, partition, scale, "
              "delete-all or upgrade; repeatable, or a comma-separated list"},
     {"--seeds", "N", .take = take_seeds,
-     .help =
-         "runs each operation with N random seeds, or with a range such as 11..20; default 10. The "
-         "seed selects the affected pod (seed 1: the leader), so fewer than 6 may skip pods"},
+     .help = "runs each operation with N random seeds, or with a range such as 11..20; default 10. "
+             "In node-loss and partition, seed 1 hits the leader and later seeds hit other pods. "
+             "Use at least 6 to cover every role"},
     {"--at-most", "WHAT=LIMIT", .list = &given.limits, .take = take_limit,
      .suggestions = "incomplete= no_reader= no_leader=",
      .help = "changes a limit for each run, as in no_leader=1m; repeatable. The durations are "
@@ -483,19 +483,20 @@ const struct cli_command cli_check_command = {
         "the Services, disruption budgets and ConfigMaps. The image tag selects the Arc release. "
         "Set --data and --ingest to your production values, because the verdict depends on them.\n",
     .options = option_rows,
-    .epilogue = "Under GitHub Actions, findings also appear as annotations on the manifests.\n\n"
-                "exit codes:\n"
-                "  0  no findings, or all are in the baseline\n"
-                "  1  there are new findings\n"
-                "  2  invalid option or file, or the deployment cannot be simulated\n"
-                "  3  a simulation crashed or timed out\n"
-                "  130  interrupted\n\n"
-                "examples:\n"
-                "  helm template arc ./chart -f prod.yaml | replisim check - --data 500GiB "
-                "--ingest 12/min\n"
-                "  kubectl get sts,deploy,svc,pdb,cm -o yaml | replisim check - --out check\n"
-                "  replisim check old/ --only upgrade --to new/\n"
-                "  replisim check manifests/ --baseline known.json --junit junit.xml\n",
+    .epilogue =
+        "Under GitHub Actions, findings also appear as annotations on the manifests.\n\n"
+        "exit codes:\n"
+        "  0  no findings, or all are in the baseline\n"
+        "  1  there are new findings\n"
+        "  2  invalid option or file, or the deployment cannot be simulated\n"
+        "  3  a simulation crashed or timed out\n"
+        "  130  interrupted\n\n"
+        "examples:\n"
+        "  helm template arc ./chart -f prod.yaml | replisim check - --data 500GiB "
+        "--ingest 12/min\n"
+        "  kubectl get sts,deploy,svc,pdb,cm,netpol -o yaml | replisim check - --out check\n"
+        "  replisim check old/ --only upgrade --to new/\n"
+        "  replisim check manifests/ --baseline known.json --junit junit.xml\n",
     .take_word = take_manifest,
     .complete = cli_complete_files,
     .parse = parse_command_line,

@@ -84,9 +84,9 @@ const struct cli_command cli_conform_command = {
         "With --listen it checks how the node fetches. It joins the cluster, registers files, and "
         "gives valid and invalid answers when the node fetches them. The node must lead a cluster "
         "that holds no important files.\n\n"
-        "Arc before 26.09.2 gives every member a vote, and the suite never casts it. The suite "
-        "joins such a cluster only if --voters shows that it keeps its majority: all of 2 or 3 "
-        "voters must be up, 3 of 4, or 4 of 5.\n\n"
+        "In Arc before 26.09.2, every member is a voter, but this command never votes. So it joins "
+        "only if the nodes listed in --voters are a majority without it: all of 2 or 3 nodes must "
+        "be up, 3 of 4, or 4 of 5.\n\n"
         "  replisim conform 127.0.0.1:9101 --secret-file secret.txt --cluster arc-cluster\n"
         "  replisim conform 127.0.0.1:9101 --secret-file secret.txt --listen 127.0.0.1:0\n"
         "  replisim conform --list\n",

@@ -11,7 +11,7 @@ local VERDICTS = {
 local HEADLINES = {
   died = "The node died.",
   hang = "The node hangs.",
-  bytes = "The node gave bytes that it must not give.",
+  bytes = "The node served wrong or forbidden data.",
   differs = "The node behaves differently from the model.",
 }
 

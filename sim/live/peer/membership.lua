@@ -51,7 +51,7 @@ local function find_quorum_risk(members)
     end
   end
   if #members - #down >= majority then return nil end
-  return ("would lose its majority: with the suite it has %d voters and needs %d healthy ones, "
+  return ("would lose its majority: with this command it has %d voters and needs %d healthy ones, "
     .. "but has %d%s"):format(#members + 1, majority, #members - #down, table.concat(down))
 end
 
@@ -61,7 +61,7 @@ local function find_risk(members)
   if gets_vote == false or gets_vote == nil and options.has_no_vote then return nil end
   if #options.members > 1 then return find_quorum_risk(members) end
   return ([[
-could lose its majority: %s %s the suite a vote, which it never casts. One of these is needed:
+could lose its majority: %s %s this command a vote, but it never votes. One of these is needed:
   - at least 2 healthy voters, and --voters with the addresses of all voters
   - Arc 26.09.2 or later, where only writers vote, and --release arc-26.09%s]]):format(options.peer,
     gets_vote and "is an Arc before 26.09.2, and would give" or "may give",
