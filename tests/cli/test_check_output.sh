@@ -120,7 +120,8 @@ file=$(printf '%s\033[2J\n::error::\377.yaml' "$odd")
 sed 's/^      terminationGracePeriodSeconds.*/&\n      "<i>@you ##[error]": 1/' db.yaml >"$file"
 GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=summary.md check "$file" --out "$odd" --junit junit.xml
 expect 1 '^::error file=<b>@me .* 100%25%2C a%3Ab.*,line=[0-9]+,title=replisim check%3A delete-all/stuck/db::' "$title"
-[ "$(wc -l <err.txt)" -eq 1 ] || fail "$title: more than one annotation: $(cat err.txt)"
+has err.txt '::warning title=replisim check::db: Kubernetes has no field spec.template.spec.<i>@you \x23#[error].'
+[ "$(wc -l <err.txt)" -eq 2 ] || fail "$title: not one error and one warning: $(cat err.txt)"
 ! grep '^ *::' out.txt || fail "$title: a line is a command of GitHub"
 for output in out.txt junit.xml summary.md "$odd/index.html" "$odd/check.json"; do
     lacks "$output" "$escape" '##['

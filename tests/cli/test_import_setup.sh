@@ -435,12 +435,27 @@ yes|ARC_CLUSTER_ADVERTISE_ADDR does not use the node|s/peers:9100/peers:8000/
 yes|RAFT_ADVERTISE_ADDR does not use the node|s/peers:9200/peers:9100/
 no|does not use the node|s/peers:9100/peers:8000/; s/^      containers:/&\n        - {name: proxy}/
 no|PodDisruptionBudget metrics selects none|1i {kind: PodDisruptionBudget, metadata: {name: metrics}, spec: {minAvailable: 2, selector: {matchLabels: {app: m}}}}
+yes|lacks .svc after the namespace|s/.peers:/.peers.db.cluster.local:/
+yes|COORDINATOR_ADDR is on loopback|s/env: \[/&{name: ARC_CLUSTER_COORDINATOR_ADDR, value: "127.0.0.1:9100"}, /
+yes|RAFT_BIND_ADDR is on loopback|s/env: \[/&{name: ARC_CLUSTER_RAFT_BIND_ADDR, value: "[::1]:9200"}, /
+yes|SERVER_HOST is on loopback|s/env: \[/&{name: ARC_SERVER_HOST, value: localhost}, /
+no|SERVER_HOST is on loopback|s/env: \[/&{name: ARC_SERVER_HOST, value: localhost}, /; s/^      containers:/&\n        - {name: proxy}/
+yes|variable X is not a string|s/env: \[/&{name: X, value: 1}, /
+yes|ConfigMap c is not a string|s/^ *image:.*/&\n          envFrom: [{configMapRef: {name: c}}]/; 1i {kind: ConfigMap, metadata: {name: c}, data: {X: true}}
+no|Secret c is not valid base64|s/^ *image:.*/&\n          envFrom: [{secretRef: {name: c}}]/; 1i {kind: Secret, metadata: {name: c}, data: {X: hunter2-}}
+no|has no field spec.template.spec.containers[server].readynessProbe|s/readinessProbe/readynessProbe/
+no|has no field spec.template.spec.readinessProbe|s/^    *readinessProbe/      readinessProbe/
+no|ordinals.start|s/^  replicas: 3/&\n  ordinals: {start: 10}/
+no|ReadOnlyMany|s/{name: store}}/{name: store}, spec: {accessModes: [ReadOnlyMany]}}/
+no|Service metrics-query selects none|s/{name: metrics}$/{name: metrics-writer}/; 1i {kind: Service, metadata: {name: metrics-query}, spec: {selector: {app: other}}}
+no|Service metrics has no targetPort|/name: metrics}, spec/s/selector/ports: [{port: 80, targetPort: 8080}], &/
 no|with OnDelete|s/^  replicas: 3/&\n  updateStrategy: {type: OnDelete}/
 no|replicas is 0|1i {kind: StatefulSet, metadata: {name: spare}, spec: {replicas: 0, template: {spec: {containers: [{image: "arc:26.09.4", env: [{name: ARC_CLUSTER_ROLE, value: compactor}]}]}}}}
 END
 
-title="addresses in the namespace of the pods"
-sed 's/name: metrics}$/name: metrics, namespace: db}/; s/.peers:/.peers.db.svc.cluster.local.:/' in.yaml >edited.yaml
+title="correct addresses and ports"
+sed 's/name: metrics}$/name: metrics, namespace: db}/; s/.peers:/.peers.db.svc.cluster.local.:/
+    /name: metrics}, spec/s/selector/ports: [{port: 80, targetPort: http}], &/' in.yaml >edited.yaml
 run import-k8s edited.yaml --out s.lua
 lacks s.lua c:warn
 

@@ -52,6 +52,10 @@ function reader.read_spec(controller)
     spec:at("progressDeadlineSeconds"):number(0, arguments)
     return
   end
+  if spec:at("ordinals.start"):number(0) > 0 then
+    controller.setup:note("warning", "the simulation ignores ordinals.start and numbers the pods "
+      .. "from 0. Make sure that the seed addresses use the real ordinals.")
+  end
   local scaled = spec:at("persistentVolumeClaimRetentionPolicy.whenScaled")
   spec:at("podManagementPolicy"):choice("OrderedReady", "Parallel", arguments)
   scaled:choice("Retain", "Delete", retention)

@@ -25,8 +25,8 @@ local function covers_port(setup, entry, direction, port)
   if value.has(entry, "protocol") and value.text(entry, "protocol") ~= "TCP" then return false end
   if type(first) == "string" then
     -- The destination pod defines the name, so in an egress rule it may mean any port.
-    local named = value.find(value.list(setup.container, "ports"), "name", first)
-    return direction == "egress" and not named or value.at(named, "containerPort") == port
+    local number = address.resolve_port(setup, first)
+    return number == port or number == 0 and direction == "egress"
   end
   return type(first) ~= "number" or first <= port and port <= (tonumber(last) or first)
 end
@@ -75,8 +75,8 @@ function network.check(controller)
       end
     end
   end
-  setup:note("warning", "only the ports of NetworkPolicy %s were checked. The simulation assumes "
-    .. "that its rules admit all pods of the cluster, the clients and DNS.",
+  setup:note("warning", "NetworkPolicy %s was checked only for the peer and Raft ports. The "
+    .. "simulation assumes that its rules admit all pods of the cluster, the clients and DNS.",
     job.join(list.map(policies, function(policy) return policy.name end)))
 end
 

@@ -27,6 +27,7 @@ local native = require "sim.import.native"
 local references = require "sim.import.manifest.references"
 local related = require "sim.import.manifest.related"
 local roles = require "sim.import.workload.roles"
+local schema = require "sim.import.manifest.schema"
 local selection = require "sim.import.workload.selection"
 local value = require "sim.import.value"
 local volume = require "sim.import.manifest.volume"
@@ -214,6 +215,7 @@ function read.cluster(controllers)
     job.note("assumed", "no pod is a writer, so writer-1 is added, without a controller (--role)")
   end
   for index, controller in ipairs(controllers) do
+    schema.check(controller)
     references.check(controller)
     assign_node_ids(controller, combined.counts)
     combined.setups[index] = controller.setup

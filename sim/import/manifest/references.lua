@@ -6,6 +6,7 @@ local json = require "sim.base.lua.json"
 local native = require "sim.import.native"
 local network = require "sim.import.manifest.network"
 local related = require "sim.import.manifest.related"
+local roles = require "sim.import.workload.roles"
 local value = require "sim.import.value"
 
 local references = {}
@@ -30,6 +31,7 @@ end
 
 local function has_similar_name(controller, document)
   return starts_with(controller.name, document.name) or starts_with(document.name, controller.name)
+    or starts_with(document.name, roles.application_name(controller.name) .. "-")
 end
 
 local function selects_any_pod(documents, selector)
@@ -39,14 +41,33 @@ local function selects_any_pod(documents, selector)
   return false
 end
 
---- A Service is meant for a workload if it has its name or its serviceName, and probably if one name extends the other.
+--- Warns about a Service of Arc's pods that leads to none of the ports on which Arc listens.
+local function check_target_ports(setup, service)
+  local entries, is_open = value.list(service.value, "spec.ports"), {}
+  is_open[address.port(setup, "ARC_SERVER_PORT", 8000)] = true
+  for _, kind in ipairs(address.PEER_PORTS) do
+    is_open[address.port(setup, kind.bound, kind.default)] = true
+  end
+  if setup.program ~= "arc" or #entries == 0 or is_open[0] or address.is_shared(setup) then
+    return
+  end
+  for _, entry in ipairs(entries) do
+    local target = value.at(entry, "targetPort") or value.at(entry, "port")
+    if is_open[address.resolve_port(setup, target)] then return end
+  end
+  setup:note("warning", "Service %s has no targetPort on which Arc is known to listen. The "
+    .. "simulation assumes that clients reach the pods.", service.name)
+end
+
+--- A Service is meant for a workload if it has its name or its serviceName, and probably if the names are similar.
 local function check_service(controller, service)
   local selector = value.map(service.value, "spec.selector")
   local equal_count, known_count = count_labels(controller.document, selector)
   local is_governing = value.text(controller.spec.value, "serviceName") == service.name
   local is_similar = has_similar_name(controller, service)
-  if equal_count == #json.keys(selector) then return end
-  if is_governing or is_similar and not selects_any_pod(controller.documents, selector) then
+  if equal_count == #json.keys(selector) then
+    if equal_count > 0 then check_target_ports(controller.setup, service) end
+  elseif is_governing or is_similar and not selects_any_pod(controller.documents, selector) then
     -- An operator may add a label, such as that of a leader, to running pods.
     local may_get_label = equal_count > 0 and equal_count == known_count
     controller.setup:problem({
@@ -99,14 +120,16 @@ local function host_mistake(controller, text)
   if value.text(controller.spec.value, "serviceName") ~= label then
     -- Any other domain may be served by a DNS server outside the cluster.
     local may_be_external = rest:find("^%.") and not contains(rest:sub(2), ".svc")
-    return "is not the pod's DNS name. A pod has one only under the serviceName of its StatefulSet",
+    return "is not the pod's DNS name, because its Service differs from the StatefulSet's "
+      .. "serviceName",
       not service and (not controller.headless_service or may_be_external)
   end
   local mistake, is_doubtful = address.namespace_mistake(controller.setup, rest)
   if mistake then return mistake, is_doubtful end
   -- Kubernetes requires a headless Service, but CoreDNS also answers for others.
   return service and value.at(service.value, "spec.clusterIP") ~= "None"
-    and "names a Service that is not headless, so the pod may have no DNS name", true
+    and "names a Service that is not headless (clusterIP: None), so the pod may have no DNS name",
+    true
 end
 
 local function check_port(setup, kind)
@@ -177,8 +200,9 @@ local function check_claim_is_used(controller)
     remedy = "Mount the claim at storage.local_path, or set that to a directory on the claim.",
     field = ("volumeMounts.%d.mountPath"):format(index),
     is_doubtful = is_mentioned or setup:may_differ(),
-  }, "the claim %s is mounted at %s, which does not contain storage.local_path, so it holds none "
-    .. "of the files.", value.shown(mount, "name"), native.printable(path))
+  }, "volume claim \"%s\" holds none of the files, because it is mounted at %s and "
+    .. "storage.local_path is outside that directory.",
+    value.shown(mount, "name"), native.printable(path))
 end
 
 ---@param controller table

@@ -87,7 +87,7 @@ local function read_headless_service(controller)
   scenario.add(controller.arguments, publishes.key, publishes.value == true)
 end
 
---- Returns the headless Service that selects the pods. The one that `serviceName` names is preferred.
+--- Returns the headless Service that selects the pods. The one that `serviceName` names always counts as that.
 local function read_services(controller, service_name)
   local setup, labels, headless = controller.setup, related.labels(controller.document), nil
   if service_name ~= "" then table.insert(setup.services, service_name) end
@@ -95,9 +95,9 @@ local function read_services(controller, service_name)
     local selector = value.map(service.value, "spec.selector")
     if #json.keys(selector) > 0 and has_labels(labels, selector) then
       table.insert(setup.services, service.name)
-      if service.value.spec.clusterIP == "None" then
-        if not headless or service.name == service_name then headless = service end
-      elseif service.value.spec.publishNotReadyAddresses == true then
+      local is_headless = service.value.spec.clusterIP == "None"
+      if service.name == service_name or is_headless and not headless then headless = service end
+      if not is_headless and service.value.spec.publishNotReadyAddresses == true then
         setup:note("warning", "Service %s publishes pods that are not ready. Its clients can get "
           .. "incomplete results that the simulation does not count.", service.name)
       end

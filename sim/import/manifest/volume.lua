@@ -33,6 +33,10 @@ local function read_claim(controller, claim)
       .. "to Nodes", controller.name)
   end
   if #modes:list() == 1 and value.string(modes.value[1]):find("^ReadWriteOnce") then modes:use() end
+  if #modes:list() == 1 and modes.value[1] == "ReadOnlyMany" then
+    controller.setup:note("warning", "the claim of the files is ReadOnlyMany, so it may be mounted "
+      .. "read-only. The simulation assumes that the node can write.")
+  end
   for _, path in ipairs { "apiVersion", "kind", "metadata.name" } do claim:at(path):use() end
   local bytes, size = claim:at("spec.resources.requests.storage"):size()
   controller.volume.bytes = bytes

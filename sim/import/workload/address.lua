@@ -28,6 +28,26 @@ function address.port(setup, variable, default)
   return math.tointeger(number) or math.maxinteger
 end
 
+--- Returns true if a setting such as "localhost" or "127.0.0.1:9100" names a loopback address.
+---@param setup import.Setup
+---@param variable string
+---@return boolean
+function address.is_loopback(setup, variable)
+  local text = setup:value(variable, "") .. ":"
+  return (text:find("^127%.") or text:find("^localhost:") or text:find("^%[?::1[%]:]")) ~= nil
+end
+
+--- Returns the number of a port, which may be given by its name in the node's container, or 0.
+---@param setup import.Setup
+---@param port any
+---@return integer
+function address.resolve_port(setup, port)
+  if type(port) == "string" then
+    port = value.at(value.find(value.list(setup.container, "ports"), "name", port), "containerPort")
+  end
+  return math.type(port) == "integer" and port or 0
+end
+
 --- Returns true if a sidecar or a process of the host may listen on the pod's address too.
 ---@param setup import.Setup
 ---@return boolean
@@ -44,13 +64,15 @@ end
 function address.namespace_mistake(setup, rest)
   local label, domain = rest:match("^%.([^.:%s]+)([^:%s]*)")
   local namespace = setup.workload.namespace
-  if not label or label == namespace or value.contains(label, Setup.UNKNOWN) then return nil end
+  if not label or value.contains(label .. domain, Setup.UNKNOWN) then return nil end
   if label == "svc" then return "lacks the namespace before .svc" end
-  if namespace ~= "" then
-    -- Any other domain may be served by a DNS server outside the cluster.
-    return "names a namespace in which the pods do not run",
-      domain ~= "" and not value.starts_with(domain .. ".", ".svc.")
-  elseif label ~= "default" then
+  -- Any other domain may be served by a DNS server outside the cluster.
+  local is_other = domain ~= "" and not value.starts_with(domain .. ".", ".svc.")
+  if value.starts_with(domain, ".cluster.local") or is_other and label == namespace then
+    return "lacks .svc after the namespace", not value.starts_with(domain, ".cluster.local")
+  elseif namespace ~= "" and label ~= namespace then
+    return "names a namespace in which the pods do not run", is_other
+  elseif namespace == "" and label ~= "default" then
     job.note_about("assumed", setup.workload.name,
       "the pods run in the namespace that their addresses name, since the manifests set none")
   end

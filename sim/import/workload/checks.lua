@@ -1,6 +1,7 @@
 -- Finds configurations that cannot be simulated, or with which Arc would not start or not form a cluster. The rules
 -- are those of Arc's cmd/arc/main.go, internal/config/config.go and internal/cluster/coordinator.go.
 local Setup = require "sim.import.workload.setup"
+local address = require "sim.import.workload.address"
 local container = require "sim.import.workload.container"
 local job = require "sim.import.job"
 local native = require "sim.import.native"
@@ -164,19 +165,40 @@ local function check_membership(setup)
   end
 end
 
+local function check_listener(setup, variable, who, is_doubtful)
+  if not address.is_loopback(setup, variable) then return end
+  setup:problem({ remedy = ("Remove %s, or use the host 0.0.0.0."):format(variable),
+    variable = variable,
+    is_doubtful = is_doubtful or address.is_shared(setup) or setup:may_differ(variable) },
+    "%s is on loopback, so %s cannot connect." .. ANYWAY, variable, who)
+end
+
+local function check_listeners(setup)
+  if setup.program == "arc" then
+    -- Arc 26.05.1 ignores server.host.
+    check_listener(setup, "ARC_SERVER_HOST", "clients and probes", setup.release ~= "arc-26.09")
+  end
+  for _, kind in ipairs(setup.is_standalone and {} or address.PEER_PORTS) do
+    check_listener(setup, kind.bound, "peers")
+  end
+end
+
 --- Refuses shared storage, and warns if the program would not start or would not join a cluster.
 ---@param setup import.Setup
 function checks.run(setup)
   refuse_shared_storage(setup)
   if setup.program == "arc" then check_arc_would_start(setup) end
   if setup:runs_replisim_node() then check_node_would_start(setup) end
+  check_listeners(setup)
   if setup.is_standalone then
     setup:problem("Set ARC_CLUSTER_ENABLED=true.",
       "clustering is off (ARC_CLUSTER_ENABLED), so each pod runs standalone and has only its own "
       .. "files. To count lost files, the pods are simulated as a cluster without replication.")
   elseif setup:is_off("ARC_CLUSTER_REPLICATION_ENABLED") then
+    local source = setup:hidden_source("ARC_CLUSTER_REPLICATION_ENABLED")
     setup:problem("Set ARC_CLUSTER_REPLICATION_ENABLED=true.",
-      "replication is off (ARC_CLUSTER_REPLICATION_ENABLED), so the pods copy no files.")
+      "replication is off (ARC_CLUSTER_REPLICATION_ENABLED), so the pods copy no files.%s",
+      source and (" If %s turns it on, add that to the input."):format(source) or "")
   end
   if setup:knows_data_directory()
     or setup:may_use_default_directory() and container.find_mount(setup, setup:data_directory())

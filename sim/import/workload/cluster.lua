@@ -89,8 +89,9 @@ local function refuse_mismatch(setups, variable, default)
     local text = setup:value(variable, setup:is_unset(variable) and default or nil)
     if text and is_clustered_arc(setup) then
       if other_text and text ~= other_text then
-        job.fail(setup.place, "%s and %s differ in %s, so they do not form one cluster; choose the "
-          .. "workloads of one with --select", other_name, setup.workload.name, variable)
+        job.fail(setup.place, "%s and %s differ in %s, so they do not form one cluster. Give both "
+          .. "the same value, or choose one cluster with --select",
+          other_name, setup.workload.name, variable)
       end
       other_name, other_text = setup.workload.name, text
     end

@@ -68,10 +68,10 @@ local sources, used_sources, kept_bytes = {}, {}, 0
 
 local BASE64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
 
---- Returns Setup.UNKNOWN for invalid base64, such as an encrypted or redacted value.
+--- Returns nil for invalid base64, such as plain text or an encrypted or redacted value.
 local function decode_base64(encoded)
   local digits = encoded:match("^[^=]*"):gsub("\n", "")
-  if digits:find("[^%w+/]") then return Setup.UNKNOWN end
+  if digits:find("[^%w+/]") then return nil end
   local bits, bit_count = 0, 0
   local decoded = digits:gsub(".", function(digit)
     bits, bit_count = bits << 6 | BASE64:find(digit, 1, true) - 1, bit_count + 6
@@ -94,7 +94,8 @@ end
 
 local function copy_entries(entries, data, is_base64)
   for key, member in pairs(data) do
-    value.put(entries, key, { text = value.scalar(member), is_base64 = is_base64 })
+    value.put(entries, key, { text = value.scalar(member), is_base64 = is_base64,
+      needs_quotes = type(member) == "number" or type(member) == "boolean" })
     kept_bytes = kept_bytes + ENTRY_BYTES + #key + #entries[key].text
   end
 end
@@ -152,7 +153,15 @@ local function source_value(setup, reference, key, is_required)
   if not reference.entries then return reference.mark .. Setup.UNKNOWN end
   local entry = reference.entries[key]
   if entry and entry.is_base64 then
-    entry.text, entry.is_base64 = decode_base64(entry.text), false
+    local decoded = decode_base64(entry.text)
+    entry.text, entry.is_base64, entry.is_invalid = decoded or Setup.UNKNOWN, false, not decoded
+  end
+  if entry and entry.is_invalid then
+    setup:note("warning", "a value in %s is not valid base64, which Kubernetes refuses. Plain "
+      .. "text belongs in stringData. The simulation assumes a valid value.", reference.name)
+  elseif entry and entry.needs_quotes then
+    setup:problem("Put the value in quotes.", "the value of %s in %s is not a string, so "
+      .. "Kubernetes refuses that object." .. Setup.ANYWAY, native.printable(key), reference.name)
   end
   if not entry and is_required and value.at(reference.spec, "optional") ~= true then
     setup:problem("Add the key, or correct the reference to it.",

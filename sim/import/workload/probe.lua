@@ -37,18 +37,9 @@ local function request_path(spec)
   return path and Setup.clean_path(path:match("^[^? \n\"';|&)]*"))
 end
 
---- Returns the number of the port that a probe's handler names, or 0.
-local function handler_port(setup, handler)
-  local port = value.at(handler, "port")
-  if type(port) == "string" then
-    port = value.at(value.find(value.list(setup.container, "ports"), "name", port), "containerPort")
-  end
-  return math.type(port) == "integer" and port or 0
-end
-
 --- Returns true if the probe may reach something other than the node: a sidecar, or another host.
 local function may_reach_other_server(setup, handler)
-  local port = handler_port(setup, handler)
+  local port = address.resolve_port(setup, value.at(handler, "port"))
   if value.has(handler, "host") then return true end
   if setup.program == "replisim" and port ~= 0
     and port == address.port(setup, CONTROL_ADDRESS, 9300) then
@@ -73,8 +64,7 @@ end
 
 --- The kubelet connects to the pod's address, so it cannot reach a node that listens on loopback, as is the default.
 local function check_control_address(setup, handler)
-  local bound = setup:value(CONTROL_ADDRESS, "")
-  if not setup:nonempty(CONTROL_ADDRESS) or bound:find("^127%.") or bound:find("^localhost:") then
+  if not setup:nonempty(CONTROL_ADDRESS) or address.is_loopback(setup, CONTROL_ADDRESS) then
     setup:problem({
       remedy = "Set ARC_CLUSTER_CONTROL_ADDR=:9300. If the command has --listen, add --config "
         .. "control_addr=:9300 after it instead.",
@@ -94,7 +84,8 @@ local function check_address(setup, name, spec)
   local is_http, is_arc = value.has(spec, "httpGet"), setup.program == "arc"
   local kind = is_http and "httpGet" or "tcpSocket"
   local handler = value.at(spec, kind)
-  local given, port = value.at(handler, "port"), handler_port(setup, handler)
+  local given = value.at(handler, "port")
+  local port = address.resolve_port(setup, given)
   local variable = is_arc and "ARC_SERVER_PORT" or CONTROL_ADDRESS
   local own_port = address.port(setup, variable, is_arc and 8000 or 0)
   local source = setup:hidden_source(variable)

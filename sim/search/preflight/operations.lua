@@ -227,6 +227,7 @@ local function inspect_manifests(model, load, operation_name)
     if workload.replicas > 0 and volume.bytes and volume.bytes < needed_bytes then
       add("no_room", "", {
         workload = workload.name, file = object.file, line = volume_line(object, volume),
+        cause = ("The size of the volume is %s."):format(format.bytes(volume.bytes)),
         sentence = ("The volumes of %s hold %s, which is too little for %s of data and new files.")
           :format(workload.name, format.bytes(volume.bytes), format.bytes(load.data_bytes)),
       })

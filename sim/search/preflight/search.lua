@@ -402,7 +402,7 @@ local function add_unfixed(state, findings, candidates)
       groups[key] = new_finding { symptom }
       groups[key].no_fix = not symptom.advice and no_fix or nil
       groups[key].cause = symptom.file
-        and { text = symptom.cause or "It is in the manifests.", file = symptom.file,
+        and { text = symptom.cause or "The manifests specify this.", file = symptom.file,
           line = symptom.line }
       findings[#findings + 1] = groups[key]
     end
