@@ -164,8 +164,8 @@ function words.wall_time(comparison)
 end
 
 --- Explains why a comparison's quantiles differ from those of a scenario's summary.
-words.COMPARED_VALUES = "Each lag in this comparison is the median over the runs. The table of a \z
-  scenario pools all copies instead, so its values can differ."
+words.COMPARED_VALUES = "The comparison computes each lag per run, and shows the median of the \z
+  runs. The summaries compute it over all copies, so their values can differ."
 
 --- Returns "2 of 5 limits exceeded", or nil if there are no limits.
 ---@param report lag.Report

@@ -427,10 +427,10 @@ static const struct cli_option option_rows[] = {
              "Use at least 6 to cover every role"},
     {"--at-most", "WHAT=LIMIT", .list = &given.limits, .take = take_limit,
      .suggestions = "incomplete= no_reader= no_leader=",
-     .help = "changes a limit for each run, as in no_leader=1m; repeatable. The durations are "
-             "incomplete (default 10s), no_reader (5s) and no_leader (10s), plus any outage that "
-             "the operation forces, such as restarting the only reader. The file counts are lost, "
-             "avoidable_loss and unregistered"},
+     .help = "changes a limit for each run, as in no_leader=1m; repeatable. WHAT is an outage: "
+             "`incomplete` (default 10s), `no_reader` (5s) or `no_leader` (10s); or a number of "
+             "files: `lost`, `avoidable_loss` or `unregistered`. Unavoidable downtime is allowed "
+             "in addition (docs/check.md)"},
     {"--baseline", "FILE", .file = &given.baseline,
      .help = "accepts the findings in an earlier check.json or --json output, so that only new "
              "ones fail"},
