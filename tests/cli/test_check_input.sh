@@ -183,7 +183,7 @@ pass|$whole; /SHARED_SECRET/d|only if Secret extra sets ARC_CLUSTER_SHARED_SECRE
 pass|$whole; /CLUSTER_ENABLED/d|only if Secret extra sets ARC_CLUSTER_ENABLED
 fail|$whole; /CLUSTER_ROLE/d|only if Secret extra sets ARC_CLUSTER_ROLE
 pass|$whole; s,/app/data,/data,|outside it, in /app/data/arc, unless Secret extra sets ARC_STORAGE_LOCAL_PATH
-pass|$whole; s,/app/data,&/arc,|raft_data_dir is not on the volume
+pass|$whole; s,/app/data,&/arc,|raft_data_dir is not on the same volume
 END
 {
     cat arc.yaml

@@ -153,7 +153,7 @@ begin "storage.local_path chooses the volume"
 data=/srv env="$env $(variables ARC_STORAGE_LOCAL_PATH=/srv/files)"
 mounts='{name: data, mountPath: /app/data}' volumes='{name: data, emptyDir: {}}'
 imports
-has s.lua volumeClaimTemplates 'raft_data_dir is not on the volume of the files'
+has s.lua volumeClaimTemplates 'raft_data_dir is not on the same volume'
 
 toml='"[cluster]\nreplication_pull_workers = \"010\"\nreplication_queue_size = 7\nshared_secret = \"hunter2\"\n"'
 while IFS='|' read -r mount volume more; do
@@ -362,7 +362,7 @@ begin "what is not simulated is flagged"
 object DaemonSet edge 'spec: {template: {spec: {containers: [{image: arc}]}}}'
 data=/srv mounts='{name: nas, mountPath: /app/data}' volumes='{name: nas, nfs: {server: nas, path: /}}'
 imports
-has s.lua 'c:warn("DaemonSet edge runs nodes' 'c:warn("metrics: the volume of the files is shared'
+has s.lua 'c:warn("DaemonSet edge runs nodes' 'c:warn("metrics: the data volume is shared'
 
 # flags TITLE WARNING SED: the workload gets the warning only after the edit.
 flags()
@@ -449,8 +449,32 @@ no|ordinals.start|s/^  replicas: 3/&\n  ordinals: {start: 10}/
 no|ReadOnlyMany|s/{name: store}}/{name: store}, spec: {accessModes: [ReadOnlyMany]}}/
 no|Service metrics-query selects none|s/{name: metrics}$/{name: metrics-writer}/; 1i {kind: Service, metadata: {name: metrics-query}, spec: {selector: {app: other}}}
 no|Service metrics has no targetPort|/name: metrics}, spec/s/selector/ports: [{port: 80, targetPort: 8080}], &/
+no|Service peers is not in the input|/{name: peers}/d
+no|no volume holds the file of ARC_CLUSTER_TLS_KEY_FILE|s,env: \[,&{name: ARC_CLUSTER_TLS_ENABLED\, value: "true"}\, {name: ARC_CLUSTER_TLS_CERT_FILE\, value: /app/data/c}\, {name: ARC_CLUSTER_TLS_KEY_FILE\, value: /tls/k}\, ,
+yes|without a comma|s/env: \[/&{name: ARC_CLUSTER_SEEDS, value: "metrics-0.peers:9100 metrics-1.peers:9100"}, /
+no|Secret c is in another namespace|s/name: metrics}$/name: metrics, namespace: db}/; s/env: \[/&{name: X, valueFrom: {secretKeyRef: {name: c, key: k}}}, /; 1i {kind: Secret, metadata: {name: c, namespace: other}}
+no|no longer serves apps/v1beta2|s,^kind: StatefulSet,apiVersion: apps/v1beta2\n&,
 no|with OnDelete|s/^  replicas: 3/&\n  updateStrategy: {type: OnDelete}/
 no|replicas is 0|1i {kind: StatefulSet, metadata: {name: spare}, spec: {replicas: 0, template: {spec: {containers: [{image: "arc:26.09.4", env: [{name: ARC_CLUSTER_ROLE, value: compactor}]}]}}}}
+END
+
+# A script that all workloads share may set raft_bootstrap on one writer only.
+while IFS='|' read -r is_proven script; do
+    title=$script
+    {
+        cat in.yaml
+        echo ---
+        sed -n '/^kind: StatefulSet/,$p' in.yaml |
+            sed "s/metrics/reader/; s/\"writer\"/reader/; s/^ *image:.*/&\\n          command: [sh, -c, '$script; exec arc']/"
+    } >edited.yaml
+    run import-k8s edited.yaml --out s.lua
+    expect 0 '' "$title"
+    if [ "$is_proven" = yes ]; then has s.lua 'does not vote'; else lacks s.lua 'does not vote'; fi
+done <<'END'
+yes|export ARC_CLUSTER_RAFT_BOOTSTRAP=true
+no|if test $HOSTNAME = metrics-0; then export ARC_CLUSTER_RAFT_BOOTSTRAP=true; fi
+no|test $HOSTNAME = metrics-0 \&\& export ARC_CLUSTER_RAFT_BOOTSTRAP=true
+no|case $HOSTNAME in metrics-0) export ARC_CLUSTER_RAFT_BOOTSTRAP=true;; esac
 END
 
 title="correct addresses and ports"

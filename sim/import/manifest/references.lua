@@ -32,6 +32,7 @@ end
 local function has_similar_name(controller, document)
   return starts_with(controller.name, document.name) or starts_with(document.name, controller.name)
     or starts_with(document.name, roles.application_name(controller.name) .. "-")
+      and not roles.in_name(document.name)
 end
 
 local function selects_any_pod(documents, selector)
@@ -74,8 +75,7 @@ local function check_service(controller, service)
       remedy = "Give the Service's selector the labels of the pod template.",
       field = "spec.selector", object = service.number,
       is_doubtful = may_get_label or not (is_governing or service.name == controller.name),
-    }, "Service %s selects none of the pods, so its name does not lead to them." .. Setup.ANYWAY,
-      service.name)
+    }, "Service %s selects none of the pods, so it has no endpoints." .. Setup.ANYWAY, service.name)
   end
 end
 
@@ -126,6 +126,11 @@ local function host_mistake(controller, text)
   end
   local mistake, is_doubtful = address.namespace_mistake(controller.setup, rest)
   if mistake then return mistake, is_doubtful end
+  if not service then
+    controller.setup:note("warning", "Service %s is not in the input, and the pods have no DNS "
+      .. "names without it. The simulation assumes a headless Service without "
+      .. "publishNotReadyAddresses.", value.shown(controller.spec.value, "serviceName"))
+  end
   -- Kubernetes requires a headless Service, but CoreDNS also answers for others.
   return service and value.at(service.value, "spec.clusterIP") ~= "None"
     and "names a Service that is not headless (clusterIP: None), so the pod may have no DNS name",

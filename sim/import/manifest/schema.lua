@@ -40,6 +40,12 @@ end
 ---@param controller table
 function schema.check(controller)
   local setup = controller.setup
+  for _, document in ipairs { controller.document, table.unpack(controller.budgets) } do
+    local version = value.shown(document.value, "apiVersion")
+    if version:find("/v1beta%d$") then
+      setup:note("warning", "Kubernetes no longer serves %s for a %s.", version, document.kind)
+    end
+  end
   check_fields(setup, controller.spec, FIELDS[controller.kind])
   check_fields(setup, controller.pod_spec, FIELDS.pod)
   check_fields(setup, controller.container, FIELDS.container)

@@ -34,7 +34,7 @@ local function read_claim(controller, claim)
   end
   if #modes:list() == 1 and value.string(modes.value[1]):find("^ReadWriteOnce") then modes:use() end
   if #modes:list() == 1 and modes.value[1] == "ReadOnlyMany" then
-    controller.setup:note("warning", "the claim of the files is ReadOnlyMany, so it may be mounted "
+    controller.setup:note("warning", "the data volume is ReadOnlyMany, so it may be mounted "
       .. "read-only. The simulation assumes that the node can write.")
   end
   for _, path in ipairs { "apiVersion", "kind", "metadata.name" } do claim:at(path):use() end
@@ -99,7 +99,7 @@ local function read_pod_volume(controller, index)
     entry:refuse("holds the files, and is shared between pods or of a type that is not simulated. "
       .. "Replication needs a volume for each pod, such as one of volumeClaimTemplates")
   else
-    job.note("severe", "%s: the volume of the files is shared or of a type that is not simulated. "
+    job.note("severe", "%s: the data volume is shared or of a type that is not simulated. "
       .. "Each pod gets an emptyDir instead, which may lose files that the volume keeps.",
       controller.name)
   end

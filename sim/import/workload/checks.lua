@@ -55,12 +55,19 @@ local function check_arc_values(setup)
   end
 end
 
+--- A command with a condition may assign the variable in only some of the pods.
+local function is_always_on(setup, variable)
+  return setup:is_on(variable) and not (setup.settings[variable].is_in_command
+    and value.contains(setup.command, "if ", "case ", "&&", "||"))
+end
+
 local function check_arc_role(setup)
   local role = setup:value("ARC_CLUSTER_ROLE", "standalone")
   if setup.role == "writer" and role ~= "writer" and role ~= "standalone" then
     setup:problem("Set cluster.role to one of these, in lower case.", WOULD_EXIT
       .. ", because cluster.role is not writer, reader, compactor or standalone." .. ANYWAY)
-  elseif setup.role and setup.role ~= "writer" and setup:is_on("ARC_CLUSTER_RAFT_BOOTSTRAP") then
+  elseif setup.role and setup.role ~= "writer"
+    and is_always_on(setup, "ARC_CLUSTER_RAFT_BOOTSTRAP") then
     setup:problem("Set raft_bootstrap only for a writer.",
       WOULD_EXIT .. ", because raft_bootstrap is set for a role that does not vote." .. ANYWAY)
   end
@@ -73,6 +80,10 @@ local function check_arc_would_start(setup)
     if is_on and setup:lacks(needed) then
       setup:problem("Set " .. needed .. ".",
         "%s without %s: %s is on, and %s is missing." .. ANYWAY, effect, what, flag, needed)
+    elseif is_on and needed:find("_FILE$") and setup:value(needed)
+      and not container.find_mount(setup, setup:absolute_path(setup:value(needed))) then
+      setup:note("warning", "no volume holds the file of %s. The simulation assumes that the image "
+        .. "contains it.", needed)
     end
   end
   check_arc_values(setup)
@@ -119,20 +130,20 @@ local function check_volumes(setup)
     setup:problem({ remedy = "Remove readOnly from the volumeMount.",
       field = ("volumeMounts.%d.readOnly"):format(index),
       variable = not path and "ARC_STORAGE_LOCAL_PATH" or nil },
-      "the volume of the files is mounted read-only, so the node cannot store any." .. ANYWAY)
+      "the data volume is mounted read-only, so the node cannot store any." .. ANYWAY)
   end
   if value.has_key(mount, "subPathExpr") then
-    setup:note("warning", "the volume of the files has a subPathExpr. The simulation assumes that "
+    setup:note("warning", "the data volume has a subPathExpr. The simulation assumes that "
       .. "a new pod gets the same directory.")
   end
   if volume_name ~= "" and is_mounted_by_init_container(setup, volume_name) then
-    setup:note("warning", "an init container mounts the volume of the files. The simulation "
+    setup:note("warning", "an init container mounts the data volume. The simulation "
       .. "assumes that it deletes nothing.")
   end
   if not setup.is_standalone
     and value.text(container.find_mount(setup, raft_path), "name") ~= volume_name then
-    setup:note("warning", "cluster.raft_data_dir is not on the volume of the files. The simulation "
-      .. "keeps or loses both together.")
+    setup:note("warning", "cluster.raft_data_dir is not on the same volume as storage.local_path. "
+      .. "The simulation puts both on one volume.")
   end
 end
 

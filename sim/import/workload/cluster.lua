@@ -154,10 +154,11 @@ end
 
 local function report_seed(mistake, is_doubtful)
   if not mistake then return end
-  local text = ("ARC_CLUSTER_SEEDS %s, so a pod that restarts cannot join through that address.")
+  local text = ("ARC_CLUSTER_SEEDS %s, so a restarted pod may be unable to join.")
     :format(mistake) .. Setup.ANYWAY
   table.insert(job.problems, { text = text, remedy = "Write each seed address as "
-    .. "POD.SERVICE:PORT, with the StatefulSet's serviceName and the port of coordinator_addr." })
+    .. "POD.SERVICE:PORT, with the StatefulSet's serviceName and the port of coordinator_addr. "
+    .. "Separate them with commas." })
   job.note(is_doubtful and "warning" or "severe", "%s", text)
 end
 
@@ -166,6 +167,7 @@ local function choose_seeds(setups, seeds)
   local by_label, may_be_default = {}, false
   for seed in seeds:gmatch("[^, \t\n][^,]*") do
     local label = first_label(seed)
+    report_seed(seed:find("%S%s+%S") and "has two addresses without a comma between them")
     by_label[label] = by_label[label] or {}
     table.insert(by_label[label], seed)
   end

@@ -142,13 +142,16 @@ local function resolve_reference(setup, holder, config_map_key, secret_key)
   local entries = by_namespace[namespace]
     or by_namespace[namespace ~= "" and "" or json.keys(by_namespace)[1]]
   used_sources[name] = true
-  if not entries then
+  if not entries and sources[name] then
+    setup:note("warning", "%s is in another namespace. The pods start only if their own namespace "
+      .. "has it too.", name)
+  elseif not entries then
     setup:note("assumed", "the pods start, although %s is not in the input", name)
   end
   return { spec = spec, name = name, entries = entries, mark = is_secret and Setup.SECRET or "" }
 end
 
---- Returns nil if the input has the ConfigMap or Secret but that lacks the key.
+--- Returns nil if the input has the ConfigMap or Secret but that lacks an optional key.
 local function source_value(setup, reference, key, is_required)
   if not reference.entries then return reference.mark .. Setup.UNKNOWN end
   local entry = reference.entries[key]
@@ -166,6 +169,7 @@ local function source_value(setup, reference, key, is_required)
   if not entry and is_required and value.at(reference.spec, "optional") ~= true then
     setup:problem("Add the key, or correct the reference to it.",
       "the pods would not start, because %s has no key %s.", reference.name, native.printable(key))
+    return reference.mark .. Setup.UNKNOWN
   end
   return entry and reference.mark .. entry.text
 end

@@ -142,7 +142,7 @@ local function simulated_arc_path(setup, name, spec, path)
   end
   local meant = name == "readinessProbe" and "/ready" or "/health"
   setup:problem(("Let the %s request %s with httpGet."):format(name, meant), "the %s would always "
-    .. "fail, because Arc does not serve what it requests. It is simulated as %s.", name, meant)
+    .. "fail, because Arc has no such HTTP route. It is simulated as %s.", name, meant)
   return meant
 end
 
