@@ -473,7 +473,8 @@ row(1, "liveness-probe", "cannot_start stuck no_reader no_leader", health_probe(
 row(1, "startup-probe", "cannot_start stuck no_reader no_leader", health_probe("startupProbe"))
 row(1, "probe-address", "cannot_start", probe_address)
 row(1, "volume-mount", "cannot_start " .. ANY, volume_mount)
-row(1, "published-addresses", "unregistered stuck no_reader no_leader", publish_addresses)
+row(1, "published-addresses", "unregistered stuck incomplete no_reader no_leader",
+  publish_addresses)
 row(1, "update-strategy", ANY, update_strategy)
 row(2, "disruption-budget", "lost stuck no_reader no_leader", budget)
 row(2, "raft-bootstrap", "cannot_start " .. ANY, function(site)
