@@ -14,6 +14,7 @@ if [ "${1:-}" = --inside ]; then
     export HOME=/tmp PATH=/usr/sbin:/usr/bin:/sbin:/bin DEBIAN_FRONTEND=noninteractive
     mount -t proc proc /proc
     mount -t tmpfs tmpfs /dev/shm
+    mount -t devpts -o newinstance devpts /dev/pts
     if [ "$2" = source ]; then
         mkdir /replisim && cd /replisim
         tar -xf /packages/source.tar
