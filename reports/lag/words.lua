@@ -163,9 +163,8 @@ function words.wall_time(comparison)
     words.seconds(comparison.wall_now_s), words.seconds(comparison.wall_before_s))
 end
 
---- Explains why a comparison's quantiles differ from those of a scenario's summary.
-words.COMPARED_VALUES = "The comparison computes each lag per run, and shows the median of the \z
-  runs. The summaries compute it over all copies, so their values can differ."
+--- A comparison's quantiles differ from those of a scenario's summary, which are over all copies.
+words.COMPARED_VALUES = "Each lag in this table is the median of the runs."
 
 --- Returns "2 of 5 limits exceeded", or nil if there are no limits.
 ---@param report lag.Report

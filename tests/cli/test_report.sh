@@ -85,7 +85,7 @@ fi
 run report a.db --against a.db --gate lag.p99=5%
 expect 0 '' "against itself"
 says '^Replication lag: 2 metrics unchanged$' "against itself"
-says 'shows the median of the runs' "the two kinds of quantiles"
+says 'is the median of the runs' "the two kinds of quantiles"
 run sweep one.lua --seeds 1..2 --db few.db
 run report few.db --against few.db --gate lag.p99=5%
 expect 0 'only missing copies can fail a gate; run at least 7' "too few seeds for a gate"

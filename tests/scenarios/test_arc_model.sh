@@ -30,7 +30,7 @@ return { name = "probe", params = { path = "/readyz" }, closing = "short", run =
 end }
 END
 run run probe.lua --set release=arc
-grep -q '^ *warning .*Arc has only /ready' out.txt || fail "no warning of /readyz"
+grep -q '^ *warning .*but Arc.s probes do not' out.txt || fail "no warning of /readyz"
 run run probe.lua --set release=arc --set path=/ready
 ! grep -q '^ *warning' out.txt || fail "a warning of /ready"
 run run probe.lua --set cluster.voters=3
