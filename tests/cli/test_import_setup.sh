@@ -419,8 +419,8 @@ no|may fail|s/port: http/port: 8080/; s/^      containers:/&\n        - {name: p
 yes|serves only HTTP,|s/port: http/&, scheme: HTTPS/
 yes|serves only HTTPS|s/env: \[/&{name: ARC_SERVER_TLS_ENABLED, value: "true"}, /
 yes|refuses the StatefulSet|s/{labels: {app: metrics/&2/
-yes|Service metrics selects none|/name: metrics}, spec/s/app: metrics/app: metrix/
-no|Service metrics selects none|/name: metrics}, spec/s/app: metrics/&, role: leader/
+yes|Service metrics does not select|/name: metrics}, spec/s/app: metrics/app: metrix/
+no|Service metrics does not select|/name: metrics}, spec/s/app: metrics/&, role: leader/
 yes|names no volume|s/name: store, mountPath/name: stor, mountPath/
 yes|storage.local_path (/srv/files)|s,env: \[,&{name: ARC_STORAGE_LOCAL_PATH\, value: /srv/files}\, ,
 no|holds none of the files|s,/app/data,/wal,; s,env: \[,&{name: ARC_WAL_DIRECTORY\, value: /wal}\, ,
@@ -447,13 +447,15 @@ no|has no field spec.template.spec.containers[server].readynessProbe|s/readiness
 no|has no field spec.template.spec.readinessProbe|s/^    *readinessProbe/      readinessProbe/
 no|ordinals.start|s/^  replicas: 3/&\n  ordinals: {start: 10}/
 no|ReadOnlyMany|s/{name: store}}/{name: store}, spec: {accessModes: [ReadOnlyMany]}}/
-no|Service metrics-query selects none|s/{name: metrics}$/{name: metrics-writer}/; 1i {kind: Service, metadata: {name: metrics-query}, spec: {selector: {app: other}}}
+no|Service metrics-query does not select|s/{name: metrics}$/{name: metrics-writer}/; 1i {kind: Service, metadata: {name: metrics-query}, spec: {selector: {app: other}}}
 no|Service metrics has no targetPort|/name: metrics}, spec/s/selector/ports: [{port: 80, targetPort: 8080}], &/
 no|Service peers is not in the input|/{name: peers}/d
 no|no volume holds the file of ARC_CLUSTER_TLS_KEY_FILE|s,env: \[,&{name: ARC_CLUSTER_TLS_ENABLED\, value: "true"}\, {name: ARC_CLUSTER_TLS_CERT_FILE\, value: /app/data/c}\, {name: ARC_CLUSTER_TLS_KEY_FILE\, value: /tls/k}\, ,
 yes|without a comma|s/env: \[/&{name: ARC_CLUSTER_SEEDS, value: "metrics-0.peers:9100 metrics-1.peers:9100"}, /
 no|Secret c is in another namespace|s/name: metrics}$/name: metrics, namespace: db}/; s/env: \[/&{name: X, valueFrom: {secretKeyRef: {name: c, key: k}}}, /; 1i {kind: Secret, metadata: {name: c, namespace: other}}
 no|no longer serves apps/v1beta2|s,^kind: StatefulSet,apiVersion: apps/v1beta2\n&,
+no|cannot form a new cluster|s/env: \[/&{name: ARC_CLUSTER_RAFT_BOOTSTRAP, value: "false"}, /
+no|is not cluster.local|s/.peers:/.peers.default.svc.cluster.locl:/
 no|with OnDelete|s/^  replicas: 3/&\n  updateStrategy: {type: OnDelete}/
 no|replicas is 0|1i {kind: StatefulSet, metadata: {name: spare}, spec: {replicas: 0, template: {spec: {containers: [{image: "arc:26.09.4", env: [{name: ARC_CLUSTER_ROLE, value: compactor}]}]}}}}
 END

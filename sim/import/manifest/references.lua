@@ -75,7 +75,8 @@ local function check_service(controller, service)
       remedy = "Give the Service's selector the labels of the pod template.",
       field = "spec.selector", object = service.number,
       is_doubtful = may_get_label or not (is_governing or service.name == controller.name),
-    }, "Service %s selects none of the pods, so it has no endpoints." .. Setup.ANYWAY, service.name)
+    }, "Service %s does not select these pods, so nothing reaches them through it." .. Setup.ANYWAY,
+      service.name)
   end
 end
 

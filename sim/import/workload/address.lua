@@ -76,6 +76,10 @@ function address.namespace_mistake(setup, rest)
     job.note_about("assumed", setup.workload.name,
       "the pods run in the namespace that their addresses name, since the manifests set none")
   end
+  if not is_other and #domain > #".svc." and not domain:find("^%.svc%.cluster%.local%.?$") then
+    job.note_about("warning", setup.workload.name, "the DNS domain in an address is not "
+      .. "cluster.local. The simulation assumes that it is the domain of your cluster.")
+  end
 end
 
 return address

@@ -130,7 +130,7 @@ local function check_volumes(setup)
     setup:problem({ remedy = "Remove readOnly from the volumeMount.",
       field = ("volumeMounts.%d.readOnly"):format(index),
       variable = not path and "ARC_STORAGE_LOCAL_PATH" or nil },
-      "the data volume is mounted read-only, so the node cannot store any." .. ANYWAY)
+      "the data volume is mounted read-only, so the node cannot store files." .. ANYWAY)
   end
   if value.has_key(mount, "subPathExpr") then
     setup:note("warning", "the data volume has a subPathExpr. The simulation assumes that "
@@ -209,7 +209,7 @@ function checks.run(setup)
     local source = setup:hidden_source("ARC_CLUSTER_REPLICATION_ENABLED")
     setup:problem("Set ARC_CLUSTER_REPLICATION_ENABLED=true.",
       "replication is off (ARC_CLUSTER_REPLICATION_ENABLED), so the pods copy no files.%s",
-      source and (" If %s turns it on, add that to the input."):format(source) or "")
+      source and (" It may be enabled in %s, which is not in the input."):format(source) or "")
   end
   if setup:knows_data_directory()
     or setup:may_use_default_directory() and container.find_mount(setup, setup:data_directory())

@@ -251,6 +251,9 @@ local function add_bootstrap_key(self)
     ids = { founder.id }
     job.note("assumed", "the manifests do not set %s. The simulation sets it on %s at every start",
       variable, founder.name)
+  elseif #list.map(self.setups, is_clustered_arc) > 0 then
+    job.note("warning", "No pod sets %s, so these manifests cannot form a new cluster. The "
+      .. "simulation assumes that the cluster already exists.", variable)
   end
   if has_replaceable then
     job.note("warning", "Every new pod of a Deployment has raft_bootstrap, and may form a cluster "
