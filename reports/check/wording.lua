@@ -199,18 +199,20 @@ function wording.footnotes(check)
       rows[#rows + 1] = { "reproduce", { operation.reproduce }, is_command = true }
     end
     for _, symptom in ipairs(operation.symptoms) do
-      -- An outage needs a note only where "ok" in the table seems to contradict the limits.
-      local is_notable = not symptom.seconds
-        or operation.verdict == "pass" and symptom.seconds > (limits[symptom.kind] or 0)
+      -- An outage needs a note only where the table seems to contradict the limits.
+      local is_notable = not symptom.seconds or symptom.seconds > (limits[symptom.kind] or 0)
       if is_notable and not symptom.is_failure then tolerated[#tolerated + 1] = symptom.sentence end
     end
     for _, id in ipairs(operation.resolved or {}) do resolved[#resolved + 1] = id end
   end
   rows[#rows + 1] = { "skipped", skipped }
   rows[#rows + 1] = { "tolerated", tolerated }
+  -- A new failure can hide old ones, and its check.json would accept it.
+  local advice = check.verdict == "pass"
+    and "are gone. To be told if they return, replace the baseline with the new check.json."
+    or "did not appear. Keep the baseline until the check passes."
   rows[#rows + 1] = { "resolved", { resolved[1]
-    and table.concat(resolved, ", ") .. ". These findings of the baseline are gone. Replace the \z
-      baseline with the new check.json, or they can return unnoticed." } }
+    and table.concat(resolved, ", ") .. ". These findings of the baseline " .. advice } }
   return rows
 end
 

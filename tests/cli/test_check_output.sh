@@ -154,7 +154,10 @@ for change in 's#/stuck/db#/no_leader/db#' 's#/stuck/db#/stuck/other#' 's#delete
     expect 1 '' "$title with $change"
 done
 check sound.yaml --baseline known.json
-has out.txt 'resolved   delete-all/stuck/db.'
+has out.txt 'resolved   delete-all/stuck/db.' 'are gone'
+sed 's#/stuck/db#/no_leader/db#' known.json >other.json
+check db.yaml --baseline other.json --no-fixes
+has out.txt 'resolved   delete-all/no_leader/db.' 'did not appear'
 for damaged in '' '{"version": 1, "find' '[]' '{"version": 1}' '{"version": 2, "findings": []}' \
     '{"version": 1, "findings": [null]}' '{"version": 1, "findings": [{"symptoms": [7]}]}'; do
     echo "$damaged" >damaged.json
