@@ -135,7 +135,7 @@ function tables.changes(report)
     left("verdict", verdict_cell),
     right("before", function(change) return words.value(change.before[1], change.gate.unit) end),
     right("now", function(change) return words.value(change.now[1], change.gate.unit) end),
-    right(is_unpaired and "change" or "change by seed", words.change),
+    right("change", words.change),
     right("limit", member("gate", words.gate)),
     right(is_unpaired and "seeds" or "pairs", member("pairs", words.count)),
   })

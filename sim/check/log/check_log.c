@@ -87,7 +87,8 @@ static void check_candidate(struct check_pod *pod, struct vote *candidate, uint6
     if (candidate->unheard_count == UNHEARD_MAX) {
         check_violate(
             pod, SIM_PROP_NO_VAIN_ELECTION, "vote/unheard",
-            "the node starts an election in term %llu, although its last %u reached no peer",
+            "the node starts an election in term %llu, although its last %u elections reached "
+            "no peer",
             (unsigned long long)term, UNHEARD_MAX);
     }
 }

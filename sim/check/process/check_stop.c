@@ -44,7 +44,7 @@ static void on_publish_begin(struct check_pod *pod, const struct rp_observation 
         record->is_past_cancelling = is_uninterruptible(pod);
     }
     if (pod->process.is_stopping) {
-        violate(pod, "stop/publish", "a rename into place is requested", seen->path);
+        violate(pod, "stop/publish", "a rename is requested", seen->path);
     }
 }
 

@@ -93,7 +93,8 @@ local function learn()
   for attempt = 1, math.maxinteger do
     if read_clock() then break end
     if attempt == 5 then
-      return explain_failure("the node does not answer a heartbeat promptly with its id and time")
+      return explain_failure(("the node does not answer a heartbeat of release %s in time")
+        :format(native.release))
     end
   end
   local path, ack = options.file.path, node:ask(CONTROL)
