@@ -182,7 +182,7 @@ pass|${add}CLUSTER_ADVERTISE_ADDR, $from}/|ARC_CLUSTER_ADVERTISE_ADDR is not che
 pass|$whole; /SHARED_SECRET/d|only if Secret extra sets ARC_CLUSTER_SHARED_SECRET, ARC_LICENSE_KEY.
 pass|$whole; /CLUSTER_ENABLED/d|only if Secret extra sets ARC_CLUSTER_ENABLED
 fail|$whole; /CLUSTER_ROLE/d|only if Secret extra sets ARC_CLUSTER_ROLE
-pass|$whole; s,/app/data,/data,|outside it, in /app/data/arc, unless Secret extra sets ARC_STORAGE_LOCAL_PATH
+pass|$whole; s,/app/data,/data,|Secret extra sets ARC_STORAGE_LOCAL_PATH to a directory on the data volume. Otherwise Arc writes to /app/data/arc
 pass|$whole; s,/app/data,&/arc,|raft_data_dir is not on the same volume
 END
 {
@@ -191,7 +191,10 @@ END
     sed -n '/StatefulSet/,$p' arc.yaml | sed 's/store/cache/; s/writer/reader/; s/name: keys/name: extra/'
 } >edited.yaml
 quick edited.yaml --data 10MB
-has out.txt 'store and cache form one cluster only if they agree in ARC_CLUSTER_SHARED_SECRET'
+has out.txt 'store and cache read ARC_CLUSTER_SHARED_SECRET from different sources'
+sed '/name: cache/,$s/key: secret/key: other/; s/{name: keys, key/{name: extra, key/' edited.yaml >keys.yaml
+quick keys.yaml --data 10MB
+has out.txt 'store and cache read ARC_CLUSTER_SHARED_SECRET from different sources'
 
 # ---- --config: a file ranks below the variables, and a key above them; both become part of the scenario ----
 

@@ -287,7 +287,7 @@ begin "seeds are unset, and a shell command sets raft_bootstrap"
 container='args: ["[ $HOSTNAME != metrics-0 ] || export ARC_CLUSTER_RAFT_BOOTSTRAP=true; exec ./arc"]'
 imports
 has s.lua 'seeds = { "writer-1", "writer-2", "writer-3" }' 'bootstrap = { "writer-1" }'
-has err.txt 'all writers are the seeds' 'do not set ARC_CLUSTER_RAFT_BOOTSTRAP. The simulation sets it on metrics-0'
+has err.txt 'all writers are the seeds' 'start script sets ARC_CLUSTER_RAFT_BOOTSTRAP on metrics-0'
 
 begin "seeds and raft_bootstrap are set"
 # shellcheck disable=SC2016
@@ -448,7 +448,7 @@ no|has no field spec.template.spec.readinessProbe|s/^    *readinessProbe/      r
 no|ordinals.start|s/^  replicas: 3/&\n  ordinals: {start: 10}/
 no|ReadOnlyMany|s/{name: store}}/{name: store}, spec: {accessModes: [ReadOnlyMany]}}/
 no|Service metrics-query does not select|s/{name: metrics}$/{name: metrics-writer}/; 1i {kind: Service, metadata: {name: metrics-query}, spec: {selector: {app: other}}}
-no|Service metrics has no targetPort|/name: metrics}, spec/s/selector/ports: [{port: 80, targetPort: 8080}], &/
+no|Service metrics targets port 8080|/name: metrics}, spec/s/selector/ports: [{port: 80, targetPort: 8080}], &/
 no|Service peers is not in the input|/{name: peers}/d
 no|no volume holds the file of ARC_CLUSTER_TLS_KEY_FILE|s,env: \[,&{name: ARC_CLUSTER_TLS_ENABLED\, value: "true"}\, {name: ARC_CLUSTER_TLS_CERT_FILE\, value: /app/data/c}\, {name: ARC_CLUSTER_TLS_KEY_FILE\, value: /tls/k}\, ,
 yes|without a comma|s/env: \[/&{name: ARC_CLUSTER_SEEDS, value: "metrics-0.peers:9100 metrics-1.peers:9100"}, /
@@ -456,6 +456,8 @@ no|Secret c is in another namespace|s/name: metrics}$/name: metrics, namespace: 
 no|no longer serves apps/v1beta2|s,^kind: StatefulSet,apiVersion: apps/v1beta2\n&,
 no|cannot form a new cluster|s/env: \[/&{name: ARC_CLUSTER_RAFT_BOOTSTRAP, value: "false"}, /
 no|is not cluster.local|s/.peers:/.peers.default.svc.cluster.locl:/
+no|Raft address is an IP address|s/$(POD).peers:92/$(IP):92/; s/env: \[/&{name: IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}, /
+no|because of Service arc-server|1i {kind: Service, metadata: {name: arc-server}, spec: {selector: {app: metrics}}}
 no|with OnDelete|s/^  replicas: 3/&\n  updateStrategy: {type: OnDelete}/
 no|replicas is 0|1i {kind: StatefulSet, metadata: {name: spare}, spec: {replicas: 0, template: {spec: {containers: [{image: "arc:26.09.4", env: [{name: ARC_CLUSTER_ROLE, value: compactor}]}]}}}}
 END

@@ -49,15 +49,17 @@ local function check_target_ports(setup, service)
   for _, kind in ipairs(address.PEER_PORTS) do
     is_open[address.port(setup, kind.bound, kind.default)] = true
   end
-  if setup.program ~= "arc" or #entries == 0 or is_open[0] or address.is_shared(setup) then
+  if setup.program ~= "arc" or #entries == 0 or is_open[0] or address.is_shared(setup)
+    or setup:hidden_source("ARC_SERVER_PORT") then
     return
   end
+  local target
   for _, entry in ipairs(entries) do
-    local target = value.at(entry, "targetPort") or value.at(entry, "port")
+    target = value.at(entry, "targetPort") or value.at(entry, "port")
     if is_open[address.resolve_port(setup, target)] then return end
   end
-  setup:note("warning", "Service %s has no targetPort on which Arc is known to listen. The "
-    .. "simulation assumes that clients reach the pods.", service.name)
+  setup:note("warning", "Service %s targets port %s, on which Arc does not listen." .. Setup.ANYWAY,
+    service.name, native.printable(value.scalar(target)))
 end
 
 --- A Service is meant for a workload if it has its name or its serviceName, and probably if the names are similar.
@@ -77,6 +79,17 @@ local function check_service(controller, service)
       is_doubtful = may_get_label or not (is_governing or service.name == controller.name),
     }, "Service %s does not select these pods, so nothing reaches them through it." .. Setup.ANYWAY,
       service.name)
+  end
+end
+
+--- The kubelet sets NAME_PORT=tcp://... for each Service with a cluster IP, unless the container sets that variable.
+local function check_service_links(controller)
+  local setup, service = controller.setup, related.find(controller, "Service", "arc-server")[1]
+  if service and value.at(service.value, "spec.clusterIP") ~= "None" and setup.program == "arc"
+    and value.at(setup.pod, "spec.enableServiceLinks") ~= false
+    and not setup.variables.ARC_SERVER_PORT then
+    setup:note("warning", "Kubernetes sets ARC_SERVER_PORT to a URL because of Service arc-server, "
+      .. "and Arc reads that as its HTTP port. Set enableServiceLinks: false.")
   end
 end
 
@@ -231,6 +244,7 @@ function references.check(controller)
     check_addresses(controller)
     network.check(controller)
   end
+  check_service_links(controller)
   check_mount_names(controller, "initContainers")
   check_mount_names(controller, "containers")
   check_claim_is_used(controller)

@@ -117,9 +117,9 @@ function volume.read(controller)
   local _, claim_index, volume_index
   if mount and setup:may_use_default_directory()
     and mount ~= container.find_mount(setup, setup:data_directory()) then
-    setup:note("warning", "the simulation keeps the files on the volume %s. Arc stores them "
-      .. "outside it, in %s, unless %s sets ARC_STORAGE_LOCAL_PATH.", value.shown(mount, "name"),
-      native.printable(setup:data_directory()), setup.unread_source)
+    setup:note("warning", "the simulation assumes that %s sets ARC_STORAGE_LOCAL_PATH to a "
+      .. "directory on the data volume. Otherwise Arc writes to %s, which is not on that volume.",
+      setup.unread_source, native.printable(setup:data_directory()))
   end
   if mount then
     _, claim_index = value.find(claims, "metadata.name", value.text(mount, "name"))

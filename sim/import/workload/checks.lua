@@ -169,6 +169,13 @@ local function check_membership(setup)
     setup:note("warning", "ARC_CLUSTER_RAFT_ADVERTISE_ADDR is unset, so Arc advertises a Raft "
       .. "address without a host, which the leader cannot reach." .. ANYWAY)
   end
+  local raft_address = setup:nonempty("ARC_CLUSTER_RAFT_ADVERTISE_ADDR")
+  if raft_address and raft_address.text:find("^%[?" .. Setup.UNKNOWN .. "%]?:")
+    and not setup.absent_sources[raft_address.variable]
+    and (setup.role == "writer" or setup.release == "arc") then
+    setup:note("warning", "the Raft address is an IP address. If a majority of the voters get new "
+      .. "addresses at once, Arc does not recover, but the simulation does. Advertise DNS names.")
+  end
   if not setup:nonempty("ARC_LICENSE_FILE_PATH") and setup:lacks("ARC_LICENSE_KEY") then
     setup:note("warning", "neither ARC_LICENSE_KEY nor ARC_LICENSE_FILE_PATH is set. Without a "
       .. "license Arc forms no cluster, and each pod runs standalone. The simulation assumes a "

@@ -81,6 +81,14 @@ local function add_config_keys(self)
   add(self.keys, "configs", scenario.table(overrides))
 end
 
+--- Identifies the entry of an absent ConfigMap or Secret from which a variable has its value.
+local function absent_key(setup, variable)
+  local source = setup.absent_sources[variable]
+  local entry = value.find(value.list(setup.container, "env"), "name", variable)
+  return source and source .. "\n" .. value.text(entry, "valueFrom.secretKeyRef.key")
+    .. value.text(entry, "valueFrom.configMapKeyRef.key")
+end
+
 --- Refuses workloads that differ in `variable`, since their pods would reject each other. If there is no `default`,
 --- workloads without the variable are not compared. Warns if the input leaves agreement open.
 local function refuse_mismatch(setups, variable, default)
@@ -95,12 +103,12 @@ local function refuse_mismatch(setups, variable, default)
       end
       other_name, other_text = setup.workload.name, text
     end
-    local origin = is_clustered_arc(setup) and (text or setup.absent_sources[variable]
+    local origin = is_clustered_arc(setup) and (text or absent_key(setup, variable)
       or not setup:nonempty(variable) and default or setup.unread_source)
     if origin and not first_origin then first_name, first_origin = setup.workload.name, origin end
     if origin and origin ~= first_origin then
-      job.note("warning", "%s and %s form one cluster only if they agree in %s, which the input "
-        .. "does not show.", first_name, setup.workload.name, variable)
+      job.note("warning", "%s and %s read %s from different sources. Make sure that the values "
+        .. "are equal.", first_name, setup.workload.name, variable)
     end
   end
 end
@@ -249,8 +257,8 @@ local function add_bootstrap_key(self)
     job.note("simulated", "raft_bootstrap at every start: %s", job.join(ids, IDS_SHOWN_MAX))
   elseif founder then
     ids = { founder.id }
-    job.note("assumed", "the manifests do not set %s. The simulation sets it on %s at every start",
-      variable, founder.name)
+    job.note("assumed", "a start script sets %s on %s. Without that setting, Arc cannot form a new "
+      .. "cluster", variable, founder.name)
   elseif #list.map(self.setups, is_clustered_arc) > 0 then
     job.note("warning", "No pod sets %s, so these manifests cannot form a new cluster. The "
       .. "simulation assumes that the cluster already exists.", variable)
