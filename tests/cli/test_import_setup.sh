@@ -30,6 +30,11 @@ begin()
 # workload: appends a StatefulSet, made of the variables above, to in.yaml.
 workload()
 {
+    # shellcheck disable=SC2016 # for the pod's shell
+    start='args: ["case $HOSTNAME in *-0) export ARC_CLUSTER_RAFT_BOOTSTRAP=true;; esac; exec ./arc"]'
+    case $image:$container:$env in
+    *replisim* | *args:* | *:command:* | *RAFT_BOOTSTRAP*) start= ;;
+    esac
     cat >>in.yaml <<END
 ---
 kind: StatefulSet
@@ -48,6 +53,7 @@ spec:
           ports: [{name: http, containerPort: 8000}]
           env: [$base $env]
           volumeMounts: [{name: store, mountPath: $data}, $mounts]
+          $start
           $container
 END
 }
@@ -313,7 +319,7 @@ lacks s.lua c:warn
 begin "a name does not give Arc a role"
 name=metrics-reader base=$(variables ENABLED=true SHARED_SECRET=hunter2)
 imports
-has s.lua 'writers = 3, readers = 0' "default role, standalone"
+has s.lua 'writers = 3, readers = 0' "are simulated as writers"
 
 # ---- Probes ----
 
@@ -454,28 +460,31 @@ no|no volume holds the file of ARC_CLUSTER_TLS_KEY_FILE|s,env: \[,&{name: ARC_CL
 yes|without a comma|s/env: \[/&{name: ARC_CLUSTER_SEEDS, value: "metrics-0.peers:9100 metrics-1.peers:9100"}, /
 no|Secret c is in another namespace|s/name: metrics}$/name: metrics, namespace: db}/; s/env: \[/&{name: X, valueFrom: {secretKeyRef: {name: c, key: k}}}, /; 1i {kind: Secret, metadata: {name: c, namespace: other}}
 no|no longer serves apps/v1beta2|s,^kind: StatefulSet,apiVersion: apps/v1beta2\n&,
-no|cannot form a new cluster|s/env: \[/&{name: ARC_CLUSTER_RAFT_BOOTSTRAP, value: "false"}, /
+no|cannot form a new cluster|/args:/d; s/env: \[/&{name: ARC_CLUSTER_RAFT_BOOTSTRAP, value: "false"}, /
 no|is not cluster.local|s/.peers:/.peers.default.svc.cluster.locl:/
 no|Raft address is an IP address|s/$(POD).peers:92/$(IP):92/; s/env: \[/&{name: IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}, /
 no|because of Service arc-server|1i {kind: Service, metadata: {name: arc-server}, spec: {selector: {app: metrics}}}
+no|cannot form a new cluster|/args:/d
+no|shell without exec|s/^ *args:.*/          command: [sh, -c, ".\/arc | tee log"]/
 no|with OnDelete|s/^  replicas: 3/&\n  updateStrategy: {type: OnDelete}/
 no|replicas is 0|1i {kind: StatefulSet, metadata: {name: spare}, spec: {replicas: 0, template: {spec: {containers: [{image: "arc:26.09.4", env: [{name: ARC_CLUSTER_ROLE, value: compactor}]}]}}}}
 END
 
 # A script that all workloads share may set raft_bootstrap on one writer only.
-while IFS='|' read -r is_proven script; do
+while IFS='|' read -r is_proven script edit; do
     title=$script
     {
         cat in.yaml
         echo ---
         sed -n '/^kind: StatefulSet/,$p' in.yaml |
-            sed "s/metrics/reader/; s/\"writer\"/reader/; s/^ *image:.*/&\\n          command: [sh, -c, '$script; exec arc']/"
+            sed "/args:/d; $edit; s/metrics/reader/; s/\"writer\"/reader/; s/^ *image:.*/&\\n          command: [sh, -c, '$script; exec arc']/"
     } >edited.yaml
     run import-k8s edited.yaml --out s.lua
     expect 0 '' "$title"
     if [ "$is_proven" = yes ]; then has s.lua 'does not vote'; else lacks s.lua 'does not vote'; fi
 done <<'END'
 yes|export ARC_CLUSTER_RAFT_BOOTSTRAP=true
+yes|if test $HOSTNAME = metrics-0; then export ARC_CLUSTER_RAFT_BOOTSTRAP=true; fi|s/env: \[/&{name: ARC_CLUSTER_RAFT_BOOTSTRAP, value: "true"}, /
 no|if test $HOSTNAME = metrics-0; then export ARC_CLUSTER_RAFT_BOOTSTRAP=true; fi
 no|test $HOSTNAME = metrics-0 \&\& export ARC_CLUSTER_RAFT_BOOTSTRAP=true
 no|case $HOSTNAME in metrics-0) export ARC_CLUSTER_RAFT_BOOTSTRAP=true;; esac

@@ -55,19 +55,12 @@ local function check_arc_values(setup)
   end
 end
 
---- A command with a condition may assign the variable in only some of the pods.
-local function is_always_on(setup, variable)
-  return setup:is_on(variable) and not (setup.settings[variable].is_in_command
-    and value.contains(setup.command, "if ", "case ", "&&", "||"))
-end
-
 local function check_arc_role(setup)
   local role = setup:value("ARC_CLUSTER_ROLE", "standalone")
   if setup.role == "writer" and role ~= "writer" and role ~= "standalone" then
     setup:problem("Set cluster.role to one of these, in lower case.", WOULD_EXIT
       .. ", because cluster.role is not writer, reader, compactor or standalone." .. ANYWAY)
-  elseif setup.role and setup.role ~= "writer"
-    and is_always_on(setup, "ARC_CLUSTER_RAFT_BOOTSTRAP") then
+  elseif setup.role and setup.role ~= "writer" and setup:bootstraps() then
     setup:problem("Set raft_bootstrap only for a writer.",
       WOULD_EXIT .. ", because raft_bootstrap is set for a role that does not vote." .. ANYWAY)
   end
@@ -155,8 +148,8 @@ local function check_membership(setup)
   setup:lacks("ARC_CLUSTER_ENABLED")
   setup:lacks("ARC_CLUSTER_ROLE")
   if setup.role == "writer" and setup:value("ARC_CLUSTER_ROLE") ~= "writer" then
-    setup:note("warning", "ARC_CLUSTER_ROLE names no writer, reader or compactor. Arc's default "
-      .. "role, standalone, is simulated as writer (--role).")
+    setup:note("warning", "ARC_CLUSTER_ROLE is not set to writer, reader or compactor. These pods "
+      .. "are simulated as writers (--role).")
   end
   if id and not id.is_in_command and value.contains(id.text, Setup.UNKNOWN)
     and setup.workload.kind == "StatefulSet" then
@@ -208,6 +201,10 @@ function checks.run(setup)
   if setup.program == "arc" then check_arc_would_start(setup) end
   if setup:runs_replisim_node() then check_node_would_start(setup) end
   check_listeners(setup)
+  if setup.command:find("sh\n, %-%a*c\n") and not value.contains(setup.command, "exec ") then
+    setup:note("warning", "the command runs a shell without exec, so the node may never receive "
+      .. "SIGTERM. The simulation assumes that it does.")
+  end
   if setup.is_standalone then
     setup:problem("Set ARC_CLUSTER_ENABLED=true.",
       "clustering is off (ARC_CLUSTER_ENABLED), so each pod runs standalone and has only its own "

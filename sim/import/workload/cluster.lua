@@ -244,21 +244,18 @@ local function add_seeds_key(self)
 end
 
 local function add_bootstrap_key(self)
-  local variable, founder = "ARC_CLUSTER_RAFT_BOOTSTRAP", nil
+  local variable, founder, may_be_set = "ARC_CLUSTER_RAFT_BOOTSTRAP", nil, false
   local ids, has_replaceable = choose_nodes(self.setups, function(node, setup)
-    if setup:value(variable) and not setup.settings[variable].is_in_command then
-      return setup:is_on(variable)
-    end
+    if setup:bootstraps() ~= nil then return setup:bootstraps() end
     if is_writer(node) and is_clustered_arc(setup) and setup.workload.kind == "StatefulSet" then
       founder = founder or node
+      may_be_set = may_be_set or setup:may_differ() or value.contains(setup.command, variable)
     end
   end)
   if #ids > 0 then
     job.note("simulated", "raft_bootstrap at every start: %s", job.join(ids, IDS_SHOWN_MAX))
-  elseif founder then
-    ids = { founder.id }
-    job.note("assumed", "a start script sets %s on %s. Without that setting, Arc cannot form a new "
-      .. "cluster", variable, founder.name)
+  elseif founder and may_be_set then
+    job.note("assumed", "a start script sets %s on %s", variable, founder.name)
   elseif #list.map(self.setups, is_clustered_arc) > 0 then
     job.note("warning", "No pod sets %s, so these manifests cannot form a new cluster. The "
       .. "simulation assumes that the cluster already exists.", variable)
@@ -267,7 +264,7 @@ local function add_bootstrap_key(self)
     job.note("warning", "Every new pod of a Deployment has raft_bootstrap, and may form a cluster "
       .. "of its own. The simulation lets it join instead.")
   end
-  add(self.keys, "bootstrap", scenario.strings(ids))
+  add(self.keys, "bootstrap", scenario.strings(#ids == 0 and founder and { founder.id } or ids))
 end
 
 --- The DNS name of a StatefulSet's pod outlives the pod, unlike its IP address. Returns true if the pods advertise such

@@ -181,6 +181,20 @@ function Setup:is_on(variable) return native.parse_flag(self:value(variable, "")
 ---@return boolean
 function Setup:is_off(variable) return self:value(variable) ~= nil and not self:is_on(variable) end
 
+--- Returns whether every pod has raft_bootstrap, or nil if that is unknown or differs between the pods.
+---@return boolean?
+function Setup:bootstraps()
+  local variable = "ARC_CLUSTER_RAFT_BOOTSTRAP"
+  if not self:value(variable) then return nil end
+  if not self.settings[variable].is_in_command
+    or not value.contains(self.command, "if ", "case ", "&&", "||") then
+    return self:is_on(variable)
+  end
+  -- A conditional assignment leaves the other pods with the value of the environment.
+  return native.parse_flag(self.variables[variable] or "") and self:is_on(variable)
+    and not value.contains(self.command, variable .. "=false") or nil
+end
+
 --- Returns the absolute form of a path that the program's configuration names.
 ---@param path string
 ---@return string

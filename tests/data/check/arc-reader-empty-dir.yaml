@@ -51,6 +51,9 @@ spec:
       containers:
         - name: arc
           image: registry.example.com/arc:26.09.4
+          command: [sh, -c]
+          args:
+            - case $POD_NAME in *-0) export ARC_CLUSTER_RAFT_BOOTSTRAP=true ;; esac; exec ./arc
           env:
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
