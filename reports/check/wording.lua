@@ -210,7 +210,7 @@ function wording.footnotes(check)
   -- A new failure can hide old ones, and its check.json would accept it.
   local advice = check.verdict == "pass"
     and "are gone. To be told if they return, replace the baseline with the new check.json."
-    or "did not appear. Keep the baseline until the check passes."
+    or "did not appear, but a new failure may hide them. Do not update the baseline yet."
   rows[#rows + 1] = { "resolved", { resolved[1]
     and table.concat(resolved, ", ") .. ". These findings of the baseline " .. advice } }
   return rows

@@ -322,7 +322,7 @@ local function volume_claim(site)
     at = index and "spec.template.spec.volumes." .. index or site.at .. ".volumeMounts",
     text = ("Give @ a volume claim of %s."):format(size), spec = spec, must_recreate = true,
     caution = "Then delete the pods of @ one at a time, and let each new one copy all files. \z
-      Begin with ordinal 0: Kubernetes may not recreate a pod while an earlier one has no claim." }
+      Begin with ordinal 0, because a pod without a claim can block those with higher ordinals." }
 end
 
 local function volume_size(site)
