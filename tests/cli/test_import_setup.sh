@@ -293,7 +293,7 @@ begin "seeds are unset, and a shell command sets raft_bootstrap"
 container='args: ["[ $HOSTNAME != metrics-0 ] || export ARC_CLUSTER_RAFT_BOOTSTRAP=true; exec ./arc"]'
 imports
 has s.lua 'seeds = { "writer-1", "writer-2", "writer-3" }' 'bootstrap = { "writer-1" }'
-has err.txt 'all writers are the seeds' 'start script sets ARC_CLUSTER_RAFT_BOOTSTRAP on metrics-0'
+has err.txt 'all writers are the seed addresses' 'does not run, sets ARC_CLUSTER_RAFT_BOOTSTRAP on metrics-0'
 
 begin "seeds and raft_bootstrap are set"
 # shellcheck disable=SC2016
@@ -314,7 +314,8 @@ object Service peers 'spec: {selector: {app: metrics}}'
 replicas=2 env="$env $(variables SEEDS=peers:9100 RAFT_BOOTSTRAP=true)"
 imports
 has s.lua 'seeds = { "writer-1", "writer-2" }' 'bootstrap = { "writer-1", "writer-2" }'
-lacks s.lua c:warn
+has s.lua 'c:warn("Several pods set ARC_CLUSTER_RAFT_BOOTSTRAP'
+[ "$(grep -c c:warn s.lua)" -eq 1 ] || fail "$title: further warnings: $(cat s.lua)"
 
 begin "a name does not give Arc a role"
 name=metrics-reader base=$(variables ENABLED=true SHARED_SECRET=hunter2)
@@ -466,6 +467,7 @@ no|Raft address is an IP address|s/$(POD).peers:92/$(IP):92/; s/env: \[/&{name: 
 no|because of Service arc-server|1i {kind: Service, metadata: {name: arc-server}, spec: {selector: {app: metrics}}}
 no|cannot form a new cluster|/args:/d
 no|shell without exec|s/^ *args:.*/          command: [sh, -c, ".\/arc | tee log"]/
+no|may form separate clusters|/args:/d; s/env: \[/&{name: ARC_CLUSTER_RAFT_BOOTSTRAP, value: "true"}, /
 no|with OnDelete|s/^  replicas: 3/&\n  updateStrategy: {type: OnDelete}/
 no|replicas is 0|1i {kind: StatefulSet, metadata: {name: spare}, spec: {replicas: 0, template: {spec: {containers: [{image: "arc:26.09.4", env: [{name: ARC_CLUSTER_ROLE, value: compactor}]}]}}}}
 END

@@ -231,8 +231,8 @@ local function add_seeds_key(self)
   elseif has_toml_list then
     add(self.keys, "seeds", "{}")
   elseif has_arc then
-    job.note("assumed", "all writers are the seeds, since ARC_CLUSTER_SEEDS is unset, or set where "
-      .. "it cannot be read, such as in a shell command")
+    job.note("assumed", "all writers are the seed addresses, because replisim found no value for "
+      .. "ARC_CLUSTER_SEEDS")
     ids, has_replaceable = choose_nodes(self.setups, is_writer)
   end
   if has_replaceable then
@@ -255,7 +255,8 @@ local function add_bootstrap_key(self)
   if #ids > 0 then
     job.note("simulated", "raft_bootstrap at every start: %s", job.join(ids, IDS_SHOWN_MAX))
   elseif founder and may_be_set then
-    job.note("assumed", "a start script sets %s on %s", variable, founder.name)
+    job.note("assumed", "the start script, which replisim does not run, sets %s on %s",
+      variable, founder.name)
   elseif #list.map(self.setups, is_clustered_arc) > 0 then
     job.note("warning", "No pod sets %s, so these manifests cannot form a new cluster. The "
       .. "simulation assumes that the cluster already exists.", variable)
@@ -263,6 +264,9 @@ local function add_bootstrap_key(self)
   if has_replaceable then
     job.note("warning", "Every new pod of a Deployment has raft_bootstrap, and may form a cluster "
       .. "of its own. The simulation lets it join instead.")
+  elseif #ids > 1 then
+    job.note("warning", "Several pods set %s, so on a first install they may form separate "
+      .. "clusters. The simulation assumes that one cluster already exists.", variable)
   end
   add(self.keys, "bootstrap", scenario.strings(#ids == 0 and founder and { founder.id } or ids))
 end
