@@ -318,9 +318,9 @@ function wording.internal(check)
     rows[#rows + 1] = { "reproduce", { items[1].reproduce }, is_command = true }
   end
   local count = #properties
-  return count > 0 and ("The runs violated %d internal %s of the protocol. Only the numbered \z
-    findings determine the verdict."):format(count, count == 1 and "property" or "properties")
-    or nil, rows
+  return count > 0 and ("The runs violated %d internal %s of the protocol. This may explain a \z
+    finding, but is not a failure by itself.")
+    :format(count, count == 1 and "property" or "properties") or nil, rows
 end
 
 --- Returns rows as plain text, with a line break before each.

@@ -46,7 +46,7 @@ local function render_summary(report)
     add("**Replication lag: %s**", words.verdicts(report))
     add("What differs: %s", grid.code(words.differences(report)))
     add("%s", words.unmatched(report.comparison))
-    add("Now: %s", answer)
+    add("After the change: %s", answer)
     add("%s", words.COMPARED_VALUES)
   else
     add("**Replication lag.** %s", answer)

@@ -132,7 +132,8 @@ function terminal.render(source)
   print_warnings(screen, report, true)
   print_failures_and_limits(screen, report)
   if report.comparison then print_changes(screen, report) end
-  screen.line("%s%s", report.comparison and "Now: " or "", words.answer(report, report.totals))
+  screen.line("%s%s", report.comparison and "After the change: " or "",
+    words.answer(report, report.totals))
   print_warnings(screen, report, false)
   screen.line("release  %s", remarks.release(report.remarks))
   if report.is_side_by_side then

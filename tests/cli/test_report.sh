@@ -214,9 +214,9 @@ answer='In 12 of 13 runs, a ready node was behind, by up to 4 s\. No copy is mis
 grep -q "$answer" whole/index.html || fail "the answer over all scenarios is not on the page"
 says '^report: whole/index.html$' "pages"
 run report behind.db --against a.db
-says '^Now: In 12 of 12 runs, a ready node was behind, by up to 4 s' "the answer beside a comparison"
+says '^After the change: In 12 of 12 runs, a ready node was behind, by up to 4 s' "the answer beside a comparison"
 run report behind.db --against a.db --markdown
-says '^Now: In 12 of 12 runs, a ready node was behind' "the answer beside a comparison in Markdown"
+says '^After the change: In 12 of 12 runs, a ready node was behind' "the answer beside a comparison in Markdown"
 run report ready.db behind.db --markdown
 says "$answer" "the answer over all scenarios in Markdown"
 

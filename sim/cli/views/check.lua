@@ -100,7 +100,7 @@ end
 
 local function first_notes(check, notes)
   local shown, rest = terminal.head(notes, check.is_verbose and #notes or NOTES_MAX)
-  if rest > 0 then shown[#shown] = ("%s; and %d more (--verbose)"):format(shown[#shown], rest) end
+  if rest > 0 then shown[#shown + 1] = ("--verbose shows %d more."):format(rest) end
   return shown
 end
 
