@@ -492,6 +492,11 @@ no|test $HOSTNAME = metrics-0 \&\& export ARC_CLUSTER_RAFT_BOOTSTRAP=true
 no|case $HOSTNAME in metrics-0) export ARC_CLUSTER_RAFT_BOOTSTRAP=true;; esac
 END
 
+title="a wrong selector is simulated as if it were fixed"
+sed '/{name: peers}/s/app: metrics}/app: other}, publishNotReadyAddresses: true/' in.yaml >edited.yaml
+run import-k8s edited.yaml --out s.lua
+has s.lua 'Service peers does not select' 'publishNotReadyAddresses = true'
+
 title="correct addresses and ports"
 sed 's/name: metrics}$/name: metrics, namespace: db}/; s/.peers:/.peers.db.svc.cluster.local.:/
     /name: metrics}, spec/s/selector/ports: [{port: 80, targetPort: http}], &/' in.yaml >edited.yaml

@@ -93,10 +93,11 @@ local function read_services(controller, service_name)
   if service_name ~= "" then table.insert(setup.services, service_name) end
   for _, service in ipairs(related.find(controller, "Service")) do
     local selector = value.map(service.value, "spec.selector")
+    if service.name == service_name and #json.keys(selector) > 0 then headless = service end
     if #json.keys(selector) > 0 and has_labels(labels, selector) then
       table.insert(setup.services, service.name)
       local is_headless = service.value.spec.clusterIP == "None"
-      if service.name == service_name or is_headless and not headless then headless = service end
+      if is_headless and not headless then headless = service end
       if not is_headless and service.value.spec.publishNotReadyAddresses == true then
         setup:note("warning", "Service %s publishes pods that are not ready. Its clients can get "
           .. "incomplete results that the simulation does not count.", service.name)
