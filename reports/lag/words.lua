@@ -164,8 +164,8 @@ function words.wall_time(comparison)
 end
 
 --- A comparison's quantiles differ from those of a scenario's summary, which are over all copies.
-words.COMPARED_VALUES = "Each lag in this table is the median of the runs. A range is a 95 % \z
-  confidence interval."
+words.COMPARED_VALUES = "Each lag in this table is the median of the runs. The change is \z
+  computed from the individual runs, as a 95 % confidence interval."
 
 --- Returns "2 of 5 limits exceeded", or nil if there are no limits.
 ---@param report lag.Report

@@ -106,7 +106,7 @@ seed=$(json rare/check.json 'report["findings"][0]["seed"]')
 limit=$(json rare/check.json 'int(report["operations"][0]["no_leader_s"] * 1000) - 1')
 run check "$@" --seeds "$seed..$seed" --at-most "no_leader=${limit}ms"
 expect 1 '' "a rare symptom"
-[ "$(json rare/check.json '[("fix" in each, "too few to verify" in each["no_fix"]["text"]) for each in report["findings"]]')" = \
+[ "$(json rare/check.json '[("fix" in each, "too rare to test" in each["no_fix"]["text"]) for each in report["findings"]]')" = \
     "[(False, True)]" ] || fail "a rare symptom gets a fix: $(cat out.txt)"
 
 # Each defect that a finding can name has a scenario that fails with Arc's latest release.

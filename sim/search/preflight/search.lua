@@ -247,9 +247,9 @@ local function describe_failure(state, symptom, candidates, has_fixes)
   end
   local control = symptom.control
   if control and not control.is_enough then
-    return { is_cut_short = true, is_rare = true, text = ("%s finding appeared in %d of \z
-      %d runs with new random seeds, which is too few to verify a fix. Check again with --only %s \z
-      --seeds %d."):format(has_fixes and "With the fixes above, the" or "The",
+    return { is_cut_short = true, is_rare = true, text = ("%s finding is too rare to test a fix: \z
+      it appeared in %d of %d further runs. Check again with --only %s --seeds %d."):format(
+      has_fixes and "With the fixes above, the" or "The",
       control.failures, control.seeds, symptom.operation, 4 * control.seeds) }
   end
   local singles = filter(candidates, function(tried) return #tried.steps == 1 end)
