@@ -8,7 +8,7 @@ local probe = {}
 
 local ANYWAY = Setup.ANYWAY
 local CONTROL_ADDRESS = "ARC_CLUSTER_CONTROL_ADDR"
-local PEER_ADDRESS, RAFT_ADDRESS = "ARC_CLUSTER_COORDINATOR_ADDR", "ARC_CLUSTER_RAFT_BIND_ADDR"
+local PEER, RAFT = table.unpack(address.PEER_PORTS)
 local SIMULATED_PATHS = value.set_of "/readyz /healthz /ready /health"
 
 -- Maps Arc's HTTP routes to the simulated probe paths.
@@ -75,8 +75,8 @@ local function check_control_address(setup, handler)
 end
 
 local function may_be_peer_port(setup, port)
-  local peer_port = address.port(setup, PEER_ADDRESS, 9100)
-  local raft_port = address.port(setup, RAFT_ADDRESS, 9200)
+  local peer_port = address.port(setup, PEER.bound, PEER.default)
+  local raft_port = address.port(setup, RAFT.bound, RAFT.default)
   return port == peer_port or port == raft_port or peer_port == 0 or raft_port == 0
 end
 
@@ -109,7 +109,7 @@ local function check_address(setup, name, spec)
   elseif port ~= 0 and own_port ~= 0 and port ~= own_port and needs_http_port then
     local owner = is_arc and "Arc's" or "the node's"
     problem.is_doubtful = setup:may_differ(variable) or may_reach_other_server(setup, handler)
-      or not is_http and (setup:may_differ(PEER_ADDRESS) or setup:may_differ(RAFT_ADDRESS))
+      or not is_http and (setup:may_differ(PEER.bound) or setup:may_differ(RAFT.bound))
     if source then
       setup:note("warning", "the %s uses port %d, but %s HTTP port is %s unless %s changes it "
         .. "(%s). A probe on the wrong port always fails. The simulation assumes that the port "
