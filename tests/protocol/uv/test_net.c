@@ -183,26 +183,40 @@ static void on_wakeup_timer(uv_timer_t *timer)
     (void)timer;
 }
 
-/* Runs the loop until `*count` is `wanted`, for ten seconds at most. */
+/* Runs the loop until `condition` holds, for ten seconds at most. Tests must use this, and not a
+ * fixed delay, to wait for anything that has to happen. */
+#define RUN_UNTIL(fixture, condition)                                                              \
+    for (uint64_t wait_begin_ms = now_ms(); !(condition); run_loop_once(fixture))                  \
+    ck_assert_msg(now_ms() - wait_begin_ms < 10000, "timed out waiting for %s", #condition)
+
+static uint64_t now_ms(void)
+{
+    return uv_hrtime() / 1000000;
+}
+
+/* Runs one iteration of the loop, which blocks for 10 ms at most. */
+static void run_loop_once(struct fixture *fixture)
+{
+    ck_assert_int_eq(uv_timer_start(&fixture->guard, on_wakeup_timer, 10, 10), 0);
+    (void)uv_run(&fixture->loop, UV_RUN_ONCE);
+    ck_assert_int_eq(uv_timer_stop(&fixture->guard), 0);
+}
+
 static void run_until_count(struct fixture *fixture, const int *count, int wanted)
 {
-    uint64_t begin_ms = uv_hrtime() / 1000000;
-    ck_assert_int_eq(uv_timer_start(&fixture->guard, on_wakeup_timer, 20, 20), 0);
-    while (*count < wanted) {
-        (void)uv_run(&fixture->loop, UV_RUN_ONCE);
-        ck_assert_uint_lt(uv_hrtime() / 1000000 - begin_ms, 10000);
-    }
-    ck_assert_int_eq(uv_timer_stop(&fixture->guard), 0);
+    RUN_UNTIL(fixture, *count >= wanted);
 }
 
 static void run_loop_for_ms(struct fixture *fixture, uint64_t span_ms)
 {
-    uint64_t begin_ms = uv_hrtime() / 1000000;
-    ck_assert_int_eq(uv_timer_start(&fixture->guard, on_wakeup_timer, 10, 10), 0);
-    while (uv_hrtime() / 1000000 - begin_ms < span_ms) {
-        (void)uv_run(&fixture->loop, UV_RUN_ONCE);
+    for (uint64_t begin_ms = now_ms(); now_ms() - begin_ms < span_ms;) {
+        run_loop_once(fixture);
     }
-    ck_assert_int_eq(uv_timer_stop(&fixture->guard), 0);
+}
+
+static size_t unacknowledged_bytes(const struct net_endpoint *end)
+{
+    return end->port.unsent_bytes(end->port.state, end->conn);
 }
 
 static void dial_from_client(struct fixture *fixture, const char *address)
@@ -254,10 +268,7 @@ static void send_whole_pattern(struct fixture *fixture, struct net_endpoint *end
 
 static void wait_for_bytes(struct fixture *fixture, const struct net_endpoint *end, uint64_t bytes)
 {
-    for (int turn = 0; end->received_bytes < bytes; turn++) {
-        ck_assert_int_lt(turn, 1000);
-        run_loop_for_ms(fixture, 10);
-    }
+    RUN_UNTIL(fixture, end->received_bytes >= bytes);
     ck_assert_uint_eq(end->received_bytes, bytes);
 }
 
@@ -274,8 +285,8 @@ TEST(bytes_pass_in_order, .end = 2)
     send_whole_pattern(&fixture, &fixture.server, 3000000);
     wait_for_bytes(&fixture, &fixture.server, 5000001);
     wait_for_bytes(&fixture, &fixture.client, 3000000);
-    ck_assert_uint_eq(
-        fixture.client.port.unsent_bytes(fixture.client.port.state, fixture.client.conn), 0);
+    /* The kernel may delay the last acknowledgement until after the bytes were read. */
+    RUN_UNTIL(&fixture, unacknowledged_bytes(&fixture.client) == 0);
     tear_down_fixture(&fixture);
 }
 
@@ -294,8 +305,7 @@ TEST(paused_receiver_holds_the_sender_up, .end = 2)
     }
     ck_assert_uint_eq(server->received_bytes, 0);
     ck_assert_uint_lt(sent, 32u << 20); /* bounded by the kernel's buffers */
-    ck_assert_uint_gt(
-        fixture.client.port.unsent_bytes(fixture.client.port.state, fixture.client.conn), 0);
+    ck_assert_uint_gt(unacknowledged_bytes(&fixture.client), 0);
     server->port.pause(server->port.state, server->conn, false);
     wait_for_bytes(&fixture, server, sent);
     tear_down_fixture(&fixture);
@@ -317,7 +327,7 @@ TEST(close_delivers_what_was_taken, .end = 2)
     ck_assert_uint_gt(sent, 200000);
     server->port.close(server->port.state, server->conn);
     server->closed = server->conn;
-    ck_assert_uint_eq(server->port.unsent_bytes(server->port.state, server->conn), 0);
+    ck_assert_uint_eq(unacknowledged_bytes(server), 0);
     run_until_count(&fixture, &fixture.client.ended_count, 1);
     ck_assert_int_eq(fixture.client.ended_error, 0);
     ck_assert_uint_eq(fixture.client.received_bytes, sent);
@@ -655,6 +665,9 @@ TEST(certificates_decide, .end = ROWS(TRUSTS))
     run_until_count(&fixture, &fixture.client.connected_count, 1);
     ck_assert_msg((fixture.client.connected_error == 0) == TRUSTS[_i].is_dialled, "%s: %s",
                   TRUSTS[_i].name, fixture.client.log);
+    if (TRUSTS[_i].is_dialled) {
+        RUN_UNTIL(&fixture, fixture.server.accepted_count + fixture.client.ended_count > 0);
+    }
     run_loop_for_ms(&fixture, 50);
     ck_assert_msg(fixture.server.accepted_count == TRUSTS[_i].is_accepted, "%s", TRUSTS[_i].name);
     ck_assert_int_eq(fixture.client.ended_count, TRUSTS[_i].is_dialled && !TRUSTS[_i].is_accepted);
