@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "protocol/base/error.h"
 #include "protocol/wire/json.h"
@@ -282,6 +283,12 @@ bool sim_text_is_database(const char *path)
         (void)fclose(file);
     }
     return is_database;
+}
+
+bool sim_text_is_special_file(const char *path)
+{
+    struct stat about;
+    return stat(path, &about) == 0 && !S_ISREG(about.st_mode) && !S_ISDIR(about.st_mode);
 }
 
 void sim_text_clear(struct sim_text *text)

@@ -23,6 +23,8 @@ RP_MUST_USE int sim_text_read_any(const char *path, size_t bytes_max, struct sim
 void sim_text_clear(struct sim_text *text);
 /* Returns true if the file is an SQLite database, which a user may have passed in place of a scenario. */
 bool sim_text_is_database(const char *path);
+/* Returns true if the path names a pipe, a socket or a device. */
+bool sim_text_is_special_file(const char *path);
 
 /* Converts UTF-16 to UTF-8 piece by piece, for files too large to read at once. Other encodings pass unchanged. */
 struct sim_text_decoder {

@@ -217,6 +217,16 @@ for command in run sweep explain shrink matrix; do
     run $command good.db
     expect 2 '^good\.db: is a database, not a scenario; replisim report good\.db' "$command of a database"
 done
+# Opening a pipe that has no writer would block forever.
+mkfifo pipe.lua
+for command in run 'run --check-determinism' sweep explain shrink matrix describe; do
+    run $command pipe.lua
+    expect 2 "^pipe\.lua: cannot read 'pipe.lua': not a regular file" "$command of a pipe"
+done
+echo 'return require "pipe"' >piped.lua
+run run piped.lua
+expect 2 "^piped\.lua:1: .*'pipe.lua': not a regular file" "a module that is a pipe"
+rm pipe.lua piped.lua
 run run good
 expect 2 '; to read the result of the run in it, use replisim report' "a run of a result"
 run sweep good

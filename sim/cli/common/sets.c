@@ -2,7 +2,6 @@
 #include <errno.h>
 #include <string.h>
 #include <strings.h>
-#include <sys/stat.h>
 
 #include "protocol/base/cron.h"
 #include "protocol/base/error.h"
@@ -235,7 +234,7 @@ bool cli_settings_apply(const struct live_settings *settings, struct rp_config *
 
 /* A summary of what the scenarios of a command declare. */
 struct scenario_summary {
-    bool has_arc, has_current, has_pipe;
+    bool has_arc, has_current;
     size_t scenario_count;
     size_t env_counts[SIM_CONFIG_KEYS_MAX]; /* by key: how many scenarios have it in cluster.env */
 };
@@ -254,12 +253,8 @@ static struct scenario_summary summarize_scenarios(struct cli_sets *sets, const 
     for (size_t i = 0; i < path_count; i++) {
         char error[SCRIPT_TEXT_MAX];
         struct sim_world_spec spec;
-        struct stat about;
         options.path = paths[i];
-        if (stat(paths[i], &about) == 0 && !S_ISREG(about.st_mode)) {
-            /* A pipe can be read only once. */
-            survey.has_arc = survey.has_current = survey.has_pipe = true;
-        } else if (script_read_spec(&options, &spec, error) == 0) {
+        if (script_read_spec(&options, &spec, error) == 0) {
             *(spec.cluster.release == RP_RELEASE_CURRENT ? &survey.has_current : &survey.has_arc) =
                 true;
             for (size_t row = 0; row < spec.cluster.exception_count; row++) {
@@ -314,10 +309,6 @@ bool cli_sets_resolve(struct cli_sets *sets, const char *const *paths, size_t pa
         return true;
     }
     const struct scenario_summary survey = summarize_scenarios(sets, paths, path_count);
-    if (survey.has_pipe) {
-        cli_refuse("warning: the scenario is a pipe, so --config FILE also overrides "
-                   "its cluster.env");
-    }
     sets->count = 0;
     for (size_t i = 0; i < sets->entry_count; i++) {
         const struct cli_set *set = &sets->entries[i];

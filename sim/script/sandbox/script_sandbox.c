@@ -340,6 +340,12 @@ bool script_load(lua_State *lua, struct script *script, const char *name)
     struct sim_text *text = &script->loading;
     sim_text_clear(text);
     char *resolved = script_resolve(script, name);
+    /* A scenario is read several times, which a pipe does not allow. */
+    if (sim_text_is_special_file(resolved != NULL ? resolved : script->path)) {
+        free(resolved);
+        lua_pushfstring(lua, "cannot read '%s': not a regular file; save it to a file first", name);
+        return false;
+    }
     const bool is_database = resolved != NULL && sim_text_is_database(resolved);
     const int error = resolved == NULL || is_database ? RP_ERR_IO : sim_text_read(resolved, text);
     const int cause = errno;
