@@ -321,6 +321,11 @@ expect 0 '' "a resumed sweep with nothing left to do"
 grep -q '^PASS  ' out.txt && grep -q '6 runs were already in the database' out.txt || fail "nothing left: $(cat out.txt)"
 run sweep good --seeds 1..3 --db none-yet.db --resume --budget 0
 expect 0 '' "a verdict on what is there"
+run sweep good --seeds 1..3 --shard 0/2 --db first-half.db
+run merge half.db first-half.db
+run sweep good --seeds 1..3 --db half.db --resume --budget 0
+expect 0 '' "a lost shard"
+grep -q '^INCOMPLETE  ' out.txt || fail "a lost shard: $(cat out.txt)"
 run sweep good --seeds 1..2 --shard 7/8
 expect 0 '' "more shards than runs"
 grep -q '^NOTHING TO RUN  ' out.txt || fail "an empty shard: $(cat out.txt)"

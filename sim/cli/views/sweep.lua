@@ -33,7 +33,8 @@ local function coloured_verdict(out, sweep)
   if sweep.stop == "interrupted" and sweep.ends.pass == sweep.runs then
     return out.paint("yellow", "INTERRUPTED")
   end
-  if sweep.each_step and code == EXIT_PASS and #sweep.not_reached > 0 then
+  -- A sweep that only summarizes a database lacks runs if, for example, a shard was lost.
+  if (sweep.each_step or sweep.ran == 0) and code == EXIT_PASS and #sweep.not_reached > 0 then
     return out.paint("yellow", "INCOMPLETE")
   end
   local word = code == EXIT_PASS and "PASS" or code == EXIT_WRONG and "ERROR" or "FAIL"
