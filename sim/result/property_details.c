@@ -152,7 +152,7 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "The limit is ten minutes plus that of `converges`, counted while no fault prevents the "
         "fetch. Damage that keeps the size is left to the scrub. With `max_staleness`, a node that "
         "has no leader, is behind the log or lacks rows must be unready within that time plus 10 "
-        "s.",
+        "s. If a node becomes ready with more than 256 files missing, only 256 of them are timed.",
     [SIM_PROP_LISTS_MEMBERS] =
         "A node must not count as healthy after a silence of `unhealthy_threshold` plus four "
         "health intervals. It must be gone or `leaving` 30 s after its stop, if the leader "
