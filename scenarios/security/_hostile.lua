@@ -28,7 +28,7 @@ local function listen(c, saw)
   end)
 end
 
-local function round(c, kind, options)
+local function round(c, kind, options, may_retry)
   local liar, honest, reader = c:node("writer-1"), c:node("reader-1"), c:node("reader-2")
   liar:hostile(nil)
   reader:stop{}
@@ -48,20 +48,21 @@ local function round(c, kind, options)
     c:check(reader:has(path), kind .. ": forged bytes are visible under " .. path)
   end
   c:check(#reader:files() == #c:manifest(), kind .. ": there are files that nobody registered")
-  c:check(saw.failed == 0, kind .. ": " .. saw.failed .. " pulls failed although an honest peer has the files")
+  c:check(may_retry or saw.failed == 0,
+    kind .. ": " .. saw.failed .. " pulls failed although an honest peer has the files")
   c:wait(function() return reader:ready() end, "1m", kind .. ": the reader is ready")
   return saw
 end
 
 -- Repeats rounds until the liar was asked. Returns what reader-2 saw: .asked, .ack (the first), .took_s, .size_bytes
--- (of the files), and the change of each puller counter.
-function M.ask(c, kind, options)
+-- (of the files), and the change of each puller counter. With `may_retry`, a pull may use up its attempts.
+function M.ask(c, kind, options, may_retry)
   for _ = 1, 10 do
-    local saw = round(c, kind, options)
+    local saw = round(c, kind, options, may_retry)
     if saw.asked > 0 then return saw end
   end
   c:check(false, kind .. ": the hostile peer was never asked")
-  return round(c, kind, options)
+  return round(c, kind, options, may_retry)
 end
 
 return M

@@ -23,11 +23,15 @@ return {
       c:check(saw.checksum_mismatch == 0, kind .. ": a stall was counted as a checksum mismatch")
     end
     for _, kind in ipairs{ "close-early", "reset" } do
-      for _, after in ipairs{ 0, "1KiB..90KiB" } do
+      for _, after in ipairs{ 0, "1KiB..20KiB" } do
         local saw = hostile.ask(c, kind, { after_bytes = after })
         c:check(saw.took_s < 2, kind .. ": it took " .. saw.took_s .. " s to switch to another peer")
-        c:check(saw.body_bytes <= saw.size_bytes + saw.asked * 90 * 1024, kind .. ": more bytes were counted than sent")
+        c:check(saw.body_bytes <= saw.size_bytes + saw.asked * 20 * 1024, kind .. ": more bytes were counted than sent")
       end
+      -- A peer that sends much of a file before each close may be asked to continue (behaviour.md 7.6).
+      local saw = hostile.ask(c, kind, { after_bytes = "20KiB..90KiB" }, true)
+      c:check(saw.took_s < c.params.timeout_s, kind .. ": it took " .. saw.took_s .. " s to resume")
+      c:check(saw.body_bytes <= saw.size_bytes + saw.asked * 90 * 1024, kind .. ": more bytes were counted than sent")
     end
   end,
 }
