@@ -185,6 +185,11 @@ fail|$whole; /CLUSTER_ROLE/d|only if Secret extra sets ARC_CLUSTER_ROLE
 pass|$whole; s,/app/data,/data,|Secret extra sets ARC_STORAGE_LOCAL_PATH to a directory on the data volume. Otherwise Arc writes to /app/data/arc
 pass|$whole; s,/app/data,&/arc,|raft_data_dir is not on the same volume
 END
+# An entry of `env` overrides the Secret, so a mistake in it is certain.
+edited "$whole; ${add}P, valueFrom: {fieldRef: {fieldPath: metadata.name}}}\\
+            - {name: ARC_CLUSTER_ADVERTISE_ADDR, value: \"\$(ARC_P).store.svc:9100\"}/"
+quick edited.yaml --data 10MB
+has out.txt cannot_start 'lacks the namespace before .svc'
 {
     cat arc.yaml
     echo ---

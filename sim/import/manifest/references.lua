@@ -134,8 +134,8 @@ local function host_mistake(controller, text)
   if value.text(controller.spec.value, "serviceName") ~= label then
     -- Any other domain may be served by a DNS server outside the cluster.
     local may_be_external = rest:find("^%.") and not contains(rest:sub(2), ".svc")
-    return "is not the pod's DNS name, because its Service differs from the StatefulSet's "
-      .. "serviceName",
+    return ("is not the pod's DNS name, because it does not use %s, the StatefulSet's "
+      .. "serviceName"):format(value.shown(controller.spec.value, "serviceName")),
       not service and (not controller.headless_service or may_be_external)
   end
   local mistake, is_doubtful = address.namespace_mistake(controller.setup, rest)
@@ -170,7 +170,7 @@ local function check_addresses(controller)
     local setting, mistake, is_doubtful = setup:nonempty(kind.advertised), nil, nil
     if setting then mistake, is_doubtful = host_mistake(controller, setting.text) end
     if mistake then
-      is_doubtful = is_doubtful or setting.is_in_command or setup:may_differ()
+      is_doubtful = is_doubtful or setting.is_in_command or setup:may_differ(kind.advertised)
       setup:problem({ remedy = ADDRESS_REMEDIES[controller.kind], is_doubtful = is_doubtful },
         "%s %s." .. Setup.ANYWAY, kind.advertised, mistake)
       if not is_doubtful then return end
