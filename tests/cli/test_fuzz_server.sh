@@ -51,6 +51,16 @@ run fuzz --peer "$peers" --file "$file" --replay fuzz-server-1-*.json --json
 expect 0 '' "replay with the right release"
 shows '"verdict": "pass"' "replay with the right release"
 
+# Without the files that a finding used, its replay could pass although the defect remains.
+run fuzz --peer "$peers" --release arc --replay fuzz-server-1-*.json
+expect 2 'was found with --file' "replay without --file"
+run fuzz --peer "$peers" --unregistered "$file" --cases 2000 --out served
+expect 1 '' "a file that must be refused"
+run fuzz --peer "$peers" --replay served/*.json
+expect 2 'was found with --unregistered' "replay without --unregistered"
+run fuzz --peer "$peers" --file "$file" --unregistered "$file"
+expect 2 'name the same file' "a file that is both served and refused"
+
 steps '"fetch", "flip hmac 3", "set path x"'
 run fuzz --peer "$peers" --replay case.json
 expect 2 'step 3: the step is out of order' "a step out of order"

@@ -86,6 +86,17 @@ static const char *tested_side(void)
     return cli_peer.listen != NULL ? "puller" : "server";
 }
 
+/* Returns an option that was used to find the finding and is absent now, or NULL. Without it the steps would request
+ * other paths, and the replay could pass although the defect remains. */
+static const char *missing_option(json_t *finding)
+{
+    if (cli_peer.file == NULL && json_is_true(json_object_get(finding, "needs_file"))) {
+        return "--file";
+    }
+    const bool is_needed = json_is_true(json_object_get(finding, "needs_unregistered"));
+    return given.unregistered == NULL && is_needed ? "--unregistered" : NULL;
+}
+
 /* Returns the finding in the file, or NULL after printing an error. */
 static json_t *read_finding(const char *path)
 {
@@ -97,10 +108,15 @@ static json_t *read_finding(const char *path)
         cli_refuse("%s:%d: %s", path, error.line, error.text);
     } else if (sim_json_get_count(finding, "replisim_fuzz") != FINDING_FORMAT ||
                json_array_size(json_object_get(finding, "steps")) == 0) {
-        cli_refuse("%s: not a finding of `replisim fuzz --peer`", path);
+        cli_refuse("%s: not a finding of `replisim fuzz --peer`; the smallest is "
+                   "{\"replisim_fuzz\": 1, \"side\": \"server\", \"steps\": [\"fetch\"]}",
+                   path);
     } else if (strcmp(sim_json_get_text(finding, "side"), tested_side()) != 0) {
         cli_refuse("%s: replay this finding %s --listen", path,
                    cli_peer.listen != NULL ? "without" : "with");
+    } else if (missing_option(finding) != NULL) {
+        cli_refuse("%s: this finding was found with %s, so the replay needs that option too", path,
+                   missing_option(finding));
     } else {
         return finding;
     }
@@ -162,8 +178,10 @@ static bool write_finding(const char *path, json_t *finding)
     if (!cli_file_open(&output, path)) {
         return false;
     }
-    json_t *document = json_pack("{si ss ss}", "replisim_fuzz", FINDING_FORMAT, "side",
-                                 tested_side(), "release", rp_release_name(cli_peer.release));
+    json_t *document =
+        json_pack("{si ss ss sb sb}", "replisim_fuzz", FINDING_FORMAT, "side", tested_side(),
+                  "release", rp_release_name(cli_peer.release), "needs_file", cli_peer.file != NULL,
+                  "needs_unregistered", given.unregistered != NULL);
     json_object_update(document, finding);
     (void)json_dumpf(document, output.file, JSON_INDENT(2));
     (void)fputc('\n', output.file);
@@ -246,6 +264,10 @@ static int fuzz_peer(void)
 {
     if (given.target != NULL || given.is_list || given.corpus != NULL || given.source != NULL) {
         return cli_error("replisim fuzz: --peer takes no target, --list, --corpus or --source");
+    }
+    if (cli_peer.file != NULL && given.unregistered != NULL &&
+        strcmp(cli_peer.file, given.unregistered) == 0) {
+        return cli_error("replisim fuzz: --file and --unregistered name the same file");
     }
     const bool is_limited_by_cases = given.case_count_max != UINT64_MAX;
     given.seconds = given.seconds > 0 || is_limited_by_cases ? given.seconds : DEFAULT_SECONDS;

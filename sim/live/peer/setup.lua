@@ -52,8 +52,8 @@ local function diagnose(node)
       .. "--release and the clocks of both hosts")
     return "invalid"
   elseif options.file.path and (code == "manifest" or code == "not_found") then
-    native.warn(("--file %s: the node has no such file; give a path as `replisim flush` prints it, "
-      .. "or omit the option"):format(options.file.path))
+    native.warn(("--file %s: the node has no such file; give the first column that `replisim "
+      .. "flush` prints, or omit the option"):format(options.file.path))
     return "invalid"
   end
   return "ok"
