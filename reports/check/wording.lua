@@ -13,7 +13,7 @@ local ALSO = {
   lost = "%s also loses files", incomplete = "%s also returns incomplete results",
   unregistered = "%s also acknowledges files that are never registered",
   no_reader = "The cluster also has no reader", no_leader = "The cluster also has no leader",
-  stuck = "%s also fails to recover", cannot_start = "%s also does not work as configured",
+  stuck = "%s also fails to recover", cannot_start = "%s also has a configuration error",
   no_room = "%s also has too small a volume", refused = "Kubernetes also refuses the change to %s",
 }
 -- A property's rank is what a violation can cost. Only the table says what it did cost.
@@ -235,13 +235,18 @@ local function further_symptoms(check, finding)
       local clause = ALSO[symptom.kind]:format(check.workloads[symptom.workload] or "The cluster")
       if is_further[symptom.id] then
         titles[clause] = titles[clause] or {}
-        table.insert(titles[clause], '"' .. operation.title .. '"')
+        local extent = symptom.seconds and format.rough_seconds(symptom.seconds)
+          or symptom.files and counted(symptom.files, "file")
+        if operation.name ~= "start" then
+          table.insert(titles[clause], operation.name .. (extent and " (" .. extent .. ")" or ""))
+        end
       end
     end
   end
   for clause, names in pairs(titles) do
-    sentences[#sentences + 1] = ("%s in the operation%s %s."):format(clause,
-      #names > 1 and "s" or "", table.concat(names, ", "))
+    sentences[#sentences + 1] = #names == 0 and clause .. "."
+      or ("%s in the operation%s %s."):format(clause, #names > 1 and "s" or "",
+        table.concat(names, ", "))
   end
   return sentences[1] and table.concat(sentences, " ")
 end

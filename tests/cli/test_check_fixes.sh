@@ -99,6 +99,13 @@ sed '/ARC_CLUSTER_SEEDS/d; /RECONCILIATION/d' sound.yaml >wrong.yaml
 run check wrong.yaml --config arc.toml --data 20MiB --seeds 1 --only scale --out wrong
 grep -q 'Set ARC_CLUSTER_SEEDS=arc-writer-0' wrong/check.json || fail "empty seeds get no fix: $(cat out.txt)"
 
+# A blocked drain hides what happens later in it, here an election. That is no reason to reject the fix.
+sed 's/maxUnavailable: 1/maxUnavailable: 0/' sound.yaml >blocked.yaml
+run check blocked.yaml --data 20MiB --seeds 2 --only node-drain --at-most no_leader=1ms --out blocked
+[ "$(json blocked/check.json 'report["findings"][0].get("fix", {}).get("changes")')" = "['disruption-budget']" ] ||
+    fail "a blocked drain gets no fix: $(cat out.txt)"
+grep -q 'It uncovers another problem' blocked/check.json || fail "the later symptom is not shown: $(cat out.txt)"
+
 # A symptom that is too rare for the control gets no fix. The limit is just below the slowest of 13 elections.
 set -- "$samples/sound-three-writers.yaml" --data 20MiB --only pod-crash --out rare
 run check "$@" --seeds 13 --at-most no_leader=1us --no-fixes
@@ -106,7 +113,7 @@ seed=$(json rare/check.json 'report["findings"][0]["seed"]')
 limit=$(json rare/check.json 'int(report["operations"][0]["no_leader_s"] * 1000) - 1')
 run check "$@" --seeds "$seed..$seed" --at-most "no_leader=${limit}ms"
 expect 1 '' "a rare symptom"
-[ "$(json rare/check.json '[("fix" in each, "too rare to test" in each["no_fix"]["text"]) for each in report["findings"]]')" = \
+[ "$(json rare/check.json '[("fix" in each, "No fix was tested" in each["no_fix"]["text"]) for each in report["findings"]]')" = \
     "[(False, True)]" ] || fail "a rare symptom gets a fix: $(cat out.txt)"
 
 # Each defect that a finding can name has a scenario that fails with Arc's latest release.

@@ -174,7 +174,7 @@ expect 1 '' "$title"
 # shellcheck disable=SC2086 # several options
 GITHUB_STEP_SUMMARY=several.md GITHUB_ACTIONS=true run check $several --baseline several/check.json
 expect 0 '^::notice ' "$title"
-has out.txt '1. Accepted: ' 'The cluster also has no leader in the operation "'
+has out.txt '1. Accepted: ' 'The cluster also has no leader in the operation '
 has several.md '**1. Accepted:**' 'The cluster also has no leader in the operation '
 
 title='the workflow'

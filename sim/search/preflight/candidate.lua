@@ -18,7 +18,7 @@ local candidate = {}
 ---@field is_promising? boolean it removed the symptom on one seed, or halved it
 ---@field may_fail? boolean it may leave the symptom in a few seeds
 ---@field side_effect? preflight.Symptom the reason why it was rejected
----@field uncovered? preflight.Symptom a less costly symptom that appears with it
+---@field uncovered? preflight.Symptom a symptom that appears with it, but does not rule it out
 
 local RECREATE = "Kubernetes refuses this change in place, so the command deletes the StatefulSet \z
   without its pods, and creates it again."

@@ -112,7 +112,8 @@ end
 
 -- Returns false if the job shows a symptom that its candidate causes. A symptom that the base also shows on fresh seeds
 -- is merely rare. A less costly one is only noted if pods could not start before, or if its kind is already reported
--- and its operation already fails.
+-- and its operation already fails. An operation that was stuck hides its later symptoms, so those are only noted too,
+-- unless they lose data.
 local function is_harmless(state, job, lead)
   local failures, has_error = trial.failures(state, job)
   local known = {}
@@ -122,6 +123,8 @@ local function is_harmless(state, job, lead)
   for id, symptom in pairs(failures) do
     local is_minor = symptom.seed and COSTS[symptom.kind] > COSTS[lead.kind]
       and (not lead.seed or known[symptom.kind] and known[symptom.operation])
+      or lead.kind == "stuck" and symptom.operation == lead.operation and symptom.seed
+        and symptom.kind ~= "stuck" and symptom.kind ~= "lost"
     known[id] = known[id] or state.partly_fixed[id]
     if not known[id] and is_minor then
       job.candidate.uncovered = job.candidate.uncovered or symptom
@@ -247,18 +250,20 @@ local function describe_failure(state, symptom, candidates, has_fixes)
   end
   local control = symptom.control
   if control and not control.is_enough then
-    return { is_cut_short = true, is_rare = true, text = ("%s finding is too rare to test a fix: \z
-      it appeared in %d of %d further runs. Check again with --only %s --seeds %d."):format(
-      has_fixes and "With the fixes above, the" or "The",
-      control.failures, control.seeds, symptom.operation, 4 * control.seeds) }
+    return { is_cut_short = true, is_rare = true, text = ("No fix was tested. A test needs %d \z
+      failures on new random seeds, but only %d of %d failed%s. To try more seeds, use --only %s \z
+      --seeds %d."):format(trial.CONTROL_FAILURES, control.failures, control.seeds,
+      has_fixes and " with the fixes above" or "", symptom.operation,
+      2 * trial.CONTROL_FAILURES * control.seeds // math.max(control.failures, 1)) }
   end
   local singles = filter(candidates, function(tried) return #tried.steps == 1 end)
   local both = filter(candidates, function(tried) return #tried.steps == 2 end)
   local names, pair_count = {}, #filter(both, function(pair) return pair.is_tried end)
   for _, single in ipairs(singles) do
-    names[#names + 1] = single.is_tried and title_of(single) or nil
+    names[#names + 1] = single.is_tried and not single.side_effect and title_of(single) or nil
   end
-  local is_cut_short = #names < #singles or pair_count < #both
+  local is_cut_short = pair_count < #both
+    or #filter(singles, function(single) return single.is_tried end) < #singles
   local texts = { #singles == 0 and "No fix that replisim knows applies here."
     or #names > 0 and ("Changing these did not help: %s.%s"):format(
       table.concat(names, ", "), pair_count == 0 and "" or (" Combining two changes does not help \z
@@ -352,7 +357,7 @@ local function adopt(state, fixed, first, number)
       or ("the finding appeared in %d of %s with new random seeds"):format(fix.failed_seeds,
         words.counted(fix.seeds, "run")),
     still[first.id] and (" The fix is incomplete: seed %d still fails."):format(first.seed) or "",
-    fixed.uncovered and " It uncovers a lesser problem: " .. fixed.uncovered.sentence or "")
+    fixed.uncovered and " It uncovers another problem: " .. fixed.uncovered.sentence or "")
   finding.cause = first.cause and { text = first.cause, file = first.file, line = first.line }
     or cause
   finding.fix = fix

@@ -22,6 +22,7 @@ local trial = {}
 local CHUNK = 4 -- the seeds that run together before a failure can end a series
 local SETUP_EVENTS = 400000 -- A run's set-up takes about as long as this many events.
 local CONTROL_SEEDS, CONTROL_FAILURES = 12, 4
+trial.CONTROL_FAILURES = CONTROL_FAILURES
 local FRESH_SEEDS_MAX = 20
 local LUCK = 0.05 -- the accepted probability that a useless change passes all fresh seeds
 
