@@ -67,8 +67,8 @@ local function write_worst_run(page, report, scenario, output)
       page:put("<p>It replicated no file. ")
     end
     if scenario.seeds >= report.seeds_min then -- "rule of three": an event unseen in n runs has probability below 3/n
-      page:put("The probability that another random seed is worse than this run is at most \z
-        %.2g %%. ", 300 / scenario.seeds)
+      page:put("Given %d runs, up to %.2g %% of other random seeds could give a worse one \z
+        (95 %% confidence). ", scenario.seeds, 300 / scenario.seeds)
     end
     page:put("</p>\n")
   end

@@ -56,7 +56,8 @@ local function format_scenario_headline(screen, report, scenario)
   end
   if scenario.lost_files > 0 then
     parts[#parts + 1] = screen.paint("bad", words.counted(scenario.lost_files, "file") .. " lost")
-  elseif scenario.missing == 0 then
+  elseif scenario.missing == 0 and scenario.failed_runs == 0 then
+    -- A failed run may have files that were never registered, and so have no copies to count.
     parts[#parts + 1] = "none missing"
   end
   local clauses = { table.concat(parts, ", ") }

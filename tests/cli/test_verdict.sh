@@ -137,6 +137,10 @@ line out.txt 2 'reason +1 file was lost.*, which does not fail the run by itself
 run report lossy.db --out lossy-pages
 cat out.txt passed/index.html lossy-pages/*.html >all.txt
 lacks all.txt 'No copy is missing|none missing|had to be|Every property held|No node reported' "lost files"
+scenario failing 'c:node("writer-1"):flush{}; c:sleep("5s"); c:check(false)'
+run sweep failing.lua --seeds 1..2 --db failing.db
+run report failing.db
+lacks out.txt 'none missing' "failed runs, whose unregistered files are not counted"
 scenario awaited 'c:check(false)' 'expect = { violates = "scenario-check" },'
 run run awaited.lua
 line out.txt 2 'reason +The run passes because the scenario expects' "an expected violation"

@@ -75,8 +75,8 @@ function lag.of_sweep(out, scenarios, has_one_seed)
   local shown, rest = terminal.head(scenarios, SCENARIOS_SHOWN)
   local width = 24
   for _, row in ipairs(shown) do width = math.max(width, math.min(#row.scenario, 60)) end
-  out.raw("  lag          p50 and p99 of the median run, max of all runs%s",
-    rest > 0 and "; the slowest scenarios" or "")
+  out.raw("  lag          by scenario (p50 and p99: median of the runs; max: slowest copy)%s:",
+    rest > 0 and ", slowest first" or "")
   for _, row in ipairs(shown) do
     out.raw("    %-" .. width .. "s p50 %s, p99 %s, max %s%s%s", row.scenario,
       seconds(row.p50), seconds(row.p99), seconds(row.max),

@@ -80,10 +80,10 @@ function scenarios.add(scenario, run)
   if run["end"] == "pass" then case.passed = case.passed + 1 else add_failure(case, run) end
 end
 
---- Returns the median, or the lower of the two middle values.
+--- Returns the median, as `replisim report` computes it.
 local function median(values)
   table.sort(values)
-  return values[(#values + 1) // 2]
+  return (values[(#values + 1) // 2] + values[#values // 2 + 1]) / 2
 end
 
 --- Each run is one sample, rather than each file copy, because the copies of one run share its faults.
