@@ -2,8 +2,8 @@
 replisim_library(replisim_base FOLDERS base DEPENDS replisim_protocol PkgConfig::JANSSON m)
 replisim_library(replisim_lua FOLDERS base/lua DEPENDS replisim_base PkgConfig::LUA m)
 replisim_library(replisim_sim
-    FOLDERS engine lag result store consensus net cluster workload attack check check/* judge kubernetes nemesis run
-        live/traces
+    FOLDERS engine lag result store consensus net cluster workload attack checkers checkers/* judge kubernetes nemesis
+        run node/traces
     DEPENDS replisim_base replisim_fault replisim_raft PkgConfig::XXHASH)
 # Results have sentences that Lua modules write. The simulator needs no Lua headers for that.
 target_link_libraries(replisim_sim INTERFACE $<LINK_ONLY:replisim_lua>)
@@ -17,11 +17,11 @@ replisim_library(replisim_shrink FOLDERS search/shrink search/explain
 replisim_library(replisim_sweep FOLDERS search/sweep search/sweep/load search/sweep/summary
     DEPENDS replisim_live replisim_reports replisim_lua
     PRIVATE PkgConfig::SQLITE3)
-replisim_library(replisim_search FOLDERS search search/preflight
-    DEPENDS replisim_sweep replisim_lag_reports replisim_import replisim_lua)
-replisim_library(replisim_live FOLDERS live live/node live/peer live/calibrate
-        live/proxy live/driver live/volume live/run
-    DEPENDS replisim_script replisim_process replisim_uv)
+replisim_library(replisim_search FOLDERS search DEPENDS replisim_sweep replisim_lag_reports replisim_lua)
+replisim_library(replisim_preflight FOLDERS preflight DEPENDS replisim_sweep replisim_import replisim_lua)
+replisim_library(replisim_node FOLDERS node node/calibrate DEPENDS replisim_script replisim_process replisim_uv)
+replisim_library(replisim_peer FOLDERS peer DEPENDS replisim_sim replisim_lua replisim_process replisim_uv)
+replisim_library(replisim_live FOLDERS live/* DEPENDS replisim_script replisim_process replisim_uv)
 
 # The program's own Lua modules are embedded (base/lua/host.h).
 file(GLOB_RECURSE modules CONFIGURE_DEPENDS RELATIVE ${CMAKE_SOURCE_DIR} *.lua ../reports/*.lua)

@@ -16,7 +16,8 @@ add_executable(replisim ${sources})
 target_include_directories(replisim PRIVATE ${CMAKE_BINARY_DIR})
 target_compile_options(replisim PRIVATE ${replisim_path_options})
 target_link_libraries(replisim PRIVATE replisim_script replisim_shrink replisim_sweep replisim_lag_reports replisim_reports
-    replisim_search replisim_live replisim_import replisim_options PkgConfig::JANSSON)
+    replisim_search replisim_preflight replisim_node replisim_peer replisim_live replisim_import replisim_options
+    PkgConfig::JANSSON)
 install(TARGETS replisim RUNTIME DESTINATION bin)
 
 # Install completions where each shell finds them. zsh uses different folders below /usr and below /usr/local.

@@ -1,4 +1,4 @@
-/* The port through which a cluster reports events to its checkers. sim/check and sim/judge implement it and sim/run
+/* The port through which a cluster reports events to its checkers. sim/checkers and sim/judge implement it and sim/run
  * connects the two sides, so that the cluster does not depend on any checker. */
 #ifndef REPLISIM_SIM_CLUSTER_CHECK_PORT_H
 #define REPLISIM_SIM_CLUSTER_CHECK_PORT_H
@@ -48,7 +48,7 @@ enum sim_rest_end {
 };
 
 struct sim_check_port {
-    /* ---- The run; sim/check/check.c describes these members ---- */
+    /* ---- The run; sim/checkers/check.c describes these members ---- */
     struct sim_checks *(*create)(struct sim_world *world, const struct rp_alloc *alloc);
     void (*destroy)(struct sim_checks *checks);
     void (*disable)(struct sim_checks *checks, enum sim_property property);

@@ -1,5 +1,5 @@
 /* A judge that looks at a cluster only from outside (docs/live.md, "What is judged"). It replaces the checkers of
- * sim/check, which read a node's memory, in live runs and with `--set judge=outside`.
+ * sim/checkers, which read a node's memory, in live runs and with `--set judge=outside`.
  *
  * It knows the starts and ends of processes, their configuration and clocks, their disks, their reports
  * (sim/cluster/report.h), the faults that the scenario set, and the frames of the peer channel. Disks and reports

@@ -1,5 +1,5 @@
 /* Judges the manifests that nodes report: manifest-clean, stays-deleted and manifest-agreement. */
-#include "sim/check/model/model.h"
+#include "sim/checkers/model/model.h"
 #include "sim/judge/state.h"
 
 bool judge_lists(const struct judge_pod *pod, struct rp_view path,

@@ -3,7 +3,7 @@
 #define REPLISIM_SIM_JUDGE_STATE_H
 
 #include "sim/base/hash_set.h"
-#include "sim/check/common/checker.h"
+#include "sim/checkers/common/checker.h"
 #include "sim/cluster/report.h"
 #include "sim/net/net.h"
 

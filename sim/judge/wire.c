@@ -6,7 +6,7 @@
 #include <stdlib.h>
 
 #include "protocol/limits.h"
-#include "sim/check/model/macs.h"
+#include "sim/checkers/model/macs.h"
 #include "sim/judge/state.h"
 
 #define CLOCK_SLACK_S 3

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "sim/base/memory.h"
-#include "sim/check/check.h"
+#include "sim/checkers/check.h"
 #include "sim/engine/heap.h"
 #include "sim/judge/judge.h"
 #include "sim/run/run_internal.h"

@@ -34,4 +34,4 @@ target_link_options(replisim_planted PRIVATE -fuse-ld=bfd
     -Wl,--wrap=sim_pod_pause -Wl,--wrap=sim_body_sha256 -Wl,--wrap=sim_hasher_port)
 
 # Tests which addresses `replisim conform` may dial.
-replisim_add_test(cli.conform_peer SOURCES test_conform_peer.c LINK replisim_live LABELS unit)
+replisim_add_test(cli.conform_peer SOURCES test_conform_peer.c LINK replisim_peer LABELS unit)

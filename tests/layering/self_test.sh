@@ -51,7 +51,7 @@ protocol/new/a.c|#include <stdio.h>|no folder protocol/new
 fault/a.c|#include "protocol/b.h"|-
 fault/a.c|#include "sim/cluster/world.h"|sim/cluster/world.h
 sim/cluster/a.c|#include "fault/link.h"|-
-sim/cluster/a.c|#include "sim/check/check.h"|check.h
+sim/cluster/a.c|#include "sim/checkers/check.h"|check.h
 sim/cluster/a.c|#include "sim/cli/common/cli.h"|sim/cli/common/cli.h
 reports/lag/a.c|#include "sim/search/sweep/db.h"|sim/search/sweep/db.h
 sim/engine/a.c|#include <pthread.h>|pthread.h

@@ -4,11 +4,11 @@
 BEGIN {
     # These libraries may be included only in the folders that wrap them. Tests may include anything.
     only["^raft"] = "^(protocol/(uv/)?raft|protocol/uv|sim/consensus)$"
-    only["^uv[.]h$"] = "^(protocol/uv|sim/live)"
-    only["^l(ua|auxlib|ualib)"] = "^(sim/script|sim/base/lua|sim/import/host|reports/(run|lag)|sim/search/(shrink|explain|preflight|sweep/summary)|sim/live/(driver|peer))"
+    only["^uv[.]h$"] = "^(protocol/uv|sim/(live|node|peer))"
+    only["^l(ua|auxlib|ualib)"] = "^(sim/script|sim/base/lua|sim/import/host|reports/(run|lag)|sim/search/(shrink|explain|sweep/summary)|sim/(preflight|peer|live/driver))"
     only["^yaml"] = "^sim/import"
     only["^jansson"] = "^(sim|reports)"
-    only["^(sys/socket|pthread|threads)[.]h$"] = "^(protocol/uv|sim/live|sim/cli)"
+    only["^(sys/socket|pthread|threads)[.]h$"] = "^(protocol/uv|sim/(base/process|live|node|peer|cli))"
 }
 
 function folder_of(path)

@@ -19,7 +19,7 @@ FILENAME ~ /properties.txt$/ {
     next
 }
 FILENAME == "docs/measurements.md" { manual = manual " " $0; next }
-FILENAME ~ /^sim\/live\/conform/ {
+FILENAME ~ /^sim\/peer\/conform/ {
     if (match($0, /[{] "[a-z-]+", "[0-9]/)) {
         needed[(FILENAME ~ /puller/ ? "listen " : "conform ") substr($0, RSTART + 3, RLENGTH - 8)] = 1
     }

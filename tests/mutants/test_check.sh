@@ -5,10 +5,10 @@ set -eu
 check=$1
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT INT TERM
-mkdir -p "$scratch/docs" "$scratch/sim/live/conform" "$scratch/tests/mutants" "$scratch/scenarios/fetch"
+mkdir -p "$scratch/docs" "$scratch/sim/peer/conform" "$scratch/tests/mutants" "$scratch/scenarios/fetch"
 patch=tests/mutants/a-b.patch
-catalogue=sim/live/conform/server.lua
-puller=sim/live/conform/puller.lua
+catalogue=sim/peer/conform/server.lua
+puller=sim/peer/conform/puller.lua
 score=tests/mutants/score.tsv
 reasons=tests/mutants/properties.txt
 

@@ -1,5 +1,5 @@
 /* replisim check: from Kubernetes manifests to a verdict and a tested fix. This file reads the command line and the
- * input, and writes the outputs. sim/search/preflight/main.lua does the rest. */
+ * input, and writes the outputs. sim/preflight/main.lua does the rest. */
 #include <errno.h>
 #include <math.h>
 #include <sys/stat.h>
@@ -13,7 +13,7 @@
 #include "sim/base/text.h"
 #include "sim/cli/commands/import_common.h"
 #include "sim/cli/views/sweep_view.h"
-#include "sim/search/preflight/native.h"
+#include "sim/preflight/native.h"
 
 #define SEED_COUNT_DEFAULT 10
 #define SEED_COUNT_MAX     1000

@@ -1,5 +1,5 @@
 /* replisim fuzz: finds the target and its corpus, installed or in a checkout, and prints what sim/search/fuzz.c found.
- * With --peer, it fuzzes a running node (sim/live/fuzz), and writes each finding to a file. */
+ * With --peer, it fuzzes a running node (sim/peer/fuzz), and writes each finding to a file. */
 #include <inttypes.h>
 #include <string.h>
 #include <unistd.h>

@@ -196,7 +196,7 @@ static int reach_node(void)
     }
     port->hang_up(port->state, connection);
     json_array_insert_new(opened.addresses, 0, json_string(reached));
-    json_t *result = cli_peer_call("peer.setup", "check", json_object(), NULL);
+    json_t *result = cli_peer_call("setup", "check", json_object(), NULL);
     if (strcmp(sim_json_get_text(result, "status"), "mute") == 0) {
         explain_silence();
     }

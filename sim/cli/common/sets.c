@@ -10,7 +10,7 @@
 #include "sim/base/text.h"
 #include "sim/cli/common/cli.h"
 #include "sim/cluster/world.h"
-#include "sim/live/node/settings.h"
+#include "sim/node/settings.h"
 #include "sim/script/script.h"
 
 #define FILE_BYTES_MAX (UINT32_C(1) << 20)

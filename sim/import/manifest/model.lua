@@ -1,4 +1,4 @@
--- Converts the manifests to the preflight.Model of sim/search/preflight/native.lua.
+-- Converts the manifests to the preflight.Model of sim/preflight/native.lua.
 local cluster = require "sim.import.workload.cluster"
 local container = require "sim.import.workload.container"
 local job = require "sim.import.job"

@@ -1,11 +1,11 @@
 /* Tests the containers that observers of a run use, each against a naive implementation:
- * sim/engine/paths.c, dense.c, sim/check/common/numbered.c, sim/base/hash_set.c, and the sorted
+ * sim/engine/paths.c, dense.c, sim/checkers/common/numbered.c, sim/base/hash_set.c, and the sorted
  * files of sim/cluster/truth.c. */
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "sim/base/hash_set.h"
-#include "sim/check/common/numbered.h"
+#include "sim/checkers/common/numbered.h"
 #include "sim/base/alloc.h"
 #include "sim/base/dense.h"
 #include "sim/engine/paths.h"

@@ -5,7 +5,7 @@
 #ifndef REPLISIM_SIM_SEARCH_SWEEP_LOAD_LOAD_H
 #define REPLISIM_SIM_SEARCH_SWEEP_LOAD_LOAD_H
 
-#include "sim/live/traces/traces.h"
+#include "sim/node/traces/traces.h"
 #include "sim/search/sweep/db.h"
 
 /* Returns whether the path is a trace, or a folder without result.json. */

@@ -1,0 +1,52 @@
+/* Checks that a node gives a file up as lost only after it has waited five minutes for each silent peer, which may hold a
+ * copy (behaviour.md 11). Once the node has caught up, that wait begins again after a time without a leader. */
+#include "protocol/limits.h"
+#include "sim/checkers/common/checker.h"
+
+/* A peer that was heard within this time may have answered that it lacks the file. */
+#define ANSWER_NS (60 * RP_NS_PER_S)
+
+/* State for one process. Times are by the node's clock. */
+struct contact {
+    rp_time_ns since_ns;      /* when the process started, or last had a leader again */
+    rp_time_ns leaderless_ns; /* since when it has had no leader after catching up, or 0 */
+};
+
+static void on_started_or_led(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct contact *contact = pod->process_state[CHECK_LOST];
+    rp_time_ns now_ns = sim_pod_clock_ns(pod->pod);
+    if (seen->kind == RP_SEE_STARTED ||
+        (contact->leaderless_ns != 0 && now_ns > contact->leaderless_ns + ANSWER_NS)) {
+        contact->since_ns = now_ns;
+    }
+    contact->leaderless_ns = seen->value == 0 && pod->process.has_caught_up ? now_ns : 0;
+}
+
+static void on_given_up(struct check_pod *pod, const struct rp_observation *seen)
+{
+    const struct contact *contact = pod->process_state[CHECK_LOST];
+    rp_time_ns now_ns = sim_pod_clock_ns(pod->pod);
+    size_t cursor = 0;
+    for (const struct rp_peer *peer;
+         (peer = rp_node_next_listed(sim_pod_node(pod->pod), &cursor)) != NULL;) {
+        rp_time_ns heard_ns = peer->has_heartbeat ? peer->last_heartbeat_ns : 0;
+        rp_time_ns waited_ns =
+            now_ns - (heard_ns > contact->since_ns ? heard_ns : contact->since_ns);
+        if (peer->state == RP_PEER_DEAD &&
+            (!peer->has_heartbeat || now_ns - heard_ns > ANSWER_NS) &&
+            waited_ns + RP_NS_PER_S < RP_ABSENT_NS) {
+            check_violate(pod, SIM_PROP_QUERY_COMPLETE, "given-up/early",
+                          "the node gives up on %.*s after waiting only %llu s for %.*s",
+                          CHECK_TEXT(seen->path), CHECK_S(waited_ns), CHECK_TEXT(peer->id));
+            return;
+        }
+    }
+}
+
+const struct checker checker_lost = {
+    .process_bytes = sizeof(struct contact),
+    .on[RP_SEE_STARTED] = on_started_or_led,
+    .on[RP_SEE_LEADER] = on_started_or_led,
+    .on[RP_SEE_GIVEN_UP] = on_given_up,
+};

@@ -1,0 +1,375 @@
+/* Checks when a node that has caught up may and must be unready: stays-ready, stays-complete, and rows-stay for rows
+ * that it removes meanwhile.
+ *
+ * A node with max_staleness is sampled once a second. It is judged by the committed log and by its disk. */
+#include "sim/checkers/files/files.h"
+#include "sim/checkers/log/log.h"
+#include "sim/cluster/reads.h"
+#include "sim/cluster/recover.h"
+#include "sim/cluster/room.h"
+
+#define SAMPLE_NS RP_NS_PER_S
+/* A tolerance for the sampling interval, and for the time that a follower needs to notice that its leader is gone. */
+#define SLACK_NS (10 * RP_NS_PER_S)
+/* A node with max_staleness has a timer every 250 ms, so a longer pause between its events means that it was frozen. */
+#define FROZEN_NS (500 * RP_NS_PER_MS)
+/* At most this many missing files are examined. */
+#define MISSING_MAX 256u
+
+/* Rows that the node removed from its disk while it was stale. */
+struct removal_while_stale {
+    struct removal_while_stale *next;
+    const struct sim_version *version;
+};
+
+/* State for one process. Fields with `clock` in their name use the node's clock (check_clock); the others use the
+ * simulator's time. */
+struct staleness_check_state {
+    bool has_leader, was_full;
+    rp_time_ns sampled_ns, stepped_ns, leader_clock_ns;
+    uint64_t leader_index;  /* what the leader had applied at `sampled_ns` */
+    uint64_t awaited_index; /* the last committed index at `awaited_clock_ns` */
+    rp_time_ns awaited_clock_ns;
+    const struct sim_rows *missing_rows; /* rows missing since `missing_clock_ns`, or NULL */
+    rp_time_ns missing_clock_ns;
+    /* The first and the last sample of the latest period in which a fault may have kept the node behind. */
+    rp_time_ns hindered_first_ns, hindered_last_ns;
+    struct check_marks given_up;
+    struct check_marks dropped; /* files whose last announcement found the queue full */
+    struct removal_while_stale *removals;
+};
+
+/* Returns the node's max_staleness, or 0 if it has no such limit. */
+static rp_time_ns max_staleness_of(const struct check_pod *pod)
+{
+    return check_traits(pod)->ready_rule == RP_READY_BARRIER_SETTLED ? pod->config->max_staleness_ns
+                                                                     : 0;
+}
+
+/* Returns true if queries on the node miss these rows. Rows do not count if their file is damaged without the node's
+ * knowledge, is the node's own pending flush, is a file that the node has given up fetching, or was lost and then
+ * deleted by a reconciliation. */
+static bool are_rows_missing(struct check_pod *pod, const struct sim_rows *rows)
+{
+    const struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
+    bool is_registered = false;
+    for (size_t row = 0; row < rows->holder_count; row += 1) {
+        struct rp_view path = rows->holders[row]->path;
+        is_registered = is_registered || check_is_committed(pod, rows->holders[row]);
+        if (check_store_is_exempt(pod, path) || check_flush_is_here(pod, path) ||
+            check_marks_get(pod, &staleness->given_up, path) != 0) {
+            return false;
+        }
+    }
+    return is_registered && sim_rows_must_be_retained(rows) &&
+           sim_pod_read_count(pod->pod, rows) == 0;
+}
+
+/* Returns the first rows of this version that queries on the node miss, or NULL. */
+static const struct sim_rows *find_missing_rows(struct check_pod *pod,
+                                                const struct sim_version *version)
+{
+    for (size_t part = 0; version != NULL && part < version->part_count; part += 1) {
+        if (are_rows_missing(pod, version->parts[part])) {
+            return version->parts[part];
+        }
+    }
+    return NULL;
+}
+
+/* ---- Ready for too long ------------------------------------------------------------------------ */
+
+/* Tracks the oldest missing rows rather than files, so that a merge does not reset their age. */
+static void track_oldest_missing_rows(struct check_pod *pod,
+                                      struct staleness_check_state *staleness)
+{
+    const struct sim_truth_file *files[MISSING_MAX];
+    if (staleness->missing_rows != NULL && are_rows_missing(pod, staleness->missing_rows)) {
+        return;
+    }
+    size_t count = check_has_catchup(pod) ? check_list_missing_files(pod, files, MISSING_MAX) : 0;
+    rp_time_ns oldest_ns = RP_TIME_NEVER;
+    staleness->missing_rows = NULL;
+    staleness->missing_clock_ns = check_clock(pod);
+    for (size_t row = 0; row < count; row += 1) {
+        const struct sim_rows *rows =
+            files[row]->commit_ns < oldest_ns ? find_missing_rows(pod, files[row]->version) : NULL;
+        if (rows != NULL) {
+            staleness->missing_rows = rows;
+            oldest_ns = files[row]->commit_ns;
+        }
+    }
+}
+
+static void check_ready_within_staleness(struct check_pod *pod, rp_time_ns since_clock_ns,
+                                         const char *place, const char *state)
+{
+    rp_time_ns age_ns = check_clock(pod) - since_clock_ns;
+    if (pod->process.is_ready && age_ns > max_staleness_of(pod) + SLACK_NS) {
+        check_violate(pod, SIM_PROP_STAYS_COMPLETE, place,
+                      "the node is still ready after %llu s %s; max_staleness is %llu s",
+                      CHECK_S(age_ns), state, CHECK_S(max_staleness_of(pod)));
+    }
+}
+
+static void record_possible_fault_delay(struct check_pod *pod, rp_time_ns since_ns)
+{
+    struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
+    if (since_ns > staleness->hindered_last_ns + max_staleness_of(pod) + SLACK_NS) {
+        staleness->hindered_first_ns = since_ns;
+    }
+    staleness->hindered_last_ns = check_now(pod->checks);
+}
+
+/* Records a delay if the node still lacks log entries that the leader had applied at the last sample. */
+static void record_lag_of_log(struct check_pod *pod)
+{
+    const struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
+    if (pod->process.applied_index < staleness->leader_index) {
+        record_possible_fault_delay(pod, staleness->sampled_ns);
+    }
+}
+
+static void on_step(struct check_pod *pod)
+{
+    if (pod->config->max_staleness_ns == 0) {
+        return;
+    }
+    struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
+    rp_time_ns now_ns = check_now(pod->checks);
+    bool was_frozen = now_ns > staleness->stepped_ns + FROZEN_NS;
+    staleness->stepped_ns = now_ns;
+    if ((now_ns < staleness->sampled_ns + SAMPLE_NS && !was_frozen) || max_staleness_of(pod) == 0 ||
+        check_manifest_of(pod) == NULL) {
+        return;
+    }
+    uint64_t last_index = sim_truth_last_index(CHECK_TRUTH(pod));
+    bool is_behind = pod->process.applied_index < staleness->awaited_index &&
+                     staleness->awaited_index <= last_index;
+    const struct check_pod *leader = check_pod_of(pod, sim_world_leader(pod->checks->world));
+    /* A follower still names its leader for three election timeouts after the last message. */
+    bool is_led = staleness->has_leader && leader != NULL &&
+                  sim_recover_reaches_leader(pod->checks->world, pod->pod);
+    if (is_behind || was_frozen || !is_led || check_has_disk_fault(pod)) {
+        record_possible_fault_delay(pod, staleness->sampled_ns);
+    }
+    record_lag_of_log(pod);
+    staleness->leader_index = leader == NULL ? 0 : leader->process.applied_index;
+    staleness->sampled_ns = now_ns;
+    if (!is_behind) {
+        staleness->awaited_index = last_index;
+        staleness->awaited_clock_ns = check_clock(pod);
+    }
+    if (staleness->has_leader) {
+        staleness->leader_clock_ns = check_clock(pod);
+    }
+    track_oldest_missing_rows(pod, staleness);
+    check_reached(pod, SIM_PROP_STAYS_COMPLETE);
+    check_ready_within_staleness(pod, staleness->leader_clock_ns, "stale/leader",
+                                 "without a leader");
+    check_ready_within_staleness(pod, staleness->awaited_clock_ns, "stale/log", "behind the log");
+    if (staleness->missing_rows != NULL) {
+        check_ready_within_staleness(pod, staleness->missing_clock_ns, "stale/rows",
+                                     "without committed rows");
+    }
+}
+
+/* ---- Unready without a cause ------------------------------------------------------------------- */
+
+/* Returns true if a missing file justifies that the node becomes unready. A missing merge output or rewrite may do
+ * so even if it is recent, because its rows may be older than its commit. */
+static bool is_excused_by_missing_file(struct check_pod *pod)
+{
+    const struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
+    const struct sim_truth_file *files[MISSING_MAX];
+    size_t count = check_list_missing_files(pod, files, MISSING_MAX);
+    for (size_t row = 0; row < count; row += 1) {
+        const struct sim_truth_file *file = files[row];
+        bool is_merge = file->version != NULL && file->version->source_count > 0;
+        bool is_old = check_now(pod->checks) - file->commit_ns + SLACK_NS > max_staleness_of(pod);
+        bool replaces_any = is_merge || check_stored(pod, file->path) != NULL;
+        if ((replaces_any && (staleness->was_full || sim_pod_lacks_disk_space(pod->pod))) ||
+            (max_staleness_of(pod) != 0 && (is_old || is_merge || file->former != NULL))) {
+            return true;
+        }
+    }
+    return max_staleness_of(pod) != 0 && count == MISSING_MAX;
+}
+
+static bool was_delayed_by_fault(const struct check_pod *pod)
+{
+    const struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
+    rp_time_ns now_ns = check_now(pod->checks), bound_ns = max_staleness_of(pod);
+    return bound_ns != 0 && now_ns - staleness->hindered_first_ns + SLACK_NS > bound_ns &&
+           now_ns - staleness->hindered_last_ns < bound_ns + SLACK_NS;
+}
+
+/* Returns true if the node lacks a file whose deletion it has not applied yet. Samples are too rare to show that it is
+ * behind if max_staleness is short. A node that lacks room may also be making room for such a file. */
+static bool is_excused_by_deleted_file(struct check_pod *pod)
+{
+    const struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
+    if ((max_staleness_of(pod) == 0 || max_staleness_of(pod) > SLACK_NS) && !staleness->was_full &&
+        !sim_pod_lacks_disk_space(pod->pod)) {
+        return false;
+    }
+    struct check_files files = {.manifest = check_manifest_of(pod)};
+    for (const struct rp_file_entry *entry; (entry = check_files_next(&files)) != NULL;) {
+        const struct sim_truth_file *file = check_committed(pod, entry->path);
+        if ((file == NULL || file->lsn != entry->lsn) &&
+            !check_store_holds(pod, entry->path, entry->sha256)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns true if the node is still verifying its copies. Without catch-up it does that while it is ready, and counts
+ * them as missing meanwhile. */
+static bool is_excused_by_verification(struct check_pod *pod)
+{
+    const struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
+    bool is_excused = false;
+    struct check_files files = {.manifest = check_manifest_of(pod)};
+    for (const struct rp_file_entry *entry; (entry = check_files_next(&files)) != NULL;) {
+        is_excused |= (check_is_announced(pod, entry->path) ||
+                       check_marks_get(pod, &staleness->dropped, entry->path) != 0) &&
+                      check_store_holds(pod, entry->path, entry->sha256);
+    }
+    return is_excused && max_staleness_of(pod) != 0 && !check_has_catchup(pod);
+}
+
+void check_stale_unready(struct check_pod *pod)
+{
+    record_lag_of_log(pod);
+    if (!was_delayed_by_fault(pod) && !is_excused_by_missing_file(pod) &&
+        !is_excused_by_deleted_file(pod) && !is_excused_by_verification(pod)) {
+        check_violate(pod, SIM_PROP_STAYS_READY, "ready-lost",
+                      "the node became unready without cause");
+    }
+}
+
+/* ---- Rows that are removed to make room ------------------------------------------------------ */
+
+static bool reads_all_rows(struct check_pod *pod, const struct sim_version *version)
+{
+    for (size_t part = 0; version != NULL && part < version->part_count; part += 1) {
+        if (sim_pod_read_count(pod->pod, version->parts[part]) == 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* A removal costs no rows if queries read them from another file. If a fault takes that file, stays-complete applies. */
+static void on_removed(struct check_pod *pod, struct rp_view path,
+                       const struct sim_content *content)
+{
+    struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
+    if (!pod->process.has_caught_up || pod->process.is_ready) {
+        return;
+    }
+    const struct sim_version *version = CHECK_SHOWN(pod, path, content);
+    if (sim_pod_node(pod->pod) == NULL || reads_all_rows(pod, version)) {
+        return;
+    }
+    struct removal_while_stale *removal = sim_allocate(&pod->memory.alloc, sizeof *removal);
+    removal->version = version;
+    removal->next = staleness->removals;
+    staleness->removals = removal;
+}
+
+static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
+    while (seen->value == 1 && staleness->removals != NULL) {
+        struct removal_while_stale *removal = staleness->removals;
+        if (find_missing_rows(pod, removal->version) != NULL) {
+            check_violate(pod, SIM_PROP_ROWS_STAY, "gone",
+                          "the node is ready again without the rows of %.*s, which it has removed",
+                          CHECK_TEXT(removal->version->path));
+        }
+        staleness->removals = removal->next;
+        rp_release(&pod->memory.alloc, removal);
+    }
+}
+
+/* ---- Observations ------------------------------------------------------------------------------ */
+
+static void process_begins(struct check_pod *pod)
+{
+    struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
+    staleness->sampled_ns = staleness->stepped_ns = staleness->hindered_first_ns =
+        check_now(pod->checks);
+    staleness->leader_clock_ns = check_clock(pod);
+}
+
+static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
+    if (staleness->has_leader) {
+        staleness->leader_clock_ns = check_clock(pod); /* A sample may have missed this leader. */
+    }
+    staleness->has_leader = seen->value != 0;
+    if (!staleness->has_leader) {
+        record_possible_fault_delay(pod, check_now(pod->checks));
+    }
+}
+
+/* A disk fault may be over before the next sample, but the node counts the file as missing until it tries again. */
+static void on_store_failed(struct check_pod *pod, const struct rp_observation *seen)
+{
+    if (seen->error == RP_ERR_IO) {
+        record_possible_fault_delay(pod, check_now(pod->checks));
+    }
+}
+
+/* Treats a scrub as a possible delay, because a node counts a file as missing while it verifies the copy again. */
+static void on_file_announced(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
+    if (pod->config->max_staleness_ns != 0) {
+        check_marks_set(pod, &staleness->dropped, seen->path, seen->value == RP_ANNOUNCE_DROPPED);
+    }
+    if (seen->value2 == RP_ANNOUNCE_SCRUB) {
+        record_possible_fault_delay(pod, check_now(pod->checks));
+    }
+}
+
+static void on_pull_given_up(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
+    const struct rp_file_entry *entry = check_entry(pod, seen->path);
+    const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, seen->path);
+    if (entry == NULL || file == NULL || !check_manifest_is_to_be_had(pod, entry) ||
+        sim_recover_file_for(pod->checks->world, pod->pod, file) != SIM_RECOVER_FILE_HELD) {
+        check_marks_set(pod, &staleness->given_up, seen->path, 1);
+        /* A peer may offer the file again before the next sample, which restarts its age. */
+        if (staleness->missing_rows != NULL) {
+            track_oldest_missing_rows(pod, staleness);
+        }
+    }
+}
+
+/* A file that the node gave up on counts as missing again once a peer sends bytes of it. */
+static void on_fetch_end(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
+    staleness->was_full = staleness->was_full || seen->error == RP_ERR_NO_SPACE;
+    if (seen->value2 > 0) {
+        check_marks_set(pod, &staleness->given_up, seen->path, 0);
+    }
+}
+
+const struct checker checker_stale = {
+    .process_bytes = sizeof(struct staleness_check_state),
+    .on[RP_SEE_READY] = on_ready,
+    .on[RP_SEE_LEADER] = on_leader,
+    .on[RP_SEE_ANNOUNCED] = on_file_announced,
+    .on[RP_SEE_FETCH_END] = on_fetch_end,
+    .on[RP_SEE_STORE_FAILED] = on_store_failed,
+    .on[RP_SEE_GIVEN_UP] = on_pull_given_up,
+    .process_begins = process_begins,
+    .removed = on_removed,
+    .step = on_step,
+};

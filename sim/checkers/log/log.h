@@ -1,0 +1,35 @@
+/* Functions that the checkers of the Raft log and the manifest offer to other checkers. */
+#ifndef REPLISIM_SIM_CHECKERS_LOG_LOG_H
+#define REPLISIM_SIM_CHECKERS_LOG_LOG_H
+
+#include "sim/checkers/common/checker.h"
+
+/* The Raft ids of a cluster's voters. A cluster with too many is not judged. */
+#define CHECK_VOTERS_MAX 64u
+struct check_voters {
+    uint64_t ids[CHECK_VOTERS_MAX];
+    size_t count;
+};
+bool check_has_vote(const struct check_voters *voters, uint64_t raft_id);
+
+/* The digest of the manifest at a log index, and the pod that reached the index first. */
+struct check_digest {
+    uint64_t index; /* 0 in an unused slot */
+    struct rp_digest digest;
+    struct check_pod *by;
+};
+/* Returns the manifest's digest at this log index, or NULL if no node has applied the index or it is too old. */
+const struct check_digest *check_manifest_digest(const struct sim_checks *checks, uint64_t index);
+/* Returns true if an honest node has the file, and is running or has only just gone down. */
+bool check_manifest_is_to_be_had(struct check_pod *pod, const struct rp_file_entry *entry);
+/* Checks that a ready node, which is about to become unready without stopping, has a valid reason. */
+void check_stale_unready(struct check_pod *pod);
+/* Records that a member may stand for election, because it won a pre-vote or the leader asked it to. */
+void check_log_called(struct check_pod *pod, uint64_t raft_id);
+/* Returns true if the logs of a majority are gone, and every absent voter stopped gracefully before its deadline. */
+bool check_consensus_is_lost_gracefully(const struct sim_checks *checks);
+/* Checks an event observed on a pod whose volume comes from another cluster. Returns true if the other checkers must
+ * not see the event. */
+bool check_folder_takes_foreign(struct check_pod *pod, const struct rp_observation *seen);
+
+#endif

@@ -1,0 +1,566 @@
+/* Checks last-copy: committed rows stay on at least one disk. Also checks registers-all for the files that a stop
+ * leaves unregistered. */
+#include "protocol/limits.h"
+#include "sim/checkers/files/files.h"
+#include "sim/checkers/log/log.h"
+#include "sim/cluster/recover.h"
+
+#define PAGE_MAX    256u
+#define IDLE_MAX_NS (20 * RP_NS_PER_S)
+/* Peers learn within this time that a process is stopping or has ended. */
+#define NOTICE_NS (10 * RP_NS_PER_S)
+/* A node waits three minutes for a second copy before it frees disk space. The checker demands less, because the
+ * node's clock may run fast. */
+#define ROOM_WAIT_NS (150 * RP_NS_PER_S)
+
+static bool disk_has_version(struct check_pod *pod, const struct sim_version *version)
+{
+    return check_store_holds(pod, version->path, version->sha256);
+}
+
+static bool release_hands_over_files(const struct check_pod *pod)
+{
+    return check_traits(pod)->stop_order == RP_STOP_DRAINS_FIRST;
+}
+
+/* Returns true if a rewrite has replaced the version. */
+static bool is_rewritten(const struct check_pod *pod, const struct sim_version *version)
+{
+    const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, version->path);
+    const struct sim_version *later = file == NULL ? NULL : file->version;
+    if (later == version || (later != NULL && later->undoing.cause != SIM_LOSS_NONE)) {
+        return false;
+    }
+    const struct sim_rows *rows = version->parts[0];
+    for (size_t row = rows->holder_count - 1; rows->holders[row] != version; row -= 1) {
+        later = rows->holders[row];
+        if (later->was_registered && !later->was_undone &&
+            rp_view_equal(later->path, version->path)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* In `current`, no pull can restore committed rows from the output of a merge that is not in force yet, or from a version
+ * that a rewrite has replaced. */
+static bool counts_as_copy(const struct check_pod *pod, const struct sim_version *version)
+{
+    return !release_hands_over_files(pod) ||
+           !((sim_version_is_merge(version) && !version->was_registered) ||
+             is_rewritten(pod, version));
+}
+
+static bool disk_has_rows(struct check_pod *pod, const struct sim_rows *rows)
+{
+    size_t row = 0;
+    while (row < rows->holder_count && !(disk_has_version(pod, rows->holders[row]) &&
+                                         counts_as_copy(pod, rows->holders[row]))) {
+        row += 1;
+    }
+    return row < rows->holder_count;
+}
+
+/* Returns true if the disk of any pod except `excluded`, which may be NULL, has the rows. The pod need not be running. */
+static bool exists_on_any_disk(const struct sim_checks *checks, const struct sim_rows *rows,
+                               const struct check_pod *excluded)
+{
+    struct check_pod *pod = checks->pods;
+    while (pod != NULL &&
+           (pod == excluded || sim_pod_is_gone(pod->pod) || !disk_has_rows(pod, rows))) {
+        pod = pod->next;
+    }
+    return pod != NULL;
+}
+
+/* ---- Graceful stops ------------------------------------------------------------------------------- */
+
+/* State for one process. Times are true virtual time, unless noted otherwise. */
+struct graceful_stop_state {
+    /* `busy_ns` is the last time when the file handover was sending data or was blocked. `free_ns` is the last time
+     * when peers could have fetched files at once. */
+    rp_time_ns busy_ns, free_ns;
+    /* When the time allowed for verifying peers' copies ends, by the node's clock. */
+    rp_time_ns verified_ns;
+    bool has_used_its_time;
+    bool has_given_time; /* the handover lasted for the whole verification period (verified_ns) */
+    /* At the handover deadline, a successor could not join for lack of a quorum. */
+    bool was_stranded;
+    bool had_taker; /* when the stop began, a peer could take the files */
+    /* The paths whose removal began while a merged file was damaged unnoticed. */
+    struct check_marks misled;
+    bool has_lost_a_peer; /* a peer that may have confirmed copies has exited during this stop */
+};
+
+/* State for a pod's volume. */
+struct volume_state {
+    /* A last copy that the stop could not hand over, because no successor could join; or NULL. The next process resets it. */
+    const struct sim_version *version;
+    rp_time_ns restored_ns; /* when a snapshot last replaced the volume; kept across processes */
+};
+
+static rp_time_ns started_ns(const struct check_pod *pod)
+{
+    return pod->process.observed[RP_SEE_STARTED].at_ns;
+}
+
+static rp_time_ns stop_began_ns(const struct check_pod *pod)
+{
+    return pod->process.observed[RP_SEE_STOP_BEGIN].at_ns;
+}
+
+/* Returns true if `other` was already stopping when the stop of `pod` began. */
+static bool began_stopping_earlier(const struct check_pod *other, const struct check_pod *pod)
+{
+    return other->process.is_open && other->process.is_stopping &&
+           stop_began_ns(other) <= stop_began_ns(pod);
+}
+
+/* Marks the stopping nodes that may have relied on the copies of the pod that has ended. */
+static void record_peer_process_end(const struct check_pod *ended)
+{
+    for (struct check_pod *pod = ended->checks->pods; pod != NULL; pod = pod->next) {
+        if (pod != ended && pod->process.is_open && pod->process.is_stopping &&
+            !began_stopping_earlier(ended, pod)) {
+            struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
+            stop->has_lost_a_peer = true;
+        }
+    }
+}
+
+/* Returns a weight for a damaged copy of the rows on `other`. A total of 2 over all peers excuses the stopping node
+ * for a loss (behaviour.md 13.4). Damage after the stop began weighs 2, because verification cannot foresee it.
+ * Earlier unnoticed damage weighs 1 after the verification period, when the node trusts two unverified copies. Only
+ * a running process can have confirmed a copy, so a peer that left earlier, or whose volume was wiped before its
+ * start, weighs 0. */
+static unsigned damaged_copy_weight(const struct check_pod *pod, const struct check_pod *other,
+                                    const struct sim_rows *rows)
+{
+    const struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
+    unsigned weight = 0;
+    for (size_t row = 0; other->process.is_open && row < rows->holder_count && weight == 0;
+         row += 1) {
+        struct rp_view path = rows->holders[row]->path;
+        const struct check_damage *damage = check_store_damage(other, path);
+        if (damage != NULL && damage->at_ns >= started_ns(other)) {
+            weight = damage->at_ns > stop_began_ns(pod)
+                         ? 2
+                         : stop->has_given_time && check_store_is_exempt(other, path);
+        }
+    }
+    return weight;
+}
+
+/* Returns true if a client has flushed other rows over the copy on `other` since the stop began. That flush is about to
+ * replace the file in force, or the stand-in that `pod` holds. */
+static bool was_copy_flushed_over(struct check_pod *pod, struct check_pod *other,
+                                  const struct sim_rows *rows)
+{
+    for (size_t row = 0; row < rows->holder_count; row += 1) {
+        struct rp_view path = rows->holders[row]->path;
+        const struct sim_version *shown = check_stored_version(other, path);
+        if (shown != NULL && shown->source_count == 0 && !shown->was_registered &&
+            shown->parts[0]->promised_ns >= stop_began_ns(pod) &&
+            (check_is_committed(pod, rows->holders[row]) ||
+             disk_has_version(pod, rows->holders[row]))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns true if the node may stop although it holds these rows. A node that hands over its files must not rely on
+ * a copy on a peer that began to stop earlier. */
+static bool may_stop_while_holding_rows(struct check_pod *pod, const struct sim_rows *rows)
+{
+    const struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
+    unsigned damage_weight = 0;
+    if (!release_hands_over_files(pod)) {
+        return exists_on_any_disk(pod->checks, rows, pod);
+    }
+    for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
+        if (other == pod || sim_pod_is_gone(other->pod) || began_stopping_earlier(other, pod)) {
+            continue;
+        }
+        if (disk_has_rows(other, rows) || was_copy_flushed_over(pod, other, rows)) {
+            return true;
+        }
+        damage_weight += damaged_copy_weight(pod, other, rows);
+    }
+    return damage_weight >= 2 || stop->has_lost_a_peer;
+}
+
+/* Nobody fetches a version that a rewrite has replaced, or a merge source that the manifest has forgotten. If such
+ * a source is the last copy, the result lists the merged file as lost. */
+static bool is_fetchable(struct check_pod *pod, const struct sim_version *version)
+{
+    const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, version->path);
+    return file != NULL && file->version == version &&
+           (file->is_registered ||
+            (file->departure == SIM_MERGED && !check_delete_is_forgotten(pod, file)));
+}
+
+static bool holds_last_copy(struct check_pod *pod, const struct sim_version *version)
+{
+    if (version == NULL || (release_hands_over_files(pod) && !is_fetchable(pod, version))) {
+        return false;
+    }
+    size_t part = 0;
+    while (part < version->part_count && (!sim_rows_must_be_retained(version->parts[part]) ||
+                                          may_stop_while_holding_rows(pod, version->parts[part]))) {
+        part += 1;
+    }
+    return part < version->part_count;
+}
+
+static bool is_flushed_but_unregistered(struct check_pod *pod, const struct sim_version *version)
+{
+    return version != NULL && version->source_count == 0 && version->part_count == 1 &&
+           !version->has_others && !version->parts[0]->is_committed &&
+           !rp_view_is(sim_pod_role(pod->pod), "reader") &&
+           !check_store_is_exempt(pod, version->path) && !check_forgotten_is_excused(pod, version);
+}
+
+static void on_stop_begin(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
+    (void)seen;
+    stop->busy_ns = check_now(pod->checks);
+    stop->had_taker = sim_recover_has_taker(pod->checks->world, pod->pod);
+}
+
+static void on_handover_begin(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
+    rp_time_ns half_ns = seen->value / 2;
+    stop->verified_ns = sim_pod_clock_ns(pod->pod) +
+                        (half_ns < RP_HANDOVER_VERIFY_NS ? half_ns : RP_HANDOVER_VERIFY_NS);
+}
+
+/* Returns true if all nodes would fetch any file at once: they run `current`, reach a leader, and are idle. */
+static bool can_peers_fetch_at_once(struct check_pod *pod)
+{
+    struct sim_world *world = pod->checks->world;
+    for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
+        if (other->process.is_open &&
+            (other->process.active_count > 0 || !release_hands_over_files(other) ||
+             !check_has_catchup(other) ||
+             !(sim_world_leader(world) == pod->pod ||
+               sim_recover_reaches_leader(world, other->pod)))) {
+            return false;
+        }
+    }
+    return !pod->checks->has_hostile && sim_world_leader(world) != NULL &&
+           sim_recover_has_joined_taker(world, pod->pod);
+}
+
+/* Samples at each heartbeat whether the handover is blocked. A fault between two samples only delays a fetch. */
+static void on_heartbeat(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
+    (void)seen;
+    if (pod->process.is_handing_over && !can_peers_fetch_at_once(pod)) {
+        stop->busy_ns = check_now(pod->checks);
+    } else if (pod->process.is_handing_over) {
+        stop->free_ns = check_now(pod->checks);
+    }
+}
+
+static void on_serve_bytes(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
+    stop->busy_ns = seen->value > 0 ? check_now(pod->checks) : stop->busy_ns;
+}
+
+/* Returns true if reaching the handover deadline does not excuse a loss: the handover had long been idle although
+ * nothing blocked it, or a successor lacked a quorum. */
+static bool reached_deadline_needlessly(const struct check_pod *pod)
+{
+    const struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
+    return stop->was_stranded ||
+           (stop->has_used_its_time && stop->free_ns >= stop->busy_ns + IDLE_MAX_NS);
+}
+
+/* Returns true if a replacement pod started in time, but cannot join because graceful stops have left Raft without a
+ * quorum. */
+static bool is_successor_without_quorum(struct check_pod *pod)
+{
+    for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
+        if (other->process.is_open && !other->process.is_stopping &&
+            release_hands_over_files(other) && check_has_catchup(other) &&
+            started_ns(other) + IDLE_MAX_NS <= check_now(pod->checks) &&
+            sim_recover_could_serve(pod->checks->world, pod->pod, other->pod)) {
+            return check_consensus_is_lost_gracefully(pod->checks);
+        }
+    }
+    return false;
+}
+
+static void on_handover_end(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
+    (void)seen;
+    stop->has_given_time = sim_pod_clock_ns(pod->pod) >= stop->verified_ns;
+    stop->has_used_its_time = sim_pod_clock_ns(pod->pod) >= pod->process.handover_deadline_ns;
+    stop->was_stranded = stop->has_used_its_time &&
+                         pod->config->shutdown_timeout_ns >= IDLE_MAX_NS &&
+                         is_successor_without_quorum(pod);
+}
+
+/* Reports a violation and returns true if the file's rows would be lost when the pod's disk is deleted with the pod. */
+static bool report_if_file_left_behind(struct check_pod *pod, struct rp_view path)
+{
+    const struct sim_version *version = check_stored_version(pod, path);
+    if (reached_deadline_needlessly(pod)) {
+        const struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
+        if (!holds_last_copy(pod, version)) {
+            return false;
+        }
+        if (stop->was_stranded) {
+            ((struct volume_state *)pod->state[CHECK_COPIES])->version = version;
+        } else {
+            check_violate(
+                pod, SIM_PROP_LAST_COPY, "stopped/idle",
+                "the node stopped with the only copy of %.*s, although its peers were idle",
+                CHECK_TEXT(path));
+        }
+        return true;
+    }
+    if (holds_last_copy(pod, version)) {
+        check_violate(pod, SIM_PROP_LAST_COPY, "stopped",
+                      "the node stopped gracefully with the only copy of %.*s", CHECK_TEXT(path));
+        return true;
+    }
+    if (check_flush_is_unheard_of(pod, path)) {
+        check_violate(pod, SIM_PROP_REGISTERS_ALL, "stopped",
+                      "the node stopped before its deadline without registering %.*s",
+                      CHECK_TEXT(path));
+        return true;
+    }
+    if (release_hands_over_files(pod) && is_flushed_but_unregistered(pod, version)) {
+        check_violate(pod, SIM_PROP_NOTHING_FORGOTTEN, "stopped",
+                      "the node stopped before its deadline without registering %.*s, which an "
+                      "earlier process flushed",
+                      CHECK_TEXT(path));
+        return true;
+    }
+    return false;
+}
+
+/* Returns true if the node stopped while it could still have handed over its files. Arc's releases have no handover
+ * deadline, so for them this is true only if a peer could take the files. */
+static bool stopped_before_deadline(struct check_pod *pod)
+{
+    const struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
+    return pod->process.handover_deadline_ns != 0
+               ? !stop->has_used_its_time && pod->config->is_replication_enabled
+               : stop->had_taker && sim_recover_has_taker(pod->checks->world, pod->pod);
+}
+
+static void check_files_left_behind(struct check_pod *pod)
+{
+    struct rp_view names[PAGE_MAX];
+    struct rp_view cursor = rp_view_make(NULL, 0);
+    for (size_t count = PAGE_MAX; count == PAGE_MAX;) {
+        count = sim_store_names(sim_pod_store(pod->pod), cursor, names, PAGE_MAX);
+        for (size_t row = 0; row < count; row += 1) {
+            cursor = names[row];
+            if (report_if_file_left_behind(pod, names[row])) {
+                return;
+            }
+        }
+    }
+}
+
+/* A node that asks to leave has ended the handover of its files. They must be safe by then, even if a peer happens to
+ * fetch them while the node waits for the permission. */
+static void on_effect(struct check_pod *pod, enum sim_effect effect)
+{
+    struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
+    if (effect == SIM_EFFECT_LEAVE &&
+        sim_pod_clock_ns(pod->pod) < pod->process.handover_deadline_ns &&
+        pod->config->is_replication_enabled) {
+        stop->has_given_time = sim_pod_clock_ns(pod->pod) >= stop->verified_ns;
+        check_files_left_behind(pod);
+    }
+}
+
+static void process_ends(struct check_pod *pod, bool is_crash)
+{
+    if (pod->process.is_open) {
+        record_peer_process_end(pod);
+    }
+    if (!is_crash && pod->process.is_stopped &&
+        (stopped_before_deadline(pod) || reached_deadline_needlessly(pod))) {
+        check_files_left_behind(pod);
+    }
+}
+
+static void process_begins(struct check_pod *pod)
+{
+    ((struct volume_state *)pod->state[CHECK_COPIES])->version = NULL;
+}
+
+static void on_disk_restored(struct check_pod *pod)
+{
+    ((struct volume_state *)pod->state[CHECK_COPIES])->restored_ns = check_now(pod->checks);
+}
+
+/* A node that has waited in vain for a majority could do no more, so its rows count only if its volume then goes. */
+static void on_disk_moved(struct check_pod *pod, struct check_pod *successor)
+{
+    struct volume_state *stranded = pod->state[CHECK_COPIES];
+    if (stranded->version != NULL && successor == NULL &&
+        !disk_has_version(pod, stranded->version)) {
+        check_violate(pod, SIM_PROP_LAST_COPY, "stopped/no-majority",
+                      "graceful stops left no majority to admit the node's replacement, and the "
+                      "only copy of %.*s was lost with its volume",
+                      CHECK_TEXT(stranded->version->path));
+    }
+    stranded->version = NULL;
+}
+
+/* ---- Removals ------------------------------------------------------------------------------------- */
+
+/* Returns true if other nodes may believe that this pod has the rows. That includes a copy that the scenario has
+ * damaged and a process that has only just ended, because no node can know of either. */
+static bool may_have_copy(struct check_pod *pod, const struct sim_rows *rows)
+{
+    for (size_t row = 0; row < rows->holder_count; row += 1) {
+        if (check_store_is_exempt(pod, rows->holders[row]->path)) {
+            return true;
+        }
+    }
+    return (pod->ended_ns != 0 && check_now(pod->checks) < pod->ended_ns + NOTICE_NS) ||
+           (!sim_pod_is_gone(pod->pod) && disk_has_rows(pod, rows));
+}
+
+static bool do_peers_know_it_is_stopping(const struct check_pod *pod)
+{
+    return pod->process.is_open && pod->process.is_handing_over &&
+           check_now(pod->checks) > stop_began_ns(pod) + NOTICE_NS;
+}
+
+/* Returns true if the pod has a merged file with the rows, even if a rewrite has just replaced that version. */
+static bool has_merged_file(struct check_pod *pod, const struct sim_rows *rows, struct rp_view path)
+{
+    for (size_t row = 0; row < rows->holder_count; row += 1) {
+        const struct sim_version *holder = rows->holders[row];
+        if (holder->source_count > 0 && holder->was_registered &&
+            !rp_view_equal(holder->path, path) && disk_has_version(pod, holder)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* behaviour.md 12.1: checks that a node was allowed to remove a merge source to free disk space. The source was
+ * merged at `merged_ns`. */
+static void check_merge_source_removal(struct check_pod *pod, const struct sim_rows *rows,
+                                       struct rp_view path, rp_time_ns merged_ns)
+{
+    size_t peer_count = 0, holder_count = 0;
+    /* Arc's compactors delete their inputs without naming the merge output, so this rule does not apply. */
+    if (!release_hands_over_files(pod) ||
+        rp_manifest_replaced(check_manifest_of(pod), path) == NULL ||
+        !sim_rows_must_be_retained(rows) || may_have_copy(pod, rows) ||
+        has_merged_file(pod, rows, path)) {
+        return;
+    }
+    for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
+        peer_count += other != pod && other->process.has_caught_up;
+        holder_count +=
+            other != pod && !do_peers_know_it_is_stopping(other) && may_have_copy(other, rows);
+    }
+    if (holder_count == 0) {
+        check_violate(pod, SIM_PROP_LAST_COPY, "room/stopping",
+                      "the node removes %.*s although only stopping nodes have its rows",
+                      CHECK_TEXT(path));
+    } else if (holder_count == 1 && peer_count > 1 &&
+               check_now(pod->checks) < merged_ns + ROOM_WAIT_NS) {
+        check_violate(pod, SIM_PROP_LAST_COPY, "room/alone",
+                      "the node removes %.*s without waiting, although only one node has its rows",
+                      CHECK_TEXT(path));
+    }
+}
+
+/* Returns true if a fault has damaged or removed a file that took the place of the one at `path`, and its node runs and
+ * has not noticed yet. */
+static bool is_successor_damaged_unnoticed(struct check_pod *pod, struct rp_view path,
+                                           const struct sim_version *source)
+{
+    const struct sim_rows *rows = source->parts[0];
+    for (const struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
+        for (size_t row = rows->holder_count - 1; rows->holders[row] != source; row -= 1) {
+            const struct sim_version *later = rows->holders[row];
+            if (other->process.is_open && later->was_registered &&
+                !rp_view_equal(later->path, path) && check_store_is_exempt(other, later->path)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* A slow disk may carry out a removal after the damage has been noticed. */
+static void on_removal_requested(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct graceful_stop_state *state = pod->process_state[CHECK_COPIES];
+    const struct sim_version *version = check_stored_version(pod, seen->path);
+    bool is_misled = version != NULL && is_successor_damaged_unnoticed(pod, seen->path, version);
+    check_marks_set(pod, &state->misled, seen->path, is_misled);
+}
+
+/* Returns true if the volume was restored after a reconciliation had deleted the file's entry. */
+static bool was_restored_too_late(const struct check_pod *pod, const struct sim_truth_file *file)
+{
+    const struct volume_state *volume = pod->state[CHECK_COPIES];
+    return file != NULL && !file->is_registered && file->departure == SIM_TIDIED_AWAY &&
+           volume->restored_ns >= file->delete_ns;
+}
+
+static void on_removed(struct check_pod *pod, struct rp_view path,
+                       const struct sim_content *content)
+{
+    const struct sim_version *version = CHECK_SHOWN(pod, path, content);
+    const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, path);
+    const bool is_source = file != NULL && file->version == version && !file->is_registered &&
+                           file->departure == SIM_MERGED;
+    if (version == NULL || !counts_as_copy(pod, version) || was_restored_too_late(pod, file)) {
+        return;
+    }
+    struct graceful_stop_state *state = pod->process_state[CHECK_COPIES];
+    const bool was_misled = check_marks_get(pod, &state->misled, path) != 0;
+    check_marks_set(pod, &state->misled, path, 0);
+    for (size_t part = 0; part < version->part_count; part += 1) {
+        const struct sim_rows *rows = version->parts[part];
+        check_reached(pod, SIM_PROP_LAST_COPY);
+        if (sim_rows_must_be_retained(rows) && !exists_on_any_disk(pod->checks, rows, NULL) &&
+            !was_misled && !is_successor_damaged_unnoticed(pod, path, version)) {
+            check_violate(pod, SIM_PROP_LAST_COPY, "vanished",
+                          "the node removes %.*s although no other node has its rows",
+                          CHECK_TEXT(path));
+            return;
+        }
+        if (is_source) {
+            check_merge_source_removal(pod, rows, path, file->delete_ns);
+        }
+    }
+}
+
+const struct checker checker_copies = {
+    .process_bytes = sizeof(struct graceful_stop_state),
+    .pod_bytes = sizeof(struct volume_state),
+    .on[RP_SEE_STOP_BEGIN] = on_stop_begin,
+    .on[RP_SEE_HANDOVER_BEGIN] = on_handover_begin,
+    .on[RP_SEE_REMOVED] = on_removal_requested,
+    .on[RP_SEE_HEARTBEAT] = on_heartbeat,
+    .on[RP_SEE_SERVE_BYTES] = on_serve_bytes,
+    .on[RP_SEE_HANDOVER_END] = on_handover_end,
+    .effect = on_effect,
+    .process_begins = process_begins,
+    .process_ends = process_ends,
+    .disk_restored = on_disk_restored,
+    .disk_moved = on_disk_moved,
+    .removed = on_removed,
+};

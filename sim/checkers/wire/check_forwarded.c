@@ -1,0 +1,72 @@
+/* Checks that a leader of `current` proposes no forwarded command that its sender may have given up (behaviour.md 3).
+ * The connection must be newer than the leadership, the sender's process, and the sender's other connections that
+ * have brought a command. A late command may undo a later change, so this counts under no-replay. */
+#include "sim/checkers/wire/wire.h"
+
+/* A node may learn of its leadership a moment before it reports it. */
+#define REPORT_NS RP_NS_PER_MS
+
+/* Times are by check_clock. */
+struct sender {
+    struct rp_view id;
+    rp_time_ns restarted_ns; /* when the node learned of the sender's current process */
+    rp_time_ns latest_ns;    /* when its latest connection with a command was accepted */
+};
+
+/* State for one process. */
+struct leadership {
+    uint64_t term;
+    rp_time_ns began_ns;
+    struct rp_table senders; /* by node id -> struct sender */
+};
+
+static struct sender *sender_of(struct check_pod *pod, struct rp_view id)
+{
+    struct leadership *leadership = pod->process_state[CHECK_FORWARDED];
+    return check_record(&leadership->senders, &pod->memory.alloc, id, sizeof(struct sender));
+}
+
+static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct leadership *leadership = pod->process_state[CHECK_FORWARDED];
+    if (seen->value2 != 0 && seen->value2 != leadership->term) {
+        leadership->term = seen->value2;
+        leadership->began_ns = check_clock(pod);
+    }
+}
+
+static void on_peer(struct check_pod *pod, const struct rp_observation *seen)
+{
+    if (seen->value == RP_PEER_RESTARTED && pod->process.was_leader) {
+        sender_of(pod, seen->peer_id)->restarted_ns = check_clock(pod);
+    }
+}
+
+static void on_forward_proposed(struct check_pod *pod, struct rp_view sender_id)
+{
+    const struct leadership *leadership = pod->process_state[CHECK_FORWARDED];
+    rp_time_ns opened_ns = check_message_opened_ns(pod);
+    if (check_traits(pod)->forward_order != RP_FORWARD_ORDER_LATEST_CONNECTION ||
+        opened_ns == RP_TIME_NEVER) {
+        return;
+    }
+    struct sender *sender = sender_of(pod, sender_id);
+    const char *newer = opened_ns + REPORT_NS < leadership->began_ns ? "its leadership"
+                        : opened_ns < sender->restarted_ns           ? "the sender's process"
+                        : opened_ns < sender->latest_ns ? "the sender's newest connection"
+                                                        : NULL;
+    if (newer != NULL) {
+        check_violate(pod, SIM_PROP_NO_REPLAY, "forwarded/late",
+                      "the leader proposes a command from %.*s over a connection older than %s",
+                      CHECK_TEXT(sender_id), newer);
+    } else {
+        sender->latest_ns = opened_ns;
+    }
+}
+
+const struct checker checker_forwarded = {
+    .process_bytes = sizeof(struct leadership),
+    .on[RP_SEE_LEADER] = on_leader,
+    .on[RP_SEE_PEER] = on_peer,
+    .forward_proposed = on_forward_proposed,
+};

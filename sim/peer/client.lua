@@ -1,0 +1,188 @@
+-- A client of one node, with one blocking connection at a time. It is not a member of the cluster.
+local native = require("sim.peer.native")
+local request = require("sim.peer.request")
+local client = {}
+
+client.SECOND = 1000000000
+--- The client waits this long for a whole answer, however slowly it arrives.
+client.PATIENCE_NS = 5 * client.SECOND
+--- wire.md 6: the default of `replication_fetch_timeout_ms`.
+client.BODY_PATIENCE_NS = 60 * client.SECOND
+--- This step makes a fetch ask for a file that no node has.
+client.ABSENT = "set path replisim-conform/no/such/file.parquet"
+client.HEARTBEAT = { type = "Heartbeat" }
+
+-- An answer is a message with its `frame_bytes`, or has one of these types.
+local NO_MESSAGE = {
+  closed = "the node closed the connection without an answer",
+  silent = "the node neither answered nor closed the connection within 5 s",
+  malformed = "the node sent bytes that are not a whole message",
+  unreachable = "the node does not accept connections",
+  unsupported = "this release has no such message",
+}
+
+---@class peer.Client
+---@field sender string its own node id
+---@field peer_id string the node's id; "" until a heartbeat is answered
+---@field member integer see native.dial
+---@field release string
+---@field encoding? string the release whose keys it sends, if not `release`
+---@field connection? integer
+---@field input string bytes that were received but not read
+local Client = {}
+Client.__index = Client
+
+---@param sender? string
+---@param member? integer by default the node under test
+---@return peer.Client
+function client.new(sender, member)
+  return setmetatable({
+    sender = sender or "replisim-conform", member = member or 1, release = native.release,
+    peer_id = "", input = "",
+  }, Client)
+end
+
+--- wire.md 1.2. Returns the type and JSON of the first frame, and the bytes after it. Returns nil if the frame is
+--- incomplete, and false if its length is invalid.
+---@param bytes string
+---@return string|false|nil
+---@return string
+function client.split_frame(bytes)
+  if #bytes < 4 then return nil, bytes end
+  local length = (">I4"):unpack(bytes)
+  if length == 0 or length > native.FRAME_LENGTH_MAX then return false, "" end
+  if #bytes < 4 + length then return nil, bytes end
+  return bytes:sub(5, 4 + length), bytes:sub(5 + length)
+end
+
+local CODES_OF_TEXTS = {
+  ["file not in manifest"] = "manifest", ["file not found on local backend"] = "not_found",
+}
+
+--- Returns why a fetch was refused: the code, or that of a known text (wire.md 7), or "".
+--- Returns nil if the answer is not a FetchFileAck.
+---@param answer peer.Message
+---@return string?
+function client.refusal(answer)
+  if answer.type ~= "FetchFileAck" then return nil end
+  return answer.code ~= "" and answer.code or CODES_OF_TEXTS[answer.error] or ""
+end
+
+--- Returns a text of the node as printable ASCII of limited length.
+---@param text string
+---@param length_max? integer
+---@return string
+function client.printable(text, length_max)
+  return (text:sub(1, length_max or 255):gsub("[^ -~]", "?"))
+end
+
+---@param answer peer.Message
+---@return string
+function client.describe(answer)
+  if NO_MESSAGE[answer.type] then return NO_MESSAGE[answer.type] end
+  local code = client.printable(answer.code or "", 79)
+  local text = client.printable(answer.error or "", 79)
+  return "the node answered with " .. answer.type
+    .. (code ~= "" and " " .. code or "") .. (text ~= "" and ": " .. text or "")
+end
+
+function Client:close()
+  if self.connection then native.hang_up(self.member, self.connection) end
+  self.connection, self.input = nil, ""
+end
+
+--- Opens a new connection, and sends these bytes on it. A failed send is ignored, since a node that closes early may
+--- already have answered. Returns the results of native.dial.
+---@param connection peer.Connection
+---@return integer?
+---@return string
+---@return string
+function Client:send(connection)
+  self:close()
+  local handle, failure, reason = native.dial(self.member)
+  if not handle then return nil, failure, reason end
+  local bytes, sent = connection.bytes, 0
+  for _, pause in ipairs(connection.pauses) do
+    local offset = math.min(pause.offset, #bytes)
+    if offset > sent then native.send(self.member, handle, bytes:sub(sent + 1, offset)) end
+    sent = math.max(sent, offset)
+    native.pause(pause.span_ns)
+  end
+  if sent < #bytes then native.send(self.member, handle, bytes:sub(sent + 1)) end
+  self.connection = handle
+  return handle, failure, reason
+end
+
+--- Returns the next bytes, or nil and "closed" or "silent".
+---@param until_ns integer
+---@return string?
+---@return string?
+function Client:receive(until_ns)
+  local bytes, timeout_ns = self.input, until_ns - native.now_ns()
+  self.input = ""
+  if bytes ~= "" then return bytes end
+  if timeout_ns <= 0 then return nil, "silent" end
+  return native.receive(self.member, self.connection, timeout_ns)
+end
+
+--- Passes the pieces of a body to `take`. Returns false unless all of it arrives in time.
+---@param size_bytes integer
+---@param take fun(piece: string, offset: integer)
+---@return boolean
+function Client:read_body(size_bytes, take)
+  local until_ns, offset = native.now_ns() + client.BODY_PATIENCE_NS, 0
+  while offset < size_bytes do
+    local bytes = self:receive(until_ns)
+    if not bytes then return false end
+    local length = math.min(#bytes, size_bytes - offset)
+    take(bytes:sub(1, length), offset)
+    self.input, offset = bytes:sub(length + 1), offset + length
+  end
+  return true
+end
+
+--- Reads the next answer. Its MAC is checked if the request's nonce is given.
+---@param nonce? string
+---@param unix_s? integer
+---@return peer.Message
+function Client:read_answer(nonce, unix_s)
+  local until_ns, received, frame = native.now_ns() + client.PATIENCE_NS, "", nil
+  while frame == nil do
+    local bytes, failure = self:receive(until_ns)
+    if not bytes then return { type = received == "" and failure or "malformed" } end
+    frame, received = client.split_frame(received .. bytes)
+  end
+  self.input = received
+  local answer = frame and native.decode(frame, self.release, nonce, unix_s)
+  if not answer then return { type = "malformed" } end
+  answer.frame_bytes = 4 + #frame
+  return answer
+end
+
+--- Sends bytes on a new connection, and reads the answer.
+---@param connection peer.Connection
+---@return peer.Message
+function Client:exchange(connection)
+  if not self:send(connection) then return { type = "unreachable" } end
+  return self:read_answer(connection.nonce, native.wall_unix_s())
+end
+
+--- Builds one request as request.build does. Returns its answer, and the request for sending it again.
+---@param list string[]
+---@param first? peer.Message
+---@return peer.Message
+---@return peer.Connection
+function Client:ask(list, first)
+  local connection = (request.build(self, list, native.wall_unix_s(), first) or {})[1]
+  return connection and self:exchange(connection) or { type = "unsupported" }, connection
+end
+
+--- Sends a valid heartbeat, and learns the node's id from the answer, which it returns.
+---@return peer.Message
+function Client:greet()
+  local answer = self:ask({}, client.HEARTBEAT)
+  if answer.type == "HeartbeatAck" and #answer.node_id < 256 then self.peer_id = answer.node_id end
+  return answer
+end
+
+return client

@@ -1,0 +1,59 @@
+/* Runs the Lua modules that test a running node: those of `replisim conform` and `replisim fuzz --peer`.
+ *
+ * Lua decides what is sent and judges the answers. C provides the I/O and the protocol's own code (native.lua).
+ *
+ *   as a client                                as a member that the node fetches from
+ *     request.lua   builds requests from steps   membership.lua  joins only if that is safe, and always leaves
+ *     client.lua    sends them, reads answers    listener.lua    registers files, receives the node's requests
+ *     setup.lua     detects wrong options        probe.lua       one file, from its registration to its verdict
+ *                                                serving.lua     one answer, and the model that judges it
+ *   for both                                     answer.lua      builds answers from steps
+ *     steps.lua     parses steps                 events.lua      connections and timers */
+#ifndef REPLISIM_SIM_PEER_HOST_H
+#define REPLISIM_SIM_PEER_HOST_H
+
+#include <jansson.h>
+
+#include "protocol/ports.h"
+#include "protocol/release.h"
+#include "protocol/uv/ports/tls.h"
+#include "sim/base/builder.h"
+
+enum peer_received { PEER_RECEIVED, PEER_ENDED, PEER_SILENT };
+
+/* Connections to one node, time and randomness. All calls block. */
+struct peer_port {
+    void *state;
+    int (*dial)(void *state); /* returns a connection, or a negative number with errno set */
+    void (*hang_up)(void *state, int connection);
+    /* Returns false if the node accepts no more bytes. */
+    bool (*send)(void *state, int connection, struct rp_view bytes);
+    /* ENDED means that the node closed the connection, and SILENT that `timeout_ns` expired. */
+    enum peer_received (*receive)(void *state, int connection, rp_time_ns timeout_ns,
+                                  uint8_t *buffer, size_t buffer_bytes, size_t *length_out);
+    void (*pause)(void *state, rp_time_ns span_ns);
+    rp_time_ns (*now_ns)(void *state);
+    int64_t (*wall_unix_s)(void *state);
+    struct rp_random_port random;
+};
+
+/* All pointers are borrowed. */
+struct peer_spec {
+    const struct peer_port *ports; /* to the node under test, and then to each of --voters */
+    enum rp_release release;
+    struct rp_view secret, cluster;     /* Lua never sees the secret */
+    const struct real_tls_context *tls; /* for the listener; NULL for plain TCP */
+    const char *tls_host;               /* the node's certificate must be for this host */
+
+    /* Prints an error or a notice at once, since leaving the cluster may delay the result by seconds. */
+    bool (*warn)(const char *format, ...) __attribute__((format(printf, 1, 2)));
+    void (*on_progress)(json_t *progress); /* may be NULL */
+    bool (*is_interrupted)(void);          /* may be NULL */
+};
+
+/* Calls `function` of the module sim.peer.MODULE, and returns its result, which the caller owns. `options` becomes
+ * native.options. Returns NULL, with a message in `error_out`, if the module has a bug. */
+json_t *peer_run(const struct peer_spec *spec, const char *module, const char *function,
+                 json_t *options, struct sim_builder *error_out);
+
+#endif

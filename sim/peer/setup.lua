@@ -1,0 +1,71 @@
+-- Detects mistakes in the user's options, such as a wrong secret, that would make a correct node look broken. A node
+-- with a bug must still be tested, so a run is refused only for answers that no single bug explains.
+local client = require("sim.peer.client")
+local native = require("sim.peer.native")
+local setup = {}
+
+local WRONG_SECOND_MAC = 'insert -2 ,"bound_hmac":"' .. ("0"):rep(64) .. '"'
+
+-- Returns true if the node has each of the traits that tell the releases apart, as this release has them.
+local function answers_like(node, release)
+  local traits = native.releases[release]
+  node.release = release
+  if node:greet().type ~= "HeartbeatAck" then return false end
+  local first, fetch = node:ask({ "fetch", client.ABSENT })
+  if client.refusal(first) ~= "manifest" then return false end
+  local function is_accepted(answer) return client.refusal(answer) == "manifest" end
+  node.release = "current" -- whose decoder reads error codes
+  local again = node:exchange(fetch)
+  node.release = release
+  local misaddressed = node:ask({ "fetch", client.ABSENT, WRONG_SECOND_MAC })
+  return is_accepted(again) == traits.accepts_replayed_fetches
+    and (again.code == "") == traits.lacks_codes
+    and is_accepted(misaddressed) == traits.lacks_second_mac
+    and (node:ask({ "forge Heartbeat" }).type == "HeartbeatAck") == traits.has_unsigned_heartbeats
+end
+
+-- Returns the release that the node answers like, unless that is the one of --release.
+local function find_other_release(node)
+  if answers_like(node, native.release) then return nil end
+  for release in pairs(native.releases) do
+    if release ~= native.release and answers_like(node, release) then return release end
+  end
+end
+
+local function diagnose(node)
+  local options, heartbeat = native.options, node:greet()
+  local code
+  if not heartbeat.frame_bytes or options.file.path then
+    -- A member that ignores heartbeats may still serve files. A second MAC would need its id.
+    local answer = node:ask({ "fetch", "sign without the second MAC" })
+    if not answer.frame_bytes and not heartbeat.frame_bytes then return "mute" end
+    code = client.refusal(answer)
+  end
+  local other = heartbeat.type ~= "silent" and find_other_release(node)
+  if other then
+    native.warn(("%s answers like a node of release %s, not %s; you probably need --release %s")
+      :format(options.peer, other, native.release, other))
+  end
+  if heartbeat.type == "closed" and code == "auth" then
+    if other then return "invalid" end
+    native.warn(options.peer .. " refuses every signed request: check the secret, --cluster, "
+      .. "--release and the clocks of both hosts")
+    return "invalid"
+  elseif options.file.path and (code == "manifest" or code == "not_found") then
+    native.warn(("--file %s: the node has no such file; give the first column that `replisim "
+      .. "flush` prints, or omit the option"):format(options.file.path))
+    return "invalid"
+  end
+  return "ok"
+end
+
+--- Returns "invalid" after printing an error. "mute" means that the node answers nothing; it may expect TLS.
+---@return { status: "ok"|"invalid"|"mute" }
+function setup.check()
+  local node = client.new()
+  local status = diagnose(node)
+  node:close()
+  return { status = status }
+end
+
+return setup

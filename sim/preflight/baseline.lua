@@ -1,0 +1,57 @@
+-- Accepts the findings of an earlier check, so that only new ones fail.
+--
+-- Symptoms are compared, because the search for fixes may group them differently each time. The id of a symptom names
+-- its operation, kind and workload, so a change in any of these makes a new failure.
+local json = require "sim.base.lua.json"
+local report = require "sim.preflight.report"
+
+local baseline = {}
+
+local ADVICE = "; a baseline is the output of `replisim check --json`, or check.json of --out"
+
+--- Returns the ids of the symptoms that failed an earlier check, or nil and what is wrong with its document.
+---@param document any the parsed file of --baseline
+---@return table<string, true>?, string?
+function baseline.read(document)
+  if not json.is_object(document) or not json.is_array(document.findings) then
+    return nil, "the file has no list `findings`" .. ADVICE
+  end
+  if document.version ~= report.VERSION then
+    return nil, "`version` is not " .. report.VERSION .. ADVICE
+  end
+  local known = {}
+  for index, finding in ipairs(document.findings) do
+    local damaged = ("finding %d has no list of ids in `symptoms`"):format(index) .. ADVICE
+    if not json.is_object(finding) or not json.is_array(finding.symptoms) then
+      return nil, damaged
+    end
+    for _, id in ipairs(finding.symptoms) do
+      if type(id) ~= "string" then return nil, damaged end
+      known[id] = true
+    end
+  end
+  return known
+end
+
+--- Sets `is_accepted` on each failing symptom whose id is known. Sets `resolved` on each outcome that has a verdict.
+---@param known table<string, true>
+---@param outcomes preflight.Outcome[]
+function baseline.accept(known, outcomes)
+  for _, outcome in ipairs(outcomes) do
+    local is_failing = {}
+    for _, symptom in ipairs(outcome.symptoms) do
+      is_failing[symptom.id] = is_failing[symptom.id] or symptom.is_failure
+      symptom.is_accepted = symptom.is_failure and known[symptom.id]
+    end
+    if outcome.verdict == "pass" or outcome.verdict == "fail" then
+      outcome.resolved = {}
+      for id in pairs(known) do
+        if id:match("^[^/]*") == outcome.name and not is_failing[id] then
+          table.insert(outcome.resolved, id)
+        end
+      end
+    end
+  end
+end
+
+return baseline

@@ -1,0 +1,163 @@
+-- Builds candidates, which are the user's objects with some changes applied, and describes them as fixes.
+local format = require "sim.base.lua.format"
+local native = require "sim.preflight.native"
+local operations = require "sim.preflight.operations"
+local patch = require "sim.preflight.patch"
+
+local candidate = {}
+
+---@class preflight.Step one change, applied to some workloads
+---@field change preflight.Change
+---@field proposals preflight.Proposal[]
+
+---@class preflight.Candidate
+---@field context preflight.Context with the patched model, or with --to the patched target
+---@field operations table<string, preflight.Operation> by name
+---@field steps preflight.Step[]
+---@field is_tried? boolean the search sets this field and the following ones
+---@field is_promising? boolean it removed the symptom on one seed, or halved it
+---@field may_fail? boolean it may leave the symptom in a few seeds
+---@field side_effect? preflight.Symptom the reason why it was rejected
+---@field uncovered? preflight.Symptom a symptom that appears with it, but does not rule it out
+
+local RECREATE = "Kubernetes refuses this change in place, so the command deletes the StatefulSet \z
+  without its pods, and creates it again."
+
+local function append(list, element)
+  local longer = { table.unpack(list) }
+  longer[#longer + 1] = element
+  return longer
+end
+
+--- Returns the candidate without any change.
+---@param context preflight.Context
+---@return preflight.Candidate
+function candidate.new(context)
+  local by_name = {}
+  for _, planned in ipairs(operations.plan(context) or {}) do by_name[planned.name] = planned end
+  return { context = context, operations = by_name, steps = {} }
+end
+
+local function propose(context, change, workload)
+  local model = context.target or context.model
+  local spec = model.objects[workload.object].value.spec
+  local proposal = change.propose { model = model, load = context.load, workload = workload,
+    spec = spec, pod = spec.template.spec,
+    container = spec.template.spec.containers[workload.container_index],
+    at = "spec.template.spec.containers." .. workload.container_index }
+  if not proposal then return nil end
+  proposal.workload, proposal.object = workload.name, proposal.object or workload.object
+  local source = model.objects[proposal.cause_object or proposal.object]
+  proposal.value = model.objects[proposal.object].value
+  proposal.file, proposal.line = source.file, native.line_of(source, proposal.at)
+  return proposal
+end
+
+--- Applies one more change, and imports the result. Returns nil if it applies to no workload or the import fails.
+---@param base preflight.Candidate
+---@param change preflight.Change
+---@param only? table<string, true> the names of the workloads to change; by default all
+---@return preflight.Candidate?
+function candidate.with(base, change, only)
+  local key = base.context.target and "target" or "model"
+  local model, context, proposals = base.context[key], {}, {}
+  local objects = table.move(model.objects, 1, #model.objects, 1, {})
+  for _, workload in ipairs(model.workloads) do
+    local proposal = (not only or only[workload.name]) and propose(base.context, change, workload)
+    if proposal then
+      local old = objects[proposal.object]
+      proposals[#proposals + 1] = proposal
+      objects[proposal.resource and #objects + 1 or proposal.object] = {
+        value = proposal.resource or patch.merge(old.value, { spec = proposal.spec }),
+        file = old.file, line = old.line, lines = old.lines }
+    end
+  end
+  for name, value in pairs(base.context) do context[name] = value end
+  context[key] = #proposals > 0 and native.import(objects) or nil
+  if not context[key] then return nil end
+  local changed = candidate.new(context)
+  changed.steps = append(base.steps, { change = change, proposals = proposals })
+  return next(changed.operations) and changed
+end
+
+local function join(words)
+  local head = table.concat(words, ", ", 1, #words - 1)
+  return (head == "" and "" or head .. " and ") .. words[#words]
+end
+
+--- Returns the distinct texts that the proposals have in `field`, with the names of their workloads.
+---@param self preflight.Candidate
+---@param field "cause"|"text"|"caution"|"command"
+---@return string[]
+function candidate.sentences(self, field)
+  local texts, names = {}, {}
+  for _, step in ipairs(self.steps) do
+    for _, proposal in ipairs(step.proposals) do
+      local text = proposal[field]
+      if text and not names[text] then texts[#texts + 1] = text end
+      if text then names[text] = append(names[text] or {}, proposal.workload) end
+    end
+  end
+  for index, text in ipairs(texts) do
+    texts[index] = text:gsub("@", { ["@"] = join(names[text]) })
+  end
+  return texts
+end
+
+local function apply_command(file, directory)
+  local quote = format.shell_word
+  local path, metadata = quote(directory .. "/" .. file.name), file.value.metadata
+  if file.is_resource then return "kubectl apply -f " .. path end
+  local object = file.value.kind:lower() .. " " .. quote(metadata.name)
+    .. (metadata.namespace and " --namespace " .. quote(metadata.namespace) or "")
+  local command = not file.must_recreate and "kubectl patch %s --patch-file %s"
+    or "kubectl get %s -o yaml | kubectl patch --local -f - --patch-file %s -o yaml \z
+      | kubectl replace --force --cascade=orphan -f -"
+  return command:format(object, path)
+end
+
+-- Returns one record for each object that the candidate patches or adds.
+local function patch_files(self, number)
+  local files = {}
+  for _, step in ipairs(self.steps) do
+    for _, proposal in ipairs(step.proposals) do
+      local object = proposal.resource or proposal.value
+      local metadata = { name = object.metadata.name, namespace = object.metadata.namespace }
+      local name = ("fix-%d-%s-%s.yaml"):format(number, object.kind:lower(), metadata.name)
+      name = name:gsub("[^%w.-]", "_")
+      local index, file = patch.find(files, "name", name)
+      file = file or { name = name, is_resource = proposal.resource ~= nil,
+        value = { apiVersion = object.apiVersion, kind = object.kind, metadata = metadata } }
+      file.value = patch.merge(file.value, { spec = proposal.spec or object.spec }, true)
+      file.must_recreate = file.must_recreate or proposal.must_recreate
+      files[index or #files + 1] = file
+    end
+  end
+  return files
+end
+
+--- Returns the cause that the candidate removes, and its fix without the evidence.
+---@param self preflight.Candidate
+---@param number integer the rank of the finding, which names the files
+---@param workload? string the workload whose line is preferred for the cause
+---@return preflight.Cause, table
+function candidate.describe(self, number, workload)
+  local fix = { changes = {}, patches = {} }
+  local commands = candidate.sentences(self, "command")
+  local cautions = candidate.sentences(self, "caution")
+  fix.text = table.concat(candidate.sentences(self, "text"), " ")
+  for index, step in ipairs(self.steps) do fix.changes[index] = step.change.name end
+  for index, file in ipairs(patch_files(self, number)) do
+    fix.patches[index] =
+      { name = file.name, text = patch.yaml(file.value), is_resource = file.is_resource }
+    commands[#commands + 1] = apply_command(file, self.context.out or ".")
+    if file.must_recreate and cautions[1] ~= RECREATE then table.insert(cautions, 1, RECREATE) end
+  end
+  fix.apply, fix.caution = table.concat(commands, "\n"), cautions[1] and table.concat(cautions, " ")
+  local proposals = self.steps[1].proposals
+  local source = proposals[patch.find(proposals, "workload", workload) or 1]
+  local text = table.concat(candidate.sentences(self, "cause"), " ")
+  return { text = text, file = source.file, line = source.line }, fix
+end
+
+return candidate

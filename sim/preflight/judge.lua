@@ -1,0 +1,285 @@
+-- Judges the runs of an operation by what users notice.
+local format = require "sim.base.lua.format"
+local patch = require "sim.preflight.patch"
+local service_limit = require "sim.result.service_limit"
+local words = require "reports.lag.words"
+
+local judge = {}
+
+---@alias preflight.SymptomKind
+---| "lost" # no disk has an acknowledged file any more
+---| "unregistered" # an acknowledged file never reached the file manifest
+---| "incomplete" # a ready pod answered queries with rows missing or doubled
+---| "no_reader" # no ready pod answered queries
+---| "no_leader"
+---| "stuck" # a rollout, a drain or the cluster never recovered
+---| "cannot_start" # pods would not start as configured
+---| "no_room" # the data does not fit a volume
+---| "refused" # Kubernetes refuses a change of --to
+
+---@class preflight.Symptom
+---@field id string "OPERATION/KIND/WORKLOAD", or without the workload; cannot_start adds the problem
+---@field operation string the operation's name
+---@field kind preflight.SymptomKind
+---@field is_failure boolean false if it is only reported: it is within its limit, or the operation forces it
+---@field workload? string the name of the StatefulSet or Deployment
+---@field pod? string the pod of the worst run
+---@field seconds? number the duration in the worst run
+---@field files? integer the number of files in the worst run
+---@field limit_s? number the limit on `seconds`
+---@field failed_seeds integer[] the seeds in which it fails the check, or in which it occurs if it is no failure
+---@field seed? integer the worst run; absent if the manifests alone show the symptom
+---@field service? table the member `service` of that run's result
+---@field sentence string for users, with a full stop and without the number of seeds
+---@field file? string with `line`, the place in the manifests, if they alone show the symptom
+---@field line? integer
+---@field cause? string what is wrong at that place, if the sentence does not say so
+---@field advice? string what to do if the finding has no patch
+---@field command? string the shell command that `advice` describes
+---@field is_accepted? boolean --baseline lists this failure
+
+---@class preflight.Violation an internal property that runs violated
+---@field property string
+---@field runs integer
+---@field seed integer the first of these runs
+---@field detail string
+
+---@class preflight.Outcome
+---@field name string
+---@field title string
+---@field operation preflight.Operation
+---@field verdict "pass"|"fail"|"error"|"skipped"
+---@field reason? string the error, or why the operation was skipped
+---@field error_seed? integer the first run that ended with an error
+---@field seeds integer[] the seeds that ran
+---@field failed_seeds integer[]
+---@field lost_files integer this and the following metrics are those of the worst run
+---@field unregistered_files integer
+---@field incomplete_s number
+---@field incomplete_pod? string
+---@field no_reader_s number
+---@field no_leader_s number
+---@field takes_s? number the duration of the operation; absent if no run completed it
+---@field violations preflight.Violation[] these do not decide the verdict
+---@field resolved? string[] the ids in --baseline that no longer fail
+---@field symptoms preflight.Symptom[] failures first, and the gravest kind first
+
+--- The most costly kind of symptom has the lowest number.
+judge.COSTS = {
+  refused = 0, cannot_start = 1, no_room = 2, lost = 3, unregistered = 4, stuck = 5, incomplete = 6,
+  no_reader = 7, no_leader = 8,
+}
+
+--- One run, with the failures that its scenario's `expect` found. The verdict of a check rests on those alone, so that
+--- `replisim run` gives the same one.
+---@class preflight.Run
+---@field result table
+---@field service table
+---@field exceeds table<string, boolean> by measure
+---@field obstacle? string why the scenario gave up
+---@field pods table<string, table> the elements of `service.pods` by name
+
+--- Returns what users call a pod, in a table and in a sentence. A Deployment gives its pods random
+--- names, so the simulated ones mean nothing.
+local function title_of(context, pod)
+  local _, old = patch.find(context.model.workloads, "name", pod.controller)
+  local _, new = patch.find((context.target or context.model).workloads, "name", pod.controller)
+  if (old or new).kind ~= "Deployment" then return pod.name, pod.name end
+  local lead = old and patch.find(old.pods, "id", pod.node) and "a pod of " or "a new pod of "
+  return lead .. pod.controller, ('%sDeployment "%s"'):format(lead, pod.controller)
+end
+
+--- Returns the run of a result, and sets `title` and `subject` in each pod of its `service`.
+local function read_run(context, result)
+  local run = { result = result, service = result.service, exceeds = {}, pods = {} }
+  for _, pod in ipairs(result.service.pods) do
+    run.pods[pod.name], pod.title, pod.subject = pod, title_of(context, pod)
+  end
+  for _, violation in ipairs(result.violations) do
+    local measure = violation.place:match("^expect/at%-most%-(.*)")
+      or violation.place:match("^expect/(lost)%-")
+    if measure then
+      run.exceeds[measure] = true
+    elseif not violation.tolerated then
+      run.obstacle = run.obstacle or violation.detail:match("[^;\n]*"):gsub("^.-:%d+: ", "")
+    end
+  end
+  return run
+end
+
+local function workload_of_pod(run, name) return (run.pods[name] or {}).controller end
+
+local function subject_of_pod(run, name) return (run.pods[name] or {}).subject or name end
+
+local function workload_of_role(run, role)
+  local _, pod = patch.find(run.service.pods, "role", role)
+  return pod and pod.controller
+end
+
+local function duration_text(seconds, is_lasting)
+  return (is_lasting and "at least " or "") .. format.rough_seconds(seconds)
+end
+
+local function find_lost(run, add)
+  local lost, avoidable = run.result.lost, run.service.avoidable_loss
+  if lost.count == 0 then return end
+  local pod = avoidable.pod or lost.files[1].pod
+  add("lost", run.exceeds.lost or run.exceeds.avoidable_loss, { pod = pod, files = lost.count },
+    ("%s (%s) %s lost%s%s"):format(words.counted(lost.count, "file"), format.bytes(lost.bytes),
+      lost.count == 1 and "is" or "are", pod and " with " .. subject_of_pod(run, pod) or "",
+      avoidable.count == 0 and ", before there was time to make a copy" or ""))
+end
+
+local function find_unregistered(run, add)
+  local files = run.service.unregistered
+  if files.count == 0 then return end
+  add("unregistered", run.exceeds.unregistered, { pod = files.pod, files = files.count },
+    ("%s acknowledges %s that the cluster never registers, so no other pod gets the rows")
+      :format(subject_of_pod(run, files.pod) or "a writer", words.counted(files.count, "file")))
+end
+
+local function find_stuck(run, add)
+  if not run.obstacle then return end
+  local pod, obstacle = run.pods[run.obstacle:match("pod ([^%s,]+)")], run.obstacle
+  if pod and pod.title ~= pod.name then
+    obstacle = obstacle:gsub("pod [^%s,]+", function() return pod.subject end, 1)
+  end
+  add("stuck", true, { pod = pod and pod.name }, "the operation never completes: " .. obstacle)
+end
+
+--- Adds a symptom for the worst pod of each workload. If the pods of no workload exceed the limit by themselves, the
+--- failure is that of the workload with the worst pod.
+local function find_incomplete(run, add, limit_s)
+  local outage, total_s = run.service.incomplete, {}
+  for _, pod in ipairs(run.service.pods) do
+    total_s[pod.controller] = (total_s[pod.controller] or 0) + pod.incomplete_s
+  end
+  for _, pod in ipairs(service_limit.worst_pods(run.service.pods)) do
+    local name, clause, files = pod.controller, service_limit.wrong_answers(pod, pod.subject)
+    local seconds = math.min(total_s[name], outage.seconds)
+    local is_failure = run.exceeds.incomplete
+      and (seconds > limit_s or name == workload_of_pod(run, outage.pod))
+    local last_state = pod.lane[#pod.lane].state
+    local is_lasting = outage.at_end and (last_state == "missing" or last_state == "doubled")
+    local others = format.rough_seconds(outage.seconds) == format.rough_seconds(pod.incomplete_s)
+      and "" or ". Across all pods, results are incomplete for "
+      .. format.rough_seconds(outage.seconds)
+    add("incomplete", is_failure, { pod = pod.name, files = files, seconds = seconds },
+      ("%s for %s%s"):format(clause, duration_text(pod.incomplete_s, is_lasting), others))
+  end
+end
+
+local function find_outages(run, add)
+  local reader, writer = workload_of_role(run, "reader"), workload_of_role(run, "writer")
+  for _, row in ipairs({
+    { "no_reader", reader or writer,
+      ("no %s answers queries"):format(reader and "reader" or "pod") },
+    { "no_leader", writer, "the cluster has no leader to register new files" },
+  }) do
+    local outage = run.service[row[1]]
+    if outage.seconds > 0 then
+      add(row[1], run.exceeds[row[1]], { workload = row[2], seconds = outage.seconds },
+        ("%s for %s"):format(row[3], duration_text(outage.seconds, outage.at_end)))
+    end
+  end
+end
+
+local function is_worse(symptom, known)
+  if symptom.is_failure ~= known.is_failure then return symptom.is_failure end
+  return (symptom.seconds or symptom.files or 0) > (known.seconds or known.files or 0)
+end
+
+--- Adds the symptoms of a run to `symptoms`, which keeps the worst occurrence of each id. Returns "fail" if one of them
+--- is a failure, and otherwise "pass".
+local function add_symptoms(operation, run, seed, symptoms)
+  local verdict = "pass"
+  local function add(kind, is_failure, symptom, clause)
+    if is_failure then verdict = "fail" end
+    symptom.workload = symptom.workload or workload_of_pod(run, symptom.pod)
+    symptom.id = table.concat({ operation.name, kind, symptom.workload }, "/")
+    symptom.operation, symptom.kind = operation.name, kind
+    symptom.is_failure = is_failure or false
+    symptom.seed, symptom.service, symptom.limit_s = seed, run.service, operation.limits[kind]
+    symptom.sentence = ("%s, %s."):format(operation.opening, clause)
+    local known = symptoms[symptom.id]
+    local is_alike = known and known.is_failure == symptom.is_failure
+    symptom.failed_seeds = is_alike and known.failed_seeds or {}
+    table.insert(symptom.failed_seeds, seed)
+    if not known or is_worse(symptom, known) then symptoms[symptom.id] = symptom end
+  end
+  find_lost(run, add)
+  find_unregistered(run, add)
+  find_stuck(run, add)
+  find_incomplete(run, add, operation.limits.incomplete)
+  find_outages(run, add)
+  return verdict
+end
+
+local function add_metrics(outcome, run)
+  local service, takes = run.service, run.result.metrics.takes
+  if service.incomplete.seconds > outcome.incomplete_s then
+    outcome.incomplete_s = service.incomplete.seconds
+    outcome.incomplete_pod = run.pods[service.incomplete.pod].title
+  end
+  outcome.lost_files = math.max(outcome.lost_files, run.result.lost.count)
+  outcome.unregistered_files = math.max(outcome.unregistered_files, service.unregistered.count)
+  outcome.no_reader_s = math.max(outcome.no_reader_s, service.no_reader.seconds)
+  outcome.no_leader_s = math.max(outcome.no_leader_s, service.no_leader.seconds)
+  outcome.takes_s = takes and math.max(outcome.takes_s or 0, takes.last) or outcome.takes_s
+end
+
+local function add_violations(result, seed, violations)
+  local is_counted = {}
+  for _, violation in ipairs(result.violations) do
+    local property = violation.property
+    if violation.tolerated and not is_counted[property] then
+      violations[property] = violations[property]
+        or { property = property, rank = violation.rank, runs = 0, seed = seed,
+          detail = violation.detail }
+      violations[property].runs, is_counted[property] = violations[property].runs + 1, true
+    end
+  end
+end
+
+local function is_graver(left, right)
+  if left.is_failure ~= right.is_failure then return left.is_failure end
+  if left.kind ~= right.kind then return judge.COSTS[left.kind] < judge.COSTS[right.kind] end
+  if is_worse(left, right) or is_worse(right, left) then return is_worse(left, right) end
+  return left.id .. left.sentence < right.id .. right.sentence
+end
+
+---@param context preflight.Context
+---@param operation preflight.Operation
+---@param results table[] the result of each run; empty if the operation has no scenario
+---@return preflight.Outcome
+function judge.judge(context, operation, results)
+  local outcome = {
+    name = operation.name, title = operation.title, operation = operation,
+    reason = operation.skipped, symptoms = { table.unpack(operation.symptoms) },
+    seeds = {}, failed_seeds = {}, violations = {},
+    lost_files = 0, unregistered_files = 0, incomplete_s = 0, no_reader_s = 0, no_leader_s = 0,
+  }
+  local symptoms, violations = {}, {}
+  for index, result in ipairs(results) do
+    local seed = result.seed or context.seeds[index]
+    outcome.seeds[index] = seed
+    local run = result.verdict ~= "error" and result.service and read_run(context, result)
+    -- A verdict that no symptom explains is an error, since a baseline could otherwise hide it.
+    if run and add_symptoms(operation, run, seed, symptoms) == result.verdict then
+      if result.verdict == "fail" then table.insert(outcome.failed_seeds, seed) end
+      add_metrics(outcome, run)
+      add_violations(result, seed, violations)
+    elseif not outcome.error_seed then
+      outcome.error_seed, outcome.reason = seed, result.error or "the run could not be judged"
+    end
+  end
+  for _, symptom in pairs(symptoms) do table.insert(outcome.symptoms, symptom) end
+  for _, violation in pairs(violations) do table.insert(outcome.violations, violation) end
+  table.sort(outcome.symptoms, is_graver)
+  local is_failed = #outcome.failed_seeds > 0 or #operation.symptoms > 0
+  outcome.verdict = outcome.error_seed and "error" or is_failed and "fail"
+    or #results == 0 and "skipped" or "pass"
+  return outcome
+end
+
+return judge

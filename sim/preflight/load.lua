@@ -1,0 +1,175 @@
+-- The data, the ingest rate and the hardware under which `replisim check` runs its operations.
+local format = require "sim.base.lua.format"
+local native = require "sim.preflight.native"
+
+---@class preflight.Load
+---@field data_bytes integer what every writer and reader holds when an operation begins
+---@field file_bytes integer the size of each of those files
+---@field file_count integer
+---@field ingest_every_s number the time between two new files in the whole cluster
+---@field ingest_bytes integer the size of a new file
+---@field disk_bytes_per_s integer
+---@field network_bytes_per_s integer
+---@field has_merges boolean the manifests have a compactor
+---@field defaults table<"data"|"file_size"|"ingest"|"disk"|"network", boolean> true if the option was not given
+---@field texts table<string, string> the same options as the user wrote them, and the default disk and network
+
+local load = {}
+
+local KIB, MIB, GIB, TIB = 1 << 10, 1 << 20, 1 << 30, 1 << 40
+
+-- The defaults describe a small production cluster in a cloud: general-purpose block storage at its baseline rate, and
+-- the network of a small instance. The simulator's own defaults are those of fast hardware, on which a pod catches up
+-- ten times sooner and most findings disappear.
+local DISK_DEFAULT, NETWORK_DEFAULT = "125MB/s", "1Gbit/s"
+local FLUSH_EVERY_S = 5 -- Arc's default for the age of a write buffer
+local FILE_BYTES_DEFAULT = 20 * MIB
+local DATA_BYTES_DEFAULT = 20 * GIB -- applies if no volume has a size
+
+-- The default file size shrinks for small volumes, so that the ingest does not fill them during an operation. It grows
+-- for very large ones, because the cost of a run grows with its files.
+local DEFAULT_FILES_MIN, DEFAULT_FILES_MAX = 1000, 50000
+
+-- The first two limits are the simulator's. The others keep a run within minutes and a few GiB of memory.
+local FILES_MAX, FILE_BYTES_MAX = 1000000, TIB
+local COPIES_MAX, COPY_MAX_S = 5000000, 24 * 3600
+local INGEST_EVERY_MIN_S, INGEST_EVERY_MAX_S = 0.05, 300
+
+local EXAMPLES = {
+  size = "a size with a unit, such as 500GiB, 500Gi or 2TB",
+  rate = "a rate with a unit, such as 125MB/s (bytes) or 1Gbit/s (bits)",
+}
+local PERIODS = {
+  sec = "s", second = "s", seconds = "s", min = "m", minute = "m", minutes = "m",
+  hr = "h", hour = "h", hours = "h", day = "d", days = "d",
+}
+
+--- Ends load.choose with a message for the user.
+local function refuse(template, ...) error({ refusal = template:format(...) }) end
+
+--- Returns nil if the text is nil. A number without a unit is refused, since nobody means 500 bytes by "--data 500".
+local function parse(option, kind, text)
+  if not text then return nil end
+  local amount = text:find("%a") and native.parse_quantity(kind, text)
+  if not amount or amount == 0 then refuse("%s %s: expected %s", option, text, EXAMPLES[kind]) end
+  return amount
+end
+
+--- Returns the seconds of a period such as "min", "5s" or "2 hours", or nil.
+local function parse_period(text)
+  local count, unit = text:match("^([%d.]*)%s*(%a+)$")
+  local duration = count and (count == "" and "1" or count) .. (PERIODS[unit] or unit) or text
+  local period_ns = text:find("%a") and native.parse_quantity("duration", duration)
+  return period_ns and period_ns > 0 and period_ns / 1e9 or nil
+end
+
+--- Returns the seconds between new files, and their size. A rate of bytes arrives as one file for each flush, or as
+--- more files if that one would be larger than `file_bytes`.
+local function parse_ingest(text, file_bytes)
+  local amount, period = text:gsub("%s+per%s+", "/"):match("^%s*(.-)%s*/%s*(.-)%s*$")
+  local period_s = period and parse_period(period)
+  local count = period_s and tonumber(amount:gsub("%s*files?$", ""):match("^[%d.]+$") or "")
+  if count and count > 0 then return period_s / count, file_bytes end
+  local bytes = period_s and native.parse_quantity("rate", amount .. "/s")
+  local bytes_per_s = bytes and bytes / period_s
+    or text:find("%a") and native.parse_quantity("rate", text)
+  if not bytes_per_s then
+    refuse("--ingest %s: expected a rate above 0 of files or bytes, "
+      .. "such as 12/min, 1/5s or 30GB/day", text)
+  end
+  local size = math.ceil(math.min(bytes_per_s * FLUSH_EVERY_S, file_bytes))
+  return size / bytes_per_s, size
+end
+
+--- Returns a third of the smallest volume claim, or else of the smallest other volume that has a size.
+local function default_data_bytes(model)
+  local claim_bytes, other_bytes
+  for _, workload in ipairs(model.workloads) do
+    local bytes = workload.replicas > 0 and workload.volume.bytes
+    if bytes and workload.volume.kind:find("Claim") then
+      claim_bytes = math.min(claim_bytes or bytes, bytes)
+    elseif bytes then
+      other_bytes = math.min(other_bytes or bytes, bytes)
+    end
+  end
+  local smallest = claim_bytes or other_bytes
+  return smallest and math.max(smallest // 3, 1) or DATA_BYTES_DEFAULT
+end
+
+local function default_file_bytes(data_bytes, room_bytes)
+  local bytes = math.min(FILE_BYTES_DEFAULT, math.max(data_bytes, room_bytes) // DEFAULT_FILES_MIN)
+  bytes = math.max(bytes, data_bytes // DEFAULT_FILES_MAX)
+  local unit = bytes >= MIB and MIB or KIB
+  return math.min(math.max(bytes // unit, 1) * unit, data_bytes, FILE_BYTES_MAX)
+end
+
+local function check_limits(chosen, pods)
+  local data, size = format.bytes(chosen.data_bytes), format.bytes(chosen.file_bytes)
+  local copy_bytes_per_s = math.min(chosen.disk_bytes_per_s, chosen.network_bytes_per_s)
+  local copy_s = chosen.data_bytes / copy_bytes_per_s
+  local files_max = math.min(FILES_MAX, COPIES_MAX // pods)
+  if chosen.file_bytes > FILE_BYTES_MAX or chosen.file_bytes > chosen.data_bytes then
+    refuse("--file-size: a file of %s is larger than the data (%s) or than 1 TiB", size, data)
+  elseif chosen.file_count > files_max then
+    refuse("%s in files of %s are %d files, and at most %d can be simulated with %d pods; "
+      .. "give a larger --file-size or less --data", data, size, chosen.file_count, files_max, pods)
+  elseif copy_s > COPY_MAX_S then
+    refuse("copying %s to one pod would take %s, and at most 24 h can be simulated; "
+      .. "give less --data, or a faster --disk and --network", data, format.seconds(copy_s))
+  elseif chosen.ingest_every_s < INGEST_EVERY_MIN_S then
+    refuse("--ingest: at most 20 new files a second can be simulated; "
+      .. "give a lower rate, or a rate of bytes with a larger --file-size")
+  elseif chosen.ingest_every_s > INGEST_EVERY_MAX_S then
+    refuse("--ingest: with less than one file in 5 min, an operation would run without load; "
+      .. "give the rate of your busiest hour")
+  elseif chosen.ingest_bytes / chosen.ingest_every_s >= copy_bytes_per_s then
+    refuse("--ingest: %s/s is more than a pod can copy, %s/s, so no pod could ever catch up; "
+      .. "check --ingest, --file-size, --disk and --network",
+      format.bytes(chosen.ingest_bytes / chosen.ingest_every_s), format.bytes(copy_bytes_per_s))
+  elseif chosen.file_count + copy_s / chosen.ingest_every_s > files_max then
+    refuse("with the files that arrive while a pod catches up, more than %d would be simulated; "
+      .. "give less --ingest or --data, or a larger --file-size", files_max)
+  end
+end
+
+local function choose(given, model, target)
+  local room_bytes = default_data_bytes(model)
+  local data_bytes = parse("--data", "size", given.data) or room_bytes
+  local file_bytes = parse("--file-size", "size", given.file_size)
+  local usual_bytes = default_file_bytes(data_bytes, room_bytes)
+  local chosen = {
+    data_bytes = data_bytes,
+    file_bytes = file_bytes or usual_bytes,
+    file_count = math.floor(data_bytes / (file_bytes or usual_bytes) + 0.5),
+    ingest_every_s = FLUSH_EVERY_S,
+    ingest_bytes = file_bytes or math.min(usual_bytes, FILE_BYTES_DEFAULT),
+    disk_bytes_per_s = parse("--disk", "rate", given.disk or DISK_DEFAULT),
+    network_bytes_per_s = parse("--network", "rate", given.network or NETWORK_DEFAULT),
+    has_merges = model.counts.compactors > 0,
+    defaults = {},
+    texts = { disk = DISK_DEFAULT, network = NETWORK_DEFAULT },
+  }
+  if given.ingest then
+    chosen.ingest_every_s, chosen.ingest_bytes = parse_ingest(given.ingest, chosen.ingest_bytes)
+  end
+  for _, name in ipairs { "data", "file_size", "ingest", "disk", "network" } do
+    chosen.defaults[name] = given[name] == nil
+    chosen.texts[name] = given[name] or chosen.texts[name]
+  end
+  check_limits(chosen, math.max(model.pod_count, (target or model).pod_count))
+  return chosen
+end
+
+--- Returns the load, or nil and a message that names the option to change.
+---@param given table<string, string> the texts of the options, under the names of `Load.defaults`
+---@param model preflight.Model
+---@param target? preflight.Model
+---@return preflight.Load?, string?
+function load.choose(given, model, target)
+  local is_chosen, result = pcall(choose, given, model, target)
+  if is_chosen then return result end
+  if type(result) ~= "table" then error(result, 0) end
+  return nil, result.refusal
+end
+
+return load

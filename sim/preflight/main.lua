@@ -1,0 +1,174 @@
+-- Runs `replisim check`: runs the operations, searches for fixes, and returns the outputs.
+local baseline = require "sim.preflight.baseline"
+local judge = require "sim.preflight.judge"
+local kustomize = require "sim.preflight.kustomize"
+local load = require "sim.preflight.load"
+local native = require "sim.preflight.native"
+local operations = require "sim.preflight.operations"
+local report = require "sim.preflight.report"
+local search = require "sim.preflight.search"
+
+---@class preflight.Limit
+---@field amount number in seconds, bytes or files
+---@field text string as the user wrote it
+
+---@class preflight.Context
+---@field model preflight.Model
+---@field target? preflight.Model the manifests of --to
+---@field load preflight.Load
+---@field limits table<string, preflight.Limit> the values of --at-most by measure, without defaults
+---@field seeds integer[] in ascending order
+---@field only? string[] the names of --only
+---@field out? string the directory of --out without a trailing slash; during the search, a temporary one by default
+---@field no_fixes boolean --no-fixes was given
+
+---@class preflight.Request the command line, from cmd_check.c
+---@field model table the importer's document
+---@field target? table
+---@field load table<string, string>
+---@field limits table<string, preflight.Limit>
+---@field first_seed integer
+---@field last_seed integer
+---@field only string[] each may list several names, separated by commas
+---@field out? string
+---@field baseline? {path: string, document: any}
+---@field arguments string
+---@field no_fixes boolean
+---@field is_verbose boolean
+
+---@class preflight.Response has either a refusal or all other members
+---@field refusal? string
+---@field document? table for the views
+---@field json? table for --json
+---@field files? {name: string, text: string}[] the scenarios and patches
+
+local main = {}
+
+--- Returns the ids that the baseline accepts, or nil and a message.
+local function read_baseline(file)
+  if not file then return {} end
+  local known, cause = baseline.read(file.document)
+  return known, cause and ("--baseline %s: %s"):format(file.path, cause)
+end
+
+--- Returns the names of --only, which are nil without that option; or false and a message.
+local function parse_only(request)
+  if #request.only == 0 then return nil end
+  local is_known, names = {}, {}
+  for _, name in ipairs(operations.NAMES) do is_known[name] = true end
+  for name in (table.concat(request.only, ",") .. ","):gmatch("%s*(.-)%s*,") do
+    names[#names + 1] = name:lower():gsub("[ _]", "-")
+    if not is_known[names[#names]] then
+      return false, ('--only: "%s" is not an operation; choose from %s'):format(name,
+        table.concat(operations.NAMES, ", "))
+    elseif names[#names] == "upgrade" and not request.target then
+      return false, "--only upgrade needs the new manifests: --to NEW..."
+    end
+  end
+  if request.target and not table.concat(names, ","):find("upgrade") then
+    return false, "--to: only the operation upgrade checks the new manifests; add it to --only"
+  end
+  return names
+end
+
+---@param request preflight.Request
+---@return preflight.Context?, string?
+local function make_context(request)
+  local only, cause = parse_only(request)
+  if only == false then return nil, cause end
+  local context = {
+    model = native.complete_model(request.model),
+    target = request.target and native.complete_model(request.target),
+    limits = request.limits, seeds = {}, only = only, no_fixes = request.no_fixes,
+    out = request.out and request.out:match("^(.+[^/])/*$") or request.out,
+  }
+  for seed = request.first_seed, request.last_seed do context.seeds[#context.seeds + 1] = seed end
+  context.load, cause = load.choose(request.load, context.model, context.target)
+  return context.load and context, cause
+end
+
+---@param context preflight.Context
+---@param plan preflight.Operation[]
+---@return preflight.Outcome[]
+local function run_operations(context, plan)
+  local tasks, results, outcomes = {}, {}, {}
+  for _, operation in ipairs(plan) do
+    results[operation.name] = {}
+    for _, seed in ipairs(operation.text and context.seeds or {}) do
+      tasks[#tasks + 1] = { name = operation.name, text = operation.text, seed = seed }
+    end
+  end
+  for index, result in ipairs(native.run(tasks, "operations")) do
+    table.insert(results[tasks[index].name], result)
+  end
+  for index, operation in ipairs(plan) do
+    outcomes[index] = judge.judge(context, operation, results[operation.name])
+  end
+  return outcomes
+end
+
+--- Returns a message if the check ran nothing and has no new finding, since it must not pass then.
+local function explain_empty_check(outcomes)
+  local reasons = {}
+  for _, outcome in ipairs(outcomes) do
+    if #outcome.seeds > 0 then return nil end
+    reasons[#reasons + 1] = outcome.reason and ("\n  %s: %s"):format(outcome.name, outcome.reason)
+  end
+  return report.verdict(outcomes) ~= "fail"
+    and "no operation applies to these manifests" .. table.concat(reasons) or nil
+end
+
+local function has_failure_or_error(outcomes)
+  for _, outcome in ipairs(outcomes) do
+    if outcome.verdict == "fail" or outcome.verdict == "error" then return true end
+  end
+  return false
+end
+
+local function list_files(plan, findings)
+  local files, patches = {}, {}
+  for _, operation in ipairs(plan) do
+    local name = operation.name .. ".lua"
+    files[#files + 1] = operation.text and { name = name, text = operation.text }
+  end
+  for _, finding in ipairs(findings) do
+    for _, patch in ipairs(finding.fix and finding.fix.patches or {}) do
+      files[#files + 1], patches[#patches + 1] = { name = patch.name, text = patch.text }, patch
+    end
+  end
+  files[#files + 1] = patches[1] and { name = kustomize.NAME, text = kustomize.script(patches) }
+  return files
+end
+
+---@param request preflight.Request
+---@return preflight.Response
+function main.check(request)
+  local known, cause = read_baseline(request.baseline)
+  if not known then return { refusal = cause } end
+  local context, plan
+  context, cause = make_context(request)
+  if context then plan, cause = operations.plan(context) end
+  if not (context and plan) then return { refusal = cause } end
+
+  local outcomes = run_operations(context, plan)
+  baseline.accept(known, outcomes)
+  cause = explain_empty_check(outcomes)
+  if cause then return { refusal = cause } end
+  -- The commands that reproduce and fix a finding need files, even without --out.
+  if not context.out and (request.is_verbose or has_failure_or_error(outcomes)) then
+    context.out = native.make_folder()
+  end
+  ---@type preflight.Report
+  local result = {
+    verdict = report.verdict(outcomes), context = context, outcomes = outcomes,
+    arguments = request.arguments, folder = context.out, is_verbose = request.is_verbose,
+  }
+  native.show_table(report.document(result))
+  result.findings = search.find(context, outcomes)
+  return {
+    document = report.document(result), json = report.json(result),
+    files = list_files(plan, result.findings),
+  }
+end
+
+return main

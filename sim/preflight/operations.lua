@@ -1,0 +1,285 @@
+-- Plans the operations of `replisim check`: their steps, their limits, and what the manifests alone show.
+local format = require "sim.base.lua.format"
+local native = require "sim.preflight.native"
+local rollout = require "sim.preflight.rollout"
+local scenario = require "sim.preflight.scenario"
+
+local operations = {}
+
+---@class preflight.Operation
+---@field name string such as "rolling-restart"; the name of the scenario, and the value for --only
+---@field title string such as "rolling restart"
+---@field about string a sentence that says what happens
+---@field opening string begins the sentences of its symptoms, as in "In a rolling restart"
+---@field is_planned boolean an operator chose to do it, so it may lose no file
+---@field limits table<string, number> seconds by kind of outage; an excused kind is absent
+---@field file_limits table<string, integer> by measure of --at-most
+---@field variants integer seeds that are equal modulo this number hit the same pod
+---@field symptoms preflight.Symptom[] those that the manifests alone show
+---@field text? string the scenario; absent if nothing is to be run
+---@field skipped? string why the operation does not apply to these manifests
+
+local DEFAULT_LIMITS_S = { incomplete = 10, no_reader = 5, no_leader = 10 }
+--- The duration of a partition, of a Node's reboot, and from the failure of a Node to its removal.
+local FAULT_S = 60
+local NODE_COUNT_MIN = 3
+
+--- Returns an expression for the first pod of each workload and role, beginning with the first writer, which leads
+--- and has founded the cluster. Then come the last pods of the kinds that have several.
+local function choose_targets(model)
+  local firsts, lasts = {}, {}
+  for _, workload in ipairs(model.workloads) do
+    local pods = workload.pods
+    for index, pod in ipairs(pods) do
+      local target = ("%s:pod(%d)"):format(scenario.set(workload), index - 1)
+      if index == 1 or pods[index - 1].role ~= pod.role then
+        table.insert(firsts, pod.id == "writer-1" and 1 or #firsts + 1, target)
+      elseif index == #pods or pods[index + 1].role ~= pod.role then
+        lasts[#lasts + 1] = target
+      end
+    end
+  end
+  return table.move(lasts, 1, #lasts, #firsts + 1, firsts)
+end
+
+--- Returns a draft whose steps act on `target`, which the seed selects.
+local function for_one_target(targets, steps)
+  local choice = "local targets = {\n  %s,\n}\nlocal target = targets[(c.seed - 1) %% #targets + 1]"
+  return { variants = #targets,
+    steps = choice:format(table.concat(targets, ",\n  ")) .. "\n" .. steps }
+end
+
+--- Names as few Nodes as keep the pods of each workload apart. Different workloads share them.
+local function name_nodes(model, prefix)
+  local count, names = NODE_COUNT_MIN, {}
+  for _, workload in ipairs(model.workloads) do count = math.max(count, workload.replicas) end
+  for index = 1, count do names[index] = prefix .. index end
+  return names
+end
+
+local function draft_crash(context)
+  local steps = {}
+  for index, target in ipairs(choose_targets(context.model)) do
+    steps[index] = target .. ":kill{ host = false }"
+  end
+  return { steps = table.concat(steps, "\nrecover()\nbegin_step()\n") }
+end
+
+local DRAIN = [[
+for _, set in pairs(sets) do set:patch{ machines = %s } end
+for _, name in ipairs%s do
+  c:machine(name):drain{ wait = false, timeout = 0 }
+  await(function()
+    local stays = find_pod(function(_, pod) return pod.machine == name and pod.name end)
+    return stays and (unready_pod() or "a disruption budget forbids evicting pod " .. stays)
+  end)
+  -- A pod with a local volume waits while its Node reboots.
+  if find_pod(function(_, pod) return pod.state == "Pending" end) then c:sleep(%d) end
+  c:machine(name):uncordon()
+end]]
+
+local function draft_drain(context)
+  local old, new = name_nodes(context.model, "node-"), name_nodes(context.model, "new-node-")
+  return { machines = old, steps = DRAIN:format(scenario.list(new), scenario.list(old), FAULT_S) }
+end
+
+local NODE_LOSS = [[
+local machine = c:machine(target)
+machine:power_off()
+c:sleep(%d)
+for _, set in pairs(sets) do set:patch{ machines = { "new-node" } } end
+machine:destroy()]]
+
+local function draft_node_loss(context)
+  local draft = for_one_target(choose_targets(context.model), NODE_LOSS:format(FAULT_S))
+  draft.machines = name_nodes(context.model, "node-")
+  return draft
+end
+
+local function draft_partition(context)
+  if context.model.pod_count == 1 then return nil, "there is only one pod" end
+  return for_one_target(choose_targets(context.model),
+    ("c.net:isolate(target)\nc:sleep(%d)\nc.net:heal()"):format(FAULT_S))
+end
+
+local SCALE = [[
+local replicas = target:status().replicas
+target:scale(replicas + 1, { wait = false })
+recover()
+begin_step()
+target:scale(replicas, { wait = false })]]
+
+local function draft_scale(context)
+  local targets = {}
+  for _, workload in ipairs(context.model.workloads) do
+    local is_reader = workload.role == "reader"
+    if (is_reader or workload.role == "writer" and workload.replicas > 1)
+      and context.model.pod_count > 1 and workload.volume.kind ~= "persistentVolumeClaim" then
+      table.insert(targets, is_reader and 1 or #targets + 1, scenario.set(workload))
+    end
+  end
+  if #targets == 0 then return nil, "there are neither readers nor several writers to scale" end
+  return for_one_target(targets, SCALE)
+end
+
+local function draft_delete_all()
+  return { steps = "for _, node in ipairs(c:nodes{ up = true }) do node:delete_pod() end" }
+end
+
+--- `forced` has the seconds of each outage that the operation itself causes in any cluster. With `refills`, a pod may
+--- have to copy all files before it can answer.
+local OPERATIONS = {
+  { name = "rolling-restart", title = "rolling restart", opening = "In a rolling restart",
+    about = "All workloads replace their pods at the same time, as in `helm upgrade`.",
+    draft = rollout.draft_restart, is_planned = true },
+  { name = "pod-crash", title = "pod crash", opening = "After a container crashes",
+    about = "Containers of each kind are killed one after another, beginning with the leader.",
+    draft = draft_crash },
+  { name = "node-drain", title = "node drain", opening = "When the Nodes are drained",
+    about = "Each Node is drained as soon as the one before it is empty.",
+    draft = draft_drain, is_planned = true },
+  { name = "node-loss", title = "node loss", opening = "After the loss of a Node",
+    about = "A Node fails with its local disks, and is replaced a minute later.",
+    draft = draft_node_loss, refills = true },
+  { name = "partition", title = "partition", opening = "When a pod is cut off for a minute",
+    about = "A pod cannot reach its peers for a minute, while clients and probes still reach it.",
+    draft = draft_partition, forced = { incomplete = FAULT_S } },
+  { name = "scale", title = "scale out and in", opening = "When a pod is added and removed again",
+    about = "A workload gets one more replica, and loses it again.",
+    draft = draft_scale, is_planned = true },
+  { name = "delete-all", title = "delete all pods", opening = "After all pods are deleted",
+    about = "All pods are deleted at once, with their grace periods.", draft = draft_delete_all,
+    is_planned = true, forced = { no_reader = math.huge, no_leader = math.huge } },
+  { name = "upgrade", title = "upgrade", opening = "In the change to the new manifests",
+    about = "The manifests of --to are applied.", draft = rollout.draft_upgrade,
+    is_planned = true },
+}
+
+operations.NAMES = {}
+for index, row in ipairs(OPERATIONS) do operations.NAMES[index] = row.name end
+
+--- Returns the limits on outages. They also allow for the absence of a pod that has no substitute, unless the user asks
+--- for less than the default.
+local function limit_outages(context, row)
+  local counts, limits = context.model.counts, {}
+  local absence_s = FAULT_S + scenario.replacement_s(context)
+  local has_one_reader = (counts.readers > 0 and counts.readers or counts.writers) == 1
+  local has_one_leader = context.model.pod_count == 1
+    or counts.writers == 1 and context.model.release ~= "current"
+  local alone_s = {
+    no_reader = has_one_reader and (row.refills and math.huge or absence_s),
+    no_leader = has_one_leader and absence_s,
+  }
+  for kind, default_s in pairs(DEFAULT_LIMITS_S) do
+    local limit_s = context.limits[kind] and context.limits[kind].amount or default_s
+    limit_s = limit_s + (limit_s >= default_s and alone_s[kind] or 0)
+      + (row.forced and row.forced[kind] or 0)
+    limits[kind] = limit_s < math.huge and limit_s or nil
+  end
+  return limits
+end
+
+local function limit_files(context, row)
+  local function given(measure)
+    return context.limits[measure] and math.floor(context.limits[measure].amount)
+  end
+  return {
+    lost = given("lost") or row.is_planned and 0 or nil,
+    avoidable_loss = given("avoidable_loss") or given("lost") or 0,
+    unregistered = given("unregistered") or 0,
+  }
+end
+
+local function volume_line(object, volume)
+  for index, claim in ipairs(object.value.spec.volumeClaimTemplates or {}) do
+    if claim.metadata and claim.metadata.name == volume.name then
+      return native.line_of(object,
+        ("spec.volumeClaimTemplates.%d.spec.resources.requests.storage"):format(index))
+    end
+  end
+  return native.line_of(object, "spec.template.spec.volumes")
+end
+
+--- Returns the symptoms that need no run: pods that would not start, and volumes that are too small.
+local function inspect_manifests(model, load, operation_name)
+  local symptoms = {}
+  local function add(kind, id_suffix, symptom)
+    symptom.id = ("%s/%s/%s%s"):format(operation_name, kind, symptom.workload, id_suffix)
+    symptom.operation, symptom.kind = operation_name, kind
+    symptom.is_failure, symptom.failed_seeds = true, {}
+    symptoms[#symptoms + 1] = symptom
+  end
+  for _, problem in ipairs(model.notes.severe) do
+    -- A single pod needs neither clustering nor replication.
+    if model.pod_count > 1 or not problem.text:find("^%a+ is off") then
+      add("cannot_start", "/" .. problem.text:sub(1, 60):lower():gsub("%W+", "-"), {
+        workload = problem.workload, file = problem.file, line = problem.line,
+        advice = problem.remedy,
+        sentence = ("The pods of %s would not work as configured."):format(problem.workload),
+        cause = (problem.text:gsub("^%l", string.upper)),
+      })
+    end
+  end
+  local needed_bytes = load.data_bytes + load.ingest_bytes
+    + (load.has_merges and scenario.MERGE_INPUTS * load.file_bytes or 0)
+  for _, workload in ipairs(model.workloads) do
+    local object, volume = model.objects[workload.object], workload.volume
+    if workload.replicas > 0 and volume.bytes and volume.bytes < needed_bytes then
+      add("no_room", "", {
+        workload = workload.name, file = object.file, line = volume_line(object, volume),
+        cause = ("The size of the volume is %s."):format(format.bytes(volume.bytes)),
+        sentence = ("The volumes of %s hold %s, which is too little for %s of data and new files.")
+          :format(workload.name, format.bytes(volume.bytes), format.bytes(load.data_bytes)),
+      })
+    end
+  end
+  return symptoms
+end
+
+local function new_operation(row, symptoms)
+  return {
+    name = row.name, title = row.title, about = row.about, opening = row.opening,
+    is_planned = row.is_planned or false, symptoms = symptoms,
+    limits = {}, file_limits = {}, variants = 1,
+  }
+end
+
+--- Returns the operations that `context.only` selects, or nil and an error. Run those that have a `text`, and judge
+--- all of them. If the manifests alone show symptoms, the operation "start" comes first and has them.
+---@param context preflight.Context
+---@return preflight.Operation[]?, string?
+function operations.plan(context)
+  for measure in pairs(context.limits) do
+    if not (DEFAULT_LIMITS_S[measure] or limit_files(context, {})[measure]) then
+      return nil, ("--at-most: check judges incomplete, no_reader, no_leader, lost, \z
+        avoidable_loss and unregistered, but not %s"):format(measure)
+    end
+  end
+  local is_selected = {}
+  for _, name in ipairs(context.only or operations.NAMES) do
+    is_selected[name] = name ~= "upgrade" or context.target ~= nil
+  end
+  local start = new_operation({ name = "start", title = "start as configured" },
+    inspect_manifests(context.model, context.load, "start"))
+  local planned = { #start.symptoms > 0 and start or nil }
+  for _, row in ipairs(OPERATIONS) do
+    if is_selected[row.name] then
+      local is_upgrade = row.name == "upgrade"
+      local operation = new_operation(row,
+        is_upgrade and inspect_manifests(context.target, context.load, row.name) or {})
+      local draft, why = row.draft(context)
+      if is_upgrade and not draft then return nil, "--to: " .. why end
+      for _, symptom in ipairs(draft and draft.symptoms or {}) do
+        table.insert(operation.symptoms, symptom)
+      end
+      operation.limits = limit_outages(context, row)
+      operation.file_limits = limit_files(context, row)
+      operation.text, operation.skipped = draft and scenario.write(context, operation, draft), why
+      operation.variants = draft and draft.variants or 1
+      planned[#planned + 1] = operation
+    end
+  end
+  return planned
+end
+
+return operations

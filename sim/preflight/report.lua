@@ -1,0 +1,202 @@
+-- Turns the report of a check into the document that --json prints and that every view reads (docs/results.md).
+local native = ...
+local format = require "sim.base.lua.format"
+local kustomize = require "sim.preflight.kustomize"
+local map = require("sim.base.lua.list").map
+
+local report = {}
+
+report.VERSION = 1
+
+---@class preflight.Report
+---@field verdict "pass"|"fail"|"error" the result of report.verdict
+---@field context preflight.Context
+---@field outcomes preflight.Outcome[]
+---@field findings? preflight.Finding[] absent until the search for fixes has ended
+---@field arguments string the command line after "replisim check", quoted for a shell
+---@field folder? string the directory that has OPERATION.lua and the patches: --out, or else a temporary one
+---@field is_verbose? boolean
+
+--- Copies the named members of `source` into `target`. Only members that are named reach any output.
+local function pick(source, names, target)
+  target = target or {}
+  for name in names:gmatch("%S+") do target[name] = source[name] end
+  return target
+end
+
+local function split_lines(text)
+  local lines = {}
+  for line in text:gmatch("[^\n]+") do lines[#lines + 1] = line end
+  return lines
+end
+
+--- Returns a deep copy in which every string is one line of valid UTF-8.
+local function printable(value)
+  if type(value) == "string" then return native.one_line(value) end
+  if type(value) ~= "table" then return value end
+  local copy = {}
+  for key, member in next, value do copy[key] = printable(member) end
+  return copy
+end
+
+--- Returns true if some of the symptoms fail, and the baseline has all of those.
+local function are_accepted(symptoms)
+  local has_accepted = false
+  for _, symptom in ipairs(symptoms) do
+    if symptom.is_failure and not symptom.is_accepted then return false end
+    has_accepted = has_accepted or symptom.is_failure
+  end
+  return has_accepted
+end
+
+local function verdict_of(outcome)
+  local is_accepted = outcome.verdict == "fail" and are_accepted(outcome.symptoms)
+  return is_accepted and "accepted" or outcome.verdict
+end
+
+--- Returns the verdict of a check. Symptoms that the baseline accepts do not fail it, and a check that ran no
+--- operation does not pass.
+---@param outcomes preflight.Outcome[]
+---@return "pass"|"fail"|"error"
+function report.verdict(outcomes)
+  local has = {}
+  for _, outcome in ipairs(outcomes) do has[verdict_of(outcome)] = true end
+  if has.error then return "error" end
+  return has.fail and "fail" or (has.pass or has.accepted) and "pass" or "error"
+end
+
+local function path_in_folder(source, name)
+  return source.folder and (source.folder:gsub("^%-", "./-")) .. "/" .. name
+end
+
+local function run_command(source, operation, seed)
+  local path = seed and path_in_folder(source, operation .. ".lua")
+  return path and ("replisim run %s --seed %s"):format(format.shell_word(path), seed)
+end
+
+local function describe_operation(source, outcome)
+  return pick(outcome, "name title reason failed_seeds lost_files unregistered_files incomplete_s \z
+    incomplete_pod no_reader_s no_leader_s takes_s resolved", {
+    verdict = verdict_of(outcome),
+    about = outcome.operation.about,
+    runs = #outcome.seeds,
+    limits_s = next(outcome.operation.limits) and outcome.operation.limits or nil,
+    reproduce = run_command(source, outcome.name, outcome.error_seed),
+    symptoms = map(outcome.symptoms, function(symptom)
+      return pick(symptom, "id kind is_failure workload pod seconds files failed_seeds sentence",
+        { is_accepted = symptom.is_accepted or false })
+    end),
+    violations = map(outcome.violations, function(violation)
+      return pick(violation, "property runs detail rank",
+        { reproduce = run_command(source, outcome.name, violation.seed) })
+    end),
+  })
+end
+
+local function describe_fix(source, fix)
+  return pick(fix, "text changes caution evidence seeds failed_seeds", {
+    apply = split_lines(fix.apply or ""),
+    patches = map(fix.patches, function(patch)
+      local file = path_in_folder(source, patch.name) or patch.name
+      return { file = file, lines = split_lines(patch.text) }
+    end),
+  })
+end
+
+local function describe_finding(source, finding)
+  local worst = finding.symptoms[1]
+  return pick(worst, "id sentence operation kind workload seed failed_seeds", {
+    is_accepted = are_accepted(finding.symptoms),
+    symptoms = map(finding.symptoms, function(symptom) return symptom.id end),
+    cause = finding.cause and pick(finding.cause, "text file line"),
+    advice = not finding.fix and worst.advice and { text = worst.advice, command = worst.command }
+      or nil,
+    fix = finding.fix and describe_fix(source, finding.fix),
+    no_fix = finding.no_fix and pick(finding.no_fix, "text defect is_cut_short"),
+    reproduce = run_command(source, worst.operation, worst.seed),
+  })
+end
+
+--- Returns the command that prints the manifests with all fixes, or nil if there is no fix.
+local function try_command(source)
+  local script, first = path_in_folder(source, kustomize.NAME), (source.findings or {})[1]
+  if not (script and first and first.fix) then return nil end
+  local command, is_listed = "sh " .. format.shell_word(script), {}
+  for _, object in ipairs((source.context.target or source.context.model).objects) do
+    if not is_listed[object.file] then
+      local word = object.file == "standard input" and "-" or format.shell_word(object.file)
+      command, is_listed[object.file] = command .. " " .. word, true
+    end
+  end
+  return command
+end
+
+--- Returns the notes of the manifests, and those of --to that differ.
+local function describe_notes(context, section)
+  local texts, is_listed = {}, {}
+  for _, model in ipairs({ context.model, context.target }) do
+    local heading, prefix = "", model == context.model and "" or "after the change: "
+    for _, note in ipairs(model.notes[section]) do
+      local subject = table.concat(note.workloads, ", ")
+      local text = subject == "" and note.text or subject .. ": " .. note.text
+      -- The importer lists ignored fields on indented lines below a heading.
+      if text:find("^of ") then
+        heading = text
+      else
+        text = text:find("^ ") and ("%s (%s)"):format(text:match("^ *(.*)"), heading) or text
+        texts[#texts + 1] = not is_listed[text] and prefix .. text or nil
+        is_listed[text] = true
+      end
+    end
+  end
+  return texts
+end
+
+--- Returns what --json prints.
+---@param source preflight.Report
+---@return table
+function report.json(source)
+  local context = source.context
+  return printable(pick(context.model, "release release_title is_arc counts", {
+    version = report.VERSION,
+    verdict = source.verdict,
+    command = "replisim check " .. source.arguments,
+    folder = source.folder,
+    target = context.target and pick(context.target, "release release_title counts"),
+    load = pick(context.load, "data_bytes file_bytes file_count ingest_every_s ingest_bytes \z
+      disk_bytes_per_s network_bytes_per_s has_merges defaults texts"),
+    seeds = context.seeds,
+    operations = map(source.outcomes, function(outcome)
+      return describe_operation(source, outcome)
+    end),
+    findings = map(source.findings or {}, function(finding)
+      return describe_finding(source, finding)
+    end),
+    try_fixes = try_command(source),
+    warnings = describe_notes(context, "warning"),
+    assumed = describe_notes(context, "assumed"),
+    ignored = describe_notes(context, "ignored"),
+  }))
+end
+
+--- Returns what the views read: report.json with two options, the titles of the `workloads`, and
+--- for each finding the member `service` of its run `before` and `after` the fix.
+---@param source preflight.Report
+---@return table
+function report.document(source)
+  local document = report.json(source)
+  document.is_verbose, document.no_fixes = source.is_verbose, source.context.no_fixes
+  document.workloads = {}
+  for _, model in ipairs({ source.context.model, source.context.target }) do
+    for _, workload in ipairs(model.workloads) do
+      document.workloads[workload.name] = ('%s "%s"'):format(workload.kind, workload.name)
+    end
+  end
+  for index, finding in ipairs(source.findings or {}) do
+    document.findings[index].before = printable(finding.symptoms[1].service)
+    document.findings[index].after = printable(finding.fix and finding.fix.service)
+  end
+  return document
+end
+
+return report

@@ -1,0 +1,249 @@
+-- Drafts the operations that roll out new revisions: the rolling restart, and the change to the manifests of --to.
+local format = require "sim.base.lua.format"
+local native = require "sim.preflight.native"
+local patch = require "sim.preflight.patch"
+local scenario = require "sim.preflight.scenario"
+
+local rollout = {}
+
+--- The fields of the pod template, with the values that remove them.
+local TEMPLATE_DEFAULTS = {
+  startupProbe = "false", readinessProbe = "false", livenessProbe = "false", preStop = "0",
+  terminationGracePeriodSeconds = "30", podAntiAffinity = "false", tolerationSeconds = "300",
+}
+local IMMUTABLE_DEFAULTS = {
+  serviceName = "", selector = {}, podManagementPolicy = "OrderedReady", volumeClaimTemplates = {},
+}
+--- Pods that differ in these settings reject each other, which the simulated pods would not do.
+local SHARED = { "ARC_CLUSTER_CLUSTER_NAME", "ARC_CLUSTER_TLS_ENABLED", "ARC_CLUSTER_ENABLED" }
+local SECRET = "ARC_CLUSTER_SHARED_SECRET"
+
+--- Appends what an operator does to complete the rollouts that Kubernetes holds back.
+local function complete_rollouts(workloads, steps)
+  for _, workload in ipairs(workloads) do
+    local set = scenario.set(workload)
+    if workload.is_on_delete then
+      steps[#steps + 1] = ("for ordinal = %d, 0, -1 do -- An operator deletes the pods.\n  \z
+        await(unready_pod)\n  %s:pod(ordinal):delete_pod()\nend"):format(workload.replicas - 1, set)
+    elseif (scenario.fields(workload).updateStrategy or ""):find("partition = [1-9]") then
+      steps[#steps + 1] = ("await(unready_pod) -- An operator then releases the remaining pods.\n\z
+        %s:patch{ updateStrategy = { rollingUpdate = { partition = 0 } } }"):format(set)
+    end
+  end
+  return table.concat(steps, "\n")
+end
+
+---@param context preflight.Context
+---@return preflight.Draft
+function rollout.draft_restart(context)
+  local steps = { "for _, set in pairs(sets) do set:rollout{ wait = false } end" }
+  return { steps = complete_rollouts(context.model.workloads, steps) }
+end
+
+local function are_equal(left, right)
+  if type(left) ~= "table" or type(right) ~= "table" then return left == right end
+  for key, value in next, left do
+    if not are_equal(value, right[key]) then return false end
+  end
+  for key in next, right do
+    if left[key] == nil then return false end
+  end
+  return true
+end
+
+--- Returns all simulated settings of a workload, so that those of the cluster cannot outlast its old pods.
+local function whole_config(workload)
+  local fragments = {}
+  for _, setting in pairs(workload.settings) do fragments[#fragments + 1] = setting.pair end
+  return ("{ %s }"):format(table.concat(fragments, ", "))
+end
+
+--- Returns the keys of `cluster`, or nil and why they cannot be written. Only pods that start use the seed addresses
+--- and raft_bootstrap, so these are the new ones.
+local function upgrade_cluster_keys(model, target)
+  local old, new = scenario.by_key(model.cluster_keys), scenario.by_key(target.cluster_keys)
+  local old_ids, ids, configs = {}, {}, {}
+  for _, workload in ipairs(model.workloads) do
+    for _, pod in ipairs(workload.pods) do
+      old_ids[pod.name] = pod.id
+      configs[#configs + 1] = ("  [%q] = %s,\n"):format(pod.id, whole_config(workload))
+    end
+  end
+  for _, workload in ipairs(target.workloads) do
+    for _, pod in ipairs(workload.pods) do ids[pod.id] = old_ids[pod.name] end
+  end
+  old.config, old.env, old.configs = nil, nil, ("{\n%s}"):format(table.concat(configs))
+  old.advertise = new.advertise
+  for _, key in ipairs({ "seeds", "bootstrap" }) do
+    local kept = {}
+    for id in (new[key] or ""):gmatch('"(.-)"') do kept[#kept + 1] = ids[id] end
+    if #kept == 0 and (new[key] or ""):find('"') then
+      return nil, "new pods would bootstrap a cluster or be its only seeds, which cannot be "
+        .. "simulated"
+    end
+    old[key] = new[key] and scenario.list(kept)
+  end
+  local keys = {}
+  for key, value in pairs(old) do keys[#keys + 1] = ("%s = %s"):format(key, value) end
+  return keys
+end
+
+--- Returns the fields of claim templates in a form that is the same before and after the API server adds its defaults.
+local function normalize_claims(claims)
+  local normal = {}
+  for index, claim in ipairs(claims) do
+    local metadata, spec = claim.metadata or {}, claim.spec or {}
+    local size = tostring(((spec.resources or {}).requests or {}).storage)
+    normal[index] = { metadata.name, metadata.labels or {}, metadata.annotations or {},
+      spec.accessModes, spec.storageClassName, spec.selector, spec.volumeMode or "Filesystem",
+      native.parse_quantity("size", size) or size }
+  end
+  return normal
+end
+
+--- Returns the name of a field that the API server refuses to change.
+local function find_refused_field(old_spec, new_spec)
+  for key, default in pairs(IMMUTABLE_DEFAULTS) do
+    local before, after = old_spec[key] or default, new_spec[key] or default
+    if key == "volumeClaimTemplates" then
+      before, after = normalize_claims(before), normalize_claims(after)
+    end
+    if not are_equal(before, after) then return key end
+  end
+end
+
+--- Returns the symptom of a change that the API server refuses.
+local function describe_refusal(target, workload, field)
+  local object, kind, word = target.objects[workload.object], workload.kind, format.shell_word
+  local path = "spec." .. field
+  local namespace = workload.namespace ~= "" and " --namespace " .. word(workload.namespace) or ""
+  local rest = field == "volumeClaimTemplates"
+      and " Existing claims keep their size, so expand each of them too. For a new claim, delete \z
+        the pods one at a time, beginning with ordinal 0."
+    or field == "selector" and " Delete the old pods that the new selector does not match." or ""
+  return {
+    id = "upgrade/refused/" .. workload.name, operation = "upgrade", kind = "refused",
+    is_failure = true, failed_seeds = {}, workload = workload.name,
+    file = object.file, line = native.line_of(object, path),
+    sentence = ("Kubernetes refuses to change %s of %s %s. The simulation leaves it as it is, \z
+      so its rollout is not checked."):format(path, kind, workload.name),
+    cause = ("The field %s is immutable, and differs from the old manifests."):format(field),
+    advice = ("Undo that change, or delete the %s without its pods before you apply the new \z
+      manifests.%s"):format(kind, rest),
+    command = ("kubectl delete %s %s%s --cascade=orphan"):format(kind:lower(), word(workload.name),
+      namespace),
+  }
+end
+
+--- Returns the value of a setting if the input shows it. The value may be a credential.
+local function value_of(workload, variable)
+  local setting = workload.settings[variable] or {}
+  return setting.value or setting.private_value
+end
+
+--- Returns what identifies the origin of the shared secret: its entry in `env`, or else the Secrets of `envFrom`.
+local function secret_source(model, workload)
+  local pod = model.objects[workload.object].value.spec.template.spec
+  local container, names = pod.containers[workload.container_index], {}
+  local _, entry = patch.find(container.env, "name", SECRET)
+  if entry then
+    local _, referred = patch.find(container.env, "name", tostring(entry.value):match("%$%((.-)%)"))
+    local from = (referred or entry).valueFrom or {}
+    local reference = from.secretKeyRef or from.configMapKeyRef or {}
+    return { value = entry.value, name = reference.name, key = reference.key }
+  end
+  for _, source in ipairs(container.envFrom or {}) do
+    names[#names + 1] = (source.secretRef or {}).name
+  end
+  return names
+end
+
+--- Returns true if the values differ or, where the input lacks one of them, their origins.
+local function is_secret_changed(context, old, new)
+  local before, after = value_of(old, SECRET), value_of(new, SECRET)
+  if before and after then return before ~= after end
+  -- Pods that cannot start for lack of a secret are a finding, and its fix adds one.
+  for _, model in ipairs({ context.model, context.target }) do
+    for _, problem in ipairs(model.notes.severe) do
+      if problem.text:find("without a shared secret") then return false end
+    end
+  end
+  return not are_equal(secret_source(context.model, old), secret_source(context.target, new))
+end
+
+--- Returns the name of what differs between two revisions of a workload, if that cannot be simulated.
+local function find_unsupported_change(context, old, new, is_refused)
+  if old.kind ~= new.kind then return "kind" end
+  if old.namespace ~= new.namespace and old.namespace ~= "" and new.namespace ~= "" then
+    return "namespace"
+  end
+  for _, variable in ipairs(SHARED) do
+    if value_of(old, variable) ~= value_of(new, variable) then return variable end
+  end
+  if is_secret_changed(context, old, new) then return "shared secret" end
+  if is_refused then return nil end
+  if old.role ~= new.role then return "role" end
+  if old.volume.kind ~= new.volume.kind or old.volume.directory ~= new.volume.directory then
+    return "volume"
+  end
+end
+
+--- Returns the fields with which the controller begins, and those that change. What is not part of the pod template
+--- has no effect before the change, so it has its new value from the beginning.
+local function split_fields(old, new)
+  local before, initial = scenario.fields(old), scenario.fields(new)
+  local changes = { wait = "false", replicas = initial.replicas, config = whole_config(new),
+    release = scenario.quote(new.release) }
+  for key, default in pairs(TEMPLATE_DEFAULTS) do
+    changes[key] = initial[key] ~= before[key] and (initial[key] or default) or nil
+    initial[key] = before[key]
+  end
+  initial.replicas, initial.nodes, initial.config = before.replicas, before.nodes, whole_config(old)
+  return initial, changes
+end
+
+--- Returns the draft of the change to `context.target`, or nil and why it cannot be simulated.
+---@param context preflight.Context
+---@return preflight.Draft?, string?
+function rollout.draft_upgrade(context)
+  local model, target = context.model, assert(context.target)
+  local steps, rolled, fields, refusals = {}, {}, {}, {}
+  for _, old in ipairs(model.workloads) do
+    local _, new = patch.find(target.workloads, "name", old.name)
+    local set = scenario.set(old)
+    local old_spec = model.objects[old.object].value.spec
+    local new_spec = new and target.objects[new.object].value.spec
+    local refused = new and old.kind == new.kind and find_refused_field(old_spec, new_spec)
+    local unsupported = new and find_unsupported_change(context, old, new, refused)
+    if new and unsupported then
+      local object = target.objects[new.object]
+      return nil, ("%s:%d: a change of the %s of %s cannot be simulated%s"):format(object.file,
+        object.line, unsupported, old.name, unsupported ~= "shared secret" and ""
+          or ", and old and new pods may reject each other. If only its Secret has another name \z
+            or key, add both Secrets to the input")
+    end
+    local changes
+    fields[old], changes = split_fields(old, not refused and new or old)
+    if refused then
+      refusals[#refusals + 1] = describe_refusal(target, new, refused)
+    elseif new and new_spec and not (are_equal(old_spec.template, new_spec.template)
+      and old.release == new.release and whole_config(old) == whole_config(new)) then
+      steps[#steps + 1], rolled[#rolled + 1] = scenario.call(set .. ":rollout", changes), new
+    else
+      steps[#steps + 1] = ("%s:scale(%d, { wait = false })"):format(set, new and new.replicas or 0)
+    end
+  end
+  for _, new in ipairs(target.workloads) do
+    if not patch.find(model.workloads, "name", new.name) then
+      local added = scenario.fields(new)
+      added.nodes, added.config, added.release = nil, whole_config(new), scenario.quote(new.release)
+      steps[#steps + 1] = scenario.controller(new, added)
+    end
+  end
+  local keys, why = upgrade_cluster_keys(model, target)
+  if not keys then return nil, why end
+  return { steps = complete_rollouts(rolled, steps), fields = fields, cluster_keys = keys,
+    symptoms = refusals }
+end
+
+return rollout

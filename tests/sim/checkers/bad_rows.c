@@ -1,0 +1,234 @@
+/* Event sequences in which rows are lost, duplicated, resurrected or forgotten. test_property.c
+ * runs them. */
+#include "tests/sim/checkers/bad_story.h"
+
+/* Merges the only file into an output file that only the writer has. */
+static const struct fake_file *merge_file_on_writer(struct sim_world *world,
+                                                    const struct fake_file *source)
+{
+    const struct fake_file *output = fake_made_from(world, "db/cpu/merged", source);
+    fake_publish(world, WRITER, output);
+    fake_commit(world, output);
+    fake_merge_away(world, "db/cpu/a");
+    return output;
+}
+
+/* ---- What a query shows ------------------------------------------------------------------------ */
+
+static void source_removed_before_output(struct sim_world *world)
+{
+    const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    story_pull(world, READER, file);
+    story_become_ready(world, READER);
+    (void)merge_file_on_writer(world, file);
+    fake_remove_by_node(world, READER, file);
+}
+
+static void output_and_source_both_visible(struct sim_world *world)
+{
+    const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    story_pull(world, READER, file);
+    story_become_ready(world, READER);
+    const struct fake_file *output = fake_made_from(world, "db/cpu/merged", file);
+    fake_publish(world, WRITER, output);
+    fake_commit(world, output);
+    story_pull(world, READER, output);
+}
+
+/* No file or entry changes after the node becomes ready, so only the scan of all its files can find the rows. */
+static void ready_with_output_and_source(struct sim_world *world)
+{
+    const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    story_pull(world, READER, file);
+    const struct fake_file *output = fake_made_from(world, "db/cpu/merged", file);
+    fake_publish(world, WRITER, output);
+    fake_commit(world, output);
+    story_pull(world, READER, output);
+    ck_assert_uint_eq(world->seen_count, 0);
+    story_become_ready(world, READER);
+}
+
+/* The scenario adds the output and the snapshot changes no entry, so only the scan can find the rows. */
+static void snapshot_shows_output_and_source(struct sim_world *world)
+{
+    const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    story_pull(world, READER, file);
+    story_become_ready(world, READER);
+    const struct fake_file *output = fake_made_from(world, "db/cpu/merged", file);
+    fake_publish(world, WRITER, output);
+    fake_commit(world, output);
+    fake_put(world, READER, output);
+    ck_assert_uint_eq(world->seen_count, 0);
+    story_restore_writer_snapshot(world);
+}
+
+/* ---- What a merge replaces --------------------------------------------------------------------- */
+
+static void merged_an_older_version(struct sim_world *world)
+{
+    const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    const struct fake_file *output = fake_made_from(world, "db/cpu/merged", file);
+    (void)story_flushed(world, "db/cpu/a");
+    fake_commit(world, output);
+}
+
+static void rewrote_an_older_version(struct sim_world *world)
+{
+    const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    const struct fake_file *rewrite = fake_made_from(world, "db/cpu/a", file);
+    (void)story_flushed(world, "db/cpu/a");
+    fake_commit(world, rewrite);
+}
+
+static void deleted_rows_back_under_a_reused_name(struct sim_world *world)
+{
+    story_pull(world, READER, story_flushed(world, "db/cpu/a"));
+    story_become_ready(world, READER);
+    fake_delete(world, "db/cpu/a");
+    (void)story_flushed(world, "db/cpu/a");
+}
+
+static void merged_a_deleted_file(struct sim_world *world)
+{
+    const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    const struct fake_file *output = fake_made_from(world, "db/cpu/merged", file);
+    fake_delete(world, "db/cpu/a");
+    fake_commit(world, output);
+}
+
+static void merge_replaced_unread_file(struct sim_world *world)
+{
+    const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    fake_commit(world, fake_made_from(world, "db/cpu/merged", file));
+    (void)story_flushed(world, "db/cpu/b");
+    fake_merge_away(world, "db/cpu/b");
+}
+
+/* ---- Copies ------------------------------------------------------------------------------------ */
+
+static void last_copy_removed(struct sim_world *world)
+{
+    const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    fake_commit(world, fake_made_from(world, "db/cpu/merged", file));
+    fake_merge_away(world, "db/cpu/a");
+    fake_remove_by_node(world, WRITER, file);
+}
+
+static void stopped_with_the_last_copy(struct sim_world *world)
+{
+    (void)story_flushed(world, "db/cpu/a");
+    story_stop(world, WRITER, RP_NS_PER_S);
+}
+
+static void begin_handover(struct sim_world *world, int number)
+{
+    fake_see_value(world, number, RP_SEE_STOP_BEGIN, 0, 0);
+    fake_see_value(world, number, RP_SEE_HANDOVER_BEGIN, 25 * RP_NS_PER_S, 0);
+}
+
+static void end_handover(struct sim_world *world, int number)
+{
+    fake_see_value(world, number, RP_SEE_HANDOVER_END, 0, 0);
+    story_end_stop(world, number, RP_NS_PER_MS);
+}
+
+static void handover_ended_without_a_peer(struct sim_world *world)
+{
+    (void)story_flushed(world, "db/cpu/a");
+    story_crash(world, READER);
+    story_crash(world, OTHER);
+    begin_handover(world, WRITER);
+    end_handover(world, WRITER);
+}
+
+static void handed_over_to_stopping_peer(struct sim_world *world)
+{
+    story_pull(world, READER, story_flushed(world, "db/cpu/a"));
+    begin_handover(world, READER);
+    begin_handover(world, WRITER);
+    end_handover(world, WRITER);
+}
+
+static void stopped_before_the_recovery(struct sim_world *world)
+{
+    (void)story_flush(world, "db/cpu/a");
+    story_crash(world, WRITER);
+    fake_life_begins(world, WRITER);
+    begin_handover(world, WRITER);
+    end_handover(world, WRITER);
+}
+
+static void unregistered_file_removed(struct sim_world *world)
+{
+    const struct fake_file *file = story_flush(world, "db/cpu/a");
+    story_crash(world, WRITER);
+    fake_life_begins(world, WRITER);
+    fake_remove_by_node(world, WRITER, file);
+}
+
+static void unregistered_file_when_idle(struct sim_world *world)
+{
+    (void)story_flush(world, "db/cpu/a");
+    story_crash(world, WRITER);
+    fake_life_begins(world, WRITER);
+    story_all_ready(world);
+    story_rest(world);
+}
+
+/* ---- Time -------------------------------------------------------------------------------------- */
+
+static void ready_too_long_with_missing_file(struct sim_world *world)
+{
+    story_become_ready(world, READER);
+    (void)story_flushed(world, "db/cpu/a");
+    for (int minute = 0; minute < 14; minute += 1) {
+        fake_pass(world, 60 * RP_NS_PER_S);
+        SIM_CHECK_PORT.step(world->pods[READER].checked);
+    }
+}
+
+/* ---- Missing files that a node reports ------------------------------------------------------- */
+
+static void missing_file_not_counted(struct sim_world *world)
+{
+    (void)story_flushed(world, "db/cpu/a");
+    story_says_missing(world, READER, 0, true);
+}
+
+static void present_file_counted_missing(struct sim_world *world)
+{
+    story_pull(world, READER, story_flushed(world, "db/cpu/a"));
+    story_become_ready(world, READER);
+    story_says_missing(world, READER, 1, false);
+}
+
+static void query_complete_despite_missing(struct sim_world *world)
+{
+    (void)story_flushed(world, "db/cpu/a");
+    story_says_missing(world, READER, 1, true);
+}
+
+const struct bad_story bad_of_rows[] = {
+    {"missing file not counted", SIM_PROP_QUERY_COMPLETE, missing_file_not_counted},
+    {"present file counted", SIM_PROP_QUERY_COMPLETE, present_file_counted_missing},
+    {"complete with a missing file", SIM_PROP_QUERY_COMPLETE, query_complete_despite_missing},
+    {"source gone before the merged file came", SIM_PROP_ROWS_STAY, source_removed_before_output},
+    {"merged file beside its source", SIM_PROP_ROWS_STAY, output_and_source_both_visible},
+    {"ready with duplicate rows", SIM_PROP_ROWS_STAY, ready_with_output_and_source},
+    {"duplicate rows after a snapshot", SIM_PROP_ROWS_STAY, snapshot_shows_output_and_source},
+    {"merged an older version", SIM_PROP_MERGE_IS_CURRENT, merged_an_older_version},
+    {"rewrote an older version", SIM_PROP_MERGE_IS_CURRENT, rewrote_an_older_version},
+    {"deleted rows back under a reused name", SIM_PROP_ROWS_STAY,
+     deleted_rows_back_under_a_reused_name},
+    {"merged what was deleted", SIM_PROP_MERGE_IS_CURRENT, merged_a_deleted_file},
+    {"replaced what it had not read", SIM_PROP_MERGE_IS_CURRENT, merge_replaced_unread_file},
+    {"last copy removed", SIM_PROP_LAST_COPY, last_copy_removed},
+    {"stopped with the last copy", SIM_PROP_LAST_COPY, stopped_with_the_last_copy},
+    {"left early without a peer", SIM_PROP_LAST_COPY, handover_ended_without_a_peer},
+    {"relied on a stopping peer", SIM_PROP_LAST_COPY, handed_over_to_stopping_peer},
+    {"stopped before the recovery", SIM_PROP_NOTHING_FORGOTTEN, stopped_before_the_recovery},
+    {"unregistered file removed", SIM_PROP_NOTHING_FORGOTTEN, unregistered_file_removed},
+    {"unregistered file at rest", SIM_PROP_NOTHING_FORGOTTEN, unregistered_file_when_idle},
+    {"ready without a file for long", SIM_PROP_STAYS_COMPLETE, ready_too_long_with_missing_file},
+};
+const size_t bad_of_rows_count = sizeof bad_of_rows / sizeof bad_of_rows[0];
