@@ -7,7 +7,6 @@
 #include "sim/script/declare/script_declare.h"
 #include "sim/script/kubernetes/calls.h"
 #include "sim/script/record/script_record.h"
-#include "sim/script/scheduler/script_memo.h"
 #include "sim/script/scheduler/script_step.h"
 
 /* The API documentation lists the calls of each object in this order. */
@@ -147,7 +146,6 @@ static int object_index_metamethod(lua_State *lua)
     const struct script_handle *handle = lua_touserdata(lua, 1);
     lua_pushvalue(lua, 2);
     if (lua_rawget(lua, lua_upvalueindex(1)) != LUA_TNIL) {
-        script_memo_declare_constant(lua);
         return 1;
     }
     if (script_push_field(lua)) {

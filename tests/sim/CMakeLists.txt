@@ -44,7 +44,6 @@ replisim_add_test(sim.arguments SOURCES base/test_arguments.c LINK replisim_base
 replisim_add_test(sim.memory SOURCES base/test_memory.c LINK replisim_base LABELS unit)
 replisim_add_test(sim.machine SOURCES cluster/test_machine.c LINK replisim_script LABELS sim TIMEOUT 120)
 replisim_add_test(sim.matters SOURCES script/test_matters.c LINK replisim_script LABELS sim TIMEOUT 300)
-replisim_add_test(sim.memo SOURCES script/test_memo.c LINK replisim_script LABELS sim)
 replisim_add_test(sim.leave SOURCES consensus/test_leave.c consensus/consensus_harness.c LINK replisim_sim LABELS sim)
 replisim_add_test(sim.libraft_guards SOURCES consensus/test_libraft_guards.c consensus/consensus_harness.c LINK replisim_sim LABELS sim)
 replisim_add_test(sim.longer_log SOURCES consensus/test_longer_log.c consensus/consensus_harness.c LINK replisim_sim LABELS sim)

@@ -7,7 +7,6 @@
 #include "sim/cluster/live_port.h"
 #include "sim/cluster/report.h"
 #include "sim/script/calls/calls.h"
-#include "sim/script/scheduler/script_memo.h"
 
 struct sim_pod *script_present_self(lua_State *lua)
 {
@@ -22,7 +21,7 @@ struct sim_pod *script_present_self(lua_State *lua)
 
 static int node_up(lua_State *lua)
 {
-    lua_pushboolean(lua, script_memo_read(lua, sim_pod_is_up, script_self_node(lua)));
+    lua_pushboolean(lua, sim_pod_is_up(script_self_node(lua)));
     return 1;
 }
 
@@ -265,7 +264,7 @@ static int node_ready(lua_State *lua)
     const struct sim_pod *pod = script_self_node(lua);
     const enum sim_pod_state state = sim_pod_state(pod);
     size_t path = lua_isnoneornil(lua, 2) ? 0 : script_take_word(lua, 2, "n:ready", paths);
-    lua_pushboolean(lua, path == 0   ? script_memo_read(lua, sim_pod_is_ready, pod)
+    lua_pushboolean(lua, path == 0   ? sim_pod_is_ready(pod)
                          : path == 1 ? state == SIM_POD_UP
                                      : state != SIM_POD_DOWN && state != SIM_POD_PAUSED);
     return 1;
@@ -336,7 +335,7 @@ static int node_sha256(lua_State *lua)
 
 static int node_holds_all(lua_State *lua)
 {
-    lua_pushboolean(lua, script_memo_read(lua, sim_pod_holds_all, script_self_node(lua)));
+    lua_pushboolean(lua, sim_pod_holds_all(script_self_node(lua)));
     return 1;
 }
 

@@ -222,7 +222,6 @@ bool script_pcall(struct script *script, int argument_count, int result_count)
 {
     lua_State *lua = script->lua;
     int function = lua_gettop(lua) - argument_count;
-    script->entry_count += 1;
     lua_pushcfunction(lua, handle_error);
     lua_insert(lua, function);
     int status = lua_pcall(lua, argument_count, result_count, function);

@@ -52,11 +52,9 @@ struct script {
     bool has_hinted_at_identity;
     struct sim_world *world;    /* borrowed: the scenario's own cluster; NULL until the run */
     struct script_story *story; /* owned; NULL until the run */
-    struct script_attacker *attackers;  /* in Lua's memory; newest first */
-    struct script_record *record;       /* owned; NULL: the run is not recorded */
-    struct script_memo *recording_memo; /* borrowed; NULL unless a condition is being recorded */
-    uint64_t entry_count; /* calls and resumes from C, each of which may change Lua's variables */
-    uint64_t task_number; /* of the running coroutine; 0 for the `run` function */
+    struct script_attacker *attackers; /* in Lua's memory; newest first */
+    struct script_record *record;      /* owned; NULL: the run is not recorded */
+    uint64_t task_number;              /* of the running coroutine; 0 for the `run` function */
     /* Reports a value that was drawn from the range at `index`. NULL unless the run is recorded. */
     void (*on_draw)(lua_State *lua, int index, int64_t value, bool is_duration);
     const char *fault_at;   /* borrowed; the value of `--set fault_at=`, or NULL */

@@ -2,13 +2,8 @@
 #include <stdlib.h>
 
 #include "sim/run/run.h"
-#include "sim/script/scheduler/script_memo.h"
 #include "sim/script/scheduler/script_story_internal.h"
 #include "sim/workload/settle.h"
-
-/* Recording a memo costs more than an evaluation, so a condition that had no use for one tries again only after this
- * many instants. All conditions try at the same instant, since an unrecorded evaluation outdates every memo. */
-#define MEMO_RETRY_INSTANTS 64
 
 enum script_condition_kind {
     SCRIPT_CONDITION_WAIT,       /* a coroutine waits until it holds */
@@ -26,9 +21,7 @@ struct script_condition {
     struct sim_range every_ns; /* ALWAYS: 0 is every event */
     uint64_t number;           /* of an ALWAYS with an interval; else 0 */
     bool is_over, was_looked_at;
-    bool has_used_memo; /* since the function last ran */
     struct script_condition *next;
-    struct script_memo memo;
     char what[]; /* a copy of `goal.what` */
 };
 
@@ -105,18 +98,10 @@ static bool condition_holds(struct script *script, struct script_condition *cond
         return condition->goal.holds(condition->goal.context, script);
     }
     script_rest(script);
-    if (script_memo_is_current(&condition->memo, script)) {
-        condition->has_used_memo = true;
-        return condition->memo.result;
-    }
     lua_State *lua = script->lua;
-    const bool is_recorded =
-        condition->has_used_memo || script->story->instant_count % MEMO_RETRY_INSTANTS == 0;
-    condition->has_used_memo = false;
     lua_rawgeti(lua, LUA_REGISTRYINDEX, condition->function_reference);
     script->is_condition = true;
-    bool is_ok =
-        is_recorded ? script_memo_record(&condition->memo, script) : script_pcall(script, 0, 1);
+    bool is_ok = script_pcall(script, 0, 1);
     script->is_condition = false;
     if (!is_ok) {
         script_story_fail(script);
@@ -200,7 +185,6 @@ void script_conditions_after_instant(void *context)
     if (story->first == NULL) {
         return;
     }
-    story->instant_count += 1;
     struct script_condition *condition = story->first;
     for (; condition != NULL && !story->is_dropped; condition = condition->next) {
         if (!condition->is_over && condition->kind != SCRIPT_CONDITION_ALWAYS) {

@@ -72,7 +72,6 @@ static void run_task(struct script_task *task, int argument_count)
     struct script_story *story = script->story;
     int result_count = 0;
     script_rest(script);
-    script->entry_count += 1;
     story->running = task;
     script->task_number = task->is_main ? 0 : task->number;
     int status = lua_resume(task->thread, script->lua, argument_count, &result_count);

@@ -42,7 +42,6 @@ struct script_story {
     struct script_condition **last;
     struct script_events events;
     size_t every_event_count; /* of ALWAYS conditions to be looked at after each event */
-    uint64_t instant_count;   /* instants after which conditions were evaluated */
     uint64_t task_number;
     size_t fault_count; /* faults of c:fault_at that have struck and not healed */
     int run_reference, cluster_reference;
