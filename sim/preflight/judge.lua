@@ -26,6 +26,7 @@ local judge = {}
 ---@field pod? string the pod of the worst run
 ---@field seconds? number the duration in the worst run
 ---@field files? integer the number of files in the worst run
+---@field has_doubled_rows? boolean the pod of an "incomplete" symptom mostly doubles rows, instead of missing them
 ---@field limit_s? number the limit on `seconds`
 ---@field failed_seeds integer[] the seeds in which it fails the check, or in which it occurs if it is no failure
 ---@field seed? integer the worst run; absent if the manifests alone show the symptom
@@ -155,7 +156,8 @@ local function find_incomplete(run, add, limit_s)
     total_s[pod.controller] = (total_s[pod.controller] or 0) + pod.incomplete_s
   end
   for _, pod in ipairs(service_limit.worst_pods(run.service.pods)) do
-    local name, clause, files = pod.controller, service_limit.wrong_answers(pod, pod.subject)
+    local name = pod.controller
+    local clause, files, is_doubled = service_limit.wrong_answers(pod, pod.subject)
     local seconds = math.min(total_s[name], outage.seconds)
     local is_failure = run.exceeds.incomplete
       and (seconds > limit_s or name == workload_of_pod(run, outage.pod))
@@ -164,7 +166,8 @@ local function find_incomplete(run, add, limit_s)
     local others = format.rough_seconds(outage.seconds) == format.rough_seconds(pod.incomplete_s)
       and "" or ". Across all pods, results are incomplete for "
       .. format.rough_seconds(outage.seconds)
-    add("incomplete", is_failure, { pod = pod.name, files = files, seconds = seconds },
+    add("incomplete", is_failure,
+      { pod = pod.name, files = files, seconds = seconds, has_doubled_rows = is_doubled },
       ("%s for %s%s"):format(clause, duration_text(pod.incomplete_s, is_lasting), others))
   end
 end

@@ -19,16 +19,16 @@ function service_limit.worst_pods(pods)
   return worst
 end
 
---- Returns "queries on NAME miss up to 3 files", and that number.
+--- Returns "queries on NAME miss up to 3 files", that number, and whether the rows are doubled instead of missing.
 ---@param pod table an entry of `service.pods`
 ---@param name string
----@return string, integer
+---@return string, integer, boolean
 function service_limit.wrong_answers(pod, name)
   local is_doubled = pod.doubled.seconds > pod.missing.seconds
   local count = (is_doubled and pod.doubled or pod.missing).files_max
   return ("queries on %s %s %s%s"):format(name,
     is_doubled and "return duplicate rows from" or "miss", count > 1 and "up to " or "",
-    files(count)), count
+    files(count)), count, is_doubled
 end
 
 --- Names a pod of every affected workload, because `replisim check` has a symptom for each.
