@@ -99,6 +99,9 @@
 ---@field breaks? table<string, string> # by release, the property that it must violate; `replisim matrix` checks this
 ---@field run fun(c: replisim.Cluster)
 
+---@class (exact) replisim.Cluster.wait
+---@field pod? string # the name of the pod that it waits for; a violation has it as `blocking_pod`
+
 ---@class (exact) replisim.Cluster.always
 ---@field every? replisim.Duration # checks at this interval instead
 
@@ -392,7 +395,7 @@
 --- Runs a function at an interval.
 ---@field every fun(self: replisim.Cluster, interval: replisim.Duration, fn: function)
 --- Waits until a function returns true.
----@field wait fun(self: replisim.Cluster, fn: function, timeout?: replisim.Duration, what?: string): true
+---@field wait fun(self: replisim.Cluster, fn: function, timeout?: replisim.Duration, what?: string, options?: replisim.Cluster.wait): true
 --- Waits until all running nodes have all files and are idle.
 ---@field settle fun(self: replisim.Cluster, timeout?: replisim.Duration): true
 --- Requires a function to return true after every event.

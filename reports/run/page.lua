@@ -31,9 +31,11 @@ end
 --- Adds the `replisim explain` command line that shows why a file was lost.
 local function put_explain_command(page, arguments)
   if not arguments or arguments.command ~= "run" then return end
-  if arguments.text:find(" --live ", 1, true) then return end
-  local has_option = arguments.text:find(" --no-loss", 1, true)
-  page:put("<pre>replisim explain %s%s</pre>\n", arguments.text, has_option and "" or " --no-loss")
+  local has = {}
+  for _, option in ipairs(arguments.options or {}) do has[option[1]] = true end
+  if has["--live"] then return end
+  page:put("<pre>replisim explain %s%s</pre>\n", arguments.text,
+    has["--no-loss"] and "" or " --no-loss")
 end
 
 local function put_lost_files(page, lost, arguments)

@@ -34,12 +34,12 @@ local FAULTS_TEXT_MAX = 31
 
 --- Returns "disk of reader-1" for faults of one kind and node, else "disk, clock", or "a fault" if that is too long.
 local function name_faults(faults)
-  local text, is_uniform = "", #faults > 0 and faults[1].node ~= ""
+  local text, is_named, is_uniform = "", {}, #faults > 0 and faults[1].node ~= ""
   for _, fault in ipairs(faults) do
     if #text > FAULTS_TEXT_MAX then break end
     is_uniform = is_uniform and fault.kind == faults[1].kind and fault.node == faults[1].node
-    if not text:find(fault.kind, 1, true) then
-      text = text .. (text == "" and "" or ", ") .. fault.kind
+    if not is_named[fault.kind] then
+      text, is_named[fault.kind] = text .. (text == "" and "" or ", ") .. fault.kind, true
     end
   end
   if is_uniform then text = faults[1].kind .. " of " .. faults[1].node end

@@ -99,6 +99,7 @@ int report_read(const char *folder, struct report_run *run, char note[REPORT_NOT
                  path, report_number(run->root, "version"), REPORT_RESULT_VERSION);
         return REPORT_ERR_READ;
     }
+    report_legacy_upgrade(run->root);
     return 0;
 }
 

@@ -24,6 +24,8 @@ struct report_run {
 __attribute__((warn_unused_result)) int report_read(const char *folder, struct report_run *run_out,
                                                     char note_out[REPORT_NOTE_BYTES]);
 void report_read_clear(struct report_run *run);
+/* Adds the fields of sim/result/failure.h to violations that were stored without them. Accepts any value, and NULL. */
+void report_legacy_upgrade(json_t *result);
 
 /* All bytes of a file and a NUL after them; owned by the caller, NULL on failure (with a note). */
 char *report_read_text(const char *path, size_t *length_out, char note_out[REPORT_NOTE_BYTES]);

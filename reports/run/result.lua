@@ -59,7 +59,7 @@ function result.read(document, stages)
     metrics = map(record { count = NUMBER, last = NUMBER, max = NUMBER }),
     violations = list(record { time_s = NUMBER, property = text("?"), tolerated = boolean(false),
       detail = TEXT, node = TEXT, place = TEXT, rank = OPTIONAL_TEXT, pod = OPTIONAL_TEXT,
-      final_checks = boolean(false) }),
+      final_checks = boolean(false), wait = TEXT, message = TEXT, file = TEXT, line = NUMBER }),
     service = record { pods = list(record { name = TEXT, node = TEXT }) },
     lost = record { count = NUMBER, files = list(record { time_s = NUMBER, reason = TEXT,
       cluster = TEXT, path = text("?"), node = TEXT, pod = OPTIONAL_TEXT, size_bytes = NUMBER }) },

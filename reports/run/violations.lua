@@ -8,6 +8,8 @@ local violations = {}
 local RANKS = { ["data lost"] = 1, ["wrong results"] = 2, unavailable = 3, security = 4 }
 -- Within a rank, the criteria that the user defined come first.
 local ORIGINS = { ["expect/lost"] = 1, ["expect/at"] = 2, ["story/check"] = 3, ["story/wait"] = 3 }
+-- The text of these kinds of waits is introduced by "waiting until".
+local CONDITIONS = { condition = true, rotate = true, successor = true }
 local NODES_NAMED = 4
 
 --- Returns a copy of a list in which the items that fail a run come first, and within them the worst rank. The sort is
@@ -43,15 +45,14 @@ function violations.subject(node, pod)
 end
 
 --- Returns whether the detail of a violation is only the condition that a scenario waited for.
----@param item { property: string, place: string, detail: string }
+---@param item { wait: string? }
 ---@return boolean
 function violations.is_condition(item)
-  return item.property == "liveness" and item.place ~= "story/limit"
-    and not (item.detail:find(" timed out") or item.detail:find("^the rollout of "))
+  return CONDITIONS[item.wait] or false
 end
 
 --- Returns the detail of a violation after the pod or node that it concerns.
----@param item { property: string, place: string, node: string, pod: string?, detail: string }
+---@param item { wait: string?, node: string, pod: string?, detail: string }
 ---@return string
 function violations.sentence(item)
   if violations.is_condition(item) then return "timed out waiting until: " .. item.detail end
@@ -82,7 +83,7 @@ end
 --- All checks of a scenario share one place, so their line and their message without numbers tell them apart.
 local function cause_of(item)
   if item.place ~= "story/check" then return item.place end
-  return (item.detail:match("^.-:%d+: ") or "") .. item.detail:gsub("%d+", "")
+  return ("%s:%s: %s"):format(item.file, item.line, (item.message:gsub("%d+", "")))
 end
 
 --- Folds a run's violations into a list for each property, worst first. Each holds a list of violations for each cause.

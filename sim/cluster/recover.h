@@ -95,9 +95,8 @@ bool sim_recover_can_spare_copy(struct sim_world *world, const struct sim_pod *p
 /* Notes in the result (field `unrecoverable`) what cannot come right, each thing once: the log, and
  * files by name up to a bound. From the phases of closing, and when a wait of the story timed out. */
 void sim_recover_note(struct sim_world *world);
-/* Appends why no leader is possible, after `separator`. Returns false, and appends nothing, if one is. */
-struct sim_builder;
-bool sim_recover_leader_text(struct sim_world *world, const char *separator,
-                             struct sim_builder *text);
+/* Returns why no leader can be elected, as the field `no_leader` of a violation (docs/fields.md), or NULL if one can.
+ * The caller releases it. */
+struct json_t *sim_recover_no_leader(struct sim_world *world);
 
 #endif

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "sim/base/builder.h"
+#include "sim/base/json_value.h"
 #include "sim/base/memory.h"
 #include "sim/cluster/history.h"
 #include "sim/cluster/recover.h"
@@ -61,31 +62,33 @@ static bool can_any_force(const struct sim_world *world)
     return index < world->pod_count;
 }
 
-bool sim_recover_leader_text(struct sim_world *world, const char *separator,
-                             struct sim_builder *text)
+json_t *sim_recover_no_leader(struct sim_world *world)
 {
     const struct sim_recover_log log = sim_recover_log(world);
     const enum sim_recover_leader leader = sim_recover_leader(world);
     if (leader == SIM_RECOVER_LEADER_POSSIBLE) {
-        return false;
+        return NULL;
     }
-    sim_builder_text(text, separator);
-    if (log.voter_count == 0) {
-        sim_builder_text(
-            text, "no leader can be elected: no node of the cluster takes part in consensus");
-        return true;
-    }
-    bool is_lost = leader == SIM_RECOVER_LEADER_LOST;
-    sim_builder_format(text, "no leader can %s: an election needs %zu of %zu voters, but has %zu",
-                       is_lost ? "ever be elected again" : "be elected", log.voter_count / 2 + 1,
-                       log.voter_count, log.up_count);
-    add_count(text, log.apart_count, "had a different shared_secret");
-    add_count(text, log.down_count, "stayed down");
-    add_count(text, log.lost_count, "lost the Raft log");
+    const bool is_lost = log.voter_count > 0 && leader == SIM_RECOVER_LEADER_LOST;
+    char *why = log.voter_count == 0
+                    ? sim_copy_text("no node of the cluster takes part in consensus")
+                    : sim_format("an election needs %zu of %zu voters, but has %zu",
+                                 log.voter_count / 2 + 1, log.voter_count, log.up_count);
+    struct sim_builder text = {0};
+    sim_builder_format(&text, "no leader can %s: %s",
+                       is_lost ? "ever be elected again" : "be elected", why);
+    add_count(&text, log.apart_count, "had a different shared_secret");
+    add_count(&text, log.down_count, "stayed down");
+    add_count(&text, log.lost_count, "lost the Raft log");
     if (is_lost && can_any_force(world)) {
-        sim_builder_text(text, "; restart a survivor with force_new_cluster = true");
+        sim_builder_text(&text, "; restart a survivor with force_new_cluster = true");
     }
-    return true;
+    json_t *record =
+        json_pack("{si si sb ss ss}", "voters", (int)log.voter_count, "available",
+                  (int)log.up_count, "permanent", is_lost, "why", why, "text", text.bytes);
+    free(why);
+    sim_builder_clear(&text);
+    return record;
 }
 
 /* A run that passes must say what its final checks excused. */
@@ -96,9 +99,13 @@ static bool is_passing(const struct sim_world *world)
 
 static void note_leader(struct sim_world *world)
 {
-    struct sim_builder text = {0};
-    if (sim_recover_leader_text(world, "", &text)) {
-        add_note(world, "leader", rp_view_text(""), sim_builder_take(&text));
+    struct sim_result *result = &world->run->result;
+    json_t *record = sim_recover_no_leader(world);
+    if (record != NULL) {
+        add_note(world, "leader", rp_view_text(""),
+                 sim_copy_text(sim_json_get_text(record, "text")));
+        result->no_leader = result->no_leader != NULL ? result->no_leader : json_incref(record);
+        json_decref(record);
         if (is_passing(world)) {
             sim_world_warn(world, "The cluster cannot elect a leader, so the final checks did not "
                                   "require files to be registered or copied.");

@@ -493,6 +493,7 @@ struct violation_words {
     const struct sim_pod *pod; /* or NULL */
     enum rp_release release;
     struct sim_unmet unmet[SIM_UNMET_COUNT];
+    json_t *fields; /* or NULL */
 };
 
 static bool is_repeat(const struct sim_violation *known, const struct violation_words *words)
@@ -507,7 +508,7 @@ static bool is_repeat(const struct sim_violation *known, const struct violation_
     return strcmp(known->property, words->property) == 0 &&
            strcmp(known->place, words->place) == 0 && known->has_release == (words->pod != NULL) &&
            known->release == words->release && rp_view_is(words->node_id, known->node) &&
-           (!is_check || strcmp(known->detail, words->detail) == 0);
+           (!is_check || json_equal(known->fields, words->fields));
 }
 
 static void add_violation(struct sim_world *world, const struct violation_words *words)
@@ -530,6 +531,7 @@ static void add_violation(struct sim_world *world, const struct violation_words 
         .pod = pod_name != NULL ? sim_copy_text(pod_name) : NULL,
         .place = sim_copy_text(words->place),
         .detail = sim_copy_text(words->detail),
+        .fields = json_incref(words->fields),
         .has_release = words->pod != NULL,
         .release = words->release,
         .is_of_closing = words->pod != NULL && run->restart_began_ns != 0 &&
@@ -543,18 +545,27 @@ static void add_violation(struct sim_world *world, const struct violation_words 
     }
 }
 
-void sim_world_fail(struct sim_world *world, const char *property, struct rp_view node_id,
-                    const char *place, const char *detail)
+/* Makes the detail from the fields, and releases them. */
+static void add_failure(struct sim_world *world, struct violation_words words)
 {
-    add_violation(world, &(struct violation_words){property, place, detail, .node_id = node_id});
+    char *detail = sim_failure_detail(words.fields);
+    words.detail = detail;
+    add_violation(world, &words);
+    free(detail);
+    json_decref(words.fields);
 }
 
-void sim_world_fail_unmet(struct sim_world *world, const char *place, const char *detail,
+void sim_world_fail_check(struct sim_world *world, const char *place, json_t *fields)
+{
+    add_failure(world, (struct violation_words){"scenario-check", place, .fields = fields});
+}
+
+void sim_world_fail_unmet(struct sim_world *world, const char *place, json_t *fields,
                           const struct sim_unmet *unmet)
 {
-    struct violation_words words = {sim_property_name(SIM_PROP_LIVENESS), place, .detail = detail};
+    struct violation_words words = {sim_property_name(SIM_PROP_LIVENESS), place, .fields = fields};
     memcpy(words.unmet, unmet, sizeof words.unmet);
-    add_violation(world, &words);
+    add_failure(world, words);
 }
 
 void sim_world_violate_as(struct sim_world *world, const char *property, struct sim_pod *pod,

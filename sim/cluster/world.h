@@ -14,6 +14,7 @@
 #include "sim/engine/event_queue.h"
 #include "sim/engine/rng.h"
 #include "sim/engine/trace.h"
+#include "sim/result/failure.h"
 #include "sim/result/property.h"
 
 struct sim_world;
@@ -127,9 +128,8 @@ struct sim_run_watch {
     void (*lives)(void *context, const struct sim_world *world);
 };
 
-/* Property `liveness` or `scenario-check`; the run goes on. Text is copied. */
-void sim_world_fail(struct sim_world *world, const char *property, struct rp_view node_id,
-                    const char *place, const char *detail);
+/* Records a violation of `scenario-check`, and takes its fields (sim/result/failure.h). The run continues. */
+void sim_world_fail_check(struct sim_world *world, const char *place, json_t *fields);
 
 /* A checker's verdict on a node (NULL: on the cluster). `place`: what kind of node, in what
  * state; nothing that a seed changes. Texts are copied; repeats of one (property, node, place) are counted

@@ -357,8 +357,8 @@ struct sim_world *sim_world_make(struct sim_run *run, const struct sim_world_spe
 void sim_world_end_lives(struct sim_world *world);
 void sim_world_clear(struct sim_world *world); /* frees everything but the struct itself */
 /* Records a violation of the `liveness` property. `unmet` is an array of SIM_UNMET_COUNT entries that describe the
- * invariants that were not met. All arguments are copied. */
-void sim_world_fail_unmet(struct sim_world *world, const char *place, const char *detail,
+ * invariants that were not met. The function takes `fields`, and copies the other arguments. */
+void sim_world_fail_unmet(struct sim_world *world, const char *place, json_t *fields,
                           const struct sim_unmet *unmet);
 /* Creates a pod on an empty volume, without booting it. Errors: see sim_world_add. */
 RP_MUST_USE int sim_world_new_pod(struct sim_world *world, const struct sim_add_spec *spec,

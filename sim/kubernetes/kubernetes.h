@@ -133,10 +133,10 @@ struct sim_controller_status sim_controller_status(const struct sim_controller *
 bool sim_controller_is_rolled_out(const struct sim_controller *controller);
 /* Returns true if a Deployment's rollout has made no progress for progressDeadlineSeconds. */
 bool sim_controller_missed_deadline(const struct sim_controller *controller);
-/* Writes what an incomplete rollout waits for, as a sentence without a final period. Sets `node_out` to the node of
- * the pod that the sentence names, or to NULL. */
-void sim_controller_explain_wait(const struct sim_controller *controller,
-                                 char text_out[SIM_KUBE_NOTE_BYTES], struct sim_pod **node_out);
+/* Adds what an incomplete rollout waits for to the fields of a wait (sim/result/failure.h). Returns the node of the
+ * pod that blocks the rollout, or NULL. */
+struct sim_pod *sim_controller_explain_wait(const struct sim_controller *controller,
+                                            json_t *fields);
 /* Lists the nodes of the controller's pods, including terminating ones, and returns their number. A StatefulSet
  * lists them by ordinal, with NULL for a missing pod. A Deployment lists them from old to new. */
 size_t sim_controller_nodes(const struct sim_controller *controller, struct sim_pod **nodes_out,

@@ -1,6 +1,4 @@
 /* Read-only views of controllers and pods, as kubectl would show them. */
-#include <stdio.h>
-
 #include "sim/kubernetes/kubernetes_internal.h"
 
 /* ---- Pods ------------------------------------------------------------------------------------- */
@@ -133,26 +131,25 @@ static const char *pod_wait_reason(const struct kube_pod *pod)
     return pod->start_at_ns == RP_TIME_NEVER ? ", because another pod is using its volume" : "";
 }
 
-void sim_controller_explain_wait(const struct sim_controller *controller,
-                                 char text_out[SIM_KUBE_NOTE_BYTES], struct sim_pod **node_out)
+struct sim_pod *sim_controller_explain_wait(const struct sim_controller *controller, json_t *fields)
 {
     struct sim_controller_status status = sim_controller_status(controller);
     const struct kube_pod *pod = kube_next_pod(controller, NULL);
     while (pod != NULL && !blocks_rollout(pod)) {
         pod = kube_next_pod(controller, pod);
     }
-    *node_out = pod != NULL ? pod->node : NULL;
-    size_t used = (size_t)snprintf(
-        text_out, SIM_KUBE_NOTE_BYTES, "of %u replicas, %u are updated and %u available",
-        controller->spec.replicas, status.updated_count, status.available_count);
+    sim_failure_add_missing(fields, "of %u replicas, %u are updated and %u available",
+                            controller->spec.replicas, status.updated_count,
+                            status.available_count);
     if (controller->is_out_of_nodes) {
-        (void)snprintf(text_out + used, SIM_KUBE_NOTE_BYTES - used,
-                       "; the run has reached its node limit");
+        sim_failure_add_missing(fields, "the run has reached its node limit");
     } else if (pod != NULL) {
-        (void)snprintf(text_out + used, SIM_KUBE_NOTE_BYTES - used,
-                       "; pod %s (%.100s, %u restarts) is %s%s", pod->name, pod->node->label,
-                       pod->restart_count, pod_status_text(pod), pod_wait_reason(pod));
+        sim_failure_set(fields, "blocking_pod", pod->name);
+        sim_failure_add_missing(fields, "pod %s (%.100s, %u restarts) is %s%s", pod->name,
+                                pod->node->label, pod->restart_count, pod_status_text(pod),
+                                pod_wait_reason(pod));
     }
+    return pod != NULL ? pod->node : NULL;
 }
 
 size_t sim_controller_nodes(const struct sim_controller *controller, struct sim_pod **nodes_out,

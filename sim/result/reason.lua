@@ -19,31 +19,30 @@ local function describe_damage(result)
   local count, parts = result.lost.count, {}
   if count > 0 then parts[1] = count .. (count == 1 and " file was lost" or " files were lost") end
   if result.no_leader then
-    local why = result.no_leader:match(": (.*)") or result.no_leader
-    parts[#parts + 1] = ("the cluster has no leader (%s)"):format(excerpt(why:match("[^;]*")))
+    parts[#parts + 1] = ("the cluster has no leader (%s)"):format(result.no_leader.why)
   end
   return parts[1] and table.concat(parts, " and ")
 end
 
 local function describe_wait(cause)
-  local detail, lead = cause.detail, ("a wait failed at %.3f s: "):format(cause.time_s)
-  local pod = detail:match("^the rollout of .-; (pod [^;]*)") -- This pod blocks the rollout.
-  if cause.place == "story/limit" then
+  local lead = ("a wait failed at %.3f s: "):format(cause.time_s)
+  local pod = cause.blocking_pod and cause.missing[2] -- The state of the pod follows that of the rollout.
+  if cause.wait == "limit" then
     lead = "the scenario ran out of time: "
   elseif violations.is_condition(cause) then
     lead = ("a wait timed out at %.3f s, waiting until: "):format(cause.time_s)
   end
-  return lead .. excerpt(detail:match("[^;]*")) .. (pod and "; " .. excerpt(pod) or "")
+  return lead .. excerpt(cause.message) .. (pod and "; " .. excerpt(pod) or "")
 end
 
 local function describe_violation(cause)
   local place, detail = cause.place, cause.detail
-  if place:find("^expect/at%-most%-") then return "a limit was exceeded: " .. excerpt(detail) end
+  if cause.measure then return "a limit was exceeded: " .. excerpt(detail) end
   if place == "expect/not-seen" then return "the scenario " .. excerpt(detail) end
-  if cause.property == "liveness" then return describe_wait(cause) end
-  if place:find("^story/") then
-    local message = place == "story/check" and detail:match(":%d+: (.*)") or detail
-    return ("a check of the scenario failed at %.3f s: %s"):format(cause.time_s, excerpt(message))
+  if cause.wait then return describe_wait(cause) end
+  if cause.message then
+    return ("a check of the scenario failed at %.3f s: %s"):format(cause.time_s,
+      excerpt(cause.message))
   end
   return ("the property %s was violated%s at %.3f s%s: %s"):format(cause.property,
     cause.node == "" and "" or " on " .. (cause.pod or cause.node):sub(1, 100), cause.time_s,

@@ -37,7 +37,9 @@ void sim_result_make_printable(struct sim_result *result)
     make_names_printable(result->missed, result->missed_count);
     for (size_t i = 0; i < result->violation_count; i++) {
         sim_make_printable(&result->violations[i].place);
-        sim_make_printable(&result->violations[i].detail);
+        if (result->violations[i].fields == NULL) { /* Fields are printable already. */
+            sim_make_printable(&result->violations[i].detail);
+        }
     }
     for (size_t i = 0; i < result->metric_count; i++) {
         sim_make_printable(&result->metrics[i].name);
@@ -75,6 +77,10 @@ static json_t *make_violations(const struct sim_result *result)
             sim_json_text(violation->detail), "tolerated", (int)violation->is_tolerated, "rank",
             sim_rank_name(rank), "final_checks", (int)violation->is_in_final_checks, "pod",
             sim_json_text(violation->pod));
+        json_object_update(row, violation->fields);
+        if (sim_limit_at(violation->place) != NULL) {
+            json_object_set_new(row, "measure", json_string(sim_limit_at(violation->place)));
+        }
         json_array_append_new(list, row);
     }
     return list;
@@ -234,11 +240,11 @@ static json_t *make_reason(const struct sim_result *result)
         json_object_set_new(json_array_get(violations, i), "is_expected",
                             json_boolean(result->violations[i].is_awaited));
     }
-    char *text = sim_lua_text(
-        "sim.result.reason", "text",
-        json_pack("{ss so so so so}", "verdict", sim_verdict_name(result->verdict), "error",
-                  sim_json_text(result->error), "violations", violations, "lost", make_lost(result),
-                  "no_leader", sim_json_text(sim_result_no_leader(result))));
+    char *text =
+        sim_lua_text("sim.result.reason", "text",
+                     json_pack("{ss so so so sO?}", "verdict", sim_verdict_name(result->verdict),
+                               "error", sim_json_text(result->error), "violations", violations,
+                               "lost", make_lost(result), "no_leader", result->no_leader));
     json_t *reason = sim_json_text(text[0] != '\0' ? text : NULL);
     free(text);
     return reason;

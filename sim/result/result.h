@@ -35,6 +35,7 @@ struct sim_violation {
     char *pod;   /* the Kubernetes pod of `node` at that time, or NULL */
     char *place; /* checker, role and protocol state; no ids, times or seeds */
     char *detail;
+    struct json_t *fields; /* owned; see sim/result/failure.h. NULL for other violations. */
     bool has_release;
     enum rp_release release; /* as which the node lived then; mixed clusters change it */
     bool is_of_closing;      /* by a life that the closing's own restart began */
@@ -138,6 +139,7 @@ struct sim_result {
     size_t cut_off_count;
     struct sim_unrecoverable *unrecoverable;
     size_t unrecoverable_count;
+    struct json_t *no_leader; /* the first record of sim_recover_no_leader, or NULL */
     uint64_t lost_count, lost_bytes;
     struct sim_lost *lost; /* the first of them, in the order of their times */
     size_t lost_listed_count;

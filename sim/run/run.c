@@ -86,6 +86,7 @@ static void clear_result(struct sim_result *result)
         free(result->violations[row].pod);
         free(result->violations[row].place);
         free(result->violations[row].detail);
+        json_decref(result->violations[row].fields);
     }
     for (size_t row = 0; row < result->reached_count; row += 1) {
         free(result->reached[row]);
@@ -136,6 +137,7 @@ static void clear_result(struct sim_result *result)
     json_decref(result->arguments);
     json_decref(result->service);
     json_decref(result->live);
+    json_decref(result->no_leader);
 }
 
 /* With all its worlds. */

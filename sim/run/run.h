@@ -26,9 +26,9 @@ RP_MUST_USE int sim_world_run(struct sim_world *world, const struct sim_story *s
 void sim_world_story_done(struct sim_world *world);
 /* Ends the run at once with the verdict `error`. The text is copied. */
 void sim_world_story_error(struct sim_world *world, const char *text);
-/* Records a violation of the `liveness` property. The liveness invariants that currently fail are appended to
- * `detail`. */
-void sim_world_fail_liveness(struct sim_world *world, const char *place, const char *detail);
+/* Records a violation of the `liveness` property. Takes the fields of the wait (sim/result/failure.h), and adds the
+ * state of the cluster to them. */
+void sim_world_fail_liveness(struct sim_world *world, const char *place, json_t *fields);
 
 /* Ends the run at its next event. This function, sim_world_abandon and sim_world_progress are signal-safe. */
 void sim_world_interrupt(struct sim_world *world);

@@ -358,11 +358,11 @@ static void run_story(struct sim_run *run)
         }
     }
     if (!run->is_story_done && !run->is_interrupted) {
-        char detail[128];
-        (void)snprintf(detail, sizeof detail,
-                       "the scenario did not finish within its `limit` of %llu s of virtual time",
+        char seconds[24];
+        (void)snprintf(seconds, sizeof seconds, "%llu",
                        (unsigned long long)(limit_ns / RP_NS_PER_S));
-        sim_world_fail_liveness(run->worlds[0], "story/limit", detail);
+        sim_world_fail_liveness(run->worlds[0], "story/limit",
+                                sim_failure_of_wait(SIM_WAIT_LIMIT, seconds));
     }
     run->result.virtual_seconds = sim_world_seconds(run->worlds[0], sim_run_now(run));
     run->last_leader = sim_world_leader(run->worlds[0]);

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "sim/base/builder.h"
+#include "sim/base/json_value.h"
 #include "sim/cluster/recover.h"
 #include "sim/cluster/room.h"
 #include "sim/run/run_internal.h"
@@ -45,12 +45,11 @@ static void append_cut_offs(struct sim_run *run, char *text, size_t text_bytes)
     sim_cut_off_list_clear(&list);
 }
 
-void sim_world_fail_liveness(struct sim_world *world, const char *place, const char *detail)
+void sim_world_fail_liveness(struct sim_world *world, const char *place, json_t *fields)
 {
     struct sim_unmet unmet[SIM_UNMET_COUNT] = {
         {SIM_PROP_CONVERGES, 0}, {SIM_PROP_BECOMES_READY, 0}, {SIM_PROP_REGISTERS_ALL, 0}};
-    struct sim_builder reasons = {0};
-    char text[2048];
+    char notes[2048] = "";
     for (size_t index = 0; index < world->run->pod_count; index += 1) {
         struct sim_pod *pod = world->run->pods[index];
         if (pod->state == SIM_POD_UP && !sim_world_is_outside(pod->world, pod)) {
@@ -59,16 +58,19 @@ void sim_world_fail_liveness(struct sim_world *world, const char *place, const c
     }
     for (size_t row = 0; row < SIM_UNMET_COUNT; row += 1) {
         if (unmet[row].releases != 0) {
-            sim_builder_text(&reasons, reasons.length_bytes == 0 ? "; failing properties: " : ", ");
-            sim_builder_text(&reasons, sim_property_name(unmet[row].property));
+            json_array_append_new(json_object_get(fields, "failing"),
+                                  json_string(sim_property_name(unmet[row].property)));
         }
     }
-    (void)sim_recover_leader_text(world, "; ", &reasons);
-    (void)snprintf(text, sizeof text, "%.900s%s", detail,
-                   reasons.bytes == NULL ? "" : reasons.bytes);
-    sim_builder_clear(&reasons);
-    sim_room_explain_all(world, text, sizeof text);
-    append_cut_offs(world->run, text, sizeof text);
+    json_t *no_leader = sim_recover_no_leader(world);
+    if (no_leader != NULL) {
+        (void)snprintf(notes, sizeof notes, "; %s", sim_json_get_text(no_leader, "text"));
+        json_object_set_new(fields, "no_leader", no_leader);
+    }
+    sim_room_explain_all(world, notes, sizeof notes);
+    append_cut_offs(world->run, notes, sizeof notes);
+    sim_failure_set(fields, "notes", notes);
+    sim_failure_summarize(fields);
     sim_recover_note(world);
-    sim_world_fail_unmet(world, place, text, unmet);
+    sim_world_fail_unmet(world, place, fields, unmet);
 }

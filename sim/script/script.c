@@ -299,6 +299,7 @@ int script_run_file(const struct script_options *options, struct script_outcome 
     if (declare(outcome_out->script, options, outcome_out) == 0) {
         run_world(outcome_out->script, options, outcome_out);
     }
+    outcome_out->is_out_of_memory = outcome_out->script->is_out_of_memory;
     return 0;
 }
 

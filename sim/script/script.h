@@ -58,6 +58,7 @@ struct script_outcome {
     enum script_end end;
     char error[SCRIPT_TEXT_MAX]; /* END_ERROR and END_BROKEN: "file:line: what", else "" */
     bool is_run;                 /* an event ran: else nothing may be written to output files */
+    bool is_out_of_memory;       /* The scenario was stopped because an allocation failed. */
     char *scenario;              /* owned; the file's `name`, NULL when it could not be read */
     char *params_json;           /* owned; one JSON object in key order, or NULL */
     struct json_t *arguments;    /* owned; the result of script_arguments */

@@ -172,6 +172,9 @@ void sim_settling_free(struct sim_settling *settling)
 
 /* ---- What is missing ------------------------------------------------------------------------- */
 
+#define ONE_NODE_BYTES_MAX 319
+#define NODES_MAX          50
+
 static void add_missing(struct sim_builder *text, struct sim_pod *pod)
 {
     static const char *const HOLDERS[] = {[SIM_RECOVER_FILE_HELD] = "",
@@ -192,46 +195,49 @@ static void add_missing(struct sim_builder *text, struct sim_pod *pod)
     }
 }
 
-static void add_unsettled(struct sim_builder *text, struct sim_pod *pod)
+/* A negative `length_max` means no limit. */
+static void add_unsettled(json_t *fields, struct sim_pod *pod, int length_max)
 {
     struct sim_pod *leader = sim_world_leader(pod->world);
-    sim_builder_format(text, "%s%s: ", text->length_bytes == 0 ? "" : "; ", pod->label);
+    struct sim_builder text = {0};
+    bool is_busy = false;
+    sim_builder_format(&text, "%s: ", pod->label);
     if (pod->state != SIM_POD_UP) {
-        sim_builder_text(text, "not running");
+        sim_builder_text(&text, "not running");
     } else if (leader != NULL && !sim_world_can_talk(pod, leader)) {
-        sim_builder_format(text,
+        sim_builder_format(&text,
                            "differs from the leader, %s, in its secret, cluster name or MAC format",
                            leader->label);
     } else if (lacks_any(pod)) {
-        add_missing(text, pod);
+        add_missing(&text, pod);
     } else if (sim_workload_has_registrations(pod)) {
-        sim_builder_format(text, "files are waiting to be registered%s",
+        sim_builder_format(&text, "files are waiting to be registered%s",
                            leader == NULL ? ", and there is no leader" : "");
     } else {
-        sim_builder_format(text, "has every file but is busy%s",
-                           leader == NULL ? "; there is no leader" : "");
+        sim_builder_text(&text, "has every file but is busy");
+        is_busy = true;
+    }
+    sim_failure_add_missing(fields, "%.*s", length_max, text.bytes);
+    sim_builder_clear(&text);
+    if (is_busy && leader == NULL) {
+        sim_failure_add_missing(fields, "there is no leader");
     }
 }
 
-void sim_unsettled_text(struct sim_pod *pod, char *text_out, size_t text_bytes)
+void sim_unsettled_describe(struct sim_pod *pod, json_t *fields)
 {
-    struct sim_builder text = {0};
-    add_unsettled(&text, pod);
-    (void)snprintf(text_out, text_bytes, "%s", text.bytes);
-    sim_builder_clear(&text);
+    add_unsettled(fields, pod, ONE_NODE_BYTES_MAX);
 }
 
-void sim_settling_text(const struct sim_settling *settling, char *text_out, size_t text_bytes)
+void sim_settling_describe(const struct sim_settling *settling, json_t *fields)
 {
     struct sim_world *world = settling->world;
-    struct sim_builder text = {0};
-    for (size_t index = 0; index < world->pod_count && text.length_bytes < text_bytes; index += 1) {
+    for (size_t index = 0, count = 0; index < world->pod_count && count < NODES_MAX; index += 1) {
         if (!pod_is_settled(world->pods[index])) {
-            add_unsettled(&text, world->pods[index]);
+            add_unsettled(fields, world->pods[index], -1);
+            count += 1;
         }
     }
-    (void)snprintf(text_out, text_bytes, "%s", text.bytes == NULL ? "" : text.bytes);
-    sim_builder_clear(&text);
 }
 
 /* ---- Deletions that are repeated ------------------------------------------------------------- */

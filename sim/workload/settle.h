@@ -17,10 +17,10 @@ struct sim_settling;
 struct sim_settling *sim_settling_new(struct sim_world *world);
 void sim_settling_free(struct sim_settling *settling); /* To be asked after each instant. */
 bool sim_settling_is_over(struct sim_settling *settling);
-/* What keeps that pod from having everything, for a message: "reader-1: 2 missing (...)". */
-void sim_unsettled_text(struct sim_pod *pod, char *text_out, size_t text_bytes);
-/* The same of everybody that is waited for. */
-void sim_settling_text(const struct sim_settling *settling, char *text_out, size_t text_bytes);
+/* Adds what the node lacks, such as "reader-1: 2 missing (...)", to the fields of a wait (sim/result/failure.h). */
+void sim_unsettled_describe(struct sim_pod *pod, json_t *fields);
+/* Does the same for the nodes that are awaited. */
+void sim_settling_describe(const struct sim_settling *settling, json_t *fields);
 
 /* Returns true if a real process has no work left, as far as that can be seen from outside. */
 bool sim_pod_looks_idle(const struct sim_pod *pod);

@@ -30,7 +30,19 @@ virtual_seconds, wall_seconds: virtual time of `run`; real time, the only value 
 events, nodes, files: numbers of events, of nodes (replaced ones too), and of committed files
 bytes_replicated, bytes_hashed: bytes that nodes downloaded; that they hashed
 violations: `{property, rank, time_s, final_checks, node, pod, place, detail, tolerated}`. `place`
-  is equal for equal causes; `tolerated` ones do not fail the run
+  is equal for equal causes; `tolerated` ones do not fail the run. `detail` is for people; programs
+  should read the following fields, which only some violations have
+violations.message, violations.file, violations.line: the text of a failed `c:check` or `c:always`,
+  or the summary of a wait; the position of a `c:check`
+violations.wait, violations.awaited: the kind of a wait that timed out; what it waited for. That is
+  the scenario's text for `condition`, nothing for `unnamed`, a call for `call`, a controller for
+  `rollout` and `deadline`, a node for `rotate` and `successor`, and seconds for `limit`
+violations.missing, violations.blocking_pod, violations.failing: a list of what the wait was
+  missing; the pod that blocked it; the properties that did not hold
+violations.no_leader: `{voters, available, permanent, why, text}`, if no leader could be elected
+  when the wait timed out
+violations.notes: the end of a wait's `detail`, about the leader, full volumes and refused peers
+violations.measure: the measure that exceeded its limit
 reached, missed: conditions of `c:sometimes` that were met; that were not
 reach: counts of `{checked, faults, states, acks_sent, acks_received}`
 without, not_judged: properties skipped by `--without`; those that a live run cannot check

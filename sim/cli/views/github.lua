@@ -18,9 +18,14 @@ local function annotate(out, level, title, message, path, line)
     escape_property(title), (message:gsub("[%%\r\n]", percent_encode)))
 end
 
---- Returns the line that a Lua error such as "file.lua:12: ..." names, or 1 for the file as a whole.
+--- Returns the line of a failed check, or the one that a Lua error such as "file.lua:12: ..." names. Returns 1 for the
+--- file as a whole.
 local function error_line_number(group)
-  local _, name_end = group.detail:find(group.path:match("[^/]*$"), 1, true)
+  local name = group.path:match("[^/]*$")
+  if group.property ~= "" then
+    return group.file:match("[^/]*$") == name and math.max(group.line, 1) or 1
+  end
+  local _, name_end = group.detail:find(name, 1, true)
   local digits = name_end and group.detail:match("^:(%d+)", name_end + 1) or "1"
   return math.max(tonumber(digits:sub(1, 9), 10), 1)
 end

@@ -25,10 +25,12 @@ static int call_check(lua_State *lua)
         script_tostring(lua, 3);
         message = script_keep_zeros(lua);
     }
-    luaL_where(lua, 1);
-    lua_pushfstring(lua, "%s%s", lua_tostring(lua, -1), message);
-    sim_world_fail(script->world, "scenario-check", rp_view_text(""), "story/check",
-                   lua_tostring(lua, -1));
+    lua_Debug caller = {0};
+    const bool has_line = lua_getstack(lua, 1, &caller) != 0 &&
+                          lua_getinfo(lua, "Sl", &caller) != 0 && caller.currentline > 0;
+    sim_world_fail_check(
+        script->world, "story/check",
+        sim_failure_of_check(message, has_line ? caller.short_src : NULL, caller.currentline));
     return 0;
 }
 

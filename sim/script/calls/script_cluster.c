@@ -212,18 +212,14 @@ static bool rotation_holds(void *context, struct script *script)
         return state == SIM_ROTATION_DONE;
     }
     struct sim_pod *late = sim_rotation_late(rotation);
-    struct rp_view id = sim_pod_label(late);
-    char detail[512], why[320];
-    sim_unsettled_text(late, why, sizeof why);
+    char *label = sim_copy_view(sim_pod_label(late));
+    json_t *fields = sim_failure_of_wait(
+        state == SIM_ROTATION_LATE ? SIM_WAIT_ROTATE : SIM_WAIT_SUCCESSOR, label);
+    free(label);
     if (state == SIM_ROTATION_LATE) {
-        (void)snprintf(detail, sizeof detail, "rotate: %.*s was not ready by ready_timeout (%s)",
-                       (int)id.length_bytes, (const char *)id.bytes, why);
-    } else {
-        (void)snprintf(detail, sizeof detail,
-                       "rotate: %.*s has no successor: the run has reached its limit of nodes",
-                       (int)id.length_bytes, (const char *)id.bytes);
+        sim_unsettled_describe(late, fields);
     }
-    script_story_timed_out(script, "story/rotate", detail);
+    script_story_timed_out(script, "story/rotate", fields);
     return false;
 }
 

@@ -292,9 +292,9 @@ int script_wait_for_process(lua_State *lua, const char *reason, lua_KContext sin
 {
     /* Load beside the story may wait out an outage of any length. */
     if (script_has_waited(lua, &since, PROCESS_WAIT_NS) && script_running_task(lua)->is_main) {
-        char detail[256];
-        (void)snprintf(detail, sizeof detail, "%s timed out: %s", script_call_name(lua), reason);
-        script_story_timed_out(script_of(lua), "story/wait", detail);
+        json_t *fields = sim_failure_of_wait(SIM_WAIT_CALL, script_call_name(lua));
+        sim_failure_add_missing(fields, "%s", reason);
+        script_story_timed_out(script_of(lua), "story/wait", fields);
         return script_yield(lua, since, again); /* for good: the story is over */
     }
     return script_sleep(lua, PROCESS_POLL_NS, since, again);

@@ -13,11 +13,11 @@ static bool has_come_up(void *context, struct script *script)
     return sim_world_has_come_up(context, note);
 }
 
-static void describe_late(void *context, char *text_out, size_t text_bytes)
+static void describe_late(void *context, json_t *fields)
 {
     char note[160] = "";
     (void)sim_world_has_come_up(context, note);
-    (void)snprintf(text_out, text_bytes, "%s", note);
+    sim_failure_add_missing(fields, "%s", note);
 }
 
 /* The receiver's, or one that no other cluster has; `config` may still name another. */
@@ -78,8 +78,8 @@ static int call_cluster(lua_State *lua)
     if (sim_world_join(script_world(lua), &spec->cluster, &joined, note) != 0) {
         return luaL_error(lua, "c:cluster: %s", note);
     }
-    const struct script_goal goal = {"c:cluster timed out", has_come_up, joined, NULL,
-                                     describe_late};
+    const struct script_goal goal = {"c:cluster", has_come_up,   joined,
+                                     NULL,        describe_late, SIM_WAIT_CALL};
     return script_await(lua, goal, COME_UP_TIMEOUT_NS, (lua_KContext)joined, push_joined);
 }
 

@@ -176,16 +176,12 @@ static int call_controller(lua_State *lua)
 
 /* ---- Waiting, as `kubectl rollout status` does ------------------------------------------------ */
 
-static void describe_rollout(void *context, char *text_out, size_t text_bytes)
+static void describe_rollout(void *context, json_t *fields)
 {
-    char why[SIM_KUBE_NOTE_BYTES], unsettled[320] = "";
-    struct sim_pod *node = NULL;
-    sim_controller_explain_wait(context, why, &node);
+    struct sim_pod *node = sim_controller_explain_wait(context, fields);
     if (node != NULL && sim_pod_is_up(node)) {
-        sim_unsettled_text(node, unsettled, sizeof unsettled);
+        sim_unsettled_describe(node, fields);
     }
-    (void)snprintf(text_out, text_bytes, "%s%s%s", why, unsettled[0] == '\0' ? "" : "; ",
-                   unsettled);
 }
 
 static bool is_rolled_out(void *context, struct script *script)
@@ -194,20 +190,17 @@ static bool is_rolled_out(void *context, struct script *script)
         return true;
     }
     if (sim_controller_missed_deadline(context)) {
-        char why[SIM_KUBE_NOTE_BYTES], detail[2 * SIM_KUBE_NOTE_BYTES];
-        describe_rollout(context, why, sizeof why);
-        (void)snprintf(detail, sizeof detail,
-                       "the rollout of %s exceeded its progress deadline: %s",
-                       sim_controller_name(context), why);
-        script_story_timed_out(script, "story/wait", detail);
+        json_t *fields = sim_failure_of_wait(SIM_WAIT_DEADLINE, sim_controller_name(context));
+        describe_rollout(context, fields);
+        script_story_timed_out(script, "story/wait", fields);
     }
     return false;
 }
 
 static int await_rollout(lua_State *lua, rp_time_ns timeout_ns)
 {
-    const char *what = lua_pushfstring(lua, "the rollout of %s timed out", script_self_name(lua));
-    const struct script_goal goal = {what, is_rolled_out, script_self(lua), NULL, describe_rollout};
+    const struct script_goal goal = {script_self_name(lua), is_rolled_out, script_self(lua),
+                                     .describe = describe_rollout, .kind = SIM_WAIT_ROLLOUT};
     return script_await(lua, goal, timeout_ns, 0, NULL);
 }
 

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "sim/base/json_value.h"
 #include "sim/base/literal.h"
 #include "sim/cluster/recover.h"
 #include "sim/run/run.h"
@@ -283,12 +284,12 @@ static void on_violated(void *context, struct sim_world *world,
                         const struct sim_violation *violation)
 {
     const struct script *script = context;
-    struct sim_builder why = {0};
     /* The final checks stop nodes on purpose. */
-    const bool is_lost = !script->record->is_ended && sim_recover_leader_text(world, "", &why);
-    write_line(script, "V\t%" PRIu64 "\t%s\t%s\t%s", violation->time_ns, violation->property,
-               violation->place, is_lost ? why.bytes : "");
-    sim_builder_clear(&why);
+    json_t *why = script->record->is_ended ? NULL : sim_recover_no_leader(world);
+    write_line(script, "V\t%" PRIu64 "\t%s\t%s\t%" PRIu64 "\t%s", violation->time_ns,
+               violation->property, violation->place, sim_json_get_count(why, "voters"),
+               sim_json_get_text(why, "text"));
+    json_decref(why);
 }
 
 /* Its line names the cluster `c`: in another one, that name is bound first. */

@@ -14,7 +14,7 @@
  *   P number index lua        a path among its results; index 0: the result is that path
  *   X number                  it raised an error instead
  *   N time lua                random trouble decided and did this
- *   V time property place why a violation; why: the reason if the voters had no majority then, else ""
+ *   V time property place voters why  a violation; the voters and the reason if no leader could be elected, else 0 ""
  *   T time                    the story ended */
 #ifndef REPLISIM_SIM_SCRIPT_RECORD_SCRIPT_RECORD_H
 #define REPLISIM_SIM_SCRIPT_RECORD_SCRIPT_RECORD_H

@@ -178,6 +178,7 @@ static int value_to_text(lua_State *lua)
 void script_take_error(struct script *script, lua_State *thread, int status)
 {
     if (status == LUA_ERRMEM) { /* The stack of a call by script_pcall is gone by now. */
+        script->is_out_of_memory |= !script->is_over;
         record_limit(thread, "256 MiB of memory", script->memory.place);
     }
     if (script->is_over) {
@@ -246,6 +247,7 @@ bool script_pcall_with(struct script *script, lua_CFunction function, const void
 static int finish_protected(lua_State *lua, int status, lua_KContext extra)
 {
     if (status == LUA_ERRMEM || script_of(lua)->is_over) {
+        script_of(lua)->is_out_of_memory |= !script_of(lua)->is_over;
         end_by_limit(lua, "256 MiB of memory");
     }
     if (status != LUA_OK && status != LUA_YIELD) {

@@ -26,11 +26,12 @@ struct script_memory {
 struct script {
     lua_State *lua; /* owned */
     struct script_memory memory;
-    uint64_t work;     /* instructions, and library work in their units, since the last sleep */
-    bool is_over;      /* a limit was hit: nothing runs any more */
-    bool is_condition; /* a condition is being evaluated: no sleep, no change */
-    char *path;        /* owned; as given */
-    const char *text;  /* borrowed; of the file, NULL: it is read */
+    uint64_t work;         /* instructions, and library work in their units, since the last sleep */
+    bool is_over;          /* a limit was hit: nothing runs any more */
+    bool is_out_of_memory; /* that limit was the one on memory */
+    bool is_condition;     /* a condition is being evaluated: no sleep, no change */
+    char *path;            /* owned; as given */
+    const char *text;      /* borrowed; of the file, NULL: it is read */
     struct sim_text loading; /* owned; of the file that Lua is reading: an error of Lua leaves it */
     char *folder;            /* owned; of the path, "." when it names none */
     char *root;              /* owned; the folder with links resolved */

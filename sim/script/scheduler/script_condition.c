@@ -110,7 +110,7 @@ static bool condition_holds(struct script *script, struct script_condition *cond
     if (lua_isfunction(lua, -1)) {
         lua_pop(lua, 1);
         lua_pushcfunction(lua, refuse_function);
-        lua_pushstring(lua, condition->what);
+        lua_pushstring(lua, condition->goal.kind == SIM_WAIT_UNNAMED ? "c:wait" : condition->what);
         lua_rawgeti(lua, LUA_REGISTRYINDEX, condition->function_reference);
         (void)script_pcall(script, 2, 0);
         script_story_fail(script);
@@ -123,24 +123,22 @@ static bool condition_holds(struct script *script, struct script_condition *cond
 
 static void fail_condition(struct script *script, struct script_condition *condition)
 {
-    char detail[768];
-    (void)snprintf(detail, sizeof detail, "%s", condition->what);
+    if (condition->kind == SCRIPT_CONDITION_ALWAYS) {
+        end_condition(script, condition);
+        sim_world_fail_check(script->world, "story/always",
+                             sim_failure_of_check(condition->what, NULL, 0));
+        return;
+    }
+    json_t *fields = sim_failure_of_wait(condition->goal.kind, condition->what);
     if (condition->goal.describe != NULL) {
-        size_t used = strlen(detail);
-        (void)snprintf(detail + used, sizeof detail - used, ": ");
-        used = strlen(detail);
-        condition->goal.describe(condition->goal.context, detail + used, sizeof detail - used);
+        condition->goal.describe(condition->goal.context, fields);
     }
     end_condition(script, condition);
-    switch (condition->kind) {
-    case SCRIPT_CONDITION_WAIT: script_story_timed_out(script, "story/wait", detail); break;
-    case SCRIPT_CONDITION_EVENTUALLY:
-        sim_world_fail_liveness(script->world, "story/eventually", detail);
+    if (condition->kind == SCRIPT_CONDITION_WAIT) {
+        script_story_timed_out(script, "story/wait", fields);
+    } else {
+        sim_world_fail_liveness(script->world, "story/eventually", fields);
         script_story_end_if_complete(script);
-        break;
-    case SCRIPT_CONDITION_ALWAYS:
-        sim_world_fail(script->world, "scenario-check", rp_view_text(""), "story/always", detail);
-        break;
     }
 }
 
@@ -281,13 +279,31 @@ static uint64_t option_timeout(lua_State *lua, int index, const char *what)
                                        : script_draw_duration(lua, index, what);
 }
 
+static const struct script_option wait_options[] = {
+    {"pod", SCRIPT_TEXT, .to = SCRIPT_WHOLE(const char *),
+     .summary = "the name of the pod that it waits for; a violation has it as `blocking_pod`"},
+    {0},
+};
+
+static void describe_pod(void *name, json_t *fields)
+{
+    sim_failure_set(fields, "blocking_pod", name);
+}
+
 static int call_wait(lua_State *lua)
 {
     script_take_function(lua, 2, "c:wait");
     uint64_t timeout_ns = option_timeout(lua, 3, "c:wait: timeout");
-    const char *what = lua_isnoneornil(lua, 4) ? "a wait timed out" : script_tostring(lua, 4);
+    const char *pod = NULL;
+    script_read_options(lua, (void *)&pod);
+    const bool is_named = !lua_isnoneornil(lua, 4);
+    const struct script_goal goal = {.what = is_named ? script_tostring(lua, 4) : "",
+                                     .context = pod != NULL ? sim_copy_text(pod) : NULL,
+                                     .let_go = free,
+                                     .describe = describe_pod,
+                                     .kind = is_named ? SIM_WAIT_CONDITION : SIM_WAIT_UNNAMED};
     lua_pushvalue(lua, 2);
-    return script_await(lua, (struct script_goal){.what = what}, timeout_ns, 0, return_true);
+    return script_await(lua, goal, timeout_ns, 0, return_true);
 }
 
 static bool is_settled(void *context, struct script *script)
@@ -301,17 +317,17 @@ static void let_go_settling(void *context)
     sim_settling_free(context);
 }
 
-static void describe_unsettled(void *context, char *text_out, size_t text_bytes)
+static void describe_unsettled(void *context, json_t *fields)
 {
-    sim_settling_text(context, text_out, text_bytes);
+    sim_settling_describe(context, fields);
 }
 
 static int call_settle(lua_State *lua)
 {
     uint64_t timeout_ns = option_timeout(lua, 2, "c:settle: timeout");
-    const struct script_goal goal = {"settle timed out", is_settled,
-                                     sim_must(sim_settling_new(script_world(lua))), let_go_settling,
-                                     describe_unsettled};
+    const struct script_goal goal = {
+        "settle",        is_settled,         sim_must(sim_settling_new(script_world(lua))),
+        let_go_settling, describe_unsettled, SIM_WAIT_CALL};
     return script_await(lua, goal, timeout_ns, 0, return_true);
 }
 
@@ -356,7 +372,7 @@ const struct script_call script_condition_calls[] = {
         "c:wait", call_wait, JUDGE, SLEEPS, "Waits until a function returns true.",
         SCRIPT_PARAMETERS({"fn", SCRIPT_FUNCTION}, {"timeout?", SCRIPT_DURATION},
                           {"what?", SCRIPT_TEXT}),
-        .result = "true",
+        .options = wait_options, .result = "true",
         .details =
             "The function may read and check, but not sleep or change anything. After `timeout` "
             "(5m) `liveness` is violated and the scenario ends with the message `what`."),

@@ -27,12 +27,14 @@ void script_story_fail(struct script *script)
     end_story(script->story, script->error);
 }
 
-void script_story_timed_out(struct script *script, const char *place, const char *detail)
+void script_story_timed_out(struct script *script, const char *place, json_t *fields)
 {
-    if (!script->story->is_dropped) {
-        sim_world_fail_liveness(script->world, place, detail);
-        end_story(script->story, NULL);
+    if (script->story->is_dropped) {
+        json_decref(fields);
+        return;
     }
+    sim_world_fail_liveness(script->world, place, fields);
+    end_story(script->story, NULL);
 }
 
 /* The story returned. What must hold eventually is waited for: else it would never be judged. */

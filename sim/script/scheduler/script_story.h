@@ -45,8 +45,8 @@ void script_story_drop(struct script *script);
 
 /* A script error from C outside of a coroutine's own call: the run ends. */
 void script_story_fail(struct script *script);
-/* `liveness`: told to the world, and the story ends there. */
-void script_story_timed_out(struct script *script, const char *place, const char *detail);
+/* Violates `liveness` and ends the scenario. Takes the fields of the wait (sim/result/failure.h). */
+void script_story_timed_out(struct script *script, const char *place, json_t *fields);
 /* The world let go of the story, or it ended: completions have nobody to wake. */
 bool script_story_is_dropped(const struct script *script);
 /* Returns true once `run` has returned. Other coroutines continue while a c:eventually is open. */
@@ -71,12 +71,12 @@ int script_sleep(lua_State *lua, rp_time_ns duration_ns, lua_KContext context, l
 
 /* What a call waits for, unless it waits for a Lua function. */
 struct script_goal {
-    const char *what; /* the message after a timeout */
+    const char *what; /* the field `awaited` after a timeout */
     bool (*holds)(void *context, struct script *script);
     void *context;
-    void (*let_go)(void *context); /* frees the context; may be NULL */
-    void (*describe)(void *context, char *text_out,
-                     size_t text_bytes); /* adds to `what`; may be NULL */
+    void (*let_go)(void *context);                   /* frees the context; may be NULL */
+    void (*describe)(void *context, json_t *fields); /* adds what is missing; may be NULL */
+    enum sim_wait_kind kind;
 };
 /* Waits until the goal holds. After `timeout_ns`, which may be RP_TIME_NEVER, `liveness` is violated. */
 int script_await(lua_State *lua, struct script_goal goal, rp_time_ns timeout_ns,

@@ -74,9 +74,9 @@ end
 --- Ignores a cluster that has no leader because it has no voters at all.
 local function describe_majority_loss(small, record)
   local violation = recording.find_violation(record, small.failure)
-  local before, at_end = violation and violation.no_leader or "", small.first.no_leader
-  if before:find(" voters") then return "before this failure: " .. before end
-  return at_end:find(" voters") and "by the end of the run: " .. at_end or nil
+  local before, at_end = violation and violation.no_leader, small.first.no_leader
+  if before and before.voters > 0 then return "before this failure: " .. before.text end
+  return at_end and at_end.voters > 0 and "by the end of the run: " .. at_end.text or nil
 end
 
 --- Returns a JSON object with its members in this order (sim/base/lua/json.lua).

@@ -27,7 +27,7 @@
 ---@field lost_count integer
 ---@field lost_s number
 ---@field lost string
----@field no_leader string why no leader could be elected after a timeout or in the final checks, or ""
+---@field no_leader? { voters: integer, text: string } why none could be elected after a timeout or in the final checks
 ---@field error string
 ---@field at_most string
 ---@field remarks remarks.Remarks

@@ -23,7 +23,7 @@ local recording = {}
 ---@field time_ns integer
 ---@field property string
 ---@field place string
----@field no_leader string why no leader could be elected at that time, or ""
+---@field no_leader { voters: integer, text: string } why none could be elected at that time; else 0 and ""
 
 ---@class shrink.Recording
 ---@field sections table<string, string> the source of each field of the scenario's table
@@ -97,9 +97,9 @@ function readers.D(record, _, line)
 end
 
 function readers.V(record, _, line)
-  local time_ns, property, place, no_leader = split_tab_fields(line, 3)
-  table.insert(record.violations,
-    { time_ns = time_ns, property = property, place = place, no_leader = no_leader })
+  local time_ns, property, place, voters, text = split_tab_fields(line, 4)
+  table.insert(record.violations, { time_ns = time_ns, property = property, place = place,
+    no_leader = { voters = voters, text = text } })
 end
 
 function readers.T(record, _, line)

@@ -8,7 +8,7 @@ local report = {}
 function report.incomplete(message, signal)
   return {
     is_complete = false, has_target = false, error = message, time_s = 0.0, node = "", pod = "",
-    detail = "", message = "", lost_count = 0, lost_s = 0.0, lost = "", no_leader = "",
+    detail = "", message = "", lost_count = 0, lost_s = 0.0, lost = "",
     at_most = "", virtual_s = 0.0, record_count = 0, control_count = 0,
     remarks = { runs = 0, releases = {}, warnings = {} },
     failure = signal and {
@@ -67,7 +67,7 @@ function report.of_facts(facts, wanted)
   local run, result = report.incomplete(facts.error), facts.result
   run.is_complete, run.ending, run.record_count = true, facts.ending, facts.record_count
   if not result then return run end
-  run.no_leader, run.virtual_s = result.no_leader or "", result.virtual_s
+  run.no_leader, run.virtual_s = result.no_leader, result.virtual_s
   run.remarks, run.config, run.lost_count = result.remarks, result.config, result.lost_count
   local lost = result.losses[1]
   if lost then run.lost_s, run.lost = lost.time_s, lost.path .. ": " .. lost.reason end

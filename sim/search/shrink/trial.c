@@ -10,34 +10,34 @@
 #include "sim/base/memory.h"
 #include "sim/engine/trace.h"
 #include "sim/result/expect.h"
-#include "sim/result/failure_message.h"
+#include "sim/result/failure.h"
 #include "sim/run/run.h"
 #include "sim/script/script.h"
 
-#define CHECK_BYTES 256
-
-/* Writes the message of a scenario's own check without its numbers, which shrinking changes. */
-static void take_check(const char *place, const char *detail, char check_out[CHECK_BYTES])
+/* Returns the cause of a scenario's own failure without its numbers, which shrinking changes. The caller frees it. */
+static char *check_of(const json_t *fields)
 {
-    char message[CHECK_BYTES];
-    size_t length = 0;
-    sim_judgement_message(place, detail, message, sizeof message);
-    for (const char *at = message; *at != '\0'; at += 1) {
+    char *cause = sim_failure_cause(fields);
+    struct sim_builder check = {0};
+    for (const char *at = cause; *at != '\0'; at += 1) {
         if (!isdigit((unsigned char)(*at == '.' ? at[1] : *at))) {
-            check_out[length++] = *at;
+            sim_builder_append(&check, rp_view_make(at, 1));
         }
     }
-    check_out[length] = '\0';
+    free(cause);
+    sim_failure_append_failing(fields, &check);
+    return sim_builder_take(&check);
 }
 
 bool shrink_is_target(const json_t *target, const char *property, const char *place,
-                      const char *detail)
+                      const json_t *fields)
 {
-    char check[CHECK_BYTES];
-    take_check(place, detail, check);
-    return strcmp(property, sim_json_get_text(target, "property")) == 0 &&
-           strcmp(place, sim_json_get_text(target, "place")) == 0 &&
-           strcmp(check, sim_json_get_text(target, "check")) == 0;
+    char *check = check_of(fields);
+    const bool is_target = strcmp(property, sim_json_get_text(target, "property")) == 0 &&
+                           strcmp(place, sim_json_get_text(target, "place")) == 0 &&
+                           strcmp(check, sim_json_get_text(target, "check")) == 0;
+    free(check);
+    return is_target;
 }
 
 /* ---- Watching the run ------------------------------------------------------------------------- */
@@ -57,7 +57,7 @@ static void on_violated(void *context, struct sim_world *world,
     const struct watched *watched = context;
     /* A run that is interrupted during set-up has no result. */
     if (violation->time_ns > 0 && shrink_is_target(watched->target, violation->property,
-                                                   violation->place, violation->detail)) {
+                                                   violation->place, violation->fields)) {
         sim_world_interrupt(world);
     }
 }
@@ -92,17 +92,20 @@ static void world_begins(void *context, struct sim_world *world)
 static json_t *violation_json(const struct sim_violation *violation, const json_t *target)
 {
     const char *place = violation->place, *detail = violation->detail;
-    char check[CHECK_BYTES];
-    take_check(place, detail, check);
-    return json_pack("{ss ss so sb ss? sb sf so so? so so sb}", "property", violation->property,
-                     "place", place, "check", json_string_nocheck(check), "is_loss",
-                     sim_is_loss(place), "limit", sim_limit_at(place), "is_target",
-                     shrink_is_target(target, violation->property, place, detail), "time_s",
-                     (double)violation->time_ns / 1e9, "node", json_string_nocheck(violation->node),
-                     "pod", json_string_nocheck(violation->pod), "detail",
-                     json_string_nocheck(detail), "message",
-                     json_string_nocheck(sim_judgement_said(place, detail)), "final_checks",
-                     violation->is_in_final_checks);
+    const json_t *fields = violation->fields;
+    const bool has_position = json_object_get(fields, "file") != NULL;
+    char *check = check_of(fields);
+    json_t *facts = json_pack(
+        "{ss ss so sb ss? sb sf so so? so so sb}", "property", violation->property, "place", place,
+        "check", json_string_nocheck(check), "is_loss", sim_is_loss(place), "limit",
+        sim_limit_at(place), "is_target",
+        shrink_is_target(target, violation->property, place, fields), "time_s",
+        (double)violation->time_ns / 1e9, "node", json_string_nocheck(violation->node), "pod",
+        json_string_nocheck(violation->pod), "detail", sim_json_text(detail), "message",
+        sim_json_text(has_position ? sim_json_get_text(fields, "message") : detail), "final_checks",
+        violation->is_in_final_checks);
+    free(check);
+    return facts;
 }
 
 static json_t *result_json(const struct script_outcome *outcome, const json_t *target)
@@ -130,10 +133,9 @@ static json_t *result_json(const struct script_outcome *outcome, const json_t *t
     json_t *stored = sim_result_remarks(result);
     report_remarks_add(&remarks, "", stored);
     json_t *facts = json_pack(
-        "{so so so so sf so? so so?}", "violations", violations, "losses", losses, "limits", limits,
+        "{so so so so sf sO? so so?}", "violations", violations, "losses", losses, "limits", limits,
         "lost_count", sim_json_count(result->lost_count), "virtual_s", result->virtual_seconds,
-        "no_leader", json_string_nocheck(sim_result_no_leader(result)), "remarks",
-        report_remarks_document(&remarks), "config",
+        "no_leader", result->no_leader, "remarks", report_remarks_document(&remarks), "config",
         result->config_json != NULL ? json_loads(result->config_json, 0, NULL) : NULL);
     report_remarks_clear(&remarks);
     json_decref(stored);

@@ -31,7 +31,7 @@ void shrink_simulate(lua_State *lua, const struct shrink_observer *observer);
 
 /* Returns true if a violation with these members is the target, a shrink.Failure or NULL. */
 bool shrink_is_target(const json_t *target, const char *property, const char *place,
-                      const char *detail);
+                      const json_t *fields);
 
 /* Calls a function in a new Lua state. The caller owns the result. A Lua error is a bug, and aborts the program. */
 json_t *shrink_call(struct shrink_system system, const char *module, const char *function,

@@ -13,11 +13,9 @@
 
 static bool violation_matches_failure(json_t *violation, const json_t *failure)
 {
-    const char *property = NULL, *place = NULL, *detail = NULL;
     return !json_is_true(json_object_get(violation, "tolerated")) &&
-           json_unpack(violation, "{ss ss ss}", "property", &property, "place", &place, "detail",
-                       &detail) == 0 &&
-           shrink_is_target(failure, property, place, detail);
+           shrink_is_target(failure, sim_json_get_text(violation, "property"),
+                            sim_json_get_text(violation, "place"), violation);
 }
 
 bool shrink_fails_alone(const char *path, uint64_t seed, const json_t *failure)

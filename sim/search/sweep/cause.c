@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "sim/base/builder.h"
-#include "sim/result/failure_message.h"
+#include "sim/result/failure.h"
 
 /* ---- Errors without their numbers -------------------------------------------------------------- */
 
@@ -46,27 +46,6 @@ void sweep_error_kind(const char *error, char kind_out[SWEEP_CAUSE_BYTES])
 
 #define MESSAGE_BYTES 1024
 
-const struct sweep_rewording sweep_rewordings[] = {
-    {"; not held: ", "; failing properties: "},
-    {"the story did not return within its limit", "the scenario did not finish within its `limit`"},
-    {" (`limit` in its file)", ""},
-    {NULL, NULL},
-};
-
-/* Returns the detail in this version's words. The caller frees it. */
-static char *reword(const char *detail)
-{
-    char *text = sim_format("%s", detail);
-    for (const struct sweep_rewording *row = sweep_rewordings; row->before != NULL; row++) {
-        char *old = text, *at = strstr(old, row->before);
-        if (at != NULL) {
-            text = sim_format("%.*s%s%s", (int)(at - old), old, row->now, at + strlen(row->before));
-            free(old);
-        }
-    }
-    return text;
-}
-
 static bool is_name_byte(char byte)
 {
     return isalnum((unsigned char)byte) || byte == '_';
@@ -87,16 +66,13 @@ static size_t node_length(const json_t *nodes, const char *text)
     return longest;
 }
 
-void sweep_judgement_kind(const json_t *result, const char *place, const char *detail,
-                          char kind_out[SWEEP_CAUSE_BYTES])
+char *sweep_failure_kind(const json_t *result, const json_t *violation)
 {
     static const char node[] = "a node";
     const json_t *nodes = json_object_get(result, "counters");
-    char message[MESSAGE_BYTES], general[MESSAGE_BYTES];
+    char *message = sim_failure_cause(violation);
+    char general[MESSAGE_BYTES], kind[SWEEP_CAUSE_BYTES];
     size_t used = 0;
-    char *reworded = reword(detail);
-    sim_judgement_message(place, reworded, message, sizeof message);
-    free(reworded);
     for (const char *at = message; *at != '\0' && used + sizeof node < sizeof general;) {
         bool is_begin = at == message || !is_name_byte(at[-1]);
         size_t length = is_begin ? node_length(nodes, at) : 0;
@@ -109,5 +85,10 @@ void sweep_judgement_kind(const json_t *result, const char *place, const char *d
         }
     }
     general[used] = '\0';
-    sweep_error_kind(general, kind_out);
+    free(message);
+    sweep_error_kind(general, kind);
+    struct sim_builder text = {0};
+    sim_builder_text(&text, kind);
+    sim_failure_append_failing(violation, &text);
+    return sim_builder_take(&text);
 }

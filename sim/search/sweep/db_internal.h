@@ -82,8 +82,8 @@ bool sweep_db_check(struct sweep_db *db);
 bool sweep_db_make_tables(struct sweep_db *db);
 /* Brings an older file up to date. */
 bool sweep_db_upgrade(struct sweep_db *db);
-/* Applies sweep_rewordings (cause.h) to the column by which the view `failure_group` groups. */
-bool sweep_db_reword_messages(struct sweep_db *db);
+/* Recomputes the column by which the view `failure_group` groups, so that runs of all versions are grouped alike. */
+bool sweep_db_update_messages(struct sweep_db *db);
 /* Creates the tables about lag that the file lacks. */
 bool sweep_db_make_lag_tables(struct sweep_db *db);
 /* Inserts the rows of one run into those tables. */

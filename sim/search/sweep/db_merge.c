@@ -262,7 +262,7 @@ int sweep_db_merge(const char *target, const char *const *sources, size_t source
         status = add_source(db, target, sources[i], is_forced, counts_out, note_out);
     }
     status = status == SWEEP_OK
-                 ? outcome(db, sweep_db_reword_messages(db) && join_shards(db), target, note_out)
+                 ? outcome(db, sweep_db_update_messages(db) && join_shards(db), target, note_out)
                  : status;
     sweep_db_drop(db);
     if (status == SWEEP_OK && !(flush(temporary) && publish(temporary, target))) {

@@ -1,3 +1,4 @@
+#include <stdlib.h>
 #include <string.h>
 
 #include "sim/search/sweep/cause.h"
@@ -97,23 +98,35 @@ static const char from_version_2[] = "BEGIN IMMEDIATE;"
                                      "ALTER TABLE run ADD COLUMN lost_files INTEGER;" LOST_FILE_VIEW
                                      "PRAGMA user_version = 3; COMMIT";
 
-bool sweep_db_reword_messages(struct sweep_db *db)
+bool sweep_db_update_messages(struct sweep_db *db)
 {
-    const char *sql =
-        "UPDATE violation SET message = replace(message, ?1, ?2) WHERE instr(message, ?1)";
-    const struct sweep_rewording *row = sweep_rewordings;
-    while (row->before != NULL &&
-           sweep_db_write(db, sweep_db_query(db, sql, "ss", row->before, row->now))) {
-        row++;
+    const char *update = "UPDATE violation SET message = ?1"
+                         " WHERE run = ?2 AND number = ?3 AND message <> ?1";
+    sqlite3_stmt *row = sweep_db_query(db,
+                                       "SELECT run, result FROM document WHERE run IN"
+                                       " (SELECT run FROM violation WHERE place GLOB 'story/*')",
+                                       "");
+    while (db->status == SWEEP_OK && sweep_db_next(db, row)) {
+        json_t *result = sweep_run_parse(sweep_db_text(row, 1), strlen(sweep_db_text(row, 1)));
+        const json_t *violations = json_object_get(result, "violations");
+        for (size_t at = 0; db->status == SWEEP_OK && at < json_array_size(violations); at++) {
+            char *message = sweep_failure_kind(result, json_array_get(violations, at));
+            (void)sweep_db_write(db,
+                                 sweep_db_query(db, update, "sii", message,
+                                                sqlite3_column_int64(row, 0), (sqlite3_int64)at));
+            free(message);
+        }
+        json_decref(result);
     }
-    return row->before == NULL;
+    sqlite3_reset(row);
+    return db->status == SWEEP_OK;
 }
 
 bool sweep_db_upgrade(struct sweep_db *db)
 {
     const bool is_upgraded =
         (db->version == SWEEP_DB_VERSION || sweep_db_exec(db, from_version_2)) &&
-        sweep_db_begin(db) && sweep_db_make_lag_tables(db) && sweep_db_reword_messages(db) &&
+        sweep_db_begin(db) && sweep_db_make_lag_tables(db) && sweep_db_update_messages(db) &&
         (sweep_db_has_column(db, "main", "sweep", "label") ||
          sweep_db_exec(db, "ALTER TABLE sweep ADD COLUMN label TEXT")) &&
         (sweep_db_has_column(db, "main", "sweep", "commit_time") ||

@@ -46,14 +46,15 @@ static bool add_violations(struct sweep_db *db, sqlite3_int64 id, const json_t *
     {
         const char *place = sim_json_get_text(violation, "place");
         const char *detail = sim_json_get_text(violation, "detail");
-        char message[SWEEP_CAUSE_BYTES];
-        sweep_judgement_kind(result, place, detail, message);
+        char *message = sweep_failure_kind(result, violation);
         sqlite3_stmt *row = sweep_db_query(
             db, "INSERT INTO violation VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)", "iisssjsis", id,
             (sqlite3_int64)index, sim_json_get_text(violation, "property"), place,
             sim_json_get_text(violation, "node"), json_object_get(violation, "time_s"), detail,
             (sqlite3_int64)json_is_true(json_object_get(violation, "tolerated")), message);
-        if (!sweep_db_write(db, row)) {
+        const bool is_written = sweep_db_write(db, row);
+        free(message);
+        if (!is_written) {
             return false;
         }
     }

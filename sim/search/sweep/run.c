@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "reports/run/read.h"
 #include "sim/base/memory.h"
 
 static const char *const end_names[SWEEP_END_COUNT] = {
@@ -32,7 +33,7 @@ int sweep_end_code(enum sweep_end end)
 
 /* Jansson's integers are signed: a seed beyond them is read as 0. No text holds `"seed":`, whose
  * quotes would be escaped there. */
-json_t *sweep_run_parse(const char *line, size_t length_bytes)
+static json_t *parse(const char *line, size_t length_bytes)
 {
     json_t *value = json_loadb(line, length_bytes, 0, NULL);
     if (value != NULL) {
@@ -50,4 +51,11 @@ json_t *sweep_run_parse(const char *line, size_t length_bytes)
     }
     free(copy);
     return value;
+}
+
+json_t *sweep_run_parse(const char *line, size_t length_bytes)
+{
+    json_t *result = parse(line, length_bytes);
+    report_legacy_upgrade(result);
+    return result;
 }

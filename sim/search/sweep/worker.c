@@ -150,7 +150,8 @@ static enum sweep_end end_of(const struct sweep_task *task, struct script_outcom
         return SWEEP_END_TIMEOUT;
     }
     /* A scenario's own bound of memory reads the same when it is the run's that was met. */
-    bool is_bounded = task->memory_bytes > 0 && strstr(outcome->error, "MiB of memory") != NULL;
+    bool is_bounded =
+        task->memory_bytes > 0 && outcome->end == SCRIPT_END_ERROR && outcome->is_out_of_memory;
     if (status == RP_ERR_NOMEM || is_bounded) {
         outcome->end = SCRIPT_END_BROKEN;
         (void)snprintf(outcome->error, sizeof outcome->error, "out of memory");

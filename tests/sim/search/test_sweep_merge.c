@@ -252,6 +252,11 @@ TEST(stored_messages_of_an_earlier_version_are_updated, .end = 2)
     char answer[200];
     fill("old.db", 1, 10);
     query("old.db",
+          "UPDATE document SET result = json_replace(result, '$.violations[0].place', 'story/wait',"
+          " '$.violations[0].detail', 'settle timed out: reader-1: not running; ' ||"
+          " iif(run = 5, 'not held', 'failing properties') || ': converges')",
+          answer);
+    query("old.db",
           "UPDATE violation SET place = 'story/wait', message = 'settle timed out; ' ||"
           " iif(run = 5, 'not held', 'failing properties') || ': converges'",
           answer);

@@ -4,6 +4,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "reports/run/read.h"
+#include "sim/result/failure.h"
 #include "sim/search/sweep/cause.h"
 #include "sim/search/sweep/summary/summary.h"
 #include "tests/lib/test.h"
@@ -191,6 +193,54 @@ TEST(judgements_are_parted_by_scenario_and_message)
                 "b|a node lacks # files|1\n"
                 "a|a node restarted too fast|1\n"
                 "b|settle timed out; failing properties: becomes-ready|1\n");
+}
+
+/* Details of results that have no fields, and the cause that is recovered from each. */
+static const struct {
+    const char *name, *place, *detail, *message;
+} stored[] = {
+    {"a check", "story/check", "a/b.lua:10: reader-2 came too late", "reader-2 came too late"},
+    {"a colon of its own", "story/check", "b.lua:9: 30 s: refused", "30 s: refused"},
+    {"a colon in the file's name", "story/check", "a:b.lua:9: late", "late"},
+    {"a check without a place", "story/check", "late", "late"},
+    {"always", "story/always", "b:9: holds", "b:9: holds"},
+    {"a settle", "story/wait",
+     "settle timed out: reader-1 lacks 3 files; failing properties: converges",
+     "settle timed out; failing properties: converges"},
+    {"another settle", "story/wait",
+     "settle timed out: reader-1 is not ready; failing properties: becomes-ready, registers-all; "
+     "no leader",
+     "settle timed out; failing properties: becomes-ready, registers-all"},
+    {"a wait", "story/wait", "reader-1: no file; failing properties: converges",
+     "reader-1: no file; failing properties: converges"},
+    {"a rollout", "story/wait", "the rollout of db timed out: of 3 replicas; pod db-1 is Pending",
+     "the rollout of db timed out"},
+    {"a deadline", "story/wait", "the rollout of db exceeded its progress deadline: of 3 replicas",
+     "the rollout of db exceeded its progress deadline: of 3 replicas"},
+    {"a call", "story/wait", "n:flush timed out: the node is down", "n:flush timed out"},
+    {"a wait without a text", "story/wait", "a wait timed out; not held: converges",
+     "a wait timed out; failing properties: converges"},
+    {"a text like that of a call", "story/wait", "loading timed out: twice",
+     "loading timed out: twice"},
+    {"an empty text", "story/eventually", "", ""},
+    {"none of the script's", "reader/idle", "b.lua:9: late", ""},
+};
+
+TEST(fields_are_recovered_from_a_stored_detail, .end = ROWS(stored))
+{
+    json_t *result = json_pack("{s[{ss ss}]}", "violations", "place", stored[_i].place, "detail",
+                               stored[_i].detail);
+    report_legacy_upgrade(result);
+    const json_t *violation = json_array_get(json_object_get(result, "violations"), 0);
+    char *cause = sim_failure_cause(violation);
+    struct sim_builder message = {0};
+    sim_builder_text(&message, cause);
+    sim_failure_append_failing(violation, &message);
+    ck_assert_msg(strcmp(message.bytes, stored[_i].message) == 0, "%s: \"%s\"", stored[_i].name,
+                  message.bytes);
+    free(cause);
+    sim_builder_clear(&message);
+    json_decref(result);
 }
 
 /* Pairs of details with one cause, as an earlier version of replisim worded it and as this one does. */

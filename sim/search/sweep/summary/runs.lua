@@ -11,6 +11,9 @@ local runs = {}
 ---@field time_s number
 ---@field final_checks boolean
 ---@field is_own_check boolean
+---@field wait string the kind of a wait that timed out, or ""
+---@field file string with `line`, the position of a failed c:check, or ""
+---@field line integer
 ---@field rank string
 ---@field severity integer from 1; higher is worse
 

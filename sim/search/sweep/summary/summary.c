@@ -9,7 +9,7 @@
 #include "sim/base/lua/host.h"
 #include "sim/base/memory.h"
 #include "sim/result/expect.h"
-#include "sim/result/failure_message.h"
+#include "sim/result/failure.h"
 #include "sim/search/sweep/cause.h"
 #include "sim/search/sweep/coverage.h"
 
@@ -52,17 +52,19 @@ static json_t *violations_json(const struct sweep_run *run)
                    *place = sim_json_get_text(row, "place");
         const char *detail = sim_json_get_text(row, "detail"), *pod = sim_json_get_text(row, "pod");
         const enum sim_rank rank = sim_violation_rank(property, place);
-        char message[SWEEP_CAUSE_BYTES];
-        sweep_judgement_kind(run->result, place, detail, message);
+        char *message = sweep_failure_kind(run->result, row);
         json_array_append_new(
             list,
-            json_pack("{ss ss so ss ss? ss sf sb sb ss si}", "property", property, "place", place,
-                      "message", sim_json_text(message), "node", sim_json_get_text(row, "node"),
-                      "pod", pod[0] != '\0' ? pod : NULL, "detail", detail, "time_s",
-                      json_number_value(json_object_get(row, "time_s")), "final_checks",
-                      json_is_true(json_object_get(row, "final_checks")), "is_own_check",
-                      sim_is_judgement(place), "rank", sim_rank_name(rank), "severity",
-                      (int)(SIM_RANK_COUNT - rank)));
+            json_pack("{ss ss so ss ss? ss sf sb sb ss si ss ss sI}", "property", property, "place",
+                      place, "message", sim_json_text(message), "node",
+                      sim_json_get_text(row, "node"), "pod", pod[0] != '\0' ? pod : NULL, "detail",
+                      detail, "time_s", json_number_value(json_object_get(row, "time_s")),
+                      "final_checks", json_is_true(json_object_get(row, "final_checks")),
+                      "is_own_check", sim_failure_is_own(place), "rank", sim_rank_name(rank),
+                      "severity", (int)(SIM_RANK_COUNT - rank), "wait",
+                      sim_json_get_text(row, "wait"), "file", sim_json_get_text(row, "file"),
+                      "line", (json_int_t)sim_json_get_count(row, "line")));
+        free(message);
     }
     return list;
 }
