@@ -1,304 +1,464 @@
+/* The description of each release (release_description.h). Each of Arc's releases inherits from its predecessor, and
+ * lists what it changed. `current` inherits nothing.
+ *
+ * To add a release, define its macro with SUCCESSOR_OF, and append it to ARC_RELEASES. */
 #include "protocol/release.h"
 
-#include "protocol/base/panic.h"
+#include <string.h>
 
-/* The first of Arc's releases lists every trait, and each later one what it changed. `current` lists every trait too.
- * release.h explains them. */
+#include "protocol/base/panic.h"
+#include "protocol/release_description.h"
+
 /* clang-format off */
+/* A release inherits everything except its name, its summary and its versions. */
+#define SUCCESSOR_OF(predecessor, its_name, its_about)                                             \
+    predecessor, .name = (its_name), .about = (its_about), .versions = {0}
+#define FIXED   NULL
+#define IGNORED true
+#define USED    false
+
+/* ---- phase2 ---------------------------------------------------------------------------------- */
+
+static const struct rp_known_defect PHASE2_DEFECTS[] = {
+    {"intact-bytes", "7.3: a file of the right name counts as present, whatever is in it"},
+    {"serve-manifest-only", "5.1: a transfer continues after its file was deleted"},
+    {"path-confined", "8: two paths may be stored as one file"},
+    {"exact-stream", "5.1: the whole local file is sent, even when it is longer than announced"},
+    {"publish-current", "7.5, 7.8: the manifest is not checked again before a file is published"},
+    {"no-resurrection", "12.1: deleted files stay on the disks"},
+    {"no-wrong-delete", "7.5: after a wrong checksum the published file is removed"},
+    {"manifest-clean", "1.3: the manifest checks only that an entry has a path"},
+    {"callback-order", "1.6: the node is not notified of changes that come with a snapshot"},
+    {"single-flight", "7.2: each announcement of a file starts a download"},
+    {"outcome-accounting", "7.3, 7.9: downloads without a peer to ask, and those queued at a stop, are not counted"},
+    {"cancel-stops-work", "5.1, 6.2: a cancellation does not end a transfer in progress"},
+    {"query-complete", "10, 11: there is no catch-up to wait for"},
+    {"crash-durable", "7.2, 8: files are not synced, and files that a node wrote are never checked"},
+    {"auth-before-effect", "wire 8.1: heartbeats have no MAC"},
+    {"mac-binds-all", "wire 8.1: a MAC does not cover the type of a message, and fields are separated by a byte that "
+                      "names may contain"},
+    {"no-replay", "wire 8.5: no nonces are remembered"},
+    {"freshness-window", "wire 8.2: one extreme time stamp is accepted because of an overflow"},
+    {"uniform-refusal", "wire 5: a join with a wrong cluster name gets a distinct reply, before its MAC is checked"},
+    {"fail-closed-start", "13.2: a node without a secret starts unless it replicates files"},
+    {"hostile-contained", "wire 6: a peer that stops sending occupies a worker without a limit"},
+    {"converges", "7.3, 10.4: a download that was given up is not tried again"},
+    {"registers-all", "2, 3, 13.4: a registration is tried once, not at all by some nodes that do not lead, and not "
+                      "during a stop"},
+    {"every-wait-bounded", "wire 6: receiving a file has no time limit"},
+    {"stops-in-time", "7.9, 13.4: a stop waits for transfers without a limit"},
+    {"no-leaks", "13.4: a stop does not wait for transfers to peers"},
+    {"memory-safe", "5.1: a fetch that arrives before consensus has started crashes the node; excused only in the "
+                    "final restart"},
+    {"rows-stay", "12.2: queries read whatever is on the disk, and merged files are removed before their replacement "
+                  "arrives, or remain beside it"},
+    {"merge-is-current", "1.9, 12.2: what a rewrite or merge has read is not compared with what it replaces"},
+    {"last-copy", "13.4: a stop does not wait until others have its files"},
+    {"nothing-forgotten", "2: the disk does not record which files are unregistered"},
+    {"stays-complete", "7.3, 10.4: a download that was given up is not tried again, and nothing detects files that "
+                       "disappear"},
+    {"lists-members", "5.3, 13.3: a leader that leaves is not removed, and a node that knows a leader does not ask to "
+                      "be listed again"},
+    {"refuses-alone", "2: a writer without a leader accepts files indefinitely"},
+    {"no-vain-election", "15.4: a node does not ask the others before it starts an election"},
+    {"keeps-majority", "15.2: a stop does not wait until the others no longer need its vote"},
+    {0},
+};
+
+static const struct rp_key_use PHASE2_KEYS[] = {
+    {"heartbeat_", IGNORED, NULL},
+    {"replication_catchup_", IGNORED, "has no catch-up"},
+    {"replication_reconciliation_interval_seconds", IGNORED, "never rescans"},
+    {"query_gate_on_catchup", IGNORED, "never refuses queries"},
+    {"reconciliation.", IGNORED, "has no reconciliation"},
+    {"replication_retry_max_attempts", USED, "each attempt asks the node that wrote the file"},
+    {"replication_queue_size", USED, "files that do not fit are never fetched"},
+    {"scrub_interval", IGNORED, "does not scrub"},
+    {"shutdown_timeout", IGNORED, "does not hand over files"},
+    {"flush_leader_timeout", IGNORED, "never refuses"},
+    {"max_staleness", IGNORED, "stays ready"},
+    {"second_shared_secret", IGNORED, "has one secret"},
+    {"zone", IGNORED, "has no zones"},
+    {0},
+};
+
+/* Every other trait has its first value, or is zero. */
 #define PHASE2                                                                                     \
-    .limits = {RP_LIMIT_TABLE(RP_LIMIT_DEFAULT)},                                                  \
-    .mac_delimiter = RP_MAC_COLON,                                                                 \
-    .mac_label = RP_MAC_UNLABELLED,                                                                \
-    .mac_fields = RP_MAC_FIELDS_ANY,                                                               \
-    .mac_scope = RP_MAC_SIGNS_SENDER,                                                              \
-    .mac_compare = RP_MAC_COMPARE_TEXT,                                                            \
-    .mac_drift = RP_MAC_DRIFT_WRAPS,                                                               \
-    .replay_memory = RP_REPLAY_NONE,                                                               \
-    .fetch_binding = RP_FETCH_BINDING_NONE,                                                        \
-    .forward_binding = RP_FORWARD_BINDING_NONE,                                                    \
-    .forward_order = RP_FORWARD_ORDER_ANY,                                                         \
-    .forward_origin = RP_FORWARD_ORIGIN_ANY,                                                       \
-    .join_binding = RP_JOIN_BINDING_NONE,                                                          \
-    .wire_fields = RP_WIRE_PLAIN,                                                                  \
-    .heartbeat_auth = RP_HEARTBEAT_OPEN,                                                           \
-    .heartbeat_state = RP_HEARTBEAT_STATE_BELIEVED,                                                \
-    .offset_rule = RP_OFFSET_IGNORED,                                                              \
-    .serve_length = RP_SERVE_WHOLE_OBJECT,                                                         \
-    .body_deadline = RP_BODY_UNBOUND,                                                              \
-    .ack_wait = RP_ACK_WAIT_LIMITED,                                                               \
-    .admission = RP_ADMIT_NON_EMPTY,                                                               \
-    .restore_announce = RP_RESTORE_SILENT,                                                         \
-    .dedup = RP_DEDUP_NONE,                                                                        \
-    .candidates = RP_CANDIDATES_ORIGIN,                                                            \
-    .after_mismatch = RP_MISMATCH_RETRIES_FIRST,                                                   \
-    .presence = RP_PRESENT_EXISTS,                                                                 \
-    .scrub = RP_SCRUB_NEVER,                                                                       \
-    .no_peers = RP_NO_PEERS_UNCOUNTED,                                                             \
-    .backoff = RP_BACKOFF_HOLDS_WORKER,                                                            \
-    .rescan = RP_RESCAN_NEVER,                                                                     \
-    .own_files = RP_OWN_FILES_SKIPPED,                                                             \
-    .staging = RP_STAGING_TEMP,                                                                    \
-    .store_names = RP_STORE_NAMES_MAPPED,                                                          \
-    .unusable_names = RP_UNUSABLE_NAMES_PULLED,                                                    \
-    .catchup = RP_CATCHUP_NONE,                                                                    \
-    .leader_wait = RP_LEADER_POLLED,                                                               \
-    .barrier = RP_BARRIER_NONE,                                                                    \
-    .barrier_timeout_s = 10,                                                                       \
-    .ready_rule = RP_READY_UP,                                                                     \
-    .rewrite_origin = RP_REWRITE_ORIGIN_FIRST_WRITER,                                              \
-    .registration = RP_REGISTER_ONCE,                                                              \
-    .follower_proposals = RP_FOLLOWER_DROPS,                                                       \
-    .forward_stamp = RP_FORWARD_STAMP_AT_SUBMIT,                                                   \
-    .forward_idle = RP_FORWARD_IDLE_CLOSE_UNSEEN,                                                  \
-    .forwarded_commands = 0,                                                                       \
-    .forward_resend = RP_FORWARD_RESEND_NEVER,                                                     \
-    .forward_identity = RP_FORWARD_IDENTITY_REGISTRY,                                              \
-    .unknown_role = RP_UNKNOWN_ROLE_STANDALONE,                                                    \
-    .suffrage = RP_SUFFRAGE_EVERYBODY,                                                             \
-    .member_identity = RP_MEMBER_IS_NODE_ID,                                                       \
-    .trailing_log_count = 10240,                                                                   \
-    .handshake_limit_ms = 0,                                                                       \
-    .is_log_late = false,                                                                          \
-    .candidacy = RP_CANDIDACY_AT_ONCE,                                                             \
-    .lost_majority = RP_LOST_MAJORITY_FINAL,                                                       \
-    .stalled_port = RP_STALLED_PORT_OPEN,                                                          \
-    .leave_rule = RP_LEAVE_REMOVES,                                                                \
-    .undialled_leader = RP_UNDIALLED_LEADS_ON,                                                     \
-    .node_memory = RP_NODES_KEPT,                                                                  \
-    .shared_name = RP_SHARED_NAME_CONTESTED,                                                       \
-    .data_folder = RP_DATA_FOLDER_TRUSTED,                                                         \
-    .discovery = RP_DISCOVERY_UNTIL_LEADER_KNOWN,                                                  \
-    .join_answer = RP_JOIN_ANSWER_REGISTERS,                                                       \
-    .join_refusal = RP_JOIN_REFUSAL_TELLS,                                                         \
-    .local_deletes = RP_DELETES_LOGGED,                                                            \
-    .pull_membership = RP_PULL_MEMBERSHIP_IGNORED,                                                 \
-    .resume = RP_RESUME_NEVER,                                                                     \
-    .mismatch_removes = RP_MISMATCH_REMOVES_FINAL,                                                 \
-    .cancel_rule = RP_CANCEL_BETWEEN_TRIES,                                                        \
-    .stop_delay_s = 0,                                                                             \
-    .stop_order = RP_STOP_HOOKS_FIRST,                                                             \
-    .start_order = RP_START_WALK_BEFORE_LISTENER,                                                  \
-    .callbacks = RP_CALLBACKS_AFTER_CONSENSUS,                                                     \
-    .serve_context = RP_SERVE_CONTEXT_OF_STREAM,                                                   \
-    .serve_unheard = RP_UNHEARD_REFUSED,                                                           \
-    .secret_rule = RP_SECRET_IF_REPLICATING,                                                       \
-    .secrets_accepted = RP_SECRETS_ONE,                                                            \
-    .walk_pages = RP_WALK_FULL_COPY,                                                               \
-    .compaction = RP_COMPACTION_NONE,                                                              \
-    .reconciliation = RP_RECONCILE_NONE,                                                           \
-    .deletion_memory = RP_DELETIONS_FORGOTTEN,                                                     \
-    .merges = RP_MERGES_UNKNOWN,                                                                   \
-    .first_command_type_unknown = 9
+    .name = "phase2",                                                                              \
+    .about = "a model of early Arc: fetches only from a file's origin; no catch-up, no ack codes", \
+    .defects = PHASE2_DEFECTS,                                                                     \
+    .keys = PHASE2_KEYS,                                                                           \
+    .model.type_max = 8,                                                                           \
+    .traits.limits = {RP_LIMIT_TABLE(RP_LIMIT_DEFAULT)},                                           \
+    .traits.barrier_timeout_s = 10,                                                                \
+    .traits.trailing_log_count = 10240,                                                            \
+    .traits.first_command_type_unknown = 9
+
+/* ---- phase3 ---------------------------------------------------------------------------------- */
+
+static const struct rp_known_defect PHASE3_DEFECTS[] = {
+    {"single-flight", FIXED},
+    {"query-complete", "10.1, 11: followers do not wait for a current manifest, and report ready before their "
+                       "downloads end"},
+    {0},
+};
+
+static const struct rp_key_use PHASE3_KEYS[] = {
+    {"replication_catchup_barrier_timeout_ms", USED,
+     "after this time catch-up begins, even if the manifest is not current"},
+    {"replication_catchup_", USED, NULL},
+    {"replication_retry_max_attempts", USED, "each attempt asks all peers in turn"},
+    {0},
+};
 
 #define PHASE3                                                                                     \
-    PHASE2,                                                                                        \
-    .wire_fields = RP_WIRE_ACK_CODES,                                                              \
-    .dedup = RP_DEDUP_PATH,                                                                        \
-    .candidates = RP_CANDIDATES_ORIGIN_ANY_HEALTH,                                                 \
-    .catchup = RP_CATCHUP_WALK,                                                                    \
-    .barrier = RP_BARRIER_LEADER_ONLY,                                                             \
-    .ready_rule = RP_READY_WALK_DONE
+    SUCCESSOR_OF(PHASE2, "phase3",                                                                 \
+                 "a model of early Arc: adds catch-up, fetches from other peers, and ack codes"),  \
+    .defects = PHASE3_DEFECTS,                                                                     \
+    .keys = PHASE3_KEYS,                                                                           \
+    .traits.wire_fields = RP_WIRE_ACK_CODES,                                                       \
+    .traits.dedup = RP_DEDUP_PATH,                                                                 \
+    .traits.candidates = RP_CANDIDATES_ORIGIN_ANY_HEALTH,                                          \
+    .traits.catchup = RP_CATCHUP_WALK,                                                             \
+    .traits.barrier = RP_BARRIER_LEADER_ONLY,                                                      \
+    .traits.ready_rule = RP_READY_WALK_DONE
+
+/* ---- arc ------------------------------------------------------------------------------------- */
+
+static const struct rp_known_defect ARC_DEFECTS[] = {
+    {"intact-bytes", "7.3: a file of the right name and size counts as present"},
+    {"atomic-publish", "8: a download is resumed and published whatever the partial file holds"},
+    {"no-resurrection", "7.8, 12.1: files are fetched after their deletion, and a full queue or a stop loses "
+                        "deletions"},
+    {"no-wrong-delete", "7.5, 12.1: after a wrong checksum the published file is removed, and a late deletion removes "
+                        "newer files"},
+    {"manifest-clean", "1.3: the manifest checks neither size nor hash"},
+    {"walk-complete", "10.2: a page without entries ends catch-up"},
+    {"query-complete", "10.1, 7.3: followers do not wait for a current manifest, and downloads without a peer to ask "
+                       "do not count"},
+    {"reconcile-conservative", "12.3: an entry is deleted when only the node that wrote the file lacks it"},
+    {"auth-before-effect", FIXED},
+    {"mac-binds-all", "wire 8.1: the MACs of fetches and forwarded commands do not cover their type; 8.5: leave "
+                      "notices from before a restart are accepted"},
+    {"no-replay", "wire 8.5: nonces of fetches, joins, leave notices and heartbeats are not remembered"},
+    {"fail-closed-start", FIXED},
+    {"becomes-ready", "10.2, 11: a failed download counts as missing even after the file was deleted or has arrived"},
+    {"memory-safe", FIXED},
+    {"roles-hold", "4: an unknown role may do whatever a writer may, and (3) a registration may name any origin"},
+    {0},
+};
+
+static const struct rp_key_use ARC_KEYS[] = {
+    {"query_gate_on_catchup", USED, NULL},
+    {"reconciliation.", USED, NULL},
+    {0},
+};
 
 #define ARC                                                                                        \
-    PHASE3,                                                                                        \
-    .mac_delimiter = RP_MAC_NUL,                                                                   \
-    .mac_label = RP_MAC_JOIN_FAMILY_LABELLED,                                                      \
-    .mac_compare = RP_MAC_COMPARE_BYTES,                                                           \
-    .replay_memory = RP_REPLAY_FORWARD_ONLY,                                                       \
-    .wire_fields = RP_WIRE_ACK_CODES_AND_OFFSETS,                                                  \
-    .heartbeat_auth = RP_HEARTBEAT_SIGNED,                                                         \
-    .offset_rule = RP_OFFSET_BELOW_SIZE,                                                           \
-    .admission = RP_ADMIT_VALIDATED,                                                               \
-    .presence = RP_PRESENT_SAME_SIZE,                                                              \
-    .staging = RP_STAGING_PART_FILE,                                                               \
-    .ready_rule = RP_READY_SETTLED,                                                                \
-    .follower_proposals = RP_FOLLOWER_FORWARDS,                                                    \
-    .forwarded_commands = RP_FORWARDED(7) | RP_FORWARDED(8) | RP_FORWARDED(10),                    \
-    .handshake_limit_ms = 400,                                                                     \
-    .is_log_late = true,                                                                           \
-    .stalled_port = RP_STALLED_PORT_BLOCKED,                                                       \
-    .local_deletes = RP_DELETES_QUEUED,                                                            \
-    .resume = RP_RESUME_PART,                                                                      \
-    .stop_delay_s = 10,                                                                            \
-    .serve_context = RP_SERVE_CONTEXT_FROM_START,                                                  \
-    .secret_rule = RP_SECRET_ALWAYS,                                                               \
-    .walk_pages = RP_WALK_EMPTY_PAGE_ENDS,                                                         \
-    .compaction = RP_COMPACTION_WATCHED,                                                           \
-    .reconciliation = RP_RECONCILE_OWN_COPY_GONE,                                                  \
-    .first_command_type_unknown = 12
+    SUCCESSOR_OF(PHASE3, "arc", "a model of Arc as of August 2026, with its defects"),             \
+    .versions = {"26.05.1", "26.09.1", .approximation = "just before 26.09.1"},                    \
+    .defects = ARC_DEFECTS,                                                                        \
+    .keys = ARC_KEYS,                                                                              \
+    .model.type_max = 11,                                                                          \
+    .model.checks_paths = true,                                                                    \
+    .traits.mac_delimiter = RP_MAC_NUL,                                                            \
+    .traits.mac_label = RP_MAC_JOIN_FAMILY_LABELLED,                                               \
+    .traits.mac_compare = RP_MAC_COMPARE_BYTES,                                                    \
+    .traits.replay_memory = RP_REPLAY_FORWARD_ONLY,                                                \
+    .traits.wire_fields = RP_WIRE_ACK_CODES_AND_OFFSETS,                                           \
+    .traits.heartbeat_auth = RP_HEARTBEAT_SIGNED,                                                  \
+    .traits.offset_rule = RP_OFFSET_BELOW_SIZE,                                                    \
+    .traits.admission = RP_ADMIT_VALIDATED,                                                        \
+    .traits.presence = RP_PRESENT_SAME_SIZE,                                                       \
+    .traits.staging = RP_STAGING_PART_FILE,                                                        \
+    .traits.ready_rule = RP_READY_SETTLED,                                                         \
+    .traits.follower_proposals = RP_FOLLOWER_FORWARDS,                                             \
+    .traits.forwarded_commands = RP_FORWARDED(7) | RP_FORWARDED(8) | RP_FORWARDED(10),             \
+    .traits.handshake_limit_ms = 400,                                                              \
+    .traits.is_log_late = true,                                                                    \
+    .traits.stalled_port = RP_STALLED_PORT_BLOCKED,                                                \
+    .traits.local_deletes = RP_DELETES_QUEUED,                                                     \
+    .traits.resume = RP_RESUME_PART,                                                               \
+    .traits.stop_delay_s = 10,                                                                     \
+    .traits.serve_context = RP_SERVE_CONTEXT_FROM_START,                                           \
+    .traits.secret_rule = RP_SECRET_ALWAYS,                                                        \
+    .traits.walk_pages = RP_WALK_EMPTY_PAGE_ENDS,                                                  \
+    .traits.compaction = RP_COMPACTION_WATCHED,                                                    \
+    .traits.reconciliation = RP_RECONCILE_OWN_COPY_GONE,                                           \
+    .traits.first_command_type_unknown = 12
+
+/* ---- arc-26.09 ------------------------------------------------------------------------------- */
+
+static const struct rp_known_defect ARC_26_09_DEFECTS[] = {
+    {"path-confined", FIXED},
+    {"no-wrong-delete", "12.2: a compactor removes what it has merged before the manifest does"},
+    {"walk-complete", FIXED},
+    {"no-replay", "wire 8.5: nonces of fetches are not remembered"},
+    {"uniform-refusal", FIXED},
+    {"hostile-contained", FIXED},
+    {"converges", "7.3: an old or damaged file of the right size counts as present"},
+    {"becomes-ready", FIXED},
+    {"registers-all", "2: a registration is tried once"},
+    {"every-wait-bounded", FIXED},
+    {"stops-in-time", "13.4: a stop may flush for 15 s, and delete files for 10 s"},
+    {"stays-complete", "7.3: an old or damaged file of the right size counts as present"},
+    {"roles-hold", "3: a forwarded registration may name any origin"},
+    {0},
+};
+
+static const struct rp_key_use ARC_26_09_KEYS[] = {
+    {"replication_reconciliation_interval_seconds", USED, NULL},
+    {"replication_queue_size", USED, "files that do not fit are fetched later"},
+    {0},
+};
 
 #define ARC_26_09                                                                                  \
-    ARC,                                                                                           \
-    .mac_scope = RP_MAC_SIGNS_MESSAGE,                                                             \
-    .replay_memory = RP_REPLAY_ALL_BUT_FETCHES,                                                    \
-    .body_deadline = RP_BODY_BOUND,                                                                \
-    .ack_wait = RP_ACK_WAIT_WHOLE_FETCH,                                                           \
-    .restore_announce = RP_RESTORE_ANNOUNCES_NODES_AND_DELETIONS,                                  \
-    .after_mismatch = RP_MISMATCH_ASKS_THREE,                                                      \
-    .presence = RP_PRESENT_PUBLISHED_SAME_SIZE,                                                    \
-    .rescan = RP_RESCAN_INTERVAL,                                                                  \
-    .own_files = RP_OWN_FILES_WALKED,                                                              \
-    .store_names = RP_STORE_NAMES_CHECKED,                                                         \
-    .unusable_names = RP_UNUSABLE_NAMES_GIVEN_UP,                                                  \
-    .barrier = RP_BARRIER_FORWARDED,                                                               \
-    .barrier_timeout_s = 30,                                                                       \
-    .rewrite_origin = RP_REWRITE_ORIGIN_REWRITER,                                                  \
-    .forward_idle = RP_FORWARD_IDLE_RENEWED,                                                       \
-    .forwarded_commands = RP_FORWARDED(7) | RP_FORWARDED(8) | RP_FORWARDED(10) | RP_FORWARDED(30), \
-    .forward_resend = RP_FORWARD_RESEND_UNWRITTEN,                                                 \
-    .forward_identity = RP_FORWARD_IDENTITY_NODE_TABLE,                                            \
-    .unknown_role = RP_UNKNOWN_ROLE_REFUSED,                                                       \
-    .suffrage = RP_SUFFRAGE_WRITERS,                                                               \
-    .discovery = RP_DISCOVERY_UNTIL_JOINED,                                                        \
-    .join_refusal = RP_JOIN_REFUSAL_ALIKE,                                                         \
-    .local_deletes = RP_DELETES_LISTED,                                                            \
-    .pull_membership = RP_PULL_MEMBERSHIP_ASKED,                                                   \
-    .resume = RP_RESUME_PART_IF_ABSENT,                                                            \
-    .mismatch_removes = RP_MISMATCH_REMOVES_STAGING,                                               \
-    .cancel_rule = RP_CANCEL_AT_STOP,                                                              \
-    .stop_order = RP_STOP_REGISTERS_LAST_FLUSH,                                                    \
-    .walk_pages = RP_WALK_TO_THE_END,                                                              \
-    .reconciliation = RP_RECONCILE_OWN_COPY_GONE_WHEN_READY
-/* clang-format on */
+    SUCCESSOR_OF(ARC, "arc-26.09", "a model of Arc 26.09.4, with its defects"),                    \
+    .versions = {"26.09.2", "26.09.4", NULL},                                                      \
+    .defects = ARC_26_09_DEFECTS,                                                                  \
+    .keys = ARC_26_09_KEYS,                                                                        \
+    .honours_server_host = true,                                                                   \
+    .model.has_barriers = true,                                                                    \
+    .traits.mac_scope = RP_MAC_SIGNS_MESSAGE,                                                      \
+    .traits.replay_memory = RP_REPLAY_ALL_BUT_FETCHES,                                             \
+    .traits.body_deadline = RP_BODY_BOUND,                                                         \
+    .traits.ack_wait = RP_ACK_WAIT_WHOLE_FETCH,                                                    \
+    .traits.restore_announce = RP_RESTORE_ANNOUNCES_NODES_AND_DELETIONS,                           \
+    .traits.after_mismatch = RP_MISMATCH_ASKS_THREE,                                               \
+    .traits.presence = RP_PRESENT_PUBLISHED_SAME_SIZE,                                             \
+    .traits.rescan = RP_RESCAN_INTERVAL,                                                           \
+    .traits.own_files = RP_OWN_FILES_WALKED,                                                       \
+    .traits.store_names = RP_STORE_NAMES_CHECKED,                                                  \
+    .traits.unusable_names = RP_UNUSABLE_NAMES_GIVEN_UP,                                           \
+    .traits.barrier = RP_BARRIER_FORWARDED,                                                        \
+    .traits.barrier_timeout_s = 30,                                                                \
+    .traits.rewrite_origin = RP_REWRITE_ORIGIN_REWRITER,                                           \
+    .traits.forward_idle = RP_FORWARD_IDLE_RENEWED,                                                \
+    .traits.forwarded_commands = RP_FORWARDED(7) | RP_FORWARDED(8) | RP_FORWARDED(10) | RP_FORWARDED(30), \
+    .traits.forward_resend = RP_FORWARD_RESEND_UNWRITTEN,                                          \
+    .traits.forward_identity = RP_FORWARD_IDENTITY_NODE_TABLE,                                     \
+    .traits.unknown_role = RP_UNKNOWN_ROLE_REFUSED,                                                \
+    .traits.suffrage = RP_SUFFRAGE_WRITERS,                                                        \
+    .traits.discovery = RP_DISCOVERY_UNTIL_JOINED,                                                 \
+    .traits.join_refusal = RP_JOIN_REFUSAL_ALIKE,                                                  \
+    .traits.local_deletes = RP_DELETES_LISTED,                                                     \
+    .traits.pull_membership = RP_PULL_MEMBERSHIP_ASKED,                                            \
+    .traits.resume = RP_RESUME_PART_IF_ABSENT,                                                     \
+    .traits.mismatch_removes = RP_MISMATCH_REMOVES_STAGING,                                        \
+    .traits.cancel_rule = RP_CANCEL_AT_STOP,                                                       \
+    .traits.stop_order = RP_STOP_REGISTERS_LAST_FLUSH,                                             \
+    .traits.walk_pages = RP_WALK_TO_THE_END,                                                       \
+    .traits.reconciliation = RP_RECONCILE_OWN_COPY_GONE_WHEN_READY
+
+/* ---- current --------------------------------------------------------------------------------- */
+
+static const struct rp_key_use CURRENT_KEYS[] = {
+    {"heartbeat_", IGNORED, NULL},
+    {"replication_catchup_barrier_timeout_ms", USED,
+     "timeout of one request to the leader, which is retried until it succeeds"},
+    {"replication_reconciliation_interval_seconds", IGNORED, "rescans after 1 to 4 minutes, while a file is missing"},
+    {"reconciliation.manifest_only_dry_run", USED, NULL},
+    {"reconciliation.delete_pre_manifest_orphans", IGNORED,
+     "deletes only copies of files that were deleted from the manifest"},
+    {"reconciliation.", USED, "asks the other nodes before it deletes"},
+    {"replication_retry_max_attempts", USED, "each attempt asks all peers in turn"},
+    {"replication_queue_size", USED, "files that do not fit are fetched later"},
+    {"shutdown_timeout", USED, "in a simulation it follows the grace period unless it is set"},
+    {0},
+};
+
+static const struct rp_release_description CURRENT = {
+    .name = "current",
+    .about = "replisim's own implementation, not a release of Arc (default)",
+    .keys = CURRENT_KEYS,
+    .honours_server_host = true,
+    .model = {.type_max = 11, .checks_paths = true, .wants_canonical = true, .checks_content = true,
+              .has_merges = true},
+    .traits.mac_delimiter = RP_MAC_NUL,
+    .traits.mac_label = RP_MAC_JOIN_FAMILY_LABELLED,
+    .traits.mac_fields = RP_MAC_FIELDS_WITHOUT_NUL,
+    .traits.mac_scope = RP_MAC_SIGNS_SENDER,
+    .traits.mac_compare = RP_MAC_COMPARE_BYTES,
+    .traits.mac_drift = RP_MAC_DRIFT_WIDE,
+    .traits.replay_memory = RP_REPLAY_EVERY_KIND,
+    .traits.fetch_binding = RP_FETCH_BINDING_ADDRESSEE,
+    .traits.forward_binding = RP_FORWARD_BINDING_ADDRESSEE,
+    .traits.forward_order = RP_FORWARD_ORDER_LATEST_CONNECTION,
+    .traits.repeated_registration = RP_REPETITION_ACKNOWLEDGED,
+    .traits.forward_origin = RP_FORWARD_ORIGIN_SENDER,
+    .traits.join_binding = RP_JOIN_BINDING_STATEMENT,
+    .traits.wire_fields = RP_WIRE_ACK_CODES_AND_OFFSETS,
+    .traits.heartbeat_auth = RP_HEARTBEAT_SIGNED,
+    .traits.heartbeat_state = RP_HEARTBEAT_STATE_HEALTHY,
+    .traits.offset_rule = RP_OFFSET_EMPTY_FILE_OK,
+    .traits.serve_length = RP_SERVE_ANNOUNCED,
+    .traits.body_deadline = RP_BODY_BOUND,
+    .traits.ack_wait = RP_ACK_WAIT_LIMITED,
+    .traits.admission = RP_ADMIT_STRICT,
+    .traits.restore_announce = RP_RESTORE_ANNOUNCES,
+    .traits.dedup = RP_DEDUP_VERSION,
+    .traits.publish_check = RP_PUBLISH_IF_IN_MANIFEST,
+    .traits.candidates = RP_CANDIDATES_ORIGIN_IF_HEALTHY,
+    .traits.unresponsive_peers = RP_UNRESPONSIVE_ASKED_LAST,
+    .traits.after_mismatch = RP_MISMATCH_DEMOTES_PEER,
+    .traits.mismatch_report = RP_MISMATCH_REPORTED,
+    .traits.presence = RP_PRESENT_VERIFIED,
+    .traits.full_disk = RP_FULL_DISK_MAKES_ROOM,
+    .traits.pull_after_flush = RP_PULL_FOLLOWS_FLUSH,
+    .traits.scrub = RP_SCRUB_INTERVAL,
+    .traits.no_peers = RP_NO_PEERS_FAILS,
+    .traits.backoff = RP_BACKOFF_FREES_WORKER,
+    .traits.rescan = RP_RESCAN_WHILE_MISSING,
+    .traits.own_files = RP_OWN_FILES_CHECKED,
+    .traits.staging = RP_STAGING_PRIVATE,
+    .traits.store_names = RP_STORE_NAMES_EXACT,
+    .traits.unusable_names = RP_UNUSABLE_NAMES_PULLED,
+    .traits.catchup = RP_CATCHUP_WALK,
+    .traits.leader_wait = RP_LEADER_NOTIFIED,
+    .traits.barrier = RP_BARRIER_READ_INDEX,
+    .traits.barrier_timeout_s = 10,
+    .traits.ready_rule = RP_READY_BARRIER_SETTLED,
+    .traits.staleness = RP_STALENESS_LIMITED,
+    .traits.rewrite_origin = RP_REWRITE_ORIGIN_REWRITER,
+    .traits.registration = RP_REGISTER_UNTIL_SEEN,
+    .traits.flush_recovery = RP_FLUSH_RECOVERY_FROM_DISK,
+    .traits.leaderless_flush = RP_LEADERLESS_REFUSED,
+    .traits.follower_proposals = RP_FOLLOWER_FORWARDS,
+    .traits.forward_stamp = RP_FORWARD_STAMP_AT_SEND,
+    .traits.forward_idle = RP_FORWARD_IDLE_CLOSE_SEEN,
+    .traits.forwarded_commands = RP_FORWARDED(7) | RP_FORWARDED(8) | RP_FORWARDED(10) | RP_FORWARDED(11),
+    .traits.forward_resend = RP_FORWARD_RESEND_NEVER,
+    .traits.forward_identity = RP_FORWARD_IDENTITY_REGISTRY,
+    .traits.unknown_role = RP_UNKNOWN_ROLE_REFUSED,
+    .traits.suffrage = RP_SUFFRAGE_MANAGED,
+    .traits.member_identity = RP_MEMBER_IS_LOG_FOLDER,
+    .traits.member_address = RP_MEMBER_REDIALLED,
+    .traits.trailing_log_count = 0,
+    .traits.handshake_limit_ms = 0,
+    .traits.is_log_late = false,
+    .traits.candidacy = RP_CANDIDACY_ASKS_FIRST,
+    .traits.lost_majority = RP_LOST_MAJORITY_FORCED,
+    .traits.stalled_port = RP_STALLED_PORT_OPEN,
+    .traits.leave_rule = RP_LEAVE_MARKS,
+    .traits.promotion = RP_PROMOTION_REGISTERS,
+    .traits.undialled_leader = RP_UNDIALLED_HANDS_OVER,
+    .traits.node_memory = RP_NODES_FORGOTTEN,
+    .traits.shared_name = RP_SHARED_NAME_ALIAS,
+    .traits.data_folder = RP_DATA_FOLDER_CHECKED,
+    .traits.discovery = RP_DISCOVERY_UNTIL_RECORDED,
+    .traits.join_answer = RP_JOIN_ANSWER_GIVES_ADDRESSES,
+    .traits.join_refusal = RP_JOIN_REFUSAL_ALIKE,
+    .traits.local_deletes = RP_DELETES_RECHECKED,
+    .traits.pull_membership = RP_PULL_MEMBERSHIP_HEARD,
+    .traits.resume = RP_RESUME_SAME_PEER,
+    .traits.mismatch_removes = RP_MISMATCH_REMOVES_STAGING,
+    .traits.cancel_rule = RP_CANCEL_AT_ONCE,
+    .traits.stop_delay_s = 0,
+    .traits.stop_order = RP_STOP_DRAINS_FIRST,
+    .traits.start_order = RP_START_LISTENER_FIRST,
+    .traits.callbacks = RP_CALLBACKS_FROM_BIRTH,
+    .traits.serve_context = RP_SERVE_CONTEXT_FROM_START,
+    .traits.serve_unheard = RP_UNHEARD_AWAITED,
+    .traits.secret_rule = RP_SECRET_ALWAYS,
+    .traits.secrets_accepted = RP_SECRETS_TWO,
+    .traits.walk_pages = RP_WALK_TO_THE_END,
+    .traits.compaction = RP_COMPACTION_UNTIL_SEEN,
+    .traits.reconciliation = RP_RECONCILE_HELD_NOWHERE,
+    .traits.deletion_memory = RP_DELETIONS_TOMBSTONES,
+    .traits.merges = RP_MERGES_AS_A_WHOLE,
+    .traits.first_command_type_unknown = 12,
+    .traits.limits = {RP_LIMIT_TABLE(RP_LIMIT_DEFAULT)},
+};
+
+/* ---- All releases ---------------------------------------------------------------------------- */
 
 /* A later initializer of a member overrides an earlier one (C11 6.7.9), which is intended here. */
 #pragma GCC diagnostic push
 #pragma GCC diagnostic ignored "-Woverride-init"
-static const struct rp_traits TRAITS[RP_RELEASE_COUNT] = {
-    [RP_RELEASE_PHASE2] = {PHASE2},
-    [RP_RELEASE_PHASE3] = {PHASE3},
-    [RP_RELEASE_ARC] = {ARC},
-    [RP_RELEASE_ARC_26_09] = {ARC_26_09},
-    [RP_RELEASE_CURRENT] =
-        {
-            .mac_delimiter = RP_MAC_NUL,
-            .mac_label = RP_MAC_JOIN_FAMILY_LABELLED,
-            .mac_fields = RP_MAC_FIELDS_WITHOUT_NUL,
-            .mac_scope = RP_MAC_SIGNS_SENDER,
-            .mac_compare = RP_MAC_COMPARE_BYTES,
-            .mac_drift = RP_MAC_DRIFT_WIDE,
-            .replay_memory = RP_REPLAY_EVERY_KIND,
-            .fetch_binding = RP_FETCH_BINDING_ADDRESSEE,
-            .forward_binding = RP_FORWARD_BINDING_ADDRESSEE,
-            .forward_order = RP_FORWARD_ORDER_LATEST_CONNECTION,
-            .forward_origin = RP_FORWARD_ORIGIN_SENDER,
-            .join_binding = RP_JOIN_BINDING_STATEMENT,
-            .wire_fields = RP_WIRE_ACK_CODES_AND_OFFSETS,
-            .heartbeat_auth = RP_HEARTBEAT_SIGNED,
-            .heartbeat_state = RP_HEARTBEAT_STATE_HEALTHY,
-            .offset_rule = RP_OFFSET_EMPTY_FILE_OK,
-            .serve_length = RP_SERVE_ANNOUNCED,
-            .body_deadline = RP_BODY_BOUND,
-            .ack_wait = RP_ACK_WAIT_LIMITED,
-            .admission = RP_ADMIT_STRICT,
-            .restore_announce = RP_RESTORE_ANNOUNCES,
-            .dedup = RP_DEDUP_VERSION,
-            .candidates = RP_CANDIDATES_ORIGIN_IF_HEALTHY,
-            .after_mismatch = RP_MISMATCH_DEMOTES_PEER,
-            .presence = RP_PRESENT_VERIFIED,
-            .scrub = RP_SCRUB_INTERVAL,
-            .no_peers = RP_NO_PEERS_FAILS,
-            .backoff = RP_BACKOFF_FREES_WORKER,
-            .rescan = RP_RESCAN_WHILE_MISSING,
-            .own_files = RP_OWN_FILES_CHECKED,
-            .staging = RP_STAGING_PRIVATE,
-            .store_names = RP_STORE_NAMES_EXACT,
-            .unusable_names = RP_UNUSABLE_NAMES_PULLED,
-            .catchup = RP_CATCHUP_WALK,
-            .leader_wait = RP_LEADER_NOTIFIED,
-            .barrier = RP_BARRIER_READ_INDEX,
-            .barrier_timeout_s = 10,
-            .ready_rule = RP_READY_BARRIER_SETTLED,
-            .rewrite_origin = RP_REWRITE_ORIGIN_REWRITER,
-            .registration = RP_REGISTER_UNTIL_SEEN,
-            .follower_proposals = RP_FOLLOWER_FORWARDS,
-            .forward_stamp = RP_FORWARD_STAMP_AT_SEND,
-            .forward_idle = RP_FORWARD_IDLE_CLOSE_SEEN,
-            .forwarded_commands =
-                RP_FORWARDED(7) | RP_FORWARDED(8) | RP_FORWARDED(10) | RP_FORWARDED(11),
-            .forward_resend = RP_FORWARD_RESEND_NEVER,
-            .forward_identity = RP_FORWARD_IDENTITY_REGISTRY,
-            .unknown_role = RP_UNKNOWN_ROLE_REFUSED,
-            .suffrage = RP_SUFFRAGE_MANAGED,
-            .member_identity = RP_MEMBER_IS_LOG_FOLDER,
-            .trailing_log_count = 0,
-            .handshake_limit_ms = 0,
-            .is_log_late = false,
-            .candidacy = RP_CANDIDACY_ASKS_FIRST,
-            .lost_majority = RP_LOST_MAJORITY_FORCED,
-            .stalled_port = RP_STALLED_PORT_OPEN,
-            .leave_rule = RP_LEAVE_MARKS,
-            .undialled_leader = RP_UNDIALLED_HANDS_OVER,
-            .node_memory = RP_NODES_FORGOTTEN,
-            .shared_name = RP_SHARED_NAME_ALIAS,
-            .data_folder = RP_DATA_FOLDER_CHECKED,
-            .discovery = RP_DISCOVERY_UNTIL_RECORDED,
-            .join_answer = RP_JOIN_ANSWER_GIVES_ADDRESSES,
-            .join_refusal = RP_JOIN_REFUSAL_ALIKE,
-            .local_deletes = RP_DELETES_RECHECKED,
-            .pull_membership = RP_PULL_MEMBERSHIP_HEARD,
-            .resume = RP_RESUME_SAME_PEER,
-            .mismatch_removes = RP_MISMATCH_REMOVES_STAGING,
-            .cancel_rule = RP_CANCEL_AT_ONCE,
-            .stop_delay_s = 0,
-            .stop_order = RP_STOP_DRAINS_FIRST,
-            .start_order = RP_START_LISTENER_FIRST,
-            .callbacks = RP_CALLBACKS_FROM_BIRTH,
-            .serve_context = RP_SERVE_CONTEXT_FROM_START,
-            .serve_unheard = RP_UNHEARD_AWAITED,
-            .secret_rule = RP_SECRET_ALWAYS,
-            .secrets_accepted = RP_SECRETS_TWO,
-            .walk_pages = RP_WALK_TO_THE_END,
-            .compaction = RP_COMPACTION_UNTIL_SEEN,
-            .reconciliation = RP_RECONCILE_HELD_NOWHERE,
-            .deletion_memory = RP_DELETIONS_TOMBSTONES,
-            .merges = RP_MERGES_AS_A_WHOLE,
-            .first_command_type_unknown = 12,
-            .limits = {RP_LIMIT_TABLE(RP_LIMIT_DEFAULT)},
-        },
-};
+static const struct rp_release_description ARC_RELEASES[] = {{PHASE2}, {PHASE3}, {ARC}, {ARC_26_09}};
 #pragma GCC diagnostic pop
+/* clang-format on */
 
-static const struct {
-    const char *name;
-    const char *about;
-} TEXTS[RP_RELEASE_COUNT] = {
-    [RP_RELEASE_PHASE2] =
-        {"phase2",
-         "a model of early Arc: fetches only from a file's origin; no catch-up, no ack codes"},
-    [RP_RELEASE_PHASE3] =
-        {"phase3", "a model of early Arc: adds catch-up, fetches from other peers, and ack codes"},
-    [RP_RELEASE_ARC] = {"arc", "a model of Arc as of August 2026, with its defects"},
-    [RP_RELEASE_ARC_26_09] = {"arc-26.09", "a model of Arc 26.09.4, with its defects"},
-    [RP_RELEASE_CURRENT] = {"current",
-                            "replisim's own implementation, not a release of Arc (default)"},
-};
+#define ARC_COUNT (sizeof ARC_RELEASES / sizeof ARC_RELEASES[0])
+_Static_assert(ARC_COUNT <= RP_RELEASE_CURRENT, "raise RP_RELEASE_CURRENT to make room");
+
+enum rp_release rp_release_next(enum rp_release release)
+{
+    return release + 1 == ARC_COUNT ? RP_RELEASE_CURRENT : release + 1;
+}
+
+const struct rp_release_description *rp_release_describe(enum rp_release release)
+{
+    RP_ASSERT(release < ARC_COUNT || release == RP_RELEASE_CURRENT);
+    return release == RP_RELEASE_CURRENT ? &CURRENT : &ARC_RELEASES[release];
+}
 
 const struct rp_traits *rp_release_traits(enum rp_release release)
 {
-    RP_ASSERT(release < RP_RELEASE_COUNT);
-    return &TRAITS[release];
+    return &rp_release_describe(release)->traits;
 }
 
 const char *rp_release_name(enum rp_release release)
 {
-    RP_ASSERT(release < RP_RELEASE_COUNT);
-    return TEXTS[release].name;
+    const bool is_unused = release >= ARC_COUNT && release < RP_RELEASE_CURRENT;
+    return is_unused ? NULL : rp_release_describe(release)->name;
 }
 
-const char *rp_release_about(enum rp_release release)
+/* Returns NULL for the first of Arc's releases, and for `current`. */
+static const struct rp_release_description *
+predecessor_of(const struct rp_release_description *release)
 {
-    RP_ASSERT(release < RP_RELEASE_COUNT);
-    return TEXTS[release].about;
+    return release == &CURRENT || release == ARC_RELEASES ? NULL : release - 1;
+}
+
+const char *rp_release_defect(enum rp_release release, const char *property)
+{
+    for (const struct rp_release_description *at = rp_release_describe(release); at != NULL;
+         at = predecessor_of(at)) {
+        for (const struct rp_known_defect *row = at->defects; row != NULL && row->property != NULL;
+             row++) {
+            if (strcmp(row->property, property) == 0) {
+                return row->reason;
+            }
+        }
+    }
+    return NULL;
+}
+
+struct rp_key_use rp_release_key_use(enum rp_release release, const char *key)
+{
+    for (const struct rp_release_description *at = rp_release_describe(release); at != NULL;
+         at = predecessor_of(at)) {
+        for (const struct rp_key_use *row = at->keys; row->prefix != NULL; row++) {
+            if (strncmp(key, row->prefix, strlen(row->prefix)) == 0) {
+                return *row;
+            }
+        }
+    }
+    return (struct rp_key_use){key, USED, NULL};
 }
 
 bool rp_release_parse(struct rp_view name, enum rp_release *release_out)
 {
-    for (int row = 0; row < RP_RELEASE_COUNT; row += 1) {
-        if (rp_view_is(name, TEXTS[row].name)) {
-            *release_out = (enum rp_release)row;
+    RP_FOR_EACH_RELEASE (release) {
+        if (rp_view_is(name, rp_release_name(release))) {
+            *release_out = release;
             return true;
         }
     }
     return false;
+}
+
+uint32_t rp_release_parse_range(struct rp_view text)
+{
+    enum rp_release first, last = ARC_COUNT - 1;
+    for (size_t at = 0; at + 2 <= text.length_bytes; at++) {
+        const struct rp_view rest = rp_view_make(text.bytes + at + 2, text.length_bytes - at - 2);
+        if (memcmp(text.bytes + at, "..", 2) == 0 &&
+            rp_release_parse(rp_view_make(text.bytes, at), &first) &&
+            (rest.length_bytes == 0 || rp_release_parse(rest, &last))) {
+            return first <= last && last < ARC_COUNT ? (2U << last) - (1U << first) : 0;
+        }
+    }
+    return rp_release_parse(text, &first) ? 1U << first : 0;
 }

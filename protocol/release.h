@@ -1,21 +1,32 @@
-/* What each release of the reference does differently (architecture.md, Releases).
+/* The releases, and the traits in which their behaviour differs (architecture.md, Releases).
  *
- * A trait is named for the behaviour, never for a release, and is read in exactly one function. Only
- * release.c names releases. `current` must read well with this table ignored. */
+ * release.c describes each release. Other code asks for a trait, and never compares a release with one of Arc's. A
+ * trait is named after one behaviour, and is read only where that behaviour is implemented, modelled or checked, so
+ * that a release can change it without changing others. The first value of a trait is the oldest behaviour. A
+ * comparison with RP_RELEASE_CURRENT distinguishes replisim's own implementation from the models of Arc. `current`
+ * must read well with the traits ignored. */
 #ifndef REPLISIM_PROTOCOL_RELEASE_H
 #define REPLISIM_PROTOCOL_RELEASE_H
 
 #include "protocol/base/types.h"
 #include "protocol/limits.h"
 
+/* Arc's releases are numbered from 0, in the order of release.c. Only tests use their constants, so a new release needs
+ * none. The numbers between the newest one and RP_RELEASE_CURRENT are unused: iterate with RP_FOR_EACH_RELEASE. */
 enum rp_release {
     RP_RELEASE_PHASE2,
     RP_RELEASE_PHASE3,
     RP_RELEASE_ARC,
     RP_RELEASE_ARC_26_09,
-    RP_RELEASE_CURRENT,
-    RP_RELEASE_COUNT
+    RP_RELEASE_CURRENT = 7,
+    RP_RELEASE_COUNT /* the length of an array that is indexed by release */
 };
+
+/* Returns the release after this one, or RP_RELEASE_COUNT after `current`. */
+enum rp_release rp_release_next(enum rp_release release);
+#define RP_FOR_EACH_RELEASE(release)                                                               \
+    for (enum rp_release release = 0; (release) < RP_RELEASE_COUNT;                                \
+         (release) = rp_release_next(release))
 
 /* wire.md 8.1 */
 enum rp_mac_delimiter { RP_MAC_COLON, RP_MAC_NUL };
@@ -40,9 +51,10 @@ enum rp_replay_memory {
 enum rp_fetch_binding { RP_FETCH_BINDING_NONE, RP_FETCH_BINDING_ADDRESSEE };
 /* The second MAC of a forwarded command, that binds the leader it is meant for. */
 enum rp_forward_binding { RP_FORWARD_BINDING_NONE, RP_FORWARD_BINDING_ADDRESSEE };
-/* Is a command taken that its sender gave up long ago, when the network brings it after all, or a
- * registration that was taken already? */
+/* Is a command taken that its sender gave up long ago, when the network brings it after all? */
 enum rp_forward_order { RP_FORWARD_ORDER_ANY, RP_FORWARD_ORDER_LATEST_CONNECTION };
+/* The leader appends a registration that its manifest already has to the log again, or only acknowledges it. */
+enum rp_repeated_registration { RP_REPETITION_APPENDED, RP_REPETITION_ACKNOWLEDGED };
 /* behaviour.md 3: whom may a forwarded registration name as the origin of its file? */
 enum rp_forward_origin { RP_FORWARD_ORIGIN_ANY, RP_FORWARD_ORIGIN_SENDER };
 /* The second MAC of a join, that binds what it says of the node and whom it is meant for. */
@@ -68,11 +80,15 @@ enum rp_restore_announce {
 };
 /* behaviour.md 7 */
 enum rp_dedup { RP_DEDUP_NONE, RP_DEDUP_PATH, RP_DEDUP_VERSION };
+/* behaviour.md 7.8: whether a pulled file is published only while it is the version in the manifest. */
+enum rp_publish_check { RP_PUBLISH_UNCHECKED, RP_PUBLISH_IF_IN_MANIFEST };
 enum rp_candidates {
     RP_CANDIDATES_ORIGIN,
     RP_CANDIDATES_ORIGIN_ANY_HEALTH,
     RP_CANDIDATES_ORIGIN_IF_HEALTHY
 };
+/* With ASKED_LAST, a pull prefers the peers that have answered recently, and dials each at its newest address. */
+enum rp_unresponsive_peers { RP_UNRESPONSIVE_ASKED_IN_TURN, RP_UNRESPONSIVE_ASKED_LAST };
 /* ASKS_THREE: up to three peers may send wrong bytes before the attempt ends. If in the last attempt all
  * peers did, an older copy under the name is doubted, once (behaviour.md 7.4). */
 enum rp_after_mismatch {
@@ -80,6 +96,8 @@ enum rp_after_mismatch {
     RP_MISMATCH_ASKS_THREE,
     RP_MISMATCH_DEMOTES_PEER
 };
+/* behaviour.md 7.4: whether a puller notifies a peer that its copy has a wrong checksum. */
+enum rp_mismatch_report { RP_MISMATCH_UNREPORTED, RP_MISMATCH_REPORTED };
 /* SAME_SIZE: where the file is absent, the one that it is staged in counts. */
 enum rp_presence_rule {
     RP_PRESENT_EXISTS,
@@ -87,6 +105,10 @@ enum rp_presence_rule {
     RP_PRESENT_PUBLISHED_SAME_SIZE,
     RP_PRESENT_VERIFIED
 };
+/* MAKES_ROOM: a pull that lacks space may first remove the copies that its file replaces. It needs presence VERIFIED. */
+enum rp_full_disk { RP_FULL_DISK_FAILS_PULL, RP_FULL_DISK_MAKES_ROOM };
+/* FOLLOWS_FLUSH: the pull of a path starts over when a flush of that path ends. It needs presence VERIFIED. */
+enum rp_pull_after_flush { RP_PULL_IGNORES_FLUSH, RP_PULL_FOLLOWS_FLUSH };
 enum rp_no_peers { RP_NO_PEERS_UNCOUNTED, RP_NO_PEERS_FAILS };
 enum rp_backoff_rule { RP_BACKOFF_HOLDS_WORKER, RP_BACKOFF_FREES_WORKER };
 /* behaviour.md 10.4. INTERVAL: all files are looked for again, whatever is known of them. */
@@ -110,10 +132,16 @@ enum rp_barrier {
 };
 /* behaviour.md 11 */
 enum rp_ready_rule { RP_READY_UP, RP_READY_WALK_DONE, RP_READY_SETTLED, RP_READY_BARRIER_SETTLED };
+/* behaviour.md 11: whether `max_staleness` ends the readiness of a node. LIMITED needs the barrier READ_INDEX. */
+enum rp_staleness { RP_STALENESS_UNLIMITED, RP_STALENESS_LIMITED };
 /* behaviour.md 1.2: whom the manifest names as the origin of a file that another node has rewritten. */
 enum rp_rewrite_origin { RP_REWRITE_ORIGIN_FIRST_WRITER, RP_REWRITE_ORIGIN_REWRITER };
 /* behaviour.md 2, 3 */
 enum rp_registration { RP_REGISTER_ONCE, RP_REGISTER_UNTIL_SEEN };
+/* behaviour.md 2: whether a starting node finds and registers the files that an earlier process left unregistered. */
+enum rp_flush_recovery { RP_FLUSH_RECOVERY_NONE, RP_FLUSH_RECOVERY_FROM_DISK };
+/* behaviour.md 2: whether a writer refuses files once it has had no leader for `flush_leader_timeout`. */
+enum rp_leaderless_flush { RP_LEADERLESS_ACCEPTED, RP_LEADERLESS_REFUSED };
 enum rp_follower_proposals { RP_FOLLOWER_DROPS, RP_FOLLOWER_FORWARDS };
 /* behaviour.md 3: nonce, timestamp and MAC are made before or after the wait for the connection. */
 enum rp_forward_stamp { RP_FORWARD_STAMP_AT_SUBMIT, RP_FORWARD_STAMP_AT_SEND };
@@ -137,6 +165,8 @@ enum rp_suffrage { RP_SUFFRAGE_EVERYBODY, RP_SUFFRAGE_WRITERS, RP_SUFFRAGE_MANAG
 /* behaviour.md 15.1: what identifies a member of consensus. With NODE_ID, a node that returns on an empty volume is the
  * same voter, although it has forgotten its log and its votes. */
 enum rp_member_identity { RP_MEMBER_IS_NODE_ID, RP_MEMBER_IS_LOG_FOLDER };
+/* When the address of a member changes, consensus keeps its open connection to that member, or dials again. */
+enum rp_member_address { RP_MEMBER_KEEPS_CONNECTION, RP_MEMBER_REDIALLED };
 /* behaviour.md 10.1: how the catch-up learns that there is a leader. */
 enum rp_leader_wait { RP_LEADER_POLLED, RP_LEADER_NOTIFIED };
 /* behaviour.md 15.4: does a node that hears no leader ask the others first whether they would vote for it?
@@ -145,9 +175,11 @@ enum rp_candidacy { RP_CANDIDACY_AT_ONCE, RP_CANDIDACY_ASKS_FIRST };
 /* behaviour.md 15.5: can an operator force a new cluster from one node's log when the majority is lost? */
 enum rp_lost_majority { RP_LOST_MAJORITY_FINAL, RP_LOST_MAJORITY_FORCED };
 /* behaviour.md 15.4: connections that others gave up while a node stood still block its port for consensus. */
-enum rp_stalled_port { RP_STALLED_PORT_BLOCKED, RP_STALLED_PORT_OPEN };
+enum rp_stalled_port { RP_STALLED_PORT_OPEN, RP_STALLED_PORT_BLOCKED };
 /* behaviour.md 5.3: what an orderly stop's leave does to membership. */
 enum rp_leave_rule { RP_LEAVE_REMOVES, RP_LEAVE_MARKS };
+/* A change of the primary writer leaves the registry as it is, or registers the node again like any other change. */
+enum rp_promotion { RP_PROMOTION_KEEPS_HEALTH, RP_PROMOTION_REGISTERS };
 /* behaviour.md 9.3: heartbeats carry and need a MAC. */
 enum rp_heartbeat_auth { RP_HEARTBEAT_OPEN, RP_HEARTBEAT_SIGNED };
 /* Is a peer what its heartbeat says of it? The text is under no MAC; who leaves says so in a notice. */
@@ -246,6 +278,7 @@ struct rp_traits {
     enum rp_fetch_binding fetch_binding;
     enum rp_forward_binding forward_binding;
     enum rp_forward_order forward_order;
+    enum rp_repeated_registration repeated_registration;
     enum rp_forward_origin forward_origin;
     enum rp_join_binding join_binding;
     enum rp_wire_fields wire_fields;
@@ -258,9 +291,14 @@ struct rp_traits {
     enum rp_admission admission;
     enum rp_restore_announce restore_announce;
     enum rp_dedup dedup;
+    enum rp_publish_check publish_check;
     enum rp_candidates candidates;
+    enum rp_unresponsive_peers unresponsive_peers;
     enum rp_after_mismatch after_mismatch;
+    enum rp_mismatch_report mismatch_report;
     enum rp_presence_rule presence;
+    enum rp_full_disk full_disk;
+    enum rp_pull_after_flush pull_after_flush;
     enum rp_scrub_rule scrub; /* INTERVAL wants presence VERIFIED */
     enum rp_no_peers no_peers;
     enum rp_backoff_rule backoff;
@@ -274,8 +312,11 @@ struct rp_traits {
     enum rp_barrier barrier;
     uint32_t barrier_timeout_s; /* unless it is configured */
     enum rp_ready_rule ready_rule;
+    enum rp_staleness staleness;
     enum rp_rewrite_origin rewrite_origin;
     enum rp_registration registration;
+    enum rp_flush_recovery flush_recovery;
+    enum rp_leaderless_flush leaderless_flush;
     enum rp_follower_proposals follower_proposals;
     enum rp_forward_stamp forward_stamp;
     enum rp_forward_idle forward_idle;
@@ -285,6 +326,7 @@ struct rp_traits {
     enum rp_unknown_role unknown_role;
     enum rp_suffrage suffrage;
     enum rp_member_identity member_identity;
+    enum rp_member_address member_address;
     uint32_t trailing_log_count; /* entries kept behind a snapshot; 0: the snapshot threshold */
     uint32_t handshake_limit_ms; /* of a new consensus connection; 0: none */
     bool is_log_late; /* a starting follower may know the leader before it has applied the log */
@@ -292,6 +334,7 @@ struct rp_traits {
     enum rp_lost_majority lost_majority;
     enum rp_stalled_port stalled_port;
     enum rp_leave_rule leave_rule;
+    enum rp_promotion promotion;
     enum rp_undialled_leader undialled_leader;
     enum rp_node_memory node_memory;
     enum rp_shared_name shared_name;
@@ -323,14 +366,13 @@ struct rp_traits {
 
 /* Never NULL for a valid release; constant memory. */
 const struct rp_traits *rp_release_traits(enum rp_release release);
-/* All names, for messages. */
-#define RP_RELEASE_NAMES "phase2, phase3, arc, arc-26.09, current"
-/* One of RP_RELEASE_NAMES. */
+/* Returns NULL for an unused number. */
 const char *rp_release_name(enum rp_release release);
-/* One sentence for `list` and `describe`. */
-const char *rp_release_about(enum rp_release release);
-/* False when the name is none of RP_RELEASE_NAMES. */
+/* Returns false if no release has this name. */
 bool rp_release_parse(struct rp_view name, enum rp_release *release_out);
+/* Parses the name of a release, or a range of Arc's releases: "FIRST..LAST", or "FIRST.." for FIRST and all later ones.
+ * Returns a bit for each release, or 0 if the text is invalid. */
+uint32_t rp_release_parse_range(struct rp_view text);
 
 static inline bool rp_release_manages_votes(const struct rp_traits *traits)
 {

@@ -2,23 +2,10 @@
 
 #include <stdio.h>
 
-#define VERSION(year, month, patch) ((year)*10000 + (month)*100 + (patch))
-#define LAST_PATCH                  99
-#define NO_RELEASE                  RP_RELEASE_COUNT
+#include "protocol/base/panic.h"
+#include "protocol/release_description.h"
 
-/* Each row covers the versions after those of the row above it. */
-static const struct {
-    int last;
-    enum rp_release release;
-    const char *note; /* printed after "Arc VERSION "; NULL if this version is modelled exactly */
-} VERSIONS[] = {
-    {VERSION(26, 5, 0), NO_RELEASE, "has no peer replication, which came with 26.05.1"},
-    {VERSION(26, 9, 1), RP_RELEASE_ARC,
-     "has no model of its own. The nearest is the release arc, which is Arc just before 26.09.1."},
-    {VERSION(26, 9, 4), RP_RELEASE_ARC_26_09, NULL},
-    {VERSION(99, 99, LAST_PATCH), RP_RELEASE_ARC_26_09,
-     "may differ from the newest model, the release arc-26.09, which is Arc 26.09.4."},
-};
+#define LAST_PATCH 99
 
 /* Consumes `prefix`, if that is not NUL, and one or two digits. Returns -1 if they are not there. */
 static int parse_version_component(struct rp_view text, size_t *at_in_out, uint8_t prefix)
@@ -41,13 +28,10 @@ static int parse_version_component(struct rp_view text, size_t *at_in_out, uint8
     return number;
 }
 
-bool rp_release_resolve(struct rp_view text, enum rp_release *release_out,
-                        char note_out[RP_RELEASE_NOTE_BYTES])
+/* Returns a number that orders versions, or -1 if the text is not a version. `digits_out` gets the version without its
+ * prefix and suffix. */
+static int parse_version(struct rp_view text, struct rp_view *digits_out)
 {
-    note_out[0] = '\0';
-    if (rp_release_parse(text, release_out)) {
-        return true;
-    }
     const size_t begin = text.length_bytes > 0 && text.bytes[0] == 'v';
     size_t end = begin;
     const int year = parse_version_component(text, &end, '\0');
@@ -56,19 +40,50 @@ bool rp_release_resolve(struct rp_view text, enum rp_release *release_out,
     const bool is_complete = end == text.length_bytes || text.bytes[end] == '-' ||
                              text.bytes[end] == '+' || text.bytes[end] == '_';
     if (year < 10 || month < 1 || month > 12 || !is_complete) {
-        return false;
+        return -1;
     }
-    size_t row = 0;
-    while (VERSIONS[row].last < VERSION(year, month, patch < 0 ? LAST_PATCH : patch)) {
-        row += 1;
+    *digits_out = rp_view_make(text.bytes + begin, end - begin);
+    return year * 10000 + month * 100 + (patch < 0 ? LAST_PATCH : patch);
+}
+
+static int version_number(const char *version)
+{
+    struct rp_view digits;
+    return parse_version(rp_view_text(version), &digits);
+}
+
+#define NOTE(format, ...)                                                                          \
+    (void)snprintf(note_out, RP_RELEASE_NOTE_BYTES, "Arc %.*s " format, (int)digits.length_bytes,  \
+                   (const char *)digits.bytes, __VA_ARGS__)
+
+bool rp_release_resolve(struct rp_view text, enum rp_release *release_out,
+                        char note_out[RP_RELEASE_NOTE_BYTES])
+{
+    struct rp_view digits;
+    const int version = parse_version(text, &digits);
+    note_out[0] = '\0';
+    if (version < 0) {
+        return rp_release_parse(text, release_out);
     }
-    if (VERSIONS[row].note != NULL) {
-        (void)snprintf(note_out, RP_RELEASE_NOTE_BYTES, "Arc %.*s %s", (int)(end - begin),
-                       (const char *)text.bytes + begin, VERSIONS[row].note);
+    const struct rp_release_description *found = NULL, *next = NULL;
+    RP_FOR_EACH_RELEASE (release) {
+        const struct rp_release_description *row = rp_release_describe(release);
+        if (row->versions.first != NULL && version_number(row->versions.first) <= version) {
+            found = row;
+            *release_out = release;
+        } else if (row->versions.first != NULL && next == NULL) {
+            next = row;
+        }
     }
-    if (VERSIONS[row].release == NO_RELEASE) {
-        return false;
+    if (found == NULL) {
+        RP_ASSERT(next != NULL);
+        NOTE("has no peer replication, which came with %s", next->versions.first);
+    } else if (found->versions.approximation != NULL) {
+        NOTE("has no model of its own. The nearest is the release %s, which is Arc %s.",
+             found->name, found->versions.approximation);
+    } else if (version > version_number(found->versions.last)) {
+        NOTE("may differ from the %s model, the release %s, which is Arc %s.",
+             next == NULL ? "newest" : "nearest", found->name, found->versions.last);
     }
-    *release_out = VERSIONS[row].release;
-    return true;
+    return found != NULL;
 }

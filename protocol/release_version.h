@@ -5,8 +5,6 @@
 #include "protocol/release.h"
 
 #define RP_RELEASE_NOTE_BYTES 160
-/* Describes everything that rp_release_resolve accepts, for error messages. */
-#define RP_RELEASE_FORMS RP_RELEASE_NAMES ", or a version of Arc such as 26.09.4"
 
 /* Accepts a release name, or a version such as "26.09.4", "v26.06.3-fips" or "26.09" (that month's last patch).
  * On success `note_out` is empty, or warns that the release only approximates the version. On failure it says why the

@@ -77,7 +77,7 @@
 
 ---@class (exact) replisim.Scenario.expect
 ---@field violates? string # the run passes only if this property is violated, and no other except known violations of the release
----@field accept? any[] # releases whose known violations do not fail the run
+---@field accept? any[] # releases, or ranges such as "arc..", whose known violations do not fail the run
 ---@field judge? "all"|"current" # "current" limits a run with Arc's releases to what nodes of `current` cause by themselves
 ---@field lost? replisim.Count # how many accepted files may end up on no disk
 ---@field at_most? table<string, number|string> # limits on metrics, with the names and values of `--at-most`
@@ -96,7 +96,7 @@
 ---@field closing? "full"|"short"|fun(params: table, drawn: table): any # "short" skips the rolling restart of the final checks
 ---@field limit? replisim.Duration|fun(params: table, drawn: table): any # virtual time that `run` may take
 ---@field expect? replisim.Scenario.expect|fun(params: table, drawn: table): any
----@field breaks? table<string, string> # by release, the property that it must violate; `replisim matrix` checks this
+---@field breaks? table<string, string> # by release or range of releases, the property that it must violate; `replisim matrix` checks this
 ---@field run fun(c: replisim.Cluster)
 
 ---@class (exact) replisim.Cluster.wait

@@ -731,8 +731,8 @@ size_t rp_peers_candidates(const struct rp_peers *peers, const struct rp_traits 
     uint16_t by_address[ADDRESS_SLOTS_MAX];
     struct candidate_list list = {
         .query = query,
-        .prefers_responsive = traits->candidates == RP_CANDIDATES_ORIGIN_IF_HEALTHY,
-        .is_asked_by_name = traits->candidates == RP_CANDIDATES_ORIGIN_IF_HEALTHY,
+        .prefers_responsive = traits->unresponsive_peers == RP_UNRESPONSIVE_ASKED_LAST,
+        .is_asked_by_name = traits->fetch_binding == RP_FETCH_BINDING_ADDRESSEE,
         .candidates = candidates_out,
         .max = max,
         .by_address = by_address,

@@ -549,7 +549,7 @@ bool rp_puller_may_publish(const struct rp_puller *puller, uint32_t index,
     RP_ASSERT(index < puller->worker_count);
     const struct worker *worker = &puller->workers[index];
     RP_ASSERT(worker->state == WORKER_FETCHING);
-    if (!rp_puller_is_versioned(puller)) {
+    if (puller->traits->publish_check == RP_PUBLISH_UNCHECKED) {
         return true;
     }
     return worker->abandonment == ABANDON_NOT && manifest_entry != NULL &&

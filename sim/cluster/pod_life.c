@@ -451,7 +451,7 @@ static void end_life(struct sim_pod *pod, bool is_kill, bool is_host)
         pod->harm = SIM_LOSS_NONE;
     }
     if (pod->misfit_ns != 0 && sim_world_true_now(world) > pod->misfit_ns &&
-        pod->life_release == RP_RELEASE_CURRENT) {
+        rp_release_traits(pod->life_release)->stop_order == RP_STOP_DRAINS_FIRST) {
         sim_world_needs_simulation(
             world, "a stop depends on `grace`, which a real node cannot see; set shutdown_timeout");
     }

@@ -182,7 +182,8 @@ struct rp_view sim_pod_connected_address(const struct sim_pod *pod,
                                          struct rp_view address)
 {
     const size_t count = pod->world->spec.cluster.advertises_names ? SIM_RAFT_CONNECTION_MAX : 0;
-    const bool follows_address = rp_release_manages_votes(rp_release_traits(pod->life_release));
+    const bool follows_address =
+        rp_release_traits(pod->life_release)->member_address == RP_MEMBER_REDIALLED;
     for (size_t slot = 0; slot < count; slot += 1) {
         const struct sim_raft_connection *connection = &pod->connections[slot];
         const struct sim_pod *peer = connection->peer;

@@ -251,7 +251,7 @@ void sim_world_spec_init(struct sim_world_spec *spec)
     sim_must_succeed(rp_config_set_text(config, rp_view_text("shared_secret"),
                                         rp_view_text("the secret of the simulated cluster"), note));
     config->is_enabled = config->is_replication_enabled = true;
-    for (enum rp_release release = 0; release < RP_RELEASE_COUNT; release += 1) {
+    RP_FOR_EACH_RELEASE (release) {
         spec->cluster.traits[release] = *rp_release_traits(release);
     }
 }

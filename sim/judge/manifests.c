@@ -29,7 +29,7 @@ static void list_file(struct judge_pod *pod, struct judge_entry *entry,
         sim_truth_version(judge_truth(pod), file->path, file->sha256);
     const struct rp_file_record record = {
         .path = file->path, .sha256 = file->sha256, .size_bytes = file->size_bytes};
-    struct model_rules rules = *model_rules_of(sim_pod_release(pod->pod));
+    struct rp_model_rules rules = rp_release_describe(sim_pod_release(pod->pod))->model;
     rules.checks_paths = rules.checks_content = true;
     const char *flaw = model_flaw(&rules, &record);
     judge_check(pod, SIM_PROP_MANIFEST_CLEAN, flaw == NULL, "entry",

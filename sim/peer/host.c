@@ -186,7 +186,7 @@ static json_t *describe_release(const struct rp_traits *traits)
 static json_t *describe_constants(enum rp_release tested, json_t *options)
 {
     json_t *releases = json_object();
-    for (enum rp_release release = 0; release < RP_RELEASE_COUNT; release++) {
+    RP_FOR_EACH_RELEASE (release) {
         json_object_set_new(releases, rp_release_name(release),
                             describe_release(rp_release_traits(release)));
     }

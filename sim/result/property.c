@@ -1,15 +1,14 @@
 #include "sim/result/property.h"
 
 #include "protocol/base/panic.h"
+#include "protocol/release_description.h"
 
 static const struct {
     const char *name;
     enum sim_rank rank;
     const char *about;
-    const char *exceptions[RP_RELEASE_COUNT];
 } texts[SIM_PROPERTY_COUNT] = {
-#define SIM_PROPERTY_TEXT(id, name, rank, about, exceptions)                                       \
-    [id] = {name, rank, about, {exceptions}},
+#define SIM_PROPERTY_TEXT(id, name, rank, about) [id] = {name, rank, about},
     SIM_PROPERTY_TABLE(SIM_PROPERTY_TEXT)
 #undef SIM_PROPERTY_TEXT
 };
@@ -42,7 +41,7 @@ const char *sim_rank_name(enum sim_rank rank)
 
 const char *sim_property_exception(enum rp_release release, enum sim_property property)
 {
-    return texts[property].exceptions[release];
+    return rp_release_defect(release, sim_property_name(property));
 }
 
 bool sim_property_parse(struct rp_view name, enum sim_property *property_out)

@@ -2,8 +2,9 @@
  * limits without naming them (docs/scenario-api.md). It holds only data. */
 #include "fault/catalog.h"
 #include "protocol/base/quantity.h"
-#include "sim/base/config_use.h"
+#include "protocol/release_description.h"
 #include "sim/base/lua/host.h"
+#include "sim/base/release_facts.h"
 #include "sim/result/decision.h"
 #include "sim/script/api.h"
 #include "sim/script/values/script_fields.h"
@@ -56,8 +57,8 @@ static json_t *config_key_json(size_t index)
     static const char *const types[] = {"boolean", "integer", "number", "string"};
     const struct rp_config_key *key = rp_config_key_at(index);
     json_t *usual = default_json(key), *releases = json_array();
-    for (enum rp_release release = 0; release < RP_RELEASE_COUNT; release += 1) {
-        if (!sim_config_is_ignored(key->name, release)) {
+    RP_FOR_EACH_RELEASE (release) {
+        if (!rp_release_key_use(release, key->name).is_ignored) {
             json_array_append_new(releases, json_string(rp_release_name(release)));
         }
     }
@@ -95,7 +96,12 @@ int script_push_tables(lua_State *lua)
     ADD_LIST(tables, "config", rp_config_key_count(), config_key_json(row));
     ADD_LIST(tables, "faults", fault_catalog_count(), json_string(fault_catalog_at(row)->name));
     ADD_LIST(tables, "nemesis", SIM_TROUBLE_COUNT, json_string(sim_trouble_name(row)));
-    ADD_LIST(tables, "releases", RP_RELEASE_COUNT, json_string(rp_release_name(row)));
+    json_t *names = json_array();
+    RP_FOR_EACH_RELEASE (release) {
+        json_array_append_new(names, json_string(rp_release_name(release)));
+    }
+    json_object_set_new(tables, "releases", names);
+    json_object_set_new(tables, "release_facts", sim_release_facts());
     ADD_LIST(tables, "properties", SIM_PROPERTY_COUNT, json_string(sim_property_name(row)));
     json_t *limits = json_array();
     RP_LIMIT_TABLE(APPEND_LIMIT)

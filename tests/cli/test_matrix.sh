@@ -26,6 +26,17 @@ expect 2 '^healthy\.lua: breaks\.current: unknown key' "current breaks nothing"
 story empty '{}' ''
 run run empty.lua
 expect 2 '^empty\.lua: breaks: names no release' "no release"
+story backwards '{ ["arc..phase2"] = "converges" }' ''
+run run backwards.lua
+expect 2 '^backwards\.lua: breaks\.arc\.\.phase2: unknown key' "a range that ends before it begins"
+story twice '{ ["phase3.."] = "converges", arc = "liveness" }' ''
+run run twice.lua
+expect 2 '^twice\.lua: breaks: two keys name the release arc\b' "ranges that overlap"
+story range '{ ["phase3..arc"] = "scenario-check" }' 'c:check(c:leader().release == "current", "Arc")'
+run matrix range.lua --json
+expect 0 '' "a range"
+[ "$(grep -o '"release":"[^"]*"' out.txt | cut -d '"' -f 4 | tr '\n' ' ')" = 'current phase3 arc ' ] ||
+    fail "the rows of a range: $(cat out.txt)"
 run matrix property.lua
 expect 2 '^property\.lua: breaks\.arc' "a wrong scenario in the matrix"
 

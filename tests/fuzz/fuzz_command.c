@@ -185,7 +185,7 @@ static void check_decoded(struct cluster *cluster, struct rp_view bytes, int err
 static void apply_everywhere(struct cluster *cluster, uint64_t index, struct rp_view command)
 {
     int errors[RP_RELEASE_COUNT];
-    for (size_t i = 0; i < RP_RELEASE_COUNT; i++) {
+    RP_FOR_EACH_RELEASE (i) {
         errors[i] = apply(&cluster->members[i], index, command);
     }
     const struct member *twin = &cluster->members[cluster->single_release];
@@ -396,11 +396,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     rp_buffer_init(&command, &memory.alloc, COMMAND_BYTES_MAX);
     RP_ASSERT(rp_entry_pool_new(&memory.alloc, &cluster.shared) == 0);
     RP_ASSERT(rp_entry_pool_new(&memory.alloc, &cluster.alone) == 0);
-    for (size_t i = 0; i < RP_RELEASE_COUNT; i++) {
-        member_init(&cluster.members[i], &memory, rp_release_traits((enum rp_release)i),
-                    cluster.shared);
+    RP_FOR_EACH_RELEASE (i) {
+        member_init(&cluster.members[i], &memory, rp_release_traits(i), cluster.shared);
     }
-    cluster.single_release = RP_RELEASE_COUNT - 1 - fuzz_below(&input, RP_RELEASE_COUNT);
+    const int count = test_release_count();
+    cluster.single_release = test_release_at(count - 1 - (int)fuzz_below(&input, (size_t)count));
     member_init(&cluster.single, &memory,
                 rp_release_traits((enum rp_release)cluster.single_release), cluster.alone);
     for (uint64_t index = 1; index <= STEP_MAX && fuzz_left(&input) > 0; index++) {
@@ -410,7 +410,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         }
     }
     check_snapshot(&cluster);
-    for (size_t i = 0; i < RP_RELEASE_COUNT; i++) {
+    RP_FOR_EACH_RELEASE (i) {
         check_files(&cluster.members[i]);
         rp_manifest_free(cluster.members[i].manifest);
     }

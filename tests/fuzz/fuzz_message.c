@@ -107,9 +107,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct rp_chunk chunk = fuzz_chunk(&memory, fuzz_rest(&input));
     struct rp_view payload = rp_chunk_view(chunk);
     RP_ASSERT(rp_message_type_name(type) != NULL);
-    for (int release = 0; release < RP_RELEASE_COUNT; release++) {
-        int error = check_release(&memory, (enum rp_release)release, type, payload);
-        check_error(error, type, (enum rp_release)release, payload);
+    RP_FOR_EACH_RELEASE (release) {
+        int error = check_release(&memory, release, type, payload);
+        check_error(error, type, release, payload);
     }
     rp_block_release(chunk.block);
     fuzz_memory_check(&memory);

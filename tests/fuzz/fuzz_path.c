@@ -178,8 +178,8 @@ static void check_name(const struct rp_traits *traits, struct rp_view path, stru
 static void check_releases(struct rp_view path, struct rp_buffer *name, struct rp_buffer *judged)
 {
     rp_buffer_reset(judged);
-    for (int release = 0; release < RP_RELEASE_COUNT; release++) {
-        const struct rp_traits *traits = rp_release_traits((enum rp_release)release);
+    RP_FOR_EACH_RELEASE (release) {
+        const struct rp_traits *traits = rp_release_traits(release);
         check_admission(traits, path);
         RP_ASSERT(rp_path_verdict_name(rp_path_fetchable(traits, path)) != NULL);
         check_name(traits, path, name, judged);

@@ -16,6 +16,7 @@
 #include "protocol/base/panic.h"
 #include "protocol/base/types.h"
 #include "protocol/release.h"
+#include "tests/lib/releases.h"
 
 /* libFuzzer's entry, or that of replay_main.c. Always 0. */
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -114,10 +115,11 @@ static inline struct rp_view fuzz_rest(struct fuzz_input *input)
 static inline const struct rp_traits *fuzz_traits(struct fuzz_input *input)
 {
     /* 0 is the release that all are measured against. */
-    static const enum rp_release ORDER[RP_RELEASE_COUNT] = {RP_RELEASE_CURRENT, RP_RELEASE_ARC,
-                                                            RP_RELEASE_PHASE3, RP_RELEASE_PHASE2,
-                                                            RP_RELEASE_ARC_26_09};
-    return rp_release_traits(ORDER[fuzz_below(input, RP_RELEASE_COUNT)]);
+    static const enum rp_release ORDER[] = {RP_RELEASE_CURRENT, RP_RELEASE_ARC, RP_RELEASE_PHASE3,
+                                            RP_RELEASE_PHASE2};
+    const size_t choice = fuzz_below(input, (size_t)test_release_count());
+    return rp_release_traits(
+        choice < sizeof ORDER / sizeof ORDER[0] ? ORDER[choice] : (enum rp_release)(choice - 1));
 }
 
 /* ---- Memory ---------------------------------------------------------------------------------- */

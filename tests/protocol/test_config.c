@@ -3,6 +3,7 @@
 #include "protocol/base/error.h"
 #include "protocol/config_file.h"
 #include "protocol/config.h"
+#include "tests/lib/releases.h"
 #include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
@@ -300,13 +301,13 @@ TEST(notes_are_bounded_and_printable)
 }
 
 /* behaviour.md 4: older releases take an unknown role for standalone. */
-TEST(unknown_role_does_not_start, .end = RP_RELEASE_COUNT)
+TEST(unknown_role_does_not_start, .end = test_release_count())
 {
     config.is_enabled = true;
     ck_assert_int_eq(set("shared_secret", "s"), 0);
     ck_assert_int_eq(set("role", "admiral"), 0);
     bool is_older = _i < RP_RELEASE_ARC_26_09;
-    ck_assert_int_eq(rp_config_judge(&config, rp_release_traits((enum rp_release)_i), true, note),
+    ck_assert_int_eq(rp_config_judge(&config, rp_release_traits(test_release_at(_i)), true, note),
                      is_older ? RP_CONFIG_RUN : RP_CONFIG_FATAL);
     ck_assert(is_older || strstr(note, "\"admiral\"") != NULL);
 }
@@ -338,14 +339,14 @@ static const struct {
 };
 
 /* wire.md 8.10: blanks are no secret, and older releases have no second one. */
-TEST(second_secret_is_of_current_alone, .end = RP_RELEASE_COUNT)
+TEST(second_secret_is_of_current_alone, .end = test_release_count())
 {
-    const struct rp_traits *traits = rp_release_traits((enum rp_release)_i);
+    const struct rp_traits *traits = rp_release_traits(test_release_at(_i));
     ck_assert_int_eq(set("second_shared_secret", " \t"), 0);
     ck_assert_uint_eq(rp_config_second_secret(&config, traits).length_bytes, 0);
     ck_assert_int_eq(set("second_shared_secret", "next"), 0);
     ck_assert_uint_eq(rp_config_second_secret(&config, traits).length_bytes,
-                      _i == RP_RELEASE_CURRENT ? 4 : 0);
+                      test_release_at(_i) == RP_RELEASE_CURRENT ? 4 : 0);
 }
 
 /* Startup and Gating (S), config-empty-secret, config-license-bypass: license, then secret. */

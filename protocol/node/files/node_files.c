@@ -125,7 +125,8 @@ bool node_is_manifest_current(const struct rp_node *node)
 static bool may_manifest_be_stale(const struct rp_node *node, struct rp_view path)
 {
     (void)path;
-    return node->traits->registration == RP_REGISTER_UNTIL_SEEN && !node_is_manifest_current(node);
+    return node->traits->flush_recovery == RP_FLUSH_RECOVERY_FROM_DISK &&
+           !node_is_manifest_current(node);
 }
 
 void node_see_entry(struct rp_node *node, enum rp_observation_kind kind,

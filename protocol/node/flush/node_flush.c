@@ -211,8 +211,8 @@ static void restart_pull(struct node_flush *flush)
 {
     struct rp_node *node = flush->node;
     const struct rp_file_entry *entry = rp_manifest_file(node->manifest, flush->request->path);
-    if (entry != NULL && !node->is_dead && node->traits->presence == RP_PRESENT_VERIFIED &&
-        node_file_is_here(node, entry) &&
+    if (entry != NULL && !node->is_dead &&
+        node->traits->pull_after_flush == RP_PULL_FOLLOWS_FLUSH && node_file_is_here(node, entry) &&
         node->file_facts[NODE_FILE_IS_PULLED](node, entry->path)) {
         node->drop_pull(node, entry->path);
         node->pull_again(node, entry);
@@ -239,7 +239,7 @@ static void on_published(void *owner, int error)
         finish(flush, 0);
         return;
     }
-    if (node->traits->registration == RP_REGISTER_UNTIL_SEEN) {
+    if (node->traits->flush_recovery == RP_FLUSH_RECOVERY_FROM_DISK) {
         /* As a later life would tell it (node_recovery.c). */
         record.created_at = rp_wall_time_of(flush->call.request.stat.mtime_unix_ns);
     }
@@ -478,7 +478,7 @@ static bool has_room(const struct rp_node *node)
 static bool is_left_alone(const struct rp_node *node)
 {
     rp_time_ns limit_ns = node->config.flush_leader_timeout_ns;
-    return limit_ns != 0 && node->traits->registration == RP_REGISTER_UNTIL_SEEN &&
+    return limit_ns != 0 && node->traits->leaderless_flush == RP_LEADERLESS_REFUSED &&
            !node_consensus_status(node).has_leader &&
            node_now(node) >= rp_time_add(node->flushes->left_ns, limit_ns);
 }

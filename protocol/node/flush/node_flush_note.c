@@ -56,7 +56,7 @@ struct node_flush_notes {
 bool node_flush_needs_note(const struct rp_node *node, const struct rp_flush_request *request)
 {
     struct rp_partition partition;
-    return node->traits->registration == RP_REGISTER_UNTIL_SEEN &&
+    return node->traits->flush_recovery == RP_FLUSH_RECOVERY_FROM_DISK &&
            (request->request_id != 0 || !rp_readiness_has_barrier(node->readiness) ||
             !node_recovery_can_find_flushes(node) ||
             !node->file_facts[NODE_FILE_IS_UNHEARD_OF](node, request->path) ||
@@ -343,7 +343,7 @@ static bool has_unread_flush_notes(const struct rp_node *node, struct rp_view pa
 /* Reader nodes have nothing to recover: they neither flush nor register files. */
 bool node_flush_recovers_on_restart(const struct rp_node *node)
 {
-    return node->traits->registration == RP_REGISTER_UNTIL_SEEN && !node_is_reader(node);
+    return node->traits->flush_recovery == RP_FLUSH_RECOVERY_FROM_DISK && !node_is_reader(node);
 }
 
 void node_flush_notes_start(struct rp_node *node)

@@ -40,6 +40,8 @@ int node_registrar_queue(struct rp_node *node, const struct rp_file_record *reco
     int error = rp_registrar_step(node->flushes->registrar, &event);
     if (error == RP_ERR_STOPPED && retries_until_in_manifest(node)) {
         rp_registrar_unreserve(node->flushes->registrar, reservation);
+    }
+    if (error == RP_ERR_STOPPED && node->traits->flush_recovery == RP_FLUSH_RECOVERY_FROM_DISK) {
         error = 0; /* the next process registers it */
     }
     NODE_SEE(node, .kind = RP_SEE_FLUSH_QUEUED, .error = error, .path = record->path,

@@ -123,7 +123,7 @@ static void on_node_changed(void *context, const struct rp_node_record *record,
     const bool is_promotion = replaced != NULL && record->writer_state.length_bytes != 0 &&
                               !rp_view_equal(record->writer_state, replaced->writer_state) &&
                               rp_view_equal(record->address, replaced->address);
-    if (!is_promotion || node->traits->leave_rule != RP_LEAVE_REMOVES) {
+    if (!is_promotion || node->traits->promotion == RP_PROMOTION_REGISTERS) {
         node_registry_take(node, record);
     }
     if (replaced != NULL && is_state_change(record, replaced)) {

@@ -14,7 +14,7 @@ static void await_log(struct rp_node *node, struct node_consensus_call *call)
 static void propose_once(struct node_commit *commit, struct rp_view command)
 {
     struct rp_node *node = commit->call.node;
-    bool is_repetition = node->traits->forward_order == RP_FORWARD_ORDER_LATEST_CONNECTION &&
+    bool is_repetition = node->traits->repeated_registration == RP_REPETITION_ACKNOWLEDGED &&
                          rp_manifest_is_repetition(node->manifest, command);
     commit->is_stale = commit->is_guarded && !is_repetition &&
                        rp_manifest_judge_rewrite(node->manifest, command) == RP_REWRITE_STALE;
@@ -113,7 +113,7 @@ static bool is_about_files(const struct rp_node *node, struct rp_view command)
 
 static bool knows_log(const struct rp_node *node, const struct rp_consensus_status *status)
 {
-    return node->traits->forward_order == RP_FORWARD_ORDER_ANY || !status->is_leader ||
+    return node->traits->repeated_registration == RP_REPETITION_APPENDED || !status->is_leader ||
            (status->term == node->proposals->settled_term && node->proposals->first_commit == NULL);
 }
 

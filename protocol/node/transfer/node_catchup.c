@@ -400,8 +400,7 @@ void node_walk_start(struct rp_node *node)
     struct rp_catchup_event event = {.kind = RP_CATCHUP_EV_START};
     step(node, &event);
     node->catchup->current_ns = node->catchup->awaited_ns = node_now(node);
-    if (node->config.max_staleness_ns != 0 &&
-        node->traits->ready_rule == RP_READY_BARRIER_SETTLED) {
+    if (node->config.max_staleness_ns != 0 && node->traits->staleness == RP_STALENESS_LIMITED) {
         node_arm_after(node, &node->catchup->staleness_timer, 0);
     }
 }

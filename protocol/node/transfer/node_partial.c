@@ -307,7 +307,7 @@ void node_room_consider(struct rp_node *node, const struct rp_file_entry *entry,
     if (is_held(node, entry)) {
         (void)node_delete_needed_for(node, entry->path, false);
     } else if (pulls->room_entry == NULL && !node->is_stopping &&
-               node->traits->presence == RP_PRESENT_VERIFIED &&
+               node->traits->full_disk == RP_FULL_DISK_MAKES_ROOM &&
                copy_bytes + node_delete_stand_in_bytes(node, entry->path) > 0) {
         pulls->room_entry = rp_file_entry_retain(entry);
         pulls->room_copy_bytes = copy_bytes;

@@ -59,7 +59,7 @@ static bool is_promising(const struct node_worker *worker, struct rp_view peer_i
 /* Are peers chosen by whether they answer, and dialled where they are by now? */
 bool node_pull_minds_peers(const struct rp_node *node)
 {
-    return node->traits->candidates == RP_CANDIDATES_ORIGIN_IF_HEALTHY;
+    return node->traits->unresponsive_peers == RP_UNRESPONSIVE_ASKED_LAST;
 }
 
 /* After many rotations the registry holds peers that are gone, and dialling them costs a
@@ -492,8 +492,8 @@ static void pull_again(struct rp_node *node, const struct rp_file_entry *entry)
 static void pull_if_missing(struct rp_node *node, struct rp_view path)
 {
     const struct rp_file_entry *entry = rp_manifest_file(node->manifest, path);
-    if (entry != NULL && node->traits->presence == RP_PRESENT_VERIFIED && !node->is_stopping &&
-        !node_file_is_here(node, entry) && !is_pulled(node, path) &&
+    if (entry != NULL && node->traits->pull_after_flush == RP_PULL_FOLLOWS_FLUSH &&
+        !node->is_stopping && !node_file_is_here(node, entry) && !is_pulled(node, path) &&
         !node->file_facts[NODE_FILE_IS_NEWER](node, path)) {
         pull_again(node, entry);
     }

@@ -502,7 +502,8 @@ static void on_client_finish(struct node_worker *worker, const struct rp_fetch_a
              .value = (uint64_t)action->outcome, .value2 = action->sunk_bytes);
     judge_peer(worker, action);
     if (action->class == RP_FETCH_CLASS_CHECKSUM && action->sunk_bytes > 0 &&
-        worker->node->traits->presence == RP_PRESENT_VERIFIED && !worker->node->is_stopping) {
+        worker->node->traits->mismatch_report == RP_MISMATCH_REPORTED &&
+        !worker->node->is_stopping) {
         node_ask_report(&worker->report, worker->entry, node_try_peer(worker));
     }
     worker->has_run_out = is_out_of_time(worker, action) || is_broken_off_again(worker, action);

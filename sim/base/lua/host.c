@@ -10,6 +10,7 @@
 #include "sim/base/lua/modules_internal.h"
 #include "sim/base/memory.h"
 #include "sim/base/printable.h"
+#include "sim/base/release_facts.h"
 
 struct protected_call {
     void (*body)(lua_State *lua, void *context);
@@ -35,6 +36,14 @@ static int one_line(lua_State *lua)
     return 1;
 }
 
+static int release_facts(lua_State *lua)
+{
+    json_t *facts = sim_release_facts();
+    sim_lua_push_json(lua, facts);
+    json_decref(facts);
+    return 1;
+}
+
 void sim_lua_load_module(lua_State *lua, const char *name)
 {
     const struct sim_lua_module *module = sim_lua_modules;
@@ -52,7 +61,8 @@ void sim_lua_load_module(lua_State *lua, const char *name)
 
 static int load_module(lua_State *lua)
 {
-    static const luaL_Reg native[] = {{"one_line", one_line}, {NULL, NULL}};
+    static const luaL_Reg native[] = {
+        {"one_line", one_line}, {"release_facts", release_facts}, {NULL, NULL}};
     sim_lua_load_module(lua, lua_tostring(lua, 1));
     luaL_newlib(lua, native);
     lua_call(lua, 1, 1);

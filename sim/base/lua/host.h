@@ -3,7 +3,8 @@
  * The build embeds every .lua file below sim/ and reports/. A module is named by its path: require "reports.run.page".
  * Modules have the string, table, math and utf8 libraries, and no I/O. `pairs` is deterministic: it visits the members
  * of a JSON object in document order, and the keys of any other table in sorted order. json.lua describes how JSON
- * values appear in Lua. Each module gets a table of C functions as `...`: `one_line` is sim_one_line_copy. */
+ * values appear in Lua. Each module gets a table of C functions as `...`: `one_line` is sim_one_line_copy, and
+ * `release_facts` serves releases.lua. */
 #ifndef REPLISIM_SIM_BASE_LUA_HOST_H
 #define REPLISIM_SIM_BASE_LUA_HOST_H
 

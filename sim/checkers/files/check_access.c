@@ -82,7 +82,7 @@ static bool is_looked_for(const struct check_pod *pod, enum sim_store_call call,
         return true;
     }
     return call != SIM_STORE_CALL_REMOVE &&
-           check_traits(pod)->registration == RP_REGISTER_UNTIL_SEEN &&
+           check_traits(pod)->flush_recovery == RP_FLUSH_RECOVERY_FROM_DISK &&
            (sim_truth_was_flushed(CHECK_TRUTH(pod), path) ||
             (sim_truth_was_put(CHECK_TRUTH(pod), path) && has_flush_layout(path)));
 }

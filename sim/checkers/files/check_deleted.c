@@ -34,7 +34,7 @@ static void record_departure(struct check_pod *pod, const struct sim_version *ve
 /* Arc's releases queue nothing but new flushes. */
 static void on_queued(struct check_pod *pod, const struct rp_observation *seen)
 {
-    if (seen->error != 0 || check_traits(pod)->registration != RP_REGISTER_UNTIL_SEEN ||
+    if (seen->error != 0 || check_traits(pod)->flush_recovery == RP_FLUSH_RECOVERY_NONE ||
         rp_table_count(pod->checks->state[CHECK_DELETED]) == 0) {
         return;
     }

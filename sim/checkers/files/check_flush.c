@@ -41,6 +41,12 @@ static struct flush **overtaken_by_others(struct check_pod *pod)
     return pod->state[CHECK_FLUSH];
 }
 
+/* Returns true if the next process on the writer's disk would register the file. */
+static bool is_recoverable(const struct flush *flush)
+{
+    return rp_release_traits(flush->release)->flush_recovery == RP_FLUSH_RECOVERY_FROM_DISK;
+}
+
 static bool is_version(const struct flush *flush, struct rp_view sha256)
 {
     return rp_view_equal(rp_view_make(flush->sha256, RP_SHA256_HEX), sha256);
@@ -53,8 +59,7 @@ static bool is_registration_of(const struct flush *flush, const struct rp_observ
         return false;
     }
     const struct sim_version *version = CHECK_VERSION(flush->by, seen->path, seen->sha256);
-    if (version == NULL || !version->parts[0]->is_untraceable ||
-        flush->release != RP_RELEASE_CURRENT) {
+    if (version == NULL || !version->parts[0]->is_untraceable || !is_recoverable(flush)) {
         return true;
     }
     /* A pod that is gone may have left its volume to the one that owes the flush now. */
@@ -121,8 +126,7 @@ static void on_flush_queued(struct check_pod *pod, const struct rp_observation *
     memcpy(flush->sha256, seen->sha256.bytes, RP_SHA256_HEX);
     const struct sim_version *version = CHECK_VERSION(pod, seen->path, seen->sha256);
     flush->former_lsn = version != NULL ? version->lsn : 0;
-    bool is_judged = flush->release == RP_RELEASE_CURRENT && version != NULL &&
-                     version->repeat_count == 0 &&
+    bool is_judged = is_recoverable(flush) && version != NULL && version->repeat_count == 0 &&
                      version->flushed_ns >= sim_pod_life_began(pod->pod);
     flush->stamp_unix_ns =
         is_judged ? sim_store_stat(sim_pod_store(pod->pod), seen->path).mtime_unix_ns : 0;
@@ -226,8 +230,7 @@ static void on_damaged(struct check_pod *pod, struct rp_view path)
 static bool is_excused(const struct flush *flush)
 {
     struct rp_view sha256 = rp_view_make(flush->sha256, RP_SHA256_HEX);
-    return flush->is_left &&
-           rp_release_traits(flush->release)->registration == RP_REGISTER_UNTIL_SEEN &&
+    return flush->is_left && is_recoverable(flush) &&
            (flush->is_destroyed ||
             check_forgotten_is_excused(flush->by, CHECK_VERSION(flush->by, flush->path, sha256)));
 }
@@ -249,7 +252,7 @@ bool check_flush_is_unheard_of(struct check_pod *pod, struct rp_view path)
 {
     const struct flush *flush = own_flush(pod, path);
     return flush != NULL && !flush->is_waived && !flush->is_registered && !is_excused(flush) &&
-           rp_release_traits(flush->release)->registration == RP_REGISTER_UNTIL_SEEN;
+           is_recoverable(flush);
 }
 
 /* The version is nowhere else. Its registration would be refused as that of a file which somebody removed. */
@@ -269,8 +272,7 @@ static void on_publish_begin(struct check_pod *pod, const struct rp_observation 
 /* What the disk still has is left to the next life. */
 static bool is_kept(struct flush *flush, bool is_disk_lost)
 {
-    flush->is_waived =
-        !is_disk_lost && rp_release_traits(flush->release)->registration == RP_REGISTER_UNTIL_SEEN;
+    flush->is_waived = !is_disk_lost && is_recoverable(flush);
     return flush->is_waived;
 }
 
@@ -344,8 +346,7 @@ static void on_disk_restored(struct check_pod *pod)
 static bool is_put_off(const struct flush *flush)
 {
     return sim_world_is_outside(flush->by->checks->world, flush->by->pod) ||
-           (rp_release_traits(flush->release)->registration == RP_REGISTER_UNTIL_SEEN &&
-            !sim_pod_is_up(flush->by->pod));
+           (is_recoverable(flush) && !sim_pod_is_up(flush->by->pod));
 }
 
 static void rest_all(struct sim_checks *checks, bool is_live)

@@ -19,7 +19,7 @@ struct last_merge {
 
 static bool keeps_notes(struct check_pod *pod)
 {
-    return check_traits(pod)->registration == RP_REGISTER_UNTIL_SEEN &&
+    return check_traits(pod)->flush_recovery == RP_FLUSH_RECOVERY_FROM_DISK &&
            check_manifest_of(pod) != NULL;
 }
 

@@ -117,8 +117,8 @@ static void check_mode(struct check_pod *pod, const struct rp_observation *seen)
 static bool is_to_be_asked(struct check_pod *pod, const struct sim_pod *other)
 {
     const struct rp_manifest *manifest = check_manifest_of(pod);
-    bool is_awaited = check_is_current(pod) && !sim_pod_is_gone(other) &&
-                      !sim_pod_has_twin(other) &&
+    bool is_awaited = check_traits(pod)->reconciliation == RP_RECONCILE_HELD_NOWHERE &&
+                      !sim_pod_is_gone(other) && !sim_pod_has_twin(other) &&
                       rp_manifest_node(manifest, sim_pod_goes_by(other)) != NULL;
     return (sim_pod_is_up(other) || is_awaited) && !sim_pod_is_hostile(other);
 }

@@ -104,7 +104,7 @@ static bool check_rows_not_duplicated(struct check_pod *pod, const struct sim_ve
 static void check_no_rows_duplicated(struct check_pod *pod, const struct rp_observation *seen)
 {
     (void)seen;
-    if (!is_serving_queries(pod) || !check_is_current(pod)) {
+    if (!is_serving_queries(pod) || check_traits(pod)->merges != RP_MERGES_AS_A_WHOLE) {
         return;
     }
     size_t cursor = 0;

@@ -43,7 +43,7 @@ struct changes {
 /* Only `current` promises the canonical form. */
 static void check_clean(struct check_pod *pod, const struct rp_file_entry *entry)
 {
-    struct model_rules rules = *model_rules_of(sim_pod_release(pod->pod));
+    struct rp_model_rules rules = rp_release_describe(sim_pod_release(pod->pod))->model;
     const struct rp_file_record record = model_record_of(entry);
     rules.checks_paths = rules.checks_content = true;
     const char *what = model_flaw(&rules, &record);

@@ -42,8 +42,7 @@ struct staleness_check_state {
 /* Returns the node's max_staleness, or 0 if it has no such limit. */
 static rp_time_ns max_staleness_of(const struct check_pod *pod)
 {
-    return check_traits(pod)->ready_rule == RP_READY_BARRIER_SETTLED ? pod->config->max_staleness_ns
-                                                                     : 0;
+    return check_traits(pod)->staleness == RP_STALENESS_LIMITED ? pod->config->max_staleness_ns : 0;
 }
 
 /* Returns true if queries on the node miss these rows. Rows do not count if their file is damaged without the node's

@@ -61,7 +61,8 @@ struct model_entry_hashes model_version_of(const struct rp_file_record *file)
 void model_init(struct model *model, enum rp_release release, const struct rp_alloc *alloc,
                 struct sim_paths *paths)
 {
-    *model = (struct model){.rules = model_rules_of(release), .alloc = alloc, .paths = paths};
+    *model = (struct model){
+        .rules = &rp_release_describe(release)->model, .alloc = alloc, .paths = paths};
     rp_table_init(&model->nodes.by_id, alloc);
     rp_arena_init(&model->arena, alloc);
 }

@@ -10,23 +10,13 @@
 
 #include "protocol/manifest/command_json.h"
 #include "protocol/observe.h"
-#include "protocol/release.h"
+#include "protocol/release_description.h"
 #include "sim/engine/paths.h"
 
 /* ---- Admission (model_rules.c) ---------------------------------------------------------------- */
 
-struct model_rules {
-    uint8_t type_max;     /* the release knows the command types from 1 to this one */
-    bool has_barriers;    /* the release knows the barrier command */
-    bool checks_paths;    /* if false, any non-empty path is valid */
-    bool wants_canonical; /* paths must be canonical and contain a slash */
-    bool checks_content;  /* hashes and sizes are validated */
-    bool has_merges;      /* the release tracks merges and remembers deletions */
-};
-const struct model_rules *model_rules_of(enum rp_release release);
-
 /* Returns the name of the entry's first invalid field, such as "path", or NULL if the entry is valid. */
-const char *model_flaw(const struct model_rules *rules, const struct rp_file_record *file);
+const char *model_flaw(const struct rp_model_rules *rules, const struct rp_file_record *file);
 
 /* ---- State ------------------------------------------------------------------------------------ */
 
@@ -97,7 +87,7 @@ struct model_command {
 };
 
 struct model {
-    const struct model_rules *rules;
+    const struct rp_model_rules *rules;
     struct model_command command; /* the one that is being applied */
     const struct rp_alloc *alloc; /* borrowed; releases the model's memory when it ends */
     struct sim_paths *paths;      /* borrowed */

@@ -9,23 +9,6 @@
 /* An omitted time field decodes as 0001-01-01T00:00:00Z. */
 #define ZERO_TIME_S INT64_C(-62135596800)
 
-const struct model_rules *model_rules_of(enum rp_release release)
-{
-    static const struct model_rules RULES[RP_RELEASE_COUNT] = {
-        [RP_RELEASE_PHASE2] = {.type_max = 8},
-        [RP_RELEASE_PHASE3] = {.type_max = 8},
-        [RP_RELEASE_ARC] = {.type_max = 11, .checks_paths = true},
-        [RP_RELEASE_ARC_26_09] = {.type_max = 11, .has_barriers = true, .checks_paths = true},
-        [RP_RELEASE_CURRENT] = {.type_max = 11,
-                                .checks_paths = true,
-                                .wants_canonical = true,
-                                .checks_content = true,
-                                .has_merges = true},
-    };
-    RP_ASSERT((unsigned)release < RP_RELEASE_COUNT);
-    return &RULES[release];
-}
-
 static bool has_byte(struct rp_view path, int byte)
 {
     return memchr(path.bytes, byte, path.length_bytes) != NULL;
@@ -55,7 +38,7 @@ static bool is_empty_segment(struct rp_view path, size_t at)
            (byte_at(path, at) == '/' || (byte_at(path, at) == '.' && byte_at(path, at + 1) == '/'));
 }
 
-static bool is_valid_path(const struct model_rules *rules, struct rp_view path)
+static bool is_valid_path(const struct rp_model_rules *rules, struct rp_view path)
 {
     if (path.length_bytes == 0 || !rules->checks_paths) {
         return path.length_bytes != 0;
@@ -89,7 +72,7 @@ static bool is_sha256_hex(struct rp_view text)
     return digit_count == HASH_DIGITS;
 }
 
-const char *model_flaw(const struct model_rules *rules, const struct rp_file_record *file)
+const char *model_flaw(const struct rp_model_rules *rules, const struct rp_file_record *file)
 {
     if (!is_valid_path(rules, file->path)) {
         return "path";

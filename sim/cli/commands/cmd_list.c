@@ -16,7 +16,7 @@ static json_t *scenario_json(const char *path, const struct script_about *about)
         return json_pack("{so}", "path", json_string_nocheck(path));
     }
     json_t *breaks = json_array();
-    for (enum rp_release release = 0; release < RP_RELEASE_COUNT; release++) {
+    RP_FOR_EACH_RELEASE (release) {
         if (about->breaks.has[release]) {
             const char *property = sim_property_name(about->breaks.properties[release]);
             json_array_append_new(breaks, json_pack("{ss ss}", "release", rp_release_name(release),

@@ -3,8 +3,8 @@
 
 #include "fault/catalog.h"
 #include "protocol/config_file.h"
+#include "protocol/release_description.h"
 #include "protocol/replication/fetch_client.h"
-#include "sim/base/config_use.h"
 #include "sim/base/limit.h"
 #include "sim/cli/commands/commands.h"
 #include "sim/cluster/protocol_event.h"
@@ -65,21 +65,18 @@ static void add_row(json_t *tables, const char *table, const char *name, const c
     json_array_append_new(json_object_get(tables, table), row);
 }
 
-static void add_release_text(json_t *list, enum rp_release release, const char *text)
-{
-    if (text != NULL) {
-        json_array_append_new(
-            list, json_pack("{ss ss}", "release", rp_release_name(release), "text", text));
-    }
-}
-
 static void add_properties(json_t *tables)
 {
     for (enum sim_property property = 0; property < SIM_PROPERTY_COUNT; property++) {
         const enum sim_rank rank = sim_property_rank(property);
         json_t *broken_by = json_array();
-        for (enum rp_release release = 0; release < RP_RELEASE_COUNT; release++) {
-            add_release_text(broken_by, release, sim_property_exception(release, property));
+        RP_FOR_EACH_RELEASE (release) {
+            const char *reason = sim_property_exception(release, property);
+            if (reason != NULL) {
+                json_array_append_new(
+                    broken_by,
+                    json_pack("{ss ss}", "release", rp_release_name(release), "text", reason));
+            }
         }
         add_row(tables, "properties", sim_property_name(property), sim_property_about(property),
                 json_pack("{ss si ss* ss so}", "rank", sim_rank_name(rank), "order", (int)rank,
@@ -104,9 +101,13 @@ static void add_config_key(json_t *tables, size_t index)
             json_array_append_new(aliases, json_string(rp_config_alias_at(row)));
         }
     }
-    for (enum rp_release release = 0; release < RP_RELEASE_COUNT; release++) {
-        const char *use = sim_config_use(key->name, release);
-        add_release_text(uses, release, strcmp(use, "as described") == 0 ? NULL : use);
+    RP_FOR_EACH_RELEASE (release) {
+        const struct rp_key_use use = rp_release_key_use(release, key->name);
+        if (use.is_ignored || use.remark != NULL) {
+            json_array_append_new(uses,
+                                  json_pack("{ss sb ss*}", "release", rp_release_name(release),
+                                            "is_ignored", use.is_ignored, "text", use.remark));
+        }
     }
     char variable[RP_CONFIG_VARIABLE_BYTES];
     rp_config_variable(key->name, variable);
@@ -148,8 +149,8 @@ json_t *cli_tables_json(void)
     for (size_t index = 0; index < rp_config_key_count(); index++) {
         add_config_key(tables, index);
     }
-    for (enum rp_release release = 0; release < RP_RELEASE_COUNT; release++) {
-        add_row(tables, "releases", rp_release_name(release), rp_release_about(release),
+    RP_FOR_EACH_RELEASE (release) {
+        add_row(tables, "releases", rp_release_name(release), rp_release_describe(release)->about,
                 json_object());
     }
     for (size_t index = 0; index < CODE_COUNT; index++) {

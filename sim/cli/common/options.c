@@ -63,8 +63,8 @@ bool cli_take_release(const char *value, enum rp_release *release_out)
         return is_known;
     }
     rp_nearest_init(&nearest, value);
-    for (int i = 0; i < RP_RELEASE_COUNT; i++) {
-        rp_nearest_try(&nearest, rp_release_name((enum rp_release)i));
+    RP_FOR_EACH_RELEASE (release) {
+        rp_nearest_try(&nearest, rp_release_name(release));
     }
     return cli_refuse("--release %s: unknown release; %s%s", value,
                       nearest.best == NULL ? "see replisim list releases" : "did you mean ",

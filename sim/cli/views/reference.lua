@@ -2,6 +2,7 @@
 -- pages docs/properties.md, faults.md, config.md and fields.md.
 local calls = require("sim.cli.views.calls")
 local FIELDS = require("sim.cli.views.fields")
+local releases = require("sim.base.lua.releases")
 local terminal = require("sim.cli.views.terminal")
 local map = terminal.map
 local reference = {}
@@ -18,7 +19,7 @@ local function code(text) return "`" .. text .. "`" end
 --- Returns a row for each distinct `text` of a list of { release, text }: the releases, and the text.
 local function by_release(rows)
   return map(terminal.group(rows, function(row) return row.text end), function(group)
-    return { table.concat(map(group, function(row) return row.release end), ", "), group[1].text }
+    return { releases.format(group), group[1].text }
   end)
 end
 
@@ -43,6 +44,9 @@ local function config_entry(row)
   facts[#facts + 1] = row.rule ~= "" and { "special", row.rule } or nil
   for _, alias in ipairs(row.aliases) do facts[#facts + 1] = { "alias", alias } end
   local text = sentence(row.about)
+  for _, use in ipairs(row.uses) do
+    if use.is_ignored then use.text = use.text and "ignored: " .. use.text or "ignored" end
+  end
   for _, use in ipairs(by_release(row.uses)) do
     text = text .. ("\n- %s: %s."):format(use[1], use[2])
   end

@@ -1,4 +1,5 @@
 -- `replisim list scenarios`: folders with counts, a list of scenarios, or an index such as docs/scenarios.md.
+local releases = require("sim.base.lua.releases")
 local terminal = require "sim.cli.views.terminal"
 local count, group, map = terminal.count, terminal.group, terminal.map
 local scenarios = {}
@@ -100,8 +101,7 @@ end
 --- Formats the properties that a scenario violates, by release: "`no-replay` in phase3, arc; `converges` in phase2".
 local function breaks_cell(breaks)
   return table.concat(map(group(breaks, function(row) return row.property end), function(rows)
-    local releases = map(rows, function(row) return row.release end)
-    return ("`%s` in %s"):format(rows[1].property, table.concat(releases, ", "))
+    return ("`%s` in %s"):format(rows[1].property, releases.format(rows))
   end), "; ")
 end
 

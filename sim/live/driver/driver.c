@@ -72,6 +72,12 @@ static int wall_time(lua_State *lua)
     return 1;
 }
 
+static int release_bits(lua_State *lua)
+{
+    lua_pushinteger(lua, rp_release_parse_range(rp_view_text(luaL_checkstring(lua, 1))));
+    return 1;
+}
+
 static int load_module(lua_State *lua)
 {
     sim_lua_load_module(lua, luaL_checkstring(lua, 1));
@@ -130,11 +136,7 @@ static bool run_driver_file(struct live_driver *driver, const char *name,
                         error == RP_ERR_IO ? strerror(errno) : rp_strerror(error));
     }
     (void)lua_getfield(lua, RUNTIME_INDEX, "load");
-    lua_createtable(lua, 0, RP_RELEASE_COUNT);
-    for (int release = 0; release < RP_RELEASE_COUNT; release += 1) {
-        lua_pushinteger(lua, 1 << release);
-        lua_setfield(lua, -2, rp_release_name((enum rp_release)release));
-    }
+    lua_pushcfunction(lua, release_bits);
     lua_pushstring(lua, name);
     if (text.bytes != NULL) {
         lua_pushlstring(lua, text.bytes, text.length_bytes);

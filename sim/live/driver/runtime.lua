@@ -188,7 +188,9 @@ local function check_driver(loaded, release_bits)
   assert(is_below, "`files` must be a folder below the volume")
   local releases = 0
   for _, name in ipairs(loaded.releases) do
-    releases = releases | assert(release_bits[name], ("unknown release `%s`"):format(name))
+    local bits = release_bits(tostring(name))
+    assert(bits ~= 0, ("unknown release `%s`"):format(name))
+    releases = releases | bits
   end
   assert(releases ~= 0, "`releases` is empty")
   driver = loaded
@@ -196,7 +198,7 @@ local function check_driver(loaded, release_bits)
 end
 
 --- Loads a driver. Returns its table, its folder of files and its releases, or nil and an error.
----@param release_bits table<string, integer>
+---@param release_bits fun(range: string): integer
 ---@param name string
 ---@param source string? nil for a bundled driver
 ---@return table?, string?, integer?

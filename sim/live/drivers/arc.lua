@@ -15,7 +15,7 @@ local FIXED = {
   ARC_CLUSTER_QUERY_GATE_ON_CATCHUP = "true",
 }
 
-local driver = { releases = { "arc", "arc-26.09" }, files = "data" }
+local driver = { releases = { "arc.." }, files = "data" }
 
 local function getenv(name)
   local value = host.getenv(name)

@@ -87,7 +87,7 @@ local function manifest(node)
 end
 
 return {
-  releases = { "phase2", "phase3", "arc", "arc-26.09", "current" },
+  releases = { "phase2..", "current" },
   files = "files",
   start = start,
   report = report,

@@ -123,19 +123,52 @@ static enum sim_property take_property(lua_State *lua, const char *what)
     return property;
 }
 
-/* `breaks`: releases to property names, both known; the key `current` would be a contradiction. */
+/* Returns the bits of the releases that the value names by a name or a range, or 0. */
+static uint32_t range_at(lua_State *lua, int index)
+{
+    return lua_type(lua, index) == LUA_TSTRING ? rp_release_parse_range(script_view(lua, index))
+                                               : 0;
+}
+
+/* Finds the key of `breaks` that names each of Arc's releases. The keys stay in the table, so their text stays valid. */
+static void find_breaks_keys(lua_State *lua, int table, const char *key_of_out[RP_RELEASE_COUNT])
+{
+    uint32_t named = 0, repeated = 0;
+    script_take_table(lua, table, "breaks");
+    for (lua_pushnil(lua); lua_next(lua, table) != 0; lua_pop(lua, 1)) {
+        const uint32_t range = range_at(lua, -2) & ~(1U << RP_RELEASE_CURRENT);
+        repeated |= named & range;
+        named |= range;
+        for (uint32_t rest = range; rest != 0; rest &= rest - 1) {
+            key_of_out[__builtin_ctz(rest)] = lua_tostring(lua, -2);
+        }
+    }
+    if (repeated != 0) {
+        luaL_error(lua, "breaks: two keys name the release %s",
+                   rp_release_name((enum rp_release)__builtin_ctz(repeated)));
+    }
+}
+
+/* `breaks` maps Arc's releases, or ranges of them, to properties. The key `current` would be a contradiction. */
 static void declare_breaks(lua_State *lua, struct script_breaks *breaks)
 {
     const int table = lua_gettop(lua);
-    const char *keys[RP_RELEASE_COUNT] = {NULL};
-    for (int release = 0; release < RP_RELEASE_CURRENT; release += 1) {
-        keys[release] = rp_release_name((enum rp_release)release);
+    const char *key_of[RP_RELEASE_COUNT] = {NULL}, *known[RP_RELEASE_COUNT] = {NULL};
+    size_t known_count = 0;
+    find_breaks_keys(lua, table, key_of);
+    for (enum rp_release release = 0; release < RP_RELEASE_CURRENT;
+         release = rp_release_next(release)) {
+        const char *key = key_of[release] != NULL ? key_of[release] : rp_release_name(release);
+        if (release == 0 || key != known[known_count - 1]) {
+            known[known_count++] = key;
+        }
     }
-    script_check_keys(lua, table, "breaks", keys);
+    script_check_keys(lua, table, "breaks", known);
     for (int release = 0; release < RP_RELEASE_CURRENT; lua_settop(lua, table), release += 1) {
-        const char *what = lua_pushfstring(lua, "breaks.%s", keys[release]);
-        if (script_get(lua, table, keys[release])) {
-            breaks->properties[release] = take_property(lua, what);
+        if (key_of[release] != NULL && script_get(lua, table, key_of[release])) {
+            lua_pushfstring(lua, "breaks.%s", key_of[release]);
+            lua_insert(lua, -2);
+            breaks->properties[release] = take_property(lua, lua_tostring(lua, -2));
             breaks->has[release] = breaks->is_declared = true;
         }
     }
@@ -329,7 +362,11 @@ static void read_accept(const struct script_value *value)
     }
     for (lua_Integer index = 1, count = luaL_len(lua, -1); index <= count; index += 1) {
         lua_rawgeti(lua, -1, index);
-        expect->accepts[script_take_release(lua, -1, value->what)] = true;
+        uint32_t range = range_at(lua, -1);
+        range = range != 0 ? range : 1U << script_take_release(lua, -1, value->what);
+        RP_FOR_EACH_RELEASE (release) {
+            expect->accepts[release] |= (range & 1U << release) != 0;
+        }
         lua_pop(lua, 1);
     }
 }
@@ -353,7 +390,8 @@ static const struct script_option expect_options[] = {
      .summary = "the run passes only if this property is violated, and no other except known "
                 "violations of the release"},
     {"accept", SCRIPT_LIST, .read = read_accept, .pass = 1,
-     .summary = "releases whose known violations do not fail the run"},
+     .summary =
+         "releases, or ranges such as \"arc..\", whose known violations do not fail the run"},
     {"judge", SCRIPT_EITHER, .to = EXPECT(is_judging_current_only), .read = read_judge,
      .words = SCRIPT_WORDS("all", "current"), .by_default = "all",
      .summary = "\"current\" limits a run with Arc's releases to what nodes of `current` cause by "
@@ -393,7 +431,8 @@ const struct script_option script_scenario_options[] = {
      .summary = "virtual time that `run` may take"},
     {"expect", SCRIPT_TABLE, SECTION, .options = expect_options},
     {"breaks", SCRIPT_TABLE, .is_manual = true, .annotation = "table<string, string>",
-     .summary = "by release, the property that it must violate; `replisim matrix` checks this"},
+     .summary = "by release or range of releases, the property that it must violate; `replisim "
+                "matrix` checks this"},
     {"run", SCRIPT_FUNCTION, .is_manual = true, .is_required = true,
      .annotation = "fun(c: replisim.Cluster)"},
     {0},

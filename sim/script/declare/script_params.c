@@ -40,7 +40,9 @@ static int native_release_problem(lua_State *lua)
     enum rp_release release;
     char note[RP_RELEASE_NOTE_BYTES] = "";
     const bool is_release = rp_release_resolve(script_view(lua, 1), &release, note);
-    lua_pushstring(lua, note[0] != '\0' ? note : "the releases are " RP_RELEASE_FORMS);
+    const char *forms = script_push_release_names(lua, SCRIPT_OR_A_VERSION);
+    lua_pushstring(lua,
+                   note[0] != '\0' ? note : lua_pushfstring(lua, "the releases are %s", forms));
     return is_release ? 0 : 1;
 }
 

@@ -298,7 +298,9 @@ enum rp_release script_take_release(lua_State *lua, int index, const char *what)
         if (note[0] != '\0') {
             luaL_error(lua, "%s: %s", what, note);
         }
-        refuse(lua, index, what, "a release (" RP_RELEASE_FORMS ")");
+        index = lua_absindex(lua, index);
+        const char *forms = script_push_release_names(lua, SCRIPT_OR_A_VERSION);
+        refuse(lua, index, what, lua_pushfstring(lua, "a release (%s)", forms));
     }
     if (note[0] != '\0' && script->world != NULL) {
         sim_world_warn(script->world, note);

@@ -51,6 +51,9 @@ uint64_t script_draw_count(lua_State *lua, int index, const char *what, uint64_t
 uint64_t script_draw(lua_State *lua, int index, struct sim_range range, bool is_duration);
 /* A release by name. */
 enum rp_release script_take_release(lua_State *lua, int index, const char *what);
+/* Pushes and returns the names of all releases, followed by `suffix`. */
+const char *script_push_release_names(lua_State *lua, const char *suffix);
+#define SCRIPT_OR_A_VERSION ", or a version of Arc such as 26.09.4"
 
 /* ---- Values for Lua ---------------------------------------------------------------------------- */
 

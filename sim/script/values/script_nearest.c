@@ -3,13 +3,25 @@
 
 const struct script_helper script_node_names = {"sim.script.values.node_names", NULL};
 
+const char *script_push_release_names(lua_State *lua, const char *suffix)
+{
+    luaL_Buffer list;
+    luaL_buffinit(lua, &list);
+    RP_FOR_EACH_RELEASE (release) {
+        luaL_addstring(&list, rp_release_name(release));
+        luaL_addstring(&list, release == RP_RELEASE_CURRENT ? suffix : ", ");
+    }
+    luaL_pushresult(&list);
+    return lua_tostring(lua, -1);
+}
+
 const char *script_kubernetes_hint(lua_State *lua, const char *name, bool is_call)
 {
     static const struct script_helper hints = {"sim.script.values.kubernetes_hints", NULL};
     luaL_checkstack(lua, LUA_MINSTACK, NULL);
     lua_pushstring(lua, name);
     lua_pushboolean(lua, is_call);
-    lua_pushliteral(lua, RP_RELEASE_NAMES);
+    (void)script_push_release_names(lua, "");
     script_call_helper(lua, &hints, "find", 3, 1);
     return lua_tostring(lua, -1);
 }

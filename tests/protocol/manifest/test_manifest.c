@@ -8,6 +8,7 @@
 #include "protocol/manifest/manifest_state.h"
 #include "protocol/wire/json.h"
 #include "tests/lib/manifest_bench.h"
+#include "tests/lib/releases.h"
 #include "tests/lib/test.h"
 
 /* ---- Helpers --------------------------------------------------------------------------------- */
@@ -141,7 +142,7 @@ struct refusal_row {
     const char *sha256;
     int64_t size_bytes;
     bool has_created_at;
-    bool taken[RP_RELEASE_COUNT]; /* phase2, phase3, arc, arc-26.09, current */
+    bool taken[TEST_RELEASE_COLUMNS]; /* phase2, phase3, arc, arc-26.09, current */
 };
 static const struct refusal_row REFUSALS[] = {
     {"fine", "db/a", HASH, 0, true, {true, true, true, true, true}},
@@ -168,8 +169,8 @@ static const struct refusal_row REFUSALS[] = {
 TEST(admission_is_that_of_the_release, .end = ROWS(REFUSALS))
 {
     const struct refusal_row *row = &REFUSALS[_i];
-    for (int release = 0; release < RP_RELEASE_COUNT; release++) {
-        struct manifest_member *member = manifest_member_new((enum rp_release)release);
+    RP_FOR_EACH_RELEASE (release) {
+        struct manifest_member *member = manifest_member_new(release);
         struct rp_file_record file = manifest_record_of(row->path, "db");
         file.sha256 = rp_view_text(row->sha256);
         file.size_bytes = row->size_bytes;
@@ -177,7 +178,7 @@ TEST(admission_is_that_of_the_release, .end = ROWS(REFUSALS))
             file.created_at.unix_s = RP_TIME_ZERO_UNIX_S;
             file.created_at.nsec = 0;
         }
-        int expected = row->taken[release] ? 0 : RP_ERR_INVALID;
+        int expected = row->taken[test_release_column(release)] ? 0 : RP_ERR_INVALID;
         ck_assert_msg(manifest_apply_record(member, 5, RP_CMD_REGISTER_FILE, &file) == expected,
                       "row %d %s, release %d", _i, row->name, release);
         ck_assert_uint_eq(rp_manifest_file_count(member->manifest), expected == 0 ? 1 : 0);

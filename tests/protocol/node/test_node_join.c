@@ -3,6 +3,7 @@
 #include "protocol/manifest/command.h"
 #include "protocol/node/membership/node_membership_internal.h"
 #include "tests/lib/node_bench.h"
+#include "tests/lib/releases.h"
 #include "tests/lib/test.h"
 
 static struct node_bench bench;
@@ -142,10 +143,10 @@ TEST(goodbye_ends_with_the_next_join)
 }
 
 /* Older releases neither sign nor miss it. */
-TEST(older_release_demands_nothing, .end = RP_RELEASE_CURRENT)
+TEST(older_release_demands_nothing, .end = test_release_count() - 1)
 {
     char mac[RP_SHA256_HEX];
-    begin((enum rp_release)_i);
+    begin(test_release_at(_i));
     struct rp_join_request request = request_of();
     ck_assert_int_eq(node_join_bind(bench.node, &request, node_id(bench.node), mac), 0);
     ck_assert_uint_eq(request.bound_hmac.length_bytes, 0);

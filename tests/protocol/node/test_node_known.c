@@ -5,6 +5,7 @@
 #include "protocol/node/membership/node_membership_internal.h"
 #include "protocol/node/propose/node_propose_internal.h"
 #include "tests/lib/node_bench.h"
+#include "tests/lib/releases.h"
 #include "tests/lib/test.h"
 
 #define INTERVAL_NS  (600 * RP_NS_PER_S)
@@ -276,16 +277,16 @@ TEST(node_table_tells_who_has_left)
 /* ---- Who forwards a command ---------------------------------------------------------------------- */
 
 /* The registry lacks it, as after a goodbye that did not reach the node table. */
-TEST(sender_is_looked_up_in_the_node_table, .end = RP_RELEASE_COUNT)
+TEST(sender_is_looked_up_in_the_node_table, .end = test_release_count())
 {
     struct rp_view role = rp_view_make(NULL, 0);
-    begin((enum rp_release)_i, true);
+    begin(test_release_at(_i), true);
     record("reader-9", MEMBER_ID);
     ck_assert(node_find_sender(bench.node, rp_view_text("reader-9"), &role));
     ck_assert(rp_view_equal(role, rp_view_text("reader")));
     ck_assert(rp_peers_remove(bench.node->peers, rp_view_text("reader-9")));
     ck_assert_int_eq(node_find_sender(bench.node, rp_view_text("reader-9"), &role),
-                     _i == RP_RELEASE_ARC_26_09);
+                     test_release_column(test_release_at(_i)) == RP_RELEASE_ARC_26_09);
     ck_assert(!node_find_sender(bench.node, rp_view_text("stranger"), &role));
     end();
 }

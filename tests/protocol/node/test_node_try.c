@@ -7,6 +7,7 @@
 #include "protocol/node/flush/node_flush.h"
 #include "protocol/replication/puller_internal.h"
 #include "tests/lib/pull_bench.h"
+#include "tests/lib/releases.h"
 #include "tests/lib/test.h"
 
 #define FILE_PATH  "db/a.parquet"
@@ -82,10 +83,10 @@ static void check_nothing_staged(void)
 /* ---- Every release --------------------------------------------------------------------------- */
 
 /* One announcement leads to one fetch and a stored file (TestPullerHappyPath). */
-TEST(announced_file_is_fetched_once, .end = RP_RELEASE_COUNT)
+TEST(announced_file_is_fetched_once, .end = test_release_count())
 {
     static const struct script script[] = {{"A", {"ok"}}};
-    begin((enum rp_release)_i, 3, script, 1);
+    begin(test_release_at(_i), 3, script, 1);
     play(RP_NS_PER_S);
     ck_assert_uint_eq(bench.call_count, 1);
     ck_assert_uint_eq(pull_bench_counters(&bench)->pulled, 1);
@@ -96,10 +97,10 @@ TEST(announced_file_is_fetched_once, .end = RP_RELEASE_COUNT)
 }
 
 /* A file that is here is not fetched (TestPullerSkipsAlreadyLocalFile). */
-TEST(present_file_is_not_fetched, .end = RP_RELEASE_COUNT)
+TEST(present_file_is_not_fetched, .end = test_release_count())
 {
     static const struct script script[] = {{"A", {"ok"}}};
-    begin((enum rp_release)_i, 3, script, 1);
+    begin(test_release_at(_i), 3, script, 1);
     pull_bench_put(&bench, FILE_PATH, FILE_BYTES);
     play(RP_NS_PER_S);
     ck_assert_uint_eq(bench.call_count, 0);
@@ -108,10 +109,10 @@ TEST(present_file_is_not_fetched, .end = RP_RELEASE_COUNT)
 }
 
 /* Exactly the configured attempts, then a failure (TestPullerRetriesAndGivesUp). */
-TEST(attempts_are_used_up_exactly, .end = RP_RELEASE_COUNT)
+TEST(attempts_are_used_up_exactly, .end = test_release_count())
 {
     static const struct script script[] = {{"A", {"plain"}}};
-    begin((enum rp_release)_i, 2, script, 1);
+    begin(test_release_at(_i), 2, script, 1);
     play(30 * RP_NS_PER_S);
     ck_assert_uint_eq(bench.call_count, 2);
     ck_assert_uint_eq(pull_bench_counters(&bench)->failed, 1);
@@ -120,10 +121,10 @@ TEST(attempts_are_used_up_exactly, .end = RP_RELEASE_COUNT)
 }
 
 /* Nobody to ask: no fetch, and the outcome of the release (TestPullerPeerLookupFailure). */
-TEST(no_peers_ends_as_the_release_says, .end = RP_RELEASE_COUNT)
+TEST(no_peers_ends_as_the_release_says, .end = test_release_count())
 {
-    bool is_current = _i == RP_RELEASE_CURRENT;
-    begin((enum rp_release)_i, 3, NULL, 0);
+    bool is_current = test_release_at(_i) == RP_RELEASE_CURRENT;
+    begin(test_release_at(_i), 3, NULL, 0);
     play(30 * RP_NS_PER_S);
     const struct rp_pull_counters *counters = pull_bench_counters(&bench);
     ck_assert_uint_eq(counters->peer_lookup_failure, 3);
@@ -134,10 +135,10 @@ TEST(no_peers_ends_as_the_release_says, .end = RP_RELEASE_COUNT)
 }
 
 /* Starting and stopping twice is harmless; no work after a stop (TestPullerStartStopIdempotent). */
-TEST(second_start_and_stop_change_nothing, .end = RP_RELEASE_COUNT)
+TEST(second_start_and_stop_change_nothing, .end = test_release_count())
 {
     static const struct script script[] = {{"A", {"ok"}}};
-    begin((enum rp_release)_i, 3, script, 1);
+    begin(test_release_at(_i), 3, script, 1);
     pull_bench_start(&bench);
     play(RP_NS_PER_S);
     node_pull_stop(bench.node);
@@ -154,13 +155,13 @@ TEST(second_start_and_stop_change_nothing, .end = RP_RELEASE_COUNT)
 
 /* A wrong hash in the header: counted, the retry succeeds, and an older file under the name is gone
  * before any byte came, where the release removes it (TestPullerChecksumMismatchDeletesAndCounts, real store). */
-TEST(header_mismatch_counts_and_deletes_the_final_name, .end = RP_RELEASE_COUNT)
+TEST(header_mismatch_counts_and_deletes_the_final_name, .end = test_release_count())
 {
     static const struct script script[] = {{"A", {"checksum_mismatch", "ok"}}};
     bool is_kept =
-        rp_release_traits((enum rp_release)_i)->mismatch_removes == RP_MISMATCH_REMOVES_STAGING;
+        rp_release_traits(test_release_at(_i))->mismatch_removes == RP_MISMATCH_REMOVES_STAGING;
     bool is_any_size_present = _i == RP_RELEASE_PHASE2 || _i == RP_RELEASE_PHASE3;
-    begin((enum rp_release)_i, 3, script, 1);
+    begin(test_release_at(_i), 3, script, 1);
     pull_bench_start(&bench);
     pull_bench_offer(&bench, FILE_PATH);
     while (bench.call_count == 0) {
@@ -179,11 +180,11 @@ TEST(header_mismatch_counts_and_deletes_the_final_name, .end = RP_RELEASE_COUNT)
 
 /* A whole wrong body: who removes what it staged pulls again; `arc` keeps it under its part name,
  * where it satisfies the next look (behaviour.md 8). */
-TEST(body_mismatch_leaves_what_the_release_leaves, .end = RP_RELEASE_COUNT)
+TEST(body_mismatch_leaves_what_the_release_leaves, .end = test_release_count())
 {
     static const struct script script[] = {{"A", {"body_then_checksum", "ok"}}};
     bool is_arc = _i == RP_RELEASE_ARC;
-    begin((enum rp_release)_i, 3, script, 1);
+    begin(test_release_at(_i), 3, script, 1);
     play(30 * RP_NS_PER_S);
     const struct rp_pull_counters *counters = pull_bench_counters(&bench);
     ck_assert_uint_eq(counters->checksum_mismatch, 1);
@@ -766,11 +767,11 @@ TEST(current_prefix_is_of_one_version)
 
 /* Memory that runs out at any of the first calls of a pull costs a try at most; nothing leaks, and
  * only whole files are published. */
-TEST(pull_without_memory_publishes_nothing_wrong, .end = RP_RELEASE_COUNT)
+TEST(pull_without_memory_publishes_nothing_wrong, .end = test_release_count())
 {
     static const struct script script[] = {{"A", {"cut:1000", "ok"}}};
     for (size_t call = 1; call <= 40; call += 1) {
-        begin((enum rp_release)_i, 3, script, 1);
+        begin(test_release_at(_i), 3, script, 1);
         pull_bench_start(&bench);
         bench.node_memory.call_count = 0;
         bench.node_memory.fail_at = call;

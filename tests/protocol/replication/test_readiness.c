@@ -3,6 +3,7 @@
 
 #include "protocol/replication/readiness.h"
 #include "tests/lib/fetch_bench.h"
+#include "tests/lib/releases.h"
 #include "tests/lib/test.h"
 
 static struct test_alloc alloc;
@@ -117,13 +118,13 @@ TEST(story_ends_ready_or_not, .end = ROWS(STORIES))
 {
     bool wanted[] = {STORIES[_i].phase2, STORIES[_i].phase3, STORIES[_i].arc, STORIES[_i].arc_26_09,
                      STORIES[_i].current};
-    for (int release = 0; release < RP_RELEASE_COUNT; release++) {
-        setup((enum rp_release)release);
+    RP_FOR_EACH_RELEASE (release) {
+        setup(release);
         for (const char *letter = STORIES[_i].story; *letter != '\0'; letter++) {
             tell(*letter);
         }
-        ck_assert_msg(rp_readiness_is_ready(readiness) == wanted[release], "row %d, %s, %s", _i,
-                      STORIES[_i].name, rp_release_name((enum rp_release)release));
+        ck_assert_msg(rp_readiness_is_ready(readiness) == wanted[test_release_column(release)],
+                      "row %d, %s, %s", _i, STORIES[_i].name, rp_release_name(release));
         teardown();
     }
 }

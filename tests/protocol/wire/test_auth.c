@@ -1,6 +1,7 @@
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
 #include "protocol/wire/auth.h"
+#include "tests/lib/releases.h"
 #include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
@@ -180,10 +181,10 @@ TEST(absent_kinds_have_no_mac, .end = ROWS(ABSENT))
 
 /* TestComputeFetchHMAC_Determinism, TestComputeHMAC_Determinism: the same input gives the same MAC
  * again and again on one key, and a MAC computed in between leaves no trace. */
-TEST(same_input_same_mac, .end = RP_RELEASE_COUNT)
+TEST(same_input_same_mac, .end = test_release_count())
 {
     char first[RP_SHA256_HEX + 1], other[RP_SHA256_HEX + 1], again[RP_SHA256_HEX + 1];
-    use_release((enum rp_release)_i);
+    use_release(test_release_at(_i));
     struct rp_auth_tuple fetch = tuple_of(RP_AUTH_FETCH), join = tuple_of(RP_AUTH_JOIN);
     sign(&fetch, first);
     sign(&join, other);
@@ -266,11 +267,11 @@ TEST(whole_statement_is_signed)
 }
 
 /* A byte moved over the border of two fields is another message (mac-binds-all). */
-TEST(shifting_bytes_between_fields_changes_the_mac, .end = RP_RELEASE_COUNT)
+TEST(shifting_bytes_between_fields_changes_the_mac, .end = test_release_count())
 {
     char base[RP_SHA256_HEX + 1], shifted[RP_SHA256_HEX + 1];
     struct rp_auth_tuple tuple = tuple_of(RP_AUTH_FETCH), other = tuple;
-    use_release((enum rp_release)_i);
+    use_release(test_release_at(_i));
     sign(&tuple, base);
     other.cluster = rp_view_text("test-clusterd");
     other.path = rp_view_text("b/cpu/2026/04/11/14/a.parquet");
@@ -350,20 +351,20 @@ TEST(freshness_ends_beyond_300_s, .end = ROWS(FRESHNESS))
 }
 
 /* Freshness is judged first: a stale message with a wrong MAC is expired (wire.md 8.2). */
-TEST(stale_with_bad_mac_is_expired, .end = RP_RELEASE_COUNT)
+TEST(stale_with_bad_mac_is_expired, .end = test_release_count())
 {
     struct rp_auth_tuple tuple = tuple_of(RP_AUTH_FETCH);
-    use_release((enum rp_release)_i);
+    use_release(test_release_at(_i));
     ck_assert_int_eq(check(&tuple, rp_view_text("x"), NOW + 301), RP_AUTH_EXPIRED);
     ck_assert_int_eq(check(&tuple, rp_view_text("x"), NOW + 300), RP_AUTH_MISMATCH);
 }
 
 /* wire.md 8.4: text is compared by the first releases, bytes by today's. */
-TEST(upper_case_hex_passes_only_as_bytes, .end = RP_RELEASE_COUNT)
+TEST(upper_case_hex_passes_only_as_bytes, .end = test_release_count())
 {
     char mac[RP_SHA256_HEX + 1];
     struct rp_auth_tuple tuple = tuple_of(RP_AUTH_FETCH);
-    use_release((enum rp_release)_i);
+    use_release(test_release_at(_i));
     sign(&tuple, mac);
     for (int index = 0; index < RP_SHA256_HEX; index += 1) {
         mac[index] = (char)(mac[index] >= 'a' ? mac[index] - 'a' + 'A' : mac[index]);
@@ -373,11 +374,11 @@ TEST(upper_case_hex_passes_only_as_bytes, .end = RP_RELEASE_COUNT)
 }
 
 /* TestValidate_RejectsMalformedHexMAC: odd, short, long, not hex, one digit off: all fail closed. */
-TEST(malformed_mac_fails_closed, .end = RP_RELEASE_COUNT)
+TEST(malformed_mac_fails_closed, .end = test_release_count())
 {
     char mac[RP_SHA256_HEX + 3] = {0};
     struct rp_auth_tuple tuple = tuple_of(RP_AUTH_FETCH);
-    use_release((enum rp_release)_i);
+    use_release(test_release_at(_i));
     sign(&tuple, mac);
     mac[RP_SHA256_HEX] = '0';
     ck_assert_int_eq(check(&tuple, rp_view_make(NULL, 0), NOW), RP_AUTH_MISMATCH);

@@ -3,6 +3,7 @@
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
 #include "protocol/wire/nonce_cache.h"
+#include "tests/lib/releases.h"
 #include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
@@ -57,9 +58,9 @@ static enum rp_nonce_verdict track(enum rp_auth_kind kind, struct rp_view node,
 /* ---- Tests ----------------------------------------------------------------------------------- */
 
 /* TestNonceCache: first sight is fresh, a second one inside the lifetime is a replay. */
-TEST(second_sight_is_a_replay, .first = RP_RELEASE_ARC, .end = RP_RELEASE_COUNT)
+TEST(second_sight_is_a_replay, .first = RP_RELEASE_ARC, .end = test_release_count())
 {
-    use((enum rp_release)_i, RP_NONCE_COUNT_MAX);
+    use(test_release_at(_i), RP_NONCE_COUNT_MAX);
     ck_assert_int_eq(forward_at("a", 0), RP_NONCE_FRESH);
     ck_assert_int_eq(forward_at("b", 0), RP_NONCE_FRESH);
     ck_assert_int_eq(forward_at("a", 0), RP_NONCE_REPLAY);
@@ -69,14 +70,15 @@ TEST(second_sight_is_a_replay, .first = RP_RELEASE_ARC, .end = RP_RELEASE_COUNT)
 
 /* wire.md 8.5, who remembers what: the first releases nothing, arc forwards, Arc 26.09 all but
  * fetches, current every kind. */
-TEST(kinds_are_remembered_per_release, .end = RP_RELEASE_COUNT)
+TEST(kinds_are_remembered_per_release, .end = test_release_count())
 {
     struct rp_view node = rp_view_text("n"), nonce = rp_view_text("x");
     for (int kind = 0; kind < RP_AUTH_KIND_COUNT; kind += 1) {
-        bool is_kept = _i == RP_RELEASE_CURRENT ||
+        bool is_kept = test_release_at(_i) == RP_RELEASE_CURRENT ||
                        (_i == RP_RELEASE_ARC && kind == RP_AUTH_FORWARD) ||
-                       (_i == RP_RELEASE_ARC_26_09 && kind != RP_AUTH_FETCH);
-        use((enum rp_release)_i, RP_NONCE_COUNT_MAX);
+                       (test_release_column(test_release_at(_i)) == RP_RELEASE_ARC_26_09 &&
+                        kind != RP_AUTH_FETCH);
+        use(test_release_at(_i), RP_NONCE_COUNT_MAX);
         ck_assert_int_eq(track((enum rp_auth_kind)kind, node, nonce), RP_NONCE_FRESH);
         ck_assert_msg((track((enum rp_auth_kind)kind, node, nonce) == RP_NONCE_REPLAY) == is_kept,
                       "kind %d", kind);
@@ -202,11 +204,11 @@ TEST(full_cache_evicts_nothing_alive)
 }
 
 /* bounded-state: at a steady rate for hours the count stays at rate times acceptable time. */
-TEST(steady_rate_keeps_a_steady_count, .first = RP_RELEASE_ARC, .end = RP_RELEASE_COUNT)
+TEST(steady_rate_keeps_a_steady_count, .first = RP_RELEASE_ARC, .end = test_release_count())
 {
     char nonce[24];
     size_t peak = 0;
-    use((enum rp_release)_i, RP_NONCE_COUNT_MAX);
+    use(test_release_at(_i), RP_NONCE_COUNT_MAX);
     for (int second = 0; second < 3 * 3600; second += 1) {
         for (int request = 0; request < 2; request += 1) {
             snprintf(nonce, sizeof nonce, "%d-%d", second, request);

@@ -3,8 +3,10 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "protocol/release_description.h"
 #include "sim/result/property.h"
 #include "sim/script/script.h"
+#include "tests/lib/releases.h"
 #include "tests/lib/test.h"
 
 struct story_row {
@@ -127,16 +129,57 @@ TEST(release_does_what_its_traits_say, .end = ROWS(rows))
     script_outcome_clear(&outcome);
 }
 
-/* Messages list the releases in one text. */
-TEST(list_of_names_is_complete)
+/* A misspelt name in a description would otherwise have no effect. */
+TEST(descriptions_name_existing_properties_and_keys)
 {
-    char names[128] = "";
-    for (int release = 0; release < RP_RELEASE_COUNT; release += 1) {
-        size_t used = strlen(names);
-        (void)snprintf(names + used, sizeof names - used, "%s%s", release == 0 ? "" : ", ",
-                       rp_release_name((enum rp_release)release));
+    RP_FOR_EACH_RELEASE (release) {
+        const struct rp_release_description *described = rp_release_describe(release);
+        enum rp_release parsed = RP_RELEASE_COUNT;
+        ck_assert(rp_release_parse(rp_view_text(described->name), &parsed) && parsed == release);
+        for (const struct rp_known_defect *row = described->defects;
+             row != NULL && row->property != NULL; row++) {
+            enum sim_property property;
+            ck_assert_msg(sim_property_parse(rp_view_text(row->property), &property), "%s",
+                          row->property);
+        }
+        for (const struct rp_key_use *row = described->keys; row->prefix != NULL; row++) {
+            size_t index = 0;
+            while (index < rp_config_key_count() &&
+                   strncmp(rp_config_key_at(index)->name, row->prefix, strlen(row->prefix)) != 0) {
+                index += 1;
+            }
+            ck_assert_msg(index < rp_config_key_count(), "%s", row->prefix);
+        }
     }
-    ck_assert_str_eq(names, RP_RELEASE_NAMES);
+}
+
+TEST(range_names_consecutive_releases_of_arc)
+{
+    const uint32_t all_of_arc = (1U << (test_release_count() - 1)) - 1;
+    const struct {
+        const char *text;
+        uint32_t bits;
+    } ranges[] = {
+        {"arc", 1U << RP_RELEASE_ARC},
+        {"current", 1U << RP_RELEASE_CURRENT},
+        {"phase2..", all_of_arc},
+        {"arc-26.09..", all_of_arc >> RP_RELEASE_ARC_26_09 << RP_RELEASE_ARC_26_09},
+        {"arc..arc", 1U << RP_RELEASE_ARC},
+        {"phase3..arc-26.09",
+         1U << RP_RELEASE_PHASE3 | 1U << RP_RELEASE_ARC | 1U << RP_RELEASE_ARC_26_09},
+        {"arc..phase3", 0},
+        {"arc..current", 0},
+        {"current..", 0},
+        {"..arc", 0},
+        {"arc...", 0},
+        {"arc..ark", 0},
+        {"..", 0},
+        {"", 0},
+    };
+    for (int row = 0; row < ROWS(ranges); row++) {
+        ck_assert_msg(rp_release_parse_range(rp_view_text(ranges[row].text)) == ranges[row].bits,
+                      "%s", ranges[row].text);
+    }
 }
 
 /* What the cluster owes at the moment a wait ends in vain stands behind the scenario's own words. */

@@ -10,6 +10,7 @@
 #include "sim/base/process/spawn.h"
 #include "sim/cluster/report.h"
 #include "sim/cluster/world_state.h"
+#include "tests/lib/releases.h"
 #include "tests/lib/scratch.h"
 #include "tests/lib/test.h"
 
@@ -299,7 +300,8 @@ TEST(notes_and_partial_files_are_not_data_files)
     ck_assert(!live_driver_is_data_file(driver, FILE_A ".part"));
     ck_assert(!live_driver_is_data_file(driver, ".staging/a.parquet"));
     ck_assert(live_driver_has(driver, "scrub") && !live_driver_has(driver, "is_data_file"));
-    ck_assert_uint_eq(live_driver_releases(driver), (1U << RP_RELEASE_COUNT) - 1);
+    ck_assert_uint_eq(live_driver_releases(driver),
+                      ((1U << (test_release_count() - 1)) - 1) | 1U << RP_RELEASE_CURRENT);
 }
 
 /* ---- Processes --------------------------------------------------------------------------------- */

@@ -11,6 +11,7 @@
 #include "sim/net/net_internal.h"
 #include "sim/run/run.h"
 #include "sim/script/script.h"
+#include "tests/lib/releases.h"
 #include "tests/lib/rounds.h"
 #include "tests/lib/test.h"
 
@@ -117,11 +118,11 @@ TEST(each_kind_comes_about_and_is_survived, .end = SIM_TROUBLE_COUNT)
 }
 
 /* A member's requests are made for the release of their target. They break nothing that it is not known to break. */
-TEST(rogue_member_suits_each_release, .end = RP_RELEASE_CURRENT)
+TEST(rogue_member_suits_each_release, .end = test_release_count() - 1)
 {
     char words[256];
     struct script_outcome outcome;
-    enum rp_release release = (enum rp_release)_i;
+    enum rp_release release = test_release_at(_i);
     (void)snprintf(words, sizeof words, "kinds=rogue release=%s", rp_release_name(release));
     run(words, NULL, 1, NULL, &outcome);
     const struct sim_result *result = outcome.result;

@@ -6,7 +6,7 @@ return {
   cluster = { writers = 2, readers = 1 },
   run = function(c)
     local writer = c:node("writer-1")
-    local delay = writer.release:match("^arc") and 10 or 0 -- from SIGTERM to the stop
+    local delay = require("replisim.tables").release_facts[writer.release].stop_delay_s -- from SIGTERM to the stop
     c:at(math.max(delay - 0.2, 0), function()
       for _ = 1, 400 do
         if #writer:flush{ files = 1, bytes = "1MiB" } == 0 then return end -- the writer now refuses flushes

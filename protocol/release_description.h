@@ -1,0 +1,52 @@
+/* Everything that the program knows about a release. release.c has the descriptions. */
+#ifndef REPLISIM_PROTOCOL_RELEASE_DESCRIPTION_H
+#define REPLISIM_PROTOCOL_RELEASE_DESCRIPTION_H
+
+#include "protocol/release.h"
+
+/* A defect that violates several properties has a row for each of them. */
+struct rp_known_defect {
+    const char *property; /* a name of docs/properties.md */
+    /* "SECTIONS: text", with sections of behaviour.md, or of wire.md after "wire". NULL: the release fixed it. */
+    const char *reason;
+};
+
+/* Says what a release does with the configuration keys that begin with `prefix` (behaviour.md 14). */
+struct rp_key_use {
+    const char *prefix;
+    bool is_ignored;
+    const char *remark; /* for `replisim describe`; may be NULL */
+};
+
+/* The checkers' model of the manifest follows these rules. They do not use the traits, which are under test. */
+struct rp_model_rules {
+    uint8_t type_max;     /* the release knows the command types from 1 to this one */
+    bool has_barriers;    /* the release knows the barrier command */
+    bool checks_paths;    /* if false, any non-empty path is valid */
+    bool wants_canonical; /* paths must be canonical and contain a slash */
+    bool checks_content;  /* hashes and sizes are validated */
+    bool has_merges;      /* the release tracks merges and remembers deletions */
+};
+
+struct rp_release_description {
+    const char *name, *about;
+    struct {
+        const char *first,
+            *last; /* the versions of Arc that select this release; NULL if none does */
+        const char
+            *approximation; /* which state of Arc the model follows; NULL if it follows `last` */
+    } versions;
+    /* These lists hold the changes from the predecessor, and end with a zero row. The first matching row counts. */
+    const struct rp_known_defect *defects;
+    const struct rp_key_use *keys;
+    bool honours_server_host; /* all of its versions listen on the address in `server.host` */
+    struct rp_model_rules model;
+    struct rp_traits traits;
+};
+
+const struct rp_release_description *rp_release_describe(enum rp_release release);
+/* These functions include what the release inherits. The first returns NULL unless the property has a known defect. */
+const char *rp_release_defect(enum rp_release release, const char *property);
+struct rp_key_use rp_release_key_use(enum rp_release release, const char *key);
+
+#endif

@@ -1,0 +1,50 @@
+-- Facts about the releases (sim/base/release_facts.c). Modules ask for a fact, and never compare the name of a release.
+local native = ...
+local releases = {}
+
+---@class releases.Facts
+---@field name string
+---@field version? string the version of Arc that the release models exactly, such as "26.09.4"
+---@field stop_delay_s integer how long a node keeps working after SIGTERM
+---@field is_arc boolean the release is a model of Arc
+---@field honours_server_host boolean all of its versions listen on the address in `server.host`
+---@field refuses_unknown_roles boolean a node with an unknown role does not start
+---@field all_nodes_vote boolean
+---@field only_writers_vote boolean
+---@field manages_votes boolean the leader moves votes from absent nodes to reachable ones
+---@field empty_volume_votes boolean a voter that returns on an empty volume is still a voter
+---@field verifies_files boolean a node checks the contents of its files when it starts
+---@field hands_over_files boolean a stopping node waits until others have its files
+---@field retries_registrations boolean
+---@field recovers_flushes boolean a starting node registers what an earlier process left unregistered
+---@field merges_atomically boolean a merged file replaces its sources in one step
+---@field renews_idle_connections boolean a follower dials the leader again after an idle period
+
+--- The facts by the name of the release. `pairs` visits Arc's releases from the oldest to the newest, then `current`.
+---@type table<string, releases.Facts>
+releases.by_name = native.release_facts()
+
+local arc_names = {}
+for name, facts in pairs(releases.by_name) do
+  arc_names[#arc_names + 1] = facts.is_arc and name or nil
+  --- The newest release that models a version of Arc.
+  releases.newest = facts.version and facts or releases.newest
+end
+
+--- Formats a set of releases, as in "phase2, arc and later Arc models". A release that only inherits changes no text.
+---@param rows { release: string }[]
+---@return string
+function releases.format(rows)
+  local is_member, words, since = {}, {}, #arc_names + 1
+  for _, row in ipairs(rows) do is_member[row.release] = true end
+  while is_member[arc_names[since - 1]] do since = since - 1 end
+  for index = 1, since - 1 do
+    words[#words + 1] = is_member[arc_names[index]] and arc_names[index] or nil
+  end
+  local later = arc_names[since] and arc_names[since] .. " and later Arc models"
+  words[#words + 1] = since == 1 and "all Arc models" or later
+  words[#words + 1] = is_member.current and "current" or nil
+  return table.concat(words, ", ")
+end
+
+return releases

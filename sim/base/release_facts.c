@@ -1,0 +1,44 @@
+#include "sim/base/release_facts.h"
+
+#include "protocol/release_description.h"
+
+static json_t *facts_of(enum rp_release release)
+{
+    const struct rp_release_description *described = rp_release_describe(release);
+    const struct rp_traits *traits = &described->traits;
+    const struct {
+        const char *name;
+        bool is_true;
+    } flags[] = {
+        {"is_arc", release != RP_RELEASE_CURRENT},
+        {"honours_server_host", described->honours_server_host},
+        {"refuses_unknown_roles", traits->unknown_role == RP_UNKNOWN_ROLE_REFUSED},
+        {"all_nodes_vote", traits->suffrage == RP_SUFFRAGE_EVERYBODY},
+        {"only_writers_vote", traits->suffrage == RP_SUFFRAGE_WRITERS},
+        {"manages_votes", rp_release_manages_votes(traits)},
+        {"empty_volume_votes", traits->member_identity == RP_MEMBER_IS_NODE_ID},
+        {"verifies_files", traits->presence == RP_PRESENT_VERIFIED},
+        {"hands_over_files", traits->stop_order == RP_STOP_DRAINS_FIRST},
+        {"retries_registrations", traits->registration != RP_REGISTER_ONCE},
+        {"recovers_flushes", traits->flush_recovery != RP_FLUSH_RECOVERY_NONE},
+        {"merges_atomically", traits->merges != RP_MERGES_UNKNOWN},
+        {"renews_idle_connections", traits->forward_idle == RP_FORWARD_IDLE_RENEWED},
+    };
+    json_t *facts =
+        json_pack("{ss ss* si}", "name", described->name, "version",
+                  described->versions.approximation == NULL ? described->versions.last : NULL,
+                  "stop_delay_s", (int)traits->stop_delay_s);
+    for (size_t row = 0; row < sizeof flags / sizeof flags[0]; row++) {
+        json_object_set_new(facts, flags[row].name, json_boolean(flags[row].is_true));
+    }
+    return facts;
+}
+
+json_t *sim_release_facts(void)
+{
+    json_t *releases = json_object();
+    RP_FOR_EACH_RELEASE (release) {
+        json_object_set_new(releases, rp_release_name(release), facts_of(release));
+    }
+    return releases;
+}
