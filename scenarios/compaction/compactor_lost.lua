@@ -7,7 +7,7 @@ return {
   params = { files = 4, bytes = "400KiB", lost = "before" }, -- or "after"
   cluster = { writers = 1, readers = 2, compactors = 1 },
   closing = "short",
-  breaks = { phase2 = "rows-stay", phase3 = "rows-stay", arc = "rows-stay", ["arc-26.09"] = "rows-stay" },
+  breaks = { ["phase2.."] = "rows-stay" },
 
   run = function(c)
     local compactor = c:node("compactor-1")

@@ -9,8 +9,7 @@ return {
   params = { files = 12, deleted = 8 },
   cluster = { writers = 1, readers = 3 },
   closing = "short",
-  breaks = { phase2 = "no-resurrection", phase3 = "no-resurrection", arc = "no-resurrection",
-    ["arc-26.09"] = "no-resurrection" },
+  breaks = { ["phase2.."] = "no-resurrection" },
 
   run = function(c)
     local reader = c:node("reader-3")

@@ -8,7 +8,7 @@ return {
   cluster = { writers = 1, readers = 1, compactors = 1 },
   network = { latency = "1ms..3ms" },
   closing = "short",
-  breaks = { arc = "liveness", ["arc-26.09"] = "liveness" },
+  breaks = { ["arc.."] = "liveness" },
 
   run = function(c)
     c:flush{ files = c.params.files, bytes = c.params.bytes }

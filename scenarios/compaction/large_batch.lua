@@ -9,7 +9,7 @@ return {
   params = { inputs = 800 },
   cluster = { writers = 1, readers = 1, compactors = 1 },
   closing = "short",
-  breaks = { arc = "liveness", ["arc-26.09"] = "liveness" },
+  breaks = { ["arc.."] = "liveness" },
 
   run = function(c)
     local tenant = ("a-long-name-of-a-part-of-a-tenant/"):rep(20) .. "db"

@@ -7,8 +7,7 @@ return {
   params = { files = 10, bytes = "200KiB", bandwidth = "400kbit/s" },
   cluster = { writers = 1, readers = 3, compactors = 1 },
   closing = "short",
-  breaks = { phase2 = "scenario-check", phase3 = "scenario-check", arc = "scenario-check",
-             ["arc-26.09"] = "scenario-check" },
+  breaks = { ["phase2.."] = "scenario-check" },
 
   run = function(c)
     local far = { c:node("reader-2"), c:node("reader-3") }

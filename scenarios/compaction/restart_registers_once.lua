@@ -10,7 +10,7 @@ return {
   cluster = { writers = 1, readers = 1, compactors = 1 },
   network = { latency = "2ms..3ms" },
   closing = "short",
-  breaks = { arc = "scenario-check", ["arc-26.09"] = "scenario-check" },
+  breaks = { ["arc.."] = "scenario-check" },
 
   run = function(c)
     local compactor = c:node("compactor-1")

@@ -8,7 +8,7 @@ return {
   params = { inputs = 3 },
   cluster = { writers = 1, readers = 2, compactors = 1 },
   closing = "short",
-  breaks = { arc = "no-wrong-delete", ["arc-26.09"] = "no-wrong-delete" },
+  breaks = { ["arc.."] = "no-wrong-delete" },
 
   run = function(c)
     local compactor = c:node("compactor-1")

@@ -22,9 +22,7 @@ return {
   cluster = { writers = 3, readers = 0, config = { shutdown_timeout = "5s" } },
   closing = "short",
   expect = { lost = 0 },
-  breaks = {
-    ["arc-26.09"] = "no-resurrection", arc = "no-resurrection", phase3 = "no-resurrection", phase2 = "no-resurrection",
-  },
+  breaks = { ["phase2.."] = "no-resurrection" },
 
   run = function(c)
     local old = c:flush{ files = 10, bytes = "4KiB" }

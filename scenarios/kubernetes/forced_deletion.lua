@@ -25,9 +25,7 @@ return {
   cluster = { writers = 3, readers = 0 },
   closing = "short",
   expect = { lost = 0 },
-  breaks = {
-    ["arc-26.09"] = "registers-all", arc = "registers-all", phase3 = "registers-all", phase2 = "registers-all",
-  },
+  breaks = { ["phase2.."] = "registers-all" },
 
   run = function(c)
     local set = c:statefulset{ name = "db", role = "writer", readinessProbe = {} }

@@ -13,6 +13,7 @@
 --   phase3     violates registers-all, liveness: only the leader registers files, with or without a firewall
 --   phase2     violates registers-all, liveness: likewise
 local load = require("_load")
+local release_facts = require("replisim.tables").release_facts
 
 return {
   name = "kubernetes-forgetful-firewall",
@@ -37,8 +38,9 @@ return {
       c:sleep(c.params.pause)
     end
     c:metric("files that took over a second", late)
-    -- arc-26.09 uses no connection that was idle for 20 s.
-    c:check(late > 0 or set:pod(1).release == "arc-26.09", "no registration met a forgotten connection")
+    -- Some releases use no connection that was idle for 20 s.
+    local is_renewed = release_facts[set:pod(1).release].renews_idle_connections
+    c:check(late > 0 or is_renewed, "no registration met a forgotten connection")
     set:rollout{}
     load.arrives(c, paths)
   end,

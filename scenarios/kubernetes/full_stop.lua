@@ -22,9 +22,7 @@ return {
   cluster = { writers = 3, readers = 0 },
   closing = "short",
   expect = { lost = 0 },
-  breaks = {
-    ["arc-26.09"] = "query-complete", arc = "query-complete", phase3 = "query-complete", phase2 = "query-complete",
-  },
+  breaks = { ["phase2.."] = "query-complete" },
 
   run = function(c)
     local old = c:flush{ files = 10, bytes = "4KiB" }

@@ -30,7 +30,7 @@ return {
   network = { bandwidth = "1Mbit/s" },
   closing = "short",
   expect = { lost = 0 },
-  breaks = { ["arc-26.09"] = "last-copy", arc = "last-copy", phase3 = "last-copy", phase2 = "last-copy" },
+  breaks = { ["phase2.."] = "last-copy" },
 
   run = function(c)
     local paths = load.registered(c)

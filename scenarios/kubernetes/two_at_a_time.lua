@@ -23,7 +23,7 @@ return {
   cluster = { writers = 1, readers = 4 },
   closing = "short",
   expect = { lost = 0 },
-  breaks = { ["arc-26.09"] = "query-complete", arc = "converges", phase3 = "converges", phase2 = "converges" },
+  breaks = { ["phase2..arc"] = "converges", ["arc-26.09.."] = "query-complete" },
 
   run = function(c)
     local old = c:flush{ files = c.params.files, bytes = "4KiB" }

@@ -7,7 +7,7 @@ return {
   params = {},
   cluster = { writers = 3, readers = 0 },
   closing = "short",
-  breaks = { arc = "liveness", ["arc-26.09"] = "liveness", phase3 = "liveness", phase2 = "liveness" },
+  breaks = { ["phase2.."] = "liveness" },
 
   run = function(c)
     for _, id in ipairs{ "writer-3", "writer-2" } do

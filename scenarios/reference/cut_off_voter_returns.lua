@@ -6,7 +6,7 @@ return {
   params = {},
   cluster = { writers = 3, readers = 1 },
   closing = "short",
-  breaks = { arc = "no-vain-election", ["arc-26.09"] = "no-vain-election" },
+  breaks = { ["arc.."] = "no-vain-election" },
 
   run = function(c)
     c:flush{ files = 3 }

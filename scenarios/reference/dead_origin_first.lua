@@ -7,7 +7,7 @@ return {
   params = { files = 20 },
   cluster = { writers = 1, readers = 2, config = { replication_pull_workers = 1 } },
   closing = "short",
-  breaks = { arc = "liveness", ["arc-26.09"] = "liveness", phase3 = "liveness" },
+  breaks = { ["phase3.."] = "liveness" },
 
   run = function(c)
     c:flush{ files = c.params.files }

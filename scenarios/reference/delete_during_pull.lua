@@ -7,8 +7,7 @@ return {
   params = { bytes = "8MiB" },
   cluster = { writers = 1, readers = 1 },
   closing = "short",
-  breaks = { arc = "publish-current", phase3 = "publish-current", phase2 = "publish-current",
-             ["arc-26.09"] = "publish-current" },
+  breaks = { ["phase2.."] = "publish-current" },
 
   run = function(c)
     c.net:link("writer-1", "reader-1", { bandwidth = "10Mbit/s" })

@@ -7,8 +7,7 @@ return {
   params = { bytes = "2MiB" },
   cluster = { writers = 1, readers = 1, compactors = 1 },
   closing = "short",
-  breaks = { arc = "merge-is-current", phase3 = "merge-is-current", phase2 = "merge-is-current",
-    ["arc-26.09"] = "merge-is-current" },
+  breaks = { ["phase2.."] = "merge-is-current" },
 
   run = function(c)
     local paths = c:flush{ files = 4, bytes = c.params.bytes }

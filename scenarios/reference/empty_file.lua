@@ -8,7 +8,7 @@ return {
   params = {},
   cluster = { writers = 1, readers = 1 },
   closing = "short",
-  breaks = { arc = "converges", ["arc-26.09"] = "converges" },
+  breaks = { ["arc.."] = "converges" },
 
   run = function(c)
     local path = c:flush{ files = 1, bytes = 0 }[1]

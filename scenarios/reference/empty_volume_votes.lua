@@ -7,8 +7,7 @@ return {
   params = {},
   cluster = { writers = 3, readers = 0 },
   closing = "short",
-  breaks = { arc = "consensus-safe", ["arc-26.09"] = "consensus-safe", phase3 = "consensus-safe",
-             phase2 = "consensus-safe" },
+  breaks = { ["phase2.."] = "consensus-safe" },
 
   run = function(c)
     local leader, emptied, behind = c:node("writer-1"), c:node("writer-2"), c:node("writer-3")

@@ -7,8 +7,7 @@ return {
   params = {},
   cluster = { writers = 1, readers = 2 },
   closing = "short",
-  breaks = { arc = "scenario-check", ["arc-26.09"] = "scenario-check", phase3 = "scenario-check",
-    phase2 = "scenario-check" },
+  breaks = { ["phase2.."] = "scenario-check" },
 
   run = function(c)
     local writer, reader, other = c:node("writer-1"), c:node("reader-1"), c:node("reader-2")

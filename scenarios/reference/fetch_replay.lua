@@ -7,7 +7,7 @@ return {
   params = {},
   cluster = { writers = 1, readers = 1 },
   closing = "short",
-  breaks = { arc = "no-replay", ["arc-26.09"] = "no-replay", phase3 = "no-replay", phase2 = "no-replay" },
+  breaks = { ["phase2.."] = "no-replay" },
 
   run = function(c)
     local writer, reader = c:node("writer-1"), c:node("reader-1")

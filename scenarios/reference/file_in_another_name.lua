@@ -6,7 +6,7 @@ return {
   params = {},
   cluster = { writers = 2, readers = 1 },
   closing = "short",
-  breaks = { arc = "roles-hold", ["arc-26.09"] = "roles-hold" },
+  breaks = { ["arc.."] = "roles-hold" },
 
   run = function(c)
     local path = "db/cpu/planted.parquet"

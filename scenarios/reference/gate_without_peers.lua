@@ -8,7 +8,7 @@ return {
   params = {},
   cluster = { writers = 2, readers = 1, voters = 1 },
   closing = "short",
-  breaks = { arc = "query-complete", ["arc-26.09"] = "query-complete" },
+  breaks = { ["arc.."] = "query-complete" },
 
   run = function(c)
     local leader = c:node("writer-1")

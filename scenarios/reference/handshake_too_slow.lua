@@ -6,7 +6,7 @@ return {
   params = { latency = "120ms" },
   cluster = { writers = 3, readers = 0 },
   closing = "short",
-  breaks = { arc = "liveness", ["arc-26.09"] = "liveness" },
+  breaks = { ["arc.."] = "liveness" },
 
   run = function(c)
     c:flush{ files = 5 }

@@ -7,8 +7,7 @@ return {
   params = { files = 2 },
   cluster = { writers = 2, readers = 1 },
   closing = "short",
-  breaks = { arc = "nothing-forgotten", phase3 = "nothing-forgotten", phase2 = "nothing-forgotten",
-    ["arc-26.09"] = "nothing-forgotten" },
+  breaks = { ["phase2.."] = "nothing-forgotten" },
 
   run = function(c)
     local writer = c:node("writer-2")

@@ -7,7 +7,7 @@ return {
   cluster = { writers = 2, readers = 1 },
   network = { bandwidth = "5Mbit/s" },
   closing = "short",
-  breaks = { arc = "last-copy", ["arc-26.09"] = "last-copy", phase3 = "last-copy", phase2 = "last-copy" },
+  breaks = { ["phase2.."] = "last-copy" },
 
   run = function(c)
     c:node("writer-1"):flush{ files = c.params.files, bytes = "1MiB" }

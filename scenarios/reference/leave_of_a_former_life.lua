@@ -7,8 +7,7 @@ return {
   params = {},
   cluster = { writers = 1, readers = 2 },
   closing = "short",
-  breaks = { arc = "mac-binds-all", phase3 = "mac-binds-all", phase2 = "mac-binds-all",
-             ["arc-26.09"] = "mac-binds-all" },
+  breaks = { ["phase2.."] = "mac-binds-all" },
 
   run = function(c)
     local reader = c:node("reader-1")

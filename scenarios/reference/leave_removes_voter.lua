@@ -8,7 +8,7 @@ return {
   params = {},
   cluster = { writers = 3, readers = 0 },
   closing = "short",
-  breaks = { arc = "liveness", ["arc-26.09"] = "liveness" },
+  breaks = { ["arc.."] = "liveness" },
 
   run = function(c)
     local near, far = c:node("writer-2"), c:node("writer-3")

@@ -7,8 +7,7 @@ return {
   params = {},
   cluster = { writers = 1, readers = 2, compactors = 1 },
   closing = "short",
-  breaks = { arc = "rows-stay", phase3 = "rows-stay", phase2 = "rows-stay",
-    ["arc-26.09"] = "rows-stay" },
+  breaks = { ["phase2.."] = "rows-stay" },
 
   run = function(c)
     c:flush{ files = 3, bytes = "100KiB" }

@@ -8,7 +8,7 @@ return {
   params = {},
   cluster = { writers = 1, readers = 1 },
   closing = "short",
-  breaks = { ["arc-26.09"] = "scenario-check" },
+  breaks = { ["arc-26.09.."] = "scenario-check" },
 
   run = function(c)
     local writer, reader = c:node("writer-1"), c:node("reader-1")

@@ -8,8 +8,7 @@ return {
   params = {},
   cluster = { writers = 1, readers = 1 },
   closing = "short",
-  breaks = { arc = "manifest-clean", ["arc-26.09"] = "manifest-clean", phase2 = "manifest-clean",
-    phase3 = "manifest-clean" },
+  breaks = { ["phase2.."] = "manifest-clean" },
 
   run = function(c)
     local writer = c:node("writer-1")

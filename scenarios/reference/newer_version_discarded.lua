@@ -9,7 +9,7 @@ return {
   params = { bytes = "4MiB" },
   cluster = { writers = 1, readers = 1 },
   closing = "short",
-  breaks = { arc = "converges", phase3 = "converges", ["arc-26.09"] = "converges" },
+  breaks = { ["phase3.."] = "converges" },
 
   run = function(c)
     local path = "db/cpu/2026/04/11/16/again.parquet"

@@ -6,7 +6,7 @@ return {
   params = {},
   cluster = { writers = 1, readers = 1 },
   closing = "short",
-  breaks = { arc = "scenario-check", ["arc-26.09"] = "scenario-check" },
+  breaks = { ["arc.."] = "scenario-check" },
 
   run = function(c)
     local writer, reader = c:node("writer-1"), c:node("reader-1")

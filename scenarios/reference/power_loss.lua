@@ -6,8 +6,7 @@ return {
   params = { files = 3 },
   cluster = { writers = 1, readers = 2 },
   closing = "short",
-  breaks = { phase2 = "scenario-check", phase3 = "scenario-check", arc = "scenario-check",
-    ["arc-26.09"] = "scenario-check" },
+  breaks = { ["phase2.."] = "scenario-check" },
 
   run = function(c)
     local readers = c:readers()

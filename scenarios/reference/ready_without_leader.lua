@@ -8,7 +8,7 @@ return {
   params = { files = 5 },
   cluster = { writers = 1, readers = 2 },
   closing = "short",
-  breaks = { arc = "query-complete", ["arc-26.09"] = "query-complete", phase3 = "query-complete" },
+  breaks = { ["phase3.."] = "query-complete" },
 
   run = function(c)
     local reader = c:node("reader-1")

@@ -17,7 +17,7 @@ return {
   },
   closing = "short",
   limit = "1h",
-  breaks = { arc = "reconcile-conservative", ["arc-26.09"] = "reconcile-conservative" },
+  breaks = { ["arc.."] = "reconcile-conservative" },
 
   run = function(c)
     local writer = c:node("writer-2")

@@ -20,7 +20,7 @@ return {
   end,
   closing = "short",
   limit = "12h",
-  breaks = { arc = "reconcile-conservative", ["arc-26.09"] = "reconcile-conservative" },
+  breaks = { ["arc.."] = "reconcile-conservative" },
 
   run = function(c)
     local writer = c:node("writer-1")

@@ -8,7 +8,7 @@ return {
   params = { files = 5 },
   cluster = { writers = 1, readers = 2, leader = "reader-1" },
   closing = "short",
-  breaks = { arc = "registers-all", ["arc-26.09"] = "registers-all" },
+  breaks = { ["arc.."] = "registers-all" },
 
   run = function(c)
     local writer = c:node("writer-1")

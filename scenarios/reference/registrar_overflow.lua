@@ -7,7 +7,7 @@ return {
   params = { files = 4200 },
   cluster = { writers = 2, readers = 1 },
   closing = "short",
-  breaks = { arc = "registers-all", ["arc-26.09"] = "registers-all" },
+  breaks = { ["arc.."] = "registers-all" },
 
   run = function(c)
     local writer = c:node("writer-1")

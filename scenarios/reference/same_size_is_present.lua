@@ -7,7 +7,7 @@ return {
   params = {},
   cluster = { writers = 1, readers = 1 },
   closing = "short",
-  breaks = { arc = "intact-bytes", ["arc-26.09"] = "intact-bytes", phase3 = "intact-bytes" },
+  breaks = { ["phase3.."] = "intact-bytes" },
 
   run = function(c)
     local reader = c:node("reader-1")

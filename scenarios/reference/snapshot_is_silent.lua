@@ -11,8 +11,7 @@ return {
     config = { raft_snapshot_threshold = 10, raft_snapshot_interval = 1, raft_trailing_logs = 10 },
   },
   closing = "short",
-  breaks = { arc = "converges", phase3 = "converges", phase2 = "converges",
-             ["arc-26.09"] = "callback-order" },
+  breaks = { ["phase2..arc"] = "converges", ["arc-26.09.."] = "callback-order" },
 
   run = function(c)
     local reader = c:node("reader-2")

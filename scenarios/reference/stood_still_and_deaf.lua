@@ -6,7 +6,7 @@ return {
   params = { pause = "20s" },
   cluster = { writers = 2, readers = 2 },
   closing = "short",
-  breaks = { arc = "converges", ["arc-26.09"] = "converges" },
+  breaks = { ["arc.."] = "converges" },
 
   run = function(c)
     c:flush{ files = 3 }

@@ -8,7 +8,7 @@ return {
   params = {},
   cluster = { writers = 1, readers = 1 },
   closing = "short",
-  breaks = { arc = "exact-stream", ["arc-26.09"] = "exact-stream", phase2 = "exact-stream", phase3 = "exact-stream" },
+  breaks = { ["phase2.."] = "exact-stream" },
 
   run = function(c)
     local writer = c:node("writer-1")

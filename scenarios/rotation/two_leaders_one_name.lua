@@ -5,7 +5,7 @@ return {
   about = "A second pod joins with the name of the running leader. Files from both are registered, also after the second one crashes.",
   params = { files = 5 },
   cluster = { writers = 1, readers = 2 },
-  breaks = { phase2 = "converges", phase3 = "converges", arc = "converges", ["arc-26.09"] = "converges" },
+  breaks = { ["phase2.."] = "converges" },
 
   run = function(c)
     c:flush{ files = c.params.files }

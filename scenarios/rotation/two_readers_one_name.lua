@@ -7,7 +7,7 @@ return {
   params = { files = 5, cut = "1m" },
   cluster = { writers = 1, readers = 2 },
   closing = "short",
-  breaks = { phase2 = "scenario-check", phase3 = "scenario-check", arc = "scenario-check", ["arc-26.09"] = "lists-members" },
+  breaks = { ["phase2..arc"] = "scenario-check", ["arc-26.09.."] = "lists-members" },
 
   run = function(c)
     c:flush{ files = c.params.files }

@@ -9,7 +9,7 @@ return {
   cluster = function(p) return { writers = p.writers, readers = p.readers, voters = p.writers } end,
   network = { bandwidth = "200Mbit/s" },
   closing = "short",
-  breaks = { arc = "registers-all", ["arc-26.09"] = "registers-all" },
+  breaks = { ["arc.."] = "registers-all" },
 
   run = function(c)
     local is_writing, is_over = true, false

@@ -3,7 +3,7 @@
 return {
   name = "steps-merge",
   about = "A compactor merges two files, and all nodes replace them with the output. No query misses rows or reads them twice.",
-  breaks = { arc = "rows-stay", ["arc-26.09"] = "rows-stay" },
+  breaks = { ["arc.."] = "rows-stay" },
   cluster = { writers = 1, readers = 1, compactors = 1, files = { count = 2, bytes = "4KiB" } },
 
   run = function(c)

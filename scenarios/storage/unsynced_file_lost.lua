@@ -8,8 +8,7 @@ return {
   params = { files = 3 },
   cluster = { writers = 1, readers = 2 },
   closing = "short",
-  breaks = { arc = "crash-durable", ["arc-26.09"] = "scenario-check", phase3 = "crash-durable",
-    phase2 = "crash-durable" },
+  breaks = { ["phase2..arc"] = "crash-durable", ["arc-26.09.."] = "scenario-check" },
 
   run = function(c)
     local writer = c:node("writer-1")

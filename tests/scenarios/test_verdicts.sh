@@ -39,8 +39,14 @@ judge 1 'may violate converges' 'error("no")'
 judge 1 'is fine' ''
 judge 1 '' ''
 
+# A later release of Arc inherits the verdict of `arc`. An earlier one and `current` do not.
+judge 0 'passes' ''
+sh "$sources/tests/scenarios/verdicts.sh" "$program" 1 1 arc-26.09 it.lua >out.txt || fail "not inherited: $(cat out.txt)"
+sh "$sources/tests/scenarios/verdicts.sh" "$program" 1 1 "phase3 current" it.lua >out.txt || true
+[ "$(grep -c 'has no verdict' out.txt)" -eq 2 ] || fail "inherited by the wrong releases: $(cat out.txt)"
+
 for story in "$sources"/scenarios/kubernetes/[a-z]*.lua; do
-    for release in $("$program" list releases | cut -d ' ' -f 1); do
+    for release in phase2 phase3 arc arc-26.09 current; do
         grep -Eq "^--   $release +(passes|violates|may violate|cannot be played)" "$story" ||
             fail "$story has no verdict of $release"
     done

@@ -6,6 +6,7 @@
 #   violates A, B              every run violates these
 #   may violate A, B           some seeds do; where nothing else is violated, the others pass
 #   loses files, may lose files
+# A release without a verdict has that of its predecessor. The variable `releases` lists all of them in order.
 # A run that violates the named properties may violate others, except the scenario's own checks and waits. If those fail
 # unexpectedly, the scenario may not have run as its header describes.
 
@@ -30,14 +31,18 @@ function take_clause(clause,    names, count, i, how) {
     }
 }
 
-function read_verdict(    line, words, clauses, count, i) {
+function read_verdict(    line, words, lines, names, clauses, count, i) {
     split("", said)
     ending = verdict = ""
     while ((getline line <story) > 0 && line ~ /^--/) {
         split(line, words, " ")
-        if (line ~ /^--   [^ ]/ && words[2] == release) verdict = line
+        if (line ~ /^--   [^ ]/) lines[words[2]] = line
     }
     close(story)
+    count = split(releases, names, " ")
+    for (i = 1; i <= count && names[i - 1] != release; i++) {
+        if (names[i] in lines || names[i] == "current") verdict = lines[names[i]]
+    }
     sub(/^--  *[^ ]*  */, "", verdict)
     sub(/:.*/, "", verdict)
     if (verdict == "") complain(story " has no verdict of " release)

@@ -16,7 +16,8 @@ first=$2
 last=$3
 releases=$4
 shift 4
-[ "$releases" != all ] || releases=$("$program" list releases | cut -d ' ' -f 1)
+all_releases=$("$program" list releases | cut -d ' ' -f 1 | tr '\n' ' ')
+[ "$releases" != all ] || releases=$all_releases
 
 runs=$(mktemp)
 table=$(mktemp)
@@ -32,4 +33,4 @@ for story in "$@"; do
         done
     done
 done
-awk -f "$(dirname "$0")/verdicts.awk" "$runs"
+awk -v releases="$all_releases" -f "$(dirname "$0")/verdicts.awk" "$runs"
