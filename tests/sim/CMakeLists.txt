@@ -113,3 +113,18 @@ set_tests_properties(sim.catalog sim.chosen sim.clusters sim.faults sim.shown PR
 add_test(NAME sim.judge_live COMMAND replisim run ${CMAKE_SOURCE_DIR}/scenarios/reference/deletes_only_logged.lua
     --set release=phase2 --live replisim)
 set_tests_properties(sim.judge_live PROPERTIES LABELS long TIMEOUT 600 PASS_REGULAR_EXPRESSION "violated no-resurrection")
+
+# This program has one more release, `heir`, which only inherits from the newest one. Its copy of release.c replaces the
+# library's object.
+set(descriptions_file ${CMAKE_SOURCE_DIR}/protocol/release.c)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${descriptions_file})
+file(READ ${descriptions_file} descriptions)
+string(REGEX REPLACE "(ARC_RELEASES\\[\\] = [^;]*{([A-Z0-9_]+)})[, \n]*};"
+    "\\1, {SUCCESSOR_OF(\\2, \"heir\", \"a copy\"), .versions = {\"90.01.1\", \"90.01.1\", NULL}}};"
+    descriptions "${descriptions}")
+file(CONFIGURE OUTPUT heir_release.c CONTENT "@descriptions@" @ONLY)
+add_executable(replisim_heir ${CMAKE_CURRENT_BINARY_DIR}/heir_release.c $<TARGET_OBJECTS:replisim>)
+target_link_libraries(replisim_heir PRIVATE $<TARGET_PROPERTY:replisim,LINK_LIBRARIES>)
+add_test(NAME sim.inheritance COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_inheritance.sh $<TARGET_FILE:replisim>
+    ${CMAKE_SOURCE_DIR} $<TARGET_FILE:replisim_heir>)
+set_tests_properties(sim.inheritance PROPERTIES LABELS slow TIMEOUT 300)

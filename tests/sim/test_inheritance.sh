@@ -1,0 +1,73 @@
+#!/bin/sh
+# A release that only inherits agrees with its parent in everything but its name and its version.
+#
+# usage: test_inheritance.sh PROGRAM SOURCES PROGRAM_WITH_HEIR
+set -eu
+# shellcheck source=tests/cli/lib.sh
+. "$2/tests/cli/lib.sh"
+original=$program
+program=$3
+
+parent=$("$program" list releases | cut -d ' ' -f 1 | sed -n '/^heir$/{x;p;};h')
+[ -n "$parent" ] || { fail "the program has no release heir" && finish; }
+
+# agree NAME: parent.txt and heir.txt are equal, apart from the name of the release.
+agree()
+{
+    [ -s parent.txt ] || fail "$1: there is no output"
+    sed "s/\\bheir\\b/$parent/g" heir.txt | diff parent.txt - >difference.txt ||
+        fail "$1: $(head -c 2000 difference.txt)"
+}
+
+# The pages list the known defects, the ignored keys, and `breaks` of every bundled scenario.
+for page in properties config scenarios; do
+    (cd "$sources" && "$original" list $page --markdown) >parent.txt
+    (cd "$sources" && "$program" list $page --markdown) >heir.txt
+    cmp -s parent.txt heir.txt || fail "the page of $page changes: $(diff parent.txt heir.txt | head -n 6)"
+done
+
+# These scenarios cover the checkers' model, timed-out waits, and steps that depend on the release.
+set --
+for name in reference/negative_size reference/registered_once reference/snapshot_is_silent reference/last_flush \
+    reference/handshake_too_slow reference/name_that_no_disk_takes reference/fetch_replay reference/empty_file \
+    kubernetes/forgetful_firewall kubernetes/full_stop steps/merge; do
+    set -- "$@" "$sources/scenarios/$name.lua"
+done
+run matrix "$@" --json
+expect 0 '' "the matrix"
+mv out.txt matrix.json
+
+cat >accepts.lua <<'LUA'
+local tables = require "replisim.tables"
+return {
+  name = "accepts", closing = "short", cluster = { readers = 1 }, expect = { accept = { "arc.." } },
+  run = function(c)
+    local release = c:leader().release
+    for _, key in ipairs(tables.config) do
+      for _, name in ipairs(key.releases) do
+        if name == release then print("uses " .. key.name) end
+      end
+    end
+    for fact, value in pairs(tables.release_facts[release]) do
+      if fact ~= "version" then print(fact, value) end
+    end
+    c:flush{ files = 1, bytes = 0 }
+    c:sleep("30s")
+  end,
+}
+LUA
+
+for side in parent heir; do
+    release=$([ $side = heir ] && echo heir || echo "$parent")
+    {
+        sed 's/{"scenario"/\n/g' matrix.json | grep -F "\"release\":\"$release\"" | sed 's/}[],}]*$//'
+        "$program" matrix "$@" --release "$release" --json
+        "$program" describe "$release" | grep -A 20 'Known to violate'
+        "$program" run accepts.lua --seed 1 --set "release=$release" 2>&1 | grep -Ev '^  (ran|fingerprint) '
+    } >$side.txt
+done
+grep -q '"as_declared":true' heir.txt || fail "the matrix has no row for the heir"
+grep -q '^  accepted converges' heir.txt || fail "no defect is tolerated: $(tail -n 5 heir.txt)"
+agree "verdicts, defects and keys"
+
+finish
