@@ -105,15 +105,14 @@ setup_test_packages="check faketime parallel clang clang-format clang-tidy dpkg-
     iproute2 libclang-rt-dev git libxml2-utils lua-check mold mypy procps pyflakes3 python3 python3-yaml
     rsync shellcheck sqlite3"
 
-# setup_lua_language_server FOLDER: puts Lua's type checker on the PATH. Debian has no package of it, so it is installed
-# from conda-forge into FOLDER if micromamba is available. Without it, the tests that need it are skipped.
-setup_lua_language_server()
+# setup_conda_tool FOLDER COMMAND PACKAGE: puts a command that Debian lacks on the PATH. It is installed from conda-forge
+# into FOLDER if micromamba is available. Otherwise the tests that need it are skipped.
+setup_conda_tool()
 {
     PATH=$PATH:$1/bin
-    command -v lua-language-server >/dev/null 2>&1 && return
-    command -v micromamba >/dev/null 2>&1 &&
-        micromamba create -y -q -p "$1" -c conda-forge 'lua-language-server=3.17' >&2 && return
-    setup_say "warning: the types in Lua files are not checked; install lua-language-server or micromamba"
+    command -v "$2" >/dev/null 2>&1 && return
+    command -v micromamba >/dev/null 2>&1 && micromamba create -y -q -p "$1" -c conda-forge "$3" >&2 && return
+    setup_say "warning: the tests that need $2 are skipped; install $2 or micromamba"
 }
 
 setup_jobs()

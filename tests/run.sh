@@ -3,10 +3,13 @@
 #
 # usage: sh tests/run.sh [--slow] [--lint] [CTEST OPTION...]
 #        sh tests/run.sh --sanitize | --clang | --bench | --long [CTEST OPTION...]
+#        sh tests/run.sh --sanitize-share NUMBER [CTEST OPTION...]
 #        sh tests/run.sh --nemesis [RUNS [FIRST_SEED [SCENARIO.lua...]]]
 #   --slow      instead, the slow and heavy tests, such as those of real processes
-#   --lint      instead, the linters and type checkers
+#   --lint      instead, the linters and type checkers; with LINT_SINCE=COMMIT, only on what changed since
 #   --sanitize  the quick and heavy tests, under AddressSanitizer and UndefinedBehaviorSanitizer
+#   --sanitize-share  likewise, but only unit tests, corpora, tests of input, and the share of the other quick tests
+#               that NUMBER selects
 #   --clang     the same tests, built by clang without sanitizers
 #   --bench     instead, the benchmarks, which need an idle host
 #   --long      instead, every scenario with twenty seeds, and crashes at more events
@@ -21,15 +24,24 @@ cd "$root"
 
 preset=check
 only=
+share=
 while :; do
     case ${1:-} in
     --sanitize) preset=asan ;;
+    --sanitize-share)
+        case ${2:-} in
+        '' | *[!0-9]* | 0?*) setup_fail "--sanitize-share needs a number" ;;
+        esac
+        preset=asan
+        share=share-$(($2 % 8)) # tests/CMakeLists.txt assigns these labels.
+        shift
+        ;;
     --clang) preset=clang ;;
     --slow) only="${only:+$only|}slow|heavy" ;;
     --lint) only="${only:+$only|}lint" ;;
     --bench | --long | --nemesis) only=${1#--} ;;
     -h | --help)
-        sed -n '2,15s/^# \{0,1\}//p' "$0"
+        sed -n '2,18s/^# \{0,1\}//p' "$0"
         exit 0
         ;;
     *) break ;;
@@ -40,10 +52,11 @@ done
 # shellcheck disable=SC2086 # lists of words
 setup_packages $setup_build_packages $setup_test_packages
 case $only in
-*lint*) setup_lua_language_server "$root/build/tools" ;;
+*lint*) setup_conda_tool "$root/build/tools" lua-language-server lua-language-server=3.17 ;;
+long) setup_conda_tool "$root/build/kubectl" kubectl kubernetes-client=1.34 ;;
 esac
 jobs=$(setup_jobs)
-if ! cmake --preset "$preset" || ! cmake --build --preset "$preset" -j "$jobs"; then
+if ! cmake --preset "$preset" || ! cmake --build --preset "$preset" -j "$jobs" ${share:+--target "$share"}; then
     setup_say "error: the build failed"
     echo "0 passed, 1 failed"
     exit 1
@@ -80,7 +93,8 @@ report=$root/build/$preset/${only:+more_}tests.xml
 rm -f "$report"
 status=0
 ctest --test-dir "build/$preset" -j "$jobs" --output-on-failure --no-tests=error \
-    -LE "$left_out" ${only:+-L "$only"} --output-junit "$report" "$@" || status=$?
+    -LE "$left_out" ${only:+-L "$only"} ${share:+-L "^(unit|fuzz|input|$share)\$"} \
+    --output-junit "$report" "$@" || status=$?
 
 # What the benches printed; ctest shows it of failures only.
 log=$root/build/$preset/Testing/Temporary/LastTest.log

@@ -1,5 +1,5 @@
 # The nightly sweep: every scenario with seeds that no night has had before, in four shards, 20,000 seeds of
-# the generator, and all tests under the sanitizers.
+# the generator, and every test of the repository.
 name: nightly
 on:
   schedule:
@@ -138,11 +138,24 @@ jobs:
           path: everything.db
           overwrite: true
 
-  sanitizers:
+  tests:
     runs-on: ubuntu-latest
     container: debian:12
-    timeout-minutes: 45
+    timeout-minutes: 300
+    strategy:
+      fail-fast: false
+      matrix:
+        tier: [all, long, bench]
     steps:
+      # With git the checkout has its history.
+      - name: git
+        run: |
+          apt-get update -q
+          apt-get install -y -q --no-install-recommends ca-certificates git
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v7
-      - name: all tests under the sanitizers
-        run: sh tests/run.sh --sanitize
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: .ci/run ${{ matrix.tier }}

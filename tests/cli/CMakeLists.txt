@@ -6,7 +6,7 @@ foreach(script IN LISTS scripts)
         ${CMAKE_BINARY_DIR})
     set_tests_properties(${name} PROPERTIES LABELS sim TIMEOUT 300 SKIP_RETURN_CODE 77)
 endforeach()
-# The sanitizer pass skips these tests. The tests of sim/ and reports/ cover the first row, and the others check files,
+# The sanitizers skip these tests. The tests of sim/ and reports/ cover the first row, and the others check files,
 # scripts and docs around the program.
 set_tests_properties(cli.check_fixes cli.shrink cli.sweep cli.explore cli.explain cli.loss cli.report cli.check_operations
     cli.check_output cli.each_step cli.explain_necessary cli.shrink_cluster
@@ -20,6 +20,11 @@ set_tests_properties(cli.arc_mock cli.calibrate cli.conform cli.conform_listen c
 set_tests_properties(cli.bundled cli.live_verdicts PROPERTIES LABELS heavy)
 # This test waits for two minutes, so it starts first.
 set_tests_properties(cli.live_scenarios PROPERTIES LABELS slow COST 1000 TIMEOUT 600)
+# These tests feed the program files and arguments, so every submission runs them under the sanitizers.
+set_tests_properties(cli.bad_input cli.check_input cli.decisions cli.declare cli.encodings cli.import_formats
+    cli.import_k8s cli.options cli.stored cli.values PROPERTIES LABELS input)
+# An example in the help is a live run of a minute, so this test starts first.
+set_tests_properties(cli.run PROPERTIES COST 1000)
 set_tests_properties(cli.editor_types PROPERTIES LABELS lint)
 add_test(NAME cli.docs_commands_all COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_docs_commands.sh $<TARGET_FILE:replisim>
     ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR} all)
@@ -35,3 +40,5 @@ target_link_options(replisim_planted PRIVATE -fuse-ld=bfd
 
 # Tests which addresses `replisim conform` may dial.
 replisim_add_test(cli.conform_peer SOURCES test_conform_peer.c LINK replisim_peer LABELS unit)
+
+replisim_assign_shares()

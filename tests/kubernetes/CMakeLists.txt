@@ -17,3 +17,5 @@ function(random_test name seeds label)
 endfunction()
 random_test(kubernetes.random 1..20 sim)
 random_test(kubernetes.random.many_seeds 21..1000 long)
+
+replisim_assign_shares()

@@ -8,6 +8,7 @@
 #   python pyflakes, and mypy for types
 #   lua    luacheck with ROOT/.luacheckrc
 #   lua_types  lua-language-server with ROOT/.luarc.json: the annotations of the program's own modules
+# With LINT_SINCE=COMMIT, only the files that changed since that commit are linted, and those that include them.
 # Exit codes: 0 nothing found, 1 findings, 77 (skipped) the linter is not installed.
 set -eu
 
@@ -27,6 +28,31 @@ files()
     find .ci sim protocol fault reports scenarios tests docs -type f | grep -E "$1" | LC_ALL=C sort >"$work/all"
     sed '/^#/d;s/ .*//' "$list" | LC_ALL=C sort >"$work/unlinted"
     LC_ALL=C comm -23 "$work/all" "$work/unlinted"
+}
+
+# affected PATTERN: prints those of `files PATTERN` that a change since LINT_SINCE can affect.
+affected()
+{
+    files "$1" >"$work/candidates"
+    if [ -z "${LINT_SINCE:-}" ]; then
+        cat "$work/candidates"
+        return
+    fi
+    git diff --name-only --no-renames "$LINT_SINCE" -- >"$work/changed"
+    git ls-files --others --exclude-standard >>"$work/changed"
+    if grep -qxE '[.](clang-tidy|luacheckrc|luarc[.]json)|CMakeLists[.]txt|tests/rules/lint[.]sh' "$work/changed"; then
+        cat "$work/candidates"
+        return
+    fi
+    # Headers and sourced scripts are named by their path from the root. Unlinted files can pass a change on.
+    count=-1
+    while [ "$count" -ne "$(wc -l <"$work/changed")" ]; do
+        count=$(wc -l <"$work/changed")
+        sed -n 's/.*[.]h$/#include "&"/p;s/.*[.]sh$/source=&/p' "$work/changed" >"$work/uses"
+        xargs -r grep -lFf "$work/uses" <"$work/all" | LC_ALL=C sort -u - "$work/changed" >"$work/users"
+        mv "$work/users" "$work/changed"
+    done
+    grep -xFf "$work/changed" "$work/candidates" || true
 }
 
 need()
@@ -58,7 +84,8 @@ list)
 c)
     need clang-tidy
     headers=$(files '\.h$' | sed 's/[.]/\\./g' | paste -s -d '|' -)
-    files '\.cc?$' >"$work/sources"
+    affected '\.(cc?|h)$' >"$work/affected"
+    grep -v '\.h$' "$work/affected" >"$work/sources" || true
     # Lint only the files that this build compiles, since clang-tidy needs their compiler options.
     while read -r source; do
         ! grep -qF "$source\"" "$build/compile_commands.json" || echo "$source"
@@ -81,7 +108,7 @@ c)
     ;;
 shell)
     need shellcheck
-    files '\.sh$' >"$work/scripts"
+    affected '\.sh$' >"$work/scripts"
     [ -s "$work/scripts" ] || exit 0
     xargs shellcheck -x <"$work/scripts" || exit 1
     echo "$(wc -l <"$work/scripts") scripts"
@@ -89,20 +116,24 @@ shell)
 python)
     need pyflakes3
     need mypy
-    files '\.py$' >"$work/scripts"
+    affected '\.py$' >"$work/scripts"
     [ -s "$work/scripts" ] || exit 0
+    files '\.py$' >"$work/scripts" # Types cross files, so any change checks them all.
     xargs pyflakes3 <"$work/scripts" || exit 1
     # Libraries need not be installed, and some have no types.
     xargs mypy --strict --ignore-missing-imports --cache-dir=/dev/null <"$work/scripts" || exit 1
     ;;
 lua)
     need luacheck
-    files '\.lua$' >"$work/scripts"
+    affected '\.lua$' >"$work/scripts"
     [ -s "$work/scripts" ] || exit 0
     xargs luacheck --config .luacheckrc --codes --no-color --quiet <"$work/scripts" || exit 1
     ;;
 lua_types)
     need lua-language-server
+    # Types cross files, so any change checks them all.
+    affected '^(sim|reports|docs/types)/.*\.lua$' >"$work/modules"
+    [ -s "$work/modules" ] || exit 0
     lua-language-server --check="$PWD" --checklevel=Warning --logpath="$work/log" --metapath="$work/meta" \
         >"$work/found" || {
         tr '\r' '\n' <"$work/found" | grep -v '^[ >=]*\([0-9]*/[0-9]*.*\)\{0,1\}$'
@@ -110,7 +141,7 @@ lua_types)
     }
     ;;
 *)
-    sed -n '2,11s/^# \{0,1\}//p' "$0" >&2
+    sed -n '2,12s/^# \{0,1\}//p' "$0" >&2
     exit 2
     ;;
 esac

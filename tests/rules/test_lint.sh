@@ -12,6 +12,7 @@ mkdir -p .ci protocol fault reports scenarios docs tests/rules sim/engine build
 cp "$(dirname "$lint")/unlinted.txt" tests/rules/
 cp "$(dirname "$lint")/../../.clang-tidy" "$(dirname "$lint")/../../.luacheckrc" .
 failures=0
+unset LINT_SINCE
 
 # expect CODE PATTERN WHAT NAME: checks that lint exits with CODE and prints PATTERN.
 expect()
@@ -93,6 +94,32 @@ if command -v lua-language-server >/dev/null; then
     printf '%s\n' '---@param count integer' 'local function show(count) print(count) end' 'show("one")' >sim/planted.lua
     expect 1 'param-type-mismatch' lua_types "a wrong type in Lua"
 fi
+
+# With LINT_SINCE, a change reaches the users of a header, also through a header that is not linted, and no other file.
+printf '#include "sim/engine/clock.h"\n%s\n' 'int twice(int a) { return a - a; }' >sim/includes.c
+echo '#include "sim/planted.h"' >sim/engine/clock.h # listed in unlinted.txt
+: >sim/planted.h
+: >sim/sourced.sh
+sed -i '1a # shellcheck source=sim/sourced.sh\n. sim/sourced.sh' sim/planted.sh
+compiled sim/includes.c sim/planted.c
+printf 'build\nout.txt\n' >.gitignore
+git init -q . && git add . && git -c user.name=test -c user.email=test@example.com commit -qm first
+export LINT_SINCE=HEAD
+for what in c shell python lua; do
+    expect 0 '' $what "no change of $what"
+done
+echo '/* changed */' >sim/planted.h
+expect 1 'includes.c.*misc-redundant-expression' c "a changed header"
+! grep -q 'planted\.c' out.txt || { echo "FAILED: a file that did not change was linted"; failures=1; }
+echo '# changed' >sim/sourced.sh
+expect 1 'planted.sh' shell "a changed script that another one sources"
+echo 'return raeder' >scenarios/new.lua
+expect 1 'new.lua' lua "a file that git does not know yet"
+echo '# changed' >>.clang-tidy
+expect 1 'planted.c' c "changed settings of the linter"
+LINT_SINCE=no-such-commit
+expect 128 'no-such-commit' c "a commit that does not exist"
+unset LINT_SINCE
 
 expect 1 'no file sim/cluster/address.c' list "a file that moved"
 sed 's/^[^#][^ ]* /- /' tests/rules/unlinted.txt >list && mv list tests/rules/unlinted.txt

@@ -37,6 +37,17 @@ foreach(scenario IN LISTS found)
     endif()
 endforeach()
 
+# Some planted defects are visible only to the sanitizers. Every submission runs the scenarios that find them there.
+file(GLOB patches ${CMAKE_SOURCE_DIR}/tests/mutants/*.patch)
+foreach(patch IN LISTS patches)
+    file(STRINGS ${patch} claims REGEX "^found by: sanitized ")
+    string(REGEX MATCHALL "[a-z0-9_]+/[a-z0-9_]+" names "${claims}")
+    foreach(name IN LISTS names)
+        string(REPLACE "/" "." name ${name})
+        set_tests_properties(scenarios.${name} PROPERTIES LABELS input)
+    endforeach()
+endforeach()
+
 foreach(name rotation merge handover)
     add_test(NAME scenarios.steps.${name}.each_step
         COMMAND replisim sweep ${CMAKE_SOURCE_DIR}/scenarios/steps/${name}.lua --each-step --jobs 1)
@@ -129,3 +140,5 @@ endif()
 add_test(NAME bench.idle COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_idle.sh
     $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR} ${judge})
 set_tests_properties(bench.idle PROPERTIES LABELS bench TIMEOUT 300 RUN_SERIAL TRUE)
+
+replisim_assign_shares()

@@ -128,3 +128,5 @@ target_link_libraries(replisim_heir PRIVATE $<TARGET_PROPERTY:replisim,LINK_LIBR
 add_test(NAME sim.inheritance COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_inheritance.sh $<TARGET_FILE:replisim>
     ${CMAKE_SOURCE_DIR} $<TARGET_FILE:replisim_heir>)
 set_tests_properties(sim.inheritance PROPERTIES LABELS slow TIMEOUT 300)
+
+replisim_assign_shares()

@@ -1,0 +1,81 @@
+#!/bin/sh
+# The tiers that the nightly workflow names run every test between them. A submission runs every quick test, and eight
+# commits take every quick test through the sanitizers. Nothing is built or run: ctest only lists what it would run.
+# usage: test_tiers.sh SOURCES BUILD
+set -eu
+sources=$1
+scratch=$(mktemp -d)
+trap 'rm -rf "$scratch"' EXIT INT TERM
+cd "$scratch"
+export LC_ALL=C
+failures=0
+
+mkdir -p .ci sim tests/determinism bin listing
+cp "$sources/.ci/run" .ci
+cp "$sources/tests/run.sh" tests
+: >tests/determinism/compare.sh
+echo 'setup_build_packages=; setup_test_packages=; setup_packages() { :; }; setup_conda_tool() { :; }
+setup_jobs() { echo 1; }' >sim/setup.sh
+echo "subdirs(\"$2\")" >listing/CTestTestfile.cmake
+ctest=$(command -v ctest)
+printf '#!/bin/sh\n' >bin/cmake
+# shellcheck disable=SC2016 # for the mock
+printf '#!/bin/sh\n[ "$1" = rev-parse ] && echo "$COMMIT"\n' >bin/git
+cat >bin/ctest <<END
+#!/bin/sh
+preset=\${2#build/}
+shift 2
+"$ctest" --test-dir "$scratch/listing" -N "\$@" | sed -n 's/^ *Test *#[0-9]*: //p' >>"$scratch/\$preset.txt"
+END
+chmod +x bin/*
+
+# listed PRESET [CTEST OPTION...]: writes PRESET.txt anew, with the tests that these options select.
+listed()
+{
+    rm -f "$1.txt"
+    preset=$1
+    shift
+    bin/ctest --test-dir "build/$preset" "$@"
+    [ -s "$preset.txt" ] || { echo "FAILED: no test for $*" && exit 1; }
+}
+
+# tier COMMIT [TIER]: adds the tests that a tier runs to check.txt and asan.txt.
+tier()
+{
+    COMMIT=$1 PATH=$scratch/bin:$PATH bash .ci/run "${2:-submission}" >log.txt 2>&1 || { cat log.txt && exit 1; }
+}
+
+# covers PRESET WHAT [CTEST OPTION...]: checks that PRESET.txt has all the tests that these options select.
+covers()
+{
+    file=$1.txt what=$2
+    shift 2
+    listed wanted "$@"
+    grep -vxFf "$file" wanted.txt >missing.txt || return 0
+    echo "FAILED: $what: $(head -n 10 missing.txt)"
+    failures=1
+}
+
+tier 0
+covers check "a submission omits" -LE 'long|bench'
+covers asan "a submission does not sanitize" -L '^(unit|fuzz|input)$' -LE 'source|slow'
+sed -n 's/^found by: sanitized //p' "$sources"/tests/mutants/*.patch | tr ' /' '\n.' | sed 's/^/scenarios./' >planted.txt
+if [ ! -s planted.txt ] || grep -vxFf asan.txt planted.txt; then
+    echo "FAILED: a submission does not sanitize the scenarios that find planted defects there"
+    failures=1
+fi
+first_count=$(wc -l <asan.txt)
+for commit in 1 2 3 4 5 6 f; do
+    tier $commit
+done
+covers asan "no share has" -LE 'source|lint|slow|heavy|bench|long'
+[ $((first_count * 2)) -lt "$(wc -l <wanted.txt)" ] || { echo "FAILED: one share has $first_count tests" && failures=1; }
+
+rm check.txt asan.txt
+sed -n 's/^ *tier: \[\(.*\)\]$/\1/p' "$sources/.github/workflows/nightly.yml" | tr -d , | tr ' ' '\n' >tiers.txt
+while read -r name; do
+    tier 0 "$name" </dev/null
+done <tiers.txt
+covers check "no nightly tier runs"
+covers asan "no nightly tier sanitizes" -LE 'source|lint|slow|bench|long'
+exit "$failures"
