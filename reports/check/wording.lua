@@ -294,7 +294,7 @@ end
 ---@return html.Row[]
 function wording.try_fixes(check)
   if not check.try_fixes then return {} end
-  local verb = check.try_fixes:find(" %-$") and "Pipe your input into" or "Run"
+  local verb = check.is_piped and "Pipe your input into" or "Run"
   return {
     { "try", { verb .. " this command to print the manifests with all fixes applied. Then run \z
       replisim check on them. With Helm, make the same changes in your values." } },

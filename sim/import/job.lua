@@ -15,12 +15,9 @@ local SUBJECTS_SHOWN_MAX = 4
 --- Names the file of events, or the manifests, in messages.
 job.input_name = native.options.files[1]
 
---- The details of severe notes and of doubtful ones, for `replisim check`; see Setup:problem.
-job.problems = {}
-
 --- The notes of each section of the summary. Warnings are whole sentences, and also appear in every verdict.
 job.notes = {
-  severe = {}, -- a warning that the deployment would not work as it is simulated
+  severe = {}, -- a warning that the deployment would not work as it is simulated; see problems.lua
   warning = {}, simulated = {}, assumed = {}, ignored = {}, unknown = {},
   detail = {}, -- ignored, and without effect on the verdict; shown only with --verbose
 }
@@ -91,17 +88,18 @@ local function is_warning(section) return section == "severe" or section == "war
 ---@param section string
 ---@param template string
 ---@param ... any
+---@return preflight.Note
 function job.note(section, template, ...)
-  add_note(section, template:format(...), is_warning(section))
+  return add_note(section, template:format(...), is_warning(section))
 end
 
 --- Adds "SUBJECT: TEXT". Subjects with the same text share one line.
 ---@param section string
----@param subject string
+---@param subject? string
 ---@param text string
 function job.note_about(section, subject, text)
   local subjects = add_note(section, text, true).workloads
-  if subjects[#subjects] ~= subject then table.insert(subjects, subject) end
+  if subjects[#subjects] ~= subject then subjects[#subjects + 1] = subject end
 end
 
 ---@param note table
@@ -111,11 +109,10 @@ function job.note_text(note)
   return job.join(note.workloads, SUBJECTS_SHOWN_MAX) .. ": " .. note.text
 end
 
---- Appends the text in lines of whole words. A text that begins with two spaces is indented further.
-local function wrap(lines, margin, text)
-  local own_indent = text:match("^  ") or ""
+--- Appends the text in lines of whole words.
+local function wrap(lines, margin, own_indent, text)
   local indent, line = "  " .. own_indent, nil
-  for word in (text:sub(#own_indent + 1) .. " "):gmatch("([^ ]*) ") do
+  for word in (text .. " "):gmatch("([^ ]*) ") do
     if line and #indent + #line + 1 + #word > NOTE_COLUMNS then
       table.insert(lines, margin .. indent .. line .. "\n")
       indent, line = "      " .. own_indent, nil
@@ -139,7 +136,8 @@ function job.format_notes(is_comment)
         table.insert(lines, ("%.2s\n%s%s:\n"):format(margin, margin, title))
       end
       last_title = title
-      wrap(lines, margin, job.note_text(note))
+      wrap(lines, margin, "", job.note_text(note))
+      for _, item in ipairs(note.items or {}) do wrap(lines, margin, "  ", item) end
     end
   end
   if not is_comment and not is_verbose and #job.notes.detail > 0 then

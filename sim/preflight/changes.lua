@@ -175,7 +175,7 @@ end
 
 -- Returns the workload's first problem whose field matches the pattern, and the pattern's captures.
 local function problem_at(site, pattern)
-  for _, problem in ipairs(site.model.notes.severe) do
+  for _, problem in ipairs(site.model.problems) do
     if problem.workload == site.workload.name and (problem.field or ""):find(pattern) then
       return problem, problem.field:match(pattern)
     end

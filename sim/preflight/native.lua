@@ -12,9 +12,9 @@ local problems = require "sim.preflight.problems"
 ---@class preflight.Note
 ---@field text string does not name the workloads
 ---@field workloads string[] the names of the workloads that it is about; empty if it is about the whole input
+---@field items? string[] a list of which `text` is the heading
 
 ---@class preflight.Notes
----@field severe preflight.Problem[] each one is a finding, because no simulated run shows it reliably
 ---@field warning preflight.Note[]
 ---@field simulated preflight.Note[]
 ---@field assumed preflight.Note[]
@@ -56,6 +56,8 @@ local problems = require "sim.preflight.problems"
 ---@field pairs string[] the other arguments of c:statefulset or c:deployment, each "key = value" in Lua
 ---@field config? string the Lua expression for the argument `config`; it refers to the local table `configs`
 ---@field is_on_delete boolean
+---@field partition integer a rollout leaves the pods below this ordinal as they are
+---@field is_replicating boolean
 ---@field replacement_s integer how long replacing one pod may take, according to its fields
 ---@field volume preflight.Volume
 ---@field headless_service? integer an index in `Model.objects`
@@ -72,8 +74,10 @@ local problems = require "sim.preflight.problems"
 ---@field pod_count integer their sum
 ---@field configs string[] Lua assignments to the local table `configs`
 ---@field cluster_keys string[] the keys of a scenario's `cluster` besides the counts, each "key = value" in Lua
+---@field seeds string[] the node ids in the key `seeds`
+---@field bootstrap string[] the node ids in the key `bootstrap`
 ---@field notes preflight.Notes
----@field problems table[] the details of severe notes, which problems.lua reads
+---@field problems preflight.Problem[] each one is a finding, because no simulated run shows it reliably
 ---@field workloads preflight.Workload[]
 
 ---@class preflight.Task
@@ -124,7 +128,7 @@ function native.complete_model(document)
     model.is_arc = model.is_arc or workload.release ~= "current"
   end
   model.release, model.release_title = model.workloads[1].release, table.concat(titles, " and ")
-  model.notes.severe = problems.list(model, native.line_of)
+  model.problems = problems.list(model, native.line_of)
   return model
 end
 

@@ -23,6 +23,7 @@ local DEFAULT_LIMITS_S = { incomplete = 10, no_reader = 5, no_leader = 10 }
 --- The duration of a partition, of a Node's reboot, and from the failure of a Node to its removal.
 local FAULT_S = 60
 local NODE_COUNT_MIN = 3
+local HARMLESS_FOR_ONE_POD = { clustering_off = true, replication_off = true }
 
 --- Returns an expression for the first pod of each workload and role, beginning with the first writer, which leads
 --- and has founded the cluster. Then come the last pods of the kinds that have several.
@@ -209,10 +210,9 @@ local function inspect_manifests(model, load, operation_name)
     symptom.is_failure, symptom.failed_seeds = true, {}
     symptoms[#symptoms + 1] = symptom
   end
-  for _, problem in ipairs(model.notes.severe) do
-    -- A single pod needs neither clustering nor replication.
-    if model.pod_count > 1 or not problem.text:find("^%a+ is off") then
-      add("cannot_start", "/" .. problem.text:sub(1, 60):lower():gsub("%W+", "-"), {
+  for _, problem in ipairs(model.problems) do
+    if model.pod_count > 1 or not HARMLESS_FOR_ONE_POD[problem.code] then
+      add("cannot_start", "/" .. problem.id, {
         workload = problem.workload, file = problem.file, line = problem.line,
         advice = problem.remedy,
         sentence = ("The pods of %s would not work as configured."):format(problem.workload),

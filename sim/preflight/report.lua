@@ -7,6 +7,7 @@ local map = require("sim.base.lua.list").map
 local report = {}
 
 report.VERSION = 1
+local STANDARD_INPUT = "standard input" -- the name of the file "-"
 
 ---@class preflight.Report
 ---@field verdict "pass"|"fail"|"error" the result of report.verdict
@@ -117,33 +118,31 @@ local function describe_finding(source, finding)
   })
 end
 
---- Returns the command that prints the manifests with all fixes, or nil if there is no fix.
+--- Returns the command that prints the manifests with all fixes, and whether it reads standard input. Returns nil if
+--- there is no fix.
 local function try_command(source)
   local script, first = path_in_folder(source, kustomize.NAME), (source.findings or {})[1]
   if not (script and first and first.fix) then return nil end
   local command, is_listed = "sh " .. format.shell_word(script), {}
   for _, object in ipairs((source.context.target or source.context.model).objects) do
     if not is_listed[object.file] then
-      local word = object.file == "standard input" and "-" or format.shell_word(object.file)
+      local word = object.file == STANDARD_INPUT and "-" or format.shell_word(object.file)
       command, is_listed[object.file] = command .. " " .. word, true
     end
   end
-  return command
+  return command, is_listed[STANDARD_INPUT]
 end
 
 --- Returns the notes of the manifests, and those of --to that differ.
 local function describe_notes(context, section)
   local texts, is_listed = {}, {}
   for _, model in ipairs({ context.model, context.target }) do
-    local heading, prefix = "", model == context.model and "" or "after the change: "
+    local prefix = model == context.model and "" or "after the change: "
     for _, note in ipairs(model.notes[section]) do
       local subject = table.concat(note.workloads, ", ")
-      local text = subject == "" and note.text or subject .. ": " .. note.text
-      -- The importer lists ignored fields on indented lines below a heading.
-      if text:find("^of ") then
-        heading = text
-      else
-        text = text:find("^ ") and ("%s (%s)"):format(text:match("^ *(.*)"), heading) or text
+      local heading = subject == "" and note.text or subject .. ": " .. note.text
+      for _, item in ipairs(note.items or { heading }) do
+        local text = note.items and ("%s (%s)"):format(item, heading) or item
         texts[#texts + 1] = not is_listed[text] and prefix .. text or nil
         is_listed[text] = true
       end
@@ -179,14 +178,14 @@ function report.json(source)
   }))
 end
 
---- Returns what the views read: report.json with two options, the titles of the `workloads`, and
---- for each finding the member `service` of its run `before` and `after` the fix.
+--- Returns what the views read: report.json with two options, the titles of the `workloads`, whether the input of
+--- `try_fixes` `is_piped`, and for each finding the member `service` of its run `before` and `after` the fix.
 ---@param source preflight.Report
 ---@return table
 function report.document(source)
   local document = report.json(source)
   document.is_verbose, document.no_fixes = source.is_verbose, source.context.no_fixes
-  document.workloads = {}
+  document.workloads, document.is_piped = {}, select(2, try_command(source))
   for _, model in ipairs({ source.context.model, source.context.target }) do
     for _, workload in ipairs(model.workloads) do
       document.workloads[workload.name] = ('%s "%s"'):format(workload.kind, workload.name)

@@ -17,6 +17,7 @@ local IMMUTABLE_DEFAULTS = {
 --- Pods that differ in these settings reject each other, which the simulated pods would not do.
 local SHARED = { "ARC_CLUSTER_CLUSTER_NAME", "ARC_CLUSTER_TLS_ENABLED", "ARC_CLUSTER_ENABLED" }
 local SECRET = "ARC_CLUSTER_SHARED_SECRET"
+local SECRET_PROBLEMS = { no_shared_secret = true, no_node_secret = true }
 
 --- Appends what an operator does to complete the rollouts that Kubernetes holds back.
 local function complete_rollouts(workloads, steps)
@@ -25,7 +26,7 @@ local function complete_rollouts(workloads, steps)
     if workload.is_on_delete then
       steps[#steps + 1] = ("for ordinal = %d, 0, -1 do -- An operator deletes the pods.\n  \z
         await(unready_pod)\n  %s:pod(ordinal):delete_pod()\nend"):format(workload.replicas - 1, set)
-    elseif (scenario.fields(workload).updateStrategy or ""):find("partition = [1-9]") then
+    elseif workload.partition > 0 then
       steps[#steps + 1] = ("await(unready_pod) -- An operator then releases the remaining pods.\n\z
         %s:patch{ updateStrategy = { rollingUpdate = { partition = 0 } } }"):format(set)
     end
@@ -76,8 +77,8 @@ local function upgrade_cluster_keys(model, target)
   old.advertise = new.advertise
   for _, key in ipairs({ "seeds", "bootstrap" }) do
     local kept = {}
-    for id in (new[key] or ""):gmatch('"(.-)"') do kept[#kept + 1] = ids[id] end
-    if #kept == 0 and (new[key] or ""):find('"') then
+    for _, id in ipairs(target[key]) do kept[#kept + 1] = ids[id] end
+    if #kept == 0 and #target[key] > 0 then
       return nil, "new pods would bootstrap a cluster or be its only seeds, which cannot be "
         .. "simulated"
     end
@@ -164,8 +165,8 @@ local function is_secret_changed(context, old, new)
   if before and after then return before ~= after end
   -- Pods that cannot start for lack of a secret are a finding, and its fix adds one.
   for _, model in ipairs({ context.model, context.target }) do
-    for _, problem in ipairs(model.notes.severe) do
-      if problem.text:find("without a shared secret") then return false end
+    for _, problem in ipairs(model.problems) do
+      if SECRET_PROBLEMS[problem.code] then return false end
     end
   end
   return not are_equal(secret_source(context.model, old), secret_source(context.target, new))

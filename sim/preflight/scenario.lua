@@ -208,11 +208,6 @@ function scenario.controller(workload, fields)
   return scenario.call(("%s = c:%s"):format(scenario.set(workload), workload.kind:lower()), fields)
 end
 
-local function replicates(workload)
-  local setting = workload.settings.ARC_CLUSTER_REPLICATION_ENABLED
-  return not (setting and setting.pair and setting.pair:find("= false$"))
-end
-
 local function decimal(number)
   return (("%.9f"):format(number):gsub("%.?0+$", ""))
 end
@@ -223,7 +218,7 @@ local function setup_text(model, draft)
     local fields = draft.fields and draft.fields[workload] or scenario.fields(workload)
     fields.machines = draft.machines and scenario.list(draft.machines)
     lines[#lines + 1] = scenario.controller(workload, fields)
-    for _, pod in ipairs(replicates(workload) and {} or workload.pods) do
+    for _, pod in ipairs(workload.is_replicating and {} or workload.pods) do
       if pod.id ~= "writer-1" then
         lines[#lines + 1] = ("-- Replication is off, so only the first writer has the data.\n\z
           for _, path in ipairs(c:node(%q):files()) do c:node(%q):remove(path) end")

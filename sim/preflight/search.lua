@@ -367,14 +367,14 @@ local function adopt(state, fixed, first, number)
   return finding
 end
 
--- Returns the defect of Arc that explains the symptom, if the violated properties identify one.
+-- Returns the row of DEFECTS that explains the symptom, if the violated properties identify one.
 local function defect_of(state, symptom)
   local context = state.base.context
-  local kind = symptom.sentence:find(" duplicate rows ") and "doubled" or symptom.kind
+  local kind = symptom.has_doubled_rows and "doubled" or symptom.kind
   for _, row in ipairs((context.target or context.model).is_arc and DEFECTS or {}) do
     if row[1]:find(kind, 1, true)
       and patch.find(state.outcomes[symptom.operation].violations, "property", row[2]) then
-      return ("%s (see the scenario %s)"):format(row[3], row[4])
+      return row
     end
   end
   return nil
@@ -397,9 +397,10 @@ local function add_unfixed(state, findings, candidates)
   for _, symptom in ipairs(state.open) do
     local no_fix = candidates[symptom]
       and describe_failure(state, symptom, candidates[symptom], has_fixes)
-    if no_fix then no_fix.defect = defect_of(state, symptom) end
+    local defect = no_fix and defect_of(state, symptom)
+    if defect then no_fix.defect = ("%s (see the scenario %s)"):format(defect[3], defect[4]) end
     local key = ("%s %s %s %s"):format(symptom.seed and symptom.kind or symptom.id,
-      symptom.is_accepted, no_fix and no_fix.defect,
+      symptom.is_accepted, defect and defect[4],
       no_fix and (no_fix.is_rare and "rare" or no_fix.is_cut_short))
     if groups[key] then
       table.insert(groups[key].symptoms, symptom)

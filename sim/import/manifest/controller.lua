@@ -23,7 +23,8 @@ local function read_rolling_update(controller, field)
     unavailable:refuse(is_stateful and "cannot be 0" or "cannot be 0 when maxSurge is 0")
   end
   if is_stateful then
-    controller.is_held = field:at("partition"):number(0, arguments) >= controller.replicas
+    controller.partition = field:at("partition"):number(0, arguments)
+    controller.is_held = controller.partition >= controller.replicas
   end
   return scenario.table(arguments) or field.value and "{}"
 end

@@ -55,8 +55,7 @@ local function report_fields(document, section)
     root:at(path):use()
   end
   list_unused(root, section, lines)
-  if #lines > 0 then job.note(section, "of %s %s", document.kind, document.name) end
-  for _, line in ipairs(lines) do job.note(section, "  %s", line) end
+  if #lines > 0 then job.note(section, "of %s %s", document.kind, document.name).items = lines end
 end
 
 ---@param documents table[]

@@ -4,6 +4,7 @@ local container = require "sim.import.workload.container"
 local job = require "sim.import.job"
 local json = require "sim.base.lua.json"
 local list = require "sim.base.lua.list"
+local problems = require "sim.import.problems"
 local read = require "sim.import.manifest.read"
 local roles = require "sim.import.workload.roles"
 local value = require "sim.import.value"
@@ -79,7 +80,8 @@ local function describe_workload(controller)
       function(node) return { name = node.name, id = node.id, role = node.role } end),
     pairs = controller.arguments, config = setup.lua_config, settings = describe_settings(setup),
     is_on_delete = controller.is_on_delete, replacement_s = controller.replacement_s,
-    volume = controller.volume,
+    partition = controller.partition or 0, volume = controller.volume,
+    is_replicating = not setup:is_off("ARC_CLUSTER_REPLICATION_ENABLED"),
     headless_service = controller.headless_service and controller.headless_service.number,
     budgets = list.map(controller.budgets, function(budget) return budget.number end),
   }
@@ -93,7 +95,8 @@ local function describe(controllers, objects)
     application = roles.application_name(controllers[1].name),
     counts = { writers = counts.writer, readers = counts.reader, compactors = counts.compactor },
     configs = combined.configs, cluster_keys = combined.keys,
-    notes = job.notes, problems = job.problems,
+    seeds = combined.seeds, bootstrap = combined.bootstrap,
+    notes = job.notes, problems = problems.certain,
     workloads = list.map(controllers, describe_workload),
   }
 end

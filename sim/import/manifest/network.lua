@@ -1,7 +1,6 @@
 -- Finds NetworkPolicies that close a port which peers need. The sources and destinations of their rules are not
 -- evaluated, and the simulated network is always open.
 local Field = require "sim.import.manifest.field"
-local Setup = require "sim.import.workload.setup"
 local address = require "sim.import.workload.address"
 local job = require "sim.import.job"
 local list = require "sim.base.lua.list"
@@ -64,13 +63,9 @@ function network.check(controller)
       local port = address.port(setup, kind.bound, kind.default)
       local policy = port ~= 0 and find_blocking(setup, policies, direction, port)
       if policy then
-        setup:problem({
-          remedy = "Allow the peer port and the Raft port (by default 9100 and 9200) between all "
-            .. "pods. If another NetworkPolicy does so, add it to the input.",
-          field = "spec.podSelector", object = policy.number, variable = kind.bound,
-          is_doubtful = setup:may_differ(kind.bound),
-        }, "NetworkPolicy %s blocks %s on the %s port, so the pods cannot form a cluster."
-          .. Setup.ANYWAY, policy.name, direction, kind.name)
+        setup:problem(("blocked_%s_port"):format(kind.code), { name = policy.name,
+          direction = direction, field = "spec.podSelector", object = policy.number,
+          depends_on = kind.bound, is_doubtful = setup:may_differ(kind.bound) })
         return
       end
     end

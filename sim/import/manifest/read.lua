@@ -8,7 +8,7 @@
 -- A controller is the workload (see selection.lua) of a StatefulSet or Deployment. A selected one also has:
 --   document, documents        its own document, and all of the input
 --   spec, pod_spec, container  fields of its document
---   setup, replicas, volume, claims, headless_service, budgets, is_on_delete
+--   setup, replicas, volume, claims, headless_service, budgets, is_on_delete, partition
 --   arguments                  the arguments of c:statefulset or c:deployment, each "key = value"
 --   new_pod                    a node that holds the role of pods that are added later
 --   node_ids
@@ -193,9 +193,7 @@ local function assign_node_ids(controller, counts)
   end
   -- All pods have one template, so a node id that does not contain the pod's name is not unique.
   if #ids > 1 and not setup.is_standalone and setup:value("ARC_CLUSTER_NODE_ID") then
-    setup:problem("Set ARC_CLUSTER_NODE_ID from the pod's metadata.name, with valueFrom.fieldRef.",
-      "all pods have the same ARC_CLUSTER_NODE_ID, so the cluster would treat them as one node. "
-      .. "The simulation gives each its own id.")
+    setup:problem("same_node_id", { variable = "ARC_CLUSTER_NODE_ID" })
   end
 end
 

@@ -5,6 +5,7 @@ local container = require "sim.import.workload.container"
 local json = require "sim.base.lua.json"
 local native = require "sim.import.native"
 local network = require "sim.import.manifest.network"
+local problems = require "sim.import.problems"
 local related = require "sim.import.manifest.related"
 local roles = require "sim.import.workload.roles"
 local value = require "sim.import.value"
@@ -58,8 +59,8 @@ local function check_target_ports(setup, service)
     target = value.at(entry, "targetPort") or value.at(entry, "port")
     if is_open[address.resolve_port(setup, target)] then return end
   end
-  setup:note("warning", "Service %s targets port %s, on which Arc does not listen." .. Setup.ANYWAY,
-    service.name, native.printable(value.scalar(target)))
+  setup:note("warning", "Service %s targets port %s, on which Arc does not listen."
+    .. problems.ANYWAY, service.name, native.printable(value.scalar(target)))
 end
 
 --- A Service is meant for a workload if it has its name or its serviceName, and probably if the names are similar.
@@ -73,12 +74,9 @@ local function check_service(controller, service)
   elseif is_governing or is_similar and not selects_any_pod(controller.documents, selector) then
     -- An operator may add a label, such as that of a leader, to running pods.
     local may_get_label = equal_count > 0 and equal_count == known_count
-    controller.setup:problem({
-      remedy = "Give the Service's selector the labels of the pod template.",
-      field = "spec.selector", object = service.number,
-      is_doubtful = may_get_label or not (is_governing or service.name == controller.name),
-    }, "Service %s does not select these pods, so nothing reaches them through it." .. Setup.ANYWAY,
-      service.name)
+    controller.setup:problem("wrong_service_selector",
+      { name = service.name, field = "spec.selector", object = service.number,
+        is_doubtful = may_get_label or not (is_governing or service.name == controller.name) })
   end
 end
 
@@ -107,23 +105,13 @@ end
 
 -- Advertised addresses
 
-local ADDRESS_REMEDIES = {
-  StatefulSet = "Write both advertised addresses in `env` as $(POD_NAME).SERVICE:PORT, where "
-    .. "SERVICE is the serviceName and an earlier entry sets POD_NAME from metadata.name.",
-  Deployment = "Write both advertised addresses in `env` as $(POD_IP):PORT, where an earlier entry "
-    .. "sets POD_IP from status.podIP.",
-}
-
---- Returns why peers cannot reach a pod at the address, and whether that is doubtful. The cause does not quote the
---- address, which may be secret.
+--- Returns the code of the problem that keeps peers from reaching a pod at the address, and whether it is doubtful.
 local function host_mistake(controller, text)
   local domain = text:match("^[^.:]*(.*)")
   if contains(text, "$") then
-    return "has a variable that is not expanded. Kubernetes expands only $(NAME), only in `env`, "
-      .. "and only if NAME is defined earlier"
+    return "address_unexpanded"
   elseif not contains(text, Setup.POD, Setup.UNKNOWN) then
-    return controller.replicas > 1
-      and "is the same for all pods, so peers cannot reach a particular one", domain == text
+    return controller.replicas > 1 and "address_shared", domain == text
   end
   local label, rest = domain:match("^%.([^.:]*)(.*)")
   if not label or contains(text, Setup.UNKNOWN) or contains(domain, Setup.POD)
@@ -134,20 +122,18 @@ local function host_mistake(controller, text)
   if value.text(controller.spec.value, "serviceName") ~= label then
     -- Any other domain may be served by a DNS server outside the cluster.
     local may_be_external = rest:find("^%.") and not contains(rest:sub(2), ".svc")
-    return ("is not the pod's DNS name, because it does not use %s, the StatefulSet's "
-      .. "serviceName"):format(value.shown(controller.spec.value, "serviceName")),
+    return "address_wrong_service",
       not service and (not controller.headless_service or may_be_external)
   end
   local mistake, is_doubtful = address.namespace_mistake(controller.setup, rest)
-  if mistake then return mistake, is_doubtful end
+  if mistake then return "address_" .. mistake, is_doubtful end
   if not service then
     controller.setup:note("warning", "Service %s is not in the input, and the pods have no DNS "
       .. "names without it. The simulation assumes a headless Service without "
       .. "publishNotReadyAddresses.", value.shown(controller.spec.value, "serviceName"))
   end
   -- Kubernetes requires a headless Service, but CoreDNS also answers for others.
-  return service and value.at(service.value, "spec.clusterIP") ~= "None"
-    and "names a Service that is not headless (clusterIP: None), so the pod may have no DNS name",
+  return service and value.at(service.value, "spec.clusterIP") ~= "None" and "address_not_headless",
     true
 end
 
@@ -155,12 +141,10 @@ local function check_port(setup, kind)
   local advertised = address.port(setup, kind.advertised, 0)
   local bound = address.port(setup, kind.bound, kind.default)
   if advertised == 0 or bound == 0 or advertised == bound then return end
-  setup:problem({
-    remedy = ("Advertise the port of %s, by default %d."):format(kind.bound, kind.default),
-    variable = kind.bound,
+  setup:problem(("wrong_%s_port"):format(kind.code), {
+    variable = kind.advertised, depends_on = kind.bound, port = kind.default,
     is_doubtful = setup.settings[kind.advertised].is_in_command or address.is_shared(setup)
-      or setup:may_differ(kind.bound),
-  }, "%s does not use the node's %s port." .. Setup.ANYWAY, kind.advertised, kind.name)
+      or setup:may_differ(kind.bound) })
 end
 
 --- Stops at the first host that is certainly wrong, because both addresses usually have the same mistake.
@@ -171,8 +155,8 @@ local function check_addresses(controller)
     if setting then mistake, is_doubtful = host_mistake(controller, setting.text) end
     if mistake then
       is_doubtful = is_doubtful or setting.is_in_command or setup:may_differ(kind.advertised)
-      setup:problem({ remedy = ADDRESS_REMEDIES[controller.kind], is_doubtful = is_doubtful },
-        "%s %s." .. Setup.ANYWAY, kind.advertised, mistake)
+      setup:problem(mistake, { variable = kind.advertised, kind = controller.kind,
+        name = value.shown(controller.spec.value, "serviceName"), is_doubtful = is_doubtful })
       if not is_doubtful then return end
     end
     check_port(setup, kind)
@@ -190,11 +174,8 @@ local function check_mount_names(controller, key)
   for number, spec in ipairs(value.list(controller.pod_spec.value, key)) do
     for index, mount in ipairs(value.list(spec, "volumeMounts")) do
       if not names[value.text(mount, "name")] then
-        return setup:problem({
-          remedy = "Give the volumeMount the name of an entry of volumes or volumeClaimTemplates.",
-          field = ("spec.template.spec.%s.%d.volumeMounts.%d.name"):format(key, number, index),
-        }, "the volumeMount %s names no volume, so Kubernetes refuses the pods.",
-          value.shown(mount, "name"))
+        return setup:problem("unknown_volume", { name = value.shown(mount, "name"),
+          field = ("spec.template.spec.%s.%d.volumeMounts.%d.name"):format(key, number, index) })
       end
     end
   end
@@ -215,13 +196,9 @@ local function check_claim_is_used(controller)
   for _, text in pairs(setup.variables) do
     is_mentioned = is_mentioned or starts_with(text, path)
   end
-  setup:problem({
-    remedy = "Mount the claim at storage.local_path, or set that to a directory on the claim.",
+  setup:problem("unused_claim", { name = value.shown(mount, "name"), path = native.printable(path),
     field = ("volumeMounts.%d.mountPath"):format(index),
-    is_doubtful = is_mentioned or setup:may_differ(),
-  }, "volume claim \"%s\" holds none of the files, because it is mounted at %s and "
-    .. "storage.local_path is outside that directory.",
-    value.shown(mount, "name"), native.printable(path))
+    is_doubtful = is_mentioned or setup:may_differ() })
 end
 
 ---@param controller table
@@ -232,10 +209,8 @@ function references.check(controller)
       check_service(controller, service)
     end
   else
-    controller.setup:problem({ remedy = "Give the pod template the labels of the selector.",
-      field = "spec.template.metadata.labels" },
-      "the selector does not match the labels of the pod template, so Kubernetes refuses the %s.",
-      controller.kind)
+    controller.setup:problem("wrong_selector",
+      { kind = controller.kind, field = "spec.template.metadata.labels" })
   end
   for _, budget in ipairs(related.find(controller, "PodDisruptionBudget")) do
     check_budget(controller, budget)

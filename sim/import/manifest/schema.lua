@@ -1,5 +1,4 @@
 -- Finds fields that the API server of Kubernetes would refuse. Such a field is usually misspelled or wrongly indented.
-local Setup = require "sim.import.workload.setup"
 local json = require "sim.base.lua.json"
 local value = require "sim.import.value"
 
@@ -51,9 +50,8 @@ function schema.check(controller)
   check_fields(setup, controller.container, FIELDS.container)
   for index, entry in ipairs(value.list(setup.container, "env")) do
     if value.has(entry, "value") and type(entry.value) ~= "string" then
-      setup:problem({ remedy = "Put the value in quotes.", field = ("env.%d.value"):format(index) },
-        "the value of the variable %s is not a string, so Kubernetes refuses the %s."
-        .. Setup.ANYWAY, value.shown(entry, "name"), controller.kind)
+      setup:problem("unquoted_variable", { name = value.shown(entry, "name"),
+        kind = controller.kind, field = ("env.%d.value"):format(index) })
     end
   end
 end

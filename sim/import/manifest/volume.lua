@@ -4,6 +4,7 @@ local container = require "sim.import.workload.container"
 local job = require "sim.import.job"
 local json = require "sim.base.lua.json"
 local native = require "sim.import.native"
+local problems = require "sim.import.problems"
 local related = require "sim.import.manifest.related"
 local scenario = require "sim.import.workload.scenario"
 local value = require "sim.import.value"
@@ -99,9 +100,7 @@ local function read_pod_volume(controller, index)
     entry:refuse("holds the files, and is shared between pods or of a type that is not simulated. "
       .. "Replication needs a volume for each pod, such as one of volumeClaimTemplates")
   else
-    job.note("severe", "%s: the data volume is shared or of a type that is not simulated. "
-      .. "Each pod gets an emptyDir instead, which may lose files that the volume keeps.",
-      controller.name)
+    problems.report("shared_volume", { name = controller.name })
   end
   return kind ~= nil
 end

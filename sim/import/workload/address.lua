@@ -7,9 +7,9 @@ local address = {}
 
 --- The two ports on which peers connect to a node, with the settings that open and announce each.
 address.PEER_PORTS = {
-  { name = "peer", default = 9100,
+  { code = "peer", default = 9100,
     bound = "ARC_CLUSTER_COORDINATOR_ADDR", advertised = "ARC_CLUSTER_ADVERTISE_ADDR" },
-  { name = "Raft", default = 9200,
+  { code = "raft", default = 9200,
     bound = "ARC_CLUSTER_RAFT_BIND_ADDR", advertised = "ARC_CLUSTER_RAFT_ADVERTISE_ADDR" },
 }
 
@@ -57,21 +57,22 @@ function address.is_shared(setup)
     or value.at(setup.pod, "spec.hostNetwork") == true
 end
 
---- Returns why a DNS name does not lead to the namespace of the setup's pods, and whether that is doubtful.
+--- Returns why a DNS name does not lead to the namespace of the setup's pods, and whether that is doubtful. The reason
+--- completes the code of a problem that begins with address_ or seed_.
 ---@param setup import.Setup
 ---@param rest string the part of an address after the Service, such as ".db.svc.cluster.local:9100"
----@return string?, boolean?
+---@return "no_namespace"|"no_svc"|"wrong_namespace"|nil, boolean?
 function address.namespace_mistake(setup, rest)
   local label, domain = rest:match("^%.([^.:%s]+)([^:%s]*)")
   local namespace = setup.workload.namespace
   if not label or value.contains(label .. domain, Setup.UNKNOWN) then return nil end
-  if label == "svc" then return "lacks the namespace before .svc" end
+  if label == "svc" then return "no_namespace" end
   -- Any other domain may be served by a DNS server outside the cluster.
   local is_other = domain ~= "" and not value.starts_with(domain .. ".", ".svc.")
   if value.starts_with(domain, ".cluster.local") or is_other and label == namespace then
-    return "lacks .svc after the namespace", not value.starts_with(domain, ".cluster.local")
+    return "no_svc", not value.starts_with(domain, ".cluster.local")
   elseif namespace ~= "" and label ~= namespace then
-    return "names a namespace in which the pods do not run", is_other
+    return "wrong_namespace", is_other
   elseif namespace == "" and label ~= "default" then
     job.note_about("assumed", setup.workload.name,
       "the pods run in the namespace that their addresses name, since the manifests set none")

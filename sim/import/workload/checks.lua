@@ -5,25 +5,24 @@ local address = require "sim.import.workload.address"
 local container = require "sim.import.workload.container"
 local job = require "sim.import.job"
 local native = require "sim.import.native"
+local problems = require "sim.import.problems"
 local value = require "sim.import.value"
 
 local checks = {}
 
-local ANYWAY = Setup.ANYWAY
-local WOULD_EXIT, STAYS_ALONE = "Arc would not start", "Arc would not join a cluster"
 local LEADER_LEASE_MS = 500
 local MEMORY_UNITS = value.set_of "B KB MB GB TB %"
 local SYSTEM_DIRECTORIES = value.set_of "/etc /usr /bin /sbin /boot /proc /sys /dev /root"
 
--- A boolean setting, the setting that it requires when it is on, a name for that, and the effect if it is missing.
+-- A boolean setting, the setting that it requires when it is on, and the problem if that is missing.
 local REQUIREMENTS = {
-  { "ARC_CLUSTER_ENABLED", "ARC_CLUSTER_SHARED_SECRET", "a shared secret", WOULD_EXIT },
-  { "ARC_SERVER_TLS_ENABLED", "ARC_SERVER_TLS_CERT_FILE", "a certificate", WOULD_EXIT },
-  { "ARC_SERVER_TLS_ENABLED", "ARC_SERVER_TLS_KEY_FILE", "a private key", WOULD_EXIT },
-  { "ARC_EDGE_SYNC_ENABLED", "ARC_EDGE_SYNC_HUB_ID", "a hub id", WOULD_EXIT },
-  { "ARC_EDGE_SYNC_ENABLED", "ARC_ENCRYPTION_KEY", "an encryption key", WOULD_EXIT },
-  { "ARC_CLUSTER_TLS_ENABLED", "ARC_CLUSTER_TLS_CERT_FILE", "a certificate", STAYS_ALONE },
-  { "ARC_CLUSTER_TLS_ENABLED", "ARC_CLUSTER_TLS_KEY_FILE", "a private key", STAYS_ALONE },
+  { "ARC_CLUSTER_ENABLED", "ARC_CLUSTER_SHARED_SECRET", "no_shared_secret" },
+  { "ARC_SERVER_TLS_ENABLED", "ARC_SERVER_TLS_CERT_FILE", "no_server_cert" },
+  { "ARC_SERVER_TLS_ENABLED", "ARC_SERVER_TLS_KEY_FILE", "no_server_key" },
+  { "ARC_EDGE_SYNC_ENABLED", "ARC_EDGE_SYNC_HUB_ID", "no_hub_id" },
+  { "ARC_EDGE_SYNC_ENABLED", "ARC_ENCRYPTION_KEY", "no_encryption_key" },
+  { "ARC_CLUSTER_TLS_ENABLED", "ARC_CLUSTER_TLS_CERT_FILE", "no_cluster_cert" },
+  { "ARC_CLUSTER_TLS_ENABLED", "ARC_CLUSTER_TLS_KEY_FILE", "no_cluster_key" },
 }
 
 local function refuse_shared_storage(setup)
@@ -45,34 +44,29 @@ local function check_arc_values(setup)
   -- Arc accepts a number with an optional unit of its own, but not a quantity such as 4Gi.
   local unit = setup:value("ARC_DATABASE_MEMORY_LIMIT", "1"):match("^[%d.]+ *(.*)")
   if unit ~= "" and not MEMORY_UNITS[unit] then
-    setup:problem("Write database.memory_limit with one of Arc's units, such as 4GB.",
-      WOULD_EXIT .. ", because database.memory_limit is not a size such as 4GB." .. ANYWAY)
+    setup:problem("invalid_memory_limit", { variable = "ARC_DATABASE_MEMORY_LIMIT" })
   end
   local directory = setup:data_directory()
   if directory == "" or SYSTEM_DIRECTORIES[directory:match("^/[^/]*")] then
-    setup:problem("Set storage.local_path to a directory on the data volume.",
-      WOULD_EXIT .. ", because storage.local_path is in a system directory." .. ANYWAY)
+    setup:problem("system_directory", { variable = "ARC_STORAGE_LOCAL_PATH" })
   end
 end
 
 local function check_arc_role(setup)
   local role = setup:value("ARC_CLUSTER_ROLE", "standalone")
   if setup.role == "writer" and role ~= "writer" and role ~= "standalone" then
-    setup:problem("Set cluster.role to one of these, in lower case.", WOULD_EXIT
-      .. ", because cluster.role is not writer, reader, compactor or standalone." .. ANYWAY)
+    setup:problem("unknown_role", { variable = "ARC_CLUSTER_ROLE" })
   elseif setup.role and setup.role ~= "writer" and setup:bootstraps() then
-    setup:problem("Set raft_bootstrap only for a writer.",
-      WOULD_EXIT .. ", because raft_bootstrap is set for a role that does not vote." .. ANYWAY)
+    setup:problem("bootstrap_without_vote", { variable = "ARC_CLUSTER_RAFT_BOOTSTRAP" })
   end
 end
 
 local function check_arc_would_start(setup)
   for _, row in ipairs(REQUIREMENTS) do
-    local flag, needed, what, effect = table.unpack(row)
+    local flag, needed, code = table.unpack(row)
     local is_on = setup:is_on(flag) or flag == "ARC_CLUSTER_ENABLED" and not setup.is_standalone
     if is_on and setup:lacks(needed) then
-      setup:problem("Set " .. needed .. ".",
-        "%s without %s: %s is on, and %s is missing." .. ANYWAY, effect, what, flag, needed)
+      setup:problem(code, { variable = needed, other_variable = flag })
     elseif is_on and needed:find("_FILE$") and setup:value(needed)
       and not container.find_mount(setup, setup:absolute_path(setup:value(needed))) then
       setup:note("warning", "no volume holds the file of %s. The simulation assumes that the image "
@@ -82,21 +76,19 @@ local function check_arc_would_start(setup)
   check_arc_values(setup)
   if setup.is_standalone then return end
   if setup.release == "arc-26.09" then check_arc_role(setup) end
-  local heartbeat_ms = timeout_ms(setup, "ARC_CLUSTER_RAFT_HEARTBEAT_TIMEOUT", 500)
-  if heartbeat_ms < LEADER_LEASE_MS
-    or heartbeat_ms > timeout_ms(setup, "ARC_CLUSTER_RAFT_ELECTION_TIMEOUT", 1000) then
-    setup:problem("Set raft_heartbeat_timeout to a value from 500 to raft_election_timeout.",
-      STAYS_ALONE .. ", because raft_heartbeat_timeout is below 500 or above "
-      .. "raft_election_timeout.")
+  local heartbeat = "ARC_CLUSTER_RAFT_HEARTBEAT_TIMEOUT"
+  local election = "ARC_CLUSTER_RAFT_ELECTION_TIMEOUT"
+  local heartbeat_ms = timeout_ms(setup, heartbeat, 500)
+  if heartbeat_ms < LEADER_LEASE_MS or heartbeat_ms > timeout_ms(setup, election, 1000) then
+    setup:problem("invalid_heartbeat", { variable = election, other_variable = heartbeat })
   end
 end
 
 local function check_node_would_start(setup)
   if not setup.is_standalone and not setup:nonempty("ARC_CLUSTER_SHARED_SECRET_FILE")
     and setup:lacks("ARC_CLUSTER_SHARED_SECRET") then
-    setup:problem({ remedy = "Set ARC_CLUSTER_SHARED_SECRET.", is_doubtful = setup:may_differ() },
-      "the node would not start without a shared secret: ARC_CLUSTER_SHARED_SECRET is missing."
-      .. ANYWAY)
+    setup:problem("no_node_secret",
+      { variable = "ARC_CLUSTER_SHARED_SECRET", is_doubtful = setup:may_differ() })
   end
   if not setup:knows_data_directory() then
     setup:note("warning", "the input shows no absolute path for --data. The simulation assumes a "
@@ -120,10 +112,8 @@ local function check_volumes(setup)
       .. "deleted with the pod.", path and "" or "default: ",
       path and path.is_secret and "from a Secret" or native.printable(setup:data_directory()))
   elseif mount.readOnly == true then
-    setup:problem({ remedy = "Remove readOnly from the volumeMount.",
-      field = ("volumeMounts.%d.readOnly"):format(index),
-      variable = not path and "ARC_STORAGE_LOCAL_PATH" or nil },
-      "the data volume is mounted read-only, so the node cannot store files." .. ANYWAY)
+    setup:problem("read_only_volume", { field = ("volumeMounts.%d.readOnly"):format(index),
+      depends_on = not path and "ARC_STORAGE_LOCAL_PATH" or nil })
   end
   if value.has_key(mount, "subPathExpr") then
     setup:note("warning", "the data volume has a subPathExpr. The simulation assumes that "
@@ -160,7 +150,7 @@ local function check_membership(setup)
     setup:note("assumed", "ARC_CLUSTER_ADVERTISE_ADDR is unset; peers can still reach the pods")
   elseif binds_no_host and setup:lacks("ARC_CLUSTER_RAFT_ADVERTISE_ADDR") then
     setup:note("warning", "ARC_CLUSTER_RAFT_ADVERTISE_ADDR is unset, so Arc advertises a Raft "
-      .. "address without a host, which the leader cannot reach." .. ANYWAY)
+      .. "address without a host, which the leader cannot reach." .. problems.ANYWAY)
   end
   local raft_address = setup:nonempty("ARC_CLUSTER_RAFT_ADVERTISE_ADDR")
   if raft_address and raft_address.text:find("^%[?" .. Setup.UNKNOWN .. "%]?:")
@@ -176,21 +166,19 @@ local function check_membership(setup)
   end
 end
 
-local function check_listener(setup, variable, who, is_doubtful)
+local function check_listener(setup, variable, code, is_doubtful)
   if not address.is_loopback(setup, variable) then return end
-  setup:problem({ remedy = ("Remove %s, or use the host 0.0.0.0."):format(variable),
-    variable = variable,
-    is_doubtful = is_doubtful or address.is_shared(setup) or setup:may_differ(variable) },
-    "%s is on loopback, so %s cannot connect." .. ANYWAY, variable, who)
+  setup:problem(code, { variable = variable, depends_on = variable,
+    is_doubtful = is_doubtful or address.is_shared(setup) or setup:may_differ(variable) })
 end
 
 local function check_listeners(setup)
   if setup.program == "arc" then
     -- Arc 26.05.1 ignores server.host.
-    check_listener(setup, "ARC_SERVER_HOST", "clients and probes", setup.release ~= "arc-26.09")
+    check_listener(setup, "ARC_SERVER_HOST", "http_on_loopback", setup.release ~= "arc-26.09")
   end
   for _, kind in ipairs(setup.is_standalone and {} or address.PEER_PORTS) do
-    check_listener(setup, kind.bound, "peers")
+    check_listener(setup, kind.bound, "peers_on_loopback")
   end
 end
 
@@ -206,14 +194,11 @@ function checks.run(setup)
       .. "SIGTERM. The simulation assumes that it does.")
   end
   if setup.is_standalone then
-    setup:problem("Set ARC_CLUSTER_ENABLED=true.",
-      "clustering is off (ARC_CLUSTER_ENABLED), so each pod runs standalone and has only its own "
-      .. "files. To count lost files, the pods are simulated as a cluster without replication.")
+    setup:problem("clustering_off", { variable = "ARC_CLUSTER_ENABLED" })
   elseif setup:is_off("ARC_CLUSTER_REPLICATION_ENABLED") then
-    local source = setup:hidden_source("ARC_CLUSTER_REPLICATION_ENABLED")
-    setup:problem("Set ARC_CLUSTER_REPLICATION_ENABLED=true.",
-      "replication is off (ARC_CLUSTER_REPLICATION_ENABLED), so the pods copy no files.%s",
-      source and (" It may be enabled in %s, which is not in the input."):format(source) or "")
+    local variable = "ARC_CLUSTER_REPLICATION_ENABLED"
+    setup:problem("replication_off",
+      { variable = variable, source = setup:hidden_source(variable) })
   end
   if setup:knows_data_directory()
     or setup:may_use_default_directory() and container.find_mount(setup, setup:data_directory())

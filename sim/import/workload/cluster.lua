@@ -4,6 +4,7 @@ local address = require "sim.import.workload.address"
 local job = require "sim.import.job"
 local list = require "sim.base.lua.list"
 local native = require "sim.import.native"
+local problems = require "sim.import.problems"
 local scenario = require "sim.import.workload.scenario"
 local value = require "sim.import.value"
 
@@ -20,6 +21,7 @@ function cluster.new()
     setups = {},
     counts = { writer = 0, reader = 0, compactor = 0 },
     keys = {}, -- further keys of `cluster`, each "key = value"
+    seeds = {}, bootstrap = {}, -- the node ids in the keys of these names
     configs = {}, -- assignments to the local table `configs`
   }
 end
@@ -162,12 +164,7 @@ end
 
 local function report_seed(mistake, is_doubtful)
   if not mistake then return end
-  local text = ("ARC_CLUSTER_SEEDS %s, so a restarted pod may be unable to join.")
-    :format(mistake) .. Setup.ANYWAY
-  table.insert(job.problems, { text = text, remedy = "Write each seed address as "
-    .. "POD.SERVICE:PORT, with the StatefulSet's serviceName and the port of coordinator_addr. "
-    .. "Separate them with commas." })
-  job.note(is_doubtful and "warning" or "severe", "%s", text)
+  problems.report("seed_" .. mistake, { variable = "ARC_CLUSTER_SEEDS", is_doubtful = is_doubtful })
 end
 
 --- Chooses the nodes that an address names, by their pod or by a Service that selects it. Reports wrong addresses.
@@ -175,7 +172,7 @@ local function choose_seeds(setups, seeds)
   local by_label, may_be_default = {}, false
   for seed in seeds:gmatch("[^, \t\n][^,]*") do
     local label = first_label(seed)
-    report_seed(seed:find("%S%s+%S") and "has two addresses without a comma between them")
+    report_seed(seed:find("%S%s+%S") and "no_comma")
     by_label[label] = by_label[label] or {}
     table.insert(by_label[label], seed)
   end
@@ -192,7 +189,7 @@ local function choose_seeds(setups, seeds)
     local is_listed = by_label[node.name]
     for _, seed in ipairs(by_label[node.name] or {}) do
       if has_wrong_service_or_port(seed, setup) then
-        report_seed("names a pod with the wrong Service or port")
+        report_seed("wrong_service")
       elseif #setup.services > 0 then
         check_namespace(setup, seed:match("^[^.]*%.[^.:]*(.*)") or "")
       end
@@ -239,6 +236,7 @@ local function add_seeds_key(self)
     job.note("assumed", "a starting pod may ask any pod to let it join, since the seeds belong to "
       .. "a Deployment")
   else
+    self.seeds = ids
     add(self.keys, "seeds", scenario.strings(ids))
   end
 end
@@ -268,7 +266,8 @@ local function add_bootstrap_key(self)
     job.note("warning", "Several pods set %s, so on a first install they may form separate "
       .. "clusters. The simulation assumes that one cluster already exists.", variable)
   end
-  add(self.keys, "bootstrap", scenario.strings(#ids == 0 and founder and { founder.id } or ids))
+  self.bootstrap = #ids == 0 and founder and { founder.id } or ids
+  add(self.keys, "bootstrap", scenario.strings(self.bootstrap))
 end
 
 --- The DNS name of a StatefulSet's pod outlives the pod, unlike its IP address. Returns true if the pods advertise such

@@ -138,9 +138,7 @@ local function read_toml(setup, path, marked_text)
     end
   end)
   if cause then
-    setup:problem("Correct that line of the file.",
-      "Arc would not start, because %s is not valid TOML: line %d: %s.",
-      printable(path), line, printable(cause))
+    setup:problem("invalid_toml", { path = printable(path), line = line, cause = printable(cause) })
   end
 end
 

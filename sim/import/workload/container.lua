@@ -151,6 +151,12 @@ local function resolve_reference(setup, holder, config_map_key, secret_key)
   return { spec = spec, name = name, entries = entries, mark = is_secret and Setup.SECRET or "" }
 end
 
+--- A key such as ARC_CLUSTER_ROLE probably sets the variable of that name.
+local function report_key(setup, code, reference, key)
+  setup:problem(code, { name = reference.name, key = native.printable(key),
+    variable = key:match("^%u[%u%d]*_[%u%d_]+$") })
+end
+
 --- Returns nil if the input has the ConfigMap or Secret but that lacks an optional key.
 local function source_value(setup, reference, key, is_required)
   if not reference.entries then return reference.mark .. Setup.UNKNOWN end
@@ -163,12 +169,10 @@ local function source_value(setup, reference, key, is_required)
     setup:note("warning", "a value in %s is not valid base64, which Kubernetes refuses. Plain "
       .. "text belongs in stringData. The simulation assumes a valid value.", reference.name)
   elseif entry and entry.needs_quotes then
-    setup:problem("Put the value in quotes.", "the value of %s in %s is not a string, so "
-      .. "Kubernetes refuses that object." .. Setup.ANYWAY, native.printable(key), reference.name)
+    report_key(setup, "unquoted_key", reference, key)
   end
   if not entry and is_required and value.at(reference.spec, "optional") ~= true then
-    setup:problem("Add the key, or correct the reference to it.",
-      "the pods would not start, because %s has no key %s.", reference.name, native.printable(key))
+    report_key(setup, "missing_key", reference, key)
     return reference.mark .. Setup.UNKNOWN
   end
   return entry and reference.mark .. entry.text

@@ -1,6 +1,7 @@
 -- Derives the program and its release from a container image, which is [REGISTRY[:PORT]/][PATH/]NAME[:TAG][@DIGEST].
 local job = require "sim.import.job"
 local native = require "sim.import.native"
+local problems = require "sim.import.problems"
 local value = require "sim.import.value"
 
 local image = {}
@@ -95,12 +96,8 @@ function image.read(setup, has_arc_settings)
   elseif setup.program == "arc" then
     read_arc_tag(setup, name, option)
   elseif not setup.program then
-    job.note(has_arc_settings and "severe" or "warning",
-      "%s, so only its Kubernetes settings are used. It was imported as the release current, "
-      .. "replisim's own implementation%s.",
-      name == "" and "The input names no image" or "The image " .. name .. " is not Arc",
-      has_arc_settings and ". If it is a build of Arc, give its version with --release"
-      or " (--release)")
+    problems.report("unknown_image",
+      { name = name ~= "" and name or nil, is_doubtful = not has_arc_settings })
   end
   if not setup.program and options.is_strict then
     setup:refuse('the image "%s" is neither Arc nor replisim. Choose the right pods with --select '

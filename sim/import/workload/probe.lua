@@ -6,7 +6,6 @@ local value = require "sim.import.value"
 
 local probe = {}
 
-local ANYWAY = Setup.ANYWAY
 local CONTROL_ADDRESS = "ARC_CLUSTER_CONTROL_ADDR"
 local PEER, RAFT = table.unpack(address.PEER_PORTS)
 local SIMULATED_PATHS = value.set_of "/readyz /healthz /ready /health"
@@ -51,26 +50,19 @@ end
 local function check_scheme(setup, name, handler)
   local variable = "ARC_SERVER_TLS_ENABLED"
   local has_tls = setup:is_on(variable)
-  local scheme = has_tls and "HTTPS" or "HTTP"
   if (value.text(handler, "scheme") == "HTTPS") ~= has_tls
     and (setup:value(variable) or not setup:nonempty(variable)) then
-    setup:problem({ remedy = ("Set scheme: %s in the %s."):format(scheme, name),
-      field = name .. ".httpGet.scheme", value = scheme, variable = variable,
-      is_doubtful = setup:may_differ(variable) },
-      "the %s has the wrong scheme: Arc serves only %s, because server.tls_enabled is %s."
-      .. ANYWAY, name, scheme, has_tls and "on" or "off")
+    setup:problem("probe_scheme", { probe = name, field = name .. ".httpGet.scheme",
+      value = has_tls and "HTTPS" or "HTTP", depends_on = variable,
+      is_doubtful = setup:may_differ(variable) })
   end
 end
 
 --- The kubelet connects to the pod's address, so it cannot reach a node that listens on loopback, as is the default.
 local function check_control_address(setup, handler)
   if not setup:nonempty(CONTROL_ADDRESS) or address.is_loopback(setup, CONTROL_ADDRESS) then
-    setup:problem({
-      remedy = "Set ARC_CLUSTER_CONTROL_ADDR=:9300. If the command has --listen, add --config "
-        .. "control_addr=:9300 after it instead.",
-      variable = CONTROL_ADDRESS,
-      is_doubtful = setup:may_differ(CONTROL_ADDRESS) or may_reach_other_server(setup, handler),
-    }, "the kubelet's probes cannot reach the node, because control_addr is on loopback." .. ANYWAY)
+    setup:problem("probe_on_loopback", { variable = CONTROL_ADDRESS, depends_on = CONTROL_ADDRESS,
+      is_doubtful = setup:may_differ(CONTROL_ADDRESS) or may_reach_other_server(setup, handler) })
   end
 end
 
@@ -90,34 +82,29 @@ local function check_address(setup, name, spec)
   local own_port = address.port(setup, variable, is_arc and 8000 or 0)
   local source = setup:hidden_source(variable)
   local is_secret = setup:value(variable) and setup.settings[variable].is_secret
-  local own_text = is_secret and "which is in a Secret" or tostring(own_port)
+  local shown_port = not is_secret and tostring(own_port) or nil
   local needs_http_port = is_http or not may_be_peer_port(setup, port)
-  local problem = {
-    remedy = ("Give the %s the number of the node's HTTP port."):format(name),
-    field = ("%s.%s.port"):format(name, kind),
-    value = own_port ~= 0 and not is_secret and not setup.absent_sources[variable] and own_text
-      or nil,
-  }
+  local problem = { probe = name, field = ("%s.%s.port"):format(name, kind), port = shown_port,
+    value = own_port ~= 0 and not setup.absent_sources[variable] and shown_port or nil }
   if type(given) == "string" and not given:find("%D") then
-    setup:problem(problem,
-      "the port of the %s is a number in quotes, so Kubernetes refuses the pods." .. ANYWAY, name)
+    setup:problem("probe_quoted_port", problem)
   elseif type(given) == "string" and port == 0 then
     -- The kubelet discards the result of such a probe, so a livenessProbe kills nothing.
-    problem.is_doubtful = name == "livenessProbe"
-    setup:problem(problem, "the %s never succeeds, because the container declares no port named %s."
-      .. ANYWAY, name, native.printable(given))
+    problem.name, problem.is_doubtful = native.printable(given), name == "livenessProbe"
+    setup:problem("probe_unknown_port", problem)
   elseif port ~= 0 and own_port ~= 0 and port ~= own_port and needs_http_port then
-    local owner = is_arc and "Arc's" or "the node's"
     problem.is_doubtful = setup:may_differ(variable) or may_reach_other_server(setup, handler)
       or not is_http and (setup:may_differ(PEER.bound) or setup:may_differ(RAFT.bound))
     if source then
       setup:note("warning", "the %s uses port %d, but %s HTTP port is %s unless %s changes it "
         .. "(%s). A probe on the wrong port always fails. The simulation assumes that the port "
-        .. "is right.", name, port, owner, is_secret and "another" or own_text, source, variable)
+        .. "is right.", name, port, is_arc and "Arc's" or "the node's", shown_port or "another",
+        source, variable)
       if is_arc and is_http then check_scheme(setup, name, handler) end
+    elseif is_arc then
+      setup:problem(is_secret and "probe_arc_secret_port" or "probe_arc_port", problem)
     else
-      setup:problem(problem, "the %s does not use %s HTTP port, %s, so it %s." .. ANYWAY, name,
-        owner, own_text, problem.is_doubtful and "may fail" or "would always fail")
+      setup:problem(is_secret and "probe_node_secret_port" or "probe_node_port", problem)
     end
   elseif is_arc and is_http and port == own_port then
     check_scheme(setup, name, handler)
@@ -141,8 +128,7 @@ local function simulated_arc_path(setup, name, spec, path)
     end
   end
   local meant = name == "readinessProbe" and "/ready" or "/health"
-  setup:problem(("Let the %s request %s with httpGet."):format(name, meant), "the %s would always "
-    .. "fail, because Arc has no such HTTP route. It is simulated as %s.", name, meant)
+  setup:problem("probe_arc_path", { probe = name, path = meant })
   return meant
 end
 
@@ -163,9 +149,8 @@ function probe.path(setup, name)
       return "/healthz"
     elseif setup.program == "replisim" then
       local meant = is_readiness and "/readyz" or "/healthz"
-      setup:problem({ remedy = ("Let the %s request %s."):format(name, meant),
-        is_doubtful = may_reach_other_server(setup, spec.httpGet) },
-        "the %s requests a path that the node does not serve. It is simulated as %s.", name, meant)
+      setup:problem("probe_node_path",
+        { probe = name, path = meant, is_doubtful = may_reach_other_server(setup, spec.httpGet) })
       return meant
     end
   end

@@ -3,6 +3,7 @@
 local image = require "sim.import.workload.image"
 local job = require "sim.import.job"
 local native = require "sim.import.native"
+local problems = require "sim.import.problems"
 local value = require "sim.import.value"
 
 --- The effective value of one configuration key.
@@ -45,7 +46,6 @@ Setup.POD = "\1" -- the name or index of the pod
 Setup.UNKNOWN = "\2" -- a non-empty text that only the cluster knows
 Setup.SECRET = "\3" -- flags a value that comes from a Secret and must not be shown
 
-Setup.ANYWAY = " The simulation assumes that this is fixed."
 Setup.ARC_DIRECTORY = "/app" -- the working directory of Arc's image, which holds an arc.toml
 
 --- Joins a path to a directory unless it is absolute, and resolves ".", ".." and repeated slashes. The root is "".
@@ -73,27 +73,14 @@ function Setup:note(section, template, ...)
   job.note_about(section, self.workload.name, template:format(...))
 end
 
---- Adds a severe note, or a warning if the problem is doubtful. The details are for `replisim check`:
----   remedy       one sentence that says what to change
----   field        the path of the mistake: from the container, unless it begins with "spec."
----   value        the value that the field should have
----   object       the number of the object that has the field, if that is not the workload
----   is_doubtful  the input does not prove the mistake
----   variable     the setting that decides it; the problem is doubtful if that may differ
----@param details table|string a string is the remedy
----@param template string
----@param ... any
-function Setup:problem(details, template, ...)
-  local problem = type(details) == "table" and details or { remedy = details }
-  problem.workload, problem.text = self.workload.name, template:format(...)
-  local source = problem.variable and self:hidden_source(problem.variable)
-  if source then
-    problem.text = ("%s The simulation assumes that %s corrects this by setting %s.")
-      :format(problem.text:gsub(Setup.ANYWAY, ""), source, problem.variable)
-  end
-  problem.is_doubtful = problem.is_doubtful or source ~= nil
-  table.insert(job.problems, problem)
-  self:note(problem.is_doubtful and "warning" or "severe", "%s", problem.text)
+--- Reports a problem of the workload.
+---@param code string a kind of problems.lua
+---@param problem import.Problem
+function Setup:problem(code, problem)
+  local source = problem.depends_on and self:hidden_source(problem.depends_on)
+  if source then problem.source, problem.is_doubtful = source, true end
+  problem.workload = self.workload.name
+  problems.report(code, problem)
 end
 
 --- Ends the import with an error that begins with the name of the workload.
