@@ -41,7 +41,8 @@ struct import_options {
     const char *other_release;
     const struct import_config *configs;
     size_t config_count;
-    bool is_strict; /* refuse what would otherwise be replaced by a guess with a warning */
+    bool is_strict;      /* refuse what would otherwise be replaced by a guess with a warning */
+    const char *command; /* the subcommand for advice in errors; NULL stands for import-k8s */
     /* The remaining members apply only to incidents. */
     const char *const *replicas; /* N or PATTERN=N, checked by import_is_replicas_rule */
     size_t replicas_count;

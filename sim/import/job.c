@@ -31,6 +31,19 @@ bool import_fail_for_memory(struct import_job *job, struct import_file_location 
         job->memory_bytes_max >> 20);
 }
 
+bool import_fail_for_helm(struct import_job *job, struct import_file_location place)
+{
+    return import_fail(job, place,
+                       "this is a template of Helm; render the chart first: helm template NAME "
+                       "CHART | replisim %s -",
+                       job->options->command == NULL ? "import-k8s" : job->options->command);
+}
+
+const char *import_events_hint(const struct import_job *job)
+{
+    return job->options->command == NULL ? "" : " (see replisim import-k8s --help)";
+}
+
 bool import_check_memory(struct import_job *job, struct import_file_location place)
 {
     return job->kept_bytes > job->memory_bytes_max ? import_fail_for_memory(job, place)

@@ -28,6 +28,9 @@ bool import_fail(struct import_job *job, struct import_file_location place, cons
     __attribute__((format(printf, 3, 4)));
 bool import_has_failed(const struct import_job *job);
 bool import_fail_for_memory(struct import_job *job, struct import_file_location place);
+bool import_fail_for_helm(struct import_job *job, struct import_file_location place);
+/* Returns what follows an error that mentions --events, since only import-k8s has that option. */
+const char *import_events_hint(const struct import_job *job);
 /* Fails the job if the readers hold too much memory. Returns false if the job has failed for any reason. */
 bool import_check_memory(struct import_job *job, struct import_file_location place);
 

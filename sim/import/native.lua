@@ -15,6 +15,7 @@
 ---@field volume? "kept"|"lost"
 ---@field since_s integer
 ---@field until_s integer
+---@field events_hint string follows an error that mentions --events
 ---@field is_verbose boolean
 ---@field is_strict boolean
 

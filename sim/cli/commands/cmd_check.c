@@ -159,7 +159,7 @@ static bool import_into_request(const char *key, const struct cli_words *manifes
         model =
             import_model_of_files(inputs.files, inputs.paths.count, &given.choice.options, &result);
         if (model == NULL) {
-            (void)cli_import_error(result.error);
+            (void)cli_error("%s", result.error);
         }
     }
     cli_inputs_close(&inputs);
@@ -173,6 +173,7 @@ static bool import_models(void)
     options->configs = given.import_configs.items;
     options->config_count = given.import_configs.count;
     options->is_strict = true;
+    options->command = cli_command_name;
     if (!import_into_request("model", &given.manifests)) {
         return false;
     }

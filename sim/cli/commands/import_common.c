@@ -36,6 +36,12 @@ bool cli_is_same_file(const char *left, const char *right)
            first.st_dev == second.st_dev && first.st_ino == second.st_ino;
 }
 
+static const char *advise_rendering(const char *what, const char *command)
+{
+    return cli_keep(
+        sim_format("is %s; render it first: %s | replisim %s -", what, command, cli_command_name));
+}
+
 /* Appends the manifests of a directory as `kubectl apply -f DIRECTORY` finds them: sorted, and without empty files and
  * subdirectories. Returns NULL, or an error message. */
 static const char *list_directory(const char *directory, struct path_list *paths)
@@ -49,12 +55,10 @@ static const char *list_directory(const char *directory, struct path_list *paths
                                  cli_has_ending(path, ".json");
         struct stat about;
         if (strcmp(name, "Chart.yaml") == 0) {
-            error = "is a Helm chart; render it first: helm template NAME CHART | replisim "
-                    "import-k8s -";
+            error = advise_rendering("a Helm chart", "helm template NAME CHART");
         } else if (strcmp(name, "kustomization.yaml") == 0 ||
                    strcmp(name, "kustomization.yml") == 0) {
-            error = "is a kustomization; render it first: kubectl kustomize DIRECTORY | replisim "
-                    "import-k8s -";
+            error = advise_rendering("a kustomization", "kubectl kustomize DIRECTORY");
         } else if (is_manifest &&
                    (stat(path, &about) != 0 || (!S_ISDIR(about.st_mode) && about.st_size > 0))) {
             path_list_add(paths, path);
@@ -107,7 +111,7 @@ bool cli_inputs_open(struct cli_inputs *inputs, const struct cli_words *manifest
         cause = open_file(&inputs->files[index], output_option, output);
     }
     if (cause != NULL) {
-        (void)cli_import_error(cli_keep(sim_format("%s: %s", name, cause)));
+        (void)cli_error("%s: %s", name, cause);
     }
     return cause == NULL;
 }
@@ -123,17 +127,4 @@ void cli_inputs_close(struct cli_inputs *inputs)
     path_list_clear(&inputs->paths);
     free(inputs->files);
     *inputs = (struct cli_inputs){.files = NULL};
-}
-
-int cli_import_error(const char *error)
-{
-    static const char importer[] = "import-k8s", advice[] = "| replisim import-k8s";
-    const char *command = cli_command_name, *pipe = strstr(error, advice);
-    if (pipe != NULL) {
-        return cli_error("%.*s| replisim %s%s", (int)(pipe - error), error, command,
-                         pipe + strlen(advice));
-    }
-    const bool names_other_option =
-        strcmp(command, importer) != 0 && strstr(error, " --events") != NULL;
-    return cli_error("%s%s", error, names_other_option ? " (see replisim import-k8s --help)" : "");
 }

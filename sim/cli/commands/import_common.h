@@ -46,8 +46,6 @@ struct cli_inputs {
 bool cli_inputs_open(struct cli_inputs *inputs, const struct cli_words *manifests,
                      const char *output_option, const char *output);
 void cli_inputs_close(struct cli_inputs *inputs);
-/* Prints an error of the importer, with its advice adapted to the running command. Returns CLI_EXIT_WRONG. */
-int cli_import_error(const char *error);
 /* Returns true if both paths exist and name the same file or directory. `right` may be NULL. */
 bool cli_is_same_file(const char *left, const char *right);
 

@@ -64,7 +64,8 @@ static int fail(lua_State *lua)
     struct import_run *run = lua_touserdata(lua, lua_upvalueindex(1));
     const struct import_file_location place = {luaL_checkstring(lua, 1),
                                                (size_t)luaL_checkinteger(lua, 2)};
-    (void)import_fail(&run->job, place, "%s", luaL_optstring(lua, 3, IMPORT_HELM_ADVICE));
+    (void)(lua_isnoneornil(lua, 3) ? import_fail_for_helm(&run->job, place)
+                                   : import_fail(&run->job, place, "%s", luaL_checkstring(lua, 3)));
     return luaL_error(lua, "refused");
 }
 
@@ -190,6 +191,7 @@ static json_t *options_json(const struct import_run *run)
         {"release", json_string_nocheck(options->release)},
         {"other_release", json_string_nocheck(options->other_release)},
         {"release_images", json_deep_copy(options->release_images)},
+        {"events_hint", json_string(import_events_hint(&run->job))},
         {"is_verbose", json_boolean(options->is_verbose)},
         {"is_strict", json_boolean(options->is_strict)},
         {"volume", json_string_nocheck(volumes[options->volume])},

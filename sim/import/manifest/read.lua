@@ -99,10 +99,10 @@ local function find_controllers()
     end
   end
   if #controllers == 0 then
-    job.refuse("has no StatefulSet and no Deployment%s",
-      has_kind.Event and "; read its events with --events"
+    local advice = has_kind.Event and "; read its events with --events"
       or has_kind.Pod and "; read its pods with --pods, together with the --events of an incident"
-      or "")
+    job.refuse("has no StatefulSet and no Deployment%s",
+      advice and advice .. options.events_hint or "")
   end
   return controllers
 end

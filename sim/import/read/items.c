@@ -111,7 +111,7 @@ bool import_read_items(struct import_job *job, const struct import_file *file,
     const bool is_log = is_other && is_incident &&
                         (has_line_starting_with(text, "{") || strstr(text, "{\"") != NULL);
     if (advice != NULL) {
-        (void)import_fail(job, whole, "%s", advice);
+        (void)import_fail(job, whole, "%s%s", advice, import_events_hint(job));
     } else if (is_other && import_has_event_table_row(text)) {
         import_read_event_table(&reader);
     } else if (is_json || is_log) {
@@ -123,7 +123,8 @@ bool import_read_items(struct import_job *job, const struct import_file *file,
         job->result->error[0] = '\0';
         return import_fail(job, whole,
                            "this is the output of `kubectl cluster-info dump`, which has no "
-                           "StatefulSets; read its incident with --events, or " OBJECT_COMMANDS);
+                           "StatefulSets; read its incident with --events, or %s%s",
+                           OBJECT_COMMANDS, import_events_hint(job));
     }
     return !import_has_failed(job);
 }

@@ -6,10 +6,6 @@
 #include "sim/import/read/input.h"
 #include "sim/import/value.h"
 
-#define IMPORT_HELM_ADVICE                                                                         \
-    "this is a template of Helm; render the chart first: helm template NAME CHART | replisim "     \
-    "import-k8s -"
-
 struct import_parsed_object {
     json_t *value; /* an object; borrowed for the call */
     json_t *lines; /* for import_key_location; borrowed for the call; may be NULL */

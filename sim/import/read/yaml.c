@@ -66,7 +66,7 @@ static bool fail_syntax(struct yaml_reader *reader, struct import_file_location 
 {
     if (reader->braces_line != 0 && reader->braces_line + 1 >= place.line) {
         place.line = reader->braces_line < place.line ? reader->braces_line : place.line;
-        return import_fail(reader->items->job, place, IMPORT_HELM_ADVICE);
+        return import_fail_for_helm(reader->items->job, place);
     }
     return import_fail(reader->items->job, place, "not valid YAML: %s", cause);
 }
