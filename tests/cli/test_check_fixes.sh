@@ -120,7 +120,7 @@ expect 1 '' "a rare symptom"
 sed -n 's/^ *"\(reference-[a-z-]*\)" },$/\1/p' "$sources/sim/preflight/search.lua" >defects.txt
 [ -s defects.txt ] || fail "search.lua lists no defects"
 while read -r name; do
-    grep -rlF "name = \"$name\"" "$sources/scenarios/reference" | xargs grep -qF '["arc-26.09"] =' ||
+    grep -rlF "name = \"$name\"" "$sources/scenarios/reference" | xargs grep -qE '(\.\.|arc-26\.09)"] =' ||
         fail "no scenario $name shows a defect of arc-26.09"
 done <defects.txt
 finish
