@@ -71,8 +71,9 @@ for _, set in pairs(sets) do set:patch{ machines = %s } end
 for _, name in ipairs%s do
   c:machine(name):drain{ wait = false, timeout = 0 }
   await(function()
-    local stays = find_pod(function(_, pod) return pod.machine == name and pod.name end)
-    return stays and (unready_pod() or "a disruption budget forbids evicting pod " .. stays)
+    local stays = find_pod(function(_, pod) return pod.machine == name and pod end)
+    return stays
+      and (unready_pod() or obstacle("a disruption budget forbids evicting pod %%s", stays))
   end)
   -- A pod with a local volume waits while its Node reboots.
   if find_pod(function(_, pod) return pod.state == "Pending" end) then c:sleep(%d) end

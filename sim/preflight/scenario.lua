@@ -8,7 +8,7 @@ local LONGEST_RETRY_S = 300
 local LAG_TOLERANCE_S = 10
 scenario.MERGE_INPUTS = 4
 
--- Every scenario has these functions. judge.lua reads "pod NAME" and "; " in the message of a wait.
+-- Every scenario has these functions.
 local FUNCTIONS = [[
 local c -- the cluster
 local sets = {} -- its controllers by name
@@ -52,6 +52,11 @@ local function begin_step()
   c:sleep("0s..2s")
 end
 
+-- Returns what keeps a step from completing. If that is a pod, `text` has a %s for its name.
+local function obstacle(text, pod)
+  return { text = pod and text:format(pod.name) or text, pod = pod and pod.name }
+end
+
 -- Waits until `find_obstacle` returns nothing. The run fails after `patience` without progress:
 -- no more pods are updated or available, and no pod copies files faster than they are written.
 local function await(find_obstacle)
@@ -66,38 +71,43 @@ local function await(find_obstacle)
       note(name .. " available", set:status().availableReplicas)
       for _, node in ipairs(set:pods()) do note(node, node:stats().pulled - written) end
     end
-    if c:now() >= deadline then c:wait(function() return false end, 0, find_obstacle()) end
+    local found = c:now() >= deadline and find_obstacle()
+    if found then c:wait(function() return false end, 0, found.text, { pod = found.pod }) end
     c:sleep(1)
   end
 end
 
 local function unready_pod()
-  local obstacle = find_pod(function(_, pod)
+  local found = find_pod(function(_, pod)
     local state = pod.state == "Running" and "Running but not ready" or "in state " .. pod.state
-    return (pod.state ~= "Running" or not pod.ready) and ("pod %s stays %s"):format(pod.name, state)
+    return (pod.state ~= "Running" or not pod.ready) and obstacle("pod %s stays " .. state, pod)
   end)
   for name, set in pairs(sets) do
-    obstacle = obstacle or not set:status().complete and name .. " does not complete its rollout"
+    found = found
+      or not set:status().complete and obstacle(name .. " does not complete its rollout")
   end
-  return obstacle and obstacle .. (c:leader() and "" or ", and there is no leader")
+  if found and not c:leader() then found.text = found.text .. ", and there is no leader" end
+  return found
 end
 
 local function wrong_answer(node, pod)
   local answer = node.role ~= "compactor" and node:query() or {}
-  return answer.gated and ("pod %s keeps refusing queries"):format(pod.name)
-    or (answer.duplicated or 0) > 0 and ("pod %s keeps reading rows twice"):format(pod.name)
+  return answer.gated and obstacle("pod %s keeps refusing queries", pod)
+    or (answer.duplicated or 0) > 0 and obstacle("pod %s keeps reading rows twice", pod)
 end
 
 -- Waits until all pods are ready, have all files and answer correctly.
 local function recover()
   c:sleep(1) -- Kubernetes notices what the step did.
-  await(function() return unready_pod() or not c:leader() and "no pod becomes the leader" end)
+  await(function()
+    return unready_pod() or not c:leader() and obstacle("no pod becomes the leader")
+  end)
   local is_settled = false
   c:go(function() is_settled = c:settle("30d") end)
   await(function()
     return not is_settled and (unready_pod() or find_pod(function(node, pod)
-      return not node:holds_all() and ("pod %s does not get all files"):format(pod.name)
-    end) or "the pods do not finish registering and copying files")
+      return not node:holds_all() and obstacle("pod %s does not get all files", pod)
+    end) or obstacle("the pods do not finish registering and copying files"))
   end)
   await(function() return find_pod(wrong_answer) end)
 end
