@@ -9,8 +9,8 @@ set -eu
 . "$2/tests/uv/nodes.sh"
 
 stored=$sources/tests/data/stored
-cp "$stored"/* .
-chmod u+w ./*
+cp -R "$stored"/* .
+chmod -R u+w .
 
 # ---- The database: its summary is printed again, and nothing runs ----
 cp sweep.db old.db

@@ -1,0 +1,66 @@
+#!/bin/sh
+# The baselines and scenarios that a released version of `replisim check` wrote still work (tests/data/stored/check).
+# usage: test_stored_check.sh PROGRAM SOURCES
+set -eu
+# shellcheck source=tests/cli/lib.sh
+. "$2/tests/cli/lib.sh"
+cp "$sources"/tests/data/stored/check/* .
+
+# check MANIFESTS BASELINE: uses the options with which the baselines were written.
+check()
+{
+    run check "$1" --data 1MiB --seeds 1 --only pod-crash --no-fixes --baseline "$2" --out out --json
+}
+
+# ids FILE: prints the ids of the cannot_start symptoms.
+ids()
+{
+    sed -n 's|.*"id": "\(start/cannot_start/.*\)",$|\1|p' "$1" | LC_ALL=C sort -u
+}
+
+# resolved: prints the ids that the last check reports as resolved.
+resolved()
+{
+    tr -d ' \n' <out.txt | grep -o '"resolved":\[[^]]*\]' | grep -o '[a-z-]*/[^"]*' || true
+}
+
+# ---- A baseline accepts each of its findings, and none of them counts as resolved ----
+for row in arc:40 replisim:4 standalone:3; do
+    name=${row%:*}
+    ids "$name.json" >stored-ids.txt
+    [ "$(wc -l <stored-ids.txt)" -eq "${row#*:}" ] || fail "$name: the sample has other findings: $(cat stored-ids.txt)"
+    check "$name.yaml" "$name.json"
+    expect 0 '' "$name"
+    ids out.txt | diff stored-ids.txt - || fail "$name: the ids have changed"
+    [ -z "$(resolved)" ] || fail "$name: findings count as resolved: $(resolved)"
+done
+
+# ---- A mistake of a known kind is new if its id has another value ----
+sed 's/scratch-space/spill/' arc.yaml >changed.yaml
+check changed.yaml arc.json
+expect 1 '' "a new mistake"
+ids arc.json >stored-ids.txt
+[ "$(ids out.txt | LC_ALL=C comm -13 stored-ids.txt -)" = \
+    start/cannot_start/arc-volumes/the-volumemount-spill-names-no-volume-so-kubernetes-refuses ] ||
+    fail "a new mistake: $(ids out.txt)"
+[ "$(resolved)" = start/cannot_start/arc-volumes/the-volumemount-scratch-space-names-no-volume-so-kubernetes ] ||
+    fail "a fixed mistake is not resolved: $(resolved)"
+
+# ---- The scenarios end as they did ----
+# expect_failures SCENARIO CODE PLACES: checks the exit code, and the places of the violations that are not tolerated.
+expect_failures()
+{
+    run run "$1.lua" --json
+    expect "$2" '' "$1"
+    places=$(sed 's/{"property":/\n/g' out.txt | sed -n '/"tolerated":false/s/.*"place":"\([^"]*\)".*/\1/p')
+    [ "$places" = "$3" ] || fail "$1 fails at '$places', not at '$3'"
+}
+
+expect_failures node-loss 0 ''
+grep -q '"takes":{"count":1,' out.txt || fail "node-loss does not complete its operation"
+expect_failures node-drain 1 story/wait
+grep -q '"reason":"[^"]*a disruption budget forbids evicting pod db-0' out.txt || fail "node-drain: $(cat out.txt)"
+expect_failures rolling-restart 1 expect/at-most-incomplete
+grep -q '"tolerated":true' out.txt || fail "rolling-restart shows no defect of Arc"
+
+finish
