@@ -1,7 +1,9 @@
 /* The description of each release (release_description.h). Each of Arc's releases inherits from its predecessor, and
  * lists what it changed. `current` inherits nothing.
  *
- * To add a release, define its macro with SUCCESSOR_OF, and append it to ARC_RELEASES. */
+ * To add a release, define its macro with SUCCESSOR_OF, and append it to ARC_RELEASES. Some traits work only
+ * together: RP_MERGES_AS_A_WHOLE has been run only with RP_DELETIONS_TOMBSTONES, RP_COMPACTION_UNTIL_SEEN,
+ * RP_DELETES_RECHECKED and the model's `has_merges`. */
 #include "protocol/release.h"
 
 #include <string.h>

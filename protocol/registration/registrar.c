@@ -623,8 +623,9 @@ static void stop(struct rp_registrar *registrar)
 {
     if (!registrar->is_stopping) {
         registrar->is_stopping = true;
+        const bool is_limited = registrar->traits->stop_order != RP_STOP_DRAINS_FIRST;
         registrar->drain_ns =
-            keeps_until_seen(registrar) ? RP_TIME_NEVER : registrar->now_ns + RP_REGISTRAR_DRAIN_NS;
+            is_limited ? registrar->now_ns + RP_REGISTRAR_DRAIN_NS : RP_TIME_NEVER;
         wake_resting(registrar);
     }
 }
@@ -650,9 +651,8 @@ int rp_registrar_step(struct rp_registrar *registrar, const struct rp_registrar_
         registrar->drain_ns = registrar->now_ns;
         break;
     case RP_REGISTRAR_EV_STOP_BATCHED:
-        RP_ASSERT(!keeps_until_seen(registrar));
         stop(registrar);
-        registrar->is_last_act = true;
+        registrar->is_last_act = !keeps_until_seen(registrar); /* batches are never retried */
         break;
     }
     look_at_clock(registrar);

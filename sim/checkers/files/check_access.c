@@ -72,8 +72,8 @@ static bool has_flush_layout(struct rp_view path)
     return slash_count == 6 && ends_in(path, ".parquet");
 }
 
-/* Recovery reads unregistered flushes, and other files that look like one (behaviour.md 2). The admission of a signed
- * request looks for its file (1.10). */
+/* Recovery and retries read unregistered flushes, and files that look like one (behaviour.md 2). The admission of a
+ * signed request looks for its file (1.10). */
 static bool is_looked_for(const struct check_pod *pod, enum sim_store_call call,
                           struct rp_view path)
 {
@@ -81,8 +81,9 @@ static bool is_looked_for(const struct check_pod *pod, enum sim_store_call call,
     if (call == SIM_STORE_CALL_STAT && check_marks_get(pod, requested, path) != 0) {
         return true;
     }
-    return call != SIM_STORE_CALL_REMOVE &&
-           check_traits(pod)->flush_recovery == RP_FLUSH_RECOVERY_FROM_DISK &&
+    const bool looks_again = check_traits(pod)->registration != RP_REGISTER_ONCE ||
+                             check_traits(pod)->flush_recovery != RP_FLUSH_RECOVERY_NONE;
+    return call != SIM_STORE_CALL_REMOVE && looks_again &&
            (sim_truth_was_flushed(CHECK_TRUTH(pod), path) ||
             (sim_truth_was_put(CHECK_TRUTH(pod), path) && has_flush_layout(path)));
 }

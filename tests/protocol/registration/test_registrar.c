@@ -47,22 +47,22 @@ static void narrate(void)
     }
 }
 
-static void setup_release(enum rp_release release)
+static void setup_traits(const struct rp_traits *traits)
 {
     test_alloc_init(&memory);
     story[0] = '\0';
     now_ns = RP_NS_PER_S;
-    ck_assert_int_eq(rp_registrar_new(rp_release_traits(release), &memory.alloc, &registrar), 0);
+    ck_assert_int_eq(rp_registrar_new(traits, &memory.alloc, &registrar), 0);
 }
 
 static void setup(void)
 {
-    setup_release(RP_RELEASE_CURRENT);
+    setup_traits(rp_release_traits(RP_RELEASE_CURRENT));
 }
 
 static void setup_once(void)
 {
-    setup_release(RP_RELEASE_ARC);
+    setup_traits(rp_release_traits(RP_RELEASE_ARC));
 }
 
 static void teardown(void)
@@ -638,6 +638,22 @@ TEST(last_act_ends_in_time, .setup = setup_once, .teardown = teardown)
     wait_deadline();
     ck_assert_str_eq(story, "propose db/a#1 lost db/a propose db/b#1 abandoned db/b stopped ");
     ck_assert_uint_eq(now_ns, 5 * RP_NS_PER_S);
+}
+
+/* A release can retry registrations and keep Arc's order of stopping, with its limit of two seconds. */
+TEST(retries_end_with_a_limited_stop, .has_no_fixture = true)
+{
+    struct rp_traits traits = *rp_release_traits(RP_RELEASE_ARC_26_09);
+    traits.registration = RP_REGISTER_UNTIL_SEEN;
+    setup_traits(&traits);
+    flush("db/a");
+    answer(last_ticket, RP_ERR_NO_LEADER, false);
+    step(event_of(RP_REGISTRAR_EV_STOP_BATCHED));
+    wait_deadline(); /* the pause before the retry, which the stop has skipped */
+    wait_deadline();
+    ck_assert_str_eq(story, "propose db/a#1 propose db/a#2 abandoned db/a stopped ");
+    ck_assert_uint_eq(now_ns, 3 * RP_NS_PER_S);
+    teardown();
 }
 
 /* A batch that found no leader is proposed again; any other error ends the act. */
