@@ -41,7 +41,7 @@ cat >lines.txt <<'LINES'
 replisim sw|sweep
 replisim run --check-d|--check-determinism
 replisim run --check-h|--check-hashes
-replisim run --set release=arc-|release=arc-26.09
+replisim run --set release=arc-26.0|release=arc-26.09
 replisim run clock/jump_b|clock/jump_back_replay.lua
 replisim run clock/set_back.lua --config replication_pull_w|replication_pull_workers=
 replisim describe query-comp|query-complete

@@ -102,7 +102,7 @@ grep -q 'frame-empty: .*<failure type="conform" message="the node answered' fals
 # ---- Usage errors ----
 run conform --list
 expect 0 '' "the catalogue"
-grep -q 'known weakness of phase2, phase3, arc, arc-26.09: a recorded fetch is served again' out.txt || fail "--list: $(cat out.txt)"
+grep -Eq 'known weakness of phase2, phase3, arc, arc-26.09(, arc-[0-9.]+)*: a recorded fetch is served again' out.txt || fail "--list: $(cat out.txt)"
 run conform 127.0.0.1
 expect 2 'expected an address such as 127.0.0.1:9100' "an address without a port"
 run conform

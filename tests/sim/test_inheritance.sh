@@ -49,7 +49,7 @@ return {
       end
     end
     for fact, value in pairs(tables.release_facts[release]) do
-      if fact ~= "version" then print(fact, value) end
+      print(fact, value)
     end
     c:flush{ files = 1, bytes = 0 }
     c:sleep("30s")
@@ -63,11 +63,28 @@ for side in parent heir; do
         sed 's/{"scenario"/\n/g' matrix.json | grep -F "\"release\":\"$release\"" | sed 's/}[],}]*$//'
         "$program" matrix "$@" --release "$release" --json
         "$program" describe "$release" | grep -A 20 'Known to violate'
-        "$program" run accepts.lua --seed 1 --set "release=$release" 2>&1 | grep -Ev '^  (ran|fingerprint) '
+        "$program" run accepts.lua --seed 1 --set "release=$release" 2>&1 |
+            grep -Ev '^  (ran|fingerprint) |] version'
     } >$side.txt
 done
 grep -q '"as_declared":true' heir.txt || fail "the matrix has no row for the heir"
 grep -q '^  accepted converges' heir.txt || fail "no defect is tolerated: $(tail -n 5 heir.txt)"
 agree "verdicts, defects and keys"
+
+# The heir is the newest release of its program, as its parent is in the other one. Each is selected by its version.
+version=$("$program" run accepts.lua --set "release=$parent" 2>&1 | sed -n 's/.*\] version\t//p')
+for sample in arc-no-query-gate arc-reader-empty-dir; do
+    for side in parent heir; do
+        tag=$([ $side = heir ] && echo 90.01.1 || echo "$version")
+        checker=$([ $side = heir ] && echo "$program" || echo "$original")
+        sed "s/arc:26\.09\.4/arc:$tag/" "$sources/tests/data/check/$sample.yaml" >arc.yaml
+        rm -rf checked
+        "$checker" check arc.yaml --only rolling-restart --seeds 1 --data 200MiB --out checked --json |
+            sed "s/$tag/VERSION/g" | grep -v '"wall_s' >$side.txt
+    done
+    grep -q '"release": "heir"' heir.txt || fail "$sample: the version does not select the heir"
+    grep -q '"verdict": "fail"' heir.txt || fail "$sample: there is no finding to compare"
+    agree "check of $sample"
+done
 
 finish
