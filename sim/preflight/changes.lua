@@ -1,6 +1,7 @@
 -- The changes that `replisim check` can recommend. Each row says when it applies, and how it patches one workload.
 local format = require "sim.base.lua.format"
 local patch = require "sim.preflight.patch"
+local releases = require "sim.base.lua.releases"
 
 ---@class preflight.Site one workload, with shortcuts into its object
 ---@field model preflight.Model
@@ -36,7 +37,7 @@ local patch = require "sim.preflight.patch"
 ---@field propose fun(site: preflight.Site): preflight.Proposal? returns nil if the change does not apply
 
 local NULL = patch.NULL
-local NEWEST_ARC = "26.09.4"
+local NEWEST_ARC = releases.newest.version
 local STOP_S = 10 -- what a stop takes after shutdown_timeout
 
 local function pod_patch(fields) return { template = { spec = fields } } end
@@ -438,8 +439,14 @@ local function replicas(role, wanted, cause)
   end
 end
 
+local function precedes_newest(release)
+  for name in pairs(releases.by_name) do
+    if name == releases.newest.name or name == release then return name ~= releases.newest.name end
+  end
+end
+
 local function newer_release(site)
-  if site.workload.release ~= "arc" then return end
+  if not precedes_newest(site.workload.release) then return end
   local directory, name, tag = site.workload.image:match("^(.-)([^/:@]+):([^/@]*)[^/]*$")
   if not tag then return end
   local image = directory .. name .. ":" .. tag:gsub("%d+%.%d+%.%d+", NEWEST_ARC)
@@ -522,7 +529,7 @@ row(6, "long-grace-period", "lost", grace())
 row(6, "long-min-ready", "lost no_reader", min_ready())
 row(7, "readers", "lost no_reader", replicas("reader", 2, "@ has a single pod."))
 row(7, "voters", "lost stuck no_leader", function(site)
-  if site.model.release == "arc-26.09" then return end -- That release's readers do not vote.
+  if releases.by_name[site.model.release].only_writers_vote then return end
   return replicas("reader", 3, "@ has fewer than three pods, so the majority needs all of "
     .. "them.")(site)
 end)

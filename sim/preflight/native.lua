@@ -1,5 +1,6 @@
 -- The records and functions that C provides to `replisim check`. native.c adds the functions that are fields here.
 local problems = require "sim.preflight.problems"
+local releases = require "sim.base.lua.releases"
 
 --- A parsed Kubernetes object. In `value`, a table with a metatable is a JSON object with exactly the keys that the
 --- metatable lists (sim/base/lua/json.lua). Any other table is an array if it is empty or a sequence.
@@ -111,7 +112,7 @@ local function release_title(workload)
   if workload.release == "current" then return "replisim" end
   -- The release arc is a commit between two versions, so it has no number of its own.
   return "Arc " .. (workload.version:match("^v?(%d[%d.]*)")
-    or workload.release == "arc-26.09" and "26.09.4" or "(release " .. workload.release .. ")")
+    or releases.by_name[workload.release].version or "(release " .. workload.release .. ")")
 end
 
 --- Adds the derived members to a document of the importer.

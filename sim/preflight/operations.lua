@@ -1,6 +1,7 @@
 -- Plans the operations of `replisim check`: their steps, their limits, and what the manifests alone show.
 local format = require "sim.base.lua.format"
 local native = require "sim.preflight.native"
+local releases = require "sim.base.lua.releases"
 local rollout = require "sim.preflight.rollout"
 local scenario = require "sim.preflight.scenario"
 
@@ -167,7 +168,7 @@ local function limit_outages(context, row)
   local absence_s = FAULT_S + scenario.replacement_s(context)
   local has_one_reader = (counts.readers > 0 and counts.readers or counts.writers) == 1
   local has_one_leader = context.model.pod_count == 1
-    or counts.writers == 1 and context.model.release ~= "current"
+    or counts.writers == 1 and not releases.by_name[context.model.release].manages_votes
   local alone_s = {
     no_reader = has_one_reader and (row.refills and math.huge or absence_s),
     no_leader = has_one_leader and absence_s,

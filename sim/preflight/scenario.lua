@@ -1,5 +1,6 @@
 -- Writes the scenario of an operation: the user's cluster, its load, and waits that follow the cluster's progress.
 local map = require("sim.base.lua.list").map
+local releases = require "sim.base.lua.releases"
 
 local scenario = {}
 
@@ -244,12 +245,12 @@ end
 ---@return integer seconds
 function scenario.replacement_s(context)
   local longest_s = 0
-  -- `current` reads all its files at each start, on a disk that it may share with the ingest.
+  -- A node that verifies its files reads them at each start, on a disk that it may share with the ingest.
   local verify_s = 2 * context.load.data_bytes // context.load.disk_bytes_per_s
   for _, model in ipairs({ context.model, context.target }) do
     for _, workload in ipairs(model.workloads) do
-      longest_s = math.max(longest_s,
-        workload.replacement_s + (workload.release == "current" and verify_s or 0))
+      local start_s = releases.by_name[workload.release].verifies_files and verify_s or 0
+      longest_s = math.max(longest_s, workload.replacement_s + start_s)
     end
   end
   return longest_s

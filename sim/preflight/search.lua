@@ -9,6 +9,7 @@ local changes = require "sim.preflight.changes"
 local judge = require "sim.preflight.judge"
 local list = require "sim.base.lua.list"
 local patch = require "sim.preflight.patch"
+local releases = require "sim.base.lua.releases"
 local trial = require "sim.preflight.trial"
 local words = require "reports.lag.words"
 
@@ -69,23 +70,24 @@ local LEFT_MAX = 1 / 3 -- the share of its failures that a partial fix may leave
 local BATCH, PAIRS_MAX = 4, 10
 local OTHER_SEEDS = 2 -- the fewest seeds that confirm a fix for another operation or symptom
 
--- Each row is a kind of symptom, a violated property, Arc's defect that explains both, and a scenario that shows it.
+-- Each row is a kind of symptom, a violated property, a defect that explains both, and a scenario that shows it. A
+-- release has the defect if its fact `when` is true, or its fact `unless` is false.
 local DEFECTS = {
   { "lost", "last-copy", "a stopping node does not wait until another node has its last files",
-    "reference-last-copy-leaves" },
+    "reference-last-copy-leaves", unless = "hands_over_files" },
   { "unregistered", "nothing-forgotten",
     "complete files that a killed process left on its disk are never registered",
-    "reference-killed-before-it-registered" },
+    "reference-killed-before-it-registered", unless = "recovers_flushes" },
   { "unregistered", "registers-all", "a registration that fails is not retried",
-    "reference-registered-once" },
+    "reference-registered-once", unless = "retries_registrations" },
   { "doubled", "rows-stay",
     "queries read every file in the folder, so a merged file and its sources count twice",
-    "reference-merge-beside-its-sources" },
+    "reference-merge-beside-its-sources", unless = "merges_atomically" },
   { "lost stuck no_leader", "consensus-safe",
     "a node on an empty volume votes, and can elect a leader that lacks committed files",
-    "reference-empty-volume-votes" },
+    "reference-empty-volume-votes", when = "empty_volume_votes" },
   { "stuck no_leader", "keeps-majority", "a leader that stops gracefully keeps its vote forever",
-    "reference-stopped-leader-keeps-its-vote" },
+    "reference-stopped-leader-keeps-its-vote", unless = "manages_votes" },
 }
 
 local function filter(items, is_wanted)
@@ -367,12 +369,19 @@ local function adopt(state, fixed, first, number)
   return finding
 end
 
+local function has_defect(model, row)
+  return #filter(model.workloads, function(workload)
+    local facts = releases.by_name[workload.release]
+    return facts[row.when] or facts[row.unless] == false
+  end) > 0
+end
+
 -- Returns the row of DEFECTS that explains the symptom, if the violated properties identify one.
 local function defect_of(state, symptom)
   local context = state.base.context
   local kind = symptom.has_doubled_rows and "doubled" or symptom.kind
-  for _, row in ipairs((context.target or context.model).is_arc and DEFECTS or {}) do
-    if row[1]:find(kind, 1, true)
+  for _, row in ipairs(DEFECTS) do
+    if row[1]:find(kind, 1, true) and has_defect(context.target or context.model, row)
       and patch.find(state.outcomes[symptom.operation].violations, "property", row[2]) then
       return row
     end

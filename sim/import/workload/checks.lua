@@ -6,6 +6,7 @@ local container = require "sim.import.workload.container"
 local job = require "sim.import.job"
 local native = require "sim.import.native"
 local problems = require "sim.import.problems"
+local releases = require "sim.base.lua.releases"
 local value = require "sim.import.value"
 
 local checks = {}
@@ -52,11 +53,13 @@ local function check_arc_values(setup)
   end
 end
 
-local function check_arc_role(setup)
+local function check_arc_role(setup, facts)
   local role = setup:value("ARC_CLUSTER_ROLE", "standalone")
-  if setup.role == "writer" and role ~= "writer" and role ~= "standalone" then
+  if facts.refuses_unknown_roles and setup.role == "writer" and role ~= "writer"
+    and role ~= "standalone" then
     setup:problem("unknown_role", { variable = "ARC_CLUSTER_ROLE" })
-  elseif setup.role and setup.role ~= "writer" and setup:bootstraps() then
+  elseif facts.only_writers_vote and setup.role and setup.role ~= "writer"
+    and setup:bootstraps() then
     setup:problem("bootstrap_without_vote", { variable = "ARC_CLUSTER_RAFT_BOOTSTRAP" })
   end
 end
@@ -75,7 +78,8 @@ local function check_arc_would_start(setup)
   end
   check_arc_values(setup)
   if setup.is_standalone then return end
-  if setup.release == "arc-26.09" then check_arc_role(setup) end
+  local facts = releases.by_name[setup.release]
+  if facts.is_arc then check_arc_role(setup, facts) end
   local heartbeat = "ARC_CLUSTER_RAFT_HEARTBEAT_TIMEOUT"
   local election = "ARC_CLUSTER_RAFT_ELECTION_TIMEOUT"
   local heartbeat_ms = timeout_ms(setup, heartbeat, 500)
@@ -155,7 +159,7 @@ local function check_membership(setup)
   local raft_address = setup:nonempty("ARC_CLUSTER_RAFT_ADVERTISE_ADDR")
   if raft_address and raft_address.text:find("^%[?" .. Setup.UNKNOWN .. "%]?:")
     and not setup.absent_sources[raft_address.variable]
-    and (setup.role == "writer" or setup.release == "arc") then
+    and (setup.role == "writer" or releases.by_name[setup.release].all_nodes_vote) then
     setup:note("warning", "the Raft address is an IP address. If a majority of the voters get new "
       .. "addresses at once, Arc does not recover, but the simulation does. Advertise DNS names.")
   end
@@ -174,8 +178,9 @@ end
 
 local function check_listeners(setup)
   if setup.program == "arc" then
-    -- Arc 26.05.1 ignores server.host.
-    check_listener(setup, "ARC_SERVER_HOST", "http_on_loopback", setup.release ~= "arc-26.09")
+    local facts = releases.by_name[setup.release]
+    check_listener(setup, "ARC_SERVER_HOST", "http_on_loopback",
+      not (facts.is_arc and facts.honours_server_host))
   end
   for _, kind in ipairs(setup.is_standalone and {} or address.PEER_PORTS) do
     check_listener(setup, kind.bound, "peers_on_loopback")

@@ -2,11 +2,12 @@
 local job = require "sim.import.job"
 local native = require "sim.import.native"
 local problems = require "sim.import.problems"
+local releases = require "sim.base.lua.releases"
 local value = require "sim.import.value"
 
 local image = {}
 
-local options = native.options
+local options, newest = native.options, releases.newest
 local ARC_NAMES = value.set_of "arc arc-enterprise arc-fips"
 
 local function basename(reference) return reference:match("^.*/(.*)") or reference end
@@ -33,7 +34,7 @@ end
 --- Warns of a version that has no model of its own.
 local function warn_of_inexact_release(setup, note)
   -- The note uses replisim's names of releases, which a user of `check` does not know.
-  if note and options.is_strict and setup.release == "arc" then
+  if note and options.is_strict and not releases.by_name[setup.release].version then
     job.note("warning", "Arc %s may behave differently from what is simulated: a development "
       .. "version shortly before 26.09.1.", setup.version)
   elseif note then
@@ -64,20 +65,20 @@ local function read_arc_tag(setup, name, option)
   local release, note, is_name = native.resolve_release(setup.version)
   -- A tag such as `current` names a release of replisim, but no version of Arc.
   if is_name then release, note = nil, nil end
-  local doubt = release == "arc-26.09" and note
-      and "may be newer than Arc 26.09.4, the last version that replisim models"
+  local doubt = release == newest.name and note
+      and ("may be newer than Arc %s, the last version that replisim models"):format(newest.version)
     or not release and not note and "names no version of Arc"
-  setup.release = release or "arc-26.09"
+  setup.release = release or newest.name
   if doubt and options.is_strict then
-    setup:refuse("the image %s %s. Give the version to simulate, as in %s 26.09.4",
-      name, doubt, option)
+    setup:refuse("the image %s %s. Give the version to simulate, as in %s %s",
+      name, doubt, option, newest.version)
   elseif release then
     warn_of_inexact_release(setup, note)
   elseif note then
     setup:refuse("image %s: %s", name, note)
   else
     job.note("warning", "The image %s names no version of Arc. It was imported as the newest "
-      .. "model, the release arc-26.09 (--release).", name)
+      .. "model, the release %s (--release).", name, newest.name)
   end
 end
 
