@@ -29,6 +29,7 @@ return {
       n:start(option)
       c:sleep("100ms")
       c:check(#c:manifest() == count, n.id .. " has forced the cluster again")
+      c:check(c:leader() ~= n, n.id .. " leads a cluster of its own")
       c:settle("2m")
     end
     c:check(#c:manifest() == 10, "files are missing from the manifest")
