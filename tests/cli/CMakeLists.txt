@@ -15,14 +15,14 @@ set_tests_properties(cli.check_fixes cli.shrink cli.sweep cli.explore cli.explai
 # These tests start real nodes or fuzzers, and mostly wait for real time to pass.
 set_tests_properties(cli.arc_mock cli.calibrate cli.conform cli.conform_listen cli.conform_tls cli.fuzz cli.fuzz_listen
     cli.node cli.node_drill cli.node_force cli.node_operations cli.node_stale cli.node_trace cli.node_unwritable
-    cli.stuck cli.traces
+    cli.stored_nodes cli.stuck cli.traces
     PROPERTIES LABELS heavy)
 set_tests_properties(cli.bundled cli.live_verdicts PROPERTIES LABELS heavy)
 # This test waits for two minutes, so it starts first.
 set_tests_properties(cli.live_scenarios PROPERTIES LABELS slow COST 1000 TIMEOUT 600)
 # These tests feed the program files and arguments, so every submission runs them under the sanitizers.
 set_tests_properties(cli.bad_input cli.check_input cli.decisions cli.declare cli.encodings cli.import_formats
-    cli.import_k8s cli.options cli.stored cli.values PROPERTIES LABELS input)
+    cli.import_k8s cli.options cli.stored cli.stored_check cli.values PROPERTIES LABELS input)
 # An example in the help is a live run of a minute, so this test starts first.
 set_tests_properties(cli.run PROPERTIES COST 1000)
 set_tests_properties(cli.editor_types PROPERTIES LABELS lint)
