@@ -48,6 +48,7 @@ static int parse_version(struct rp_view text, struct rp_view *digits_out)
 
 static int version_number(const char *version)
 {
+    RP_ASSERT(version != NULL);
     struct rp_view digits;
     return parse_version(rp_view_text(version), &digits);
 }
