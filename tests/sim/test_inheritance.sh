@@ -79,12 +79,20 @@ for sample in arc-no-query-gate arc-reader-empty-dir; do
         checker=$([ $side = heir ] && echo "$program" || echo "$original")
         sed "s/arc:26\.09\.4/arc:$tag/" "$sources/tests/data/check/$sample.yaml" >arc.yaml
         rm -rf checked
-        "$checker" check arc.yaml --only rolling-restart --seeds 1 --data 200MiB --out checked --json |
+        "$checker" check arc.yaml --only rolling-restart --seeds 1 --data 200MiB --out checked --json 2>err.txt |
             sed "s/$tag/VERSION/g" | grep -v '"wall_s' >$side.txt
     done
     grep -q '"release": "heir"' heir.txt || fail "$sample: the version does not select the heir"
     grep -q '"verdict": "fail"' heir.txt || fail "$sample: there is no finding to compare"
     agree "check of $sample"
 done
+
+# The importer refuses an unknown role, and takes the newest release for an image without a version.
+sed -e 's/arc:26\.09\.4/arc:latest/' -e '/ARC_CLUSTER_ROLE/s/reader/raeder/' \
+    "$sources/tests/data/check/arc-no-query-gate.yaml" >arc.yaml
+"$original" import-k8s arc.yaml 2>&1 | sed "s/$version/VERSION/g" >parent.txt
+"$program" import-k8s arc.yaml 2>&1 | sed 's/90\.01\.1/VERSION/g' >heir.txt
+grep -q 'release heir' heir.txt || fail "the newest release is not the default: $(head -n 5 heir.txt)"
+agree "the importer"
 
 finish
