@@ -229,23 +229,6 @@ enum sim_rank sim_violation_rank(const char *property, const char *place)
                                                               : SIM_RANK_HYGIENE;
 }
 
-const char *sim_result_no_leader(const struct sim_result *result)
-{
-    for (size_t i = 0; i < result->violation_count; i++) {
-        /* sim/cluster/recover_note.c begins its explanation with these words. */
-        const char *found = strstr(result->violations[i].detail, "; no leader can ");
-        if (found != NULL && strcmp(result->violations[i].property, "liveness") == 0) {
-            return found + 2;
-        }
-    }
-    for (size_t i = 0; i < result->unrecoverable_count; i++) {
-        if (strcmp(result->unrecoverable[i].what, "leader") == 0) {
-            return result->unrecoverable[i].reason;
-        }
-    }
-    return NULL;
-}
-
 void sim_expect_limit(struct sim_expect *expect, const struct sim_limit *limit)
 {
     struct sim_limit *known = &expect->at_most[limit->measure];

@@ -38,7 +38,5 @@ bool sim_is_loss(const char *place);
 const char *sim_limit_at(const char *place);
 /* Returns the rank of a violation: that of its property, or for an exceeded limit that of the measure. */
 enum sim_rank sim_violation_rank(const char *property, const char *place);
-/* Returns why no leader could be elected when a wait timed out or in the final checks, or NULL. The result owns it. */
-const char *sim_result_no_leader(const struct sim_result *result);
 
 #endif
