@@ -77,7 +77,7 @@ judge.COSTS = {
 ---@field result table
 ---@field service table
 ---@field exceeds table<string, boolean> by measure
----@field obstacle? string why the scenario gave up
+---@field obstacle? table the violation with which the scenario gave up
 ---@field pods table<string, table> the elements of `service.pods` by name
 
 --- Returns what users call a pod, in a table and in a sentence. A Deployment gives its pods random
@@ -97,12 +97,11 @@ local function read_run(context, result)
     run.pods[pod.name], pod.title, pod.subject = pod, title_of(context, pod)
   end
   for _, violation in ipairs(result.violations) do
-    local measure = violation.place:match("^expect/at%-most%-(.*)")
-      or violation.place:match("^expect/(lost)%-")
+    local measure = violation.measure or violation.place:match("^expect/(lost)%-")
     if measure then
       run.exceeds[measure] = true
     elseif not violation.tolerated then
-      run.obstacle = run.obstacle or violation.detail:match("[^;\n]*"):gsub("^.-:%d+: ", "")
+      run.obstacle = run.obstacle or violation
     end
   end
   return run
@@ -141,11 +140,12 @@ end
 
 local function find_stuck(run, add)
   if not run.obstacle then return end
-  local pod, obstacle = run.pods[run.obstacle:match("pod ([^%s,]+)")], run.obstacle
-  if pod and pod.title ~= pod.name then
-    obstacle = obstacle:gsub("pod [^%s,]+", function() return pod.subject end, 1)
+  local pod = run.pods[run.obstacle.blocking_pod]
+  local text = run.obstacle.message or run.obstacle.detail
+  if pod and pod.title ~= pod.name then -- Hide the random name, as title_of does.
+    text = text:gsub("pod " .. pod.name:gsub("%p", "%%%0"), function() return pod.subject end, 1)
   end
-  add("stuck", true, { pod = pod and pod.name }, "the operation never completes: " .. obstacle)
+  add("stuck", true, { pod = pod and pod.name }, "the operation never completes: " .. text)
 end
 
 --- Adds a symptom for the worst pod of each workload. If the pods of no workload exceed the limit by themselves, the
