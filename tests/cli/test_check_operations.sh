@@ -213,6 +213,15 @@ has check.json '"writers": 3'
 check 1 scale deployment.yaml
 has check.json 'again, queries on a new pod of Deployment \"cache\" miss' '"incomplete_pod": "a new pod of cache"'
 lacks out/index.html cache-reader
+cat deployment.yaml - >blocked.yaml <<'END'
+---
+kind: PodDisruptionBudget
+metadata: {name: cache}
+spec: {maxUnavailable: 0, selector: {matchLabels: {app: cache}}}
+END
+edit blocked.yaml "/name: cache/,\$s/^  template:/&\\n    metadata: {labels: {app: cache}}/"
+check 1 node-drain edited.yaml
+has check.json '"node-drain/stuck/cache"' 'forbids evicting a pod of Deployment \"cache\".'
 
 # Each workload has its own symptom, so the command that reproduces one must not show only the worst pod of all.
 edit deployment.yaml 's/replicas: 1/replicas: 3/; s/^  volumeClaimTemplates.*/      volumes: [{name: data, emptyDir: {}}]/'
