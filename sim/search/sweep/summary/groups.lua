@@ -59,7 +59,7 @@ function groups.sorted(by_key)
     for key, value in pairs(cause) do row[key] = value end
     rows[#rows + 1] = row
     order[row] = { -runs.GRAVITY[run.exit_code], -group.first, -group.runs, run.end_number,
-      cause.property, cause.place, cause.message, run.scenario }
+      cause.property, cause.place, cause.wait or "", cause.message, run.scenario }
   end
   table.sort(rows, function(left, right) return precedes(order[left], order[right]) end)
   return rows
