@@ -55,49 +55,50 @@ local PHRASES = {
 }
 
 local EXITS, STAYS_ALONE = "Arc would not start", "Arc would not join a cluster"
-local SET_VARIABLE = "Set {variable}."
+local SET_VARIABLE = "Set $variable."
 local IN_SECRET = "which is in a Secret"
 local USE_QUOTES = "Put the value in quotes."
-local USE_ANY_HOST = "Remove {variable}, or use the host 0.0.0.0."
-local USE_HTTP_PORT = "Give the {probe} the number of the node's HTTP port."
+local USE_ANY_HOST = "Remove $variable, or use the host 0.0.0.0."
+local USE_HTTP_PORT = "Give the $probe the number of the node's HTTP port."
 
 local function missing_setting(id, effect)
   return { id = id, remedy = SET_VARIABLE,
-    message = effect .. ": {other_variable} is on, and {variable} is missing.{assumption}" }
+    message = effect .. ": $other_variable is on, and $variable is missing.$assumption" }
 end
 
 local function wrong_probe_port(id, port)
   return { id = id, remedy = USE_HTTP_PORT,
-    message = "the {probe} does not use " .. port .. ", so it {fails}.{assumption}" }
+    message = "the $probe does not use " .. port .. ", so it $fails.$assumption" }
 end
 
 local function wrong_advertised_port(id, port)
-  return { id = id, remedy = "Advertise the port of {depends_on}, by default {port}.",
-    message = "{variable} does not use the node's " .. port .. ".{assumption}" }
+  return { id = id, remedy = "Advertise the port of $depends_on, by default $port.",
+    message = "$variable does not use the node's " .. port .. ".$assumption" }
 end
 
 local function blocked_port(id, port)
-  return { id = id, message = "NetworkPolicy {name} blocks {direction} on the " .. port
-      .. ", so the pods cannot form a cluster.{assumption}",
+  return { id = id, message = "NetworkPolicy $name blocks $direction on the " .. port
+      .. ", so the pods cannot form a cluster.$assumption",
     remedy = "Allow the peer port and the Raft port (by default 9100 and 9200) between all pods. "
       .. "If another NetworkPolicy does so, add it to the input." }
 end
 
 local function wrong_address(id, mistake)
-  return { id = id, remedy = "{address_remedy}",
-    message = "{variable} " .. mistake .. ".{assumption}" }
+  return { id = id, remedy = "$address_remedy",
+    message = "$variable " .. mistake .. ".$assumption" }
 end
 
 local function wrong_seed(id, mistake)
   return { id = id,
-    message = "{variable} " .. mistake .. ", so a restarted pod may be unable to join.{assumption}",
+    message = "$variable " .. mistake .. ", so a restarted pod may be unable to join.$assumption",
     remedy = "Write each seed address as POD.SERVICE:PORT, with the StatefulSet's serviceName and "
       .. "the port of coordinator_addr. Separate them with commas." }
 end
 
---- In `id`, `message` and `remedy`, {NAME} stands for a field of the problem or for one of PHRASES. An id is cut to
+--- In `id`, `message` and `remedy`, $name stands for a field of the problem or for one of PHRASES. An id is cut to
 --- ID_BYTES before repeated dashes are merged, so their number matters. A new kind needs no id: its code serves as one.
 local KINDS = {
+  -- Settings
   no_shared_secret = missing_setting("arc-would-not-start-without-a-shared-secret-arc-cluster-ena",
     EXITS .. " without a shared secret"),
   no_server_cert = missing_setting("arc-would-not-start-without-a-certificate-arc-server-tls-en",
@@ -113,70 +114,70 @@ local KINDS = {
   no_cluster_key = missing_setting("arc-would-not-join-a-cluster-without-a-private-key-arc-clus",
     STAYS_ALONE .. " without a private key"),
   no_node_secret = { id = "the-node-would-not-start-without-a-shared-secret-arc-cluste",
-    message = "the node would not start without a shared secret: {variable} is missing."
-      .. "{assumption}", remedy = SET_VARIABLE },
+    message = "the node would not start without a shared secret: $variable is missing.$assumption",
+    remedy = SET_VARIABLE },
   invalid_memory_limit = { id = "arc-would-not-start-because-database-memory-limit-is-not-a-",
-    message = EXITS .. ", because database.memory_limit is not a size such as 4GB.{assumption}",
+    message = EXITS .. ", because database.memory_limit is not a size such as 4GB.$assumption",
     remedy = "Write database.memory_limit with one of Arc's units, such as 4GB." },
   system_directory = { id = "arc-would-not-start-because-storage-local-path-is-in-a-syst",
-    message = EXITS .. ", because storage.local_path is in a system directory.{assumption}",
+    message = EXITS .. ", because storage.local_path is in a system directory.$assumption",
     remedy = "Set storage.local_path to a directory on the data volume." },
   unknown_role = { id = "arc-would-not-start-because-cluster-role-is-not-writer-rea",
     message = EXITS .. ", because cluster.role is not writer, reader, compactor or standalone."
-      .. "{assumption}", remedy = "Set cluster.role to one of these, in lower case." },
+      .. "$assumption", remedy = "Set cluster.role to one of these, in lower case." },
   bootstrap_without_vote = { id = "arc-would-not-start-because-raft-bootstrap-is-set-for-a-rol",
-    message = EXITS .. ", because raft_bootstrap is set for a role that does not vote.{assumption}",
+    message = EXITS .. ", because raft_bootstrap is set for a role that does not vote.$assumption",
     remedy = "Set raft_bootstrap only for a writer." },
   invalid_heartbeat = { id = "arc-would-not-join-a-cluster-because-raft-heartbeat-timeout",
     message = STAYS_ALONE .. ", because raft_heartbeat_timeout is below 500 or above "
       .. "raft_election_timeout.",
     remedy = "Set raft_heartbeat_timeout to a value from 500 to raft_election_timeout." },
-  invalid_toml = { id = "arc-would-not-start--because-{path}-is-not-valid-toml--line-{line}-",
-    message = EXITS .. ", because {path} is not valid TOML: line {line}: {cause}.",
+  invalid_toml = { id = "arc-would-not-start--because-$path-is-not-valid-toml--line-$line-",
+    message = EXITS .. ", because $path is not valid TOML: line $line: $cause.",
     remedy = "Correct that line of the file." },
   clustering_off = { id = "clustering-is-off-arc-cluster-enabled-so-each-pod-runs-st",
-    message = "clustering is off ({variable}), so each pod runs standalone and has only its own "
+    message = "clustering is off ($variable), so each pod runs standalone and has only its own "
       .. "files. To count lost files, the pods are simulated as a cluster without replication.",
-    remedy = "Set {variable}=true." },
+    remedy = "Set $variable=true." },
   replication_off = { id = "replication-is-off-arc-cluster-replication-enabled-so-the",
-    message = "replication is off ({variable}), so the pods copy no files.{elsewhere}",
-    remedy = "Set {variable}=true." },
+    message = "replication is off ($variable), so the pods copy no files.$elsewhere",
+    remedy = "Set $variable=true." },
   same_node_id = { id = "all-pods-have-the-same-arc-cluster-node-id-so-the-cluster-w",
-    message = "all pods have the same {variable}, so the cluster would treat them as one node. "
+    message = "all pods have the same $variable, so the cluster would treat them as one node. "
       .. "The simulation gives each its own id.",
-    remedy = "Set {variable} from the pod's metadata.name, with valueFrom.fieldRef." },
-  unknown_image = { message = "{image}, so only its Kubernetes settings are used. It was imported "
-    .. "as the release current, replisim's own implementation{advice}." },
+    remedy = "Set $variable from the pod's metadata.name, with valueFrom.fieldRef." },
+  unknown_image = { message = "$image, so only its Kubernetes settings are used. It was imported "
+    .. "as the release current, replisim's own implementation$advice." },
 
   -- Addresses
   http_on_loopback = { id = "arc-server-host-is-on-loopback-so-clients-and-probes-cannot",
-    message = "{variable} is on loopback, so clients and probes cannot connect.{assumption}",
+    message = "$variable is on loopback, so clients and probes cannot connect.$assumption",
     remedy = USE_ANY_HOST },
-  peers_on_loopback = { id = "{variable}-is-on-loopback--so-peers-cannot-connect",
-    message = "{variable} is on loopback, so peers cannot connect.{assumption}",
+  peers_on_loopback = { id = "$variable-is-on-loopback--so-peers-cannot-connect",
+    message = "$variable is on loopback, so peers cannot connect.$assumption",
     remedy = USE_ANY_HOST },
   wrong_peer_port = wrong_advertised_port(
     "arc-cluster-advertise-addr-does-not-use-the-node-s-peer-port", "peer port"),
   wrong_raft_port = wrong_advertised_port(
     "arc-cluster-raft-advertise-addr-does-not-use-the-node-s-raft", "Raft port"),
   blocked_peer_port = blocked_port(
-    "networkpolicy-{name}-blocks-{direction}-on-the-peer-port--so-the-pods-cannot", "peer port"),
+    "networkpolicy-$name-blocks-$direction-on-the-peer-port--so-the-pods-cannot", "peer port"),
   blocked_raft_port = blocked_port(
-    "networkpolicy-{name}-blocks-{direction}-on-the-raft-port--so-the-pods-cannot", "Raft port"),
-  address_unexpanded = wrong_address("{variable}-has-a-variable-that-is-not-expanded",
+    "networkpolicy-$name-blocks-$direction-on-the-raft-port--so-the-pods-cannot", "Raft port"),
+  address_unexpanded = wrong_address("$variable-has-a-variable-that-is-not-expanded",
     "has a variable that is not expanded. Kubernetes expands only $(NAME), only in `env`, and only "
     .. "if NAME is defined earlier"),
-  address_shared = wrong_address("{variable}-is-the-same-for-all-pods--so-peers",
+  address_shared = wrong_address("$variable-is-the-same-for-all-pods--so-peers",
     "is the same for all pods, so peers cannot reach a particular one"),
-  address_wrong_service = wrong_address("{variable}-is-not-the-pod-s-dns-name--because",
-    "is not the pod's DNS name, because it does not use {name}, the StatefulSet's serviceName"),
+  address_wrong_service = wrong_address("$variable-is-not-the-pod-s-dns-name--because",
+    "is not the pod's DNS name, because it does not use $name, the StatefulSet's serviceName"),
   address_not_headless = wrong_address(nil,
     "names a Service that is not headless (clusterIP: None), so the pod may have no DNS name"),
-  address_no_namespace = wrong_address("{variable}-lacks-the-namespace-before--svc--the",
+  address_no_namespace = wrong_address("$variable-lacks-the-namespace-before--svc--the",
     "lacks the namespace before .svc"),
-  address_no_svc = wrong_address("{variable}-lacks--svc-after-the-namespace--the",
+  address_no_svc = wrong_address("$variable-lacks--svc-after-the-namespace--the",
     "lacks .svc after the namespace"),
-  address_wrong_namespace = wrong_address("{variable}-names-a-namespace-in-which-the-pods",
+  address_wrong_namespace = wrong_address("$variable-names-a-namespace-in-which-the-pods",
     "names a namespace in which the pods do not run"),
   seed_no_comma = wrong_seed("arc-cluster-seeds-has-two-addresses-without-a-comma-between-",
     "has two addresses without a comma between them"),
@@ -190,73 +191,73 @@ local KINDS = {
     "names a namespace in which the pods do not run"),
 
   -- Probes
-  probe_scheme = { id = "the-{probe}-has-the-wrong-scheme--arc-serves-only-{value}-",
-    message = "the {probe} has the wrong scheme: Arc serves only {value}, because "
-      .. "server.tls_enabled is {tls}.{assumption}",
-    remedy = "Set scheme: {value} in the {probe}." },
+  probe_scheme = { id = "the-$probe-has-the-wrong-scheme--arc-serves-only-$value-",
+    message = "the $probe has the wrong scheme: Arc serves only $value, because "
+      .. "server.tls_enabled is $tls.$assumption",
+    remedy = "Set scheme: $value in the $probe." },
   probe_on_loopback = { id = "the-kubelet-s-probes-cannot-reach-the-node-because-control-",
     message = "the kubelet's probes cannot reach the node, because control_addr is on loopback."
-      .. "{assumption}",
-    remedy = "Set {variable}=:9300. If the command has --listen, add --config control_addr=:9300 "
+      .. "$assumption",
+    remedy = "Set $variable=:9300. If the command has --listen, add --config control_addr=:9300 "
       .. "after it instead." },
-  probe_quoted_port = { id = "the-port-of-the-{probe}-is-a-number-in-quotes--so-kubernetes",
-    message = "the port of the {probe} is a number in quotes, so Kubernetes refuses the pods."
-      .. "{assumption}", remedy = USE_HTTP_PORT },
-  probe_unknown_port = { id = "the-{probe}-never-succeeds--because-the-container-declares",
-    message = "the {probe} never succeeds, because the container declares no port named {name}."
-      .. "{assumption}", remedy = USE_HTTP_PORT },
-  probe_arc_port = wrong_probe_port("the-{probe}-does-not-use-arc-s-http-port--{port}--so-it-would",
-    "Arc's HTTP port, {port}"),
+  probe_quoted_port = { id = "the-port-of-the-$probe-is-a-number-in-quotes--so-kubernetes",
+    message = "the port of the $probe is a number in quotes, so Kubernetes refuses the pods."
+      .. "$assumption", remedy = USE_HTTP_PORT },
+  probe_unknown_port = { id = "the-$probe-never-succeeds--because-the-container-declares",
+    message = "the $probe never succeeds, because the container declares no port named $name."
+      .. "$assumption", remedy = USE_HTTP_PORT },
+  probe_arc_port = wrong_probe_port("the-$probe-does-not-use-arc-s-http-port--$port--so-it-would",
+    "Arc's HTTP port, $port"),
   probe_arc_secret_port = wrong_probe_port(
-    "the-{probe}-does-not-use-arc-s-http-port--which-is-in-a", "Arc's HTTP port, " .. IN_SECRET),
+    "the-$probe-does-not-use-arc-s-http-port--which-is-in-a", "Arc's HTTP port, " .. IN_SECRET),
   probe_node_port = wrong_probe_port(
-    "the-{probe}-does-not-use-the-node-s-http-port--{port}--so-it", "the node's HTTP port, {port}"),
+    "the-$probe-does-not-use-the-node-s-http-port--$port--so-it", "the node's HTTP port, $port"),
   probe_node_secret_port = wrong_probe_port(
-    "the-{probe}-does-not-use-the-node-s-http-port--which-is",
+    "the-$probe-does-not-use-the-node-s-http-port--which-is",
     "the node's HTTP port, " .. IN_SECRET),
-  probe_arc_path = { id = "the-{probe}-would-always-fail--because-arc-has-no-such-http",
-    message = "the {probe} would always fail, because Arc has no such HTTP route. It is simulated "
-      .. "as {path}.", remedy = "Let the {probe} request {path} with httpGet." },
-  probe_node_path = { id = "the-{probe}-requests-a-path-that-the-node-does-not-serve",
-    message = "the {probe} requests a path that the node does not serve. It is simulated as "
-      .. "{path}.", remedy = "Let the {probe} request {path}." },
+  probe_arc_path = { id = "the-$probe-would-always-fail--because-arc-has-no-such-http",
+    message = "the $probe would always fail, because Arc has no such HTTP route. It is simulated "
+      .. "as $path.", remedy = "Let the $probe request $path with httpGet." },
+  probe_node_path = { id = "the-$probe-requests-a-path-that-the-node-does-not-serve",
+    message = "the $probe requests a path that the node does not serve. It is simulated as "
+      .. "$path.", remedy = "Let the $probe request $path." },
 
   -- Volumes
   read_only_volume = { id = "the-data-volume-is-mounted-read-only-so-the-node-cannot-sto",
-    message = "the data volume is mounted read-only, so the node cannot store files.{assumption}",
+    message = "the data volume is mounted read-only, so the node cannot store files.$assumption",
     remedy = "Remove readOnly from the volumeMount." },
-  unknown_volume = { id = "the-volumemount-{name}-names-no-volume--so-kubernetes-refuses-the-pods",
-    message = "the volumeMount {name} names no volume, so Kubernetes refuses the pods.",
+  unknown_volume = { id = "the-volumemount-$name-names-no-volume--so-kubernetes-refuses-the-pods",
+    message = "the volumeMount $name names no volume, so Kubernetes refuses the pods.",
     remedy = "Give the volumeMount the name of an entry of volumes or volumeClaimTemplates." },
-  unused_claim = { id = "volume-claim--{name}--holds-none-of-the-files--because-it-is-mounted",
-    message = 'volume claim "{name}" holds none of the files, because it is mounted at {path} and '
+  unused_claim = { id = "volume-claim--$name--holds-none-of-the-files--because-it-is-mounted",
+    message = 'volume claim "$name" holds none of the files, because it is mounted at $path and '
       .. "storage.local_path is outside that directory.",
     remedy = "Mount the claim at storage.local_path, or set that to a directory on the claim." },
-  shared_volume = { id = "{name}--the-data-volume-is-shared-or-of-a-type-that-is-not-simulated",
-    message = "{name}: the data volume is shared or of a type that is not simulated. Each pod gets "
+  shared_volume = { id = "$name--the-data-volume-is-shared-or-of-a-type-that-is-not-simulated",
+    message = "$name: the data volume is shared or of a type that is not simulated. Each pod gets "
       .. "an emptyDir instead, which may lose files that the volume keeps." },
 
   -- Other fields and objects
   wrong_selector = { id = "the-selector-does-not-match-the-labels-of-the-pod-template-",
     message = "the selector does not match the labels of the pod template, so Kubernetes refuses "
-      .. "the {kind}.", remedy = "Give the pod template the labels of the selector." },
+      .. "the $kind.", remedy = "Give the pod template the labels of the selector." },
   wrong_service_selector = {
-    id = "service-{name}-does-not-select-these-pods--so-nothing-reaches-them-through",
-    message = "Service {name} does not select these pods, so nothing reaches them through it."
-      .. "{assumption}", remedy = "Give the Service's selector the labels of the pod template." },
-  unquoted_variable = { id = "the-value-of-the-variable-{name}-is-not-a-string--so-kubernetes-refu",
-    message = "the value of the variable {name} is not a string, so Kubernetes refuses the {kind}."
-      .. "{assumption}", remedy = USE_QUOTES },
-  unquoted_key = { id = "the-value-of-{key}-in-{name}-is-not-a-string--so-kubernetes-refuses",
-    message = "the value of {key} in {name} is not a string, so Kubernetes refuses that object."
-      .. "{assumption}", remedy = USE_QUOTES },
-  missing_key = { id = "the-pods-would-not-start--because-{name}-has-no-key-{key}-",
-    message = "the pods would not start, because {name} has no key {key}.",
+    id = "service-$name-does-not-select-these-pods--so-nothing-reaches-them-through",
+    message = "Service $name does not select these pods, so nothing reaches them through it."
+      .. "$assumption", remedy = "Give the Service's selector the labels of the pod template." },
+  unquoted_variable = { id = "the-value-of-the-variable-$name-is-not-a-string--so-kubernetes-refu",
+    message = "the value of the variable $name is not a string, so Kubernetes refuses the $kind."
+      .. "$assumption", remedy = USE_QUOTES },
+  unquoted_key = { id = "the-value-of-$key-in-$name-is-not-a-string--so-kubernetes-refuses",
+    message = "the value of $key in $name is not a string, so Kubernetes refuses that object."
+      .. "$assumption", remedy = USE_QUOTES },
+  missing_key = { id = "the-pods-would-not-start--because-$name-has-no-key-$key-",
+    message = "the pods would not start, because $name has no key $key.",
     remedy = "Add the key, or correct the reference to it." },
 }
 
 local function expand(template, problem)
-  return template and (template:gsub("{([%l_]+)}", function(name)
+  return template and (template:gsub("%$([%l_]+)", function(name)
     return assert(PHRASES[name] and PHRASES[name](problem) or problem[name], name)
   end))
 end

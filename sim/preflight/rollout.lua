@@ -172,7 +172,8 @@ local function is_secret_changed(context, old, new)
   return not are_equal(secret_source(context.model, old), secret_source(context.target, new))
 end
 
---- Returns the name of what differs between two revisions of a workload, if that cannot be simulated.
+--- Returns the name of what differs between two revisions of a workload, if that cannot be simulated, and
+--- sometimes the rest of the sentence that says so.
 local function find_unsupported_change(context, old, new, is_refused)
   if old.kind ~= new.kind then return "kind" end
   if old.namespace ~= new.namespace and old.namespace ~= "" and new.namespace ~= "" then
@@ -181,7 +182,10 @@ local function find_unsupported_change(context, old, new, is_refused)
   for _, variable in ipairs(SHARED) do
     if value_of(old, variable) ~= value_of(new, variable) then return variable end
   end
-  if is_secret_changed(context, old, new) then return "shared secret" end
+  if is_secret_changed(context, old, new) then
+    return "shared secret", ", and old and new pods may reject each other. If only its Secret has \z
+      another name or key, add both Secrets to the input"
+  end
   if is_refused then return nil end
   if old.role ~= new.role then return "role" end
   if old.volume.kind ~= new.volume.kind or old.volume.directory ~= new.volume.directory then
@@ -215,13 +219,12 @@ function rollout.draft_upgrade(context)
     local old_spec = model.objects[old.object].value.spec
     local new_spec = new and target.objects[new.object].value.spec
     local refused = new and old.kind == new.kind and find_refused_field(old_spec, new_spec)
-    local unsupported = new and find_unsupported_change(context, old, new, refused)
+    local unsupported, rest
+    if new then unsupported, rest = find_unsupported_change(context, old, new, refused) end
     if new and unsupported then
       local object = target.objects[new.object]
       return nil, ("%s:%d: a change of the %s of %s cannot be simulated%s"):format(object.file,
-        object.line, unsupported, old.name, unsupported ~= "shared secret" and ""
-          or ", and old and new pods may reject each other. If only its Secret has another name \z
-            or key, add both Secrets to the input")
+        object.line, unsupported, old.name, rest or "")
     end
     local changes
     fields[old], changes = split_fields(old, not refused and new or old)

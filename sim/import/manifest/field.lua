@@ -79,7 +79,7 @@ function Field:element(index)
   return new_child(self, nil, path, member)
 end
 
----@return "used"|"partly used"|nil
+---@return "used"|"partly_used"|nil
 function Field:usage() return self.document.marks[self.path] end
 
 --- Marks the field as used, and the fields around it as partly used. Returns its value.
@@ -89,7 +89,7 @@ function Field:use()
   local marks, parent = self.document.marks, self.parent
   marks[self.path] = "used"
   while parent and not marks[parent.path] do
-    marks[parent.path], parent = "partly used", parent.parent
+    marks[parent.path], parent = "partly_used", parent.parent
   end
   return self.value
 end

@@ -37,7 +37,7 @@ local function list_unused(field, section, lines)
   local unused, partly_used = {}, {}
   for _, key in ipairs(json.keys(field.value)) do
     local child = json.is_object(field.value) and field:child(key) or field:element(key)
-    if child:usage() == "partly used" and type(child.value) == "table" then
+    if child:usage() == "partly_used" and type(child.value) == "table" then
       table.insert(partly_used, child)
     elseif not child:usage() and not is_empty(child.value) and section_of(child) == section then
       table.insert(unused, child.key or child.path:sub(#field.path + 1))
