@@ -169,6 +169,7 @@ static void read_schedule(struct rp_arc_setting *setting)
                        "%s: Arc rejects this schedule (%s) and never reconciles", setting->key,
                        cause);
     } else if (schedule.has_time_zone) {
+        setting->is_zone_ignored = true;
         (void)snprintf(setting->warning, sizeof setting->warning, "%s: " RP_SCHEDULE_ZONE_WARNING,
                        setting->key);
     }

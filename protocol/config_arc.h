@@ -23,6 +23,7 @@ struct rp_arc_setting {
     /* Empty, or "KEY: ..." where Arc's value is not the one that was written, or is not simulated exactly. It never
      * quotes a secret. */
     char warning[RP_ARC_WARNING_BYTES];
+    bool is_zone_ignored; /* the warning is about the time zone of a schedule */
     char number[32];
 };
 

@@ -143,7 +143,7 @@ static int add_config_file_key(void *context, const char *key, const struct rp_t
         .warning = file_message(reading, entry->line, arc.warning),
         .refusal = file_message(reading, entry->line, error == 0 ? "" : note_out),
         .is_from_file = true,
-        .is_warning_for_all = strstr(arc.warning, RP_SCHEDULE_ZONE_WARNING) != NULL,
+        .is_warning_for_all = arc.is_zone_ignored,
     };
     if (is_shared && strlen(set.text) >= PAIR_BYTES_MAX) {
         (void)snprintf(note_out, 160, "%s: is too long", key);

@@ -14,6 +14,7 @@ local REPLICATE_SYNC = 0x10
 ---@class fuzz.Exchange: fuzz.Outcome its phrases hold no offsets or sizes, so that equal misbehaviour has equal text
 ---@field is_wrong? boolean
 ---@field is_unreachable? boolean our host or the network failed, not the node
+---@field code? string the error code of an answer that differs from the prediction
 ---@field wait_ns integer from the start of the case to the last answer, without bodies
 ---@field request_count integer
 ---@field nonce_lifetime_s integer the sum over the nonces that the node has to remember
@@ -95,7 +96,8 @@ local function compare(answer, model, expected)
   local observed = describe(answer)
   if observed ~= expected then
     if answer.type == "silent" then return "hang", observed end
-    return is_served(answer) and "bytes" or "differs", observed
+    return is_served(answer) and "bytes" or "differs", observed,
+      client.refusal(answer) or answer.code
   elseif answer.has_wrong_mac then
     return "differs", "that answer with a wrong MAC"
   elseif is_served(answer) then
@@ -145,8 +147,8 @@ local function check_frames(self, connection)
     local answer = node:read_answer(nonce, self.unix_s)
     if model == UNSPECIFIED then return end
     self.wait_ns = native.now_ns() - self.began_ns
-    local kind, observed = compare(answer, model, self.expected)
-    if kind or model == CLOSED or connection.is_abandoned then return kind, observed end
+    local kind, observed, code = compare(answer, model, self.expected)
+    if kind or model == CLOSED or connection.is_abandoned then return kind, observed, code end
     if model.type ~= "ForwardApplyAck" then
       return check_body(node, self.file.content, model.size_bytes or 0, rest ~= "")
     end
@@ -174,7 +176,7 @@ function exchange.run(node, file, connections, unix_s)
     wait_ns = 0, request_count = 0, nonce_lifetime_s = 0,
   }
   for _, connection in ipairs(connections) do
-    self.kind, self.observed = check_connection(self, connection)
+    self.kind, self.observed, self.code = check_connection(self, connection)
     node:close()
     self.is_wrong = self.kind and true
     if self.is_wrong then break end

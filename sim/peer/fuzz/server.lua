@@ -216,7 +216,7 @@ end
 
 -- Returns why the control can fail in this way although the node is correct, or nil.
 local function explain_control(control)
-  local code = control.observed:match("code (%S+)$")
+  local code = control.code
   if control.is_unreachable then return "cannot connect to the node: " .. control.observed end
   if code == "auth" then
     return "the node now refuses valid fetches as not authentic; its clock or secret has changed, "
