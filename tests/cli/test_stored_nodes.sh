@@ -11,7 +11,8 @@ command -v python3 >/dev/null 2>&1 || { echo "SKIPPED: no python3" && exit 77; }
 stored=$sources/tests/data/stored
 
 # The live run mostly waits, so it runs concurrently with the rest.
-TMPDIR=$scratch "$program" run "$stored/live/scenario.lua" --live "$stored/live/driver.lua" --json >live.json 2>live.log &
+TMPDIR=$scratch "$program" run "$stored/live/scenario.lua" --live "$stored/live/driver.lua" --json \
+    >live.json 2>live.log &
 live=$!
 pids="$pids $live"
 
@@ -22,7 +23,8 @@ seeds=
 # resume NODE: starts a node on its folder, at a new address.
 resume()
 {
-    launch "$1" "$program" node --data "$1" --listen 127.0.0.1:0 --config "node_id=$1" --role writer --seeds "${seeds#,}"
+    launch "$1" "$program" node --data "$1" --listen 127.0.0.1:0 --config "node_id=$1" --role writer \
+        --seeds "${seeds#,}"
     await_start
     note_node
     seeds=$seeds,$peers
