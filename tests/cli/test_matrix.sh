@@ -69,8 +69,10 @@ grep -q '"release":"arc","property":"scenario-check","as_declared":false' out.tx
 # What `breaks` says comes true, row by row.
 run matrix "$sources/scenarios/reference/empty_file.lua"
 expect 0 '' "as declared"
-[ "$(grep -c ' ok ' out.txt)" -eq 3 ] || fail "the rows: $(cat out.txt)"
-grep -q '^3 runs with seed 1: 3 ended as their scenarios declare, 0 did not$' out.txt || fail "the sum: $(cat out.txt)"
+rows=$("$program" list releases | sed -n '/^arc /,$p' | wc -l) # `arc`, all later releases, and `current`
+[ "$(grep -c ' ok ' out.txt)" -eq "$rows" ] || fail "the rows: $(cat out.txt)"
+grep -q "^$rows runs with seed 1: $rows ended as their scenarios declare, 0 did not\$" out.txt ||
+    fail "the sum: $(cat out.txt)"
 
 # One release in every scenario, whatever these declare: a row for each way to end.
 # row NAME PATTERN: how the scenario fared.

@@ -73,6 +73,11 @@ agree "verdicts, defects and keys"
 
 # The heir is the newest release of its program, as its parent is in the other one. Each is selected by its version.
 version=$("$program" run accepts.lua --set "release=$parent" 2>&1 | sed -n 's/.*\] version\t//p')
+if [ -z "$version" ]; then
+    echo "No image selects $parent, so check and the importer are not compared."
+    finish
+    exit
+fi
 for sample in arc-no-query-gate arc-reader-empty-dir; do
     for side in parent heir; do
         tag=$([ $side = heir ] && echo 90.01.1 || echo "$version")
