@@ -122,9 +122,11 @@ refused 'standard input can be only one' - --to - <arc.yaml
 
 # ---- What cannot be simulated ----
 
-for image in arc arc:latest arc:26.09 arc:26.12.1 arc@sha256:0123; do
+newest=$(newest_arc | cut -d ' ' -f 2)
+for image in arc arc:latest arc:26.09 arc:26.12.1 arc:99.01.1 arc@sha256:0123; do
+    case $image in arc:26.*) advised=26.09.4 ;; *) advised=$newest ;; esac
     edited "s/arc:26.09.4/$image/"
-    refused "^edited.yaml:11: store: the image $image .* --release 26.09.4" edited.yaml
+    refused "^edited.yaml:11: store: the image $image .* --release $advised" edited.yaml
 done
 quick edited.yaml --data 10MB --release 26.09.4
 has out.txt '"release": "arc-26.09"'

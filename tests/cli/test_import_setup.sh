@@ -89,6 +89,7 @@ refused()
 # ---- The release ----
 
 digest=@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef
+newest=$(newest_arc | cut -d ' ' -f 1)
 while read -r tagged release warning; do
     begin "$tagged"
     image=$tagged
@@ -103,11 +104,11 @@ arc:26.05.1 arc Arc 26.05.1 has no model
 arc:26.06 arc Arc 26.06 has no model
 arc:26.09.1 arc Arc 26.09.1 has no model
 arc:26.09.10 arc-26.09 Arc 26.09.10 may differ
-arc:27.01.1 arc-26.09 Arc 27.01.1 may differ
-arc:latest arc-26.09 The image arc:latest names no version
-arc:current arc-26.09 The image arc:current names no version
-mirror.example:5000/arc arc-26.09 The image arc names no version
-arc$digest arc-26.09 The image arc@sha256
+arc:99.01.1 $newest Arc 99.01.1 may differ
+arc:latest $newest The image arc:latest names no version
+arc:current $newest The image arc:current names no version
+mirror.example:5000/arc $newest The image arc names no version
+arc$digest $newest The image arc@sha256
 example/arc/search:26.09.4 current The image search:26.09.4 is not Arc
 registry.example/replisim:1.0 current
 END
@@ -567,8 +568,8 @@ has out.txt 'Arc 26.05.1 has no model'
 run run v.lua --set release=v26.09.3
 has out.txt arc-26.09
 lacks out.txt warning
-run sweep v.lua --seeds 1..2 --set release=27.01.1
-has out.txt 'Arc 27.01.1 may differ'
+run sweep v.lua --seeds 1..2 --set release=99.01.1
+has out.txt 'Arc 99.01.1 may differ'
 run run v.lua --set release=26.04.1
 expect 2 'no peer replication' "$title"
 

@@ -65,13 +65,15 @@ local function read_arc_tag(setup, name, option)
   local release, note, is_name = native.resolve_release(setup.version)
   -- A tag such as `current` names a release of replisim, but no version of Arc.
   if is_name then release, note = nil, nil end
-  local doubt = release == newest.name and note
-      and ("may be newer than Arc %s, the last version that replisim models"):format(newest.version)
+  local nearest = releases.by_name[release or newest.name]
+  local doubt = release and note and nearest.version
+      and ("may be newer than Arc %s, the %s version that replisim models")
+        :format(nearest.version, nearest == newest and "last" or "nearest")
     or not release and not note and "names no version of Arc"
-  setup.release = release or newest.name
+  setup.release = nearest.name
   if doubt and options.is_strict then
     setup:refuse("the image %s %s. Give the version to simulate, as in %s %s",
-      name, doubt, option, newest.version)
+      name, doubt, option, nearest.version)
   elseif release then
     warn_of_inexact_release(setup, note)
   elseif note then
