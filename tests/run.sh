@@ -1,12 +1,13 @@
 #!/bin/sh
 # Installs what is missing, builds with warnings as errors and runs the quick tests: do this before a commit.
 #
-# usage: sh tests/run.sh [--slow] [--lint] [CTEST OPTION...]
+# usage: sh tests/run.sh [--slow] [--lint] [--no-nightly] [CTEST OPTION...]
 #        sh tests/run.sh --sanitize | --clang | --bench | --long [CTEST OPTION...]
 #        sh tests/run.sh --sanitize-share NUMBER [CTEST OPTION...]
 #        sh tests/run.sh --nemesis [RUNS [FIRST_SEED [SCENARIO.lua...]]]
 #   --slow      instead, the slow and heavy tests, such as those of real processes
 #   --lint      instead, the linters and type checkers; with LINT_SINCE=COMMIT, only on what changed since
+#   --no-nightly  with --slow, omits the costly tests that are labelled nightly
 #   --sanitize  the quick and heavy tests, under AddressSanitizer and UndefinedBehaviorSanitizer
 #   --sanitize-share  likewise, but only unit tests, corpora, tests of input, and the share of the other quick tests
 #               that NUMBER selects
@@ -25,6 +26,7 @@ cd "$root"
 preset=check
 only=
 share=
+left_out='^$'
 while :; do
     case ${1:-} in
     --sanitize) preset=asan ;;
@@ -38,10 +40,11 @@ while :; do
         ;;
     --clang) preset=clang ;;
     --slow) only="${only:+$only|}slow|heavy" ;;
+    --no-nightly) left_out=nightly ;;
     --lint) only="${only:+$only|}lint" ;;
     --bench | --long | --nemesis) only=${1#--} ;;
     -h | --help)
-        sed -n '2,18s/^# \{0,1\}//p' "$0"
+        sed -n '2,19s/^# \{0,1\}//p' "$0"
         exit 0
         ;;
     *) break ;;
@@ -77,11 +80,9 @@ fi
 
 # docs/testing.md describes the labels. A second -LE would not add to the first: ctest skips only the tests that
 # match all of them.
-if [ -n "$only" ]; then
-    left_out='^$'
-elif [ "$preset" != check ]; then
+if [ -z "$only" ] && [ "$preset" != check ]; then
     left_out='source|lint|slow|bench|long'
-else
+elif [ -z "$only" ]; then
     case " $* " in
     *' -R'*) left_out='bench|long' ;;
     *) left_out='heavy|lint|slow|bench|long' ;;

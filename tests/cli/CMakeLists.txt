@@ -25,6 +25,8 @@ set_tests_properties(cli.bad_input cli.check_input cli.decisions cli.declare cli
     cli.import_k8s cli.options cli.stored cli.stored_check cli.values PROPERTIES LABELS input)
 # An example in the help is a live run of a minute, so this test starts first.
 set_tests_properties(cli.run PROPERTIES COST 1000)
+set_property(TEST cli.arc_mock cli.bundled cli.explain_necessary cli.install cli.lag cli.live_scenarios cli.recipes
+    cli.shrink cli.shrink_cluster cli.stuck cli.traces APPEND PROPERTY LABELS nightly)
 set_tests_properties(cli.editor_types PROPERTIES LABELS lint)
 add_test(NAME cli.docs_commands_all COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_docs_commands.sh $<TARGET_FILE:replisim>
     ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR} all)

@@ -57,7 +57,8 @@ covers()
 }
 
 tier 0
-covers check "a submission omits" -LE 'long|bench'
+covers check "a submission omits" -LE 'nightly|long|bench'
+covers check "a submission omits the quick tests" -LE 'heavy|lint|slow|bench|long'
 covers asan "a submission does not sanitize" -L '^(unit|fuzz|input)$' -LE 'source|slow'
 sed -n 's/^found by: sanitized //p' "$sources"/tests/mutants/*.patch | tr ' /' '\n.' | sed 's/^/scenarios./' >planted.txt
 if [ ! -s planted.txt ] || grep -vxFf asan.txt planted.txt; then
