@@ -5,6 +5,7 @@
 ---@alias replisim.Size number|string bytes, "64KiB", or a range such as "1KiB..1MiB"
 ---@alias replisim.Count number|string a whole number, or a range such as "3..7"
 ---@alias replisim.Rate number|string bytes per second, or "1Gbit/s"
+---@alias replisim.Frequency number|string events per second, or "600/min"
 ---@alias replisim.Probability number|string from 0 to 1, or "25%"
 ---@alias replisim.Config table<string, number|string|boolean> keys of `replisim list config`
 ---@alias replisim.NodeOrId replisim.Node|string

@@ -55,6 +55,7 @@ static const char *const sizes[] = {"'1KiB'",         "0",      "1",     "'64KiB
 static const char *const counts[] = {"1", "2", "3.0", "'1..4'", "'3..3'", "0", "7", "'50%'"};
 static const char *const chances[] = {"0", "1", "0.5", "1e-9", "0.999"};
 static const char *const rates[] = {"'1Gbit/s'", "'1MiB/s'", "'8bit/s'", "100000"};
+static const char *const frequencies[] = {"'600/min'", "'1/5s'", "'1000000/s'", "0.5"};
 static const char *const paths[] = {
     "'db/a.parquet'", "'db/cpu/b.parquet'", "P[1]",  "P[2]",           "'a'",
     "'../x'",         "'db/\\0.parquet'",   "''",    "'db//x'",        "'/etc/passwd'",
@@ -223,6 +224,7 @@ static void put_type(struct story *story, enum script_type type, int depth)
     case SCRIPT_NUMBER: PICK(counts); break;
     case SCRIPT_CHANCE: PICK(chances); break;
     case SCRIPT_RATE: PICK(rates); break;
+    case SCRIPT_FREQUENCY: PICK(frequencies); break;
     case SCRIPT_PATH: PICK(paths); break;
     case SCRIPT_NODE: PICK(nodes); break;
     case SCRIPT_NODES: PICK(node_lists); break;

@@ -1,3 +1,4 @@
+replisim_add_test(sim.arrivals SOURCES engine/test_arrivals.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.body SOURCES store/test_body.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.capacity SOURCES cluster/test_capacity.c LINK replisim_script LABELS sim)
 replisim_add_test(sim.catalog SOURCES script/test_catalog.c LINK replisim_script LABELS sim TIMEOUT 300)

@@ -23,6 +23,7 @@ struct script_value;
     X(SIGNED_DURATION, "replisim.Duration")                                                        \
     X(SIZE, "replisim.Size")                                                                       \
     X(RATE, "replisim.Rate")                                                                       \
+    X(FREQUENCY, "replisim.Frequency") /* stored as the mean interval */                           \
     X(CHANCE, "replisim.Probability")                                                              \
     X(DURATION_RANGE, "replisim.Duration")                                                         \
     X(INTERVAL, "replisim.Duration") /* a DURATION_RANGE that is not always zero */                \

@@ -91,6 +91,7 @@ static uint64_t read_number_by_option_type(const struct script_value *value)
     case SCRIPT_SIGNED_DURATION: return (uint64_t)script_draw_signed_duration(lua, -1, what);
     case SCRIPT_SIZE: return script_draw_size(lua, -1, what);
     case SCRIPT_RATE: return script_take_rate(lua, -1, what);
+    case SCRIPT_FREQUENCY: return script_take_frequency(lua, -1, what);
     default: RP_ASSERT(value->option->type == SCRIPT_CHANCE);
     }
     return script_take_chance(lua, -1, what);

@@ -220,6 +220,22 @@ uint64_t script_take_rate(lua_State *lua, int index, const char *what)
     return take_whole(lua, index, what, rp_quantity_rate, 1, RP_QUANTITY_RATE_FORMS);
 }
 
+rp_time_ns script_take_frequency(lua_State *lua, int index, const char *what)
+{
+    rp_time_ns interval_ns = 0;
+    int error = RP_ERR_SYNTAX;
+    if (lua_type(lua, index) == LUA_TSTRING) {
+        error = script_literal_frequency(script_view(lua, index), &interval_ns);
+    } else if (lua_type(lua, index) == LUA_TNUMBER) {
+        error = script_literal_interval(lua_tonumber(lua, index), RP_NS_PER_S, &interval_ns);
+    }
+    if (error != 0) {
+        refuse(lua, index, what,
+               "a frequency such as \"600/min\" or \"1/5s\", above 0 and at most \"1000000/s\"");
+    }
+    return interval_ns;
+}
+
 uint64_t script_take_count(lua_State *lua, int index, const char *what, uint64_t max)
 {
     return check_max(

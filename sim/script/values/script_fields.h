@@ -32,6 +32,8 @@ struct sim_range script_take_interval(lua_State *lua, int index, const char *wha
 /* Of a file that a node makes: with a bound, since its bytes are really hashed. */
 struct sim_range script_take_body_range(lua_State *lua, int index, const char *what);
 uint64_t script_take_rate(lua_State *lua, int index, const char *what);
+/* Reads a frequency such as "600/min", and returns the mean interval. */
+rp_time_ns script_take_frequency(lua_State *lua, int index, const char *what);
 uint64_t script_take_count(lua_State *lua, int index, const char *what, uint64_t max);
 sim_chance script_take_chance(lua_State *lua, int index, const char *what);
 bool script_take_bool(lua_State *lua, int index, const char *what);

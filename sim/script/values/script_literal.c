@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "protocol/base/bytes.h"
 #include "protocol/base/error.h"
 #include "protocol/base/quantity.h"
 
@@ -39,6 +40,54 @@ int script_literal_count(double number, uint64_t *count_out)
     }
     *count_out = (uint64_t)number;
     return 0;
+}
+
+/* ---- Frequencies ----------------------------------------------------------------------------- */
+
+int script_literal_interval(double count, rp_time_ns period_ns, rp_time_ns *interval_ns_out)
+{
+    /* A single division is rounded identically on every platform. The comparisons also refuse NaN. */
+    const double interval_ns = count > 0 ? (double)period_ns / count : 0;
+    if (!(interval_ns >= (double)RP_NS_PER_US && interval_ns <= (double)SCRIPT_DURATION_MAX_NS)) {
+        return RP_ERR_TYPE;
+    }
+    *interval_ns_out = (rp_time_ns)(interval_ns + 0.5);
+    return 0;
+}
+
+/* Reads a duration with a unit, such as "5s", or a unit alone, such as "min". */
+static int read_period(struct rp_view text, int64_t *period_ns_out)
+{
+    double number = 0;
+    uint8_t one_unit[16] = "1";
+    if (rp_quantity_number(text, &number) == 0) {
+        return RP_ERR_SYNTAX;
+    }
+    const int error = script_literal_duration(text, SCRIPT_UNSIGNED, period_ns_out);
+    if (error != RP_ERR_SYNTAX || text.length_bytes >= sizeof one_unit) {
+        return error;
+    }
+    rp_view_copy(one_unit + 1, text);
+    text = rp_view_make(one_unit, text.length_bytes + 1);
+    return rp_quantity_number(text, &number) == 0
+               ? RP_ERR_SYNTAX
+               : script_literal_duration(text, SCRIPT_UNSIGNED, period_ns_out);
+}
+
+int script_literal_frequency(struct rp_view text, rp_time_ns *interval_ns_out)
+{
+    size_t slash = 0;
+    while (slash < text.length_bytes && text.bytes[slash] != '/') {
+        slash += 1;
+    }
+    double count = 0;
+    int64_t period_ns = (int64_t)RP_NS_PER_S;
+    int error = rp_quantity_number(rp_view_make(text.bytes, slash), &count);
+    if (error == 0 && slash < text.length_bytes) {
+        error = read_period(rp_view_skip(text, slash + 1), &period_ns);
+    }
+    return error != 0 ? error
+                      : script_literal_interval(count, (rp_time_ns)period_ns, interval_ns_out);
 }
 
 /* ---- Ranges ---------------------------------------------------------------------------------- */

@@ -24,6 +24,11 @@ RP_MUST_USE int script_literal_seconds(double seconds, enum script_sign sign,
                                        int64_t *duration_ns_out);
 /* A count, or a size in bytes, given as a number. */
 RP_MUST_USE int script_literal_count(double number, uint64_t *count_out);
+/* These functions return the mean time between events, which is at least a microsecond. The first reads "600/min",
+ * "0.5/s" or "1/5s"; without a period it counts per second. */
+RP_MUST_USE int script_literal_frequency(struct rp_view text, rp_time_ns *interval_ns_out);
+RP_MUST_USE int script_literal_interval(double count, rp_time_ns period_ns,
+                                        rp_time_ns *interval_ns_out);
 /* "1ms..5ms", "3..7", or a single literal of the kind. Ends without a unit mean what a plain number
  * means, but then both lack it. */
 RP_MUST_USE int script_literal_range(struct rp_view text, enum script_range_kind kind,

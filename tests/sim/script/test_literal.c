@@ -254,3 +254,30 @@ TEST(chances_are_between_never_and_always)
     ck_assert_int_eq(script_literal_chance(-0.01, &chance), RP_ERR_TYPE);
     ck_assert_int_eq(script_literal_chance(NAN, &chance), RP_ERR_TYPE);
 }
+
+static const struct {
+    const char *text;
+    int error;
+    rp_time_ns interval_ns;
+} frequencies[] = {
+    {"600/min", 0, 100000000},     {"12 / minute", 0, 5000000000},
+    {"0.5/s", 0, 2000000000},      {"22.5/m", 0, 2666666667},
+    {"1/5s", 0, 5000000000},       {"3/1m30s", 0, 30000000000},
+    {"1/h", 0, 3600000000000},     {"4", 0, 250000000},
+    {"1000000/s", 0, 1000},        {"1000001/s", RP_ERR_TYPE, 0},
+    {"0/s", RP_ERR_TYPE, 0},       {"-1/s", RP_ERR_TYPE, 0},
+    {"1/0s", RP_ERR_TYPE, 0},      {"0.00001/d", RP_ERR_TYPE, 0},
+    {"5/", RP_ERR_SYNTAX, 0},      {"5/2", RP_ERR_SYNTAX, 0},
+    {"5/.", RP_ERR_SYNTAX, 0},     {"/s", RP_ERR_SYNTAX, 0},
+    {"5/week", RP_ERR_SYNTAX, 0},  {"5s", RP_ERR_SYNTAX, 0},
+    {"10MiB/s", RP_ERR_SYNTAX, 0}, {"1..5/s", RP_ERR_SYNTAX, 0},
+    {"1/s/s", RP_ERR_SYNTAX, 0},   {"", RP_ERR_SYNTAX, 0},
+};
+
+TEST(a_frequency_is_read_as_its_interval, .end = ROWS(frequencies))
+{
+    rp_time_ns interval_ns = 0;
+    const int error = script_literal_frequency(rp_view_text(frequencies[_i].text), &interval_ns);
+    ck_assert_msg(error == frequencies[_i].error, "'%s': %d", frequencies[_i].text, error);
+    ck_assert_uint_eq(interval_ns, frequencies[_i].interval_ns);
+}
