@@ -106,12 +106,32 @@ grep -q 'reproduce: .* --config replication_fetch_timeout_ms=0 --config replicat
 printf '[cluster]\nreplication_enabled = "yes"\n' >lenient.toml
 run run copy.lua --set release=arc --config lenient.toml
 expect 1 'Arc reads "yes" as false' "a switch that Arc takes for off"
-printf '[cluster]\nreplication_fetch_timeout_ms = "2s"\n' >lenient.toml
+complete='[cluster]\nenabled = true\nreplication_enabled = true\nreplication_pull_workers = 3\n'
+printf '%breplication_fetch_timeout_ms = "2s"\n' "$complete" >lenient.toml
 run run copy.lua --config lenient.toml
 { [ "$code" -eq 0 ] && [ ! -s err.txt ]; } || fail "a warning about Arc for current: $(cat err.txt)"
 printf 'reconciliation = { schedule = "TZ=Asia/Tokyo 0 3 * * ?" }\n' >zone.toml
 run run copy.lua --config zone.toml
 expect 0 'zone.toml:1: .*ignores the time zone' "a time zone"
+
+# ---- A warning names each key that does not act as it would in Arc ----
+printf '[cluster]\nenabled = true\ntls_enabled = true\nrole = "reader"\nSharding_Enabled = true\nshared_secret = ""\n' >gaps.toml
+sed 's/name = "copy"/name = "other"/' copy.lua >other.lua
+run sweep copy.lua other.lua --seeds 1 --config gaps.toml --set cluster.writers=2 -q
+for warning in 'replication_enabled is false with this file, but true in the simulation; the file does not set it' \
+    'replication_pull_workers is 4 with this file, but 3 in' 'tls_enabled is true .*; add --set cluster.tls=true' \
+    'failover_enabled is false' 'the simulation ignores role, Sharding_Enabled, the empty shared_secret$'; do
+    [ "$(grep -c "warning: --config gaps.toml: $warning" err.txt)" -eq 1 ] || fail "$warning: $(cat err.txt)"
+done
+[ "$(grep -c warning err.txt)" -eq 5 ] || fail "other warnings: $(cat err.txt)"
+: >gaps.toml
+run run copy.lua --config gaps.toml
+expect 0 'gaps.toml: enabled is false' "an empty file"
+printf '[cluster]\nenabled = true\ntls_enabled = true\nsharding_enabled = false\nshared_secret = "hidden"\n' >gaps.toml
+printf 'failover_enabled = true\n[server]\nport = 8000\n' >>gaps.toml
+run run copy.lua --config gaps.toml --set cluster.tls=true --set cluster.writers=2 \
+    --config cluster.replication_enabled=true --set cluster.env.replication_pull_workers=2
+{ [ "$code" -eq 0 ] && [ ! -s err.txt ]; } || fail "a warning about keys that act as in Arc: $(cat err.txt)"
 
 # ---- Invalid settings give a one-line error before anything runs ----
 while read -r given told; do

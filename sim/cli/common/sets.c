@@ -9,7 +9,7 @@
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
 #include "sim/cli/common/cli.h"
-#include "sim/cluster/world.h"
+#include "sim/cli/common/config_gaps.h"
 #include "sim/node/settings.h"
 #include "sim/script/script.h"
 
@@ -24,6 +24,7 @@ struct cli_set {
     const char *arc_text; /* the setting as Arc reads it */
     const char *warning;  /* a warning about how Arc parses the setting differently */
     const char *refusal;  /* why replisim's own implementation does not take the value */
+    const char *file_path, *file_text; /* set in one more entry for each --config file */
     bool is_from_file, is_warning_for_all;
     bool is_fatal_for_arc; /* `warning` is an error if an Arc release runs */
 };
@@ -187,6 +188,9 @@ static bool load_config_file(const char *path, struct cli_sets *sets)
         error = rp_arc_read_config_file(text, sim_libc_alloc(), flag_shared_storage_setting,
                                         &reading, note);
     }
+    append_setting(sets, (struct cli_set){.file_path = path,
+                                          .file_text = cli_keep(sim_copy_view(text)),
+                                          .is_from_file = true});
     sim_text_clear(&file);
     return error == 0 || cli_refuse("--config %s:%s", path, note);
 }
@@ -239,12 +243,45 @@ struct scenario_summary {
     size_t env_counts[SIM_CONFIG_KEYS_MAX]; /* by key: how many scenarios have it in cluster.env */
 };
 
-/* Ignores a scenario that cannot be read; its run reports the error. */
+/* Returns the index of the configuration key that the setting assigns, or rp_config_key_count() if there is none. */
+static size_t config_key_index(const struct cli_set *set)
+{
+    const size_t prefix_bytes = strlen(SCRIPT_SET_CONFIG);
+    const bool is_config =
+        set->text != NULL && strncmp(set->text, SCRIPT_SET_CONFIG, prefix_bytes) == 0;
+    const char *name = is_config ? set->text + prefix_bytes : "";
+    name += strncmp(name, "cluster.", 8) == 0 ? 8 : 0;
+    const struct rp_config_key *key = rp_config_key_find(rp_view_make(name, strcspn(name, "=")));
+    size_t index = 0;
+    while (index < rp_config_key_count() && rp_config_key_at(index) != key) {
+        index += 1;
+    }
+    return index;
+}
+
+/* Reads the files for their comparison with the scenarios. A key on the command line is a deliberate choice. */
+static void read_gaps(const struct cli_sets *sets, struct cli_config_gaps *gaps)
+{
+    for (size_t i = 0; i < sets->entry_count; i++) {
+        const struct cli_set *set = &sets->entries[i];
+        const size_t key = config_key_index(set);
+        if (set->file_text != NULL) {
+            cli_config_gaps_add_file(gaps, set->file_path, set->file_text);
+        } else if (key < rp_config_key_count()) {
+            gaps->is_settled[key] = true;
+        }
+    }
+}
+
+/* Also warns where a scenario differs from the files. Ignores a scenario that cannot be read; its run reports the
+ * error. */
 static struct scenario_summary summarize_scenarios(struct cli_sets *sets, const char *const *paths,
                                                    size_t path_count)
 {
     struct scenario_summary survey = {.has_arc = false};
     struct script_options options = {.sets = sets->list, .seed = 1};
+    struct cli_config_gaps gaps = {.path = NULL};
+    read_gaps(sets, &gaps);
     for (size_t i = 0; i < sets->entry_count; i++) {
         if (!sets->entries[i].is_from_file) {
             sets->list[options.set_count++] = sets->entries[i].text;
@@ -265,6 +302,7 @@ static struct scenario_summary summarize_scenarios(struct cli_sets *sets, const 
             for (size_t key = 0; key < rp_config_key_count(); key++) {
                 survey.env_counts[key] += spec.cluster.is_env_key[key];
             }
+            cli_config_gaps_compare(&gaps, &spec.cluster);
             sim_world_spec_clear(&spec);
         }
     }
@@ -274,17 +312,8 @@ static struct scenario_summary summarize_scenarios(struct cli_sets *sets, const 
 /* Returns how many scenarios override this --config file key with an environment variable (cluster.env). */
 static size_t count_env_overrides(const struct cli_set *set, const struct scenario_summary *survey)
 {
-    if (!set->is_from_file || set->text == NULL) {
-        return 0;
-    }
-    const char *name = set->text + strlen(SCRIPT_SET_CONFIG);
-    const struct rp_config_key *key = rp_config_key_find(rp_view_make(name, strcspn(name, "=")));
-    for (size_t index = 0; index < rp_config_key_count(); index++) {
-        if (rp_config_key_at(index) == key) {
-            return survey->env_counts[index];
-        }
-    }
-    return 0;
+    const size_t key = config_key_index(set);
+    return set->is_from_file && key < rp_config_key_count() ? survey->env_counts[key] : 0;
 }
 
 static void print_warning(const struct cli_set *set, struct scenario_summary survey)
