@@ -64,6 +64,7 @@
 ---@class (exact) replisim.Scenario.network
 ---@field latency? replisim.Duration
 ---@field bandwidth? replisim.Rate # of each node in each direction, shared equally by its connections
+---@field zone_bandwidth? replisim.Rate|table<string, replisim.Rate> # of each zone of `cluster.zones`, or by zone. All connections that leave a zone share it equally, and so do all that enter. No fault changes it
 ---@field loss? replisim.Probability
 ---@field redial? replisim.Duration # wait before consensus redials a member that refused
 
@@ -673,7 +674,8 @@
 ---@field latency? replisim.Duration
 ---@field jitter? replisim.Duration
 ---@field loss? replisim.Probability
----@field bandwidth? replisim.Rate
+---@field bandwidth? replisim.Rate # of each pair of nodes
+---@field shared_bandwidth? replisim.Rate # of all pairs together, in each direction; connections get equal shares
 ---@field reset? replisim.Probability # a packet resets its connection at both ends
 ---@field corrupt? replisim.Probability # a bit of a packet flips, and the checksum of TCP misses it
 ---@field reorder? replisim.Probability # a consensus message is overtaken

@@ -53,6 +53,11 @@ void sim_converge_begin(struct sim_converge *converge, const struct sim_world_sp
               least(spec->storage.write_bytes_per_s, spec->storage.hash_bytes_per_s != 0
                                                          ? spec->storage.hash_bytes_per_s
                                                          : SIM_HASH_BYTES_PER_S));
+    converge->slowest_bytes_per_s = least(converge->slowest_bytes_per_s, network->zone_bytes_per_s);
+    for (size_t row = 0; row < network->zone_count; row += 1) {
+        converge->slowest_bytes_per_s =
+            least(converge->slowest_bytes_per_s, network->zones[row].bytes_per_s);
+    }
     add_config(converge, &spec->cluster.config);
     for (size_t row = 0; row < spec->cluster.exception_count; row += 1) {
         if (spec->cluster.exceptions[row].config != NULL) {

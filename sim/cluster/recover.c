@@ -337,8 +337,7 @@ bool sim_recover_is_within_reach(struct sim_world *world, struct sim_pod *pod,
     for (size_t index = 0; is_sound(pod) && index < world->pod_count; index += 1) {
         const struct sim_pod *other = world->pods[index];
         if (is_partner(world, pod, other) && sim_truth_holds(world->truth, other, file)) {
-            uint64_t rate = sim_net_link(world->net, other->site, pod->site)->bandwidth_bytes_per_s;
-            *rate_out = rate != 0 ? rate : world->spec.network.bandwidth_bytes_per_s;
+            *rate_out = sim_net_bandwidth(world->net, other->site, pod->site);
             return true;
         }
     }

@@ -237,6 +237,20 @@ static struct sim_pod *promoted_writer(struct sim_world *world)
     return pod != NULL && pod->state == SIM_POD_UP ? pod : NULL;
 }
 
+struct sim_pod *sim_world_elected_writer(struct sim_world *world)
+{
+    struct sim_pod *only = NULL;
+    size_t writer_count = 0;
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        if (!sim_pod_is_gone(world->pods[index]) &&
+            strcmp(world->pods[index]->role, "writer") == 0) {
+            only = world->pods[index];
+            writer_count += 1;
+        }
+    }
+    return writer_count == 1 && only->state == SIM_POD_UP ? only : promoted_writer(world);
+}
+
 struct sim_pod *sim_world_primary_writer(struct sim_world *world)
 {
     struct sim_pod *promoted = promoted_writer(world);
@@ -288,6 +302,17 @@ static void make_volume(struct sim_pod *pod)
     sim_pod_new_folder(pod);
 }
 
+/* Returns 0 if the zone's bandwidth is unlimited. */
+static uint64_t zone_bandwidth(const struct sim_network_spec *network, const char *zone)
+{
+    for (size_t row = 0; row < network->zone_count; row += 1) {
+        if (strcmp(network->zones[row].name, zone) == 0) {
+            return network->zones[row].bytes_per_s;
+        }
+    }
+    return zone[0] == '\0' ? 0 : network->zone_bytes_per_s;
+}
+
 static void fill_pod(struct sim_world *world, struct sim_pod *pod, const struct sim_add_spec *spec)
 {
     const struct sim_node_spec exception = exception_of(world, pod->id);
@@ -304,6 +329,8 @@ static void fill_pod(struct sim_world *world, struct sim_pod *pod, const struct 
     }
     sim_world_note_macs(world, pod);
     pod->site = sim_net_site(world->net, sim_pod_label(pod));
+    sim_net_set_zone(world->net, pod->site, rp_view_text(pod->zone),
+                     zone_bandwidth(&world->spec.network, pod->zone));
     pod->clock = sim_clock_new(&world->alloc, world->queue, sim_run_epoch_unix_ns(world->run));
     sim_pod_new_address(pod);
     make_volume(pod);

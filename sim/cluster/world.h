@@ -26,10 +26,21 @@ struct sim_reach;
 enum sim_consensus_kind { SIM_CONSENSUS_RAFT, SIM_CONSENSUS_IDEAL };
 enum sim_closing { SIM_CLOSING_FULL, SIM_CLOSING_SHORT };
 
+#define SIM_ZONE_COUNT_MAX 32
+
+struct sim_zone_spec {
+    char name[64];
+    uint64_t bytes_per_s;
+};
+
 struct sim_network_spec {
     struct sim_range latency_ns;    /* one way */
     uint64_t bandwidth_bytes_per_s; /* of a node's link, each direction */
     sim_chance loss;
+    /* These limit the traffic that enters or leaves a zone: either every zone, or the listed ones. */
+    uint64_t zone_bytes_per_s;
+    struct sim_zone_spec zones[SIM_ZONE_COUNT_MAX];
+    size_t zone_count;
 };
 
 enum sim_pieces { SIM_PIECES_COARSE, SIM_PIECES_FINE };
@@ -220,6 +231,8 @@ bool sim_world_is_cut(struct sim_world *world, const struct sim_pod *from,
 /* Nothing of what the others have can be asked of it: it stands alone (no license for clustering, or
  * clustering off), or it is without a leader and of a release that the cluster's cannot authenticate. */
 bool sim_world_is_outside(struct sim_world *world, const struct sim_pod *pod);
+/* Returns the primary writer if it is up: the one that the leader's manifest names, or else the only writer. */
+struct sim_pod *sim_world_elected_writer(struct sim_world *world);
 /* The writer that the manifest names as primary, when it is up; else the lowest writer that is up,
  * whatever leads; NULL: none. */
 struct sim_pod *sim_world_primary_writer(struct sim_world *world);

@@ -23,8 +23,8 @@
 
 enum sim_stage { SIM_STAGE_READ, SIM_STAGE_NETWORK, SIM_STAGE_WRITE, SIM_STAGE_COUNT };
 
-/* Two disks, three network lines, and the line that stands for the latencies. */
-#define SIM_COARSE_LINES_MAX 6
+/* Two disks, six network lines, and the line that stands for the latencies. */
+#define SIM_COARSE_LINES_MAX 9
 
 struct sim_coarse_share {
     struct sim_line *line; /* borrowed */

@@ -136,6 +136,20 @@ void sim_line_remove(struct sim_load *load)
     }
 }
 
+void sim_line_move(struct sim_flow *flow, struct sim_line *target)
+{
+    struct sim_line *source = flow->line;
+    RP_ASSERT(flow->first != NULL && source != target);
+    advance_flows_to_now(source);
+    flow->first->size_bytes = (size_t)bytes_left(flow);
+    deactivate_flow(flow);
+    schedule_next_completion(source);
+    flow->line = target;
+    advance_flows_to_now(target);
+    activate_flow(flow);
+    schedule_next_completion(target);
+}
+
 size_t sim_line_progress(const struct sim_load *load)
 {
     const struct sim_flow *flow = load->flow;

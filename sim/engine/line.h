@@ -55,6 +55,8 @@ void sim_line_add(struct sim_line *line, struct sim_flow *flow, struct sim_load 
                   size_t size_bytes);
 /* Cancels the rest of a transfer. Does nothing if the transfer is not queued on a link. */
 void sim_line_remove(struct sim_load *load);
+/* Moves the loads of a busy flow to another line, in order. The first one shrinks to the bytes that it has left. */
+void sim_line_move(struct sim_flow *flow, struct sim_line *target);
 /* Returns how many bytes of the load have been transmitted. */
 size_t sim_line_progress(const struct sim_load *load);
 /* Accounts for short work that is not queued here: it delays all loads by `work_ns`. Returns how long that work would

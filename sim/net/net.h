@@ -6,8 +6,8 @@
  *
  *   site (id) --- attach(address) ---> endpoint --- dial/accept ---> connections
  *
- * Time: a piece sent passes the sender's line, the receiver's line and the link's own, if it has a
- * bandwidth, all at once, and then takes a latency drawn from the stream of its directed link. On each line
+ * Time: a piece passes all bandwidth limits on its route at once: those of its two sites, of their zones, of the link,
+ * and of a pipe that the link shares with others. It then takes a latency drawn from the link's stream. On each line
  * the connections that have something to send get the same part of the rate (sim/engine/line.h); the datagrams
  * of one link count as one connection. A network on which a whole window passes within a millisecond is
  * taken in the order of sending. Bytes of one direction stay in order, and so do datagrams of one link. On
@@ -45,6 +45,7 @@
 
 struct sim_net;
 struct sim_endpoint;
+struct sim_line;
 typedef uint32_t sim_site; /* index, from 0, in order of sim_net_site */
 #define SIM_SITE_NONE UINT32_MAX
 
@@ -68,6 +69,10 @@ void sim_net_free(struct sim_net *net); /* endpoints still attached are freed to
 sim_site sim_net_site(struct sim_net *net, struct rp_view id);
 struct rp_view sim_net_site_id(const struct sim_net *net, sim_site site);
 size_t sim_net_site_count(const struct sim_net *net);
+/* Puts the site into a zone. All traffic that leaves the zone shares `bytes_per_s`, and so does all that enters it. The
+ * first site of a zone sets that rate; with 0 the site is in no zone. This is not a fault, so healing keeps it. */
+void sim_net_set_zone(struct sim_net *net, sim_site site, struct rp_view name,
+                      uint64_t bytes_per_s);
 
 /* ---- Endpoints --------------------------------------------------------------------------------- */
 
@@ -138,14 +143,19 @@ struct sim_link_faults {
     struct sim_range jitter_ns;     /* added to each latency */
     sim_chance loss;                /* of a piece; replaces the network's when has_loss */
     uint64_t bandwidth_bytes_per_s; /* of this link alone, besides the sites'; 0: unlimited */
+    struct sim_line *pipe;          /* from sim_net_new_pipe, or NULL */
     rp_time_ns late_ns;             /* data and closes take so much longer */
 #define SIM_LINK_MEMBER(name, key, value, member, ...) uint64_t member;
     FAULT_LINK_TABLE(SIM_LINK_MEMBER)
 #undef SIM_LINK_MEMBER
 };
+/* Returns a bandwidth limit that several directed links can share. The network owns it. */
+struct sim_line *sim_net_new_pipe(struct sim_net *net, uint64_t bytes_per_s);
 void sim_net_set_link(struct sim_net *net, sim_site from, sim_site to,
                       const struct sim_link_faults *faults);
 const struct sim_link_faults *sim_net_link(struct sim_net *net, sim_site from, sim_site to);
+/* Returns the lowest bandwidth limit on the route, or 0 if there is none. */
+uint64_t sim_net_bandwidth(struct sim_net *net, sim_site from, sim_site to);
 /* Nothing passes for so long from now, then all goes on; 0 ends a stall. */
 void sim_net_stall(struct sim_net *net, sim_site from, sim_site to, rp_time_ns duration_ns);
 

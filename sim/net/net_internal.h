@@ -8,12 +8,21 @@
 #include "sim/engine/line.h"
 #include "sim/net/net.h"
 
-/* The lines on the way of what is sent: out of its site, into the other, and the link's own. */
-enum net_line { NET_LINE_OUT, NET_LINE_IN, NET_LINE_LINK, NET_LINE_COUNT };
+/* The bandwidth limits that a route can have. */
+enum net_line {
+    NET_LINE_OUT,  /* of the sender's site */
+    NET_LINE_IN,   /* of the receiver's site */
+    NET_LINE_LINK, /* of the link alone */
+    NET_LINE_PIPE, /* shared with other links */
+    NET_LINE_ZONE_OUT,
+    NET_LINE_ZONE_IN,
+    NET_LINE_COUNT
+};
 
 /* What passes over the lines, a piece or a datagram, until it has passed all of them. */
 struct net_transit {
     struct sim_net *net;
+    const struct net_link *link;
     struct sim_load loads[NET_LINE_COUNT];
     uint32_t line_count; /* still to pass */
     rp_time_ns rest_ns;  /* from there to the receiver */
@@ -71,8 +80,17 @@ struct net_link {
 /* The links from a site to so many others lie side by side, and never move. */
 #define NET_PAGE_LINKS 16u
 
+/* A zone with limited bandwidth. */
+struct net_zone {
+    struct net_zone *next; /* of the network */
+    struct sim_line *out, *in;
+    struct rp_view name; /* in `text` */
+    uint8_t text[];
+};
+
 struct net_site {
     struct rp_view id;
+    struct net_zone *zone;   /* or NULL */
     struct net_link **pages; /* by the site that they lead to; NULL until needed */
     size_t page_count;
     struct sim_line *out, *in; /* unless the network `is_shared`, only coarse pieces use these */
@@ -228,6 +246,10 @@ struct sim_net {
     struct net_trouble no_trouble; /* stays zeroed */
     struct net_trouble *troubles;  /* the latest first */
     struct net_channel *channels;
+    struct net_zone *zones;
+    /* This unlimited line takes the queued traffic of links that leave a pipe. It is NULL until there is a pipe. */
+    struct sim_line *drain;
+    uint64_t pipe_count;
     struct rp_table hosts; /* address without its port -> struct net_host */
     struct net_conn *first, *last;
     struct net_datagram *datagram_first, *datagram_last;
@@ -262,8 +284,9 @@ void net_datagram_due_at(struct net_datagram *datagram, rp_time_ns arrive_ns);
 
 /* net/transit.c */
 void net_site_make_lines(struct sim_net *net, struct net_site *site, uint64_t number);
-/* The bandwidth in the link's faults has changed. */
-void net_link_set_rate(struct sim_net *net, struct net_link *link);
+/* Replaces the faults of a link that has a `trouble` of its own. New bandwidth limits also apply to queued traffic. */
+void net_link_set_faults(struct sim_net *net, struct net_link *link,
+                         const struct sim_link_faults *faults);
 /* The most bytes of a stream that are sent as one piece. */
 size_t net_piece_max(const struct sim_net *net, const struct net_link *link);
 /* NULL: no line on the way is shared. `*flows` are the sender's, and made when first needed. */

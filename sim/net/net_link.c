@@ -152,7 +152,7 @@ bool net_is_cut(const struct sim_net *net, const struct net_link *link)
 static bool is_bent(const struct sim_link_faults *faults)
 {
     return faults->has_latency || faults->has_loss || faults->jitter_ns.high != 0 ||
-           faults->bandwidth_bytes_per_s != 0 FAULT_LINK_TABLE(OR_IS_SET);
+           faults->pipe != NULL || faults->bandwidth_bytes_per_s != 0 FAULT_LINK_TABLE(OR_IS_SET);
 }
 
 void net_count_faults(const struct sim_net *net, const struct net_link *link)
@@ -178,6 +178,7 @@ bool sim_net_is_clear(struct sim_net *net, sim_site from, sim_site to)
     const struct net_link *link = net_link(net, from, to);
     struct sim_link_faults faults = link->trouble->faults;
     faults.bandwidth_bytes_per_s = 0;
+    faults.pipe = NULL;
     return net->sites[to].inbound == SIM_NET_ANSWERS && !net_would_cut(net, link) &&
            !is_bent(&faults) && faults.late_ns == 0 &&
            link->trouble->stalled_until_ns <= net_now(net);
@@ -229,9 +230,7 @@ void net_publish_fault(struct sim_net *net, sim_site site, struct sim_fault_reco
 void sim_net_set_link(struct sim_net *net, sim_site from, sim_site to,
                       const struct sim_link_faults *faults)
 {
-    struct net_link *link = troubled_link(net, from, to);
-    link->trouble->faults = *faults;
-    net_link_set_rate(net, link);
+    net_link_set_faults(net, troubled_link(net, from, to), faults);
     net_publish_fault(net, from,
                       (struct sim_fault_record){SIM_FAULT_LINK,
                                                 .is_end = !is_bent(faults) && faults->late_ns == 0,
@@ -424,8 +423,7 @@ void sim_net_heal(struct sim_net *net)
     net_partitions_free(net);
     net_firewalls_free(net);
     for (struct net_trouble *trouble = net->troubles; trouble != NULL; trouble = trouble->next) {
-        trouble->faults = (struct sim_link_faults){0};
-        net_link_set_rate(net, trouble->link);
+        net_link_set_faults(net, trouble->link, &(struct sim_link_faults){0});
         stall_until(net, trouble->link, 0);
         trouble->segment = (struct net_segment){0};
     }

@@ -1,4 +1,5 @@
 /* Sends stream chunks, datagrams and coarse pieces over links with shared bandwidth (line.h). */
+#include "protocol/base/panic.h"
 #include "sim/base/memory.h"
 #include "sim/net/net_internal.h"
 
@@ -26,8 +27,67 @@ void net_site_make_lines(struct sim_net *net, struct net_site *site, uint64_t nu
     site->in = shared_link_new(net, bytes_per_s, net->is_shared ? shared_number | 1 : number);
 }
 
-void net_link_set_rate(struct sim_net *net, struct net_link *link)
+struct sim_line *sim_net_new_pipe(struct sim_net *net, uint64_t bytes_per_s)
 {
+    const uint64_t first_number = UINT64_C(1) << 62; /* distinct from those of links and sites */
+    RP_ASSERT(bytes_per_s > 0);
+    if (net->drain == NULL) {
+        net->drain = shared_link_new(net, 0, first_number);
+    }
+    net->pipe_count += 1;
+    return shared_link_new(net, bytes_per_s, first_number + net->pipe_count);
+}
+
+void sim_net_set_zone(struct sim_net *net, sim_site site, struct rp_view name, uint64_t bytes_per_s)
+{
+    RP_ASSERT(site < net->site_count);
+    struct net_zone *zone = bytes_per_s == 0 ? NULL : net->zones;
+    while (zone != NULL && !rp_view_equal(zone->name, name)) {
+        zone = zone->next;
+    }
+    if (zone == NULL && bytes_per_s != 0) {
+        zone = sim_allocate(&net->memory.alloc, sizeof *zone + name.length_bytes);
+        uint8_t *text = zone->text;
+        zone->name = rp_view_place(&text, name);
+        zone->out = sim_net_new_pipe(net, bytes_per_s);
+        zone->in = sim_net_new_pipe(net, bytes_per_s);
+        zone->next = net->zones;
+        net->zones = zone;
+    }
+    net->sites[site].zone = zone;
+}
+
+/* Returns the line on which the link's traffic queues with that of other links, or NULL. While the drain is busy, new
+ * traffic takes it too, and so stays behind what has just left a pipe. */
+static struct sim_line *pipe_of(const struct sim_net *net, const struct net_link *link)
+{
+    struct sim_line *pipe = link->trouble->faults.pipe;
+    return pipe == NULL && net->drain != NULL && net->drain->first != NULL ? net->drain : pipe;
+}
+
+static void move_queued_traffic(struct sim_net *net, const struct net_link *link,
+                                struct sim_line *source, struct sim_line *target)
+{
+    sim_coarse_interrupt_all(net->spec.coarse); /* every remaining load belongs to a transit */
+    for (struct sim_flow *flow = source->first, *next; flow != NULL; flow = next) {
+        const struct net_transit *transit = flow->first->context;
+        next = flow->next;
+        if (transit->link == link) {
+            sim_line_move(flow, target);
+        }
+    }
+}
+
+void net_link_set_faults(struct sim_net *net, struct net_link *link,
+                         const struct sim_link_faults *faults)
+{
+    RP_ASSERT(link->trouble != &net->no_trouble);
+    struct sim_line *source = pipe_of(net, link);
+    struct sim_line *target = faults->pipe != NULL ? faults->pipe : net->drain;
+    if (source != NULL && source != target) {
+        move_queued_traffic(net, link, source, target);
+    }
+    link->trouble->faults = *faults;
     uint64_t bytes_per_s = link->trouble->faults.bandwidth_bytes_per_s;
     if (link->trouble->line != NULL && link->trouble->line->bytes_per_s != bytes_per_s) {
         sim_line_set_rate(link->trouble->line, bytes_per_s);
@@ -37,8 +97,18 @@ void net_link_set_rate(struct sim_net *net, struct net_link *link)
     }
 }
 
-/* Lists the three bandwidth limits on a link: the sender's, the receiver's and the link's own, each NULL if unlimited.
- * Returns false if all are unlimited. */
+/* Lists the limits that the link shares with others. Returns false if there are none. */
+static bool find_pipes(const struct sim_net *net, const struct net_link *link,
+                       struct sim_line *lines_out[NET_LINE_COUNT])
+{
+    const struct net_zone *from = net->sites[link->from].zone, *to = net->sites[link->to].zone;
+    lines_out[NET_LINE_PIPE] = pipe_of(net, link);
+    lines_out[NET_LINE_ZONE_OUT] = from != to && from != NULL ? from->out : NULL;
+    lines_out[NET_LINE_ZONE_IN] = from != to && to != NULL ? to->in : NULL;
+    return lines_out[NET_LINE_PIPE] != NULL || from != to;
+}
+
+/* Lists the bandwidth limits on a link, each NULL if unlimited. Returns false if all are unlimited. */
 static bool find_shared_links(const struct sim_net *net, const struct net_link *link,
                               struct sim_line *lines_out[NET_LINE_COUNT])
 {
@@ -48,7 +118,19 @@ static bool find_shared_links(const struct sim_net *net, const struct net_link *
     lines_out[NET_LINE_OUT] = net->is_shared ? net->sites[link->from].out : NULL;
     lines_out[NET_LINE_IN] = net->is_shared ? net->sites[link->to].in : NULL;
     lines_out[NET_LINE_LINK] = is_limited ? own : NULL;
-    return is_limited || net->is_shared;
+    return find_pipes(net, link, lines_out) || is_limited || net->is_shared;
+}
+
+uint64_t sim_net_bandwidth(struct sim_net *net, sim_site from, sim_site to)
+{
+    struct sim_line *lines[NET_LINE_COUNT];
+    uint64_t lowest = net->spec.bandwidth_bytes_per_s;
+    (void)find_shared_links(net, net_link(net, from, to), lines);
+    for (size_t row = 0; row < NET_LINE_COUNT; row += 1) {
+        const uint64_t bytes_per_s = lines[row] == NULL ? 0 : lines[row]->bytes_per_s;
+        lowest = bytes_per_s != 0 && (lowest == 0 || bytes_per_s < lowest) ? bytes_per_s : lowest;
+    }
+    return lowest;
 }
 
 size_t net_piece_max(const struct sim_net *net, const struct net_link *link)
@@ -94,6 +176,7 @@ struct net_transit *net_transit_new(struct sim_net *net, struct net_link *link,
     }
     struct net_transit *transit = sim_allocate(net->spec.alloc, sizeof *transit);
     transit->net = net;
+    transit->link = link;
     for (size_t row = 0; row < NET_LINE_COUNT; row += 1) {
         if (lines[row] == NULL) {
             continue;
@@ -102,7 +185,9 @@ struct net_transit *net_transit_new(struct sim_net *net, struct net_link *link,
         load->passed = on_shared_link_crossed;
         load->context = transit;
         transit->line_count += 1;
-        sim_line_add(lines[row], &flows_of_sender(net, flows)[row], load, size_bytes);
+        /* A site may have moved to another zone while its former pod's traffic is still queued. */
+        struct sim_flow *flow = &flows_of_sender(net, flows)[row];
+        sim_line_add(flow->first != NULL ? flow->line : lines[row], flow, load, size_bytes);
     }
     return transit;
 }

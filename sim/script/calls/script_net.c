@@ -9,6 +9,7 @@
 struct link_change {
     bool is_oneway, is_coalesced;
     rp_time_ns duration_ns, stall_ns, late_ns;
+    uint64_t shared_bytes_per_s;
     struct sim_link_faults faults;
     size_t sizes_bytes[SEGMENT_SIZES_MAX], size_count;
 };
@@ -146,9 +147,9 @@ static void read_jitter(const struct script_value *value)
     jitter_ns->low = jitter_ns->low == jitter_ns->high ? 0 : jitter_ns->low;
 }
 
-/* The faults of fault/link.h follow `bandwidth`. Errors list `reorder` before `duplicate`, which is read first. */
+/* The faults of fault/link.h follow `shared_bandwidth`. Errors list `reorder` before `duplicate`, which is read first. */
 #define LINK_NUMBER(name, ...) LINK_##name,
-enum { LINK_BANDWIDTH = 3, FAULT_LINK_TABLE(LINK_NUMBER) LINK_STALL };
+enum { LINK_SHARED_BANDWIDTH = 4, FAULT_LINK_TABLE(LINK_NUMBER) LINK_STALL };
 #define LINK_ROW(row) ((row) + ((row) == LINK_DUPLICATE) - ((row) == LINK_REORDER))
 #define LINK_OPTION(name, key, value, member, low, high, about)                                    \
     [LINK_ROW(LINK_##name)] = {key, SCRIPT_##value, .to = CHANGE(faults.member),                   \
@@ -158,7 +159,10 @@ static const struct script_option link_options[] = {
      .given = CHANGE(faults.has_latency)},
     {"jitter", SCRIPT_DURATION_RANGE, .to = CHANGE(faults.jitter_ns), .read = read_jitter},
     {"loss", SCRIPT_CHANCE, .to = CHANGE(faults.loss), .given = CHANGE(faults.has_loss)},
-    {"bandwidth", SCRIPT_RATE, .to = CHANGE(faults.bandwidth_bytes_per_s)},
+    {"bandwidth", SCRIPT_RATE, .to = CHANGE(faults.bandwidth_bytes_per_s),
+     .summary = "of each pair of nodes"},
+    {"shared_bandwidth", SCRIPT_RATE, .to = CHANGE(shared_bytes_per_s),
+     .summary = "of all pairs together, in each direction; connections get equal shares"},
     FAULT_LINK_TABLE(LINK_OPTION) /* each with its comma */
         [LINK_STALL] = {"stall", SCRIPT_DURATION, .to = CHANGE(stall_ns), .pass = 1,
                         .summary = "a time in which no data passes"},
@@ -166,6 +170,14 @@ static const struct script_option link_options[] = {
      .summary = "only from a to b"},
     {0},
 };
+
+/* Gives all links from the left to the right one new pipe. */
+static void share_one_way(lua_State *lua, struct sides sides, struct link_change change)
+{
+    change.is_oneway = true;
+    change.faults.pipe = sim_net_new_pipe(net_of(lua), change.shared_bytes_per_s);
+    (void)each_link(lua, sides, &change, change_link);
+}
 
 static int net_link(lua_State *lua)
 {
@@ -175,7 +187,17 @@ static int net_link(lua_State *lua)
     script_read_passes(&options, 0, 1);
     const struct sides sides = take_sides(lua);
     script_read_passes(&options, 2, 2);
-    return each_link(lua, sides, &change, change_link);
+    if (change.shared_bytes_per_s == 0) {
+        return each_link(lua, sides, &change, change_link);
+    }
+    /* Where the sides overlap, a link runs in both directions, and the later pipe takes it. */
+    if (!change.is_oneway) {
+        share_one_way(lua,
+                      (struct sides){sides.right, sides.left, sides.right_count, sides.left_count},
+                      change);
+    }
+    share_one_way(lua, sides, change);
+    return 0;
 }
 
 static void change_late(struct sim_net *net, sim_site from, sim_site to,
@@ -292,7 +314,11 @@ const struct script_call script_net_calls[] = {
     SCRIPT_CALL("net:link", net_link, FAULT, CHANGES,
                 "Replaces the properties of the links between a and b.", SIDES,
                 .options = link_options, .needs_options = true,
-                .details = "`latency`, `loss` and `bandwidth` default to those of `network`."),
+                .details = "`latency`, `loss` and `bandwidth` default to those of `network`. The "
+                           "bandwidth of each node still applies. A pair leaves its "
+                           "`shared_bandwidth` when a later call or a random fault replaces its "
+                           "properties, and at `c.net:heal`; `network.zone_bandwidth` stays. With "
+                           "\"all\" on both sides, all traffic shares one limit."),
     SCRIPT_CALL(
         "net:late", net_late, FAULT, CHANGES, "Delays all data and closes between a and b.",
         SCRIPT_PARAMETERS({"a", SCRIPT_NODES}, {"b", SCRIPT_NODES}, {"delay", SCRIPT_DURATION})),

@@ -272,11 +272,58 @@ static void read_section(lua_State *lua, const char *key, const struct script_op
     lua_settop(lua, 3);
 }
 
+/* With NULL, returns true if the cluster declares any zone. */
+static bool has_zone(const struct sim_cluster_spec *cluster, const char *name)
+{
+    for (size_t row = 0; row < cluster->exception_count; row += 1) {
+        const char *zone = cluster->exceptions[row].zone;
+        if (zone != NULL && zone[0] != '\0' && (name == NULL || strcmp(zone, name) == 0)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Reads one rate for all zones, or a table of rates by zone. A limit that applies to no node is an error, since the run
+ * would pass without it. */
+static void read_zone_bandwidth(const struct script_value *value)
+{
+    lua_State *lua = value->lua;
+    struct sim_world_spec *spec = &script_of(lua)->spec;
+    const int table = lua_gettop(lua);
+    if (!has_zone(&spec->cluster, NULL)) {
+        luaL_error(lua, "%s: cluster.zones puts no node into a zone", value->what);
+    }
+    if (!lua_istable(lua, table)) {
+        script_read_value(value);
+        return;
+    }
+    for (lua_pushnil(lua); script_next(lua, table); lua_settop(lua, table + 1)) {
+        const char *name = script_take_text(lua, -2, value->what);
+        const char *what = lua_pushfstring(lua, "%s.%s", value->what, name);
+        struct sim_zone_spec *zone = &spec->network.zones[spec->network.zone_count];
+        if (!has_zone(&spec->cluster, name)) {
+            luaL_error(lua, "%s: cluster.zones puts no node into this zone", what);
+        }
+        if (spec->network.zone_count == SIM_ZONE_COUNT_MAX || strlen(name) >= sizeof zone->name) {
+            luaL_error(lua, "%s: at most %d zones can be listed, with names of at most %d bytes",
+                       what, SIM_ZONE_COUNT_MAX, (int)sizeof zone->name - 1);
+        }
+        memcpy(zone->name, name, strlen(name) + 1);
+        zone->bytes_per_s = script_take_rate(lua, -2, what);
+        spec->network.zone_count += 1;
+    }
+}
+
 #define NETWORK(member) SCRIPT_MEMBER(struct script, spec.network.member)
 static const struct script_option network_options[] = {
     {"latency", SCRIPT_DURATION_RANGE, .to = NETWORK(latency_ns), .by_default = "200us..2ms"},
     {"bandwidth", SCRIPT_RATE, .to = NETWORK(bandwidth_bytes_per_s), .by_default = "10Gbit/s",
      .summary = "of each node in each direction, shared equally by its connections"},
+    {"zone_bandwidth", SCRIPT_RATE, .to = NETWORK(zone_bytes_per_s), .read = read_zone_bandwidth,
+     .annotation = "replisim.Rate|table<string, replisim.Rate>", .by_default = "unlimited",
+     .summary = "of each zone of `cluster.zones`, or by zone. All connections that leave a zone "
+                "share it equally, and so do all that enter. No fault changes it"},
     {"loss", SCRIPT_CHANCE, .to = NETWORK(loss), .by_default = "0"},
     {"redial", SCRIPT_DURATION, .to = SCRIPT_MEMBER(struct script, redial_ns), .by_default = "0",
      .summary = "wait before consensus redials a member that refused"},

@@ -12,10 +12,10 @@ local FLAGS = { ["cluster.tls"] = true, ["cluster.license.clustering"] = true }
 local LISTS = { ["cluster.seeds"] = true, ["cluster.bootstrap"] = true }
 -- These values stay strings even if they look like numbers.
 local TEXTS = { "name$", "release$", "releases%..", "zones%..", "seeds$", "bootstrap$" }
--- The levels of tables below these keys of `cluster`. Further dots belong to the last key, as in a configuration.
+-- The levels of tables below these keys of a section. Further dots belong to the last key, as in a configuration.
 local DEPTHS = {
   capacities = 1, config = 1, configs = 2, consensus = 1, env = 1, files = 1, license = 1,
-  limits = 1, releases = 1, zones = 1,
+  limits = 1, releases = 1, zone_bandwidth = 1, zones = 1,
 }
 
 ---@class script.Settings
@@ -144,7 +144,7 @@ function settings.join(section, name, sections, ...)
       value = list
     end
     local path = match(key, "^" .. name .. "%.(.*)")
-    local depth = DEPTHS[match(key, "^cluster%.(%a+)%..")] or 0
+    local depth = DEPTHS[match(key, "^%a+%.([%a_]+)%..")] or 0
     if path then section = assign(section, path, value, depth, ...) end
   end
   return section

@@ -695,6 +695,32 @@ TEST(faster_line_shortens_the_wait)
     world_clear(&world);
 }
 
+/* Datagrams that wait in a pipe move with their link, keep their order, and are not overtaken by new ones. */
+TEST(leaving_a_pipe_keeps_the_order, .end = 3)
+{
+    struct world world;
+    struct mail mail = {0};
+    world_make(&world);
+    struct sim_link_faults faults = {.pipe = sim_net_new_pipe(world.net, 10)};
+    sim_net_set_link(world.net, world.left_site, world.right_site, &faults);
+    ck_assert_uint_eq(sim_net_bandwidth(world.net, world.left_site, world.right_site), 10);
+    sim_endpoint_datagrams(world.right.endpoint, &mail, on_mail);
+    for (uint8_t number = 0; number < 20; number += 1) {
+        if (number == 10 && _i != 0) {
+            sim_net_heal(world.net);
+        }
+        if (number == 10 && _i != 1) {
+            faults.pipe = sim_net_new_pipe(world.net, 10000);
+            sim_net_set_link(world.net, world.left_site, world.right_site, &faults);
+        }
+        send_letter(&world, number);
+    }
+    run_for(&world, RP_NS_PER_S);
+    ck_assert_uint_eq(mail.count, 20);
+    ck_assert(is_sorted(&mail));
+    world_clear(&world);
+}
+
 static void send_some(struct world *world, size_t offset, size_t length)
 {
     struct rp_chunk chunk;

@@ -84,6 +84,7 @@ local function add_link_rows(row)
   slower("jitter", { jitter = "900ms" }, 0.5)
   slower("loss", { loss = 0.4 }, 0.5, "300KiB")
   slower("bandwidth", { bandwidth = "100KiB/s" }, 1, "300KiB")
+  slower("shared_bandwidth", { shared_bandwidth = "100KiB/s" }, 1, "300KiB")
   slower("stall", { stall = "5s" }, 4)
   row("c.net:link reset", false, true, function(c, with)
     if with then c.net:link("writer-1", "reader-1", { reset = 1 }) end
