@@ -152,7 +152,9 @@
 ---@class (exact) replisim.Cluster.flush
 ---@field files? replisim.Count
 ---@field bytes? replisim.Size # size of each file
----@field every? replisim.Duration # time between two files
+---@field every? replisim.Duration # pause after each file is stored, so a slow cluster gets less load
+---@field rate? replisim.Frequency # files start on this schedule, without waiting for earlier ones
+---@field arrivals? "even"|"poisson" # how `rate` spaces the files
 ---@field database? string
 ---@field measurement? string
 ---@field from? string # flushes the files of this folder beside the scenario
@@ -432,6 +434,8 @@
 ---@field compactors fun(self: replisim.Cluster): replisim.Node[]
 --- Returns the leader, or nil if there is none.
 ---@field leader fun(self: replisim.Cluster): replisim.Node
+--- Returns the primary writer, or nil if there is none.
+---@field primary fun(self: replisim.Cluster): replisim.Node
 --- Adds a pod, or a twin of one that exists.
 ---@field add fun(self: replisim.Cluster, options?: replisim.Cluster.add): replisim.Node
 --- Lists the committed files, by path.
@@ -518,7 +522,9 @@
 ---@class (exact) replisim.Node.flush
 ---@field files? replisim.Count
 ---@field bytes? replisim.Size # size of each file
----@field every? replisim.Duration # time between two files
+---@field every? replisim.Duration # pause after each file is stored, so a slow cluster gets less load
+---@field rate? replisim.Frequency # files start on this schedule, without waiting for earlier ones
+---@field arrivals? "even"|"poisson" # how `rate` spaces the files
 ---@field database? string
 ---@field measurement? string
 ---@field from? string # flushes the files of this folder beside the scenario

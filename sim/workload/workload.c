@@ -14,8 +14,7 @@
  * flusher's buffer and is offered again, for a minute. Load that has patience makes another file
  * whenever one could not be stored, whatever the reason. */
 
-#define RETRY_PAUSE_NS (100 * RP_NS_PER_MS)
-#define FULL_WAIT_NS   (60 * RP_NS_PER_S)
+#define FULL_WAIT_NS (60 * RP_NS_PER_S)
 
 struct real_file {
     const char *name;
@@ -35,6 +34,7 @@ struct sim_flush {
     uint64_t number; /* of this workload: names its streams */
     uint64_t life;   /* in which it began: without patience it dies with it */
     struct sim_rng rng;
+    struct sim_flush_pace pace;
     struct rp_flush_request request;
     struct rp_signed_request admission;
     bool is_busy;                     /* the node has the request */
@@ -70,7 +70,7 @@ static void tell(void *context, uint64_t argument)
 {
     struct sim_flush *flush = context;
     (void)argument;
-    struct sim_flush_result result = {flush->stored, flush->stored_count};
+    struct sim_flush_result result = {flush->stored, flush->stored_count, flush->pace};
     flush->wait.done(flush->wait.context, flush->error, &result);
     destroy(flush);
 }
@@ -111,7 +111,7 @@ static void offer_later(struct sim_flush *flush, int error)
         end_flush(flush, flush->spec.patience_ns > 0 ? RP_ERR_TIMEOUT : error);
         return;
     }
-    schedule(flush, RETRY_PAUSE_NS, resume);
+    schedule(flush, SIM_FLUSH_RETRY_NS, resume);
 }
 
 static void on_stored(struct sim_flush *flush)
@@ -126,7 +126,10 @@ static void on_stored(struct sim_flush *flush)
     if (flush->next_file == flush->spec.file_count) {
         end_flush(flush, 0);
     } else {
-        schedule(flush, sim_rng_range(&flush->rng, flush->spec.every_ns), resume);
+        const rp_time_ns gap_ns = sim_rng_range(&flush->rng, flush->spec.every_ns);
+        flush->pace.gap_sum_ns += gap_ns;
+        flush->pace.gap_count += 1;
+        schedule(flush, gap_ns, resume);
     }
 }
 
@@ -243,18 +246,27 @@ static void make_body(struct sim_flush *flush)
     }
 }
 
-/* Is there a process that takes files? Ingest goes on in a stop until the node refuses it. Load for any writer moves to
- * the primary when its own writer is down, or is up and could not store the last file. */
+/* A terminating writer keeps its load until it exits. A running one keeps it while no other is known to be the primary,
+ * as during an election, unless it cannot store files. */
+struct sim_pod *sim_workload_follow_primary(struct sim_pod *pod, bool has_failed)
+{
+    if (pod->state == SIM_POD_STOPPING) {
+        return pod;
+    }
+    struct sim_pod *primary = pod->state == SIM_POD_UP && !has_failed
+                                  ? sim_world_elected_writer(pod->world)
+                                  : sim_world_primary_writer(pod->world);
+    return primary != NULL ? primary : pod;
+}
+
+/* Returns true if there is a process that takes files. Ingest goes on in a stop until the node refuses it. */
 static bool finds_process(struct sim_flush *flush)
 {
-    bool is_running = flush->pod->state == SIM_POD_UP || flush->pod->state == SIM_POD_STOPPING;
-    bool is_failing = !is_running || (flush->pod->state == SIM_POD_UP && flush->failed_ns != 0);
-    struct sim_pod *primary =
-        is_failing && flush->spec.is_for_any_writer ? sim_world_primary_writer(flush->world) : NULL;
-    if (primary != NULL) {
-        flush->pod = primary;
-        is_running = true;
+    if (flush->spec.is_for_any_writer) {
+        flush->pod = sim_workload_follow_primary(flush->pod, flush->failed_ns != 0);
     }
+    const bool is_running =
+        flush->pod->state == SIM_POD_UP || flush->pod->state == SIM_POD_STOPPING;
     return is_running && sim_pod_has_process(flush->pod) &&
            (flush->pod->life == flush->life || flush->spec.patience_ns > 0);
 }
@@ -431,6 +443,9 @@ static struct sim_flush *new_flush(struct sim_pod *pod, const struct sim_flush_s
     flush->request.request_id = spec->request_id;
     flush->number = ++world->run->flush_count;
     flush->life = pod->life;
+    flush->pace.start_ns = sim_world_true_now(world);
+    flush->pace.mean_ns =
+        flush->spec.file_count > 1 ? (spec->every_ns.low + spec->every_ns.high) / 2 : 0;
     sim_rng_init(&flush->rng, world->spec.seed, "workload", sim_pod_label(pod), flush->number);
     RP_LIST_ADD(world->flushes, flush);
     return flush;
@@ -449,7 +464,7 @@ static bool is_registrable(struct rp_view name, char note_out[160])
     return true;
 }
 
-static bool are_registrable(const struct sim_flush_spec *spec, char note_out[160])
+bool sim_workload_is_registrable(const struct sim_flush_spec *spec, char note_out[160])
 {
     bool is_good = is_registrable(spec->path, note_out) &&
                    is_registrable(rp_view_text(spec->database), note_out) &&
@@ -477,7 +492,7 @@ int sim_workload_flush(struct sim_pod *pod, const struct sim_flush_spec *spec,
         (void)snprintf(note_out, 160, "the path is longer than %d bytes", RP_PATH_BYTES_MAX);
         return RP_ERR_INVALID;
     }
-    if (!are_registrable(spec, note_out)) {
+    if (!sim_workload_is_registrable(spec, note_out)) {
         return RP_ERR_INVALID;
     }
     struct sim_flush *flush = new_flush(pod, spec, wait);

@@ -7,6 +7,8 @@
 #include "protocol/maintenance/reconcile.h"
 #include "sim/cluster/pod.h"
 
+#define SIM_FLUSH_RETRY_NS (100 * RP_NS_PER_MS) /* the pause after a file could not be stored */
+
 struct sim_flush_spec {
     uint64_t file_count;         /* ignored with `from_paths` */
     struct sim_range size_bytes; /* drawn for each file */
@@ -20,17 +22,27 @@ struct sim_flush_spec {
     /* For how long the flush goes on while nothing can be stored: the node is down, or its disk full.
      * 0: it ends with the first file that cannot. */
     rp_time_ns patience_ns;
-    bool is_for_any_writer; /* goes on at the primary writer while its own node is down */
+    bool is_for_any_writer; /* the load follows the primary writer */
     /* Real files: names on the real disk, in order, with the base name each is flushed under. */
     const char *const *from_paths;
     const char *const *from_names;
     size_t from_count;
 };
 
+/* The schedule of paced load, for comparison with what it achieved. */
+struct sim_flush_pace {
+    rp_time_ns start_ns;   /* in true time */
+    rp_time_ns mean_ns;    /* the interval that was asked for; 0 if the load has no pace */
+    rp_time_ns gap_sum_ns; /* of the intervals that were drawn */
+    uint64_t gap_count;
+    bool is_open_loop;
+};
+
 /* Paths that were stored and queued for registration, in order. */
 struct sim_flush_result {
     struct rp_view *paths;
     size_t path_count;
+    struct sim_flush_pace pace;
 };
 
 struct sim_flush_wait {
@@ -44,6 +56,13 @@ struct sim_flush_wait {
 /* Errors, at once: RP_ERR_INVALID, RP_ERR_IO (a real file cannot be read; `note_out`). */
 RP_MUST_USE int sim_workload_flush(struct sim_pod *pod, const struct sim_flush_spec *spec,
                                    const struct sim_flush_wait *wait, char note_out[160]);
+
+/* Returns false, with the reason, if no release could register a name in the spec. sim_workload_flush checks this. */
+bool sim_workload_is_registrable(const struct sim_flush_spec *spec, char note_out[160]);
+
+/* Returns the pod that takes the next file of load for any writer, which has used `pod` so far. `has_failed` says that
+ * the last file could not be stored there. */
+struct sim_pod *sim_workload_follow_primary(struct sim_pod *pod, bool has_failed);
 
 /* "db/cpu/2026/04/11/16/writer-1-000042.parquet", of the file of that number, flushed at that time. Its length. */
 size_t sim_workload_name(const struct sim_pod *pod, const char *database, const char *measurement,

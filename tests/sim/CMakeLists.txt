@@ -58,6 +58,12 @@ replisim_add_test(sim.nemesis SOURCES nemesis/test_nemesis.c LINK replisim_scrip
 replisim_add_test(sim.everything SOURCES nemesis/test_everything.c search/shrink_lua.c LINK replisim_shrink
     LABELS slow TIMEOUT 600)
 replisim_add_test(sim.net SOURCES net/test_net.c LINK replisim_sim LABELS unit)
+set(compare_queues python3 ${CMAKE_CURRENT_SOURCE_DIR}/net/compare_queues.py $<TARGET_FILE:replisim>
+    ${CMAKE_CURRENT_SOURCE_DIR}/stories/queue.lua)
+add_test(NAME sim.queues COMMAND ${compare_queues} node,shared 1 0.5:2000 0.9:200)
+set_tests_properties(sim.queues PROPERTIES LABELS slow TIMEOUT 300)
+add_test(NAME sim.queues.long COMMAND ${compare_queues} node,shared 1001 0.5:16000 0.75:64000 0.9:400000)
+set_tests_properties(sim.queues.long PROPERTIES LABELS long TIMEOUT 3600)
 replisim_add_test(sim.novelty SOURCES result/test_novelty.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.property SOURCES checkers/test_property.c checkers/bad_catchup.c checkers/bad_config.c checkers/bad_connection.c checkers/bad_consensus.c checkers/bad_log.c checkers/bad_message.c checkers/bad_model.c checkers/bad_precaution.c checkers/bad_reconcile.c checkers/bad_rows.c checkers/bad_state.c checkers/bad_transfer.c checkers/bad_wire.c checkers/bad_work.c checkers/fake_cluster.c checkers/fake_story.c checkers/fake_truth.c LINK replisim_sim LABELS sim)
 replisim_add_test(sim.property_quiet SOURCES checkers/test_property_quiet.c checkers/good_rows.c checkers/fake_cluster.c checkers/fake_story.c checkers/fake_truth.c LINK replisim_sim LABELS sim)

@@ -30,6 +30,7 @@ static const struct {
     {" c:compact c:reconcile c:snapshot c:truncate_log c:transfer_leader c:force_election"
      " n:propose n:rewrite ",
      "a driver cannot ask a node for this"},
+    {" c:primary ", "a driver does not have to report the primary writer"},
     {" c:cluster ", "a live run has one cluster"},
     {" c:nemesis ", "its faults need a simulated node; draw faults with c.rng instead"},
 };
@@ -40,6 +41,8 @@ static const struct {
 } refused_keys[] = {
     {"storage", " read write latency sync hash ", "it needs a simulated disk"},
     {"network", " redial ", "a real process decides when it dials"},
+    {NULL, " shared_bandwidth zone_bandwidth ", "it needs a simulated network"},
+    {"flush", " rate arrivals ", "a driver cannot keep a schedule; use `every`"},
     {"cluster", " limits license ", "it is compiled into a real program"},
     {"n:clock", " drift_ppm>5000 ", "libfaketime cannot make the timers of a process drift"},
     {"a:flood", " connections>4096 ",

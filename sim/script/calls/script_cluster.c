@@ -108,6 +108,12 @@ static int call_leader(lua_State *lua)
     return 1;
 }
 
+static int call_primary(lua_State *lua)
+{
+    script_push_node(lua, sim_world_elected_writer(script_world(lua)));
+    return 1;
+}
+
 /* A twin is the same pod once more, on another machine: only what a rescheduling changes may differ. */
 static int add_pod(lua_State *lua, struct sim_add_spec *spec, struct sim_pod **pod_out)
 {
@@ -312,6 +318,11 @@ const struct script_call script_cluster_calls[] = {
                 .result = "replisim.Node[]"),
     SCRIPT_CALL("c:leader", call_leader, LOOK, READS,
                 "Returns the leader, or nil if there is none.", .result = "replisim.Node?"),
+    SCRIPT_CALL("c:primary", call_primary, LOOK, READS,
+                "Returns the primary writer, or nil if there is none.", .result = "replisim.Node?",
+                .details = "A single writer is the primary while it is up. Of several, it is the "
+                           "one that the leader has promoted, so there is none during a failover "
+                           "or an election."),
     SCRIPT_CALL("c:add", call_add, WORK, CHANGES, "Adds a pod, or a twin of one that exists.",
                 .options = add_options, .result = "replisim.Node",
                 .details =

@@ -9,7 +9,7 @@
 #include "protocol/node/node.h"
 #include "sim/cluster/report.h"
 #include "sim/script/calls/calls.h"
-#include "sim/workload/workload.h"
+#include "sim/workload/open_loop.h"
 
 struct flush_end {
     const struct sim_flush_result *result;
@@ -32,11 +32,42 @@ static int list_paths(lua_State *lua)
     return 2;
 }
 
+/* Load is clearly slower than it should be if it achieves less than this share of its rate, and is this late. */
+#define SLOW_LOAD_PERCENT 90
+#define SLOW_LOAD_LATE_NS RP_NS_PER_S
+
+/* Warns once in a run. Random intervals that happened to be long are no shortfall. */
+static void warn_if_slow(struct script *script, const struct sim_flush_result *result)
+{
+    const struct sim_flush_pace *pace = &result->pace;
+    const rp_time_ns drawn_ns = pace->gap_count == 0 ? 0 : pace->gap_sum_ns / pace->gap_count;
+    const rp_time_ns gap_ns = drawn_ns > pace->mean_ns ? drawn_ns : pace->mean_ns;
+    const rp_time_ns elapsed_ns = sim_world_true_now(script->world) - pace->start_ns;
+    const uint64_t count = result->path_count;
+    const uint64_t judged_count = count > 0 ? count : 1;
+    if (pace->mean_ns == 0 || script->has_slow_load ||
+        elapsed_ns / 100 * SLOW_LOAD_PERCENT / judged_count <= gap_ns ||
+        elapsed_ns - judged_count * gap_ns < SLOW_LOAD_LATE_NS) {
+        return;
+    }
+    char *text = sim_format(
+        "The load fell short: a flush asked for %.5g files a minute, and achieved %.1f (%llu in "
+        "%.1f s).%s",
+        60e9 / (double)pace->mean_ns, 60e9 * (double)count / (double)elapsed_ns,
+        (unsigned long long)count, (double)elapsed_ns / 1e9,
+        pace->is_open_loop ? " The writer did not store files that fast."
+                           : " `every` pauses after each file is stored; `rate` does not wait.");
+    script->has_slow_load = true;
+    sim_world_warn(script->world, text);
+    free(text);
+}
+
 /* An error of the disk shows as a shorter list: the scenario decides what that means. */
 static void flush_done(void *context, int error, const struct sim_flush_result *result)
 {
     struct script_task *task = context;
     struct script *script = task->script;
+    warn_if_slow(script, result);
     if (script_story_is_dropped(script)) {
         return;
     }
@@ -107,31 +138,56 @@ static void read_folder(const struct script_value *value)
 
 static void read_path(const struct script_value *value)
 {
-    const struct sim_flush_spec *spec = value->table->target;
+    const struct sim_open_loop_spec *load = value->table->target;
     script_read_value(value);
-    if (spec->file_count != 1) {
+    if (load->files.file_count != 1) {
         luaL_error(value->lua, "flush: path names one file, but files is above 1");
     }
 }
 
 static void read_request_id(const struct script_value *value)
 {
-    const struct sim_flush_spec *spec = value->table->target;
+    const struct sim_open_loop_spec *load = value->table->target;
     script_read_value(value);
-    if (spec->path.length_bytes == 0) {
+    if (load->files.path.length_bytes == 0) {
         luaL_error(value->lua, "flush: request_id needs a path");
     }
 }
 
-#define FLUSH(member) SCRIPT_MEMBER(struct sim_flush_spec, member)
+static void read_rate(const struct script_value *value)
+{
+    const struct sim_open_loop_spec *load = value->table->target;
+    script_read_value(value);
+    if (load->files.every_ns.high > 0) {
+        luaL_error(value->lua, "flush: every and rate exclude each other");
+    }
+}
+
+static void read_arrivals(const struct script_value *value)
+{
+    const struct sim_open_loop_spec *load = value->table->target;
+    script_read_value(value);
+    if (load->interval_ns == 0) {
+        luaL_error(value->lua, "flush: arrivals needs a rate");
+    }
+}
+
+#define LOAD(member)  SCRIPT_MEMBER(struct sim_open_loop_spec, member)
+#define FLUSH(member) LOAD(files.member)
 static const struct script_option flush_options[] = {
     {"files", SCRIPT_DRAWN_COUNT, .to = FLUSH(file_count), .by_default = "1"},
     {"bytes", SCRIPT_FILE_SIZE, .to = FLUSH(size_bytes), .by_default = "64KiB",
      .summary = "size of each file"},
-    {"every", SCRIPT_DURATION_RANGE, .to = FLUSH(every_ns), .summary = "time between two files"},
+    {"every", SCRIPT_DURATION_RANGE, .to = FLUSH(every_ns),
+     .summary = "pause after each file is stored, so a slow cluster gets less load"},
+    {"rate", SCRIPT_FREQUENCY, .to = LOAD(interval_ns), .read = read_rate,
+     .summary = "files start on this schedule, without waiting for earlier ones"},
+    {"arrivals", SCRIPT_WORD, .to = LOAD(arrivals), .read = read_arrivals,
+     .words = SCRIPT_WORDS("even", "poisson"), .by_default = "even",
+     .summary = "how `rate` spaces the files"},
     {"database", SCRIPT_TEXT, .to = FLUSH(database), .by_default = "db"},
     {"measurement", SCRIPT_TEXT, .to = FLUSH(measurement), .by_default = "cpu"},
-    {"from", SCRIPT_TEXT, .read = read_folder, .pass = 2,
+    {"from", SCRIPT_TEXT, .to = LOAD(files), .read = read_folder, .pass = 2,
      .summary = "flushes the files of this folder beside the scenario"},
     {"path", SCRIPT_PATH, .to = FLUSH(path), .read = read_path,
      .summary = "the whole path of a single file"},
@@ -150,24 +206,28 @@ static int flush_on(lua_State *lua, struct sim_pod *pod, bool is_any_writer)
 {
     struct script *script = script_of(lua);
     struct script_task *task = script_running_task(lua);
-    struct sim_flush_spec spec = {
-        .file_count = 1, .size_bytes = {65536, 65536}, .database = "db", .measurement = "cpu"};
+    struct sim_open_loop_spec load = {
+        .files = {
+            .file_count = 1, .size_bytes = {65536, 65536}, .database = "db", .measurement = "cpu"}};
+    struct sim_flush_spec *spec = &load.files;
     char note[160] = "";
-    script_read_options(lua, &spec);
-    /* With `every` it is load, which goes on after an outage; at once it is one act, which an outage ends.
+    script_read_options(lua, &load);
+    /* With a pace it is load, which goes on after an outage; at once it is one act, which an outage ends.
      * A reader that led may lead no more when it is back, and then its files would never be registered. */
-    if (spec.every_ns.high > 0 && !rp_view_is(sim_pod_role(pod), "reader")) {
-        spec.patience_ns = task->is_main ? PROCESS_WAIT_NS : RP_TIME_NEVER;
+    if ((spec->every_ns.high > 0 || load.interval_ns > 0) &&
+        !rp_view_is(sim_pod_role(pod), "reader")) {
+        spec->patience_ns = task->is_main ? PROCESS_WAIT_NS : RP_TIME_NEVER;
     }
-    spec.is_for_any_writer = spec.patience_ns > 0 && is_any_writer;
-    uint64_t file_count = spec.from_count > 0 ? spec.from_count : spec.file_count;
+    spec->is_for_any_writer = spec->patience_ns > 0 && is_any_writer;
+    uint64_t file_count = spec->from_count > 0 ? spec->from_count : spec->file_count;
     if (file_count > SCRIPT_FILE_COUNT_MAX ||
         script->file_count + file_count > SCRIPT_FILE_COUNT_MAX) {
         return luaL_error(lua, "flush: more than a million files in one run");
     }
     script->file_count += file_count;
     struct sim_flush_wait wait = {flush_done, task};
-    int error = sim_workload_flush(pod, &spec, &wait, note);
+    int error = load.interval_ns > 0 ? sim_open_loop_start(pod, &load, &wait, note)
+                                     : sim_workload_flush(pod, spec, &wait, note);
     if (error != 0) {
         return luaL_error(lua, "flush: %s", note[0] == '\0' ? rp_strerror(error) : note);
     }
@@ -250,11 +310,10 @@ static int node_flush(lua_State *lua)
 }
 
 const struct script_call script_flush_calls[] = {
-    SCRIPT_CALL(
-        "c:flush", cluster_flush, WORK, READS, "Stores new files on the primary writer.",
-        .options = flush_options, .label = "flush", .result = "string[], string?",
-        .details =
-            "See `n:flush`. With `every` it moves to the new primary when its writer fails."),
+    SCRIPT_CALL("c:flush", cluster_flush, WORK, READS, "Stores new files on the primary writer.",
+                .options = flush_options, .label = "flush", .result = "string[], string?",
+                .details = "See `n:flush`. With `every` or `rate` it moves to the new primary when "
+                           "its writer fails or is demoted."),
     SCRIPT_CALL(
         "n:flush", node_flush, WORK, UNGUARDED, "Stores new files and returns their paths.",
         .options = flush_options, .label = "flush", .result = "string[], string?",
@@ -263,7 +322,10 @@ const struct script_call script_flush_calls[] = {
             "were stored, and the second result says why a node refused. A reader can flush only "
             "while it leads.\nThe call waits five minutes for a node that is down, as `n:rewrite`, "
             "`c:delete` and `c:compact` do; in a concurrent function it waits until `run` returns. "
-            "It ends at the first file that cannot be stored, unless `every` is set.\nGenerated "
+            "It ends at the first file that cannot be stored, unless `every` or `rate` is set. "
+            "With `rate`, such files are stored as soon as possible, in addition to those that are "
+            "due, and at most 1024 are in progress. The run warns if load achieves less than 90 % "
+            "of its rate and ends at least a second late.\nGenerated "
             "files above 1 MiB differ only in their last 32 bytes, so a run hashes their common "
             "beginning once. Rewrites, damaged copies, widely varying sizes, `sparse`, "
             "`request_id` and `from` need more hashing: about a second of CPU time for each GiB."),

@@ -41,6 +41,7 @@ struct script {
     FILE *log;               /* borrowed; NULL: none */
     uint64_t seed;
     uint64_t file_count;   /* files asked of flushes so far */
+    bool has_slow_load;    /* the run has warned that a flush fell short of its rate */
     rp_time_ns restart_ns; /* what a process takes to end, and its successor to start */
     rp_time_ns redial_ns;  /* sim_net_set_redial */
     struct sim_rng math_rng, story_rng, draw_rng; /* math.random, c.rng, ranges */

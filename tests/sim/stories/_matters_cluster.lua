@@ -156,6 +156,18 @@ local function files(row)
     c:flush{ files = 3, every = with and "2s" or nil }
     return math.floor(c:now())
   end)
+  row("c:flush rate", 4, 0, function(c, with)
+    c:flush{ files = 3, rate = with and "30/min" or nil }
+    return math.floor(c:now())
+  end)
+  row("c:flush arrivals", false, true, function(c, with)
+    c:flush{ files = 3, rate = "30/min", arrivals = with and "poisson" or nil }
+    return math.abs(c:now() - 4) < 0.01
+  end)
+  row("c:primary", "nil", "writer-1", function(c, with)
+    if with then c:node("writer-1"):kill() end
+    return c:primary() and c:primary().id
+  end)
   row("c:flush database", "mine", "db", function(c, with)
     return flushed(c, only(with, { database = "mine" }))[1]:match("^[^/]+")
   end)

@@ -85,7 +85,8 @@ return {
     -- Calls that inject network faults.
     c.net:partition({ "reader-1" }, { "reader-2" }, { for_ = "1s..2s" })
     c.net:isolate("reader-2", { for_ = "1s" })
-    c.net:link(w, r, { latency = "1ms..3ms", loss = 0.01 })
+    c.net:link(w, r, { latency = "1ms..3ms", loss = 0.01, shared_bandwidth = "100Mbit/s" })
+    c:flush{ files = 2, rate = "600/min", arrivals = "poisson" }
     c.net:firewall(w, r, { idle = "1s..2s", action = "reset", for_ = "3s" })
     c.net:late(w, r, "10ms..20ms")
     c.net:segment(w, r, { sizes = { 1, 100 } })
