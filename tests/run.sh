@@ -13,7 +13,7 @@
 #               that NUMBER selects
 #   --clang     the same tests, built by clang without sanitizers
 #   --bench     instead, the benchmarks, which need an idle host
-#   --long      instead, every scenario with twenty seeds, and crashes at more events
+#   --long      instead, every scenario with twenty seeds, planted defects, and other long tests
 #   --nemesis   instead, random faults over many seeds: tests/scenarios/soak.sh
 # "-R PATTERN" also selects slow tests and linters. The last line says "N passed, N failed"; the exit code is 0
 # only if none failed.
