@@ -240,7 +240,7 @@ static json_t *constants(void)
 {
     json_t *measures = json_array(), *stages = json_array(), *ends = json_array();
     json_t *defaults = json_object();
-    for (enum sim_measure i = 0; i < SIM_MEASURE_SERVICE_FIRST; i++) {
+    for (enum sim_measure i = 0; i < SIM_MEASURE_VISIBLE_P50; i++) {
         json_array_append_new(measures, json_string(sim_measure_name(i)));
     }
     for (size_t i = 0; i < SIM_LAG_STAGE_COUNT; i++) {

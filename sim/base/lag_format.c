@@ -7,6 +7,8 @@
 const char *const sim_lag_end_keys[] = {SIM_LAG_OUTCOME_TABLE(KEY)};
 const char *const sim_lag_kind_keys[] = {SIM_LAG_KIND_TABLE(KEY)};
 const struct sim_lag_stage_names sim_lag_stages[] = {SIM_LAG_STAGE_TABLE(STAGE)};
+const struct sim_lag_stage_names sim_visible_stages[] = {SIM_WRITE_STAGE_TABLE(STAGE)
+                                                             SIM_LAG_STAGE_TABLE(STAGE)};
 
 double sim_lag_bucket_upper_bound_s(size_t bucket)
 {

@@ -30,10 +30,19 @@
     X(SIM_LAG_TRANSFER, "transfer", "transfer", "transfer")                                        \
     X(SIM_LAG_VERIFY, "verify", "verify", "verify and store")
 
+/* The stages between the acknowledgement of a write and its commit. With those of lag, they add up to `visible`. */
+#define SIM_WRITE_STAGE_TABLE(X)                                                                   \
+    X(SIM_VISIBLE_BUFFERED, "buffered", "buffered", "buffered")                                    \
+    X(SIM_VISIBLE_UNCOMMITTED, "uncommitted", "waiting for commit", "waiting for commit")
+
 #define SIM_LAG_ENUM(name, ...) name,
 enum sim_lag_end { SIM_LAG_OUTCOME_TABLE(SIM_LAG_ENUM) SIM_LAG_END_COUNT };
 enum sim_lag_kind { SIM_LAG_KIND_TABLE(SIM_LAG_ENUM) SIM_LAG_KIND_COUNT };
 enum sim_lag_stage { SIM_LAG_STAGE_TABLE(SIM_LAG_ENUM) SIM_LAG_STAGE_COUNT };
+enum sim_visible_stage {
+    SIM_WRITE_STAGE_TABLE(SIM_LAG_ENUM) SIM_VISIBLE_LAG_FIRST, /* the stages of lag follow */
+    SIM_VISIBLE_STAGE_COUNT = SIM_VISIBLE_LAG_FIRST + SIM_LAG_STAGE_COUNT
+};
 #undef SIM_LAG_ENUM
 
 struct sim_lag_stage_names {
@@ -42,6 +51,7 @@ struct sim_lag_stage_names {
 extern const char *const sim_lag_end_keys[SIM_LAG_END_COUNT];
 extern const char *const sim_lag_kind_keys[SIM_LAG_KIND_COUNT];
 extern const struct sim_lag_stage_names sim_lag_stages[SIM_LAG_STAGE_COUNT];
+extern const struct sim_lag_stage_names sim_visible_stages[SIM_VISIBLE_STAGE_COUNT];
 
 /* A histogram bucket holds the lags up to its bound and above the previous bound. Bounds double every 32 buckets. */
 #define SIM_LAG_BUCKETS_PER_OCTAVE 32

@@ -25,11 +25,24 @@
     X(SIM_MEASURE_MISSING, "missing", SIM_UNIT_COUNT,                                              \
       "How many copies of files never arrived, although nodes should have had them.")              \
     X(SIM_MEASURE_LOST, "lost", SIM_UNIT_COUNT, "How many accepted files no disk has any more.")   \
+    X(SIM_MEASURE_VISIBLE_P50, "visible.p50", SIM_UNIT_SECONDS,                                    \
+      "In half of all cases, a node could return a write within this time after its "              \
+      "acknowledgement.")                                                                          \
+    X(SIM_MEASURE_VISIBLE_P90, "visible.p90", SIM_UNIT_SECONDS,                                    \
+      "In 90 % of all cases, a node could return a write within this time after its "              \
+      "acknowledgement.")                                                                          \
+    X(SIM_MEASURE_VISIBLE_P99, "visible.p99", SIM_UNIT_SECONDS,                                    \
+      "In 99 % of all cases, a node could return a write within this time after its "              \
+      "acknowledgement.")                                                                          \
+    X(SIM_MEASURE_VISIBLE_MAX, "visible.max", SIM_UNIT_SECONDS,                                    \
+      "The longest time from the acknowledgement of a write until a node could return it.")        \
     X(SIM_MEASURE_INCOMPLETE, "incomplete", SIM_UNIT_SECONDS,                                      \
       "How long at least one Kubernetes pod answered queries with rows missing or doubled. Rows "  \
       "count as missing after expect.lag_tolerance, 10 s by default.")                             \
     X(SIM_MEASURE_NO_READER, "no_reader", SIM_UNIT_SECONDS,                                        \
-      "How long no reader pod answered queries, or no pod at all in a cluster without readers.")   \
+      "How long no reader answered queries, or no node at all in a cluster without readers.")      \
+    X(SIM_MEASURE_NO_WRITER, "no_writer", SIM_UNIT_SECONDS,                                        \
+      "How long writes were refused, in total.")                                                   \
     X(SIM_MEASURE_NO_LEADER, "no_leader", SIM_UNIT_SECONDS,                                        \
       "How long a cluster of Kubernetes pods had no leader, in total.")                            \
     X(SIM_MEASURE_UNREGISTERED, "unregistered", SIM_UNIT_COUNT,                                    \
@@ -45,7 +58,8 @@ enum sim_unit {
 #define SIM_MEASURE_ENUM(id, name, unit, about) id,
 enum sim_measure { SIM_MEASURE_TABLE(SIM_MEASURE_ENUM) SIM_MEASURE_COUNT };
 #undef SIM_MEASURE_ENUM
-/* This measure and the later ones are members of a result's `service`, which only runs with controllers have. */
+/* This measure and the later ones are members of a result's `service`, which only runs with controllers have.
+ * `no_reader` and `no_writer` are also members of `availability`, which every simulated run has. */
 #define SIM_MEASURE_SERVICE_FIRST SIM_MEASURE_INCOMPLETE
 
 const char *sim_measure_name(enum sim_measure measure);
@@ -53,7 +67,7 @@ enum sim_unit sim_measure_unit(enum sim_measure measure);
 const char *sim_measure_about(enum sim_measure measure);
 
 #define SIM_LIMIT_TEXT_BYTES 48
-#define SIM_LIMIT_NOTE_BYTES 256
+#define SIM_LIMIT_NOTE_BYTES 320
 
 struct sim_limit {
     enum sim_measure measure;

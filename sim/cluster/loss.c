@@ -1,5 +1,6 @@
 #include "sim/cluster/loss.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 
 #include "sim/base/builder.h"
@@ -130,6 +131,22 @@ static char *explain(const struct sim_copies *copies, const char *when, const ch
 char *sim_loss_explain_unregistered(const struct sim_copies *copies)
 {
     return explain(copies, "before", "the file was registered");
+}
+
+char *sim_loss_explain_buffer(const struct sim_copies *loss, uint64_t write_count)
+{
+    static const char *const CAUSES[] = {
+        [SIM_LOSS_BUFFER] = "it crashed, and its write-ahead log was off",
+        [SIM_LOSS_SHUTDOWN] = "its graceful stop ended without the last flush",
+        [SIM_LOSS_FLUSH_FAILED] = "its flush failed, and its write-ahead log was off",
+        [SIM_LOSS_WAL_DISCARDED] = "its recovery deleted the write-ahead log",
+        [SIM_LOSS_WAL_UNSYNCED] = "it lost power before the write-ahead log was synced",
+        [SIM_LOSS_WAL_VOLUME] = "it lost the volume with its write-ahead log",
+    };
+    RP_ASSERT(loss->cause >= SIM_LOSS_BUFFER);
+    return sim_format("%s acknowledged %" PRIu64 " write%s that never reached a file, because %s",
+                      loss->pod->label, write_count, write_count == 1 ? "" : "s",
+                      CAUSES[loss->cause]);
 }
 
 char *sim_loss_explain(const struct sim_truth_file *file)

@@ -22,7 +22,14 @@
     X(SIM_LOSS_OVERWRITTEN, "overwritten")   /* an uncommitted version replaced it */              \
     X(SIM_LOSS_ABSENT, "absent")             /* the file was gone before its commit */             \
     X(SIM_LOSS_UNDONE, "undone")             /* its registration was undone (history.h) */         \
-    X(SIM_LOSS_UNREGISTERED, "unregistered") /* it was lost before any registration */
+    X(SIM_LOSS_UNREGISTERED, "unregistered") /* it was lost before any registration */             \
+    /* The remaining causes concern writes that were acknowledged and never reached a file. */     \
+    X(SIM_LOSS_BUFFER, "buffer")               /* the process died without a write-ahead log */    \
+    X(SIM_LOSS_SHUTDOWN, "shutdown")           /* a graceful stop omitted the last flush */        \
+    X(SIM_LOSS_FLUSH_FAILED, "flush-failed")   /* the flush failed, and no log had the rows */     \
+    X(SIM_LOSS_WAL_DISCARDED, "wal-discarded") /* recovery deleted the log */                      \
+    X(SIM_LOSS_WAL_UNSYNCED, "wal-unsynced")   /* a power loss came before the log's sync */       \
+    X(SIM_LOSS_WAL_VOLUME, "wal-volume")       /* the log was lost with the volume */
 
 #define SIM_LOSS_ENUM(name, text) name,
 enum sim_loss_cause { SIM_LOSS_TABLE(SIM_LOSS_ENUM) };
@@ -67,5 +74,6 @@ void sim_loss_mark(const struct sim_pod *pod, struct rp_view path, enum sim_loss
 /* These functions return why a file is lost, as a sentence without a final period. The caller frees it. */
 char *sim_loss_explain(const struct sim_truth_file *file);
 char *sim_loss_explain_unregistered(const struct sim_copies *copies);
+char *sim_loss_explain_buffer(const struct sim_copies *loss, uint64_t write_count);
 
 #endif

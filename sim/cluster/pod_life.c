@@ -49,6 +49,7 @@ static void note_serving(struct sim_pod *pod)
 void sim_pod_note_state(struct sim_pod *pod)
 {
     note_serving(pod);
+    sim_ledger_pod_changed(pod);
     sim_service_changed(pod->world);
 }
 

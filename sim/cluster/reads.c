@@ -28,6 +28,11 @@ bool sim_pod_is_query_gated(const struct sim_pod *pod)
                              : pod->report == NULL || pod->report->is_query_gated;
 }
 
+bool sim_pod_answers_queries(const struct sim_pod *pod)
+{
+    return sim_pod_has_process(pod) && !pod->is_frozen && !sim_pod_is_query_gated(pod);
+}
+
 bool sim_pod_reads(struct sim_pod *pod, struct rp_view path)
 {
     struct rp_node *node = sim_pod_node(pod);
@@ -61,4 +66,27 @@ size_t sim_pod_read_count(struct sim_pod *pod, const struct sim_rows *rows)
         count += sim_pod_reads_version(pod, rows->holders[row]);
     }
     return count;
+}
+
+bool sim_rows_are_on_disk(const struct sim_pod *pod, const struct sim_rows *rows)
+{
+    for (size_t row = rows->holder_count; row-- > 0;) { /* The newest is the most likely. */
+        if (sim_pod_stores(pod, rows->holders[row])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool sim_rows_are_on_any_disk(const struct sim_world *world, const struct sim_rows *rows,
+                              rp_time_ns crashed_by_ns)
+{
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        const struct sim_pod *pod = world->pods[index];
+        if ((pod->crashed_ns == 0 || pod->crashed_ns > crashed_by_ns) &&
+            sim_rows_are_on_disk(pod, rows)) {
+            return true;
+        }
+    }
+    return false;
 }

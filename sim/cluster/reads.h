@@ -16,6 +16,14 @@ bool sim_pod_reads_version(struct sim_pod *pod, const struct sim_version *versio
 /* Returns the number of files from which a query would read these rows. */
 size_t sim_pod_read_count(struct sim_pod *pod, const struct sim_rows *rows);
 
+/* Returns true if the pod's disk has a file with these rows, whether or not a query reads it. */
+bool sim_rows_are_on_disk(const struct sim_pod *pod, const struct sim_rows *rows);
+/* The same for any pod, ignoring those that are down after a crash at or before `crashed_by_ns`. */
+bool sim_rows_are_on_any_disk(const struct sim_world *world, const struct sim_rows *rows,
+                              rp_time_ns crashed_by_ns);
+
+/* Returns true if the pod would answer a query that reaches it now, whether or not it is ready. */
+bool sim_pod_answers_queries(const struct sim_pod *pod);
 /* Returns true if the pod refuses queries. A real process does so until its first report. */
 bool sim_pod_is_query_gated(const struct sim_pod *pod);
 

@@ -8,6 +8,7 @@
 #include "sim/store/body.h"
 
 struct sim_rows;
+struct sim_write;
 
 /* One version that a flush, a rewrite or a merge produced. */
 struct sim_version {
@@ -63,6 +64,13 @@ enum sim_rows_demand {
     SIM_ROWS_DUE     /* the rows exactly once */
 };
 
+/* A list of other flushes that have some of the same writes. */
+struct sim_related_rows {
+    struct sim_rows *rows;
+    const struct sim_related_rows *next;
+};
+
+/* The ledger's entry for one flush (ledger.h). */
 struct sim_rows {
     const struct sim_version **holders; /* oldest first */
     size_t holder_count;
@@ -71,8 +79,14 @@ struct sim_rows {
     bool is_deleted;     /* the rows were deleted on purpose */
     bool is_undone;      /* the rows' registration was rolled back and not repeated */
     bool is_untraceable; /* see sim_rows_coincide */
-    /* The true time at which the rows were first acknowledged or committed; 0 before that. */
+    /* The true time at which the rows were first acknowledged in a file, or committed; 0 before that. */
     rp_time_ns promised_ns;
+    rp_time_ns committed_ns, deleted_ns; /* when each flag was first set; 0 before that */
+    size_t number; /* from 1; 0 if the ledger does not measure when the rows are visible */
+    struct sim_write **writes; /* owned by the ledger */
+    size_t write_count;
+    bool is_repeated; /* another file or a private copy has one of the writes too */
+    const struct sim_related_rows *related;
     /* The remaining members belong to service.c. */
     size_t slot;     /* from 1; 0 until the rows are counted */
     bool is_overdue; /* the lag tolerance has passed */

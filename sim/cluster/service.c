@@ -1,48 +1,22 @@
 #include "sim/cluster/service.h"
 
-#include <math.h>
-
 #include "sim/base/json_value.h"
 #include "sim/base/memory.h"
 #include "sim/cluster/reads.h"
+#include "sim/lag/timeline.h"
 #include "sim/cluster/world_internal.h"
-
-#define SPAN_COUNT_MAX 200
 
 /* While two nodes have one pod name, after a forced deletion, the later state counts. */
 enum pod_state { ABSENT, DOWN, UNREADY, REFUSING, ANSWERING, DOUBLED, MISSING };
-
-/* A span lasts until the next one begins. */
-struct span {
-    rp_time_ns from_ns;
-    const char *text; /* a state or the name of a pod; NULL for a gap */
-    int severity;     /* of two spans that are joined, the more severe one remains */
-};
-
-struct lane {
-    struct span spans[SPAN_COUNT_MAX + 1];
-    size_t count;
-};
-
-/* The periods in which a condition held. */
-struct outage {
-    bool is_ongoing;
-    rp_time_ns first_ns, since_ns, total_ns, longest_ns;
-    uint64_t file_count_max;
-};
 
 struct sim_service_pod {
     const char *name, *controller;
     const struct sim_pod *node; /* the latest */
     enum pod_state state;       /* this and the two counts are those of the current sample */
     uint64_t missing_count, doubled_count;
-    struct outage incomplete, missing, doubled;
-    struct lane lane;
-};
-
-struct change {
-    struct sim_pod *pod;
-    struct rp_view path;
+    bool is_queried; /* queries are meant for its latest node */
+    struct sim_outage incomplete, missing, doubled;
+    struct sim_lane lane;
 };
 
 struct deadline {
@@ -59,13 +33,11 @@ struct sim_service {
     bool has_readers;
     bool is_leader_known; /* only files have changed since `leader` was determined */
     const char *leader;
-    struct outage incomplete, no_reader, no_leader;
-    struct lane leaders;
+    struct sim_outage incomplete, no_reader, no_leader;
+    struct sim_lane leaders;
 
     struct sim_rows **slots; /* all rows that were seen, by `slot` - 1 */
     size_t slot_count, slot_max;
-    struct change *changes; /* since the last update */
-    size_t change_count, change_max;
     /* The ends of tolerances, in order. Those before `next_deadline` have passed. */
     struct deadline *deadlines;
     size_t next_deadline, deadline_count, deadline_max;
@@ -78,35 +50,12 @@ struct sim_service {
 /* A query costs as much as there are files (sim/workload/query.h), so the counts are incremental. A process is scanned
  * once, when its counts are first needed. After that only the rows of changed paths are counted again. */
 
-static bool has_rows_on_disk(const struct sim_pod *pod, const struct sim_rows *rows)
-{
-    for (size_t row = rows->holder_count; row-- > 0;) { /* The newest is the most likely. */
-        if (sim_pod_stores(pod, rows->holders[row])) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Returns true if a disk has the rows, ignoring the pods that are down after a crash at or before `crashed_by_ns`. */
-static bool is_on_any_disk(const struct sim_world *world, const struct sim_rows *rows,
-                           rp_time_ns crashed_by_ns)
-{
-    for (size_t index = 0; index < world->pod_count; index += 1) {
-        const struct sim_pod *pod = world->pods[index];
-        if ((pod->crashed_ns == 0 || pod->crashed_ns > crashed_by_ns) &&
-            has_rows_on_disk(pod, rows)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Returns true if the rows had no time to be copied, and wait on the disk of a crashed pod. */
 static bool is_stranded(const struct sim_world *world, const struct sim_rows *rows)
 {
-    return !is_on_any_disk(world, rows, rows->promised_ns + world->spec.lag_tolerance_ns) &&
-           is_on_any_disk(world, rows, 0);
+    return !sim_rows_are_on_any_disk(world, rows,
+                                     rows->promised_ns + world->spec.lag_tolerance_ns) &&
+           sim_rows_are_on_any_disk(world, rows, 0);
 }
 
 static bool is_scanned(const struct sim_pod *pod)
@@ -117,18 +66,19 @@ static bool is_scanned(const struct sim_pod *pod)
 /* Adds the rows to the pod's counts, or with a `sign` of -1 takes them out. */
 static void tally(struct sim_pod_answers *counts, const struct sim_rows *rows, int sign)
 {
-    uint8_t read_count = rows->slot < counts->slot_max ? counts->read_counts[rows->slot] : 0;
-    counts->missing_count += (uint64_t)(sign * (rows->demand == SIM_ROWS_DUE && read_count == 0));
-    counts->doubled_count += (uint64_t)(sign * (rows->demand != SIM_ROWS_EXEMPT && read_count > 1));
+    const uint8_t answer = rows->slot < counts->slot_max ? counts->by_slot[rows->slot] : 0;
+    counts->missing_count +=
+        (uint64_t)(sign * (rows->demand == SIM_ROWS_DUE && answer == SIM_ANSWER_MISSING));
+    counts->doubled_count +=
+        (uint64_t)(sign * (rows->demand != SIM_ROWS_EXEMPT && answer == SIM_ANSWER_DOUBLED));
 }
 
 static void count_reads(struct sim_service *service, struct sim_pod *pod, struct sim_rows *rows)
 {
     struct sim_pod_answers *counts = &pod->answers;
-    size_t read_count = sim_pod_read_count(pod, rows);
-    counts->read_counts = sim_dense_reserve(service->alloc, counts->read_counts, &counts->slot_max,
-                                            rows->slot + 1, 1);
-    counts->read_counts[rows->slot] = read_count < 2 ? (uint8_t)read_count : 2;
+    counts->by_slot =
+        sim_dense_reserve(service->alloc, counts->by_slot, &counts->slot_max, rows->slot + 1, 1);
+    counts->by_slot[rows->slot] = (uint8_t)sim_ledger_answer(pod, rows);
     tally(counts, rows, 1);
 }
 
@@ -144,7 +94,7 @@ static void update_demand(struct sim_service *service, struct sim_rows *rows)
     enum sim_rows_demand demand =
         rows->is_overdue && rows->is_committed ? SIM_ROWS_DUE : SIM_ROWS_FRESH;
     if (rows->promised_ns == 0 || rows->is_deleted || rows->is_undone || rows->is_untraceable ||
-        !is_on_any_disk(world, rows, 0)) {
+        !sim_rows_are_on_any_disk(world, rows, 0)) {
         demand = SIM_ROWS_EXEMPT;
     }
     const struct sim_rows before = *rows;
@@ -155,15 +105,24 @@ static void update_demand(struct sim_service *service, struct sim_rows *rows)
     }
 }
 
-static void apply_change(struct sim_service *service, const struct change *change)
+static void recount_rows(struct sim_service *service, struct sim_pod *pod, struct sim_rows *rows)
+{
+    update_demand(service, rows);
+    if (pod != NULL && is_scanned(pod)) {
+        tally(&pod->answers, rows, -1);
+        count_reads(service, pod, rows);
+    }
+}
+
+void sim_service_recount(struct sim_service *service, struct sim_pod *pod, struct rp_view path)
 {
     const struct sim_version *version = NULL;
-    while ((version = sim_truth_older(service->world->truth, change->path, version)) != NULL) {
+    while ((version = sim_truth_older(service->world->truth, path, version)) != NULL) {
         for (size_t part = 0; part < version->part_count; part += 1) {
-            update_demand(service, version->parts[part]);
-            if (change->pod != NULL && is_scanned(change->pod)) {
-                tally(&change->pod->answers, version->parts[part], -1);
-                count_reads(service, change->pod, version->parts[part]);
+            const struct sim_related_rows *related = version->parts[part]->related;
+            recount_rows(service, pod, version->parts[part]);
+            for (; related != NULL; related = related->next) {
+                recount_rows(service, pod, related->rows);
             }
         }
     }
@@ -176,17 +135,9 @@ static void start_tolerance(struct sim_service *service, struct sim_rows *rows, 
         (struct deadline){rows, from_ns + service->world->spec.lag_tolerance_ns};
 }
 
-/* Applies the changes, and returns when the next tolerance ends, or RP_TIME_NEVER. */
+/* Ends the tolerances that are over, and returns when the next one ends, or RP_TIME_NEVER. */
 static rp_time_ns update_answers(struct sim_service *service, rp_time_ns now_ns)
 {
-    for (size_t row = 0; row < service->change_count; row += 1) {
-        const struct change *change = &service->changes[row];
-        if (row == 0 || change->pod != change[-1].pod ||
-            change->path.bytes != change[-1].path.bytes) {
-            apply_change(service, change);
-        }
-    }
-    service->change_count = 0;
     for (size_t row = service->stranded_count; row-- > 0;) {
         if (!is_stranded(service->world, service->stranded[row])) {
             start_tolerance(service, service->stranded[row], now_ns);
@@ -223,49 +174,6 @@ static const struct sim_pod_answers *answers_of(struct sim_service *service, str
     return &pod->answers;
 }
 
-/* ---- Recording -------------------------------------------------------------------------------- */
-
-/* Joins the two neighbours that are shortest together. The last span is still open, and is left alone. */
-static void join_shortest_spans(struct lane *lane)
-{
-    struct span *best = lane->spans;
-    for (struct span *span = best; span + 2 < lane->spans + lane->count; span += 1) {
-        best = span[2].from_ns - span->from_ns < best[2].from_ns - best->from_ns ? span : best;
-    }
-    if (best[1].severity > best->severity) {
-        *best = (struct span){best->from_ns, best[1].text, best[1].severity};
-    }
-    lane->count -= 1;
-    memmove(best + 1, best + 2, (size_t)(lane->spans + lane->count - best - 1) * sizeof *best);
-}
-
-static void extend_lane(struct lane *lane, struct span span)
-{
-    if (lane->count == 0 || lane->spans[lane->count - 1].text != span.text) {
-        lane->spans[lane->count++] = span;
-    }
-    if (lane->count > SPAN_COUNT_MAX) {
-        join_shortest_spans(lane);
-    }
-}
-
-/* Records whether the condition holds from now on. `file_count` is 0 if it does not. */
-static void record_outage(struct outage *outage, uint64_t file_count, rp_time_ns now_ns)
-{
-    if (outage->is_ongoing && file_count == 0) {
-        rp_time_ns length_ns = now_ns - outage->since_ns;
-        outage->total_ns += length_ns;
-        outage->longest_ns = length_ns > outage->longest_ns ? length_ns : outage->longest_ns;
-    } else if (!outage->is_ongoing && file_count != 0) {
-        outage->since_ns = now_ns;
-        outage->first_ns = outage->file_count_max == 0 ? now_ns : outage->first_ns;
-    }
-    outage->is_ongoing = file_count != 0;
-    if (file_count > outage->file_count_max) {
-        outage->file_count_max = file_count;
-    }
-}
-
 /* ---- Sampling --------------------------------------------------------------------------------- */
 
 static enum pod_state state_of(const struct sim_pod *node)
@@ -287,31 +195,33 @@ static bool sample_node(struct sim_service *service, struct sim_pod *node)
 {
     struct sim_service_pod *pod = node->service_pod;
     enum pod_state state = state_of(node);
-    bool is_queried = state == ANSWERING && strcmp(node->role, "compactor") != 0;
-    if (is_queried) {
+    const bool is_queried = sim_service_is_queried(node);
+    pod->is_queried = node == pod->node ? is_queried : pod->is_queried;
+    if (state == ANSWERING && (is_queried || strcmp(node->role, "compactor") != 0)) {
         const struct sim_pod_answers *counts = answers_of(service, node);
         pod->missing_count += counts->missing_count;
         pod->doubled_count += counts->doubled_count;
         state = counts->missing_count != 0 ? MISSING : counts->doubled_count != 0 ? DOUBLED : state;
     }
     pod->state = state > pod->state ? state : pod->state;
-    return is_queried && (!service->has_readers || strcmp(node->role, "reader") == 0);
+    return is_queried && state >= ANSWERING &&
+           (!service->has_readers || strcmp(node->role, "reader") == 0);
 }
 
-/* Records the pod's sample and clears it. Returns the number of files that were missing or doubled. */
+/* Records the pod's sample and clears it. Returns the number of files that queries missed or read twice. */
 static uint64_t record_pod(struct sim_service_pod *pod, rp_time_ns now_ns)
 {
     static const char *const NAMES[] = {NULL,        "down",    "unready", "refusing",
                                         "answering", "doubled", "missing"};
     const uint64_t wrong_count = pod->missing_count + pod->doubled_count;
-    record_outage(&pod->missing, pod->missing_count, now_ns);
-    record_outage(&pod->doubled, pod->doubled_count, now_ns);
-    record_outage(&pod->incomplete, wrong_count, now_ns);
-    extend_lane(&pod->lane, (struct span){now_ns, NAMES[pod->state],
-                                          pod->state == ANSWERING ? 0 : (int)pod->state});
+    sim_outage_record(&pod->missing, pod->missing_count, now_ns);
+    sim_outage_record(&pod->doubled, pod->doubled_count, now_ns);
+    sim_outage_record(&pod->incomplete, wrong_count, now_ns);
+    sim_lane_extend(&pod->lane, (struct sim_span){now_ns, NAMES[pod->state],
+                                                  pod->state == ANSWERING ? 0 : (int)pod->state});
     pod->state = ABSENT;
     pod->missing_count = pod->doubled_count = 0;
-    return wrong_count;
+    return pod->is_queried ? wrong_count : 0;
 }
 
 /* Returns the name of the leader's pod, or its label if it has none. Returns NULL if no node leads. */
@@ -331,6 +241,9 @@ static void sample(struct sim_service *service, rp_time_ns true_ns)
     bool has_reader = false;
     uint64_t wrong_count = 0;
     service->sample_at_ns = update_answers(service, true_ns);
+    if (sim_service_has_clients(world)) {
+        service->has_readers = sim_service_has_queried_reader(world);
+    }
     for (size_t index = 0; index < world->pod_count; index += 1) {
         struct sim_pod *node = world->pods[index];
         has_reader |= node->service_pod != NULL && sample_node(service, node);
@@ -340,10 +253,11 @@ static void sample(struct sim_service *service, rp_time_ns true_ns)
     }
     service->leader = service->is_leader_known ? service->leader : leader_name(world);
     service->is_leader_known = true;
-    record_outage(&service->incomplete, wrong_count, now_ns);
-    record_outage(&service->no_reader, !has_reader, now_ns);
-    record_outage(&service->no_leader, service->leader == NULL, now_ns);
-    extend_lane(&service->leaders, (struct span){now_ns, service->leader, service->leader == NULL});
+    sim_outage_record(&service->incomplete, wrong_count, now_ns);
+    sim_outage_record(&service->no_reader, !has_reader, now_ns);
+    sim_outage_record(&service->no_leader, service->leader == NULL, now_ns);
+    sim_lane_extend(&service->leaders,
+                    (struct sim_span){now_ns, service->leader, service->leader == NULL});
 }
 
 void sim_service_advance(struct sim_service *service, rp_time_ns now_ns)
@@ -357,20 +271,52 @@ void sim_service_advance(struct sim_service *service, rp_time_ns now_ns)
 
 void sim_service_changed(struct sim_world *world)
 {
+    world->sample_at_ns = sim_world_true_now(world);
     if (world->service != NULL) {
         world->service->sample_at_ns = sim_world_true_now(world);
         world->service->is_leader_known = false;
     }
 }
 
-void sim_service_path_changed(struct sim_world *world, struct sim_pod *pod, struct rp_view path)
+void sim_service_rows_changed(struct sim_service *service)
 {
-    struct sim_service *service = world->service;
-    if (service != NULL) {
-        *SIM_APPEND_IN(service->alloc, service->changes, service->change_count,
-                       service->change_max) = (struct change){pod, path};
-        service->sample_at_ns = sim_world_true_now(world);
+    service->sample_at_ns = sim_world_true_now(service->world);
+}
+
+void sim_service_set_clients(struct sim_world *world, const struct sim_service_clients *clients)
+{
+    RP_ASSERT(clients->queries != NULL);
+    RP_ASSERT(clients->accepts_writes != NULL);
+    world->clients_view = *clients;
+    sim_service_changed(world);
+}
+
+bool sim_service_has_clients(const struct sim_world *world)
+{
+    return world->clients_view.queries != NULL;
+}
+
+bool sim_service_is_queried(struct sim_pod *node)
+{
+    const struct sim_service_clients *clients = &node->world->clients_view;
+    if (clients->queries == NULL) {
+        return strcmp(node->role, "compactor") != 0;
     }
+    /* A node that has left its controller keeps the answer that it had. */
+    if (node->service_pod == NULL || node->keeper != NULL) {
+        node->is_queried = clients->queries(clients->context, node);
+    }
+    return node->is_queried;
+}
+
+bool sim_service_has_queried_reader(const struct sim_world *world)
+{
+    size_t index = 0;
+    while (index < world->pod_count && !(strcmp(world->pods[index]->role, "reader") == 0 &&
+                                         sim_service_is_queried(world->pods[index]))) {
+        index += 1;
+    }
+    return index < world->pod_count;
 }
 
 void sim_service_promised(struct sim_world *world, struct sim_rows *rows)
@@ -385,24 +331,6 @@ void sim_service_promised(struct sim_world *world, struct sim_rows *rows)
     }
     update_demand(world->service, rows);
     world->service->sample_at_ns = sim_world_true_now(world);
-}
-
-void sim_service_observe(struct sim_pod *pod, const struct rp_observation *seen)
-{
-    switch (seen->kind) {
-    case RP_SEE_FILE_REGISTERED:
-    case RP_SEE_FILE_DELETED:
-    case RP_SEE_FILE_WAITS:
-    case RP_SEE_PUBLISHED:
-    case RP_SEE_PRESENT:
-        if (pod->answers.follows_manifest && pod->answers.life == pod->life) {
-            sim_service_path_changed(pod->world, pod, seen->path);
-        }
-        break;
-    case RP_SEE_RESTORED: pod->answers.life = 0; /* fall through */
-    case RP_SEE_LEADER: sim_service_changed(pod->world); break;
-    default: break;
-    }
 }
 
 static void begin_measuring(struct sim_world *world)
@@ -459,37 +387,9 @@ static double seconds(rp_time_ns time_ns)
     return (double)time_ns / 1e9;
 }
 
-static json_t *lane_json(const struct lane *lane, const char *key, rp_time_ns end_ns)
+static json_t *files_json(struct sim_outage outage, rp_time_ns end_ns)
 {
-    json_t *list = json_array();
-    for (size_t row = 0, next = 0; row < lane->count; row = next) {
-        const struct span *span = &lane->spans[row];
-        while (next < lane->count && lane->spans[next].text == span->text) {
-            next += 1;
-        }
-        rp_time_ns to_ns = next < lane->count ? lane->spans[next].from_ns : end_ns;
-        if (span->text != NULL && to_ns > span->from_ns) {
-            json_array_append_new(list,
-                                  json_pack("{sf sf so}", "from_s", seconds(span->from_ns), "to_s",
-                                            seconds(to_ns), key, sim_json_text(span->text)));
-        }
-    }
-    return list;
-}
-
-static json_t *outage_json(struct outage outage, rp_time_ns end_ns)
-{
-    const bool is_ongoing = outage.is_ongoing;
-    record_outage(&outage, 0, end_ns);
-    return json_pack("{sf sf so sb}", "seconds", seconds(outage.total_ns), "longest_s",
-                     seconds(outage.longest_ns), "first_s",
-                     sim_json_real(outage.file_count_max == 0 ? NAN : seconds(outage.first_ns)),
-                     "at_end", is_ongoing);
-}
-
-static json_t *files_json(struct outage outage, rp_time_ns end_ns)
-{
-    record_outage(&outage, 0, end_ns);
+    sim_outage_record(&outage, 0, end_ns);
     return json_pack("{sf so}", "seconds", seconds(outage.total_ns), "files_max",
                      sim_json_count(outage.file_count_max));
 }
@@ -501,7 +401,7 @@ static json_t *pod_json(const struct sim_service_pod *pod, rp_time_ns end_ns)
                      sim_json_text(pod->node->label), "incomplete_s",
                      seconds(pod->incomplete.total_ns), "missing", files_json(pod->missing, end_ns),
                      "doubled", files_json(pod->doubled, end_ns), "lane",
-                     lane_json(&pod->lane, "state", end_ns));
+                     sim_lane_json(&pod->lane, "state", end_ns));
 }
 
 void sim_service_end(struct sim_world *world)
@@ -511,24 +411,27 @@ void sim_service_end(struct sim_world *world)
         return;
     }
     const rp_time_ns end_ns = sim_world_now(world);
-    sim_service_advance(service, sim_world_true_now(world) + 1);
-    json_t *pods = json_array(), *incomplete = outage_json(service->incomplete, end_ns);
+    json_t *pods = json_array(), *incomplete = sim_outage_json(service->incomplete, end_ns);
     const char *worst = NULL;
     rp_time_ns worst_ns = 0;
     for (size_t index = 0; index < service->pod_count; index += 1) {
         struct sim_service_pod *pod = service->pods[index];
-        record_outage(&pod->incomplete, 0, end_ns);
-        if (pod->incomplete.total_ns > worst_ns) {
+        sim_outage_record(&pod->incomplete, 0, end_ns);
+        if (pod->is_queried && pod->incomplete.total_ns > worst_ns) {
             worst = pod->name;
             worst_ns = pod->incomplete.total_ns;
         }
-        json_array_append_new(pods, pod_json(pod, end_ns));
+        json_t *row = pod_json(pod, end_ns);
+        if (sim_service_has_clients(world)) {
+            json_object_set_new(row, "queried", json_boolean(pod->is_queried));
+        }
+        json_array_append_new(pods, row);
     }
     json_object_set_new(incomplete, "pod", sim_json_text(worst));
-    world->run->result.service =
-        json_pack("{sf so so so so so}", "lag_tolerance_s", seconds(world->spec.lag_tolerance_ns),
-                  "incomplete", incomplete, "no_reader", outage_json(service->no_reader, end_ns),
-                  "no_leader", outage_json(service->no_leader, end_ns), "pods", pods, "leaders",
-                  lane_json(&service->leaders, "pod", end_ns));
+    world->run->result.service = json_pack(
+        "{sf so so so so so}", "lag_tolerance_s", seconds(world->spec.lag_tolerance_ns),
+        "incomplete", incomplete, "no_reader", sim_outage_json(service->no_reader, end_ns),
+        "no_leader", sim_outage_json(service->no_leader, end_ns), "pods", pods, "leaders",
+        sim_lane_json(&service->leaders, "pod", end_ns));
     world->service = NULL;
 }

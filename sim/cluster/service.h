@@ -6,7 +6,6 @@
 #ifndef REPLISIM_SIM_CLUSTER_SERVICE_H
 #define REPLISIM_SIM_CLUSTER_SERVICE_H
 
-#include "protocol/observe.h"
 #include "sim/cluster/pod.h"
 #include "sim/cluster/rows.h"
 
@@ -18,8 +17,7 @@ struct sim_pod_answers {
     uint64_t life;         /* the process that was scanned; 0 if a scan is needed */
     bool follows_manifest; /* the node's manifest decides which files a query reads (reads.h) */
     uint64_t missing_count, doubled_count;
-    uint8_t
-        *read_counts; /* by `sim_rows.slot`: from how many files a query reads the rows, up to 2 */
+    uint8_t *by_slot; /* an enum sim_answer (ledger.h) for each `sim_rows.slot` */
     size_t slot_max;
 };
 
@@ -29,17 +27,34 @@ void sim_service_name_pod(struct sim_pod *node, const char *name, const char *co
 /* Returns the name of the node's latest pod. Returns NULL if it never had one, or if `node` is NULL. */
 const char *sim_service_pod_name(const struct sim_pod *node);
 
-/* Reports that a pod's state or the leader may have changed. */
+/* What the measurements need to know of a scenario's clients. The functions must have no side effects. */
+struct sim_service_clients {
+    void *context;
+    /* Returns true if queries are meant for this node, whether or not it is running and ready. */
+    bool (*queries)(void *context, const struct sim_pod *pod);
+    /* Returns true if a write that is sent now would be acknowledged. */
+    bool (*accepts_writes)(void *context);
+};
+/* Copies the struct. This function and the next three also work in a cluster without controllers. */
+void sim_service_set_clients(struct sim_world *world, const struct sim_service_clients *clients);
+bool sim_service_has_clients(const struct sim_world *world);
+/* Returns true if queries are meant for the node. Without clients, they are for all nodes but compactors. */
+bool sim_service_is_queried(struct sim_pod *node);
+/* Returns true if queries are or were meant for a reader. Then only readers count for `no_reader`. */
+bool sim_service_has_queried_reader(const struct sim_world *world);
+
+/* Reports that a pod's state, the leader or an answer of the clients may have changed. */
 void sim_service_changed(struct sim_world *world);
-/* Records that the pod's disk or manifest has changed at an interned path. With a NULL pod, the committed manifest has. */
-void sim_service_path_changed(struct sim_world *world, struct sim_pod *pod, struct rp_view path);
+/* The ledger calls these two: the first when a path changes, and the second before the next sample. A NULL pod stands
+ * for the committed manifest. */
+void sim_service_rows_changed(struct sim_service *service);
+void sim_service_recount(struct sim_service *service, struct sim_pod *pod, struct rp_view path);
 /* Starts the lag tolerance of rows that have just been acknowledged or committed. */
 void sim_service_promised(struct sim_world *world, struct sim_rows *rows);
-void sim_service_observe(struct sim_pod *pod, const struct rp_observation *seen);
 
 /* Takes the samples that are due before `now_ns`. Call it before each event. */
 void sim_service_advance(struct sim_service *service, rp_time_ns now_ns);
-/* Ends the measurement, and stores `service` in the result. */
+/* Ends the measurement after its last sample, and stores `service` in the result. */
 void sim_service_end(struct sim_world *world);
 
 #endif

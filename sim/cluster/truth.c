@@ -72,17 +72,18 @@ static bool note_lacking(const struct sim_truth *truth, const struct file_record
     return is_lacking;
 }
 
-/* The same of a version that was committed before. */
-static void note_copy(const struct sim_truth *truth, const struct file_record *record,
-                      const struct sim_pod *pod, const struct sim_content *content)
+/* Does the same for a version that was committed earlier. Returns the result of sim_lag_arrives, or 0. */
+static size_t note_copy(const struct sim_truth *truth, const struct file_record *record,
+                        const struct sim_pod *pod, const struct sim_content *content)
 {
     struct sim_lag_copies *copies = truth->world->run->copies;
     rp_time_ns now_ns = sim_world_true_now(truth->world);
     if (note_lacking(truth, record, pod, content)) {
         sim_lag_lacks(copies, record->committed, pod->number, now_ns);
     } else if (record->file.is_registered && is_holder_of(record, pod->number)) {
-        sim_lag_arrives(copies, record->file.path, pod->number, now_ns);
+        return sim_lag_arrives(copies, record->file.path, pod->number, now_ns);
     }
+    return 0;
 }
 
 static bool is_gone(const struct file_record *record)
@@ -109,7 +110,7 @@ static void set_holder(struct sim_truth *truth, struct file_record *record, stru
 static size_t recount(struct sim_truth *truth, struct file_record *record, bool was_registered)
 {
     size_t holder_count = 0;
-    sim_service_path_changed(truth->world, NULL, record->file.path);
+    sim_ledger_path_changed(truth->world, NULL, record->file.path, 0);
     for (size_t index = 0; index < truth->world->pod_count; index += 1) {
         struct sim_pod *pod = truth->world->pods[index];
         bool was_holder = is_holder_of(record, pod->number);
@@ -185,8 +186,8 @@ static void owe_copies(struct sim_truth *truth, struct file_record *record,
             sim_lag_owes(copies, record->committed, pod->number, commit_ns);
         }
         if (is_holder_of(record, pod->number)) {
-            sim_lag_arrives(copies, record->file.path, pod->number,
-                            arrival_ns(pod, record->file.path, commit_ns));
+            (void)sim_lag_arrives(copies, record->file.path, pod->number,
+                                  arrival_ns(pod, record->file.path, commit_ns));
         }
     }
 }
@@ -214,6 +215,8 @@ static void register_at(struct sim_truth *truth, const struct rp_observation *se
     bool is_renewed = version == record->file.version;
     record->file.former = was_registered ? record->file.version : NULL;
     sim_rows_registered(version, record->file.former);
+    sim_ledger_manifest_changed(truth->world, version);
+    sim_ledger_manifest_changed(truth->world, record->file.former);
     truth_version_promise_rows(truth, version);
     truth->registered_count += !was_registered;
     record->file.is_registered = true;
@@ -288,6 +291,7 @@ static void take_out(struct sim_truth *truth, struct file_record *record,
 {
     if (departure == SIM_DELETED) {
         sim_rows_deleted(record->file.version);
+        sim_ledger_manifest_changed(truth->world, record->file.version);
     }
     truth->gone_count -= is_gone(record);
     record->file.departure = departure;
@@ -572,14 +576,15 @@ void sim_truth_visible(struct sim_truth *truth, struct sim_pod *pod, struct rp_v
                        const struct sim_content *content, enum sim_loss_cause cause)
 {
     path = sim_paths_get(truth->paths, path)->text;
-    sim_service_path_changed(truth->world, pod, path);
     truth_version_visible(truth, pod, path, content, cause);
     struct file_record *record = find_file(truth, path);
+    size_t arrival = 0;
     if (record != NULL) {
         set_holder(truth, record, pod, sim_content_is_version(content, record->file.version),
                    cause);
-        note_copy(truth, record, pod, content);
+        arrival = note_copy(truth, record, pod, content);
     }
+    sim_ledger_path_changed(truth->world, pod, path, arrival);
 }
 
 void sim_truth_pod_added(struct sim_truth *truth, struct sim_pod *pod)
@@ -598,7 +603,7 @@ void sim_truth_life_begins(struct sim_truth *truth, struct sim_pod *pod)
         return;
     }
     for (struct file_record *record; (record = sim_dense_next(&truth->files, &cursor)) != NULL;) {
-        note_copy(truth, record, pod, sim_store_content(pod->store, record->file.path));
+        (void)note_copy(truth, record, pod, sim_store_content(pod->store, record->file.path));
     }
 }
 
@@ -606,11 +611,12 @@ void sim_truth_life_begins(struct sim_truth *truth, struct sim_pod *pod)
 void sim_truth_volume_changed(struct sim_truth *truth, struct sim_pod *pod)
 {
     size_t cursor = 0;
+    sim_ledger_volume_changed(pod);
     for (struct file_record *record; (record = sim_dense_next(&truth->files, &cursor)) != NULL;) {
         const struct sim_content *content = sim_store_content(pod->store, record->file.path);
         set_holder(truth, record, pod, sim_content_is_version(content, record->file.version),
                    SIM_LOSS_VOLUME);
-        note_copy(truth, record, pod, content);
+        (void)note_copy(truth, record, pod, content);
     }
 }
 

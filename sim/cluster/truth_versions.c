@@ -53,6 +53,9 @@ static void give_rows(struct sim_truth *truth, struct sim_version *version,
     }
     truth->has_sources = truth->has_sources || count != 0;
     sim_rows_begin(truth->alloc, version, sources, count);
+    if (count == 0) {
+        sim_ledger_add_rows(truth->world, version->parts[0]);
+    }
     if (count == 0 && flushed->source_count == 1 &&
         rp_view_equal(flushed->sources[0], flushed->path)) {
         version->parts[0]->is_untraceable = true; /* a rewrite of a damaged copy */
@@ -184,6 +187,9 @@ void sim_truth_acknowledged(struct sim_truth *truth, struct rp_view path, struct
 {
     const struct sim_version *version = truth_version_find(truth, path, sha256);
     truth_version_promise_rows(truth, version);
+    if (version != NULL) {
+        sim_ledger_stored(truth->world, version);
+    }
     /* With a full queue, Arc acknowledges a file and drops its registration. Clients rely on the file all the same. */
     if (version != NULL && version->source_count == 0 && truth->world->service != NULL) {
         version->parts[0]->is_accepted = true;

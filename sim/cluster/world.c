@@ -85,7 +85,7 @@ void sim_world_see(struct sim_world *world, struct sim_pod *pod,
         sim_pod_took_alias(pod, seen.peer_id);
     }
     sim_trace_observation(world->trace, now_ns, label, labelled);
-    sim_service_observe(pod, &seen);
+    sim_ledger_observe(pod, &seen);
     if (run->protocol_watch.occurred != NULL) {
         sim_protocol_events_see(pod, &seen);
     }

@@ -10,6 +10,7 @@
 #include "protocol/manifest/entry_pool.h"
 #include "protocol/node/node.h"
 #include "sim/cluster/check_port.h"
+#include "sim/cluster/ledger.h"
 #include "sim/cluster/live_port.h"
 #include "sim/cluster/pod.h"
 #include "sim/cluster/protocol_event.h"
@@ -76,6 +77,8 @@ struct sim_pod {
     bool is_in_service;                  /* the pod's supervisor routes queries to it */
     struct sim_service_pod *service_pod; /* borrowed: the record of its Kubernetes pod, or NULL */
     struct sim_pod_answers answers;
+    bool is_queried;              /* the clients' last answer; see sim_service_is_queried */
+    rp_time_ns refusing_until_ns; /* see sim_ledger_refused */
     /* Borrowed: the pod that replaced this one under a new identity, or NULL. */
     struct sim_pod *successor;
     const struct sim_pod_keeper *keeper; /* borrowed: the pod's supervisor, or NULL */
@@ -215,6 +218,7 @@ struct sim_run {
     struct live_run *live_run;
     struct live_volumes *live_volumes;
     struct sim_paths paths;
+    struct sim_ledger *ledger;
     struct sim_lag_copies *copies;
     struct sim_staleness *staleness;
     struct sim_transfers *transfers;
@@ -233,6 +237,8 @@ struct sim_run {
 
     enum sim_phase phase;
     rp_time_ns zero_ns;
+    rp_time_ns story_end_ns;    /* when the scenario's `run` function returned */
+    rp_time_ns measured_ns;     /* the measurements have sampled all earlier instants */
     int64_t live_epoch_unix_ns; /* the real wall clock when a live run was created */
     rp_time_ns live_rest_ns;    /* how long a live run waits for the cluster to become idle */
     rp_time_ns longest_rest_ns; /* the longest time that the cluster needed to become idle */
@@ -294,8 +300,12 @@ struct sim_world {
     struct sim_nemesis *nemeses; /* oldest first */
     /* The ongoing faults injected by all nemeses, oldest first. */
     struct nemesis_trouble *troubles;
-    struct sim_kubernetes *kubernetes; /* owned; NULL if the scenario has no controllers */
-    struct sim_service *service;       /* NULL unless the pods' service is being measured */
+    struct sim_kubernetes *kubernetes;       /* owned; NULL if the scenario has no controllers */
+    struct sim_service *service;             /* NULL unless the pods' service is being measured */
+    struct sim_availability *availability;   /* NULL unless sim/run is measuring it */
+    rp_time_ns sample_at_ns;                 /* the instant after which its next sample is due */
+    const struct sim_pod *sampled_leader;    /* the leader at its last sample, or NULL */
+    struct sim_service_clients clients_view; /* all zero without clients */
 };
 
 /* Returns true if the pod has a simulated node or a real process. */

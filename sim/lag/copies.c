@@ -138,6 +138,25 @@ static const char *intern_server_label(struct sim_lag_copies *copies, const stru
         .bytes;
 }
 
+static void keep_attempt(struct lag_stage_times *milestones, rp_time_ns at_ns)
+{
+    if (milestones->dialled_ns != RP_TIME_NEVER) {
+        milestones->kept_ns += at_ns - milestones->dialled_ns;
+    }
+}
+
+/* An attempt that stalled until its timeout has spent most of its time waiting. The kept bytes therefore get at most
+ * the time that they would have taken at the speed of the last attempt, which received `last_bytes`. */
+static void limit_kept_time(struct lag_stage_times *milestones, uint64_t last_bytes)
+{
+    if (milestones->kept_ns != 0 && last_bytes != 0) {
+        const double limit_ns = (double)(milestones->fetched_ns - milestones->dialled_ns) *
+                                (double)milestones->offset_bytes / (double)last_bytes;
+        milestones->kept_ns =
+            limit_ns < (double)milestones->kept_ns ? (rp_time_ns)limit_ns : milestones->kept_ns;
+    }
+}
+
 static void on_pull_progress(struct sim_lag_copies *copies, const struct lag_node *node,
                              struct lag_pending_copy *open, const struct rp_observation *seen,
                              rp_time_ns at_ns)
@@ -147,13 +166,20 @@ static void on_pull_progress(struct sim_lag_copies *copies, const struct lag_nod
     if (seen->kind == RP_SEE_ATTEMPT_BEGIN) {
         open->attempts.count += 1;
     } else if (seen->kind == RP_SEE_DIAL) {
+        keep_attempt(milestones, at_ns); /* A crash may have ended one. */
+        milestones->kept_ns = seen->value2 == 0 ? 0 : milestones->kept_ns;
+        milestones->offset_bytes = seen->value2;
         milestones->dialled_ns = at_ns;
         milestones->fetched_ns = RP_TIME_NEVER;
     } else if (seen->value == RP_FETCH_OK) {
         set_time_if_unset(&milestones->dialled_ns, at_ns);
         milestones->fetched_ns = at_ns;
+        limit_kept_time(milestones, seen->value2);
         open->attempts.server = intern_server_label(copies, node, seen->peer_id);
     } else {
+        if (seen->value2 != 0) {
+            keep_attempt(milestones, at_ns);
+        }
         milestones->dialled_ns = milestones->fetched_ns = RP_TIME_NEVER;
         open->attempts.last_code = seen->code;
     }
@@ -224,6 +250,11 @@ static void split_into_stages(const struct lag_node *node, const struct lag_pend
         stages_ns_out[ends[row].stage] = until_ns - at_ns;
         at_ns = until_ns;
     }
+    if (milestones->fetched_ns != RP_TIME_NEVER) {
+        RP_ASSERT(milestones->kept_ns <= stages_ns_out[SIM_LAG_FAILED]);
+        stages_ns_out[SIM_LAG_FAILED] -= milestones->kept_ns;
+        stages_ns_out[SIM_LAG_TRANSFER] += milestones->kept_ns;
+    }
 }
 
 /* ---- Ends ------------------------------------------------------------------------------------- */
@@ -291,8 +322,8 @@ static void measure_copy(struct sim_lag_copies *copies, const struct lag_node *n
     }
 }
 
-void sim_lag_arrives(struct sim_lag_copies *copies, struct rp_view path, uint64_t number,
-                     rp_time_ns now_ns)
+size_t sim_lag_arrives(struct sim_lag_copies *copies, struct rp_view path, uint64_t number,
+                       rp_time_ns now_ns)
 {
     struct lag_node *node = get_or_create_node(copies, number);
     struct lag_pending_copy *open =
@@ -301,7 +332,35 @@ void sim_lag_arrives(struct sim_lag_copies *copies, struct rp_view path, uint64_
         measure_copy(copies, node, open,
                      now_ns > copies->over_ns ? SIM_LAG_AFTER_STORY : SIM_LAG_ARRIVED, now_ns);
         rp_release(copies->alloc, open);
+        return copies->ended.count;
     }
+    return 0;
+}
+
+/* Returns the length of the part that two periods have in common. */
+static rp_time_ns overlap(rp_time_ns begin_ns, rp_time_ns end_ns, rp_time_ns from_ns,
+                          rp_time_ns to_ns)
+{
+    begin_ns = begin_ns > from_ns ? begin_ns : from_ns;
+    end_ns = end_ns < to_ns ? end_ns : to_ns;
+    return end_ns > begin_ns ? end_ns - begin_ns : 0;
+}
+
+rp_time_ns sim_lag_add_stages(const struct sim_lag_copies *copies, size_t arrival,
+                              rp_time_ns from_ns, rp_time_ns to_ns,
+                              rp_time_ns stages_ns[SIM_LAG_STAGE_COUNT])
+{
+    RP_ASSERT(arrival > 0 && arrival <= copies->ended.count);
+    const struct lag_ended_copy *copy = &copies->ended.items[arrival - 1];
+    rp_time_ns at_ns = copy->from_ns;
+    /* Before the copy began, the node waited for an earlier file with the rows, or did not run. */
+    stages_ns[copy->kind == SIM_LAG_ORDINARY ? SIM_LAG_QUEUED : SIM_LAG_DOWN] +=
+        overlap(0, at_ns, from_ns, to_ns);
+    for (size_t stage = 0; stage < SIM_LAG_STAGE_COUNT; stage += 1) {
+        stages_ns[stage] += overlap(at_ns, at_ns + copy->stages_ns[stage], from_ns, to_ns);
+        at_ns += copy->stages_ns[stage];
+    }
+    return overlap(0, at_ns, from_ns, to_ns);
 }
 
 void sim_lag_lapses(struct sim_lag_copies *copies, struct rp_view path, uint64_t number,
@@ -360,7 +419,7 @@ static void start_tracking_copy(struct sim_lag_copies *copies,
         .from_ns = now_ns,
         .kind = kind,
         .milestones = {uptime(node, now_ns), RP_TIME_NEVER, RP_TIME_NEVER, RP_TIME_NEVER,
-                       RP_TIME_NEVER},
+                       RP_TIME_NEVER, 0, 0},
     };
     sim_dense_put(copies->alloc, &node->open, version->path->number, open);
 }

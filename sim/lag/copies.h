@@ -44,8 +44,13 @@ void sim_lag_owes(struct sim_lag_copies *copies, const struct sim_lag_version *v
 /* Starts measuring the lag of a version committed earlier, because the node is new or has lost the file. */
 void sim_lag_lacks(struct sim_lag_copies *copies, const struct sim_lag_version *version,
                    uint64_t number, rp_time_ns now_ns);
-void sim_lag_arrives(struct sim_lag_copies *copies, struct rp_view path, uint64_t number,
-                     rp_time_ns now_ns);
+/* Returns a number above 0 that identifies the arrival, or 0 if the node was not waiting for the file. */
+size_t sim_lag_arrives(struct sim_lag_copies *copies, struct rp_view path, uint64_t number,
+                       rp_time_ns now_ns);
+/* Adds to `stages_ns` the time from `from_ns` until the arrival, or until `to_ns` if that is earlier. Returns the sum. */
+rp_time_ns sim_lag_add_stages(const struct sim_lag_copies *copies, size_t arrival,
+                              rp_time_ns from_ns, rp_time_ns to_ns,
+                              rp_time_ns stages_ns[SIM_LAG_STAGE_COUNT]);
 /* Stops tracking a node's copy of a file whose version was superseded or deleted. */
 void sim_lag_lapses(struct sim_lag_copies *copies, struct rp_view path, uint64_t number,
                     enum sim_lag_end end);

@@ -20,6 +20,9 @@ struct lag_stage_times {
     rp_time_ns begun_ns;   /* when the first fetch attempt began */
     rp_time_ns dialled_ns; /* when the current or successful fetch attempt connected */
     rp_time_ns fetched_ns; /* when the last byte was received */
+    /* A resumed attempt keeps the bytes of earlier ones, so their time counts as transfer too. */
+    uint64_t offset_bytes; /* where the current attempt began */
+    rp_time_ns kept_ns;    /* the time that those bytes took */
 };
 
 /* A node's attempts to fetch one file. */

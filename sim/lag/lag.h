@@ -21,7 +21,8 @@ struct sim_lag_statistics {
 
 /* The lag report of a run. A zeroed struct is an empty report. */
 struct sim_lag_report {
-    struct sim_lag_statistics all; /* all copies except refetches of lost files */
+    struct sim_lag_statistics all;     /* all copies except refetches of lost files */
+    struct sim_lag_statistics refills; /* those refetches */
     /* The report owns these members of result.json. NULL stands for an empty one. */
     struct json_t *windows, *parts, *stages, *slow_copies; /* from copies.h */
     struct json_t *staleness, *transfers;                  /* from staleness.h and transfers.h */
@@ -32,8 +33,8 @@ void sim_lag_report_clear(struct sim_lag_report *report);
 /* Returns the total number of file copies, whatever their outcome. */
 uint64_t sim_lag_count(const struct sim_lag_statistics *sums);
 
-/* Returns an object with the keys `lag_seconds`, `windows`, `lag_parts`, `staleness`, `transfers`, `stages` and
- * `slow_copies`. The caller releases it. It shares the tables with the report. */
+/* Returns an object with the keys `lag_seconds`, `refill_seconds`, `windows`, `lag_parts`, `staleness`, `transfers`,
+ * `stages` and `slow_copies`. The caller releases it. It shares the tables with the report. */
 struct json_t *sim_lag_report_json(const struct sim_lag_report *report);
 
 #endif

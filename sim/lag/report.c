@@ -1,75 +1,10 @@
 /* Reports the copies of a run: counts, quantiles and histograms, of all copies and by node and window, and lag.csv. */
-#include <float.h>
-#include <math.h>
 #include <stdlib.h>
 
 #include "sim/base/csv.h"
-#include "sim/base/json_value.h"
-#include "sim/lag/copies_internal.h"
-
-static double seconds(rp_time_ns span_ns)
-{
-    return span_ns == RP_TIME_NEVER ? INFINITY : (double)span_ns / 1e9;
-}
-
-/* Converts a time to seconds since the scenario began. */
-static double scenario_time_s(const struct sim_lag_copies *copies, rp_time_ns time_ns)
-{
-    return time_ns >= copies->zero_ns ? seconds(time_ns - copies->zero_ns)
-                                      : -seconds(copies->zero_ns - time_ns);
-}
-
-static json_t *view_json(struct rp_view view)
-{
-    char *text = sim_copy_view(view);
-    json_t *json = sim_json_text(text);
-    free(text);
-    return json;
-}
+#include "sim/lag/distribution.h"
 
 /* ---- Sorting ---------------------------------------------------------------------------------- */
-
-/* A finished file copy and its sort key. */
-struct copy_sort_entry {
-    uint64_t key;
-    const struct lag_ended_copy *ended;
-};
-
-/* One pass of the radix sort: sorts stably by the key's byte at bit offset `shift`. */
-static void radix_sort_pass(const struct copy_sort_entry *from, size_t count, unsigned shift,
-                            struct copy_sort_entry *to)
-{
-    size_t places[UINT8_MAX + 2] = {0};
-    for (size_t row = 0; row < count; row += 1) {
-        places[(uint8_t)(from[row].key >> shift) + 1] += 1;
-    }
-    for (size_t byte = 1; byte <= UINT8_MAX; byte += 1) {
-        places[byte] += places[byte - 1];
-    }
-    for (size_t row = 0; row < count; row += 1) {
-        to[places[(uint8_t)(from[row].key >> shift)]++] = from[row];
-    }
-}
-
-/* Sorts stably and in linear time. Takes ownership of `members` and returns the sorted array. */
-static struct copy_sort_entry *radix_sort(struct copy_sort_entry *members, size_t count)
-{
-    struct copy_sort_entry *spare = sim_calloc(count + 1, sizeof *spare);
-    uint64_t differing = 0;
-    for (size_t row = 0; row < count; row += 1) {
-        differing |= members[row].key ^ members[0].key;
-    }
-    for (unsigned shift = 0; shift < 64; shift += 8) {
-        if ((uint8_t)(differing >> shift) != 0) {
-            struct copy_sort_entry *from = members;
-            radix_sort_pass(from, count, shift, spare);
-            members = spare;
-            spare = from;
-        }
-    }
-    free(spare);
-    return members;
-}
 
 static int compare_labels(const void *left_pointer, const void *right_pointer)
 {
@@ -94,19 +29,19 @@ static void rank_nodes_by_label(const struct sim_lag_copies *copies)
 }
 
 /* Lists all copies by ascending lag. Those that did not arrive come last. */
-static struct copy_sort_entry *list_by_lag(const struct sim_lag_copies *copies)
+static struct lag_entry *list_by_lag(const struct sim_lag_copies *copies)
 {
-    struct copy_sort_entry *members = sim_calloc(copies->ended.count + 1, sizeof *members);
+    struct lag_entry *members = sim_calloc(copies->ended.count + 1, sizeof *members);
     rank_nodes_by_label(copies);
     for (size_t row = 0; row < copies->ended.count; row += 1) {
-        members[row] =
-            (struct copy_sort_entry){copies->ended.items[row].lag_ns, &copies->ended.items[row]};
+        const struct lag_ended_copy *ended = &copies->ended.items[row];
+        members[row] = (struct lag_entry){ended->lag_ns, ended->lag_ns, ended};
     }
-    return radix_sort(members, copies->ended.count);
+    return lag_sort(members, copies->ended.count);
 }
 
 /* Removes the refetches of lost files, and returns the number of the other copies. */
-static size_t drop_refills(struct copy_sort_entry *members, size_t count)
+static size_t drop_refills(struct lag_entry *members, size_t count)
 {
     size_t kept_count = 0;
     for (size_t row = 0; row < count; row += 1) {
@@ -119,15 +54,15 @@ static size_t drop_refills(struct copy_sort_entry *members, size_t count)
 /* Builds a sort key that orders copies as the report lists them: by window, node and kind. */
 #define WINDOW_SHIFT 40
 #define NODE_SHIFT   8
-static struct copy_sort_entry make_sort_entry(size_t window, const struct lag_ended_copy *ended)
+static struct lag_entry make_sort_entry(size_t window, const struct lag_ended_copy *ended)
 {
-    return (struct copy_sort_entry){(uint64_t)window << WINDOW_SHIFT |
-                                        (uint64_t)ended->node->rank << NODE_SHIFT | ended->kind,
-                                    ended};
+    return (struct lag_entry){(uint64_t)window << WINDOW_SHIFT |
+                                  (uint64_t)ended->node->rank << NODE_SHIFT | ended->kind,
+                              ended->lag_ns, ended};
 }
 
 /* Returns how many leading members have the same key, apart from its lowest `shift` bits. */
-static size_t group_size(const struct copy_sort_entry *members, size_t count, unsigned shift)
+static size_t group_size(const struct lag_entry *members, size_t count, unsigned shift)
 {
     size_t size = 1;
     while (size < count && members[size].key >> shift == members[0].key >> shift) {
@@ -136,88 +71,27 @@ static size_t group_size(const struct copy_sort_entry *members, size_t count, un
     return size;
 }
 
-/* ---- Statistics of copies that are sorted by lag ------------------------------------------------ */
-
-uint64_t sim_lag_count(const struct sim_lag_statistics *sums)
-{
-    uint64_t count = 0;
-    for (size_t end = 0; end < SIM_LAG_END_COUNT; end += 1) {
-        count += sums->ends[end];
-    }
-    return count;
-}
-
-/* A file copy has no lag if its version was superseded or deleted, or its node was stopped for good, because its
- * arrival time is then unknown. */
-static uint64_t count_with_lag(const struct sim_lag_statistics *sums)
-{
-    return sums->ends[SIM_LAG_ARRIVED] + sums->ends[SIM_LAG_AFTER_STORY] +
-           sums->ends[SIM_LAG_MISSING];
-}
-
-/* Returns the nearest-rank quantile of the first `count` lags, or NAN if there are none. */
-static double quantile(const struct copy_sort_entry *members, uint64_t count, unsigned percent)
-{
-    return count == 0 ? NAN : seconds(members[(count * percent + 99) / 100 - 1].ended->lag_ns);
-}
-
-static struct sim_lag_statistics summarize(const struct copy_sort_entry *members, size_t count)
+static struct sim_lag_statistics summarize(const struct lag_entry *members, size_t count)
 {
     struct sim_lag_statistics sums = {0};
     for (size_t row = 0; row < count; row += 1) {
         sums.ends[members[row].ended->end] += 1;
     }
-    sums.p50_s = quantile(members, count_with_lag(&sums), 50);
-    sums.p90_s = quantile(members, count_with_lag(&sums), 90);
-    sums.p99_s = quantile(members, count_with_lag(&sums), 99);
-    sums.max_s = quantile(members, count_with_lag(&sums), 100);
+    lag_find_quantiles(&sums, members);
     return sums;
 }
 
-static void set_outcome_counts(json_t *object, const struct sim_lag_statistics *sums)
+static struct sim_lag_statistics summarize_refills(const struct lag_entry *by_lag, size_t count)
 {
-    for (size_t end = 0; end < SIM_LAG_END_COUNT; end += 1) {
-        json_object_set_new(object, sim_lag_end_keys[end], sim_json_count(sums->ends[end]));
-    }
-}
-
-/* Quantiles are null when no copy has a lag, because 0 would claim instant replication. */
-static void set_quantiles(json_t *object, const struct sim_lag_statistics *sums)
-{
-    bool is_known = count_with_lag(sums) != 0;
-    json_object_set_new(object, "p50", is_known ? sim_json_real(sums->p50_s) : json_null());
-    json_object_set_new(object, "p90", is_known ? sim_json_real(sums->p90_s) : json_null());
-    json_object_set_new(object, "p99", is_known ? sim_json_real(sums->p99_s) : json_null());
-    json_object_set_new(object, "max", is_known ? sim_json_real(sums->max_s) : json_null());
-}
-
-/* The JSON key `unbounded` is an older name for `missing`, the count of file copies that never arrived. */
-static void set_totals(json_t *object, const struct sim_lag_statistics *sums)
-{
-    json_object_set_new(object, "count", sim_json_count(sim_lag_count(sums)));
-    json_object_set_new(object, "unbounded", sim_json_count(sums->ends[SIM_LAG_MISSING]));
-    set_quantiles(object, sums);
-}
-
-/* Counts the copies that arrived in a histogram, which uses every `step`-th bucket bound of lag_format.h. The last of
- * `bucket_max` buckets also holds all longer lags. Empty buckets are not listed. */
-static void set_buckets(json_t *object, const struct copy_sort_entry *members, size_t count,
-                        size_t step, size_t bucket_max)
-{
-    json_t *list = json_array();
-    for (size_t bucket = 0, row = 0; row < count && members[row].ended->lag_ns != RP_TIME_NEVER;
-         bucket += 1) {
-        const double bound_s = sim_lag_bucket_upper_bound_s(bucket * step);
-        const double limit_s = bucket + 1 == bucket_max ? DBL_MAX : bound_s;
-        const size_t first = row;
-        while (row < count && seconds(members[row].ended->lag_ns) <= limit_s) {
-            row += 1;
-        }
-        if (row > first) {
-            json_array_append_new(list, json_pack("[fI]", bound_s, (json_int_t)(row - first)));
+    SIM_ARRAY(struct lag_entry) refills = {0};
+    for (size_t row = 0; row < count; row += 1) {
+        if (by_lag[row].ended->kind == SIM_LAG_REFILL) {
+            *SIM_APPEND(refills) = by_lag[row];
         }
     }
-    json_object_set_new(object, "buckets", list);
+    const struct sim_lag_statistics sums = summarize(refills.items, refills.count);
+    free(refills.items);
+    return sums;
 }
 
 /* ---- Tables ----------------------------------------------------------------------------------- */
@@ -231,20 +105,19 @@ static json_t *windows_json(const struct sim_lag_copies *copies)
         const rp_time_ns to_ns =
             row == 0 || row + 1 == copies->windows.count ? copies->over_ns : window[1].from_ns;
         json_array_append_new(list,
-                              json_pack("{so so so}", "name", view_json(window->name), "from_s",
-                                        sim_json_real(scenario_time_s(copies, window->from_ns)),
-                                        "to_s", sim_json_real(scenario_time_s(copies, to_ns))));
+                              json_pack("{so so so}", "name", lag_view_json(window->name), "from_s",
+                                        sim_json_real(lag_scenario_time_s(copies, window->from_ns)),
+                                        "to_s", sim_json_real(lag_scenario_time_s(copies, to_ns))));
     }
     return list;
 }
 
 /* Lists each file copy once for the whole scenario and once for its named time window, sorted by window, node, kind and
  * then lag. */
-static struct copy_sort_entry *list_by_window(const struct sim_lag_copies *copies,
-                                              const struct copy_sort_entry *by_lag,
-                                              size_t *count_out)
+static struct lag_entry *list_by_window(const struct sim_lag_copies *copies,
+                                        const struct lag_entry *by_lag, size_t *count_out)
 {
-    struct copy_sort_entry *members = sim_calloc(copies->ended.count * 2 + 1, sizeof *members);
+    struct lag_entry *members = sim_calloc(copies->ended.count * 2 + 1, sizeof *members);
     size_t count = 0;
     RP_ASSERT(copies->windows.count <= UINT64_MAX >> WINDOW_SHIFT);
     for (size_t row = 0; row < copies->ended.count; row += 1) {
@@ -259,22 +132,22 @@ static struct copy_sort_entry *list_by_window(const struct sim_lag_copies *copie
         }
     }
     *count_out = count;
-    return radix_sort(members, count);
+    return lag_sort(members, count);
 }
 
 /* Appends a row that names the member's window and node, and returns it. */
 static json_t *append_row(json_t *list, const struct sim_lag_copies *copies,
-                          const struct copy_sort_entry *member)
+                          const struct lag_entry *member)
 {
     json_t *row = json_pack("{so so}", "window",
-                            view_json(copies->windows.items[member->key >> WINDOW_SHIFT].name),
-                            "node", view_json(member->ended->node->label));
+                            lag_view_json(copies->windows.items[member->key >> WINDOW_SHIFT].name),
+                            "node", lag_view_json(member->ended->node->label));
     json_array_append_new(list, row);
     return row;
 }
 
-static json_t *parts_json(const struct sim_lag_copies *copies,
-                          const struct copy_sort_entry *members, size_t count)
+static json_t *parts_json(const struct sim_lag_copies *copies, const struct lag_entry *members,
+                          size_t count)
 {
     json_t *list = json_array();
     for (size_t size; count > 0; members += size, count -= size) {
@@ -282,16 +155,16 @@ static json_t *parts_json(const struct sim_lag_copies *copies,
         const struct sim_lag_statistics sums = summarize(members, size);
         json_t *row = append_row(list, copies, members);
         json_object_set_new(row, "kind", json_string(sim_lag_kind_keys[members->ended->kind]));
-        set_outcome_counts(row, &sums);
-        set_quantiles(row, &sums);
-        set_buckets(row, members, size, 1, SIZE_MAX);
+        lag_set_outcomes(row, &sums);
+        lag_set_quantiles(row, &sums);
+        lag_set_buckets(row, members, size, 1, SIZE_MAX);
     }
     return list;
 }
 
 /* Sums the time spent in each replication stage, per node and time window. */
-static json_t *stages_json(const struct sim_lag_copies *copies,
-                           const struct copy_sort_entry *members, size_t count)
+static json_t *stages_json(const struct sim_lag_copies *copies, const struct lag_entry *members,
+                           size_t count)
 {
     json_t *list = json_array();
     for (size_t size; count > 0; members += size, count -= size) {
@@ -310,7 +183,7 @@ static json_t *stages_json(const struct sim_lag_copies *copies,
                                        json_pack("{ss so so}", "stage", sim_lag_stages[stage].key,
                                                  "copies", sim_json_count(copy_counts[stage]),
                                                  "seconds",
-                                                 sim_json_real(seconds(sums_ns[stage]))));
+                                                 sim_json_real(lag_seconds(sums_ns[stage]))));
             }
         }
     }
@@ -324,15 +197,16 @@ static json_t *slow_copies_json(const struct sim_lag_copies *copies)
         const struct lag_ended_copy *copy = &copies->slow[index].copy;
         const struct lag_fetch_attempts *attempts = &copies->slow[index].attempts;
         json_t *row = json_pack(
-            "{so so so so so so so}", "node", view_json(copy->node->label), "path",
-            view_json(copy->version->path->text), "committed_s",
-            sim_json_real(scenario_time_s(copies, copy->version->commit_ns)), "lag_s",
-            sim_json_real(seconds(copy->lag_ns)), "server", sim_json_text(attempts->server),
+            "{so so so so so so so}", "node", lag_view_json(copy->node->label), "path",
+            lag_view_json(copy->version->path->text), "committed_s",
+            sim_json_real(lag_scenario_time_s(copies, copy->version->commit_ns)), "lag_s",
+            sim_json_real(lag_seconds(copy->lag_ns)), "server", sim_json_text(attempts->server),
             "attempts", sim_json_count(attempts->count), "last_code",
-            attempts->last_code.length_bytes == 0 ? json_null() : view_json(attempts->last_code));
+            attempts->last_code.length_bytes == 0 ? json_null()
+                                                  : lag_view_json(attempts->last_code));
         for (size_t stage = 0; stage < SIM_LAG_STAGE_COUNT; stage += 1) {
             json_object_set_new(row, sim_lag_stages[stage].key,
-                                sim_json_real(seconds(copy->stages_ns[stage])));
+                                sim_json_real(lag_seconds(copy->stages_ns[stage])));
         }
         json_array_append_new(list, row);
     }
@@ -345,8 +219,9 @@ void sim_lag_copies_report(const struct sim_lag_copies *copies, struct sim_lag_r
 {
     RP_ASSERT(copies->is_closed);
     size_t count = 0;
-    struct copy_sort_entry *by_lag = list_by_lag(copies);
-    struct copy_sort_entry *members = list_by_window(copies, by_lag, &count);
+    struct lag_entry *by_lag = list_by_lag(copies);
+    struct lag_entry *members = list_by_window(copies, by_lag, &count);
+    report->refills = summarize_refills(by_lag, copies->ended.count);
     report->all = summarize(by_lag, drop_refills(by_lag, copies->ended.count));
     free(by_lag);
     report->windows = windows_json(copies);
@@ -359,40 +234,34 @@ void sim_lag_copies_report(const struct sim_lag_copies *copies, struct sim_lag_r
 json_t *sim_lag_by_node_json(const struct sim_lag_copies *copies)
 {
     json_t *list = json_array();
-    struct copy_sort_entry *members = list_by_lag(copies);
+    struct lag_entry *members = list_by_lag(copies);
     const size_t count = drop_refills(members, copies->ended.count);
     for (size_t row = 0; row < count; row += 1) {
         members[row].key = members[row].ended->node->rank;
     }
-    members = radix_sort(members, count);
+    members = lag_sort(members, count);
     for (size_t first = 0, size; first < count; first += size) {
         size = group_size(members + first, count - first, 0);
         const struct sim_lag_statistics sums = summarize(members + first, size);
-        json_t *row = json_pack("{so}", "node", view_json(members[first].ended->node->label));
-        set_totals(row, &sums);
-        set_buckets(row, members + first, size, SIM_LAG_COARSE_STEP, SIM_LAG_COARSE_BUCKET_COUNT);
+        json_t *row = json_pack("{so}", "node", lag_view_json(members[first].ended->node->label));
+        lag_set_totals(row, &sums);
+        lag_set_buckets(row, members + first, size, SIM_LAG_COARSE_STEP,
+                        SIM_LAG_COARSE_BUCKET_COUNT);
         json_array_append_new(list, row);
     }
     free(members);
     return list;
 }
 
-static json_t *share_list(json_t *list)
-{
-    return list != NULL ? json_incref(list) : json_array();
-}
-
 json_t *sim_lag_report_json(const struct sim_lag_report *report)
 {
-    json_t *all = json_object();
-    set_totals(all, &report->all);
-    set_outcome_counts(all, &report->all);
-    return json_pack("{so so so so so so so}", "lag_seconds", all, "windows",
-                     share_list(report->windows), "lag_parts", share_list(report->parts),
-                     "staleness",
-                     report->staleness != NULL ? json_incref(report->staleness) : json_object(),
-                     "transfers", share_list(report->transfers), "stages",
-                     share_list(report->stages), "slow_copies", share_list(report->slow_copies));
+    return json_pack(
+        "{so so so so so so so so}", "lag_seconds", lag_summary_json(&report->all),
+        "refill_seconds", lag_summary_json(&report->refills), "windows",
+        lag_share_list(report->windows), "lag_parts", lag_share_list(report->parts), "staleness",
+        report->staleness != NULL ? json_incref(report->staleness) : json_object(), "transfers",
+        lag_share_list(report->transfers), "stages", lag_share_list(report->stages), "slow_copies",
+        lag_share_list(report->slow_copies));
 }
 
 void sim_lag_report_clear(struct sim_lag_report *report)
@@ -416,16 +285,16 @@ static void write_copy_csv_row(const struct sim_lag_copies *copies,
     sim_csv_write_escaped_bytes(ended->node->label, file);
     fputc(',', file);
     sim_csv_write_escaped_bytes(ended->version->path->text, file);
-    fprintf(file, ",%.9f,", scenario_time_s(copies, ended->version->commit_ns));
+    fprintf(file, ",%.9f,", lag_scenario_time_s(copies, ended->version->commit_ns));
     if (has_arrived) {
-        fprintf(file, "%.9f", seconds(ended->lag_ns));
+        fprintf(file, "%.9f", lag_seconds(ended->lag_ns));
     }
-    fprintf(file, ",%.9f,%s,%s", scenario_time_s(copies, ended->from_ns),
+    fprintf(file, ",%.9f,%s,%s", lag_scenario_time_s(copies, ended->from_ns),
             sim_lag_kind_keys[ended->kind], sim_lag_end_keys[ended->end]);
     for (size_t stage = 0; stage < SIM_LAG_STAGE_COUNT && !copies->omits_stages; stage += 1) {
         fputc(',', file);
         if (has_arrived) {
-            fprintf(file, "%.9f", seconds(ended->stages_ns[stage]));
+            fprintf(file, "%.9f", lag_seconds(ended->stages_ns[stage]));
         }
     }
     fputc('\n', file);

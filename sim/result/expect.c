@@ -221,7 +221,8 @@ enum sim_rank sim_violation_rank(const char *property, const char *place)
         strcmp(measure, "unregistered") == 0) {
         return SIM_RANK_DATA_LOST;
     }
-    if (strcmp(measure, "no_reader") == 0 || strcmp(measure, "no_leader") == 0) {
+    if (strcmp(measure, "no_reader") == 0 || strcmp(measure, "no_writer") == 0 ||
+        strcmp(measure, "no_leader") == 0) {
         return SIM_RANK_UNAVAILABLE;
     }
     enum sim_property known;
@@ -249,6 +250,11 @@ static double number_at(const json_t *object, const char *key)
     return json_number_value(json_object_get(object, key));
 }
 
+static bool is_visible_measure(enum sim_measure measure)
+{
+    return measure >= SIM_MEASURE_VISIBLE_P50 && measure <= SIM_MEASURE_VISIBLE_MAX;
+}
+
 static struct reading read_measure(const struct sim_result *result, enum sim_measure measure)
 {
     const struct sim_lag_report *lag = &result->lag;
@@ -272,8 +278,16 @@ static struct reading read_measure(const struct sim_result *result, enum sim_mea
         [SIM_MEASURE_BYTES] = (double)result->bytes_replicated,
         [SIM_MEASURE_MISSING] = (double)lag->all.ends[SIM_LAG_MISSING],
         [SIM_MEASURE_LOST] = (double)result->lost_count,
+        [SIM_MEASURE_VISIBLE_P50] = result->visible.all.p50_s,
+        [SIM_MEASURE_VISIBLE_P90] = result->visible.all.p90_s,
+        [SIM_MEASURE_VISIBLE_P99] = result->visible.all.p99_s,
+        [SIM_MEASURE_VISIBLE_MAX] = result->visible.all.max_s,
     };
     reading.value = values[measure];
+    if (measure == SIM_MEASURE_VISIBLE_MAX) {
+        reading.node = sim_json_get_text(result->visible.slowest, "node");
+        reading.time_s = number_at(result->visible.slowest, "acknowledged_s");
+    }
     return measure == SIM_MEASURE_STALE_MAX ? stalest : reading;
 }
 
@@ -284,7 +298,9 @@ static void add_excess(struct sim_result *result, const struct sim_limit *limit,
     enum sim_unit unit = sim_measure_unit(limit->measure);
     char place[64], value[64], detail[400];
     if (isinf(reading->value)) {
-        (void)snprintf(value, sizeof value, "unbounded, because copies never arrived");
+        (void)snprintf(value, sizeof value, "unbounded, because %s",
+                       is_visible_measure(limit->measure) ? "writes never became visible"
+                                                          : "copies never arrived");
     } else if (unit == SIM_UNIT_SECONDS) {
         (void)snprintf(value, sizeof value, "%.6g s", reading->value);
     } else {
@@ -296,6 +312,17 @@ static void add_excess(struct sim_result *result, const struct sim_limit *limit,
     add_judgement(result, place, reading->node, reading->time_s, detail);
 }
 
+#define LIVE_REASON "live runs do not measure it"
+
+static void warn_untested(struct sim_result *result, const struct sim_limit *limit,
+                          const char *reason)
+{
+    char *text =
+        sim_format("The limit on %s was not tested: %s.", sim_measure_name(limit->measure), reason);
+    sim_warnings_add(&result->warnings, text, true);
+    free(text);
+}
+
 static void apply_limit(struct sim_result *result, const struct sim_limit *limit)
 {
     struct reading reading = read_measure(result, limit->measure);
@@ -303,6 +330,11 @@ static void apply_limit(struct sim_result *result, const struct sim_limit *limit
         add_loss(result, (uint64_t)limit->amount);
     } else if (reading.value > limit->amount) {
         add_excess(result, limit, &reading);
+    } else if (is_visible_measure(limit->measure)) {
+        if (!result->visible.is_measured || isnan(reading.value)) {
+            warn_untested(result, limit,
+                          result->visible.is_measured ? "no write was measured" : LIVE_REASON);
+        }
     } else if (limit->measure != SIM_MEASURE_LOST && sim_lag_count(&result->lag.all) == 0) {
         sim_warnings_add(
             &result->warnings,
@@ -325,15 +357,16 @@ static const json_t *find_pod(const json_t *service, const char *name)
 static void apply_service_limit(struct sim_result *result, const struct sim_limit *limit)
 {
     const char *name = sim_measure_name(limit->measure);
-    const json_t *member = json_object_get(result->service, name);
+    const json_t *member = json_object_get(result->availability, name);
+    member = member != NULL ? member : json_object_get(result->service, name);
     const bool is_count = sim_measure_unit(limit->measure) == SIM_UNIT_COUNT;
     const double value = number_at(member, is_count ? "count" : "seconds");
     char text[128];
     if (member == NULL) {
-        (void)snprintf(text, sizeof text,
-                       "The limit on %s was not tested: the scenario has no Kubernetes controller.",
-                       name);
-        sim_warnings_add(&result->warnings, text, true);
+        warn_untested(result, limit,
+                      limit->measure == SIM_MEASURE_NO_WRITER
+                          ? LIVE_REASON
+                          : "the scenario has no Kubernetes controller");
     } else if (value > limit->amount) {
         const json_t *pod = find_pod(result->service, sim_json_get_text(member, "pod"));
         char *what =

@@ -155,6 +155,9 @@ static json_t *make_lost(const struct sim_result *result)
             json_object_set_new(file, "pod", sim_json_text(lost->pod));
             json_object_set_new(file, "had_time", json_boolean(lost->had_time));
         }
+        if (lost->write_count != 0) {
+            json_object_set_new(file, "writes", sim_json_count(lost->write_count));
+        }
         json_array_append_new(files, file);
     }
     return json_pack("{so so so}", "count", sim_json_count(result->lost_count), "bytes",
@@ -253,6 +256,7 @@ static json_t *make_reason(const struct sim_result *result)
 json_t *sim_result_members(const struct sim_result *result)
 {
     json_t *object = sim_lag_report_json(&result->lag);
+    json_object_update_new(object, sim_visible_report_json(&result->visible));
     json_object_update_new(object, sim_result_remarks(result));
     const struct sim_json_member members[] = {
         {"reason", make_reason(result)},
@@ -279,6 +283,8 @@ json_t *sim_result_members(const struct sim_result *result)
         {"unrecoverable", make_unrecoverable(result)},
         {"lost", make_lost(result)},
         {"service", json_incref(result->service)},
+        {"writes", json_incref(result->writes)},
+        {"availability", json_incref(result->availability)},
         {"live", json_incref(result->live)},
         {"t_conv_s", sim_json_real(result->t_conv_s)},
         {"decisions", make_decisions(result)},

@@ -7,6 +7,7 @@
 #include "protocol/release.h"
 #include "sim/engine/trace.h"
 #include "sim/lag/lag.h"
+#include "sim/lag/visible.h"
 #include "sim/result/decision.h"
 #include "sim/result/reach.h"
 #include "sim/result/warning.h"
@@ -100,13 +101,14 @@ struct sim_lost {
     char *path;
     char *cluster; /* name of a further cluster; "": the scenario's own */
     uint64_t size_bytes;
-    double committed_s; /* virtual time of the commit; NAN: it was never registered */
-    double time_s;      /* when the last copy went */
-    char *node;         /* whose disk had that one; "": nobody's */
-    const char *cause;  /* constant memory */
-    char *reason;       /* the same in a sentence */
-    char *pod;          /* the Kubernetes pod of `node`, or NULL */
-    bool had_time;      /* the file had time to be copied */
+    double committed_s;   /* virtual time of the commit; NAN: it was never registered */
+    double time_s;        /* when the last copy went */
+    char *node;           /* whose disk had that one; "": nobody's */
+    const char *cause;    /* constant memory */
+    char *reason;         /* the same in a sentence */
+    char *pod;            /* the Kubernetes pod of `node`, or NULL */
+    bool had_time;        /* the file had time to be copied */
+    uint64_t write_count; /* of a buffer that was lost before it became a file; else 0 */
 };
 /* More are counted, and not listed. */
 #define SIM_LOST_LISTED_MAX 1000
@@ -131,6 +133,7 @@ struct sim_result {
     bool is_without[SIM_PROPERTY_COUNT];    /* checkers that were switched off */
     bool is_not_judged[SIM_PROPERTY_COUNT]; /* properties that sim/judge cannot judge in this run */
     struct sim_lag_report lag;
+    struct sim_visible_report visible;
     struct sim_metric_summary *metrics;
     size_t metric_count;
     struct sim_node_counters *counters;
@@ -144,10 +147,13 @@ struct sim_result {
     struct sim_lost *lost; /* the first of them, in the order of their times */
     size_t lost_listed_count;
     struct json_t *service; /* see sim/cluster/service.h; NULL in a run without controllers */
-    struct json_t *live;    /* the member `live` of result.json; NULL in a simulated run */
-    double t_conv_s;   /* bound of `converges` (sim/cluster/converge.h); 0: closing not reached */
-    char *params_json; /* one JSON object, set by the caller */
-    char *config_json; /* likewise: what is set for all nodes */
+    /* These members of result.json are NULL in a live run. */
+    struct json_t *writes, *availability; /* see sim/cluster/ledger.h and sim/run */
+    struct json_t *live; /* the member `live` of result.json; NULL in a simulated run */
+    double
+        t_conv_s; /* bound of `converges` (sim/checkers/common/converge.h); 0: closing not reached */
+    char *params_json;       /* one JSON object, set by the caller */
+    char *config_json;       /* likewise: what is set for all nodes */
     enum rp_release release; /* of the cluster, set by the caller */
     uint32_t releases;       /* one bit for each release as which a node started */
     struct json_t

@@ -5,14 +5,15 @@ local service_limit = {}
 
 local function files(count) return ("%.0f file%s"):format(count, count == 1 and "" or "s") end
 
---- Returns the pod of each workload that gave wrong answers for the longest time.
+--- Returns the pod of each workload that gave clients wrong answers for the longest time.
 ---@param pods table[] `service.pods`
 ---@return table[]
 function service_limit.worst_pods(pods)
   local worst, index_of = {}, {}
   for _, pod in ipairs(pods) do
     local index = index_of[pod.controller] or #worst + 1
-    if pod.incomplete_s > (worst[index] and worst[index].incomplete_s or 0) then
+    local longest_s = worst[index] and worst[index].incomplete_s or 0
+    if pod.queried ~= false and pod.incomplete_s > longest_s then
       worst[index], index_of[pod.controller] = pod, index
     end
   end
@@ -44,7 +45,7 @@ local function describe_incomplete(excess)
   return table.concat(parts, "; ")
 end
 
----@param excess { measure: string, value: number, pod: table?, pods: table[] } see `service.pods`
+---@param excess { measure: string, value: number, pod: table?, pods: table[]? } see `service.pods`
 ---@return string
 function service_limit.text(excess)
   local measure, value = excess.measure, excess.value
@@ -53,6 +54,7 @@ function service_limit.text(excess)
   if measure == "no_reader" then
     return "no reader answers queries for " .. format.rough_seconds(value)
   end
+  if measure == "no_writer" then return "writes are refused for " .. format.rough_seconds(value) end
   if measure == "no_leader" then
     return "the cluster has no leader to register new files for " .. format.rough_seconds(value)
   end

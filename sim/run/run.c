@@ -11,11 +11,24 @@
 
 /* ---- Watching ------------------------------------------------------------------------------------- */
 
+void sim_run_measure(struct sim_run *run, rp_time_ns now_ns)
+{
+    const struct sim_world *world = run->worlds[0];
+    sim_ledger_advance(run->ledger, now_ns);
+    if (world->service != NULL) {
+        sim_service_advance(world->service, now_ns);
+    }
+    if (world->availability != NULL) {
+        sim_availability_advance(world->availability, now_ns);
+    }
+}
+
 static void on_event(void *context, rp_time_ns now_ns, enum sim_event_kind kind, uint64_t argument)
 {
     struct sim_run *run = context;
-    if (run->worlds[0]->service != NULL) {
-        sim_service_advance(run->worlds[0]->service, now_ns);
+    if (now_ns != run->measured_ns) {
+        run->measured_ns = now_ns;
+        sim_run_measure(run, now_ns);
     }
     sim_trace_event(run->trace, now_ns, kind, argument);
 }
@@ -118,6 +131,7 @@ static void clear_result(struct sim_result *result)
     }
     sim_warnings_clear(&result->warnings);
     sim_lag_report_clear(&result->lag);
+    sim_visible_report_clear(&result->visible);
     for (size_t row = 0; row < result->decision_count; row += 1) {
         sim_decision_clear(&result->decisions[row]);
     }
@@ -136,6 +150,8 @@ static void clear_result(struct sim_result *result)
     free(result->config_json);
     json_decref(result->arguments);
     json_decref(result->service);
+    json_decref(result->writes);
+    json_decref(result->availability);
     json_decref(result->live);
     json_decref(result->no_leader);
 }
@@ -160,6 +176,7 @@ static void run_free(struct sim_run *run)
     rp_entry_pool_free(run->pool);
     sim_disks_free(run->disks);
     sim_dns_free(run->dns);
+    sim_ledger_free(run->ledger);
     sim_lag_copies_free(run->copies);
     sim_staleness_free(run->staleness);
     sim_transfers_free(run->transfers);
@@ -190,6 +207,7 @@ static void make_parts(struct sim_run *run, const struct sim_world_spec *spec)
     run->bodies = sim_bodies_new(alloc);
     run->dns = sim_dns_new(alloc, spec->seed);
     sim_paths_init(&run->paths, alloc);
+    run->ledger = sim_ledger_new(run);
     run->copies = sim_lag_copies_new(alloc, &run->paths);
     run->staleness = sim_staleness_new(alloc);
     run->transfers = sim_transfers_new(alloc, &run->paths);

@@ -1,7 +1,7 @@
 #include <stdlib.h>
 
 #include "sim/base/memory.h"
-#include "sim/cluster/converge.h"
+#include "sim/checkers/common/converge.h"
 #include "sim/cluster/recover.h"
 #include "sim/judge/judge.h"
 #include "sim/run/run_internal.h"

@@ -31,4 +31,16 @@ void sim_run_begin_polling(struct sim_run *run);
 /* Runs the final checks that follow the scenario. */
 void sim_run_close(struct sim_run *run);
 
+/* Lets the ledger and the measurements sample the instants before `now_ns`. */
+void sim_run_measure(struct sim_run *run, rp_time_ns now_ns);
+
+/* These functions measure `availability`. The last stores it in the result, after sim_service_end. */
+void sim_availability_begin(struct sim_world *world);
+void sim_availability_advance(struct sim_availability *availability, rp_time_ns now_ns);
+void sim_availability_end(struct sim_world *world);
+
+/* Ends the measurement of `visible`, and stores it in the result. Rows that a node cannot return by now never become
+ * visible there. */
+void sim_run_note_visible(struct sim_run *run);
+
 #endif

@@ -15,7 +15,8 @@ struct lost_file {
     uint64_t size_bytes;
     const struct sim_truth_file
         *file; /* NULL if it was never registered, or if that was rolled back */
-    const struct sim_version *version; /* NULL if no flush made the file */
+    const struct sim_version *version;    /* NULL if no flush made the file */
+    const struct sim_lost_buffer *buffer; /* set if the rows never reached a file */
 };
 
 struct lost_file_list {
@@ -68,9 +69,10 @@ static void add_file_if_lost(struct lost_file_list *losses, struct sim_world *wo
                              const struct sim_truth_file *file)
 {
     if (file->copies.cause != SIM_LOSS_NONE && !was_merged_or_rewritten(file) &&
-        !are_merge_sources_on_disk(world, file->version)) {
+        !are_merge_sources_on_disk(world, file->version) &&
+        !sim_ledger_is_replayed(world, file->version)) {
         *SIM_APPEND(*losses) = (struct lost_file){
-            world, &file->copies, file->path, true_size_bytes(file), file, file->version};
+            world, &file->copies, file->path, true_size_bytes(file), file, file->version, NULL};
     }
 }
 
@@ -86,9 +88,10 @@ static bool is_unregistered(const struct sim_version *version)
 static void add_unregistered_if_lost(struct lost_file_list *losses, struct sim_world *world,
                                      const struct sim_version *version)
 {
-    if (is_unregistered(version) && !is_version_on_any_disk(world, version)) {
+    if (is_unregistered(version) && !is_version_on_any_disk(world, version) &&
+        !sim_ledger_is_replayed(world, version)) {
         *SIM_APPEND(*losses) = (struct lost_file){
-            world, &version->copies, version->path, version->length_bytes, NULL, version};
+            world, &version->copies, version->path, version->length_bytes, NULL, version, NULL};
     }
 }
 
@@ -134,7 +137,7 @@ static void add_rolled_back_if_lost(struct lost_file_list *losses, struct sim_wo
     const struct sim_truth_file *file = sim_truth_file(world->truth, version->path);
     if (file->version != version || file->copies.cause == SIM_LOSS_NONE) {
         *SIM_APPEND(*losses) = (struct lost_file){
-            world, &version->undoing, version->path, version->length_bytes, NULL, version};
+            world, &version->undoing, version->path, version->length_bytes, NULL, version, NULL};
     }
 }
 
@@ -155,7 +158,18 @@ static void collect_lost_files(struct lost_file_list *losses, struct sim_world *
     }
 }
 
-/* Orders lost files by time, path and cluster name. The order is total, since paths are unique in a cluster. */
+static void collect_lost_buffers(struct lost_file_list *losses, const struct sim_ledger *ledger)
+{
+    const struct sim_lost_buffer *buffer;
+    for (size_t index = 0; (buffer = sim_ledger_lost_buffer(ledger, index)) != NULL; index += 1) {
+        *SIM_APPEND(*losses) =
+            (struct lost_file){buffer->loss.pod->world, &buffer->loss, rp_view_text(buffer->name),
+                               buffer->size_bytes, .buffer = buffer};
+    }
+}
+
+/* Orders lost files by time, path and cluster name. Paths are unique in a cluster. The names of buffers are not, so
+ * those keep their order in the ledger's array. */
 static int compare_losses(const void *left_pointer, const void *right_pointer)
 {
     const struct lost_file *left = left_pointer, *right = right_pointer;
@@ -164,6 +178,9 @@ static int compare_losses(const void *left_pointer, const void *right_pointer)
         return left_ns < right_ns ? -1 : 1;
     }
     int order = rp_view_compare(left->path, right->path);
+    if (order == 0 && left->buffer != NULL && right->buffer != NULL) {
+        return (left->buffer > right->buffer) - (left->buffer < right->buffer);
+    }
     return order != 0 ? order
                       : strcmp(left->world->spec.cluster.name, right->world->spec.cluster.name);
 }
@@ -172,6 +189,9 @@ static int compare_losses(const void *left_pointer, const void *right_pointer)
 static bool had_time_to_be_copied(const struct lost_file *lost)
 {
     const struct sim_version *version = lost->version;
+    if (lost->buffer != NULL) {
+        return lost->copies->cause == SIM_LOSS_SHUTDOWN;
+    }
     if (version == NULL || version->source_count > 0 || lost->copies->count_max > 1) {
         return true;
     }
@@ -241,7 +261,10 @@ static struct sim_lost describe_loss(const struct lost_file *lost)
         .pod = pod_name == NULL ? NULL : sim_copy_text(pod_name),
         .had_time = had_time_to_be_copied(lost),
     };
-    if (lost->file != NULL) {
+    if (lost->buffer != NULL) {
+        described.write_count = lost->buffer->write_count;
+        described.reason = sim_loss_explain_buffer(copies, described.write_count);
+    } else if (lost->file != NULL) {
         described.committed_s = sim_world_seconds(lost->world, lost->file->commit_ns);
         described.reason = sim_loss_explain(lost->file);
     } else if (copies->cause == SIM_LOSS_UNDONE) {
@@ -266,6 +289,7 @@ void sim_run_note_lost(struct sim_run *run)
     for (size_t row = 0; row < run->world_count; row += 1) {
         collect_lost_files(&losses, run->worlds[row]);
     }
+    collect_lost_buffers(&losses, run->ledger);
     if (losses.count > 0) {
         qsort(losses.items, losses.count, sizeof *losses.items, compare_losses);
     }

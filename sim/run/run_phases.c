@@ -1,7 +1,7 @@
 #include <stdio.h>
 
 #include "sim/base/memory.h"
-#include "sim/cluster/converge.h"
+#include "sim/checkers/common/converge.h"
 #include "sim/kubernetes/kubernetes.h"
 #include "sim/run/run_internal.h"
 #include "sim/workload/fill.h"
@@ -350,6 +350,9 @@ static void run_story(struct sim_run *run)
     run->phase = SIM_PHASE_STORY;
     sim_trace_mark(run->trace, sim_run_now(run), "phase", rp_view_text(""), rp_view_text("story"));
     sim_lag_story_begins(run->copies, sim_run_now(run));
+    if (run->live == NULL) {
+        sim_availability_begin(run->worlds[0]);
+    }
     const rp_time_ns limit_ns = run->worlds[0]->spec.limit_ns;
     (void)sim_event_queue_add(run->queue, 0, SIM_EVENT_STORY, begin_story, run, 0);
     while (!run->is_story_done && has_event_by(run, run->zero_ns + limit_ns)) {
@@ -366,8 +369,11 @@ static void run_story(struct sim_run *run)
     }
     run->result.virtual_seconds = sim_world_seconds(run->worlds[0], sim_run_now(run));
     run->last_leader = sim_world_leader(run->worlds[0]);
+    run->story_end_ns = sim_run_now(run);
     sim_lag_story_ends(run->copies, sim_run_now(run));
+    sim_run_measure(run, sim_run_now(run) + 1);
     sim_service_end(run->worlds[0]);
+    sim_availability_end(run->worlds[0]);
     sim_reach_checked(&run->result.reach, SIM_PROP_LIVENESS);
     for (size_t row = 0; row < run->world_count; row += 1) { /* its pods are not down for good */
         sim_kubernetes_end(run->worlds[row]);
@@ -383,6 +389,7 @@ static void finish(struct sim_run *run)
     struct sim_result *result = &run->result;
     run->phase = SIM_PHASE_OVER;
     sim_run_note_lost(run);
+    result->writes = run->live == NULL ? sim_ledger_writes_json(run->ledger) : NULL;
     sim_run_note_staleness(run);
     result->reach.faults[sim_reach_fault_place("stale_dns")] = sim_dns_stale_count(run->dns);
     result->fingerprint = sim_trace_fingerprint(run->trace);

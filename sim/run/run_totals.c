@@ -26,6 +26,10 @@ static void close_copies(struct sim_run *run)
     }
     sim_lag_closes(run->copies, sim_event_queue_now(run->queue));
     sim_lag_copies_report(run->copies, &run->result.lag);
+    if (run->live ==
+        NULL) { /* Polling tells neither when a real node answers, nor what it reads. */
+        sim_run_note_visible(run);
+    }
 }
 
 const struct sim_lag_copies *sim_world_copies(const struct sim_world *world)

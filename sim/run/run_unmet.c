@@ -5,7 +5,7 @@
 
 #include "sim/base/json_value.h"
 #include "sim/cluster/recover.h"
-#include "sim/cluster/room.h"
+#include "sim/checkers/common/room.h"
 #include "sim/run/run_internal.h"
 #include "sim/result/cut_off.h"
 #include "sim/workload/workload.h"

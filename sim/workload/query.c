@@ -105,6 +105,7 @@ int sim_query(struct sim_pod *pod, struct rp_view prefix, struct sim_query_answe
     } else if (!answer_out->is_gated) {
         look_at_manifest(pod, prefix, answer_out);
         look_at_disk(pod, prefix, answer_out);
+        answer_out->duplicated_count += sim_ledger_repeated_count(pod, prefix);
         /* A paused process answers nothing, and has not seen the writes that its disk has completed meanwhile. */
         if (!pod->is_frozen) {
             pod->world->check->query(pod->checked);

@@ -106,6 +106,7 @@ static rp_time_ns patience_of(const struct sim_flush *flush, int error)
 static void offer_later(struct sim_flush *flush, int error)
 {
     rp_time_ns now_ns = sim_world_true_now(flush->world);
+    sim_ledger_refused(flush->world, sim_pod_has_process(flush->pod) ? flush->pod : NULL);
     flush->failed_ns = flush->failed_ns == 0 ? now_ns : flush->failed_ns;
     if (now_ns - flush->failed_ns >= patience_of(flush, error)) {
         end_flush(flush, flush->spec.patience_ns > 0 ? RP_ERR_TIMEOUT : error);

@@ -3,7 +3,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-#include "sim/cluster/room.h"
+#include "sim/checkers/common/room.h"
 
 /* ---- Verdicts --------------------------------------------------------------------------------- */
 

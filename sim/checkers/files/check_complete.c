@@ -3,7 +3,7 @@
  * No pass scans all files. A file that a ready node is missing a minute after its commit, or has lost, is checked
  * every minute until it arrives or is no longer needed. Time counts only while nothing prevents a fetch. */
 #include "sim/checkers/files/files.h"
-#include "sim/cluster/converge.h"
+#include "sim/checkers/common/converge.h"
 #include "sim/cluster/recover.h"
 
 #define CHECK_INTERVAL_NS (60 * RP_NS_PER_S)

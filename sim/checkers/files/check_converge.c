@@ -2,7 +2,7 @@
  * wrong content, `intact-bytes`. */
 #include "protocol/limits.h"
 #include "sim/checkers/files/files.h"
-#include "sim/cluster/converge.h"
+#include "sim/checkers/common/converge.h"
 
 /* Extra time, beyond RP_ABSENT_NS, that a node gets to ask its peers for lost files before it must be ready. */
 #define SLACK_NS (60 * RP_NS_PER_S)

@@ -6,7 +6,7 @@
 #include "sim/checkers/log/log.h"
 #include "sim/cluster/reads.h"
 #include "sim/cluster/recover.h"
-#include "sim/cluster/room.h"
+#include "sim/checkers/common/room.h"
 
 #define SAMPLE_NS RP_NS_PER_S
 /* A tolerance for the sampling interval, and for the time that a follower needs to notice that its leader is gone. */

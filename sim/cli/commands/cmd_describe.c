@@ -6,7 +6,7 @@
 #include "protocol/limits.h"
 #include "sim/base/json_value.h"
 #include "sim/cli/commands/commands.h"
-#include "sim/cluster/converge.h"
+#include "sim/checkers/common/converge.h"
 #include "sim/cluster/world.h"
 #include "sim/result/reach.h"
 #include "sim/script/api.h"

@@ -46,6 +46,19 @@ violations.measure: the measure that exceeded its limit
 reached, missed: conditions of `c:sometimes` that were met; that were not
 reach: counts of `{checked, faults, states, acks_sent, acks_received}`
 without, not_judged: properties skipped by `--without`; those that a live run cannot check
+visible_seconds: the time from the acknowledgement of a write until a node can return its rows, in
+  the form of `lag_seconds`. A sample is one write on one node that had started before it. The nodes
+  are those that `c:clients` query, or else all but compactors and the writer. Without such a node,
+  the first that can return the rows counts. Lost rows are `missing`. null in live runs
+visible_parts, visible_stages: like `lag_parts` and `stages`, by the window of the acknowledgement
+slowest_write: `{node, writer, path, acknowledged_s, visible_s}` and its stages, or null
+writes: numbers of writes: `{acknowledged, refused, lost, unflushed, lost_by_cause}`, and whether
+  `clients` sent them. `refused` counts attempts. `lost` writes never reached a file, and
+  `unflushed` ones were in a buffer or write-ahead log at the end. null in live runs
+availability: the outages `no_reader` and `no_writer` as in `service`, also without controllers, and
+  `primaries`. null in live runs
+primaries: `{from_s, to_s, node}` for each primary writer; in a gap there was none
+refill_seconds: like `lag_seconds`, for the copies that replaced lost ones
 lag_seconds: all copies: `{count, unbounded, p50, p90, p99, max}` and a count for each `end`.
   `unbounded` equals `missing`
 windows: `{name, from_s, to_s}`; the first, named "", is the whole scenario

@@ -1,8 +1,8 @@
 /* Implements the checkers' ground-truth queries from the files of a fake cluster. */
-#include "sim/cluster/converge.h"
+#include "sim/checkers/common/converge.h"
 #include "sim/cluster/pod_memory.h"
 #include "sim/cluster/recover.h"
-#include "sim/cluster/room.h"
+#include "sim/checkers/common/room.h"
 #include "tests/sim/checkers/fake_cluster.h"
 
 bool sim_pod_lacked_memory(const struct sim_pod *pod)
@@ -212,7 +212,7 @@ rp_time_ns sim_world_converge_at(struct sim_world *world, uint64_t bytes_per_s)
     return 60 * RP_NS_PER_S;
 }
 
-/* ---- sim/cluster/room.h: the volumes of a fake cluster are never too small ------------------------- */
+/* ---- sim/checkers/common/room.h: the volumes of a fake cluster are never too small ------------------------- */
 
 // NOLINTNEXTLINE(readability-non-const-parameter): the header says so
 void sim_pod_explain_disk_shortage(struct sim_pod *pod, char *text, size_t text_bytes)

@@ -1,4 +1,4 @@
-/* Tests per-volume capacity (sim/cluster/room.h): whether it survives replacing a pod, and how a
+/* Tests per-volume capacity (sim/checkers/common/room.h): whether it survives replacing a pod, and how a
  * run reports a volume that is too small. */
 #include <stdio.h>
 #include <stdlib.h>

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/cluster/converge.h"
+#include "sim/checkers/common/converge.h"
 #include "sim/cluster/pod.h"
 #include "sim/cluster/recover.h"
 #include "sim/script/script.h"

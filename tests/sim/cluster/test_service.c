@@ -178,7 +178,8 @@ static void compare_with_query(struct sim_pod *pod)
         bool is_unread = false;
         for (size_t part = 0; part < file->version->part_count; part += 1) {
             const size_t slot = file->version->parts[part]->slot;
-            is_unread |= slot >= pod->answers.slot_max || pod->answers.read_counts[slot] == 0;
+            is_unread |=
+                slot >= pod->answers.slot_max || pod->answers.by_slot[slot] == SIM_ANSWER_MISSING;
         }
         unread_count += is_unread;
         shared_count += !is_unread && sim_rows_are_shared(file->version) &&

@@ -1,7 +1,7 @@
 /* Adds "the volume is too small" to violation messages. A node with a full volume still violates properties, but the
  * message then names the cause. */
-#ifndef REPLISIM_SIM_CLUSTER_ROOM_H
-#define REPLISIM_SIM_CLUSTER_ROOM_H
+#ifndef REPLISIM_SIM_CHECKERS_COMMON_ROOM_H
+#define REPLISIM_SIM_CHECKERS_COMMON_ROOM_H
 
 #include "sim/cluster/world.h"
 

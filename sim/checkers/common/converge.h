@@ -9,8 +9,8 @@
  *
  * The network's part is pessimistic on purpose: every other node may be asking the same one, with all
  * its workers, so a link's rate is divided among them. Sums that would overflow stay at the most. */
-#ifndef REPLISIM_SIM_CLUSTER_CONVERGE_H
-#define REPLISIM_SIM_CLUSTER_CONVERGE_H
+#ifndef REPLISIM_SIM_CHECKERS_COMMON_CONVERGE_H
+#define REPLISIM_SIM_CHECKERS_COMMON_CONVERGE_H
 
 #include "sim/cluster/world.h"
 

@@ -1,4 +1,4 @@
-#include "sim/cluster/room.h"
+#include "sim/checkers/common/room.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -1,7 +1,7 @@
-#include "sim/cluster/converge.h"
+#include "sim/checkers/common/converge.h"
 
 #include "protocol/limits.h"
-#include "sim/cluster/world_internal.h"
+#include "sim/cluster/world_state.h"
 
 /* ---- Arithmetic that stays at the most ------------------------------------------------------- */
 

@@ -1,0 +1,285 @@
+/* The part of the ledger that records writes, and the places that have their rows. */
+#include "sim/cluster/ledger.h"
+
+#include <stdlib.h>
+
+#include "sim/base/json_value.h"
+#include "sim/cluster/ledger_state.h"
+#include "sim/cluster/reads.h"
+
+struct sim_ledger *sim_ledger_new(struct sim_run *run)
+{
+    struct sim_ledger *ledger = sim_allocate(&run->alloc, sizeof *ledger);
+    ledger->run = run;
+    ledger->changed_ns = RP_TIME_NEVER;
+    rp_arena_init(&ledger->arena, &run->alloc);
+    return ledger;
+}
+
+void sim_ledger_free(struct sim_ledger *ledger)
+{
+    if (ledger == NULL) {
+        return;
+    }
+    const struct rp_alloc *alloc = &ledger->run->alloc;
+    size_t cursor = 0;
+    for (struct ledger_node *node; (node = sim_dense_next(&ledger->nodes, &cursor)) != NULL;) {
+        rp_release(alloc, node->reads);
+        free((void *)node->waiting.items);
+    }
+    rp_release(alloc, (void *)ledger->nodes.items);
+    free((void *)ledger->writes.items);
+    free(ledger->lost_buffers.items);
+    free((void *)ledger->rows.items);
+    free((void *)ledger->repeated.items);
+    free(ledger->changes.items);
+    rp_arena_clear(&ledger->arena);
+    rp_release(alloc, ledger);
+}
+
+/* ---- Writes ----------------------------------------------------------------------------------- */
+
+static void set_refusing(struct sim_pod *pod, bool is_refusing)
+{
+    if (is_refusing || pod->refusing_until_ns != 0) {
+        pod->refusing_until_ns = is_refusing ? sim_world_true_now(pod->world) + RP_NS_PER_S : 0;
+        sim_service_changed(pod->world);
+    }
+}
+
+void sim_ledger_refused(struct sim_world *world, struct sim_pod *pod)
+{
+    world->run->ledger->refused_count += world->run->phase == SIM_PHASE_STORY;
+    if (pod != NULL) {
+        set_refusing(pod, true);
+    }
+}
+
+struct sim_write *sim_ledger_acknowledged(struct sim_pod *pod, uint64_t size_bytes)
+{
+    struct sim_ledger *ledger = pod->world->run->ledger;
+    struct sim_write *write = sim_arena_allocate(&ledger->arena, sizeof *write);
+    RP_ASSERT(ledger->closed_ns == 0);
+    write->writer = pod;
+    write->acknowledged_ns = sim_world_true_now(pod->world);
+    write->size_bytes = size_bytes;
+    *SIM_APPEND(ledger->writes) = write;
+    set_refusing(pod, false);
+    return write;
+}
+
+static void add_place(struct sim_ledger *ledger, struct sim_write *write, struct write_place place)
+{
+    RP_ASSERT(!write->is_lost);
+    place.stored_ns = sim_event_queue_now(ledger->run->queue);
+    place.older = write->places;
+    write->places = sim_arena_allocate(&ledger->arena, sizeof place);
+    *write->places = place;
+}
+
+static bool is_flushed(const struct sim_write *write)
+{
+    const struct write_place *place = write->places;
+    while (place != NULL && place->rows == NULL) {
+        place = place->older;
+    }
+    return place != NULL;
+}
+
+static void mark_repeated(struct sim_ledger *ledger, struct sim_rows *rows)
+{
+    if (!rows->is_repeated) {
+        rows->is_repeated = true;
+        *SIM_APPEND(ledger->repeated) = rows;
+    }
+}
+
+static void relate(struct sim_ledger *ledger, struct sim_rows *rows, struct sim_rows *other)
+{
+    const struct sim_related_rows *known = rows->related;
+    while (known != NULL && known->rows != other) {
+        known = known->next;
+    }
+    if (known == NULL) {
+        struct sim_related_rows *added = sim_arena_allocate(&ledger->arena, sizeof *added);
+        *added = (struct sim_related_rows){other, rows->related};
+        rows->related = added;
+        mark_repeated(ledger, rows);
+    }
+}
+
+static void put_into_rows(struct sim_ledger *ledger, struct sim_rows *rows,
+                          struct sim_write *const *writes, size_t count)
+{
+    rows->writes =
+        (struct sim_write **)sim_arena_allocate(&ledger->arena, count * sizeof(struct sim_write *));
+    rows->write_count = count;
+    for (size_t index = 0; index < count; index += 1) {
+        struct sim_write *write = rows->writes[index] = writes[index];
+        for (const struct write_place *place = write->places; place != NULL; place = place->older) {
+            mark_repeated(ledger, rows);
+            if (place->rows != NULL) {
+                relate(ledger, rows, place->rows);
+                relate(ledger, place->rows, rows);
+            }
+        }
+        add_place(ledger, write, (struct write_place){.rows = rows});
+    }
+}
+
+void sim_ledger_add_rows(struct sim_world *world, struct sim_rows *rows)
+{
+    struct sim_ledger *ledger = world->run->ledger;
+    if (world->run->phase != SIM_PHASE_SETUP && ledger->closed_ns == 0) {
+        *SIM_APPEND(ledger->rows) = rows;
+        rows->number = ledger->rows.count;
+    }
+}
+
+void sim_ledger_stored(struct sim_world *world, const struct sim_version *version)
+{
+    struct sim_run *run = world->run;
+    struct sim_rows *rows = version->parts[0];
+    struct sim_pod *writer = run->pods[version->origin_pod];
+    set_refusing(writer, false);
+    if (run->phase == SIM_PHASE_STORY && version->source_count == 0 && rows->number != 0 &&
+        rows->write_count == 0 && !rows->is_untraceable) {
+        struct sim_write *write = sim_ledger_acknowledged(writer, version->length_bytes);
+        write->is_plain = true;
+        put_into_rows(run->ledger, rows, &write, 1);
+    }
+}
+
+bool sim_ledger_flushed(struct sim_pod *pod, struct rp_view path, struct sim_write *const *writes,
+                        size_t count)
+{
+    struct sim_world *world = pod->world;
+    const struct sim_version *version =
+        sim_truth_shown(world->truth, path, sim_store_content(pod->store, path));
+    if (version == NULL) {
+        return false;
+    }
+    struct sim_rows *rows = version->parts[0];
+    RP_ASSERT(count > 0);
+    RP_ASSERT(version->source_count == 0);
+    if (rows->write_count != 0) {
+        RP_ASSERT(rows->writes[0]->is_plain);
+        rows->writes[0]->is_void = true;
+    }
+    put_into_rows(world->run->ledger, rows, writes, count);
+    rows->is_accepted = true;
+    sim_truth_acknowledged(world->truth, version->path, version->sha256);
+    for (size_t index = 0; rows->is_repeated && index < world->pod_count; index += 1) {
+        sim_ledger_path_changed(world, world->pods[index], version->path, 0);
+    }
+    return true;
+}
+
+void sim_ledger_streamed(struct sim_pod *pod, struct sim_write *const *writes, size_t count)
+{
+    struct sim_ledger *ledger = pod->world->run->ledger;
+    const struct write_place copy = {.store = pod->store,
+                                     .reader = sim_pod_answers_queries(pod) ? pod : NULL};
+    for (size_t index = 0; index < count; index += 1) {
+        if (writes[index]->is_lost) {
+            continue;
+        }
+        add_place(ledger, writes[index], copy);
+        for (struct write_place *place = writes[index]->places; place != NULL;
+             place = place->older) {
+            if (place->rows != NULL) {
+                mark_repeated(ledger, place->rows);
+                sim_ledger_path_changed(pod->world, pod, place->rows->holders[0]->path, 0);
+            }
+        }
+    }
+}
+
+void sim_ledger_lost(struct sim_pod *pod, const char *name, struct sim_write *const *writes,
+                     size_t count, enum sim_loss_cause cause)
+{
+    struct sim_ledger *ledger = pod->world->run->ledger;
+    struct sim_lost_buffer lost = {
+        .loss = {.cause = cause, .lost_ns = sim_world_true_now(pod->world), .pod = pod}};
+    RP_ASSERT(cause >= SIM_LOSS_BUFFER);
+    for (size_t index = 0; index < count; index += 1) {
+        if (!writes[index]->is_lost && !is_flushed(writes[index])) {
+            writes[index]->is_lost = true;
+            lost.write_count += 1;
+            lost.size_bytes += writes[index]->size_bytes;
+        }
+    }
+    if (lost.write_count != 0) {
+        lost.name = sim_arena_text(&ledger->arena, name);
+        *SIM_APPEND(ledger->lost_buffers) = lost;
+    }
+}
+
+void sim_ledger_manifest_changed(struct sim_world *world, const struct sim_version *version)
+{
+    for (size_t part = 0; version != NULL && part < version->part_count; part += 1) {
+        struct sim_rows *rows = version->parts[part];
+        if (rows->is_committed && rows->committed_ns == 0) {
+            rows->committed_ns = sim_world_true_now(world);
+        }
+        if (rows->is_deleted && rows->deleted_ns == 0) {
+            rows->deleted_ns = sim_world_true_now(world);
+        }
+    }
+}
+
+/* ---- Reading ---------------------------------------------------------------------------------- */
+
+static bool has_other_file(const struct sim_world *world, const struct sim_write *write,
+                           const struct sim_rows *rows)
+{
+    for (const struct write_place *place = write->places; place != NULL; place = place->older) {
+        if (place->rows != NULL && place->rows != rows && !place->rows->is_undone &&
+            sim_rows_are_on_any_disk(world, place->rows, 0)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool sim_ledger_is_replayed(const struct sim_world *world, const struct sim_version *version)
+{
+    bool has_all = version != NULL;
+    for (size_t part = 0; has_all && part < version->part_count; part += 1) {
+        const struct sim_rows *rows = version->parts[part];
+        has_all = rows->is_repeated;
+        for (size_t index = 0; has_all && index < rows->write_count; index += 1) {
+            has_all = has_other_file(world, rows->writes[index], rows);
+        }
+    }
+    return has_all;
+}
+
+const struct sim_lost_buffer *sim_ledger_lost_buffer(const struct sim_ledger *ledger, size_t index)
+{
+    return index < ledger->lost_buffers.count ? &ledger->lost_buffers.items[index] : NULL;
+}
+
+json_t *sim_ledger_writes_json(const struct sim_ledger *ledger)
+{
+    uint64_t acknowledged_count = 0, lost_count = 0, unflushed_count = 0;
+    for (size_t index = 0; index < ledger->writes.count; index += 1) {
+        const struct sim_write *write = ledger->writes.items[index];
+        acknowledged_count += !write->is_void;
+        lost_count += write->is_lost;
+        unflushed_count += !write->is_lost && !is_flushed(write);
+    }
+    json_t *by_cause = json_object();
+    for (size_t index = 0; index < ledger->lost_buffers.count; index += 1) {
+        const struct sim_lost_buffer *lost = &ledger->lost_buffers.items[index];
+        const char *cause = sim_loss_cause_name(lost->loss.cause);
+        json_object_set_new(
+            by_cause, cause,
+            sim_json_count(sim_json_get_count(by_cause, cause) + lost->write_count));
+    }
+    return json_pack("{so so so so so sb}", "acknowledged", sim_json_count(acknowledged_count),
+                     "refused", sim_json_count(ledger->refused_count), "lost",
+                     sim_json_count(lost_count), "unflushed", sim_json_count(unflushed_count),
+                     "lost_by_cause", by_cause, "clients",
+                     sim_service_has_clients(ledger->run->worlds[0]));
+}

@@ -1,0 +1,87 @@
+/* The ledger of a run: for each write whether it was refused or acknowledged, where its rows went, and when each node
+ * could first return them. Completeness (service.h), loss and `visible` (both in sim/run) are read from it.
+ *
+ *   refused
+ *   acknowledged --> in a buffer --> in a file (rows.h) --> in a second file, after a replay
+ *                        |
+ *                        +--> lost
+ *
+ * A plain flush is a write that is acknowledged when its file is stored. A rewrite adds no rows, so it is not a write.
+ * Only writes during the scenario count. The ledger creates no event and draws no random number. Every function takes
+ * effect at the current time, and a write lives as long as the run. */
+#ifndef REPLISIM_SIM_CLUSTER_LEDGER_H
+#define REPLISIM_SIM_CLUSTER_LEDGER_H
+
+#include "protocol/observe.h"
+#include "sim/cluster/pod.h"
+#include "sim/cluster/rows.h"
+
+struct sim_ledger;
+struct sim_run;
+
+struct sim_ledger *sim_ledger_new(struct sim_run *run);
+void sim_ledger_free(struct sim_ledger *ledger);
+
+/* ---- Writes ----------------------------------------------------------------------------------- */
+
+/* Records a refused write. `pod` is the running node that refused it, or NULL if none took the connection.
+ * Without clients, nothing else shows whether that node would take the next write. It therefore counts as refusing
+ * until it acknowledges one, for one second at most. */
+void sim_ledger_refused(struct sim_world *world, struct sim_pod *pod);
+/* Records that the node has acknowledged a write into its buffer. */
+struct sim_write *sim_ledger_acknowledged(struct sim_pod *pod, uint64_t size_bytes);
+/* Records that a flush of these writes has ended, successfully or not. They take the place of the plain write that the
+ * flush has recorded. Writes that are in a file already are now in two. Returns false, and records nothing, if the
+ * pod's disk does not have the file. */
+bool sim_ledger_flushed(struct sim_pod *pod, struct rp_view path, struct sim_write *const *writes,
+                        size_t count);
+/* Records that the pod returns these writes from a private copy, which lasts as long as its volume. */
+void sim_ledger_streamed(struct sim_pod *pod, struct sim_write *const *writes, size_t count);
+/* Records that the writes of one buffer will never reach a file. Those that are in a file already are skipped. `name`
+ * is copied, and takes the place of a path in results. */
+void sim_ledger_lost(struct sim_pod *pod, const char *name, struct sim_write *const *writes,
+                     size_t count, enum sim_loss_cause cause);
+
+/* ---- Changes, which the ground truth and the pods report ---------------------------------------- */
+
+/* Enters the rows of a new file. */
+void sim_ledger_add_rows(struct sim_world *world, struct sim_rows *rows);
+/* Records a plain write, unless the version's rows have writes already. */
+void sim_ledger_stored(struct sim_world *world, const struct sim_version *version);
+/* Notes the time if the version's rows have just been committed or deleted. The version may be NULL. */
+void sim_ledger_manifest_changed(struct sim_world *world, const struct sim_version *version);
+/* Reports a change at an interned path, on the pod's disk or in its manifest. With a NULL pod, the committed manifest
+ * has changed. `arrival` is the result of sim_lag_arrives, or 0. */
+void sim_ledger_path_changed(struct sim_world *world, struct sim_pod *pod, struct rp_view path,
+                             size_t arrival);
+/* Reports that the pod may have begun to answer queries. */
+void sim_ledger_pod_changed(struct sim_pod *pod);
+void sim_ledger_volume_changed(struct sim_pod *pod);
+void sim_ledger_observe(struct sim_pod *pod, const struct rp_observation *seen);
+/* Applies the changes that were reported before `now_ns`, so that a state which lasts no time does not count. Call it
+ * before each event. */
+void sim_ledger_advance(struct sim_ledger *ledger, rp_time_ns now_ns);
+
+/* ---- Reading ---------------------------------------------------------------------------------- */
+
+enum sim_answer { SIM_ANSWER_MISSING, SIM_ANSWER_COMPLETE, SIM_ANSWER_DOUBLED };
+/* Returns how a query on a running node would return the rows of one flush. */
+enum sim_answer sim_ledger_answer(struct sim_pod *pod, const struct sim_rows *rows);
+/* Returns the number of flushes that the node reads under `prefix`, and that repeat writes which it also returns from
+ * an earlier file or from a private copy. */
+uint64_t sim_ledger_repeated_count(struct sim_pod *pod, struct rp_view prefix);
+/* Returns true if each write in the version is also in another file, which a disk has. */
+bool sim_ledger_is_replayed(const struct sim_world *world, const struct sim_version *version);
+
+/* The writes that were lost with one buffer. */
+struct sim_lost_buffer {
+    const char *name;
+    uint64_t write_count, size_bytes;
+    struct sim_copies loss; /* the counts are unused */
+};
+/* Returns the lost buffers in order, or NULL after the last. The pointer is valid until the next loss. */
+const struct sim_lost_buffer *sim_ledger_lost_buffer(const struct sim_ledger *ledger, size_t index);
+/* Returns the member `writes` of result.json, which the caller releases. */
+struct json_t *sim_ledger_writes_json(const struct sim_ledger *ledger);
+
+#endif

@@ -1,0 +1,76 @@
+/* The state of the ledger (ledger.h). ledger.c records the writes, ledger_reads.c what nodes can return, and
+ * sim/run/run_visible.c computes `visible` from both. All times are true virtual time. */
+#ifndef REPLISIM_SIM_CLUSTER_LEDGER_STATE_H
+#define REPLISIM_SIM_CLUSTER_LEDGER_STATE_H
+
+#include "sim/base/arena.h"
+#include "sim/cluster/world_state.h"
+
+/* A place that has the rows of a write: a flushed file, or a node's private copy. */
+struct write_place {
+    struct sim_rows *rows;         /* NULL for a private copy */
+    const struct sim_store *store; /* the volume of a private copy */
+    const struct sim_pod *reader;  /* the node that could return a private copy at once, or NULL */
+    rp_time_ns stored_ns;
+    struct write_place *older;
+};
+
+struct sim_write {
+    const struct sim_pod *writer;
+    rp_time_ns acknowledged_ns;
+    uint64_t size_bytes;
+    struct write_place *places;       /* newest first */
+    const struct sim_pod *substitute; /* see find_substitute in run_visible.c */
+    bool is_plain;
+    bool is_void; /* a plain write whose file turned out to be the flush of a buffer */
+    bool is_lost;
+};
+
+/* When one node could first return the rows of one flush. */
+struct first_read {
+    rp_time_ns at_ns; /* 0 until then */
+    uint32_t arrival; /* the copy that brought the rows (sim_lag_arrives), or 0 */
+    bool is_waiting;  /* the rows have reached the node's disk, and it has not returned them yet */
+    bool was_refused; /* the node answered no queries at some time while they waited */
+};
+
+struct ledger_node {
+    rp_time_ns first_start_ns; /* RP_TIME_NEVER until then */
+    rp_time_ns retired_ns;     /* its last stop, if it stayed down to the end; else RP_TIME_NEVER */
+    bool is_queried;           /* set at the end, like `retired_ns` */
+    struct first_read *reads;  /* owned; by `sim_rows.number` */
+    size_t read_max;
+    SIM_ARRAY(const struct sim_rows *) waiting; /* may still list rows that no longer wait */
+    size_t waiting_count;
+};
+
+enum change_kind { CHANGED_PATH, CHANGED_POD, CHANGED_VOLUME };
+
+struct ledger_change {
+    enum change_kind kind;
+    uint32_t arrival;
+    struct sim_world *world;
+    struct sim_pod *pod;
+    struct rp_view path;
+};
+
+struct sim_ledger {
+    struct sim_run *run;
+    struct rp_arena arena; /* owns writes, places, nodes, names, and the arrays in rows */
+    SIM_ARRAY(struct sim_write *) writes; /* in order of acknowledgement */
+    uint64_t refused_count;
+    SIM_ARRAY(struct sim_lost_buffer) lost_buffers;
+    SIM_ARRAY(const struct sim_rows *) rows;     /* by `number` - 1 */
+    SIM_ARRAY(const struct sim_rows *) repeated; /* those with `is_repeated` */
+    struct sim_dense nodes;                      /* struct ledger_node by pod number */
+    SIM_ARRAY(struct ledger_change) changes;     /* all reported at `changed_ns` */
+    rp_time_ns changed_ns;                       /* RP_TIME_NEVER if there are none */
+    rp_time_ns closed_ns;                        /* when `visible` was computed; 0 before that */
+    struct rp_view *labels;                      /* of the nodes at that time, by number */
+    size_t label_count;
+};
+
+/* Returns the pod's record, and creates it if it is new. */
+struct ledger_node *sim_ledger_node(struct sim_ledger *ledger, const struct sim_pod *pod);
+
+#endif

@@ -1,0 +1,101 @@
+/* Measures when the scenario's cluster took no writes or answered no queries, and which node was its primary writer:
+ * the member `availability` of a result. It needs no Kubernetes controllers, and samples as sim/cluster/service.h does. */
+#include "sim/cluster/reads.h"
+#include "sim/lag/timeline.h"
+#include "sim/run/run_internal.h"
+
+struct sim_availability {
+    struct sim_world *world;
+    struct sim_outage no_reader, no_writer;
+    struct sim_lane primaries;
+};
+
+static bool has_role(const struct sim_pod *pod, const char *role)
+{
+    return strcmp(pod->role, role) == 0;
+}
+
+static bool has_answering_reader(const struct sim_world *world)
+{
+    const bool takes_any_role = !sim_service_has_queried_reader(world);
+    for (size_t index = world->pod_count; index-- > 0;) {
+        struct sim_pod *pod = world->pods[index];
+        if (sim_pod_is_ready(pod) && sim_pod_answers_queries(pod) && sim_service_is_queried(pod) &&
+            (takes_any_role || has_role(pod, "reader"))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Also schedules a sample for the end of a refusal. */
+static bool has_accepting_writer(struct sim_world *world, rp_time_ns true_ns)
+{
+    if (sim_service_has_clients(world)) {
+        return world->clients_view.accepts_writes(world->clients_view.context);
+    }
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        const struct sim_pod *pod = world->pods[index];
+        if (!sim_pod_has_process(pod) || pod->is_frozen || has_role(pod, "reader") ||
+            has_role(pod, "compactor") ||
+            !(pod->keeper != NULL ? pod->is_in_service : pod->state == SIM_POD_UP)) {
+            continue;
+        }
+        if (pod->refusing_until_ns <= true_ns) {
+            return true;
+        }
+        if (pod->refusing_until_ns < world->sample_at_ns) {
+            world->sample_at_ns = pod->refusing_until_ns;
+        }
+    }
+    return false;
+}
+
+static void sample(struct sim_availability *availability, rp_time_ns true_ns)
+{
+    struct sim_world *world = availability->world;
+    const rp_time_ns now_ns = true_ns - world->run->zero_ns;
+    world->sample_at_ns = RP_TIME_NEVER;
+    sim_outage_record(&availability->no_reader, !has_answering_reader(world), now_ns);
+    sim_outage_record(&availability->no_writer, !has_accepting_writer(world, true_ns), now_ns);
+    world->sampled_leader = sim_world_leader(world);
+    const struct sim_pod *primary = sim_world_elected_writer(world);
+    const char *name = sim_service_pod_name(primary);
+    name = name == NULL && primary != NULL ? primary->label : name;
+    sim_lane_extend(&availability->primaries, (struct sim_span){now_ns, name, name == NULL});
+}
+
+void sim_availability_advance(struct sim_availability *availability, rp_time_ns now_ns)
+{
+    while (availability->world->sample_at_ns < now_ns) {
+        sample(availability, availability->world->sample_at_ns);
+    }
+}
+
+void sim_availability_begin(struct sim_world *world)
+{
+    world->availability = sim_world_hold(world, sizeof *world->availability);
+    world->availability->world = world;
+    sim_service_changed(world);
+}
+
+void sim_availability_end(struct sim_world *world)
+{
+    const struct sim_availability *availability = world->availability;
+    struct sim_result *result = &world->run->result;
+    if (availability == NULL) {
+        return;
+    }
+    const rp_time_ns end_ns = sim_world_now(world);
+    json_t *no_writer = sim_outage_json(availability->no_writer, end_ns), *no_reader;
+    if (result->service != NULL) { /* There the Service decides who gets queries. */
+        no_reader = json_incref(json_object_get(result->service, "no_reader"));
+        json_object_set(result->service, "no_writer", no_writer);
+    } else {
+        no_reader = sim_outage_json(availability->no_reader, end_ns);
+    }
+    result->availability =
+        json_pack("{so so so}", "no_reader", no_reader, "no_writer", no_writer, "primaries",
+                  sim_lane_json(&availability->primaries, "node", end_ns));
+    world->availability = NULL;
+}
