@@ -50,6 +50,10 @@ local PHRASES = {
         .. "POD_NAME from metadata.name."
       or "$(POD_IP):PORT, where an earlier entry sets POD_IP from status.podIP.")
   end,
+  consequence = function(problem)
+    return problem.probe == "readinessProbe" and "no rollout ends"
+      or "the kubelet keeps killing the other pods"
+  end,
   fails = function(problem) return problem.is_doubtful and "may fail" or "would always fail" end,
   tls = function(problem) return problem.value == "HTTPS" and "on" or "off" end,
 }
@@ -156,6 +160,9 @@ local KINDS = {
   peers_on_loopback = { id = "$variable-is-on-loopback--so-peers-cannot-connect",
     message = "$variable is on loopback, so peers cannot connect.$assumption",
     remedy = USE_ANY_HOST },
+  no_raft_address = { remedy = "$address_remedy",
+    message = "$variable names no host, so the pods are ready but run standalone, outside the "
+      .. "cluster.$assumption" },
   wrong_peer_port = wrong_advertised_port(
     "arc-cluster-advertise-addr-does-not-use-the-node-s-peer-port", "peer port"),
   wrong_raft_port = wrong_advertised_port(
@@ -218,6 +225,10 @@ local KINDS = {
   probe_arc_path = { id = "the-$probe-would-always-fail--because-arc-has-no-such-http",
     message = "the $probe would always fail, because Arc has no such HTTP route. It is simulated "
       .. "as $path.", remedy = "Let the $probe request $path with httpGet." },
+  probe_primary_only = { remedy = "Let the $probe request $path. Only a load balancer should "
+      .. "request /ready/write.",
+    message = "the $probe requests /ready/write, which succeeds only on the primary writer, so "
+      .. "$consequence. It is simulated as $path." },
   probe_node_path = { id = "the-$probe-requests-a-path-that-the-node-does-not-serve",
     message = "the $probe requests a path that the node does not serve. It is simulated as "
       .. "$path.", remedy = "Let the $probe request $path." },

@@ -4,6 +4,7 @@ local native = require "sim.preflight.native"
 local releases = require "sim.base.lua.releases"
 local rollout = require "sim.preflight.rollout"
 local scenario = require "sim.preflight.scenario"
+local steps = require "sim.import.manifest.steps"
 
 local operations = {}
 
@@ -24,16 +25,17 @@ local DEFAULT_LIMITS_S = { incomplete = 10, no_reader = 5, no_leader = 10 }
 --- The duration of a partition, of a Node's reboot, and from the failure of a Node to its removal.
 local FAULT_S = 60
 local NODE_COUNT_MIN = 3
-local HARMLESS_FOR_ONE_POD = { clustering_off = true, replication_off = true }
+local HARMLESS_FOR_ONE_POD = { clustering_off = true, replication_off = true,
+  no_raft_address = true }
 
---- Returns an expression for the first pod of each workload and role, beginning with the first writer, which leads
---- and has founded the cluster. Then come the last pods of the kinds that have several.
+--- Returns an argument of op:pod for the first pod of each workload and role, beginning with the first writer, which
+--- leads and has founded the cluster. Then come the last pods of the kinds that have several.
 local function choose_targets(model)
   local firsts, lasts = {}, {}
   for _, workload in ipairs(model.workloads) do
     local pods = workload.pods
     for index, pod in ipairs(pods) do
-      local target = ("%s:pod(%d)"):format(scenario.set(workload), index - 1)
+      local target = ("{ %s, %d }"):format(steps.quote(workload.name), index - 1)
       if index == 1 or pods[index - 1].role ~= pod.role then
         table.insert(firsts, pod.id == "writer-1" and 1 or #firsts + 1, target)
       elseif index == #pods or pods[index + 1].role ~= pod.role then
@@ -45,10 +47,9 @@ local function choose_targets(model)
 end
 
 --- Returns a draft whose steps act on `target`, which the seed selects.
-local function for_one_target(targets, steps)
-  local choice = "local targets = {\n  %s,\n}\nlocal target = targets[(c.seed - 1) %% #targets + 1]"
+local function for_one_target(targets, text)
   return { variants = #targets,
-    steps = choice:format(table.concat(targets, ",\n  ")) .. "\n" .. steps }
+    steps = ("local target = op:choose{ %s }\n%s"):format(table.concat(targets, ", "), text) }
 end
 
 --- Names as few Nodes as keep the pods of each workload apart. Different workloads share them.
@@ -59,42 +60,25 @@ local function name_nodes(model, prefix)
   return names
 end
 
-local function draft_crash(context)
-  local steps = {}
-  for index, target in ipairs(choose_targets(context.model)) do
-    steps[index] = target .. ":kill{ host = false }"
-  end
-  return { steps = table.concat(steps, "\nrecover()\nbegin_step()\n") }
-end
-
-local DRAIN = [[
-for _, set in pairs(sets) do set:patch{ machines = %s } end
-for _, name in ipairs%s do
-  c:machine(name):drain{ wait = false, timeout = 0 }
-  await(function()
-    local stays = find_pod(function(_, pod) return pod.machine == name and pod end)
-    return stays
-      and (unready_pod() or obstacle("a disruption budget forbids evicting pod %%s", stays))
-  end)
-  -- A pod with a local volume waits while its Node reboots.
-  if find_pod(function(_, pod) return pod.state == "Pending" end) then c:sleep(%d) end
-  c:machine(name):uncordon()
+local CRASH = [[
+for index, target in ipairs{ %s } do
+  if index > 1 then op:next_step() end
+  op:pod(target):kill{ host = false }
 end]]
+
+local function draft_crash(context)
+  return { steps = CRASH:format(table.concat(choose_targets(context.model), ", ")) }
+end
 
 local function draft_drain(context)
   local old, new = name_nodes(context.model, "node-"), name_nodes(context.model, "new-node-")
-  return { machines = old, steps = DRAIN:format(scenario.list(new), scenario.list(old), FAULT_S) }
+  return { machines = old,
+    steps = ("op:drain(%s,\n  %s, %d)"):format(steps.list(old), steps.list(new), FAULT_S) }
 end
 
-local NODE_LOSS = [[
-local machine = c:machine(target)
-machine:power_off()
-c:sleep(%d)
-for _, set in pairs(sets) do set:patch{ machines = { "new-node" } } end
-machine:destroy()]]
-
 local function draft_node_loss(context)
-  local draft = for_one_target(choose_targets(context.model), NODE_LOSS:format(FAULT_S))
+  local draft = for_one_target(choose_targets(context.model),
+    ("op:lose_node(op:pod(target), %d)"):format(FAULT_S))
   draft.machines = name_nodes(context.model, "node-")
   return draft
 end
@@ -102,14 +86,13 @@ end
 local function draft_partition(context)
   if context.model.pod_count == 1 then return nil, "there is only one pod" end
   return for_one_target(choose_targets(context.model),
-    ("c.net:isolate(target)\nc:sleep(%d)\nc.net:heal()"):format(FAULT_S))
+    ("c.net:isolate(op:pod(target))\nc:sleep(%d)\nc.net:heal()"):format(FAULT_S))
 end
 
 local SCALE = [[
 local replicas = target:status().replicas
 target:scale(replicas + 1, { wait = false })
-recover()
-begin_step()
+op:next_step()
 target:scale(replicas, { wait = false })]]
 
 local function draft_scale(context)
@@ -118,7 +101,7 @@ local function draft_scale(context)
     local is_reader = workload.role == "reader"
     if (is_reader or workload.role == "writer" and workload.replicas > 1)
       and context.model.pod_count > 1 and workload.volume.kind ~= "persistentVolumeClaim" then
-      table.insert(targets, is_reader and 1 or #targets + 1, scenario.set(workload))
+      table.insert(targets, is_reader and 1 or #targets + 1, steps.set(workload))
     end
   end
   if #targets == 0 then return nil, "there are neither readers nor several writers to scale" end

@@ -3,6 +3,7 @@ local format = require "sim.base.lua.format"
 local native = require "sim.preflight.native"
 local patch = require "sim.preflight.patch"
 local scenario = require "sim.preflight.scenario"
+local steps = require "sim.import.manifest.steps"
 
 local rollout = {}
 
@@ -19,26 +20,10 @@ local SHARED = { "ARC_CLUSTER_CLUSTER_NAME", "ARC_CLUSTER_TLS_ENABLED", "ARC_CLU
 local SECRET = "ARC_CLUSTER_SHARED_SECRET"
 local SECRET_PROBLEMS = { no_shared_secret = true, no_node_secret = true }
 
---- Appends what an operator does to complete the rollouts that Kubernetes holds back.
-local function complete_rollouts(workloads, steps)
-  for _, workload in ipairs(workloads) do
-    local set = scenario.set(workload)
-    if workload.is_on_delete then
-      steps[#steps + 1] = ("for ordinal = %d, 0, -1 do -- An operator deletes the pods.\n  \z
-        await(unready_pod)\n  %s:pod(ordinal):delete_pod()\nend"):format(workload.replicas - 1, set)
-    elseif workload.partition > 0 then
-      steps[#steps + 1] = ("await(unready_pod) -- An operator then releases the remaining pods.\n\z
-        %s:patch{ updateStrategy = { rollingUpdate = { partition = 0 } } }"):format(set)
-    end
-  end
-  return table.concat(steps, "\n")
-end
-
 ---@param context preflight.Context
 ---@return preflight.Draft
 function rollout.draft_restart(context)
-  local steps = { "for _, set in pairs(sets) do set:rollout{ wait = false } end" }
-  return { steps = complete_rollouts(context.model.workloads, steps) }
+  return { steps = steps.rollout(context.model.workloads) }
 end
 
 local function are_equal(left, right)
@@ -62,18 +47,18 @@ end
 --- Returns the keys of `cluster`, or nil and why they cannot be written. Only pods that start use the seed addresses
 --- and raft_bootstrap, so these are the new ones.
 local function upgrade_cluster_keys(model, target)
-  local old, new = scenario.by_key(model.cluster_keys), scenario.by_key(target.cluster_keys)
+  local old, new = steps.by_key(model.cluster_keys), steps.by_key(target.cluster_keys)
   local old_ids, ids, configs = {}, {}, {}
   for _, workload in ipairs(model.workloads) do
     for _, pod in ipairs(workload.pods) do
       old_ids[pod.name] = pod.id
-      configs[#configs + 1] = ("  [%q] = %s,\n"):format(pod.id, whole_config(workload))
+      configs[#configs + 1] = ("[%q] = configs[%q]"):format(pod.id, workload.name)
     end
   end
   for _, workload in ipairs(target.workloads) do
     for _, pod in ipairs(workload.pods) do ids[pod.id] = old_ids[pod.name] end
   end
-  old.config, old.env, old.configs = nil, nil, ("{\n%s}"):format(table.concat(configs))
+  old.config, old.env, old.configs = nil, nil, ("{ %s }"):format(table.concat(configs, ", "))
   old.advertise = new.advertise
   for _, key in ipairs({ "seeds", "bootstrap" }) do
     local kept = {}
@@ -82,7 +67,7 @@ local function upgrade_cluster_keys(model, target)
       return nil, "new pods would bootstrap a cluster or be its only seeds, which cannot be "
         .. "simulated"
     end
-    old[key] = new[key] and scenario.list(kept)
+    old[key] = new[key] and steps.list(kept)
   end
   local keys = {}
   for key, value in pairs(old) do keys[#keys + 1] = ("%s = %s"):format(key, value) end
@@ -198,12 +183,13 @@ end
 local function split_fields(old, new)
   local before, initial = scenario.fields(old), scenario.fields(new)
   local changes = { wait = "false", replicas = initial.replicas, config = whole_config(new),
-    release = scenario.quote(new.release) }
+    release = steps.quote(new.release) }
   for key, default in pairs(TEMPLATE_DEFAULTS) do
     changes[key] = initial[key] ~= before[key] and (initial[key] or default) or nil
     initial[key] = before[key]
   end
-  initial.replicas, initial.nodes, initial.config = before.replicas, before.nodes, whole_config(old)
+  initial.replicas, initial.nodes = before.replicas, before.nodes
+  initial.config = ("configs[%q]"):format(old.name)
   return initial, changes
 end
 
@@ -212,10 +198,10 @@ end
 ---@return preflight.Draft?, string?
 function rollout.draft_upgrade(context)
   local model, target = context.model, assert(context.target)
-  local steps, rolled, fields, refusals = {}, {}, {}, {}
+  local lines, rolled, changes, fields, refusals, configs = {}, {}, {}, {}, {}, {}
   for _, old in ipairs(model.workloads) do
     local _, new = patch.find(target.workloads, "name", old.name)
-    local set = scenario.set(old)
+    local set = steps.set(old)
     local old_spec = model.objects[old.object].value.spec
     local new_spec = new and target.objects[new.object].value.spec
     local refused = new and old.kind == new.kind and find_refused_field(old_spec, new_spec)
@@ -226,28 +212,29 @@ function rollout.draft_upgrade(context)
       return nil, ("%s:%d: a change of the %s of %s cannot be simulated%s"):format(object.file,
         object.line, unsupported, old.name, rest or "")
     end
-    local changes
-    fields[old], changes = split_fields(old, not refused and new or old)
+    configs[#configs + 1] = ("configs[%q] = %s"):format(old.name, whole_config(old))
+    fields[old], changes[new or old] = split_fields(old, not refused and new or old)
     if refused then
       refusals[#refusals + 1] = describe_refusal(target, new, refused)
     elseif new and new_spec and not (are_equal(old_spec.template, new_spec.template)
       and old.release == new.release and whole_config(old) == whole_config(new)) then
-      steps[#steps + 1], rolled[#rolled + 1] = scenario.call(set .. ":rollout", changes), new
+      rolled[#rolled + 1] = new
     else
-      steps[#steps + 1] = ("%s:scale(%d, { wait = false })"):format(set, new and new.replicas or 0)
+      lines[#lines + 1] = ("%s:scale(%d, { wait = false })"):format(set, new and new.replicas or 0)
     end
   end
   for _, new in ipairs(target.workloads) do
     if not patch.find(model.workloads, "name", new.name) then
       local added = scenario.fields(new)
-      added.nodes, added.config, added.release = nil, whole_config(new), scenario.quote(new.release)
-      steps[#steps + 1] = scenario.controller(new, added)
+      added.nodes, added.config, added.release = nil, whole_config(new), steps.quote(new.release)
+      lines[#lines + 1] = steps.controller(new, added)
     end
   end
   local keys, why = upgrade_cluster_keys(model, target)
   if not keys then return nil, why end
-  return { steps = complete_rollouts(rolled, steps), fields = fields, cluster_keys = keys,
-    symptoms = refusals }
+  lines[#lines + 1] = rolled[1] and steps.rollout(rolled, changes)
+  return { steps = table.concat(lines, "\n"), fields = fields, cluster_keys = keys,
+    configs = configs, symptoms = refusals }
 end
 
 return rollout

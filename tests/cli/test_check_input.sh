@@ -37,6 +37,8 @@ spec:
           env:
             - {name: ARC_CLUSTER_ROLE, value: writer}
             - {name: ARC_CLUSTER_SHARED_SECRET, valueFrom: {secretKeyRef: {name: keys, key: secret}}}
+            - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: ARC_CLUSTER_RAFT_ADVERTISE_ADDR, value: "$(POD):9200"}
           readinessProbe: {httpGet: {path: /ready, port: 8000}}
           volumeMounts: [{name: data, mountPath: /app/data}]
   volumeClaimTemplates: [{metadata: {name: data}, spec: {resources: {requests: {storage: 3Gi}}}}]
@@ -136,7 +138,7 @@ refused 'the image "postgres:17" is neither Arc nor replisim.* --release' edited
 edited 's/ARC_CLUSTER_ROLE, value: writer/ARC_STORAGE_BACKEND, value: s3/'
 refused 'storage.backend is not local' edited.yaml
 edited 's/^  volumeClaimTemplates.*/      volumes: [{name: data, nfs: {server: files, path: \/}}]/'
-refused '^edited.yaml:29: .*volumes\[data\] holds the files, and is shared' edited.yaml
+refused '^edited.yaml:31: .*volumes\[data\] holds the files, and is shared' edited.yaml
 edited 's/value: writer/value: reader/'
 refused 'no pod is a writer' edited.yaml
 edited 's/replicas: 3/replicas: three/'
@@ -157,7 +159,7 @@ done <<'END'
 4|/SHARED_SECRET/d|without a shared secret
 5|s/REPLICATION_ENABLED: "true"/REPLICATION_ENABLED: "false"/|Replication is off
 25|s/value: writer/value: primary/|cluster.role is not
-27|s,/ready,/readyz,|readinessProbe would always fail
+29|s,/ready,/readyz,|readinessProbe would always fail
 END
 
 # ---- A check that depends on an absent Secret gives a warning that names both ----

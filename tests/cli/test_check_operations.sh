@@ -24,6 +24,8 @@ spec:
             - {name: ARC_CLUSTER_REPLICATION_ENABLED, value: "true"}
             - {name: ARC_CLUSTER_SHARED_SECRET, value: made-up}
             - {name: ARC_CLUSTER_ROLE, value: writer}
+            - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: ARC_CLUSTER_RAFT_ADVERTISE_ADDR, value: "$(POD):9200"}
           readinessProbe: {httpGet: {path: /ready, port: 8000}}
           volumeMounts: [{name: data, mountPath: /app/data}]
   volumeClaimTemplates: [{metadata: {name: data}, spec: {resources: {requests: {storage: 3Gi}}}}]
@@ -35,7 +37,7 @@ END
 } >two.yaml
 
 # check CODE OPERATION ARGUMENT...: checks one operation with seed 1 and expects this exit code. Its scenario must
-# give the same one. The JSON is left in check.json.
+# give the same one, and be short. The JSON is left in check.json.
 check()
 {
     wanted=$1 operation=$2
@@ -48,6 +50,10 @@ check()
     if [ -f "out/$operation.lua" ] && ! grep -Eq '"name": "start"|"kind": "refused"' check.json; then
         run run "out/$operation.lua" --seed 1
         expect "$wanted" "" "the scenario of $title"
+    fi
+    if [ -f "out/$operation.lua" ]; then
+        lines=$(sed '/^    sets\[.*{$/,/^    }$/d' "out/$operation.lua" | wc -l)
+        [ "$lines" -le 40 ] || fail "the scenario of $title has $lines lines besides its controllers"
     fi
 }
 
@@ -92,6 +98,13 @@ edit sound.yaml 's/maxUnavailable: 1/maxUnavailable: 0/'
 check 1 node-drain edited.yaml
 has check.json '"node-drain/stuck/replisim"' 'a disruption budget forbids evicting pod replisim-0'
 
+# `explain` can use the bundled module, and an error in the module names the line of the scenario.
+run explain out/node-drain.lua --seed 1
+has out.txt 'a disruption budget forbids evicting'
+sed 's/op:drain(/op:drain(nil, /' out/node-drain.lua >wrong.lua
+run run wrong.lua
+expect 2 "wrong.lua:$(grep -n 'op:drain' wrong.lua | cut -d: -f1): " "an error in the module"
+
 edit sound.yaml '/podManagementPolicy/d'
 check 1 delete-all edited.yaml
 has check.json 'pod replisim-0 stays Running but not ready, and there is no leader'
@@ -99,7 +112,7 @@ has check.json 'pod replisim-0 stays Running but not ready, and there is no lead
 # The operations still run if the manifests alone show a symptom.
 edit arc.yaml '/SHARED_SECRET/d; s/3Gi/1Gi/'
 check 1 pod-crash edited.yaml
-has check.json '"start/cannot_start/store/' '"start/no_room/store"' '"line": 16' '"verdict": "pass"'
+has check.json '"start/cannot_start/store/' '"start/no_room/store"' '"line": 18' '"verdict": "pass"'
 
 # ---- Limits and waits ----
 

@@ -118,6 +118,9 @@ pinned peers_on_loopback 26 arc-cluster-coordinator-addr-is-on-loopback-so-peers
     "$(add CLUSTER_COORDINATOR_ADDR localhost:9100)"
 pinned peers_on_loopback 26 arc-cluster-raft-bind-addr-is-on-loopback-so-peers-cannot-c \
     "$(add CLUSTER_RAFT_BIND_ADDR localhost:9200)"
+pinned no_raft_address 12 no-raft-address /ADVERTISE_ADDR/d
+pinned no_raft_address 25 no-raft-address "/RAFT_ADVERTISE_ADDR/d; $(add CLUSTER_RAFT_BIND_ADDR 0.0.0.0:9200)"
+pinned no_raft_address 24 no-raft-address 's/.(POD).db:9200/:9200/'
 pinned wrong_peer_port 23 arc-cluster-advertise-addr-does-not-use-the-node-s-peer-port 's/).db:9100/).db:9101/'
 pinned wrong_raft_port 24 arc-cluster-raft-advertise-addr-does-not-use-the-node-s-raft 's/).db:9200/).db:9201/'
 pinned blocked_peer_port 42 networkpolicy-np-blocks-ingress-on-the-peer-port-so-the-pod 's/port: 9100/port: 1/'
@@ -153,6 +156,8 @@ pinned probe_node_port 15 the-readinessprobe-does-not-use-the-node-s-http-port-9
 pinned probe_node_secret_port 15 the-readinessprobe-does-not-use-the-node-s-http-port-which- \
     "$node s/name: PORT/name: ARC_CLUSTER_CONTROL_ADDR/; s/\"81/\":81/"
 pinned probe_arc_path 14 the-readinessprobe-would-always-fail-because-arc-has-no-suc s,/ready,/other,
+pinned probe_primary_only 14 probe-primary-only s,/ready,/ready/write,
+pinned probe_primary_only 14 probe-primary-only 's,/ready,/ready/write,; s/readiness/liveness/'
 pinned probe_node_path 15 the-readinessprobe-requests-a-path-that-the-node-does-not-se \
     "$node $(add CLUSTER_CONTROL_ADDR :8000) s,/ready,/other,"
 pinned read_only_volume 15 the-data-volume-is-mounted-read-only-so-the-node-cannot-sto \

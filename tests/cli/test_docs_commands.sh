@@ -80,7 +80,8 @@ run_page "$sources/docs/kubernetes.md" 6
 run import-k8s "$sources/docs/deploy/statefulset.yaml" --out parallel.lua
 run run parallel.lua
 expect 0 '' "a rollout of docs/deploy/statefulset.yaml"
-sed -e '/podManagementPolicy/d' -e 's/c:controller("replisim"):rollout.*/for _, n in ipairs(c:nodes()) do n:delete_pod() end/' \
+sed -e '/podManagementPolicy/d' \
+    -e 's/\(sets\["replisim"\]\):rollout.*/for _, n in ipairs(c:nodes()) do n:delete_pod() end \1:wait("10m")/' \
     parallel.lua >ordered.lua
 run run ordered.lua --json
 expect 1 '' "OrderedReady"

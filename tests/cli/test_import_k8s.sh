@@ -232,7 +232,7 @@ rolls_out()
     local started = 0
     for _, name in ipairs{ $names } do
       for _, event in ipairs(c:controller(name):events()) do
-        if event.reason == "Started" and event.time > 30 then started = started + 1 end
+        if event.reason == "Started" and event.time > 15 then started = started + 1 end
       end
     end
     c:check(started == #c:nodes{ up = true }, "each pod is replaced once")

@@ -22,6 +22,8 @@ begin()
     title=$1
     name=metrics replicas=3 image=basekicklabs/arc:26.09.4 data=/app/data
     base=$(variables ENABLED=true ROLE=writer SHARED_SECRET=hunter2 ARC_LICENSE_KEY=hunter2)
+    # shellcheck disable=SC2016 # for Kubernetes
+    base="{name: HOST, valueFrom: {fieldRef: {fieldPath: metadata.name}}}, $base $(variables 'RAFT_ADVERTISE_ADDR=$(HOST):9200')"
     env=$(variables REPLICATION_ENABLED=true)
     container='' mounts='' volumes='' spec=''
     : >in.yaml
@@ -147,7 +149,7 @@ env='' replicas=2
 imports
 run run s.lua
 expect 1 '' "$title"
-has out.txt 'so queries on writer-2 miss files'
+has out.txt 'replication is off, so queries on writer-'
 
 begin "clustering is off by default"
 base='' data=/srv
@@ -359,10 +361,10 @@ has s.lua 'writers = 2, readers = 2' 'configs["query"] = { replication_pull_work
     'podDisruptionBudget = { { maxUnavailable = 1 }, { maxUnavailable = 1 } }'
 has err.txt 'other applications (--select): cache'
 lacks err.txt ports
-sed 's/^    c:settle.*/print("first", c:controller("ingest"):events()[1].time, c:controller("query"):events()[1].time)/' \
+sed 's/^    op:finish.*/print("first", c:controller("ingest"):events()[1].time, c:controller("query"):events()[1].time)/' \
     s.lua >times.lua
 run run times.lua
-grep -qE 'first[[:space:]]+(3[0-5][.0-9]*)[[:space:]]+\1$' err.txt || fail "$title: $(cat err.txt out.txt)"
+grep -qE 'first[[:space:]]+([12][0-9][.0-9]*)[[:space:]]+\1$' err.txt || fail "$title: $(cat err.txt out.txt)"
 run import-k8s in.yaml --verbose
 has err.txt 'containers[server]: ports'
 
@@ -404,7 +406,8 @@ env="$env {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}},
 object Service peers 'spec: {clusterIP: None, selector: {app: metrics}}'
 object Service metrics 'spec: {selector: {app: metrics}}'
 imports
-lacks s.lua c:warn
+has s.lua 'c:warn("metrics: a pod whose own DNS name does not resolve'
+[ "$(grep -c c:warn s.lua)" -eq 1 ] || fail "$title: further warnings: $(cat s.lua)"
 while IFS='|' read -r is_proven warning edit; do
     title=$edit
     sed "$edit" in.yaml >edited.yaml
@@ -499,7 +502,7 @@ run import-k8s edited.yaml --out s.lua
 has s.lua 'Service peers does not select' 'publishNotReadyAddresses = true'
 
 title="correct addresses and ports"
-sed 's/name: metrics}$/name: metrics, namespace: db}/; s/.peers:/.peers.db.svc.cluster.local.:/
+sed 's/name: metrics}$/name: metrics, namespace: db}/; s/.peers:/.peers.db.svc.cluster.local.:/g
     /name: metrics}, spec/s/selector/ports: [{port: 80, targetPort: http}], &/' in.yaml >edited.yaml
 run import-k8s edited.yaml --out s.lua
 lacks s.lua c:warn

@@ -18,6 +18,21 @@ ids()
     sed -n 's|.*"id": "\(start/cannot_start/.*\)",$|\1|p' "$1" | LC_ALL=C sort -u
 }
 
+# unaccepted: prints the ids of the failures that the last check did not accept.
+unaccepted()
+{
+    python3 -c 'import json, sys
+for operation in json.load(sys.stdin)["operations"]:
+    for symptom in operation["symptoms"]:
+        if symptom["is_failure"] and not symptom["is_accepted"]:
+            print(symptom["id"])' <out.txt | LC_ALL=C sort
+}
+
+# The version that wrote the baselines missed these mistakes, so they are new findings.
+printf 'start/cannot_start/arc-%s/no-raft-address\n' probes settings volumes writer >arc.missed
+: >replisim.missed
+: >standalone.missed
+
 # resolved: prints the ids that the last check reports as resolved.
 resolved()
 {
@@ -30,8 +45,9 @@ for row in arc:40 replisim:4 standalone:3; do
     ids "$name.json" >stored-ids.txt
     [ "$(wc -l <stored-ids.txt)" -eq "${row#*:}" ] || fail "$name: the sample has other findings: $(cat stored-ids.txt)"
     check "$name.yaml" "$name.json"
-    expect 0 '' "$name"
-    ids out.txt | diff stored-ids.txt - || fail "$name: the ids have changed"
+    expect "$([ -s "$name.missed" ] && echo 1 || echo 0)" '' "$name"
+    unaccepted | diff "$name.missed" - || fail "$name: other findings are new"
+    ids out.txt | grep -Fvx -f "$name.missed" | diff stored-ids.txt - || fail "$name: the ids have changed"
     [ -z "$(resolved)" ] || fail "$name: findings count as resolved: $(resolved)"
 done
 
@@ -39,8 +55,7 @@ done
 sed 's/scratch-space/spill/' arc.yaml >changed.yaml
 check changed.yaml arc.json
 expect 1 '' "a new mistake"
-ids arc.json >stored-ids.txt
-[ "$(ids out.txt | LC_ALL=C comm -13 stored-ids.txt -)" = \
+[ "$(unaccepted | LC_ALL=C comm -13 arc.missed -)" = \
     start/cannot_start/arc-volumes/the-volumemount-spill-names-no-volume-so-kubernetes-refuses ] ||
     fail "a new mistake: $(ids out.txt)"
 [ "$(resolved)" = start/cannot_start/arc-volumes/the-volumemount-scratch-space-names-no-volume-so-kubernetes ] ||

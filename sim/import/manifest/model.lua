@@ -64,7 +64,10 @@ local function describe_settings(setup)
   return settings
 end
 
-local function describe_workload(controller)
+--- Call this after read.cluster.
+---@param controller table
+---@return preflight.Workload
+function model.describe_workload(controller)
   local setup = controller.setup
   local path = setup.settings.ARC_STORAGE_LOCAL_PATH
   if setup:knows_data_directory() and not (path and path.is_secret) then
@@ -97,7 +100,7 @@ local function describe(controllers, objects)
     configs = combined.configs, cluster_keys = combined.keys,
     seeds = combined.seeds, bootstrap = combined.bootstrap,
     notes = job.notes, problems = problems.certain,
-    workloads = list.map(controllers, describe_workload),
+    workloads = list.map(controllers, model.describe_workload),
   }
 end
 

@@ -5,7 +5,6 @@ local address = require "sim.import.workload.address"
 local container = require "sim.import.workload.container"
 local job = require "sim.import.job"
 local native = require "sim.import.native"
-local problems = require "sim.import.problems"
 local releases = require "sim.base.lua.releases"
 local value = require "sim.import.value"
 
@@ -134,11 +133,35 @@ local function check_volumes(setup)
   end
 end
 
+--- Arc's raft.Node.Start resolves the advertised address once, or without one the address on which it listens. If that
+--- gives no host, the node runs standalone. With TLS it starts, but the leader cannot reach it.
+local function check_raft_address(setup)
+  local advertised, bound = "ARC_CLUSTER_RAFT_ADVERTISE_ADDR", "ARC_CLUSTER_RAFT_BIND_ADDR"
+  local setting = setup:nonempty(advertised) or setup:nonempty(bound)
+  local text = setting and setting.text or ":"
+  local is_any_host = text:find("^0%.0%.0%.0:") or text:find("^%[::%]:")
+  local is_advertised = setup:nonempty(advertised) ~= nil
+  if is_advertised and is_any_host and setup.workload.replicas ~= 1 then
+    return -- references.lua reports an address that all pods share.
+  elseif (is_any_host or text:find("^:")) and (is_advertised or setup:lacks(advertised)) then
+    setup:problem("no_raft_address", { variable = advertised, other_variable = bound,
+      kind = setup.workload.kind, is_doubtful = setup:may_differ(advertised) })
+  elseif is_advertised and text:find("^%[?" .. Setup.UNKNOWN .. "%]?:") then
+    if not setup.absent_sources[advertised]
+      and (setup.role == "writer" or releases.by_name[setup.release].all_nodes_vote) then
+      setup:note("warning", "the Raft address is an IP address. If a majority of the voters get \z
+        new addresses at once, Arc does not recover, but the simulation does. Advertise DNS names.")
+    end
+  elseif text:find("^" .. Setup.POD .. "%.") and not text:find("%.svc%.[^:]") then
+    -- The kubelet writes only the pod's host name and its full name into /etc/hosts.
+    setup:note("warning", "a pod whose own DNS name does not resolve yet when it starts runs \z
+      standalone, which is not simulated. End the Raft address in .NAMESPACE.svc.cluster.local, \z
+      which needs no DNS.")
+  end
+end
+
 local function check_membership(setup)
   local id = setup:nonempty("ARC_CLUSTER_NODE_ID")
-  -- Without an advertised Raft address, Arc advertises the address on which it listens.
-  local binds_no_host = not setup:nonempty("ARC_CLUSTER_RAFT_BIND_ADDR")
-    or setup:value("ARC_CLUSTER_RAFT_BIND_ADDR", ""):find("^:")
   setup:lacks("ARC_CLUSTER_ENABLED")
   setup:lacks("ARC_CLUSTER_ROLE")
   if setup.role == "writer" and setup:value("ARC_CLUSTER_ROLE") ~= "writer" then
@@ -152,17 +175,8 @@ local function check_membership(setup)
   end
   if not setup:nonempty("ARC_CLUSTER_ADVERTISE_ADDR") then
     setup:note("assumed", "ARC_CLUSTER_ADVERTISE_ADDR is unset; peers can still reach the pods")
-  elseif binds_no_host and setup:lacks("ARC_CLUSTER_RAFT_ADVERTISE_ADDR") then
-    setup:note("warning", "ARC_CLUSTER_RAFT_ADVERTISE_ADDR is unset, so Arc advertises a Raft "
-      .. "address without a host, which the leader cannot reach." .. problems.ANYWAY)
   end
-  local raft_address = setup:nonempty("ARC_CLUSTER_RAFT_ADVERTISE_ADDR")
-  if raft_address and raft_address.text:find("^%[?" .. Setup.UNKNOWN .. "%]?:")
-    and not setup.absent_sources[raft_address.variable]
-    and (setup.role == "writer" or releases.by_name[setup.release].all_nodes_vote) then
-    setup:note("warning", "the Raft address is an IP address. If a majority of the voters get new "
-      .. "addresses at once, Arc does not recover, but the simulation does. Advertise DNS names.")
-  end
+  check_raft_address(setup)
   if not setup:nonempty("ARC_LICENSE_FILE_PATH") and setup:lacks("ARC_LICENSE_KEY") then
     setup:note("warning", "neither ARC_LICENSE_KEY nor ARC_LICENSE_FILE_PATH is set. Without a "
       .. "license Arc forms no cluster, and each pod runs standalone. The simulation assumes a "

@@ -113,11 +113,22 @@ local function check_address(setup, name, spec)
   end
 end
 
+--- Returns true if a pod of the workload cannot be the primary writer. A standalone node counts as its own primary.
+local function has_other_than_primary(setup)
+  local replicas = setup.workload.replicas or 0 -- An incident does not show it.
+  return not setup.is_standalone and replicas > ((setup.role or "writer") == "writer" and 1 or 0)
+end
+
 --- The result is never /readyz, because no Arc route waits for catch-up.
 local function simulated_arc_path(setup, name, spec, path)
   if not path and not value.has(spec, "grpc") then
     setup:note("assumed", "the %s succeeds while the process runs, like /health", name)
     return "/health"
+  end
+  local meant = name == "readinessProbe" and "/ready" or "/health"
+  if path == "/ready/write" and has_other_than_primary(setup) then
+    setup:problem("probe_primary_only", { probe = name, path = meant })
+    return meant
   end
   for _, route in ipairs(ARC_ROUTES) do
     if path and native.matches(route.glob, path) then
@@ -127,7 +138,6 @@ local function simulated_arc_path(setup, name, spec, path)
       return route.path
     end
   end
-  local meant = name == "readinessProbe" and "/ready" or "/health"
   setup:problem("probe_arc_path", { probe = name, path = meant })
   return meant
 end

@@ -34,18 +34,23 @@ static int append_code(lua_State *lua, const void *bytes, size_t length_bytes, v
     return 0;
 }
 
-/* Pushes the module. Its line numbers are stripped, so that the nearest line of any error is the scenario's. */
-static void load_helper(lua_State *lua, const struct script_helper *helper)
+void script_load_embedded(lua_State *lua, const char *module)
 {
     struct sim_builder code = {0};
-    sim_lua_load_module(lua, helper->module);
+    sim_lua_load_module(lua, module);
     (void)lua_dump(lua, append_code, &code, true);
     lua_pop(lua, 1);
-    const int status = luaL_loadbufferx(lua, code.bytes, code.length_bytes, helper->module, "b");
+    const int status = luaL_loadbufferx(lua, code.bytes, code.length_bytes, module, "b");
     sim_builder_clear(&code);
     if (status != LUA_OK) {
         (void)lua_error(lua);
     }
+}
+
+/* Pushes the module. */
+static void load_helper(lua_State *lua, const struct script_helper *helper)
+{
+    script_load_embedded(lua, helper->module);
     (void)lua_getfield(lua, LUA_REGISTRYINDEX, GLOBALS_KEY);
     (void)lua_setupvalue(lua, -2, 1);
     lua_newtable(lua);

@@ -11,6 +11,9 @@ struct script_helper {
     const luaL_Reg *natives; /* The module gets a table of these as `...`. */
 };
 
+/* Pushes the chunk of an embedded module without its line numbers, so that the nearest line of any error is the
+ * scenario's. */
+void script_load_embedded(lua_State *lua, const char *module);
 /* Copies the globals. The sandbox calls this before any scenario runs. */
 void script_open_helpers(lua_State *lua);
 /* Calls a function of the module as lua_call does. Errors name the scenario's line, not the module's. */

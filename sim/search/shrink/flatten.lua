@@ -6,6 +6,7 @@ local native = require "sim.search.shrink.native"
 local retell = require "sim.search.shrink.retell"
 
 local MODULES_MAX = 64
+local IS_BUNDLED = { ["replisim.tables"] = true, ["replisim.operations"] = true }
 local DRAW_AND_RUN = "draw = scenario.draw, run = scenario.run"
 local BLANK = "[ \t\n]"
 
@@ -30,7 +31,7 @@ local function inline(path, folder, modules)
   for _, node in ipairs(tree.nodes) do
     local first, last
     if node.kind == "string" then first, last = find_require_call_span(tree.text, node) end
-    if first and lua_tree.source(tree, node):sub(2, -2) ~= "replisim.tables" then
+    if first and not IS_BUNDLED[lua_tree.source(tree, node):sub(2, -2)] then
       local name = lua_tree.source(tree, node):sub(2, -2)
       local reference = ('helpers["%s"]'):format(name)
       if not modules.seen[name] then

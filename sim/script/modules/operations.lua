@@ -1,0 +1,229 @@
+-- The module "replisim.operations": the steps and waits of the scenarios that `replisim check` and `import-k8s` write
+-- (docs/scenario-api.md, Operations). It runs in the sandbox, and uses only the calls that any scenario has. Users keep
+-- those scenarios, so a function here must keep its meaning.
+local operations = {}
+
+--- An operation on the controllers of a cluster, under the load of clients.
+---@class operations.Operation
+---@field c table the cluster
+---@field sets table<string, table> the controllers by name; the scenario may add some
+---@field options operations.Options
+---@field began number
+---@field is_connected table<table, boolean>
+---@field written integer
+local Operation = {}
+Operation.__index = Operation
+
+---@class operations.Options
+---@field patience number the seconds without progress after which a wait fails
+---@field merge? integer the inputs of the merge that accompanies each step
+---@field every any
+---@field bytes any
+
+--- Returns what keeps a step from completing. If the obstacle is a pod, `text` has a %s for its name.
+local function obstacle(text, pod)
+  return { text = pod and text:format(pod.name) or text, pod = pod and pod.name }
+end
+
+--- Returns the first result that `test` gives for a node, its pod and the name of its controller.
+local function find_pod(self, test)
+  for name, set in pairs(self.sets) do
+    for _, node in ipairs(set:pods()) do
+      local found = test(node, node:pod(), name)
+      if found then return found end
+    end
+  end
+end
+
+local function write_file(self)
+  local writers, is_connected = {}, self.is_connected
+  for _, node in ipairs(self.c:writers()) do
+    local pod = node:up() and node:pod()
+    is_connected[node] = pod == nil or pod and (pod.state == "Running" and pod.ready
+      or pod.state == "Terminating" and is_connected[node])
+    if is_connected[node] then writers[#writers + 1] = node end
+  end
+  if #writers == 0 then return end
+  self.written = self.written + 1
+  self.c.rng:pick(writers):flush{ bytes = self.options.bytes }
+end
+
+-- ---- Waits --------------------------------------------------------------------------------------
+
+--- Waits until `find_obstacle` returns nothing. The run fails after `patience` without progress: no more pods are
+--- updated or available, and no pod copies files faster than they are written.
+local function await(self, find_obstacle)
+  local c, patience = self.c, self.options.patience
+  local best, deadline = {}, c:now() + patience
+  local function note(key, value)
+    if best[key] and value <= best[key] then return end
+    best[key], deadline = value, c:now() + patience
+  end
+  while find_obstacle(self) do
+    local written = self.written
+    for name, set in pairs(self.sets) do
+      local status = set:status()
+      note(name .. " updated", status.updatedReplicas)
+      note(name .. " available", status.availableReplicas)
+      for _, node in ipairs(set:pods()) do note(node, node:stats().pulled - written) end
+    end
+    local found = c:now() >= deadline and find_obstacle(self)
+    if found then c:wait(function() return false end, 0, found.text, { pod = found.pod }) end
+    c:sleep(1)
+  end
+end
+
+local function unready_pod(self)
+  local found = find_pod(self, function(_, pod)
+    local state = pod.state == "Running" and "Running but not ready" or "in state " .. pod.state
+    return (pod.state ~= "Running" or not pod.ready) and obstacle("pod %s stays " .. state, pod)
+  end)
+  for name, set in pairs(self.sets) do
+    found = found
+      or not set:status().complete and obstacle(name .. " does not complete its rollout")
+  end
+  if found and not self.c:leader() then found.text = found.text .. ", and there is no leader" end
+  return found
+end
+
+local function wrong_answer(self)
+  return find_pod(self, function(node, pod)
+    local answer = node.role ~= "compactor" and node:query() or {}
+    return answer.gated and obstacle("pod %s keeps refusing queries", pod)
+      or (answer.duplicated or 0) > 0 and obstacle("pod %s keeps reading rows twice", pod)
+  end)
+end
+
+--- Waits until all pods are ready, have all files and answer correctly.
+function Operation:recover()
+  local c, is_settled = self.c, false
+  c:sleep(1) -- Kubernetes notices what the step did.
+  await(self, function()
+    return unready_pod(self) or not c:leader() and obstacle("no pod becomes the leader")
+  end)
+  c:go(function() is_settled = c:settle("30d") end)
+  await(self, function()
+    return not is_settled and (unready_pod(self) or find_pod(self, function(node, pod)
+      return not node:holds_all() and obstacle("pod %s does not get all files", pod)
+    end) or obstacle("the pods do not finish registering and copying files"))
+  end)
+  await(self, wrong_answer)
+end
+
+-- ---- Steps --------------------------------------------------------------------------------------
+
+--- A step coincides with a write, and with a merge if a compactor is able to make one.
+local function begin_step(self)
+  local c, inputs = self.c, self.options.merge or 0
+  c:go(function() write_file(self) end)
+  local merge_s = c.rng:duration("0s..20s")
+  c:go(function()
+    c:sleep(merge_s)
+    local compactors = c:nodes{ role = "compactor", up = true }
+    local can_merge = inputs > 1 and #compactors > 0
+    for _, node in ipairs(compactors) do
+      can_merge = can_merge and node:ready() and #node:files() > 2 * inputs
+    end
+    if can_merge then c:compact{ inputs = inputs } end
+  end)
+  c:sleep("0s..2s")
+end
+
+--- Lets the cluster recover, and begins another step.
+function Operation:next_step()
+  self:recover()
+  begin_step(self)
+end
+
+--- Returns the node of a pod that is given as { CONTROLLER, ORDINAL }.
+---@param target { [1]: string, [2]: integer }
+---@return table
+function Operation:pod(target) return self.sets[target[1]]:pod(target[2]) end
+
+--- Returns the element that the seed selects, so that consecutive seeds try all of them.
+---@generic T
+---@param choices T[]
+---@return T
+function Operation:choose(choices) return choices[(self.c.seed - 1) % #choices + 1] end
+
+--- Replaces the pods of a StatefulSet with OnDelete as an operator does: one at a time, from the highest ordinal.
+---@param set table
+---@param replicas integer
+function Operation:delete_pods(set, replicas)
+  for ordinal = replicas - 1, 0, -1 do
+    await(self, unready_pod)
+    set:pod(ordinal):delete_pod()
+  end
+end
+
+--- Releases the pods that `partition` holds back, once the others are ready.
+---@param set table
+function Operation:release_partition(set)
+  await(self, unready_pod)
+  set:patch{ updateStrategy = { rollingUpdate = { partition = 0 } } }
+end
+
+--- Drains each Node as soon as the one before it is empty.
+---@param names string[]
+---@param new_names string[] the Nodes that take the evicted pods
+---@param reboot_s number how long a pod with a local volume waits for its Node
+function Operation:drain(names, new_names, reboot_s)
+  local c = self.c
+  for _, set in pairs(self.sets) do set:patch{ machines = new_names } end
+  for _, name in ipairs(names) do
+    c:machine(name):drain{ wait = false, timeout = 0 }
+    await(self, function()
+      local stays = find_pod(self, function(_, pod) return pod.machine == name and pod end)
+      return stays
+        and (unready_pod(self) or obstacle("a disruption budget forbids evicting pod %s", stays))
+    end)
+    if find_pod(self, function(_, pod) return pod.state == "Pending" end) then c:sleep(reboot_s) end
+    c:machine(name):uncordon()
+  end
+end
+
+--- Cuts the power of a pod's Node, and after a while replaces the Node and its local disks.
+---@param node table
+---@param down_s number
+function Operation:lose_node(node, down_s)
+  local machine = self.c:machine(node)
+  machine:power_off()
+  self.c:sleep(down_s)
+  for _, set in pairs(self.sets) do set:patch{ machines = { "new-node" } } end
+  machine:destroy()
+end
+
+--- Lets the cluster recover, and records the metric `takes`. The files of the next `tail_s` seconds must reach all
+--- pods, too.
+---@param tail_s number
+function Operation:finish(tail_s)
+  self:recover()
+  self.c:metric("takes", self.c:now() - self.began)
+  self.c:sleep(tail_s)
+  self:recover()
+end
+
+--- Removes the initial files from a controller's pods, except from the first writer, which wrote them.
+---@param set table
+function operations.remove_copies(set)
+  for _, node in ipairs(set:pods()) do
+    for _, path in ipairs(node.id ~= "writer-1" and node:files() or {}) do node:remove(path) end
+  end
+end
+
+--- Starts the clients, lets them write for a while, and begins the first step.
+---@param c table
+---@param sets table<string, table>
+---@param options operations.Options
+---@return operations.Operation
+function operations.begin(c, sets, options)
+  local self = setmetatable({ c = c, sets = sets, options = options, is_connected = {},
+    written = 0 }, Operation)
+  c:every(options.every, function() c:go(function() write_file(self) end) end)
+  c:sleep("15s..20s")
+  self.began = c:now()
+  begin_step(self)
+  return self
+end
+
+return operations
