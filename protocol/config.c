@@ -70,7 +70,7 @@ struct row {
             FIELD_UNUSED, 0, RP_NS_PER_S, 0                                                        \
     }
 
-/* behaviour.md 14, in its order; then 12.3, then ours. */
+/* behaviour.md 14, in its order; then 12.3, then ingest, then ours. */
 static const struct row ROWS[] = {
     ROW_BOOL("enabled", is_enabled, "false", "whether the node takes part in a cluster"),
     ROW_TEXT("node_id", node_id, "", "empty: host name and port", "name of this node"),
@@ -176,6 +176,16 @@ static const struct row ROWS[] = {
     ROW_BOOL("reconciliation.delete_pre_manifest_orphans", is_reconciliation_of_strays, "false",
              "whether orphan files outside database/measurement/year/month/day/hour/ are deleted "
              "instead of reported"),
+    ROW_MS("ingest.max_buffer_age_ms", buffer_age_max_ns, "5000",
+           "time after which a writer flushes the acknowledged rows in its buffer"),
+    ROW_COUNT("ingest.max_buffer_size", buffer_row_count_max, "50000", UINT32_MAX,
+              "number of rows at which a buffer is flushed at once"),
+    ROW_BOOL("wal.enabled", is_wal_enabled, "false",
+             "whether buffered rows are also kept in a write-ahead log"),
+    ROW_TEXT("wal.sync_mode", wal_sync_mode, "fdatasync", "",
+             "fsync and fdatasync sync the write-ahead log every 100 ms; async never does"),
+    ROW_BOOL("auth.enabled", is_auth_enabled, "true",
+             "whether a starting node waits up to 30 s for a leader before it opens HTTP"),
     {{"scrub_interval", RP_CONFIG_INTEGER, "s", "86400", "0: off; below 0: 86400",
       "time in which the scrub checks every local file once"},
      .type = FIELD_DURATION_OFF,
@@ -251,6 +261,11 @@ const struct rp_config_key *rp_config_key_at(size_t index)
 uint64_t rp_config_key_max(size_t index)
 {
     return ROWS[index].count_max;
+}
+
+bool rp_config_is_of_ingest(size_t index)
+{
+    return ROWS[index].offset >= AT(buffer_age_max_ns) && ROWS[index].offset <= AT(wal_sync_mode);
 }
 
 static const struct row *find_row(struct rp_view key)

@@ -43,6 +43,11 @@ struct rp_config {
     rp_time_ns reconciliation_run_timeout_ns;
     uint32_t reconciliation_sample, reconciliation_root_walk, reconciliation_rechecks;
     bool is_reconciliation_of_strays;
+    /* Arc's ingest. No node reads these; the simulator does (sim/workload/ingest.h). */
+    rp_time_ns buffer_age_max_ns;
+    uint32_t buffer_row_count_max;
+    bool is_wal_enabled, is_auth_enabled;
+    char *wal_sync_mode;
     /* Ours, not of the reference: */
     rp_time_ns scrub_interval_ns;       /* 0: off */
     rp_time_ns flush_leader_timeout_ns; /* 0: off */
@@ -107,6 +112,8 @@ const char *rp_config_alias_at(size_t index);
 bool rp_config_is_secret(struct rp_view name);
 /* Does the key say who one node is, and where? Then it means nothing to others, as in a simulated cluster. */
 bool rp_config_is_of_one_node(struct rp_view name);
+/* Returns true for the keys of Arc's ingest, which act only on simulated clients. */
+bool rp_config_is_of_ingest(size_t index);
 /* The greatest count that is taken; 0: the key is no count, or has no bound of ours. */
 uint64_t rp_config_key_max(size_t index);
 

@@ -18,6 +18,7 @@
 #define FIXED   NULL
 #define IGNORED true
 #define USED    false
+#define FOR_CLIENTS "only in scenarios with c:clients"
 
 /* ---- phase2 ---------------------------------------------------------------------------------- */
 
@@ -81,8 +82,13 @@ static const struct rp_key_use PHASE2_KEYS[] = {
     {"max_staleness", IGNORED, "stays ready"},
     {"second_shared_secret", IGNORED, "has one secret"},
     {"zone", IGNORED, "has no zones"},
+    {"auth.", IGNORED, "opens HTTP at once"},
+    {"ingest.", USED, FOR_CLIENTS},
+    {"wal.", USED, FOR_CLIENTS},
     {0},
 };
+
+static const struct rp_ingest_rules PHASE2_INGEST[] = {{.has_buffer = true, .replays_flushed_rows = true}, {0}};
 
 /* Every other trait has its first value, or is zero. */
 #define PHASE2                                                                                     \
@@ -90,6 +96,7 @@ static const struct rp_key_use PHASE2_KEYS[] = {
     .about = "a model of early Arc: fetches only from a file's origin; no catch-up, no ack codes", \
     .defects = PHASE2_DEFECTS,                                                                     \
     .keys = PHASE2_KEYS,                                                                           \
+    .ingest = PHASE2_INGEST,                                                                       \
     .model.type_max = 8,                                                                           \
     .traits.limits = {RP_LIMIT_TABLE(RP_LIMIT_DEFAULT)},                                           \
     .traits.barrier_timeout_s = 10,                                                                \
@@ -153,6 +160,14 @@ static const struct rp_known_defect ARC_DEFECTS[] = {
 static const struct rp_key_use ARC_KEYS[] = {
     {"query_gate_on_catchup", USED, NULL},
     {"reconciliation.", USED, NULL},
+    {"auth.", USED, FOR_CLIENTS},
+    {0},
+};
+
+static const struct rp_ingest_rules ARC_INGEST[] = {
+    {.has_buffer = true, .replays_flushed_rows = true},
+    {"26.06.1", .has_buffer = true, .replays_flushed_rows = true, .awaits_leader = true},
+    {"26.09.1", .has_buffer = true, .replays_flushed_rows = true, .awaits_leader = true, .wal_recovers = true},
     {0},
 };
 
@@ -161,6 +176,7 @@ static const struct rp_key_use ARC_KEYS[] = {
     .versions = {"26.05.1", "26.09.1", .approximation = "just before 26.09.1"},                    \
     .defects = ARC_DEFECTS,                                                                        \
     .keys = ARC_KEYS,                                                                              \
+    .ingest = ARC_INGEST,                                                                          \
     .model.type_max = 11,                                                                          \
     .model.checks_paths = true,                                                                    \
     .traits.mac_delimiter = RP_MAC_NUL,                                                            \
@@ -211,14 +227,24 @@ static const struct rp_known_defect ARC_26_09_DEFECTS[] = {
 static const struct rp_key_use ARC_26_09_KEYS[] = {
     {"replication_reconciliation_interval_seconds", USED, NULL},
     {"replication_queue_size", USED, "files that do not fit are fetched later"},
+    {"shutdown_timeout", USED, FOR_CLIENTS "; 10 or less skips the last flush and the leave notice"},
+    {0},
+};
+
+static const struct rp_ingest_rules ARC_26_09_INGEST[] = {
+    {.has_buffer = true, .awaits_leader = true, .wal_recovers = true, .honours_shutdown_timeout = true,
+     .has_ready_write = true, .replays_flushed_rows = true},
+    {"26.09.3", .has_buffer = true, .awaits_leader = true, .wal_recovers = true, .honours_shutdown_timeout = true,
+     .has_ready_write = true, .registers_last_flush = true},
     {0},
 };
 
 #define ARC_26_09                                                                                  \
     SUCCESSOR_OF(ARC, "arc-26.09", "a model of Arc 26.09.4, with its defects"),                    \
-    .versions = {"26.09.2", "26.09.4", NULL},                                                      \
+    .versions = {"26.09.2", "26.09.4", .first_exact = "26.09.3"},                                  \
     .defects = ARC_26_09_DEFECTS,                                                                  \
     .keys = ARC_26_09_KEYS,                                                                        \
+    .ingest = ARC_26_09_INGEST,                                                                    \
     .honours_server_host = true,                                                                   \
     .model.has_barriers = true,                                                                    \
     .traits.mac_scope = RP_MAC_SIGNS_MESSAGE,                                                      \
@@ -266,13 +292,19 @@ static const struct rp_key_use CURRENT_KEYS[] = {
     {"replication_retry_max_attempts", USED, "each attempt asks all peers in turn"},
     {"replication_queue_size", USED, "files that do not fit are fetched later"},
     {"shutdown_timeout", USED, "in a simulation it follows the grace period unless it is set"},
+    {"auth.", IGNORED, "has no API for clients"},
+    {"ingest.", IGNORED, "has no buffer"},
+    {"wal.", IGNORED, "acknowledges a write after its flush"},
     {0},
 };
+
+static const struct rp_ingest_rules CURRENT_INGEST[] = {{.has_buffer = false}, {0}};
 
 static const struct rp_release_description CURRENT = {
     .name = "current",
     .about = "replisim's own implementation, not a release of Arc (default)",
     .keys = CURRENT_KEYS,
+    .ingest = CURRENT_INGEST,
     .honours_server_host = true,
     .model = {.type_max = 11, .checks_paths = true, .wants_canonical = true, .checks_content = true,
               .has_merges = true},

@@ -28,6 +28,19 @@ struct rp_model_rules {
     bool has_merges;      /* the release tracks merges and remembers deletions */
 };
 
+/* What a version does between a client and a file. Only the simulated clients (sim/workload/ingest.h) and probes
+ * read this, since ingest is not part of the peer protocol. */
+struct rp_ingest_rules {
+    const char *since;  /* the first version with these rules; NULL in the first row of a release */
+    bool has_buffer;    /* rows are acknowledged in memory; otherwise after their flush */
+    bool awaits_leader; /* with authentication, HTTP opens only once a leader is known */
+    bool wal_recovers;  /* otherwise recovery unlinks the WAL file that the new process writes */
+    bool replays_flushed_rows;
+    bool registers_last_flush;     /* otherwise that flush comes after consensus has stopped */
+    bool honours_shutdown_timeout; /* otherwise a stop has 30 s */
+    bool has_ready_write;          /* the HTTP path /ready/write exists */
+};
+
 struct rp_release_description {
     const char *name, *about;
     struct {
@@ -35,11 +48,15 @@ struct rp_release_description {
             *last; /* the versions of Arc that select this release; NULL if none does */
         const char
             *approximation; /* which state of Arc the model follows; NULL if it follows `last` */
+        /* The versions before this one have defects of replication that the model lacks. May be NULL. */
+        const char *first_exact;
     } versions;
     /* These lists hold the changes from the predecessor, and end with a zero row. The first matching row counts. */
     const struct rp_known_defect *defects;
     const struct rp_key_use *keys;
     bool honours_server_host; /* all of its versions listen on the address in `server.host` */
+    /* The rows are in ascending order of versions. The list ends with a second row whose `since` is NULL. */
+    const struct rp_ingest_rules *ingest;
     struct rp_model_rules model;
     struct rp_traits traits;
 };

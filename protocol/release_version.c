@@ -85,6 +85,28 @@ bool rp_release_resolve(struct rp_view text, enum rp_release *release_out,
     } else if (version > version_number(found->versions.last)) {
         NOTE("may differ from the %s model, the release %s, which is Arc %s.",
              next == NULL ? "newest" : "nearest", found->name, found->versions.last);
+    } else if (found->versions.first_exact != NULL &&
+               version < version_number(found->versions.first_exact)) {
+        NOTE("has defects of replication that %s fixed. They are not simulated: the release %s "
+             "replicates as Arc %s does.",
+             found->versions.first_exact, found->name, found->versions.last);
     }
     return found != NULL;
+}
+
+rp_version rp_version_parse(struct rp_view text)
+{
+    struct rp_view digits;
+    const int version = parse_version(text, &digits);
+    return version < 0 ? RP_VERSION_LAST : (rp_version)version;
+}
+
+const struct rp_ingest_rules *rp_release_ingest(enum rp_release release, rp_version version)
+{
+    const struct rp_ingest_rules *rules = rp_release_describe(release)->ingest;
+    while (rules[1].since != NULL &&
+           (version == RP_VERSION_LAST || (int)version >= version_number(rules[1].since))) {
+        rules += 1;
+    }
+    return rules;
 }

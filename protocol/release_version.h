@@ -12,4 +12,13 @@
 bool rp_release_resolve(struct rp_view text, enum rp_release *release_out,
                         char note_out[RP_RELEASE_NOTE_BYTES]);
 
+/* A number that orders Arc's versions. The versions of one release differ only in their rules of ingest. */
+typedef uint32_t rp_version;
+#define RP_VERSION_LAST 0 /* what the name of a release stands for */
+
+/* Returns RP_VERSION_LAST if the text is not a version. */
+rp_version rp_version_parse(struct rp_view text);
+/* Never returns NULL. release_description.h defines the struct. */
+const struct rp_ingest_rules *rp_release_ingest(enum rp_release release, rp_version version);
+
 #endif

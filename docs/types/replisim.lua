@@ -162,6 +162,16 @@
 ---@field sparse? boolean # the content repeats one piece of 256 KiB
 ---@field request_id? replisim.Count # with `path`, identifies a signed request: flushes with equal id and size have equal contents, and `current` registers only the first
 
+---@class (exact) replisim.Cluster.clients
+---@field rate? replisim.Frequency # writes, which do not wait for each other
+---@field arrivals? "even"|"poisson"
+---@field bytes? replisim.Size # what one write adds to a file
+---@field rows? replisim.Count # of one write; see `ingest.max_buffer_size`
+---@field measurement? string # each has its own buffer and files
+---@field writes? replisim.Controller|string|(replisim.Controller|string)[] # the controllers behind the Service for writes; other roles than writers forward to the primary
+---@field queries? replisim.Controller|string|(replisim.Controller|string)[] # the controllers behind the Service for queries, whose pods `visible`, `incomplete` and `no_reader` count
+---@field on_sigterm? "stay"|"leave" # clients stay connected to a terminating pod, or a balancer moves them away
+
 ---@class (exact) replisim.Cluster.compact
 ---@field inputs? replisim.Count
 ---@field timeout? replisim.Duration
@@ -258,7 +268,7 @@
 ---@field sizeLimit? replisim.Size # above it the pod is evicted
 
 ---@class (exact) replisim.Cluster.statefulset.startupProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, and "/ready/write" does so on the primary writer only, from Arc 26.09.2 on
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -266,7 +276,7 @@
 ---@field failureThreshold? replisim.Count
 
 ---@class (exact) replisim.Cluster.statefulset.readinessProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, and "/ready/write" does so on the primary writer only, from Arc 26.09.2 on
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -274,7 +284,7 @@
 ---@field failureThreshold? replisim.Count
 
 ---@class (exact) replisim.Cluster.statefulset.livenessProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, and "/ready/write" does so on the primary writer only, from Arc 26.09.2 on
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -328,7 +338,7 @@
 ---@field sizeLimit? replisim.Size # above it the pod is evicted
 
 ---@class (exact) replisim.Cluster.deployment.startupProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, and "/ready/write" does so on the primary writer only, from Arc 26.09.2 on
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -336,7 +346,7 @@
 ---@field failureThreshold? replisim.Count
 
 ---@class (exact) replisim.Cluster.deployment.readinessProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, and "/ready/write" does so on the primary writer only, from Arc 26.09.2 on
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -344,7 +354,7 @@
 ---@field failureThreshold? replisim.Count
 
 ---@class (exact) replisim.Cluster.deployment.livenessProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, and "/ready/write" does so on the primary writer only, from Arc 26.09.2 on
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -448,6 +458,8 @@
 ---@field rotate fun(self: replisim.Cluster, options?: replisim.Cluster.rotate)
 --- Stores new files on the primary writer.
 ---@field flush fun(self: replisim.Cluster, options?: replisim.Cluster.flush): string[], string
+--- Starts clients that write and query until the scenario ends.
+---@field clients fun(self: replisim.Cluster, options?: replisim.Cluster.clients): replisim.Clients
 --- Deletes a file through consensus.
 ---@field delete fun(self: replisim.Cluster, path: string): { status: string, code: string, error: string }
 --- Merges the oldest files, and returns the new path.
@@ -811,7 +823,7 @@
 ---@field sizeLimit? replisim.Size # above it the pod is evicted
 
 ---@class (exact) replisim.Controller.rollout.startupProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, and "/ready/write" does so on the primary writer only, from Arc 26.09.2 on
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -819,7 +831,7 @@
 ---@field failureThreshold? replisim.Count
 
 ---@class (exact) replisim.Controller.rollout.readinessProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, and "/ready/write" does so on the primary writer only, from Arc 26.09.2 on
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -827,7 +839,7 @@
 ---@field failureThreshold? replisim.Count
 
 ---@class (exact) replisim.Controller.rollout.livenessProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, and "/ready/write" does so on the primary writer only, from Arc 26.09.2 on
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -898,7 +910,7 @@
 ---@field sizeLimit? replisim.Size # above it the pod is evicted
 
 ---@class (exact) replisim.Controller.patch.startupProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, and "/ready/write" does so on the primary writer only, from Arc 26.09.2 on
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -906,7 +918,7 @@
 ---@field failureThreshold? replisim.Count
 
 ---@class (exact) replisim.Controller.patch.readinessProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, and "/ready/write" does so on the primary writer only, from Arc 26.09.2 on
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -914,7 +926,7 @@
 ---@field failureThreshold? replisim.Count
 
 ---@class (exact) replisim.Controller.patch.livenessProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, and "/ready/write" does so on the primary writer only, from Arc 26.09.2 on
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -1009,3 +1021,11 @@
 ---@field recover fun(self: replisim.Machine)
 --- Removes the machine and its local volumes.
 ---@field destroy fun(self: replisim.Machine)
+
+---@class (exact) replisim.Clients
+--- Sends one additional write, and returns at once.
+---@field write fun(self: replisim.Clients)
+--- Ends the regular writes.
+---@field stop fun(self: replisim.Clients)
+--- Counts the writes so far, and the files that were made of them.
+---@field status fun(self: replisim.Clients): { writes: integer, acknowledged: integer, refused: integer, files: integer }

@@ -1,6 +1,7 @@
 #include "sim/base/release_facts.h"
 
 #include "protocol/release_description.h"
+#include "protocol/release_version.h"
 
 static json_t *facts_of(enum rp_release release)
 {
@@ -41,4 +42,19 @@ json_t *sim_release_facts(void)
         json_object_set_new(releases, rp_release_name(release), facts_of(release));
     }
     return releases;
+}
+
+json_t *sim_release_ingest_facts(struct rp_view text)
+{
+    enum rp_release release;
+    char note[RP_RELEASE_NOTE_BYTES];
+    if (!rp_release_resolve(text, &release, note)) {
+        return NULL;
+    }
+    const struct rp_ingest_rules *rules = rp_release_ingest(release, rp_version_parse(text));
+    return json_pack("{sb sb sb sb sb sb}", "has_buffer", rules->has_buffer, "wal_recovers",
+                     rules->wal_recovers, "replays_flushed_rows", rules->replays_flushed_rows,
+                     "registers_last_flush", rules->registers_last_flush,
+                     "honours_shutdown_timeout", rules->honours_shutdown_timeout, "has_ready_write",
+                     rules->has_ready_write);
 }

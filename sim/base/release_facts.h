@@ -4,7 +4,11 @@
 
 #include <jansson.h>
 
+#include "protocol/base/types.h"
+
 /* Returns an object with a member for each release, in their order. The caller owns it. */
 json_t *sim_release_facts(void);
+/* Returns the rules of ingest for a release name or a version of Arc, or NULL if the text is neither. */
+json_t *sim_release_ingest_facts(struct rp_view text);
 
 #endif

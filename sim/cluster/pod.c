@@ -171,9 +171,10 @@ uint64_t sim_pod_event_count(const struct sim_pod *pod)
 
 /* ---- Settings --------------------------------------------------------------------------------- */
 
-void sim_pod_set_release(struct sim_pod *pod, enum rp_release release)
+void sim_pod_set_release(struct sim_pod *pod, enum rp_release release, rp_version version)
 {
     pod->release = release;
+    pod->version = version;
     sim_world_note_macs(pod->world, pod);
 }
 

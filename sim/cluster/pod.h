@@ -73,7 +73,8 @@ void sim_pod_kill(struct sim_pod *pod, bool is_host);
 /* Boots from its disk; returns at once. Up already, or kept: nothing. */
 void sim_pod_start(struct sim_pod *pod);
 bool sim_pod_is_kept(const struct sim_pod *pod); /* a kubelet decides when it starts */
-void sim_pod_set_release(struct sim_pod *pod, enum rp_release release); /* from the next life on */
+/* Selects the program of the next process. */
+void sim_pod_set_release(struct sim_pod *pod, enum rp_release release, rp_version version);
 void sim_pod_set_config(struct sim_pod *pod, const struct rp_config *config);
 void sim_pod_pause(struct sim_pod *pod, rp_time_ns duration_ns);
 /* Returns false if the process is not frozen. Otherwise `run` is called from an event when it thaws or ends, before its
@@ -88,6 +89,7 @@ struct sim_replace_spec {
     rp_time_ns start_delay_ns; /* RP_TIME_NEVER: the successor stays down */
     bool has_release;
     enum rp_release release;
+    rp_version version;
     const struct rp_config *config; /* or NULL */
 };
 /* Stops the pod and schedules its successor; gives the successor (the same pod, or a new one for a

@@ -67,6 +67,17 @@ void sim_pod_set_in_service(struct sim_pod *pod, bool is_in_service)
     }
 }
 
+void sim_pod_begin_draining(struct sim_pod *pod)
+{
+    pod->is_draining |= pod->state == SIM_POD_UP && sim_pod_is_in_service(pod);
+}
+
+void sim_pod_set_http_closed(struct sim_pod *pod, bool is_closed)
+{
+    pod->is_http_closed = is_closed;
+    sim_pod_note_state(pod);
+}
+
 void sim_pod_notify_keeper(const struct sim_pod *pod)
 {
     if (pod->keeper != NULL) {
@@ -451,6 +462,10 @@ static void end_life(struct sim_pod *pod, bool is_kill, bool is_host)
         sim_store_killed(pod->store, is_host);
         pod->harm = SIM_LOSS_NONE;
     }
+    if (world->process_watch != NULL) {
+        world->process_watch->ended(pod, is_kill,
+                                    is_host || sim_store_faults(pod->store).loses_unsynced);
+    }
     if (pod->misfit_ns != 0 && sim_world_true_now(world) > pod->misfit_ns &&
         rp_release_traits(pod->life_release)->stop_order == RP_STOP_DRAINS_FIRST) {
         sim_world_needs_simulation(
@@ -465,7 +480,7 @@ static void end_life(struct sim_pod *pod, bool is_kill, bool is_host)
     }
     pod->state = SIM_POD_DOWN;
     unfreeze(pod);
-    pod->is_stopped = false;
+    pod->is_stopped = pod->is_draining = pod->is_http_closed = pod->is_refusing_writes = false;
     pod->stop_at_event = 0;
     sim_pod_note_state(pod);
     sim_trace_note(world->trace, is_kill ? "life-killed" : "life-stopped", pod->label,
@@ -539,6 +554,7 @@ static void boot(void *context, uint64_t argument)
     pod->crashed_ns = 0;
     pod->is_damaged_unseen = false; /* it looks through its files now */
     pod->life_release = pod->release;
+    pod->life_version = pod->version;
     pod->has_shutdown_timeout = pod->config.shutdown_timeout_ns != RP_SHUTDOWN_TIMEOUT_NS;
     pod->life_secrets = sim_pod_secrets(pod);
     pod->life_began_ns = sim_event_queue_now(world->queue);
@@ -570,6 +586,9 @@ static void boot(void *context, uint64_t argument)
     if (pod->node != NULL && rp_node_start(pod->node) != 0) {
         fail_boot(pod, "the node did not start");
         return;
+    }
+    if (world->process_watch != NULL) {
+        world->process_watch->started(pod);
     }
     sim_pod_note_state(pod);
 }
@@ -667,6 +686,9 @@ static void begin_stop(struct sim_pod *pod)
     if (is_fitted) {
         rp_node_limit_handover(pod->node, limit_ns);
     }
+    if (pod->world->process_watch != NULL) {
+        pod->world->process_watch->signalled(pod);
+    }
     rp_ignore(rp_node_stop(pod->node, on_node_stopped, pod));
 }
 
@@ -682,6 +704,7 @@ void sim_pod_stop(struct sim_pod *pod, rp_time_ns grace_ns, const struct sim_wai
         return;
     }
     if (pod->state != SIM_POD_STOPPING) { /* else the node is told again, within the first grace */
+        sim_pod_begin_draining(pod);
         pod->state = SIM_POD_STOPPING;
         pod->grace_ns = grace_ns;
         sim_pod_record_fault(pod, "stop", SIM_FAULT_STOP, rp_view_text(NULL));

@@ -82,6 +82,7 @@ int sim_pod_twin(struct sim_pod *pod, const struct sim_add_spec *changes, struct
         .id = pod->id,
         .has_release = true,
         .release = changes->has_release ? changes->release : pod->release,
+        .version = changes->has_release ? changes->version : pod->version,
         .config = changes->config != NULL ? changes->config : &pod->config,
         .zone = changes->zone != NULL ? changes->zone : pod->zone,
         .has_capacity = true,

@@ -41,6 +41,9 @@ static void lose_volume(struct sim_pod *pod, const struct fault_disk_spec *old_f
     }
     sim_truth_volume_changed(pod->world->truth, pod);
     pod->world->check->disk_moved(pod->checked, NULL);
+    if (pod->world->process_watch != NULL) {
+        pod->world->process_watch->volume_moved(pod, NULL);
+    }
     sim_pod_new_folder(pod);
 }
 
@@ -74,6 +77,9 @@ static void hand_on_volume(struct sim_pod *old, struct sim_pod *successor)
     sim_truth_volume_changed(old->world->truth, old);
     sim_truth_volume_changed(old->world->truth, successor);
     old->world->check->disk_moved(old->checked, successor->checked);
+    if (old->world->process_watch != NULL) {
+        old->world->process_watch->volume_moved(old, successor);
+    }
     if (!sim_store_is_healthy(old->store)) {
         const struct fault_disk_spec faults = sim_store_faults(old->store);
         add_faults(successor, &faults);
@@ -157,6 +163,7 @@ int sim_pod_replace(struct sim_pod *pod, const struct sim_replace_spec *spec,
         .role = pod->role,
         .has_release = true,
         .release = pod->release,
+        .version = pod->version,
         .config = &pod->config,
         .zone = pod->zone,
         .has_capacity = true,
@@ -170,7 +177,7 @@ int sim_pod_replace(struct sim_pod *pod, const struct sim_replace_spec *spec,
         sim_pod_set_config(successor, spec->config);
     }
     if (spec->has_release) {
-        sim_pod_set_release(successor, spec->release);
+        sim_pod_set_release(successor, spec->release, spec->version);
     }
     sim_reach_fault(sim_world_reach(world), "replace");
     pod->replace_count += 1;

@@ -24,7 +24,7 @@ static bool is_entry_on_disk(const void *context, const struct rp_file_entry *ve
 
 bool sim_pod_is_query_gated(const struct sim_pod *pod)
 {
-    return pod->node != NULL ? rp_node_is_query_gated(pod->node)
+    return pod->node != NULL ? pod->is_http_closed || rp_node_is_query_gated(pod->node)
                              : pod->report == NULL || pod->report->is_query_gated;
 }
 

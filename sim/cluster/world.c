@@ -321,6 +321,9 @@ static void fill_pod(struct sim_world *world, struct sim_pod *pod, const struct 
     pod->release = spec->has_release       ? spec->release
                    : exception.has_release ? exception.release
                                            : world->spec.cluster.release;
+    pod->version = spec->has_release       ? spec->version
+                   : exception.has_release ? exception.version
+                                           : world->spec.cluster.version;
     pod->zone = sim_world_format(world, "%s", zone == NULL ? "" : zone);
     sim_must_succeed(
         rp_config_copy(config == NULL ? &world->spec.cluster.config : config, &pod->config));

@@ -10,7 +10,7 @@
 
 #include "protocol/base/types.h"
 #include "protocol/config.h"
-#include "protocol/release.h"
+#include "protocol/release_version.h"
 #include "sim/engine/event_queue.h"
 #include "sim/engine/rng.h"
 #include "sim/engine/trace.h"
@@ -60,6 +60,7 @@ struct sim_node_spec {
     char *id;
     bool has_release;
     enum rp_release release;
+    rp_version version;
     struct rp_config *config; /* or NULL */
     char *zone;               /* or NULL */
     bool has_capacity;
@@ -86,6 +87,7 @@ struct sim_cluster_spec {
     bool is_env_key
         [SIM_CONFIG_KEYS_MAX]; /* by index: the pods' environment sets the key, so no file can */
     enum rp_release release;
+    rp_version version;
     struct rp_traits traits[RP_RELEASE_COUNT]; /* with the limits of this cluster */
     struct sim_node_spec *exceptions;
     size_t exception_count;
@@ -242,6 +244,7 @@ struct sim_add_spec {
     const char *id;   /* NULL: next of its role */
     bool has_release;
     enum rp_release release;
+    rp_version version;
     const struct rp_config *config; /* or NULL: the cluster's */
     const char *zone;               /* or NULL */
     bool has_capacity;              /* else that of `capacities`, or of `storage` */

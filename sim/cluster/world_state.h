@@ -9,6 +9,7 @@
 #include "protocol/base/table.h"
 #include "protocol/manifest/entry_pool.h"
 #include "protocol/node/node.h"
+#include "protocol/release_description.h"
 #include "sim/cluster/check_port.h"
 #include "sim/cluster/ledger.h"
 #include "sim/cluster/live_port.h"
@@ -48,6 +49,17 @@ struct sim_pod_keeper {
     void (*changed)(void *context);
 };
 
+/* Reports the processes and volumes of a cluster to the model of ingest (sim/workload/ingest.h). */
+struct sim_process_watch {
+    void (*started)(struct sim_pod *pod);
+    /* The process has received SIGTERM, and its node has not heard of that yet. */
+    void (*signalled)(struct sim_pod *pod);
+    /* The process is gone, and the disk has lost what it was going to lose. */
+    void (*ended)(struct sim_pod *pod, bool is_kill, bool is_power_loss);
+    /* The pod's volume has gone to `heir`, or is lost if that is NULL. Both pods are down. */
+    void (*volume_moved)(struct sim_pod *pod, struct sim_pod *heir);
+};
+
 /* The Raft connections between a pod and one process of a peer. The peer's network site selects the slot, so several
  * peers may share one. */
 struct sim_raft_connection {
@@ -74,7 +86,12 @@ struct sim_pod {
     enum sim_pod_state state;
     bool has_twin; /* another pod has or had the same node id */
     bool is_gone, is_bootstrap;
-    bool is_in_service;                  /* the pod's supervisor routes queries to it */
+    bool is_in_service;  /* the pod's supervisor routes queries to it */
+    bool is_draining;    /* the process is terminating, and was in service when that began */
+    bool is_http_closed; /* the process answers neither clients nor probes; only with c:clients */
+    bool is_refusing_writes;             /* the last write of a client to this process failed */
+    const char *controller;              /* borrowed: the name of its pod's controller, or NULL */
+    struct sim_ingest *ingest;           /* the buffers and the write-ahead log, or NULL */
     struct sim_service_pod *service_pod; /* borrowed: the record of its Kubernetes pod, or NULL */
     struct sim_pod_answers answers;
     bool is_queried;              /* the clients' last answer; see sim_service_is_queried */
@@ -87,10 +104,11 @@ struct sim_pod {
     char boot_note[320];    /* why its last boot failed, or "" */
     /* The result of validating the configuration at the last boot. */
     enum rp_config_judgement judgement;
-    enum rp_release release;         /* the release that the next process will run */
-    enum rp_release life_release;    /* the release of the current or last process */
-    struct sim_secrets life_secrets; /* the secrets of the current or last process */
-    struct rp_config config;         /* owned: the configuration for the next process */
+    enum rp_release release;          /* the release that the next process will run */
+    enum rp_release life_release;     /* the release of the current or last process */
+    rp_version version, life_version; /* of these two releases */
+    struct sim_secrets life_secrets;  /* the secrets of the current or last process */
+    struct rp_config config;          /* owned: the configuration for the next process */
 
     sim_site site;
     char address[SIM_ADDRESS_BYTES_MAX];      /* the peer address, host:9100 */
@@ -294,6 +312,9 @@ struct sim_world {
     bool is_formed; /* all declared nodes have come up once */
     struct sim_flush *flushes;
     struct sim_compaction *compactions;
+    struct sim_clients *clients;                   /* newest first; NULL without c:clients */
+    const struct sim_process_watch *process_watch; /* NULL without c:clients */
+    uint64_t buffered_count;     /* acknowledged writes that running processes have yet to flush */
     struct sim_alloc_scope held; /* the allocations made by sim_world_hold */
     size_t deletion_count;       /* deletions being retried (settle.c) */
 
@@ -318,6 +339,18 @@ static inline bool sim_pod_has_process(const struct sim_pod *pod)
 static inline bool sim_pod_stays_down(const struct sim_pod *pod)
 {
     return pod->state == SIM_POD_DOWN && pod->boot_event == 0;
+}
+
+/* Returns true if new connections of clients can arrive at the pod. Without a controller that needs a ready node. */
+static inline bool sim_pod_is_in_service(const struct sim_pod *pod)
+{
+    return pod->keeper != NULL ? pod->is_in_service : sim_pod_is_ready(pod);
+}
+
+/* Returns the rules of ingest of the current or last process. */
+static inline const struct rp_ingest_rules *sim_pod_ingest_rules(const struct sim_pod *pod)
+{
+    return rp_release_ingest(pod->life_release, pod->life_version);
 }
 
 /* Returns the manifest of the pod's simulated node, or NULL. */
@@ -373,6 +406,7 @@ void sim_world_fail_unmet(struct sim_world *world, const char *place, json_t *fi
 /* Creates a pod on an empty volume, without booting it. Errors: see sim_world_add. */
 RP_MUST_USE int sim_world_new_pod(struct sim_world *world, const struct sim_add_spec *spec,
                                   struct sim_pod **pod_out);
+void sim_pod_set_http_closed(struct sim_pod *pod, bool is_closed);
 void sim_pod_heal(struct sim_pod *pod); /* ends all faults of this pod */
 
 /* ---- Coarse pieces (pod_coarse.c) ------------------------------------------------------------- */
@@ -389,6 +423,8 @@ bool sim_pod_read_source(struct sim_pod *pod, sim_body_key key, uint64_t size_by
 void sim_pod_keep(struct sim_pod *pod, const struct sim_pod_keeper *keeper);
 /* Records whether the pod is ready in Kubernetes and not terminating. */
 void sim_pod_set_in_service(struct sim_pod *pod, bool is_in_service);
+/* Records that the process is about to terminate. Call this before it leaves the service. */
+void sim_pod_begin_draining(struct sim_pod *pod);
 /* Adds a named event (a mark) for this node to the trace. `text` may be empty. */
 void sim_pod_mark(const struct sim_pod *pod, const char *name, struct rp_view text);
 /* Publishes a fault of this pod in the trace. */

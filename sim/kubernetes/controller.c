@@ -36,13 +36,15 @@ uint32_t kube_pod_count_round_down(struct sim_kube_int_or_percent amount, uint32
 /* ---- Members ---------------------------------------------------------------------------------- */
 
 static void add_ordinal_slot(struct sim_controller *controller, const char *role,
-                             enum rp_release release, const struct rp_config *config)
+                             enum rp_release release, rp_version version,
+                             const struct rp_config *config)
 {
     struct sim_world *world = controller->kube->world;
     struct kube_ordinal_slot *member = sim_world_hold(world, sizeof *member);
     member->ordinal = controller->member_count;
     member->role = role;
     member->release = release;
+    member->version = version;
     member->config = sim_world_hold_config(world, config);
     *SIM_APPEND_IN(&world->held.alloc, controller->members, controller->member_count,
                    controller->member_max) = member;
@@ -100,6 +102,7 @@ static struct kube_pod *add_pod(struct sim_controller *controller, size_t ordina
     }
     *link = pod;
     sim_pod_keep(node, &kube->keeper);
+    node->controller = controller->name;
     sim_service_name_pod(node, pod->name, controller->name);
     kube_kubelet_init(pod);
     return pod;
@@ -126,7 +129,8 @@ struct kube_pod *kube_create_pod(struct sim_controller *controller, size_t ordin
 {
     const struct sim_cluster_spec *cluster = &controller->kube->world->spec.cluster;
     while (controller->member_count <= ordinal) { /* a Deployment has only ordinal 0 */
-        add_ordinal_slot(controller, controller->role, cluster->release, &cluster->config);
+        add_ordinal_slot(controller, controller->role, cluster->release, cluster->version,
+                         &cluster->config);
     }
     const struct kube_ordinal_slot *member = controller->members[ordinal];
     const struct sim_pod_template *template = &revision->template;
@@ -135,7 +139,8 @@ struct kube_pod *kube_create_pod(struct sim_controller *controller, size_t ordin
         controller->is_out_of_nodes = true;
         return NULL;
     }
-    sim_pod_set_release(node, template->has_release ? template->release : member->release);
+    sim_pod_set_release(node, template->has_release ? template->release : member->release,
+                        template->has_release ? template->version : member->version);
     sim_pod_set_config(node, template->config != NULL ? template->config : member->config);
     struct kube_pod *pod = add_pod(controller, ordinal, revision, node);
     kube_record_event(pod, "Created", "");
@@ -253,7 +258,7 @@ static void adopt_node_as_pod(struct sim_controller *controller, size_t place, s
 {
     size_t ordinal = controller->spec.kind == SIM_STATEFULSET ? place : 0;
     if (ordinal == controller->member_count) {
-        add_ordinal_slot(controller, node->role, node->release, &node->config);
+        add_ordinal_slot(controller, node->role, node->release, node->version, &node->config);
     }
     struct kube_pod *pod = add_pod(controller, ordinal, controller->update, node);
     for (struct sim_pod *next = node->successor; next != NULL; next = next->successor) {

@@ -48,6 +48,9 @@ static bool is_endpoint(const struct kube_pod *pod)
 void kube_endpoint_sync(struct kube_pod *pod)
 {
     bool is_wanted = is_endpoint(pod);
+    if (pod->is_deleted) {
+        sim_pod_begin_draining(pod->node);
+    }
     sim_pod_set_in_service(pod->node, pod->is_ready && !pod->is_deleted);
     if (pod->published != NULL && (!is_wanted || pod->published != pod->node ||
                                    strcmp(pod->published_host, pod->node->host) != 0)) {

@@ -96,6 +96,7 @@ static void switch_to_replacement_node(struct kube_pod *pod)
         struct sim_pod *former = pod->node;
         pod->node = former->successor;
         pod->life = 0;
+        pod->node->controller = pod->controller->name;
         sim_service_name_pod(pod->node, pod->name, pod->controller->name);
         pod->member->node = pod->member->node == former ? pod->node : pod->member->node;
     }

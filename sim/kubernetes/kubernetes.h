@@ -40,9 +40,10 @@ enum sim_probe_kind { SIM_PROBE_STARTUP, SIM_PROBE_READINESS, SIM_PROBE_LIVENESS
 
 /* The condition that a probe's path tests. */
 enum sim_probe_test {
-    SIM_PROBE_ANSWERS,  /* /healthz and /health: the process answers */
-    SIM_PROBE_SERVES,   /* /ready: the process answers and has not received SIGTERM */
-    SIM_PROBE_CAUGHT_UP /* /readyz: the node has also finished its catch-up */
+    SIM_PROBE_ANSWERS,   /* /healthz and /health: the process answers */
+    SIM_PROBE_SERVES,    /* /ready: the process answers and has not received SIGTERM */
+    SIM_PROBE_CAUGHT_UP, /* /readyz: the node has also finished its catch-up */
+    SIM_PROBE_IS_PRIMARY /* /ready/write: as /ready, and the node is the primary writer */
 };
 
 struct sim_probe_spec {
@@ -56,6 +57,7 @@ struct sim_probe_spec {
 struct sim_pod_template {
     bool has_release; /* if false, the node keeps its release; likewise for a NULL config */
     enum rp_release release;
+    rp_version version;
     const struct rp_config *config; /* copied when the template is stored */
     struct sim_probe_spec probes[SIM_PROBE_COUNT];
     rp_time_ns grace_ns, pre_stop_ns, toleration_ns;

@@ -58,6 +58,7 @@ struct kube_ordinal_slot {
     size_t ordinal;
     const char *role;
     enum rp_release release; /* the default, like `config`, if the pod template sets none */
+    rp_version version;
     const struct rp_config *config;
 };
 

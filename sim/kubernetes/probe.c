@@ -114,6 +114,9 @@ static bool node_passes_probe(struct sim_pod *node, enum sim_probe_test test)
     switch (test) {
     case SIM_PROBE_SERVES: return sim_pod_state(node) == SIM_POD_UP;
     case SIM_PROBE_CAUGHT_UP: return sim_pod_is_ready(node);
+    case SIM_PROBE_IS_PRIMARY:
+        return sim_pod_ingest_rules(node)->has_ready_write &&
+               sim_world_primary_writer(sim_pod_world(node)) == node;
     case SIM_PROBE_ANSWERS: break;
     }
     return true;
@@ -136,7 +139,7 @@ static void sync_probe(struct kube_pod *pod, enum sim_probe_kind kind)
     if (probe->due_ns < kube_now(kube)) {
         probe->due_ns = kube_now(kube);
     }
-    if (answers && node_passes_probe(pod->node, spec->test)) {
+    if (answers && !pod->node->is_http_closed && node_passes_probe(pod->node, spec->test)) {
         record_probe_success(pod, kind);
     } else {
         record_probe_failure(pod, kind);

@@ -215,7 +215,9 @@ static bool come_to_rest(struct sim_run *run)
         if (rest.end_ns < merge_end_ns && !is_liveness_tolerated(run) && has_waiting_output(run)) {
             rest.end_ns = merge_end_ns;
         }
-        if (is_at_rest(run, &rest)) {
+        if (run->worlds[0]->buffered_count > 0) { /* The wait begins after the last flush. */
+            rest = begin_rest(run);
+        } else if (is_at_rest(run, &rest)) {
             return true;
         }
         if (!sim_run_for(run, REST_POLL_NS)) {

@@ -40,6 +40,9 @@ static json_t *integer_edges(json_int_t usual, json_int_t max)
 static json_t *edges_json(size_t index, json_t *usual)
 {
     const struct rp_config_key *key = rp_config_key_at(index);
+    if (rp_config_is_of_ingest(index)) { /* No node reads it, so there is nothing to provoke. */
+        return json_array();
+    }
     switch (key->kind) {
     case RP_CONFIG_BOOL: return json_pack("[bb]", false, true);
     case RP_CONFIG_NUMBER: return json_pack("[fff]", 0.000001, 0.5, 0.999999);

@@ -5,6 +5,7 @@
 #include "sim/base/builder.h"
 #include "sim/cluster/recover.h"
 #include "sim/cluster/world_state.h"
+#include "sim/workload/clients.h"
 #include "sim/workload/workload.h"
 
 /* Files that are newer than the wait are looked through this often: there may be many. */
@@ -143,7 +144,7 @@ static bool has_stayed_at_rest(struct sim_settling *settling)
 
 bool sim_settling_is_over(struct sim_settling *settling)
 {
-    return settling->world->deletion_count == 0 &&
+    return settling->world->deletion_count == 0 && !sim_clients_await_last_flush(settling->world) &&
            (has_stayed_at_rest(settling) || has_caught_up(settling));
 }
 

@@ -99,7 +99,7 @@ while read -r tagged release warning; do
     has s.lua "release = \"$release\""
     if [ -n "$warning" ]; then has s.lua "c:warn(\"$warning"; else lacks s.lua c:warn; fi
 done <<END
-ghcr.io/basekick-labs/arc:26.09.2 arc-26.09
+ghcr.io/basekick-labs/arc:26.09.2 arc-26.09 Arc 26.09.2 has defects of replication
 mirror.example:5000/cache/arc:v26.09.4-fips$digest arc-26.09
 mirror.example/basekick-labs-arc:26.09.3 arc-26.09
 arc:26.05.1 arc Arc 26.05.1 has no model

@@ -44,6 +44,15 @@ static int release_facts(lua_State *lua)
     return 1;
 }
 
+static int ingest_facts(lua_State *lua)
+{
+    json_t *facts = sim_release_ingest_facts(rp_view_text(luaL_checkstring(lua, 1)));
+    luaL_argcheck(lua, facts != NULL, 1, "not a release or a version");
+    sim_lua_push_json(lua, facts);
+    json_decref(facts);
+    return 1;
+}
+
 void sim_lua_load_module(lua_State *lua, const char *name)
 {
     const struct sim_lua_module *module = sim_lua_modules;
@@ -61,8 +70,10 @@ void sim_lua_load_module(lua_State *lua, const char *name)
 
 static int load_module(lua_State *lua)
 {
-    static const luaL_Reg native[] = {
-        {"one_line", one_line}, {"release_facts", release_facts}, {NULL, NULL}};
+    static const luaL_Reg native[] = {{"one_line", one_line},
+                                      {"release_facts", release_facts},
+                                      {"ingest_facts", ingest_facts},
+                                      {NULL, NULL}};
     sim_lua_load_module(lua, lua_tostring(lua, 1));
     luaL_newlib(lua, native);
     lua_call(lua, 1, 1);

@@ -24,6 +24,18 @@ local releases = {}
 ---@type table<string, releases.Facts>
 releases.by_name = native.release_facts()
 
+---@class releases.Ingest
+---@field has_buffer boolean writes are acknowledged before they are in a file
+---@field wal_recovers boolean the write-ahead log saves the buffer in a crash
+---@field replays_flushed_rows boolean recovery doubles the rows that were flushed before the crash
+---@field registers_last_flush boolean the file that a stopping writer makes is registered
+---@field honours_shutdown_timeout boolean
+---@field has_ready_write boolean the path /ready/write exists
+
+--- Returns the rules of ingest for the name of a release or a version of Arc.
+---@type fun(release: string): releases.Ingest
+releases.ingest = native.ingest_facts
+
 local arc_names = {}
 for name, facts in pairs(releases.by_name) do
   arc_names[#arc_names + 1] = facts.is_arc and name or nil

@@ -42,6 +42,7 @@ local OBJECTS = {
   { "a", "Attacker" },
   { "set", "Controller", "name string" },
   { "m", "Machine", "name string" },
+  { "clients", "Clients" },
 }
 
 local ALIASES = [[

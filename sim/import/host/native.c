@@ -5,6 +5,7 @@
 
 #include "protocol/base/quantity.h"
 #include "protocol/config_arc.h"
+#include "protocol/release_description.h"
 #include "protocol/release_version.h"
 #include "sim/base/lua/host.h"
 #include "sim/import/value.h"
@@ -87,7 +88,10 @@ static int resolve_release(lua_State *lua)
     lua_pushstring(lua, is_known ? rp_release_name(release) : NULL);
     lua_pushstring(lua, note[0] == '\0' ? NULL : note);
     lua_pushboolean(lua, rp_release_parse(check_view(lua, 1), &release));
-    return 3;
+    const char *last = is_known ? rp_release_describe(release)->versions.last : NULL;
+    lua_pushboolean(lua, last != NULL && rp_version_parse(check_view(lua, 1)) >
+                                             rp_version_parse(rp_view_text(last)));
+    return 4;
 }
 
 static int parse_flag(lua_State *lua)

@@ -62,11 +62,11 @@ end
 
 local function read_arc_tag(setup, name, option)
   setup.version = name:match("^[^:@]*:([^@]*)") or ""
-  local release, note, is_name = native.resolve_release(setup.version)
+  local release, note, is_name, is_newer = native.resolve_release(setup.version)
   -- A tag such as `current` names a release of replisim, but no version of Arc.
   if is_name then release, note = nil, nil end
   local nearest = releases.by_name[release or newest.name]
-  local doubt = release and note and nearest.version
+  local doubt = is_newer and nearest.version
       and ("may be newer than Arc %s, the %s version that replisim models")
         :format(nearest.version, nearest == newest and "last" or "nearest")
     or not release and not note and "names no version of Arc"

@@ -31,6 +31,7 @@ static const struct {
      " n:propose n:rewrite ",
      "a driver cannot ask a node for this"},
     {" c:primary ", "a driver does not have to report the primary writer"},
+    {" c:clients ", "a driver cannot see what a node has in its buffer; use c:flush"},
     {" c:cluster ", "a live run has one cluster"},
     {" c:nemesis ", "its faults need a simulated node; draw faults with c.rng instead"},
 };

@@ -6,11 +6,11 @@
 #include "fault/hostile.h"
 #include "sim/script/scheduler/script_story.h"
 
-extern const struct script_call script_check_calls[], script_cluster_calls[],
-    script_compact_calls[], script_consensus_calls[], script_disk_calls[], script_flush_calls[],
-    script_further_cluster_calls[], script_hostile_calls[], script_nemesis_calls[],
-    script_net_calls[], script_node_calls[], script_propose_calls[], script_reconcile_calls[],
-    script_rng_calls[];
+extern const struct script_call script_check_calls[], script_clients_calls[],
+    script_cluster_calls[], script_compact_calls[], script_consensus_calls[], script_disk_calls[],
+    script_flush_calls[], script_further_cluster_calls[], script_hostile_calls[],
+    script_nemesis_calls[], script_net_calls[], script_node_calls[], script_propose_calls[],
+    script_reconcile_calls[], script_rng_calls[];
 
 /* The options of n:disk, n:clock and n:hostile are read into these structs, in simulations and in drills. */
 struct script_disk_options {

@@ -70,7 +70,8 @@ struct restart {
 static void read_next_release(const struct script_value *value)
 {
     const enum rp_release release = (enum rp_release)script_read_number(value);
-    sim_pod_set_release(script_self(value->lua), release);
+    sim_pod_set_release(script_self(value->lua), release,
+                        rp_version_parse(script_view(value->lua, -1)));
 }
 
 static void read_next_config(const struct script_value *value)
@@ -194,8 +195,8 @@ static const struct script_option replace_options[] = {
      .by_default = "30s", .summary = "time for a graceful stop, until SIGKILL"},
     {"address", SCRIPT_CHOICE, .to = REPLACE(is_address_kept), .words = SCRIPT_WORDS("keep", "new"),
      .by_default = "new"},
-    {"release", SCRIPT_RELEASE, .to = REPLACE(release), .given = REPLACE(has_release), .pass = 1,
-     .label = SCRIPT_LABEL_TABLE},
+    {"release", SCRIPT_RELEASE, .to = REPLACE(release), .version = REPLACE(version),
+     .given = REPLACE(has_release), .pass = 1, .label = SCRIPT_LABEL_TABLE},
     {"config", SCRIPT_CONFIG, .to = REPLACE(config), .pass = 1, .label = SCRIPT_LABEL_TABLE},
     {"start_delay", SCRIPT_DURATION, .to = REPLACE(start_delay_ns), .pass = 2, .by_default = "0"},
     {0},

@@ -111,6 +111,7 @@ static void read_exceptions(const struct script_value *value)
         if (value->option->type == SCRIPT_RELEASE) {
             node->has_release = true;
             node->release = script_take_release(lua, -2, what);
+            node->version = rp_version_parse(script_view(lua, -2));
         } else if (value->option->type == SCRIPT_TEXT) {
             replace_text(&node->zone, script_take_text(lua, -2, what));
         } else if (value->option->type == SCRIPT_SIZE) {
@@ -335,8 +336,10 @@ void script_declare_cluster(lua_State *lua, int index, unsigned variant,
     declare_config(&table, cluster);
     if (lua_pushstring(lua, script_of(lua)->release) != NULL) {
         cluster->release = script_take_release(lua, -1, "--set release");
+        cluster->version = rp_version_parse(script_view(lua, -1));
     } else if (script_get(lua, index, "release")) {
         cluster->release = script_take_release(lua, -1, "cluster.release");
+        cluster->version = rp_version_parse(script_view(lua, -1));
     }
     script_read_passes(&table, 4, 5);
 }

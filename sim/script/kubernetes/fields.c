@@ -38,7 +38,8 @@ static void read_count_or_percent(const struct script_value *value)
 static void read_probe_path(const struct script_value *value)
 {
     static const enum sim_probe_test tests[] = {SIM_PROBE_ANSWERS, SIM_PROBE_CAUGHT_UP,
-                                                SIM_PROBE_ANSWERS, SIM_PROBE_SERVES};
+                                                SIM_PROBE_ANSWERS, SIM_PROBE_SERVES,
+                                                SIM_PROBE_IS_PRIMARY};
     *(enum sim_probe_test *)value->target = tests[script_read_number(value)];
 }
 
@@ -47,8 +48,11 @@ static void read_probe_path(const struct script_value *value)
 #define ONE_OR_MORE    .max = INT32_MAX, .if_smaller = ": must be at least 1"
 static const struct script_option probe_options[] = {
     {"path", SCRIPT_WORD, .to = PROBE(test), .read = read_probe_path,
-     .words = SCRIPT_WORDS("/healthz", "/readyz", "/health", "/ready"), .by_default = "/readyz",
-     .summary = "\"/readyz\" is `n:ready()`; Arc's \"/ready\" succeeds until SIGTERM"},
+     .words = SCRIPT_WORDS("/healthz", "/readyz", "/health", "/ready", "/ready/write"),
+     .by_default = "/readyz",
+     .summary = "\"/readyz\" is `n:ready()`; Arc's \"/ready\" succeeds until SIGTERM, and "
+                "\"/ready/write\" "
+                "does so on the primary writer only, from Arc 26.09.2 on"},
     {"initialDelaySeconds", SCRIPT_DURATION, .to = PROBE(initial_delay_ns), .by_default = "0"},
     {"periodSeconds", SCRIPT_DURATION, .to = PROBE(period_ns), SECOND_OR_MORE, .by_default = "10"},
     {"timeoutSeconds", SCRIPT_DURATION, .to = PROBE(timeout_ns), SECOND_OR_MORE, .by_default = "1"},
@@ -337,7 +341,8 @@ const struct script_option script_controller_options[] = {
      .summary = "allows one pod on each machine"},
     {"tolerationSeconds", SCRIPT_DURATION, TEMPLATE(toleration_ns), .by_default = "300",
      .summary = "how long a pod stays on a machine that is not ready"},
-    {"release", SCRIPT_RELEASE, TEMPLATE(release), .read = read_template_release},
+    {"release", SCRIPT_RELEASE, TEMPLATE(release), .version = SPEC(template.version),
+     .read = read_template_release},
     {"config", SCRIPT_CONFIG, TEMPLATE(config),
      .summary = "overrides the cluster's keys, and replaces those of earlier revisions"},
     {"crash_after", SCRIPT_DURATION, TEMPLATE(crash_after_ns), .read = read_crash_after,

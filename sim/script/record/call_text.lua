@@ -67,7 +67,7 @@ function write(value, context, depth)
     return context.params and write(native.compute(value, context.params), context, depth + 1)
   end
   local label, cluster = native.locate_node(value)
-  if not label then return names[value] end
+  if not label then return names[value] or native.controller_name(value) end
   return native.quote(cluster == context.cluster and tostring(value) or label)
 end
 
@@ -114,7 +114,7 @@ end
 function call_text.call(call, receiver, ...)
   local context = { cluster = call.cluster }
   local target = call.cluster ---@type string?
-  if call.object == "a" then
+  if call.object == "a" or call.object == "clients" then
     target = write(receiver, context, 0)
   elseif call.object == "net" then
     target = target .. ".net"

@@ -92,6 +92,19 @@ static int native_locate_node(lua_State *lua)
     return 2;
 }
 
+/* Returns the name of a controller as a string literal, or nil for any other value. */
+static int native_controller_name(lua_State *lua)
+{
+    lua_settop(lua, 1);
+    if (script_to_handle(lua, 1, SCRIPT_OBJECT_CONTROLLER) == NULL) {
+        lua_pushnil(lua);
+    } else {
+        lua_pushstring(lua, script_self_name(lua));
+        lua_pushstring(lua, quote(lua, 2));
+    }
+    return 1;
+}
+
 static int native_overrides(lua_State *lua)
 {
     (void)script_push_setting(lua, "release");
@@ -102,6 +115,7 @@ static int native_overrides(lua_State *lua)
 static const luaL_Reg natives[] = {{"quote", native_quote},
                                    {"compute", native_compute},
                                    {"locate_node", native_locate_node},
+                                   {"controller_name", native_controller_name},
                                    {"overrides", native_overrides},
                                    {"merged", script_native_merged},
                                    {NULL, NULL}};
@@ -171,7 +185,8 @@ static void write_end(lua_State *lua, uint64_t number)
     struct script *script = script_of(lua);
     const int top = lua_gettop(lua);
     const char *name = is_method(lua, "cluster") ? cluster_variable(script, script_world(lua)) : "";
-    if (is_method(lua, "attacker") || (is_method(lua, "capture") && lua_istable(lua, 1))) {
+    if (is_method(lua, "attacker") || is_method(lua, "clients") ||
+        (is_method(lua, "capture") && lua_istable(lua, 1))) {
         lua_pushvalue(lua, 1);
         lua_pushstring(lua, script_call_method(script_running_call(lua)));
         script_call_helper(lua, &call_text, "name", 2, 1);

@@ -72,8 +72,9 @@ struct script_option {
     /* Options are read in ascending order of `pass`, then in array order. Reading a range draws a random number, so
      * changing this order changes the runs of existing scenarios. */
     int pass;
-    struct script_struct_field to;    /* receives the value */
-    struct script_struct_field given; /* a bool that is set if the key is present */
+    struct script_struct_field to;      /* receives the value */
+    struct script_struct_field given;   /* a bool that is set if the key is present */
+    struct script_struct_field version; /* an rp_version that a RELEASE sets too */
     void (*read)(
         const struct script_value *value); /* if set, overrides the type's default parser */
     const char *const *words;              /* the allowed values of a WORD, EITHER or CHOICE */

@@ -13,6 +13,7 @@ const struct script_object_names script_objects[SCRIPT_OBJECT_COUNT] = {
     [SCRIPT_OBJECT_ATTACKER] = {"a", "a", "attacker"},
     [SCRIPT_OBJECT_CONTROLLER] = {"set", "set", "set"},
     [SCRIPT_OBJECT_MACHINE] = {"m", "m", "m"},
+    [SCRIPT_OBJECT_CLIENTS] = {"clients", "clients", "clients"},
 };
 
 /* Returns the handle at `index`, or NULL. Being userdata is not enough: if an argument is missing, a temporary userdata

@@ -14,6 +14,7 @@ enum script_object {
     SCRIPT_OBJECT_ATTACKER,
     SCRIPT_OBJECT_CONTROLLER,
     SCRIPT_OBJECT_MACHINE,
+    SCRIPT_OBJECT_CLIENTS,
     SCRIPT_OBJECT_COUNT
 };
 
@@ -29,7 +30,7 @@ extern const struct script_object_names script_objects[SCRIPT_OBJECT_COUNT];
 struct script_handle {
     enum script_object object;
     struct sim_world *world; /* NULL stands for the scenario's own cluster. */
-    void *subject;           /* the pod, controller, machine or random stream */
+    void *subject;           /* the pod, controller, machine, clients or random stream */
 };
 
 /* Returns the handle at `index`, or NULL if the value is not an object of that kind. */

@@ -196,6 +196,10 @@ static void read_option(const struct script_table *table, const struct script_op
         if (option->given.size_bytes > 0) {
             *(bool *)(target + option->given.offset) = true;
         }
+        if (option->version.size_bytes > 0) {
+            *(rp_version *)(target + option->version.offset) =
+                rp_version_parse(script_view(lua, top));
+        }
     }
     lua_pop(lua, lua_gettop(lua) == top ? 1 : 0);
 }

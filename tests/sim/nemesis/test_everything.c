@@ -23,6 +23,8 @@
 #define SEED_COUNT_MAX 200
 #define ITEM_COUNT_MAX 400
 
+#define INGEST "Ingest is not the protocol under test; sim.clients.random tries it."
+
 /* The calls, faults and keys that the generator does not draw. Keys that no scenario may set need no row. */
 static const struct {
     const char *name, *reason;
@@ -33,6 +35,14 @@ static const struct {
     {"c:settle", "Its wait fails after a lost majority. The final checks wait for the same state."},
     {"c.net:heal", "Each network fault ends at its own time."},
     {"c:fault_at", "It equals c:wait_event followed by a fault."},
+    {"c:clients", INGEST},
+    {"clients:write", INGEST},
+    {"clients:stop", INGEST},
+    {"ingest.max_buffer_age_ms", INGEST},
+    {"ingest.max_buffer_size", INGEST},
+    {"wal.enabled", INGEST},
+    {"wal.sync_mode", INGEST},
+    {"auth.enabled", INGEST},
     {"coordinator_addr", "Simulated pods have fixed ports."},
     {"raft_bind_addr", "Simulated pods have fixed ports."},
     {"raft_data_dir", "A simulated volume has no folders."},

@@ -145,6 +145,28 @@ local function checks(row)
 end
 
 local function files(row)
+  row("c:clients", 2, 0, function(c, with)
+    if with then c:clients{ rate = "1/5s" } end
+    c:sleep(10)
+    return #c:node("writer-1"):files()
+  end)
+  row("clients:write", 1, 0, function(c, with)
+    local clients = c:clients{}
+    if with then clients:write() end
+    return clients:status().writes
+  end)
+  row("clients:stop", 0, 5, function(c, with)
+    local clients = c:clients{ rate = "1/s" }
+    if with then clients:stop() end
+    c:sleep(5)
+    return clients:status().writes
+  end)
+  row("clients:status", 1, 0, function(c, with)
+    local clients = c:clients{}
+    if with then c:node("writer-1"):kill() end
+    clients:write()
+    return clients:status().refused
+  end)
   row("c:manifest", 1, 0, function(c, with) if with then flushed(c) end return #c:manifest() end)
   row("c:flush", 1, 0, function(c, with) if with then flushed(c) end return manifest_count(c) end)
   row("c:flush files", 3, 1, function(c, with) flushed(c, only(with, { files = 3 })) return manifest_count(c) end)

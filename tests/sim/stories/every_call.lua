@@ -120,6 +120,10 @@ return {
     machine:recover()
     machine:destroy()
     other:deployment{ name = "two" }:wait()
+    local clients = c:clients{ rate = "1/s", bytes = "1KiB..2KiB" }
+    clients:write()
+    c:check(clients:status().writes > 0, "the clients wrote nothing")
+    clients:stop()
     local a = c:attacker{ on_path = { w, r } }
     a:tamper{ type = "FetchFile", fields = { byte_offset = 7 }, p = 0.5, for_ = "1s" }
     a:drop{ type = "Heartbeat", p = 0.1, for_ = "1s" }

@@ -1,0 +1,177 @@
+/* c:clients and the calls of its result (sim/workload/clients.h). */
+#include "sim/kubernetes/kubernetes.h"
+#include "sim/script/calls/calls.h"
+#include "sim/workload/clients.h"
+
+#define INTERVAL_MIN_NS RP_NS_PER_MS
+
+static const char *take_controller_name(lua_State *lua, int index, const char *what)
+{
+    const struct script_handle *handle = script_to_handle(lua, index, SCRIPT_OBJECT_CONTROLLER);
+    if (handle != NULL && handle->world != script_world(lua)) {
+        luaL_error(lua, "%s: the controller belongs to another cluster", what);
+    }
+    if (handle != NULL) {
+        return sim_controller_name(handle->subject);
+    }
+    if (lua_type(lua, index) != LUA_TSTRING) {
+        luaL_error(lua, "%s: expected a controller or its name, got %s", what,
+                   luaL_typename(lua, index));
+    }
+    const char *name = script_take_name(lua, index, what);
+    const struct sim_controller *controller =
+        sim_controller_find(sim_kubernetes_get_or_create(script_world(lua)), name);
+    if (controller == NULL) {
+        luaL_error(lua, "%s: there is no controller '%s'; create it first", what, name);
+    }
+    return sim_controller_name(controller);
+}
+
+/* Reads a controller or a list of them. The array of names stays on the Lua stack. */
+static void read_selector(const struct script_value *value)
+{
+    lua_State *lua = value->lua;
+    const int index = lua_gettop(lua);
+    const bool is_list = lua_istable(lua, index);
+    const size_t count =
+        is_list ? script_take_list(lua, index, value->what, "{ \"writer\", \"reader\" }") : 1;
+    if (count == 0) {
+        luaL_error(lua, "%s: the list is empty; omit the key if there is no Service", value->what);
+    }
+    const char **names = script_push_block(lua, count * sizeof *names, NULL);
+    for (size_t row = 0; row < count; row += 1) {
+        if (is_list) {
+            (void)lua_rawgeti(lua, index, (lua_Integer)row + 1);
+        } else {
+            lua_pushvalue(lua, index);
+        }
+        names[row] = take_controller_name(lua, -1, value->what);
+        lua_pop(lua, 1);
+    }
+    *(struct sim_selector *)value->target = (struct sim_selector){names, count};
+}
+
+/* The name becomes a folder, which every release must accept. */
+static void read_measurement(const struct script_value *value)
+{
+    const char *name = script_take_name(value->lua, -1, value->what);
+    if (name[strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-")] !=
+        '\0') {
+        luaL_error(value->lua, "%s: may contain only letters, digits, '_' and '-'", value->what);
+    }
+    *(const char **)value->target = name;
+}
+
+#define CLIENTS(member) SCRIPT_MEMBER(struct sim_clients_spec, member)
+#define SELECTOR                                                                                   \
+    .read = read_selector, .annotation = "replisim.Controller|string|(replisim.Controller|string)" \
+                                         "[]"
+static const struct script_option clients_options[] = {
+    {"rate", SCRIPT_FREQUENCY, .to = CLIENTS(interval_ns), .min = INTERVAL_MIN_NS,
+     .if_smaller = ": must be at most 1000/s; use larger writes", .by_default = "12/min",
+     .summary = "writes, which do not wait for each other"},
+    {"arrivals", SCRIPT_WORD, .to = CLIENTS(arrivals), .words = SCRIPT_WORDS("even", "poisson"),
+     .by_default = "even"},
+    {"bytes", SCRIPT_FILE_SIZE, .to = CLIENTS(size_bytes), .by_default = "64KiB",
+     .summary = "what one write adds to a file"},
+    {"rows", SCRIPT_COUNT, .to = CLIENTS(row_count), .max = UINT32_MAX,
+     .if_smaller = ": must be at least 1", .by_default = "1000",
+     .summary = "of one write; see `ingest.max_buffer_size`"},
+    {"measurement", SCRIPT_NAME, .to = CLIENTS(measurement), .read = read_measurement,
+     .by_default = "cpu", .summary = "each has its own buffer and files"},
+    {"writes", SCRIPT_ANY, .to = CLIENTS(writes), SELECTOR, .by_default = "all writers",
+     .summary = "the controllers behind the Service for writes; other roles than writers forward "
+                "to the primary"},
+    {"queries", SCRIPT_ANY, .to = CLIENTS(queries), SELECTOR,
+     .by_default = "all nodes but compactors",
+     .summary = "the controllers behind the Service for queries, whose pods `visible`, "
+                "`incomplete` and `no_reader` count"},
+    {"on_sigterm", SCRIPT_EITHER, .to = CLIENTS(leaves_at_sigterm),
+     .words = SCRIPT_WORDS("stay", "leave"), .by_default = "stay",
+     .summary = "clients stay connected to a terminating pod, or a balancer moves them away"},
+    {0},
+};
+
+static int call_clients(lua_State *lua)
+{
+    struct sim_world *world = script_world(lua);
+    struct sim_clients_spec spec = {.interval_ns = 5 * RP_NS_PER_S,
+                                    .size_bytes = {65536, 65536},
+                                    .row_count = 1000,
+                                    .measurement = "cpu"};
+    if (world != script_of(lua)->world) {
+        return luaL_error(lua, "c:clients: only the scenario's own cluster can have clients");
+    }
+    script_read_options(lua, &spec);
+    script_push_cached_object(
+        lua, (struct script_handle){SCRIPT_OBJECT_CLIENTS, world, sim_clients_start(world, &spec)});
+    return 1;
+}
+
+static int call_write(lua_State *lua)
+{
+    struct script *script = script_of(lua);
+    if (++script->file_count > SCRIPT_FILE_COUNT_MAX) {
+        return luaL_error(lua, "clients:write: more than a million files in one run");
+    }
+    sim_clients_write(script_self(lua));
+    return 0;
+}
+
+static int call_stop(lua_State *lua)
+{
+    sim_clients_stop(script_self(lua));
+    return 0;
+}
+
+static int call_status(lua_State *lua)
+{
+    const struct sim_clients_status status = sim_clients_status(script_self(lua));
+    lua_createtable(lua, 0, 4);
+    script_set_integer(lua, "writes", status.write_count);
+    script_set_integer(lua, "acknowledged", status.acknowledged_count);
+    script_set_integer(lua, "refused", status.refused_count);
+    script_set_integer(lua, "files", status.file_count);
+    return 1;
+}
+
+const struct script_call script_clients_calls[] = {
+    SCRIPT_CALL(
+        "c:clients", call_clients, WORK, CHANGES,
+        "Starts clients that write and query until the scenario ends.", .options = clients_options,
+        .result = "replisim.Clients",
+        .details =
+            "Writes take turns among the ready pods, or without controllers among the ready nodes. "
+            "A write is refused if none of them takes it, and is not repeated. `current` makes a "
+            "file of each write, and acknowledges it after the flush.\n"
+            "From this call on, Arc's releases follow the rules below. Write a version such as "
+            "\"26.09.2\" in place of a release to select its rules. The keys have Arc's built-in "
+            "defaults, which the `arc.toml` in its image overrides.\n"
+            "- Every writer, also a standby or isolated one, acknowledges a write into a buffer. "
+            "It "
+            "flushes the buffer at `ingest.max_buffer_age_ms` or `ingest.max_buffer_size`.\n"
+            "- A stopping writer takes writes for ten seconds, and then flushes. Before 26.09.3 "
+            "that "
+            "file is never registered. From 26.09.2 on, a `shutdown_timeout` of 10 or less skips "
+            "the "
+            "flush and the leave notice.\n"
+            "- From 26.06.1 on, a starting node with `auth.enabled` waits up to 30 s for a leader. "
+            "Until then it answers neither clients nor probes.\n"
+            "- A crash loses the buffer, unless `wal.enabled` is set. A power loss also takes what "
+            "the write-ahead log has not synced. Before 26.09.1 the log saves nothing during a "
+            "process's first hour or 100 MB.\n"
+            "- A starting node replays its log, before 26.09.3 including the rows that it had "
+            "flushed. What it flushes before it answers clients is never registered.\n"
+            "- A reader with a log keeps its own copy of the rows of one writer that has a log, "
+            "and "
+            "so counts them twice."),
+    SCRIPT_CALL("clients:write", call_write, WORK, CHANGES,
+                "Sends one additional write, and returns at once."),
+    SCRIPT_CALL("clients:stop", call_stop, WORK, CHANGES, "Ends the regular writes.",
+                .details = "Once all clients have stopped, `c:settle` also waits for the buffers."),
+    SCRIPT_CALL("clients:status", call_status, LOOK, READS,
+                "Counts the writes so far, and the files that were made of them.",
+                .result = "{ writes: integer, acknowledged: integer, refused: integer, files: "
+                          "integer }"),
+    {0},
+};

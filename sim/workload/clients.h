@@ -1,0 +1,50 @@
+/* Clients that write at their own pace, whatever the cluster does, and say which pods they query.
+ *
+ * Writes take turns among the pods of a Service, and skip those that cannot take a connection. A write is refused only
+ * if no pod is left, or if a node without a buffer cannot store it. The ledger (sim/cluster/ledger.h) records each one.
+ * Queries are not sent: the ledger knows at every instant what each pod would return.
+ *
+ * Not modelled: the network between clients and pods, timeouts, and retries of refused writes. */
+#ifndef REPLISIM_SIM_WORKLOAD_CLIENTS_H
+#define REPLISIM_SIM_WORKLOAD_CLIENTS_H
+
+#include "sim/cluster/pod.h"
+#include "sim/engine/arrivals.h"
+
+struct sim_clients;
+
+/* The controllers whose pods a Service selects, by names that live as long as the world. */
+struct sim_selector {
+    const char *const *controllers; /* the array is copied */
+    size_t count;                   /* 0: there is no such Service */
+};
+
+struct sim_clients_spec {
+    rp_time_ns interval_ns; /* the mean time between two writes */
+    enum sim_arrivals arrivals;
+    struct sim_range size_bytes;
+    uint64_t row_count;
+    const char *measurement; /* is copied */
+    /* Without a Service, writes go to all writers, and queries to all nodes but compactors. */
+    struct sim_selector writes, queries;
+    bool
+        leaves_at_sigterm; /* otherwise clients use a terminating pod for as long as it takes writes */
+};
+
+struct sim_clients_status {
+    /* A write that is neither acknowledged nor refused is still being flushed. */
+    uint64_t write_count, acknowledged_count, refused_count;
+    uint64_t file_count;
+};
+
+/* Starts clients in the scenario's own cluster. They live as long as the world, and write until the scenario ends. */
+struct sim_clients *sim_clients_start(struct sim_world *world, const struct sim_clients_spec *spec);
+/* Sends one additional write. */
+void sim_clients_write(struct sim_clients *clients);
+void sim_clients_stop(struct sim_clients *clients);
+struct sim_clients_status sim_clients_status(const struct sim_clients *clients);
+
+/* Returns true if all clients have stopped, and a running node has yet to flush some of their writes. */
+bool sim_clients_await_last_flush(const struct sim_world *world);
+
+#endif

@@ -1,0 +1,30 @@
+/* Models what lies between a client and a file in Arc: the buffers, the write-ahead log (WAL), and when HTTP is open.
+ * struct rp_ingest_rules says how the versions differ. A release without a buffer is not affected.
+ *
+ *   start --- leader known, or 30 s ---> HTTP open --- SIGTERM, 10 s ---> HTTP closed ---> exit
+ *     |                                     |                                |               |
+ *   the WAL is replayed         a write joins the buffer of its      the last flush,    or here, where
+ *   into the buffers            measurement, which is flushed        registered         nobody registers it
+ *                               at its age or size
+ *
+ * Not modelled: the time and space that the WAL takes, its settings other than `enabled` and `sync_mode`, a WAL in a
+ * volume snapshot, writes that span partition hours, and compaction's removal of duplicate rows. */
+#ifndef REPLISIM_SIM_WORKLOAD_INGEST_H
+#define REPLISIM_SIM_WORKLOAD_INGEST_H
+
+#include "sim/cluster/pod.h"
+
+struct sim_ingest_write {
+    const char *measurement; /* must live as long as the world */
+    uint64_t size_bytes, row_count;
+    uint64_t *
+        file_count; /* counts the files that begin with this write; must live as long as the world */
+};
+
+/* Applies the model to the cluster's running and future processes. Further calls do nothing. */
+void sim_ingest_enable(struct sim_world *world);
+
+/* Acknowledges a write. The pod's release must have a buffer, and its HTTP port must be open. */
+void sim_ingest_accept(struct sim_pod *pod, const struct sim_ingest_write *write);
+
+#endif

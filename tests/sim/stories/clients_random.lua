@@ -1,0 +1,31 @@
+-- Clients write to a random version of Arc, with random settings, under random faults. The run must end without a
+-- failed assertion, and every write must be accounted for.
+local RELEASES = { "phase3", "26.05.1", "26.06.3", "arc", "26.09.2", "arc-26.09", "current" }
+
+return {
+  name = "clients-random",
+  draw = function(_, rng)
+    return {
+      release = rng:pick(RELEASES),
+      config = {
+        ["wal.enabled"] = rng:chance(0.5),
+        ["ingest.max_buffer_age_ms"] = rng:pick{ 100, 5000, 60000 },
+        ["ingest.max_buffer_size"] = rng:int(1000, 20000),
+        shutdown_timeout = rng:int(5, 30),
+      },
+    }
+  end,
+  cluster = function(_, drawn)
+    return { writers = 3, readers = 2, release = drawn.release, config = drawn.config }
+  end,
+  expect = { properties = "report", judge = "current" },
+  run = function(c)
+    local clients = c:clients{ rate = "2/s", arrivals = "poisson", bytes = "1B..8KiB" }
+    c:clients{ rate = "6/min", measurement = "mem", on_sigterm = "leave" }
+    c:nemesis{ every = "2s..10s", until_ = 90 }
+    c:sleep(90)
+    local status = clients:status()
+    c:check(status.writes > 100 and status.acknowledged + status.refused <= status.writes,
+      "the writes do not add up")
+  end,
+}

@@ -1,0 +1,105 @@
+#!/bin/sh
+# Runs the cases of tests/sim/stories/clients.lua. usage: clients.sh PROGRAM SOURCES
+set -eu
+# shellcheck source=tests/cli/lib.sh
+. "$2/tests/cli/lib.sh"
+
+# sees NUMBER LOSS CASE RELEASE [KEY=VALUE]...: the case sees NUMBER, and loses one write by the cause LOSS, or "none".
+# A key is a parameter of the scenario, or else a configuration key.
+sees()
+{
+    label=$* seen=$1 loss="\"$2\":1" options="--set case=$3 --set release=$4"
+    [ "$2" != none ] || loss=
+    shift 4
+    for setting in "$@"; do
+        case $setting in
+        how=* | after=* | wal=*) options="$options --set $setting" ;;
+        *) options="$options --config $setting" ;;
+        esac
+    done
+    # shellcheck disable=SC2086 # The options are split on purpose.
+    run run "$sources/tests/sim/stories/clients.lua" $options --json
+    [ "$code" -eq 0 ] || fail "$label: exit code $code: $(head -c 400 err.txt out.txt)"
+    grep -q "seen $seen\$" err.txt || fail "$label: $(cat err.txt)"
+    grep -Fq "\"lost_by_cause\":{$loss}" out.txt || fail "$label: $(grep -o '"lost_by_cause":[^}]*' out.txt)"
+}
+
+slow=ingest.max_buffer_age_ms=60000
+
+sees 120 none open_loop current
+sees 30 none files current
+sees 3 none files arc-26.09
+sees 6 none files arc-26.09 ingest.max_buffer_age_ms=1400
+sees 15 none files arc-26.09 ingest.max_buffer_size=2000
+sees 2 none measurements arc-26.09
+sees 0 none standby arc-26.09
+sees 3 none standby current flush_leader_timeout=5
+sees 3 none service arc-26.09 how=single
+sees 0 none service arc-26.09 how=all
+sees 0 none service arc-26.09 how=readers
+
+# Graceful stops
+sees 3 none last_flush arc-26.09 how=stay
+sees 1 none last_flush arc-26.09 how=leave
+sees 0 none stop arc-26.09 $slow
+sees 0 none stop 26.09.3 $slow
+sees 1 none stop 26.09.2 $slow
+sees 1 none stop 26.06.3 $slow
+sees 1 none rollout arc-26.09 $slow how=26.09.2
+sees 0 none rollout 26.09.2 $slow how=arc-26.09
+sees 0 shutdown stop arc-26.09 $slow shutdown_timeout=10
+sees 0 none stop arc-26.09 $slow shutdown_timeout=11
+sees 0 none stop arc-26.09 $slow shutdown_timeout=10 wal=writer
+sees 1 none stop 26.06.3 $slow shutdown_timeout=10
+sees 4 none stop_time arc-26.09 shutdown_timeout=4
+sees 10 none stop_time 26.06.3 shutdown_timeout=4
+
+# Crashes
+sees 0 none crash current how=process
+sees 0 buffer crash arc-26.09 how=process
+sees 0 none crash arc-26.09 how=process wal=writer
+sees 0 none crash arc-26.09 how=power wal=writer
+sees 0 wal-unsynced crash arc-26.09 how=at-once wal=writer
+sees 0 wal-unsynced crash arc-26.09 how=power wal=writer wal.sync_mode=async
+sees 0 wal-volume crash arc-26.09 how=volume wal=writer
+sees 1 none crash 26.09.2 how=process wal=writer
+sees 1 none crash 26.09.1 how=process wal=writer
+sees 0 wal-discarded crash 26.06.3 how=process wal=writer
+sees 1 none crash 26.06.3 how=process wal=writer after=3600
+sees 2 flush-failed full_disk arc-26.09
+sees 3 none full_disk arc-26.09 wal=writer
+
+# Starts, probes and readers
+sees 0 none early_replay arc-26.09 wal=writer after=1
+sees 1 none early_replay arc-26.09 wal=writer after=20
+sees 3 none http arc-26.09
+sees 0 none http arc-26.09 auth.enabled=false
+sees 0 none http 26.05.1
+sees 1 none ready_write 26.09.2
+sees 0 none ready_write 26.06.3
+sees 1 none stream arc-26.09 wal=all
+sees 0 none stream arc-26.09 wal=writer
+sees 0 none stream arc-26.09 wal=reader
+
+# Later consequences
+sees 1 none gate arc-26.09 query_gate_on_catchup=true how=lost
+sees 0 none gate arc-26.09 query_gate_on_catchup=true how=keep
+reconciles="$slow reconciliation.enabled=true reconciliation.manifest_only_dry_run=false
+    reconciliation.grace_window_seconds=5 reconciliation.clock_skew_allowance_seconds=1"
+# shellcheck disable=SC2086 # The settings are split on purpose.
+for row in '1 none reconcile 26.09.2' '0 none reconcile 26.09.4'; do sees $row $reconciles; done
+
+# refused PATTERN CALL: the call is an error of the scenario.
+refused()
+{
+    echo "return { name = 'bad', run = function(c) $2 end }" >bad.lua
+    run run bad.lua
+    expect 2 "bad.lua:1: .*$1" "$2"
+}
+refused "no controller 'web'" "c:clients{ writes = 'web' }"
+refused 'the list is empty' 'c:clients{ queries = {} }'
+refused 'expected a controller' 'c:clients{ queries = { c:node("reader-1") } }'
+refused 'at most 1000/s' "c:clients{ rate = '1001/s' }"
+refused 'only letters' "c:clients{ measurement = '../x' }"
+refused 'own cluster' "c:cluster{ name = 'other' }:clients{}"
+finish
