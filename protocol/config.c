@@ -202,7 +202,8 @@ static const struct row ROWS[] = {
      .offset = AT(flush_leader_timeout_ns),
      .unit_ns = RP_NS_PER_S},
     {{"max_staleness", RP_CONFIG_INTEGER, "s", "0", "0 or below: off",
-      "time behind the cluster, or without a leader, after which the node is not ready"},
+      "time behind the cluster, or without a leader, after which the node is not ready. A bulk "
+      "import can then take all readers out of the Service"},
      .type = FIELD_DURATION_OFF,
      .offset = AT(max_staleness_ns),
      .unit_ns = RP_NS_PER_S},

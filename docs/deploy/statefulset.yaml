@@ -83,7 +83,7 @@ spec:
             - name: ARC_CLUSTER_CONTROL_ADDR
               value: ":9300" # for the probes; all but /flush and /delete answer anybody who can connect
             - name: ARC_CLUSTER_MAX_STALENESS # a node that is behind, or has no leader, for longer is not ready
-              value: 5m
+              value: 5m # a bulk import that takes longer to copy can take all readers out of the Service
           ports:
             - {name: peers, containerPort: 9100}
             - {name: consensus, containerPort: 9200}
