@@ -21,7 +21,8 @@ local NO_MORE_MISSING = { figure = "missing", unit = "count", factor = 0, amount
 local DEFAULT_GATES = {
   { figure = "lag.p50", unit = "seconds", factor = 1.05, amount = 0 },
   { figure = "lag.p99", unit = "seconds", factor = 1.05, amount = 0 },
-  NO_MORE_MISSING,
+  { figure = "visible.p50", unit = "seconds", factor = 1.05, amount = 0 },
+  { figure = "visible.p99", unit = "seconds", factor = 1.05, amount = 0 },
 }
 
 --- The noise floor of each unit. If the old value is below it, a change is a difference and not a ratio.
@@ -29,6 +30,20 @@ local FLOORS = { seconds = 1e-3, bytes = 1024.0, count = 1.0 }
 
 --- The most seeds to suggest. A change that needs more is about as large as the gate's limit.
 local SEEDS_MAX = 10000
+
+local function is_visible(figure) return figure:find("^visible%.") ~= nil end
+
+--- Returns whether a run lacks one of the metrics that only newer simulations record.
+local function is_unmeasured(run, figure)
+  if is_visible(figure) then return not run.visible end
+  return (figure == "no_reader" or figure == "no_writer") and not run.values[figure]
+end
+
+local function refuse_unmeasured(option, figure, results)
+  native.refuse(("%s %s: %s lack this metric; older databases, traces and live runs lack some \z
+    metrics, and with --window only visible, lag and missing copies are known")
+    :format(option, figure, results))
+end
 
 ---- Partners
 
@@ -189,13 +204,29 @@ local function why_incomparable(old, new, matches, figure)
     :format(seed_range(matches[1].new.runs), before, before)
 end
 
-local function with_gate_on_missing(gates)
+--- Adds the gates on samples that never ended, since the median run does not show a few of those. The limit on
+--- missing copies also applies to writes that never became visible.
+local function with_gates_on_missing(gates)
+  local all, missing, has_visible = table.move(gates, 1, #gates, 1, {}), nil, false
   for _, gate in ipairs(gates) do
-    if gate.figure == "missing" then return gates end
+    missing = gate.figure == "missing" and gate or missing
+    has_visible = has_visible or is_visible(gate.figure)
   end
-  local all = table.move(gates, 1, #gates, 1, {})
-  all[#all + 1] = NO_MORE_MISSING
+  if not missing then all[#all + 1] = NO_MORE_MISSING end
+  if has_visible then
+    all[#all + 1] = { figure = "visible.missing", unit = "count", factor = 0,
+      amount = (missing or NO_MORE_MISSING).amount }
+  end
   return all
+end
+
+--- Returns a run of either side that lacks a metric, if there is one.
+local function find_unmeasured(match, figure)
+  for _, group in ipairs { match.new, match.old } do
+    for _, run in ipairs(group.runs) do
+      if is_unmeasured(run, figure) then return run end
+    end
+  end
 end
 
 --- A difference that several scenarios share is listed once.
@@ -230,8 +261,8 @@ local function judge(changes, is_gated)
   return is_gated and not has_enough and least or nil
 end
 
---- Without gates, compares p50 and p99 with a limit of 5 %, and fails nothing. With gates, adds one that allows no more
---- missing copies than before.
+--- Without gates, compares p50 and p99 of each delay that both sides have with a limit of 5 %, and fails nothing. With
+--- gates, adds one that allows no more missing copies than before, and refuses those that cannot be checked.
 ---@param old lag.Results
 ---@param new lag.Results
 ---@param gates lag.Gate[]
@@ -245,12 +276,18 @@ function compare.results(old, new, gates, is_unpaired)
     local partner = find_partner(old.groups, group)
     return partner and { old = partner, new = group }
   end)
-  local used = #gates > 0 and with_gate_on_missing(gates) or DEFAULT_GATES
+  local used = with_gates_on_missing(#gates > 0 and gates or DEFAULT_GATES)
   local changes, has_pairs = {}, false
   for _, match in ipairs(matches) do
     for _, gate in ipairs(used) do
-      changes[#changes + 1] = measure_change(match.old, match.new, gate, is_unpaired)
-      has_pairs = has_pairs or changes[#changes].pairs > 0
+      local unmeasured = find_unmeasured(match, gate.figure)
+      if not unmeasured then
+        changes[#changes + 1] = measure_change(match.old, match.new, gate, is_unpaired)
+        has_pairs = has_pairs or changes[#changes].pairs > 0
+      elseif #gates > 0 then
+        refuse_unmeasured("--gate", gate.figure,
+          ("the results of %s in %s"):format(match.new.scenario, unmeasured.source))
+      end
     end
   end
   if not has_pairs then native.refuse(why_incomparable(old, new, matches, used[1].figure)) end
@@ -261,6 +298,12 @@ function compare.results(old, new, gates, is_unpaired)
     only_old = #old.groups - #list.group(matches, function(match) return match.old end),
     wall_before_s = mean_wall_time_s(old.runs), wall_now_s = mean_wall_time_s(new.runs),
   }
+end
+
+--- Returns whether a metric is a quantile of a delay that the run measured, but of which it has no samples.
+local function has_no_samples(run, figure)
+  local samples = is_visible(figure) and run.visible or figure:find("^lag%.") and run
+  return samples and samples.copies == 0
 end
 
 --- Checks an absolute limit (--at-most), which no run of the group may exceed.
@@ -275,10 +318,8 @@ function compare.with_limit(group, limit)
     if value and (not checked.worst or value > checked.worst) then
       checked.worst, checked.seed = value, read.shown_seed(run.seed)
       checked["repeat"] = run["repeat"]
-    elseif not value and not (run.copies == 0 and figure:find("^lag%.")) then -- no copies, no lag
-      native.refuse(("--at-most %s: the results of %s lack this metric; with --window only lag \z
-        and missing copies are known, and older databases lack some metrics")
-        :format(figure, group.scenario))
+    elseif not value and not has_no_samples(run, figure) then
+      refuse_unmeasured("--at-most", figure, "the results of " .. group.scenario)
     end
   end
   checked.exceeded = checked.worst ~= nil and checked.worst > limit.amount

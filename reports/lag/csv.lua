@@ -1,5 +1,6 @@
 -- A report over many runs as CSV: a row for each scenario, node and statistic. Numbers have no units, "inf" means
 -- never, and an unknown bound is empty.
+local clients = require "reports.run.clients"
 local document = require "reports.lag.document"
 
 local csv = {}
@@ -20,6 +21,17 @@ local function parameters(report, scenario)
     scenario.params:sub(1, 100))
 end
 
+local function add_visible(add, report, scenario)
+  local visible = scenario.visible
+  add("", "lost_writes", scenario.lost_writes)
+  add("", "visible.samples", visible.copies)
+  add("", "visible.missing", visible.missing)
+  for _, stage in ipairs(report.stages.visible) do
+    add("", "visible.stage." .. stage.key, visible.stages[stage.key])
+  end
+  for _, node in ipairs(visible.nodes) do add(node.node, "visible.max", node.max) end
+end
+
 local function add_scenario(lines, report, scenario)
   local name, settings = escape_field(scenario.scenario), escape_field(parameters(report, scenario))
   local function add(node, statistic, value, low, high)
@@ -28,17 +40,23 @@ local function add_scenario(lines, report, scenario)
       format_number(value), format_number(low), format_number(high), scenario.seeds, settings)
   end
   for measure, median in pairs(scenario.median_run) do
-    local quantile = measure:match("^lag%.(.*)")
-    if quantile and (scenario.is_distributed or quantile == "max") then
-      add("", measure, table.unpack(scenario.lag[quantile]))
+    local delay, quantile = measure:match("^(%l+)%.(.*)")
+    local samples = delay == "lag" and scenario or delay == "visible" and scenario.visible
+    if samples and (samples.is_distributed or quantile == "max") then
+      add("", measure, table.unpack(samples.lag[quantile]))
     end
     add("", "run." .. measure, table.unpack(median))
   end
   add("", "copies", scenario.copies)
   add("", "missing", scenario.missing)
   add("", "refill.p99", scenario.refill_p99)
+  add("", "refill.max", scenario.refill_max)
   add("", "lost", scenario.lost_files)
   add("", "failed_runs", scenario.failed_runs)
+  for _, kind in ipairs(clients.OUTAGES) do
+    add("", kind.key .. ".max", scenario[kind.key] and scenario[kind.key].max)
+  end
+  if scenario.visible then add_visible(add, report, scenario) end
   for _, node in ipairs(scenario.nodes) do
     add(node.node, "lag.max", node.max)
     for _, key in ipairs(report.ends) do add(node.node, key, node[key]) end

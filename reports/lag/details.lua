@@ -1,5 +1,7 @@
--- Reads the tables that refer to runs, and adds their rows to the runs and to the totals of their groups: lags by node,
--- node states, lag stages, transfers, slow copies and remarks.
+-- Reads the tables that refer to runs, and adds their rows to the runs and to the totals of their groups: delays by
+-- node and by stage, outages, node states, transfers, slow copies and remarks.
+--
+-- A run and its group hold the samples of lag. Their members `visible` hold those of the other delay in the same shape.
 local histogram = require "reports.lag.histogram"
 local list = require "sim.base.lua.list"
 local native = require "reports.lag.native"
@@ -10,12 +12,22 @@ local details = {}
 
 local greater, printable, rows = statistics.greater, native.printable, native.rows
 
-details.QUANTILES = {
-  { key = "p50", figure = "lag.p50", share = 0.5 },
-  { key = "p90", figure = "lag.p90", share = 0.9 },
-  { key = "p99", figure = "lag.p99", share = 0.99 },
-  { key = "max", figure = "lag.max", share = 1 },
-}
+---@class lag.Delay
+---@field key "visible"|"lag"
+---@field quantiles { key: string, figure: string, share: number }[]
+---@field missing string the metric that counts the samples that never ended
+---@field stages run.Stage[]
+
+---@param key "visible"|"lag"
+---@param missing string
+---@return lag.Delay
+local function new_delay(key, missing)
+  local quantiles = list.map({ { "p50", 0.5 }, { "p90", 0.9 }, { "p99", 0.99 }, { "max", 1 } },
+    function(row) return { key = row[1], figure = key .. "." .. row[1], share = row[2] } end)
+  return { key = key, quantiles = quantiles, missing = missing, stages = native.stages[key] }
+end
+
+details.LAG, details.VISIBLE = new_delay("lag", "missing"), new_delay("visible", "visible.missing")
 
 --- Returns a stored number as a count.
 ---@param number number?
@@ -24,20 +36,38 @@ function details.whole(number)
   return math.max(math.tointeger((number or 0) // 1) or 0, 0)
 end
 
---- Returns the seconds of each lag stage by its key, from a list in the order of the stages.
+--- Returns the seconds of each stage by its key, from a list in the order of the stages.
+---@param delay lag.Delay
 ---@param seconds number[]
 ---@return table<string, number>
-function details.stages(seconds)
+function details.stages(delay, seconds)
   local stages = {}
-  for index, stage in ipairs(native.stages) do stages[stage.key] = seconds[index] or 0.0 end
+  for index, stage in ipairs(delay.stages) do stages[stage.key] = seconds[index] or 0.0 end
   return stages
+end
+
+--- Sets the quantiles of a run. A missing sample has an infinite delay, although older results ignored it.
+---@param run lag.Run
+---@param stored number[] in the order of the quantiles
+function details.set_quantiles(run, stored)
+  local delay = run.group.delay
+  local missing = run.values[delay.missing] or 0
+  for index, quantile in ipairs(delay.quantiles) do
+    if missing > 0 and math.ceil(quantile.share * run.copies) > run.copies - missing then
+      run.values[quantile.figure] = math.huge
+    elseif run.copies ~= 0 then
+      run.values[quantile.figure] = stored[index] or missing > 0 and math.huge or nil
+    end
+  end
 end
 
 --- Adds the members that this module fills.
 ---@param group table
 ---@return lag.Group
 function details.new_group(group)
-  group.nodes, group.node_by_name, group.transfers, group.transfer_by_names = {}, {}, {}, {}
+  group.delay, group.nodes, group.node_by_name = details.LAG, {}, {}
+  group.visible = { delay = details.VISIBLE, nodes = {}, node_by_name = {} }
+  group.transfers, group.transfer_by_names = {}, {}
   group.slow_copies, group.refills = {}, { counts = {}, missing = 0 }
   return group
 end
@@ -46,7 +76,7 @@ local function node_of(run, name)
   local node = run.group.node_by_name[name]
   if node then return node end
   node = { node = printable(name), runs = 0, behind = 0.0, down = 0.0, not_ready = 0.0,
-    stages = details.stages({}) }
+    stages = details.stages(run.group.delay, {}) }
   for _, key in ipairs(native.ends) do node[key] = 0 end
   run.group.node_by_name[name] = node
   table.insert(run.group.nodes, node)
@@ -67,22 +97,25 @@ end
 
 --- The table `run` covers the whole run, so the metrics of a window are computed from its histograms.
 local function set_window_metrics(run)
-  for _, quantile in ipairs(details.QUANTILES) do
+  local delay = run.group.delay
+  for _, quantile in ipairs(delay.quantiles) do
     run.values[quantile.figure] = histogram.quantile(run.lags, quantile.share)
   end
-  run.values["lag.max"], run.values.missing = run.lags.max, run.lags.missing + 0.0
+  run.values[delay.key .. ".max"], run.values[delay.missing] = run.lags.max, run.lags.missing + 0.0
   run.copies = run.lags.copies
 end
 
-local function read_lags(runs, request)
+local function read_parts(runs, request, table_name)
   for id, name, kind, arrived, after_story, superseded, deleted, missing, retired, max_s, buckets in
-    rows("ittccccccnt", [[SELECT run, node, kind, arrived, after_story, superseded, deleted,
-      missing, retired, max, buckets FROM lag_part WHERE stretch = ?1]], request.window or "") do
+    rows("ittccccccnt", ([[SELECT run, node, kind, arrived, after_story, superseded, deleted,
+      missing, retired, max, buckets FROM %s WHERE stretch = ?1]]):format(table_name),
+      request.window or "") do
     local run = runs[id]
     if run then run.lags = run.lags or { counts = {}, copies = 0, missing = 0 } end
-    if run and kind == "refill" then -- These copies replace lost files.
+    if run and run.group.refills and kind == "refill" then -- These copies replace lost files.
       native.add_buckets(buckets, run.group.refills.counts)
       run.group.refills.missing = run.group.refills.missing + missing
+      run.group.refills.max = greater(run.group.refills.max, missing > 0 and math.huge or max_s)
     elseif run then
       add_lags(run, name, { arrived = arrived, after_story = after_story, superseded = superseded,
         deleted = deleted, missing = missing, retired = retired }, max_s, buckets)
@@ -90,6 +123,33 @@ local function read_lags(runs, request)
   end
   for _, run in next, request.window and runs or {} do
     if run.lags then set_window_metrics(run) end
+  end
+end
+
+--- Gives the member `visible` to each run that measured this delay.
+local function read_visible(runs, request)
+  for id, count, missing, p50, p90, p99, max in rows("iccnnnn",
+    "SELECT run, arrived + after_story + missing, missing, p50, p90, p99, max FROM visible") do
+    local run = runs[id]
+    if run then
+      run.visible = { group = run.group.visible, values = run.values, seed = run.seed,
+        ["repeat"] = run["repeat"], copies = request.window and 0 or count }
+      run.values[details.VISIBLE.missing] = request.window and 0.0 or missing + 0.0
+      if not request.window then details.set_quantiles(run.visible, { p50, p90, p99, max }) end
+    end
+  end
+end
+
+local function read_outages(runs)
+  for id, name, seconds in rows("itn",
+    "SELECT run, name, seconds FROM outage WHERE name IN ('no_reader', 'no_writer')") do
+    if runs[id] then runs[id].values[name] = seconds end
+  end
+end
+
+local function read_lost_writes(runs)
+  for id, lost in rows("ic", "SELECT run, lost FROM writes WHERE lost > 0") do
+    if runs[id] then runs[id].lost_writes = lost end
   end
 end
 
@@ -131,9 +191,9 @@ local function read_presence(runs, request)
   end
 end
 
-local function read_stages(runs, request)
-  for id, name, key, seconds in rows("ittn",
-    "SELECT run, node, stage, seconds FROM stage WHERE stretch = ?1", request.window or "") do
+local function read_stages(runs, request, table_name)
+  local sql = ("SELECT run, node, stage, seconds FROM %s WHERE stretch = ?1"):format(table_name)
+  for id, name, key, seconds in rows("ittn", sql, request.window or "") do
     local stages = runs[id] and node_of(runs[id], name).stages
     if stages and stages[key] then stages[key] = stages[key] + (seconds or 0) end
   end
@@ -190,7 +250,7 @@ local function read_slow_copies(runs, request)
         seed = run.seed, lag_s = lag_s or math.huge, committed_s = committed_s, attempts = attempts,
         node = printable(node), path = printable(path), server = printable(server),
         last_code = printable(last_code),
-        stages = details.stages({ down, unheard, queued, failed, transfer, verify }),
+        stages = details.stages(details.LAG, { down, unheard, queued, failed, transfer, verify }),
       })
       run.group.slow_copies[SLOW_COPIES_MAX + 1] = nil
     end
@@ -231,13 +291,22 @@ details.METRICS, details.SUMMARY, details.ALL = 1, 2, 3
 ---@param request lag.Request
 ---@param depth lag.Depth
 function details.read(runs, request, depth)
-  local function read_if_present(table_name, read_table)
-    if native.has_column(table_name, "run") then read_table(runs, request) end
+  local function read_if_present(table_name, read_table, into)
+    if native.has_column(table_name, "run") then read_table(into or runs, request, table_name) end
   end
-  if request.window or depth >= details.SUMMARY then read_if_present("lag_part", read_lags) end
+  local visible = {}
+  read_if_present("visible", read_visible)
+  for id, run in next, runs do visible[id] = run.visible end
+  if request.window or depth >= details.SUMMARY then
+    read_if_present("lag_part", read_parts)
+    read_if_present("visible_part", read_parts, visible)
+  end
+  if not request.window then read_if_present("outage", read_outages) end
   read_if_present("presence", read_presence)
   if depth >= details.SUMMARY then
     read_if_present("stage", read_stages)
+    read_if_present("visible_stage", read_stages, visible)
+    read_if_present("writes", read_lost_writes)
     read_legacy_lags(runs, request)
     read_remarks(runs)
   end
@@ -259,7 +328,9 @@ end
 --- Sorts the nodes by name, and the transfers by bytes. The row without names, which sums up the rest, comes last.
 ---@param group lag.Group
 function details.sort(group)
-  list.sort_by(group.nodes, function(node) return details.natural_key(node.node) end)
+  for _, nodes in ipairs { group.nodes, group.visible.nodes } do
+    list.sort_by(nodes, function(node) return details.natural_key(node.node) end)
+  end
   table.sort(group.transfers, function(a, b)
     if (a.server == "") ~= (b.server == "") then return b.server == "" end
     if a.bytes ~= b.bytes then return a.bytes > b.bytes end

@@ -16,15 +16,18 @@ local document = {}
 ---@field behind_runs integer runs in which one was
 ---@field ready_stalest number? the greatest staleness of a ready node
 ---@field slowest_s number?
+---@field refill_max number?
 ---@field [string] any
 
 ---@class lag.Scenario: lag.Totals A member of `scenarios`.
 ---@field name string unique in the report
 ---@field page string the file name of its page
+---@field visible lag.Scenario? the members that describe lag, for the time until writes were visible
 
 ---@class lag.Report
 ---@field scenarios lag.Scenario[]
 ---@field ranked lag.Scenario[] those that replicated anything, by most missing copies and then by greatest lag
+---@field ranked_visible lag.Scenario[] their members `visible`, ranked likewise
 ---@field totals lag.Totals
 ---@field [string] any
 
@@ -68,7 +71,7 @@ local function sum_scenario_totals(scenarios)
   local totals = {}
   for _, scenario in ipairs(scenarios) do
     for _, key in ipairs(SUMMED) do totals[key] = (totals[key] or 0) + scenario[key] end
-    for _, key in ipairs({ "ready_stalest", "slowest_s" }) do
+    for _, key in ipairs({ "ready_stalest", "slowest_s", "refill_max" }) do
       if scenario[key] then totals[key] = math.max(totals[key] or -math.huge, scenario[key]) end
     end
   end
@@ -94,11 +97,17 @@ function document.load(report)
   local scenarios, has_traces = report.scenarios, false
   for index, scenario in ipairs(scenarios) do
     scenario.index, scenario.slowest_s = index, scenario.lag.max[1] or nil
+    if scenario.visible then
+      scenario.visible.name, scenario.visible.index = scenario.name, index
+      scenario.visible.slowest_s = scenario.visible.lag.max[1] or nil
+    end
     has_traces = has_traces or scenario.is_traced
   end
   assign_page_file_names(scenarios)
   report.totals = #scenarios == 1 and scenarios[1] or sum_scenario_totals(scenarios)
   report.ranked = rank_scenarios_worst_first(scenarios)
+  report.ranked_visible =
+    rank_scenarios_worst_first(list.map(scenarios, function(scenario) return scenario.visible end))
   report.is_side_by_side = has_traces and #scenarios > 1
   report.exceeded = list.map(report.limits, function(limit) return limit.exceeded and limit end)
   return report

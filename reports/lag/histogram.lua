@@ -53,11 +53,12 @@ end
 ---@field size number all copies, including missing ones
 
 ---@param runs lag.Run[]
+---@param missing string the metric that counts the samples that never ended
 ---@return lag.Pool
-function histogram.pool(runs)
+function histogram.pool(runs, missing)
   local pool = { runs = {}, counts = {}, size = 0 }
   for _, run in ipairs(runs) do
-    local size = run.lags and run.values.missing or 0
+    local size = run.lags and run.values[missing] or 0
     for bucket, count in next, run.lags and run.lags.counts or {} do
       pool.counts[bucket], size = (pool.counts[bucket] or 0) + count, size + count
     end

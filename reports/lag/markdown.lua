@@ -46,9 +46,11 @@ local function render_summary(report)
     add("**Replication lag: %s**", words.verdicts(report))
     add("What differs: %s", grid.code(words.differences(report)))
     add("%s", words.unmatched(report.comparison))
+    add("After the change: %s", words.clients(report.scenarios))
     add("After the change: %s", answer)
     add("%s", words.COMPARED_VALUES)
   else
+    add("**What clients saw.** %s", words.clients(report.scenarios))
     add("**Replication lag.** %s", answer)
   end
   add_warnings(paragraphs, report, false)
@@ -62,7 +64,11 @@ local function choose_tables(report)
   if report.comparison then parts[#parts + 1] = { grid = tables.changes(report) } end
   if report.is_side_by_side then parts[#parts + 1] = { grid = tables.side_by_side(report) } end
   for _, by in ipairs(tables.by(report)) do parts[#parts + 1] = by end
-  if not report.by then parts[#parts + 1] = { grid = tables.scenarios(report, false) } end
+  if report.by then return parts end
+  if words.clients(report.scenarios) then
+    parts[#parts + 1] = { grid = tables.clients(report, false) }
+  end
+  parts[#parts + 1] = { grid = tables.scenarios(report, false) }
   return parts
 end
 

@@ -8,9 +8,9 @@
 
 #include "protocol/config.h"
 #include "reports/run/remarks.h"
+#include "reports/run/stages.h"
 #include "sim/base/arguments.h"
 #include "sim/base/lag_format.h"
-#include "sim/base/limit.h"
 #include "sim/base/lua/host.h"
 #include "sim/base/memory.h"
 #include "sim/base/printable.h"
@@ -236,16 +236,19 @@ static int collect_remarks(lua_State *lua)
 
 /* ---- The module -------------------------------------------------------------------------------- */
 
+bool many_has_measure(enum sim_measure measure)
+{
+    return measure < SIM_MEASURE_SERVICE_FIRST || measure == SIM_MEASURE_NO_READER ||
+           measure == SIM_MEASURE_NO_WRITER;
+}
+
 static json_t *constants(void)
 {
-    json_t *measures = json_array(), *stages = json_array(), *ends = json_array();
-    json_t *defaults = json_object();
-    for (enum sim_measure i = 0; i < SIM_MEASURE_VISIBLE_P50; i++) {
-        json_array_append_new(measures, json_string(sim_measure_name(i)));
-    }
-    for (size_t i = 0; i < SIM_LAG_STAGE_COUNT; i++) {
-        json_array_append_new(stages, json_pack("{ss ss}", "key", sim_lag_stages[i].key,
-                                                "description", sim_lag_stages[i].description));
+    json_t *measures = json_array(), *ends = json_array(), *defaults = json_object();
+    for (enum sim_measure i = 0; i < SIM_MEASURE_COUNT; i++) {
+        if (many_has_measure(i)) {
+            json_array_append_new(measures, json_string(sim_measure_name(i)));
+        }
     }
     for (size_t i = 0; i < SIM_LAG_END_COUNT; i++) {
         json_array_append_new(ends, json_string(sim_lag_end_keys[i]));
@@ -254,8 +257,9 @@ static json_t *constants(void)
         const struct rp_config_key *key = rp_config_key_at(i);
         json_object_set_new(defaults, key->name, json_string(key->default_text));
     }
-    return json_pack("{so so so so si}", "measures", measures, "stages", stages, "ends", ends,
-                     "config_defaults", defaults, "BUCKET_COUNT", SIM_LAG_MERGED_BUCKET_COUNT);
+    return json_pack("{so so so so si}", "measures", measures, "stages", report_stages(), "ends",
+                     ends, "config_defaults", defaults, "BUCKET_COUNT",
+                     SIM_LAG_MERGED_BUCKET_COUNT);
 }
 
 static void install_module_and_call_body(lua_State *lua, void *context)

@@ -6,6 +6,7 @@
 
 #include "reports/run/report.h"
 #include "sim/base/builder.h"
+#include "sim/base/limit.h"
 
 struct lua_State;
 
@@ -22,5 +23,8 @@ typedef int many_open_fn(const char *path, struct many_database *database_out,
  * Errors: REPORT_ERR_READ for bad input, those of `open`, and REPORT_ERR_WRITE for any other Lua error. */
 RP_MUST_USE int many_run_lua(many_open_fn *open, void (*body)(struct lua_State *lua, void *context),
                              void *context, struct sim_builder *error_out);
+
+/* Returns whether reports have this metric. The others can be limited only while a run is judged. */
+bool many_has_measure(enum sim_measure measure);
 
 #endif

@@ -3,8 +3,8 @@
 -- luacheck: no unused args
 
 ---@class lag.Native
----@field measures string[] the metrics of a run, of which the first four are the lag quantiles
----@field stages { key: string, description: string }[]
+---@field measures string[] the metrics of a run
+---@field stages table<string, run.Stage[]> by delay
 ---@field ends string[] the possible outcomes of a copy
 ---@field config_defaults table<string, string>
 ---@field BUCKET_COUNT integer the buckets of a lag histogram, which are numbered from 0

@@ -8,9 +8,9 @@ local function label(name, value)
   return ('%s="%s"'):format(name, (value:gsub('["\\]', "\\%0")))
 end
 
-local function format_node_labels(report, scenario, node)
-  local labels = { label("scenario", scenario.scenario), label("node", node.node) }
-  if scenario.params ~= "" then labels[3] = label("parameters", scenario.params) end
+local function format_labels(report, scenario, node)
+  local labels = { label("scenario", scenario.scenario), node and label("node", node) }
+  if scenario.params ~= "" then labels[#labels + 1] = label("parameters", scenario.params) end
   if scenario.value then
     labels[#labels + 1] = label("by", report.by) .. "," .. label("value", scenario.value)
   end
@@ -38,7 +38,25 @@ local function make_gauge_writer(value_of)
   end
 end
 
+local function visible_nodes(scenario) return scenario.visible and scenario.visible.nodes or {} end
+
+local function outage_family(key, help)
+  return { name = ("replisim_%s_seconds"):format(key), type = "gauge", unit = "seconds",
+    help = help, items = function(scenario) return { scenario[key] } end,
+    add = make_gauge_writer(function(outage) return outage.max end) }
+end
+
+--- A family has a series for each of a scenario's `items`, which are its nodes by default.
 local FAMILIES = {
+  { name = "replisim_visible_seconds", type = "histogram", unit = "seconds", add = add_histogram,
+    help = "Time from the acknowledgement of a write until a node could return its rows.",
+    items = visible_nodes },
+  outage_family("no_reader", "How long no reader answered queries, in the worst run."),
+  outage_family("no_writer", "How long no writer accepted writes, in the worst run."),
+  { name = "replisim_writes_lost", type = "gauge",
+    help = "Acknowledged writes that were lost from a buffer.",
+    items = function(scenario) return { scenario.visible and scenario } end,
+    add = make_gauge_writer(function(scenario) return scenario.lost_writes end) },
   { name = "replisim_lag_seconds", type = "histogram", unit = "seconds", add = add_histogram,
     help = "Time from the commit of a file to its arrival on a node." },
   { name = "replisim_copies_missing", type = "gauge", help = "Copies that never arrived.",
@@ -60,8 +78,8 @@ function openmetrics.render(source)
     if family.unit then lines[#lines + 1] = ("# UNIT %s %s"):format(family.name, family.unit) end
     lines[#lines + 1] = ("# HELP %s %s"):format(family.name, family.help)
     for _, scenario in ipairs(report.scenarios) do
-      for _, node in ipairs(scenario.nodes) do
-        family.add(lines, family.name, format_node_labels(report, scenario, node), node)
+      for _, item in ipairs(family.items and family.items(scenario) or scenario.nodes) do
+        family.add(lines, family.name, format_labels(report, scenario, item.node), item)
       end
     end
   end

@@ -50,15 +50,30 @@ local function write_failures(page, scenarios)
   end
 end
 
-local function write_lag_plot(page, output, name)
-  gnuplot.put_figure(page, output, output.folder .. "/" .. name,
+--- Adds the plot and the answer for each delay. `suffix` selects the plots of one scenario.
+local function write_answers(page, report, scenarios, output, suffix)
+  gnuplot.put_figure(page, output, output.folder .. "/visible" .. suffix,
+    "Share of the writes that were visible within a given time. The tables have the numbers.")
+  page:paragraph("answer", words.clients(scenarios))
+  gnuplot.put_figure(page, output, output.folder .. "/lag" .. suffix,
     "Share of the copies that had arrived within a given lag. The tables below have the numbers.")
+  page:paragraph("answer", words.answer(report, #scenarios == 1 and scenarios[1] or report.totals))
+end
+
+local function write_visible(page, report, visible)
+  if not visible or visible.copies == 0 then return end
+  page:put("<h2>Time until writes were visible</h2>\n")
+  page:paragraph("soft", "A sample is the time from the acknowledgement of a write until one node \z
+    can return its rows.")
+  grid.put(page, tables.quantiles(visible))
+  if visible.stage_sum_s > 0 then grid.put(page, tables.stages(visible, report)) end
+  page:rows { { "slowest run", { visible.worst["repeat"] }, is_command = true } }
 end
 
 local function write_worst_run(page, report, scenario, output)
   if scenario.seeds == 0 then return end
   if scenario.seeds > 1 then
-    page:put("<h2>The worst run: %s</h2>\n", words.worst_run(scenario))
+    page:put("<h2>The run with the greatest lag: %s</h2>\n", words.worst_run(scenario))
     if scenario.slowest_s == math.huge then
       page:put("<p>Some of its copies never arrived. ")
     elseif scenario.slowest_s then
@@ -94,6 +109,7 @@ local DETAILS = {
 
 local function write_scenario_details(page, report, scenario, output)
   for _, note in ipairs(scenario.notes) do page:paragraph("soft", note) end
+  write_visible(page, report, scenario.visible)
   write_worst_run(page, report, scenario, output)
   page:put("<h2>Replication lag</h2>\n")
   grid.put(page, tables.quantiles(scenario))
@@ -121,8 +137,7 @@ end
 local function scenario_page(report, scenario, output)
   local page = html.page()
   write_header(page, report, { scenario }, scenario.remarks)
-  write_lag_plot(page, output, "lags-" .. scenario.index)
-  page:paragraph("answer", words.answer(report, scenario))
+  write_answers(page, report, { scenario }, output, "-" .. scenario.index)
   write_failures(page, { scenario })
   write_scenario_details(page, report, scenario, output)
   return page
@@ -163,6 +178,12 @@ local function write_overview(page, report)
     page:put("<h2>%s by %s</h2>\n", by.heading, report.by)
     grid.put(page, by.grid)
   end
+  if words.clients(report.scenarios) then
+    page:put("<h2>What clients saw</h2>\n")
+    grid.put(page, tables.clients(report, true))
+    page:paragraph("soft", '"Visible" is the time from the acknowledgement of a write until a \z
+      node can return its rows. Outages are those of the worst run.')
+  end
   page:put("<h2>Scenarios</h2>\n")
   grid.put(page, tables.scenarios(report, true))
   page:paragraph("soft", "Lag over all copies of all runs, with 95 % confidence intervals in \z
@@ -174,8 +195,7 @@ local function index_page(report, output)
   write_header(page, report, report.scenarios, report.remarks)
   gnuplot.put_figure(page, output, output.folder .. "/change",
     "Ratio of new to old with its confidence interval. The table below has the numbers.")
-  write_lag_plot(page, output, "lags")
-  page:paragraph("answer", words.answer(report, report.totals))
+  write_answers(page, report, report.scenarios, output, "")
   write_failures(page, report.scenarios)
   page:paragraph(#report.exceeded > 0 and "bad" or nil, words.limits(report))
   if #report.exceeded > 0 then grid.put(page, tables.exceeded_limits(report)) end

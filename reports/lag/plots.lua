@@ -1,5 +1,6 @@
--- The script for the plots of a report over many runs: "lags" for the slowest scenarios, "lags-N" for the Nth one, and
--- "change" for a comparison.
+-- The script for the plots of a report over many runs: "lag" and "visible" for the slowest scenarios, "lag-N" and
+-- "visible-N" for the Nth one, and "change" for a comparison.
+local delays = require "reports.run.delays"
 local document = require "reports.lag.document"
 local gnuplot = require "reports.run.gnuplot"
 local list = require "sim.base.lua.list"
@@ -11,6 +12,7 @@ local CURVES_MAX = 8 -- the number of colours in style.gp
 --- Plots the median run of each of some scenarios. One scenario alone also gets the band of its runs.
 local function add_lag_plot(script, name, scenarios)
   local low_s, high_s = math.huge, 0
+  script:name_delay(delays[scenarios[1].delay])
   script:line("$lags << EOD")
   for _, scenario in ipairs(scenarios) do
     local band = scenario.band
@@ -75,11 +77,13 @@ end
 ---@return gnuplot.Script
 function plots.script(report, output)
   local script = gnuplot.script(output)
-  for _, scenario in ipairs(report.scenarios) do
-    if scenario.band then add_lag_plot(script, "lags-" .. scenario.index, { scenario }) end
+  for key, ranked in pairs { visible = report.ranked_visible, lag = report.ranked } do
+    local slowest = list.map(ranked, function(samples) return samples.band and samples end)
+    for _, samples in ipairs(slowest) do
+      add_lag_plot(script, key .. "-" .. samples.index, { samples })
+    end
+    if slowest[1] then add_lag_plot(script, key, (list.head(slowest, CURVES_MAX))) end
   end
-  local slowest = list.map(report.ranked, function(scenario) return scenario.band and scenario end)
-  if slowest[1] then add_lag_plot(script, "lags", (list.head(slowest, CURVES_MAX))) end
   add_change_plot(script, report)
   return script
 end

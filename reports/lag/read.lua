@@ -14,6 +14,7 @@ local read = {}
 ---@field values table<string, number> the known metrics
 ---@field copies integer the copies behind the lag quantiles, arrived or missing
 ---@field lags lag.Histogram? without the copies that replace a lost file
+---@field visible lag.Run? the same members for the time until writes were visible, if the run measured it
 ---@field [string] any
 
 ---@class lag.Group The runs of one scenario file with equal parameters.
@@ -94,18 +95,6 @@ local function read_groups(results, by)
   return groups, first
 end
 
---- Sets the lag quantiles of a run. A copy that never arrived has infinite lag, although older results ignored it.
-local function set_quantiles(run, stored)
-  local missing = run.values.missing or 0
-  for index, quantile in ipairs(details.QUANTILES) do
-    if missing > 0 and math.ceil(quantile.share * run.copies) > run.copies - missing then
-      run.values[quantile.figure] = math.huge
-    elseif run.copies ~= 0 then
-      run.values[quantile.figure] = stored[index] or missing > 0 and math.huge or nil
-    end
-  end
-end
-
 local function count_run_without_result(group, seed, command)
   local found = group.without_result or { runs = 0 }
   if found.runs == 0 or math.ult(seed, found.seed) then
@@ -152,7 +141,7 @@ local function read_runs(results, source, groups, window)
       }
       if not window then
         run.copies, run.values.bytes, run.values.missing = details.whole(copies), bytes, missing
-        set_quantiles(run, { p50, p90, p99, max })
+        details.set_quantiles(run, { p50, p90, p99, max })
       end
       if add_run(results, run) then runs[id], highest = run, math.max(highest, id) end
     end
@@ -219,7 +208,7 @@ end
 
 local function check_window(results, window)
   for _, run in ipairs(results.runs) do
-    if run.lags and next(run.lags.counts) then return end
+    if run.lags and next(run.lags.counts) or run.visible and run.visible.copies > 0 then return end
   end
   local valid = name_list(results.windows)
   native.refuse(("--window %.60s: %s"):format(window,

@@ -40,7 +40,7 @@ json_t *many_gate_parse(const char *text, char note_out[REPORT_NOTE_BYTES])
     struct sim_limit limit;
     double factor;
     const char *value = sim_limit_parse_name(text, &measure, why);
-    if (value == NULL || measure >= SIM_MEASURE_VISIBLE_P50) {
+    if (value == NULL || !many_has_measure(measure)) {
         return refuse_option("--gate", text, value == NULL ? why : SERVICE_REFUSAL, note_out);
     }
     const bool takes_percentage = sim_measure_unit(measure) != SIM_UNIT_COUNT;
@@ -62,7 +62,7 @@ json_t *many_limit_parse(const char *text, char note_out[REPORT_NOTE_BYTES])
     char why[SIM_LIMIT_NOTE_BYTES];
     struct sim_limit limit;
     const bool is_read = sim_limit_parse(text, &limit, why);
-    if (!is_read || limit.measure >= SIM_MEASURE_VISIBLE_P50) {
+    if (!is_read || !many_has_measure(limit.measure)) {
         return refuse_option("--at-most", text, is_read ? SERVICE_REFUSAL : why, note_out);
     }
     return new_gate(limit.measure, 0, limit.amount);

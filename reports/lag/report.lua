@@ -57,18 +57,22 @@ local function name_groups(groups, by)
   end
 end
 
-local TROUBLE = "runs files seed repeat"
+local TROUBLE, OUTAGE = "runs files seed repeat", "runs max seed repeat"
 
 --- The members that --json shows (docs/results.md), by the key of an object, or of a list of objects if it ends in [].
 --- A member with a question mark is omitted if it is nil.
 local PUBLIC = {
   report = "version window by scenarios changes differences limits releases warnings",
   ["scenarios[]"] = "scenario path params value seeds without_result copies missing lag \z
-    median_run stages worst nodes slow_copies transfers run_range notes troubles releases warnings",
+    median_run stages worst nodes slow_copies transfers run_range notes troubles releases \z
+    warnings visible no_reader no_writer refill_p99 refill_max lost_writes",
+  visible = "seeds samples missing p50 p90 p99 max stages worst",
+  no_reader = OUTAGE, no_writer = OUTAGE,
   lag = "p50 p90 p99 max",
   median_run = table.concat(native.measures, " "),
   run_range = "lag.p50 lag.p90 lag.p99 lag.max",
-  stages = table.concat(list.map(native.stages, function(stage) return stage.key end), " "),
+  stages = table.concat(
+    list.map(native.stages.visible, function(stage) return stage.key .. "?" end), " "),
   worst = "seed repeat",
   ["nodes[]"] = "node max stalest ready_stalest behind down not_ready stages "
     .. table.concat(native.ends, " "),
@@ -82,6 +86,14 @@ local PUBLIC = {
   ["limits[]"] = "scenario figure at_most worst seed repeat exceeded",
 }
 
+--- Returns a scenario's member `visible` under the names that --json uses.
+local function rename_visible(visible)
+  local renamed = { seeds = visible.seeds, samples = visible.copies, missing = visible.missing,
+    stages = visible.stages, worst = visible.worst }
+  for key, estimate in next, visible.lag do renamed[key] = estimate end
+  return renamed
+end
+
 --- Copies the public part of a value. Infinity and NaN become null when the host converts it.
 local function public(value, name)
   -- An argument or a truncated name may be invalid UTF-8.
@@ -91,6 +103,7 @@ local function public(value, name)
     return list.map(value, function(item) return public(item, name .. "[]") end)
   end
   local keys, copy = {}, {}
+  if name == "visible" then value = rename_visible(value) end
   for key, optional in PUBLIC[name]:gmatch("([^ ?]+)(%??)") do
     local is_remark = key == "releases" or key == "warnings"
     copy[key] = public((is_remark and value.remarks or value)[key], key)

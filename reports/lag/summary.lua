@@ -1,4 +1,5 @@
--- Summarizes one group of runs: quantiles over all of its copies, its median run, its worst run and its failures.
+-- Summarizes one group of runs: quantiles over all of its samples, its median run, its worst run and its failures.
+local clients = require "reports.run.clients"
 local details = require "reports.lag.details"
 local histogram = require "reports.lag.histogram"
 local list = require "sim.base.lua.list"
@@ -9,7 +10,7 @@ local statistics = require "reports.lag.statistics"
 
 local summary = {}
 
-local NAN, QUANTILES = statistics.NAN, details.QUANTILES
+local NAN = statistics.NAN
 
 --- Returns the known values of a metric.
 ---@param runs lag.Run[]
@@ -26,15 +27,16 @@ function summary.remarks(runs)
 end
 
 local function has_worse_lag(run, than)
-  for index = #QUANTILES, 1, -1 do
-    local lag_s, other_s = run.values[QUANTILES[index].figure], than.values[QUANTILES[index].figure]
+  local quantiles = run.group.delay.quantiles
+  for index = #quantiles, 1, -1 do
+    local lag_s, other_s = run.values[quantiles[index].figure], than.values[quantiles[index].figure]
     if not other_s or lag_s ~= other_s then return lag_s and (not other_s or lag_s > other_s) end
   end
 end
 
-local function describe_worst_run(group)
+local function describe_worst_run(group, runs)
   local worst
-  for _, run in ipairs(group.runs) do
+  for _, run in ipairs(runs) do
     if not worst or has_worse_lag(run, worst) then worst = run end
   end
   if not worst then return {} end
@@ -43,7 +45,7 @@ local function describe_worst_run(group)
     fingerprint = worst.fingerprint,
     arguments = group.is_traced and native.parse_command(worst["repeat"]) or nil,
   }
-  for _, quantile in ipairs(QUANTILES) do
+  for _, quantile in ipairs(group.delay.quantiles) do
     described[quantile.key] = worst.values[quantile.figure]
   end
   return described
@@ -51,16 +53,14 @@ end
 
 --- Adds the median run, the range of the runs, and the lag over all copies. Without histograms, the median run stands
 --- in for the latter. The maximum has no interval.
-local function add_lags(scenario, runs, pool)
+local function add_lags(scenario, delay, runs, pool)
   local max_s = scenario.worst.max or NAN
-  scenario.median_run, scenario.run_range, scenario.lag = setmetatable({}, native.measures), {}, {}
+  scenario.median_run, scenario.run_range, scenario.lag = {}, {}, {}
   scenario.is_distributed = #pool.runs > 1
-  for _, figure in ipairs(native.measures) do
-    scenario.median_run[figure] = statistics.median(summary.values(runs, figure))
-  end
-  for _, quantile in ipairs(QUANTILES) do
-    local median = scenario.median_run[quantile.figure]
+  for _, quantile in ipairs(delay.quantiles) do
     local values = statistics.sorted(summary.values(runs, quantile.figure))
+    local median = statistics.median(values)
+    scenario.median_run[quantile.figure] = median
     scenario.run_range[quantile.figure] = { median[1], values[1] or NAN, values[#values] or NAN }
     -- The bound of a bucket may exceed the greatest lag.
     scenario.lag[quantile.key] = quantile.key == "max" and { max_s, NAN, NAN }
@@ -80,12 +80,12 @@ local function count_runs(runs, flag)
   return sum(runs, function(run) return run[flag] and 1 or 0 end)
 end
 
-local function add_node_totals(scenario, nodes)
+local function add_node_totals(scenario, delay, nodes)
   scenario.outdated = sum(nodes, function(node) return node.superseded + node.deleted end)
-  scenario.stages, scenario.stage_sum_s = details.stages({}), 0.0
+  scenario.stages, scenario.stage_sum_s = details.stages(delay, {}), 0.0
   for _, node in ipairs(nodes) do
     scenario.ready_stalest = statistics.greater(scenario.ready_stalest, node.ready_stalest)
-    for _, stage in ipairs(native.stages) do
+    for _, stage in ipairs(delay.stages) do
       scenario.stages[stage.key] = scenario.stages[stage.key] + node.stages[stage.key]
       scenario.stage_sum_s = scenario.stage_sum_s + node.stages[stage.key]
     end
@@ -104,6 +104,7 @@ local function add_troubles(scenario, group)
   local most, without = lossy[1], group.without_result
   for _, run in ipairs(lossy) do most = run.values.lost > most.values.lost and run or most end
   scenario.lost_files = sum(lossy, function(run) return details.whole(run.values.lost) end)
+  scenario.lost_writes = sum(lossy, function(run) return run.lost_writes or 0 end)
   scenario.failed_runs, scenario.without_result = #failed, without and without.runs or 0
   scenario.troubles = {
     lost = most and trouble(#lossy, scenario.lost_files, most, most.loss),
@@ -127,36 +128,65 @@ local function configuration(group)
   return setmetatable(config, keys)
 end
 
---- Returns a member of the document's `scenarios`. It takes over the group's nodes, transfers and slow copies.
----@param group lag.Group
----@param request lag.Request
----@return table
-function summary.of(group, request)
-  local runs, pool = group.runs, histogram.pool(group.runs)
-  local scenario = {
-    seeds = #runs, worst = describe_worst_run(group), remarks = summary.remarks(runs),
+--- Returns what the document has for each delay. It takes over the group's nodes.
+local function describe_delay(group, runs, request)
+  local delay = group.delay
+  local pool = histogram.pool(runs, delay.missing)
+  local described = {
+    delay = delay.key, seeds = #runs, worst = describe_worst_run(group, runs), nodes = group.nodes,
     copies = sum(runs, function(run) return run.copies end),
-    missing = sum(runs, function(run) return details.whole(run.values.missing) end),
-    watched_runs = count_runs(runs, "is_watched"), behind_runs = count_runs(runs, "is_behind"),
-    refill_p99 = histogram.quantile(group.refills, 0.99),
-    node_kind = settings.value(group, "nodes"), config = configuration(group),
+    missing = sum(runs, function(run) return details.whole(run.values[delay.missing]) end),
     band = request.has_pages and histogram.band(pool) or nil,
   }
-  for _, key in ipairs { "scenario", "name", "base_name", "path", "params", "value", "program",
-    "is_traced", "notes", "nodes", "transfers", "slow_copies" } do
-    scenario[key] = group[key]
-  end
-  add_lags(scenario, runs, pool)
-  add_node_totals(scenario, group.nodes)
-  add_troubles(scenario, group)
-  for _, copy in ipairs(group.slow_copies) do
-    copy.seed = read.shown_seed(copy.seed --[[@as integer]])
-  end
+  add_lags(described, delay, runs, pool)
+  add_node_totals(described, delay, group.nodes)
   for _, node in ipairs(group.nodes) do
     if node.counts and request.form == "openmetrics" then
       node.histogram = histogram.cumulative(node)
     end
     node.counts = nil
+  end
+  return described
+end
+
+--- Returns how many runs had an outage, and the run in which it lasted longest. Returns nil if no run measured it.
+local function describe_outage(runs, figure)
+  local worst, count = nil, 0
+  for _, run in ipairs(runs) do
+    local seconds = run.values[figure]
+    if seconds and (not worst or seconds > worst.values[figure]) then worst = run end
+    if seconds and seconds > 0 then count = count + 1 end
+  end
+  return worst and { runs = count, max = worst.values[figure], seed = read.shown_seed(worst.seed),
+    ["repeat"] = worst["repeat"] }
+end
+
+--- Returns a member of the document's `scenarios`. It takes over the group's nodes, transfers and slow copies.
+---@param group lag.Group
+---@param request lag.Request
+---@return table
+function summary.of(group, request)
+  local runs, visible = group.runs, list.map(group.runs, function(run) return run.visible end)
+  local scenario = describe_delay(group, runs, request)
+  scenario.visible = visible[1] and describe_delay(group.visible, visible, request)
+  for _, kind in ipairs(clients.OUTAGES) do scenario[kind.key] = describe_outage(runs, kind.key) end
+  for _, figure in ipairs(native.measures) do
+    scenario.median_run[figure] = scenario.median_run[figure]
+      or statistics.median(summary.values(runs, figure))
+  end
+  setmetatable(scenario.median_run, native.measures)
+  scenario.remarks, scenario.config = summary.remarks(runs), configuration(group)
+  scenario.watched_runs = count_runs(runs, "is_watched")
+  scenario.behind_runs = count_runs(runs, "is_behind")
+  scenario.refill_p99 = histogram.quantile(group.refills, 0.99)
+  scenario.refill_max, scenario.node_kind = group.refills.max, settings.value(group, "nodes")
+  for _, key in ipairs { "scenario", "name", "base_name", "path", "params", "value", "program",
+    "is_traced", "notes", "transfers", "slow_copies" } do
+    scenario[key] = group[key]
+  end
+  add_troubles(scenario, group)
+  for _, copy in ipairs(group.slow_copies) do
+    copy.seed = read.shown_seed(copy.seed --[[@as integer]])
   end
   return scenario
 end

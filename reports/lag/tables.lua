@@ -1,4 +1,5 @@
 -- The tables of a report over many runs. Failures come first, since a narrow screen shows only the first columns.
+local delays = require "reports.run.delays"
 local document = require "reports.lag.document"
 local format = require "sim.base.lua.format"
 local grid = require "reports.lag.grid"
@@ -63,8 +64,35 @@ function tables.scenarios(report, has_pages)
   return grid.new("Scenarios", document.by_rank(report), columns)
 end
 
+--- Returns a cell function that shows a scenario's member `key`, which older results and traces lack.
+local function if_known(key, show)
+  return function(scenario) return scenario[key] and show(scenario[key]) or "not known" end
+end
+
+local function outage_cell(outage) return bad_if(outage.max > 0, words.seconds(outage.max)) end
+
+local CLIENT_ROWS = {
+  { "never visible", if_known("visible", member("missing", failure_count_cell)) },
+  { "visible max", if_known("visible", worst) }, { "visible p99", if_known("visible", p99) },
+  { "visible p50", if_known("visible", p50) },
+  { "no reader", if_known("no_reader", outage_cell) },
+  { "no writer", if_known("no_writer", outage_cell) },
+}
+
+--- Returns the table of the time until writes were visible, and of the outages in the worst run.
+---@param report lag.Report
+---@param has_pages boolean links each scenario to its page
+---@return grid.Grid
+function tables.clients(report, has_pages)
+  local columns = list.map(CLIENT_ROWS, function(row) return right(row[1], row[2]) end)
+  table.insert(columns, 1,
+    left("scenario", function(row) return name(row.name, has_pages and row.page or nil) end))
+  return grid.new("What clients saw", document.by_rank(report), columns)
+end
+
 local BY_ROWS = {
-  { "seeds", member("seeds", words.count) }, { "p50", p50 }, { "p99", p99 }, { "max", worst },
+  { "seeds", member("seeds", words.count) },
+  { "lag p50", p50 }, { "lag p99", p99 }, { "lag max", worst },
   { "ready but behind", behind_runs_cell }, { "missing", member("missing", failure_count_cell) },
   { "lost files", lost_files_cell }, { "failed runs", failed_runs_cell },
 }
@@ -75,6 +103,8 @@ local BY_VALUES_MAX = 23
 ---@return { heading: string, grid: grid.Grid }[]
 function tables.by(report)
   local parts, scenarios, index = {}, report.scenarios, 1
+  local rows = words.clients(scenarios) and { table.unpack(CLIENT_ROWS) } or {}
+  table.move(BY_ROWS, 1, #BY_ROWS, #rows + 1, rows)
   while report.by and scenarios[index] do
     local first, columns = scenarios[index], { left(report.by, function(row) return row[1] end) }
     repeat
@@ -87,7 +117,7 @@ function tables.by(report)
     for _, column in ipairs(columns) do column.is_name = true end
     local heading = first.base_name .. (first.params == "" and "" or " " .. first.params)
     parts[#parts + 1] =
-      { heading = heading:sub(1, 255), grid = grid.new(first.scenario, BY_ROWS, columns) }
+      { heading = heading:sub(1, 255), grid = grid.new(first.scenario, rows, columns) }
   end
   return parts
 end
@@ -156,49 +186,52 @@ end
 
 local QUANTILES = { "p50", "p90", "p99", "max" }
 
----@param scenario lag.Scenario
+---@param scenario lag.Scenario or its member `visible`
 ---@return grid.Grid
 function tables.quantiles(scenario)
+  local delay = delays[scenario.delay]
   local columns = {
-    left("lag", tostring),
-    right("over all copies", function(row)
+    left(delay.name, tostring),
+    right("over all " .. delay.samples, function(row)
       local is_known = scenario.is_distributed or row == "max" or scenario.seeds == 1
       return is_known and words.estimate(scenario.lag[row]) or ""
     end),
   }
   if scenario.seeds ~= 1 then
     columns[3] = right("in the median run",
-      function(row) return words.estimate(scenario.median_run["lag." .. row]) end)
+      function(row) return words.estimate(scenario.median_run[delay.key .. "." .. row]) end)
     columns[4] = right("in the worst run",
       function(row) return seconds(scenario.worst[row]) end)
   end
-  return grid.new("Quantiles of lag", QUANTILES, columns)
+  return grid.new("Quantiles of " .. delay.name, QUANTILES, columns)
 end
 
 -- A page has at most this many rows in a table. report.csv and --json have all.
 local ROWS_MAX = 200
 
----@param scenario lag.Scenario
+---@param scenario lag.Scenario or its member `visible`
 ---@param report lag.Report
 ---@return grid.Grid
 function tables.stages(scenario, report)
+  local delay, stages = delays[scenario.delay], report.stages[scenario.delay]
   local rows, columns = {}, { left("node", member("node", name)) }
   for _, node in ipairs((list.head(scenario.nodes, ROWS_MAX))) do
     local sum_s, copies = 0, 0.0
-    for _, stage in ipairs(report.stages) do sum_s = sum_s + node.stages[stage.key] end
+    for _, stage in ipairs(stages) do sum_s = sum_s + node.stages[stage.key] end
     for _, key in ipairs(report.ends) do copies = copies + node[key] end
     if sum_s > 0 and copies > 0 then
       rows[#rows + 1] = { node = node.node, stages = node.stages, sum_s = sum_s, copies = copies }
     end
   end
-  for _, stage in ipairs(report.stages) do
+  for _, stage in ipairs(stages) do
     table.insert(columns, right(stage.description, function(row)
       local share = 100 * row.stages[stage.key] / row.sum_s
       return { text = ("%.0f %%"):format(share), tone = share >= 50 and "warn" or nil }
     end))
   end
-  table.insert(columns, right("mean lag", function(row) return seconds(row.sum_s / row.copies) end))
-  return grid.new("Where the time went", rows, columns)
+  table.insert(columns,
+    right("mean " .. delay.name, function(row) return seconds(row.sum_s / row.copies) end))
+  return grid.new("Stages of the " .. delay.name, rows, columns)
 end
 
 ---@param scenario lag.Scenario
@@ -248,7 +281,7 @@ function tables.slow_copies(scenario, report)
     right(scenario.is_traced and "run" or "seed", member("seed", words.count)),
     right("lag", member("lag_s", seconds)),
   }
-  for _, stage in ipairs(report.stages) do
+  for _, stage in ipairs(report.stages.lag) do
     table.insert(columns,
       right(stage.description, function(copy) return seconds(copy.stages[stage.key]) end))
   end

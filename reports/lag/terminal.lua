@@ -1,4 +1,6 @@
 -- The summary of a report over many runs on the terminal. The conclusion comes first.
+local clients = require "reports.run.clients"
+local delays = require "reports.run.delays"
 local document = require "reports.lag.document"
 local grid = require "reports.lag.grid"
 local list = require "sim.base.lua.list"
@@ -21,29 +23,39 @@ local function new_screen(colours)
   return screen
 end
 
-local function print_lag(screen, scenario, seeds_min)
-  local has_p99 = scenario.copies >= words.P99_COPIES_MIN
-  screen.line("  lag          p50 %s%s, max %s (%s)", words.estimate(scenario.lag.p50),
-    has_p99 and ", p99 " .. words.estimate(scenario.lag.p99) or "",
-    words.seconds(scenario.slowest_s), words.worst_run(scenario))
-  if not scenario.is_distributed and scenario.seeds > 1 then
+--- Prints the quantiles of a delay. `samples` is a scenario, or its member `visible`.
+local function print_delay(screen, samples, seeds_min)
+  local delay, has_p99 = delays[samples.delay], samples.copies >= words.P99_COPIES_MIN
+  screen.line("  %-12s p50 %s%s, max %s (%s)", delay.key, words.estimate(samples.lag.p50),
+    has_p99 and ", p99 " .. words.estimate(samples.lag.p99) or "",
+    words.seconds(samples.slowest_s), words.worst_run(samples))
+  if not samples.is_distributed and samples.seeds > 1 then
     screen.line("               of the median run: these results have no lag histograms")
-  elseif scenario.seeds >= seeds_min then
-    screen.line("               over all copies of all runs, with 95 %% confidence intervals")
-  end
-  if scenario.refill_p99 then
-    screen.line("  refill       after a lost disk: p99 %s", words.seconds(scenario.refill_p99))
+  elseif samples.seeds >= seeds_min then
+    screen.line("               over all %s of all runs, with 95 %% confidence intervals",
+      delay.samples)
   end
 end
 
---- Prints the stages that took at least 1 % of all lag, as the summary of a run does.
-local function print_stages(screen, scenario, stages)
-  if (scenario.stage_sum_s or 0) <= 0 then return end
+--- Prints the stages that took at least 1 % of a delay, as the summary of a run does.
+local function print_stages(screen, label, samples, stages)
+  if (samples.stage_sum_s or 0) <= 0 then return end
   local parts = list.map(stages, function(stage)
-    local share = 100 * scenario.stages[stage.key] / scenario.stage_sum_s
+    local share = 100 * samples.stages[stage.key] / samples.stage_sum_s
     return share >= 1 and ("%s %.0f %%"):format(stage.description, share)
   end)
-  screen.line("  lag stages   %s", table.concat(parts, ", "))
+  screen.line("  %-12s %s", label, table.concat(parts, ", "))
+end
+
+local function print_refills_and_outages(screen, scenario)
+  if scenario.refill_p99 then
+    screen.line("  refill       after a lost disk: p99 %s, max %s",
+      words.seconds(scenario.refill_p99), words.seconds(scenario.refill_max))
+  end
+  for _, kind in ipairs(clients.OUTAGES) do
+    local text = words.outage({ scenario }, kind)
+    if text then screen.line("  %-12s %s (seed %s)", kind.label, text, scenario[kind.key].seed) end
+  end
 end
 
 local function format_scenario_headline(screen, report, scenario)
@@ -55,7 +67,8 @@ local function format_scenario_headline(screen, report, scenario)
     parts[#parts + 1] = screen.paint("bad", words.count(scenario.missing) .. " missing")
   end
   if scenario.lost_files > 0 then
-    parts[#parts + 1] = screen.paint("bad", words.counted(scenario.lost_files, "file") .. " lost")
+    parts[#parts + 1] = screen.paint("bad", ("%s %s lost"):format(words.count(scenario.lost_files),
+      clients.lost_noun(scenario.lost_files, scenario.lost_writes)))
   elseif scenario.missing == 0 and scenario.failed_runs == 0 then
     -- A failed run may have files that were never registered, and so have no copies to count.
     parts[#parts + 1] = "none missing"
@@ -75,14 +88,23 @@ local function print_scenario(screen, report, scenario)
   if #report.scenarios > 1 then
     screen.line("  release      %s", remarks.release(scenario.remarks))
   end
+  if not scenario.visible then
+    screen.line("  visible      not recorded in these results")
+  elseif scenario.visible.copies > 0 then
+    print_delay(screen, scenario.visible, report.seeds_min)
+    print_stages(screen, "  stages", scenario.visible, report.stages.visible)
+  end
   if scenario.copies > 0 then
-    print_lag(screen, scenario, report.seeds_min)
-    print_stages(screen, scenario, report.stages)
-    if scenario.behind_runs > 0 then
-      screen.line("  stale        a ready node was more than %s behind in %s%s",
-        words.seconds(report.fresh_s), words.behind_runs(scenario),
-        scenario.ready_stalest and ", by up to " .. words.seconds(scenario.ready_stalest) or "")
-    end
+    print_delay(screen, scenario, report.seeds_min)
+    print_stages(screen, "lag stages", scenario, report.stages.lag)
+  end
+  print_refills_and_outages(screen, scenario)
+  if scenario.behind_runs > 0 then
+    screen.line("  stale        a ready node was more than %s behind in %s%s",
+      words.seconds(report.fresh_s), words.behind_runs(scenario),
+      scenario.ready_stalest and ", by up to " .. words.seconds(scenario.ready_stalest) or "")
+  end
+  if scenario.copies > 0 then
     screen.line("  worst run    %s", scenario.worst["repeat"] or "not known")
   end
   for index, note in ipairs(scenario.notes) do
@@ -133,8 +155,10 @@ function terminal.render(source)
   print_warnings(screen, report, true)
   print_failures_and_limits(screen, report)
   if report.comparison then print_changes(screen, report) end
-  screen.line("%s%s", report.comparison and "After the change: " or "",
-    words.answer(report, report.totals))
+  local prefix = report.comparison and "After the change: " or ""
+  local seen = words.clients(report.scenarios)
+  if seen then screen.line("%s%s", prefix, seen) end
+  screen.line("%s%s", prefix, words.answer(report, report.totals))
   print_warnings(screen, report, false)
   screen.line("release  %s", remarks.release(report.remarks))
   if report.is_side_by_side then
@@ -147,6 +171,10 @@ function terminal.render(source)
   end
   local is_long = #report.scenarios > DESCRIBED_MAX
   if is_long and not report.by then
+    if seen then
+      screen.line("")
+      screen.grid(tables.clients(report, false))
+    end
     screen.line("")
     screen.grid(tables.scenarios(report, false))
   end

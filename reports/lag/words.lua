@@ -1,4 +1,5 @@
 -- The quantities and sentences that all formats of a report over many runs share. Unknown numbers are formatted as "".
+local clients = require "reports.run.clients"
 local document = require "reports.lag.document"
 local format = require "sim.base.lua.format"
 local list = require "sim.base.lua.list"
@@ -164,7 +165,7 @@ function words.wall_time(comparison)
 end
 
 --- A comparison's quantiles differ from those of a scenario's summary, which are over all copies.
-words.COMPARED_VALUES = "Each lag in this table is the median of the runs. The change is \z
+words.COMPARED_VALUES = "Each time in this table is the median of the runs. The change is \z
   computed from the individual runs, as a 95 % confidence interval."
 
 --- Returns "2 of 5 limits exceeded", or nil if there are no limits.
@@ -216,11 +217,7 @@ local function readiness(totals, fresh_s)
     words.behind_runs(totals), totals.ready_stalest and "up to" or "more than", how_far)
 end
 
---- Sums up whether a ready node was behind, which copies are missing, and how late the others were.
----@param report lag.Report
----@param totals lag.Totals a scenario, or report.totals
----@return string
-function words.answer(report, totals)
+local function describe_copies(report, totals)
   if totals.copies == 0 then
     local has_failed = totals.lost_files > 0 or totals.failed_runs > 0
     return has_failed and "No file was replicated." or "No file had to be replicated."
@@ -242,9 +239,72 @@ function words.answer(report, totals)
   return text .. (totals.slowest_s and lead_in .. slowest or "") .. "."
 end
 
-local function describe_failure(key, files, runs)
+local function describe_refills(slowest_s)
+  if slowest_s == math.huge then return "Some copies that nodes had lost were never refilled." end
+  return slowest_s and ("Nodes refilled lost copies within %s."):format(words.seconds(slowest_s))
+end
+
+--- Sums up whether a ready node was behind, which copies are missing, and how long the others and refills took.
+---@param report lag.Report
+---@param totals lag.Totals a scenario, or report.totals
+---@return string
+function words.answer(report, totals)
+  local refills = describe_refills(totals.refill_max)
+  if totals.copies == 0 and refills then return refills end
+  return describe_copies(report, totals) .. (refills and " " .. refills or "")
+end
+
+local function describe_visible(scenarios)
+  local measured, seeds, samples, missing, slowest_s = 0, 0, 0, 0, 0
+  for _, scenario in ipairs(scenarios) do
+    local visible = scenario.visible or { seeds = 0, copies = 0, missing = 0 }
+    seeds, measured = seeds + scenario.seeds, measured + visible.seeds
+    samples, missing = samples + visible.copies, missing + visible.missing
+    slowest_s = math.max(slowest_s, visible.slowest_s or 0)
+  end
+  if measured == 0 then return nil end
+  local text = samples == 0 and "No acknowledged write had to become visible"
+    or missing > 0 and ("Some acknowledged writes never became visible (%s of %s samples)")
+      :format(words.count(missing), words.count(samples))
+    or "Acknowledged writes waited up to " .. words.seconds(slowest_s) .. " to become visible"
+  return text .. (measured == seeds and "." or ("; only %s of %s measured this.")
+    :format(words.count(measured), words.counted(seeds, "run")))
+end
+
+--- Returns "no reader answered queries in 3 of 10 runs, for up to 40 s", or nil if no run had such an outage.
+---@param scenarios lag.Scenario[]
+---@param kind { key: string, text: string } one of clients.OUTAGES
+---@return string?
+function words.outage(scenarios, kind)
+  local runs, seeds, longest_s = 0, 0, 0
+  for _, scenario in ipairs(scenarios) do
+    local outage = scenario[kind.key] or { runs = 0, max = 0 }
+    runs, seeds = runs + outage.runs, seeds + scenario.seeds
+    longest_s = math.max(longest_s, outage.max)
+  end
+  return runs > 0 and ("%s in %s of %s, for up to %s"):format(kind.text, words.count(runs),
+    words.counted(seeds, "run"), words.seconds(longest_s)) or nil
+end
+
+--- Sums up how soon writes were visible, and the outages. Returns nil if the results do not record these.
+---@param scenarios lag.Scenario[]
+---@return string?
+function words.clients(scenarios)
+  local parts = { describe_visible(scenarios) }
+  for _, kind in ipairs(clients.OUTAGES) do
+    local text = words.outage(scenarios, kind)
+    parts[#parts + 1] = text and clients.sentence(text)
+  end
+  return parts[1] and table.concat(parts, " ")
+end
+
+local function describe_failure(key, files, writes, runs)
   if key == "failed" then return runs .. " failed." end
   if key == "without_result" then return runs .. " ended without a result." end
+  if writes > 0 then
+    return ("%s %s %s lost in %s: %s."):format(words.count(files), clients.lost_noun(files, writes),
+      files == 1 and "was" or "were", runs, clients.lost_writes(writes))
+  end
   return ("%s %s lost in %s: no disk has %s any more."):format(words.counted(files, "file"),
     files == 1 and "was" or "were", runs, files == 1 and "it" or "them")
 end
@@ -257,13 +317,13 @@ end
 function words.failures(scenarios)
   local failures = {}
   for _, key in ipairs({ "lost", "failed", "without_result" }) do
-    local run_count, runs, files, example = 0, 0, 0, nil
+    local run_count, runs, files, writes, example = 0, 0, 0, 0, nil
     for _, scenario in ipairs(scenarios) do
       local found = scenario.troubles[key]
       run_count = run_count + scenario.seeds + scenario.without_result
       if found then
         if not example or found.files > files then example = found end
-        runs, files = runs + found.runs, files + found.files
+        runs, files, writes = runs + found.runs, files + found.files, writes + scenario.lost_writes
       end
     end
     if example then
@@ -273,7 +333,7 @@ function words.failures(scenarios)
       local titles = list.map(violated, function(row)
         return violations.title(row) .. " in " .. words.counted(row.runs, "run")
       end)
-      failures[#failures + 1] = { text = describe_failure(key, files, share),
+      failures[#failures + 1] = { text = describe_failure(key, files, writes, share),
         reason = example.reason, command = example["repeat"],
         violated = titles[1] and table.concat(titles, ", ") }
     end

@@ -1,4 +1,4 @@
-# How many copies had arrived within a given lag. A curve that ends below 100 % never got the rest.
+# How many samples of a delay had ended within a given time. A curve that ends below 100 % never got the rest.
 load here.'/style.gp'
 set lmargin at screen x(4.5 * font)
 set rmargin at screen x(right)
@@ -9,14 +9,14 @@ rows = node_count > 1 ? (node_count + columns) / columns : 0
 bottom = height - (4 + 1.7 * rows + 0.6 * (rows > 0)) * font
 set bmargin at screen y(bottom)
 set key at screen x(4.5 * font), y(height - 0.4 * font) left bottom horizontal Left reverse maxcols columns maxrows rows samplen (is_narrow ? 2 : 3)
-set label 2 'copies arrived (%)' at screen x(font), y(font) left textcolor rgb ink
-set label 3 'lag (logarithmic)' at screen x(right), y(bottom + 3.1 * font) right textcolor rgb soft
+set label 2 ended.' (%)' at screen x(font), y(font) left textcolor rgb ink
+set label 3 delay.' (logarithmic)' at screen x(right), y(bottom + 3.1 * font) right textcolor rgb soft
 set yrange [0:102]
 set ytics 0,20,100
 set logscale x
 eval 'set xtics ('.time_tics.')'
 if (unbounded_count > 0) {
-    set label 4 sprintf('%d of %d copies never arrived', unbounded_count, sample_count) \
+    set label 4 sprintf('%d of %d %s', unbounded_count, sample_count, never) \
         at screen x(right), y(font) right textcolor rgb '#c8372d'
 }
 low = 10**floor(log10(fastest))

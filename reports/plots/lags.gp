@@ -1,5 +1,5 @@
-# How many copies had arrived within a given lag: the median run, and a band with nine of ten runs. A curve that ends below
-# 100 % never got the rest.
+# How many samples of a delay had ended within a given time: the median run, and a band with nine of ten runs. A curve that
+# ends below 100 % never got the rest.
 load here.'/style.gp'
 set lmargin at screen x(4.5 * font)
 set rmargin at screen x(right)
@@ -8,8 +8,8 @@ set tmargin at screen y(2.2 * font)
 rows = |names| == 1 ? 1 : is_narrow ? |names| : (|names| + 1) / 2
 bottom = height - (4 + 1.55 * rows) * font
 set bmargin at screen y(bottom)
-set label 2 (|names| > 1 ? 'copies arrived in the median run (%)' : 'copies arrived (%)') at screen x(font), y(font) left textcolor rgb ink
-set label 3 'lag (logarithmic)' at screen x(right), y(bottom + 3.1 * font) right textcolor rgb soft
+set label 2 ended.(|names| > 1 ? ' in the median run (%)' : ' (%)') at screen x(font), y(font) left textcolor rgb ink
+set label 3 delay.' (logarithmic)' at screen x(right), y(bottom + 3.1 * font) right textcolor rgb soft
 set yrange [0:102]
 set ytics 0,20,100
 set logscale x

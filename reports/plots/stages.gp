@@ -1,18 +1,19 @@
-# Where the time between commit and presence went: a bar for each group of copies, from fast to slow.
+# Where the time of a delay went: a bar for each group of samples, from fast to slow.
 load here.'/style.gp'
-array fill[6] = [0xc8372d, 0x8a4fa3, 0xb35900, 0x5f6c7b, 0x0b6fa4, 0x247a4e]
-array stages[6] = ['node down', 'commit propagation', 'queued', 'retrying', 'transfer', 'verify and store']
-columns = is_narrow ? 2 : 3
+# Both delays end with the same stages, which have the same colours.
+array fills[8] = [0x7a6a00, 0x1d7a80, 0xc8372d, 0x8a4fa3, 0xb35900, 0x5f6c7b, 0x0b6fa4, 0x247a4e]
+fill(stage) = fills[|fills| - |stages| + stage]
+columns = is_narrow ? 2 : |stages| / 2
 left = is_narrow ? 0.6 * font : letters(14) + font
-lanes_top = (1.2 + 1.5 * (is_narrow ? 3 : 2)) * font
+lanes_top = (1.2 + 1.5 * (|stages| / columns)) * font
 bottom = height - 4 * font
 
 # The legend in the order of the bars.
-do for [s = 1:6] {
+do for [s = 1:|stages|] {
     at_x = left + ((s - 1) % columns) * (right - left) / columns
     at_y = (1 + 1.5 * ((s - 1) / columns)) * font
     set object s rectangle from screen x(at_x), y(at_y + 0.4 * font) to screen x(at_x + font), y(at_y - 0.4 * font) \
-        fillcolor rgb fill[s] fillstyle solid 1 noborder
+        fillcolor rgb fill(s) fillstyle solid 1 noborder
     set label s stages[s] at screen x(at_x + 1.4 * font), y(at_y) left textcolor rgb soft
 }
 do for [i = 1:group_count] {
@@ -39,5 +40,5 @@ sink = is_narrow ? 0.2 : 0
 half = is_narrow ? 0.24 : 0.32
 # A share that has room for it says how large it is.
 room = 100 * letters(6) / (right - left)
-plot $shares using 2:1:2:3:($1 + sink - half):($1 + sink + half):(fill[int($4) + 1]) with boxxyerror fillstyle solid 1 noborder linecolor rgb variable, \
+plot $shares using 2:1:2:3:($1 + sink - half):($1 + sink + half):(fill(int($4) + 1)) with boxxyerror fillstyle solid 1 noborder linecolor rgb variable, \
      '' using (($2 + $3) / 2):($3 - $2 < room ? 1/0 : $1 + sink):(sprintf('%.0f %%', $3 - $2)) with labels textcolor rgb '#fefefe'

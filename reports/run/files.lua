@@ -1,5 +1,6 @@
 -- Reads the CSV files of a result (docs/results.md). A file may come from anywhere: whatever it holds gives either rows
 -- or an error with the row's number.
+local delays = require "reports.run.delays"
 local lag = require "reports.run.lag"
 local staleness = require "reports.run.staleness"
 
@@ -10,12 +11,19 @@ local files = {}
 ---@field seed string
 ---@field arguments table? see sim/base/arguments.h
 ---@field remarks remarks.Remarks
----@field stages { key: string, label: string }[]
+---@field stages table<string, run.Stage[]> by delay
 ---@field faults { kind: string, node: string, detail: string, from_s: number, to_s: number }[]
----@field copy_count integer
----@field missing_count integer
----@field missing { node: string, path: string, committed_s: number }[] the first of the copies that never arrived
 ---@field staleness staleness.Plot?
+---@field visible run.Samples
+---@field lag run.Samples
+
+---@alias run.Stage { key: string, label: string, description: string }
+
+---@class run.Samples The condensed CSV file of one delay.
+---@field stages run.Stage[]
+---@field count integer the samples that ended or are missing
+---@field missing_count integer
+---@field missing { node: string, path: string, from_s: number }[] the first of those that are missing
 ---@field groups run.Group[]
 ---@field distribution run.Distribution?
 
@@ -56,43 +64,48 @@ local function is_interval(row)
   return is_amount(row.from_s) and is_amount(row.to_s) and row.from_s <= row.to_s
 end
 
---- Reads the copies that arrived or are missing, and skips those that were no longer needed.
+--- Reads the samples of a delay that ended or are missing, and skips those that were no longer needed.
 ---@param run run.Run
+---@param delay run.Delay
 ---@param output report.Output
----@return run.Copies
-local function read_copies(run, output)
+---@return run.Samples
+local function read_samples(run, delay, output)
+  local stages, start, duration = run.stages[delay.key], table.unpack(delay.columns)
+  local samples = { stages = stages, count = 0, missing_count = 0, missing = {} }
   local copies = { nodes = {}, counts = {}, arrived_on = {}, lags_s = {}, stages_s = {} }
-  for index in ipairs(run.stages) do copies.stages_s[index] = {} end
-  run.copy_count, run.missing_count, run.missing = 0, 0, {}
-  read_rows(output, "lag.csv", { "node", "path", "committed_s", "lag_s" }, function(row)
-    if type(row.committed_s) ~= "number" then return false end
-    if is_amount(row.lag_s) then
+  for index in ipairs(stages) do copies.stages_s[index] = {} end
+  read_rows(output, delay.key .. ".csv", { "node", "path", start, duration }, function(row)
+    if type(row[start]) ~= "number" then return false end
+    if is_amount(row[duration]) then
       local copy = #copies.lags_s + 1
-      copies.arrived_on[copy], copies.lags_s[copy] = row.node, row.lag_s
+      copies.arrived_on[copy], copies.lags_s[copy] = row.node, row[duration]
       for index, stages_s in ipairs(copies.stages_s) do
-        stages_s[copy] = row[run.stages[index].key] or 0
+        stages_s[copy] = row[stages[index].key] or 0
         if not is_amount(stages_s[copy]) then return false end
       end
-    elseif row.lag_s == "" and (row["end"] or "missing") == "missing" then
-      run.missing_count = run.missing_count + 1
-      run.missing[run.missing_count] = run.missing_count <= MISSING_ROWS_MAX
-        and { node = row.node, path = row.path, committed_s = row.committed_s } or nil
+    elseif row[duration] == "" and (row["end"] or "missing") == "missing" then
+      samples.missing_count = samples.missing_count + 1
+      samples.missing[samples.missing_count] = samples.missing_count <= MISSING_ROWS_MAX
+        and { node = row.node, path = row.path, from_s = row[start] } or nil
     else
-      return row.lag_s == ""
+      return row[duration] == ""
     end
     if not copies.counts[row.node] then table.insert(copies.nodes, row.node) end
     copies.counts[row.node] = (copies.counts[row.node] or 0) + 1
-    run.copy_count = run.copy_count + 1
+    samples.count = samples.count + 1
     return true
   end)
-  return copies
+  local coloured = run.staleness and run.staleness.coloured
+    or #copies.nodes <= staleness.CURVES_MAX and copies.nodes or {}
+  samples.groups, samples.distribution = lag.condense(copies, samples.count, coloured)
+  return samples
 end
 
---- Adds the contents of the CSV files to the run, condensed to what fits into plots.
+--- Adds the faults and the staleness of the nodes to the run.
 ---@param run run.Run
 ---@param output report.Output
-function files.read(run, output)
-  local copies, curves, curves_by_node, periods = read_copies(run, output), {}, {}, {}
+function files.read_staleness(run, output)
+  local curves, curves_by_node, periods = {}, {}, {}
   read_rows(output, "staleness.csv", { "node", "time_s", "staleness_s" }, function(row)
     local curve = curves_by_node[row.node]
     if not curve then
@@ -116,9 +129,15 @@ function files.read(run, output)
     return is_interval(row)
   end)
   run.staleness = staleness.condense(periods, curves, run.faults)
-  local coloured = run.staleness and run.staleness.coloured
-    or #copies.nodes <= staleness.CURVES_MAX and copies.nodes or {}
-  run.groups, run.distribution = lag.condense(copies, run.copy_count, coloured)
+end
+
+--- Adds the contents of all CSV files to the run, condensed to what fits into plots.
+---@param run run.Run
+---@param output report.Output
+function files.read(run, output)
+  files.read_staleness(run, output)
+  run.lag = read_samples(run, delays.lag, output)
+  run.visible = read_samples(run, delays.visible, output)
 end
 
 return files

@@ -43,6 +43,13 @@ function Script:line(template, ...)
   self.lines[#self.lines + 1] = template:format(...)
 end
 
+--- Sets the words with which the following plots label a delay.
+---@param delay run.Delay
+function Script:name_delay(delay)
+  self:line("delay = '%s'\nended = '%s %s'", delay.name, delay.samples, delay.done)
+  self:line("never = '%s %s'", delay.samples, delay.never)
+end
+
 ---@class gnuplot.Variant One size and format of a plot. Sizes are in pixels.
 ---@field ending string
 ---@field terminal string

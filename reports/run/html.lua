@@ -77,6 +77,17 @@ function Page:rows(rows)
   self:put("</dl>\n")
 end
 
+--- Adds a row of key numbers.
+---@param figures { [1]: string, [2]: string, is_bad: boolean? }[] each has a label and a value
+function Page:figures(figures)
+  self:put('<dl class="figures">\n')
+  for _, figure in ipairs(figures) do
+    self:put(figure.is_bad and '<div><dt>%s</dt><dd class="bad">%s</dd></div>\n'
+      or "<div><dt>%s</dt><dd>%s</dd></div>\n", figure[1], figure[2])
+  end
+  self:put("</dl>\n")
+end
+
 local VERDICT_CLASSES = { pass = "pass", fail = "fail", error = "fail" }
 
 --- Begins a page with its verdict, the reason, the release and further rows, such as the configuration.

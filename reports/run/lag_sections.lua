@@ -1,5 +1,6 @@
 -- The parts of a run's page that describe replication lag. Long tables are cut; the result files have all rows.
 local columns = require "reports.run.columns"
+local delays = require "reports.run.delays"
 local format = require "sim.base.lua.format"
 local gnuplot = require "reports.run.gnuplot"
 local list = require "sim.base.lua.list"
@@ -26,7 +27,25 @@ function lag_sections.stale_nodes(result)
       format.seconds(worst_s)) or nil
 end
 
---- Says in one sentence whether a node was behind while it reported ready.
+--- Formats a quantile of a delay.
+---@param totals table such as `lag_seconds`, as result.read returns it
+---@param key string
+---@return string
+function lag_sections.quantile(totals, key)
+  if totals.count <= 0 then return "none" end
+  return format.seconds(totals.unbounded >= totals.count and math.huge or totals[key])
+end
+
+local function describe_refills(refills)
+  local text = ("Nodes had to refill %.0f lost %s"):format(refills.count,
+    refills.count == 1 and "copy" or "copies")
+  if refills.unbounded > 0 then
+    return ("%s; %.0f never arrived."):format(text, refills.unbounded)
+  end
+  return ("%s; the slowest refill took %s."):format(text, format.seconds(refills.max))
+end
+
+--- Says whether a node was behind while it reported ready, and how long refills took.
 ---@param page html.Page
 ---@param result table as result.read returns it
 function lag_sections.put_answer(page, result)
@@ -37,6 +56,9 @@ function lag_sections.put_answer(page, result)
     or is_sound and "No node reported ready while more than 1 s behind"
   page:put("<h2>Replication</h2>\n")
   if text then page:paragraph(nil, text .. ".") end
+  if result.refill_seconds.count > 0 then
+    page:paragraph(nil, describe_refills(result.refill_seconds))
+  end
 end
 
 local function put_node_staleness_section(page, result, output)
@@ -82,57 +104,78 @@ local function put_faults(page, faults, pods)
   })
 end
 
-local function put_lag_stages_section(page, run, output)
-  if #run.groups == 0 then return end
-  page:put("<h2>Where did the time go?</h2>\n")
-  page:paragraph("soft",
-    "The stages between the commit of a file and its arrival on a node.")
-  gnuplot.put_figure(page, output, output.folder .. "/stages", "For groups of copies from fast to \z
-    slow: the share of their time that each stage took. The table below has the numbers.")
-  local section = { label = "Where the time of copies went", columns.name("copies", "name"),
-    columns.seconds("lag up to", "slowest_s") }
-  for index, stage in ipairs(run.stages) do
+--- Adds the plot and the table of a delay's stages, if it has any.
+---@param page html.Page
+---@param delay run.Delay
+---@param samples run.Samples
+---@param output report.Output
+function lag_sections.put_stages(page, delay, samples, output)
+  if #samples.groups == 0 then return end
+  gnuplot.put_figure(page, output, output.folder .. "/" .. delay.plots.stages,
+    ("For groups of %s from fast to slow: the share of their time that each stage took. The table \z
+      below has the numbers."):format(delay.samples))
+  local section = { label = ("Where the time of %s went"):format(delay.samples),
+    columns.name(delay.samples, "name"), columns.seconds(delay.name .. " up to", "slowest_s") }
+  for index, stage in ipairs(samples.stages) do
     table.insert(section,
       columns.percent(stage.label, function(group) return 100 * group.shares[index] end))
   end
-  page:section(run.groups, section)
+  page:section(samples.groups, section)
+end
+
+local function put_lag_stages_section(page, samples, output)
+  if #samples.groups == 0 then return end
+  page:put("<h2>Where did the lag come from?</h2>\n")
+  page:paragraph("soft",
+    "The stages between the commit of a file and its arrival on a node.")
+  lag_sections.put_stages(page, delays.lag, samples, output)
 end
 
 local KINDS = { lag = "new files", fill = "older than the node", refill = "lost and refetched" }
 
---- Shows each node's lag over the whole run. The lag within time windows is only in result.json.
-local function put_lag_by_node(page, result)
-  local parts = list.map(result.lag_parts, function(part) return part.window == "" and part end)
+--- Adds the plot of a delay, and its table by node over the whole run. Time windows are only in result.json.
+---@param page html.Page
+---@param delay run.Delay
+---@param all_parts table[] such as `lag_parts`
+---@param pods table<string, string|false>
+---@param output report.Output
+function lag_sections.put_distribution(page, delay, all_parts, pods, output)
+  gnuplot.put_figure(page, output, output.folder .. "/" .. delay.plots.distribution,
+    ("Share of the %s by their %s, for each node."):format(delay.samples, delay.name))
+  local parts = list.map(all_parts, function(part) return part.window == "" and part end)
   if #parts == 0 then return end
-  local function lag_quantile_getter(key)
+  local function quantile_getter(key)
     return function(part) return part[key] or part.missing > 0 and math.huge end
   end
-  page:section(parts, {
-    label = "Lag by node", rows_max = 100, more = "The first %d of %d rows; result.json has all.",
-    columns.node("node", "node", result.pods),
-    columns.text("files", function(part) return KINDS[part.kind] or part.kind end),
-    columns.count("copies",
+  local section = {
+    label = delay.name:gsub("^%l", string.upper) .. " by node",
+    rows_max = 100, more = "The first %d of %d rows; result.json has all.",
+    columns.node("node", "node", pods),
+    columns.count(delay.samples,
       function(part) return part.arrived + part.after_story + part.missing end),
-    columns.seconds("median lag", lag_quantile_getter("p50")),
-    columns.seconds("p99", lag_quantile_getter("p99")),
-    columns.seconds("slowest", lag_quantile_getter("max")),
-    columns.count("arrived in the final checks", "after_story"),
-    columns.count("never arrived", "missing"),
-  })
+    columns.seconds("median", quantile_getter("p50")),
+    columns.seconds("p99", quantile_getter("p99")),
+    columns.seconds("slowest", quantile_getter("max")),
+    columns.count(delay.done .. " in the final checks", "after_story"),
+    columns.count(delay.never, "missing"),
+  }
+  if delay == delays.lag then
+    table.insert(section, 2,
+      columns.text("files", function(part) return KINDS[part.kind] or part.kind end))
+  end
+  page:section(parts, section)
 end
 
-local function put_lag_distribution(page, run, result, output)
+local function put_lag_distribution(page, samples, result, output)
   page:put("<h2>How long did replication take?</h2>\n")
-  if run.copy_count == 0 then
+  if samples.count == 0 and #result.lag_parts == 0 then
     page:put("<section>No file %s replicated in this run.</section>\n",
       result.lost.count > 0 and "was" or "had to be")
     return
   end
   page:paragraph("soft", "Lag is the time from the commit of a file until another node has stored \z
     it durably.")
-  gnuplot.put_figure(page, output, output.folder .. "/distribution",
-    "Share of the copies that had arrived within a given lag, by node.")
-  put_lag_by_node(page, result)
+  lag_sections.put_distribution(page, delays.lag, result.lag_parts, result.pods, output)
 end
 
 local function put_slow_copies(page, copies, stages, pods)
@@ -149,14 +192,14 @@ local function put_slow_copies(page, copies, stages, pods)
   page:section(copies, section)
 end
 
-local function put_missing_copies(page, run, pods)
-  if run.missing_count == 0 then return end
-  page:put("<h2>Never arrived (%d)</h2>\n", run.missing_count)
-  page:section(run.missing, {
-    label = "Copies that never arrived", total = run.missing_count,
+local function put_missing_copies(page, samples, pods)
+  if samples.missing_count == 0 then return end
+  page:put("<h2>Never arrived (%d)</h2>\n", samples.missing_count)
+  page:section(samples.missing, {
+    label = "Copies that never arrived", total = samples.missing_count,
     more = "The first %d of %d copies; lag.csv has all, with an empty lag.",
     columns.node("node", "node", pods),
-    columns.moment("committed at", "committed_s"),
+    columns.moment("committed at", "from_s"),
     columns.path("file", "path"),
   })
 end
@@ -189,10 +232,11 @@ end
 function lag_sections.put(page, run, result, output)
   put_node_staleness_section(page, result, output)
   put_faults(page, run.faults, result.pods)
-  put_lag_stages_section(page, run, output)
-  put_lag_distribution(page, run, result, output)
-  put_slow_copies(page, result.slow_copies, result.live.driver and {} or run.stages, result.pods)
-  put_missing_copies(page, run, result.pods)
+  put_lag_stages_section(page, run.lag, output)
+  put_lag_distribution(page, run.lag, result, output)
+  put_slow_copies(page, result.slow_copies, result.live.driver and {} or run.lag.stages,
+    result.pods)
+  put_missing_copies(page, run.lag, result.pods)
   put_transfers(page, result.transfers, result.pods)
 end
 

@@ -1,4 +1,6 @@
 -- Writes index.html of one run, with its plots.
+local client_sections = require "reports.run.client_sections"
+local clients = require "reports.run.clients"
 local columns = require "reports.run.columns"
 local files = require "reports.run.files"
 local format = require "sim.base.lua.format"
@@ -38,9 +40,10 @@ local function put_explain_command(page, arguments)
     has["--no-loss"] and "" or " --no-loss")
 end
 
-local function put_lost_files(page, lost, arguments)
+local function put_lost_files(page, lost, lost_writes, arguments)
   if lost.count <= 0 then return end
-  page:put('<h2 class="bad">Lost files (%.0f)</h2>\n', lost.count)
+  page:put('<h2 class="bad">Lost %s (%.0f)</h2>\n', clients.lost_noun(2, lost_writes), lost.count)
+  if lost_writes > 0 then page:put("<p>%s.</p>\n", clients.lost_writes(lost_writes)) end
   -- The first loss is also described in a sentence, which a narrow screen shows in full.
   for _, first in ipairs((list.head(lost.files, 1))) do
     page:put("<p>The first was <code>%s</code>, at %.3f s: %s.</p>\n", first.path, first.time_s,
@@ -62,32 +65,29 @@ local function put_lost_files(page, lost, arguments)
 end
 
 local function put_key_numbers(page, result)
-  local lag = result.lag_seconds
-  local function put(label, value, is_bad)
-    page:put(is_bad and '<div><dt>%s</dt><dd class="bad">%s</dd></div>\n'
-      or "<div><dt>%s</dt><dd>%s</dd></div>\n", label, value)
+  local lag, figures = result.lag_seconds, {}
+  local function add(label, value, is_bad)
+    figures[#figures + 1] = { label, value, is_bad = is_bad }
   end
-  local function put_count_metric(label, count, is_bad)
-    put(label, ("%.0f"):format(count), is_bad and count > 0)
+  local function add_count(label, count, is_bad)
+    add(label, ("%.0f"):format(count), is_bad and count > 0)
   end
-  local function format_lag_quantile(key)
-    if lag.count <= 0 then return "none" end
-    return format.seconds(lag.unbounded >= lag.count and math.huge or lag[key])
-  end
-  page:put('<dl class="figures">\n')
-  put_count_metric("files lost", result.lost.count, true)
+  add_count(clients.lost_noun(2, result.writes.lost) .. " lost", result.lost.count, true)
   if lag.unbounded > 0 or result.lost.count <= 0 then -- Lag ignores lost files, so a 0 would mislead.
-    put_count_metric("copies never arrived", lag.unbounded, true)
+    add_count("copies never arrived", lag.unbounded, true)
   end
-  put("median lag", format_lag_quantile("p50"))
-  put("p99 lag", format_lag_quantile("p99"))
-  put("slowest copy", format_lag_quantile("max"))
-  put_count_metric("nodes", result.nodes)
-  put_count_metric("files", result.files)
-  put("replicated", format.bytes(result.bytes_replicated))
-  put(result.live.driver and "scenario time" or "virtual time",
+  add("median lag", lag_sections.quantile(lag, "p50"))
+  add("p99 lag", lag_sections.quantile(lag, "p99"))
+  add("slowest copy", lag_sections.quantile(lag, "max"))
+  if result.refill_seconds.count > 0 then
+    add("slowest refill", lag_sections.quantile(result.refill_seconds, "max"))
+  end
+  add_count("nodes", result.nodes)
+  add_count("files", result.files)
+  add("replicated", format.bytes(result.bytes_replicated))
+  add(result.live.driver and "scenario time" or "virtual time",
     format.seconds(result.virtual_seconds))
-  page:put("</dl>\n")
+  page:figures(figures)
 end
 
 local CAUSES_MAX = 100
@@ -154,15 +154,17 @@ end
 ---@return string?
 function run_page.write(run, output)
   files.read(run, output)
-  local page, result = html.page(), read_result(run.result, run.stages)
+  local page, result = html.page(), read_result(run.result, run.stages.lag)
   local warning = plots.draw(run, result.pods, output)
   put_header(page, run, result)
-  put_lost_files(page, result.lost, run.arguments)
+  put_lost_files(page, result.lost, result.writes.lost, run.arguments)
   if #result.violations > 0 then put_violations(page, result) end
+  client_sections.put_answer(page, result)
   lag_sections.put_answer(page, result)
   put_key_numbers(page, result)
   put_comparison(page, result.live.compared)
   if warning then page:put("<section>%s</section>\n", warning) end
+  client_sections.put(page, run, result, output)
   lag_sections.put(page, run, result, output)
   page:put("<h2>Reproduce this run</h2>\n<pre>%s</pre>\n", result["repeat"])
   page:paragraph("soft", not result.live.driver and "fingerprint " .. result.fingerprint or nil)

@@ -1,4 +1,5 @@
 -- Writes the variables and data blocks for the plots of one run, from the data that files.lua has condensed.
+local delays = require "reports.run.delays"
 local files = require "reports.run.files"
 local format = require "sim.base.lua.format"
 local gnuplot = require "reports.run.gnuplot"
@@ -8,15 +9,15 @@ local plots = {}
 -- Plot heights in lines of text, as pairs { height without the per-node rows (lanes), height of one lane }.
 local HEIGHTS = {
   staleness = { wide = { 28.5, 2.15 }, narrow = { 28, 3.2 } },
-  stages = { wide = { 8.4, 3.2 }, narrow = { 10, 3.9 } },
+  stages = { wide = { 8.4, 3.2 }, narrow = { 11.5, 3.9 } },
   distribution = { wide = { 30, 0 }, narrow = { 32, 0 } },
 }
 
-local function draw_plot_variants(script, name, lane_count, variants)
+local function draw_plot_variants(script, kind, name, lane_count, variants)
   for _, variant in ipairs(variants) do
-    local heights = HEIGHTS[name][variant.is_narrow and "narrow" or "wide"]
+    local heights = HEIGHTS[kind][variant.is_narrow and "narrow" or "wide"]
     local lane_height = heights[2] * variant.font
-    script:draw(name, name, variant, heights[1] * variant.font + lane_height * lane_count,
+    script:draw(kind, name, variant, heights[1] * variant.font + lane_height * lane_count,
       lane_height)
   end
 end
@@ -91,7 +92,11 @@ local function add_staleness_plot_data(script, staleness, faults)
   script:line("fault_count = %d\nfaults_text = %s", #faults, gnuplot.quote(name_faults(faults)))
 end
 
-local function add_stages_plot_data(script, groups)
+local function add_stages_plot_data(script, stages, groups)
+  script:line("array stages[%d]", #stages)
+  for index, stage in ipairs(stages) do
+    script:line("stages[%d] = '%s'", index, stage.description)
+  end
   script:line("group_count = %d\narray group_names[4]\narray group_bounds[4]", #groups)
   for index, group in ipairs(groups) do
     script:line("group_names[%d] = '%s'", index, group.name)
@@ -119,10 +124,10 @@ local function add_lag_curve_points(script, points)
   end
 end
 
-local function add_distribution_plot_data(script, run)
-  local all, nodes = run.distribution.all, run.distribution.nodes
+local function add_distribution_plot_data(script, samples)
+  local all, nodes = samples.distribution.all, samples.distribution.nodes
   table.sort(nodes, function(a, b) return a.node < b.node end)
-  script:line("sample_count = %d\nunbounded_count = %d", run.copy_count, run.missing_count)
+  script:line("sample_count = %d\nunbounded_count = %d", samples.count, samples.missing_count)
   script:line("$all << EOD")
   add_lag_curve_points(script, all)
   -- Pass the extremes explicitly: gnuplot's `stats` command would ignore values outside the previous plot's axis range.
@@ -146,9 +151,21 @@ local function begin_script(run, output, variants)
   script:line("run_title = %s", gnuplot.quote(scenario:sub(1, 120) .. ", seed " .. run.seed))
   if run.staleness then
     add_staleness_plot_data(script, run.staleness, run.faults)
-    draw_plot_variants(script, "staleness", #run.staleness.lanes, variants)
+    draw_plot_variants(script, "staleness", "staleness", #run.staleness.lanes, variants)
   end
   return script
+end
+
+local function draw_delay(script, delay, samples, variants)
+  script:name_delay(delay)
+  if #samples.groups > 0 then
+    add_stages_plot_data(script, samples.stages, samples.groups)
+    draw_plot_variants(script, "stages", delay.plots.stages, #samples.groups, variants)
+  end
+  if samples.distribution then
+    add_distribution_plot_data(script, samples)
+    draw_plot_variants(script, "distribution", delay.plots.distribution, 0, variants)
+  end
 end
 
 --- Draws each plot that has data as NAME.svg, NAME-narrow.svg and NAME.png. Returns a warning if gnuplot could not.
@@ -157,19 +174,13 @@ end
 ---@param output report.Output
 ---@return string?
 function plots.draw(run, pods, output)
-  for _, rows in ipairs { (run.staleness or {}).lanes or {}, (run.distribution or {}).nodes } do
+  for _, rows in ipairs { (run.staleness or {}).lanes or {},
+    (run.lag.distribution or {}).nodes or {}, (run.visible.distribution or {}).nodes } do
     for _, row in ipairs(rows) do row.node = pods[row.node] or row.node end
   end
   local variants = { gnuplot.WIDE, gnuplot.NARROW, gnuplot.PNG }
   local script = begin_script(run, output, variants)
-  if #run.groups > 0 then
-    add_stages_plot_data(script, run.groups)
-    draw_plot_variants(script, "stages", #run.groups, variants)
-  end
-  if run.distribution then
-    add_distribution_plot_data(script, run)
-    draw_plot_variants(script, "distribution", 0, variants)
-  end
+  for key, delay in pairs(delays) do draw_delay(script, delay, run[key], variants) end
   return script:run()
 end
 
@@ -178,14 +189,17 @@ end
 ---@param output report.Output
 ---@return string?
 function plots.draw_staleness(run, output)
-  files.read(run, output)
+  files.read_staleness(run, output)
   return begin_script(run, output, { gnuplot.WIDE, gnuplot.NARROW }):run()
 end
 
 --- Removes the narrow plots, which are of no use outside a page.
 ---@param output report.Output
 function plots.remove_narrow(output)
-  for name in pairs(HEIGHTS) do output.remove(name .. gnuplot.NARROW.ending) end
+  output.remove("staleness" .. gnuplot.NARROW.ending)
+  for _, delay in pairs(delays) do
+    for _, name in pairs(delay.plots) do output.remove(name .. gnuplot.NARROW.ending) end
+  end
 end
 
 plots.STALENESS_DESCRIPTION = "Staleness of nodes over time, and when each was down, not ready, \z

@@ -3,22 +3,17 @@
 #include "reports/run/read.h"
 #include "reports/run/remarks.h"
 #include "reports/run/render.h"
+#include "reports/run/stages.h"
 #include "sim/base/arguments.h"
-#include "sim/base/lag_format.h"
 
 /* Returns the document that files.lua describes. */
 static json_t *make_document(const struct report_run *run)
 {
-    json_t *stages = json_array();
-    for (size_t i = 0; i < SIM_LAG_STAGE_COUNT; i++) {
-        json_array_append_new(stages, json_pack("{ss ss}", "key", sim_lag_stages[i].key, "label",
-                                                sim_lag_stages[i].label));
-    }
     struct report_remarks remarks = {.run_count = 0};
     report_remarks_add(&remarks, "", run->root);
     json_t *document = json_pack("{sO ss so? so so}", "result", run->root, "seed", run->seed,
                                  "arguments", sim_arguments_of(run->root), "remarks",
-                                 report_remarks_document(&remarks), "stages", stages);
+                                 report_remarks_document(&remarks), "stages", report_stages());
     report_remarks_clear(&remarks);
     return document;
 }

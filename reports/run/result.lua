@@ -41,7 +41,28 @@ local function map(item)
   end
 end
 
+--- Returns a reader that gives nil for anything but an object.
+local function optional(item)
+  return function(value) return json.is_object(value) and item(value) or nil end
+end
+
 local NUMBER, TEXT, OPTIONAL_NUMBER, OPTIONAL_TEXT = number(0), text(""), number(nil), text(nil)
+
+local PARTS = list(record { window = text("?"), node = text("?"), kind = TEXT, arrived = NUMBER,
+  after_story = NUMBER, missing = NUMBER, p50 = OPTIONAL_NUMBER, p99 = OPTIONAL_NUMBER,
+  max = OPTIONAL_NUMBER })
+local OUTAGE =
+  record { seconds = NUMBER, longest_s = NUMBER, first_s = NUMBER, at_end = boolean(false) }
+local TOTALS = record { count = NUMBER, arrived = OPTIONAL_NUMBER, after_story = NUMBER,
+  unbounded = NUMBER, cut_short = NUMBER, p50 = number(math.huge), p99 = number(math.huge),
+  max = number(math.huge) }
+
+--- Reads the totals of a delay. `count` becomes the number of samples behind the quantiles, as in older results.
+local function totals(value)
+  local read = TOTALS(value)
+  if read.arrived then read.count = read.arrived + read.after_story + read.unbounded end
+  return read
+end
 
 --- Returns the members of a result with their types checked.
 ---@param document table the content of result.json
@@ -63,12 +84,13 @@ function result.read(document, stages)
     service = record { pods = list(record { name = TEXT, node = TEXT }) },
     lost = record { count = NUMBER, files = list(record { time_s = NUMBER, reason = TEXT,
       cluster = TEXT, path = text("?"), node = TEXT, pod = OPTIONAL_TEXT, size_bytes = NUMBER }) },
-    lag_seconds = record { count = NUMBER, arrived = NUMBER, after_story = NUMBER,
-      unbounded = NUMBER, p50 = number(math.huge), p99 = number(math.huge),
-      max = number(math.huge) },
-    lag_parts = list(record { window = text("?"), node = text("?"), kind = TEXT, arrived = NUMBER,
-      after_story = NUMBER, missing = NUMBER, p50 = OPTIONAL_NUMBER, p99 = OPTIONAL_NUMBER,
-      max = OPTIONAL_NUMBER }),
+    visible_seconds = optional(totals), lag_seconds = totals, refill_seconds = totals,
+    visible_parts = PARTS, lag_parts = PARTS,
+    slowest_write = optional(record { node = text("?"), writer = text("?"), acknowledged_s = NUMBER,
+      visible_s = OPTIONAL_NUMBER }),
+    writes = record { acknowledged = NUMBER, refused = NUMBER, lost = NUMBER, unflushed = NUMBER },
+    availability = optional(record { no_reader = OUTAGE, no_writer = OUTAGE,
+      primaries = list(record { node = text("?"), from_s = NUMBER, to_s = NUMBER }) }),
     staleness = map(record { behind = NUMBER, ready_max = OPTIONAL_NUMBER, not_ready = NUMBER,
       down = NUMBER, max = NUMBER, max_at = OPTIONAL_NUMBER }),
     transfers = list(record { server = TEXT, puller = TEXT, files = NUMBER, bytes = NUMBER,
@@ -79,11 +101,6 @@ function result.read(document, stages)
         agrees = boolean(false) }) },
   })(document)
   read.pods = result.pods(read.service)
-  -- Older results store the total number of copies as `count`. For newer results, compute it from the outcomes.
-  local lag = read.lag_seconds
-  for _, member in ipairs(map(NUMBER)(document.lag_seconds)) do
-    if member.name == "arrived" then lag.count = lag.arrived + lag.after_story + lag.unbounded end
-  end
   return read
 end
 

@@ -53,8 +53,8 @@ WORDS
 
 # What gates of a report are named after.
 run report --help
-tr '\n' ' ' <out.txt | sed -n 's/.* WHAT is \(lag[^;]*\);.*/\1/p' | sed 's/ or /, /' | tr -d ' ' | tr , '\n' | grep . >names.txt
-[ "$(wc -l <names.txt)" -ge 9 ] || fail "report --help names no figures: $(cat out.txt)"
+tr '\n' ' ' <out.txt | sed -n 's/.* WHAT is \(visible[^;]*\);.*/\1/p' | sed 's/ or /, /' | tr -d ' ' | tr , '\n' | grep . >names.txt
+[ "$(wc -l <names.txt)" -ge 15 ] || fail "report --help names no figures: $(cat out.txt)"
 while read -r name; do
     run describe "$name"
     expect 0 '' "describe $name"

@@ -143,7 +143,7 @@ sqlite3 wide.db "CREATE TEMP TABLE first AS SELECT * FROM run ORDER BY id LIMIT 
 run report wide.db --by down --markdown
 expect 0 '' "400 tables"
 says '^The first [1-9][0-9]* of 401 tables' "400 tables"
-says '^| p99 |' "400 tables"
+says '^| lag p99 |' "400 tables"
 [ "$("$program" report wide.db --by down --markdown | wc -c)" -le 65536 ] || fail "400 tables: too long"
 
 # ---- Comparisons name the settings that differ ----
@@ -210,7 +210,7 @@ cp a.db behind.db
 sqlite3 behind.db "UPDATE presence SET behind_seconds = 3, ready_stalest_seconds = 4 WHERE node = 'reader-1'"
 run report ready.db behind.db --out whole
 answer='In 12 of 13 runs, a ready node was behind, by up to 4 s\. No copy is missing, and the slowest took 5'
-[ "$(head -n 1 out.txt | grep -c "^$answer")" -eq 1 ] || fail "not the answer over all scenarios: $(head -n 3 out.txt)"
+[ "$(sed -n 2p out.txt | grep -c "^$answer")" -eq 1 ] || fail "not the answer over all scenarios: $(head -n 3 out.txt)"
 grep -q "$answer" whole/index.html || fail "the answer over all scenarios is not on the page"
 says '^report: whole/index.html$' "pages"
 run report behind.db --against a.db

@@ -38,7 +38,9 @@ end
 
 local function set_lags(run, lag_s)
   run.values = { ["stale.max"] = 0, behind = 0, bytes = 0, missing = 0, lost = 0 }
-  for index, quantile in ipairs(details.QUANTILES) do run.values[quantile.figure] = lag_s * index end
+  for index, quantile in ipairs(details.LAG.quantiles) do
+    run.values[quantile.figure] = lag_s * index
+  end
 end
 
 -- Returns the results of one scenario. Unless `lag_s` is given, lags are log-normal like those of real runs.
@@ -57,7 +59,7 @@ end
 local function scaled(side, median, spread, normal, added_s)
   for _, run in ipairs(side.runs) do
     local factor = median * math.exp(spread * normal())
-    for _, quantile in ipairs(details.QUANTILES) do
+    for _, quantile in ipairs(details.LAG.quantiles) do
       run.values[quantile.figure] = run.values[quantile.figure] * factor + (added_s or 0)
     end
   end
@@ -273,7 +275,7 @@ function tests.an_interval_over_copies_allows_for_runs()
   local rows = { { share = 0.5, truth = 0.1, least = 275 }, { share = 0.9, truth = 0.6126, least = 275 },
     { share = 0.99, truth = 2.6845, least = 260 } }
   for _ = 1, 300 do
-    local pool = histogram.pool(correlated_runs(normal))
+    local pool = histogram.pool(correlated_runs(normal), "missing")
     for _, row in ipairs(rows) do
       local value, low, high = table.unpack(histogram.pooled_quantile(pool, row.share))
       high = high == high and high or math.huge
@@ -298,7 +300,7 @@ function tests.a_database_is_read_as_it_is_written()
   end
   near(scenario.lag.p50[1], 0.01, 0.0002)
   equal(scenario.lag.p99[1], math.huge)
-  equal(scenario.stages[native.stages[1].key], 8 * 2.5)
+  equal(scenario.stages[native.stages.lag[1].key], 8 * 2.5)
   equal(#scenario.slow_copies, 8)
   equal(scenario.slow_copies[1].lag_s, math.huge)
   equal(scenario.transfers[1].refused, 16)

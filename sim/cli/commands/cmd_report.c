@@ -268,14 +268,17 @@ static const struct cli_option option_rows[] = {
      .help = "allows the two sides to have different seeds"},
     {.prose =
          "\n"
-         "WHAT is lag.p50, lag.p90, lag.p99, lag.max, stale.max, behind, bytes, missing or lost; "
-         "`replisim describe stale.max` explains one.\n\n"
+         "WHAT is visible.p50, visible.p90, visible.p99, visible.max, lag.p50, lag.p90, lag.p99, "
+         "lag.max, stale.max, behind, bytes, missing, lost, no_reader or no_writer; `replisim "
+         "describe stale.max` explains one. Older databases, traces and live runs lack visible, "
+         "no_reader and no_writer, so a limit on these is refused for them.\n\n"
          "Runs are paired by scenario and seed, and the report first lists what else differs: "
          "program, release, configuration or parameters. Traces have no seeds, so a folder of "
          "traces is compared unpaired with the scenario of its name. The verdict is \"slower\", "
          "\"faster\" or \"same\" if the data proves it, and otherwise \"cannot tell\", with an "
          "estimate of the seeds needed. Differences below 1 ms or 1 KiB count as \"same\". A gate "
-         "fails on \"slower\", or if more copies are missing than before.\n\n"
+         "fails on \"slower\", or if more copies are missing than before. A gate on visible also "
+         "fails if more writes never became visible; `--gate missing=N` allows N more of each.\n\n"
          "results:\n"},
     {"--out", "DIR", .alias = "-o", .folder = &given.out,
      .help = "writes DIR/index.html with plots and tables; it works offline. The plots rerun the "
@@ -300,9 +303,11 @@ const struct cli_command cli_report_command = {
         "sweep --db`, a folder of `replisim run --out`, a trace of `replisim run --trace "
         "FILE.jsonl`, or a folder with one `replisim node --trace` file for each node. A folder of "
         "such folders counts as several runs.\n\n"
-        "The report first says whether a ready node was ever behind, then how long replication "
-        "took, and why. In \"p99 9.1 s (8.8..9.5)\", 99 % of all copies arrived within 9.1 s, and "
-        "the range is the 95 % confidence interval. A copy that never arrived has infinite lag.\n",
+        "The report first says how soon acknowledged writes were visible to queries, and whether "
+        "readers or writers were unavailable. It then says whether a ready node was ever behind, "
+        "how long replication took, and why. In \"p99 9.1 s (8.8..9.5)\", 99 % of all copies "
+        "arrived within 9.1 s, and the range is the 95 % confidence interval. A copy that never "
+        "arrived has infinite lag.\n",
     .options = option_rows,
     .epilogue = "exit codes:\n"
                 "  0  success\n"

@@ -482,9 +482,10 @@ static const struct cli_option option_rows[] = {
      .help = "fails if a file is lost, that is, no disk has it any more"},
     {"--at-most", "WHAT=LIMIT", .limits = &given.sets,
      .help = "fails if WHAT exceeds LIMIT, as in stale.max=10s; repeatable, and the stricter limit "
-             "wins. WHAT is lag.p50, lag.p90, lag.p99, lag.max, stale.max, behind, bytes, missing "
-             "or lost. With Kubernetes controllers it can also be incomplete, no_reader, "
-             "no_leader, unregistered or avoidable_loss. `replisim describe WHAT` explains each"},
+             "wins. WHAT is visible.p50, visible.p90, visible.p99, visible.max, lag.p50, lag.p90, "
+             "lag.p99, lag.max, stale.max, behind, bytes, missing, lost, no_reader or no_writer. "
+             "With Kubernetes controllers it can also be incomplete, no_leader, unregistered or "
+             "avoidable_loss. `replisim describe WHAT` explains each"},
     {"--check-determinism", .flag = &given.is_determinism_checked,
      .help = "runs twice, and prints the first event that differs"},
     {"--check-hashes", .flag = &given.are_hashes_checked,
@@ -494,7 +495,7 @@ static const struct cli_option option_rows[] = {
     CLI_LIVE_OPTIONS(&given.script.driver, &given.script.is_compared),
     CLI_HEADING("results:"),
     {"--out", "DIR", .alias = "-o", .folder = &given.out,
-     .help = "writes result.json, lag.csv and a report, DIR/index.html"},
+     .help = "writes result.json, CSV files and a report, DIR/index.html"},
     {"--json", .flag = &given.is_json, .help = "prints the result as JSON instead of the summary"},
     {"--trace", "FILE", .file = &given.trace, .take = take_trace,
      .help = "records all events. FILE.json opens in ui.perfetto.dev, and FILE.jsonl has one event "

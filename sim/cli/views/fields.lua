@@ -3,7 +3,8 @@
 return {
   { "Output files", [[
 index.html: a page that opens offline, from `--out DIR` of `run`, `report`, `explain` and `check`
-staleness, stages, distribution, .svg, .png: the plots of `run --out DIR`, which need gnuplot
+visible.svg, visible-stages.svg, staleness, stages, distribution, .svg, .png: the plots of
+  `run --out DIR`, which need gnuplot
 NODE.log: the last MiB of a real node's output, from `run --live DRIVER --out DIR`
 FILE.jsonl, FILE.json: a trace of `run --trace FILE`, with one event on each line, or for Perfetto
 FILE.db: the SQLite database of `sweep --db FILE`
@@ -50,6 +51,8 @@ visible_seconds: the time from the acknowledgement of a write until a node can r
   the form of `lag_seconds`. A sample is one write on one node that had started before it. The nodes
   are those that `c:clients` query, or else all but compactors and the writer. Without such a node,
   the first that can return the rows counts. Lost rows are `missing`. null in live runs
+cut_short: the samples of `visible_seconds` whose node or rows were removed after they had waited
+  longer than `lag_tolerance`. They count as `arrived`, so their time is a lower bound
 visible_parts, visible_stages: like `lag_parts` and `stages`, by the window of the acknowledgement
 slowest_write: `{node, writer, path, acknowledged_s, visible_s}` and its stages, or null
 writes: numbers of writes: `{acknowledged, refused, lost, unflushed, lost_by_cause}`, and whether
@@ -81,6 +84,9 @@ lost: accepted files that no disk has any more: `{count, bytes, files}`. The fir
   had_time}`. `cause` is `volume`, `restored`, `power`, `damaged`, `removed` (by the scenario),
   `deleted` (by the node), `overwritten`, `absent` (gone before the commit), `undone` (by a forced
   or restored cluster) or `unregistered`
+lost.files.writes: the number of writes in a lost buffer, which counts as one file. Its `cause` is
+  `buffer` (a crash without a write-ahead log), `shutdown` (no last flush), `flush-failed`,
+  `wal-discarded` (by recovery), `wal-unsynced` or `wal-volume`
 service: what clients of the pods saw, in runs with controllers
 live: `{driver, stall_s, compared}`: the longest delay of a timer, and with `--compare` a list of
   `{what, simulated, live, agrees}`
@@ -90,11 +96,11 @@ decisions: random faults: `{index, nemesis, kind, variant, nodes, left, values, 
 vacuous: true if `c:nemesis` did nothing or no file was fetched, so that the run proves little
 ]] },
   { "service", [[
-incomplete, no_reader, no_leader: outages: `{seconds, longest_s, first_s, at_end}`. `incomplete`
-  names the `pod` that answered longest with missing or doubled rows
+incomplete, no_reader, no_writer, no_leader: outages: `{seconds, longest_s, first_s, at_end}`.
+  `incomplete` names the `pod` that answered longest with missing or doubled rows
 lag_tolerance_s: the value of `expect.lag_tolerance`
 pods: `{name, controller, role, node, incomplete_s, missing, doubled, lane}`; `missing` and
-  `doubled` are `{seconds, files_max}`
+  `doubled` are `{seconds, files_max}`. With `c:clients`, `queried` says whether they query the pod
 lane: up to 200 of `{from_s, to_s, state}`. The states are `answering`, `down`, `unready`,
   `refusing` (by the query gate), `doubled` and `missing`; merged entries get the later state
 leaders: up to 200 of `{from_s, to_s, pod}`
@@ -109,6 +115,10 @@ end: `arrived`, `after_story` (in the final checks), `superseded`, `deleted`, `m
   `retired` (its node was removed first)
 down, unheard, queued, failed, transfer, verify: the stages of a copy: the node was down; had not
   learned of the commit; the file waited; attempts failed; it was transferred; verified and stored
+visible.csv: a row for each sample of `visible_seconds`: `node`, `path`, `acknowledged_s`,
+  `visible_s`, `end` and the stages
+buffered, uncommitted: the stages of a write that precede those of a copy: it was in the writer's
+  buffer; its file waited for the commit
 staleness.csv: `node`, `time_s`, `staleness_s`: the corners of each node's curve
 lanes.csv: each node's `state` over time: `down`, `not-ready`, `ready`, or `behind` (ready, but
   missing a file for more than a second)
@@ -131,6 +141,8 @@ run: one run, by `path` and `seed`. `end` is `pass` (exit code 0), `fail` (1), `
   `broken` (an internal error), `crash`, `timeout`, `memory`, `sanitizer`, `lost` (no result) or
   `inconclusive`. `error_kind` is the first line of `error` without numbers
 violation, lag, counter, metric, stage, transfer, slow_copy, lag_part: as in result.json
+visible, visible_part, visible_stage, writes, outage: `visible_seconds`, `visible_parts`,
+  `visible_stages`, `writes` and `availability`. Live runs and those of older versions have no rows
 stretch, presence: the windows of a run; how long each node was down, unready or behind
 remark, document: `reason`, `releases` and `warnings` of a run; its whole `result`, and `extra`
 sweep: a sweep that wrote here, with its program, seeds, shard, times and `label`
@@ -139,7 +151,12 @@ failure, failure_group, lag_by_node: views that summarize
 ]] },
   { "report --json", [[
 scenarios: for each, `{scenario, path, params, value, seeds, without_result, copies, missing,
-  stages, nodes, slow_copies, transfers, releases, warnings, notes}` and the next four rows
+  stages, nodes, slow_copies, transfers, releases, warnings, notes, refill_p99, refill_max,
+  lost_writes}` and the next six rows
+scenarios.visible: `{seeds, samples, missing, p50, p90, p99, max, stages, worst}`, with quantiles as
+  in `lag`; null if no run recorded it
+scenarios.no_reader, scenarios.no_writer: `{runs, max, seed, repeat}`: how many runs had the outage,
+  and the worst; null if no run recorded it
 lag, median_run: `[value, low, high]` (95 % interval) over all copies; of the median run. null means
   never if copies are missing, and else unknown
 run_range: `[median, least, greatest]` of single runs
@@ -155,10 +172,11 @@ summary, runs, ends, exit_code, stop: true on the last line; totals; why the swe
 reason, releases, warnings: of the worst run; of all runs; up to 100 `{text, first, runs, scenario}`
 groups: one for each cause of failure: `{end, property, rank, place, message, runs, first,
   scenarios, path, scenario, seed, repeat, node, pod, detail, time_s, final_checks}`
-lag: by scenario: `{scenario, path, runs, p50, p99, max, missing, worst}`; quantiles are those of
-  the median run
-lost: `{runs, files, bytes, scenarios}`, each `{scenario, path, runs, files, seeds, example,
-  repeat}`
+visible, lag, refill: by scenario: `{scenario, path, runs, p50, p99, max, missing, worst}`;
+  quantiles are those of the median run
+no_reader, no_writer: the scenarios with this outage: `{scenario, path, runs, max, worst}`
+lost: `{runs, files, bytes, writes, scenarios}`, each `{scenario, path, runs, files, writes, seeds,
+  example, repeat}`
 not_reached, never_reached_states: seeds that did not run; conditions of `c:sometimes` never met
 reach, under_floor, novelty: the counts of `reach-floors`; those too low; states that were explored
 each_step: `{is_proven, steps, runs, violating_runs, tolerating_runs}`

@@ -1,4 +1,5 @@
 -- Reports a sweep or a check to GitHub Actions: annotations, and the summary page of the job.
+local clients = require "reports.run.clients"
 local sweep_view = require "sim.cli.views.sweep"
 local terminal = require "sim.cli.views.terminal"
 local wording = require "reports.check.wording"
@@ -45,8 +46,9 @@ function github.annotations(out, sweep)
     annotate(out, "error", "replisim", rest .. " more causes are in the summary of this job")
   end
   for _, loss in ipairs((head(sweep.lost.scenarios, ANNOTATIONS_MAX))) do
-    annotate(out, "warning", count(loss.files, "file") .. " lost in " .. count(loss.runs, "run"),
-      loss.example .. "\n" .. loss["repeat"], loss.path, 1)
+    local title = ("%d %s lost in %s"):format(loss.files,
+      clients.lost_noun(loss.files, loss.writes), count(loss.runs, "run"))
+    annotate(out, "warning", title, loss.example .. "\n" .. loss["repeat"], loss.path, 1)
   end
   for _, warning in ipairs((head(sweep.warnings, ANNOTATIONS_MAX))) do
     annotate(out, "warning", "replisim", warning.text)

@@ -1,4 +1,6 @@
 -- JUnit XML in the dialect that Jenkins, GitLab and GitHub Actions read. It is valid whatever bytes the texts hold.
+local clients = require "reports.run.clients"
+local format = require "sim.base.lua.format"
 local markup = require "sim.base.lua.markup"
 local remarks = require "reports.run.remarks"
 local terminal = require "sim.cli.views.terminal"
@@ -82,15 +84,33 @@ local function failure_or_error_element(case)
     markup.raw(text(list_runs(case.failures, bad_runs, describe_failure))), element)
 end
 
+--- Returns a line for the time until writes were visible, for refills, and for each kind of outage that occurred.
+local function describe_times(rows)
+  local function seconds(value) return format.seconds(value or math.huge) end
+  local lines = terminal.map({ "visible", "refill" }, function(key)
+    local row = rows[key]
+    return row and ("\n%s p50 %s, p99 %s, max %s (seed %s)"):format(key, seconds(row.p50),
+      seconds(row.p99), seconds(row.max), row.worst_seed)
+  end)
+  for _, kind in ipairs(clients.OUTAGES) do
+    local row = rows[kind.key]
+    lines[#lines + 1] = row and ("\n%s in %s, for up to %s (seed %s)"):format(kind.text,
+      terminal.count(row.runs, "run"), seconds(row.max), row.worst_seed)
+  end
+  return table.concat(lines)
+end
+
 local function system_out(case)
   local lines = ("%s%d runs, %d passed%s"):format(join_warnings(case, true, "warning %s\n"),
     case.runs, case.passed, case.unreached ~= 0 and (", %s not run"):format(case.unreached) or "")
   if case.runs > 0 then
     lines = lines .. join_warnings(case, false, "\nwarning %s")
-      .. "\nrelease " .. remarks.release(case.remarks)
+      .. "\nrelease " .. remarks.release(case.remarks) .. describe_times(case.times)
   end
   if case.lost_runs == 0 then return lines end
-  return ("%s\n%d files were lost in %d runs:\n%s"):format(lines, case.lost_files, case.lost_runs,
+  if case.lost_writes > 0 then lines = lines .. "\n" .. clients.lost_writes(case.lost_writes) end
+  return ("%s\n%d %s were lost in %d runs:\n%s"):format(lines, case.lost_files,
+    clients.lost_noun(2, case.lost_writes), case.lost_runs,
     list_runs(case.losses, case.lost_runs, describe_loss))
 end
 

@@ -1,4 +1,5 @@
 -- The summary of one run.
+local clients = require "reports.run.clients"
 local cut_off = require "sim.result.cut_off"
 local format = require "sim.base.lua.format"
 local lag = require "sim.cli.views.lag"
@@ -38,14 +39,23 @@ local function print_run_header(out, result)
     count(result.files, "registered file"), format.bytes(result.bytes_replicated))
 end
 
+--- Returns the number of acknowledged writes that were lost from buffers. Live runs do not record it.
+local function lost_writes(result) return result.writes and result.writes.lost or 0 end
+
 local function print_lost_files(out, result)
   local lost = result.lost
   if lost.count == 0 then return end
   -- A file whose registration was undone may still be on a disk.
   local undone = map(lost.files, function(file) return file.cause == "undone" end)
-  out.raw("  %s         %s (%s) %s %son no disk any more", out.paint("red", "lost"),
-    count(lost.count, "file"), format.bytes(lost.bytes), lost.count == 1 and "is" or "are",
-    #undone > 0 and "in no manifest or " or "")
+  local buffers = map(lost.files, function(file) return file.writes end)
+  if lost_writes(result) > 0 then
+    out.raw("  %s         %s", out.paint("red", "lost"), clients.lost_writes(lost_writes(result)))
+  end
+  if #buffers < lost.count then
+    out.raw("  %s         %d %s (%s) %s %son no disk any more", out.paint("red", "lost"),
+      lost.count, clients.lost_noun(lost.count, lost_writes(result)), format.bytes(lost.bytes),
+      lost.count == 1 and "is" or "are", #undone > 0 and "in no manifest or " or "")
+  end
   for _, file in ipairs((head(lost.files, SAMPLES_SHOWN))) do
     out.line("    %10.3f s  %s%s", file.time_s, label_prefix(file.cluster), file.path)
     out.line("%18s%s%s", "", file.reason, file.pod and file.pod ~= file.node
@@ -195,8 +205,8 @@ function run.quiet(out, result)
     end
   end
   if lost.count > 0 and not is_loss_shown then
-    out.line("lost %s: %s: %s", count(lost.count, "file", "files, the first"),
-      lost.files[1].path, lost.files[1].reason)
+    out.line("lost %d %s%s: %s: %s", lost.count, clients.lost_noun(lost.count, lost_writes(result)),
+      lost.count == 1 and "" or ", the first", lost.files[1].path, lost.files[1].reason)
   end
   if result.verdict == "fail" or lost.count > 0 then
     out.line("reproduce: replisim run %s", result.arguments.text)

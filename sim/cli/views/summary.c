@@ -1,6 +1,7 @@
 #include "sim/cli/views/summary.h"
 
 #include "reports/run/remarks.h"
+#include "reports/run/stages.h"
 #include "sim/base/json_value.h"
 #include "sim/cli/common/cli.h"
 #include "sim/nemesis/nemesis.h"
@@ -36,7 +37,7 @@ void cli_summary_print(const struct sim_result *result, const struct cli_summary
     /* The view reads none of these tables, and they grow with the cluster and the run. */
     struct sim_result brief = *result;
     brief.counters_count = brief.metric_count = brief.decision_count = 0;
-    brief.lag.parts = brief.lag.transfers = brief.lag.slow_copies = NULL;
+    brief.lag.parts = brief.lag.transfers = brief.lag.slow_copies = brief.visible.parts = NULL;
     json_t *document = sim_result_members(&brief);
     annotate_violations(result, json_object_get(document, "violations"));
 
@@ -53,6 +54,7 @@ void cli_summary_print(const struct sim_result *result, const struct cli_summary
         {"program", json_string(cli_version())},
         {"arguments", json_incref(result->arguments)},
         {"remarks", report_remarks_document(&remarks)},
+        {"stage_names", report_stages()},
         {"random_faults", random_faults(result)},
         {"path", json_string_nocheck(summary->path)},
         {"report", json_string_nocheck(summary->report)},

@@ -1,4 +1,5 @@
 -- The summary of a sweep.
+local clients = require "reports.run.clients"
 local coverage = require "sim.cli.views.coverage"
 local each_step = require "sim.cli.views.each_step"
 local format = require "sim.base.lua.format"
@@ -122,12 +123,14 @@ local function print_losses(out, sweep)
   local lost = sweep.lost
   local shown, rest = head(lost.scenarios, ROWS_SHOWN)
   if #shown == 0 then return end
-  out.raw("\n  %s %s (%s) in %s", out.paint("red", "lost"), count(lost.files, "file"),
-    format.bytes(lost.bytes), count(lost.runs, "run"))
+  out.raw("\n  %s %d %s (%s) in %s%s", out.paint("red", "lost"), lost.files,
+    clients.lost_noun(lost.files, lost.writes), format.bytes(lost.bytes), count(lost.runs, "run"),
+    lost.writes > 0 and "; " .. clients.lost_writes(lost.writes) or "")
   for _, loss in ipairs(shown) do
     local runs = ("%s %s%s"):format(count(loss.runs, "run, seed", "runs, seeds"),
       table.concat(loss.seeds, ", "), loss.runs > #loss.seeds and ", ..." or "")
-    out.raw("    %s: %s in %s", loss.scenario, count(loss.files, "file"),
+    out.raw("    %s: %d %s in %s", loss.scenario, loss.files,
+      clients.lost_noun(loss.files, loss.writes),
       sweep.each_step and count(loss.runs, "run") or runs)
     out.line("      %s", loss.example)
     verdict.loss_command(out, loss.arguments, "      ")
@@ -177,7 +180,7 @@ function view.summary(out, sweep, group_limit)
   if not sweep.is_quiet then
     print_runs(out, sweep)
     print_times(out, sweep)
-    lag.of_sweep(out, sweep.lag, sweep.each_step ~= nil)
+    lag.of_sweep(out, sweep)
     if sweep.is_explored then coverage.explored(out, sweep) end
   end
   if sweep.is_reach_listed then coverage.reach(out, sweep) end

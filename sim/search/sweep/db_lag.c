@@ -1,5 +1,5 @@
-/* Defines and fills the database tables that each store one part of a run's JSON result, mostly replication lag
- * (docs/results.md). Early databases of schema version 3 may lack these tables. */
+/* Defines and fills the database tables that each store one part of a run's JSON result, mostly delays
+ * (docs/results.md). Older databases lack some of these tables, and a run has no row for what it did not measure. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -15,9 +15,10 @@ struct column {
 
 struct lag_table {
     const char *name;
-    const char *
-        key; /* JSON key of the rows (an array, or an object by the first column); NULL: the result is the row */
-    const char *unique;                 /* the primary key's columns after `run` */
+    /* The JSON key of the rows: an array, or an object by the first column. With NULL, the result is the only row. */
+    const char *key;
+    /* The primary key's columns after `run`. With NULL, the value of `key` is the only row. */
+    const char *unique;
     struct column columns[COLUMNS_MAX]; /* ends at the first column without a name */
 };
 
@@ -28,6 +29,15 @@ struct lag_table {
 #define COUNT(name) name, "INTEGER", name
 #define REAL(name)  name, "REAL", name
 #define NUMBER      "number", "INTEGER NOT NULL", NULL
+
+/* The two delays, `visible` and lag, have tables of the same shape. */
+#define TOTAL_COLUMNS                                                                              \
+    {COUNT("arrived")}, {COUNT("after_story")}, {COUNT("superseded")}, {COUNT("deleted")},         \
+        {COUNT("missing")}, {COUNT("retired")}, {REAL("p50")}, {REAL("p90")}, {REAL("p99")},       \
+        {REAL("max")},
+#define PART_COLUMNS {WINDOW}, {NAME("node")}, {NAME("kind")}, TOTAL_COLUMNS{TEXT("buckets")},
+#define STAGE_COLUMNS                                                                              \
+    {WINDOW}, {NAME("node")}, {NAME("stage")}, {COUNT("copies")}, {REAL("seconds")},
 
 static const struct lag_table lag_tables[] = {
     {"lag",
@@ -51,23 +61,7 @@ static const struct lag_table lag_tables[] = {
       {NAME("name")},
       {"from_seconds", "REAL", "from_s"},
       {"to_seconds", "REAL", "to_s"}}},
-    {"lag_part",
-     "lag_parts",
-     "stretch, node, kind",
-     {{WINDOW},
-      {NAME("node")},
-      {NAME("kind")},
-      {COUNT("arrived")},
-      {COUNT("after_story")},
-      {COUNT("superseded")},
-      {COUNT("deleted")},
-      {COUNT("missing")},
-      {COUNT("retired")},
-      {REAL("p50")},
-      {REAL("p90")},
-      {REAL("p99")},
-      {REAL("max")},
-      {TEXT("buckets")}}},
+    {"lag_part", "lag_parts", "stretch, node, kind", {PART_COLUMNS}},
     {"presence",
      "staleness",
      "node",
@@ -78,10 +72,7 @@ static const struct lag_table lag_tables[] = {
       {"stalest_seconds", "REAL", "max"},
       {"stalest_at", "REAL", "max_at"},
       {"ready_stalest_seconds", "REAL", "ready_max"}}},
-    {"stage",
-     "stages",
-     "stretch, node, stage",
-     {{WINDOW}, {NAME("node")}, {NAME("stage")}, {COUNT("copies")}, {REAL("seconds")}}},
+    {"stage", "stages", "stretch, node, stage", {STAGE_COLUMNS}},
     {"transfer",
      "transfers",
      "server, puller",
@@ -118,6 +109,21 @@ static const struct lag_table lag_tables[] = {
       {TEXT("releases")},
       {TEXT("warnings")},
       {COUNT("warnings_first")}}},
+    {"visible", "visible_seconds", NULL, {TOTAL_COLUMNS}},
+    {"visible_part", "visible_parts", "stretch, node, kind", {PART_COLUMNS}},
+    {"visible_stage", "visible_stages", "stretch, node, stage", {STAGE_COLUMNS}},
+    {"writes",
+     "writes",
+     NULL,
+     {{COUNT("acknowledged")}, {COUNT("refused")}, {COUNT("lost")}, {COUNT("unflushed")}}},
+    {"outage",
+     "availability",
+     "name",
+     {{NAME("name")},
+      {REAL("seconds")},
+      {"longest_seconds", "REAL", "longest_s"},
+      {"first_seconds", "REAL", "first_s"},
+      {COUNT("at_end")}}},
 };
 
 #define TABLE_COUNT (sizeof lag_tables / sizeof lag_tables[0])
@@ -132,7 +138,9 @@ bool sweep_db_make_lag_tables(struct sweep_db *db)
         for (const struct column *column = table->columns; column->name != NULL; column++) {
             sim_builder_format(&sql, ", %s %s", column->name, column->type);
         }
-        sim_builder_format(&sql, ", PRIMARY KEY (run, %s)) WITHOUT ROWID;", table->unique);
+        sim_builder_format(&sql, ", PRIMARY KEY (run%s%s)) WITHOUT ROWID;",
+                           table->unique != NULL ? ", " : "",
+                           table->unique != NULL ? table->unique : "");
     }
     const bool is_made = sweep_db_exec(db, sql.bytes);
     sim_builder_clear(&sql);
@@ -175,10 +183,14 @@ static void bind_column_value(sqlite3_stmt *statement, int at, const struct colu
     }
 }
 
-/* Inserts one row. `name` is the row's JSON key if the rows are an object, and otherwise NULL. */
+/* Inserts one row, and skips a value that is not an object. `name` is the row's JSON key if the rows are an object, and
+ * otherwise NULL. */
 static bool add_row(struct sweep_db *db, sqlite3_stmt *statement, const struct lag_table *table,
                     size_t number, const char *name, const json_t *row)
 {
+    if (!json_is_object(row)) {
+        return true;
+    }
     int at = 2; /* The first parameter is the run. */
     for (const struct column *column = table->columns; column->name != NULL; column++, at++) {
         if (column->key == NULL) {
@@ -198,8 +210,10 @@ bool sweep_db_add_lag(struct sweep_db *db, sqlite3_int64 id, const struct sweep_
     for (const struct lag_table *table = lag_tables; is_added && table < lag_tables + TABLE_COUNT;
          table++) {
         sqlite3_stmt *statement = prepare_insert_statement(db, table, id);
-        if (table->key == NULL) {
-            is_added = add_row(db, statement, table, 0, NULL, run->result);
+        if (table->key == NULL || table->unique == NULL) {
+            is_added = add_row(db, statement, table, 0, NULL,
+                               table->key == NULL ? run->result
+                                                  : json_object_get(run->result, table->key));
             continue;
         }
         const bool is_extra =

@@ -219,7 +219,7 @@ TEST(a_target_that_cannot_be_is_told)
     ck_assert_str_eq(note, "taken.db: already exists; remove it, or name another file");
     ck_assert_int_eq(merge("none/all.db", true, "one.db", "two.db"), SWEEP_ERR_OTHER);
     ck_assert_str_eq(note, "none/all.db: No such file or directory");
-    limit_file_size(100000);
+    limit_file_size(200000); /* The empty tables fit, and the runs do not. */
     ck_assert_int_eq(merge("all.db", false, "one.db", "two.db"), SWEEP_ERR_WRITE);
     ck_assert_msg(strstr(note, "all.db: cannot be written: the disk is full") == note, "%s", note);
     ck_assert_int_ne(access("all.db", F_OK), 0);

@@ -32,18 +32,36 @@ local function cut(text, limit)
   return #text <= limit and text or text:sub(1, utf8.offset(text, 0, limit + 1) - 1)
 end
 
---- Returns the run's lag metrics, or nil if no copy has a lag. The lag of a copy that never arrived is infinite.
----@param run summary.Run
----@return { p50: number, p99: number, max: number, missing: integer }?
-function runs.lag(run)
-  local lag = table_or_empty(run.lag)
-  local copies = lag.arrived and count(lag.arrived) + count(lag.after_story) + count(lag.missing)
-    or count(lag.count) -- Older databases have only this member.
-  local missing = count(lag.unbounded)
-  return copies > 0 and {
-    p50 = real(lag.p50, math.huge), p99 = real(lag.p99, math.huge), missing = missing,
-    max = missing == 0 and real(lag.max) or math.huge,
+---@alias summary.Time { p50: number, p99: number, max: number, missing: integer }
+
+--- Returns the quantiles of a delay, or nil if it has no samples. A missing sample has an infinite delay.
+local function delay(totals)
+  local samples = totals.arrived
+      and count(totals.arrived) + count(totals.after_story) + count(totals.missing)
+    or count(totals.count) -- Older databases have only this member.
+  local missing = count(totals.unbounded)
+  return samples > 0 and {
+    p50 = real(totals.p50, math.huge), p99 = real(totals.p99, math.huge), missing = missing,
+    max = missing == 0 and real(totals.max) or math.huge,
   } or nil
+end
+
+--- Returns the total time of an outage as a single sample, or nil if there was no outage.
+local function outage(totals)
+  local seconds = real(totals.seconds, 0.0)
+  return seconds > 0 and { p50 = seconds, p99 = seconds, max = seconds, missing = 0 } or nil
+end
+
+local TIMES =
+  { visible = delay, lag = delay, refill = delay, no_reader = outage, no_writer = outage }
+
+--- Returns the delays and outages that the run had, by their names in a sweep's summary.
+---@param run summary.Run
+---@return table<string, summary.Time>
+function runs.times(run)
+  local times = {}
+  for name, read in next, TIMES do times[name] = read(table_or_empty(run[name])) end
+  return times
 end
 
 --- Returns how much the run lost, and its first lost file. Returns nil if it lost nothing.
@@ -56,7 +74,7 @@ function runs.loss(run)
   return {
     seed = run.seed, ["repeat"] = run["repeat"], files = lost.count, bytes = count(lost.bytes),
     path = text_or_empty(first.path), reason = text_or_empty(first.reason),
-    time_s = real(first.time_s, 0.0),
+    time_s = real(first.time_s, 0.0), writes = count(run.lost_writes),
   }
 end
 

@@ -1,4 +1,4 @@
--- Adds up the runs of one scenario of a sweep: its lag, losses, c:sometimes conditions and JUnit test case.
+-- Adds up the runs of one scenario of a sweep: its delays, outages, losses, c:sometimes conditions and JUnit test case.
 local list = require "sim.base.lua.list"
 local runs = require "sim.search.sweep.summary.runs"
 
@@ -15,10 +15,10 @@ local LOSS_SEEDS_MAX = 8
 function scenarios.new(planned)
   return {
     name = planned.name, path = planned.path, written_names = planned.written_names,
-    is_reached = {}, name_count = 0, p50s = {}, p99s = {}, missing = 0, lost_bytes = 0,
+    is_reached = {}, name_count = 0, times = {}, lost_bytes = 0,
     case = {
       scenario = planned.name, path = planned.path, runs = 0, passed = 0, errors = 0, seconds = 0,
-      lost_runs = 0, lost_files = 0, failures = {}, losses = {},
+      lost_runs = 0, lost_files = 0, lost_writes = 0, failures = {}, losses = {},
     },
   }
 end
@@ -33,19 +33,19 @@ local function add_names(scenario, names, is_reached)
   end
 end
 
-local function add_lag(scenario, run, lag)
-  table.insert(scenario.p50s, lag.p50)
-  table.insert(scenario.p99s, lag.p99)
-  scenario.missing = scenario.missing + lag.missing
-  if not scenario.slowest or lag.max > scenario.max then
-    scenario.slowest, scenario.max = run, lag.max
-  end
+local function add_time(times, name, run, time)
+  local sum = times[name] or { p50s = {}, p99s = {}, missing = 0 }
+  table.insert(sum.p50s, time.p50)
+  table.insert(sum.p99s, time.p99)
+  times[name], sum.missing = sum, sum.missing + time.missing
+  if not sum.slowest or time.max > sum.max then sum.slowest, sum.max = run, time.max end
 end
 
 local function add_loss(scenario, run, loss)
   local case = scenario.case
   case.lost_runs, case.lost_files = case.lost_runs + 1, case.lost_files + loss.files
   scenario.lost_bytes = scenario.lost_bytes + loss.bytes
+  case.lost_writes = case.lost_writes + loss.writes
   scenario.first_losing_run = scenario.first_losing_run or run
   if #case.losses < SEEDS_MAX then table.insert(case.losses, loss) end
 end
@@ -68,14 +68,14 @@ end
 ---@param scenario summary.Scenario
 ---@param run summary.Run
 function scenarios.add(scenario, run)
-  local case, lag, loss = scenario.case, runs.lag(run), runs.loss(run)
+  local case, loss = scenario.case, runs.loss(run)
   if case.runs == 0 then case.scenario = run.scenario end -- After --force, the name may differ.
   case.runs, case.seconds = case.runs + 1, case.seconds + run.wall_s
   scenario.has_error = scenario.has_error or run["end"] == "error"
   runs.keep_worst_reason(case, run)
   add_names(scenario, run.reached, true)
   add_names(scenario, run.missed, false)
-  if lag then add_lag(scenario, run, lag) end
+  for name, time in next, runs.times(run) do add_time(scenario.times, name, run, time) end
   if loss then add_loss(scenario, run, loss) end
   if run["end"] == "pass" then case.passed = case.passed + 1 else add_failure(case, run) end
 end
@@ -86,16 +86,20 @@ local function median(values)
   return (values[(#values + 1) // 2] + values[#values // 2 + 1]) / 2
 end
 
---- Each run is one sample, rather than each file copy, because the copies of one run share its faults.
+--- Returns a row for each delay and outage that some run had, by name. Each run is one sample, rather than each file
+--- copy, because the copies of one run share its faults.
 ---@param scenario summary.Scenario
----@return table?
-function scenarios.lag_row(scenario)
-  local run = scenario.slowest
-  return run and {
-    scenario = run.scenario, path = scenario.path, runs = #scenario.p50s,
-    p50 = median(scenario.p50s), p99 = median(scenario.p99s), max = scenario.max,
-    missing = scenario.missing, worst = run["repeat"], worst_seed = run.seed,
-  }
+---@return table<string, table>
+function scenarios.time_rows(scenario)
+  local rows = {}
+  for name, sum in next, scenario.times do
+    rows[name] = {
+      scenario = sum.slowest.scenario, path = scenario.path, runs = #sum.p50s,
+      p50 = median(sum.p50s), p99 = median(sum.p99s), max = sum.max, missing = sum.missing,
+      worst = sum.slowest["repeat"], worst_seed = sum.slowest.seed,
+    }
+  end
+  return rows
 end
 
 ---@param scenario summary.Scenario
@@ -104,7 +108,8 @@ function scenarios.loss_row(scenario)
   local run, case = scenario.first_losing_run, scenario.case
   return run and {
     scenario = run.scenario, path = scenario.path, runs = case.lost_runs, files = case.lost_files,
-    bytes = scenario.lost_bytes, ["repeat"] = run["repeat"], arguments = run.arguments,
+    bytes = scenario.lost_bytes, writes = case.lost_writes,
+    ["repeat"] = run["repeat"], arguments = run.arguments,
     seeds = list.map(list.head(case.losses, LOSS_SEEDS_MAX), function(loss) return loss.seed end),
     example = case.losses[1].path .. ": " .. case.losses[1].reason,
   }

@@ -72,7 +72,7 @@ static json_t *violations_json(const struct sweep_run *run)
 /* Returns a summary.Run. It omits most of the result, which would be slow to convert for every run. */
 static json_t *run_json(const struct sweep_run *run)
 {
-    const json_t *result = run->result;
+    const json_t *result = run->result, *availability = json_object_get(result, "availability");
     const char *error = sim_json_get_text(result, "error");
     char kind[SWEEP_CAUSE_BYTES];
     sweep_error_kind(error, kind);
@@ -96,7 +96,12 @@ static json_t *run_json(const struct sweep_run *run)
         {"arguments", sim_arguments_of(result)},
         {"reached", json_incref(json_object_get(result, "reached"))},
         {"missed", json_incref(json_object_get(result, "missed"))},
+        {"visible", json_incref(json_object_get(result, "visible_seconds"))},
         {"lag", json_incref(json_object_get(result, "lag_seconds"))},
+        {"refill", json_incref(json_object_get(result, "refill_seconds"))},
+        {"no_reader", json_incref(json_object_get(availability, "no_reader"))},
+        {"no_writer", json_incref(json_object_get(availability, "no_writer"))},
+        {"lost_writes", json_incref(json_object_get(json_object_get(result, "writes"), "lost"))},
         {"lost", json_incref(json_object_get(result, "lost"))},
         {0},
     };

@@ -16,15 +16,19 @@ local tally = {}
 ---@field junit table the document for junit.sweep in sim/cli/views/junit.lua, without `stop`
 ---@field exit_code integer that of the worst run, or 3 if no run has finished
 
+local DELAY = { "scenario", "path", "runs", "p50", "p99", "max", "missing", "worst" }
+local OUTAGE = { "scenario", "path", "runs", "max", "worst" }
+
 --- These are the members of the JSON line, in order, and those of the objects in it.
 local LINE = {
   "summary", "runs", "ends", "seeds", "shard", "scenarios", "vacuous", "events", "bytes_replicated",
   "virtual_seconds", "lag", "lost", "groups", "not_reached", "never_reached_states", "reach",
   "under_floor", "novelty", "each_step", "releases", "warnings", "reason",
-  lag = { "scenario", "path", "runs", "p50", "p99", "max", "missing", "worst" },
+  "visible", "refill", "no_reader", "no_writer",
+  visible = DELAY, lag = DELAY, refill = DELAY, no_reader = OUTAGE, no_writer = OUTAGE,
   lost = {
-    "runs", "files", "bytes", "scenarios",
-    scenarios = { "scenario", "path", "runs", "files", "seeds", "example", "repeat" },
+    "runs", "files", "bytes", "scenarios", "writes",
+    scenarios = { "scenario", "path", "runs", "files", "seeds", "example", "repeat", "writes" },
   },
   groups = {
     "end", "property", "place", "message", "runs", "first", "scenarios", "path", "scenario", "seed",
@@ -99,9 +103,11 @@ function tally.add(sum, index, run)
 end
 
 local function sum_losses(rows)
-  local lost = { runs = 0, files = 0, bytes = 0, scenarios = rows }
+  local lost = { runs = 0, files = 0, bytes = 0, writes = 0, scenarios = rows }
   for _, row in ipairs(rows) do
-    for _, key in ipairs { "runs", "files", "bytes" } do lost[key] = lost[key] + row[key] end
+    for _, key in ipairs { "runs", "files", "bytes", "writes" } do
+      lost[key] = lost[key] + row[key]
+    end
   end
   return lost
 end
@@ -130,7 +136,10 @@ end
 ---@return summary.Result
 function tally.finish(sum, totals)
   local document, remarks = sum.document, totals.remarks
-  document.lag = list.map(sum.started, scenarios.lag_row)
+  for _, scenario in ipairs(sum.started) do scenario.case.times = scenarios.time_rows(scenario) end
+  for _, name in ipairs { "visible", "lag", "refill", "no_reader", "no_writer" } do
+    document[name] = list.map(sum.started, function(scenario) return scenario.case.times[name] end)
+  end
   document.lost = sum_losses(list.map(sum.started, scenarios.loss_row))
   document.groups = groups.sorted(sum.groups)
   document.not_reached = list.map(totals.missing, function(range)

@@ -1,0 +1,200 @@
+#!/bin/sh
+# Summaries, pages, databases and reports show what clients saw: the time until writes were visible, outages, refills and
+# the primary writer. Limits on these metrics are refused for results that lack them.
+# usage: test_report_clients.sh PROGRAM SOURCES BUILD
+set -eu
+# shellcheck source=tests/cli/lib.sh
+. "$2/tests/cli/lib.sh"
+
+if ! command -v sqlite3 >/dev/null 2>&1; then
+    echo "SKIPPED: no sqlite3"
+    exit 77
+fi
+
+# says PATTERN NAME [FILE]: checks that the last command, or FILE, has PATTERN.
+says()
+{
+    grep -Eq -- "$1" "${3:-out.txt}" || fail "$2: nothing like '$1' in: $(head -c 3000 "${3:-out.txt}")"
+}
+
+# precedes FIRST SECOND NAME [FILE]: checks that both patterns occur, in this order.
+precedes()
+{
+    sed -n "/$1/,\$p" "${4:-out.txt}" | grep -q -- "$2" || fail "$3: '$2' does not follow '$1'"
+}
+
+# member PATH: prints a member of the JSON in the last line of the output.
+member()
+{
+    tail -n 1 out.txt >line.json
+    sqlite3 :memory: "SELECT json_extract(readfile('line.json'), '\$.$1')"
+}
+
+cat >outage.lua <<'END'
+return {
+  name = "outage",
+  params = { cut = "20s" },
+  cluster = { writers = 1, readers = 1 },
+  closing = "short",
+  run = function(c)
+    local writer = c:node("writer-1")
+    writer:flush{ files = 2, bytes = "1KiB" }
+    c:settle()
+    c:window("cut")
+    c.net:isolate(writer, { for_ = c.params.cut })
+    writer:flush{ files = 3, bytes = "1KiB" }
+    c:sleep(c.params.cut)
+    c:settle("5m")
+    c:window("restarts")
+    writer:restart{ down = c.params.cut }
+    c:node("reader-1"):restart{ down = "7s" }
+    c:settle("5m")
+  end,
+}
+END
+cat >refill.lua <<'END'
+return {
+  name = "refill",
+  cluster = { writers = 1, readers = 2, files = { count = 3, bytes = "1MiB" } },
+  network = { bandwidth = "1Mbit/s" },
+  closing = "short",
+  run = function(c)
+    c:node("reader-1"):replace{ identity = "stable", volume = "lost" }
+    c:settle("5m")
+  end,
+}
+END
+cat >failover.lua <<'END'
+return {
+  name = "failover",
+  cluster = { writers = 3, readers = 1 },
+  closing = "short",
+  run = function(c)
+    c:sleep("30s")
+    c:node("writer-1"):restart{ down = "90s" }
+    c:settle("5m")
+  end,
+}
+END
+
+# ---- One run ----
+run run outage.lua --out page
+expect 0 '' "a run"
+says '^  visible  .* max 2[0-9.]* s; 5 samples$' "a run"
+says '^    stages  .*waiting for commit (9[0-9]|100) %' "a run"
+precedes '^  visible' '^  lag ' "a run"
+says '^  no reader  *no reader answered queries for [0-9.]* s, from ' "a run"
+says '^  no writer  *no writer accepted writes for 2[0-9.]* s, from ' "a run"
+says 'Acknowledged writes were visible within 2[0-9.]* s\.' "a page" page/index.html
+says 'No writer accepted writes for ' "a page" page/index.html
+says '>waiting for commit</th>' "a page" page/index.html
+precedes 'What clients saw' '<h2>Replication</h2>' "a page" page/index.html
+if command -v gnuplot >/dev/null 2>&1; then
+    says '>waiting for commit<' "a plot" page/visible-stages.svg
+    says '>time until visible \(logarithmic\)<' "a plot" page/visible.svg
+    ! grep -q 'waiting for commit' page/stages.svg || fail "lag has a stage of visible"
+fi
+
+# Pages without plots are cheaper.
+PATH=/nonexistent "$program" run failover.lua --out failover >out.txt 2>err.txt
+says '^  primary  *writer-1, then writer-[23] from ' "a failover"
+! grep -q 'no reader' out.txt || fail "an outage that did not happen: $(cat out.txt)"
+precedes 'Who was the primary' '>writer-[23]</th>' "a failover" failover/index.html
+
+PATH=/nonexistent "$program" run refill.lua --out refill >out.txt 2>err.txt
+says '^  refill  .* max 2[0-9.]* s; 3 copies$' "a refill"
+says 'the slowest refill took 2[0-9.]* s' "a refill" refill/index.html
+! grep -qi 'no file had to' out.txt refill/index.html || fail "a refill is denied"
+run report refill
+says '^  refill  .* max 2[0-9.]* s$' "the report of a refill"
+! grep -qi 'no file had to' out.txt || fail "a refill is denied by its report"
+
+# ---- A sweep ----
+run sweep outage.lua refill.lua --seeds 1..2 --junit junit.xml
+precedes '^  visible ' '^  lag ' "a sweep"
+says '^  refill  .* in 2 runs, for up to 2[0-9.]* s \(refill, seed [12]\)$' "a sweep"
+says '^  no writer  .* in 2 runs, .*\(outage, seed [12]\)$' "a sweep"
+says '^visible p50 .* max 2[0-9.]* s' "JUnit" junit.xml
+says '^no writer accepted writes in 2 runs' "JUnit" junit.xml
+run sweep outage.lua --seeds 1..9 --db a.db --json
+slowest=$(sqlite3 a.db "SELECT max(json_extract(result, '\$.visible_seconds.max')) FROM document")
+outage=$(sqlite3 a.db "SELECT max(json_extract(result, '\$.availability.no_writer.seconds')) FROM document")
+[ "$(member 'visible[0].max') $(member 'no_writer[0].max')" = "$slowest $outage" ] || fail "sweep --json: $(cat line.json)"
+[ "$(sqlite3 a.db "SELECT max(max) FROM visible; SELECT sum(acknowledged) FROM writes; SELECT count(*) FROM outage" | xargs)" = \
+    "$slowest 45 18" ] || fail "the tables disagree with the results"
+
+# ---- Reports ----
+run report a.db
+precedes '^  visible  ' '^  lag  ' "a report"
+says '^Acknowledged writes waited up to 2.* No writer accepted writes in 9 of 9 runs' "a report"
+run report a.db --json
+[ "$(member 'scenarios[0].visible.samples') $(member 'scenarios[0].no_writer.runs')" = '45 9' ] || fail "--json: $(cat out.txt)"
+says '"visible":\{.*"stages":\{"buffered":' "--json"
+run report a.db --csv
+says "^outage,,visible.max,$(printf %.9g "$slowest")," "--csv"
+says "^outage,,no_writer.max,$(printf %.9g "$outage")," "--csv"
+run report a.db --openmetrics
+says '^replisim_visible_seconds_bucket\{scenario="outage",node="reader-1",le="10.0"\} 18$' "--openmetrics"
+says "^replisim_no_writer_seconds\\{scenario=\"outage\"\\} $(printf %.9g "$outage")\$" "--openmetrics"
+run report a.db --markdown
+precedes '^| scenario | never visible |' '^| scenario | lost files |' "--markdown"
+PATH=/nonexistent "$program" report a.db --out pages >out.txt 2>err.txt
+precedes 'Time until writes were visible' '<h2>Replication lag' "a scenario's page" pages/scenario-outage.html
+says '<h2>What clients saw' "the index" pages/index.html
+run report a.db --window cut --at-most visible.p50=10s
+expect 1 '' "the writes of a window"
+run report a.db --window cut --at-most no_writer=1h
+expect 2 'no_writer: .* lack this metric' "an outage in a window"
+
+# ---- Gates see a delay before the commit, which lag does not ----
+run sweep outage.lua --seeds 1..9 --set cut=40s --db b.db -q
+for row in visible.p50=5%:1 visible.p90=5s:1 visible.p99=5%:1 visible.max=60s:0 no_writer=5%:1 no_reader=5s:0 lag.max=5s:0; do
+    run report b.db --against a.db --gate "${row%:*}"
+    expect "${row#*:}" '' "--gate ${row%:*}"
+done
+run report b.db --against a.db
+says '^outage +visible.p99 +slower ' "a comparison without gates"
+run report a.db b.db --by cut
+says '^visible max +2[0-9.]* s +4[0-9.]* s$' "--by"
+
+# One run that loses a buffer does not change the median run.
+cp a.db lost.db
+sqlite3 lost.db 'UPDATE visible SET missing = 1, max = NULL WHERE run = 3; UPDATE writes SET lost = 7 WHERE run = 3;
+    UPDATE run SET lost_files = 1 WHERE id = 3'
+run report lost.db --against a.db --gate visible.p50=5%
+expect 1 '' "a write that never became visible"
+says '^outage +visible.missing +more: gate failed' "a write that never became visible"
+says '^1 buffer was lost in 1 of 9 runs: 7 acknowledged writes were lost' "a lost buffer"
+run report lost.db --against a.db --gate visible.p50=5% --gate missing=1
+expect 0 '' "a write that need not become visible"
+run report lost.db --at-most visible.max=1h
+expect 1 '' "never is above any limit"
+
+# ---- Older results: limits are refused, also if only some runs lack the metric ----
+cp "$sources/tests/data/stored/trouble.lua" "$sources/tests/data/stored/"sweep*.db .
+chmod u+w sweep*.db
+tar -xzf "$sources/tests/data/stored/traces.tar.gz"
+run sweep trouble.lua --seeds 1..4 --db new.db -q
+for old in sweep.db sweep-3.db traces; do
+    run report $old
+    says '^  visible  *not recorded' "$old"
+    for limit in visible.max=1h no_writer=1h; do
+        run report $old --at-most $limit
+        expect 2 'lack this metric' "$old: --at-most $limit"
+        run report new.db --against $old --gate $limit
+        expect 2 "in $old lack this metric" "--against $old --gate $limit"
+    done
+done
+run report new.db --against sweep-3.db
+expect 0 '' "an older baseline without gates"
+! grep -q 'visible\.p' out.txt || fail "visible is compared with nothing: $(cat out.txt)"
+run sweep trouble.lua --seeds 5 --db more.db -q
+run merge merged.db sweep-3.db more.db --force
+run sweep trouble.lua --seeds 1..5 --db sweep.db --resume --force -q
+for mixed in merged.db sweep.db; do
+    run report $mixed
+    says 'only 1 of 5 runs measured this' "$mixed"
+    run report $mixed --at-most visible.max=1h
+    expect 2 'lack this metric' "$mixed"
+done
+finish
