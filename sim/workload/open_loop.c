@@ -165,7 +165,7 @@ static struct due_file *add_due_file(struct open_loop *load)
     return file;
 }
 
-static void on_arrival(void *context, uint64_t argument);
+static void on_arrival(void *context, uint64_t gap_ns);
 
 static void schedule_arrival(struct open_loop *load)
 {

@@ -26,9 +26,9 @@ play "$one storage = { latency = \"50ms\" }," 'local paths = c:flush{ files = 51
     c:check(#paths == 51 and c:now() > 5 and c:now() < 5.5, "files overlap")'
 passes "slow files keep the schedule" 0
 play "$slow" 'c:flush{ files = 40, bytes = "5MB", every = "100ms" } c:flush{ files = 50, bytes = "5MB", every = "50ms" }'
-passes "every falls short" 1 'asked for 600 files a minute, and achieved 3[0-9.]* (40 in 6.* does not wait'
+passes "every falls short" 1 'rate of 600 files a minute, and achieved 60 to 70 % .* keeps its schedule'
 play "$slow" 'c:check(#c:flush{ files = 40, bytes = "20MB", rate = "600/min" } == 40, "all are stored")'
-passes "the disk is too slow for the rate" 1 'asked for 600 files a minute, and achieved 2[0-9.]* .* that fast'
+passes "the disk is too slow for the rate" 1 'rate of 600 files a minute, and achieved 40 to 50 % .* too slow'
 play "$slow" 'c:go(function() c:flush{ files = 1000, bytes = "20MB", rate = "600/min" } end) c:sleep(5)'
 passes "load that the end of the scenario interrupts" 1
 play "$one" 'c:flush{ files = 10, every = "1ms" } c:flush{ files = 3, every = "1s..100s" }

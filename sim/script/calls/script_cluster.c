@@ -323,7 +323,7 @@ const struct script_call script_cluster_calls[] = {
                 "Returns the primary writer, or nil if there is none.", .result = "replisim.Node?",
                 .details = "A single writer is the primary while it is up. Of several, it is the "
                            "one that the leader has promoted, so there is none during a failover "
-                           "or an election."),
+                           "or an election, or in a release that promotes no writer."),
     SCRIPT_CALL("c:add", call_add, WORK, CHANGES, "Adds a pod, or a twin of one that exists.",
                 .options = add_options, .result = "replisim.Node",
                 .details =

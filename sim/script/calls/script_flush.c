@@ -32,31 +32,31 @@ static int list_paths(lua_State *lua)
     return 2;
 }
 
-/* Load is clearly slower than it should be if it achieves less than this share of its rate, and is this late. */
+/* Load falls short if it achieves less than this share of its rate, and ends at least this late. */
 #define SLOW_LOAD_PERCENT 90
 #define SLOW_LOAD_LATE_NS RP_NS_PER_S
 
-/* Warns once in a run. Random intervals that happened to be long are no shortfall. */
+/* Warns once in a run. Random intervals that happened to be long are not a shortfall. The text gives a range of ten
+ * percent, since a sweep lists each distinct text. */
 static void warn_if_slow(struct script *script, const struct sim_flush_result *result)
 {
     const struct sim_flush_pace *pace = &result->pace;
     const rp_time_ns drawn_ns = pace->gap_count == 0 ? 0 : pace->gap_sum_ns / pace->gap_count;
     const rp_time_ns gap_ns = drawn_ns > pace->mean_ns ? drawn_ns : pace->mean_ns;
     const rp_time_ns elapsed_ns = sim_world_true_now(script->world) - pace->start_ns;
-    const uint64_t count = result->path_count;
-    const uint64_t judged_count = count > 0 ? count : 1;
+    const uint64_t count = result->path_count > 0 ? result->path_count : 1;
     if (pace->mean_ns == 0 || script->has_slow_load ||
-        elapsed_ns / 100 * SLOW_LOAD_PERCENT / judged_count <= gap_ns ||
-        elapsed_ns - judged_count * gap_ns < SLOW_LOAD_LATE_NS) {
+        elapsed_ns / 100 * SLOW_LOAD_PERCENT / count <= gap_ns ||
+        elapsed_ns - count * gap_ns < SLOW_LOAD_LATE_NS) {
         return;
     }
+    const int percent = (int)(result->path_count * pace->mean_ns / (elapsed_ns / 10)) * 10;
     char *text = sim_format(
-        "The load fell short: a flush asked for %.5g files a minute, and achieved %.1f (%llu in "
-        "%.1f s).%s",
-        60e9 / (double)pace->mean_ns, 60e9 * (double)count / (double)elapsed_ns,
-        (unsigned long long)count, (double)elapsed_ns / 1e9,
-        pace->is_open_loop ? " The writer did not store files that fast."
-                           : " `every` pauses after each file is stored; `rate` does not wait.");
+        "The load fell short: a flush asked for a rate of %g files a minute, and achieved %d to "
+        "%d %% of it. %s",
+        60e9 / (double)pace->mean_ns, percent, percent + 10,
+        pace->is_open_loop ? "The writer was too slow, or unavailable."
+                           : "Slow flushes and outages delay `every`; `rate` keeps its schedule.");
     script->has_slow_load = true;
     sim_world_warn(script->world, text);
     free(text);
