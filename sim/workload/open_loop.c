@@ -77,6 +77,7 @@ static void start_next(struct open_loop *load)
         load->pod = sim_workload_follow_primary(load->pod, load->failed_ns != 0);
     }
     if (!sim_pod_has_process(load->pod)) {
+        sim_ledger_refused(load->world, NULL);
         note_failure(load, RP_ERR_STOPPED);
     } else if (!load->pod->is_frozen) {
         RP_QUEUE_REMOVE(load->first, load->last, file);
