@@ -5,6 +5,7 @@
 
 #include "sim/base/arguments.h"
 #include "sim/base/printable.h"
+#include "sim/cluster/world_state.h"
 #include "sim/net/net.h"
 #include "sim/run/run.h"
 #include "sim/script/api.h"
@@ -218,6 +219,32 @@ static void judge(struct script_outcome *outcome)
     sim_result_make_printable(result);
 }
 
+/* Only the run shows whether there were clients, so sim/cli/common/config_gaps.h cannot report these keys. */
+static void warn_of_unused_ingest_keys(struct sim_world *world,
+                                       const struct script_options *options)
+{
+    static const char *const prefixes[] = {SCRIPT_SET_CONFIG "ingest.", SCRIPT_SET_CONFIG "wal.",
+                                           SCRIPT_SET_CONFIG "auth."};
+    const bool has_arc = (sim_world_result(world)->releases & ~(1U << RP_RELEASE_CURRENT)) != 0;
+    struct sim_builder text = {0};
+    for (size_t index = 0; index < options->set_count && !(has_arc && world->clients != NULL);
+         index += 1) {
+        const char *set = options->sets[index];
+        for (size_t row = 0; row < sizeof prefixes / sizeof prefixes[0]; row += 1) {
+            if (strncmp(set, prefixes[row], strlen(prefixes[row])) == 0) {
+                const char *key = set + strlen(SCRIPT_SET_CONFIG);
+                sim_builder_text(&text, text.length_bytes == 0 ? "This run ignored " : ", ");
+                sim_builder_append(&text, rp_view_make(key, strcspn(key, "=")));
+            }
+        }
+    }
+    if (text.length_bytes > 0) {
+        sim_builder_text(&text, ". Such keys need c:clients and one of Arc's releases.");
+        sim_world_warn(world, text.bytes);
+    }
+    sim_builder_clear(&text);
+}
+
 static void run_world(struct script *script, const struct script_options *options,
                       struct script_outcome *outcome)
 {
@@ -250,6 +277,7 @@ static void run_world(struct script *script, const struct script_options *option
         fail_outcome(outcome, script->error);
         return;
     }
+    warn_of_unused_ingest_keys(outcome->world, options);
     outcome->is_run = true;
     outcome->result = sim_world_result(outcome->world);
     judge(outcome);

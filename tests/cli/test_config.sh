@@ -133,6 +133,15 @@ run run copy.lua --config gaps.toml --set cluster.tls=true --set cluster.writers
     --config cluster.replication_enabled=true --set cluster.env.replication_pull_workers=2
 { [ "$code" -eq 0 ] && [ ! -s err.txt ]; } || fail "a warning about keys that act as in Arc: $(cat err.txt)"
 
+printf '[wal]\nenabled = true\n[ingest]\nmax_buffer_age_ms = 100\n' >gaps.toml
+sed 's/run = function(c)/& c:clients{}/' copy.lua >clients.lua
+for row in 'copy arc 1' 'clients current 1' 'clients arc 0'; do
+    # shellcheck disable=SC2086  # three words
+    set -- $row
+    run run "$1.lua" --config gaps.toml --set release="$2"
+    [ "$(grep -c 'ignored wal.enabled, ingest.max_buffer_age_ms' out.txt)" -eq "$3" ] || fail "$row: $(cat out.txt err.txt)"
+done
+
 # ---- Invalid settings give a one-line error before anything runs ----
 while read -r given told; do
     for command in "run copy.lua" "sweep copy.lua $sources/scenarios/clock" "explain copy.lua"; do
