@@ -474,7 +474,7 @@ static void on_started(struct sim_pod *pod)
 static void exit_process(void *context, uint64_t life)
 {
     struct sim_pod *pod = context;
-    if (pod->life == life) {
+    if (pod->life == life && sim_pod_is_up(pod)) {
         sim_pod_kill(pod, false);
     }
 }

@@ -78,11 +78,20 @@ function cases.service(c)
   local single = statefulset(c, "writer", { name = "single", start_delay = 20 })
   local readers = statefulset(c, "reader")
   local services = { single = single, all = { "writer", single }, readers = readers }
-  local clients = manual_clients(c, { writes = services[c.params.how] })
+  local clients = c:clients{ rate = "1/1000h", writes = services[c.params.how] }
   single:pod(0):delete_pod{ force = true }
   c:sleep(15)
   write_to_all(clients)
   return clients:status().refused
+end
+
+-- A writer misses files for half a minute. That matters only if clients query it.
+function cases.queries(c)
+  local writers, readers = statefulset(c, "writer"), statefulset(c, "reader")
+  c:clients{ rate = "1/s", queries = c.params.how == "readers" and readers or nil }
+  c.net:isolate(writers:pod(2), { for_ = "30s" })
+  c:sleep(30)
+  return 0
 end
 
 -- Returns the number of files that a busy writer has made when it exits, twelve seconds after the first write.

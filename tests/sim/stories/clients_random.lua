@@ -1,5 +1,5 @@
 -- Clients write to a random version of Arc, with random settings, under random faults. The run must end without a
--- failed assertion, and every write must be accounted for.
+-- failed assertion, and the clients must keep their pace.
 local RELEASES = { "phase3", "26.05.1", "26.06.3", "arc", "26.09.2", "arc-26.09", "current" }
 
 return {
@@ -26,6 +26,6 @@ return {
     c:sleep(90)
     local status = clients:status()
     c:check(status.writes > 100 and status.acknowledged + status.refused <= status.writes,
-      "the writes do not add up")
+      "the clients fell behind, or counted a write twice")
   end,
 }

@@ -21,6 +21,7 @@ sees()
     run run "$sources/tests/sim/stories/clients.lua" $options --json
     [ "$code" -eq 0 ] || fail "$label: exit code $code: $(head -c 400 err.txt out.txt)"
     grep -q "seen $seen\$" err.txt || fail "$label: $(cat err.txt)"
+    grep -q '"unflushed":0,' out.txt || fail "$label: a write is neither in a file nor lost"
     grep -Fq "\"lost_by_cause\":{$loss}" out.txt || fail "$label: $(grep -o '"lost_by_cause":[^}]*' out.txt)"
 }
 
@@ -37,6 +38,18 @@ sees 3 none standby current flush_leader_timeout=5
 sees 3 none service arc-26.09 how=single
 sees 0 none service arc-26.09 how=all
 sees 0 none service arc-26.09 how=readers
+
+# ends CODE LIMIT CASE HOW: with this limit, the case ends with CODE.
+ends()
+{
+    run run "$sources/tests/sim/stories/clients.lua" --at-most "$2" --set release=arc-26.09 \
+        --set "case=$3" --set "how=$4"
+    expect "$1" '' "$*"
+}
+ends 1 no_writer=10s service single
+ends 0 no_writer=0 service all
+ends 1 incomplete=5s queries all
+ends 0 incomplete=0 queries readers
 
 # Graceful stops
 sees 3 none last_flush arc-26.09 how=stay
