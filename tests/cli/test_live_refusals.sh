@@ -27,6 +27,7 @@ refused 'storage.write: cannot be used in a live run.*\(line 2\)' 'storage = { w
 refused '^t.lua:4: a:flood.connections>4096: cannot' '' 'c:attacker{}:flood(n, { connections = 4097, for_ = 0 })'
 refused '^t.lua:4: flush.rate: cannot be used' '' 'c:flush{ files = 2, rate = "1/s" }'
 refused '^t.lua:4: c:primary: cannot be used' '' 'c:primary()'
+refused '^t.lua:4: c:clients: cannot be used' '' 'c:clients{}'
 refused '^t.lua:4: net:link.shared_bandwidth: cannot' '' 'c.net:link(n, "all", { shared_bandwidth = "1MB/s" })'
 refused 'network.zone_bandwidth: cannot be used' 'network = { zone_bandwidth = "1MB/s" },' ''
 refused 'cluster.consensus is "ideal"' 'cluster = { consensus = "ideal" },' ''
