@@ -137,7 +137,7 @@ end
 function draw.config(rng, share, use, prefix)
   local config = {}
   for _, key in ipairs(tables.config) do
-    local is_drawable = key.settable and not key.per_node and #key.edges > 0
+    local is_drawable = key.settable and not key.per_node and not key.for_clients and #key.edges > 0
     if is_drawable and key.name:find(prefix or "", 1, true) == 1 and rng:chance(share) then
       config[key.name] = draw_value(rng, key, use ~= "extreme")
     end

@@ -40,9 +40,6 @@ static json_t *integer_edges(json_int_t usual, json_int_t max)
 static json_t *edges_json(size_t index, json_t *usual)
 {
     const struct rp_config_key *key = rp_config_key_at(index);
-    if (rp_config_is_of_ingest(index)) { /* No node reads it, so there is nothing to provoke. */
-        return json_array();
-    }
     switch (key->kind) {
     case RP_CONFIG_BOOL: return json_pack("[bb]", false, true);
     case RP_CONFIG_NUMBER: return json_pack("[fff]", 0.000001, 0.5, 0.999999);
@@ -65,10 +62,11 @@ static json_t *config_key_json(size_t index)
             json_array_append_new(releases, json_string(rp_release_name(release)));
         }
     }
-    return json_pack("{ss ss ss so so so sb sb}", "name", key->name, "type", types[key->kind],
+    return json_pack("{ss ss ss so so so sb sb sb}", "name", key->name, "type", types[key->kind],
                      "unit", key->unit, "default", usual, "edges", edges_json(index, usual),
                      "releases", releases, "settable", script_config_key_refusal(key->name) == NULL,
-                     "per_node", rp_config_is_of_one_node(rp_view_text(key->name)));
+                     "per_node", rp_config_is_of_one_node(rp_view_text(key->name)), "for_clients",
+                     rp_config_is_of_ingest(index));
 }
 
 #define APPEND_LIMIT(member, usual, min, about)                                                    \
