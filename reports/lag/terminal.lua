@@ -49,7 +49,7 @@ end
 
 local function print_refills_and_outages(screen, scenario)
   if scenario.refill_p99 then
-    screen.line("  refill       after a lost disk: p99 %s, max %s",
+    screen.line("  refill       time to refill after a loss: p99 %s, max %s",
       words.seconds(scenario.refill_p99), words.seconds(scenario.refill_max))
   end
   for _, kind in ipairs(clients.OUTAGES) do

@@ -13,7 +13,9 @@ set label 3 delay.' (logarithmic)' at screen x(right), y(bottom + 3.1 * font) ri
 set yrange [0:102]
 set ytics 0,20,100
 set logscale x
-set xrange [low_s:high_s]
+# The axis has a label for each power of ten, and needs two of them.
+is_short = floor(log10(high_s)) <= ceil(log10(low_s))
+set xrange [(is_short ? 10**floor(log10(low_s * 1.1)) / 1.1 : low_s):(is_short ? 10**ceil(log10(high_s)) : high_s)]
 eval 'set xtics ('.time_tics.')'
 set key at screen x(is_narrow ? font : 4.5 * font), y(height - 0.2 * font) left bottom vertical Left reverse maxrows rows
 if (|names| > 1) {

@@ -76,6 +76,22 @@ return {
   end,
 }
 END
+cat >crash.lua <<'END'
+return {
+  name = "crash",
+  cluster = { writers = 1, readers = 1, release = "arc-26.09" },
+  closing = "short",
+  run = function(c)
+    local clients = c:clients{ rate = "1/s", bytes = "1KiB" }
+    c:sleep("2.5s")
+    c:node("writer-1"):kill()
+    c:sleep("2s")
+    clients:stop()
+    c:node("writer-1"):start()
+    c:settle("5m")
+  end,
+}
+END
 
 # ---- One run ----
 run run outage.lua --out page
@@ -106,8 +122,19 @@ says '^  refill  .* max 2[0-9.]* s; 3 copies$' "a refill"
 says 'the slowest refill took 2[0-9.]* s' "a refill" refill/index.html
 ! grep -qi 'no file had to' out.txt refill/index.html || fail "a refill is denied"
 run report refill
-says '^  refill  .* max 2[0-9.]* s$' "the report of a refill"
+says '^  refill  .* p99 (2[0-9.]* s), max \1$' "the report of a refill"
 ! grep -qi 'no file had to' out.txt || fail "a refill is denied by its report"
+
+lost='[1-3] acknowledged writes? (was|were) lost from a buffer'
+run run crash.lua
+says "^  lost  *$lost" "a crash"
+says '^  visible  .*never became visible' "a crash"
+says '^  refused  *2 of [3-5] attempts' "a crash"
+run sweep crash.lua --seeds 1 --db crash.db --junit junit.xml
+says "^  lost 1 buffer .*; $lost" "the sweep of a crash"
+says "^$lost" "JUnit of a crash" junit.xml
+run report crash.db
+says "^1 buffer was lost in 1 of 1 run: $lost" "the report of a crash"
 
 # ---- A sweep ----
 run sweep outage.lua refill.lua --seeds 1..2 --junit junit.xml
@@ -159,12 +186,10 @@ says '^visible max +2[0-9.]* s +4[0-9.]* s$' "--by"
 
 # One run that loses a buffer does not change the median run.
 cp a.db lost.db
-sqlite3 lost.db 'UPDATE visible SET missing = 1, max = NULL WHERE run = 3; UPDATE writes SET lost = 7 WHERE run = 3;
-    UPDATE run SET lost_files = 1 WHERE id = 3'
+sqlite3 lost.db 'UPDATE visible SET missing = 1, max = NULL WHERE run = 3'
 run report lost.db --against a.db --gate visible.p50=5%
 expect 1 '' "a write that never became visible"
 says '^outage +visible.missing +more: gate failed' "a write that never became visible"
-says '^1 buffer was lost in 1 of 9 runs: 7 acknowledged writes were lost' "a lost buffer"
 run report lost.db --against a.db --gate visible.p50=5% --gate missing=1
 expect 0 '' "a write that need not become visible"
 run report lost.db --at-most visible.max=1h
