@@ -180,7 +180,7 @@ function summary.of(group, request)
   scenario.behind_runs = count_runs(runs, "is_behind")
   scenario.refill_p99 = histogram.quantile(group.refills, 0.99)
   scenario.refill_max, scenario.node_kind = group.refills.max, settings.value(group, "nodes")
-  if scenario.refill_p99 and scenario.refill_max then -- The bound of a bucket may exceed the maximum.
+  if scenario.refill_p99 and scenario.refill_max then -- The bound of a bucket may be greater.
     scenario.refill_p99 = math.min(scenario.refill_p99, scenario.refill_max)
   end
   for _, key in ipairs { "scenario", "name", "base_name", "path", "params", "value", "program",

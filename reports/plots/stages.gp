@@ -5,8 +5,8 @@ array fills[8] = [0x7a6a00, 0x1d7a80, 0xc8372d, 0x8a4fa3, 0xb35900, 0x5f6c7b, 0x
 fill(stage) = fills[|fills| - |stages| + stage]
 columns = is_narrow ? 2 : |stages| / 2
 left = is_narrow ? 0.6 * font : letters(14) + font
-lanes_top = (1.2 + 1.5 * (|stages| / columns)) * font
 bottom = height - 4 * font
+lanes_top = bottom - group_count * lane_height
 
 # The legend in the order of the bars.
 do for [s = 1:|stages|] {

@@ -47,7 +47,7 @@ end
 ---@param delay run.Delay
 function Script:name_delay(delay)
   self:line("delay = '%s'\nended = '%s %s'", delay.name, delay.samples, delay.done)
-  self:line("never = '%s %s'", delay.samples, delay.never)
+  self:line("never = '%s never %s'", delay.samples, delay.done)
 end
 
 ---@class gnuplot.Variant One size and format of a plot. Sizes are in pixels.

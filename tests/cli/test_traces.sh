@@ -19,7 +19,8 @@ says()
 # knows.
 figures()
 {
-    "$program" report "$1" --csv | sed 1d | cut -d , -f 2-6 | grep -Ev ',(run\.lost|lost|down|not_ready),'
+    "$program" report "$1" --csv | sed 1d | cut -d , -f 2-6 |
+        grep -Ev ',((run\.)?(lost|visible|no_reader|no_writer)[^,]*|down|not_ready),'
 }
 
 cat >one.lua <<'END_OF_LUA'
