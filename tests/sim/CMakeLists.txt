@@ -68,7 +68,7 @@ replisim_add_test(sim.everything SOURCES nemesis/test_everything.c search/shrink
 replisim_add_test(sim.net SOURCES net/test_net.c LINK replisim_sim LABELS unit)
 set(compare_queues python3 ${CMAKE_CURRENT_SOURCE_DIR}/net/compare_queues.py $<TARGET_FILE:replisim>
     ${CMAKE_CURRENT_SOURCE_DIR}/stories/queue.lua)
-add_test(NAME sim.queues COMMAND ${compare_queues} node,shared 1 0.5:2000 0.9:200)
+add_test(NAME sim.queues COMMAND ${compare_queues} shared 1 0.5:2000)
 set_tests_properties(sim.queues PROPERTIES LABELS slow TIMEOUT 300)
 add_test(NAME sim.queues.long COMMAND ${compare_queues} node,shared 1001 0.5:16000 0.75:64000 0.9:400000)
 set_tests_properties(sim.queues.long PROPERTIES LABELS long TIMEOUT 3600)
