@@ -28,7 +28,10 @@ run run empty.lua
 expect 2 '^empty\.lua: breaks: names no release' "no release"
 story backwards '{ ["arc..phase2"] = "converges" }' ''
 run run backwards.lua
-expect 2 '^backwards\.lua: breaks\.arc\.\.phase2: unknown key' "a range that ends before it begins"
+expect 2 '^backwards\.lua: breaks: a range is "OLDER..NEWER"' "a range that ends before it begins"
+story version '{ ["26.09.2.."] = "converges" }' ''
+run run version.lua
+expect 2 "names of Arc.s releases rather than versions" "a range of versions"
 story twice '{ ["phase3.."] = "converges", arc = "liveness" }' ''
 run run twice.lua
 expect 2 '^twice\.lua: breaks: two keys name the release arc\b' "ranges that overlap"

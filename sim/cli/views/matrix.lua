@@ -55,13 +55,13 @@ end
 ---@param document matrix.Table
 function matrix.declared(out, document)
   local rows, column, wrong = document.rows, make_name_padder(document.rows), 0
-  local header = "release  must violate           result   violated"
+  local header = "release   must violate           result   violated"
   out.raw("%s", out.paint("bold", column("scenario") .. header))
   for _, row in ipairs(rows) do
     local result = out.paint("red", "WRONG   ")
     if row.as_declared then result = out.paint("green", "ok      ") else wrong = wrong + 1 end
     out.write(column(row.is_first and row.scenario or ""))
-    out.write(("%-8s %-22s %s "):format(row.release, row.property or "nothing", result))
+    out.write(("%-9s %-22s %s "):format(row.release, row.property or "nothing", result))
     print_violations(out, row, document.ranks)
   end
   out.raw("\n%d runs with seed %s: %d ended as their scenarios declare, %d did not",

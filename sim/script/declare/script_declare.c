@@ -123,11 +123,20 @@ static enum sim_property take_property(lua_State *lua, const char *what)
     return property;
 }
 
-/* Returns the bits of the releases that the value names by a name or a range, or 0. */
-static uint32_t range_at(lua_State *lua, int index)
+/* Returns the bits of the releases that the value names by a name or a range, or 0. An invalid range is an error. */
+static uint32_t range_at(lua_State *lua, int index, const char *what)
 {
-    return lua_type(lua, index) == LUA_TSTRING ? rp_release_parse_range(script_view(lua, index))
-                                               : 0;
+    if (lua_type(lua, index) != LUA_TSTRING) {
+        return 0;
+    }
+    const uint32_t range = rp_release_parse_range(script_view(lua, index));
+    if (range == 0 && strstr(lua_tostring(lua, index), "..") != NULL) {
+        luaL_error(lua,
+                   "%s: a range is \"OLDER..NEWER\" or \"OLDER..\", with names of Arc's releases "
+                   "rather than versions; see: replisim list releases",
+                   what);
+    }
+    return range;
 }
 
 /* Finds the key of `breaks` that names each of Arc's releases. The keys stay in the table, so their text stays valid. */
@@ -136,7 +145,7 @@ static void find_breaks_keys(lua_State *lua, int table, const char *key_of_out[R
     uint32_t named = 0, repeated = 0;
     script_take_table(lua, table, "breaks");
     for (lua_pushnil(lua); lua_next(lua, table) != 0; lua_pop(lua, 1)) {
-        const uint32_t range = range_at(lua, -2) & ~(1U << RP_RELEASE_CURRENT);
+        const uint32_t range = range_at(lua, -2, "breaks") & ~(1U << RP_RELEASE_CURRENT);
         repeated |= named & range;
         named |= range;
         for (uint32_t rest = range; rest != 0; rest &= rest - 1) {
@@ -409,7 +418,7 @@ static void read_accept(const struct script_value *value)
     }
     for (lua_Integer index = 1, count = luaL_len(lua, -1); index <= count; index += 1) {
         lua_rawgeti(lua, -1, index);
-        uint32_t range = range_at(lua, -1);
+        uint32_t range = range_at(lua, -1, value->what);
         range = range != 0 ? range : 1U << script_take_release(lua, -1, value->what);
         RP_FOR_EACH_RELEASE (release) {
             expect->accepts[release] |= (range & 1U << release) != 0;
