@@ -58,6 +58,7 @@ is_code { next }
     by++
     found_alone[$4] = 1
 }
+/^found by: unit [a-z_.]+$/ { by++ }
 /^found by: fuzz (server|puller)( [a-z0-9.-]+)?$/ { by++ }
 /^found by: (conform|listen|scenario|sanitized|sweep|live) ./ {
     by++

@@ -58,6 +58,10 @@ add_test(NAME sim.clients.random.many_seeds
 set_tests_properties(sim.clients sim.clients.random PROPERTIES LABELS sim TIMEOUT 120)
 set_tests_properties(sim.clients.random.many_seeds PROPERTIES LABELS long TIMEOUT 900)
 replisim_add_test(sim.service SOURCES cluster/test_service.c LINK replisim_script LABELS sim slow TIMEOUT 120)
+replisim_add_test(sim.ledger SOURCES cluster/test_ledger.c LINK replisim_script)
+add_test(NAME sim.ledger.long COMMAND test_sim_ledger)
+set_tests_properties(sim.ledger.long PROPERTIES LABELS long TIMEOUT 1800
+    ENVIRONMENT "CK_TIMEOUT_MULTIPLIER=30;LEDGER_SEEDS=1000:200")
 replisim_add_test(sim.loss SOURCES cluster/test_loss.c LINK replisim_script LABELS sim TIMEOUT 120)
 replisim_add_test(sim.members SOURCES consensus/test_members.c consensus/consensus_harness.c LINK replisim_sim LABELS sim)
 replisim_add_test(sim.old_term SOURCES consensus/test_old_term.c consensus/consensus_harness.c LINK replisim_sim LABELS sim)

@@ -53,7 +53,8 @@ def check_claims(defects: list[Defect], options: Namespace) -> bool:
     defects = [defect for defect in defects if any(kind in kinds for kind, _ in defect.claims)]
     if not defects:
         raise Refusal(f'no patch of these has a line "found by: {" or ".join(kinds)}"')
-    builds = Builds(False, options.no_build)
+    tests = {name for defect in defects for kind, names in defect.claims if kind == "unit" for name in names}
+    builds = Builds(False, options.no_build, sorted(tests))
     library = Library(builds.plain, options.out / "costs.json")
     missed = 0
     for name, verdicts in each_trial(defects, builds, options.jobs,

@@ -2,6 +2,7 @@
 
 scenario NAME...               each fails with seeds 1 and 2
 sanitized NAME...              the same, under the sanitizers
+unit NAME...                   each of these unit tests fails; for defects in what the simulator measures
 sweep NAME...                  each fails with some seed within 60 s of CPU time
 conform|listen ITEM...         exactly these items of `replisim conform`, or of `conform --listen`, fail
 fuzz server|puller [RELEASE]   `replisim fuzz --peer` has a finding within a minute
@@ -76,6 +77,8 @@ def judge(trial: Trial, library: Library, kinds: Sequence[str]) -> Iterator[tupl
             yield judge_only(trial, library, names[0])
         elif kind == "sweep":
             yield from (judge_sweep(trial, name, trial.scratch) for name in names)
+        elif kind == "unit":
+            yield from ((bool(trial.notice(Run("unit", name))), name) for name in names)
         elif kind == "live":
             yield from (judge_live(trial, name) for name in names)
         elif kind in ("conform", "listen", "fuzz"):

@@ -7,7 +7,7 @@ from typing import Optional
 
 FOLDER = Path(__file__).resolve().parents[1]
 ROOT = FOLDER.parents[1]
-QUICK_KINDS = ("scenario", "sanitized", "sweep", "conform", "listen", "fuzz")
+QUICK_KINDS = ("scenario", "unit", "sanitized", "sweep", "conform", "listen", "fuzz")
 CLAIM_KINDS = (*QUICK_KINDS, "only", "live")
 
 

@@ -30,7 +30,7 @@ instead:
                  or a name such as nemesis/everything
   --list         lists the patches
   --named[=KIND] runs only what each patch names under "found by", all of which must notice it;
-                 without IDs all patches. KIND: scenario, sanitized, sweep, conform, listen, fuzz;
+                 without IDs all patches. KIND: scenario, unit, sanitized, sweep, conform, listen, fuzz;
                  or only and live, which take a minute for each patch and run only when asked for
   --build        prints the path of a program with the defect, to run by hand
   --sanitize     with --build: a program with sanitizers

@@ -5,6 +5,7 @@ from collections import Counter
 from dataclasses import dataclass
 from functools import cache, cached_property
 from pathlib import Path
+from typing import Sequence
 
 from defect import ROOT, Defect, Refusal
 from planting import Build, Planted, must
@@ -33,8 +34,11 @@ class UnitTest:
 class Builds:
     """The unpatched builds that defects are planted in."""
 
-    def __init__(self, has_unit_tests: bool, is_made: bool) -> None:
-        self.plain = Build("check", [] if is_made else ["all" if has_unit_tests else "replisim"])
+    def __init__(self, has_unit_tests: bool, is_made: bool, named_tests: Sequence[str] = ()) -> None:
+        """`named_tests` are the only unit tests that are needed, if there are any."""
+        targets = ["all" if has_unit_tests else "replisim", *("test_" + name.replace(".", "_") for name in named_tests)]
+        self.plain = Build("check", [] if is_made else targets)
+        self._named_tests = named_tests
         self.sanitized = Build("asan", ["replisim"])
 
     @cached_property
@@ -44,6 +48,8 @@ class Builds:
         listed = must(["ctest", "--show-only=json-v1", "-L", "unit"], self.plain.folder, "ctest lists no tests")
         tests = {}
         for test in json.loads(listed)["tests"]:
+            if self._named_tests and test["name"] not in self._named_tests:
+                continue
             if "command" not in test:
                 raise Refusal(f"the unit test {test['name']} is not built: leave out --no-build, or add --no-unit")
             program, *arguments = test["command"]

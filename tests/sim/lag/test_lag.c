@@ -323,6 +323,47 @@ TEST(windows_divide_the_story)
     free_fixture_and_report(&record, &report);
 }
 
+/* The first attempt receives 600 bytes and breaks off. The second runs from 50 s to 54 s. */
+static const struct {
+    double broken_s;
+    uint64_t offset_bytes; /* of the second attempt, in a file of 1000 bytes */
+    double transfer_s;
+} resumptions[] = {
+    {17, 600, 10}, /* all bytes are kept */
+    {17, 0, 4},    /* they are discarded */
+    {41, 600, 10}, /* they are kept, but the attempt stalled for 24 s */
+};
+
+TEST(kept_bytes_count_as_transfer, .end = ROWS(resumptions))
+{
+    struct lag_fixture record = new_lag_fixture();
+    const uint64_t offset_bytes = resumptions[_i].offset_bytes;
+    const struct {
+        struct rp_observation seen;
+        double at_s;
+    } steps[] = {
+        {{.kind = RP_SEE_DIAL}, 11},
+        {{.kind = RP_SEE_FETCH_END, .value = RP_FETCH_FAILED, .value2 = 600}, resumptions[_i].broken_s},
+        {{.kind = RP_SEE_DIAL, .value2 = offset_bytes}, 50},
+        {{.kind = RP_SEE_FETCH_END, .value = RP_FETCH_OK, .value2 = 1000 - offset_bytes}, 54},
+    };
+    commit_file(&record, "a", 11);
+    observe_pull_event(&record, READER, RP_SEE_FILE_REGISTERED, "a", record.index, 11);
+    observe_pull_event(&record, READER, RP_SEE_PULL_BEGIN, "a", 0, 11);
+    for (size_t step = 0; step < sizeof steps / sizeof steps[0]; step += 1) {
+        struct rp_observation seen = steps[step].seen;
+        seen.path = rp_view_text("a");
+        sim_lag_sees(record.copies, READER, &seen, seconds_to_ns(steps[step].at_s));
+    }
+    record_copy_arrival(&record, "a", READER, 54);
+    sim_lag_story_ends(record.copies, seconds_to_ns(100));
+    struct sim_lag_report report = end_run_and_build_report(&record);
+    const json_t *slow = json_array_get(report.slow_copies, 0);
+    ck_assert_double_eq(number_at(slow, "transfer"), resumptions[_i].transfer_s);
+    ck_assert_double_eq(number_at(slow, "failed"), 43 - resumptions[_i].transfer_s);
+    free_fixture_and_report(&record, &report);
+}
+
 /* A pull is refused, the node restarts, and a second attempt succeeds. Each second of the lag is
  * attributed to exactly one stage of the pull, so the stages add up to the lag. */
 TEST(stages_add_up_to_the_lag)

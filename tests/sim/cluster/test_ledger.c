@@ -1,0 +1,304 @@
+/* sim/cluster/ledger.h, and the measures that sim/run derives from it. The cases are in tests/sim/stories/ledger.lua.
+ *
+ * LEDGER_SEEDS=FIRST:COUNT selects the generated runs in which queries are compared with the ledger. */
+#include <math.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/json_value.h"
+#include "sim/base/memory.h"
+#include "sim/run/run.h"
+#include "sim/script/script.h"
+#include "tests/lib/test.h"
+
+#define SET_MAX     6
+#define LIMIT(text) SCRIPT_SET_LIMIT text
+
+/* Runs the scenario with `sets`, which ends at NULL or after SET_MAX entries. */
+static void run(struct script_options options, const char *const *sets,
+                struct script_outcome *outcome)
+{
+    options.path = REPLISIM_SOURCE_DIR "/tests/sim/stories/ledger.lua";
+    options.sets = sets;
+    while (options.set_count < SET_MAX && sets[options.set_count] != NULL) {
+        options.set_count += 1;
+    }
+    ck_assert_int_eq(script_run_file(&options, outcome), 0);
+    ck_assert_msg(outcome->end <= SCRIPT_END_FAIL, "%s: %s", sets[0], outcome->error);
+}
+
+/* Returns the value at a path such as "lost.files.0.cause", or NULL. */
+static const json_t *value_at(const json_t *value, const char *path)
+{
+    for (size_t length; *path != '\0'; path += length + (path[length] == '.')) {
+        length = strcspn(path, ".");
+        value = json_is_array(value) ? json_array_get(value, strtoul(path, NULL, 10))
+                                     : json_object_getn(value, path, length);
+    }
+    return value;
+}
+
+/* ---- Values that follow from the scenario ----------------------------------------------------- */
+
+#define FACT_MAX 8
+#define NEVER    INFINITY, INFINITY
+
+static const struct {
+    const char *sets[SET_MAX];
+    struct fact {
+        const char *path;
+        double low, high; /* JSON's null is infinite */
+    } facts[FACT_MAX];
+} cases[] = {
+    {{"story=quiet", "compactors=1"},
+     {{"writes.acknowledged", 5, 5},
+      {"visible_seconds.arrived", 10, 10},
+      {"visible_seconds.max", 0.001, 0.1},
+      {"availability.no_writer.seconds", 0, 0},
+      {"availability.no_reader.seconds", 0, 0}}},
+    {{"story=quiet", "readers=0"}, {{"visible_seconds.arrived", 5, 5}, {"visible_seconds.max", 0, 0.1}}},
+    /* The waits are about 20, 19, ... 11 s and 0 s, on each of two readers. */
+    {{"story=writer_cut_off"},
+     {{"visible_seconds.p50", 15, 15.9},
+      {"visible_seconds.p90", 19, 19.9},
+      {"visible_seconds.p99", 20, 20.9},
+      {"visible_seconds.max", 20, 20.9},
+      {"slowest_write.uncommitted", 20, 20.9},
+      {"lag_seconds.max", 0, 1},
+      {"availability.no_writer.seconds", 0, 0}}},
+    {{"story=reader_down"}, {{"visible_seconds.max", 20, 23}, {"slowest_write.down", 19.9, 21}}},
+    {{"story=gated"},
+     {{"visible_seconds.max", 12, 20}, {"slowest_write.down", 12, 20}, {"lag_seconds.max", 0, 5}}},
+    {{"story=reader_replaced", "after=1"}, {{"visible_seconds.retired", 1, 1}, {"visible_seconds.max", 0, 1}}},
+    {{"story=reader_replaced", "after=30"}, {{"visible_seconds.cut_short", 1, 1}, {"visible_seconds.max", 30, 30}}},
+    {{"story=deleted", "after=1"}, {{"visible_seconds.deleted", 1, 1}, {"visible_seconds.max", 0, 1}}},
+    {{"story=deleted", "after=30"}, {{"visible_seconds.cut_short", 1, 1}, {"visible_seconds.max", 30, 31}}},
+    {{"story=merged"},
+     {{"visible_seconds.arrived", 4, 4}, {"visible_seconds.max", 20, 30}, {"lag_seconds.deleted", 2, 2}}},
+    {{"story=lost"}, {{"lost.count", 1, 1}, {"visible_seconds.missing", 2, 2}, {"visible_seconds.p50", NEVER}}},
+    {{"story=writer_down"},
+     {{"availability.no_writer.seconds", 7, 7.5},
+      {"availability.no_reader.seconds", 0, 0},
+      {"availability.primaries.0.from_s", 7, 7.5}}},
+    {{"story=disk_full"}, {{"availability.no_writer.seconds", 6.9, 7.3}, {"writes.refused", 60, 71}}},
+    {{"story=readers_paused"}, {{"availability.no_reader.seconds", 4, 4}}},
+    {{"story=refill"}, {{"refill_seconds.arrived", 5, 5}, {"refill_seconds.max", 5, 20}}},
+};
+
+TEST(result_has_the_values_that_the_scenario_implies, .end = ROWS(cases))
+{
+    struct script_outcome outcome;
+    run((struct script_options){.seed = 1}, cases[_i].sets, &outcome);
+    json_t *result = sim_result_members(outcome.result);
+    for (const struct fact *fact = cases[_i].facts;
+         fact < cases[_i].facts + FACT_MAX && fact->path != NULL; fact += 1) {
+        const json_t *value = value_at(result, fact->path);
+        ck_assert_msg(value != NULL, "%s: no %s", cases[_i].sets[0], fact->path);
+        const double number = json_is_null(value) ? INFINITY : json_number_value(value);
+        ck_assert_msg(number >= fact->low - 1e-6 && number <= fact->high + 1e-6, "%s: %s is %g",
+                      cases[_i].sets[0], fact->path, number);
+    }
+    json_decref(result);
+    script_outcome_clear(&outcome);
+}
+
+TEST(write_belongs_to_the_window_of_its_acknowledgement)
+{
+    struct script_outcome outcome;
+    run((struct script_options){.seed = 1}, (const char *[]){"story=gated", NULL}, &outcome);
+    const json_t *part = json_array_get(outcome.result->visible.parts, 0);
+    ck_assert_str_eq(sim_json_get_text(part, "window"), "gated");
+    ck_assert_uint_eq(sim_json_get_count(part, "arrived"), 1);
+    part = json_array_get(outcome.result->visible.parts, 1);
+    ck_assert_str_eq(sim_json_get_text(part, "window"), "");
+    ck_assert_uint_eq(sim_json_get_count(part, "arrived"), 2);
+    script_outcome_clear(&outcome);
+}
+
+/* The scenario's last warning is the result of c:primary(). */
+TEST(primaries_follow_a_failover)
+{
+    struct script_outcome outcome;
+    run((struct script_options){.seed = 1}, (const char *[]){"story=failover", "writers=3", NULL},
+        &outcome);
+    const json_t *primaries = json_object_get(outcome.result->availability, "primaries");
+    const json_t *last = json_array_get(primaries, json_array_size(primaries) - 1);
+    const struct sim_warnings *warnings = &outcome.result->warnings;
+    ck_assert_str_eq(sim_json_get_text(last, "node"), warnings->texts[warnings->count - 1]);
+    ck_assert_double_gt(json_number_value(json_object_get(last, "from_s")), 1);
+    script_outcome_clear(&outcome);
+}
+
+/* ---- Limits ----------------------------------------------------------------------------------- */
+
+static const struct {
+    const char *sets[SET_MAX];
+    const char *detail;  /* part of the violation; NULL if the run passes */
+    const char *warning; /* part of the first warning, or NULL */
+} limits[] = {
+    {{"story=writer_cut_off", LIMIT("visible.p50=15s")}, "visible.p50 is 15.", NULL},
+    {{"story=writer_cut_off", LIMIT("visible.p90=19s")}, "visible.p90 is 19.", NULL},
+    {{"story=writer_cut_off", LIMIT("visible.p99=20s")}, "visible.p99 is 20.", NULL},
+    {{"story=writer_cut_off", LIMIT("visible.max=20s")}, " s on reader-", NULL},
+    {{"story=writer_cut_off", LIMIT("visible.max=21s"), LIMIT("visible.p50=16s")}, NULL, NULL},
+    {{"story=lost", LIMIT("visible.p50=1h")}, "writes never became visible", NULL},
+    {{"story=writer_down", LIMIT("visible.max=1s")}, NULL, "visible.max was not tested"},
+    {{"story=writer_down", LIMIT("no_writer=6s")}, "writes are refused for 7 s", NULL},
+    {{"story=writer_down", LIMIT("no_writer=8s")}, NULL, NULL},
+    {{"story=readers_paused", LIMIT("no_reader=3s")}, "no reader answers queries for 4 s", NULL},
+};
+
+TEST(limit_fails_the_run_exactly_when_it_is_exceeded, .end = ROWS(limits))
+{
+    struct script_outcome outcome;
+    run((struct script_options){.seed = 1}, limits[_i].sets, &outcome);
+    const struct sim_result *result = outcome.result;
+    ck_assert_int_eq(outcome.end, limits[_i].detail == NULL ? SCRIPT_END_PASS : SCRIPT_END_FAIL);
+    if (limits[_i].detail != NULL) {
+        const char *detail = result->violations[result->violation_count - 1].detail;
+        ck_assert_msg(strstr(detail, limits[_i].detail) != NULL, "%s", detail);
+    }
+    if (limits[_i].warning != NULL) {
+        ck_assert_ptr_nonnull(strstr(result->warnings.texts[0], limits[_i].warning));
+    }
+    script_outcome_clear(&outcome);
+}
+
+/* ---- Queries against the ledger ---------------------------------------------------------------- */
+
+#define EPSILON_S 1e-8
+
+/* A row of visible.csv. */
+struct sample {
+    char node[64], path[160];
+    double acknowledged_s, visible_at_s; /* infinite if the node never returned the write */
+};
+
+struct samples {
+    struct sample *items;
+    size_t count, capacity;
+};
+
+/* Returns the next field, and moves `*line` behind it. */
+static const char *next_field(char **line, const char *separators)
+{
+    char *field = *line;
+    const size_t length = strcspn(field, separators);
+    *line += length + (field[length] != '\0');
+    field[length] = '\0';
+    return field;
+}
+
+/* Also asserts that the stages of each sample add up to its time. */
+static struct samples read_samples(struct sim_world *world)
+{
+    struct samples samples = {0};
+    char text[512];
+    FILE *file = tmpfile();
+    ck_assert_int_eq(sim_world_write_visible_csv(world, file), 0);
+    ck_assert_int_eq(fseek(file, 0, SEEK_SET), 0);
+    ck_assert_ptr_nonnull(fgets(text, sizeof text, file));
+    for (char *line; (line = fgets(text, sizeof text, file)) != NULL;) {
+        struct sample *sample = SIM_APPEND(samples);
+        (void)snprintf(sample->node, sizeof sample->node, "%s", next_field(&line, ","));
+        (void)snprintf(sample->path, sizeof sample->path, "%s", next_field(&line, ","));
+        sample->acknowledged_s = strtod(next_field(&line, ","), NULL);
+        double wait_s = strtod(next_field(&line, ","), NULL);
+        const char *end = next_field(&line, ",");
+        const bool is_visible = strcmp(end, "arrived") == 0 || strcmp(end, "after_story") == 0;
+        sample->visible_at_s = is_visible ? sample->acknowledged_s + wait_s : INFINITY;
+        while (*line != '\0') {
+            wait_s -= strtod(next_field(&line, ","), NULL);
+        }
+        ck_assert_double_eq_tol(wait_s, 0, EPSILON_S);
+    }
+    (void)fclose(file);
+    return samples;
+}
+
+/* The node "-" matches any. */
+static const struct sample *find_sample(const struct samples *samples, const char *node,
+                                        const char *path)
+{
+    for (size_t row = 0; row < samples->count; row += 1) {
+        const struct sample *sample = &samples->items[row];
+        if (strcmp(sample->path, path) == 0 && (*node == '-' || strcmp(sample->node, node) == 0)) {
+            return sample;
+        }
+    }
+    return NULL;
+}
+
+struct tally {
+    size_t returned_count, missed_count, wrong_count;
+};
+
+/* Compares one line that the scenario has printed with the ledger. */
+static void compare_line(const struct samples *samples, char *line, uint64_t seed, struct tally *tally)
+{
+    const char *what = next_field(&line, "\t"), *node = next_field(&line, "\t");
+    const char *path = next_field(&line, "\t");
+    const double time_s = strtod(next_field(&line, "\t"), NULL), since_s = strtod(line, NULL);
+    const struct sample *sample = find_sample(samples, node, path);
+    const bool is_missed = strstr(what, "missed") != NULL;
+    bool agrees;
+    if (*path == '\0') {
+        return; /* a line of the simulator's own log */
+    }
+    if (sample == NULL) {
+        agrees = false;
+    } else if (is_missed) {
+        agrees = sample->visible_at_s >= time_s - EPSILON_S || sample->visible_at_s <= since_s + EPSILON_S;
+        tally->missed_count += sample->visible_at_s > time_s;
+    } else if (strstr(what, "returned") != NULL) {
+        agrees = sample->visible_at_s <= time_s + EPSILON_S;
+        tally->returned_count += 1;
+    } else {
+        agrees = fabs(sample->acknowledged_s - time_s) <= EPSILON_S;
+    }
+    if (!agrees) {
+        tally->wrong_count += 1;
+        printf("seed %llu: %s %s %s at %.9f s, but the ledger has %.9f s\n", (unsigned long long)seed,
+                     what, node, path, time_s, sample == NULL ? NAN : sample->visible_at_s);
+    }
+}
+
+static void compare_run(uint64_t seed, struct tally *tally)
+{
+    static const char *const releases[] = {"release=current", "release=arc", "release=arc-26.09"};
+    const char *const sets[SET_MAX] = {"story=random", "after=40", "compactors=1", releases[seed % 3],
+                                       seed / 3 % 2 == 0 ? "writers=1" : "writers=3",
+                                       seed / 6 % 2 == 0 ? "gate=true" : "gate=false"};
+    struct script_outcome outcome;
+    char line[512];
+    FILE *log = tmpfile();
+    run((struct script_options){.seed = seed, .log = log}, sets, &outcome);
+    struct samples samples = read_samples(outcome.world);
+    ck_assert_int_eq(fseek(log, 0, SEEK_SET), 0);
+    while (fgets(line, sizeof line, log) != NULL) {
+        compare_line(&samples, line, seed, tally);
+    }
+    (void)fclose(log);
+    free(samples.items);
+    script_outcome_clear(&outcome);
+}
+
+TEST(queries_at_random_moments_agree_with_the_ledger)
+{
+    char *seeds = getenv("LEDGER_SEEDS");
+    const uint64_t first = seeds == NULL ? 1 : strtoull(seeds, &seeds, 10);
+    const uint64_t count = seeds == NULL ? 6 : strtoull(seeds + 1, NULL, 10);
+    struct tally tally = {0};
+    for (uint64_t seed = first; seed < first + count; seed += 1) {
+        compare_run(seed, &tally);
+    }
+    printf("%zu queries returned a write, and %zu came before it\n", tally.returned_count,
+           tally.missed_count);
+    (void)fflush(stdout);
+    ck_assert_uint_eq(tally.wrong_count, 0);
+    ck_assert_uint_gt(tally.returned_count, 50 * count);
+    ck_assert_uint_gt(tally.missed_count, 10 * count);
+}
+
+TEST_DEFAULTS(.timeout_s = 60)

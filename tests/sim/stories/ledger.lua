@@ -1,0 +1,195 @@
+-- The cases of tests/sim/cluster/test_ledger.c. `story` selects one.
+local stories = {}
+
+function stories.quiet(c)
+  c:flush{ files = 5, bytes = "1KiB", every = "1s" }
+  c:settle()
+end
+
+function stories.writer_cut_off(c)
+  c.net:isolate(c:node("writer-1"), { for_ = "20s" })
+  c:node("writer-1"):flush{ files = 10, bytes = "1KiB", every = "1s" }
+  c:window("later")
+  c:sleep(20)
+  c:flush{ bytes = "1KiB" }
+  c:settle()
+end
+
+function stories.reader_down(c)
+  c:node("reader-1"):kill()
+  c:flush{ bytes = "1KiB" }
+  c:sleep(20)
+  c:node("reader-1"):start()
+  c:settle()
+end
+
+-- The reader has the small file at once, and refuses queries until it has fetched the large one again.
+function stories.gated(c)
+  local reader = c:node("reader-1")
+  local large = c:flush{ bytes = "2MiB" }[1]
+  c:settle()
+  reader:kill()
+  reader:remove(large)
+  c.net:link({ reader }, c:nodes(), { bandwidth = "1Mbit/s" })
+  reader:start{ config = { query_gate_on_catchup = true } }
+  c:sleep(3)
+  c:window("gated")
+  c:flush{ bytes = "1KiB" }
+  c:settle()
+end
+
+function stories.reader_replaced(c)
+  c.net:isolate(c:node("reader-1"))
+  c:flush{ bytes = "1KiB" }
+  c:sleep(c.params.after)
+  c:node("reader-1"):replace{ grace = 0 }
+  c:sleep(5)
+end
+
+function stories.deleted(c)
+  c.net:isolate(c:node("reader-1"))
+  local path = c:flush{ bytes = "1KiB" }[1]
+  c:sleep(c.params.after)
+  c:delete(path)
+end
+
+-- The reader never gets the two files, only the one that they are merged into.
+function stories.merged(c)
+  c.net:isolate(c:node("reader-1"), { for_ = "20s" })
+  c:flush{ files = 2, bytes = "1KiB" }
+  c:sleep(1)
+  assert(c:compact{ inputs = 2 })
+  c:sleep(40)
+end
+
+function stories.lost(c)
+  local writer = c:node("writer-1")
+  c.net:isolate(writer)
+  writer:flush{ bytes = "1KiB" }
+  c:sleep(1)
+  writer:replace{ grace = 0 }
+  c:sleep(5)
+end
+
+function stories.writer_down(c)
+  c:node("writer-1"):kill()
+  c:sleep(7)
+  c:node("writer-1"):start()
+  c:sleep(5)
+end
+
+function stories.disk_full(c)
+  local writer = c:node("writer-1")
+  writer:disk{ full = true }
+  c:at("7s", function() writer:disk{} end)
+  c:flush{ files = 2, bytes = "1KiB", every = "1s" }
+  c:sleep(5)
+end
+
+function stories.readers_paused(c)
+  for _, reader in ipairs(c:readers()) do reader:pause(4) end
+  c:sleep(10)
+end
+
+function stories.failover(c)
+  c:wait(function() return c:primary() end)
+  c:primary():kill()
+  c:sleep(90)
+  c:warn(c:primary().id)
+end
+
+function stories.refill(c)
+  c:flush{ files = 5, bytes = "1MiB" }
+  c:settle()
+  c.net:link({ c:node("reader-1") }, c:nodes(), { bandwidth = "4Mbit/s" })
+  for _, file in ipairs(c:manifest()) do c:node("reader-1"):remove(file.path) end
+  c:node("reader-1"):restart()
+  c:settle()
+end
+
+-- Random load and faults, with queries at random moments. Each query prints what it shows of one file:
+-- "returned NODE PATH TIME 0", or "missed NODE PATH TIME SINCE". A node can lose what it had in a fault, so "missed"
+-- says nothing about the time before SINCE.
+function stories.random(c)
+  local rng = c.rng
+  local paths, is_known, is_deleted, born, since, is_busy = {}, {}, {}, {}, {}, {}
+  c.net:link(c:nodes(), c:nodes(), { bandwidth = rng:pick{ "2Mbit/s", "20Mbit/s" }, latency = "1ms..40ms" })
+
+  c:every("300ms..2s", function()
+    local writer = rng:pick(c:writers())
+    local started = c:now()
+    local is_stored, stored = pcall(writer.flush, writer, { bytes = "1KiB..100KiB" })
+    if is_stored and stored[1] then
+      paths[#paths + 1] = { path = stored[1], writer = writer.id, started = started }
+      print("acknowledged", "-", stored[1], c:now(), 0)
+    end
+  end)
+  c:every("5s..15s", function() pcall(c.compact, c, { inputs = "2..4", timeout = "10s" }) end)
+  c:every("10s..30s", function()
+    local files = c:manifest()
+    local path = #files > 0 and files[#files].path
+    if path and rng:chance(0.5) then
+      for _, file in ipairs(paths) do is_deleted[file.path] = is_deleted[file.path] or file.path == path end
+      is_deleted.merge = is_deleted.merge or is_deleted[path] == nil
+      pcall(c.delete, c, path)
+    end
+  end)
+
+  local faults = {
+    function(node) c.net:isolate(node, { for_ = "1s..8s" }) end,
+    function(node)
+      is_busy[node.id] = true
+      node:pause(3)
+      c:sleep(3.001)
+      is_busy[node.id] = false
+    end,
+    function(node)
+      node:kill{ host = rng:chance(0.5) }
+      since[node.id] = c:now()
+      c:sleep("100ms..6s")
+      node:start()
+    end,
+    function(node)
+      node:replace{ identity = "stable", volume = node.role == "reader" and "lost" or "keep", grace = 0 }
+      since[node.id] = c:now()
+    end,
+    function() born[c:add{ role = "reader" }.id] = c:now() + 1 end,
+  }
+  c:every("2s..8s", function() rng:pick(faults)(rng:pick(c:nodes())) end)
+
+  c:every("5ms..60ms", function()
+    local node = rng:pick(c:nodes())
+    local file = paths[rng:int(math.max(1, #paths - rng:pick{ 0, 3, 30 }), math.max(1, #paths))]
+    if not file or node.role == "compactor" or node.id == file.writer or is_busy[node.id]
+      or (born[node.id] or 0) > file.started or is_deleted[file.path] then return end
+    local is_listed = false
+    for _, entry in ipairs(c:manifest()) do is_listed = is_listed or entry.path == file.path end
+    is_known[file.path] = is_known[file.path] or is_listed
+    -- A file that has left the manifest was merged, and only a query of everything shows its rows.
+    local answer = node:query{ prefix = is_listed and file.path or "" }
+    if answer.complete and (is_listed or is_known[file.path] and not is_deleted.merge) then
+      print("returned", node.id, file.path, c:now(), 0)
+    elseif answer.gated or is_listed then
+      print("missed", node.id, file.path, c:now(), since[node.id] or 0)
+    end
+  end)
+  c:sleep(c.params.after)
+  -- A node that stays down has no samples for the writes after its last stop.
+  for _, node in ipairs(c:nodes()) do
+    if not node:up() then pcall(node.start, node) end
+  end
+end
+
+return {
+  name = "ledger",
+  params = { story = "quiet", writers = 1, readers = 2, compactors = 0, gate = false, after = 1 },
+  cluster = function(params)
+    return {
+      writers = params.writers, readers = params.readers, compactors = params.compactors,
+      config = { query_gate_on_catchup = params.gate },
+    }
+  end,
+  closing = "short",
+  expect = { properties = "report" },
+  run = function(c) stories[c.params.story](c) end,
+}
