@@ -58,7 +58,7 @@ enum sim_unit {
 #define SIM_MEASURE_ENUM(id, name, unit, about) id,
 enum sim_measure { SIM_MEASURE_TABLE(SIM_MEASURE_ENUM) SIM_MEASURE_COUNT };
 #undef SIM_MEASURE_ENUM
-/* This measure and the later ones are members of a result's `service`, which only runs with controllers have.
+/* This measure and the later ones are members of a result's `service`, which only runs with controllers or clients have.
  * `no_reader` and `no_writer` are also members of `availability`, which every simulated run has. */
 #define SIM_MEASURE_SERVICE_FIRST SIM_MEASURE_INCOMPLETE
 

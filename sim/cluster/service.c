@@ -10,9 +10,9 @@
 enum pod_state { ABSENT, DOWN, UNREADY, REFUSING, ANSWERING, DOUBLED, MISSING };
 
 struct sim_service_pod {
-    const char *name, *controller;
-    const struct sim_pod *node; /* the latest */
-    enum pod_state state;       /* this and the two counts are those of the current sample */
+    const char *name, *controller; /* without a controller, the node's label and "" */
+    const struct sim_pod *node;    /* the latest */
+    enum pod_state state;          /* this and the two counts are those of the current sample */
     uint64_t missing_count, doubled_count;
     bool is_queried; /* queries are meant for its latest node */
     struct sim_outage incomplete, missing, doubled;
@@ -176,15 +176,38 @@ static const struct sim_pod_answers *answers_of(struct sim_service *service, str
 
 /* ---- Sampling --------------------------------------------------------------------------------- */
 
+static void add_node(struct sim_service *service, struct sim_pod *node, const char *name,
+                     const char *controller)
+{
+    size_t index = 0;
+    while (index < service->pod_count && strcmp(service->pods[index]->name, name) != 0) {
+        index += 1;
+    }
+    if (index == service->pod_count) {
+        *SIM_APPEND_IN(service->alloc, service->pods, service->pod_count, service->pod_max) =
+            sim_world_hold(service->world, sizeof(struct sim_service_pod));
+        service->pods[index]->name = name;
+        service->pods[index]->controller = controller;
+    }
+    service->pods[index]->node = node;
+    service->has_readers |= strcmp(node->role, "reader") == 0;
+    node->service_pod = service->pods[index];
+}
+
+static bool has_controller(const struct sim_service_pod *pod)
+{
+    return pod->controller[0] != '\0';
+}
+
 static enum pod_state state_of(const struct sim_pod *node)
 {
-    if (node->keeper == NULL || node->is_gone) {
+    if ((node->keeper == NULL && has_controller(node->service_pod)) || node->is_gone) {
         return ABSENT;
     }
     if (!sim_pod_has_process(node)) {
         return DOWN;
     }
-    if (!node->is_in_service || node->is_frozen) {
+    if (!(node->keeper != NULL ? node->is_in_service : sim_pod_is_ready(node)) || node->is_frozen) {
         return UNREADY;
     }
     return sim_pod_is_query_gated(node) ? REFUSING : ANSWERING;
@@ -240,10 +263,16 @@ static void sample(struct sim_service *service, rp_time_ns true_ns)
     const rp_time_ns now_ns = true_ns - world->run->zero_ns;
     bool has_reader = false;
     uint64_t wrong_count = 0;
-    service->sample_at_ns = update_answers(service, true_ns);
     if (sim_service_has_clients(world)) {
+        for (size_t index = 0; index < world->pod_count; index += 1) {
+            struct sim_pod *node = world->pods[index];
+            if (node->service_pod == NULL && node->keeper == NULL && !node->is_gone) {
+                add_node(service, node, node->label, "");
+            }
+        }
         service->has_readers = sim_service_has_queried_reader(world);
     }
+    service->sample_at_ns = update_answers(service, true_ns);
     for (size_t index = 0; index < world->pod_count; index += 1) {
         struct sim_pod *node = world->pods[index];
         has_reader |= node->service_pod != NULL && sample_node(service, node);
@@ -283,30 +312,16 @@ void sim_service_rows_changed(struct sim_service *service)
     service->sample_at_ns = sim_world_true_now(service->world);
 }
 
-void sim_service_set_clients(struct sim_world *world, const struct sim_service_clients *clients)
-{
-    RP_ASSERT(clients->queries != NULL);
-    RP_ASSERT(clients->accepts_writes != NULL);
-    world->clients_view = *clients;
-    sim_service_changed(world);
-}
-
 bool sim_service_has_clients(const struct sim_world *world)
 {
     return world->clients_view.queries != NULL;
 }
 
-bool sim_service_is_queried(struct sim_pod *node)
+bool sim_service_is_queried(const struct sim_pod *node)
 {
     const struct sim_service_clients *clients = &node->world->clients_view;
-    if (clients->queries == NULL) {
-        return strcmp(node->role, "compactor") != 0;
-    }
-    /* A node that has left its controller keeps the answer that it had. */
-    if (node->service_pod == NULL || node->keeper != NULL) {
-        node->is_queried = clients->queries(clients->context, node);
-    }
-    return node->is_queried;
+    return clients->queries != NULL ? clients->queries(clients->context, node)
+                                    : strcmp(node->role, "compactor") != 0;
 }
 
 bool sim_service_has_queried_reader(const struct sim_world *world)
@@ -358,26 +373,26 @@ void sim_service_name_pod(struct sim_pod *node, const char *name, const char *co
     if (world->service == NULL) {
         begin_measuring(world);
     }
-    struct sim_service *service = world->service;
-    size_t index = 0;
-    while (index < service->pod_count && strcmp(service->pods[index]->name, name) != 0) {
-        index += 1;
+    add_node(world->service, node, name, controller);
+    sim_service_changed(world);
+}
+
+void sim_service_set_clients(struct sim_world *world, const struct sim_service_clients *clients)
+{
+    RP_ASSERT(clients->queries != NULL);
+    RP_ASSERT(clients->accepts_writes != NULL);
+    world->clients_view = *clients;
+    if (world->service == NULL && world->run->result.service == NULL) {
+        begin_measuring(world);
     }
-    if (index == service->pod_count) {
-        *SIM_APPEND_IN(service->alloc, service->pods, service->pod_count, service->pod_max) =
-            sim_world_hold(world, sizeof(struct sim_service_pod));
-        service->pods[index]->name = name;
-        service->pods[index]->controller = controller;
-    }
-    service->pods[index]->node = node;
-    service->has_readers |= strcmp(node->role, "reader") == 0;
-    node->service_pod = service->pods[index];
     sim_service_changed(world);
 }
 
 const char *sim_service_pod_name(const struct sim_pod *node)
 {
-    return node == NULL || node->service_pod == NULL ? NULL : node->service_pod->name;
+    return node == NULL || node->service_pod == NULL || !has_controller(node->service_pod)
+               ? NULL
+               : node->service_pod->name;
 }
 
 /* ---- The result ------------------------------------------------------------------------------- */

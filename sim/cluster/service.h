@@ -35,11 +35,11 @@ struct sim_service_clients {
     /* Returns true if a write that is sent now would be acknowledged. */
     bool (*accepts_writes)(void *context);
 };
-/* Copies the struct. This function and the next three also work in a cluster without controllers. */
+/* Copies the struct, and starts the measurement. From now on, a node without a controller counts as a pod too. */
 void sim_service_set_clients(struct sim_world *world, const struct sim_service_clients *clients);
 bool sim_service_has_clients(const struct sim_world *world);
 /* Returns true if queries are meant for the node. Without clients, they are for all nodes but compactors. */
-bool sim_service_is_queried(struct sim_pod *node);
+bool sim_service_is_queried(const struct sim_pod *node);
 /* Returns true if queries are or were meant for a reader. Then only readers count for `no_reader`. */
 bool sim_service_has_queried_reader(const struct sim_world *world);
 

@@ -94,7 +94,6 @@ struct sim_pod {
     struct sim_ingest *ingest;           /* the buffers and the write-ahead log, or NULL */
     struct sim_service_pod *service_pod; /* borrowed: the record of its Kubernetes pod, or NULL */
     struct sim_pod_answers answers;
-    bool is_queried;              /* the clients' last answer; see sim_service_is_queried */
     rp_time_ns refusing_until_ns; /* see sim_ledger_refused */
     /* Borrowed: the pod that replaced this one under a new identity, or NULL. */
     struct sim_pod *successor;

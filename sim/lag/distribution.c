@@ -115,11 +115,11 @@ void lag_set_buckets(json_t *object, const struct lag_entry *members, size_t cou
     const size_t octave = SIM_LAG_BUCKETS_PER_OCTAVE / step;
     size_t bucket = 0;
     while (count > 0 && members[0].lag_ns != RP_TIME_NEVER && bucket + octave < bucket_max &&
-           sim_lag_bucket_upper_bound_s((bucket + octave) * step) < lag_seconds(members[0].lag_ns)) {
+           sim_lag_bucket_upper_bound_s((bucket + octave) * step) <
+               lag_seconds(members[0].lag_ns)) {
         bucket += octave; /* The octaves below the shortest lag are empty. */
     }
-    for (size_t row = 0; row < count && members[row].lag_ns != RP_TIME_NEVER;
-         bucket += 1) {
+    for (size_t row = 0; row < count && members[row].lag_ns != RP_TIME_NEVER; bucket += 1) {
         const double bound_s = sim_lag_bucket_upper_bound_s(bucket * step);
         const double limit_s = bucket + 1 == bucket_max ? DBL_MAX : bound_s;
         const size_t first = row;

@@ -87,12 +87,13 @@ void sim_availability_end(struct sim_world *world)
         return;
     }
     const rp_time_ns end_ns = sim_world_now(world);
-    json_t *no_writer = sim_outage_json(availability->no_writer, end_ns), *no_reader;
-    if (result->service != NULL) { /* There the Service decides who gets queries. */
-        no_reader = json_incref(json_object_get(result->service, "no_reader"));
+    json_t *no_writer = sim_outage_json(availability->no_writer, end_ns);
+    /* With controllers, the Service decides who gets queries. */
+    json_t *no_reader = result->service != NULL && world->kubernetes != NULL
+                            ? json_incref(json_object_get(result->service, "no_reader"))
+                            : sim_outage_json(availability->no_reader, end_ns);
+    if (result->service != NULL) {
         json_object_set(result->service, "no_writer", no_writer);
-    } else {
-        no_reader = sim_outage_json(availability->no_reader, end_ns);
     }
     result->availability =
         json_pack("{so so so}", "no_reader", no_reader, "no_writer", no_writer, "primaries",

@@ -12,7 +12,7 @@
 #include "sim/script/script.h"
 #include "tests/lib/test.h"
 
-#define SET_MAX     6
+#define SET_MAX     7
 #define LIMIT(text) SCRIPT_SET_LIMIT text
 
 /* Runs the scenario with `sets`, which ends at NULL or after SET_MAX entries. */
@@ -57,7 +57,8 @@ static const struct {
       {"visible_seconds.max", 0.001, 0.1},
       {"availability.no_writer.seconds", 0, 0},
       {"availability.no_reader.seconds", 0, 0}}},
-    {{"story=quiet", "readers=0"}, {{"visible_seconds.arrived", 5, 5}, {"visible_seconds.max", 0, 0.1}}},
+    {{"story=quiet", "readers=0"},
+     {{"visible_seconds.arrived", 5, 5}, {"visible_seconds.max", 0, 0.1}}},
     /* The waits are about 20, 19, ... 11 s and 0 s, on each of two readers. */
     {{"story=writer_cut_off"},
      {{"visible_seconds.p50", 15, 15.9},
@@ -70,19 +71,56 @@ static const struct {
     {{"story=reader_down"}, {{"visible_seconds.max", 20, 23}, {"slowest_write.down", 19.9, 21}}},
     {{"story=gated"},
      {{"visible_seconds.max", 12, 20}, {"slowest_write.down", 12, 20}, {"lag_seconds.max", 0, 5}}},
-    {{"story=reader_replaced", "after=1"}, {{"visible_seconds.retired", 1, 1}, {"visible_seconds.max", 0, 1}}},
-    {{"story=reader_replaced", "after=30"}, {{"visible_seconds.cut_short", 1, 1}, {"visible_seconds.max", 30, 30}}},
-    {{"story=deleted", "after=1"}, {{"visible_seconds.deleted", 1, 1}, {"visible_seconds.max", 0, 1}}},
-    {{"story=deleted", "after=30"}, {{"visible_seconds.cut_short", 1, 1}, {"visible_seconds.max", 30, 31}}},
+    {{"story=reader_replaced", "after=1"},
+     {{"visible_seconds.retired", 1, 1}, {"visible_seconds.max", 0, 1}}},
+    {{"story=reader_replaced", "after=30"},
+     {{"visible_seconds.cut_short", 1, 1}, {"visible_seconds.max", 30, 30}}},
+    {{"story=deleted", "after=1"},
+     {{"visible_seconds.deleted", 1, 1}, {"visible_seconds.max", 0, 1}}},
+    {{"story=deleted", "after=30"},
+     {{"visible_seconds.cut_short", 1, 1}, {"visible_seconds.max", 30, 31}}},
     {{"story=merged"},
-     {{"visible_seconds.arrived", 4, 4}, {"visible_seconds.max", 20, 30}, {"lag_seconds.deleted", 2, 2}}},
-    {{"story=lost"}, {{"lost.count", 1, 1}, {"visible_seconds.missing", 2, 2}, {"visible_seconds.p50", NEVER}}},
+     {{"visible_seconds.arrived", 4, 4},
+      {"visible_seconds.max", 20, 30},
+      {"lag_seconds.deleted", 2, 2}}},
+    {{"story=lost"},
+     {{"lost.count", 1, 1}, {"visible_seconds.missing", 2, 2}, {"visible_seconds.p50", NEVER}}},
     {{"story=writer_down"},
      {{"availability.no_writer.seconds", 7, 7.5},
       {"availability.no_reader.seconds", 0, 0},
       {"availability.primaries.0.from_s", 7, 7.5}}},
-    {{"story=disk_full"}, {{"availability.no_writer.seconds", 6.9, 7.3}, {"writes.refused", 60, 71}}},
+    {{"story=disk_full"},
+     {{"availability.no_writer.seconds", 6.9, 7.3}, {"writes.refused", 60, 71}}},
     {{"story=readers_paused"}, {{"availability.no_reader.seconds", 4, 4}}},
+    {{"story=buffered", "release=arc-26.09"},
+     {{"writes.acknowledged", 10, 10},
+      {"files", 1, 1},
+      {"visible_seconds.arrived", 30, 30},
+      {"visible_seconds.p50", 2.5, 3.1},
+      {"visible_seconds.max", 5, 5.1},
+      {"slowest_write.buffered", 5, 5.01}}},
+    {{"story=crash", "release=arc-26.09", "after=4"},
+     {{"writes.lost_by_cause.buffer", 4, 4},
+      {"lost.count", 1, 1},
+      {"lost.files.0.writes", 4, 4},
+      {"lost.bytes", 4096, 4096},
+      {"visible_seconds.max", NEVER},
+      {"writes.refused", 5, 6},
+      {"availability.no_writer.seconds", 3, 3}}},
+    /* The log is replayed. 26.09.2 also replays the writes that were in a file already. */
+    {{"story=crash", "release=arc-26.09", "after=14", "wal=true"},
+     {{"lost.count", 0, 0},
+      {"writes.unflushed", 0, 0},
+      {"service.pods.0.doubled.files_max", 0, 0}}},
+    {{"story=crash", "release=26.09.2", "after=14", "wal=true"},
+     {{"lost.count", 0, 0}, {"service.pods.0.doubled.files_max", 1, 1}}},
+    /* A reader with a log returns the rows of each file twice. */
+    {{"story=crash", "release=arc-26.09", "after=24", "wal=true"},
+     {{"metrics.duplicated.last", 2, 3}, {"service.pods.1.doubled.files_max", 2, 3}}},
+    {{"story=unqueried", "writers=3"},
+     {{"service.incomplete.seconds", 0, 0}, {"visible_seconds.max", 0, 1}}},
+    {{"story=unqueried", "writers=3", "queried=writer"},
+     {{"service.incomplete.seconds", 20, 25}, {"visible_seconds.max", 30, 35}}},
     {{"story=refill"}, {{"refill_seconds.arrived", 5, 5}, {"refill_seconds.max", 5, 20}}},
 };
 
@@ -145,6 +183,10 @@ static const struct {
     {{"story=lost", LIMIT("visible.p50=1h")}, "writes never became visible", NULL},
     {{"story=writer_down", LIMIT("visible.max=1s")}, NULL, "visible.max was not tested"},
     {{"story=writer_down", LIMIT("no_writer=6s")}, "writes are refused for 7 s", NULL},
+    {{"story=crash", "release=arc-26.09", "after=4", LIMIT("lost=0")},
+     "write-ahead log was off",
+     NULL},
+    {{"story=reader_cut_off", LIMIT("incomplete=0")}, "on reader-1 miss 1 file for 20 s", NULL},
     {{"story=writer_down", LIMIT("no_writer=8s")}, NULL, NULL},
     {{"story=readers_paused", LIMIT("no_reader=3s")}, "no reader answers queries for 4 s", NULL},
 };
@@ -235,7 +277,8 @@ struct tally {
 };
 
 /* Compares one line that the scenario has printed with the ledger. */
-static void compare_line(const struct samples *samples, char *line, uint64_t seed, struct tally *tally)
+static void compare_line(const struct samples *samples, char *line, uint64_t seed,
+                         struct tally *tally)
 {
     const char *what = next_field(&line, "\t"), *node = next_field(&line, "\t");
     const char *path = next_field(&line, "\t");
@@ -249,7 +292,8 @@ static void compare_line(const struct samples *samples, char *line, uint64_t see
     if (sample == NULL) {
         agrees = false;
     } else if (is_missed) {
-        agrees = sample->visible_at_s >= time_s - EPSILON_S || sample->visible_at_s <= since_s + EPSILON_S;
+        agrees = sample->visible_at_s >= time_s - EPSILON_S ||
+                 sample->visible_at_s <= since_s + EPSILON_S;
         tally->missed_count += sample->visible_at_s > time_s;
     } else if (strstr(what, "returned") != NULL) {
         agrees = sample->visible_at_s <= time_s + EPSILON_S;
@@ -259,17 +303,22 @@ static void compare_line(const struct samples *samples, char *line, uint64_t see
     }
     if (!agrees) {
         tally->wrong_count += 1;
-        printf("seed %llu: %s %s %s at %.9f s, but the ledger has %.9f s\n", (unsigned long long)seed,
-                     what, node, path, time_s, sample == NULL ? NAN : sample->visible_at_s);
+        printf("seed %llu: %s %s %s at %.9f s, but the ledger has %.9f s\n",
+               (unsigned long long)seed, what, node, path, time_s,
+               sample == NULL ? NAN : sample->visible_at_s);
     }
 }
 
 static void compare_run(uint64_t seed, struct tally *tally)
 {
     static const char *const releases[] = {"release=current", "release=arc", "release=arc-26.09"};
-    const char *const sets[SET_MAX] = {"story=random", "after=40", "compactors=1", releases[seed % 3],
+    const char *const sets[SET_MAX] = {"story=random",
+                                       "after=40",
+                                       "compactors=1",
+                                       releases[seed % 3],
                                        seed / 3 % 2 == 0 ? "writers=1" : "writers=3",
-                                       seed / 6 % 2 == 0 ? "gate=true" : "gate=false"};
+                                       seed / 6 % 2 == 0 ? "gate=true" : "gate=false",
+                                       seed % 5 < 2 ? "clients=true" : "clients=false"};
     struct script_outcome outcome;
     char line[512];
     FILE *log = tmpfile();

@@ -343,7 +343,8 @@ TEST(kept_bytes_count_as_transfer, .end = ROWS(resumptions))
         double at_s;
     } steps[] = {
         {{.kind = RP_SEE_DIAL}, 11},
-        {{.kind = RP_SEE_FETCH_END, .value = RP_FETCH_FAILED, .value2 = 600}, resumptions[_i].broken_s},
+        {{.kind = RP_SEE_FETCH_END, .value = RP_FETCH_FAILED, .value2 = 600},
+         resumptions[_i].broken_s},
         {{.kind = RP_SEE_DIAL, .value2 = offset_bytes}, 50},
         {{.kind = RP_SEE_FETCH_END, .value = RP_FETCH_OK, .value2 = 1000 - offset_bytes}, 54},
     };

@@ -107,6 +107,44 @@ function stories.refill(c)
   c:settle()
 end
 
+-- Ten writes wait in Arc's buffer for 5, 4.5, ... 0.5 s.
+function stories.buffered(c)
+  local clients = c:clients{ rate = "2/s", bytes = "1KiB" }
+  c:wait(function() return clients:status().writes == 10 end)
+  clients:stop()
+  c:sleep(10)
+end
+
+function stories.crash(c)
+  local clients, writer = c:clients{ rate = "2/s", bytes = "1KiB" }, c:node("writer-1")
+  c:wait(function() return clients:status().writes == c.params.after end)
+  writer:kill{ host = false }
+  c:sleep(3)
+  clients:stop()
+  writer:start()
+  c:sleep(30)
+  c:metric("duplicated", c:node("reader-1"):query().duplicated)
+end
+
+-- Only a writer is cut off, and the clients query the readers.
+function stories.unqueried(c)
+  local sets = {}
+  for _, role in ipairs{ "writer", "reader" } do
+    sets[role] = c:statefulset{ name = role, role = role, volumeClaimTemplates = {} }
+  end
+  c:clients{ rate = "1/h", queries = { sets[c.params.queried] } }:stop()
+  c.net:isolate(c:node("writer-3"), { for_ = "30s" })
+  c:node("writer-1"):flush{ bytes = "1KiB" }
+  c:sleep(60)
+end
+
+function stories.reader_cut_off(c)
+  c:clients{ rate = "1/h" }:stop()
+  c.net:isolate(c:node("reader-1"))
+  c:flush{ bytes = "1KiB" }
+  c:sleep(30)
+end
+
 -- Random load and faults, with queries at random moments. Each query prints what it shows of one file:
 -- "returned NODE PATH TIME 0", or "missed NODE PATH TIME SINCE". A node can lose what it had in a fault, so "missed"
 -- says nothing about the time before SINCE.
@@ -115,12 +153,21 @@ function stories.random(c)
   local paths, is_known, is_deleted, born, since, is_busy = {}, {}, {}, {}, {}, {}
   c.net:link(c:nodes(), c:nodes(), { bandwidth = rng:pick{ "2Mbit/s", "20Mbit/s" }, latency = "1ms..40ms" })
 
+  -- The files of clients are known only from the manifest, so added nodes are not asked for them.
+  if c.params.clients then c:clients{ rate = "3/s", arrivals = "poisson", bytes = "1KiB..8KiB", measurement = "mem" } end
+  c:every("100ms", function()
+    for _, entry in ipairs(c.params.clients and c:manifest() or {}) do
+      if entry.path:find("^db/mem/.*/writer%-%d+%-%d+%.parquet$") and not is_known[entry.path] then
+        paths[#paths + 1], is_known[entry.path] = { path = entry.path, started = 0 }, true
+      end
+    end
+  end)
   c:every("300ms..2s", function()
     local writer = rng:pick(c:writers())
     local started = c:now()
     local is_stored, stored = pcall(writer.flush, writer, { bytes = "1KiB..100KiB" })
     if is_stored and stored[1] then
-      paths[#paths + 1] = { path = stored[1], writer = writer.id, started = started }
+      paths[#paths + 1] = { path = stored[1], writer = not c.params.clients and writer.id, started = started }
       print("acknowledged", "-", stored[1], c:now(), 0)
     end
   end)
@@ -182,11 +229,14 @@ end
 
 return {
   name = "ledger",
-  params = { story = "quiet", writers = 1, readers = 2, compactors = 0, gate = false, after = 1 },
+  params = {
+    story = "quiet", writers = 1, readers = 2, compactors = 0, gate = false, after = 1,
+    wal = false, queried = "reader", clients = false,
+  },
   cluster = function(params)
     return {
       writers = params.writers, readers = params.readers, compactors = params.compactors,
-      config = { query_gate_on_catchup = params.gate },
+      config = { query_gate_on_catchup = params.gate, ["wal.enabled"] = params.wal },
     }
   end,
   closing = "short",
