@@ -171,7 +171,10 @@ function stories.random(c)
       print("acknowledged", "-", stored[1], c:now(), 0)
     end
   end)
-  c:every("5s..15s", function() pcall(c.compact, c, { inputs = "2..4", timeout = "10s" }) end)
+  c:every("5s..15s", function()
+    for _, file in ipairs(paths) do file.may_be_merged = true end
+    pcall(c.compact, c, { inputs = "2..4", timeout = "10s" })
+  end)
   c:every("10s..30s", function()
     local files = c:manifest()
     local path = #files > 0 and files[#files].path
@@ -216,7 +219,8 @@ function stories.random(c)
     local answer = node:query{ prefix = is_listed and file.path or "" }
     if answer.complete and (is_listed or is_known[file.path] and not is_deleted.merge) then
       print("returned", node.id, file.path, c:now(), 0)
-    elseif answer.gated or is_listed then
+    elseif (answer.gated or is_listed) and not (node.role == "writer" and file.may_be_merged) then
+      -- A writer of Arc that merges files removes them before the commit.
       print("missed", node.id, file.path, c:now(), since[node.id] or 0)
     end
   end)
