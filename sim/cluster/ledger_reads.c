@@ -183,14 +183,19 @@ static bool is_measuring(const struct sim_ledger *ledger)
     return ledger->rows.count != 0 && ledger->closed_ns == 0;
 }
 
+static bool is_same_change(const struct ledger_change *left, const struct ledger_change *right)
+{
+    return left->kind == right->kind && left->world == right->world && left->pod == right->pod &&
+           left->path.bytes == right->path.bytes;
+}
+
 static void report_change(struct ledger_change change)
 {
     struct sim_ledger *ledger = change.world->run->ledger;
-    struct ledger_change *last =
-        ledger->changes.count == 0 ? NULL : &ledger->changes.items[ledger->changes.count - 1];
-    if (last != NULL && last->kind == change.kind && last->world == change.world &&
-        last->pod == change.pod && last->path.bytes == change.path.bytes) {
-        last->arrival = change.arrival != 0 ? change.arrival : last->arrival;
+    const size_t count = ledger->changes.count;
+    if (count != 0 && is_same_change(&ledger->changes.items[count - 1], &change)) {
+        uint32_t *arrival = &ledger->changes.items[count - 1].arrival;
+        *arrival = change.arrival != 0 ? change.arrival : *arrival;
     } else {
         *SIM_APPEND(ledger->changes) = change;
     }

@@ -10,7 +10,7 @@
 /* How a write first became visible on a node. */
 struct sighting {
     rp_time_ns at_ns;                /* RP_TIME_NEVER if it did not */
-    const struct write_place *place; /* then the first file of the write, or NULL */
+    const struct write_place *place; /* if it did not, the write's first file, or NULL */
     const struct first_read *read;   /* NULL unless the node read a file */
 };
 
@@ -43,10 +43,10 @@ static struct sighting find_sighting(const struct sim_ledger *ledger, const stru
 static rp_time_ns removal_ns(const struct sim_ledger *ledger, const struct sim_write *write,
                              const struct write_place *place)
 {
-    if (place == NULL) {
+    const struct sim_rows *rows = place == NULL ? NULL : place->rows;
+    if (rows == NULL) {
         return RP_TIME_NEVER;
     }
-    const struct sim_rows *rows = place->rows;
     if (rows->deleted_ns != 0 && rows->deleted_ns <= ledger->closed_ns) {
         return rows->deleted_ns;
     }
