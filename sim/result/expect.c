@@ -366,7 +366,7 @@ static void apply_service_limit(struct sim_result *result, const struct sim_limi
         warn_untested(result, limit,
                       limit->measure == SIM_MEASURE_NO_WRITER
                           ? LIVE_REASON
-                          : "the scenario has no Kubernetes controller");
+                          : "the scenario has no Kubernetes controller or clients");
     } else if (value > limit->amount) {
         const json_t *pod = find_pod(result->service, sim_json_get_text(member, "pod"));
         char *what =

@@ -87,7 +87,8 @@ lost: accepted files that no disk has any more: `{count, bytes, files}`. The fir
 lost.files.writes: the number of writes in a lost buffer, which counts as one file. Its `cause` is
   `buffer` (a crash without a write-ahead log), `shutdown` (no last flush), `flush-failed`,
   `wal-discarded` (by recovery), `wal-unsynced` or `wal-volume`
-service: what clients of the pods saw, in runs with controllers
+service: what clients of the pods saw, in runs with controllers or `c:clients`. Clients make each
+  node without a controller a pod, whose `controller` is ""
 live: `{driver, stall_s, compared}`: the longest delay of a timer, and with `--compare` a list of
   `{what, simulated, live, agrees}`
 t_conv_s: the time that `converges` allowed; 0 without final checks
