@@ -123,13 +123,16 @@ local function put_run(page, title, service, picture)
   end
   local pods = choose_pods(service)
   local lost = service.avoidable_loss.count + service.unregistered.count
-  local totals = ("%sincomplete results: %s; no reader: %s; no leader: %s%s"):format(
+  local totals = ("%sincomplete results: %s; no reader: %s; no writer: %s; no leader: %s%s"):format(
     lost > 0 and ("files lost or never registered: %d; "):format(lost) or "",
-    total(service.incomplete), total(service.no_reader), total(service.no_leader),
+    total(service.incomplete), total(service.no_reader), total(service.no_writer),
+    total(service.no_leader),
     #pods < #service.pods and ("; %d of %d pods are shown"):format(#pods, #service.pods) or "")
   page:put('<h3>%s <span class="soft">%s</span></h3>\n', title, totals)
   page:put('<div class="lanes" role="img" aria-label="The states of the pods over time">\n')
-  for _, pod in ipairs(pods) do put_lane(page, pod.title, pod.lane, picture) end
+  for _, pod in ipairs(pods) do
+    put_lane(page, pod.title .. (pod.queried and "" or " (not queried)"), pod.lane, picture)
+  end
   put_lane(page, "leadership", leadership_lane(service), picture)
   put_axis(page, picture.end_s)
   page:put("</div>\n")

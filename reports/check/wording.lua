@@ -10,9 +10,10 @@ local wording = {}
 
 -- The beginning of a sentence about a further symptom of a finding, by kind. %s is the workload.
 local ALSO = {
-  lost = "%s also loses files", incomplete = "%s also returns incomplete results",
+  lost = "%s also loses data", incomplete = "%s also returns incomplete results",
   unregistered = "%s also acknowledges files that are never registered",
   no_reader = "The cluster also has no reader", no_leader = "The cluster also has no leader",
+  no_writer = "The cluster also refuses writes", visible = "Rows also become visible too late",
   stuck = "%s also fails to recover", cannot_start = "%s also has a configuration error",
   no_room = "%s also has too small a volume", refused = "Kubernetes also refuses the change to %s",
 }
@@ -28,6 +29,9 @@ local RESULTS = {
   accepted = { text = "accepted", tone = "warn" },
   skipped = { text = "skipped" },
 }
+
+local MEASURES = { "incomplete", "no_reader", "no_writer", "no_leader", "visible.p50",
+  "visible.p90", "visible.p99", "visible.max" }
 
 local OUTCOMES = {
   { "error", "ended with an error" }, { "fail", "failed" }, { "pass", "passed" },
@@ -111,7 +115,7 @@ end
 function wording.conditions(check)
   local given, defaults = load_options(check.load)
   local limits, values = strictest_limits(check), {}
-  for _, measure in ipairs({ "incomplete", "no_reader", "no_leader" }) do
+  for _, measure in ipairs(MEASURES) do
     values[#values + 1] = limits[measure] and ("%s=%gs"):format(measure, limits[measure])
   end
   local target = check.target
@@ -139,6 +143,7 @@ end
 local function loss_cell(operation)
   local lost, unregistered = operation.lost_files, operation.unregistered_files
   local text = lost > 0 and counted(lost, "file")
+    or operation.lost_buffers > 0 and counted(operation.lost_buffers, "buffer")
     or unregistered > 0 and words.count(unregistered) .. " unregistered"
   return metric_cell(operation, text, { lost = true, unregistered = true })
 end
@@ -158,6 +163,13 @@ local function outage_cell(operation, measure, pod)
   return cell
 end
 
+local function visible_cell(operation, percentile)
+  if not operation.visible_s then return "-" end
+  local seconds = operation.visible_s[percentile]
+  return metric_cell(operation, seconds and format.rough_seconds(seconds) or "never",
+    { visible = true })
+end
+
 local function duration_cell(operation)
   local cell = metric_cell(operation, "-", { stuck = true })
   if operation.takes_s and not cell.tone then return format.rough_seconds(operation.takes_s) end
@@ -166,13 +178,17 @@ end
 
 --- Returns the table of operations.
 ---@param check table
----@param pod_width? integer longer names of pods are shortened
+---@param pod_width? integer for a terminal: longer names are shortened, and a measure without a limit has no column
 ---@return grid.Grid
 function wording.table(check, pod_width)
   local function column(text, cell_of)
     return { text = text, is_number = false, cell_of = cell_of }
   end
-  return grid.new("Operations", check.operations, {
+  local limits, percentile = strictest_limits(check), not pod_width and "p99"
+  for _, key in ipairs { "p50", "p90", "p99", "max" } do
+    percentile = limits["visible." .. key] and key or percentile
+  end
+  local columns = {
     column("operation", function(row) return row.title end),
     column("result", function(row) return RESULTS[row.verdict] end),
     column("data lost", loss_cell),
@@ -181,9 +197,16 @@ function wording.table(check, pod_width)
       return outage_cell(row, "incomplete", pod and pod_width and shorten(pod, pod_width) or pod)
     end),
     column("no reader", function(row) return outage_cell(row, "no_reader") end),
-    column("no leader", function(row) return outage_cell(row, "no_leader") end),
-    column("takes", duration_cell),
-  })
+  }
+  columns[#columns + 1] = (limits.no_writer or not pod_width)
+    and column("no writer", function(row) return outage_cell(row, "no_writer") end) or nil
+  columns[#columns + 1] =
+    column("no leader", function(row) return outage_cell(row, "no_leader") end)
+  columns[#columns + 1] = percentile
+    and column("visible." .. percentile, function(row) return visible_cell(row, percentile) end)
+    or nil
+  columns[#columns + 1] = column("takes", duration_cell)
+  return grid.new("Operations", check.operations, columns)
 end
 
 --- Returns the rows below the table: operations without a verdict, and symptoms that do not fail the check.

@@ -150,6 +150,10 @@ local KINDS = {
     message = "all pods have the same $variable, so the cluster would treat them as one node. "
       .. "The simulation gives each its own id.",
     remedy = "Set $variable from the pod's metadata.name, with valueFrom.fieldRef." },
+  wal_on_reader = { remedy = "Set $variable=false in the readers, and keep it on in the writers.",
+    message = "the write-ahead log ($variable) is on in a reader, which then stores the rows that "
+      .. "a writer streams to it and also pulls their files, so queries count them twice."
+      .. "$assumption" },
   unknown_image = { message = "$image, so only its Kubernetes settings are used. It was imported "
     .. "as the release current, replisim's own implementation$advice." },
 

@@ -1,7 +1,9 @@
 -- The changes that `replisim check` can recommend. Each row says when it applies, and how it patches one workload.
 local format = require "sim.base.lua.format"
+local loss = require "sim.preflight.loss"
 local patch = require "sim.preflight.patch"
 local releases = require "sim.base.lua.releases"
+local steps = require "sim.import.manifest.steps"
 
 ---@class preflight.Site one workload, with shortcuts into its object
 ---@field model preflight.Model
@@ -38,6 +40,7 @@ local releases = require "sim.base.lua.releases"
 
 local NULL = patch.NULL
 local NEWEST_ARC = releases.newest.version
+local ARC_SHUTDOWN_S = 30 -- the default of Arc's server.shutdown_timeout
 local STOP_S = 10 -- what a stop takes after shutdown_timeout
 
 local function pod_patch(fields) return { template = { spec = fields } } end
@@ -114,12 +117,15 @@ local function origin(site, variable)
   return site.at .. ".env"
 end
 
-local function set(site, key, value, cause)
-  local variable = "ARC_CLUSTER_" .. key
+local function set_variable(site, variable, value, cause)
   local at, object = origin(site, variable)
   return { cause = cause, at = at, cause_object = object,
     text = ("Set %s=%s in @."):format(variable, value),
     spec = container_patch(site, assignment(site, variable, tostring(value))) }
+end
+
+local function set(site, key, value, cause)
+  return set_variable(site, "ARC_CLUSTER_" .. key, value, cause)
 end
 
 -- Returns a row's function that turns a switch on if it is explicitly off.
@@ -180,6 +186,39 @@ local function problem_at(site, pattern)
     if problem.workload == site.workload.name and (problem.field or ""):find(pattern) then
       return problem, problem.field:match(pattern)
     end
+  end
+end
+
+-- ---- Arc's write buffer -------------------------------------------------------------------------
+
+local function write_ahead_log(site)
+  local workload = site.workload
+  if workload.role ~= "writer" or not loss.is_wal_sound(workload) then return end
+  if not steps.is_on(workload, "ARC_WAL_ENABLED") then
+    return set_variable(site, "ARC_WAL_ENABLED", true,
+      "The write-ahead log is off in @, so acknowledged rows are only in memory until a flush.")
+  elseif steps.setting(workload, "ARC_WAL_SYNC_MODE") == "async" then
+    return set_variable(site, "ARC_WAL_SYNC_MODE", "fdatasync",
+      "The write-ahead log of @ is never synced.")
+  end
+end
+
+local function reader_without_log(site)
+  for _, problem in ipairs(site.model.problems) do
+    if problem.workload == site.workload.name and problem.code == "wal_on_reader" then
+      return set_variable(site, problem.variable, false, problem.text)
+    end
+  end
+end
+
+local function shutdown_timeout(site)
+  local variable, workload = "ARC_SERVER_SHUTDOWN_TIMEOUT", site.workload
+  local seconds = tonumber(steps.setting(workload, variable) or "")
+  if site.model.is_arc and seconds and seconds < ARC_SHUTDOWN_S
+    and releases.ingest(workload.exact_release).honours_shutdown_timeout then
+    return set_variable(site, variable, ARC_SHUTDOWN_S, ("server.shutdown_timeout is %d s in @. \z
+      Arc pauses for 10 s of it, and skips its last flush and leave notice when it runs out.")
+      :format(seconds))
   end
 end
 
@@ -446,7 +485,10 @@ local function precedes_newest(release)
 end
 
 local function newer_release(site)
-  if not precedes_newest(site.workload.release) then return end
+  local workload = site.workload
+  if workload.exact_release == workload.release and not precedes_newest(workload.release) then
+    return
+  end
   local directory, name, tag = site.workload.image:match("^(.-)([^/:@]+):([^/@]*)[^/]*$")
   if not tag then return end
   local image = directory .. name .. ":" .. tag:gsub("%d+%.%d+%.%d+", NEWEST_ARC)
@@ -458,7 +500,7 @@ end
 -- ---- The table ----------------------------------------------------------------------------------
 
 local FOR_ALL = true
-local ANY = "lost unregistered stuck incomplete no_reader no_leader"
+local ANY = "lost unregistered stuck incomplete no_reader no_writer no_leader visible"
 --- The changes, by ascending size. Of equal sizes the search prefers the earlier.
 ---@class preflight.Changes
 ---@field [integer] preflight.Change
@@ -483,7 +525,10 @@ row(1, "volume-mount", "cannot_start " .. ANY, volume_mount)
 row(1, "published-addresses", "unregistered stuck incomplete no_reader no_leader",
   publish_addresses)
 row(1, "update-strategy", ANY, update_strategy)
-row(2, "disruption-budget", "lost stuck no_reader no_leader", budget)
+row(1, "reader-without-log", "cannot_start", reader_without_log)
+row(1, "shutdown-timeout", "lost unregistered no_leader", shutdown_timeout)
+row(2, "write-ahead-log", "lost", write_ahead_log)
+row(2, "disruption-budget", "lost stuck no_reader no_writer no_leader", budget)
 row(2, "raft-bootstrap", "cannot_start " .. ANY, function(site)
   if not is_on(site, "RAFT_BOOTSTRAP") then return end
   local proposal = set(site, "RAFT_BOOTSTRAP", false,
@@ -495,18 +540,24 @@ row(2, "seeds", "cannot_start unregistered stuck no_leader", seeds, FOR_ALL)
 row(2, "grace-period", "lost unregistered no_leader", grace(45))
 row(2, "query-gate", "incomplete", function(site)
   if is_on(site, "QUERY_GATE_ON_CATCHUP") or not site.model.is_arc then return end
-  return set(site, "QUERY_GATE_ON_CATCHUP", true,
+  local proposal = set(site, "QUERY_GATE_ON_CATCHUP", true,
     "Pods of @ answer queries while they catch up, because /ready does not wait for that.")
+  proposal.caution = "If a registered file is ever lost, each pod that restarts refuses all \z
+    queries until you delete the file's entry."
+  return proposal
 end)
 row(2, "max-staleness", "incomplete", function(site)
   if site.model.is_arc then return end
-  return set(site, "MAX_STALENESS", "1m", "Pods of @ stay ready too long while they are behind.")
+  local proposal = set(site, "MAX_STALENESS", "1m",
+    "Pods of @ stay ready too long while they are behind.")
+  proposal.caution = "A bulk import can then take all readers out of the Service at once."
+  return proposal
 end)
 row(2, "longer-max-staleness", "no_reader", function(site)
   return setting(site, "MAX_STALENESS") and set(site, "MAX_STALENESS", "5m",
     "max_staleness is so short in @ that one late file makes all its pods unready.") or nil
 end)
-row(2, "reconciliation-interval", "stuck incomplete",
+row(2, "reconciliation-interval", "stuck incomplete visible",
   tune("REPLICATION_RECONCILIATION_INTERVAL_SECONDS", 300, 10,
     "Pods of @ look for missed files only every %d s."))
 changes[#changes].is_slow = true -- Each round examines every file.
@@ -520,7 +571,7 @@ row(3, "pull-queue", "stuck incomplete", tune("REPLICATION_QUEUE_SIZE", 1024,
 row(3, "pull-workers", "incomplete", tune("REPLICATION_PULL_WORKERS", 4, 16,
   "Pods of @ download too few files in parallel (%d)."))
 row(3, "pre-stop", "lost unregistered", pre_stop)
-row(3, "min-ready", "lost unregistered no_reader no_leader", min_ready(30))
+row(3, "min-ready", "lost unregistered no_reader no_writer no_leader", min_ready(30))
 row(4, "pod-management", "unregistered stuck no_reader no_leader", parallel)
 row(4, "anti-affinity", "lost stuck no_reader no_leader", anti_affinity)
 row(4, "volume-size", "no_room stuck", volume_size)
@@ -544,6 +595,7 @@ changes.SETTINGS = {
   ["min-ready"] = "minReadySeconds", ["long-min-ready"] = "a long minReadySeconds",
   ["readers"] = "number of readers", ["voters"] = "number of voters",
   ["writers"] = "number of writers", ["newer-release"] = "Arc version",
+  ["write-ahead-log"] = "write-ahead log", ["shutdown-timeout"] = "server.shutdown_timeout",
 }
 
 return changes

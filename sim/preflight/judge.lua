@@ -1,5 +1,7 @@
 -- Judges the runs of an operation by what users notice.
 local format = require "sim.base.lua.format"
+local loss = require "sim.preflight.loss"
+local map = require("sim.base.lua.list").map
 local patch = require "sim.preflight.patch"
 local service_limit = require "sim.result.service_limit"
 local words = require "reports.lag.words"
@@ -7,11 +9,13 @@ local words = require "reports.lag.words"
 local judge = {}
 
 ---@alias preflight.SymptomKind
----| "lost" # no disk has an acknowledged file any more
+---| "lost" # no disk has an acknowledged file any more, or the rows of a write buffer never reached one
 ---| "unregistered" # an acknowledged file never reached the file manifest
----| "incomplete" # a ready pod answered queries with rows missing or doubled
+---| "incomplete" # a pod that clients query answered queries with rows missing or doubled
 ---| "no_reader" # no ready pod answered queries
+---| "no_writer" # no pod accepted writes
 ---| "no_leader"
+---| "visible" # acknowledged rows reached queries later than --at-most allows
 ---| "stuck" # a rollout, a drain or the cluster never recovered
 ---| "cannot_start" # pods would not start as configured
 ---| "no_room" # the data does not fit a volume
@@ -27,6 +31,7 @@ local judge = {}
 ---@field seconds? number the duration in the worst run
 ---@field files? integer the number of files in the worst run
 ---@field has_doubled_rows? boolean the pod of an "incomplete" symptom mostly doubles rows, instead of missing them
+---@field is_closed_gate? boolean a "stuck" pod refuses queries because a registered file is lost
 ---@field limit_s? number the limit on `seconds`
 ---@field failed_seeds integer[] the seeds in which it fails the check, or in which it occurs if it is no failure
 ---@field seed? integer the worst run; absent if the manifests alone show the symptom
@@ -55,20 +60,26 @@ local judge = {}
 ---@field seeds integer[] the seeds that ran
 ---@field failed_seeds integer[]
 ---@field lost_files integer this and the following metrics are those of the worst run
+---@field lost_buffers integer
 ---@field unregistered_files integer
 ---@field incomplete_s number
 ---@field incomplete_pod? string
 ---@field no_reader_s number
+---@field no_writer_s number
 ---@field no_leader_s number
+---@field visible_s table<string, number|false> by percentile; false if those rows never became visible
 ---@field takes_s? number the duration of the operation; absent if no run completed it
 ---@field violations preflight.Violation[] these do not decide the verdict
 ---@field resolved? string[] the ids in --baseline that no longer fail
 ---@field symptoms preflight.Symptom[] failures first, and the gravest kind first
 
+local PERCENTILES = { { "p50", "half of all" }, { "p90", "10 % of the" }, { "p99", "1 % of the" },
+  { "max", "some" } }
+
 --- The most costly kind of symptom has the lowest number.
 judge.COSTS = {
   refused = 0, cannot_start = 1, no_room = 2, lost = 3, unregistered = 4, stuck = 5, incomplete = 6,
-  no_reader = 7, no_leader = 8,
+  no_reader = 7, no_writer = 8, no_leader = 9, visible = 10,
 }
 
 --- One run, with the failures that its scenario's `expect` found. The verdict of a check rests on those alone, so that
@@ -78,6 +89,7 @@ judge.COSTS = {
 ---@field service table
 ---@field exceeds table<string, boolean> by measure
 ---@field obstacle? table the violation with which the scenario gave up
+---@field workloads preflight.Workload[]
 ---@field pods table<string, table> the elements of `service.pods` by name
 
 --- Returns what users call a pod, in a table and in a sentence. A Deployment gives its pods random
@@ -92,7 +104,8 @@ end
 
 --- Returns the run of a result, and sets `title` and `subject` in each pod of its `service`.
 local function read_run(context, result)
-  local run = { result = result, service = result.service, exceeds = {}, pods = {} }
+  local run = { result = result, service = result.service, exceeds = {}, pods = {},
+    workloads = context.model.workloads }
   for _, pod in ipairs(result.service.pods) do
     run.pods[pod.name], pod.title, pod.subject = pod, title_of(context, pod)
   end
@@ -109,6 +122,10 @@ end
 
 local function workload_of_pod(run, name) return (run.pods[name] or {}).controller end
 
+local function find_workload(run, pod_name)
+  return select(2, patch.find(run.workloads, "name", workload_of_pod(run, pod_name)))
+end
+
 local function subject_of_pod(run, name) return (run.pods[name] or {}).subject or name end
 
 local function workload_of_role(run, role)
@@ -124,23 +141,29 @@ local function find_lost(run, add)
   local lost, avoidable = run.result.lost, run.service.avoidable_loss
   if lost.count == 0 then return end
   local pod = avoidable.pod or lost.files[1].pod
-  add("lost", run.exceeds.lost or run.exceeds.avoidable_loss, { pod = pod, files = lost.count },
-    ("%s (%s) %s lost%s%s"):format(words.counted(lost.count, "file"), format.bytes(lost.bytes),
-      lost.count == 1 and "is" or "are", pod and " with " .. subject_of_pod(run, pod) or "",
-      avoidable.count == 0 and ", before there was time to make a copy" or ""))
+  local clause, advice =
+    loss.describe(run.result, subject_of_pod(run, pod), find_workload(run, pod))
+  add("lost", run.exceeds.lost or run.exceeds.avoidable_loss,
+    { pod = pod, files = lost.count, advice = advice }, clause)
 end
 
 local function find_unregistered(run, add)
   local files = run.service.unregistered
   if files.count == 0 then return end
   add("unregistered", run.exceeds.unregistered, { pod = files.pod, files = files.count },
-    ("%s acknowledges %s that the cluster never registers, so no other pod gets the rows")
-      :format(subject_of_pod(run, files.pod) or "a writer", words.counted(files.count, "file")))
+    ("%s acknowledges %s that the cluster never registers, so no other pod gets the rows%s")
+      :format(subject_of_pod(run, files.pod) or "a writer", words.counted(files.count, "file"),
+        loss.describe_orphans(find_workload(run, files.pod))))
 end
 
 local function find_stuck(run, add)
   if not run.obstacle then return end
   local pod = run.pods[run.obstacle.blocking_pod]
+  local clause, advice
+  if pod then clause, advice = loss.describe_closed_gate(run.result, pod) end
+  if pod and clause then
+    return add("stuck", true, { pod = pod.name, advice = advice, is_closed_gate = true }, clause)
+  end
   local text = run.obstacle.message or run.obstacle.detail
   if pod and pod.title ~= pod.name then -- Hide the random name, as title_of does.
     text = text:gsub("pod " .. pod.name:gsub("%p", "%%%0"), function() return pod.subject end, 1)
@@ -152,10 +175,11 @@ end
 --- failure is that of the workload with the worst pod.
 local function find_incomplete(run, add, limit_s)
   local outage, total_s = run.service.incomplete, {}
-  for _, pod in ipairs(run.service.pods) do
+  local pods = map(run.service.pods, function(pod) return pod.queried and pod end)
+  for _, pod in ipairs(pods) do
     total_s[pod.controller] = (total_s[pod.controller] or 0) + pod.incomplete_s
   end
-  for _, pod in ipairs(service_limit.worst_pods(run.service.pods)) do
+  for _, pod in ipairs(service_limit.worst_pods(pods)) do
     local name = pod.controller
     local clause, files, is_doubled = service_limit.wrong_answers(pod, pod.subject)
     local seconds = math.min(total_s[name], outage.seconds)
@@ -177,12 +201,27 @@ local function find_outages(run, add)
   for _, row in ipairs({
     { "no_reader", reader or writer,
       ("no %s answers queries"):format(reader and "reader" or "pod") },
+    { "no_writer", writer, "no writer accepts writes" },
     { "no_leader", writer, "the cluster has no leader to register new files" },
   }) do
     local outage = run.service[row[1]]
     if outage.seconds > 0 then
       add(row[1], run.exceeds[row[1]], { workload = row[2], seconds = outage.seconds },
         ("%s for %s"):format(row[3], duration_text(outage.seconds, outage.at_end)))
+    end
+  end
+end
+
+--- Adds one symptom, for the highest percentile that exceeds its limit.
+local function find_invisible(run, add, limits)
+  for index = #PERCENTILES, 1, -1 do
+    local key, share = table.unpack(PERCENTILES[index])
+    local seconds, limit_s = run.result.visible_seconds[key], limits["visible." .. key]
+    if run.exceeds["visible." .. key] then
+      return add("visible", true, { seconds = seconds, limit_s = limit_s },
+        ("%s acknowledged writes %s (visible.%s)"):format(share, seconds
+          and ("take %s or more to become visible"):format(format.rough_seconds(seconds))
+          or "never become visible on a pod that clients query", key))
     end
   end
 end
@@ -202,7 +241,8 @@ local function add_symptoms(operation, run, seed, symptoms)
     symptom.id = table.concat({ operation.name, kind, symptom.workload }, "/")
     symptom.operation, symptom.kind = operation.name, kind
     symptom.is_failure = is_failure or false
-    symptom.seed, symptom.service, symptom.limit_s = seed, run.service, operation.limits[kind]
+    symptom.seed, symptom.service = seed, run.service
+    symptom.limit_s = symptom.limit_s or operation.limits[kind]
     symptom.sentence = ("%s, %s."):format(operation.opening, clause)
     local known = symptoms[symptom.id]
     local is_alike = known and known.is_failure == symptom.is_failure
@@ -215,6 +255,7 @@ local function add_symptoms(operation, run, seed, symptoms)
   find_stuck(run, add)
   find_incomplete(run, add, operation.limits.incomplete)
   find_outages(run, add)
+  find_invisible(run, add, operation.limits)
   return verdict
 end
 
@@ -224,9 +265,17 @@ local function add_metrics(outcome, run)
     outcome.incomplete_s = service.incomplete.seconds
     outcome.incomplete_pod = run.pods[service.incomplete.pod].title
   end
-  outcome.lost_files = math.max(outcome.lost_files, run.result.lost.count)
+  local buffers, file_count = loss.split(run.result)
+  outcome.lost_files = math.max(outcome.lost_files, file_count)
+  outcome.lost_buffers = math.max(outcome.lost_buffers, #buffers)
   outcome.unregistered_files = math.max(outcome.unregistered_files, service.unregistered.count)
   outcome.no_reader_s = math.max(outcome.no_reader_s, service.no_reader.seconds)
+  outcome.no_writer_s = math.max(outcome.no_writer_s, service.no_writer.seconds)
+  for _, row in ipairs(run.result.visible_seconds.count > 0 and PERCENTILES or {}) do
+    local seconds, worst = run.result.visible_seconds[row[1]], outcome.visible_s[row[1]]
+    outcome.visible_s[row[1]] =
+      seconds and worst ~= false and math.max(seconds, worst or 0) or false
+  end
   outcome.no_leader_s = math.max(outcome.no_leader_s, service.no_leader.seconds)
   outcome.takes_s = takes and math.max(outcome.takes_s or 0, takes.last) or outcome.takes_s
 end
@@ -260,7 +309,8 @@ function judge.judge(context, operation, results)
     name = operation.name, title = operation.title, operation = operation,
     reason = operation.skipped, symptoms = { table.unpack(operation.symptoms) },
     seeds = {}, failed_seeds = {}, violations = {},
-    lost_files = 0, unregistered_files = 0, incomplete_s = 0, no_reader_s = 0, no_leader_s = 0,
+    lost_files = 0, lost_buffers = 0, unregistered_files = 0, incomplete_s = 0, no_reader_s = 0,
+    no_writer_s = 0, no_leader_s = 0, visible_s = {},
   }
   local symptoms, violations = {}, {}
   for index, result in ipairs(results) do

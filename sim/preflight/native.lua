@@ -49,6 +49,9 @@ local releases = require "sim.base.lua.releases"
 ---@field container_index integer its index in `containers`, from 1
 ---@field image string
 ---@field release string
+---@field exact_release string for scenarios: a version of Arc if its rules of ingest differ from those of `release`
+---@field has_write_service? boolean a Service sends writes to the pods; if no workload has one, all writers get them
+---@field has_query_service? boolean likewise for queries
 ---@field version? string the value of --release, or else the tag of an Arc image
 ---@field replicas integer
 ---@field role "writer"|"reader"|"compactor" the role of new pods

@@ -1,5 +1,6 @@
 -- Plans the operations of `replisim check`: their steps, their limits, and what the manifests alone show.
 local format = require "sim.base.lua.format"
+local loss = require "sim.preflight.loss"
 local native = require "sim.preflight.native"
 local releases = require "sim.base.lua.releases"
 local rollout = require "sim.preflight.rollout"
@@ -14,7 +15,7 @@ local operations = {}
 ---@field about string a sentence that says what happens
 ---@field opening string begins the sentences of its symptoms, as in "In a rolling restart"
 ---@field is_planned boolean an operator chose to do it, so it may lose no file
----@field limits table<string, number> seconds by kind of outage; an excused kind is absent
+---@field limits table<string, number> seconds by measure of --at-most; an excused one is absent
 ---@field file_limits table<string, integer> by measure of --at-most
 ---@field variants integer seeds that are equal modulo this number hit the same pod
 ---@field symptoms preflight.Symptom[] those that the manifests alone show
@@ -22,6 +23,10 @@ local operations = {}
 ---@field skipped? string why the operation does not apply to these manifests
 
 local DEFAULT_LIMITS_S = { incomplete = 10, no_reader = 5, no_leader = 10 }
+--- These measures are judged only if --at-most names them. Unavoidable downtime is allowed in addition to a limit of at
+--- least this many seconds.
+local OPTIONAL_LIMITS_S = { no_writer = 5, ["visible.p50"] = 0, ["visible.p90"] = 0,
+  ["visible.p99"] = 0, ["visible.max"] = 0 }
 --- The duration of a partition, of a Node's reboot, and from the failure of a Node to its removal.
 local FAULT_S = 60
 local NODE_COUNT_MIN = 3
@@ -79,6 +84,17 @@ end
 local function draft_node_loss(context)
   local draft = for_one_target(choose_targets(context.model),
     ("op:lose_node(op:pod(target), %d)"):format(FAULT_S))
+  local gated
+  for _, workload in ipairs(context.model.workloads) do
+    local is_better = not gated or workload.role == "reader" and gated.role ~= "reader"
+    if is_better and workload.role ~= "compactor" and workload.replicas > 0
+      and loss.has_query_gate(workload) then
+      gated = workload
+    end
+  end
+  if gated then
+    draft.steps = ("%s\nop:restart_after_loss(%s)"):format(draft.steps, steps.set(gated))
+  end
   draft.machines = name_nodes(context.model, "node-")
   return draft
 end
@@ -113,7 +129,7 @@ local function draft_delete_all()
 end
 
 --- `forced` has the seconds of each outage that the operation itself causes in any cluster. With `refills`, a pod may
---- have to copy all files before it can answer.
+--- have to copy all files before it can answer. `cuts_power` decides which losses a setting can prevent.
 local OPERATIONS = {
   { name = "rolling-restart", title = "rolling restart", opening = "In a rolling restart",
     about = "All workloads replace their pods at the same time, as in `helm upgrade`.",
@@ -126,7 +142,7 @@ local OPERATIONS = {
     draft = draft_drain, is_planned = true },
   { name = "node-loss", title = "node loss", opening = "After the loss of a Node",
     about = "A Node fails with its local disks, and is replaced a minute later.",
-    draft = draft_node_loss, refills = true },
+    draft = draft_node_loss, refills = true, cuts_power = true },
   { name = "partition", title = "partition", opening = "When a pod is cut off for a minute",
     about = "A pod cannot reach its peers for a minute, while clients and probes still reach it.",
     draft = draft_partition, forced = { incomplete = FAULT_S } },
@@ -135,7 +151,8 @@ local OPERATIONS = {
     draft = draft_scale, is_planned = true },
   { name = "delete-all", title = "delete all pods", opening = "After all pods are deleted",
     about = "All pods are deleted at once, with their grace periods.", draft = draft_delete_all,
-    is_planned = true, forced = { no_reader = math.huge, no_leader = math.huge } },
+    is_planned = true,
+    forced = { no_reader = math.huge, no_writer = math.huge, no_leader = math.huge } },
   { name = "upgrade", title = "upgrade", opening = "In the change to the new manifests",
     about = "The manifests of --to are applied.", draft = rollout.draft_upgrade,
     is_planned = true },
@@ -154,9 +171,13 @@ local function limit_outages(context, row)
     or counts.writers == 1 and not releases.by_name[context.model.release].manages_votes
   local alone_s = {
     no_reader = has_one_reader and (row.refills and math.huge or absence_s),
+    no_writer = counts.writers == 1 and (row.refills and math.huge or absence_s),
     no_leader = has_one_leader and absence_s,
   }
-  for kind, default_s in pairs(DEFAULT_LIMITS_S) do
+  local defaults_s = {}
+  for kind in pairs(context.limits) do defaults_s[kind] = OPTIONAL_LIMITS_S[kind] end
+  for kind, default_s in pairs(DEFAULT_LIMITS_S) do defaults_s[kind] = default_s end
+  for kind, default_s in pairs(defaults_s) do
     local limit_s = context.limits[kind] and context.limits[kind].amount or default_s
     limit_s = limit_s + (limit_s >= default_s and alone_s[kind] or 0)
       + (row.forced and row.forced[kind] or 0)
@@ -170,7 +191,9 @@ local function limit_files(context, row)
     return context.limits[measure] and math.floor(context.limits[measure].amount)
   end
   return {
-    lost = given("lost") or row.is_planned and 0 or nil,
+    lost = given("lost") or row.is_planned and 0
+      or loss.is_preventable(context.model, row.cuts_power) and (given("avoidable_loss") or 0)
+      or nil,
     avoidable_loss = given("avoidable_loss") or given("lost") or 0,
     unregistered = given("unregistered") or 0,
   }
@@ -235,9 +258,10 @@ end
 ---@return preflight.Operation[]?, string?
 function operations.plan(context)
   for measure in pairs(context.limits) do
-    if not (DEFAULT_LIMITS_S[measure] or limit_files(context, {})[measure]) then
-      return nil, ("--at-most: check judges incomplete, no_reader, no_leader, lost, \z
-        avoidable_loss and unregistered, but not %s"):format(measure)
+    if not (DEFAULT_LIMITS_S[measure] or OPTIONAL_LIMITS_S[measure]
+      or limit_files(context, {})[measure]) then
+      return nil, ("--at-most: check judges incomplete, no_reader, no_writer, no_leader, \z
+        visible.*, lost, avoidable_loss and unregistered, but not %s"):format(measure)
     end
   end
   local is_selected = {}

@@ -76,8 +76,10 @@ local function run_command(source, operation, seed)
 end
 
 local function describe_operation(source, outcome)
-  return pick(outcome, "name title reason failed_seeds lost_files unregistered_files incomplete_s \z
-    incomplete_pod no_reader_s no_leader_s takes_s resolved", {
+  return pick(outcome, "name title reason failed_seeds lost_files lost_buffers \z
+    unregistered_files incomplete_s incomplete_pod no_reader_s no_writer_s no_leader_s takes_s \z
+    resolved", {
+    visible_s = next(outcome.visible_s) and outcome.visible_s or nil,
     verdict = verdict_of(outcome),
     about = outcome.operation.about,
     runs = #outcome.seeds,

@@ -183,7 +183,7 @@ end
 local function split_fields(old, new)
   local before, initial = scenario.fields(old), scenario.fields(new)
   local changes = { wait = "false", replicas = initial.replicas, config = whole_config(new),
-    release = steps.quote(new.release) }
+    release = steps.quote(new.exact_release) }
   for key, default in pairs(TEMPLATE_DEFAULTS) do
     changes[key] = initial[key] ~= before[key] and (initial[key] or default) or nil
     initial[key] = before[key]
@@ -217,7 +217,7 @@ function rollout.draft_upgrade(context)
     if refused then
       refusals[#refusals + 1] = describe_refusal(target, new, refused)
     elseif new and new_spec and not (are_equal(old_spec.template, new_spec.template)
-      and old.release == new.release and whole_config(old) == whole_config(new)) then
+      and old.exact_release == new.exact_release and whole_config(old) == whole_config(new)) then
       rolled[#rolled + 1] = new
     else
       lines[#lines + 1] = ("%s:scale(%d, { wait = false })"):format(set, new and new.replicas or 0)
@@ -226,12 +226,16 @@ function rollout.draft_upgrade(context)
   for _, new in ipairs(target.workloads) do
     if not patch.find(model.workloads, "name", new.name) then
       local added = scenario.fields(new)
-      added.nodes, added.config, added.release = nil, whole_config(new), steps.quote(new.release)
+      added.nodes, added.config = nil, whole_config(new)
+      added.release = steps.quote(new.exact_release)
       lines[#lines + 1] = steps.controller(new, added)
     end
   end
   local keys, why = upgrade_cluster_keys(model, target)
   if not keys then return nil, why end
+  if steps.services(target.workloads) ~= steps.services(model.workloads) then
+    lines[#lines + 1] = "op:connect" .. steps.services(target.workloads)
+  end
   lines[#lines + 1] = rolled[1] and steps.rollout(rolled, changes)
   return { steps = table.concat(lines, "\n"), fields = fields, cluster_keys = keys,
     configs = configs, symptoms = refusals }

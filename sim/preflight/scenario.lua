@@ -15,8 +15,9 @@ $PREAMBLE
 return {
   name = "$NAME",
   about = $ABOUT,
-  -- Clients write a file of `bytes` at the interval `every`. A merge has `merge` inputs.
-  params = { every = $EVERY, bytes = $BYTES, merge = $MERGE, patience = $PATIENCE },
+  -- Clients write `bytes` in `every` seconds, as `pieces` writes. A merge has `merge` inputs.
+  params = { every = $EVERY, bytes = $BYTES, pieces = $PIECES,
+    merge = $MERGE, patience = $PATIENCE },
   cluster = {
     $CLUSTER
   },
@@ -112,7 +113,8 @@ function scenario.write(context, operation, draft)
     / math.min(load.disk_bytes_per_s, load.network_bytes_per_s)
   local tolerance_s, limits = math.max(LAG_TOLERANCE_S, math.ceil(2 * copy_s)), {}
   for kind, limit_s in pairs(operation.limits) do
-    limits[#limits + 1] = ('%s = "%ss"'):format(kind, decimal(limit_s))
+    local key = kind:find(".", 1, true) and ("[%q]"):format(kind) or kind
+    limits[#limits + 1] = ('%s = "%ss"'):format(key, decimal(limit_s))
   end
   for measure, count in pairs(operation.file_limits) do
     limits[#limits + 1] = ("%s = %d"):format(measure, count)
@@ -134,7 +136,8 @@ function scenario.write(context, operation, draft)
     DISK = load.disk_bytes_per_s, NETWORK = load.network_bytes_per_s,
     TOLERANCE = tolerance_s, TAIL = 2 * tolerance_s + math.ceil(2 * load.ingest_every_s),
     LIMITS = table.concat(limits, ", "), SETUP = setup_text(model, draft), STEPS = draft.steps,
-    BEGIN = steps.begin(),
+    BEGIN = steps.begin(model.workloads),
+    PIECES = steps.pieces(model.workloads, load.ingest_every_s),
   }
   return (TEMPLATE:gsub("( *)%$(%u+)", function(indent, name)
     return indent .. tostring(values[name]):gsub("\n", "\n" .. indent)

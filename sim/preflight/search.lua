@@ -88,6 +88,9 @@ local DEFECTS = {
     "reference-empty-volume-votes", when = "empty_volume_votes" },
   { "stuck no_leader", "keeps-majority", "a leader that stops gracefully keeps its vote forever",
     "reference-stopped-leader-keeps-its-vote", unless = "manages_votes" },
+  { "stuck incomplete", "last-copy",
+    "a stopping writer flushes its buffer, and leaves before another node has that file",
+    "reference-last-copy-leaves", unless = "hands_over_files" },
 }
 
 local function filter(items, is_wanted)
@@ -115,7 +118,7 @@ end
 -- Returns false if the job shows a symptom that its candidate causes. A symptom that the base also shows on fresh seeds
 -- is merely rare. A less costly one is only noted if pods could not start before, or if its kind is already reported
 -- and its operation already fails. An operation that was stuck hides its later symptoms, so those are only noted too,
--- unless they lose data.
+-- unless they lose data. So is a query gate that a lost file keeps closed, since no other change can replace the gate.
 local function is_harmless(state, job, lead)
   local failures, has_error = trial.failures(state, job)
   local known = {}
@@ -123,7 +126,8 @@ local function is_harmless(state, job, lead)
     known[symptom.id], known[symptom.kind], known[symptom.operation] = true, true, true
   end
   for id, symptom in pairs(failures) do
-    local is_minor = symptom.seed and COSTS[symptom.kind] > COSTS[lead.kind]
+    local is_minor = symptom.is_closed_gate
+      or symptom.seed and COSTS[symptom.kind] > COSTS[lead.kind]
       and (not lead.seed or known[symptom.kind] and known[symptom.operation])
       or lead.kind == "stuck" and symptom.operation == lead.operation and symptom.seed
         and symptom.kind ~= "stuck" and symptom.kind ~= "lost"
@@ -408,8 +412,8 @@ local function add_unfixed(state, findings, candidates)
       and describe_failure(state, symptom, candidates[symptom], has_fixes)
     local defect = no_fix and defect_of(state, symptom)
     if defect then no_fix.defect = ("%s (see the scenario %s)"):format(defect[3], defect[4]) end
-    local key = ("%s %s %s %s"):format(symptom.seed and symptom.kind or symptom.id,
-      symptom.is_accepted, defect and defect[4],
+    local key = ("%s %s %s %s %s"):format(symptom.seed and symptom.kind or symptom.id,
+      symptom.advice, symptom.is_accepted, defect and defect[4],
       no_fix and (no_fix.is_rare and "rare" or no_fix.is_cut_short))
     if groups[key] then
       table.insert(groups[key].symptoms, symptom)

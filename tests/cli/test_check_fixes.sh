@@ -86,12 +86,12 @@ s#/readyz#/metrics#|scale|incomplete|readinessProbe of db at /readyz
 s/9300/9400/; /readinessProbe/,+2d|scale|incomplete|port: 9400
 END
 
-# A restarted pod that finds no peers returns incomplete results.
+# A restarted pod that finds no peers waits for a leader until its livenessProbe kills it.
 sed '/publishNotReadyAddresses/d' sound.yaml >wrong.yaml
 run check wrong.yaml --data 20MiB --seeds 2 --only rolling-restart --out wrong \
     --at-most unregistered=99 --at-most no_reader=1h --at-most no_leader=1h
 json wrong/check.json '[(each["kind"], each.get("fix")) for each in report["findings"]]' >findings.txt
-grep -q "'incomplete', {[^)]*Set publishNotReadyAddresses" findings.txt || fail "unpublished pods: $(cat out.txt)"
+grep -q "'stuck', {[^)]*Set publishNotReadyAddresses" findings.txt || fail "unpublished pods: $(cat out.txt)"
 
 # Arc reads a TOML list as no seed addresses at all.
 printf '[cluster]\nseeds = ["arc-writer:9100"]\n' >arc.toml

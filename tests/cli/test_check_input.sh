@@ -44,11 +44,11 @@ spec:
   volumeClaimTemplates: [{metadata: {name: data}, spec: {resources: {requests: {storage: 3Gi}}}}]
 END
 
-# quick ARGUMENT...: checks one operation with one seed, and prints JSON.
+# quick ARGUMENT...: checks one operation with one seed, and prints JSON. Frequent rescans find a writer's last file.
 quick()
 {
     title="check $*"
-    run check --only node-drain --seeds 1 --no-fixes --json "$@"
+    run check --only node-drain --seeds 1 --no-fixes --json --config replication_reconciliation_interval_seconds=2 "$@"
     [ "$code" -le 1 ] || fail "$title: exit code $code: $(cat err.txt)"
 }
 

@@ -110,9 +110,9 @@ check 1 delete-all edited.yaml
 has check.json 'pod replisim-0 stays Running but not ready, and there is no leader'
 
 # The operations still run if the manifests alone show a symptom.
-edit arc.yaml '/SHARED_SECRET/d; s/3Gi/1Gi/'
+edit arc.yaml 's/CLUSTER_SHARED_SECRET, value: made-up/WAL_ENABLED, value: "true"/; s/3Gi/1Gi/'
 check 1 pod-crash edited.yaml
-has check.json '"start/cannot_start/store/' '"start/no_room/store"' '"line": 18' '"verdict": "pass"'
+has check.json '"start/cannot_start/store/' '"start/no_room/store"' '"line": 19' '"verdict": "pass"'
 
 # ---- Limits and waits ----
 

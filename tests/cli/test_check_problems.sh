@@ -64,6 +64,7 @@ second()
 }
 
 second reader.yaml 's/writer/reader/; s/SEEDS, value: .*/RAFT_BOOTSTRAP, value: "true"}/'
+second logging.yaml 's/writer/reader/; s/CLUSTER_SEEDS, value: .*/WAL_ENABLED, value: "true"}/'
 second unused.yaml 's/replicas: 2/replicas: 0/; /Templates/d
     s/^      containers/      volumes: [{name: data, nfs: {}}]\n&/'
 mount_file='s|/app/data|&}, {name: c, mountPath: /app/arc.toml, subPath: arc.toml|
@@ -110,6 +111,9 @@ pinned bootstrap_without_vote 52 arc-would-not-start-because-raft-bootstrap-is-s
 pinned invalid_heartbeat 26 arc-would-not-join-a-cluster-because-raft-heartbeat-timeout \
     "$(add CLUSTER_RAFT_HEARTBEAT_TIMEOUT 100)"
 pinned invalid_toml 13 arc-would-not-start-because-app-arc-toml-is-not-valid-toml "$mount_file"
+pinned wal_on_reader 53 wal-on-reader "$(add WAL_ENABLED true) /more variables/r logging.yaml"
+pinned probe_arc_path 14 the-readinessprobe-would-always-fail-because-arc-has-no-suc \
+    's,/ready,/ready/write,; s/26.09.4/26.06.3/'
 pinned clustering_off 19 clustering-is-off-arc-cluster-enabled-so-each-pod-runs-st /CLUSTER_ENABLED/s/true/false/
 pinned replication_off 20 replication-is-off-arc-cluster-replication-enabled-so-the /REPLICATION_ENABLED/s/true/false/
 pinned same_node_id 26 all-pods-have-the-same-arc-cluster-node-id-so-the-cluster-w "$(add CLUSTER_NODE_ID a)"

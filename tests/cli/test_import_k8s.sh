@@ -249,7 +249,7 @@ rolls_out "$data/cockroachdb.yaml" 'replicas = 3' 'podManagementPolicy = "Parall
     'readinessProbe = { path = "/readyz", initialDelaySeconds = 10, periodSeconds = 5, failureThreshold = 2 }' \
     'livenessProbe = { path = "/healthz", initialDelaySeconds = 30, periodSeconds = 5 }' \
     'podDisruptionBudget = { maxUnavailable = 1 }' 'publishNotReadyAddresses = true' \
-    'whole objects: Job/crdb-init' 'whole objects: Service/crdb-public' \
+    'whole objects: Job/crdb-init' 'queries only to crdb, through Service crdb-public' \
     'spec.template.spec: initContainers, affinity, topologySpreadConstraints' 'spec: serviceAccountName, volumes' \
     'containers[db]: args' 'containers[db]: ports'
 rolls_out "$data/elasticsearch.yaml" 'podAntiAffinity = true' 'storage = "30Gi"' 'terminationGracePeriodSeconds = 120' \

@@ -99,10 +99,10 @@ while read -r tagged release warning; do
     has s.lua "release = \"$release\""
     if [ -n "$warning" ]; then has s.lua "c:warn(\"$warning"; else lacks s.lua c:warn; fi
 done <<END
-ghcr.io/basekick-labs/arc:26.09.2 arc-26.09 Arc 26.09.2 has defects of replication
+ghcr.io/basekick-labs/arc:26.09.2 26.09.2 Arc 26.09.2 has defects of replication
 mirror.example:5000/cache/arc:v26.09.4-fips$digest arc-26.09
 mirror.example/basekick-labs-arc:26.09.3 arc-26.09
-arc:26.05.1 arc Arc 26.05.1 has no model
+arc:26.05.1 26.05.1 Arc 26.05.1 has no model
 arc:26.06 arc Arc 26.06 has no model
 arc:26.09.1 arc Arc 26.09.1 has no model
 arc:26.09.10 arc-26.09 Arc 26.09.10 may differ
@@ -128,7 +128,7 @@ lacks s.lua c:warn
 begin "--release says that a custom image is Arc"
 image=example/tsdb:7 env=''
 imports --release 26.06.3
-has s.lua 'release = "arc"' 'c:warn("Arc 26.06.3' 'replication_enabled = false'
+has s.lua 'release = "26.06.3"' 'c:warn("Arc 26.06.3' 'replication_enabled = false'
 begin "a wrong --release"
 refused 'no peer replication' --release 26.03.2
 refused 'unknown release' --release newest

@@ -28,10 +28,11 @@ for operation in json.load(sys.stdin)["operations"]:
             print(symptom["id"])' <out.txt | LC_ALL=C sort
 }
 
-# The version that wrote the baselines missed these mistakes, so they are new findings.
-printf 'start/cannot_start/arc-%s/no-raft-address\n' probes settings volumes writer >arc.missed
+# The version that wrote the baselines knew neither the write buffer nor these mistakes, so they are new findings.
+echo pod-crash/lost/arc-writer >arc.missed
+printf 'start/cannot_start/arc-%s/no-raft-address\n' probes settings volumes writer >>arc.missed
 : >replisim.missed
-: >standalone.missed
+echo pod-crash/lost/arc >standalone.missed
 
 # resolved: prints the ids that the last check reports as resolved.
 resolved()

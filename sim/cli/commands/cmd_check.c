@@ -427,11 +427,13 @@ static const struct cli_option option_rows[] = {
              "In node-loss and partition, seed 1 hits the leader and later seeds hit other pods. "
              "Use at least 6 to cover every role"},
     {"--at-most", "WHAT=LIMIT", .list = &given.limits, .take = take_limit,
-     .suggestions = "incomplete= no_reader= no_leader=",
+     .suggestions = "incomplete= no_reader= no_writer= no_leader= visible.p99=",
      .help = "changes a limit for each run, as in no_leader=1m; repeatable. WHAT is an outage: "
-             "`incomplete` (default 10s), `no_reader` (5s) or `no_leader` (10s); or a number of "
-             "files: `lost`, `avoidable_loss` or `unregistered`. Unavoidable downtime is allowed "
-             "in addition (docs/check.md)"},
+             "`incomplete` (default 10s), `no_reader` (5s), `no_leader` (10s) or `no_writer` "
+             "(none); a number of "
+             "files: `lost`, `avoidable_loss` or `unregistered`; or `visible.p50`, `p90`, `p99` or "
+             "`max` (none). Unavoidable downtime is allowed "
+             "in addition to the limit of an outage (docs/check.md)"},
     {"--baseline", "FILE", .file = &given.baseline,
      .help = "accepts the findings in an earlier check.json or --json output, so that only new "
              "ones fail"},

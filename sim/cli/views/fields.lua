@@ -190,9 +190,11 @@ load: `{data_bytes, file_bytes, file_count, ingest_every_s, ingest_bytes, disk_b
 warnings, assumed, ignored: notes from reading the manifests
 try_fixes: the command that prints the manifests with all patches
 operations: `{name, title, about, verdict, reason, reproduce, runs, failed_seeds, limits_s}` and the
-  next four rows. `verdict` may also be `accepted` or `skipped`
-lost_files, unregistered_files, incomplete_s, incomplete_pod, no_reader_s, no_leader_s, takes_s:
+  next five rows. `verdict` may also be `accepted` or `skipped`
+lost_files, lost_buffers, unregistered_files, incomplete_s, incomplete_pod, no_reader_s:
   each from its worst run
+no_writer_s, no_leader_s, visible_s, takes_s: likewise; `visible_s` is `{p50, p90, p99, max}`, with
+  false for never
 symptoms: `{id, kind, is_failure, is_accepted, workload, pod, seconds, files, failed_seeds,
   sentence}`; `id` is `OPERATION/KIND/WORKLOAD`, and is stable between checks
 resolved: ids of the baseline that no longer fail

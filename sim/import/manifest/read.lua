@@ -12,6 +12,7 @@
 --   arguments                  the arguments of c:statefulset or c:deployment, each "key = value"
 --   new_pod                    a node that holds the role of pods that are added later
 --   node_ids
+--   client_services            the names of the Services through which clients can reach the pods (services.lua)
 --   replacement_s              how long replacing one pod may take, according to its fields
 --   is_held                    `paused` or `partition` keeps a rollout from replacing any pod
 local Field = require "sim.import.manifest.field"
@@ -21,6 +22,7 @@ local container = require "sim.import.workload.container"
 local fields = require "sim.import.manifest.controller"
 local ignored = require "sim.import.manifest.ignored"
 local image = require "sim.import.workload.image"
+local ingest = require "sim.import.workload.ingest"
 local job = require "sim.import.job"
 local list = require "sim.base.lua.list"
 local native = require "sim.import.native"
@@ -29,6 +31,7 @@ local related = require "sim.import.manifest.related"
 local roles = require "sim.import.workload.roles"
 local schema = require "sim.import.manifest.schema"
 local selection = require "sim.import.workload.selection"
+local services = require "sim.import.manifest.services"
 local value = require "sim.import.value"
 local volume = require "sim.import.manifest.volume"
 
@@ -94,7 +97,7 @@ local function find_controllers()
         has_selected_label = selection.has_label(document.value) or selection.has_label(pod),
         has_node_image = image.has_database(pod),
         document = document, documents = documents, arguments = {}, budgets = {},
-        is_on_delete = false,
+        client_services = {}, is_on_delete = false,
       })
     end
   end
@@ -134,6 +137,7 @@ local function read_controller(controller, seen)
   controller.container, controller.container_index = choose_container(controller, containers)
   controller.setup = config.read(controller, controller.pod_spec.parent.value,
     controller.container.value, controller.document)
+  image.keep_version(controller.setup)
   fields.read_spec(controller)
   volume.read(controller)
   fields.read_pod(controller)
@@ -218,6 +222,8 @@ function read.cluster(controllers)
     assign_node_ids(controller, combined.counts)
     combined.setups[index] = controller.setup
   end
+  services.route(controllers)
+  ingest.check(controllers)
   ignored.report(documents, "ignored")
   ignored.report(documents, "detail")
   cluster.combine(combined)

@@ -1,5 +1,6 @@
 -- Finds and reads the objects that belong to a controller, such as the budgets and Services that select its pods.
 local Field = require "sim.import.manifest.field"
+local address = require "sim.import.workload.address"
 local job = require "sim.import.job"
 local json = require "sim.base.lua.json"
 local list = require "sim.base.lua.list"
@@ -87,6 +88,20 @@ local function read_headless_service(controller)
   scenario.add(controller.arguments, publishes.key, publishes.value == true)
 end
 
+--- Returns true if all ports of the Service are those on which the pods talk to each other.
+local function is_only_for_peers(setup, service)
+  local entries, is_peer_port = value.list(service.value, "spec.ports"), {}
+  for _, kind in ipairs(address.PEER_PORTS) do
+    is_peer_port[address.port(setup, kind.bound, kind.default)] = true
+  end
+  for _, entry in ipairs(entries) do
+    local target = value.at(entry, "targetPort") or value.at(entry, "port")
+    local port = address.resolve_port(setup, target)
+    if port == 0 or not is_peer_port[port] then return false end
+  end
+  return #entries > 0
+end
+
 --- Returns the headless Service that selects the pods. The one that `serviceName` names always counts as that.
 local function read_services(controller, service_name)
   local setup, labels, headless = controller.setup, related.labels(controller.document), nil
@@ -98,6 +113,10 @@ local function read_services(controller, service_name)
       table.insert(setup.services, service.name)
       local is_headless = service.value.spec.clusterIP == "None"
       if is_headless and not headless then headless = service end
+      if not is_headless and not is_only_for_peers(setup, service) then
+        table.insert(controller.client_services, service.name)
+        Field.root(service):at("spec.selector"):use()
+      end
       if not is_headless and service.value.spec.publishNotReadyAddresses == true then
         setup:note("warning", "Service %s publishes pods that are not ready. Its clients can get "
           .. "incomplete results that the simulation does not count.", service.name)

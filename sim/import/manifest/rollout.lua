@@ -11,6 +11,7 @@ local rollout = {}
 
 local DAY_S = 86400
 local TAIL_S = 20
+local FILE_BYTES = 65536
 
 -- The waits ignore a node with replication off, although queries on that node miss the other nodes' files.
 local CHECK_UNREPLICATED = [[
@@ -22,7 +23,7 @@ local function format_steps(workloads, rolled)
   local lines = list.map(workloads,
     function(workload) return steps.controller(workload, steps.fields(workload)) end)
   table.insert(lines, 1, "local sets = {}")
-  lines[#lines + 1] = steps.begin()
+  lines[#lines + 1] = steps.begin(workloads)
   lines[#lines + 1] =
     "-- All workloads roll out together, as with `helm upgrade`. Edit these steps as you like."
   lines[#lines + 1] = steps.rollout(rolled)
@@ -52,8 +53,11 @@ function rollout.import()
     rolled[#rolled + 1] = not controller.is_held and workloads[index] or nil
   end
   local application = roles.application_name(controllers[1].name)
+  local every_s = scenario.flush_every_s(span_s)
   local heading = { application = application, purpose = "rollout", span_s = span_s,
     about = ("The pods of %s are replaced under load."):format(application),
+    load = ("every = %d, bytes = %d, pieces = %d"):format(every_s, FILE_BYTES,
+      steps.pieces(workloads, every_s)),
     more_params = (", patience = %d"):format(steps.LONGEST_RETRY_S + replacement_s) }
   return {
     summary = ("%s: %s\n"):format(job.input_name, job.count(#documents, "object"))

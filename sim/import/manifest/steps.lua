@@ -2,8 +2,12 @@
 -- The statements use the locals `c`, `sets` and `op` (sim/script/modules/operations.lua). This module reads only the
 -- model (model.lua), so it also works outside an import.
 local map = require("sim.base.lua.list").map
+local releases = require "sim.base.lua.releases"
 
 local steps = {}
+
+local BUFFER_AGE_S = 5 -- the default of Arc's ingest.max_buffer_age_ms
+local WRITES_PER_BUFFER, PIECES_MIN, WRITES_PER_S_MAX = 8, 4, 500
 
 steps.REQUIRE = 'local operations = require "replisim.operations"'
 --- Arc looks for missing files every five minutes, and the kubelet's longest back-off is as long.
@@ -71,11 +75,59 @@ function steps.controller(workload, fields)
   return steps.call(("%s = c:%s"):format(steps.set(workload), workload.kind:lower()), fields)
 end
 
---- Returns the statement that starts the clients and the operation. It reads `every`, `bytes`, `patience` and `merge`
---- from the scenario's parameters.
+--- Returns the value of a setting, if it is simulated.
+---@param workload preflight.Workload
+---@param variable string
+---@return string?
+function steps.setting(workload, variable)
+  local setting = workload.settings[variable] or {}
+  return setting.pair and (setting.value or setting.private_value)
+end
+
+---@param workload preflight.Workload
+---@param variable string
+---@return boolean
+function steps.is_on(workload, variable)
+  return (steps.setting(workload, variable) or ""):find("^[tT1]") ~= nil
+end
+
+--- Returns in how many writes clients send the data of one file. Arc's writers each get several writes in the time for
+--- which they buffer rows. A load of less than one file in that time is not continuous, and stays in one piece.
+---@param workloads preflight.Workload[]
+---@param every_s number the time between two files
+---@return integer
+function steps.pieces(workloads, every_s)
+  local writes_per_s, longest_s = 0, BUFFER_AGE_S
+  for _, workload in ipairs(workloads) do
+    if workload.role == "writer" and releases.ingest(workload.exact_release).has_buffer then
+      local age_ms = tonumber(steps.setting(workload, "ARC_INGEST_MAX_BUFFER_AGE_MS") or "") or 0
+      local age_s = age_ms > 0 and age_ms / 1000 or BUFFER_AGE_S
+      writes_per_s = writes_per_s
+        + workload.replicas * WRITES_PER_BUFFER / math.min(age_s, BUFFER_AGE_S)
+      longest_s = math.max(longest_s, age_s)
+    end
+  end
+  if writes_per_s == 0 or every_s > longest_s then return 1 end
+  return math.max(math.ceil(math.min(writes_per_s, WRITES_PER_S_MAX) * every_s), PIECES_MIN)
+end
+
+--- Returns the table that names the controllers behind the clients' Services.
+---@param workloads preflight.Workload[]
 ---@return string
-function steps.begin()
-  return "local op = operations.begin(c, sets, c.params)"
+function steps.services(workloads)
+  local fields = {}
+  for key, flag in pairs { writes = "has_write_service", queries = "has_query_service" } do
+    local names = map(workloads, function(workload) return workload[flag] and workload.name end)
+    fields[#fields + 1] = names[1] and ("%s = %s"):format(key, steps.list(names))
+  end
+  return fields[1] and ("{ %s }"):format(table.concat(fields, ", ")) or "{}"
+end
+
+--- Returns the statement that starts the clients and the operation, with the scenario's parameters as its options.
+---@param workloads preflight.Workload[]
+---@return string
+function steps.begin(workloads)
+  return ("local op = operations.begin(c, sets, c.params, %s)"):format(steps.services(workloads))
 end
 
 --- Returns the statements that roll out the workloads together, as `helm upgrade` does. An operator then completes the

@@ -116,14 +116,16 @@ local function refuse_mismatch(setups, variable, default)
 end
 
 local function add_release_keys(self)
-  local release, overrides = self.setups[1].release, {}
+  local first, overrides = self.setups[1], {}
+  local release = first.exact_release or first.release
   add(self.keys, "release", scenario.quote(release))
-  job.note("simulated", "release %s%s", release,
+  job.note("simulated", "release %s%s", first.release,
     release == "current" and " (replisim's own implementation)" or "")
   for _, setup in ipairs(self.setups) do
-    if setup.release ~= release then
-      add_overrides(setup, overrides, scenario.quote(setup.release))
-      setup:note("warning", "the pods run the release %s, unlike the others.", setup.release)
+    local own = setup.exact_release or setup.release
+    if own ~= release then
+      add_overrides(setup, overrides, scenario.quote(own))
+      setup:note("warning", "the pods run the release %s, unlike the others.", own)
     end
   end
   add(self.keys, "releases", scenario.table(overrides))

@@ -27,11 +27,11 @@ for index = 0, math.maxinteger do
   }
 end
 
--- These variables are not in protocol/config.h, but checks.lua or probe.lua needs them.
+-- These variables are not in protocol/config.h, but checks.lua, ingest.lua or probe.lua needs them.
 local CHECKED = value.set_of [[
   ARC_LICENSE_KEY ARC_LICENSE_FILE_PATH ARC_SERVER_PORT ARC_SERVER_TLS_ENABLED
   ARC_SERVER_TLS_CERT_FILE ARC_SERVER_TLS_KEY_FILE ARC_DATABASE_MEMORY_LIMIT ARC_EDGE_SYNC_ENABLED
-  ARC_EDGE_SYNC_HUB_ID ARC_ENCRYPTION_KEY ARC_SERVER_HOST]]
+  ARC_EDGE_SYNC_HUB_ID ARC_ENCRYPTION_KEY ARC_SERVER_HOST ARC_WAL_DIRECTORY]]
 
 -- More variables that the importer needs. If the value of one is unknown, a warning states the assumed value.
 local ASSUMPTIONS = {

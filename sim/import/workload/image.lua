@@ -109,4 +109,16 @@ function image.read(setup, has_arc_settings)
   end
 end
 
+--- Sets `exact_release` to the version of Arc if clients can tell it from the last version of its release.
+---@param setup table
+function image.keep_version(setup)
+  local version = (setup.version or ""):match("^v?(%d+%.%d+%.%d+)")
+  setup.exact_release = setup.release
+  if not version or native.resolve_release(version) ~= setup.release then return end
+  local usual = releases.ingest(setup.release)
+  for rule, holds in pairs(releases.ingest(version)) do
+    if holds ~= usual[rule] then setup.exact_release = version end
+  end
+end
+
 return image

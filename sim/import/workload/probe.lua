@@ -2,6 +2,7 @@
 local Setup = require "sim.import.workload.setup"
 local address = require "sim.import.workload.address"
 local native = require "sim.import.native"
+local releases = require "sim.base.lua.releases"
 local value = require "sim.import.value"
 
 local probe = {}
@@ -115,8 +116,8 @@ end
 
 --- Returns true if a pod of the workload cannot be the primary writer. A standalone node counts as its own primary.
 local function has_other_than_primary(setup)
-  local replicas = setup.workload.replicas or 0 -- An incident does not show it.
-  return not setup.is_standalone and replicas > ((setup.role or "writer") == "writer" and 1 or 0)
+  local primary_count = (setup.role or "writer") == "writer" and 1 or 0
+  return not setup.is_standalone and setup.workload.replicas > primary_count
 end
 
 --- The result is never /readyz, because no Arc route waits for catch-up.
@@ -126,9 +127,11 @@ local function simulated_arc_path(setup, name, spec, path)
     return "/health"
   end
   local meant = name == "readinessProbe" and "/ready" or "/health"
-  if path == "/ready/write" and has_other_than_primary(setup) then
-    setup:problem("probe_primary_only", { probe = name, path = meant })
-    return meant
+  if path == "/ready/write" and setup.exact_release then
+    local code = not releases.ingest(setup.exact_release).has_ready_write and "probe_arc_path"
+      or has_other_than_primary(setup) and "probe_primary_only"
+    if code then setup:problem(code, { probe = name, path = meant }) end
+    return (code or setup.is_standalone) and meant or path
   end
   for _, route in ipairs(ARC_ROUTES) do
     if path and native.matches(route.glob, path) then

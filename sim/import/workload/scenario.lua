@@ -44,6 +44,11 @@ end
 ---@return string?
 function scenario.strings(texts) return scenario.table(list.map(texts, scenario.quote)) end
 
+--- Returns the time between two files in a scenario that takes about this long.
+---@param span_s integer
+---@return integer
+function scenario.flush_every_s(span_s) return math.max(FLUSH_EVERY_S, span_s // FLUSHES_MAX) end
+
 -- luacheck: max string line length 120
 local TEMPLATE = [[
 
@@ -51,7 +56,7 @@ local TEMPLATE = [[
   name = "%s",
   about = %s,
   -- The load is synthetic: `files` at first, then one more at the interval `every`. Change it with --set.
-  params = { files = 20, every = "%ds", bytes = "64KiB"%s },
+  params = { files = 20, %s%s },
   cluster = {
     %s,
   },
@@ -67,6 +72,7 @@ local TEMPLATE = [[
 --- The heading has:
 ---   application, purpose  the two parts of the scenario's name
 ---   about
+---   load                  replaces the entries `every` and `bytes` of `params`
 ---   more_params           extra entries of `params`, each preceded by a comma
 ---   span_s                roughly how long the scenario takes
 ---@param cluster table see cluster.new
@@ -86,7 +92,9 @@ function scenario.format(cluster, heading, steps)
     end
   end
   return TEMPLATE:format(configs, name:match("[^-].*"), scenario.quote(heading.about),
-    math.max(FLUSH_EVERY_S, heading.span_s // FLUSHES_MAX), heading.more_params or "",
+    heading.load
+      or ('every = "%ds", bytes = "64KiB"'):format(scenario.flush_every_s(heading.span_s)),
+    heading.more_params or "",
     size .. ",\n    " .. table.concat(cluster.keys, ",\n    "),
     1 + (heading.span_s + LIMIT_SPARE_S) // 3600, table.concat(warnings), steps)
 end

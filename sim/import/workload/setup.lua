@@ -30,6 +30,7 @@ local value = require "sim.import.value"
 ---@field expected string[] required variables that only `unread_source` can set
 ---@field program? "arc"|"replisim"
 ---@field release string
+---@field exact_release? string `release` or a version of Arc, for a scenario with clients; see image.keep_version
 ---@field version? string the value of --release, or else the tag of an Arc image
 ---@field settings table<string, import.Setting> by variable
 ---@field ignored string[] the names of settings that are not simulated

@@ -3,22 +3,29 @@
 -- those scenarios, so a function here must keep its meaning.
 local operations = {}
 
+local FILE_ROWS = 50000 -- the default of Arc's ingest.max_buffer_size
+
 --- An operation on the controllers of a cluster, under the load of clients.
 ---@class operations.Operation
 ---@field c table the cluster
 ---@field sets table<string, table> the controllers by name; the scenario may add some
 ---@field options operations.Options
 ---@field began number
----@field is_connected table<table, boolean>
----@field written integer
+---@field clients? table
+---@field earlier_files integer those of the clients that `connect` has replaced
+---@field is_queried? table<string, boolean> by controller; absent if clients query all pods
 local Operation = {}
 Operation.__index = Operation
 
 ---@class operations.Options
 ---@field patience number the seconds without progress after which a wait fails
 ---@field merge? integer the inputs of the merge that accompanies each step
----@field every any
----@field bytes any
+---@field every number clients write `bytes` in this many seconds
+---@field bytes number
+---@field pieces? integer the number of writes in that time; the default is 1
+
+--- The names of the controllers behind the clients' Services, as in c:clients.
+---@alias operations.Services { writes: string[]?, queries: string[]? }
 
 --- Returns what keeps a step from completing. If the obstacle is a pod, `text` has a %s for its name.
 local function obstacle(text, pod)
@@ -35,17 +42,23 @@ local function find_pod(self, test)
   end
 end
 
-local function write_file(self)
-  local writers, is_connected = {}, self.is_connected
-  for _, node in ipairs(self.c:writers()) do
-    local pod = node:up() and node:pod()
-    is_connected[node] = pod == nil or pod and (pod.state == "Running" and pod.ready
-      or pod.state == "Terminating" and is_connected[node])
-    if is_connected[node] then writers[#writers + 1] = node end
+-- ---- Clients ------------------------------------------------------------------------------------
+
+--- Starts the clients, or moves them to other Services. A file's bytes and rows arrive in `pieces` writes, so that
+--- Arc's write buffers are rarely empty.
+---@param services operations.Services
+function Operation:connect(services)
+  local options, pieces = self.options, self.options.pieces or 1
+  if self.clients then
+    self.clients:stop()
+    self.earlier_files = self.earlier_files + self.clients:status().files
   end
-  if #writers == 0 then return end
-  self.written = self.written + 1
-  self.c.rng:pick(writers):flush{ bytes = self.options.bytes }
+  self.clients = self.c:clients{
+    rate = pieces / options.every, bytes = math.ceil(options.bytes / pieces),
+    rows = math.ceil(FILE_ROWS / pieces), writes = services.writes, queries = services.queries,
+  }
+  self.is_queried = services.queries and {}
+  for _, name in ipairs(services.queries or {}) do self.is_queried[name] = true end
 end
 
 -- ---- Waits --------------------------------------------------------------------------------------
@@ -60,7 +73,7 @@ local function await(self, find_obstacle)
     best[key], deadline = value, c:now() + patience
   end
   while find_obstacle(self) do
-    local written = self.written
+    local written = self.earlier_files + self.clients:status().files
     for name, set in pairs(self.sets) do
       local status = set:status()
       note(name .. " updated", status.updatedReplicas)
@@ -87,8 +100,9 @@ local function unready_pod(self)
 end
 
 local function wrong_answer(self)
-  return find_pod(self, function(node, pod)
-    local answer = node.role ~= "compactor" and node:query() or {}
+  return find_pod(self, function(node, pod, name)
+    local is_queried = node.role ~= "compactor" and (not self.is_queried or self.is_queried[name])
+    local answer = is_queried and node:query() or {}
     return answer.gated and obstacle("pod %s keeps refusing queries", pod)
       or (answer.duplicated or 0) > 0 and obstacle("pod %s keeps reading rows twice", pod)
   end)
@@ -115,10 +129,9 @@ end
 --- A step coincides with a write, and with a merge if a compactor is able to make one.
 local function begin_step(self)
   local c, inputs = self.c, self.options.merge or 0
-  c:go(function() write_file(self) end)
-  local merge_s = c.rng:duration("0s..20s")
+  self.clients:write()
   c:go(function()
-    c:sleep(merge_s)
+    c:sleep("0s..20s")
     local compactors = c:nodes{ role = "compactor", up = true }
     local can_merge = inputs > 1 and #compactors > 0
     for _, node in ipairs(compactors) do
@@ -193,6 +206,24 @@ function Operation:lose_node(node, down_s)
   machine:destroy()
 end
 
+local function has_lost_file(c)
+  local nodes = c:nodes{ up = true }
+  for _, file in ipairs(c:manifest()) do
+    local has_copy = false
+    for _, node in ipairs(nodes) do has_copy = has_copy or node:has(file.path) end
+    if not has_copy then return true end
+  end
+  return false
+end
+
+--- Lets the cluster recover. If a registered file was lost, it then replaces a pod of the controller, which shows
+--- whether pods can still start.
+---@param set table
+function Operation:restart_after_loss(set)
+  self:recover()
+  if has_lost_file(self.c) then set:pods()[1]:delete_pod() end
+end
+
 --- Lets the cluster recover, and records the metric `takes`. The files of the next `tail_s` seconds must reach all
 --- pods, too.
 ---@param tail_s number
@@ -215,11 +246,11 @@ end
 ---@param c table
 ---@param sets table<string, table>
 ---@param options operations.Options
+---@param services? operations.Services
 ---@return operations.Operation
-function operations.begin(c, sets, options)
-  local self = setmetatable({ c = c, sets = sets, options = options, is_connected = {},
-    written = 0 }, Operation)
-  c:every(options.every, function() c:go(function() write_file(self) end) end)
+function operations.begin(c, sets, options, services)
+  local self = setmetatable({ c = c, sets = sets, options = options, earlier_files = 0 }, Operation)
+  self:connect(services or {})
   c:sleep("15s..20s")
   self.began = c:now()
   begin_step(self)

@@ -18,6 +18,13 @@ spec:
   selector: {app: arc-reader}
   ports: [{name: peers, port: 9100}]
 ---
+apiVersion: v1
+kind: Service
+metadata: {name: arc-query}
+spec:
+  selector: {app: arc-reader}
+  ports: [{name: http, port: 8000}]
+---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata: {name: arc-writer}
@@ -59,6 +66,7 @@ spec:
             - {name: ARC_CLUSTER_ENABLED, value: "true"}
             - {name: ARC_CLUSTER_NODE_ID, value: "$(POD_NAME)"}
             - {name: ARC_CLUSTER_ROLE, value: "writer"}
+            - {name: ARC_WAL_ENABLED, value: "true"}
             - name: ARC_CLUSTER_SHARED_SECRET
               valueFrom: {secretKeyRef: {name: arc, key: secret}}
             - {name: ARC_CLUSTER_ADVERTISE_ADDR, value: "$(POD_NAME).arc-writer:9100"}
@@ -66,7 +74,7 @@ spec:
             - {name: ARC_CLUSTER_SEEDS, value: "arc-writer-0.arc-writer:9100,arc-writer-1.arc-writer:9100,arc-writer-2.arc-writer:9100"}
             - {name: ARC_CLUSTER_REPLICATION_ENABLED, value: "true"}
             - {name: ARC_CLUSTER_QUERY_GATE_ON_CATCHUP, value: "true"}
-            - {name: ARC_CLUSTER_REPLICATION_RECONCILIATION_INTERVAL_SECONDS, value: "10"}
+            - {name: ARC_CLUSTER_REPLICATION_RECONCILIATION_INTERVAL_SECONDS, value: "5"}
           livenessProbe:
             httpGet: {path: /health, port: 8000}
           readinessProbe:
@@ -86,6 +94,7 @@ kind: StatefulSet
 metadata: {name: arc-reader}
 spec:
   serviceName: arc-reader
+  minReadySeconds: 15
   replicas: 2
   podManagementPolicy: Parallel
   selector:
@@ -112,7 +121,7 @@ spec:
             - {name: ARC_CLUSTER_RAFT_ADVERTISE_ADDR, value: "$(POD_NAME).arc-reader:9200"}
             - {name: ARC_CLUSTER_SEEDS, value: "arc-writer-0.arc-writer:9100,arc-writer-1.arc-writer:9100,arc-writer-2.arc-writer:9100"}
             - {name: ARC_CLUSTER_REPLICATION_ENABLED, value: "true"}
-            - {name: ARC_CLUSTER_REPLICATION_RECONCILIATION_INTERVAL_SECONDS, value: "10"}
+            - {name: ARC_CLUSTER_REPLICATION_RECONCILIATION_INTERVAL_SECONDS, value: "5"}
           livenessProbe:
             httpGet: {path: /health, port: 8000}
           readinessProbe:

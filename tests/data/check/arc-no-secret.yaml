@@ -18,6 +18,13 @@ spec:
   selector: {app: arc-reader}
   ports: [{name: peers, port: 9100}]
 ---
+apiVersion: v1
+kind: Service
+metadata: {name: arc-query}
+spec:
+  selector: {app: arc-reader}
+  ports: [{name: http, port: 8000}]
+---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata: {name: arc-writer}
@@ -59,12 +66,13 @@ spec:
             - {name: ARC_CLUSTER_ENABLED, value: "true"}
             - {name: ARC_CLUSTER_NODE_ID, value: "$(POD_NAME)"}
             - {name: ARC_CLUSTER_ROLE, value: "writer"}
+            - {name: ARC_WAL_ENABLED, value: "true"}
             - {name: ARC_CLUSTER_ADVERTISE_ADDR, value: "$(POD_NAME).arc-writer:9100"}
             - {name: ARC_CLUSTER_RAFT_ADVERTISE_ADDR, value: "$(POD_NAME).arc-writer:9200"}
             - {name: ARC_CLUSTER_SEEDS, value: "arc-writer-0.arc-writer:9100,arc-writer-1.arc-writer:9100,arc-writer-2.arc-writer:9100"}
             - {name: ARC_CLUSTER_REPLICATION_ENABLED, value: "true"}
             - {name: ARC_CLUSTER_QUERY_GATE_ON_CATCHUP, value: "true"}
-            - {name: ARC_CLUSTER_REPLICATION_RECONCILIATION_INTERVAL_SECONDS, value: "10"}
+            - {name: ARC_CLUSTER_REPLICATION_RECONCILIATION_INTERVAL_SECONDS, value: "5"}
           livenessProbe:
             httpGet: {path: /health, port: 8000}
           readinessProbe:
@@ -84,6 +92,7 @@ kind: StatefulSet
 metadata: {name: arc-reader}
 spec:
   serviceName: arc-reader
+  minReadySeconds: 15
   replicas: 2
   podManagementPolicy: Parallel
   selector:
@@ -109,7 +118,7 @@ spec:
             - {name: ARC_CLUSTER_SEEDS, value: "arc-writer-0.arc-writer:9100,arc-writer-1.arc-writer:9100,arc-writer-2.arc-writer:9100"}
             - {name: ARC_CLUSTER_REPLICATION_ENABLED, value: "true"}
             - {name: ARC_CLUSTER_QUERY_GATE_ON_CATCHUP, value: "true"}
-            - {name: ARC_CLUSTER_REPLICATION_RECONCILIATION_INTERVAL_SECONDS, value: "10"}
+            - {name: ARC_CLUSTER_REPLICATION_RECONCILIATION_INTERVAL_SECONDS, value: "5"}
           livenessProbe:
             httpGet: {path: /health, port: 8000}
           readinessProbe:

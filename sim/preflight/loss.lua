@@ -1,0 +1,135 @@
+-- Explains the data that a run lost: files, the rows in Arc's write buffers, and what follows later from either.
+local format = require "sim.base.lua.format"
+local releases = require "sim.base.lua.releases"
+local steps = require "sim.import.manifest.steps"
+local words = require "reports.lag.words"
+
+local loss = {}
+
+--- By the `cause` of a lost buffer: the end of its sentence, and what to do if the search finds no patch.
+local BUFFER_CAUSES = {
+  buffer = { "the write-ahead log is off" },
+  shutdown = { "the pod stops before its last flush",
+    "Give Arc more than its pause of 10 s to stop: set terminationGracePeriodSeconds to at least \z
+    30 s more than preStop, and server.shutdown_timeout to at least 30." },
+  ["wal-discarded"] = { "this version of Arc deletes its write-ahead log when it starts" },
+  ["wal-unsynced"] = { "the write-ahead log was not synced",
+    "Set ARC_WAL_SYNC_MODE=fdatasync in the writers." },
+  ["wal-volume"] = { "the write-ahead log is lost with the volume" },
+  ["flush-failed"] = { "the flush failed, and the write-ahead log is off" },
+}
+local TURN_WAL_ON = "set ARC_WAL_ENABLED=true in the writers, with wal.directory on their data \z
+  volume. Leave the write-ahead log off in readers."
+
+--- Returns true if a write-ahead log would save the buffers of these pods, and would not double their rows.
+---@param workload preflight.Workload
+---@return boolean
+function loss.is_wal_sound(workload)
+  local facts = releases.ingest(workload.exact_release)
+  return facts.has_buffer and facts.wal_recovers and not facts.replays_flushed_rows
+end
+
+--- Returns true if a setting can prevent any loss in an operation that kills writers. After a power loss that also
+--- needs a volume that outlives the Node, and a synced log may still lose its last moment.
+---@param model preflight.Model
+---@param cuts_power? boolean
+---@return boolean
+function loss.is_preventable(model, cuts_power)
+  local lacks_setting = false
+  for _, workload in ipairs(model.workloads) do
+    if workload.role == "writer" and workload.replicas > 0 then
+      local facts, volume = releases.ingest(workload.exact_release), workload.volume
+      local keeps_volume = not cuts_power or volume.kind:find("Claim") and not volume.is_pinned
+      if not (facts.has_buffer and facts.wal_recovers and keeps_volume) then return false end
+      lacks_setting = lacks_setting or not steps.is_on(workload, "ARC_WAL_ENABLED")
+        or steps.setting(workload, "ARC_WAL_SYNC_MODE") == "async"
+    end
+  end
+  return lacks_setting or not cuts_power
+end
+
+--- Returns the lost buffers of a run, and the number of its lost files.
+---@param result table
+---@return table[], integer
+function loss.split(result)
+  local buffers = {}
+  for _, entry in ipairs(result.lost.files) do buffers[#buffers + 1] = entry.writes and entry end
+  return buffers, result.lost.count - #buffers
+end
+
+local function describe_buffers(buffers, subject, workload)
+  local bytes, cause = 0, buffers[1].cause
+  for _, buffer in ipairs(buffers) do
+    bytes = bytes + buffer.size_bytes
+    cause = buffer.had_time and buffer.cause or cause
+  end
+  local reason, advice = table.unpack(BUFFER_CAUSES[cause])
+  if cause == "buffer" and workload and loss.is_wal_sound(workload) then
+    advice = TURN_WAL_ON:gsub("^s", "S")
+  elseif cause == "buffer" then
+    reason = reason .. "; in this version of Arc it would lose or double rows too"
+    advice = ("Upgrade to Arc %s, and then %s"):format(releases.newest.version, TURN_WAL_ON)
+  end
+  return ("%s of acknowledged rows are lost from the write buffer of %s%s, because %s"):format(
+    format.bytes(bytes), subject or "a writer", #buffers > 1 and " and others" or "", reason),
+    advice
+end
+
+--- Returns the clause of the symptom "lost", and advice if there is any.
+---@param result table a run that lost something
+---@param subject? string the pod that the symptom names
+---@param workload? preflight.Workload that of the pod
+---@return string, string?
+function loss.describe(result, subject, workload)
+  local buffers, count = loss.split(result)
+  local clause, advice
+  if buffers[1] then clause, advice = describe_buffers(buffers, subject, workload) end
+  if clause and count == 0 then return clause, advice end
+  local bytes = result.lost.bytes
+  for _, buffer in ipairs(buffers) do bytes = bytes - buffer.size_bytes end
+  return ("%s (%s) %s lost%s%s%s"):format(words.counted(count, "file"), format.bytes(bytes),
+    count == 1 and "is" or "are", subject and " with " .. subject or "",
+    result.service.avoidable_loss.count == 0 and ", before there was time to make a copy" or "",
+    clause and (". So are the rows in %s"):format(words.counted(#buffers, "write buffer")) or ""),
+    advice
+end
+
+--- Returns true if the pods refuse queries from their start until they have every registered file.
+---@param workload preflight.Workload
+---@return boolean
+function loss.has_query_gate(workload)
+  return releases.by_name[workload.release].is_arc
+    and steps.is_on(workload, "ARC_CLUSTER_QUERY_GATE_ON_CATCHUP")
+end
+
+--- Returns a clause and advice if the pod refuses queries at the end of a run that lost a registered file.
+---@param result table
+---@param pod table an entry of `service.pods`
+---@return string?, string?
+function loss.describe_closed_gate(result, pod)
+  for _, entry in ipairs(pod.lane[#pod.lane].state == "refusing" and result.lost.files or {}) do
+    if entry.committed_s then
+      return ("a lost file stays registered, so %s refuses all queries after a restart, as does \z
+        every pod with the query gate"):format(pod.subject),
+        "Delete the entry of each lost file with Arc's DELETE /api/v1/cluster/files (26.09.2 or \z
+        later), or turn ARC_CLUSTER_QUERY_GATE_ON_CATCHUP off until you have. To prevent the \z
+        loss, give the writers volumes that outlive their Nodes."
+    end
+  end
+end
+
+--- Returns what follows the sentence about unregistered files: Arc's sweepOrphanStorage takes them for orphans.
+---@param workload? preflight.Workload
+---@return string
+function loss.describe_orphans(workload)
+  if not (workload and releases.by_name[workload.release].is_arc
+    and steps.is_on(workload, "ARC_RECONCILIATION_ENABLED")
+    and steps.setting(workload, "ARC_RECONCILIATION_MANIFEST_ONLY_DRY_RUN")
+    and not steps.is_on(workload, "ARC_RECONCILIATION_MANIFEST_ONLY_DRY_RUN")) then
+    return ""
+  end
+  return ". Reconciliation deletes such a file, the only copy, after its grace window (24 h by \z
+    default), unless reconciliation.manifest_only_dry_run is on"
+end
+
+return loss

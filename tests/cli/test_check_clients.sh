@@ -1,0 +1,203 @@
+#!/bin/sh
+# replisim check judges what clients see: the pods behind their Services, Arc's write buffer and write-ahead log, and
+# what follows later from a lost or unregistered file.
+# usage: test_check_clients.sh PROGRAM SOURCES BUILD
+set -eu
+# shellcheck source=tests/cli/lib.sh
+. "$2/tests/cli/lib.sh"
+# shellcheck source=tests/cli/lib_text.sh
+. "$2/tests/cli/lib_text.sh"
+# shellcheck source=tests/cli/lib_fixes.sh
+. "$2/tests/cli/lib_fixes.sh"
+
+# workload NAME ROLE REPLICAS [VARIABLE=VALUE...]: prints a StatefulSet of Arc $version on volumes of $class.
+workload()
+{
+    cat <<END
+---
+{kind: Service, metadata: {name: $1}, spec: {clusterIP: None, publishNotReadyAddresses: true, selector: {app: $1}}}
+---
+kind: StatefulSet
+metadata: {name: $1}
+spec:
+  serviceName: $1
+  replicas: $3
+  podManagementPolicy: Parallel
+  volumeClaimTemplates: [{metadata: {name: data}, spec: {storageClassName: $class}}]
+  template:
+    metadata: {labels: {app: $1, part: db}}
+    spec:
+      containers:
+        - name: arc
+          image: arc:$version
+          readinessProbe: {httpGet: {path: /ready, port: 8000}, periodSeconds: 2}
+          volumeMounts: [{name: data, mountPath: /app/data}]
+          env:
+            - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: ARC_CLUSTER_ADVERTISE_ADDR, value: "\$(POD).$1:9100"}
+            - {name: ARC_CLUSTER_RAFT_ADVERTISE_ADDR, value: "\$(POD).$1:9200"}
+END
+    role=$2
+    shift 3
+    for pair in CLUSTER_ENABLED=true CLUSTER_REPLICATION_ENABLED=true CLUSTER_SHARED_SECRET=made-up \
+        "CLUSTER_ROLE=$role" "$@"; do
+        printf '            - {name: ARC_%s, value: "%s"}\n' "${pair%%=*}" "${pair#*=}"
+    done
+}
+
+# service NAME LABEL [PORT]
+service()
+{
+    printf -- '---\n{kind: Service, metadata: {name: %s}, spec: {selector: {%s}, ports: [{port: %s}]}}\n' \
+        "$1" "$2" "${3:-8000}"
+}
+
+# check CODE OPERATION [OPTION...]: checks in.yaml with one seed. Arc's unregistered files are not the subject.
+check()
+{
+    wanted=$1 operation=$2
+    shift 2
+    rm -rf out
+    run check in.yaml --only "$operation" --seeds "$seed..$seed" --data "$size" --file-size "$size" \
+        --at-most unregistered=99 --out out "$@"
+    expect "$wanted" '' "$title: $(cat out.txt)"
+}
+
+# failures TEXT: these are the kinds and workloads of the failing symptoms.
+failures()
+{
+    found=$(json out/check.json '" ".join(each["id"].split("/", 1)[1]
+        for operation in report["operations"] for each in operation["symptoms"] if each["is_failure"])')
+    [ "$found" = "$1" ] || fail "$title: the failures are '$found', not '$1'"
+}
+
+version=26.09.4 class=network seed=1 size=1MiB
+
+# ---- Services ----
+
+while IFS='|' read -r first second routes; do
+    title="the Services '$first' and '$second'"
+    {
+        workload in writer 3 && workload out reader 2
+        eval "${first:+service $first}" && eval "${second:+service $second}"
+    } >in.yaml
+    run import-k8s in.yaml
+    has out.txt "c.params, $routes)" 'clients send queries' 'clients send writes'
+done <<'END'
+||{}
+a 'app: in'|b 'app: out'|{ queries = { "out" }, writes = { "in" } }
+a 'app: in'||{ writes = { "in" } }
+a 'part: db'||{ queries = { "in", "out" }, writes = { "in", "out" } }
+a 'part: db' 9100||{}
+query 'app: in'|b 'app: out'|{ queries = { "in", "out" }, writes = { "in" } }
+END
+
+title="incomplete results count only on pods that clients query"
+{ workload in writer 3 WAL_ENABLED=true && workload out reader 1; } >in.yaml
+check 0 partition --no-fixes
+has out/check.json '"partition/incomplete/in"'
+service b 'app: out' >>in.yaml
+check 0 partition --no-fixes
+lacks out/check.json '"partition/incomplete/in"'
+lacks out/check.json 'Reconciliation deletes'
+
+title="reconciliation deletes unregistered files"
+check 0 partition --no-fixes --config reconciliation.enabled=true --config reconciliation.manifest_only_dry_run=false
+has out/check.json 'gets the rows. Reconciliation deletes such a file'
+
+# ---- The write buffer ----
+
+title="the last flush of a stopping writer stays behind"
+seed=2
+check 1 rolling-restart --no-fixes --network 2MB/s
+failures incomplete/out
+has out/index.html 'in-0 (not queried)'
+[ "$(json out/check.json 'report["operations"][0]["incomplete_s"] > 200')" = True ] || fail "$title: $(cat out.txt)"
+
+title="a crash without a write-ahead log"
+seed=1
+{ workload in writer 1 && workload out reader 1; } >in.yaml
+check 1 pod-crash
+failures lost/in
+has out.txt '1 buffer' 'Set ARC_WAL_ENABLED=true in in.'
+[ "$(echo out/fix-*)" = out/fix-1-statefulset-in.yaml ] || fail "$title: the patches are $(echo out/fix-*)"
+run run out/pod-crash.lua
+expect 1 '' "$title: its scenario"
+
+workload in writer 1 >in.yaml
+printf '[wal]\nenabled = true\n' >wal.toml
+check 0 pod-crash --config wal.toml
+
+title="a write-ahead log on no volume"
+workload in writer 1 WAL_ENABLED=true WAL_DIRECTORY=/tmp/wal >in.yaml
+check 1 pod-crash --no-fixes
+has out.txt 'no volume is mounted at wal.directory'
+
+title="a power loss with a log that is never synced"
+workload in writer 1 WAL_ENABLED=true WAL_SYNC_MODE=async >in.yaml
+check 1 node-loss --no-fixes
+has out.txt 'ARC_WAL_SYNC_MODE=fdatasync'
+
+title="the log of 26.06.3 would not help"
+version=26.06.3
+workload in writer 1 >in.yaml
+check 0 pod-crash
+has out/check.json 'are lost from the write buffer of in-0'
+lacks out/check.json ARC_WAL_ENABLED
+
+title="the log of 26.09.2 doubles rows"
+version=26.09.2
+workload in writer 1 >in.yaml
+check 1 pod-crash --no-fixes
+has out/check.json 'Upgrade to Arc'
+has out/pod-crash.lua 'release = "26.09.2"'
+version=26.09.4
+
+title="the pause uses up the shutdown"
+workload in writer 1 SERVER_SHUTDOWN_TIMEOUT=10 >in.yaml
+check 1 rolling-restart
+failures lost/in
+has out.txt 'Set ARC_SERVER_SHUTDOWN_TIMEOUT=30'
+
+title="the only writer may probe /ready/write"
+workload in writer 1 | sed 's,/ready,&/write,' >in.yaml
+check 0 rolling-restart --no-fixes
+has out/rolling-restart.lua '"/ready/write"'
+
+# ---- Limits on what clients see ----
+
+title="no_writer"
+has out/check.json 'no writer accepts writes for'
+has out/index.html 'no writer' 'visible.p99'
+check 1 rolling-restart --no-fixes --at-most no_writer=1s
+failures no_writer/in
+has out.txt 'no writer  '
+
+title="visible follows the age of the buffer"
+check 1 rolling-restart --no-fixes --at-most visible.p50=1.5s
+failures visible
+has out.txt 'half of all acknowledged writes take' 'visible.p50  '
+check 0 rolling-restart --no-fixes --at-most visible.p50=1.5s --config ingest.max_buffer_age_ms=100
+has out.txt 'ingest.max_buffer_age_ms is simulated as 1000'
+
+title="shrink keeps the bundled module"
+check 1 rolling-restart --no-fixes --at-most no_writer=1s
+run shrink out/rolling-restart.lua --seed 1 --out small.lua
+expect 0 '' "$title"
+run run small.lua --seed 1
+expect 1 '' "$title"
+
+# ---- A lost file and the query gate ----
+
+title="a lost file closes the gate of a reader that restarts"
+class=local seed=1 size=8MiB
+for gate in false true; do
+    { workload in writer 3 WAL_ENABLED=true && workload out reader 2 CLUSTER_QUERY_GATE_ON_CATCHUP=$gate; } >in.yaml
+    service b 'app: out' >>in.yaml
+    check "$([ $gate = true ] && echo 1 || echo 0)" node-loss --no-fixes --network 3MB/s --at-most incomplete=1h
+    has out/check.json 'before there was time to make a copy'
+done
+has out/check.json '"node-loss/stuck/out"' 'a lost file stays registered, so out-0 refuses all queries' \
+    'DELETE /api/v1/cluster/files' 'the query gate is on, and a writer can lose files'
+
+finish
