@@ -346,7 +346,8 @@ static struct buffer *buffer_of(struct sim_ingest *ingest, const char *measureme
     }
     if (*link == NULL) {
         *link = sim_world_hold(ingest->pod->world, sizeof **link);
-        **link = (struct buffer){ingest, measurement, .age_timer = {on_buffer_aged, *link}};
+        **link = (struct buffer){ingest, measurement,
+                                 .age_timer = {.fire = on_buffer_aged, .context = *link}};
     }
     return *link;
 }
