@@ -171,6 +171,13 @@ local function find_stuck(run, add)
   add("stuck", true, { pod = pod and pod.name }, "the operation never completes: " .. text)
 end
 
+--- Returns true if the run is stuck because a removed writer took its last file along, and a pod misses only that
+--- file. The symptom "stuck" covers this. As "incomplete" it would hide the causes that a setting can remove.
+local function is_stuck_on_last_flush(run, missing_files)
+  return run.obstacle ~= nil and missing_files == 1
+    and patch.find(run.result.violations, "property", "last-copy") ~= nil
+end
+
 --- Adds a symptom for the worst pod of each workload. If the pods of no workload exceed the limit by themselves, the
 --- failure is that of the workload with the worst pod.
 local function find_incomplete(run, add, limit_s)
@@ -190,9 +197,11 @@ local function find_incomplete(run, add, limit_s)
     local others = format.rough_seconds(outage.seconds) == format.rough_seconds(pod.incomplete_s)
       and "" or ". Across all pods, results are incomplete for "
       .. format.rough_seconds(outage.seconds)
-    add("incomplete", is_failure,
-      { pod = pod.name, files = files, seconds = seconds, has_doubled_rows = is_doubled },
-      ("%s for %s%s"):format(clause, duration_text(pod.incomplete_s, is_lasting), others))
+    if not (is_lasting and not is_doubled and is_stuck_on_last_flush(run, files)) then
+      add("incomplete", is_failure,
+        { pod = pod.name, files = files, seconds = seconds, has_doubled_rows = is_doubled },
+        ("%s for %s%s"):format(clause, duration_text(pod.incomplete_s, is_lasting), others))
+    end
   end
 end
 

@@ -88,7 +88,7 @@ local DEFECTS = {
     "reference-empty-volume-votes", when = "empty_volume_votes" },
   { "stuck no_leader", "keeps-majority", "a leader that stops gracefully keeps its vote forever",
     "reference-stopped-leader-keeps-its-vote", unless = "manages_votes" },
-  { "stuck incomplete", "last-copy",
+  { "stuck few_missing", "last-copy",
     "a stopping writer flushes its buffer, and leaves before another node has that file",
     "reference-last-copy-leaves", unless = "hands_over_files" },
 }
@@ -383,7 +383,10 @@ end
 -- Returns the row of DEFECTS that explains the symptom, if the violated properties identify one.
 local function defect_of(state, symptom)
   local context = state.base.context
-  local kind = symptom.has_doubled_rows and "doubled" or symptom.kind
+  -- Each stopping writer leaves one file behind, so a pod that misses more has another reason.
+  local misses_few = symptom.kind == "incomplete" and symptom.files <= context.model.counts.writers
+  local kind = symptom.has_doubled_rows and "doubled" or misses_few and "few_missing"
+    or symptom.kind
   for _, row in ipairs(DEFECTS) do
     if row[1]:find(kind, 1, true) and has_defect(context.target or context.model, row)
       and patch.find(state.outcomes[symptom.operation].violations, "property", row[2]) then

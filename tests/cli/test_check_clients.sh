@@ -114,6 +114,10 @@ failures incomplete/out
 has out/index.html 'in-0 (not queried)'
 [ "$(json out/check.json 'report["operations"][0]["incomplete_s"] > 200')" = True ] || fail "$title: $(cat out.txt)"
 
+title="a removed writer takes its last file along, which is one finding"
+check 1 scale --no-fixes --network 2MB/s
+failures stuck/in
+
 title="a crash without a write-ahead log"
 seed=1
 { workload in writer 1 && workload out reader 1; } >in.yaml
