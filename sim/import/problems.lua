@@ -19,6 +19,7 @@ local problems = {}
 ---@field object? integer the number of the object that has `field`, if that is not the workload
 ---@field value? string the value that `field` should have
 ---@field id? string problems.report sets this field and the following ones
+---@field full_id? string the id before it was cut, which tells problems with the same `id` apart
 ---@field text? string
 ---@field remedy? string one sentence that says what to change
 ---@field [string] any
@@ -291,7 +292,8 @@ function problems.report(code, problem)
     -- The same mistake in several fields, such as those of two containers, is one problem.
     if member and name ~= "field" then key = ("%s\n%s=%s"):format(key, name, member) end
   end
-  problem.id = expand(kind.id or code, problem):sub(1, ID_BYTES):lower():gsub("%W+", "-")
+  problem.full_id = expand(kind.id or code, problem)
+  problem.id = problem.full_id:sub(1, ID_BYTES):lower():gsub("%W+", "-")
   problem.text, problem.remedy = expand(kind.message, problem), expand(kind.remedy, problem)
   problem.code = code
   job.note_about(problem.is_doubtful and "warning" or "severe", problem.workload, problem.text)

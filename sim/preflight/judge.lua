@@ -23,6 +23,7 @@ local judge = {}
 
 ---@class preflight.Symptom
 ---@field id string "OPERATION/KIND/WORKLOAD", or without the workload; cannot_start adds the problem
+---@field full_id? string of cannot_start: the problem's id before it was cut
 ---@field operation string the operation's name
 ---@field kind preflight.SymptomKind
 ---@field is_failure boolean false if it is only reported: it is within its limit, or the operation forces it

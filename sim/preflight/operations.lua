@@ -222,7 +222,7 @@ local function inspect_manifests(model, load, operation_name)
     if model.pod_count > 1 or not HARMLESS_FOR_ONE_POD[problem.code] then
       add("cannot_start", "/" .. problem.id, {
         workload = problem.workload, file = problem.file, line = problem.line,
-        advice = problem.remedy,
+        advice = problem.remedy, full_id = problem.full_id,
         sentence = ("The pods of %s would not work as configured."):format(problem.workload),
         cause = (problem.text:gsub("^%l", string.upper)),
       })

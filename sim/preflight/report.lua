@@ -111,6 +111,7 @@ local function describe_finding(source, finding)
   return pick(worst, "id sentence operation kind workload seed failed_seeds", {
     is_accepted = are_accepted(finding.symptoms),
     symptoms = map(finding.symptoms, function(symptom) return symptom.id end),
+    full_ids = map(finding.symptoms, function(symptom) return symptom.full_id or symptom.id end),
     cause = finding.cause and pick(finding.cause, "text file line"),
     advice = not finding.fix and worst.advice and { text = worst.advice, command = worst.command }
       or nil,

@@ -415,8 +415,8 @@ local function add_unfixed(state, findings, candidates)
       and describe_failure(state, symptom, candidates[symptom], has_fixes)
     local defect = no_fix and defect_of(state, symptom)
     if defect then no_fix.defect = ("%s (see the scenario %s)"):format(defect[3], defect[4]) end
-    local key = ("%s %s %s %s %s"):format(symptom.seed and symptom.kind or symptom.id,
-      symptom.advice, symptom.is_accepted, defect and defect[4],
+    local key = ("%s %s %s %s %s %s"):format(symptom.seed and symptom.kind or symptom.id,
+      symptom.full_id, symptom.advice, symptom.is_accepted, defect and defect[4],
       no_fix and (no_fix.is_rare and "rare" or no_fix.is_cut_short))
     if groups[key] then
       table.insert(groups[key].symptoms, symptom)

@@ -40,6 +40,29 @@ resolved()
     tr -d ' \n' <out.txt | grep -o '"resolved":\[[^]]*\]' | grep -o '[a-z-]*/[^"]*' || true
 }
 
+# ---- Two mistakes whose ids are cut to the same text remain two findings ----
+# unquoted NAME...: prints the standalone sample with these variables, whose values are not strings.
+unquoted()
+{
+    python3 -c 'import sys
+line = "".join("{name: A_VARIABLE_WHOSE_NAME_IS_LONGER_THAN_AN_ID_%s, value: 1}, " % name for name in sys.argv[1:])
+print("{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: arc}, spec: {template: {spec: {containers: "
+      "[{name: arc, image: \"arc:26.09.4\", env: [%s]}]}}}}" % line)' "$@"
+}
+unquoted ONE >one.yaml
+unquoted TWO >two.yaml
+unquoted ONE TWO >both.yaml
+run check one.yaml --data 1MiB --seeds 1 --only pod-crash --no-fixes --out out --json
+cp out.txt one.json
+check one.yaml one.json
+expect 0 '' "the same mistake"
+check two.yaml one.json
+expect 1 '' "another mistake with the same id"
+check both.yaml one.json
+expect 1 '' "a second mistake with the same id"
+run check both.yaml --data 1MiB --seeds 1 --only pod-crash --no-fixes --out out
+if ! grep -q _ONE out.txt || ! grep -q _TWO out.txt; then fail "one mistake hides the other: $(cat out.txt)"; fi
+
 # ---- A baseline accepts each of its findings, and none of them counts as resolved ----
 for row in arc:40 replisim:4 standalone:3; do
     name=${row%:*}

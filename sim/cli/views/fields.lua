@@ -199,8 +199,8 @@ symptoms: `{id, kind, is_failure, is_accepted, workload, pod, seconds, files, fa
   sentence}`; `id` is `OPERATION/KIND/WORKLOAD`, and is stable between checks
 resolved: ids of the baseline that no longer fail
 violations: internal properties: `{property, rank, runs, detail, reproduce}`
-findings: `{symptoms, is_accepted, id, kind, operation, workload, sentence, failed_seeds, seed,
-  reproduce}` and the next two rows
+findings: `{symptoms, full_ids, is_accepted, id, kind, operation, workload, sentence, failed_seeds,
+  seed, reproduce}` and the next two rows. `full_ids` tells apart symptoms whose ids were cut
 cause, advice, no_fix: `{text, file, line}`; `{text, command}`; `{text, defect, is_cut_short}`
 fix: `{text, changes, evidence, seeds, failed_seeds, caution, apply, patches}`
 ]] },
