@@ -141,7 +141,7 @@ set(descriptions_file ${CMAKE_SOURCE_DIR}/protocol/release.c)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${descriptions_file})
 file(READ ${descriptions_file} descriptions)
 string(REGEX REPLACE "(ARC_RELEASES\\[\\] = [^;]*{([A-Z0-9_]+)})[, \n]*};"
-    "\\1, {SUCCESSOR_OF(\\2, \"heir\", \"a copy\"), .versions = {\"90.01.1\", \"90.01.1\", NULL}}};"
+    "\\1, {SUCCESSOR_OF(\\2, \"heir\", \"a copy\"), .versions = {.first = \"90.01.1\", .last = \"90.01.1\"}}};"
     descriptions "${descriptions}")
 file(CONFIGURE OUTPUT heir_release.c CONTENT "@descriptions@" @ONLY)
 add_executable(replisim_heir ${CMAKE_CURRENT_BINARY_DIR}/heir_release.c $<TARGET_OBJECTS:replisim>)
