@@ -44,11 +44,14 @@ function clients.problems(result)
     local outage = result.availability[kind.key]
     if outage.seconds > 0 then add(kind.label, describe_outage(kind, outage)) end
   end
-  if writes.refused > 0 then
-    add("refused", ("%.0f of %.0f attempts to write"):format(writes.refused,
-      writes.refused + writes.acknowledged) .. (writes.refused == 1 and " was" or " were")
-      .. " refused")
+  local function add_attempts(key, outcome)
+    if writes[key] == 0 then return end
+    add(key, ("%.0f of %.0f attempts to write %s %s"):format(writes[key],
+      writes.acknowledged + writes.refused + writes.unanswered,
+      writes[key] == 1 and "was" or "were", outcome))
   end
+  add_attempts("refused", "refused")
+  add_attempts("unanswered", "still waiting for an answer when the scenario ended")
   if writes.unflushed > 0 then
     add("unflushed", writes_were(writes.unflushed) .. " still in no file at the end")
   end

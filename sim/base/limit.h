@@ -42,7 +42,8 @@
     X(SIM_MEASURE_NO_READER, "no_reader", SIM_UNIT_SECONDS,                                        \
       "How long no reader answered queries, or no node at all in a cluster without readers.")      \
     X(SIM_MEASURE_NO_WRITER, "no_writer", SIM_UNIT_SECONDS,                                        \
-      "How long writes were refused, in total.")                                                   \
+      "How long writes were refused, or a client's write had waited for an answer for longer "     \
+      "than expect.lag_tolerance, in total.")                                                      \
     X(SIM_MEASURE_NO_LEADER, "no_leader", SIM_UNIT_SECONDS,                                        \
       "How long a cluster of Kubernetes pods had no leader, in total.")                            \
     X(SIM_MEASURE_UNREGISTERED, "unregistered", SIM_UNIT_COUNT,                                    \

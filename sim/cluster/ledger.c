@@ -55,6 +55,11 @@ void sim_ledger_refused(struct sim_world *world, struct sim_pod *pod)
     }
 }
 
+void sim_ledger_unanswered(struct sim_world *world)
+{
+    world->run->ledger->unanswered_count += 1;
+}
+
 struct sim_write *sim_ledger_acknowledged(struct sim_pod *pod, uint64_t size_bytes)
 {
     struct sim_ledger *ledger = pod->world->run->ledger;
@@ -277,9 +282,9 @@ json_t *sim_ledger_writes_json(const struct sim_ledger *ledger)
             by_cause, cause,
             sim_json_count(sim_json_get_count(by_cause, cause) + lost->write_count));
     }
-    return json_pack("{so so so so so sb}", "acknowledged", sim_json_count(acknowledged_count),
-                     "refused", sim_json_count(ledger->refused_count), "lost",
-                     sim_json_count(lost_count), "unflushed", sim_json_count(unflushed_count),
-                     "lost_by_cause", by_cause, "clients",
-                     sim_service_has_clients(ledger->run->worlds[0]));
+    return json_pack("{so so so so so so sb}", "acknowledged", sim_json_count(acknowledged_count),
+                     "refused", sim_json_count(ledger->refused_count), "unanswered",
+                     sim_json_count(ledger->unanswered_count), "lost", sim_json_count(lost_count),
+                     "unflushed", sim_json_count(unflushed_count), "lost_by_cause", by_cause,
+                     "clients", sim_service_has_clients(ledger->run->worlds[0]));
 }

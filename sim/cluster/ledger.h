@@ -1,7 +1,7 @@
 /* The ledger of a run: for each write whether it was refused or acknowledged, where its rows went, and when each node
  * could first return them. Completeness (service.h), loss and `visible` (both in sim/run) are read from it.
  *
- *   refused
+ *   refused, or unanswered
  *   acknowledged --> in a buffer --> in a file (rows.h) --> in a second file, after a replay
  *                        |
  *                        +--> lost
@@ -28,6 +28,8 @@ void sim_ledger_free(struct sim_ledger *ledger);
  * Without clients, nothing else shows whether that node would take the next write. It therefore counts as refusing
  * until it acknowledges one, for one second at most. */
 void sim_ledger_refused(struct sim_world *world, struct sim_pod *pod);
+/* Records a client's write that was neither acknowledged nor refused when the scenario ended. */
+void sim_ledger_unanswered(struct sim_world *world);
 /* Records that the node has acknowledged a write into its buffer. */
 struct sim_write *sim_ledger_acknowledged(struct sim_pod *pod, uint64_t size_bytes);
 /* Records that a flush of these writes has ended, successfully or not. They take the place of the plain write that the

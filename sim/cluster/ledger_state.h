@@ -58,7 +58,7 @@ struct sim_ledger {
     struct sim_run *run;
     struct rp_arena arena; /* owns writes, places, nodes, names, and the arrays in rows */
     SIM_ARRAY(struct sim_write *) writes; /* in order of acknowledgement */
-    uint64_t refused_count;
+    uint64_t refused_count, unanswered_count;
     SIM_ARRAY(struct sim_lost_buffer) lost_buffers;
     SIM_ARRAY(const struct sim_rows *) rows;     /* by `number` - 1 */
     SIM_ARRAY(const struct sim_rows *) repeated; /* those with `is_repeated` */

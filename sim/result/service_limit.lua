@@ -54,7 +54,9 @@ function service_limit.text(excess)
   if measure == "no_reader" then
     return "no reader answers queries for " .. format.rough_seconds(value)
   end
-  if measure == "no_writer" then return "writes are refused for " .. format.rough_seconds(value) end
+  if measure == "no_writer" then
+    return "writes are refused or unanswered for " .. format.rough_seconds(value)
+  end
   if measure == "no_leader" then
     return "the cluster has no leader to register new files for " .. format.rough_seconds(value)
   end

@@ -1,5 +1,6 @@
 #include "sim/workload/clients.h"
 
+#include "protocol/base/list.h"
 #include "sim/base/memory.h"
 #include "sim/cluster/world_state.h"
 #include "sim/workload/ingest.h"
@@ -14,6 +15,8 @@ struct sim_clients {
     struct sim_rng rng;
     size_t turn; /* the index of the pod that is asked first for the next write */
     bool is_stopped;
+    struct direct_write *oldest, *newest; /* the writes that wait for an answer */
+    bool is_kept_waiting;                 /* the oldest of them is overdue */
     struct sim_clients *next;
 };
 
@@ -22,6 +25,8 @@ struct direct_write {
     struct sim_clients *clients;
     struct sim_pod *pod;
     uint64_t life;
+    rp_time_ns overdue_ns; /* true time at which a client would stop waiting */
+    struct direct_write *previous, *next;
 };
 
 /* ---- Routing ----------------------------------------------------------------------------------- */
@@ -108,18 +113,38 @@ static bool has_accepting_writer(const struct sim_clients *clients)
     return false;
 }
 
-/* Clients that have stopped are not refused. */
+/* Clients that have stopped are not refused, but may still wait for an answer. */
 static bool accepts_writes(void *context)
 {
     const struct sim_world *world = context;
     const struct sim_clients *each = world->clients;
-    while (each != NULL && (each->is_stopped || has_accepting_writer(each))) {
+    while (each != NULL && !each->is_kept_waiting &&
+           (each->is_stopped || has_accepting_writer(each))) {
         each = each->next;
     }
     return each == NULL;
 }
 
 /* ---- Writing ----------------------------------------------------------------------------------- */
+
+static void update_waiting(void *context, uint64_t argument)
+{
+    struct sim_clients *clients = context;
+    struct sim_world *world = clients->world;
+    const bool is_overdue =
+        clients->oldest != NULL && clients->oldest->overdue_ns <= sim_world_true_now(world);
+    (void)argument;
+    if (is_overdue == clients->is_kept_waiting || world->run->phase != SIM_PHASE_STORY) {
+        return;
+    }
+    clients->is_kept_waiting = is_overdue;
+    sim_service_changed(world);
+    if (is_overdue) {
+        sim_world_warn(world, "Writes waited for an answer for longer than expect.lag_tolerance. "
+                              "That time counts as no_writer. It is not part of visible, which "
+                              "begins at the acknowledgement.");
+    }
+}
 
 static void on_direct_write_done(void *context, int error, const struct sim_flush_result *result)
 {
@@ -133,13 +158,20 @@ static void on_direct_write_done(void *context, int error, const struct sim_flus
         write->pod->is_refusing_writes = error != 0;
         sim_service_changed(clients->world);
     }
+    RP_QUEUE_REMOVE(clients->oldest, clients->newest, write);
+    update_waiting(clients, 0);
     sim_world_let_go(clients->world, write);
 }
 
 static void write_directly(struct sim_clients *clients, struct sim_pod *pod, uint64_t size_bytes)
 {
     struct direct_write *write = sim_world_hold(clients->world, sizeof *write);
-    *write = (struct direct_write){clients, pod, pod->life};
+    const rp_time_ns tolerance_ns = clients->world->spec.lag_tolerance_ns;
+    *write = (struct direct_write){clients, pod, pod->life,
+                                   .overdue_ns = sim_world_true_now(clients->world) + tolerance_ns};
+    RP_QUEUE_APPEND(clients->oldest, clients->newest, write);
+    (void)sim_world_after(clients->world, tolerance_ns, SIM_EVENT_WORKLOAD, update_waiting, clients,
+                          0);
     const struct sim_flush_spec spec = {.file_count = 1,
                                         .size_bytes = {size_bytes, size_bytes},
                                         .measurement = clients->spec.measurement};
@@ -231,6 +263,15 @@ void sim_clients_stop(struct sim_clients *clients)
 struct sim_clients_status sim_clients_status(const struct sim_clients *clients)
 {
     return clients->status;
+}
+
+void sim_clients_end(struct sim_world *world)
+{
+    for (const struct sim_clients *each = world->clients; each != NULL; each = each->next) {
+        for (const struct direct_write *write = each->oldest; write != NULL; write = write->next) {
+            sim_ledger_unanswered(world);
+        }
+    }
 }
 
 bool sim_clients_await_last_flush(const struct sim_world *world)

@@ -2,6 +2,7 @@
  *
  * Writes take turns among the pods of a Service, and skip those that cannot take a connection. A write is refused only
  * if no pod is left, or if a node without a buffer cannot store it. The ledger (sim/cluster/ledger.h) records each one.
+ * While a write has waited for its answer for longer than the lag tolerance, the cluster counts as having no writer.
  * Queries are not sent: the ledger knows at every instant what each pod would return.
  *
  * Not modelled: the network between clients and pods, timeouts, and retries of refused writes. */
@@ -43,6 +44,9 @@ struct sim_clients *sim_clients_start(struct sim_world *world, const struct sim_
 void sim_clients_write(struct sim_clients *clients);
 void sim_clients_stop(struct sim_clients *clients);
 struct sim_clients_status sim_clients_status(const struct sim_clients *clients);
+
+/* Records the writes that still wait for an answer. Call it once, when the scenario ends. */
+void sim_clients_end(struct sim_world *world);
 
 /* Returns true if all clients have stopped, and a running node has yet to flush some of their writes. */
 bool sim_clients_await_last_flush(const struct sim_world *world);

@@ -136,6 +136,34 @@ says "^$lost" "JUnit of a crash" junit.xml
 run report crash.db
 says "^1 buffer was lost in 1 of 1 run: $lost" "the report of a crash"
 
+# The disk takes 100 s for one write, so the first one is overdue after 10 to 11 s.
+cat >stall.lua <<'END'
+return {
+  name = "stall",
+  params = { bytes = "100KB" },
+  cluster = { writers = 1, readers = 0 },
+  storage = { write = "1KB/s" },
+  closing = "short",
+  run = function(c)
+    local clients = c:clients{ rate = "1/s", bytes = c.params.bytes }
+    c:sleep("2s")
+    clients:stop()
+    c:sleep("28s")
+  end,
+}
+END
+PATH=/nonexistent "$program" run stall.lua --out stall >out.txt 2>err.txt
+says '^  warning  *Writes waited for an answer' "hanging writes"
+says '^  no writer  .* for (19|20)[0-9.]* s, .* had not ended' "hanging writes"
+says '^  unanswered  *2 of 2 attempts' "hanging writes"
+says '2 of 2 attempts to write were still waiting' "the page of hanging writes" stall/index.html
+run run stall.lua --set bytes=8KB --at-most no_writer=1s
+expect 1 '' "a write that is answered late"
+says '^  no writer  .* for [4-7][0-9.]* s, from [0-9.]* s$' "a write that is answered late"
+run run stall.lua --set bytes=2KB --at-most no_writer=0
+expect 0 '' "writes that are answered in time"
+! grep -Eq '^  (warning|unanswered)' out.txt || fail "writes that are answered in time: $(cat out.txt)"
+
 # ---- A sweep ----
 run sweep outage.lua refill.lua --seeds 1..2 --junit junit.xml
 precedes '^  visible ' '^  lag ' "a sweep"

@@ -55,8 +55,9 @@ cut_short: the samples of `visible_seconds` whose node or rows were removed afte
   longer than `lag_tolerance`. They count as `arrived`, so their time is a lower bound
 visible_parts, visible_stages: like `lag_parts` and `stages`, by the window of the acknowledgement
 slowest_write: `{node, writer, path, acknowledged_s, visible_s}` and its stages, or null
-writes: numbers of writes: `{acknowledged, refused, lost, unflushed, lost_by_cause}`, and whether
-  `clients` sent them. `refused` counts attempts. `lost` writes never reached a file, and
+writes: numbers of writes: `{acknowledged, refused, unanswered, lost, unflushed, lost_by_cause}`,
+  and whether `clients` sent them. `refused` counts attempts. Clients still waited for `unanswered`
+  writes when the scenario ended. `lost` writes never reached a file, and
   `unflushed` ones were in a buffer or write-ahead log at the end. null in live runs
 availability: the outages `no_reader` and `no_writer` as in `service`, also without controllers, and
   `primaries`. null in live runs
