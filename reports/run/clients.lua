@@ -9,6 +9,12 @@ clients.OUTAGES = {
   { key = "no_writer", label = "no writer", text = "no writer accepted writes" },
 }
 
+--- The outages that a sweep reports. `incomplete` is a member of `service`, which needs controllers or clients.
+clients.SWEEP_OUTAGES = {
+  { key = "incomplete", label = "incomplete", text = "queries had missing or duplicate rows" },
+  table.unpack(clients.OUTAGES),
+}
+
 --- Capitalizes a text of this module, and ends it with a period.
 ---@param text string
 ---@return string
@@ -27,11 +33,27 @@ function clients.lost_writes(count)
   return writes_were(count) .. " lost from a buffer before reaching a file"
 end
 
-local function describe_outage(kind, outage)
+local function describe_outage(text, outage)
   local total, longest = format.seconds(outage.seconds), format.seconds(outage.longest_s)
-  return ("%s for %s%s, from %.3f s%s"):format(kind.text, total,
+  return ("%s for %s%s, from %.3f s%s"):format(text, total,
     longest == total and "" or (" in total (longest: %s)"):format(longest), outage.first_s,
     outage.at_end and "; this had not ended when the scenario did" or "")
+end
+
+--- Says what was wrong with the answers, and names the pod that gave wrong ones for the longest time.
+local function describe_wrong_answers(pods)
+  local worst, has_missing, has_doubled, count = nil, false, false, 0
+  for _, pod in ipairs(pods) do
+    if pod.queried and pod.incomplete_s > 0 then
+      worst = worst and worst.incomplete_s >= pod.incomplete_s and worst or pod
+      has_missing = has_missing or pod.missing.seconds > 0
+      has_doubled = has_doubled or pod.doubled.seconds > 0
+      count = count + 1
+    end
+  end
+  return ("queries%s%s had %s rows"):format(worst and " on " .. worst.name or "",
+    count > 1 and (" and %d more"):format(count - 1) or "",
+    not has_doubled and "missing" or has_missing and "missing or duplicate" or "duplicate")
 end
 
 --- Lists what went wrong for clients, other than delays and losses.
@@ -40,9 +62,13 @@ end
 function clients.problems(result)
   local problems, writes = {}, result.writes
   local function add(label, text) problems[#problems + 1] = { label = label, text = text } end
+  local service = result.service
+  if service.incomplete.seconds > 0 then
+    add("incomplete", describe_outage(describe_wrong_answers(service.pods), service.incomplete))
+  end
   for _, kind in ipairs(result.availability and clients.OUTAGES or {}) do
     local outage = result.availability[kind.key]
-    if outage.seconds > 0 then add(kind.label, describe_outage(kind, outage)) end
+    if outage.seconds > 0 then add(kind.label, describe_outage(kind.text, outage)) end
   end
   local function add_attempts(key, outcome)
     if writes[key] == 0 then return end

@@ -136,6 +136,30 @@ says "^$lost" "JUnit of a crash" junit.xml
 run report crash.db
 says "^1 buffer was lost in 1 of 1 run: $lost" "the report of a crash"
 
+cat >wrong.lua <<'END'
+return {
+  name = "wrong",
+  params = { wal = false },
+  cluster = function(params)
+    return { writers = 1, readers = 1, release = "arc-26.09", config = { ["wal.enabled"] = params.wal } }
+  end,
+  closing = "short",
+  run = function(c)
+    c:clients{ rate = "1/s", bytes = "1KiB" }
+    if not c.params.wal then c.net:isolate("reader-1") end
+    c:sleep("30s")
+  end,
+}
+END
+PATH=/nonexistent "$program" run wrong.lua --set wal=true --out wrong >out.txt 2>err.txt
+says '^  incomplete  *queries on reader-1 had duplicate rows for 2[0-9.]* s, from ' "duplicate rows"
+says 'Queries on reader-1 had duplicate rows for ' "the page of duplicate rows" wrong/index.html
+run run wrong.lua
+says '^  incomplete  *queries on reader-1 had missing rows for ' "missing rows"
+run sweep wrong.lua --seeds 1..2 --junit junit.xml
+says '^  incomplete  *queries had missing or duplicate rows in 2 runs' "the sweep of missing rows"
+says '^queries had missing or duplicate rows in 2 runs' "JUnit of missing rows" junit.xml
+
 # The disk takes 100 s for one write, so the first one is overdue after 10 to 11 s.
 cat >stall.lua <<'END'
 return {

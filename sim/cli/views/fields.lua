@@ -176,7 +176,8 @@ groups: one for each cause of failure: `{end, property, rank, place, message, ru
   scenarios, path, scenario, seed, repeat, node, pod, detail, time_s, final_checks}`
 visible, lag, refill: by scenario: `{scenario, path, runs, p50, p99, max, missing, worst}`;
   quantiles are those of the median run
-no_reader, no_writer: the scenarios with this outage: `{scenario, path, runs, max, worst}`
+incomplete, no_reader, no_writer: the scenarios with this outage: `{scenario, path, runs, max,
+  worst}`
 lost: `{runs, files, bytes, writes, scenarios}`, each `{scenario, path, runs, files, writes, seeds,
   example, repeat}`
 not_reached, never_reached_states: seeds that did not run; conditions of `c:sometimes` never met

@@ -92,7 +92,7 @@ local function describe_times(rows)
     return row and ("\n%s p50 %s, p99 %s, max %s (seed %s)"):format(key, seconds(row.p50),
       seconds(row.p99), seconds(row.max), row.worst_seed)
   end)
-  for _, kind in ipairs(clients.OUTAGES) do
+  for _, kind in ipairs(clients.SWEEP_OUTAGES) do
     local row = rows[kind.key]
     lines[#lines + 1] = row and ("\n%s in %s, for up to %s (seed %s)"):format(kind.text,
       terminal.count(row.runs, "run"), seconds(row.max), row.worst_seed)

@@ -101,7 +101,8 @@ function lag.of_run(out, result)
   local stale = lag_sections.stale_nodes(read)
   if stale then out.line("  stale        %s", stale) end
   for _, problem in ipairs(clients.problems(read)) do
-    out.raw("  %s %s", out.paint("yellow", ("%-12s"):format(problem.label)), problem.text)
+    out.raw("  %s %s", out.paint("yellow", ("%-12s"):format(problem.label)),
+      terminal.escape(problem.text))
   end
   if read.availability then print_primaries(out, read.availability.primaries) end
 end
@@ -147,7 +148,7 @@ function lag.of_sweep(out, sweep)
   print_slowest_scenarios(out, delays.visible, sweep.visible, has_one_seed)
   print_slowest_scenarios(out, delays.lag, sweep.lag, has_one_seed)
   print_longest(out, "refill", "nodes refilled lost copies", sweep.refill)
-  for _, kind in ipairs(clients.OUTAGES) do
+  for _, kind in ipairs(clients.SWEEP_OUTAGES) do
     print_longest(out, kind.label, kind.text, sweep[kind.key])
   end
 end

@@ -52,8 +52,10 @@ local function outage(totals)
   return seconds > 0 and { p50 = seconds, p99 = seconds, max = seconds, missing = 0 } or nil
 end
 
-local TIMES =
-  { visible = delay, lag = delay, refill = delay, no_reader = outage, no_writer = outage }
+local TIMES = {
+  visible = delay, lag = delay, refill = delay,
+  incomplete = outage, no_reader = outage, no_writer = outage,
+}
 
 --- Returns the delays and outages that the run had, by their names in a sweep's summary.
 ---@param run summary.Run

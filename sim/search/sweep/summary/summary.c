@@ -73,6 +73,7 @@ static json_t *violations_json(const struct sweep_run *run)
 static json_t *run_json(const struct sweep_run *run)
 {
     const json_t *result = run->result, *availability = json_object_get(result, "availability");
+    const json_t *service = json_object_get(result, "service");
     const char *error = sim_json_get_text(result, "error");
     char kind[SWEEP_CAUSE_BYTES];
     sweep_error_kind(error, kind);
@@ -99,6 +100,7 @@ static json_t *run_json(const struct sweep_run *run)
         {"visible", json_incref(json_object_get(result, "visible_seconds"))},
         {"lag", json_incref(json_object_get(result, "lag_seconds"))},
         {"refill", json_incref(json_object_get(result, "refill_seconds"))},
+        {"incomplete", json_incref(json_object_get(service, "incomplete"))},
         {"no_reader", json_incref(json_object_get(availability, "no_reader"))},
         {"no_writer", json_incref(json_object_get(availability, "no_writer"))},
         {"lost_writes", json_incref(json_object_get(json_object_get(result, "writes"), "lost"))},
