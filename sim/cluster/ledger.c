@@ -205,13 +205,17 @@ void sim_ledger_lost(struct sim_pod *pod, const char *name, struct sim_write *co
 {
     struct sim_ledger *ledger = pod->world->run->ledger;
     struct sim_lost_buffer lost = {
-        .loss = {.cause = cause, .lost_ns = sim_world_true_now(pod->world), .pod = pod}};
+        .acknowledged_ns = RP_TIME_NEVER,
+        .loss = {.cause = cause, .lost_ns = sim_world_true_now(pod->world), .fault_ns = pod->crashed_ns, .pod = pod}};
     RP_ASSERT(cause >= SIM_LOSS_BUFFER);
     for (size_t index = 0; index < count; index += 1) {
         if (!writes[index]->is_lost && !is_flushed(writes[index])) {
             writes[index]->is_lost = true;
             lost.write_count += 1;
             lost.size_bytes += writes[index]->size_bytes;
+            if (writes[index]->acknowledged_ns < lost.acknowledged_ns) {
+                lost.acknowledged_ns = writes[index]->acknowledged_ns;
+            }
         }
     }
     if (lost.write_count != 0) {

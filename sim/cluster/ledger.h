@@ -79,6 +79,7 @@ bool sim_ledger_is_replayed(const struct sim_world *world, const struct sim_vers
 struct sim_lost_buffer {
     const char *name;
     uint64_t write_count, size_bytes;
+    rp_time_ns acknowledged_ns; /* of the oldest write */
     struct sim_copies loss; /* the counts are unused */
 };
 /* Returns the lost buffers in order, or NULL after the last. The pointer is valid until the next loss. */

@@ -185,12 +185,18 @@ static int compare_losses(const void *left_pointer, const void *right_pointer)
                       : strcmp(left->world->spec.cluster.name, right->world->spec.cluster.name);
 }
 
+/* A `fault_ns` of 0 means that no crash or disk fault caused the loss. */
+static bool had_time_before(const struct lost_file *lost, rp_time_ns fault_ns, rp_time_ns acknowledged_ns)
+{
+    return fault_ns == 0 || fault_ns > acknowledged_ns + lost->world->spec.lag_tolerance_ns;
+}
+
 /* results.md, "Time to be copied". The rows of a merge or a rewrite are older than their file. */
 static bool had_time_to_be_copied(const struct lost_file *lost)
 {
     const struct sim_version *version = lost->version;
     if (lost->buffer != NULL) {
-        return lost->copies->cause == SIM_LOSS_SHUTDOWN;
+        return had_time_before(lost, lost->copies->fault_ns, lost->buffer->acknowledged_ns);
     }
     if (version == NULL || version->source_count > 0 || lost->copies->count_max > 1) {
         return true;
@@ -198,8 +204,7 @@ static bool had_time_to_be_copied(const struct lost_file *lost)
     /* If the file was gone before its commit, only the version knows why. */
     rp_time_ns fault_ns =
         lost->copies->cause == SIM_LOSS_ABSENT ? version->copies.fault_ns : lost->copies->fault_ns;
-    return fault_ns == 0 ||
-           fault_ns > version->parts[0]->promised_ns + lost->world->spec.lag_tolerance_ns;
+    return had_time_before(lost, fault_ns, version->parts[0]->promised_ns);
 }
 
 /* A number of files, and the first of them. */

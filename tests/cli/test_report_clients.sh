@@ -136,6 +136,28 @@ says "^$lost" "JUnit of a crash" junit.xml
 run report crash.db
 says "^1 buffer was lost in 1 of 1 run: $lost" "the report of a crash"
 
+cat >buffer.lua <<'END'
+return {
+  name = "buffer",
+  params = { after = "20s", capacity = "1GB" },
+  cluster = { writers = 1, readers = 0, release = "arc-26.09", config = { ["ingest.max_buffer_age_ms"] = 60000 } },
+  closing = "short",
+  run = function(c)
+    local clients, writer = c:clients{ rate = "1/s", bytes = "1KB" }, c:node("writer-1")
+    writer:disk{ capacity = c.params.capacity }
+    c:sleep(c.params.after)
+    clients:stop()
+    writer:restart{ graceful = false }
+  end,
+}
+END
+run run buffer.lua --at-most avoidable_loss=0
+expect 1 '' "a buffer that is older than the tolerance"
+run run buffer.lua --at-most avoidable_loss=0 --set after=9s
+expect 0 '' "a buffer that is younger than the tolerance"
+run run buffer.lua --at-most avoidable_loss=0 --set after=5s --set capacity=1KB --config ingest.max_buffer_size=2000
+expect 1 '' "a buffer that does not fit on the disk"
+
 cat >wrong.lua <<'END'
 return {
   name = "wrong",
