@@ -33,6 +33,22 @@ function clients.lost_writes(count)
   return writes_were(count) .. " lost from a buffer before reaching a file"
 end
 
+--- Returns the subject of a sentence about a loss, such as "2 files and 5 acknowledged writes", and whether it is
+--- singular.
+---@param files number lost files, without buffers
+---@param writes number the writes in lost buffers
+---@return string, boolean
+function clients.lost_subject(files, writes)
+  local parts = {}
+  for _, kind in ipairs { { files, "file" }, { writes, "acknowledged write" } } do
+    local count, noun = table.unpack(kind)
+    if count > 0 then
+      parts[#parts + 1] = ("%.0f %s%s"):format(count, noun, count == 1 and "" or "s")
+    end
+  end
+  return table.concat(parts, " and "), files + writes == 1
+end
+
 local function describe_outage(text, outage)
   local total, longest = format.seconds(outage.seconds), format.seconds(outage.longest_s)
   return ("%s for %s%s, from %.3f s%s"):format(text, total,

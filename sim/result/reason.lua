@@ -1,4 +1,5 @@
 -- The first sentence of a verdict: why the run failed, or why it passed although something went wrong.
+local clients = require "reports.run.clients"
 local list = require "sim.base.lua.list"
 local violations = require "reports.run.violations"
 
@@ -14,10 +15,21 @@ local function excerpt(text)
   return line:gsub("%.+$", "") .. (is_cut and " [...]" or "")
 end
 
---- Describes lost files and a missing leader, which are reported even if the run passed.
+local function describe_loss(lost)
+  local files, writes = lost.count, 0
+  for _, entry in ipairs(lost.files) do
+    if entry.writes then files, writes = files - 1, writes + entry.writes end
+  end
+  if writes > 0 and #lost.files < lost.count then -- The others are not listed, so their kind is unknown.
+    return ("%d %s were lost"):format(lost.count, clients.lost_noun(lost.count, writes))
+  end
+  local subject, is_singular = clients.lost_subject(files, writes)
+  return subject .. (is_singular and " was lost" or " were lost")
+end
+
+--- Describes losses and a missing leader, which are reported even if the run passed.
 local function describe_damage(result)
-  local count, parts = result.lost.count, {}
-  if count > 0 then parts[1] = count .. (count == 1 and " file was lost" or " files were lost") end
+  local parts = { result.lost.count > 0 and describe_loss(result.lost) or nil }
   if result.no_leader then
     parts[#parts + 1] = ("the cluster has no leader (%s)"):format(result.no_leader.why)
   end
@@ -51,9 +63,13 @@ end
 
 local function explain_failure(result, failures)
   local damage, text = describe_damage(result), describe_violation(failures[1])
-  if failures[1].place:find("^expect/lost%-") then
+  local is_loss, first = failures[1].place:find("^expect/lost%-"), result.lost.files[1]
+  if is_loss and first.writes then
+    text = ("%s%s %s"):format(damage, result.lost.count == 1 and ":" or ". At first,",
+      excerpt(first.reason))
+  elseif is_loss then
     text = ("%s. The %sfile is gone because %s"):format(damage,
-      result.lost.count == 1 and "" or "first ", excerpt(result.lost.files[1].reason))
+      result.lost.count == 1 and "" or "first ", excerpt(first.reason))
   elseif damage then
     text = damage .. ", and " .. text
   end

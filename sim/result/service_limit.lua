@@ -1,4 +1,5 @@
 -- Describes a measure of the result's `service` that exceeded its limit, in the words of `replisim check`.
+local clients = require "reports.run.clients"
 local format = require "sim.base.lua.format"
 
 local service_limit = {}
@@ -45,7 +46,8 @@ local function describe_incomplete(excess)
   return table.concat(parts, "; ")
 end
 
----@param excess { measure: string, value: number, pod: table?, pods: table[]? } see `service.pods`
+--- `totals` is the measure's member of `service`; `pod` and `pods` are from `service.pods`.
+---@param excess { measure: string, value: number, totals: table?, pod: table?, pods: table[]? }
 ---@return string
 function service_limit.text(excess)
   local measure, value = excess.measure, excess.value
@@ -63,8 +65,11 @@ function service_limit.text(excess)
   if measure == "unregistered" then
     return ("%s acknowledges %s that the cluster never registers"):format(name, files(value))
   end
-  return ("%s %s lost with %s, although there was time to make a copy"):format(files(value),
-    value == 1 and "is" or "are", name)
+  local totals = excess.totals or {}
+  local subject, is_singular =
+    clients.lost_subject(value - (totals.buffers or 0), totals.writes or 0)
+  return ("%s %s lost with %s, although there was time to make a copy"):format(subject,
+    is_singular and "is" or "are", name)
 end
 
 return service_limit

@@ -212,11 +212,12 @@ struct file_tally {
     uint64_t count;
     const struct sim_pod *pod;
     struct rp_view path;
+    uint64_t buffer_count, write_count; /* the buffers among them, and their writes */
 };
 
 static void count_file(struct file_tally *tally, const struct sim_pod *pod, struct rp_view path)
 {
-    *tally = tally->count == 0 ? (struct file_tally){0, pod, path} : *tally;
+    *tally = tally->count == 0 ? (struct file_tally){.pod = pod, .path = path} : *tally;
     tally->count += 1;
 }
 
@@ -226,6 +227,10 @@ static json_t *tally_json(const struct file_tally *tally)
     json_t *object =
         json_pack("{so so so}", "count", sim_json_count(tally->count), "pod",
                   sim_json_text(sim_service_pod_name(tally->pod)), "path", sim_json_text(path));
+    if (tally->buffer_count != 0) {
+        json_object_set_new(object, "buffers", sim_json_count(tally->buffer_count));
+        json_object_set_new(object, "writes", sim_json_count(tally->write_count));
+    }
     free(path);
     return object;
 }
@@ -239,6 +244,8 @@ static void add_files_to_service(struct sim_run *run, const struct lost_file_lis
         const struct lost_file *lost = &losses->items[row];
         if (lost->world == world && had_time_to_be_copied(lost)) {
             count_file(&avoidable, lost->copies->pod, lost->path);
+            avoidable.buffer_count += lost->buffer != NULL;
+            avoidable.write_count += lost->buffer != NULL ? lost->buffer->write_count : 0;
         }
     }
     const struct sim_version *version;

@@ -153,6 +153,10 @@ return {
 END
 run run buffer.lua --at-most avoidable_loss=0
 expect 1 '' "a buffer that is older than the tolerance"
+says '^  reason  *20 acknowledged writes were lost, .* 20 acknowledged writes are lost with' "an avoidable loss"
+run run buffer.lua --no-loss
+says '^  reason  *20 acknowledged writes were lost: writer-1 ' "--no-loss"
+says 'the write buffer of db/cpu/ is lost: .*\(1 buffer lost, none allowed\)' "--no-loss"
 run run buffer.lua --at-most avoidable_loss=0 --set after=9s
 expect 0 '' "a buffer that is younger than the tolerance"
 run run buffer.lua --at-most avoidable_loss=0 --set after=5s --set capacity=1KB --config ingest.max_buffer_size=2000

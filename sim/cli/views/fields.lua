@@ -107,7 +107,7 @@ lane: up to 200 of `{from_s, to_s, state}`. The states are `answering`, `down`, 
   `refusing` (by the query gate), `doubled` and `missing`; merged entries get the later state
 leaders: up to 200 of `{from_s, to_s, pod}`
 unregistered, avoidable_loss: `{count, pod, path}` of acknowledged files that were never registered;
-  of lost files that had time to be copied
+  of lost files that had time to be copied. If some are buffers, also `{buffers, writes}`
 ]] },
   { "CSV files", [[
 lag.csv: a row for each copy: `node`, `path`, `committed_s`, `lag_s`, `from_s`, `kind`, `end` and
