@@ -103,6 +103,9 @@ static int call_clients(lua_State *lua)
         return luaL_error(lua, "c:clients: only the scenario's own cluster can have clients");
     }
     script_read_options(lua, &spec);
+    if (spec.size_bytes.low == 0) {
+        return luaL_error(lua, "c:clients: bytes: must be at least 1, because a write has rows");
+    }
     script_push_cached_object(
         lua, (struct script_handle){SCRIPT_OBJECT_CLIENTS, world, sim_clients_start(world, &spec)});
     return 1;
