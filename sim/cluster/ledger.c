@@ -204,9 +204,11 @@ void sim_ledger_lost(struct sim_pod *pod, const char *name, struct sim_write *co
                      size_t count, enum sim_loss_cause cause)
 {
     struct sim_ledger *ledger = pod->world->run->ledger;
-    struct sim_lost_buffer lost = {
-        .acknowledged_ns = RP_TIME_NEVER,
-        .loss = {.cause = cause, .lost_ns = sim_world_true_now(pod->world), .fault_ns = pod->crashed_ns, .pod = pod}};
+    struct sim_lost_buffer lost = {.acknowledged_ns = RP_TIME_NEVER,
+                                   .loss = {.cause = cause,
+                                            .lost_ns = sim_world_true_now(pod->world),
+                                            .fault_ns = pod->crashed_ns,
+                                            .pod = pod}};
     RP_ASSERT(cause >= SIM_LOSS_BUFFER);
     for (size_t index = 0; index < count; index += 1) {
         if (!writes[index]->is_lost && !is_flushed(writes[index])) {

@@ -80,7 +80,7 @@ struct sim_lost_buffer {
     const char *name;
     uint64_t write_count, size_bytes;
     rp_time_ns acknowledged_ns; /* of the oldest write */
-    struct sim_copies loss; /* the counts are unused */
+    struct sim_copies loss;     /* the counts are unused */
 };
 /* Returns the lost buffers in order, or NULL after the last. The pointer is valid until the next loss. */
 const struct sim_lost_buffer *sim_ledger_lost_buffer(const struct sim_ledger *ledger, size_t index);

@@ -200,9 +200,11 @@ static void add_loss(struct sim_result *result, uint64_t lost_max)
     }
     (void)snprintf(place, sizeof place, LOSS_PLACE "%s", first->cause);
     const bool is_buffer = first->write_count != 0, is_one = result->lost_count == 1;
-    const char *noun = is_buffer ? (is_one ? "buffer" : "files or buffers") : (is_one ? "file" : "files");
-    char *detail = sim_format("%s%s is lost: %s (%" PRIu64 " %s lost, %s allowed)", is_buffer ? "the write buffer of " : "", first->path,
-                   first->reason, result->lost_count, noun, allowed);
+    const char *noun =
+        is_buffer ? (is_one ? "buffer" : "files or buffers") : (is_one ? "file" : "files");
+    char *detail = sim_format("%s%s is lost: %s (%" PRIu64 " %s lost, %s allowed)",
+                              is_buffer ? "the write buffer of " : "", first->path, first->reason,
+                              result->lost_count, noun, allowed);
     add_judgement(result, place, first->node, first->time_s, detail);
     free(detail);
 }
@@ -370,10 +372,10 @@ static void apply_service_limit(struct sim_result *result, const struct sim_limi
                           : "the scenario has no Kubernetes controller or clients");
     } else if (value > limit->amount) {
         const json_t *pod = find_pod(result->service, sim_json_get_text(member, "pod"));
-        char *what =
-            sim_lua_text("sim.result.service_limit", "text",
-                         json_pack("{ss sf sO sO* sO*}", "measure", name, "value", value, "totals", member, "pod", pod,
-                                   "pods", json_object_get(result->service, "pods")));
+        char *what = sim_lua_text("sim.result.service_limit", "text",
+                                  json_pack("{ss sf sO sO* sO*}", "measure", name, "value", value,
+                                            "totals", member, "pod", pod, "pods",
+                                            json_object_get(result->service, "pods")));
         char *detail = sim_format("%s (at most %s=%s allowed)", what, name, limit->text);
         (void)snprintf(text, sizeof text, LIMIT_PLACE "%s", name);
         add_judgement(result, text, sim_json_get_text(pod, "node"),

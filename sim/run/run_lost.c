@@ -186,7 +186,8 @@ static int compare_losses(const void *left_pointer, const void *right_pointer)
 }
 
 /* A `fault_ns` of 0 means that no crash or disk fault caused the loss. */
-static bool had_time_before(const struct lost_file *lost, rp_time_ns fault_ns, rp_time_ns acknowledged_ns)
+static bool had_time_before(const struct lost_file *lost, rp_time_ns fault_ns,
+                            rp_time_ns acknowledged_ns)
 {
     return fault_ns == 0 || fault_ns > acknowledged_ns + lost->world->spec.lag_tolerance_ns;
 }

@@ -139,15 +139,16 @@ says "^1 buffer was lost in 1 of 1 run: $lost" "the report of a crash"
 cat >buffer.lua <<'END'
 return {
   name = "buffer",
-  params = { after = "20s", capacity = "1GB" },
+  params = { after = "20s", full = false },
   cluster = { writers = 1, readers = 0, release = "arc-26.09", config = { ["ingest.max_buffer_age_ms"] = 60000 } },
   closing = "short",
   run = function(c)
     local clients, writer = c:clients{ rate = "1/s", bytes = "1KB" }, c:node("writer-1")
-    writer:disk{ capacity = c.params.capacity }
+    writer:disk{ full = c.params.full }
     c:sleep(c.params.after)
     clients:stop()
-    writer:restart{ graceful = false }
+    writer:kill()
+    writer:start()
   end,
 }
 END
@@ -159,7 +160,7 @@ says '^  reason  *20 acknowledged writes were lost: writer-1 ' "--no-loss"
 says 'the write buffer of db/cpu/ is lost: .*\(1 buffer lost, none allowed\)' "--no-loss"
 run run buffer.lua --at-most avoidable_loss=0 --set after=9s
 expect 0 '' "a buffer that is younger than the tolerance"
-run run buffer.lua --at-most avoidable_loss=0 --set after=5s --set capacity=1KB --config ingest.max_buffer_size=2000
+run run buffer.lua --at-most avoidable_loss=0 --set after=5s --set full=true --config ingest.max_buffer_size=2000
 expect 1 '' "a buffer that does not fit on the disk"
 
 cat >wrong.lua <<'END'
