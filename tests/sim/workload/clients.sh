@@ -114,7 +114,7 @@ refused 'the list is empty' 'c:clients{ queries = {} }'
 refused 'expected a controller' 'c:clients{ queries = { c:node("reader-1") } }'
 refused 'at most 1000/s' "c:clients{ rate = '1001/s' }"
 refused 'bytes: must be at least 1' 'c:clients{ bytes = 0 }'
-refused 'bytes: must be at least 1' 'c:clients{ bytes = { 0, 10 } }'
+refused 'bytes: must be at least 1' 'c:clients{ bytes = "0B..1KiB" }'
 refused 'only letters' "c:clients{ measurement = '../x' }"
 refused 'own cluster' "c:cluster{ name = 'other' }:clients{}"
 finish
