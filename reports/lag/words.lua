@@ -263,7 +263,7 @@ local function describe_visible(scenarios)
     slowest_s = math.max(slowest_s, visible.slowest_s or 0)
   end
   if measured == 0 then return nil end
-  local text = samples == 0 and "No acknowledged write had to become visible"
+  local text = samples == 0 and "The time until visible was not measured for any write"
     or missing > 0 and ("Some acknowledged writes never became visible (%s of %s samples)")
       :format(words.count(missing), words.count(samples))
     or "Acknowledged writes waited up to " .. words.seconds(slowest_s) .. " to become visible"
