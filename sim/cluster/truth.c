@@ -181,7 +181,7 @@ static void owe_copies(struct sim_truth *truth, struct file_record *record,
     record->committed = sim_lag_commits(copies, record->file.path, index, commit_ns);
     for (size_t place = 0; place < truth->world->pod_count; place += 1) {
         const struct sim_pod *pod = truth->world->pods[place];
-        sim_lag_lapses(copies, record->file.path, pod->number, SIM_LAG_SUPERSEDED);
+        sim_lag_lapses(copies, record->file.path, pod->number, SIM_LAG_SUPERSEDED, commit_ns);
         if (pod != origin) {
             sim_lag_owes(copies, record->committed, pod->number, commit_ns);
         }
@@ -301,7 +301,7 @@ static void take_out(struct sim_truth *truth, struct file_record *record,
     (void)recount(truth, record, true);
     for (size_t place = 0; place < truth->world->pod_count; place += 1) {
         sim_lag_lapses(truth->world->run->copies, record->file.path,
-                       truth->world->pods[place]->number, SIM_LAG_DELETED);
+                       truth->world->pods[place]->number, SIM_LAG_DELETED, record->file.delete_ns);
     }
 }
 

@@ -23,6 +23,7 @@ void sim_lag_copies_free(struct sim_lag_copies *copies)
     size_t cursor = 0;
     for (struct lag_node *node; (node = sim_dense_next(&copies->nodes, &cursor)) != NULL;) {
         sim_dense_release_all(alloc, &node->open);
+        rp_release(alloc, (void *)node->unfinished.items);
     }
     rp_table_clear(&copies->servers);
     rp_arena_clear(&copies->arena);
@@ -291,6 +292,19 @@ static void keep_if_slowest(struct sim_lag_copies *copies, const struct lag_slow
     }
 }
 
+/* Keeps the stages of a copy that did not arrive. Lag ignores them, but writes have waited in them to become visible. */
+static void keep_unfinished(struct sim_lag_copies *copies, struct lag_node *node,
+                            const struct lag_pending_copy *open, rp_time_ns now_ns)
+{
+    const size_t path = open->version->path->number;
+    if (!copies->omits_stages && sim_dense_get(&node->unfinished, path) == NULL) {
+        struct lag_ended_copy *copy = sim_arena_allocate(&copies->arena, sizeof *copy);
+        *copy = (struct lag_ended_copy){open->version, open->from_ns, RP_TIME_NEVER, .node = node};
+        split_into_stages(node, open, now_ns, copy->stages_ns);
+        sim_dense_put(copies->alloc, &node->unfinished, path, copy);
+    }
+}
+
 /* Appends the record of a copy that has no lag, and returns it. The pointer is valid until the next call. */
 static struct lag_ended_copy *end_copy(struct sim_lag_copies *copies, const struct lag_node *node,
                                        const struct lag_pending_copy *open, enum sim_lag_end end)
@@ -346,12 +360,9 @@ static rp_time_ns overlap(rp_time_ns begin_ns, rp_time_ns end_ns, rp_time_ns fro
     return end_ns > begin_ns ? end_ns - begin_ns : 0;
 }
 
-rp_time_ns sim_lag_add_stages(const struct sim_lag_copies *copies, size_t arrival,
-                              rp_time_ns from_ns, rp_time_ns to_ns,
-                              rp_time_ns stages_ns[SIM_LAG_STAGE_COUNT])
+static rp_time_ns add_stages(const struct lag_ended_copy *copy, rp_time_ns from_ns,
+                             rp_time_ns to_ns, rp_time_ns stages_ns[SIM_LAG_STAGE_COUNT])
 {
-    RP_ASSERT(arrival > 0 && arrival <= copies->ended.count);
-    const struct lag_ended_copy *copy = &copies->ended.items[arrival - 1];
     rp_time_ns at_ns = copy->from_ns;
     /* Before the copy began, the node waited for an earlier file with the rows, or did not run. */
     stages_ns[copy->kind == SIM_LAG_ORDINARY ? SIM_LAG_QUEUED : SIM_LAG_DOWN] +=
@@ -363,13 +374,36 @@ rp_time_ns sim_lag_add_stages(const struct sim_lag_copies *copies, size_t arriva
     return overlap(0, at_ns, from_ns, to_ns);
 }
 
+rp_time_ns sim_lag_add_stages(const struct sim_lag_copies *copies, size_t arrival,
+                              rp_time_ns from_ns, rp_time_ns to_ns,
+                              rp_time_ns stages_ns[SIM_LAG_STAGE_COUNT])
+{
+    RP_ASSERT(arrival > 0 && arrival <= copies->ended.count);
+    return add_stages(&copies->ended.items[arrival - 1], from_ns, to_ns, stages_ns);
+}
+
+rp_time_ns sim_lag_add_unfinished_stages(const struct sim_lag_copies *copies, struct rp_view path,
+                                         uint64_t number, rp_time_ns from_ns, rp_time_ns to_ns,
+                                         rp_time_ns stages_ns[SIM_LAG_STAGE_COUNT])
+{
+    const struct lag_node *node = sim_dense_get(&copies->nodes, number);
+    if (node == NULL || node->unfinished.items == NULL) {
+        return 0;
+    }
+    const struct lag_ended_copy *copy =
+        sim_dense_get(&node->unfinished, sim_paths_get(copies->paths, path)->number);
+    return copy == NULL || copy->from_ns > from_ns ? 0
+                                                   : add_stages(copy, from_ns, to_ns, stages_ns);
+}
+
 void sim_lag_lapses(struct sim_lag_copies *copies, struct rp_view path, uint64_t number,
-                    enum sim_lag_end end)
+                    enum sim_lag_end end, rp_time_ns now_ns)
 {
     struct lag_node *node = get_or_create_node(copies, number);
     struct lag_pending_copy *open =
         sim_dense_take(&node->open, sim_paths_get(copies->paths, path)->number);
     if (open != NULL) {
+        keep_unfinished(copies, node, open, now_ns);
         (void)end_copy(copies, node, open, end);
         rp_release(copies->alloc, open);
     }
@@ -384,6 +418,7 @@ void sim_lag_retires(struct sim_lag_copies *copies, uint64_t number)
     node->is_retired = true;
     for (struct lag_pending_copy *open; (open = sim_dense_next(&node->open, &cursor)) != NULL;) {
         if (open->from_ns < node->changed_ns) {
+            keep_unfinished(copies, node, open, node->changed_ns);
             (void)end_copy(copies, node, open, SIM_LAG_RETIRED);
         }
     }
@@ -454,6 +489,7 @@ void sim_lag_closes(struct sim_lag_copies *copies, rp_time_ns now_ns)
     for (struct lag_node *node; (node = sim_dense_next(&copies->nodes, &cursor)) != NULL;) {
         size_t path = 0;
         for (struct lag_pending_copy *open; (open = sim_dense_next(&node->open, &path)) != NULL;) {
+            keep_unfinished(copies, node, open, now_ns);
             measure_copy(copies, node, open, SIM_LAG_MISSING, now_ns);
         }
         sim_dense_release_all(copies->alloc, &node->open);

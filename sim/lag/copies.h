@@ -51,9 +51,13 @@ size_t sim_lag_arrives(struct sim_lag_copies *copies, struct rp_view path, uint6
 rp_time_ns sim_lag_add_stages(const struct sim_lag_copies *copies, size_t arrival,
                               rp_time_ns from_ns, rp_time_ns to_ns,
                               rp_time_ns stages_ns[SIM_LAG_STAGE_COUNT]);
+/* Does the same for a node's copy of `path` that never arrived, if it had begun by `from_ns`. Otherwise returns 0. */
+rp_time_ns sim_lag_add_unfinished_stages(const struct sim_lag_copies *copies, struct rp_view path,
+                                         uint64_t number, rp_time_ns from_ns, rp_time_ns to_ns,
+                                         rp_time_ns stages_ns[SIM_LAG_STAGE_COUNT]);
 /* Stops tracking a node's copy of a file whose version was superseded or deleted. */
 void sim_lag_lapses(struct sim_lag_copies *copies, struct rp_view path, uint64_t number,
-                    enum sim_lag_end end);
+                    enum sim_lag_end end, rp_time_ns now_ns);
 
 /* Records a protocol event of a node, which may advance a file copy to its next stage. */
 void sim_lag_sees(struct sim_lag_copies *copies, uint64_t number,

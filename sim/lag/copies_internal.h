@@ -63,7 +63,9 @@ struct lag_node {
     rp_time_ns changed_ns; /* when the node last started or stopped */
     rp_time_ns uptime_ns;  /* the node's total uptime until `changed_ns` */
     struct sim_dense open; /* owns a struct lag_pending_copy for each path number */
-    uint32_t rank;         /* the node's position when sorted by label; set by report.c */
+    /* For each path number, the first struct lag_ended_copy that did not arrive, with its stages. The arena owns them. */
+    struct sim_dense unfinished;
+    uint32_t rank; /* the node's position when sorted by label; set by report.c */
 };
 
 struct lag_window {

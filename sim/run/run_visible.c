@@ -66,8 +66,9 @@ static rp_time_ns clamp(rp_time_ns time_ns, rp_time_ns from_ns, rp_time_ns to_ns
 }
 
 /* Divides the time from the acknowledgement until `to_ns` into stages. */
-static void split_into_stages(const struct sim_ledger *ledger, const struct sighting *seen,
-                              rp_time_ns to_ns, struct sim_visible_sample *sample)
+static void split_into_stages(const struct sim_ledger *ledger, const struct sim_pod *pod,
+                              const struct sighting *seen, rp_time_ns to_ns,
+                              struct sim_visible_sample *sample)
 {
     const struct sim_rows *rows = seen->place == NULL ? NULL : seen->place->rows;
     const rp_time_ns stored_ns =
@@ -78,13 +79,18 @@ static void split_into_stages(const struct sim_ledger *ledger, const struct sigh
     rp_time_ns *lag_ns = sample->stages_ns + SIM_VISIBLE_LAG_FIRST, rest_ns = to_ns - committed_ns;
     sample->stages_ns[SIM_VISIBLE_BUFFERED] = stored_ns - sample->acknowledged_ns;
     sample->stages_ns[SIM_VISIBLE_UNCOMMITTED] = committed_ns - stored_ns;
-    if (seen->read == NULL) { /* No copy arrived, so nothing tells what it waited for. */
-        lag_ns[SIM_LAG_QUEUED] = rest_ns;
+    /* Files with the rows may have been merged or deleted before they arrived. */
+    for (size_t row = 0; rows != NULL && row < rows->holder_count; row += 1) {
+        rest_ns -= sim_lag_add_unfinished_stages(ledger->run->copies, rows->holders[row]->path,
+                                                 pod->number, to_ns - rest_ns, to_ns, lag_ns);
+    }
+    if (seen->read == NULL) { /* No copy accounts for the rest of the wait. */
+        lag_ns[SIM_LAG_QUEUED] += rest_ns;
         return;
     }
     if (seen->read->arrival != 0) {
-        rest_ns -= sim_lag_add_stages(ledger->run->copies, seen->read->arrival, committed_ns, to_ns,
-                                      lag_ns);
+        rest_ns -= sim_lag_add_stages(ledger->run->copies, seen->read->arrival, to_ns - rest_ns,
+                                      to_ns, lag_ns);
     }
     /* The file was on the disk, and the node answered no queries or did not know it yet. */
     lag_ns[seen->read->was_refused ? SIM_LAG_DOWN : SIM_LAG_UNHEARD] += rest_ns;
@@ -131,7 +137,7 @@ static void take_sample(const struct sim_ledger *ledger, const struct sim_write 
         sample_out->wait_ns = to_ns - write->acknowledged_ns;
         sample_out->end = to_ns > ledger->run->story_end_ns ? SIM_LAG_AFTER_STORY : SIM_LAG_ARRIVED;
     }
-    split_into_stages(ledger, &seen, to_ns, sample_out);
+    split_into_stages(ledger, pod, &seen, to_ns, sample_out);
 }
 
 /* ---- The nodes that count --------------------------------------------------------------------- */

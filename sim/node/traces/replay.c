@@ -373,7 +373,8 @@ static void on_registered(struct sim_replay *replay, const struct replay_node *r
     file->committed = sim_lag_commits(replay->copies, file->path, seen->value, replay->now_ns);
     for (struct replay_node *node; (node = next_node_in_cluster(replay, file, &cursor)) != NULL;) {
         bool is_origin = rp_view_equal(node->id, seen->peer_id);
-        sim_lag_lapses(replay->copies, file->path, node->number, SIM_LAG_SUPERSEDED);
+        sim_lag_lapses(replay->copies, file->path, node->number, SIM_LAG_SUPERSEDED,
+                       replay->now_ns);
         if (!had_file_before_traces(replay, file, node, is_origin) && !is_origin) {
             sim_lag_owes(replay->copies, file->committed, node->number, replay->now_ns);
         }
@@ -394,7 +395,7 @@ static void on_deleted(struct sim_replay *replay, const struct replay_node *repo
     size_t cursor = 0;
     file->is_registered = false;
     for (struct replay_node *node; (node = next_node_in_cluster(replay, file, &cursor)) != NULL;) {
-        sim_lag_lapses(replay->copies, file->path, node->number, SIM_LAG_DELETED);
+        sim_lag_lapses(replay->copies, file->path, node->number, SIM_LAG_DELETED, replay->now_ns);
         (void)update_staleness(replay, file, node);
     }
 }
@@ -597,7 +598,8 @@ static void drop_in_flight_copies(struct sim_replay *replay)
             rp_time_ns from_ns =
                 file->commit_ns > node->first_start_ns ? file->commit_ns : node->first_start_ns;
             if (file->is_registered && replay->now_ns - from_ns < GRACE_NS) {
-                sim_lag_lapses(replay->copies, file->path, node->number, SIM_LAG_RETIRED);
+                sim_lag_lapses(replay->copies, file->path, node->number, SIM_LAG_RETIRED,
+                               replay->now_ns);
             }
         }
     }

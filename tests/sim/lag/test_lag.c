@@ -99,7 +99,7 @@ static void commit_file(struct lag_fixture *record, const char *path, double at_
     record->index += 1;
     record->version = sim_lag_commits(record->copies, name, record->index, seconds_to_ns(at_s));
     for (uint64_t node = READER; node <= LATER; node += 1) {
-        sim_lag_lapses(record->copies, name, node, SIM_LAG_SUPERSEDED);
+        sim_lag_lapses(record->copies, name, node, SIM_LAG_SUPERSEDED, seconds_to_ns(at_s));
         sim_lag_owes(record->copies, record->version, node, seconds_to_ns(at_s));
     }
 }
@@ -209,7 +209,7 @@ TEST(each_copy_ends_in_one_way)
     commit_file(&record, "b", 13); /* before the first version of "b" arrived */
     record_copy_arrival(&record, "b", READER, 13.25);
     commit_file(&record, "c", 14);
-    sim_lag_lapses(record.copies, rp_view_text("c"), READER, SIM_LAG_DELETED);
+    sim_lag_lapses(record.copies, rp_view_text("c"), READER, SIM_LAG_DELETED, seconds_to_ns(14));
     commit_file(&record, "d", 15);
     commit_file(&record, "e", 16);
     sim_lag_story_ends(record.copies, seconds_to_ns(100));
