@@ -99,7 +99,7 @@ run sweep text.lua --seeds 1
 has err.txt '::error file=text.lua,line=3,'
 
 scenario text.lua 'error("256 MiB of memory")'
-run sweep text.lua --seeds 1 --memory 100GiB
+if is_sanitized; then run sweep text.lua --seeds 1; else run sweep text.lua --seeds 1 --memory 100GiB; fi
 expect 2 '' 'an error that mentions memory'
 
 # ---- Shrinking keeps the failure, whose text differs from that of another one only at the end.

@@ -546,7 +546,8 @@ static void mutate_input_text(struct sim_rng *rng, char *text)
 static void assert_scenario_is_safe_lua(const char *scenario)
 {
     lua_State *lua = luaL_newstate();
-    int error = luaL_dostring(lua, scenario);
+    /* Only the scenario's `run` function uses the modules that it requires, and it is not called. */
+    int error = luaL_dostring(lua, "function require() end") || luaL_dostring(lua, scenario);
     ck_assert_msg(error == 0 && lua_istable(lua, -1), "%s", lua_tostring(lua, -1));
     lua_close(lua);
     for (const char *at = scenario, *end = at + strlen(at); at < end;) {
