@@ -168,8 +168,8 @@
 ---@field bytes? replisim.Size # what one write adds to a file
 ---@field rows? replisim.Count # of one write; see `ingest.max_buffer_size`
 ---@field measurement? string # each has its own buffer and files
----@field writes? replisim.Controller|string|(replisim.Controller|string)[] # the controllers behind the Service for writes; other roles than writers forward to the primary
----@field queries? replisim.Controller|string|(replisim.Controller|string)[] # the controllers behind the Service for queries, whose pods `visible`, `incomplete` and `no_reader` count
+---@field writes? replisim.Controller|string|(replisim.Controller|string)[] # the controllers, or pods such as "pod/writer-0", that get writes; other roles than writers forward to the primary
+---@field queries? replisim.Controller|string|(replisim.Controller|string)[] # likewise for queries; `visible`, `incomplete` and `no_reader` count only these pods
 ---@field on_sigterm? "stay"|"leave" # clients stay connected to a terminating pod, or a balancer moves them away
 
 ---@class (exact) replisim.Cluster.compact

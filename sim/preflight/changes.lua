@@ -191,12 +191,30 @@ end
 
 -- ---- Arc's write buffer -------------------------------------------------------------------------
 
+local WAL_IS_OFF =
+  "The write-ahead log is off in @, so acknowledged rows are only in memory until a flush."
+
+-- Moves the log to the data volume, and turns it on if it is off.
+local function move_log(site, log)
+  local proposal = set_variable(site, "ARC_WAL_DIRECTORY", log.better_directory,
+    ("In @, %s."):format(loss.describe_misplaced(log)))
+  if log.is_enabled then return proposal end
+  local both = set_variable(site, "ARC_WAL_ENABLED", true, WAL_IS_OFF)
+  both.text = both.text .. " " .. proposal.text
+  both.spec = patch.merge(both.spec, proposal.spec, true)
+  return both
+end
+
 local function write_ahead_log(site)
   local workload = site.workload
   if workload.role ~= "writer" or not loss.is_wal_sound(workload) then return end
-  if not steps.is_on(workload, "ARC_WAL_ENABLED") then
-    return set_variable(site, "ARC_WAL_ENABLED", true,
-      "The write-ahead log is off in @, so acknowledged rows are only in memory until a flush.")
+  local log = workload.wal
+  if log and log.better_directory then
+    return move_log(site, log)
+  elseif log and log.is_enabled then
+    return nil
+  elseif not steps.is_on(workload, "ARC_WAL_ENABLED") then
+    return set_variable(site, "ARC_WAL_ENABLED", true, WAL_IS_OFF)
   elseif steps.setting(workload, "ARC_WAL_SYNC_MODE") == "async" then
     return set_variable(site, "ARC_WAL_SYNC_MODE", "fdatasync",
       "The write-ahead log of @ is never synced.")

@@ -57,6 +57,14 @@ function loss.split(result)
   return buffers, result.lost.count - #buffers
 end
 
+--- Returns the clause that says why a log in this directory saves nothing.
+---@param log import.MisplacedLog
+---@return string
+function loss.describe_misplaced(log)
+  return ("the write-ahead log in %s is deleted with the %s"):format(log.directory,
+    log.deleted_with)
+end
+
 local function describe_buffers(buffers, subject, workload)
   local bytes, cause = 0, buffers[1].cause
   for _, buffer in ipairs(buffers) do
@@ -64,7 +72,18 @@ local function describe_buffers(buffers, subject, workload)
     cause = buffer.had_time and buffer.cause or cause
   end
   local reason, advice = table.unpack(BUFFER_CAUSES[cause])
-  if cause == "buffer" and workload and loss.is_wal_sound(workload) then
+  local log = workload and workload.wal
+  if log and log.is_enabled and (cause == "shutdown" or cause == "flush-failed") then
+    reason = ("%s, and %s"):format(cause == "shutdown" and reason or "the flush failed",
+      loss.describe_misplaced(log))
+  elseif log and log.is_enabled and cause == "buffer" then
+    reason = loss.describe_misplaced(log)
+    advice = ("Set ARC_WAL_DIRECTORY to %s in the writers."):format(log.better_directory
+      or "a directory on a volume claim, outside storage.local_path,")
+    if not loss.is_wal_sound(workload) then
+      advice = ("Upgrade to Arc %s, and then s%s"):format(releases.newest.version, advice:sub(2))
+    end
+  elseif cause == "buffer" and workload and loss.is_wal_sound(workload) then
     advice = TURN_WAL_ON:gsub("^s", "S")
   elseif cause == "buffer" then
     reason = reason .. "; in this version of Arc it would lose or double rows too"

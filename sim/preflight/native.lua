@@ -50,8 +50,9 @@ local releases = require "sim.base.lua.releases"
 ---@field image string
 ---@field release string
 ---@field exact_release string for scenarios: a version of Arc if its rules of ingest differ from those of `release`
----@field has_write_service? boolean a Service sends writes to the pods; if no workload has one, all writers get them
----@field has_query_service? boolean likewise for queries
+---@field write_backends? string[] its name or "pod/NAME", as in c:clients; without any, all writers get writes
+---@field query_backends? string[] likewise for queries
+---@field wal? import.MisplacedLog absent unless the directory of the write-ahead log is known to be ephemeral
 ---@field version? string the value of --release, or else the tag of an Arc image
 ---@field replicas integer
 ---@field role "writer"|"reader"|"compactor" the role of new pods

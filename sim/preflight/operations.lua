@@ -33,8 +33,19 @@ local NODE_COUNT_MIN = 3
 local HARMLESS_FOR_ONE_POD = { clustering_off = true, replication_off = true,
   no_raft_address = true }
 
+--- Returns true if clients use the pod, but not all pods of its workload.
+local function is_singled_out(workload, pod)
+  for _, backends in ipairs { workload.write_backends or {}, workload.query_backends or {} } do
+    for _, name in ipairs(#backends < #workload.pods and backends or {}) do
+      if name == "pod/" .. pod.name then return true end
+    end
+  end
+  return false
+end
+
 --- Returns an argument of op:pod for the first pod of each workload and role, beginning with the first writer, which
---- leads and has founded the cluster. Then come the last pods of the kinds that have several.
+--- leads and has founded the cluster. Then come the last pods of the kinds that have several, and those that a
+--- Service singles out.
 local function choose_targets(model)
   local firsts, lasts = {}, {}
   for _, workload in ipairs(model.workloads) do
@@ -43,7 +54,8 @@ local function choose_targets(model)
       local target = ("{ %s, %d }"):format(steps.quote(workload.name), index - 1)
       if index == 1 or pods[index - 1].role ~= pod.role then
         table.insert(firsts, pod.id == "writer-1" and 1 or #firsts + 1, target)
-      elseif index == #pods or pods[index + 1].role ~= pod.role then
+      elseif index == #pods or pods[index + 1].role ~= pod.role
+        or is_singled_out(workload, pod) then
         lasts[#lasts + 1] = target
       end
     end
@@ -72,7 +84,8 @@ for index, target in ipairs{ %s } do
 end]]
 
 local function draft_crash(context)
-  return { steps = CRASH:format(table.concat(choose_targets(context.model), ", ")) }
+  return { keeps_pods = true,
+    steps = CRASH:format(table.concat(choose_targets(context.model), ", ")) }
 end
 
 local function draft_drain(context)
@@ -101,8 +114,10 @@ end
 
 local function draft_partition(context)
   if context.model.pod_count == 1 then return nil, "there is only one pod" end
-  return for_one_target(choose_targets(context.model),
+  local draft = for_one_target(choose_targets(context.model),
     ("c.net:isolate(op:pod(target))\nc:sleep(%d)\nc.net:heal()"):format(FAULT_S))
+  draft.keeps_pods = true
+  return draft
 end
 
 local SCALE = [[

@@ -92,6 +92,18 @@ function scenario.replacement_s(context)
   return longest_s
 end
 
+--- Returns the statements that fill `configs`. The import turns off a write-ahead log that is deleted with its pod.
+local function config_statements(model, draft)
+  local statements = { table.unpack(draft.configs or model.configs) }
+  for _, workload in ipairs(draft.keeps_pods and model.workloads or {}) do
+    if workload.wal and workload.wal.is_enabled and workload.wal.deleted_with == "pod" then
+      statements[#statements + 1] = ('configs[%s]["wal.enabled"] = true -- No pod is replaced.')
+        :format(steps.quote(workload.name))
+    end
+  end
+  return statements
+end
+
 --- The parts that an operation adds to the common scenario.
 ---@class preflight.Draft
 ---@field steps string Lua statements
@@ -99,6 +111,7 @@ end
 ---@field fields? table<preflight.Workload, table<string, string?>> replaces scenario.fields
 ---@field cluster_keys? string[] replaces that of the model
 ---@field configs? string[] replaces that of the model
+---@field keeps_pods? boolean containers may restart, but no pod is replaced
 ---@field variants? integer see preflight.Operation
 ---@field symptoms? preflight.Symptom[] those that need no run
 
@@ -119,7 +132,7 @@ function scenario.write(context, operation, draft)
   for measure, count in pairs(operation.file_limits) do
     limits[#limits + 1] = ("%s = %d"):format(measure, count)
   end
-  local configs = draft.configs or model.configs
+  local configs = config_statements(model, draft)
   local values = {
     NAME = operation.name, ABOUT = steps.quote(operation.about),
     PREAMBLE = steps.REQUIRE .. (#configs == 0 and ""

@@ -33,8 +33,11 @@ struct direct_write {
 
 static bool selects(const struct sim_selector *selector, const struct sim_pod *pod)
 {
+    const char *name = sim_service_pod_name(pod);
     for (size_t row = 0; pod->controller != NULL && row < selector->count; row += 1) {
-        if (strcmp(selector->controllers[row], pod->controller) == 0) {
+        const struct sim_backend *backend = &selector->backends[row];
+        if (strcmp(backend->controller, pod->controller) == 0 &&
+            (backend->pod == NULL || (name != NULL && strcmp(backend->pod, name) == 0))) {
             return true;
         }
     }
@@ -223,11 +226,14 @@ static void on_write_due(void *context, uint64_t argument)
 
 static struct sim_selector hold_selector(struct sim_world *world, struct sim_selector selector)
 {
-    const char **names = sim_world_hold(world, (selector.count + 1) * sizeof *names);
+    struct sim_backend *backends = sim_world_hold(world, (selector.count + 1) * sizeof *backends);
     for (size_t row = 0; row < selector.count; row += 1) {
-        names[row] = selector.controllers[row];
+        backends[row] = selector.backends[row];
+        if (backends[row].pod != NULL) {
+            backends[row].pod = sim_world_format(world, "%s", backends[row].pod);
+        }
     }
-    return (struct sim_selector){names, selector.count};
+    return (struct sim_selector){backends, selector.count};
 }
 
 struct sim_clients *sim_clients_start(struct sim_world *world, const struct sim_clients_spec *spec)

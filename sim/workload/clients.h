@@ -14,10 +14,16 @@
 
 struct sim_clients;
 
-/* The controllers whose pods a Service selects, by names that live as long as the world. */
+/* All pods of a controller, or one of them. */
+struct sim_backend {
+    const char *controller; /* lives as long as the world */
+    const char *pod;        /* is copied; NULL: all pods */
+};
+
+/* The pods that a Service selects. */
 struct sim_selector {
-    const char *const *controllers; /* the array is copied */
-    size_t count;                   /* 0: there is no such Service */
+    const struct sim_backend *backends; /* the array is copied */
+    size_t count;                       /* 0: there is no such Service */
 };
 
 struct sim_clients_spec {

@@ -90,7 +90,27 @@ a 'app: in'||{ writes = { "in" } }
 a 'part: db'||{ queries = { "in", "out" }, writes = { "in", "out" } }
 a 'part: db' 9100||{}
 query 'app: in'|b 'app: out'|{ queries = { "in", "out" }, writes = { "in" } }
+a 'statefulset.kubernetes.io/pod-name: in-1'||{ writes = { "pod/in-1" } }
+a 'app: out, apps.kubernetes.io/pod-index: "1"'||{ queries = { "pod/out-1" } }
+a 'statefulset.kubernetes.io/pod-name: in-0'|b 'app: in'|{ writes = { "in" } }
 END
+
+title="a Service for clients that selects no pod"
+{
+    workload in writer 1 && service typo 'app: inn' && service beyond 'apps.kubernetes.io/pod-index: "1"'
+    service other 'app: web' 3000
+} >in.yaml
+run import-k8s in.yaml
+has out.txt 'Service typo selects none' 'Service beyond selects none'
+lacks out.txt 'Service other selects none'
+
+title="the only pods behind the Services crash, and are neither first nor last"
+{
+    workload in writer 3 WAL_ENABLED=true && workload out reader 3
+    service a 'statefulset.kubernetes.io/pod-name: in-1' && service b 'app: out, apps.kubernetes.io/pod-index: "1"'
+} >in.yaml
+check 1 pod-crash --no-fixes --at-most no_writer=0s --at-most no_reader=0s
+has out.txt 'no writer accepts writes' 'no reader answers queries'
 
 title="incomplete results count only on pods that clients query"
 { workload in writer 3 WAL_ENABLED=true && workload out reader 1; } >in.yaml
@@ -134,13 +154,33 @@ check 0 pod-crash --config wal.toml
 
 title="a write-ahead log on no volume"
 workload in writer 1 WAL_ENABLED=true WAL_DIRECTORY=/tmp/wal >in.yaml
-check 1 pod-crash --no-fixes
-has out.txt 'no volume is mounted at wal.directory'
+check 1 pod-crash
+has out.txt 'no volume is mounted at wal.directory' 'Set ARC_WAL_DIRECTORY=/app/data/wal in in.'
+has out/check.json 'because the write-ahead log in /tmp/wal is deleted with the container'
+lacks out/check.json ARC_WAL_ENABLED
+
+title="a fix that turns the log on also moves it"
+workload in writer 1 WAL_DIRECTORY=/tmp/wal >in.yaml
+check 1 pod-crash
+has out/fix-1-statefulset-in.yaml ARC_WAL_ENABLED /app/data/wal
+
+title="a write-ahead log on an emptyDir survives the container, but not the pod"
+workload in writer 1 WAL_ENABLED=true "WAL_DIRECTORY=/wal/\$(POD)" |
+    sed 's,volumeMounts: \[,&{name: wal\, mountPath: /wal}\, ,; s/^      containers:/      volumes: [{name: wal, emptyDir: {}}]\n&/' >in.yaml
+check 0 pod-crash --no-fixes
+check 1 node-loss --no-fixes
+has out/check.json 'write buffer' 'log in /wal/POD is on a volume that is deleted with the pod' \
+    'Set ARC_WAL_DIRECTORY to /app/data/wal'
 
 title="a power loss with a log that is never synced"
 workload in writer 1 WAL_ENABLED=true WAL_SYNC_MODE=async >in.yaml
 check 1 node-loss --no-fixes
 has out.txt 'ARC_WAL_SYNC_MODE=fdatasync'
+
+title="Arc never syncs a log with an unknown mode"
+workload in writer 1 WAL_ENABLED=true WAL_SYNC_MODE=FSYNC >in.yaml
+check 1 node-loss --no-fixes
+has out.txt 'ARC_WAL_SYNC_MODE is not fsync' 'ARC_WAL_SYNC_MODE=fdatasync'
 
 title="the log of 26.06.3 would not help"
 version=26.06.3

@@ -53,7 +53,8 @@ function reader.read_spec(controller)
     spec:at("progressDeadlineSeconds"):number(0, arguments)
     return
   end
-  if spec:at("ordinals.start"):number(0) > 0 then
+  controller.first_ordinal = spec:at("ordinals.start"):number(0)
+  if controller.first_ordinal > 0 then
     controller.setup:note("warning", "the simulation ignores ordinals.start and numbers the pods "
       .. "from 0. Make sure that the seed addresses use the real ordinals.")
   end

@@ -12,7 +12,8 @@
 --   arguments                  the arguments of c:statefulset or c:deployment, each "key = value"
 --   new_pod                    a node that holds the role of pods that are added later
 --   node_ids
---   client_services            the names of the Services through which clients can reach the pods (services.lua)
+--   first_ordinal              ordinals.start of a StatefulSet
+--   write_backends, query_backends  what the clients' Services select of it (services.lua)
 --   replacement_s              how long replacing one pod may take, according to its fields
 --   is_held                    `paused` or `partition` keeps a rollout from replacing any pod
 local Field = require "sim.import.manifest.field"
@@ -97,7 +98,7 @@ local function find_controllers()
         has_selected_label = selection.has_label(document.value) or selection.has_label(pod),
         has_node_image = image.has_database(pod),
         document = document, documents = documents, arguments = {}, budgets = {},
-        client_services = {}, is_on_delete = false,
+        is_on_delete = false,
       })
     end
   end

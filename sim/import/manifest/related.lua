@@ -1,6 +1,5 @@
 -- Finds and reads the objects that belong to a controller, such as the budgets and Services that select its pods.
 local Field = require "sim.import.manifest.field"
-local address = require "sim.import.workload.address"
 local job = require "sim.import.job"
 local json = require "sim.base.lua.json"
 local list = require "sim.base.lua.list"
@@ -35,6 +34,15 @@ local function has_labels(labels, wanted)
     if labels[key] ~= label or not value.has_key(labels, key) then return false end
   end
   return true
+end
+
+--- Returns true if a Service has a selector, and that matches the labels.
+---@param service table a document
+---@param labels table
+---@return boolean
+function related.is_behind(service, labels)
+  local selector = value.map(service.value, "spec.selector")
+  return #json.keys(selector) > 0 and has_labels(labels, selector)
 end
 
 local function matches_expression(labels, expression)
@@ -88,20 +96,6 @@ local function read_headless_service(controller)
   scenario.add(controller.arguments, publishes.key, publishes.value == true)
 end
 
---- Returns true if all ports of the Service are those on which the pods talk to each other.
-local function is_only_for_peers(setup, service)
-  local entries, is_peer_port = value.list(service.value, "spec.ports"), {}
-  for _, kind in ipairs(address.PEER_PORTS) do
-    is_peer_port[address.port(setup, kind.bound, kind.default)] = true
-  end
-  for _, entry in ipairs(entries) do
-    local target = value.at(entry, "targetPort") or value.at(entry, "port")
-    local port = address.resolve_port(setup, target)
-    if port == 0 or not is_peer_port[port] then return false end
-  end
-  return #entries > 0
-end
-
 --- Returns the headless Service that selects the pods. The one that `serviceName` names always counts as that.
 local function read_services(controller, service_name)
   local setup, labels, headless = controller.setup, related.labels(controller.document), nil
@@ -109,18 +103,9 @@ local function read_services(controller, service_name)
   for _, service in ipairs(related.find(controller, "Service")) do
     local selector = value.map(service.value, "spec.selector")
     if service.name == service_name and #json.keys(selector) > 0 then headless = service end
-    if #json.keys(selector) > 0 and has_labels(labels, selector) then
+    if related.is_behind(service, labels) then
       table.insert(setup.services, service.name)
-      local is_headless = service.value.spec.clusterIP == "None"
-      if is_headless and not headless then headless = service end
-      if not is_headless and not is_only_for_peers(setup, service) then
-        table.insert(controller.client_services, service.name)
-        Field.root(service):at("spec.selector"):use()
-      end
-      if not is_headless and service.value.spec.publishNotReadyAddresses == true then
-        setup:note("warning", "Service %s publishes pods that are not ready. Its clients can get "
-          .. "incomplete results that the simulation does not count.", service.name)
-      end
+      if service.value.spec.clusterIP == "None" and not headless then headless = service end
     end
   end
   return headless

@@ -1,64 +1,177 @@
--- Derives from the Services of the input which workloads take the writes and the queries of clients.
+-- Derives from the Services of the input which pods take the writes and the queries of clients.
 --
 -- Manifests do not say what a client sends to a Service. One that selects writers is assumed to take writes, and one
 -- that selects readers to take queries. Without such a Service, clients use every pod that can serve them.
+local Field = require "sim.import.manifest.field"
+local address = require "sim.import.workload.address"
 local job = require "sim.import.job"
 local list = require "sim.base.lua.list"
+local related = require "sim.import.manifest.related"
+local roles = require "sim.import.workload.roles"
+local value = require "sim.import.value"
 
 local services = {}
 
-local function has_role(controller, role)
-  for _, node in ipairs(controller.setup.nodes) do
-    if node.role == role then return true end
-  end
-  return #controller.setup.nodes == 0 and controller.new_pod.role == role
+--- The pods of one controller that a Service selects.
+---@class import.Backend
+---@field service table its document
+---@field controller table
+---@field nodes table[] those that run at the beginning
+---@field is_whole boolean the Service selects the pod template, and so every pod that is added later
+
+local function target_ports(setup, service)
+  return list.map(value.list(service.value, "spec.ports"), function(entry)
+    return address.resolve_port(setup, value.at(entry, "targetPort") or value.at(entry, "port"))
+  end)
 end
 
---- Returns the set of the client Services that select a running pod of the role.
-local function services_of_role(controllers, role)
-  local is_chosen = {}
-  for _, controller in ipairs(controllers) do
-    local is_selected = controller.replicas > 0 and has_role(controller, role)
-    for _, name in ipairs(is_selected and controller.client_services or {}) do
-      is_chosen[name] = true
+--- Returns false for a headless Service, and for one with only the ports on which the pods talk to each other.
+local function admits_clients(setup, service)
+  if value.at(service.value, "spec.clusterIP") == "None" then return false end
+  local ports, is_peer_port = target_ports(setup, service), {}
+  for _, kind in ipairs(address.PEER_PORTS) do
+    is_peer_port[address.port(setup, kind.bound, kind.default)] = true
+  end
+  for _, port in ipairs(ports) do
+    if port == 0 or not is_peer_port[port] then return true end
+  end
+  return #ports == 0
+end
+
+--- Returns the labels of a StatefulSet's pod, including those that Kubernetes adds.
+local function pod_labels(controller, index)
+  local ordinal = ("%d"):format(controller.first_ordinal + index - 1)
+  local labels = value.new_map()
+  for key, label in pairs(related.labels(controller.document)) do value.put(labels, key, label) end
+  value.put(labels, "statefulset.kubernetes.io/pod-name", controller.name .. "-" .. ordinal)
+  value.put(labels, "apps.kubernetes.io/pod-index", ordinal)
+  return labels
+end
+
+--- Returns the controller's backends in the Services that clients can use.
+---@param controller table
+---@return import.Backend[]
+local function find_backends(controller)
+  local setup = controller.setup
+  local labels = list.map(controller.kind == "StatefulSet" and setup.nodes or {},
+    function(_, index) return pod_labels(controller, index) end)
+  return list.map(related.find(controller, "Service"), function(service)
+    local is_whole = related.is_behind(service, related.labels(controller.document))
+    local nodes = is_whole and setup.nodes or list.map(labels,
+      function(each, index) return related.is_behind(service, each) and setup.nodes[index] end)
+    if not (is_whole or nodes[1]) then return nil end
+    if value.at(service.value, "spec.clusterIP") ~= "None"
+      and value.at(service.value, "spec.publishNotReadyAddresses") == true then
+      setup:note("warning", "Service %s publishes pods that are not ready. Its clients can get "
+        .. "incomplete results that the simulation does not count.", service.name)
     end
+    if not admits_clients(setup, service) then return nil end
+    Field.root(service):at("spec.selector"):use()
+    return { service = service, controller = controller, nodes = nodes, is_whole = is_whole }
+  end)
+end
+
+local function has_role(nodes, role)
+  return list.map(nodes, function(node) return node.role == role end)[1] ~= nil
+end
+
+--- Returns the set of the names of the Services that select a running pod of the role.
+local function services_of_role(backends, role)
+  local is_chosen = {}
+  for _, backend in ipairs(backends) do
+    if has_role(backend.nodes, role) then is_chosen[backend.service.name] = true end
   end
   return is_chosen
 end
 
+--- Returns what one controller's backends select together, as c:clients names it.
+local function name_backends(backends)
+  local controller, is_selected = backends[1].controller, {}
+  for _, backend in ipairs(backends) do
+    if backend.is_whole then return { controller.name } end
+    for _, node in ipairs(backend.nodes) do is_selected[node] = true end
+  end
+  return list.map(controller.setup.nodes,
+    function(node) return is_selected[node] and "pod/" .. node.name end)
+end
+
 --- Sets `field` in the controllers behind the Services, and notes what is assumed.
-local function route(controllers, field, is_chosen, requests, default)
-  local service_names = {}
-  local names = list.map(controllers, function(controller)
-    for _, name in ipairs(controller.client_services) do
-      if is_chosen[name] and not has_role(controller, "compactor") then
-        controller[field] = true
-        job.append_unique(service_names, name, math.huge)
-      end
-    end
-    return controller[field] and controller.name
+local function route(backends, field, is_chosen, requests, default)
+  local names, service_names = {}, {}
+  local chosen = list.map(backends, function(backend)
+    local nodes = backend.nodes[1] and backend.nodes or { backend.controller.new_pod }
+    return is_chosen[backend.service.name] and not has_role(nodes, "compactor") and backend
   end)
+  for _, backend in ipairs(chosen) do
+    job.append_unique(service_names, backend.service.name, math.huge)
+  end
+  for _, group in ipairs(list.group(chosen, function(backend) return backend.controller end)) do
+    local own = name_backends(group)
+    group[1].controller[field] = own
+    table.move(own, 1, #own, #names + 1, names)
+  end
   if names[1] then
     job.note("assumed", "clients send %s only to %s, through Service %s", requests, job.join(names),
       job.join(service_names))
   else
-    job.note("assumed", "clients send %s to all ready %s, since the input has no Service with a "
-      .. "cluster IP for them", requests, default)
+    job.note("assumed", "clients send %s to all ready %s, since no Service with a cluster IP "
+      .. "selects them", requests, default)
   end
 end
 
---- Sets `has_write_service` and `has_query_service` in the controllers. Call it once their pods have roles.
+--- Returns true if the Service has the application's name or HTTP port, and selects no other workload of the input.
+local function seems_meant_for(controller, service)
+  local setup = controller.setup
+  if not admits_clients(setup, service)
+    or value.at(service.value, "spec.type") == "ExternalName" then
+    return false
+  end
+  for _, document in ipairs(controller.documents) do
+    if document ~= controller.document and related.is_behind(service, related.labels(document)) then
+      return false
+    end
+  end
+  for _, port in ipairs(target_ports(setup, service)) do
+    if port == address.port(setup, "ARC_SERVER_PORT", 8000) then return true end
+  end
+  return value.contains("-" .. service.name .. "-",
+    "-" .. roles.application_name(controller.name) .. "-")
+end
+
+local function warn_of_empty_services(controllers, backends)
+  local is_done = {}
+  for _, backend in ipairs(backends) do
+    if backend.nodes[1] then is_done[backend.service] = true end
+  end
+  for _, controller in ipairs(controllers) do
+    for _, service in ipairs(related.find(controller, "Service")) do
+      if not is_done[service] and seems_meant_for(controller, service) then
+        is_done[service] = true
+        job.note("warning", "Service %s selects none of the simulated pods, so the verdict does "
+          .. "not hold for its clients. Check its selector.", service.name)
+      end
+    end
+  end
+end
+
+--- Sets `write_backends` and `query_backends` in the controllers. Call it once their pods have roles.
 ---@param controllers table[]
 function services.route(controllers)
-  local for_writes = services_of_role(controllers, "writer")
-  local for_queries = services_of_role(controllers, "reader")
-  local has_readers = list.map(controllers, function(each) return has_role(each, "reader") end)[1]
+  local backends, has_readers = {}, false
+  for _, controller in ipairs(controllers) do
+    local own, nodes = find_backends(controller), controller.setup.nodes
+    table.move(own, 1, #own, #backends + 1, backends)
+    has_readers = has_readers or has_role(nodes[1] and nodes or { controller.new_pod }, "reader")
+  end
+  local for_writes = services_of_role(backends, "writer")
+  local for_queries = services_of_role(backends, "reader")
   for name in pairs(for_writes) do
     local is_named_for_queries = next(for_queries) and (name:find("quer") or name:find("read"))
     if is_named_for_queries or not has_readers then for_queries[name] = true end
   end
-  route(controllers, "has_query_service", for_queries, "queries", "pods")
-  route(controllers, "has_write_service", for_writes, "writes", "writers")
+  route(backends, "query_backends", for_queries, "queries", "pods")
+  route(backends, "write_backends", for_writes, "writes", "writers")
+  warn_of_empty_services(controllers, backends)
 end
 
 return services

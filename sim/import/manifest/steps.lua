@@ -111,13 +111,16 @@ function steps.pieces(workloads, every_s)
   return math.max(math.ceil(math.min(writes_per_s, WRITES_PER_S_MAX) * every_s), PIECES_MIN)
 end
 
---- Returns the table that names the controllers behind the clients' Services.
+--- Returns the table that names the controllers and pods behind the clients' Services.
 ---@param workloads preflight.Workload[]
 ---@return string
 function steps.services(workloads)
   local fields = {}
-  for key, flag in pairs { writes = "has_write_service", queries = "has_query_service" } do
-    local names = map(workloads, function(workload) return workload[flag] and workload.name end)
+  for key, field in pairs { writes = "write_backends", queries = "query_backends" } do
+    local names = {}
+    for _, workload in ipairs(workloads) do
+      for _, name in ipairs(workload[field] or {}) do names[#names + 1] = name end
+    end
     fields[#fields + 1] = names[1] and ("%s = %s"):format(key, steps.list(names))
   end
   return fields[1] and ("{ %s }"):format(table.concat(fields, ", ")) or "{}"

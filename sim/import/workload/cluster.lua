@@ -50,8 +50,8 @@ end
 local function is_shared(setups, setting)
   for _, setup in ipairs(setups) do
     local other = setup.settings[setting.variable]
-    if not (other and other.key and other.is_variable == setting.is_variable
-      and other.text == setting.text) then
+    if not (other and other.key and not other.is_own
+      and other.is_variable == setting.is_variable and other.text == setting.text) then
       return false
     end
   end

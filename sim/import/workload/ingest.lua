@@ -1,29 +1,99 @@
 -- Checks the settings of Arc's write buffer and write-ahead log (WAL), and what follows from a loss. Replaces the
 -- settings that are not simulated as they are written.
+local Setup = require "sim.import.workload.setup"
 local container = require "sim.import.workload.container"
+local json = require "sim.base.lua.json"
+local native = require "sim.import.native"
 local value = require "sim.import.value"
 
 local ingest = {}
 
 local WAL, BUFFER_AGE = "ARC_WAL_ENABLED", "ARC_INGEST_MAX_BUFFER_AGE_MS"
+local WAL_DIRECTORY, SYNC_MODE = "ARC_WAL_DIRECTORY", "ARC_WAL_SYNC_MODE"
+local SYNC_MODES = value.set_of "fsync fdatasync async"
 --- Each writer makes a file at this interval, so a shorter one multiplies the cost of a run.
 local BUFFER_AGE_MIN_MS = 1000
 
 --- The setting keeps its value for messages and fixes, but the scenario does not get it.
 local function turn_wal_off(setup) setup.settings[WAL].key = nil end
 
-local function check_wal_directory(setup)
-  local directory = setup:absolute_path(setup:value("ARC_WAL_DIRECTORY", "./data/wal"))
+--- A directory for the write-ahead log that does not last as long as it should.
+---@class import.MisplacedLog
+---@field directory string for messages
+---@field deleted_with "container"|"pod"
+---@field is_enabled boolean
+---@field better_directory? string one on the data volume, if that lasts longer
+
+--- Returns the absolute directory of the log, and whether the input determines it.
+local function wal_directory(setup)
+  local setting = setup:nonempty(WAL_DIRECTORY)
+  if not setting or value.contains(setting.text, Setup.UNKNOWN) then
+    return setup:absolute_path("./data/wal"), setup:is_unset(WAL_DIRECTORY)
+  end
+  return setup:absolute_path((setting.text:gsub(Setup.POD, "POD"))), true
+end
+
+--- Returns true if the mount's volume is deleted with the pod. A claim template overrides a volume of the same name.
+local function is_ephemeral(controller, mount)
+  local entry = container.find_volume(controller.setup, mount)
+  return entry and not value.find(controller.claims, "metadata.name", value.text(mount, "name"))
+    and (value.has_key(entry, "emptyDir") or value.has(entry, "ephemeral")
+      or #json.keys(entry) == 1)
+end
+
+--- Returns a directory on the data volume and outside Arc's storage, or nil.
+local function find_better_directory(setup, data_mount)
+  local directory = Setup.clean_path("../wal", setup:data_directory())
+  return data_mount and setup:knows_data_directory() and directory ~= setup:data_directory()
+    and not (setup.settings.ARC_STORAGE_LOCAL_PATH or {}).is_secret
+    and container.find_mount(setup, directory) == data_mount and directory or nil
+end
+
+--- Also examines a log that is off, so that a fix which turns it on can move it too.
+---@param controller table
+---@return import.MisplacedLog?
+local function find_misplaced_log(controller)
+  local setup = controller.setup
+  local directory, is_known = wal_directory(setup)
   local data_mount = container.find_mount(setup, setup:data_directory())
   local mount = container.find_mount(setup, directory)
-  if not data_mount or value.text(mount, "name") == value.text(data_mount, "name") then return end
-  if mount or not (setup:value("ARC_WAL_DIRECTORY") or setup:is_unset("ARC_WAL_DIRECTORY")) then
+  local keeps_data = controller.volume.kind:find("Claim") or controller.volume.kind == "hostPath"
+  local deleted_with = is_known
+    and (not mount and "container" or keeps_data and is_ephemeral(controller, mount) and "pod")
+  if deleted_with then
+    local is_secret = (setup.settings[WAL_DIRECTORY] or {}).is_secret
+    return { directory = is_secret and "wal.directory" or native.printable(directory),
+      deleted_with = deleted_with, is_enabled = setup:is_on(WAL),
+      better_directory = find_better_directory(setup, data_mount) }
+  end
+  local may_differ = value.text(mount, "name") ~= value.text(data_mount, "name")
+    or not is_known and setup:nonempty(WAL_DIRECTORY)
+  if setup:is_on(WAL) and data_mount and may_differ then
     setup:note("warning", "wal.directory may not be on the same volume as storage.local_path. The "
       .. "simulation puts both on one volume.")
-  else
-    setup:note("warning", "no volume is mounted at wal.directory, so the write-ahead log is "
-      .. "deleted with the container. It is simulated as off.")
+  end
+end
+
+--- A simulated node has one volume, so a log that is deleted before that volume is simulated as off.
+local function discount_log(setup, log)
+  if log.deleted_with == "container" then
+    setup:note("warning", "no volume is mounted at wal.directory, so the write-ahead log in %s is "
+      .. "deleted with the container. It is simulated as off.", log.directory)
     turn_wal_off(setup)
+  else
+    setup:note("warning", "the write-ahead log in %s is on a volume that is deleted with the pod. "
+      .. "It is simulated as off in operations that replace pods.", log.directory)
+    setup.settings[WAL].text, setup.settings[WAL].is_own = "false", true
+  end
+end
+
+--- Arc does not validate the mode. Its wal.Writer.sync does nothing for one that it does not know.
+local function check_sync_mode(setup)
+  local mode = setup:value(SYNC_MODE)
+  if mode and not SYNC_MODES[mode] then
+    setup:note("warning", "%s is not fsync, fdatasync or async. Arc accepts it, and never syncs "
+      .. "the write-ahead log, as with async.", SYNC_MODE)
+    setup.settings[SYNC_MODE].text = "async"
   end
 end
 
@@ -66,7 +136,7 @@ local function check_query_gate(controllers)
   end
 end
 
---- Call it once the pods have roles, and before the settings are combined.
+--- Sets `wal` in the controllers. Call it once the pods have roles, and before the settings are combined.
 ---@param controllers table[]
 function ingest.check(controllers)
   local has_sender = false
@@ -77,7 +147,9 @@ function ingest.check(controllers)
     local setup, role = controller.setup, controller.new_pod.role
     if role == "writer" and setup.program == "arc" then
       check_buffer_age(setup)
-      if is_logging(controller) then check_wal_directory(setup) end
+      if setup:is_on(WAL) then check_sync_mode(setup) end
+      controller.wal = controller.replicas > 0 and find_misplaced_log(controller) or nil
+      if controller.wal and controller.wal.is_enabled then discount_log(setup, controller.wal) end
     elseif role == "reader" and has_sender and streams(controller) then
       -- Arc's buildReplicationIngestHandler stores the rows that a writer with a WAL streams to the reader.
       setup:problem("wal_on_reader", { variable = WAL })

@@ -16,6 +16,7 @@ local value = require "sim.import.value"
 ---@field is_variable? boolean set by an environment variable, which overrides any file
 ---@field is_in_command? boolean a shell command sets it, so `text` is a guess
 ---@field is_option? boolean set by --config KEY=VALUE
+---@field is_own? boolean it goes into the workload's entry of `configs`, even if all workloads agree
 ---@field is_secret? boolean a part of `text` comes from a Secret
 
 ---@class import.Setup

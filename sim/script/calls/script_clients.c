@@ -4,6 +4,7 @@
 #include "sim/workload/clients.h"
 
 #define INTERVAL_MIN_NS RP_NS_PER_MS
+#define POD_PREFIX      "pod/"
 
 static const char *take_controller_name(lua_State *lua, int index, const char *what)
 {
@@ -27,7 +28,34 @@ static const char *take_controller_name(lua_State *lua, int index, const char *w
     return sim_controller_name(controller);
 }
 
-/* Reads a controller or a list of them. The array of names stays on the Lua stack. */
+static bool is_ordinal(const char *text)
+{
+    const size_t length = strspn(text, "0123456789");
+    return length > 0 && text[length] == '\0' && (text[0] != '0' || length == 1);
+}
+
+/* Reads a controller, or "pod/NAME" for a pod of a StatefulSet. The pod need not exist yet. */
+static struct sim_backend take_backend(lua_State *lua, const char *what)
+{
+    const char *text = lua_type(lua, -1) == LUA_TSTRING ? lua_tostring(lua, -1) : "";
+    if (strncmp(text, POD_PREFIX, strlen(POD_PREFIX)) != 0) {
+        return (struct sim_backend){take_controller_name(lua, -1, what), NULL};
+    }
+    const char *name = text + strlen(POD_PREFIX);
+    const char *dash = strrchr(name, '-');
+    const struct sim_controller *controller = NULL;
+    if (dash != NULL && is_ordinal(dash + 1)) {
+        controller = sim_controller_find(sim_kubernetes_get_or_create(script_world(lua)),
+                                         lua_pushlstring(lua, name, (size_t)(dash - name)));
+        lua_pop(lua, 1);
+    }
+    if (controller == NULL || sim_controller_spec(controller)->kind != SIM_STATEFULSET) {
+        luaL_error(lua, "%s: '%s' is not the name of a StatefulSet's pod", what, name);
+    }
+    return (struct sim_backend){sim_controller_name(controller), name};
+}
+
+/* Reads a backend or a list of them. The array stays on the Lua stack. */
 static void read_selector(const struct script_value *value)
 {
     lua_State *lua = value->lua;
@@ -38,17 +66,17 @@ static void read_selector(const struct script_value *value)
     if (count == 0) {
         luaL_error(lua, "%s: the list is empty; omit the key if there is no Service", value->what);
     }
-    const char **names = script_push_block(lua, count * sizeof *names, NULL);
+    struct sim_backend *backends = script_push_block(lua, count * sizeof *backends, NULL);
     for (size_t row = 0; row < count; row += 1) {
         if (is_list) {
             (void)lua_rawgeti(lua, index, (lua_Integer)row + 1);
         } else {
             lua_pushvalue(lua, index);
         }
-        names[row] = take_controller_name(lua, -1, value->what);
+        backends[row] = take_backend(lua, value->what);
         lua_pop(lua, 1);
     }
-    *(struct sim_selector *)value->target = (struct sim_selector){names, count};
+    *(struct sim_selector *)value->target = (struct sim_selector){backends, count};
 }
 
 /* The name becomes a folder, which every release must accept. */
@@ -80,12 +108,12 @@ static const struct script_option clients_options[] = {
     {"measurement", SCRIPT_NAME, .to = CLIENTS(measurement), .read = read_measurement,
      .by_default = "cpu", .summary = "each has its own buffer and files"},
     {"writes", SCRIPT_ANY, .to = CLIENTS(writes), SELECTOR, .by_default = "all writers",
-     .summary = "the controllers behind the Service for writes; other roles than writers forward "
-                "to the primary"},
+     .summary = "the controllers, or pods such as \"pod/writer-0\", that get writes; other roles "
+                "than writers forward to the primary"},
     {"queries", SCRIPT_ANY, .to = CLIENTS(queries), SELECTOR,
      .by_default = "all nodes but compactors",
-     .summary = "the controllers behind the Service for queries, whose pods `visible`, "
-                "`incomplete` and `no_reader` count"},
+     .summary = "likewise for queries; `visible`, `incomplete` and `no_reader` count only these "
+                "pods"},
     {"on_sigterm", SCRIPT_EITHER, .to = CLIENTS(leaves_at_sigterm),
      .words = SCRIPT_WORDS("stay", "leave"), .by_default = "stay",
      .summary = "clients stay connected to a terminating pod, or a balancer moves them away"},

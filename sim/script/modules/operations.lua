@@ -13,7 +13,7 @@ local FILE_ROWS = 50000 -- the default of Arc's ingest.max_buffer_size
 ---@field began number
 ---@field clients? table
 ---@field earlier_files integer those of the clients that `connect` has replaced
----@field is_queried? table<string, boolean> by controller; absent if clients query all pods
+---@field is_queried? table<string, boolean> by controller or "pod/NAME"; absent if clients query all pods
 local Operation = {}
 Operation.__index = Operation
 
@@ -24,7 +24,7 @@ Operation.__index = Operation
 ---@field bytes number
 ---@field pieces? integer the number of writes in that time; the default is 1
 
---- The names of the controllers behind the clients' Services, as in c:clients.
+--- The controllers and pods behind the clients' Services, as in c:clients.
 ---@alias operations.Services { writes: string[]?, queries: string[]? }
 
 --- Returns what keeps a step from completing. If the obstacle is a pod, `text` has a %s for its name.
@@ -101,7 +101,8 @@ end
 
 local function wrong_answer(self)
   return find_pod(self, function(node, pod, name)
-    local is_queried = node.role ~= "compactor" and (not self.is_queried or self.is_queried[name])
+    local is_queried = node.role ~= "compactor" and (not self.is_queried or self.is_queried[name]
+      or self.is_queried["pod/" .. pod.name])
     local answer = is_queried and node:query() or {}
     return answer.gated and obstacle("pod %s keeps refusing queries", pod)
       or (answer.duplicated or 0) > 0 and obstacle("pod %s keeps reading rows twice", pod)

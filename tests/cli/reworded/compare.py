@@ -168,7 +168,9 @@ def prepare(side: Path, program: bytes, sources: Path) -> None:
     shutil.copy(HERE / "endings.lua", side)
     shutil.copy(DATA / "stored/trouble.lua", side / "nemesis.lua")
     standalone = (DATA / "stored/check/standalone.yaml").read_text()
-    (side / "one-pod.yaml").write_text(standalone.replace("replicas: 2", "replicas: 1").split("          env:")[0])
+    one_pod = standalone.replace("replicas: 2", "replicas: 1").split("          env:")[0]
+    volume = "          volumeMounts: [{name: data, mountPath: /app/data}]\n      volumes: [{name: data}]\n"
+    (side / "one-pod.yaml").write_text(one_pod + volume)
     secret = r"\g<0>\n            - {name: ARC_CLUSTER_SHARED_SECRET, value: made-up}"
     without_secret = (DATA / "check/arc-no-secret.yaml").read_text()
     (side / "secret.yaml").write_text(re.sub("ARC_CLUSTER_ENABLED.*", secret, without_secret))

@@ -110,6 +110,7 @@ refused()
     expect 2 "bad.lua:1: .*$1" "$2"
 }
 refused "no controller 'web'" "c:clients{ writes = 'web' }"
+refused "'web-0' is not the name of a StatefulSet's pod" "c:clients{ writes = 'pod/web-0' }"
 refused 'the list is empty' 'c:clients{ queries = {} }'
 refused 'expected a controller' 'c:clients{ queries = { c:node("reader-1") } }'
 refused 'at most 1000/s' "c:clients{ rate = '1001/s' }"
