@@ -405,7 +405,8 @@ static struct sim_ingest *attach(struct sim_pod *pod)
         .shutdown_timeout_ns = has_timeout ? config->shutdown_timeout_ns : SHUTDOWN_TIMEOUT_NS,
         .row_count_max = config->buffer_row_count_max,
         .has_wal = config->is_wal_enabled,
-        .syncs_wal = strcmp(config->wal_sync_mode, "async") != 0,
+        .syncs_wal = strcmp(config->wal_sync_mode, "fsync") == 0 ||
+                     strcmp(config->wal_sync_mode, "fdatasync") == 0,
         .replicates = config->is_replication_enabled && pod->judgement == RP_CONFIG_RUN,
         .started_ns = now_of(pod->ingest),
         .is_wal_unlinked = !rules->wal_recovers,

@@ -74,6 +74,7 @@ sees 0 none crash arc-26.09 how=process wal=writer
 sees 0 none crash arc-26.09 how=power wal=writer
 sees 0 wal-unsynced crash arc-26.09 how=at-once wal=writer
 sees 0 wal-unsynced crash arc-26.09 how=power wal=writer wal.sync_mode=async
+sees 0 wal-unsynced crash arc-26.09 how=power wal=writer wal.sync_mode=misspelt
 sees 0 wal-volume crash arc-26.09 how=volume wal=writer
 sees 1 none crash 26.09.2 how=process wal=writer
 sees 1 none crash 26.09.1 how=process wal=writer
