@@ -1,6 +1,6 @@
 #!/bin/sh
 # The tiers that the nightly workflow names run every test between them. A submission runs every quick test, and eight
-# commits take every quick test through the sanitizers. Nothing is built or run: ctest only lists what it would run.
+# commits take those not labelled nightly through the sanitizers. Nothing runs: ctest only lists the tests.
 # usage: test_tiers.sh SOURCES BUILD
 set -eu
 sources=$1
@@ -69,7 +69,7 @@ first_count=$(wc -l <asan.txt)
 for commit in 1 2 3 4 5 6 f; do
     tier $commit
 done
-covers asan "no share has" -LE 'source|lint|slow|heavy|bench|long'
+covers asan "no share has" -LE 'source|lint|slow|heavy|nightly|bench|long'
 [ $((first_count * 2)) -lt "$(wc -l <wanted.txt)" ] || { echo "FAILED: one share has $first_count tests" && failures=1; }
 
 rm check.txt asan.txt

@@ -128,8 +128,8 @@ set_property(TEST sim.nemesis sim.sandbox sim.sweep_db sim.world APPEND PROPERTY
 add_test(NAME sim.prefix_states COMMAND test_sim_prefix states)
 set_tests_properties(sim.prefix_states PROPERTIES LABELS slow TIMEOUT 300)
 set_tests_properties(sim.catalog sim.chosen sim.clusters sim.faults sim.shown PROPERTIES LABELS slow)
-set_property(TEST sim.catalog sim.chosen sim.faults sim.nemesis sim.pieces sim.prefix_states sim.sandbox sim.world
-    APPEND PROPERTY LABELS nightly)
+set_property(TEST sim.catalog sim.chosen sim.faults sim.nemesis sim.pieces sim.prefix_states sim.sandbox sim.sweep_db
+    sim.world APPEND PROPERTY LABELS nightly)
 # The judge finds a deletion that real nodes of phase2 only log.
 add_test(NAME sim.judge_live COMMAND replisim run ${CMAKE_SOURCE_DIR}/scenarios/reference/deletes_only_logged.lua
     --set release=phase2 --live replisim)
