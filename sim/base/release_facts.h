@@ -1,4 +1,4 @@
-/* What Lua modules and scenarios may ask about a release. sim/base/lua/releases.lua documents each fact. */
+/* The facts about a release for Lua modules and scenarios. sim/base/lua/releases.lua documents each fact. */
 #ifndef REPLISIM_SIM_BASE_RELEASE_FACTS_H
 #define REPLISIM_SIM_BASE_RELEASE_FACTS_H
 

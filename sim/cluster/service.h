@@ -27,7 +27,7 @@ void sim_service_name_pod(struct sim_pod *node, const char *name, const char *co
 /* Returns the name of the node's latest pod. Returns NULL if it never had one, or if `node` is NULL. */
 const char *sim_service_pod_name(const struct sim_pod *node);
 
-/* What the measurements need to know of a scenario's clients. The functions must have no side effects. */
+/* The view of a scenario's clients that the measurements use. The functions must have no side effects. */
 struct sim_service_clients {
     void *context;
     /* Returns true if queries are meant for this node, whether or not it is running and ready. */

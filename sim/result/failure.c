@@ -12,7 +12,7 @@
 /* The text of a wait is `before`, what it awaited, `after`, and what it was missing between `open` and `close`. */
 static const struct wording {
     const char *code, *before, *after, *open, *close;
-    bool is_cause_brief; /* What was missing is not part of the cause. */
+    bool is_cause_brief; /* The cause omits the field `missing`. */
 } WORDINGS[SIM_WAIT_KIND_COUNT] = {
     [SIM_WAIT_CONDITION] = {"condition", "", "", "", "", false},
     [SIM_WAIT_UNNAMED] = {"unnamed", "a wait timed out", "", "", "", false},

@@ -273,8 +273,8 @@ static void read_gaps(const struct cli_sets *sets, struct cli_config_gaps *gaps)
     }
 }
 
-/* Also warns where a scenario differs from the files. Ignores a scenario that cannot be read; its run reports the
- * error. */
+/* Summarizes the scenarios, and warns where one differs from the files. Ignores a scenario that cannot be read; its run
+ * reports the error. */
 static struct scenario_summary summarize_scenarios(struct cli_sets *sets, const char *const *paths,
                                                    size_t path_count)
 {

@@ -109,7 +109,7 @@ function image.read(setup, has_arc_settings)
   end
 end
 
---- Sets `exact_release` to the version of Arc if clients can tell it from the last version of its release.
+--- Sets `exact_release` to the version of Arc if its ingest differs from the last version of its release.
 ---@param setup table
 function image.keep_version(setup)
   local version = (setup.version or ""):match("^v?(%d+%.%d+%.%d+)")

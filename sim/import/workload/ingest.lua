@@ -49,7 +49,7 @@ local function find_better_directory(setup, data_mount)
     and container.find_mount(setup, directory) == data_mount and directory or nil
 end
 
---- Also examines a log that is off, so that a fix which turns it on can move it too.
+--- This function also examines a log that is off, so that a fix which turns it on can move it too.
 ---@param controller table
 ---@return import.MisplacedLog?
 local function find_misplaced_log(controller)

@@ -236,7 +236,7 @@ static const char *next_field(char **line, const char *separators)
     return field;
 }
 
-/* Also asserts that the stages of each sample add up to its time. */
+/* Reads the samples, and asserts that the stages of each one add up to its time. */
 static struct samples read_samples(struct sim_world *world)
 {
     struct samples samples = {0};
