@@ -22,20 +22,28 @@ give "$control" rows.parquet
 kill -TERM "$first_pid"
 until_true 20 grep -q 'no peer can take it.*second signal' first.log ||
     fail "the node does not log why it waits: $(cat first.log)"
-start second --role writer --seeds "$seed" --config shutdown_timeout=120
-second_pid=$pid seed=$peers
+start second --role writer --seeds "$seed"
 until_true 40 has_file second || fail "the successor lacks the file: $(cat first.log second.log)"
-start third --role writer --seeds "$seed"
-until_true 40 "$program" status --node "$control" || fail "the third node is not ready: $(cat third.log)"
 stop "$first_pid"
 [ "$code" -eq 0 ] || fail "the first node exits with $code: $(cat first.log)"
 
+# The successor is now one of two voters, and cannot admit a node (docs/behaviour.md 15.3). The rest needs a new cluster.
+kill -KILL "$pid"
+stop "$pid"
+start source --role writer --config shutdown_timeout=120
+source_pid=$pid seed=$peers
+until_true 20 "$program" status --node "$control" || fail "the source is not ready: $(cat source.log)"
+give "$control" rows.parquet
+start peer --role writer --seeds "$seed"
+until_true 40 "$program" status --node "$control" || fail "the peer is not ready: $(cat peer.log)"
+
 # The last peer verifies its copy, which is damaged under the same size and modification time.
-cp -p "third/files/$file" intact
-printf X | dd of="third/files/$file" conv=notrunc 2>/dev/null
-touch -r intact "third/files/$file"
-kill -TERM "$second_pid"
-until_true 40 has_file third || fail "the damaged copy is not repaired: $(cat second.log third.log)"
-kill -KILL "$second_pid" 2>/dev/null || :
-stop "$second_pid"
+cp -p "peer/files/$file" intact
+printf X | dd of="peer/files/$file" conv=notrunc 2>/dev/null
+touch -r intact "peer/files/$file"
+! has_file peer || fail "the copy is not damaged"
+kill -TERM "$source_pid"
+until_true 40 has_file peer || fail "the damaged copy is not repaired: $(cat source.log peer.log)"
+kill -KILL "$source_pid" 2>/dev/null || :
+stop "$source_pid"
 finish
