@@ -109,21 +109,37 @@ local function strictest_limits(check)
   return limits
 end
 
+--- Returns the limits, followed by the operations that do not judge some of them.
+local function describe_limits(check)
+  local strictest, values, exceptions = strictest_limits(check), {}, {}
+  for _, measure in ipairs(MEASURES) do
+    local limit_s = strictest[measure] and check.limits_s[measure]
+    local extra_s = limit_s and strictest[measure] - limit_s
+    values[#values + 1] = limit_s and ("%s=%gs"):format(measure, limit_s)
+      .. (extra_s > 0 and (" + %gs unavoidable"):format(extra_s) or "")
+  end
+  for _, operation in ipairs(check.operations) do
+    local measures = list.map(operation.runs > 0 and MEASURES or {}, function(measure)
+      return check.limits_s[measure] and not (operation.limits_s or {})[measure] and measure
+    end)
+    exceptions[#exceptions + 1] = measures[1]
+      and ("%s in %s"):format(table.concat(measures, ", "), operation.name)
+  end
+  return values[1] and table.concat(values, ", ") .. " (--at-most)" .. (exceptions[1]
+    and ". Unavoidable, and so without a limit: " .. table.concat(exceptions, "; ") or "")
+end
+
 --- Returns the rows between the verdict and the table: the conditions under which the verdict holds.
 ---@param check table
 ---@return html.Row[]
 function wording.conditions(check)
   local given, defaults = load_options(check.load)
-  local limits, values = strictest_limits(check), {}
-  for _, measure in ipairs(MEASURES) do
-    values[#values + 1] = limits[measure] and ("%s=%gs"):format(measure, limits[measure])
-  end
   local target = check.target
   return {
     { "change to", { target and target.release_title .. ": " .. describe_cluster(target) } },
     { "load", { given } },
     { "defaults", { defaults } },
-    { "limits", { values[1] and table.concat(values, ", ") .. " (--at-most)" } },
+    { "limits", { describe_limits(check) } },
     { "warning", check.warnings },
   }
 end
@@ -140,12 +156,18 @@ local function metric_cell(operation, text, kinds)
   return cell
 end
 
+--- Returns the cell of the gravest loss, unless that is tolerated and unregistered files fail the operation.
 local function loss_cell(operation)
   local lost, unregistered = operation.lost_files, operation.unregistered_files
-  local text = lost > 0 and counted(lost, "file")
+  local lost_text = lost > 0 and counted(lost, "file")
     or operation.lost_buffers > 0 and counted(operation.lost_buffers, "buffer")
-    or unregistered > 0 and words.count(unregistered) .. " unregistered"
-  return metric_cell(operation, text, { lost = true, unregistered = true })
+  local unregistered_text = unregistered > 0 and words.count(unregistered) .. " unregistered"
+  local is_failing = {}
+  for _, symptom in ipairs(operation.symptoms) do
+    is_failing[symptom.kind] = is_failing[symptom.kind] or symptom.is_failure
+  end
+  local text = is_failing.unregistered and not is_failing.lost and unregistered_text or lost_text
+  return metric_cell(operation, text or unregistered_text, { lost = true, unregistered = true })
 end
 
 --- Shortens a name from its beginning, because pods differ at the end.

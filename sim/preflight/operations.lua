@@ -176,6 +176,18 @@ local OPERATIONS = {
 operations.NAMES = {}
 for index, row in ipairs(OPERATIONS) do operations.NAMES[index] = row.name end
 
+--- Returns the seconds that --at-most or the defaults allow, by measure.
+---@param context preflight.Context
+---@return table<string, number>
+function operations.base_limits(context)
+  local limits = {}
+  for kind, default_s in pairs(DEFAULT_LIMITS_S) do limits[kind] = default_s end
+  for kind, limit in pairs(context.limits) do
+    if limits[kind] or OPTIONAL_LIMITS_S[kind] then limits[kind] = limit.amount end
+  end
+  return limits
+end
+
 --- Returns the limits on outages. They also allow for the absence of a pod that has no substitute, unless the user asks
 --- for less than the default.
 local function limit_outages(context, row)
@@ -189,11 +201,8 @@ local function limit_outages(context, row)
     no_writer = counts.writers == 1 and (row.refills and math.huge or absence_s),
     no_leader = has_one_leader and absence_s,
   }
-  local defaults_s = {}
-  for kind in pairs(context.limits) do defaults_s[kind] = OPTIONAL_LIMITS_S[kind] end
-  for kind, default_s in pairs(DEFAULT_LIMITS_S) do defaults_s[kind] = default_s end
-  for kind, default_s in pairs(defaults_s) do
-    local limit_s = context.limits[kind] and context.limits[kind].amount or default_s
+  for kind, limit_s in pairs(operations.base_limits(context)) do
+    local default_s = DEFAULT_LIMITS_S[kind] or OPTIONAL_LIMITS_S[kind]
     limit_s = limit_s + (limit_s >= default_s and alone_s[kind] or 0)
       + (row.forced and row.forced[kind] or 0)
     limits[kind] = limit_s < math.huge and limit_s or nil

@@ -3,6 +3,7 @@ local native = ...
 local format = require "sim.base.lua.format"
 local kustomize = require "sim.preflight.kustomize"
 local map = require("sim.base.lua.list").map
+local operations = require "sim.preflight.operations"
 
 local report = {}
 
@@ -168,6 +169,7 @@ function report.json(source)
     load = pick(context.load, "data_bytes file_bytes file_count ingest_every_s ingest_bytes \z
       disk_bytes_per_s network_bytes_per_s has_merges defaults texts"),
     seeds = context.seeds,
+    limits_s = operations.base_limits(context),
     operations = map(source.outcomes, function(outcome)
       return describe_operation(source, outcome)
     end),

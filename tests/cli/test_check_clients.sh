@@ -112,6 +112,14 @@ title="the only pods behind the Services crash, and are neither first nor last"
 check 1 pod-crash --no-fixes --at-most no_writer=0s --at-most no_reader=0s
 has out.txt 'no writer accepts writes' 'no reader answers queries'
 
+title="the output names what is added to a limit, and where a limit does not apply"
+{ workload in writer 1 WAL_ENABLED=true && workload out reader 2; } >in.yaml
+check 0 delete-all --no-fixes --at-most no_writer=0s
+has out/index.html 'without a limit: no_reader, no_writer, no_leader in delete-all'
+check 0 pod-crash --no-fixes --at-most no_writer=7s
+has out/index.html 'no_reader=5s, no_writer=7s + ' 'no_leader=10s + '
+lacks out/index.html 'without a limit'
+
 title="incomplete results count only on pods that clients query"
 { workload in writer 3 WAL_ENABLED=true && workload out reader 1; } >in.yaml
 check 0 partition --no-fixes
@@ -188,6 +196,13 @@ workload in writer 1 >in.yaml
 check 0 pod-crash
 has out/check.json 'are lost from the write buffer of in-0'
 lacks out/check.json ARC_WAL_ENABLED
+
+title="the table shows the loss that fails, rather than one that is tolerated"
+{ workload in writer 3 && workload out reader 1; } >in.yaml
+check 1 pod-crash --no-fixes --at-most unregistered=0
+failures unregistered/in
+has out/check.json '"pod-crash/lost/in"'
+grep -q '^pod crash  *FAIL  *[0-9]* unregistered' out.txt || fail "$title: $(cat out.txt)"
 
 title="the log of 26.09.2 doubles rows"
 version=26.09.2

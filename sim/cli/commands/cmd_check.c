@@ -433,7 +433,8 @@ static const struct cli_option option_rows[] = {
              "(none); a number of "
              "files: `lost`, `avoidable_loss` or `unregistered`; or `visible.p50`, `p90`, `p99` or "
              "`max` (none). Unavoidable downtime is allowed "
-             "in addition to the limit of an outage (docs/check.md)"},
+             "in addition to the limit of an outage, unless that is below the default, or 5s for "
+             "`no_writer`. delete-all has no limit on downtime (docs/check.md)"},
     {"--baseline", "FILE", .file = &given.baseline,
      .help = "accepts the findings in an earlier check.json or --json output, so that only new "
              "ones fail"},

@@ -189,6 +189,7 @@ version, verdict, command, folder, seeds: 1; `pass`, `fail` or `error`; what ran
 release, release_title, is_arc, counts, target: the release and the nodes by role; those of `--to`
 load: `{data_bytes, file_bytes, file_count, ingest_every_s, ingest_bytes, disk_bytes_per_s,
   network_bytes_per_s, has_merges, defaults, texts}`
+limits_s: the limits by measure. Those of an operation add its unavoidable downtime
 warnings, assumed, ignored: notes from reading the manifests
 try_fixes: the command that prints the manifests with all patches
 operations: `{name, title, about, verdict, reason, reproduce, runs, failed_seeds, limits_s}` and the
