@@ -110,6 +110,7 @@ struct sim_world_spec {
     rp_time_ns lag_tolerance_ns;  /* how long rows may be missing before that counts (service.h) */
     bool is_judging_current_only; /* `expect.judge`: convergence is not required once Arc has run */
     bool is_judged_from_outside;  /* sim/judge replaces the checkers of sim/checkers */
+    bool has_shortcuts;           /* the simulator may skip events that cannot change a verdict */
     uint64_t shared_permutation_key;     /* 0: first in, first out */
     bool is_without[SIM_PROPERTY_COUNT]; /* checkers that are off; for tests of checkers */
 };

@@ -23,7 +23,7 @@ return {
   },
   -- Volumes are unlimited, since `replisim check` compares their sizes with the data itself.
   storage = { read = $DISK, write = $DISK, capacity = "1000TiB" },
-  network = { bandwidth = $NETWORK }, closing = "short", limit = "30d",
+  network = { bandwidth = $NETWORK }, closing = "short", limit = "30d", shortcuts = true,
   expect = { properties = "report", lag_tolerance = $TOLERANCE,
     at_most = { $LIMITS } },
   run = function(c)

@@ -251,6 +251,7 @@ static void run_world(struct script *script, const struct script_options *option
     char note[160] = "";
     const bool is_live = options->live != NULL && options->live->connect != NULL;
     script->spec.is_judged_from_outside |= is_live;
+    script->spec.has_shortcuts &= !is_live;
     outcome->world = sim_world_new(&script->spec);
     script->world = outcome->world;
     if (is_live) {

@@ -366,6 +366,9 @@ static void declare_closing(lua_State *lua, struct sim_world_spec *spec)
         }
         spec->closing = closing[0] == 's' ? SIM_CLOSING_SHORT : SIM_CLOSING_FULL;
     }
+    if (get_section(lua, "shortcuts")) {
+        spec->has_shortcuts = script_take_bool(lua, -1, "shortcuts");
+    }
     if (get_section(lua, "limit")) {
         spec->limit_ns = script_draw_duration(lua, -1, "limit");
         if (spec->limit_ns == 0) {
@@ -485,6 +488,9 @@ const struct script_option script_scenario_options[] = {
      .by_default = "full", .summary = "\"short\" skips the rolling restart of the final checks"},
     {"limit", SCRIPT_DURATION, SECTION, .by_default = "30m",
      .summary = "virtual time that `run` may take"},
+    {"shortcuts", SCRIPT_FLAG, SECTION, .by_default = "false",
+     .summary = "skips events that cannot change a verdict, which changes the fingerprint; "
+                "`--set` overrides it, and live runs ignore it"},
     {"expect", SCRIPT_TABLE, SECTION, .options = expect_options},
     {"breaks", SCRIPT_TABLE, .is_manual = true, .annotation = "table<string, string>",
      .summary = "by release or range of releases, the property that it must violate; `replisim "

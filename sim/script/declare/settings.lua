@@ -69,6 +69,9 @@ local function add_set(kept, params, set)
     kept.fault_at = text
   elseif set == "judge=outside" then
     kept.is_judged_from_outside = true
+  elseif key == "shortcuts" then
+    kept.sections = kept.sections or {}
+    kept.sections[key] = read_parameter(set, text, false)
   elseif SECTIONS[match(key, "^(%a+)%..")] then
     kept.sections = kept.sections or {}
     kept.sections[key] = read_section_value(key, text)
@@ -136,6 +139,7 @@ end
 ---@param ... table the arguments for functions in place of inner tables
 ---@return any
 function settings.join(section, name, sections, ...)
+  if sections[name] ~= nil then return sections[name] end
   -- The setting of a table comes before those of its keys.
   for key, value in pairs(sections) do
     if LISTS[key] then

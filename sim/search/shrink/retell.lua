@@ -12,7 +12,9 @@ local retell = {}
 ---@field cut_ns? integer omits all calls from this time on
 ---@field has_violation? boolean the run went on to the violation, even if a call never returned
 
-local SECTIONS = { "name", "about", "params", "cluster", "network", "storage", "closing", "limit" }
+local SECTIONS = {
+  "name", "about", "params", "cluster", "network", "storage", "closing", "limit", "shortcuts",
+}
 local CHILD_DELAY_NS = 10 -- A coroutine starts this long after the call that started it.
 
 --- Returns the fields of the new scenario's `expect` table. That scenario must fail, so it drops the original's
