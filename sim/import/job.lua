@@ -60,15 +60,21 @@ end
 ---@return string
 function job.count(count, noun) return ("%d %s%s"):format(count, noun, count == 1 and "" or "s") end
 
---- Appends the text unless the list contains it or has reached the limit.
+local members_of = setmetatable({}, { __mode = "k" })
+
+--- Appends the text unless the list contains it or has reached the limit. Nothing else may change the list afterwards.
 ---@param texts string[]
 ---@param text string
 ---@param limit number
 function job.append_unique(texts, text, limit)
-  for _, known in ipairs(texts) do
-    if known == text then return end
+  local members = members_of[texts]
+  if not members then
+    members = {}
+    for _, known in ipairs(texts) do members[known] = true end
+    members_of[texts] = members
   end
-  if #texts < limit then table.insert(texts, text) end
+  if members[text] or #texts >= limit then return end
+  texts[#texts + 1], members[text] = text, true
 end
 
 local notes_by_text = {}

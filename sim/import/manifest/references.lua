@@ -16,12 +16,14 @@ local contains, starts_with = value.contains, value.starts_with
 
 -- Selectors
 
+--- A StatefulSet adds the name and the index of each pod as labels.
+local function is_added_label(key) return contains(key, "kubernetes.io/pod-") end
+
 --- Returns how many labels of the selector the document's pods have with the same value, and how many with any.
 local function count_labels(document, selector)
   local labels, equal_count, known_count = related.labels(document), 0, 0
   for _, key in ipairs(json.keys(selector)) do
-    -- A StatefulSet adds the name and the index of each pod as labels.
-    local is_added = contains(key, "kubernetes.io/pod-")
+    local is_added = is_added_label(key)
     if is_added or value.has_key(labels, key) then
       known_count = known_count + 1
       if is_added or labels[key] == selector[key] then equal_count = equal_count + 1 end
@@ -36,11 +38,14 @@ local function has_similar_name(controller, document)
       and not roles.in_name(document.name)
 end
 
-local function selects_any_pod(documents, selector)
-  for _, document in ipairs(documents) do
-    if count_labels(document, selector) == #json.keys(selector) then return true end
+local function selects_any_pod(controller, selector)
+  local required = value.new_map()
+  for _, key in ipairs(json.keys(selector)) do
+    if not is_added_label(key) then value.put(required, key, selector[key]) end
   end
-  return false
+  return related.any_selected(controller, { matchLabels = required }, function(document)
+    return count_labels(document, selector) == #json.keys(selector)
+  end)
 end
 
 --- Warns about a Service of Arc's pods that leads to none of the ports on which Arc listens.
@@ -71,7 +76,7 @@ local function check_service(controller, service)
   local is_similar = has_similar_name(controller, service)
   if equal_count == #json.keys(selector) then
     if equal_count > 0 then check_target_ports(controller.setup, service) end
-  elseif is_governing or is_similar and not selects_any_pod(controller.documents, selector) then
+  elseif is_governing or is_similar and not selects_any_pod(controller, selector) then
     -- An operator may add a label, such as that of a leader, to running pods.
     local may_get_label = equal_count > 0 and equal_count == known_count
     controller.setup:problem("wrong_service_selector",
@@ -92,12 +97,14 @@ local function check_service_links(controller)
 end
 
 local function check_budget(controller, budget)
-  if not has_similar_name(controller, budget) then return end
-  for _, document in ipairs(controller.documents) do
-    if value.has(document.value, "spec.template")
-      and related.selects(value.at(budget.value, "spec.selector"), { document = document }) then
-      return
-    end
+  local selector = value.at(budget.value, "spec.selector")
+  local function is_selected(document)
+    return value.has(document.value, "spec.template")
+      and related.selects(selector, { document = document })
+  end
+  if not has_similar_name(controller, budget)
+    or json.is_object(selector) and related.any_selected(controller, selector, is_selected) then
+    return
   end
   controller.setup:note("warning", "PodDisruptionBudget %s selects none of the pods, so it does "
     .. "not limit evictions.", budget.name)

@@ -29,6 +29,62 @@ function related.labels(document)
   return value.map(document.value, "spec.template.metadata.labels")
 end
 
+--- The documents whose pods have a label, by its key. `by_value` holds them by its value.
+---@type table<string, {all: table[], by_value: table<string, table[]>}>?
+local label_index
+
+local function index_labels(documents)
+  local index = {}
+  for _, document in ipairs(documents) do
+    local labels = related.labels(document)
+    for _, key in ipairs(json.keys(labels)) do
+      index[key] = index[key] or { all = {}, by_value = {} }
+      table.insert(index[key].all, document)
+      local text = value.scalar(labels[key])
+      index[key].by_value[text] = index[key].by_value[text] or {}
+      table.insert(index[key].by_value[text], document)
+    end
+  end
+  return index
+end
+
+--- Returns lists that together hold the documents whose pods have the label with one of the values, or with any value.
+local function find_labelled(index, key, values)
+  local entry = index[key] or { all = {}, by_value = {} }
+  if not values then return { entry.all } end
+  return list.map(values, function(each) return entry.by_value[value.scalar(each)] end)
+end
+
+--- Returns true if `test` is true for any document. It is called only for those that meet the selector's rarest
+--- requirement, so that the cost of all selectors does not grow with the square of the input.
+---@param controller table
+---@param selector {matchLabels: any, matchExpressions: any} `test` is false for the pods that it does not select
+---@param test fun(document: table): any
+---@return boolean
+function related.any_selected(controller, selector, test)
+  label_index = label_index or index_labels(controller.documents)
+  local fewest, fewest_count = { controller.documents }, #controller.documents
+  local function narrow(key, values)
+    local lists, count = find_labelled(label_index, key, values), 0
+    for _, documents in ipairs(lists) do count = count + #documents end
+    if count < fewest_count then fewest, fewest_count = lists, count end
+  end
+  local labels = value.map(selector, "matchLabels")
+  for _, key in ipairs(json.keys(labels)) do narrow(key, { value.scalar(labels[key]) }) end
+  for _, expression in ipairs(value.list(selector, "matchExpressions")) do
+    local operator = value.at(expression, "operator")
+    if operator == "In" or operator == "Exists" then
+      narrow(value.text(expression, "key"), operator == "In" and value.list(expression, "values"))
+    end
+  end
+  for _, documents in ipairs(fewest) do
+    for _, document in ipairs(documents) do
+      if test(document) then return true end
+    end
+  end
+  return false
+end
+
 local function has_labels(labels, wanted)
   for key, label in pairs(wanted) do
     if labels[key] ~= label or not value.has_key(labels, key) then return false end

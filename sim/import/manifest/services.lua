@@ -5,6 +5,7 @@
 local Field = require "sim.import.manifest.field"
 local address = require "sim.import.workload.address"
 local job = require "sim.import.job"
+local json = require "sim.base.lua.json"
 local list = require "sim.base.lua.list"
 local related = require "sim.import.manifest.related"
 local roles = require "sim.import.workload.roles"
@@ -126,10 +127,13 @@ local function seems_meant_for(controller, service)
     or value.at(service.value, "spec.type") == "ExternalName" then
     return false
   end
-  for _, document in ipairs(controller.documents) do
-    if document ~= controller.document and related.is_behind(service, related.labels(document)) then
-      return false
-    end
+  local selector = value.map(service.value, "spec.selector")
+  local function is_other_backend(document)
+    return document ~= controller.document and related.is_behind(service, related.labels(document))
+  end
+  if json.keys(selector)[1]
+    and related.any_selected(controller, { matchLabels = selector }, is_other_backend) then
+    return false
   end
   for _, port in ipairs(target_ports(setup, service)) do
     if port == address.port(setup, "ARC_SERVER_PORT", 8000) then return true end
