@@ -1,5 +1,5 @@
 /* The defects of libraft 0.22.1, and the guard for each. Its newest source, of December 2025, has the same
- * defects. Each guard can go when the library that the build asks for has the defect fixed; then its test in
+ * defects, except 21. Each guard can go when the library that the build asks for has the defect fixed; then its test in
  * tests/sim/consensus/test_libraft_guards.c passes without the guard.
  *
  *  1 libraft forgets a failed disk write: the member later claims to have the entry.
@@ -44,6 +44,8 @@
  * 20 A leader that takes the vote from the only other voter may crash before it has stored that entry. It then needs the
  *    vote of that member, which has the longer log and does not stand itself. So a member does not compare logs with
  *    its only voter: an entry that this voter lacks is not committed (its test: regressions/last_voter_lacks_a_demotion).
+ * 21 The answer to entries or a snapshot of an earlier term has an uninitialised `last_log_index`. A sender that leads
+ *    again by then takes it for the end of the member's log. So it is set as in any other refusal.
  *
  * Besides, completed requests are called back by the library's own io alone, and proposals are refused unless the io
  * reports its free space; rp_guards_call_back and rp_guards_init do the same for any other io. */
@@ -191,6 +193,13 @@ static void skip_recently_sent_entries(struct rp_guards *guards, raft_id id,
     }
 }
 
+/* Returns the last index that a refusal may name. It is 0 if no index is rejected, since it then confirms entries. */
+static raft_index last_index_of_refusal(struct raft *raft, raft_index rejected)
+{
+    const raft_index last_index = raft_last_index(raft);
+    return last_index < rejected ? last_index : rejected - (rejected != 0);
+}
+
 int rp_guards_send(struct rp_guards *guards, struct raft_io_send *request,
                    const struct raft_message *message, raft_io_send_cb done)
 {
@@ -203,6 +212,10 @@ int rp_guards_send(struct rp_guards *guards, struct raft_io_send *request,
     if (message->type == RAFT_REQUEST_VOTE_RESULT &&
         copy.request_vote_result.term < raft->current_term) {
         copy.request_vote_result.term = raft->current_term;
+    }
+    if (message->type == RAFT_APPEND_ENTRIES_RESULT && guards->is_request_outdated) {
+        copy.append_entries_result.last_log_index =
+            last_index_of_refusal(raft, message->append_entries_result.rejected);
     }
     if (message->type == RAFT_APPEND_ENTRIES) {
         skip_recently_sent_entries(guards, message->server_id, &copy.append_entries);
@@ -439,6 +452,9 @@ void rp_guards_receive(struct rp_guards *guards, struct raft_message *message)
     if (leader_term != 0 && leader_term >= raft->current_term) {
         guards->leader_heard_at = raft->io->time(raft->io);
     }
+    guards->is_request_outdated =
+        (message->type == RAFT_APPEND_ENTRIES || message->type == RAFT_INSTALL_SNAPSHOT) &&
+        leader_term < raft->current_term;
     if (raft->state == RAFT_LEADER && leader_term == raft->current_term) {
         rp_guards_drop(message);
         rp_guards_step_down(guards);
@@ -459,6 +475,7 @@ void rp_guards_receive(struct rp_guards *guards, struct raft_message *message)
         }
         guards->receive(guards->raft->io, message);
     }
+    guards->is_request_outdated = false;
 }
 
 static bool committed_term_differs(const struct raft *raft, raft_index index, raft_term term)

@@ -520,4 +520,59 @@ TEST(late_vote_changes_no_term, .first = 1, .end = 3)
     cluster_close(&cluster);
 }
 
+/* ---- Answers to a deposed leader ------------------------------------------------------------- */
+
+static struct raft_append_entries_result captured_answer;
+
+static int capture_answer(struct raft_io *io, struct raft_io_send *request,
+                          const struct raft_message *message, raft_io_send_cb done)
+{
+    (void)io;
+    (void)request;
+    (void)done;
+    ck_assert_int_eq(message->type, RAFT_APPEND_ENTRIES_RESULT);
+    captured_answer = message->append_entries_result;
+    return RAFT_NOCONNECTION;
+}
+
+/* Fills the part of the stack that the next call will use. */
+__attribute__((noinline)) static void poison_stack(void)
+{
+    volatile uint8_t bytes[16384];
+    for (size_t at = 0; at < sizeof bytes; at += 1) {
+        bytes[at] = 0xa5;
+    }
+}
+
+/* Guard 21: the answer to a request of an earlier term claims no entry that the member lacks. The rows are an
+ * AppendEntries at the start of the log, within it and beyond it, and a snapshot. */
+TEST(answer_to_earlier_term_has_a_defined_log_index, .first = 0, .end = 4)
+{
+    struct cluster cluster;
+    open_stable_cluster(&cluster, 1, 3);
+    struct rp_guards *guards = &node_raft_bridge(pick_follower(&cluster))->guards;
+    const struct rp_guards before = *guards;
+    const raft_index last_index = raft_last_index(guards->raft);
+    const raft_index previous[] = {0, 2, last_index + 5}, expected[] = {0, 1, last_index, 0};
+    const raft_term term = guards->raft->current_term - 1;
+    struct raft_message message = {
+        .type = RAFT_INSTALL_SNAPSHOT,
+        .server_id = guards->raft->follower_state.current_leader.id,
+        .server_address = "10.9.9.9:9200",
+        .install_snapshot = {.term = term, .last_index = 2},
+    };
+    if (_i < 3) {
+        message.type = RAFT_APPEND_ENTRIES;
+        message.append_entries =
+            (struct raft_append_entries){.term = term, .prev_log_index = previous[_i]};
+    }
+    guards->send = capture_answer;
+    poison_stack();
+    rp_guards_receive(guards, &message);
+    guards->send = before.send;
+    ck_assert_uint_eq(captured_answer.term, term + 1);
+    ck_assert_uint_eq(captured_answer.last_log_index, expected[_i]);
+    cluster_close(&cluster);
+}
+
 TEST_DEFAULTS(.timeout_s = 60)
