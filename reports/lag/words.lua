@@ -264,7 +264,7 @@ local function describe_visible(scenarios)
   end
   if measured == 0 then return nil end
   local text = samples == 0 and "The time until visible was not measured for any write"
-    or missing > 0 and ("Some acknowledged writes never became visible (%s of %s samples)")
+    or missing > 0 and ("Some writes never became visible (%s of %s samples)")
       :format(words.count(missing), words.count(samples))
     or "Acknowledged writes waited up to " .. words.seconds(slowest_s) .. " to become visible"
   return text .. (measured == seeds and "." or ("; only %s of %s measured this.")

@@ -10,7 +10,7 @@ local client_sections = {}
 
 local function describe_visible(visible)
   if visible.count == 0 then return "No acknowledged write had to become visible." end
-  if visible.unbounded > 0 then return "Some acknowledged writes never became visible." end
+  if visible.unbounded > 0 then return "Some writes never became visible." end
   local slowest, unfinished = format.seconds(visible.max), visible.after_story + visible.cut_short
   if unfinished == 0 then return ("Acknowledged writes were visible within %s."):format(slowest) end
   return ("The slowest write took at least %s: %.0f of %.0f samples were still waiting when the \z
@@ -46,6 +46,10 @@ end
 
 local function put_slowest_write(page, write, pods)
   if not write then return end
+  if not write.writer then
+    return page:put("<p>A write that was sent at %.3f s was never acknowledged.</p>\n",
+      write.acknowledged_s)
+  end
   page:put("<p>The slowest write was acknowledged by %s at %.3f s, and %s on %s.</p>\n",
     violations.subject(write.writer, pods[write.writer]), write.acknowledged_s,
     write.visible_s and "was visible after " .. format.seconds(write.visible_s)

@@ -88,7 +88,7 @@ function result.read(document, stages)
       cluster = TEXT, path = text("?"), node = TEXT, pod = OPTIONAL_TEXT, size_bytes = NUMBER }) },
     visible_seconds = optional(totals), lag_seconds = totals, refill_seconds = totals,
     visible_parts = PARTS, lag_parts = PARTS,
-    slowest_write = optional(record { node = text("?"), writer = text("?"), acknowledged_s = NUMBER,
+    slowest_write = optional(record { node = text("?"), writer = OPTIONAL_TEXT, acknowledged_s = NUMBER,
       visible_s = OPTIONAL_NUMBER }),
     writes = record { acknowledged = NUMBER, refused = NUMBER, unanswered = NUMBER, lost = NUMBER,
       unflushed = NUMBER },

@@ -6,6 +6,7 @@
 #include "sim/base/json_value.h"
 #include "sim/cluster/ledger_state.h"
 #include "sim/cluster/reads.h"
+#include "sim/cluster/world_internal.h"
 
 struct sim_ledger *sim_ledger_new(struct sim_run *run)
 {
@@ -29,6 +30,7 @@ void sim_ledger_free(struct sim_ledger *ledger)
     }
     rp_release(alloc, (void *)ledger->nodes.items);
     free((void *)ledger->writes.items);
+    free(ledger->waiting_since.items);
     free(ledger->lost_buffers.items);
     free((void *)ledger->rows.items);
     free((void *)ledger->repeated.items);
@@ -47,9 +49,19 @@ static void set_refusing(struct sim_pod *pod, bool is_refusing)
     }
 }
 
+void sim_ledger_waiting(struct sim_world *world, rp_time_ns sent_ns)
+{
+    struct sim_ledger *ledger = world->run->ledger;
+    if (world->run->phase == SIM_PHASE_STORY && sim_world_is_first(world)) {
+        *SIM_APPEND(ledger->waiting_since) = sent_ns;
+        ledger->waiting_until_ns = sim_world_true_now(world);
+    }
+}
+
 void sim_ledger_refused(struct sim_world *world, struct sim_pod *pod)
 {
     world->run->ledger->refused_count += world->run->phase == SIM_PHASE_STORY;
+    sim_ledger_waiting(world, sim_world_true_now(world));
     if (pod != NULL) {
         set_refusing(pod, true);
     }
@@ -65,10 +77,14 @@ struct sim_write *sim_ledger_acknowledged(struct sim_pod *pod, uint64_t size_byt
     struct sim_ledger *ledger = pod->world->run->ledger;
     struct sim_write *write = sim_arena_allocate(&ledger->arena, sizeof *write);
     RP_ASSERT(ledger->closed_ns == 0);
+    write->world = pod->world;
     write->writer = pod;
     write->acknowledged_ns = sim_world_true_now(pod->world);
     write->size_bytes = size_bytes;
     *SIM_APPEND(ledger->writes) = write;
+    if (sim_world_is_first(pod->world)) {
+        ledger->waiting_since.count = 0;
+    }
     set_refusing(pod, false);
     return write;
 }
@@ -276,9 +292,11 @@ json_t *sim_ledger_writes_json(const struct sim_ledger *ledger)
     uint64_t acknowledged_count = 0, lost_count = 0, unflushed_count = 0;
     for (size_t index = 0; index < ledger->writes.count; index += 1) {
         const struct sim_write *write = ledger->writes.items[index];
-        acknowledged_count += !write->is_void;
-        lost_count += write->is_lost;
-        unflushed_count += !write->is_lost && !is_flushed(write);
+        if (write->writer != NULL && !write->is_void) {
+            acknowledged_count += 1;
+            lost_count += write->is_lost;
+            unflushed_count += !write->is_lost && !is_flushed(write);
+        }
     }
     json_t *by_cause = json_object();
     for (size_t index = 0; index < ledger->lost_buffers.count; index += 1) {

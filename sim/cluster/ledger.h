@@ -28,6 +28,9 @@ void sim_ledger_free(struct sim_ledger *ledger);
  * Without clients, nothing else shows whether that node would take the next write. It therefore counts as refusing
  * until it acknowledges one, for one second at most. */
 void sim_ledger_refused(struct sim_world *world, struct sim_pod *pod);
+/* Records that a write, which was sent at `sent_ns`, still has no acknowledgement. The next acknowledgement of any
+ * write withdraws the record, because a client that tried again would then succeed. */
+void sim_ledger_waiting(struct sim_world *world, rp_time_ns sent_ns);
 /* Records a client's write that was neither acknowledged nor refused when the scenario ended. */
 void sim_ledger_unanswered(struct sim_world *world);
 /* Records that the node has acknowledged a write into its buffer. */

@@ -16,8 +16,9 @@ struct write_place {
 };
 
 struct sim_write {
-    const struct sim_pod *writer;
-    rp_time_ns acknowledged_ns;
+    const struct sim_world *world;
+    const struct sim_pod *writer; /* NULL if no node acknowledged the write */
+    rp_time_ns acknowledged_ns;   /* without a writer, when it was sent */
     uint64_t size_bytes;
     struct write_place *places;       /* newest first */
     const struct sim_pod *substitute; /* see find_substitute in run_visible.c */
@@ -36,7 +37,7 @@ struct first_read {
 
 struct ledger_node {
     rp_time_ns first_start_ns; /* RP_TIME_NEVER until then */
-    rp_time_ns retired_ns;     /* its last stop, if it stayed down to the end; else RP_TIME_NEVER */
+    rp_time_ns retired_ns;     /* its last stop, if it was removed; else RP_TIME_NEVER */
     bool is_queried;           /* set at the end, like `retired_ns` */
     struct first_read *reads;  /* owned; by `sim_rows.number` */
     size_t read_max;
@@ -59,6 +60,8 @@ struct sim_ledger {
     struct rp_arena arena; /* owns writes, places, nodes, names, and the arrays in rows */
     SIM_ARRAY(struct sim_write *) writes; /* in order of acknowledgement */
     uint64_t refused_count, unanswered_count;
+    SIM_ARRAY(rp_time_ns) waiting_since; /* sim_ledger_waiting, since the last acknowledgement */
+    rp_time_ns waiting_until_ns;         /* the latest of those calls */
     SIM_ARRAY(struct sim_lost_buffer) lost_buffers;
     SIM_ARRAY(const struct sim_rows *) rows;     /* by `number` - 1 */
     SIM_ARRAY(const struct sim_rows *) repeated; /* those with `is_repeated` */
@@ -66,6 +69,7 @@ struct sim_ledger {
     SIM_ARRAY(struct ledger_change) changes;     /* all reported at `changed_ns` */
     rp_time_ns changed_ns;                       /* RP_TIME_NEVER if there are none */
     rp_time_ns closed_ns;                        /* when `visible` was computed; 0 before that */
+    rp_time_ns ignored_wait_max_ns;              /* see end_unseen in run_visible.c */
     struct rp_view *labels;                      /* of the nodes at that time, by number */
     size_t label_count;
 };

@@ -114,15 +114,19 @@ static void report_node(struct reporter *reporter, size_t node)
     report_part(reporter, &whole, 0, node);
 }
 
+static json_t *name_json(struct rp_view name)
+{
+    return name.length_bytes == 0 ? json_null() : lag_view_json(name);
+}
+
 static json_t *slowest_json(const struct reporter *reporter)
 {
     const struct sim_visible_sample *sample = &reporter->slowest;
     json_t *row =
         json_pack("{so so so sf so}", "node", lag_view_json(*reporter->slowest_node), "writer",
-                  lag_view_json(sample->writer), "path",
-                  sample->path.length_bytes == 0 ? json_null() : lag_view_json(sample->path),
-                  "acknowledged_s", lag_scenario_time_s(reporter->copies, sample->acknowledged_ns),
-                  "visible_s", sim_json_real(lag_seconds(sample->wait_ns)));
+                  name_json(sample->writer), "path", name_json(sample->path), "acknowledged_s",
+                  lag_scenario_time_s(reporter->copies, sample->acknowledged_ns), "visible_s",
+                  sim_json_real(lag_seconds(sample->wait_ns)));
     for (size_t stage = 0; stage < SIM_VISIBLE_STAGE_COUNT; stage += 1) {
         json_object_set_new(row, sim_visible_stages[stage].key,
                             json_real(lag_seconds(sample->stages_ns[stage])));
@@ -143,6 +147,7 @@ void sim_visible_report(const struct sim_lag_copies *copies,
     sort_waits(&reporter.all);
     free(reporter.all.waits.items);
     report_out->all = reporter.all.sums;
+    report_out->slowest_ns = reporter.slowest.wait_ns;
     report_out->slowest = reporter.slowest_node == NULL ? NULL : slowest_json(&reporter);
 }
 

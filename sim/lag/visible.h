@@ -11,7 +11,8 @@ struct sim_lag_copies;
 
 /* One write on one node. */
 struct sim_visible_sample {
-    struct rp_view writer, path; /* borrowed; the path is empty if the write is in no file */
+    /* Both are borrowed. They are empty if no node acknowledged the write, or if it is in no file. */
+    struct rp_view writer, path;
     rp_time_ns acknowledged_ns;
     rp_time_ns wait_ns; /* RP_TIME_NEVER unless `end` is ARRIVED or AFTER_STORY */
     rp_time_ns stages_ns[SIM_VISIBLE_STAGE_COUNT];
@@ -33,6 +34,7 @@ struct sim_visible_report {
     bool is_measured;
     struct sim_lag_statistics all;
     uint64_t cut_short_count;
+    rp_time_ns slowest_ns;                   /* 0 without samples */
     struct json_t *parts, *stages, *slowest; /* owned; `slowest` is NULL without samples */
 };
 

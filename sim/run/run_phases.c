@@ -5,6 +5,7 @@
 #include "sim/kubernetes/kubernetes.h"
 #include "sim/run/run_internal.h"
 #include "sim/workload/clients.h"
+#include "sim/workload/workload.h"
 #include "sim/workload/fill.h"
 
 /* The phases of a run: set-up, the story, closing (invariants.md, When). */
@@ -374,6 +375,7 @@ static void run_story(struct sim_run *run)
     sim_lag_story_ends(run->copies, sim_run_now(run));
     sim_run_measure(run, sim_run_now(run) + 1);
     sim_clients_end(run->worlds[0]);
+    sim_workload_end(run->worlds[0]);
     sim_service_end(run->worlds[0]);
     sim_availability_end(run->worlds[0]);
     sim_reach_checked(&run->result.reach, SIM_PROP_LIVENESS);

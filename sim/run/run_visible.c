@@ -2,8 +2,15 @@
  * counts for it.
  *
  * A node counts if queries are meant for it, and it had started when the write was acknowledged. Without clients the
- * writer does not count, as in lag. If no such node stays long enough, the first queried node that returned the write
- * counts instead. If there is none either, the write is missing on its writer. So no write goes unreported. */
+ * writer does not count, as in lag.
+ *
+ * A limit must not pass because the bad writes have no samples. Therefore:
+ * - If no such node stays long enough, the first queried node that returned the write counts instead. If there is
+ *   none, the write is missing.
+ * - A write that no writer ever acknowledged is missing too.
+ * - A wait that a removal ended is ignored only if another sample is at least as long. */
+#include <stdlib.h>
+
 #include "sim/cluster/ledger_state.h"
 #include "sim/run/run_internal.h"
 
@@ -29,11 +36,12 @@ static struct sighting find_sighting(const struct sim_ledger *ledger, const stru
         const struct first_read *read =
             number < node->read_max && node->reads[number].at_ns != 0 ? &node->reads[number] : NULL;
         const bool is_private = place->reader == pod && place->stored_ns <= ledger->closed_ns;
-        const rp_time_ns at_ns = read != NULL ? read->at_ns
-                                 : is_private ? place->stored_ns
-                                              : RP_TIME_NEVER;
+        const rp_time_ns at_ns = !node->is_queried ? RP_TIME_NEVER
+                                 : read != NULL    ? read->at_ns
+                                 : is_private      ? place->stored_ns
+                                                   : RP_TIME_NEVER;
         if (at_ns <= first.at_ns && (is_private || place->rows != NULL)) {
-            first = (struct sighting){at_ns, place, read};
+            first = (struct sighting){at_ns, place, node->is_queried ? read : NULL};
         }
     }
     return first;
@@ -52,7 +60,7 @@ static rp_time_ns removal_ns(const struct sim_ledger *ledger, const struct sim_w
     }
     /* A file that was written again before its registration is replaced on purpose (run_lost.c). */
     const struct sim_version *first = rows->holders[0], *newer = NULL;
-    const struct sim_truth *truth = write->writer->world->truth;
+    const struct sim_truth *truth = write->world->truth;
     for (const struct sim_version *version = sim_truth_older(truth, first->path, NULL);
          !rows->is_committed && version != first; version = version->older) {
         newer = version;
@@ -97,7 +105,7 @@ static void split_into_stages(const struct sim_ledger *ledger, const struct sim_
 }
 
 /* Sets the outcome of a write that the node never returned, and returns when the wait ended. A wait that a removal
- * ends has no known length. It counts as a lower bound if it had exceeded the tolerance by then. */
+ * ends has no known length. It counts as a lower bound if it had exceeded the tolerance or all other waits by then. */
 static rp_time_ns end_unseen(const struct sim_ledger *ledger, const struct sim_write *write,
                              const struct sighting *seen, rp_time_ns retired_ns,
                              struct sim_visible_sample *sample)
@@ -108,7 +116,7 @@ static rp_time_ns end_unseen(const struct sim_ledger *ledger, const struct sim_w
         sample->end = SIM_LAG_MISSING;
         return ledger->closed_ns;
     }
-    if (end_ns > write->acknowledged_ns + write->writer->world->spec.lag_tolerance_ns) {
+    if (end_ns > write->acknowledged_ns + ledger->ignored_wait_max_ns) {
         sample->end = SIM_LAG_ARRIVED;
         sample->is_cut_short = true;
         sample->wait_ns = end_ns - write->acknowledged_ns;
@@ -123,9 +131,13 @@ static void take_sample(const struct sim_ledger *ledger, const struct sim_write 
 {
     const struct sighting seen = find_sighting(ledger, write, pod);
     rp_time_ns to_ns = seen.at_ns > write->acknowledged_ns ? seen.at_ns : write->acknowledged_ns;
-    *sample_out = (struct sim_visible_sample){.writer = sim_pod_label(write->writer),
-                                              .acknowledged_ns = write->acknowledged_ns,
+    *sample_out = (struct sim_visible_sample){.acknowledged_ns = write->acknowledged_ns,
                                               .wait_ns = RP_TIME_NEVER};
+    if (write->writer == NULL) {
+        sample_out->end = SIM_LAG_MISSING;
+        return;
+    }
+    sample_out->writer = sim_pod_label(write->writer);
     if (seen.place != NULL && seen.place->rows != NULL) {
         sample_out->path = seen.place->rows->holders[0]->path;
     }
@@ -146,34 +158,110 @@ static bool is_due(const struct sim_ledger *ledger, const struct sim_write *writ
                    const struct sim_pod *pod)
 {
     const struct ledger_node *node = node_of(ledger, pod);
-    return node->is_queried && pod->world == write->writer->world &&
+    return node->is_queried && pod->world == write->world &&
            node->first_start_ns <= write->acknowledged_ns &&
            write->acknowledged_ns < node->retired_ns &&
            (pod != write->writer || sim_service_has_clients(pod->world));
 }
 
-/* Returns the node that counts because no other gives the write a lasting outcome, or NULL. */
+static bool is_reader(const struct sim_pod *pod)
+{
+    return strcmp(pod->role, "reader") == 0;
+}
+
+/* Returns the newest queried node that had started before the write, and a reader if there is one. */
+static const struct sim_pod *find_intended(const struct sim_ledger *ledger,
+                                           const struct sim_write *write)
+{
+    const struct sim_pod *found = NULL;
+    for (size_t index = write->world->pod_count; index-- > 0;) {
+        const struct sim_pod *pod = write->world->pods[index];
+        const struct ledger_node *node = node_of(ledger, pod);
+        if (node->is_queried && node->first_start_ns <= write->acknowledged_ns) {
+            if (is_reader(pod)) {
+                return pod;
+            }
+            found = found != NULL ? found : pod;
+        }
+    }
+    return found;
+}
+
+/* Returns the node that counts because no other gives the write a lasting outcome, or NULL. As in `no_reader`, other
+ * nodes cannot stand in for the readers. */
 static const struct sim_pod *find_substitute(const struct sim_ledger *ledger,
                                              const struct sim_write *write)
 {
-    const struct sim_world *world = write->writer->world;
-    const struct sim_pod *first = write->writer;
+    const struct sim_world *world = write->world;
+    const struct sim_pod *first = find_intended(ledger, write);
+    const bool needs_reader = first != NULL && is_reader(first);
     rp_time_ns first_ns = RP_TIME_NEVER;
     for (size_t index = world->pod_count; index-- > 0;) {
         const struct sim_pod *pod = world->pods[index];
         const struct ledger_node *node = node_of(ledger, pod);
+        if (!node->is_queried || (needs_reader && !is_reader(pod))) {
+            continue;
+        }
         const rp_time_ns seen_ns = find_sighting(ledger, write, pod).at_ns;
         if (is_due(ledger, write, pod) &&
             (node->retired_ns == RP_TIME_NEVER || seen_ns != RP_TIME_NEVER)) {
             return NULL;
         }
-        if (node->is_queried && seen_ns < first_ns) {
+        if (seen_ns < first_ns) {
             first = pod;
             first_ns = seen_ns;
         }
     }
-    return first;
+    return first != NULL ? first : write->writer != NULL ? write->writer : world->pods[0];
 }
+
+/* Returns true if the node is down, and nobody expects it back. A controller expects its pods, and clients expect a
+ * node that has crashed. Otherwise a scenario removes a node by leaving it down, as in lag. */
+static bool is_removed(const struct sim_pod *pod)
+{
+    const bool is_expected = pod->controller != NULL
+                                 ? pod->keeper != NULL || pod->boot_note[0] != '\0'
+                                 : sim_service_has_clients(pod->world) && !pod->was_stopped;
+    return sim_pod_stays_down(pod) && (pod->is_gone || !is_expected);
+}
+
+/* ---- Writes without an acknowledgement -------------------------------------------------------- */
+
+static int compare_times(const void *left_pointer, const void *right_pointer)
+{
+    const rp_time_ns *left = left_pointer, *right = right_pointer;
+    return (*left > *right) - (*left < *right);
+}
+
+/* Adds the writes that were still waiting for a writer at the end, in their places by time. Those that had waited for
+ * no longer than the tolerance are ignored, unless there is no other write to judge by. */
+static void add_unacknowledged(struct sim_ledger *ledger)
+{
+    const struct sim_world *world = ledger->run->worlds[0];
+    rp_time_ns *sent_ns = ledger->waiting_since.items;
+    size_t count = ledger->waiting_since.count, old_count = ledger->writes.count;
+    if (count > 0) {
+        qsort(sent_ns, count, sizeof *sent_ns, compare_times);
+    }
+    while (old_count > 0 && count > 0 &&
+           ledger->waiting_until_ns - sent_ns[count - 1] <= world->spec.lag_tolerance_ns) {
+        count -= 1;
+    }
+    for (size_t added = 0; added < count; added += 1) {
+        *SIM_APPEND(ledger->writes) = NULL;
+    }
+    for (struct sim_write **writes = ledger->writes.items; count > 0;) {
+        struct sim_write **place = &writes[old_count + count - 1];
+        if (old_count > 0 && writes[old_count - 1]->acknowledged_ns > sent_ns[count - 1]) {
+            *place = writes[--old_count];
+        } else {
+            *place = sim_arena_allocate(&ledger->arena, sizeof **place);
+            **place = (struct sim_write){world, .acknowledged_ns = sent_ns[--count]};
+        }
+    }
+}
+
+/* ---- The report ------------------------------------------------------------------------------- */
 
 static bool next_sample(void *context, size_t number, size_t *cursor,
                         struct sim_visible_sample *sample_out)
@@ -195,6 +283,20 @@ static struct sim_visible_source source_of(struct sim_ledger *ledger)
     return (struct sim_visible_source){ledger, ledger->labels, ledger->label_count, next_sample};
 }
 
+static void report(struct sim_ledger *ledger, struct sim_visible_report *report_out)
+{
+    const struct sim_visible_source source = source_of(ledger);
+    ledger->ignored_wait_max_ns = ledger->run->worlds[0]->spec.lag_tolerance_ns;
+    sim_visible_report(ledger->run->copies, &source, report_out);
+    const uint64_t *ends = report_out->all.ends;
+    if (ends[SIM_LAG_DELETED] + ends[SIM_LAG_RETIRED] > 0 &&
+        report_out->slowest_ns < ledger->ignored_wait_max_ns) {
+        ledger->ignored_wait_max_ns = report_out->slowest_ns;
+        sim_visible_report_clear(report_out);
+        sim_visible_report(ledger->run->copies, &source, report_out);
+    }
+}
+
 void sim_run_note_visible(struct sim_run *run)
 {
     struct sim_ledger *ledger = run->ledger;
@@ -209,14 +311,14 @@ void sim_run_note_visible(struct sim_run *run)
         struct ledger_node *node = sim_ledger_node(ledger, pod);
         ledger->labels[number] = sim_pod_label(pod);
         node->is_queried = sim_service_is_queried(pod);
-        node->retired_ns = sim_pod_stays_down(pod) ? pod->life_ended_ns : RP_TIME_NEVER;
+        node->retired_ns = is_removed(pod) ? pod->life_ended_ns : RP_TIME_NEVER;
     }
+    add_unacknowledged(ledger);
     for (size_t index = 0; index < ledger->writes.count; index += 1) {
         ledger->writes.items[index]->substitute =
             find_substitute(ledger, ledger->writes.items[index]);
     }
-    const struct sim_visible_source source = source_of(ledger);
-    sim_visible_report(run->copies, &source, &run->result.visible);
+    report(ledger, &run->result.visible);
 }
 
 int sim_world_write_visible_csv(struct sim_world *world, FILE *file)

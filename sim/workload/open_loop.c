@@ -79,7 +79,9 @@ static void start_next(struct open_loop *load)
     if (!sim_pod_has_process(load->pod)) {
         sim_ledger_refused(load->world, NULL);
         note_failure(load, RP_ERR_STOPPED);
-    } else if (!load->pod->is_frozen) {
+    } else if (load->pod->is_frozen) {
+        sim_ledger_waiting(load->world, sim_world_true_now(load->world));
+    } else {
         RP_QUEUE_REMOVE(load->first, load->last, file);
         load->error = start_file(file, note);
         if (load->error != 0) { /* a real file cannot be read */

@@ -40,6 +40,7 @@ struct sim_flush {
     bool is_busy;                     /* the node has the request */
     bool is_asking, is_refused;       /* within the call; and the node's queue is full */
     rp_time_ns failed_ns;             /* since when nothing could be stored; 0: the last file was */
+    rp_time_ns offered_ns;            /* when the current file was first offered; 0 between files */
     char path[RP_PATH_BYTES_MAX + 1]; /* of the request */
     sim_body_key key;
     sim_body_key generated_key; /* from which `key` was derived */
@@ -78,6 +79,7 @@ static void tell(void *context, uint64_t argument)
 static void end_flush(struct sim_flush *flush, int error)
 {
     flush->error = error;
+    flush->offered_ns = 0;
     schedule(flush, 0, tell);
 }
 
@@ -106,7 +108,9 @@ static rp_time_ns patience_of(const struct sim_flush *flush, int error)
 static void offer_later(struct sim_flush *flush, int error)
 {
     rp_time_ns now_ns = sim_world_true_now(flush->world);
-    sim_ledger_refused(flush->world, sim_pod_has_process(flush->pod) ? flush->pod : NULL);
+    if (!flush->spec.is_update) { /* A rewrite is not a write (ledger.h). */
+        sim_ledger_refused(flush->world, sim_pod_has_process(flush->pod) ? flush->pod : NULL);
+    }
     flush->failed_ns = flush->failed_ns == 0 ? now_ns : flush->failed_ns;
     if (now_ns - flush->failed_ns >= patience_of(flush, error)) {
         end_flush(flush, flush->spec.patience_ns > 0 ? RP_ERR_TIMEOUT : error);
@@ -120,7 +124,7 @@ static void on_stored(struct sim_flush *flush)
     const struct rp_flush_request *request = &flush->request;
     sim_truth_acknowledged(flush->world->truth, request->path,
                            rp_view_make(request->sha256, RP_SHA256_HEX));
-    flush->failed_ns = 0;
+    flush->failed_ns = flush->offered_ns = 0;
     flush->next_file += 1;
     *SIM_APPEND_IN(&flush->world->held.alloc, flush->stored, flush->stored_count,
                    flush->stored_max) = sim_arena_copy(&flush->arena, request->path);
@@ -354,6 +358,7 @@ static void flush_next(struct sim_flush *flush)
         end_flush(flush, RP_ERR_STOPPED);
         return;
     }
+    flush->offered_ns = flush->offered_ns == 0 ? sim_world_true_now(world) : flush->offered_ns;
     if (!has_process) {
         offer_later(flush, RP_ERR_STOPPED);
         return;
@@ -710,6 +715,15 @@ void sim_workload_reconcile(struct sim_pod *pod, bool is_act, const struct sim_r
         {.done = on_reconciled, .context = reconciliation, .is_act = is_act},
         .wait = *wait};
     submit_reconciliation(reconciliation, 0);
+}
+
+void sim_workload_end(struct sim_world *world)
+{
+    for (const struct sim_flush *flush = world->flushes; flush != NULL; flush = flush->next) {
+        if (flush->offered_ns != 0 && !flush->spec.is_update) {
+            sim_ledger_waiting(world, flush->offered_ns);
+        }
+    }
 }
 
 bool sim_workload_is_busy(const struct sim_pod *pod)

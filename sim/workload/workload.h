@@ -104,6 +104,9 @@ struct sim_reconcile_wait {
 void sim_workload_reconcile(struct sim_pod *pod, bool is_act,
                             const struct sim_reconcile_wait *wait);
 
+/* Enters the writes that have no acknowledgement into the ledger. Call it when the scenario ends. */
+void sim_workload_end(struct sim_world *world);
+
 /* Is a file of a flush or rewrite with the node right now? */
 bool sim_workload_is_busy(const struct sim_pod *pod);
 

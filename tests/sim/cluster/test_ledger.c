@@ -71,20 +71,33 @@ static const struct {
     {{"story=reader_down"}, {{"visible_seconds.max", 20, 23}, {"slowest_write.down", 19.9, 21}}},
     {{"story=gated"},
      {{"visible_seconds.max", 12, 20}, {"slowest_write.down", 12, 20}, {"lag_seconds.max", 0, 5}}},
-    {{"story=reader_replaced", "after=1"},
+    {{"story=reader_replaced", "after=0.001"},
      {{"visible_seconds.retired", 1, 1}, {"visible_seconds.max", 0, 1}}},
     {{"story=reader_replaced", "after=30"},
      {{"visible_seconds.cut_short", 1, 1},
       {"visible_seconds.max", 30, 30},
       {"slowest_write.unheard", 29, 30}}},
     {{"story=deleted", "after=1"},
-     {{"visible_seconds.deleted", 1, 1}, {"visible_seconds.max", 0, 1}}},
+     {{"visible_seconds.cut_short", 1, 1}, {"visible_seconds.max", 1, 1.1}}},
+    /* Writes without an acknowledgement have samples, and are not counted as acknowledged. */
+    {{"story=refused", "after=0", "down=5"},
+     {{"visible_seconds.missing", 20, 20},
+      {"writes.refused", 10, 10},
+      {"writes.acknowledged", 0, 0},
+      {"writes.unflushed", 0, 0}}},
     {{"story=deleted", "after=30"},
      {{"visible_seconds.cut_short", 1, 1}, {"visible_seconds.max", 30, 31}}},
     {{"story=merged"},
      {{"visible_seconds.arrived", 4, 4},
       {"visible_seconds.max", 20, 30},
       {"lag_seconds.deleted", 2, 2}}},
+    /* A rewrite is not a write, but it brings the rows of one. */
+    {{"story=rewritten"},
+     {{"writes.acknowledged", 1, 1},
+      {"writes.refused", 0, 0},
+      {"availability.no_writer.seconds", 0, 0},
+      {"visible_seconds.arrived", 2, 2},
+      {"visible_seconds.max", 20, 30}}},
     {{"story=lost"},
      {{"lost.count", 1, 1}, {"visible_seconds.missing", 2, 2}, {"visible_seconds.p50", NEVER}}},
     {{"story=writer_down"},
@@ -172,6 +185,8 @@ TEST(primaries_follow_a_failover)
 
 /* ---- Limits ----------------------------------------------------------------------------------- */
 
+#define INVISIBLE "writes never became visible"
+
 static const struct {
     const char *sets[SET_MAX];
     const char *detail;  /* part of the violation; NULL if the run passes */
@@ -182,8 +197,26 @@ static const struct {
     {{"story=writer_cut_off", LIMIT("visible.p99=20s")}, "visible.p99 is 20.", NULL},
     {{"story=writer_cut_off", LIMIT("visible.max=20s")}, " s on reader-", NULL},
     {{"story=writer_cut_off", LIMIT("visible.max=21s"), LIMIT("visible.p50=16s")}, NULL, NULL},
-    {{"story=lost", LIMIT("visible.p50=1h")}, "writes never became visible", NULL},
+    {{"story=lost", LIMIT("visible.p50=1h")}, INVISIBLE, NULL},
     {{"story=writer_down", LIMIT("visible.max=1s")}, NULL, "visible.max was not tested"},
+    /* A limit does not pass because writes have no sample. */
+    {{"story=unanswered", "clients=true", "after=30", LIMIT("visible.p50=1h")}, INVISIBLE, NULL},
+    {{"story=unanswered", "clients=true", "after=30", "writers=2", LIMIT("visible.p90=1h")},
+     INVISIBLE,
+     NULL},
+    {{"story=unanswered", "after=30", LIMIT("visible.max=1h")}, INVISIBLE, NULL},
+    {{"story=unanswered", "after=5", LIMIT("visible.max=1s")}, NULL, NULL},
+    {{"story=paused_under_load", LIMIT("visible.max=1h")}, INVISIBLE, NULL},
+    {{"story=refused", "after=0", "down=5", LIMIT("visible.p50=1h")}, INVISIBLE, NULL},
+    {{"story=refused", "after=5", LIMIT("visible.p50=1h")}, INVISIBLE, NULL},
+    {{"story=refused", "after=5", "returns=true", LIMIT("visible.max=1h")}, NULL, NULL},
+    {{"story=reader_gone", "clients=true", LIMIT("visible.max=1h")}, INVISIBLE, NULL},
+    {{"story=reader_gone", "clients=true", "stops=true", LIMIT("visible.max=1s")}, NULL, NULL},
+    {{"story=reader_gone", "writers=3", "readers=1", LIMIT("visible.p90=1h")}, INVISIBLE, NULL},
+    {{"story=reader_gone", LIMIT("visible.max=1s")}, NULL, NULL},
+    {{"story=nobody_queried", "writers=3", LIMIT("visible.p50=1h")}, INVISIBLE, NULL},
+    {{"story=reader_replaced", "after=9", LIMIT("visible.max=8s")}, "visible.max is 9 s", NULL},
+    {{"story=deleted", "after=9", LIMIT("visible.max=8s")}, "visible.max is 9", NULL},
     {{"story=writer_down", LIMIT("no_writer=6s")},
      "writes are refused or unanswered for 7 s",
      NULL},

@@ -62,6 +62,18 @@ function stories.merged(c)
   c:sleep(40)
 end
 
+-- The reader never gets the file, only its rewritten version. The first attempts to rewrite it fail.
+function stories.rewritten(c)
+  local writer = c:node("writer-1")
+  c.net:isolate(c:node("reader-1"), { for_ = "20s" })
+  local path = writer:flush{ bytes = "1KiB" }[1]
+  c:sleep(1)
+  writer:disk{ full = true }
+  c:at("15s", function() writer:disk{} end)
+  writer:rewrite(path)
+  c:sleep(40)
+end
+
 function stories.lost(c)
   local writer = c:node("writer-1")
   c.net:isolate(writer)
@@ -145,12 +157,66 @@ function stories.reader_cut_off(c)
   c:sleep(30)
 end
 
+-- The disk of the last writer is stuck. The other writer, if any, answers at once.
+function stories.unanswered(c)
+  local writers = c:writers()
+  c:flush{ bytes = "1KiB" }
+  c:settle()
+  writers[#writers]:disk{ stuck = "1h" }
+  if c.params.clients then
+    c:clients{ rate = "2/s", bytes = "1KB" }
+  else
+    c:at(c:now(), function() writers[#writers]:flush{ bytes = "1KB" } end)
+  end
+  c:sleep(c.params.after)
+end
+
+function stories.paused_under_load(c)
+  c:at(c:now(), function() c:flush{ files = 100, bytes = "1KiB", rate = "1/s" } end)
+  c:sleep(3)
+  c:node("writer-1"):pause(100)
+  c:sleep(30)
+end
+
+-- The writer acknowledges writes for `after` seconds, and is then down for `down` seconds.
+function stories.refused(c)
+  local writer = c:node("writer-1")
+  c:clients{ rate = "2/s", bytes = "1KiB" }
+  c:sleep(c.params.after)
+  writer:stop()
+  c:sleep(c.params.down)
+  if c.params.returns then
+    writer:start()
+    c:sleep(10)
+  end
+end
+
+-- One reader crashes, or stops gracefully, and stays down.
+function stories.reader_gone(c)
+  local reader = c:node("reader-1")
+  if c.params.clients then c:clients{ rate = "1/h" }:stop() end
+  if c.params.stops then reader:stop() else reader:kill() end
+  c:flush{ bytes = "1KiB" }
+  c:sleep(5)
+end
+
+-- The clients query only a StatefulSet that has no pods left.
+function stories.nobody_queried(c)
+  local readers = c:statefulset{ name = "reader", role = "reader", volumeClaimTemplates = {} }
+  c:clients{ rate = "1/h", queries = readers }:stop()
+  readers:scale(0)
+  c:sleep(60)
+  c:flush{ bytes = "1KiB" }
+  c:sleep(5)
+end
+
 -- Random load and faults, with queries at random moments. Each query prints what it shows of one file:
 -- "returned NODE PATH TIME 0", or "missed NODE PATH TIME SINCE". A node can lose what it had in a fault, so "missed"
 -- says nothing about the time before SINCE.
 function stories.random(c)
   local rng = c.rng
   local paths, is_known, is_deleted, born, since, is_busy = {}, {}, {}, {}, {}, {}
+  local is_rewritten = {}
   c.net:link(c:nodes(), c:nodes(), { bandwidth = rng:pick{ "2Mbit/s", "20Mbit/s" }, latency = "1ms..40ms" })
 
   -- The files of clients are known only from the manifest, so added nodes are not asked for them.
@@ -174,6 +240,12 @@ function stories.random(c)
   c:every("5s..15s", function()
     for _, file in ipairs(paths) do file.may_be_merged = true end
     pcall(c.compact, c, { inputs = "2..4", timeout = "10s" })
+  end)
+  c:every("2s..6s", function()
+    local files, writer = c:manifest(), rng:pick(c:writers())
+    if #files == 0 then return end
+    is_rewritten[files[#files].path] = true
+    pcall(writer.rewrite, writer, files[#files].path)
   end)
   c:every("10s..30s", function()
     local files = c:manifest()
@@ -219,8 +291,10 @@ function stories.random(c)
     local answer = node:query{ prefix = is_listed and file.path or "" }
     if answer.complete and (is_listed or is_known[file.path] and not is_deleted.merge) then
       print("returned", node.id, file.path, c:now(), 0)
-    elseif (answer.gated or is_listed) and not (node.role == "writer" and file.may_be_merged) then
-      -- A writer of Arc that merges files removes them before the commit.
+    elseif (answer.gated or is_listed and not is_rewritten[file.path])
+      and not (node.role == "writer" and file.may_be_merged) then
+      -- A writer of Arc that merges files removes them before the commit. A complete answer needs the current version
+      -- of a file, but any version has its rows.
       print("missed", node.id, file.path, c:now(), since[node.id] or 0)
     end
   end)
@@ -235,7 +309,7 @@ return {
   name = "ledger",
   params = {
     story = "quiet", writers = 1, readers = 2, compactors = 0, gate = false, after = 1,
-    wal = false, queried = "reader", clients = false,
+    wal = false, queried = "reader", clients = false, down = 30, returns = false, stops = false,
   },
   cluster = function(params)
     return {
