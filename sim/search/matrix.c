@@ -31,12 +31,13 @@ struct matrix_row {
 static void add_row(struct matrix *matrix, const char *path, const char *scenario,
                     enum rp_release release, enum sim_property property)
 {
-    *SIM_APPEND(matrix->rows) =
-        (struct matrix_row){.path = path,
-                            .scenario = sim_copy_text(scenario),
-                            .release = release,
-                            .set = sim_format("release=%s", rp_release_name(release)),
-                            .property = property};
+    *SIM_APPEND(matrix->rows) = (struct matrix_row){
+        .path = path,
+        .scenario = sim_copy_text(scenario),
+        .release = release,
+        .set = sim_format("release=%s",
+                          matrix->has_release ? matrix->release_text : rp_release_name(release)),
+        .property = property};
 }
 
 void matrix_add(struct matrix *matrix, const char *path, const struct script_about *about)
@@ -236,6 +237,9 @@ json_t *matrix_json(const struct matrix *matrix, bool for_view)
     json_t *document = json_object(), *rows = json_array();
     if (matrix->has_release) {
         json_object_set_new(document, "release", json_string(rp_release_name(matrix->release)));
+        if (strcmp(matrix->release_text, rp_release_name(matrix->release)) != 0) {
+            json_object_set_new(document, "version", sim_json_text(matrix->release_text));
+        }
         add_totals(matrix, document);
     } else {
         json_object_set_new(document, "as_declared", json_boolean(!matrix->has_surprise));

@@ -19,6 +19,7 @@ struct matrix {
     double (*now)(void); /* seconds of a monotonic clock */
     bool has_release;    /* Every scenario runs as `release`, whatever it declares. */
     enum rp_release release;
+    const char *release_text;          /* borrowed: the name of `release`, or one of its versions */
     SIM_ARRAY(struct matrix_row) rows; /* kept until the process ends */
     /* matrix_run sets this if a run did not end as declared. With `has_release`, only a run that crashed, timed out or
      * hit a bug of replisim counts. */

@@ -117,6 +117,26 @@ grep -q '^{"seed":1,"release":"arc-26.09","ends":{"pass":2,"fail":3,"error":1},"
 grep -q '"scenario":"checks","file":"all/checks.lua","end":"fail","seen":{"scenario-check":1},"lost":0,"error":null}' out.txt ||
     fail "JSON: $(cat out.txt)"
 
+# Unlike 26.09.4, 26.09.2 does not register the last flush.
+cat >version.lua <<'END'
+return {
+  name = "version", closing = "short", expect = { at_most = { unregistered = 0 } },
+  cluster = { writers = 1, readers = 2, config = { ["ingest.max_buffer_age_ms"] = 60000 } },
+  run = function(c)
+    local clients = c:clients{ rate = "1/h" }
+    clients:write()
+    clients:stop()
+    c:node("writer-1"):restart()
+    c:sleep(30)
+  end,
+}
+END
+run matrix version.lua --release 26.09.4
+row version 'pass +nothing'
+run matrix version.lua --release 26.09.2
+row version 'fail +.*scenario-check x1.*'
+grep -q '^1 scenario as 26.09.2 with' out.txt || fail "the version is not named: $(cat out.txt)"
+
 # A run that crashes or never ends is its own row's result, and the program's failure.
 story stuck '{ arc = "scenario-check" }' '(("a"):rep(5000)):find((".-"):rep(20) .. "b")'
 story crash '{ arc = "scenario-check" }' 'c:node("reader-1"):pause("1ms")'

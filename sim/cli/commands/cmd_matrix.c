@@ -76,8 +76,9 @@ static int matrix_command(void)
 }
 
 static const struct cli_option option_rows[] = {
-    {"--release", "NAME", .release = &given.release, .flag = &given.has_release,
-     .help = "runs every scenario as this release (replisim list releases)"},
+    {"--release", "NAME", .release = &given.release, .text = &given.release_text,
+     .flag = &given.has_release,
+     .help = "runs every scenario as this release or version of Arc (replisim list releases)"},
     CLI_SEED_OPTION(.number = &given.seed),
     {"--jobs", "N", .alias = "-j", .count = &given.jobs, .min = 1, .max = JOBS_MAX,
      .help = "runs N simulations in parallel; default 1"},

@@ -9,7 +9,8 @@ local matrix = {}
 ---@field seed string
 ---@field rows table[] a row has `arguments` if it did not end as expected
 ---@field ranks table<string, string> by property
----@field release string only with --release, as are the next two
+---@field release string only with --release, as are the next three
+---@field version string? if --release names a version
 ---@field ends table<string, integer>
 ---@field properties { property: string, scenarios: integer, rank: string? }[]
 
@@ -81,8 +82,8 @@ function matrix.release(out, document)
     print_violations(out, row, document.ranks)
   end
   for name, count in pairs(document.ends) do totals[#totals + 1] = count .. " " .. ENDS[name] end
-  out.raw("\n%s as %s with seed %s: %s", terminal.count(#rows, "scenario"), document.release,
-    document.seed, table.concat(totals, ", "))
+  out.raw("\n%s as %s with seed %s: %s", terminal.count(#rows, "scenario"),
+    document.version or document.release, document.seed, table.concat(totals, ", "))
   if #document.properties > 0 then out.raw("\nscenarios that violate each property") end
   for _, total in ipairs(document.properties) do total.rank = document.ranks[total.property] end
   for _, total in ipairs(violations.by_rank(document.properties)) do
