@@ -33,16 +33,16 @@ local SEEDS_MAX = 10000
 
 local function is_visible(figure) return figure:find("^visible%.") ~= nil end
 
---- Returns whether a run lacks one of the metrics that only newer simulations record.
+--- Returns whether a run lacks one of the metrics that only newer simulations, or those with a `service`, record.
 local function is_unmeasured(run, figure)
   if is_visible(figure) then return not run.visible end
-  return (figure == "no_reader" or figure == "no_writer") and not run.values[figure]
+  return native.is_of_service[figure] and not run.values[figure]
 end
 
 local function refuse_unmeasured(option, figure, results)
-  native.refuse(("%s %s: %s lack this metric; older databases, traces and live runs lack some \z
-    metrics, and with --window only visible, lag and missing copies are known")
-    :format(option, figure, results))
+  native.refuse(("%s %s: %s lack this metric; older databases, traces, live runs and \z
+    scenarios without controllers or clients lack some metrics, and with --window only visible, \z
+    lag and missing copies are known"):format(option, figure, results))
 end
 
 ---- Partners

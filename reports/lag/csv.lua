@@ -53,7 +53,7 @@ local function add_scenario(lines, report, scenario)
   add("", "refill.max", scenario.refill_max)
   add("", "lost", scenario.lost_files)
   add("", "failed_runs", scenario.failed_runs)
-  for _, kind in ipairs(clients.OUTAGES) do
+  for _, kind in ipairs(clients.PROBLEMS) do
     add("", kind.key .. ".max", scenario[kind.key] and scenario[kind.key].max)
   end
   if scenario.visible then add_visible(add, report, scenario) end

@@ -140,11 +140,26 @@ local function read_visible(runs, request)
   end
 end
 
-local function read_outages(runs)
-  for id, name, seconds in rows("itn",
-    "SELECT run, name, seconds FROM outage WHERE name IN ('no_reader', 'no_writer')") do
-    if runs[id] then runs[id].values[name] = seconds end
+-- Older versions of replisim stored `service` only in the documents, and stored no outages.
+local SERVICE_IN_DOCUMENTS = [[
+  SELECT run, key, coalesce(json_extract(value, '$.seconds'), json_extract(value, '$.count'))
+  FROM document, json_each(result, '$.service') WHERE type = 'object']]
+
+--- Reads the metrics of `service` and `availability`. Where both have one, the latter counts, as in a run's limits.
+local function read_service(runs)
+  local function read_rows(sql)
+    for id, name, value in rows("itn", sql) do
+      if runs[id] and native.is_of_service[name] then runs[id].values[name] = value end
+    end
   end
+  if native.has_column("service", "run") then
+    read_rows("SELECT run, name, coalesce(seconds, count) FROM service")
+    read_rows(SERVICE_IN_DOCUMENTS
+      .. " AND run IN (SELECT id FROM run EXCEPT SELECT run FROM outage)")
+  elseif native.has_column("document", "run") then
+    read_rows(SERVICE_IN_DOCUMENTS)
+  end
+  if native.has_column("outage", "run") then read_rows("SELECT run, name, seconds FROM outage") end
 end
 
 local function read_lost_writes(runs)
@@ -301,7 +316,7 @@ function details.read(runs, request, depth)
     read_if_present("lag_part", read_parts)
     read_if_present("visible_part", read_parts, visible)
   end
-  if not request.window then read_if_present("outage", read_outages) end
+  if not request.window then read_service(runs) end
   read_if_present("presence", read_presence)
   if depth >= details.SUMMARY then
     read_if_present("stage", read_stages)

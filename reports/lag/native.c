@@ -236,18 +236,14 @@ static int collect_remarks(lua_State *lua)
 
 /* ---- The module -------------------------------------------------------------------------------- */
 
-bool many_has_measure(enum sim_measure measure)
-{
-    return measure < SIM_MEASURE_SERVICE_FIRST || measure == SIM_MEASURE_NO_READER ||
-           measure == SIM_MEASURE_NO_WRITER;
-}
-
 static json_t *constants(void)
 {
     json_t *measures = json_array(), *ends = json_array(), *defaults = json_object();
+    json_t *is_of_service = json_object();
     for (enum sim_measure i = 0; i < SIM_MEASURE_COUNT; i++) {
-        if (many_has_measure(i)) {
-            json_array_append_new(measures, json_string(sim_measure_name(i)));
+        json_array_append_new(measures, json_string(sim_measure_name(i)));
+        if (i >= SIM_MEASURE_SERVICE_FIRST) {
+            json_object_set_new(is_of_service, sim_measure_name(i), json_true());
         }
     }
     for (size_t i = 0; i < SIM_LAG_END_COUNT; i++) {
@@ -257,9 +253,9 @@ static json_t *constants(void)
         const struct rp_config_key *key = rp_config_key_at(i);
         json_object_set_new(defaults, key->name, json_string(key->default_text));
     }
-    return json_pack("{so so so so si}", "measures", measures, "stages", report_stages(), "ends",
-                     ends, "config_defaults", defaults, "BUCKET_COUNT",
-                     SIM_LAG_MERGED_BUCKET_COUNT);
+    return json_pack("{so so so so so si}", "measures", measures, "is_of_service", is_of_service,
+                     "stages", report_stages(), "ends", ends, "config_defaults", defaults,
+                     "BUCKET_COUNT", SIM_LAG_MERGED_BUCKET_COUNT);
 }
 
 static void install_module_and_call_body(lua_State *lua, void *context)

@@ -24,7 +24,4 @@ typedef int many_open_fn(const char *path, struct many_database *database_out,
 RP_MUST_USE int many_run_lua(many_open_fn *open, void (*body)(struct lua_State *lua, void *context),
                              void *context, struct sim_builder *error_out);
 
-/* Returns whether reports have this metric. The others can be limited only while a run is judged. */
-bool many_has_measure(enum sim_measure measure);
-
 #endif

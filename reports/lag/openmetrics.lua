@@ -40,8 +40,9 @@ end
 
 local function visible_nodes(scenario) return scenario.visible and scenario.visible.nodes or {} end
 
-local function outage_family(key, help)
-  return { name = ("replisim_%s_seconds"):format(key), type = "gauge", unit = "seconds",
+local function outage_family(key, help, unit)
+  unit = unit or "seconds"
+  return { name = ("replisim_%s_%s"):format(key, unit), type = "gauge", unit = unit,
     help = help, items = function(scenario) return { scenario[key] } end,
     add = make_gauge_writer(function(outage) return outage.max end) }
 end
@@ -51,6 +52,9 @@ local FAMILIES = {
   { name = "replisim_visible_seconds", type = "histogram", unit = "seconds", add = add_histogram,
     help = "Time from the acknowledgement of a write until a node could return its rows.",
     items = visible_nodes },
+  outage_family("unregistered", "Acknowledged files that were never registered, in the worst run.",
+    "files"),
+  outage_family("incomplete", "How long queries had missing or duplicate rows, in the worst run."),
   outage_family("no_reader", "How long no reader answered queries, in the worst run."),
   outage_family("no_writer", "How long no writer accepted writes, in the worst run."),
   { name = "replisim_writes_lost", type = "gauge",

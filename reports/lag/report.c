@@ -8,8 +8,6 @@
 #include "sim/base/limit.h"
 #include "sim/base/lua/host.h"
 
-#define SERVICE_REFUSAL "reports do not have this metric; limit it with run or sweep"
-
 static json_t *new_gate(enum sim_measure measure, double factor, double amount)
 {
     static const char *const units[] = {
@@ -40,8 +38,8 @@ json_t *many_gate_parse(const char *text, char note_out[REPORT_NOTE_BYTES])
     struct sim_limit limit;
     double factor;
     const char *value = sim_limit_parse_name(text, &measure, why);
-    if (value == NULL || !many_has_measure(measure)) {
-        return refuse_option("--gate", text, value == NULL ? why : SERVICE_REFUSAL, note_out);
+    if (value == NULL) {
+        return refuse_option("--gate", text, why, note_out);
     }
     const bool takes_percentage = sim_measure_unit(measure) != SIM_UNIT_COUNT;
     if (takes_percentage && parse_percentage(value, &factor)) {
@@ -61,9 +59,8 @@ json_t *many_limit_parse(const char *text, char note_out[REPORT_NOTE_BYTES])
 {
     char why[SIM_LIMIT_NOTE_BYTES];
     struct sim_limit limit;
-    const bool is_read = sim_limit_parse(text, &limit, why);
-    if (!is_read || !many_has_measure(limit.measure)) {
-        return refuse_option("--at-most", text, is_read ? SERVICE_REFUSAL : why, note_out);
+    if (!sim_limit_parse(text, &limit, why)) {
+        return refuse_option("--at-most", text, why, note_out);
     }
     return new_gate(limit.measure, 0, limit.amount);
 }

@@ -65,9 +65,10 @@ local PUBLIC = {
   report = "version window by scenarios changes differences limits releases warnings",
   ["scenarios[]"] = "scenario path params value seeds without_result copies missing lag \z
     median_run stages worst nodes slow_copies transfers run_range notes troubles releases \z
-    warnings visible no_reader no_writer refill_p99 refill_max lost_writes",
+    warnings visible no_reader no_writer refill_p99 refill_max lost_writes incomplete \z
+    unregistered",
   visible = "seeds samples missing p50 p90 p99 max stages worst",
-  no_reader = OUTAGE, no_writer = OUTAGE,
+  no_reader = OUTAGE, no_writer = OUTAGE, incomplete = OUTAGE, unregistered = OUTAGE,
   lag = "p50 p90 p99 max",
   median_run = table.concat(native.measures, " "),
   run_range = "lag.p50 lag.p90 lag.p99 lag.max",

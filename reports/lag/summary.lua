@@ -169,7 +169,9 @@ function summary.of(group, request)
   local runs, visible = group.runs, list.map(group.runs, function(run) return run.visible end)
   local scenario = describe_delay(group, runs, request)
   scenario.visible = visible[1] and describe_delay(group.visible, visible, request)
-  for _, kind in ipairs(clients.OUTAGES) do scenario[kind.key] = describe_outage(runs, kind.key) end
+  for _, kind in ipairs(clients.PROBLEMS) do
+    scenario[kind.key] = describe_outage(runs, kind.key)
+  end
   for _, figure in ipairs(native.measures) do
     scenario.median_run[figure] = scenario.median_run[figure]
       or statistics.median(summary.values(runs, figure))

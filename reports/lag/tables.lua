@@ -1,4 +1,5 @@
 -- The tables of a report over many runs. Failures come first, since a narrow screen shows only the first columns.
+local clients = require "reports.run.clients"
 local delays = require "reports.run.delays"
 local document = require "reports.lag.document"
 local format = require "sim.base.lua.format"
@@ -69,22 +70,26 @@ local function if_known(key, show)
   return function(scenario) return scenario[key] and show(scenario[key]) or "not known" end
 end
 
-local function outage_cell(outage) return bad_if(outage.max > 0, words.seconds(outage.max)) end
-
-local CLIENT_ROWS = {
-  { "never visible", if_known("visible", member("missing", failure_count_cell)) },
-  { "visible max", if_known("visible", worst) }, { "visible p99", if_known("visible", p99) },
-  { "visible p50", if_known("visible", p50) },
-  { "no reader", if_known("no_reader", outage_cell) },
-  { "no writer", if_known("no_writer", outage_cell) },
-}
+--- Returns the titles and cell functions of what clients saw. A problem that no scenario measured is omitted.
+local function client_rows(scenarios)
+  local rows = list.map(clients.PROBLEMS, function(kind)
+    local show = kind.is_count and words.count or words.seconds
+    local measured = list.map(scenarios, function(scenario) return scenario[kind.key] end)
+    return measured[1] and { kind.label,
+      if_known(kind.key, function(found) return bad_if(found.max > 0, show(found.max)) end) }
+  end)
+  return { { "never visible", if_known("visible", member("missing", failure_count_cell)) },
+    { "visible max", if_known("visible", worst) }, { "visible p99", if_known("visible", p99) },
+    { "visible p50", if_known("visible", p50) }, table.unpack(rows) }
+end
 
 --- Returns the table of the time until writes were visible, and of the outages in the worst run.
 ---@param report lag.Report
 ---@param has_pages boolean links each scenario to its page
 ---@return grid.Grid
 function tables.clients(report, has_pages)
-  local columns = list.map(CLIENT_ROWS, function(row) return right(row[1], row[2]) end)
+  local columns = list.map(client_rows(report.scenarios),
+    function(row) return right(row[1], row[2]) end)
   table.insert(columns, 1,
     left("scenario", function(row) return name(row.name, has_pages and row.page or nil) end))
   return grid.new("What clients saw", document.by_rank(report), columns)
@@ -103,7 +108,7 @@ local BY_VALUES_MAX = 23
 ---@return { heading: string, grid: grid.Grid }[]
 function tables.by(report)
   local parts, scenarios, index = {}, report.scenarios, 1
-  local rows = words.clients(scenarios) and { table.unpack(CLIENT_ROWS) } or {}
+  local rows = words.clients(scenarios) and client_rows(scenarios) or {}
   table.move(BY_ROWS, 1, #BY_ROWS, #rows + 1, rows)
   while report.by and scenarios[index] do
     local first, columns = scenarios[index], { left(report.by, function(row) return row[1] end) }

@@ -52,7 +52,7 @@ local function print_refills_and_outages(screen, scenario)
     screen.line("  refill       time to refill after a loss: p99 %s, max %s",
       words.seconds(scenario.refill_p99), words.seconds(scenario.refill_max))
   end
-  for _, kind in ipairs(clients.OUTAGES) do
+  for _, kind in ipairs(clients.PROBLEMS) do
     local text = words.outage({ scenario }, kind)
     if text then screen.line("  %-12s %s (seed %s)", kind.label, text, scenario[kind.key].seed) end
   end

@@ -255,25 +255,30 @@ function words.answer(report, totals)
 end
 
 local function describe_visible(scenarios)
-  local measured, seeds, samples, missing, slowest_s = 0, 0, 0, 0, 0
+  local measured, seeds, samples, missing, late, slowest_s = 0, 0, 0, 0, 0, 0
   for _, scenario in ipairs(scenarios) do
     local visible = scenario.visible or { seeds = 0, copies = 0, missing = 0 }
     seeds, measured = seeds + scenario.seeds, measured + visible.seeds
     samples, missing = samples + visible.copies, missing + visible.missing
     slowest_s = math.max(slowest_s, visible.slowest_s or 0)
+    for _, node in ipairs(visible.nodes or {}) do late = late + node.after_story end
   end
   if measured == 0 then return nil end
   local text = samples == 0 and "The time until visible was not measured for any write"
     or missing > 0 and ("Some writes never became visible (%s of %s samples)")
       :format(words.count(missing), words.count(samples))
     or "Acknowledged writes waited up to " .. words.seconds(slowest_s) .. " to become visible"
+  if missing == 0 and late > 0 then
+    text = ("%s, but %s had to wait for the final checks, which end all faults"):format(text,
+      words.counted(late, "sample"))
+  end
   return text .. (measured == seeds and "." or ("; only %s of %s measured this.")
     :format(words.count(measured), words.counted(seeds, "run")))
 end
 
 --- Returns "no reader answered queries in 3 of 10 runs, for up to 40 s", or nil if no run had such an outage.
 ---@param scenarios lag.Scenario[]
----@param kind { key: string, text: string } one of clients.OUTAGES
+---@param kind clients.Problem
 ---@return string?
 function words.outage(scenarios, kind)
   local runs, seeds, longest_s = 0, 0, 0
@@ -282,8 +287,8 @@ function words.outage(scenarios, kind)
     runs, seeds = runs + outage.runs, seeds + scenario.seeds
     longest_s = math.max(longest_s, outage.max)
   end
-  return runs > 0 and ("%s in %s of %s, for up to %s"):format(kind.text, words.count(runs),
-    words.counted(seeds, "run"), words.seconds(longest_s)) or nil
+  return runs > 0 and ("%s in %s of %s, %s"):format(kind.text, words.count(runs),
+    words.counted(seeds, "run"), clients.extent(kind, longest_s)) or nil
 end
 
 --- Sums up how soon writes were visible, and the outages. Returns nil if the results do not record these.
@@ -291,7 +296,7 @@ end
 ---@return string?
 function words.clients(scenarios)
   local parts = { describe_visible(scenarios) }
-  for _, kind in ipairs(clients.OUTAGES) do
+  for _, kind in ipairs(clients.PROBLEMS) do
     local text = words.outage(scenarios, kind)
     parts[#parts + 1] = text and clients.sentence(text)
   end

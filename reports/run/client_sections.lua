@@ -1,4 +1,4 @@
--- The parts of a run's page that describe what clients saw. Live runs and older results have none of them.
+-- The parts of a run's page that describe what clients saw. Live runs and older results have only `service`.
 local clients = require "reports.run.clients"
 local columns = require "reports.run.columns"
 local delays = require "reports.run.delays"
@@ -24,6 +24,10 @@ local function key_numbers(result)
     table.insert(figures, { row[2] .. " time until visible", lag_sections.quantile(visible, row[1]),
       is_bad = visible.count > 0 and visible[row[1]] == math.huge })
   end
+  if result.service.pods[1] then
+    local seconds = result.service.incomplete.seconds
+    table.insert(figures, { "incomplete results", format.seconds(seconds), is_bad = seconds > 0 })
+  end
   for _, kind in ipairs(result.availability and clients.OUTAGES or {}) do
     local seconds = result.availability[kind.key].seconds
     table.insert(figures, { kind.label, format.seconds(seconds), is_bad = seconds > 0 })
@@ -35,13 +39,14 @@ end
 ---@param page html.Page
 ---@param result table as result.read returns it
 function client_sections.put_answer(page, result)
-  if not result.visible_seconds then return end
+  local visible, problems = result.visible_seconds, clients.problems(result)
+  if not (visible or problems[1]) then return end
   page:put("<h2>What clients saw</h2>\n")
-  page:paragraph(nil, describe_visible(result.visible_seconds))
-  for _, problem in ipairs(clients.problems(result)) do
+  page:paragraph(nil, visible and describe_visible(visible))
+  for _, problem in ipairs(problems) do
     page:paragraph("warn", clients.sentence(problem.text))
   end
-  page:figures(key_numbers(result))
+  if visible then page:figures(key_numbers(result)) end
 end
 
 local function put_slowest_write(page, write, pods)

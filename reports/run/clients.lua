@@ -9,11 +9,29 @@ clients.OUTAGES = {
   { key = "no_writer", label = "no writer", text = "no writer accepted writes" },
 }
 
---- The outages that a sweep reports. `incomplete` is a member of `service`, which needs controllers or clients.
-clients.SWEEP_OUTAGES = {
+---@class clients.Problem
+---@field key string the name of the metric
+---@field label string
+---@field text string
+---@field is_count? boolean the metric counts files, instead of seconds
+
+--- What summaries of many runs report, worst first. The first two need controllers or clients.
+---@type clients.Problem[]
+clients.PROBLEMS = {
+  { key = "unregistered", label = "unregistered", is_count = true,
+    text = "acknowledged files were never registered" },
   { key = "incomplete", label = "incomplete", text = "queries had missing or duplicate rows" },
   table.unpack(clients.OUTAGES),
 }
+
+--- Returns "for up to 40 s" or "up to 3 in one run".
+---@param kind clients.Problem
+---@param worst number the metric in the worst run
+---@return string
+function clients.extent(kind, worst)
+  return kind.is_count and ("up to %.0f in one run"):format(worst)
+    or "for up to " .. format.seconds(worst)
+end
 
 --- Capitalizes a text of this module, and ends it with a period.
 ---@param text string
@@ -78,7 +96,12 @@ end
 function clients.problems(result)
   local problems, writes = {}, result.writes
   local function add(label, text) problems[#problems + 1] = { label = label, text = text } end
-  local service = result.service
+  local service, unregistered = result.service, result.service.unregistered
+  if unregistered.count > 0 then
+    add("unregistered", ("%.0f acknowledged %s never registered, and so never replicated: %s%s")
+      :format(unregistered.count, unregistered.count == 1 and "file was" or "files were",
+        unregistered.path, unregistered.count == 1 and "" or " and others"))
+  end
   if service.incomplete.seconds > 0 then
     add("incomplete", describe_outage(describe_wrong_answers(service.pods), service.incomplete))
   end

@@ -73,6 +73,9 @@ local function put_key_numbers(page, result)
     add(label, ("%.0f"):format(count), is_bad and count > 0)
   end
   add_count(clients.lost_noun(2, result.writes.lost) .. " lost", result.lost.count, true)
+  if result.service.unregistered.count > 0 then
+    add_count("files never registered", result.service.unregistered.count, true)
+  end
   if lag.unbounded > 0 or result.lost.count <= 0 then -- Lag ignores lost files, so a 0 would mislead.
     add_count("copies never arrived", lag.unbounded, true)
   end

@@ -257,6 +257,17 @@ void sim_ledger_manifest_changed(struct sim_world *world, const struct sim_versi
 
 /* ---- Reading ---------------------------------------------------------------------------------- */
 
+rp_time_ns sim_ledger_acknowledged_ns(const struct sim_rows *rows)
+{
+    rp_time_ns oldest_ns = rows->promised_ns;
+    for (size_t index = 0; index < rows->write_count; index += 1) {
+        if (rows->writes[index]->acknowledged_ns < oldest_ns) {
+            oldest_ns = rows->writes[index]->acknowledged_ns;
+        }
+    }
+    return oldest_ns;
+}
+
 static bool has_other_file(const struct sim_world *world, const struct sim_write *write,
                            const struct sim_rows *rows)
 {

@@ -30,7 +30,6 @@ struct sim_service {
     rp_time_ns sample_at_ns; /* the instant after which the next sample is due */
     struct sim_service_pod **pods;
     size_t pod_count, pod_max;
-    bool has_readers;
     bool is_leader_known; /* only files have changed since `leader` was determined */
     const char *leader;
     struct sim_outage incomplete, no_reader, no_leader;
@@ -190,7 +189,6 @@ static void add_node(struct sim_service *service, struct sim_pod *node, const ch
         service->pods[index]->controller = controller;
     }
     service->pods[index]->node = node;
-    service->has_readers |= strcmp(node->role, "reader") == 0;
     node->service_pod = service->pods[index];
 }
 
@@ -201,7 +199,7 @@ static bool has_controller(const struct sim_service_pod *pod)
 
 static enum pod_state state_of(const struct sim_pod *node)
 {
-    if ((node->keeper == NULL && has_controller(node->service_pod)) || node->is_gone) {
+    if ((node->keeper == NULL && sim_service_pod_name(node) != NULL) || node->is_gone) {
         return ABSENT;
     }
     if (!sim_pod_has_process(node)) {
@@ -213,8 +211,8 @@ static enum pod_state state_of(const struct sim_pod *node)
     return sim_pod_is_query_gated(node) ? REFUSING : ANSWERING;
 }
 
-/* Adds the node to the sample of its pod. Returns true if it answers the queries that `no_reader` is about. */
-static bool sample_node(struct sim_service *service, struct sim_pod *node)
+/* Adds the node to the sample of its pod. */
+static void sample_node(struct sim_service *service, struct sim_pod *node)
 {
     struct sim_service_pod *pod = node->service_pod;
     enum pod_state state = state_of(node);
@@ -227,8 +225,6 @@ static bool sample_node(struct sim_service *service, struct sim_pod *node)
         state = counts->missing_count != 0 ? MISSING : counts->doubled_count != 0 ? DOUBLED : state;
     }
     pod->state = state > pod->state ? state : pod->state;
-    return is_queried && state >= ANSWERING &&
-           (!service->has_readers || strcmp(node->role, "reader") == 0);
 }
 
 /* Records the pod's sample and clears it. Returns the number of files that queries missed or read twice. */
@@ -261,7 +257,6 @@ static void sample(struct sim_service *service, rp_time_ns true_ns)
 {
     struct sim_world *world = service->world;
     const rp_time_ns now_ns = true_ns - world->run->zero_ns;
-    bool has_reader = false;
     uint64_t wrong_count = 0;
     if (sim_service_has_clients(world)) {
         for (size_t index = 0; index < world->pod_count; index += 1) {
@@ -270,12 +265,12 @@ static void sample(struct sim_service *service, rp_time_ns true_ns)
                 add_node(service, node, node->label, "");
             }
         }
-        service->has_readers = sim_service_has_queried_reader(world);
     }
     service->sample_at_ns = update_answers(service, true_ns);
     for (size_t index = 0; index < world->pod_count; index += 1) {
-        struct sim_pod *node = world->pods[index];
-        has_reader |= node->service_pod != NULL && sample_node(service, node);
+        if (world->pods[index]->service_pod != NULL) {
+            sample_node(service, world->pods[index]);
+        }
     }
     for (size_t index = 0; index < service->pod_count; index += 1) {
         wrong_count += record_pod(service->pods[index], now_ns);
@@ -283,7 +278,8 @@ static void sample(struct sim_service *service, rp_time_ns true_ns)
     service->leader = service->is_leader_known ? service->leader : leader_name(world);
     service->is_leader_known = true;
     sim_outage_record(&service->incomplete, wrong_count, now_ns);
-    sim_outage_record(&service->no_reader, !has_reader, now_ns);
+    sim_outage_record(&service->no_reader,
+                      !sim_service_is_answering(world, !sim_service_has_clients(world)), now_ns);
     sim_outage_record(&service->no_leader, service->leader == NULL, now_ns);
     sim_lane_extend(&service->leaders,
                     (struct sim_span){now_ns, service->leader, service->leader == NULL});
@@ -317,21 +313,54 @@ bool sim_service_has_clients(const struct sim_world *world)
     return world->clients_view.queries != NULL;
 }
 
-bool sim_service_is_queried(const struct sim_pod *node)
+/* Without clients there is one set, whose queries are meant for all nodes but compactors. */
+static bool is_queried_by(size_t set_index, const struct sim_pod *node)
 {
     const struct sim_service_clients *clients = &node->world->clients_view;
-    return clients->queries != NULL ? clients->queries(clients->context, node)
+    return clients->queries != NULL ? clients->queries(clients->context, set_index, node)
                                     : strcmp(node->role, "compactor") != 0;
 }
 
-bool sim_service_has_queried_reader(const struct sim_world *world)
+static size_t set_count(const struct sim_world *world)
 {
-    size_t index = 0;
-    while (index < world->pod_count && !(strcmp(world->pods[index]->role, "reader") == 0 &&
-                                         sim_service_is_queried(world->pods[index]))) {
-        index += 1;
+    return sim_service_has_clients(world) ? world->clients_view.set_count : 1;
+}
+
+bool sim_service_is_queried(const struct sim_pod *node)
+{
+    size_t set_index = 0;
+    while (set_index < set_count(node->world) && !is_queried_by(set_index, node)) {
+        set_index += 1;
     }
-    return index < world->pod_count;
+    return set_index < set_count(node->world);
+}
+
+static bool is_set_answered(const struct sim_world *world, size_t set_index, bool is_of_pods)
+{
+    bool has_reader = false, has_other_answer = false;
+    for (size_t index = world->pod_count; index-- > 0;) {
+        const struct sim_pod *node = world->pods[index];
+        if ((is_of_pods && node->service_pod == NULL) || !is_queried_by(set_index, node)) {
+            continue;
+        }
+        const bool is_reader = strcmp(node->role, "reader") == 0;
+        const bool is_answering = state_of(node) == ANSWERING;
+        if (is_reader && is_answering) {
+            return true;
+        }
+        has_reader |= is_reader;
+        has_other_answer |= is_answering;
+    }
+    return has_other_answer && !has_reader;
+}
+
+bool sim_service_is_answering(const struct sim_world *world, bool is_of_pods)
+{
+    size_t set_index = 0;
+    while (set_index < set_count(world) && is_set_answered(world, set_index, is_of_pods)) {
+        set_index += 1;
+    }
+    return set_index == set_count(world);
 }
 
 void sim_service_promised(struct sim_world *world, struct sim_rows *rows)
@@ -379,6 +408,7 @@ void sim_service_name_pod(struct sim_pod *node, const char *name, const char *co
 
 void sim_service_set_clients(struct sim_world *world, const struct sim_service_clients *clients)
 {
+    RP_ASSERT(clients->set_count > 0);
     RP_ASSERT(clients->queries != NULL);
     RP_ASSERT(clients->accepts_writes != NULL);
     world->clients_view = *clients;

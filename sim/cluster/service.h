@@ -30,8 +30,9 @@ const char *sim_service_pod_name(const struct sim_pod *node);
 /* The view of a scenario's clients that the measurements use. The functions must have no side effects. */
 struct sim_service_clients {
     void *context;
-    /* Returns true if queries are meant for this node, whether or not it is running and ready. */
-    bool (*queries)(void *context, const struct sim_pod *pod);
+    size_t set_count; /* the calls of c:clients */
+    /* Returns true if the queries of one set are meant for this node, whether or not it is running and ready. */
+    bool (*queries)(void *context, size_t set_index, const struct sim_pod *pod);
     /* Returns true if a write that is sent now would be acknowledged. */
     bool (*accepts_writes)(void *context);
 };
@@ -40,8 +41,9 @@ void sim_service_set_clients(struct sim_world *world, const struct sim_service_c
 bool sim_service_has_clients(const struct sim_world *world);
 /* Returns true if queries are meant for the node. Without clients, they are for all nodes but compactors. */
 bool sim_service_is_queried(const struct sim_pod *node);
-/* Returns true if queries are or were meant for a reader. Then only readers count for `no_reader`. */
-bool sim_service_has_queried_reader(const struct sim_world *world);
+/* Returns true if some node answers the queries of each set of clients. If those are or were meant for a reader, it
+ * must be a reader. With `is_of_pods`, nodes that never had a pod are ignored. */
+bool sim_service_is_answering(const struct sim_world *world, bool is_of_pods);
 
 /* Reports that a pod's state, the leader or an answer of the clients may have changed. */
 void sim_service_changed(struct sim_world *world);
@@ -49,7 +51,8 @@ void sim_service_changed(struct sim_world *world);
  * for the committed manifest. */
 void sim_service_rows_changed(struct sim_service *service);
 void sim_service_recount(struct sim_service *service, struct sim_pod *pod, struct rp_view path);
-/* Starts the lag tolerance of rows that have just been acknowledged or committed. */
+/* Starts the lag tolerance of rows that have just been stored in a file or committed. The time in a buffer does not
+ * count: nothing can be copied before the flush, so a long buffer would make every healthy cluster incomplete. */
 void sim_service_promised(struct sim_world *world, struct sim_rows *rows);
 
 /* Takes the samples that are due before `now_ns`. Call it before each event. */

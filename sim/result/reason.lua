@@ -31,7 +31,10 @@ end
 local function describe_damage(result)
   local parts = { result.lost.count > 0 and describe_loss(result.lost) or nil }
   if result.no_leader then
-    parts[#parts + 1] = ("the cluster has no leader (%s)"):format(result.no_leader.why)
+    local since_s = result.no_leader_since_s
+    parts[#parts + 1] = ("the cluster has %s (%s)"):format(
+      since_s and ("had no leader since %.3f s"):format(since_s) or "no leader",
+      result.no_leader.why)
   end
   return parts[1] and table.concat(parts, " and ")
 end
@@ -95,7 +98,8 @@ local function explain_pass(result)
 end
 
 --- Returns the reason in one line, or "" for a pass that needs no explanation.
----@param result table some members of result.json, `no_leader`, and `is_expected` in each violation
+---@param result table some members of result.json, `no_leader`, `no_leader_since_s`, and `is_expected` in each
+--- violation
 ---@return string
 function reason.text(result)
   local failures = list.map(violations.by_rank(result.violations),

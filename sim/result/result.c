@@ -243,11 +243,12 @@ static json_t *make_reason(const struct sim_result *result)
         json_object_set_new(json_array_get(violations, i), "is_expected",
                             json_boolean(result->violations[i].is_awaited));
     }
-    char *text =
-        sim_lua_text("sim.result.reason", "text",
-                     json_pack("{ss so so so sO?}", "verdict", sim_verdict_name(result->verdict),
-                               "error", sim_json_text(result->error), "violations", violations,
-                               "lost", make_lost(result), "no_leader", result->no_leader));
+    char *text = sim_lua_text(
+        "sim.result.reason", "text",
+        json_pack("{ss so so so sO? sO?}", "verdict", sim_verdict_name(result->verdict), "error",
+                  sim_json_text(result->error), "violations", violations, "lost", make_lost(result),
+                  "no_leader", result->no_leader, "no_leader_since_s",
+                  json_object_get(result->availability, "no_leader_since_s")));
     json_t *reason = sim_json_text(text[0] != '\0' ? text : NULL);
     free(text);
     return reason;

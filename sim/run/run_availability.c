@@ -1,6 +1,5 @@
 /* Measures when the scenario's cluster took no writes or answered no queries, and which node was its primary writer:
  * the member `availability` of a result. It needs no Kubernetes controllers, and samples as sim/cluster/service.h does. */
-#include "sim/cluster/reads.h"
 #include "sim/lag/timeline.h"
 #include "sim/run/run_internal.h"
 
@@ -8,24 +7,12 @@ struct sim_availability {
     struct sim_world *world;
     struct sim_outage no_reader, no_writer;
     struct sim_lane primaries;
+    rp_time_ns leaderless_ns; /* since when there has been no leader, or RP_TIME_NEVER */
 };
 
 static bool has_role(const struct sim_pod *pod, const char *role)
 {
     return strcmp(pod->role, role) == 0;
-}
-
-static bool has_answering_reader(const struct sim_world *world)
-{
-    const bool takes_any_role = !sim_service_has_queried_reader(world);
-    for (size_t index = world->pod_count; index-- > 0;) {
-        struct sim_pod *pod = world->pods[index];
-        if (sim_pod_is_ready(pod) && sim_pod_answers_queries(pod) && sim_service_is_queried(pod) &&
-            (takes_any_role || has_role(pod, "reader"))) {
-            return true;
-        }
-    }
-    return false;
 }
 
 /* Also schedules a sample for the end of a refusal. */
@@ -56,9 +43,14 @@ static void sample(struct sim_availability *availability, rp_time_ns true_ns)
     struct sim_world *world = availability->world;
     const rp_time_ns now_ns = true_ns - world->run->zero_ns;
     world->sample_at_ns = RP_TIME_NEVER;
-    sim_outage_record(&availability->no_reader, !has_answering_reader(world), now_ns);
+    sim_outage_record(&availability->no_reader, !sim_service_is_answering(world, false), now_ns);
     sim_outage_record(&availability->no_writer, !has_accepting_writer(world, true_ns), now_ns);
     world->sampled_leader = sim_world_leader(world);
+    if (world->sampled_leader != NULL) {
+        availability->leaderless_ns = RP_TIME_NEVER;
+    } else if (availability->leaderless_ns == RP_TIME_NEVER) {
+        availability->leaderless_ns = now_ns;
+    }
     const struct sim_pod *primary = sim_world_elected_writer(world);
     const char *name = sim_service_pod_name(primary);
     name = name == NULL && primary != NULL ? primary->label : name;
@@ -76,6 +68,7 @@ void sim_availability_begin(struct sim_world *world)
 {
     world->availability = sim_world_hold(world, sizeof *world->availability);
     world->availability->world = world;
+    world->availability->leaderless_ns = RP_TIME_NEVER;
     sim_service_changed(world);
 }
 
@@ -98,5 +91,9 @@ void sim_availability_end(struct sim_world *world)
     result->availability =
         json_pack("{so so so}", "no_reader", no_reader, "no_writer", no_writer, "primaries",
                   sim_lane_json(&availability->primaries, "node", end_ns));
+    json_object_set_new(result->availability, "no_leader_since_s",
+                        availability->leaderless_ns == RP_TIME_NEVER
+                            ? json_null()
+                            : json_real((double)availability->leaderless_ns / 1e9));
     world->availability = NULL;
 }

@@ -205,7 +205,7 @@ static bool had_time_to_be_copied(const struct lost_file *lost)
     /* If the file was gone before its commit, only the version knows why. */
     rp_time_ns fault_ns =
         lost->copies->cause == SIM_LOSS_ABSENT ? version->copies.fault_ns : lost->copies->fault_ns;
-    return had_time_before(lost, fault_ns, version->parts[0]->promised_ns);
+    return had_time_before(lost, fault_ns, sim_ledger_acknowledged_ns(version->parts[0]));
 }
 
 /* A number of files, and the first of them. */

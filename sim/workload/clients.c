@@ -93,16 +93,14 @@ static struct sim_pod *next_writer(struct sim_clients *clients)
 
 /* ---- What the ledger asks ---------------------------------------------------------------------- */
 
-static bool is_queried(void *context, const struct sim_pod *pod)
+static bool is_queried(void *context, size_t set_index, const struct sim_pod *pod)
 {
-    const struct sim_world *world = context;
-    for (const struct sim_clients *each = world->clients; each != NULL; each = each->next) {
-        const struct sim_selector *service = &each->spec.queries;
-        if (service->count == 0 ? strcmp(pod->role, "compactor") != 0 : selects(service, pod)) {
-            return true;
-        }
+    const struct sim_clients *clients = ((const struct sim_world *)context)->clients;
+    for (; set_index > 0; set_index -= 1) {
+        clients = clients->next;
     }
-    return false;
+    const struct sim_selector *service = &clients->spec.queries;
+    return service->count == 0 ? strcmp(pod->role, "compactor") != 0 : selects(service, pod);
 }
 
 static bool has_accepting_writer(const struct sim_clients *clients)
@@ -252,8 +250,8 @@ struct sim_clients *sim_clients_start(struct sim_world *world, const struct sim_
     sim_rng_init(&clients->rng, world->spec.seed, "clients", rp_view_text(""), number);
     world->clients = clients;
     sim_ingest_enable(world);
-    sim_service_set_clients(world,
-                            &(struct sim_service_clients){world, is_queried, accepts_writes});
+    sim_service_set_clients(
+        world, &(struct sim_service_clients){world, number + 1, is_queried, accepts_writes});
     /* The first write comes at a random phase, so that seeds differ in where the scenario's steps meet a buffer. */
     (void)sim_world_after(world, sim_rng_below(&clients->rng, spec->interval_ns),
                           SIM_EVENT_WORKLOAD, on_write_due, clients, 0);

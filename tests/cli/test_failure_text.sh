@@ -54,7 +54,7 @@ has out.txt '"detail":"red \\x1b; \\x5cx41\nsecond"'
 has out.txt '"blocking_pod":"db-0"'
 
 scenario text.lua 'c:leader():kill() c:wait(never, 1, "calm; no leader can say: why")'
-reason text.lua 'The cluster has no leader (an election needs 2 of 2 voters, but has 1), and a wait timed out at 1.000 s, waiting until: calm; no leader can say: why.'
+reason text.lua 'The cluster has had no leader since 0.000 s (an election needs 2 of 2 voters, but has 1), and a wait timed out at 1.000 s, waiting until: calm; no leader can say: why.'
 has out.txt '"no_leader":{"voters":2,"available":1,"permanent":false,'
 
 # The name of a file is part of what c:settle is missing.

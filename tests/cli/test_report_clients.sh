@@ -139,7 +139,7 @@ says "^1 buffer was lost in 1 of 1 run: $lost" "the report of a crash"
 cat >buffer.lua <<'END'
 return {
   name = "buffer",
-  params = { after = "20s", full = false },
+  params = { after = "20s", full = false, volume = "keep" },
   cluster = { writers = 1, readers = 0, release = "arc-26.09", config = { ["ingest.max_buffer_age_ms"] = 60000 } },
   closing = "short",
   run = function(c)
@@ -148,7 +148,11 @@ return {
     c:sleep(c.params.after)
     clients:stop()
     writer:kill()
-    writer:start()
+    if c.params.volume == "lost" then
+      writer:replace{ identity = "stable", volume = "lost" }
+    else
+      writer:start()
+    end
   end,
 }
 END
@@ -158,6 +162,9 @@ says '^  reason  *20 acknowledged writes were lost, .* 20 acknowledged writes ar
 run run buffer.lua --no-loss
 says '^  reason  *20 acknowledged writes were lost: writer-1 ' "--no-loss"
 says 'the write buffer of db/cpu/ is lost: .*\(1 buffer lost, none allowed\)' "--no-loss"
+# The writes are flushed after 15 s, and the file is lost a second later.
+run run buffer.lua --at-most avoidable_loss=0 --set after=16s --set volume=lost --config ingest.max_buffer_size=15000
+expect 1 '' "a new file with writes that are older than the tolerance"
 run run buffer.lua --at-most avoidable_loss=0 --set after=9s
 expect 0 '' "a buffer that is younger than the tolerance"
 run run buffer.lua --at-most avoidable_loss=0 --set after=5s --set full=true --config ingest.max_buffer_size=2000
@@ -183,9 +190,59 @@ says '^  incomplete  *queries on reader-1 had duplicate rows for 2[0-9.]* s, fro
 says 'Queries on reader-1 had duplicate rows for ' "the page of duplicate rows" wrong/index.html
 run run wrong.lua
 says '^  incomplete  *queries on reader-1 had missing rows for ' "missing rows"
-run sweep wrong.lua --seeds 1..2 --junit junit.xml
+run sweep wrong.lua --seeds 1..2 --junit junit.xml --db wrong.db
 says '^  incomplete  *queries had missing or duplicate rows in 2 runs' "the sweep of missing rows"
 says '^queries had missing or duplicate rows in 2 runs' "JUnit of missing rows" junit.xml
+
+# reported DATABASE METRIC SENTENCE LIMIT: every form of the report has this metric, which is above LIMIT.
+reported()
+{
+    for form in '' --markdown; do
+        run report "$1" $form
+        says "$3" "$2 in report $form"
+    done
+    PATH=/nonexistent "$program" report "$1" --out "pages-$1" --csv >out.txt 2>err.txt
+    says ",,$2\.max,[1-9]" "$2 in --csv"
+    says "$3" "$2 on the page" "pages-$1/index.html"
+    run report "$1" --openmetrics
+    says "^replisim_$2_[a-z]*\{.*\} [1-9]" "$2 in --openmetrics"
+    run report "$1" --json --at-most "$2=$4"
+    expect 1 '' "report --at-most $2"
+    [ "$(member "scenarios[0].$2.runs")" = 2 ] || fail "$2 in --json: $(cat out.txt)"
+}
+reported wrong.db incomplete 'Queries had missing or duplicate rows in 2 of 2 runs, for up to ' 1s
+cp wrong.db better.db
+sqlite3 better.db 'UPDATE service SET seconds = 0'
+run report wrong.db --against better.db --gate incomplete=1s
+expect 0 '' "a gate on incomplete"
+says '^wrong +incomplete .* \+[0-9.]* s' "a gate on incomplete"
+sqlite3 better.db 'DROP TABLE service'
+run report better.db
+says '^  incomplete  .* in 2 of 2 runs' "a database that has only the documents"
+
+# Arc drops the registrations of an isolated writer.
+cat >unregistered.lua <<'END'
+return {
+  name = "unregistered",
+  cluster = { writers = 2, readers = 1, release = "arc-26.09" },
+  closing = "short",
+  expect = { properties = "report" },
+  run = function(c)
+    c:clients{ rate = "1/h" }:stop()
+    c.net:isolate("writer-2", { for_ = "60s" })
+    c:node("writer-2"):flush{ files = 3, bytes = "1KiB" }
+    c:sleep("70s")
+  end,
+}
+END
+PATH=/nonexistent "$program" run unregistered.lua --out unregistered >out.txt 2>err.txt
+says '^  unregistered 3 acknowledged files were never registered' "unregistered files"
+says '3 acknowledged files were never registered' "their page" unregistered/index.html
+says '>files never registered<' "their page" unregistered/index.html
+run sweep unregistered.lua --seeds 1..2 --junit junit.xml --db unregistered.db
+says '^  unregistered .* never registered in 2 runs, up to 3 in one' "their sweep"
+says '^acknowledged files were never registered in 2 runs' "their JUnit" junit.xml
+reported unregistered.db unregistered 'Acknowledged files were never registered in 2 of 2 runs, up to 3 in one' 2
 
 # The disk takes 100 s for one write, so the first one is overdue after 10 to 11 s.
 cat >stall.lua <<'END'

@@ -64,8 +64,8 @@ writes: numbers of writes: `{acknowledged, refused, unanswered, lost, unflushed,
   and whether `clients` sent them. `refused` counts attempts. Clients still waited for `unanswered`
   writes when the scenario ended. `lost` writes never reached a file, and
   `unflushed` ones were in a buffer or write-ahead log at the end. null in live runs
-availability: the outages `no_reader` and `no_writer` as in `service`, also without controllers, and
-  `primaries`. null in live runs
+availability: the outages `no_reader` and `no_writer` as in `service`, also without controllers;
+  `primaries`; and `no_leader_since_s` if there was no leader at the end. null in live runs
 primaries: `{from_s, to_s, node}` for each primary writer; in a gap there was none
 refill_seconds: like `lag_seconds`, for the copies that replaced lost ones
 lag_seconds: all copies: `{count, unbounded, p50, p90, p99, max}` and a count for each `end`.
@@ -150,6 +150,7 @@ run: one run, by `path` and `seed`. `end` is `pass` (exit code 0), `fail` (1), `
 violation, lag, counter, metric, stage, transfer, slow_copy, lag_part: as in result.json
 visible, visible_part, visible_stage, writes, outage: `visible_seconds`, `visible_parts`,
   `visible_stages`, `writes` and `availability`. Live runs and those of older versions have no rows
+service: the outages and numbers of files in `service`, by `name`, with `seconds` or `count`
 stretch, presence: the windows of a run; how long each node was down, unready or behind
 remark, document: `reason`, `releases` and `warnings` of a run; its whole `result`, and `extra`
 sweep: a sweep that wrote here, with its program, seeds, shard, times and `label`
@@ -162,8 +163,8 @@ scenarios: for each, `{scenario, path, params, value, seeds, without_result, cop
   lost_writes}` and the next six rows
 scenarios.visible: `{seeds, samples, missing, p50, p90, p99, max, stages, worst}`, with quantiles as
   in `lag`; null if no run recorded it
-scenarios.no_reader, scenarios.no_writer: `{runs, max, seed, repeat}`: how many runs had the outage,
-  and the worst; null if no run recorded it
+scenarios.no_reader, scenarios.no_writer, scenarios.incomplete, scenarios.unregistered: `{runs, max,
+  seed, repeat}`: in how many runs the metric was above 0, and the worst; null if no run recorded it
 lag, median_run: `[value, low, high]` (95 % interval) over all copies; of the median run. null means
   never if copies are missing, and else unknown
 run_range: `[median, least, greatest]` of single runs
@@ -181,6 +182,7 @@ groups: one for each cause of failure: `{end, property, rank, place, message, ru
   scenarios, path, scenario, seed, repeat, node, pod, detail, time_s, final_checks}`
 visible, lag, refill: by scenario: `{scenario, path, runs, p50, p99, max, missing, worst}`;
   quantiles are those of the median run
+unregistered: the scenarios with such files: `{scenario, path, runs, max, worst}`
 incomplete, no_reader, no_writer: the scenarios with this outage: `{scenario, path, runs, max,
   worst}`
 lost: `{runs, files, bytes, writes, scenarios}`, each `{scenario, path, runs, files, writes, seeds,

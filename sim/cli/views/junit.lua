@@ -92,10 +92,10 @@ local function describe_times(rows)
     return row and ("\n%s p50 %s, p99 %s, max %s (seed %s)"):format(key, seconds(row.p50),
       seconds(row.p99), seconds(row.max), row.worst_seed)
   end)
-  for _, kind in ipairs(clients.SWEEP_OUTAGES) do
+  for _, kind in ipairs(clients.PROBLEMS) do
     local row = rows[kind.key]
-    lines[#lines + 1] = row and ("\n%s in %s, for up to %s (seed %s)"):format(kind.text,
-      terminal.count(row.runs, "run"), seconds(row.max), row.worst_seed)
+    lines[#lines + 1] = row and ("\n%s in %s, %s (seed %s)"):format(kind.text,
+      terminal.count(row.runs, "run"), clients.extent(kind, row.max), row.worst_seed)
   end
   return table.concat(lines)
 end

@@ -9,6 +9,7 @@ local terminal = require "sim.cli.views.terminal"
 local lag = {}
 
 local SCENARIOS_SHOWN, PRIMARIES_SHOWN = 6, 4
+local REFILLS = { key = "refill", label = "refill", text = "nodes refilled lost copies" }
 
 local function unusual_ends(delay)
   return {
@@ -132,12 +133,13 @@ local function print_slowest_scenarios(out, delay, rows, has_one_seed)
 end
 
 --- Prints in how many runs something happened, and names the run in which it lasted longest.
-local function print_longest(out, label, text, rows)
+local function print_longest(out, kind, rows)
   if #rows == 0 then return end
   local runs, worst = 0, slowest_first(rows)[1]
   for _, row in ipairs(rows) do runs = runs + row.runs end
-  out.line("  %-12s %s in %s, %s (%s, seed %s)", label, text, terminal.count(runs, "run"),
-    worst.max and "for up to " .. seconds(worst.max) or "and some never arrived", worst.scenario,
+  out.line("  %-12s %s in %s, %s (%s, seed %s)", kind.label, kind.text,
+    terminal.count(runs, "run"),
+    worst.max and clients.extent(kind, worst.max) or "and some never arrived", worst.scenario,
     worst.worst_seed)
 end
 
@@ -147,10 +149,8 @@ function lag.of_sweep(out, sweep)
   local has_one_seed = sweep.each_step ~= nil
   print_slowest_scenarios(out, delays.visible, sweep.visible, has_one_seed)
   print_slowest_scenarios(out, delays.lag, sweep.lag, has_one_seed)
-  print_longest(out, "refill", "nodes refilled lost copies", sweep.refill)
-  for _, kind in ipairs(clients.SWEEP_OUTAGES) do
-    print_longest(out, kind.label, kind.text, sweep[kind.key])
-  end
+  print_longest(out, REFILLS, sweep.refill)
+  for _, kind in ipairs(clients.PROBLEMS) do print_longest(out, kind, sweep[kind.key]) end
 end
 
 return lag

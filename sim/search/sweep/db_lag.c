@@ -124,6 +124,7 @@ static const struct lag_table lag_tables[] = {
       {"longest_seconds", "REAL", "longest_s"},
       {"first_seconds", "REAL", "first_s"},
       {COUNT("at_end")}}},
+    {"service", "service", "name", {{NAME("name")}, {REAL("seconds")}, {COUNT("count")}}},
 };
 
 #define TABLE_COUNT (sizeof lag_tables / sizeof lag_tables[0])

@@ -136,6 +136,10 @@ static const struct {
      {{"service.incomplete.seconds", 0, 0}, {"visible_seconds.max", 0, 1}}},
     {{"story=unqueried", "writers=3", "queried=writer"},
      {{"service.incomplete.seconds", 20, 25}, {"visible_seconds.max", 30, 35}}},
+    {{"story=two_services", "after=1"}, {{"availability.no_reader.seconds", 7, 7}}},
+    {{"story=two_services", "after=2"}, {{"service.no_reader.seconds", 7, 7}}},
+    /* The tolerance starts at the flush, 5 s after the first write. The scenario ends 24.5 s after that write. */
+    {{"story=buffered_cut_off", "release=arc-26.09"}, {{"service.incomplete.seconds", 9.4, 9.6}}},
     {{"story=refill"}, {{"refill_seconds.arrived", 5, 5}, {"refill_seconds.max", 5, 20}}},
 };
 

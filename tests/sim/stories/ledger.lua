@@ -200,6 +200,22 @@ function stories.reader_gone(c)
   c:sleep(5)
 end
 
+-- Two sets of clients query one reader each, and one of the readers is paused.
+function stories.two_services(c)
+  for _, reader in ipairs(c:readers()) do
+    c:clients{ rate = "1/h", queries = c:statefulset{ name = reader.id, nodes = { reader } } }:stop()
+  end
+  c:node("reader-" .. c.params.after):pause(7)
+  c:sleep(10)
+end
+
+-- The reader is cut off. Ten writes wait in the buffer for up to 5 s.
+function stories.buffered_cut_off(c)
+  c.net:isolate(c:node("reader-1"))
+  stories.buffered(c)
+  c:sleep(10)
+end
+
 -- The clients query only a StatefulSet that has no pods left.
 function stories.nobody_queried(c)
   local readers = c:statefulset{ name = "reader", role = "reader", volumeClaimTemplates = {} }
@@ -243,7 +259,8 @@ function stories.random(c)
   end)
   c:every("2s..6s", function()
     local files, writer = c:manifest(), rng:pick(c:writers())
-    if #files == 0 then return end
+    -- A rewrite on a node without the file would replace its rows.
+    if #files == 0 or not writer:has(files[#files].path) then return end
     is_rewritten[files[#files].path] = true
     pcall(writer.rewrite, writer, files[#files].path)
   end)

@@ -46,15 +46,15 @@ local function delay(totals)
   } or nil
 end
 
---- Returns the total time of an outage as a single sample, or nil if there was no outage.
+--- Returns the total time of an outage, or a number of files, as a single sample. Returns nil if that is 0.
 local function outage(totals)
-  local seconds = real(totals.seconds, 0.0)
-  return seconds > 0 and { p50 = seconds, p99 = seconds, max = seconds, missing = 0 } or nil
+  local value = real(totals.seconds) or count(totals.count)
+  return value > 0 and { p50 = value, p99 = value, max = value, missing = 0 } or nil
 end
 
 local TIMES = {
   visible = delay, lag = delay, refill = delay,
-  incomplete = outage, no_reader = outage, no_writer = outage,
+  incomplete = outage, no_reader = outage, no_writer = outage, unregistered = outage,
 }
 
 --- Returns the delays and outages that the run had, by their names in a sweep's summary.

@@ -24,9 +24,9 @@ local LINE = {
   "summary", "runs", "ends", "seeds", "shard", "scenarios", "vacuous", "events", "bytes_replicated",
   "virtual_seconds", "lag", "lost", "groups", "not_reached", "never_reached_states", "reach",
   "under_floor", "novelty", "each_step", "releases", "warnings", "reason",
-  "visible", "refill", "no_reader", "no_writer", "incomplete",
+  "visible", "refill", "no_reader", "no_writer", "incomplete", "unregistered",
   visible = DELAY, lag = DELAY, refill = DELAY, no_reader = OUTAGE, no_writer = OUTAGE,
-  incomplete = OUTAGE,
+  incomplete = OUTAGE, unregistered = OUTAGE,
   lost = {
     "runs", "files", "bytes", "scenarios", "writes",
     scenarios = { "scenario", "path", "runs", "files", "seeds", "example", "repeat", "writes" },
@@ -138,7 +138,8 @@ end
 function tally.finish(sum, totals)
   local document, remarks = sum.document, totals.remarks
   for _, scenario in ipairs(sum.started) do scenario.case.times = scenarios.time_rows(scenario) end
-  for _, name in ipairs { "visible", "lag", "refill", "no_reader", "no_writer", "incomplete" } do
+  for _, name in ipairs { "visible", "lag", "refill", "no_reader", "no_writer", "incomplete",
+    "unregistered" } do
     document[name] = list.map(sum.started, function(scenario) return scenario.case.times[name] end)
   end
   document.lost = sum_losses(list.map(sum.started, scenarios.loss_row))
