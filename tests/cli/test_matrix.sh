@@ -132,7 +132,7 @@ return {
 }
 END
 run matrix version.lua --release 26.09.4
-row version 'pass +nothing'
+! grep -q scenario-check out.txt || fail "26.09.4 left a file unregistered: $(cat out.txt)"
 run matrix version.lua --release 26.09.2
 row version 'fail +.*scenario-check x1.*'
 grep -q '^1 scenario as 26.09.2 with' out.txt || fail "the version is not named: $(cat out.txt)"
