@@ -113,7 +113,7 @@ bool rp_bridge_is_leader(const struct rp_bridge *bridge)
 }
 
 /* behaviour.md 17: a member is kept out of consensus while its node checks the data folder. */
-static enum rp_hold hold_of(const struct rp_bridge *bridge)
+enum rp_hold rp_bridge_hold(const struct rp_bridge *bridge)
 {
     if (bridge->is_abandoned) {
         return RP_HOLD_NONE; /* the node is gone, but the closing library may still send */
@@ -125,7 +125,7 @@ static enum rp_hold hold_of(const struct rp_bridge *bridge)
 
 void rp_bridge_send_aux(struct rp_bridge *bridge, uint64_t target_raft_id, struct rp_view bytes)
 {
-    if (hold_of(bridge) != RP_HOLD_ISOLATED) {
+    if (rp_bridge_hold(bridge) != RP_HOLD_ISOLATED) {
         bridge->params.world.send_aux(bridge->params.world.context, target_raft_id, bytes);
     }
 }
@@ -137,7 +137,7 @@ uint64_t rp_bridge_leader(struct rp_bridge *bridge)
         return 0;
     }
     if (bridge->raft.state == RAFT_LEADER) {
-        return hold_of(bridge) == RP_HOLD_NONE ? bridge->raft.id : 0;
+        return rp_bridge_hold(bridge) == RP_HOLD_NONE ? bridge->raft.id : 0;
     }
     raft_id id = 0;
     const char *address = NULL;
@@ -278,7 +278,7 @@ static void on_receive(struct raft_io *io, struct raft_message *message)
 {
     struct rp_bridge *bridge = bridge_of(io);
     RP_ASSERT(!bridge->is_close_called); /* the library may have freed its log */
-    const bool is_isolated = hold_of(bridge) == RP_HOLD_ISOLATED;
+    const bool is_isolated = rp_bridge_hold(bridge) == RP_HOLD_ISOLATED;
     bridge->has_contact |= !is_isolated;
     if (is_isolated || is_of_earlier_history(&bridge->raft, message) ||
         is_contradicted(bridge, message)) {
@@ -317,7 +317,7 @@ static int send_between(struct raft_io *io, struct raft_io_send *request,
     }
     struct raft_message copy = *message;
     /* Closing may complete the read of a snapshot that is to be sent, when the node is gone already. */
-    if (bridge->is_close_called || hold_of(bridge) >= RP_HOLD_MESSAGES) {
+    if (bridge->is_close_called || rp_bridge_hold(bridge) >= RP_HOLD_MESSAGES) {
         copy.server_id = 0; /* the io completes a message without an address, and drops it */
         copy.server_address = "";
     }

@@ -104,6 +104,8 @@ void rp_bridge_tell(const struct rp_bridge *bridge, enum rp_log_level level, con
 void rp_bridge_fail(struct rp_bridge *bridge, const char *reason);
 int rp_bridge_error_of(const struct rp_bridge *bridge, int status);
 bool rp_bridge_is_leader(const struct rp_bridge *bridge);
+/* Returns how far the node keeps its member out of consensus. */
+enum rp_hold rp_bridge_hold(const struct rp_bridge *bridge);
 /* Returns the raft id of the leader, or 0 if that is unknown. */
 uint64_t rp_bridge_leader(struct rp_bridge *bridge);
 uint64_t rp_bridge_applied(struct rp_bridge *bridge);

@@ -272,6 +272,7 @@ static int make_raft(struct sim_pod *pod)
         .founder_count = pod->is_bootstrap ? world->founder_count : 0,
         .log = pod->ports.log,
         .transport = {pod, sim_pod_send_message},
+        .shortcut = sim_pod_raft_shortcut(pod),
         .note = note_raft,
         .failed = on_consensus_failed,
         .note_context = pod,

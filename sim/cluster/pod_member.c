@@ -199,3 +199,61 @@ struct rp_view sim_pod_connected_address(const struct sim_pod *pod,
     }
     return address;
 }
+
+/* ---- Skipped heartbeats (sim/consensus/raft_idle.c) --------------------------------------------- */
+
+/* Returns true if no fault of the process depends on the messages that it receives. */
+static bool is_undisturbed(const struct sim_pod *pod)
+{
+    return pod->state == SIM_POD_UP && !sim_pod_is_still(pod) && !pod->is_deaf &&
+           !pod->is_log_late && pod->stop_at_event == 0 && pod->memory_fault.chance == 0;
+}
+
+static enum sim_raft_fate foresee_heartbeat(void *context, uint64_t raft_id,
+                                            struct sim_consensus_raft **member_out)
+{
+    const struct sim_pod *leader = context, *follower = NULL;
+    const struct sim_world *world = leader->world;
+    size_t count = 0;
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        const struct sim_pod *pod = world->pods[index];
+        if (pod->raft != NULL && pod->member_id == raft_id) {
+            follower = pod;
+            count += 1;
+        }
+    }
+    const sim_site site = count == 0 ? leader->site : follower->site;
+    if (count > 1 || world->run->world_count > 1 || !is_undisturbed(leader) ||
+        !sim_net_is_faultless(world->net, leader->site, site)) {
+        return SIM_RAFT_FATE_UNKNOWN;
+    }
+    if (count == 0) {
+        return SIM_RAFT_FATE_LOST;
+    }
+    *member_out = follower->raft;
+    return is_undisturbed(follower) ? SIM_RAFT_FATE_ANSWERED : SIM_RAFT_FATE_UNKNOWN;
+}
+
+/* The messages would have kept the connection open, and checkers take an event as a sign that the process runs. */
+static void note_skipped_heartbeat(void *leader_context, void *follower_context)
+{
+    struct sim_pod *leader = leader_context, *follower = follower_context;
+    struct sim_raft_connection *outbound =
+        &leader->connections[follower->site % SIM_RAFT_CONNECTION_MAX];
+    struct sim_raft_connection *inbound =
+        &follower->connections[leader->site % SIM_RAFT_CONNECTION_MAX];
+    const rp_time_ns until_ns = sim_world_true_now(leader->world) + CONNECTION_TIMEOUT_NS;
+    if (outbound->peer == follower) {
+        outbound->outbound_until_ns = until_ns;
+    }
+    if (inbound->peer == leader) {
+        inbound->inbound_until_ns = until_ns;
+    }
+    follower->world->check->step(follower->checked);
+}
+
+struct sim_raft_shortcut sim_pod_raft_shortcut(const struct sim_pod *pod)
+{
+    const struct sim_raft_shortcut shortcut = {foresee_heartbeat, note_skipped_heartbeat};
+    return pod->world->spec.has_shortcuts ? shortcut : (struct sim_raft_shortcut){NULL, NULL};
+}

@@ -69,6 +69,9 @@ bool sim_pod_accepts_connection(struct sim_pod *pod, const struct sim_raft_messa
 /* Called before a message is delivered. The first AppendEntries of a process decides when it gets the log. */
 void sim_pod_delay_log(struct sim_pod *pod, const struct sim_raft_message *message, sim_site from);
 
+/* Returns zeros unless the scenario has `shortcuts`. */
+struct sim_raft_shortcut sim_pod_raft_shortcut(const struct sim_pod *pod);
+
 /* Returns the IP address and port of the message's target if a connection to it is open, else `address`. */
 struct rp_view sim_pod_connected_address(const struct sim_pod *pod,
                                          const struct sim_raft_message *message,

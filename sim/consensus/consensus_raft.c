@@ -25,40 +25,6 @@ struct held_message {
     uint8_t text[];
 };
 
-struct held_messages {
-    struct held_message *first, *last;
-};
-
-struct sim_consensus_raft {
-    const struct rp_alloc *alloc;
-    struct rp_clock_port clock;
-    struct sim_raft_folder *folder;
-    struct sim_consensus_raft_params
-        params; /* its `config` is stale, and its views point into `texts` */
-    struct sim_rng election_random, tick_random;
-
-    struct raft_io io;
-    struct rp_bridge *bridge; /* owned */
-    raft_io_tick_cb tick;
-    raft_io_recv_cb receive;
-    rp_time_ns tick_interval_ns, tick_due_ns;
-    struct rp_timer tick_timer;
-    struct raft_disk disk;
-    struct raft_loans loans;
-    struct held_messages unsent, unheard;    /* of a member that is held up */
-    struct held_messages snapshots;          /* those that were sent lately */
-    rp_time_ns held_up_since_ns, held_up_ns; /* the last time; all earlier times */
-    uint64_t delayed_term, delayed_until_ns; /* see sim_consensus_raft_delay_log */
-    struct sent *sent_first, *sent_last;
-    const struct sim_raft_message *receiving; /* its blocks are shared with what is appended */
-    struct rp_raft_routes routes;
-    struct rp_raft_guard guard;
-    bool is_io_closed;
-    raft_io_close_cb close_done; /* while the close waits for the disk */
-    struct rp_timer close_timer;
-    uint8_t texts[];
-};
-
 /* ---- Small helpers --------------------------------------------------------------------------- */
 
 static rp_time_ns now_of(const struct sim_consensus_raft *member)
@@ -117,6 +83,14 @@ static void route_set(void *context, uint64_t raft_id, struct rp_view address)
     if (raft_id != member->folder->raft_id) {
         rp_raft_routes_set(&member->routes, raft_id, address);
     }
+}
+
+/* The node has learned an address, which the last heartbeats may not have used. */
+static void route_learned(void *context, uint64_t raft_id, struct rp_view address)
+{
+    struct sim_consensus_raft *member = context;
+    member->idle.answered = 0;
+    route_set(member, raft_id, address);
 }
 
 /* ---- Sending --------------------------------------------------------------------------------- */
@@ -505,7 +479,10 @@ static void on_tick(void *context)
     member->clock.arm(member->clock.state, &member->tick_timer, member->tick_due_ns);
     if (!member->disk.is_held_up) {
         complete_sends(member, 0);
-        member->tick(&member->io);
+        if (!raft_idle_repeat_tick(member)) {
+            member->tick(&member->io);
+            raft_idle_delay_tick(member);
+        }
     }
 }
 
@@ -622,6 +599,7 @@ static void hear(struct sim_consensus_raft *member, struct sim_raft_message *mes
         member->receiving = message;
         member->receive(&member->io, &copy);
         member->receiving = NULL;
+        raft_idle_received(member, message);
     }
 }
 
@@ -672,7 +650,8 @@ static int create_bridge(struct sim_consensus_raft *member,
         .alloc = params->alloc,
         .clock = params->clock,
         .io = &member->io,
-        .world = {member, send_aux, route_set, on_failed, lend_proposed_command, resolve_command},
+        .world = {member, send_aux, route_learned, on_failed, lend_proposed_command,
+                  resolve_command},
         .guard = &member->guard,
         .raft_id = params->folder->raft_id,
         .raft_address = params->raft_address,

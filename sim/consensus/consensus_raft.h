@@ -110,6 +110,22 @@ struct sim_consensus_transport {
 
 struct sim_consensus_raft;
 
+/* What would become of a heartbeat that was sent now. */
+enum sim_raft_fate {
+    SIM_RAFT_FATE_UNKNOWN,  /* a fault or an observer may act on it */
+    SIM_RAFT_FATE_LOST,     /* no process of that member runs */
+    SIM_RAFT_FATE_ANSWERED, /* the member gets it and answers, as it did before */
+};
+
+/* Allows a member to skip idle heartbeats and ticks (raft_idle.c). Both functions get the transport's context. */
+struct sim_raft_shortcut {
+    /* Sets `member_out` if the result is SIM_RAFT_FATE_ANSWERED. NULL disables the shortcut. */
+    enum sim_raft_fate (*foresee)(void *context, uint64_t raft_id,
+                                  struct sim_consensus_raft **member_out);
+    /* Reports a skipped heartbeat and its answer. */
+    void (*skipped)(void *leader_context, void *follower_context);
+};
+
 /* What happened inside, as numbers for the fingerprint; never addresses. */
 enum sim_raft_note {
     SIM_RAFT_NOTE_SENT,     /* detail: kind, target, term, size */
@@ -155,6 +171,7 @@ struct sim_consensus_raft_params {
     size_t founder_count;
     struct rp_log_port log;
     struct sim_consensus_transport transport;
+    struct sim_raft_shortcut shortcut;
     void (*note)(void *context, enum sim_raft_note note, const uint64_t detail[4]);
     /* As rp_bridge_world has it, with `note_context`. May be NULL. */
     void (*failed)(void *context, const char *reason);

@@ -186,6 +186,61 @@ void raft_loans_end_compacted(struct raft_loans *loans, struct raft *raft);
 /* Releases all commands. The library must be closed. */
 void raft_loans_clear(struct raft_loans *loans);
 
+/* ---- raft_idle.c ----------------------------------------------------------------------------- */
+
+struct raft_idle {
+    /* The leader's last tick that ran: its time, the term and the commit index. */
+    rp_time_ns round_ns;
+    uint64_t round_term, round_index;
+    uint64_t
+        answered; /* a bit for each member that answered that tick promptly, by its row in the configuration */
+    bool is_tickless; /* a follower's tick timer is set beyond its next tick */
+};
+
+/* Replaces the due tick if it would only repeat the heartbeats of the last one. Returns false if the tick must run. */
+bool raft_idle_repeat_tick(struct sim_consensus_raft *member);
+/* Delays the next tick of a follower until it can have an effect. Call this after a tick. */
+void raft_idle_delay_tick(struct sim_consensus_raft *member);
+/* Call this after the member has received a message. */
+void raft_idle_received(struct sim_consensus_raft *member, const struct sim_raft_message *message);
+
+/* ---- consensus_raft.c ------------------------------------------------------------------------ */
+
+struct held_messages {
+    struct held_message *first, *last;
+};
+
+struct sim_consensus_raft {
+    const struct rp_alloc *alloc;
+    struct rp_clock_port clock;
+    struct sim_raft_folder *folder;
+    struct sim_consensus_raft_params
+        params; /* its `config` is stale, and its views point into `texts` */
+    struct sim_rng election_random, tick_random;
+
+    struct raft_io io;
+    struct rp_bridge *bridge; /* owned */
+    raft_io_tick_cb tick;
+    raft_io_recv_cb receive;
+    rp_time_ns tick_interval_ns, tick_due_ns;
+    struct rp_timer tick_timer;
+    struct raft_disk disk;
+    struct raft_loans loans;
+    struct raft_idle idle;
+    struct held_messages unsent, unheard;    /* of a member that is held up */
+    struct held_messages snapshots;          /* those that were sent lately */
+    rp_time_ns held_up_since_ns, held_up_ns; /* the last time; all earlier times */
+    uint64_t delayed_term, delayed_until_ns; /* see sim_consensus_raft_delay_log */
+    struct sent *sent_first, *sent_last;
+    const struct sim_raft_message *receiving; /* its blocks are shared with what is appended */
+    struct rp_raft_routes routes;
+    struct rp_raft_guard guard;
+    bool is_io_closed;
+    raft_io_close_cb close_done; /* while the close waits for the disk */
+    struct rp_timer close_timer;
+    uint8_t texts[];
+};
+
 /* ---- raft_message.c -------------------------------------------------------------------------- */
 
 /* The texts are copied. NULL: no memory. */

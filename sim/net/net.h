@@ -154,6 +154,8 @@ struct sim_line *sim_net_new_pipe(struct sim_net *net, uint64_t bytes_per_s);
 void sim_net_set_link(struct sim_net *net, sim_site from, sim_site to,
                       const struct sim_link_faults *faults);
 const struct sim_link_faults *sim_net_link(struct sim_net *net, sim_site from, sim_site to);
+/* Returns true if no fault, firewall or attacker can act on a datagram between the sites, in either direction. */
+bool sim_net_is_faultless(struct sim_net *net, sim_site left, sim_site right);
 /* Returns the lowest bandwidth limit on the route, or 0 if there is none. */
 uint64_t sim_net_bandwidth(struct sim_net *net, sim_site from, sim_site to);
 /* Nothing passes for so long from now, then all goes on; 0 ends a stall. */

@@ -189,6 +189,29 @@ sim_chance net_loss(const struct sim_net *net, const struct net_link *link)
     return link->trouble->faults.has_loss ? link->trouble->faults.loss : net->spec.loss;
 }
 
+static bool is_faultless(const struct sim_net *net, const struct net_link *link)
+{
+    const struct sim_link_faults *faults = &link->trouble->faults;
+    bool has_fault = faults->has_latency || faults->jitter_ns.high != 0 || faults->late_ns != 0 ||
+                     faults->bandwidth_bytes_per_s != 0 || faults->pipe != NULL;
+#define SIM_LINK_TEST(name, key, value, member, ...) has_fault |= faults->member != 0;
+    FAULT_LINK_TABLE(SIM_LINK_TEST)
+#undef SIM_LINK_TEST
+    return !has_fault && net_loss(net, link) == 0 && !net_would_cut(net, link) &&
+           link->trouble->stalled_until_ns <= net_now(net);
+}
+
+bool sim_net_is_faultless(struct sim_net *net, sim_site left, sim_site right)
+{
+    const struct sim_net_tap *tap = net->taps;
+    while (tap != NULL && tap->is_passive) {
+        tap = tap->next;
+    }
+    return tap == NULL && net->firewalls == NULL && net->redial_pause_ns == 0 &&
+           is_faultless(net, net_link(net, left, right)) &&
+           is_faultless(net, net_link(net, right, left));
+}
+
 struct sim_range net_latency_range(const struct sim_net *net, const struct net_link *link)
 {
     return link->trouble->faults.has_latency ? link->trouble->faults.latency_ns

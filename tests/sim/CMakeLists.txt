@@ -31,6 +31,9 @@ replisim_add_test(sim.fault_record SOURCES engine/test_fault_record.c LINK repli
 replisim_add_test(sim.faults SOURCES cluster/test_faults.c LINK replisim_script LABELS sim TIMEOUT 300)
 replisim_add_test(sim.fill SOURCES workload/test_fill.c LINK replisim_script LABELS sim TIMEOUT 120)
 replisim_add_test(sim.handover SOURCES consensus/test_handover.c LINK replisim_script LABELS sim TIMEOUT 120)
+add_test(NAME sim.idle COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/consensus/compare_idle.py
+    $<TARGET_FILE:replisim> ${CMAKE_CURRENT_SOURCE_DIR}/stories/idle.lua)
+set_tests_properties(sim.idle PROPERTIES LABELS sim TIMEOUT 120)
 replisim_add_test(sim.import SOURCES import/test_import.c LINK replisim_import replisim_sim PkgConfig::LUA LABELS unit)
 add_test(NAME sim.import.long COMMAND test_sim_import --long)
 set_tests_properties(sim.import.long PROPERTIES LABELS long TIMEOUT 600 ENVIRONMENT CK_TIMEOUT_MULTIPLIER=30)
