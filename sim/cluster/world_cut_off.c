@@ -72,13 +72,16 @@ bool sim_world_is_outside(struct sim_world *world, const struct sim_pod *pod)
 }
 
 /* All were alike until now, or it is known that they are not: so the first pod is compared with any other
- * one, and each other pod with the first. A second secret makes no two pods alike: a third may agree with one only. */
+ * one, and each other pod with the first. A second secret makes no two pods alike: a third may agree with one only.
+ * A new configuration has the default cluster name until the next boot, so the names of that boot are compared. */
 void sim_world_note_macs(struct sim_world *world, const struct sim_pod *pod)
 {
     const struct sim_pod *first = world->pods[0];
     const struct sim_pod *other = pod == first && world->pod_count > 1 ? world->pods[1] : first;
-    world->has_mixed_macs =
-        world->has_mixed_macs || !sim_world_can_talk(pod, other) || !sign_alike(pod, other);
+    world->has_mixed_macs = world->has_mixed_macs ||
+                            macs_of(pod->release) != macs_of(other->release) ||
+                            !sign_alike(pod, other) ||
+                            strcmp(sim_pod_cluster_name(pod), sim_pod_cluster_name(other)) != 0;
 }
 
 /* ---- Refusals ---------------------------------------------------------------------------------- */

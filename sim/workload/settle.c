@@ -40,7 +40,7 @@ static bool lacks_any(const struct sim_pod *pod)
 
 static bool has_all(const struct sim_pod *pod)
 {
-    return !is_counted(pod) || (pod->state == SIM_POD_UP && !lacks_any(pod));
+    return (pod->state == SIM_POD_UP && !lacks_any(pod)) || !is_counted(pod);
 }
 
 static bool is_idle(const struct sim_pod *pod)

@@ -403,7 +403,7 @@ static int node_stats(lua_State *lua)
 {
     const struct sim_node_counters node = sim_pod_counters(script_self_node(lua));
     const struct rp_node_inspection inspection = inspect(script_self_node(lua));
-    lua_newtable(lua);
+    lua_createtable(lua, 0, (int)(node.counter_count + RP_CATCHUP_STATUS_COUNT));
     add_catchup_counters(lua, &inspection.catchup);
     if (live_report(lua) != NULL) {
         add_reported(lua, live_report(lua)->stats);

@@ -302,7 +302,7 @@ static int call_status(lua_State *lua)
     struct sim_controller *controller = script_self(lua);
     struct sim_controller_status status = sim_controller_status(controller);
     script_spend(lua, status.replicas);
-    lua_newtable(lua);
+    lua_createtable(lua, 0, 8);
     script_set_integer(lua, "replicas", status.replicas);
     script_set_integer(lua, "readyReplicas", status.ready_count);
     script_set_integer(lua, "availableReplicas", status.available_count);

@@ -64,15 +64,16 @@ end
 -- ---- Waits --------------------------------------------------------------------------------------
 
 --- Waits until `find_obstacle` returns nothing. The run fails after `patience` without progress: no more pods are
---- updated or available, and no pod copies files faster than they are written.
-local function await(self, find_obstacle)
+--- updated or available, and no pod copies files faster than they are written. `is_waiting`, if given, is a cheaper test
+--- of whether there is an obstacle.
+local function await(self, find_obstacle, is_waiting)
   local c, patience = self.c, self.options.patience
   local best, deadline = {}, c:now() + patience
   local function note(key, value)
     if best[key] and value <= best[key] then return end
     best[key], deadline = value, c:now() + patience
   end
-  while find_obstacle(self) do
+  while (is_waiting or find_obstacle)(self) do
     local written = self.earlier_files + self.clients:status().files
     for name, set in pairs(self.sets) do
       local status = set:status()
@@ -118,10 +119,10 @@ function Operation:recover()
   end)
   c:go(function() is_settled = c:settle("30d") end)
   await(self, function()
-    return not is_settled and (unready_pod(self) or find_pod(self, function(node, pod)
+    return unready_pod(self) or find_pod(self, function(node, pod)
       return not node:holds_all() and obstacle("pod %s does not get all files", pod)
-    end) or obstacle("the pods do not finish registering and copying files"))
-  end)
+    end) or obstacle("the pods do not finish registering and copying files")
+  end, function() return not is_settled end)
   await(self, wrong_answer)
 end
 
