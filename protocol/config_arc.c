@@ -113,7 +113,10 @@ static void warn_of_misread_value(struct rp_arc_setting *setting, const struct r
         shown[index] = (char)(byte < 0x20 || byte > 0x7e ? '?' : byte);
     }
     const char *quote = kind == RP_TOML_STRING ? "\"" : "";
-    bool is_default = strcmp(setting->number, "0") == 0 && strncmp(key->rule, "<= 0", 4) == 0;
+    /* A shutdown_timeout of 0 means "off" only to replisim's node. */
+    bool is_default =
+        strcmp(setting->number, "0") == 0 &&
+        (strncmp(key->rule, "<= 0", 4) == 0 || strcmp(key->name, "shutdown_timeout") == 0);
     (void)snprintf(setting->warning, sizeof setting->warning, "%s: Arc reads %s%s%s as %s%s",
                    key->name, quote, is_toml_array(kind) ? "a list" : shown, quote, setting->number,
                    is_default ? ", which selects the default" : "");

@@ -227,7 +227,7 @@ static const struct rp_known_defect ARC_26_09_DEFECTS[] = {
 static const struct rp_key_use ARC_26_09_KEYS[] = {
     {"replication_reconciliation_interval_seconds", USED, NULL},
     {"replication_queue_size", USED, "files that do not fit are fetched later"},
-    {"shutdown_timeout", USED, FOR_CLIENTS "; 10 or less skips the last flush and the leave notice"},
+    {"shutdown_timeout", USED, FOR_CLIENTS "; 1 to 10 skips the last flush and the leave notice; 0 means 30"},
     {0},
 };
 

@@ -232,7 +232,7 @@ end
 local function shutdown_timeout(site)
   local variable, workload = "ARC_SERVER_SHUTDOWN_TIMEOUT", site.workload
   local seconds = tonumber(steps.setting(workload, variable) or "")
-  if site.model.is_arc and seconds and seconds < ARC_SHUTDOWN_S
+  if site.model.is_arc and seconds and seconds > 0 and seconds < ARC_SHUTDOWN_S
     and releases.ingest(workload.exact_release).honours_shutdown_timeout then
     return set_variable(site, variable, ARC_SHUTDOWN_S, ("server.shutdown_timeout is %d s in @. \z
       Arc pauses for 10 s of it, and skips its last flush and leave notice when it runs out.")

@@ -62,6 +62,7 @@ sees 1 none rollout arc-26.09 $slow how=26.09.2
 sees 0 none rollout 26.09.2 $slow how=arc-26.09
 sees 0 shutdown stop arc-26.09 $slow shutdown_timeout=10
 sees 0 none stop arc-26.09 $slow shutdown_timeout=11
+sees 0 none stop arc-26.09 $slow shutdown_timeout=0
 sees 0 none stop arc-26.09 $slow shutdown_timeout=10 wal=writer
 sees 1 none stop 26.06.3 $slow shutdown_timeout=10
 sees 4 none stop_time arc-26.09 shutdown_timeout=4
