@@ -217,6 +217,9 @@ workload in writer 1 SERVER_SHUTDOWN_TIMEOUT=10 >in.yaml
 check 1 rolling-restart
 failures lost/in
 has out.txt 'Set ARC_SERVER_SHUTDOWN_TIMEOUT=30'
+workload in writer 1 SERVER_SHUTDOWN_TIMEOUT=30s >in.yaml
+check 0 rolling-restart
+has out.txt 'as 0, which selects the default'
 
 title="the only writer may probe /ready/write"
 workload in writer 1 | sed 's,/ready,&/write,' >in.yaml
@@ -236,8 +239,10 @@ title="visible follows the age of the buffer"
 check 1 rolling-restart --no-fixes --at-most visible.p50=1.5s
 failures visible
 has out.txt 'half of all acknowledged writes take' 'visible.p50  '
+has out.txt "Arc's image sets ingest.max_buffer_age_ms to 100"
 check 0 rolling-restart --no-fixes --at-most visible.p50=1.5s --config ingest.max_buffer_age_ms=100
 has out.txt 'ingest.max_buffer_age_ms is simulated as 1000'
+lacks out.txt "Arc's image sets"
 
 title="shrink keeps the bundled module"
 check 1 rolling-restart --no-fixes --at-most no_writer=1s

@@ -152,13 +152,14 @@ local function mounted_config_paths(setup)
   end)
 end
 
---- Arc reads the first arc.toml in its working directory, /etc/arc and ~/.arc. Returns nil if that is not mounted.
+--- Arc reads the first arc.toml in its working directory, /etc/arc and ~/.arc. Returns its path if it is mounted, and
+--- otherwise nil and whether it is the one in Arc's image.
 local function find_arc_toml(setup)
   local is_official = image.program(value.text(setup.container, "image")) == "arc"
   local paths = { setup:absolute_path("arc.toml"), "/etc/arc/arc.toml", "/home/arc/.arc/arc.toml" }
   for _, path in ipairs(paths) do
     if container.read_file(setup, path) then return path end
-    if is_official and path == Setup.ARC_DIRECTORY .. "/arc.toml" then return nil end
+    if is_official and path == Setup.ARC_DIRECTORY .. "/arc.toml" then return nil, true end
   end
 end
 
@@ -172,7 +173,8 @@ local function may_read(setup, path)
 end
 
 local function read_config_file(setup, mounted)
-  local path = setup.program == "arc" and find_arc_toml(setup) or nil
+  local path, is_in_image
+  if setup.program == "arc" then path, is_in_image = find_arc_toml(setup) end
   for _, other in ipairs(mounted) do
     if not path and may_read(setup, other) then
       path = other
@@ -183,6 +185,7 @@ local function read_config_file(setup, mounted)
         path and "" or ", so mount the file there")
     end
   end
+  setup.reads_image_config = is_in_image and not path
   if not path then return end
   local text = container.read_file(setup, path) or ""
   if contains(text, Setup.UNKNOWN) then
@@ -280,7 +283,10 @@ function config.read(workload, pod, spec, place)
   image.read(setup, container.has_arc_variable(setup.variables) or #mounted > 0)
   read_config_file(setup, mounted)
   for _, option in ipairs(native.options.configs) do
-    if option.file then read_toml(setup, option.file, option.text) end
+    if option.file then
+      setup.reads_image_config = nil -- The file stands for the image's.
+      read_toml(setup, option.file, option.text)
+    end
   end
   for name, text in pairs(setup.variables) do read_variable(setup, printable(name), text) end
   read_command(setup)

@@ -35,6 +35,7 @@ local value = require "sim.import.value"
 ---@field version? string the value of --release, or else the tag of an Arc image
 ---@field settings table<string, import.Setting> by variable
 ---@field ignored string[] the names of settings that are not simulated
+---@field reads_image_config? boolean Arc reads the arc.toml of its official image, which is not simulated
 ---@field is_standalone? boolean clustering is off
 ---@field role? string the role in the configuration
 ---@field nodes table[] the nodes that run at the beginning, in the order of ordinals
