@@ -143,6 +143,7 @@ has out/index.html 'in-0 (not queried)'
 [ "$(json out/check.json 'report["operations"][0]["incomplete_s"] > 200')" = True ] || fail "$title: $(cat out.txt)"
 
 title="a removed writer takes its last file along, which is one finding"
+seed=4 # With seed 2, another file is late at the same time, which is a second finding.
 check 1 scale --no-fixes --network 2MB/s
 failures stuck/in
 
