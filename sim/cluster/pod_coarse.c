@@ -15,40 +15,41 @@ static bool moves_coarse_pieces(const struct sim_pod *pod)
            !pod->is_frozen && sim_store_is_healthy(pod->store);
 }
 
-static void limit_duration(struct sim_coarse *piece, rp_time_ns timeout_ns)
+static void limit_duration(struct sim_coarse *transfer, rp_time_ns timeout_ns)
 {
-    if (timeout_ns / PIECES_PER_TIMEOUT < piece->duration_max_ns) {
-        piece->duration_max_ns = timeout_ns / PIECES_PER_TIMEOUT;
+    if (timeout_ns / PIECES_PER_TIMEOUT < transfer->duration_max_ns) {
+        transfer->duration_max_ns = timeout_ns / PIECES_PER_TIMEOUT;
     }
 }
 
-static bool complete_route(struct sim_pod *pod, rp_conn destination, struct sim_coarse *piece)
+static bool complete_route(struct sim_pod *pod, rp_conn destination, struct sim_coarse *transfer)
 {
-    piece->duration_max_ns = PIECE_DURATION_MAX_NS;
+    transfer->duration_max_ns = PIECE_DURATION_MAX_NS;
     if (!moves_coarse_pieces(pod)) {
         return false;
     }
     if (destination == 0) {
         /* The fetch timeout also bounds each disk call with which a node verifies a file. */
         rp_time_ns call_ns = pod->config.replication_fetch_timeout_ns / CALLS_PER_TIMEOUT;
-        piece->duration_max_ns = call_ns < PIECE_DURATION_MAX_NS ? call_ns : PIECE_DURATION_MAX_NS;
+        transfer->duration_max_ns =
+            call_ns < PIECE_DURATION_MAX_NS ? call_ns : PIECE_DURATION_MAX_NS;
         return true;
     }
     struct sim_pod *receiver =
-        pod->is_hostile ? NULL : sim_endpoint_add_stage(pod->endpoint, destination, piece);
+        pod->is_hostile ? NULL : sim_endpoint_add_stage(pod->endpoint, destination, transfer);
     if (receiver == NULL || !moves_coarse_pieces(receiver)) {
         return false;
     }
-    sim_store_add_stage(receiver->store, SIM_STAGE_WRITE, piece);
-    limit_duration(piece, pod->config.replication_serve_timeout_ns);
-    limit_duration(piece, receiver->config.replication_fetch_timeout_ns);
+    sim_store_add_target(receiver->store, transfer);
+    limit_duration(transfer, pod->config.replication_serve_timeout_ns);
+    limit_duration(transfer, receiver->config.replication_fetch_timeout_ns);
     return true;
 }
 
-bool sim_pod_complete_route(void *owner, rp_conn destination, struct sim_coarse *piece)
+bool sim_pod_complete_route(void *owner, rp_conn destination, struct sim_coarse *transfer)
 {
     struct sim_pod *pod = owner;
-    if (complete_route(pod, destination, piece)) {
+    if (complete_route(pod, destination, transfer)) {
         return true;
     }
     if (pod->world->spec.storage.pieces == SIM_PIECES_COARSE &&

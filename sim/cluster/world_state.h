@@ -411,7 +411,7 @@ void sim_pod_heal(struct sim_pod *pod); /* ends all faults of this pod */
 /* ---- Coarse pieces (pod_coarse.c) ------------------------------------------------------------- */
 
 /* Implements `complete_route` of struct sim_disks_spec. The owner is a pod. */
-bool sim_pod_complete_route(void *owner, rp_conn destination, struct sim_coarse *piece);
+bool sim_pod_complete_route(void *owner, rp_conn destination, struct sim_coarse *transfer);
 /* Supplies the pod with the next piece of a file that it flushes or merges. Returns false if that fails. */
 bool sim_pod_read_source(struct sim_pod *pod, sim_body_key key, uint64_t size_bytes,
                          uint64_t offset_bytes, size_t asked_bytes, struct rp_chunk *chunk_out);

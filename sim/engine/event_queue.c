@@ -65,6 +65,7 @@ struct sim_event_queue {
     uint64_t occupied[LEVEL_COUNT]; /* a bit a slot */
     uint32_t levels;                /* a bit a level that is not empty */
     struct entries slots[LEVEL_COUNT][SLOT_COUNT];
+    struct sim_steps steps;
     struct sim_event_watch watch;
     uint64_t permutation_key;
     rp_time_ns permuted_ns; /* the instant that is in drawn order; NEVER: none */
@@ -83,6 +84,7 @@ struct sim_event_queue *sim_event_queue_new(const struct rp_alloc *alloc)
 {
     struct sim_event_queue *queue = sim_allocate(alloc, sizeof *queue);
     sim_alloc_scope_init(&queue->memory, alloc);
+    queue->steps.alloc = &queue->memory.alloc;
     queue->permuted_ns = RP_TIME_NEVER;
     return queue;
 }
@@ -493,6 +495,33 @@ rp_time_ns sim_event_queue_next_time(struct sim_event_queue *queue)
     return head == NULL ? RP_TIME_NEVER : head->at_ns;
 }
 
+struct sim_steps *sim_event_queue_steps(struct sim_event_queue *queue)
+{
+    return &queue->steps;
+}
+
+static void run_steps(struct sim_event_queue *queue, rp_time_ns until_ns)
+{
+    while (queue->steps.count > 0) {
+        const struct sim_step_entry first = queue->steps.entries[1];
+        if (first.at_ns > until_ns || first.at_ns >= sim_event_queue_next_time(queue)) {
+            return;
+        }
+        RP_ASSERT(first.at_ns >= queue->now_ns);
+        queue->now_ns = first.at_ns;
+        sim_steps_disarm(&queue->steps, first.step);
+        first.step->run(first.step->context);
+    }
+}
+
+bool sim_event_queue_is_due_by(struct sim_event_queue *queue, rp_time_ns until_ns)
+{
+    if (queue->steps.count > 0) {
+        run_steps(queue, until_ns);
+    }
+    return sim_event_queue_next_time(queue) <= until_ns;
+}
+
 struct drawn {
     uint64_t draw;
     uint64_t sequence;
@@ -541,6 +570,9 @@ static void permute_instant(struct sim_event_queue *queue, rp_time_ns at_ns)
 
 bool sim_event_queue_step(struct sim_event_queue *queue)
 {
+    if (queue->steps.count > 0) {
+        run_steps(queue, RP_TIME_NEVER);
+    }
     const struct entry *head = run_head(queue);
     if (head == NULL) {
         return false;
@@ -568,6 +600,7 @@ void sim_event_queue_advance(struct sim_event_queue *queue, rp_time_ns at_ns)
 {
     if (at_ns > queue->now_ns) {
         RP_ASSERT(sim_event_queue_next_time(queue) >= at_ns);
+        RP_ASSERT(queue->steps.count == 0 || queue->steps.entries[1].at_ns >= at_ns);
         queue->now_ns = at_ns;
     }
 }

@@ -10,7 +10,7 @@
 #ifndef REPLISIM_SIM_ENGINE_EVENT_QUEUE_H
 #define REPLISIM_SIM_ENGINE_EVENT_QUEUE_H
 
-#include "protocol/base/types.h"
+#include "sim/engine/steps.h"
 
 /* X(name, text): what an event is, for traces. Append only. */
 #define SIM_EVENT_TABLE(X)                                                                         \
@@ -55,11 +55,15 @@ sim_event sim_event_queue_add(struct sim_event_queue *queue, rp_time_ns at_ns,
                               uint64_t argument);
 /* False: it ran already, was cancelled, or never was. */
 bool sim_event_queue_cancel(struct sim_event_queue *queue, sim_event event);
-/* RP_TIME_NEVER: empty. */
+/* Returns the steps that run between the events (steps.h). */
+struct sim_steps *sim_event_queue_steps(struct sim_event_queue *queue);
+/* Returns the time of the first queued event, or RP_TIME_NEVER. A step may still add an earlier one. */
 rp_time_ns sim_event_queue_next_time(struct sim_event_queue *queue);
+/* Runs the steps that precede the next event, up to `until_ns`. Returns true if that event is due by then. */
+bool sim_event_queue_is_due_by(struct sim_event_queue *queue, rp_time_ns until_ns);
 /* Moves time to the next event and runs it. False: empty. */
 bool sim_event_queue_step(struct sim_event_queue *queue);
-/* Moves time on to `at_ns`; no event may be due before it. */
+/* Moves time on to `at_ns`; no event or step may be due before it. */
 void sim_event_queue_advance(struct sim_event_queue *queue, rp_time_ns at_ns);
 size_t sim_event_queue_pending(const struct sim_event_queue *queue);
 uint64_t sim_event_queue_run_count(const struct sim_event_queue *queue);

@@ -17,21 +17,18 @@ static void advance_flows_to_now(struct sim_line *line)
         line->now_ns = now_ns;
         return;
     }
-    if (now_ns < line->now_ns) {
-        return; /* interleaved work occupies the link */
-    }
-    uint64_t part_ns = (now_ns - line->now_ns) / line->weight;
+    uint64_t part_ns = (now_ns - line->now_ns) / line->flow_count;
     uint64_t left_ns = line->first->end_ns - line->served_ns;
     part_ns = part_ns < left_ns ? part_ns : left_ns;
     line->served_ns += part_ns;
-    line->now_ns += part_ns * line->weight;
+    line->now_ns += part_ns * line->flow_count;
 }
 
 /* Returns how much of the flow's first load had not been transmitted when the link was last advanced. */
 static uint64_t bytes_left(const struct sim_flow *flow)
 {
     const struct sim_line *line = flow->line;
-    const rp_time_ns left_ns = (flow->end_ns - line->served_ns) * flow->first->weight;
+    const rp_time_ns left_ns = flow->end_ns - line->served_ns;
     return (left_ns * line->bytes_per_s + RP_NS_PER_S - 1) / RP_NS_PER_S;
 }
 
@@ -40,8 +37,6 @@ static void deactivate_flow(struct sim_flow *flow)
     struct sim_line *line = flow->line;
     RP_QUEUE_REMOVE(line->first, line->last, flow);
     line->flow_count -= 1;
-    line->weight -= flow->first->weight;
-    line->round_ns -= flow->first->turn_ns;
 }
 
 /* Starts transmitting the flow's first queued transfer. */
@@ -49,31 +44,47 @@ static void activate_flow(struct sim_flow *flow)
 {
     struct sim_line *line = flow->line;
     flow->end_ns =
-        line->served_ns +
-        sim_line_transfer_ns(flow->first->size_bytes, line->bytes_per_s) / flow->first->weight;
+        line->served_ns + sim_line_transfer_ns(flow->first->size_bytes, line->bytes_per_s);
     struct sim_flow *before = line->last;
     while (before != NULL && before->end_ns > flow->end_ns) {
         before = before->previous;
     }
     RP_QUEUE_INSERT(line->first, line->last, before, flow);
     line->flow_count += 1;
-    line->weight += flow->first->weight;
-    line->round_ns += flow->first->turn_ns;
 }
 
 static void on_transfer_complete(void *context, uint64_t argument);
+
+static void on_step(void *context)
+{
+    on_transfer_complete(context, 0);
+}
 
 static void schedule_next_completion(struct sim_line *line)
 {
     rp_time_ns due_ns = RP_TIME_NEVER;
     if (line->first != NULL) {
-        due_ns = line->now_ns + (line->first->end_ns - line->served_ns) * line->weight;
+        due_ns = line->now_ns + (line->first->end_ns - line->served_ns) * line->flow_count;
     }
-    if (line->event != 0 && line->event_ns == due_ns) {
+    const bool is_coarse = line->first != NULL && line->first->first->is_coarse;
+    if (line->event != 0) {
+        if (line->event_ns == due_ns && !is_coarse) {
+            return;
+        }
+        sim_event_queue_cancel(line->queue, line->event);
+        line->event = 0;
+    }
+    if (is_coarse) {
+        const rp_time_ns now_ns = sim_event_queue_now(line->queue);
+        line->step.run = on_step;
+        line->step.context = line;
+        sim_steps_arm(sim_event_queue_steps(line->queue), &line->step,
+                      due_ns > now_ns ? due_ns : now_ns);
         return;
     }
-    sim_event_queue_cancel(line->queue, line->event);
-    line->event = 0;
+    if (line->step.place != 0) {
+        sim_steps_disarm(sim_event_queue_steps(line->queue), &line->step);
+    }
     line->event_ns = due_ns;
     if (due_ns != RP_TIME_NEVER) {
         line->event = sim_event_queue_add(line->queue, due_ns, SIM_EVENT_NET, on_transfer_complete,
@@ -117,7 +128,6 @@ void sim_line_add(struct sim_line *line, struct sim_flow *flow, struct sim_load 
     RP_ASSERT(load->flow == NULL && (flow->first == NULL || flow->line == line));
     load->flow = flow;
     load->size_bytes = size_bytes;
-    load->weight = load->weight == 0 ? 1 : load->weight;
     flow->line = line;
     RP_QUEUE_APPEND(flow->first, flow->last, load);
     if (flow->first == load) {
@@ -150,37 +160,11 @@ void sim_line_move(struct sim_flow *flow, struct sim_line *target)
     schedule_next_completion(target);
 }
 
-size_t sim_line_progress(const struct sim_load *load)
-{
-    const struct sim_flow *flow = load->flow;
-    if (flow == NULL || flow->first != load) {
-        return flow == NULL ? load->size_bytes : 0;
-    }
-    advance_flows_to_now(flow->line);
-    const uint64_t left_bytes = bytes_left(flow);
-    return left_bytes < load->size_bytes ? load->size_bytes - (size_t)left_bytes : 0;
-}
-
-rp_time_ns sim_line_interleave(struct sim_line *line, rp_time_ns work_ns)
-{
-    if (line->flow_count == 0) {
-        return 0;
-    }
-    if (work_ns != 0) {
-        advance_flows_to_now(line);
-        line->now_ns += work_ns;
-        schedule_next_completion(line);
-    }
-    /* Each flow has one fine piece waiting, and one of these is half done on average. */
-    return line->round_ns - line->round_ns / (2 * (uint64_t)line->flow_count);
-}
-
 void sim_line_set_rate(struct sim_line *line, uint64_t bytes_per_s)
 {
     advance_flows_to_now(line);
     for (struct sim_flow *flow = line->first; flow != NULL; flow = flow->next) {
-        flow->end_ns = line->served_ns +
-                       sim_line_transfer_ns(bytes_left(flow), bytes_per_s) / flow->first->weight;
+        flow->end_ns = line->served_ns + sim_line_transfer_ns(bytes_left(flow), bytes_per_s);
     }
     line->bytes_per_s = bytes_per_s;
     schedule_next_completion(line);

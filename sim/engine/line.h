@@ -1,12 +1,11 @@
-/* A `sim_line` is a network link with limited bandwidth, or a disk, whose "bytes" are nanoseconds of work. Each flow
- * (connection) with queued data gets a share in proportion to its weight. On a network all weights are equal, as in TCP,
- * so a small sender is not held up by a large one. The loads (blocks of bytes) of one flow are transmitted in order, and
- * the total never exceeds the link's rate.
+/* A `sim_line` is a network link with limited bandwidth. Each flow (connection) with queued data gets an equal share, as
+ * in TCP, so a small sender is not held up by a large one. The loads (blocks of bytes) of one flow are transmitted in
+ * order, and the total never exceeds the link's rate.
  *
- * The model is exact processor sharing. `served_ns` is the transmission time, at the full rate, that each busy flow of
- * weight 1 has received since the link was created. A flow's first load is complete when `served_ns` reaches the flow's
- * `end_ns`. When the flows change, only the growth rate of `served_ns` changes, so no flow needs an update. Each load
- * costs one event. */
+ * The model is exact processor sharing. `served_ns` is the transmission time, at the full rate, that each busy flow has
+ * received since the link was created. A flow's first load is complete when `served_ns` reaches the flow's `end_ns`.
+ * When the flows change, only the growth rate of `served_ns` changes, so no flow needs an update. Each load costs one
+ * event, or one step (steps.h) if it belongs to a coarse transfer. */
 #ifndef REPLISIM_SIM_ENGINE_LINE_H
 #define REPLISIM_SIM_ENGINE_LINE_H
 
@@ -17,8 +16,7 @@ struct sim_load {
     struct sim_load *next, *previous; /* the loads of the same flow */
     struct sim_flow *flow;            /* NULL if the load is not queued on a link */
     size_t size_bytes;
-    uint64_t weight;    /* its share of the link, relative to other loads; 0 counts as 1 */
-    rp_time_ns turn_ns; /* for a coarse piece, the time of each fine piece on this link */
+    bool is_coarse; /* it belongs to a coarse transfer (coarse.h) */
     /* called once transmitted; must not add or remove loads on this link */
     void (*passed)(void *context);
     void *context;
@@ -39,12 +37,10 @@ struct sim_line {
     rp_time_ns now_ns;             /* when served_ns was last updated */
     uint64_t served_ns;
     uint32_t flow_count; /* the number of flows with queued data */
-    uint64_t weight;     /* the sum over the loads that are being transmitted */
-    rp_time_ns round_ns; /* the sum of `turn_ns` over the loads that are being transmitted */
-    uint64_t demand;     /* what the coarse pieces under way could use of it, in 1024ths */
     struct sim_flow *first, *last;
     sim_event event; /* fires when the earliest transfer is complete */
     rp_time_ns event_ns;
+    struct sim_step step; /* replaces the event if that transfer is coarse */
 };
 
 rp_time_ns sim_line_transfer_ns(uint64_t size_bytes, uint64_t bytes_per_s);
@@ -57,11 +53,6 @@ void sim_line_add(struct sim_line *line, struct sim_flow *flow, struct sim_load 
 void sim_line_remove(struct sim_load *load);
 /* Moves the loads of a busy flow to another line, in order. The first one shrinks to the bytes that it has left. */
 void sim_line_move(struct sim_flow *flow, struct sim_line *target);
-/* Returns how many bytes of the load have been transmitted. */
-size_t sim_line_progress(const struct sim_load *load);
-/* Accounts for short work that is not queued here: it delays all loads by `work_ns`. Returns how long that work would
- * wait for its turn if the loads moved in fine pieces. */
-rp_time_ns sim_line_interleave(struct sim_line *line, rp_time_ns work_ns);
 /* Changes the link's bandwidth, also for transfers in progress. */
 void sim_line_set_rate(struct sim_line *line, uint64_t bytes_per_s);
 

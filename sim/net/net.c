@@ -241,9 +241,6 @@ rp_time_ns net_passage(struct sim_net *net, struct net_link *link, size_t wire_b
         arrive_ns =
             net_later(from->egress_free_ns, net_later(to->ingress_free_ns, now_ns) + wire_ns);
         to->ingress_free_ns = arrive_ns;
-        /* Both calls schedule events, so their order must not be left to the compiler. */
-        const rp_time_ns out_wait_ns = sim_line_interleave(from->out, wire_ns);
-        arrive_ns += net_later(out_wait_ns, sim_line_interleave(to->in, wire_ns));
     }
     return arrive_ns - now_ns + net_latency(net, link);
 }

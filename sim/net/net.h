@@ -117,10 +117,10 @@ void sim_net_thaw(struct sim_endpoint *endpoint);
 
 /* Allows coarse pieces to this endpoint. */
 void sim_endpoint_set_owner(struct sim_endpoint *endpoint, void *owner);
-/* Adds the connection to the route of a coarse piece, and returns the owner of the receiving endpoint. Returns NULL if
+/* Adds the connection to the route of a coarse transfer, and returns the owner of the receiving endpoint. Returns NULL if
  * the connection needs fine pieces. */
 void *sim_endpoint_add_stage(struct sim_endpoint *endpoint, rp_conn handle,
-                             struct sim_coarse *piece);
+                             struct sim_coarse *transfer);
 
 /* Live connections of the endpoint, dials included. */
 size_t sim_endpoint_conn_count(const struct sim_endpoint *endpoint);

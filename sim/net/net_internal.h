@@ -93,7 +93,7 @@ struct net_site {
     struct net_zone *zone;   /* or NULL */
     struct net_link **pages; /* by the site that they lead to; NULL until needed */
     size_t page_count;
-    struct sim_line *out, *in; /* unless the network `is_shared`, only coarse pieces use these */
+    struct sim_line *out, *in;                  /* NULL unless the network `is_shared` */
     rp_time_ns egress_free_ns, ingress_free_ns; /* for what does not use them */
     uint32_t isolated_count;
     enum sim_net_inbound inbound;
@@ -135,7 +135,7 @@ struct net_stream {
     size_t unacked_bytes;
     uint64_t sent_bytes;
     struct sim_flow *flows;    /* one a line; NULL: it has met no shared line */
-    struct sim_coarse *coarse; /* borrowed: the coarse piece that is under way, or NULL */
+    struct sim_coarse *coarse; /* borrowed: the coarse transfer that is under way, or NULL */
     rp_time_ns last_arrive_ns;
     rp_time_ns stalled_ns; /* since when a cut holds it up; 0: not */
     uint32_t size_next;    /* of the link's cutting sizes */

@@ -23,8 +23,10 @@ void net_site_make_lines(struct sim_net *net, struct net_site *site, uint64_t nu
     const uint64_t bytes_per_s = net->spec.bandwidth_bytes_per_s;
     const uint64_t shared_number =
         UINT64_C(1) << 63 | number << 1; /* distinct from every link's number */
-    site->out = shared_link_new(net, bytes_per_s, net->is_shared ? shared_number : number);
-    site->in = shared_link_new(net, bytes_per_s, net->is_shared ? shared_number | 1 : number);
+    if (net->is_shared) {
+        site->out = shared_link_new(net, bytes_per_s, shared_number);
+        site->in = shared_link_new(net, bytes_per_s, shared_number | 1);
+    }
 }
 
 struct sim_line *sim_net_new_pipe(struct sim_net *net, uint64_t bytes_per_s)
@@ -115,8 +117,8 @@ static bool find_shared_links(const struct sim_net *net, const struct net_link *
     struct sim_line *own = link->trouble->line;
     /* After a limit is lifted, new traffic must still stay behind the traffic that is queued. */
     bool is_limited = own != NULL && (own->bytes_per_s != 0 || own->first != NULL);
-    lines_out[NET_LINE_OUT] = net->is_shared ? net->sites[link->from].out : NULL;
-    lines_out[NET_LINE_IN] = net->is_shared ? net->sites[link->to].in : NULL;
+    lines_out[NET_LINE_OUT] = net->sites[link->from].out;
+    lines_out[NET_LINE_IN] = net->sites[link->to].in;
     lines_out[NET_LINE_LINK] = is_limited ? own : NULL;
     return find_pipes(net, link, lines_out) || is_limited || net->is_shared;
 }
@@ -202,7 +204,7 @@ void net_transit_free(struct net_transit *transit)
     }
 }
 
-/* ---- The route of a coarse piece (sim/engine/coarse.h) ------------------------------------------ */
+/* ---- The route of a coarse transfer (sim/engine/coarse.h) --------------------------------------- */
 
 /* Returns true if the link treats all pieces alike: it may be slow, but it has no fault that acts on single pieces. */
 static bool is_steady(const struct sim_net *net, const struct net_link *link)
@@ -225,32 +227,39 @@ static bool is_tapped(const struct sim_net *net, const struct net_link *link)
     return false;
 }
 
-static struct sim_range stream_latency(const struct sim_net *net, const struct net_link *link)
+static rp_time_ns send_coarse(void *net, void *link, size_t size_bytes)
 {
-    const struct sim_link_faults *faults = &link->trouble->faults;
-    const struct sim_range base = net_latency_range(net, link);
-    return (struct sim_range){base.low + faults->jitter_ns.low + faults->late_ns,
-                              base.high + faults->jitter_ns.high + faults->late_ns};
+    const struct net_link *own = link;
+    return net_passage(net, link, size_bytes) + own->trouble->faults.late_ns;
 }
+
+_Static_assert(NET_LINE_COUNT <= SIM_COARSE_LINES_MAX, "a route has room for every line");
+_Static_assert(SIM_NET_WINDOW_BYTES == SIM_COARSE_WINDOW_BYTES, "one window");
 
 /* Adds the bandwidth limits of the link to the route. */
 static void add_coarse_lines(struct sim_net *net, const struct net_link *link,
-                             struct sim_flow **flows, struct sim_coarse *piece)
+                             struct sim_flow **flows, struct sim_coarse *transfer)
 {
+    struct sim_coarse_network *network = &transfer->network;
     struct sim_line *lines[NET_LINE_COUNT];
-    find_shared_links(net, link, lines);
-    lines[NET_LINE_OUT] = net->sites[link->from].out;
-    lines[NET_LINE_IN] = net->sites[link->to].in;
+    rp_time_ns slowest_ns = 0;
+    (void)find_shared_links(net, link, lines);
     for (size_t row = 0; row < NET_LINE_COUNT; row += 1) {
-        if (lines[row] != NULL) {
-            sim_coarse_add_line(piece, SIM_STAGE_NETWORK, lines[row],
-                                &flows_of_sender(net, flows)[row], SIM_FINE_BYTES);
+        if (lines[row] == NULL) {
+            continue;
         }
+        struct sim_flow *flow = &flows_of_sender(net, flows)[row];
+        struct sim_line *line = flow->first != NULL ? flow->line : lines[row];
+        network->lines[network->line_count] = line;
+        network->flows[network->line_count++] = flow;
+        const rp_time_ns piece_ns = sim_line_transfer_ns(SIM_FINE_BYTES, line->bytes_per_s);
+        slowest_ns = net_later(slowest_ns, piece_ns * (line->flow_count + 1));
     }
+    transfer->passage_ns += slowest_ns;
 }
 
 void *sim_endpoint_add_stage(struct sim_endpoint *endpoint, rp_conn handle,
-                             struct sim_coarse *piece)
+                             struct sim_coarse *transfer)
 {
     struct sim_net *net = endpoint->net;
     const struct net_handle found = net_handle_find(endpoint, handle);
@@ -267,10 +276,24 @@ void *sim_endpoint_add_stage(struct sim_endpoint *endpoint, rp_conn handle,
     if (!is_flowing || net->firewalls != NULL || !is_steady(net, link) || is_tapped(net, link)) {
         return NULL;
     }
-    add_coarse_lines(net, link, &stream->flows, piece);
-    piece->latency_ns[SIM_STAGE_NETWORK] = stream_latency(net, link);
-    piece->ack_ns = net_latency_middle(net, conn->links[1 - found.side]);
-    piece->reference = &stream->coarse;
+    const struct sim_link_faults *faults = &link->trouble->faults;
+    const rp_time_ns ack_ns = net_latency_middle(net, conn->links[1 - found.side]);
+    const size_t former_bytes = endpoint->port.unsent_bytes(endpoint, handle);
+    const rp_time_ns arrive_ns = stream->last_arrive_ns > net_now(net) || stream->piece_count == 0
+                                     ? stream->last_arrive_ns
+                                     : net_now(net) + net_latency_middle(net, link);
+    transfer->network = (struct sim_coarse_network){
+        .send = send_coarse,
+        .net = net,
+        .link = link,
+        .ack_ns = ack_ns,
+        .former_bytes = former_bytes < SIM_NET_WINDOW_BYTES ? former_bytes : SIM_NET_WINDOW_BYTES,
+        .former_ns = former_bytes == 0 ? 0 : arrive_ns + ack_ns,
+    };
+    add_coarse_lines(net, link, &stream->flows, transfer);
+    transfer->passage_ns +=
+        net_latency_range(net, link).high + faults->jitter_ns.high + faults->late_ns;
+    transfer->reference = &stream->coarse;
     return receiver->endpoint->owner;
 }
 

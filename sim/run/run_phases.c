@@ -41,7 +41,7 @@ static bool has_event_by(struct sim_run *run, rp_time_ns until_ns)
     if (run->live != NULL) {
         run->live->wait(run->worlds[0], until_ns);
     }
-    return !run->is_interrupted && sim_event_queue_next_time(run->queue) <= until_ns;
+    return !run->is_interrupted && sim_event_queue_is_due_by(run->queue, until_ns);
 }
 
 static bool run_until(struct sim_run *run, rp_time_ns until_ns)

@@ -32,8 +32,6 @@ struct sim_store *sim_store_new(struct sim_disks *disks, const struct sim_store_
     store->spec = *spec;
     store->spec.name = rp_view_text(NULL);
     store->table.index = &disks->index;
-    store->line = (struct sim_line){
-        .queue = disks->spec.queue, .number = spec->number, .bytes_per_s = RP_NS_PER_S};
     sim_rng_init(&store->rng, disks->spec.seed, "disk", spec->name, 0);
     sim_rng_init(&store->fault_rng, disks->spec.seed, "disk-fault", spec->name, 0);
     store_port_init(store);

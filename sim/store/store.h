@@ -66,9 +66,9 @@ struct sim_disks_spec {
     uint64_t seed;
     struct sim_store_watch watch;
     struct sim_coarse_list *coarse; /* borrowed; NULL means that all pieces are fine */
-    /* Adds the rest of the route, from the owner of a store to `destination` if that is not 0, and sets the piece's
+    /* Adds the rest of the route, from the owner of a store to `destination` if that is not 0, and sets the transfer's
      * longest duration. Returns false if the route needs fine pieces. */
-    bool (*complete_route)(void *owner, rp_conn destination, struct sim_coarse *piece);
+    bool (*complete_route)(void *owner, rp_conn destination, struct sim_coarse *transfer);
 };
 
 struct sim_store_spec {
@@ -123,8 +123,8 @@ void sim_store_wipe(struct sim_store *store);
 
 /* Returns the largest coarse piece of a file, or 0 if the file moves in fine pieces. */
 uint64_t sim_coarse_bytes_of_file(uint64_t file_bytes);
-/* Adds this disk to the route of a piece, as SIM_STAGE_READ or SIM_STAGE_WRITE. */
-void sim_store_add_stage(struct sim_store *store, enum sim_stage stage, struct sim_coarse *piece);
+/* Makes this disk the one to which a coarse transfer writes. */
+void sim_store_add_target(struct sim_store *store, struct sim_coarse *transfer);
 
 /* ---- Snapshots -------------------------------------------------------------------------------- */
 

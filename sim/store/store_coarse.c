@@ -5,6 +5,14 @@
 /* A file moves in at least this many coarse pieces, which bounds the progress that a broken connection loses. */
 #define PIECES_PER_FILE 3
 
+/* The coarse transfer of a reader or writer. That of a copy goes on between the sender's reads. */
+struct store_transfer {
+    struct sim_coarse coarse;
+    struct store_op *op;   /* borrowed: the call that waits for a report, or NULL */
+    uint64_t offset_bytes; /* where the transfer began in the file */
+    rp_conn destination;
+};
+
 uint64_t sim_coarse_bytes_of_file(uint64_t file_bytes)
 {
     const uint64_t unit = PIECES_PER_FILE * SIM_FINE_BYTES;
@@ -15,70 +23,165 @@ uint64_t sim_coarse_bytes_of_file(uint64_t file_bytes)
     return piece_bytes > SIM_FINE_FILE_BYTES_MAX ? piece_bytes : SIM_FINE_FILE_BYTES_MAX;
 }
 
-void sim_store_add_stage(struct sim_store *store, enum sim_stage stage, struct sim_coarse *piece)
+static uint64_t smaller(uint64_t left, uint64_t right)
 {
-    const bool is_read = stage == SIM_STAGE_READ;
-    struct sim_range latency_ns =
-        store->is_instant ? (struct sim_range){0} : store->spec.latency_ns;
-    /* A disk completes calls in order, so a call takes the longest latency among itself and the calls before it. These
-     * belong to half of the other transfers on average. The raised minimum gives the mean of that longest latency.
-     * Each transfer has an open reader or writer. */
-    const uint32_t other_count = store->handle_count > 0 ? store->handle_count - 1 : 0;
-    latency_ns.low += (latency_ns.high - latency_ns.low) / (other_count + 4) * other_count;
-    piece->latency_ns[stage] = latency_ns;
-    /* Pieces shrink as the disk fills up, so that it is full at the same time as with fine ones. */
-    const uint64_t room_count =
-        store_free_bytes(store) / SIM_FINE_BYTES / (2 * (uint64_t)other_count + 2);
-    if (!is_read && room_count < piece->fine_count) {
-        piece->fine_count = room_count;
+    return left < right ? left : right;
+}
+
+static rp_time_ns occupy(void *store, rp_time_ns work_ns)
+{
+    return store_occupy(store, store_now(store), work_ns);
+}
+
+static void add_disk(struct sim_store *store, rp_time_ns piece_ns, struct sim_coarse *transfer,
+                     struct sim_coarse_disk *disk_out)
+{
+    *disk_out = (struct sim_coarse_disk){occupy, store, piece_ns};
+    const rp_time_ns backlog_ns =
+        store->busy_until_ns - smaller(store->busy_until_ns, store_now(store));
+    transfer->passage_ns += backlog_ns + piece_ns + store->spec.latency_ns.high;
+}
+
+void sim_store_add_target(struct sim_store *store, struct sim_coarse *transfer)
+{
+    add_disk(store, store_write_ns(store, SIM_FINE_BYTES), transfer, &transfer->target);
+}
+
+static void on_report(void *context, uint64_t size_bytes, rp_time_ns at_ns)
+{
+    struct store_transfer *transfer = context;
+    struct store_op *op = transfer->op;
+    transfer->op = NULL;
+    op->transfer = NULL;
+    store_op_continue(op, size_bytes, at_ns);
+}
+
+void store_coarse_cancel(struct store_op *op)
+{
+    if (op->transfer != NULL) {
+        sim_coarse_cancel(&op->transfer->coarse);
+        op->transfer->coarse.awaited_bytes = 0;
+        op->transfer->op = NULL;
+        op->transfer = NULL;
     }
-    sim_coarse_add_line(piece, stage, &store->line, NULL,
-                        is_read ? store_read_ns(store, SIM_FINE_BYTES)
-                                : store_write_ns(store, SIM_FINE_BYTES));
 }
 
-static void on_passed(void *context, uint64_t fine_count)
+void store_coarse_end(struct sim_store *store, struct store_handle *handle)
 {
-    struct store_op *op = context;
-    store_op_continue(op, fine_count * SIM_FINE_BYTES);
+    if (handle->transfer != NULL) {
+        sim_coarse_interrupt(&handle->transfer->coarse);
+        rp_release(store_alloc(store), handle->transfer);
+        handle->transfer = NULL;
+    }
 }
 
-bool store_coarse_start(struct store_op *op, uint64_t length_bytes, rp_conn destination)
+/* Gives the handle a new transfer that begins with this call. Returns false if the call needs a fine piece. */
+static bool start(struct store_op *op, struct store_handle *handle, uint64_t size_bytes,
+                  uint64_t asked_bytes)
 {
     struct sim_store *store = op->store;
     const struct sim_disks_spec *disks = &store->disks->spec;
-    /* A copy begins with a fine piece, so that the receiver has a partial file as early as it would in reality. */
-    const bool is_first = destination != 0 && op->call.offset_bytes == 0;
-    if (disks->coarse == NULL || !store->is_attached || length_bytes <= SIM_FINE_BYTES ||
-        is_first) {
+    store_coarse_end(store, handle);
+    if (disks->coarse == NULL || size_bytes <= SIM_FINE_BYTES) {
         return false;
     }
-    struct sim_coarse *piece = sim_allocate(disks->alloc, sizeof *piece);
-    piece->fine_count = length_bytes / SIM_FINE_BYTES;
-    piece->follows_first = destination != 0 && op->call.offset_bytes == SIM_FINE_BYTES;
-    piece->done = on_passed;
-    piece->context = op;
-    sim_store_add_stage(store, op->call.kind == FAULT_CALL_READ ? SIM_STAGE_READ : SIM_STAGE_WRITE,
-                        piece);
-    if (disks->complete_route(store->spec.owner, destination, piece) &&
-        sim_coarse_start(disks->coarse, piece, &store->rng)) {
-        op->coarse = piece;
+    const bool is_read = op->call.kind == FAULT_CALL_READ;
+    struct store_transfer *transfer = sim_allocate(disks->alloc, sizeof *transfer);
+    transfer->offset_bytes = op->call.offset_bytes;
+    transfer->destination = is_read ? op->request->destination : 0;
+    struct sim_coarse *coarse = &transfer->coarse;
+    coarse->size_bytes = size_bytes;
+    coarse->asked_bytes = asked_bytes;
+    coarse->report = on_report;
+    coarse->context = transfer;
+    if (is_read) {
+        add_disk(store, store_read_ns(store, SIM_FINE_BYTES), coarse,
+                 transfer->destination != 0 ? &coarse->source : &coarse->target);
+    } else {
+        sim_store_add_target(store, coarse);
+    }
+    if (disks->complete_route(store->spec.owner, transfer->destination, coarse) &&
+        sim_coarse_start(disks->coarse, coarse)) {
+        handle->transfer = transfer;
         return true;
     }
-    rp_release(disks->alloc, piece);
+    rp_release(disks->alloc, transfer);
     return false;
 }
 
-/* The last fine piece of a file is left over. It passes the stages one after another, which accounts for the time that
- * a pipeline takes to drain. */
-uint64_t store_coarse_read_bytes(const struct sim_content *content, uint64_t offset_bytes,
-                                 uint64_t left_bytes)
+static void wait_for(struct store_op *op, struct store_transfer *transfer, uint64_t size_bytes)
 {
-    const uint64_t piece_bytes = sim_coarse_bytes_of_file(content->length_bytes);
-    if (piece_bytes == 0 || left_bytes == 0) {
-        return 0;
+    const bool writes = op->call.kind != FAULT_CALL_READ || transfer->destination != 0;
+    if (writes && transfer->coarse.steps != NULL) {
+        /* Pieces shrink as the disk fills up, so that it is full at the same time as with fine ones. */
+        const struct sim_store *target = transfer->coarse.target.store;
+        const uint64_t room_bytes =
+            store_free_bytes(target) / (2 * (uint64_t)target->handle_count + 2);
+        size_bytes = smaller(size_bytes, room_bytes + 1);
     }
-    const uint64_t run_bytes = sim_content_generated_run(content, offset_bytes);
-    left_bytes = left_bytes < run_bytes ? left_bytes : run_bytes;
-    return left_bytes > piece_bytes ? piece_bytes : left_bytes - (left_bytes > 0);
+    transfer->op = op;
+    op->transfer = transfer;
+    sim_coarse_wait(&transfer->coarse, size_bytes);
+}
+
+static bool is_available(const struct store_op *op, const struct store_handle *handle)
+{
+    return op->store->is_attached && handle != NULL &&
+           (handle->transfer == NULL || handle->transfer->op == NULL);
+}
+
+bool store_coarse_write(struct store_op *op, struct store_handle *handle)
+{
+    const uint64_t size_bytes = op->call.chunk.length_bytes;
+    if (!is_available(op, handle) || !start(op, handle, size_bytes, size_bytes)) {
+        return false;
+    }
+    wait_for(op, handle->transfer, size_bytes);
+    return true;
+}
+
+/* A transfer covers generated bytes only. A short piece would look like the end of the file, so it stops at a whole
+ * piece unless it reaches the end. A caller that asks for more than the file has finds the end by a short read. */
+static bool start_read(struct store_op *op, struct store_handle *handle)
+{
+    const struct sim_content *content = &handle->object->content;
+    const uint64_t sequence_bytes = op->request->sequence_bytes;
+    const uint64_t run_bytes = sim_content_generated_run(content, op->call.offset_bytes);
+    const uint64_t whole_bytes = run_bytes - run_bytes % SIM_FINE_BYTES;
+    if (sequence_bytes <= run_bytes) {
+        return start(op, handle, sequence_bytes, sequence_bytes);
+    }
+    if (op->request->destination == 0 ||
+        op->call.offset_bytes + run_bytes < content->length_bytes) {
+        return start(op, handle, whole_bytes, whole_bytes);
+    }
+    return start(op, handle, run_bytes, smaller(sequence_bytes, whole_bytes + SIM_FINE_BYTES));
+}
+
+bool store_coarse_read(struct store_op *op, struct store_handle *handle)
+{
+    if (!is_available(op, handle) || handle->object == NULL) {
+        return false;
+    }
+    const uint64_t piece_bytes = sim_coarse_bytes_of_file(handle->object->content.length_bytes);
+    const rp_conn destination = op->request->destination;
+    const struct store_transfer *former = handle->transfer;
+    const bool continues =
+        former != NULL && destination != 0 && former->destination == destination &&
+        former->offset_bytes + former->coarse.reported_bytes == op->call.offset_bytes;
+    if (continues && former->coarse.reported_bytes == former->coarse.size_bytes &&
+        former->coarse.asked_bytes > former->coarse.size_bytes) {
+        /* The transfer has spent the time of the read that finds the end. */
+        store_coarse_end(op->store, handle);
+        store_op_continue(op, op->call.count, store_now(op->store));
+        return true;
+    }
+    if (piece_bytes == 0 ||
+        (!(continues && sim_coarse_has_more(&former->coarse)) && !start_read(op, handle))) {
+        return false;
+    }
+    /* The first fine piece of a copy is reported alone, so that the partial file exists as early as in reality. */
+    const bool is_first = destination != 0 && op->call.offset_bytes == 0;
+    wait_for(op, handle->transfer, is_first ? SIM_FINE_BYTES : piece_bytes);
+    return true;
 }

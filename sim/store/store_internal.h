@@ -62,15 +62,16 @@ struct store_op {
     bool is_cancelled, is_applied;
     int error;
     struct rp_store_request *request; /* the node's */
-    struct sim_coarse *coarse;        /* owned; NULL unless the operation began as a coarse piece */
-    uint64_t passed_bytes;            /* how much of that piece has passed its route */
+    struct store_transfer *transfer;  /* borrowed: the coarse transfer that it waits for, or NULL */
+    uint64_t passed_bytes;            /* how much of its coarse piece has passed the route */
     uint8_t text[];
 };
 
 struct store_handle {
     uint32_t generation;
-    struct store_stage *stage;   /* a writer */
-    struct store_object *object; /* a reader, or a plain file's writer: owned reference */
+    struct store_stage *stage;       /* a writer */
+    struct store_object *object;     /* a reader, or a plain file's writer: owned reference */
+    struct store_transfer *transfer; /* owned, or NULL */
     bool is_file_writer;
 };
 
@@ -97,7 +98,6 @@ struct sim_store {
     uint64_t used_bytes;
     size_t plain_count;
     rp_time_ns busy_until_ns, last_finish_ns, longest_call_ns;
-    struct sim_line line;          /* the work for coarse pieces, which is not in `busy_until_ns` */
     bool is_instant;               /* its calls have no latency */
     struct fault_disk_spec faults; /* those of calls are in `fault` */
     rp_time_ns held_up_until_ns;   /* 0: it never was slow or stuck */
@@ -116,11 +116,13 @@ static inline rp_time_ns store_now(const struct sim_store *store)
 }
 
 /* store_coarse.c */
-/* Returns the length of a coarse piece for a read of at most `left_bytes`. */
-uint64_t store_coarse_read_bytes(const struct sim_content *content, uint64_t offset_bytes,
-                                 uint64_t left_bytes);
-/* Tries to move up to `length_bytes` of the read or write as a coarse piece; store_op_continue then follows. */
-bool store_coarse_start(struct store_op *op, uint64_t length_bytes, rp_conn destination);
+/* These functions try to move a coarse piece for the call; store_op_continue then follows. `handle` may be NULL. */
+bool store_coarse_read(struct store_op *op, struct store_handle *handle);
+bool store_coarse_write(struct store_op *op, struct store_handle *handle);
+/* Ends the transfer that the call waits for, if any, without continuing the call. */
+void store_coarse_cancel(struct store_op *op);
+/* Interrupts and frees the handle's transfer, if it has one. */
+void store_coarse_end(struct sim_store *store, struct store_handle *handle);
 
 /* store_port.c */
 int64_t store_stamp(const struct sim_store *store);
@@ -130,8 +132,10 @@ void store_port_drop(struct sim_store *store);
 /* These functions return how long the bytes occupy the disk. */
 rp_time_ns store_read_ns(const struct sim_store *store, uint64_t bytes);
 rp_time_ns store_write_ns(const struct sim_store *store, uint64_t bytes);
-/* Schedules a read or write of which `passed_bytes` have taken their time already. With 0, it moves a fine piece. */
-void store_op_continue(struct store_op *op, uint64_t passed_bytes);
+/* Queues work on the disk at `now_ns`, and returns when that call completes. Calls complete in order. */
+rp_time_ns store_occupy(struct sim_store *store, rp_time_ns now_ns, rp_time_ns work_ns);
+/* Schedules a read or write of which `passed_bytes` are complete at `at_ns`. With 0, it moves a fine piece. */
+void store_op_continue(struct store_op *op, uint64_t passed_bytes, rp_time_ns at_ns);
 
 /* store_index.c */
 void store_index_init(struct store_index *index, const struct rp_alloc *alloc);

@@ -87,6 +87,7 @@ static void handle_close(struct sim_store *store, struct store_handle *handle)
     if (handle == NULL || !is_open(handle)) {
         return;
     }
+    store_coarse_end(store, handle);
     if (handle->stage != NULL) {
         handle->stage->is_open = false;
     }
@@ -118,10 +119,7 @@ static void op_free(struct store_op *op)
 {
     RP_QUEUE_REMOVE(op->store->first, op->store->last, op);
     rp_block_release(op->call.chunk.block);
-    if (op->coarse != NULL) {
-        sim_coarse_cancel(op->coarse);
-        rp_release(store_alloc(op->store), op->coarse);
-    }
+    store_coarse_cancel(op);
     rp_release(store_alloc(op->store), op);
 }
 
@@ -180,6 +178,16 @@ static rp_time_ns durable_at(const struct store_op *op, rp_time_ns finish_ns)
     return finish_ns + (is_synced(op) ? sim_rng_range(&store->rng, store->spec.sync_ns) : 0);
 }
 
+rp_time_ns store_occupy(struct sim_store *store, rp_time_ns now_ns, rp_time_ns work_ns)
+{
+    store->busy_until_ns = later(store->busy_until_ns, now_ns) + work_ns;
+    const rp_time_ns latency_ns = sim_rng_range(&store->rng, store->spec.latency_ns);
+    store->last_finish_ns =
+        later(store->last_finish_ns, store->busy_until_ns + (store->is_instant ? 0 : latency_ns));
+    store->longest_call_ns = later(store->longest_call_ns, store->last_finish_ns - now_ns);
+    return store->last_finish_ns;
+}
+
 static void op_start(struct store_op *op, uint64_t cost_ns)
 {
     struct sim_store *store = op->store;
@@ -188,12 +196,7 @@ static void op_start(struct store_op *op, uint64_t cost_ns)
         op_free(op); /* a node that is torn down after its life ended: nobody waits */
         return;
     }
-    store->busy_until_ns = later(store->busy_until_ns, now_ns) + cost_ns;
-    rp_time_ns latency_ns = sim_rng_range(&store->rng, store->spec.latency_ns);
-    rp_time_ns finish_ns = store->busy_until_ns + (store->is_instant ? 0 : latency_ns) +
-                           sim_line_interleave(&store->line, cost_ns);
-    finish_ns = later(finish_ns, store->last_finish_ns);
-    store->last_finish_ns = finish_ns;
+    const rp_time_ns finish_ns = store_occupy(store, now_ns, cost_ns);
     op->finish_ns = store->spec.sync_ns.high == 0 ? finish_ns : durable_at(op, finish_ns);
     store->longest_call_ns = later(store->longest_call_ns, op->finish_ns - now_ns);
     op_schedule(op, op->finish_ns);
@@ -210,7 +213,7 @@ rp_time_ns store_write_ns(const struct sim_store *store, uint64_t bytes)
            time_of(bytes, store->spec.hash_bytes_per_s);
 }
 
-void store_op_continue(struct store_op *op, uint64_t passed_bytes)
+void store_op_continue(struct store_op *op, uint64_t passed_bytes, rp_time_ns at_ns)
 {
     struct sim_store *store = op->store;
     if (op->call.kind == FAULT_CALL_STAGE_WRITE &&
@@ -221,7 +224,7 @@ void store_op_continue(struct store_op *op, uint64_t passed_bytes)
     }
     op->passed_bytes = passed_bytes;
     if (passed_bytes != 0 && store->is_attached) {
-        op_schedule(op, store_now(store));
+        op_schedule(op, at_ns);
     } else if (op->call.kind == FAULT_CALL_READ) {
         op_start(op, store_read_ns(store, op->call.count));
     } else {
@@ -622,30 +625,27 @@ static struct rp_chunk keep(struct sim_store *store, struct rp_chunk chunk)
     return rp_chunk_of(copy);
 }
 
-static void start_write(struct store_op *op, struct rp_chunk chunk)
+static void start_write(struct store_op *op, struct store_handle *handle, struct rp_chunk chunk)
 {
     op->call.chunk = keep(op->store, chunk);
     const enum sim_piece_kind kind = sim_piece_kind_of(chunk);
-    if (kind != SIM_PIECE_COARSE || !store_coarse_start(op, chunk.length_bytes, 0)) {
-        store_op_continue(op, kind == SIM_PIECE_PASSED ? chunk.length_bytes : 0);
+    if (kind != SIM_PIECE_COARSE || !store_coarse_write(op, handle)) {
+        store_op_continue(op, kind == SIM_PIECE_PASSED ? chunk.length_bytes : 0,
+                          store_now(op->store));
     }
 }
 
-static void start_read(struct store_op *op, const struct store_object *object)
+static void start_read(struct store_op *op, struct store_handle *handle)
 {
-    const uint64_t coarse_bytes =
-        object == NULL ? 0
-                       : store_coarse_read_bytes(&object->content, op->call.offset_bytes,
-                                                 op->request->sequence_bytes);
-    if (!store_coarse_start(op, coarse_bytes, op->request->destination)) {
-        store_op_continue(op, 0);
+    if (!store_coarse_read(op, handle)) {
+        store_op_continue(op, 0, store_now(op->store));
     }
 }
 
 static void submit(void *state, struct rp_store_request *request, const struct fault_call *call)
 {
     struct sim_store *store = state;
-    const struct store_handle *handle = handle_find(store, call->handle);
+    struct store_handle *handle = handle_find(store, call->handle);
     struct rp_view path = call->path;
     switch (call->kind) {
     case FAULT_CALL_STAT: tell_call(store, SIM_STORE_CALL_STAT, path); break;
@@ -658,9 +658,9 @@ static void submit(void *state, struct rp_store_request *request, const struct f
     }
     struct store_op *op = op_new(store, request, call, path);
     if (call->kind == FAULT_CALL_STAGE_WRITE) {
-        start_write(op, call->chunk);
+        start_write(op, handle, call->chunk);
     } else if (call->kind == FAULT_CALL_READ) {
-        start_read(op, handle == NULL ? NULL : handle->object);
+        start_read(op, handle);
     } else {
         op_start(op, 0);
     }
@@ -680,9 +680,7 @@ static void port_cancel(void *state, struct rp_store_request *request)
         return;
     }
     op->is_cancelled = true;
-    if (op->coarse != NULL) {
-        sim_coarse_cancel(op->coarse);
-    }
+    store_coarse_cancel(op);
     sim_event_queue_cancel(store->disks->spec.queue, op->event);
     op_schedule(op, store_now(store));
 }

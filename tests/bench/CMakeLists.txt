@@ -41,4 +41,5 @@ add_test(NAME bench.production
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/production.py $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
 add_test(NAME bench.pieces COMMAND python3 ${CMAKE_SOURCE_DIR}/tests/sim/engine/compare_pieces.py
     $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR}/tests/sim/stories/large_files.lua 8 5)
-set_tests_properties(bench.production bench.pieces PROPERTIES LABELS bench TIMEOUT 1200 RUN_SERIAL TRUE)
+add_test(NAME bench.random_pieces COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/random_pieces.py $<TARGET_FILE:replisim> 1)
+set_tests_properties(bench.production bench.pieces bench.random_pieces PROPERTIES LABELS bench TIMEOUT 1200 RUN_SERIAL TRUE)

@@ -1,88 +1,132 @@
-/* Tests the timing of coarse pieces against values that can be worked out by hand. */
+/* Tests the timing of coarse transfers against values that can be worked out by hand. */
 #include "sim/engine/coarse.h"
 #include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
 #define MS RP_NS_PER_MS
 
+struct disk {
+    struct sim_event_queue *queue;
+    rp_time_ns busy_until_ns, latency_ns;
+};
+
 struct bench {
     struct test_alloc test;
     struct sim_coarse_list list;
-    struct sim_line disk;
-    struct sim_rng rng;
+    struct disk source, target;
+    struct sim_line line; /* takes 2 ms for a fine piece */
+    rp_time_ns latency_ns;
+    uint64_t segment_count;
 };
 
 struct transfer {
-    struct sim_coarse piece;
+    struct sim_coarse coarse;
     struct bench *bench;
     struct sim_coarse *reference;
-    uint64_t passed_count;
-    rp_time_ns done_ns; /* 0 until the piece ends */
+    struct sim_flow flow;
+    uint64_t report_bytes; /* the size of the coarse pieces that it asks for */
+    uint64_t passed_count, report_count;
+    rp_time_ns done_ns; /* of the latest report */
 };
 
 static void bench_init(struct bench *bench)
 {
     *bench = (struct bench){0};
     test_alloc_init(&bench->test);
-    bench->list.queue = sim_event_queue_new(&bench->test.alloc);
-    bench->disk = (struct sim_line){.queue = bench->list.queue, .bytes_per_s = RP_NS_PER_S};
-    sim_rng_init(&bench->rng, 1, "test", rp_view_text(""), 0);
+    struct sim_event_queue *queue = sim_event_queue_new(&bench->test.alloc);
+    bench->list.queue = bench->source.queue = bench->target.queue = queue;
+    bench->line = (struct sim_line){.queue = queue, .bytes_per_s = 500 * SIM_FINE_BYTES};
 }
 
-/* Runs all events and frees the bench. */
-static void bench_finish(struct bench *bench)
+static void run_until(struct bench *bench, rp_time_ns until_ns)
+{
+    while (sim_event_queue_is_due_by(bench->list.queue, until_ns)) {
+        ck_assert(sim_event_queue_step(bench->list.queue));
+    }
+    sim_event_queue_advance(bench->list.queue, until_ns);
+}
+
+/* Runs all events, frees the bench, and returns how many events there were. */
+static uint64_t bench_finish(struct bench *bench)
 {
     while (sim_event_queue_step(bench->list.queue)) {
     }
-    ck_assert(bench->list.first == NULL && bench->disk.flow_count == 0);
-    ck_assert(bench->disk.round_ns == 0 && bench->disk.demand == 0);
+    ck_assert(bench->list.first == NULL && bench->line.flow_count == 0);
+    ck_assert_uint_eq(sim_event_queue_steps(bench->list.queue)->count, 0);
+    const uint64_t event_count = sim_event_queue_run_count(bench->list.queue);
     sim_event_queue_free(bench->list.queue);
+    return event_count;
 }
 
-static void on_done(void *context, uint64_t fine_count)
+static rp_time_ns occupy(void *store, rp_time_ns work_ns)
+{
+    struct disk *disk = store;
+    const rp_time_ns now_ns = sim_event_queue_now(disk->queue);
+    disk->busy_until_ns = (disk->busy_until_ns > now_ns ? disk->busy_until_ns : now_ns) + work_ns;
+    return disk->busy_until_ns + disk->latency_ns;
+}
+
+static rp_time_ns send_piece(void *net, void *link, size_t size_bytes)
+{
+    (void)link;
+    struct bench *bench = net;
+    ck_assert(size_bytes > 0 && size_bytes <= SIM_FINE_BYTES);
+    bench->segment_count += 1;
+    return bench->latency_ns;
+}
+
+static void on_delivered(void *context, uint64_t argument)
+{
+    (void)argument;
+    struct transfer *transfer = context;
+    if (sim_coarse_has_more(&transfer->coarse)) {
+        sim_coarse_wait(&transfer->coarse, transfer->report_bytes);
+    }
+}
+
+static void on_report(void *context, uint64_t size_bytes, rp_time_ns at_ns)
 {
     struct transfer *transfer = context;
-    ck_assert(transfer->done_ns == 0 && transfer->reference == NULL);
-    transfer->passed_count = fine_count;
-    transfer->done_ns = sim_event_queue_now(transfer->bench->list.queue);
+    transfer->passed_count += size_bytes / SIM_FINE_BYTES;
+    transfer->report_count += 1;
+    transfer->done_ns = at_ns;
+    sim_event_queue_add(transfer->bench->list.queue, at_ns, SIM_EVENT_TEST, on_delivered, transfer,
+                        0);
 }
 
-/* Prepares a piece whose fine pieces each occupy the disk for a millisecond. */
-static void transfer_init(struct transfer *transfer, struct bench *bench)
+/* Prepares a local write whose fine pieces each occupy the disk for a millisecond. */
+static void write_init(struct transfer *transfer, struct bench *bench)
 {
     *transfer = (struct transfer){.bench = bench,
-                                  .piece = {.duration_max_ns = 1000 * MS,
-                                            .reference = &transfer->reference,
-                                            .done = on_done,
-                                            .context = transfer}};
-    sim_coarse_add_line(&transfer->piece, SIM_STAGE_WRITE, &bench->disk, NULL, MS);
+                                  .report_bytes = UINT32_MAX,
+                                  .coarse = {.target = {occupy, &bench->target, MS},
+                                             .duration_max_ns = 1000 * MS,
+                                             .reference = &transfer->reference,
+                                             .report = on_report,
+                                             .context = transfer}};
 }
 
-/* Allows for the loss through queueing, which is below 1 % for two transfers that saturate the disk. */
-static void assert_ends_about(const struct transfer *transfer, rp_time_ns expected_ns)
+/* Prepares a copy whose reads take a millisecond too. */
+static void copy_init(struct transfer *transfer, struct bench *bench, uint32_t line_count)
 {
-    ck_assert_uint_ge(transfer->done_ns, expected_ns - expected_ns / 100);
-    ck_assert_uint_le(transfer->done_ns, expected_ns + expected_ns / 100);
+    write_init(transfer, bench);
+    transfer->coarse.source = (struct sim_coarse_disk){occupy, &bench->source, MS};
+    transfer->coarse.network = (struct sim_coarse_network){.send = send_piece,
+                                                           .net = bench,
+                                                           .ack_ns = bench->latency_ns,
+                                                           .line_count = line_count,
+                                                           .lines = {&bench->line},
+                                                           .flows = {&transfer->flow}};
 }
 
 static bool start(struct transfer *transfer, uint64_t fine_count)
 {
-    transfer->piece.fine_count = fine_count;
-    return sim_coarse_start(&transfer->bench->list, &transfer->piece, &transfer->bench->rng);
-}
-
-TEST(transfers_share_a_disk_equally)
-{
-    struct bench bench;
-    struct transfer small, large;
-    bench_init(&bench);
-    transfer_init(&small, &bench);
-    transfer_init(&large, &bench);
-    ck_assert(start(&small, 100) && start(&large, 300));
-    bench_finish(&bench);
-    assert_ends_about(&small, 200 * MS);
-    assert_ends_about(&large, 400 * MS);
-    ck_assert_uint_eq(large.passed_count, 300);
+    transfer->coarse.size_bytes = transfer->coarse.asked_bytes = fine_count * SIM_FINE_BYTES;
+    if (!sim_coarse_start(&transfer->bench->list, &transfer->coarse)) {
+        return false;
+    }
+    sim_coarse_wait(&transfer->coarse, transfer->report_bytes);
+    return true;
 }
 
 TEST(cheap_and_costly_pieces_take_turns_on_a_disk)
@@ -90,90 +134,142 @@ TEST(cheap_and_costly_pieces_take_turns_on_a_disk)
     struct bench bench;
     struct transfer cheap, costly;
     bench_init(&bench);
-    transfer_init(&cheap, &bench);
-    transfer_init(&costly, &bench);
-    costly.piece.shares[0].fine_size = 4 * MS;
+    write_init(&cheap, &bench);
+    write_init(&costly, &bench);
+    costly.coarse.target.piece_ns = 4 * MS;
     ck_assert(start(&costly, 200) && start(&cheap, 100));
-    bench_finish(&bench);
-    assert_ends_about(&cheap, 500 * MS);
-    assert_ends_about(&costly, 900 * MS);
+    ck_assert_uint_eq(bench_finish(&bench), 2);
+    ck_assert_uint_eq(cheap.done_ns, 500 * MS);
+    ck_assert_uint_eq(costly.done_ns, 900 * MS);
 }
 
-TEST(the_window_allows_two_pieces_per_round_trip)
-{
-    struct bench bench;
-    struct transfer transfer;
-    bench_init(&bench);
-    transfer_init(&transfer, &bench);
-    transfer.piece.latency_ns[SIM_STAGE_NETWORK] = (struct sim_range){5 * MS, 5 * MS};
-    transfer.piece.ack_ns = 5 * MS;
-    ck_assert(start(&transfer, 100));
-    bench_finish(&bench);
-    ck_assert_uint_eq(transfer.done_ns, 500 * MS);
-}
-
-TEST(an_interruption_keeps_the_fine_pieces_that_have_passed)
-{
-    struct bench bench;
-    struct transfer transfer;
-    bench_init(&bench);
-    transfer_init(&transfer, &bench);
-    transfer.piece.latency_ns[SIM_STAGE_WRITE] = (struct sim_range){MS, MS};
-    ck_assert(start(&transfer, 100));
-    ck_assert(transfer.reference == &transfer.piece);
-    sim_event_queue_advance(bench.list.queue, 61 * MS);
-    sim_coarse_interrupt_all(&bench.list);
-    bench_finish(&bench);
-    ck_assert_uint_eq(transfer.done_ns, 61 * MS);
-    ck_assert_uint_eq(transfer.passed_count, 30);
-}
-
-TEST(a_cancelled_piece_frees_the_disk_and_reports_nothing)
-{
-    struct bench bench;
-    struct transfer cancelled, other;
-    bench_init(&bench);
-    transfer_init(&cancelled, &bench);
-    transfer_init(&other, &bench);
-    ck_assert(start(&cancelled, 100) && start(&other, 100));
-    sim_event_queue_advance(bench.list.queue, 40 * MS);
-    sim_coarse_cancel(&cancelled.piece);
-    bench_finish(&bench);
-    ck_assert_uint_eq(cancelled.done_ns, 0);
-    assert_ends_about(&other, 120 * MS);
-}
-
-TEST(a_piece_is_limited_in_duration)
-{
-    struct bench bench;
-    struct transfer planned, slowed, tiny;
-    bench_init(&bench);
-    transfer_init(&planned, &bench);
-    transfer_init(&tiny, &bench);
-    ck_assert(!start(&tiny, 2));
-    ck_assert(start(&planned, 5000));
-    bench_finish(&bench);
-    ck_assert_uint_eq(planned.passed_count, 1000);
-
-    bench_init(&bench);
-    transfer_init(&slowed, &bench);
-    ck_assert(start(&slowed, 1000));
-    sim_line_set_rate(&bench.disk, RP_NS_PER_S / 10);
-    bench_finish(&bench);
-    ck_assert_uint_eq(slowed.done_ns, 2000 * MS);
-    ck_assert_uint_eq(slowed.passed_count, 200);
-}
-
-TEST(short_work_waits_for_one_round_and_delays_the_pieces)
+/* Each transfer alone would use half of the disk. Together they fall into step, and never leave it idle. */
+TEST(a_barely_saturated_disk_loses_no_time)
 {
     struct bench bench;
     struct transfer first, second;
     bench_init(&bench);
-    ck_assert_uint_eq(sim_line_interleave(&bench.disk, MS), 0);
-    transfer_init(&first, &bench);
-    transfer_init(&second, &bench);
+    bench.target.latency_ns = MS;
+    write_init(&first, &bench);
+    write_init(&second, &bench);
     ck_assert(start(&first, 100) && start(&second, 100));
-    ck_assert_uint_eq(sim_line_interleave(&bench.disk, 7 * MS) / (MS / 10), 15);
     bench_finish(&bench);
-    assert_ends_about(&first, 207 * MS);
+    ck_assert_uint_eq(first.done_ns, 200 * MS);
+    ck_assert_uint_eq(second.done_ns, 201 * MS);
+}
+
+/* The last of 50 pairs leaves after 49 round trips and two reads, and needs a latency and a write. */
+TEST(the_window_allows_two_pieces_per_round_trip_whatever_the_size_of_reports)
+{
+    for (uint64_t count = 1; count <= 100; count *= 10) {
+        struct bench bench;
+        struct transfer transfer;
+        bench_init(&bench);
+        bench.latency_ns = 5 * MS;
+        copy_init(&transfer, &bench, 0);
+        transfer.report_bytes = count * SIM_FINE_BYTES;
+        ck_assert(start(&transfer, 100));
+        ck_assert_uint_eq(bench_finish(&bench), 100 / count);
+        ck_assert_uint_eq(transfer.done_ns, (490 + 2 + 5 + 1) * MS);
+        ck_assert_uint_eq(transfer.passed_count, 100);
+    }
+}
+
+TEST(a_header_in_a_full_window_splits_every_second_piece)
+{
+    struct bench bench;
+    struct transfer transfer;
+    bench_init(&bench);
+    bench.latency_ns = 5 * MS;
+    copy_init(&transfer, &bench, 0);
+    transfer.coarse.network.former_bytes = 200;
+    transfer.coarse.network.former_ns = 10 * MS;
+    ck_assert(start(&transfer, 100));
+    bench_finish(&bench);
+    ck_assert_uint_eq(bench.segment_count, 150);
+    ck_assert_uint_eq(transfer.passed_count, 100);
+}
+
+static void on_load_passed(void *context)
+{
+    struct transfer *other = context;
+    other->done_ns = sim_event_queue_now(other->bench->list.queue);
+}
+
+TEST(other_traffic_shares_a_line_with_the_pieces)
+{
+    struct bench bench;
+    struct transfer transfer, other = {.bench = &bench};
+    struct sim_load load = {.passed = on_load_passed, .context = &other};
+    bench_init(&bench);
+    copy_init(&transfer, &bench, 1);
+    ck_assert(start(&transfer, 100));
+    run_until(&bench, 50 * MS);
+    sim_line_add(&bench.line, &other.flow, &load, 10 * SIM_FINE_BYTES);
+    ck_assert_uint_eq(bench_finish(&bench), 2);
+    ck_assert_uint_eq(other.done_ns, (50 + 40) * MS);
+    ck_assert_uint_eq(transfer.done_ns, (1 + 200 + 20 + 1) * MS);
+}
+
+TEST(an_interruption_keeps_the_fine_pieces_that_the_receiver_has_taken)
+{
+    struct bench bench;
+    struct transfer transfer;
+    bench_init(&bench);
+    copy_init(&transfer, &bench, 1);
+    ck_assert(start(&transfer, 100));
+    ck_assert(transfer.reference == &transfer.coarse);
+    run_until(&bench, 61 * MS + MS / 2);
+    sim_coarse_interrupt_all(&bench.list);
+    ck_assert(transfer.reference == NULL);
+    bench_finish(&bench);
+    ck_assert_uint_eq(transfer.done_ns, 62 * MS);
+    ck_assert_uint_eq(transfer.passed_count, 30);
+}
+
+TEST(a_cancelled_transfer_frees_the_disk_and_reports_nothing)
+{
+    struct bench bench;
+    struct transfer cancelled, other;
+    bench_init(&bench);
+    write_init(&cancelled, &bench);
+    write_init(&other, &bench);
+    ck_assert(start(&cancelled, 100) && start(&other, 100));
+    run_until(&bench, 38 * MS + MS / 2);
+    sim_coarse_cancel(&cancelled.coarse);
+    bench_finish(&bench);
+    ck_assert_uint_eq(cancelled.report_count, 0);
+    ck_assert_uint_eq(other.done_ns, 120 * MS);
+}
+
+TEST(a_wait_is_limited_in_duration)
+{
+    struct bench bench;
+    struct transfer slow, stuck;
+    bench_init(&bench);
+    copy_init(&slow, &bench, 1);
+    ck_assert(start(&slow, 2200));
+    bench_finish(&bench);
+    ck_assert_uint_eq(slow.report_count, 5);
+    ck_assert_uint_eq(slow.done_ns, (1 + 4400 + 1) * MS);
+
+    bench_init(&bench);
+    copy_init(&stuck, &bench, 1);
+    ck_assert(start(&stuck, 100));
+    sim_line_set_rate(&bench.line, 1000);
+    bench_finish(&bench);
+    ck_assert_uint_eq(stuck.done_ns, 1000 * MS);
+    ck_assert_uint_eq(stuck.passed_count, 0);
+}
+
+TEST(short_transfers_and_slow_routes_are_refused)
+{
+    struct bench bench;
+    struct transfer transfer;
+    bench_init(&bench);
+    write_init(&transfer, &bench);
+    ck_assert(!start(&transfer, 2));
+    transfer.coarse.passage_ns = 501 * MS;
+    ck_assert(!start(&transfer, 100));
+    ck_assert_uint_eq(bench_finish(&bench), 0);
 }
