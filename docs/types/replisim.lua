@@ -523,6 +523,9 @@
 ---@field drift_ppm? number
 ---@field jump? replisim.Duration
 
+---@class (exact) replisim.Node.files
+---@field limit? replisim.Count # lists only the first paths
+
 ---@class (exact) replisim.Node.corrupt
 ---@field kind? "flip"|"truncate"|"zero"|"swap"
 
@@ -629,7 +632,7 @@
 --- Returns whether the disk holds every committed file.
 ---@field holds_all fun(self: replisim.Node): boolean
 --- Lists the paths on the disk.
----@field files fun(self: replisim.Node): string[]
+---@field files fun(self: replisim.Node, options?: replisim.Node.files): string[]
 --- Returns the counters of the puller.
 ---@field stats fun(self: replisim.Node): table<string, integer>
 --- Returns the state of the catch-up.

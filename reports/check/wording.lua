@@ -129,18 +129,39 @@ local function describe_limits(check)
     and ". Unavoidable, and so without a limit: " .. table.concat(exceptions, "; ") or "")
 end
 
+--- Returns what ran at which size, unless all ran at full size. Also returns the commands that reproduce the failures
+--- that only runs with less data show.
+local function describe_sizes(check)
+  local full_count, small_count, fewest, most, commands = 0, 0, math.huge, 0, {}
+  for _, operation in ipairs(check.operations) do
+    local small = operation.small
+    full_count = full_count + operation.runs
+    if small then
+      small_count = small_count + small.runs
+      fewest, most = math.min(fewest, small.file_count), math.max(most, small.file_count)
+      for _, failure in ipairs(small.unconfirmed) do commands[#commands + 1] = failure.reproduce end
+    end
+  end
+  if small_count == 0 then return nil, commands end
+  return ("The table shows %s at full size, chosen after %s with only %s%s. --exact runs every \z
+    seed at full size."):format(counted(full_count, "run"), counted(small_count, "run"),
+    fewest < most and words.count(fewest) .. " to " or "", counted(most, "file")), commands
+end
+
 --- Returns the rows between the verdict and the table: the conditions under which the verdict holds.
 ---@param check table
 ---@return html.Row[]
 function wording.conditions(check)
   local given, defaults = load_options(check.load)
-  local target = check.target
+  local target, sizes, commands = check.target, describe_sizes(check)
   return {
     { "change to", { target and target.release_title .. ": " .. describe_cluster(target) } },
     { "load", { given } },
     { "defaults", { defaults } },
     { "limits", { describe_limits(check) } },
+    { "runs", { sizes } },
     { "warning", check.warnings },
+    { "reproduce", commands, is_command = true },
   }
 end
 
@@ -267,8 +288,14 @@ end
 ---@return string
 function wording.sentence(check, finding)
   if #finding.failed_seeds == 0 then return finding.sentence end
-  return with_remark(finding.sentence,
-    #finding.failed_seeds .. " of " .. counted(#check.seeds, "seed"))
+  local remark = #finding.failed_seeds .. " of " .. counted(#check.seeds, "seed")
+  for _, operation in ipairs(finding.small_failed_seeds and check.operations or {}) do
+    if operation.name == finding.id:match("^[^/]*") and operation.runs < #check.seeds then
+      remark = ("%d of %s at full size, %d of %d with less data"):format(#finding.failed_seeds,
+        counted(operation.runs, "seed"), #finding.small_failed_seeds, operation.small.runs)
+    end
+  end
+  return with_remark(finding.sentence, remark)
 end
 
 --- Returns a sentence for each kind and workload among the further symptoms of a finding.

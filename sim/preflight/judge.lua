@@ -35,6 +35,7 @@ local judge = {}
 ---@field is_closed_gate? boolean a "stuck" pod refuses queries because a registered file is lost
 ---@field limit_s? number the limit on `seconds`
 ---@field failed_seeds integer[] the seeds in which it fails the check, or in which it occurs if it is no failure
+---@field small_failed_seeds? integer[] likewise among the runs with less data, if the operation had any
 ---@field seed? integer the worst run; absent if the manifests alone show the symptom
 ---@field service? table the member `service` of that run's result
 ---@field sentence string for users, with a full stop and without the number of seeds
@@ -58,7 +59,8 @@ local judge = {}
 ---@field verdict "pass"|"fail"|"error"|"skipped"
 ---@field reason? string the error, or why the operation was skipped
 ---@field error_seed? integer the first run that ended with an error
----@field seeds integer[] the seeds that ran
+---@field seeds integer[] the seeds that ran at full size
+---@field exploration? preflight.Exploration
 ---@field failed_seeds integer[]
 ---@field lost_files integer this and the following metrics are those of the worst run
 ---@field lost_buffers integer

@@ -1,6 +1,6 @@
 -- Runs `replisim check`: runs the operations, searches for fixes, and returns the outputs.
 local baseline = require "sim.preflight.baseline"
-local judge = require "sim.preflight.judge"
+local explore = require "sim.preflight.explore"
 local kustomize = require "sim.preflight.kustomize"
 local load = require "sim.preflight.load"
 local native = require "sim.preflight.native"
@@ -21,6 +21,7 @@ local search = require "sim.preflight.search"
 ---@field only? string[] the names of --only
 ---@field out? string the directory of --out without a trailing slash; during the search, a temporary one by default
 ---@field no_fixes boolean --no-fixes was given
+---@field is_exact boolean --exact was given
 
 ---@class preflight.Request the command line, from cmd_check.c
 ---@field model table the importer's document
@@ -34,6 +35,7 @@ local search = require "sim.preflight.search"
 ---@field baseline? {path: string, document: any}
 ---@field arguments string
 ---@field no_fixes boolean
+---@field is_exact boolean
 ---@field is_verbose boolean
 
 ---@class preflight.Response has either a refusal or all other members
@@ -80,31 +82,12 @@ local function make_context(request)
     model = native.complete_model(request.model),
     target = request.target and native.complete_model(request.target),
     limits = request.limits, seeds = {}, only = only, no_fixes = request.no_fixes,
+    is_exact = request.is_exact,
     out = request.out and request.out:match("^(.+[^/])/*$") or request.out,
   }
   for seed = request.first_seed, request.last_seed do context.seeds[#context.seeds + 1] = seed end
   context.load, cause = load.choose(request.load, context.model, context.target)
   return context.load and context, cause
-end
-
----@param context preflight.Context
----@param plan preflight.Operation[]
----@return preflight.Outcome[]
-local function run_operations(context, plan)
-  local tasks, results, outcomes = {}, {}, {}
-  for _, operation in ipairs(plan) do
-    results[operation.name] = {}
-    for _, seed in ipairs(operation.text and context.seeds or {}) do
-      tasks[#tasks + 1] = { name = operation.name, text = operation.text, seed = seed }
-    end
-  end
-  for index, result in ipairs(native.run(tasks, "operations")) do
-    table.insert(results[tasks[index].name], result)
-  end
-  for index, operation in ipairs(plan) do
-    outcomes[index] = judge.judge(context, operation, results[operation.name])
-  end
-  return outcomes
 end
 
 --- Returns a message if the check ran nothing and has no new finding, since it must not pass then.
@@ -120,16 +103,21 @@ end
 
 local function has_failure_or_error(outcomes)
   for _, outcome in ipairs(outcomes) do
-    if outcome.verdict == "fail" or outcome.verdict == "error" then return true end
+    if outcome.verdict == "fail" or outcome.verdict == "error"
+      or outcome.exploration and outcome.exploration.unconfirmed[1] then
+      return true
+    end
   end
   return false
 end
 
-local function list_files(plan, findings)
+local function list_files(outcomes, findings)
   local files, patches = {}, {}
-  for _, operation in ipairs(plan) do
-    local name = operation.name .. ".lua"
-    files[#files + 1] = operation.text and { name = name, text = operation.text }
+  for _, outcome in ipairs(outcomes) do
+    local text, exploration = outcome.operation.text, outcome.exploration
+    files[#files + 1] = text and { name = outcome.name .. ".lua", text = text }
+    files[#files + 1] = exploration and exploration.unconfirmed[1]
+      and { name = outcome.name .. report.SMALL_SUFFIX .. ".lua", text = exploration.text }
   end
   for _, finding in ipairs(findings) do
     for _, patch in ipairs(finding.fix and finding.fix.patches or {}) do
@@ -150,7 +138,7 @@ function main.check(request)
   if context then plan, cause = operations.plan(context) end
   if not (context and plan) then return { refusal = cause } end
 
-  local outcomes = run_operations(context, plan)
+  local outcomes = explore.run(context, plan)
   baseline.accept(known, outcomes)
   cause = explain_empty_check(outcomes)
   if cause then return { refusal = cause } end
@@ -167,7 +155,7 @@ function main.check(request)
   result.findings = search.find(context, outcomes)
   return {
     document = report.document(result), json = report.json(result),
-    files = list_files(plan, result.findings),
+    files = list_files(outcomes, result.findings),
   }
 end
 

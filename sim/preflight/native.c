@@ -1,6 +1,7 @@
 #include "sim/preflight/native.h"
 
 #include <lauxlib.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "protocol/base/quantity.h"
@@ -28,34 +29,82 @@ static int import_objects(lua_State *lua)
     return 1;
 }
 
+/* The stack of native.run. */
+enum { TASKS_INDEX = 1, TITLE_INDEX, CALLBACK_INDEX, RESULTS_INDEX };
+
+/* A task that has started. It borrows its strings from the Lua task. */
+struct job {
+    struct sweep_task task;
+    lua_Integer number; /* the task's position in Lua */
+};
+
 /* One call of native.run. */
 struct batch {
     const struct preflight_host *host; /* borrowed */
-    struct sweep_task *tasks;          /* owned */
-    json_t *results;                   /* owned; an array in the order of the tasks */
+    lua_State *lua;                    /* borrowed */
+    SIM_ARRAY(struct job *) jobs;      /* owned, as is each element */
     struct sweep_state state;
+    char note[PROCESS_NOTE_BYTES]; /* why the batch did not end */
 };
 
-static int run_in_worker(void *context, void *task, int result_file)
+static int run_in_worker(void *context, void *job, int result_file)
 {
     const struct batch *batch = context;
-    return sweep_worker_run(task, batch->host->clockwork, result_file);
+    return sweep_worker_run(&((struct job *)job)->task, batch->host->clockwork, result_file);
+}
+
+/* Passes a result to the callback of native.run. Returns false after noting the callback's error. */
+static bool report_result(struct batch *batch, const struct job *job)
+{
+    lua_State *lua = batch->lua;
+    lua_pushvalue(lua, CALLBACK_INDEX);
+    lua_rawgeti(lua, TASKS_INDEX, job->number);
+    lua_rawgeti(lua, RESULTS_INDEX, job->number);
+    lua_pushinteger(lua, (lua_Integer)batch->jobs.count);
+    if (lua_pcall(lua, 3, 0, 0) != LUA_OK) {
+        (void)snprintf(batch->note, sizeof batch->note, "%s", luaL_tolstring(lua, -1, NULL));
+        return false;
+    }
+    batch->state.planned = lua_rawlen(lua, TASKS_INDEX);
+    return true;
 }
 
 static bool store_result(void *context, const struct process_ended *ended)
 {
     struct batch *batch = context;
-    const struct sweep_task *task = ended->job;
+    const struct job *job = ended->job;
     struct sweep_gathered gathered;
-    sweep_gather(ended, task, &gathered);
-    (void)json_array_set(batch->results, (size_t)(task - batch->tasks), gathered.result);
+    sweep_gather(ended, &job->task, &gathered);
+    sim_lua_push_json(batch->lua, gathered.result);
+    lua_rawseti(batch->lua, RESULTS_INDEX, job->number);
     sweep_gathered_clear(&gathered);
     batch->state.ran += 1;
-    return true;
+    return lua_isnil(batch->lua, CALLBACK_INDEX) || report_result(batch, job);
 }
 
-/* Returns false with the cause in `note_out` if the batch did not end. */
-static bool run_batch(struct batch *batch, const char *title, char note_out[PROCESS_NOTE_BYTES])
+/* Returns the job of the first task that has not started. */
+static struct job *add_job(struct batch *batch)
+{
+    lua_State *lua = batch->lua;
+    struct job *job = sim_calloc(1, sizeof *job);
+    *SIM_APPEND(batch->jobs) = job;
+    job->number = (lua_Integer)batch->jobs.count;
+    RP_ASSERT(lua_rawgeti(lua, TASKS_INDEX, job->number) == LUA_TTABLE);
+    RP_ASSERT(lua_getfield(lua, -1, "name") == LUA_TSTRING);
+    RP_ASSERT(lua_getfield(lua, -2, "text") == LUA_TSTRING);
+    RP_ASSERT(lua_getfield(lua, -3, "seed") == LUA_TNUMBER);
+    job->task = (struct sweep_task){.script = {.path = lua_tostring(lua, -3),
+                                               .text = lua_tostring(lua, -2),
+                                               .seed = (uint64_t)lua_tointeger(lua, -1)},
+                                    .scenario = lua_tostring(lua, -3),
+                                    .timeout_s = batch->host->timeout_s,
+                                    .is_reduced = true};
+    lua_pop(lua, 4);
+    return job;
+}
+
+/* Returns false if the batch did not end. */
+static bool run_batch(struct batch *batch, const char *title)
 {
     const struct preflight_host *host = batch->host;
     const struct process_pool_spec spec = {.jobs = host->jobs,
@@ -66,50 +115,37 @@ static bool run_batch(struct batch *batch, const char *title, char note_out[PROC
                                            .context = batch};
     struct process_pool *pool = process_pool_new(&spec);
     const double began_s = spec.now();
-    size_t started_count = 0;
-    int error = 0;
-    while (batch->state.ran < batch->state.planned && error == 0 &&
-           !host->clockwork->is_interrupted()) {
-        if (started_count < batch->state.planned && process_pool_has_room(pool)) {
-            error = process_pool_start(pool, &batch->tasks[started_count++], note_out);
+    bool is_ok = true;
+    while (batch->state.ran < batch->state.planned && is_ok && !host->clockwork->is_interrupted()) {
+        if (batch->jobs.count < batch->state.planned && process_pool_has_room(pool)) {
+            is_ok = process_pool_start(pool, add_job(batch), batch->note) == 0;
         } else {
             batch->state.elapsed_s = spec.now() - began_s;
             host->show_progress(title, &batch->state);
-            (void)process_pool_wait(pool, TICK_S);
+            is_ok = process_pool_wait(pool, TICK_S);
         }
     }
     process_pool_free(pool);
     host->show_progress(title, NULL);
-    return error == 0 && !host->clockwork->is_interrupted();
+    return is_ok && !host->clockwork->is_interrupted();
 }
 
 static int run(lua_State *lua)
 {
-    const char *title = luaL_checkstring(lua, 2);
-    char note[PROCESS_NOTE_BYTES] = "interrupted";
-    lua_pushvalue(lua, 1);
-    json_t *tasks = sim_lua_to_json(lua);
-    const size_t count = json_array_size(tasks);
-    struct batch batch = {
-        host_of(lua), sim_calloc(count + 1, sizeof *batch.tasks), json_array(), {.planned = count}};
-    for (size_t index = 0; index < count; index += 1) {
-        const json_t *task = json_array_get(tasks, index);
-        const char *name = sim_json_get_text(task, "name");
-        batch.tasks[index] =
-            (struct sweep_task){.script = {.path = name,
-                                           .text = sim_json_get_text(task, "text"),
-                                           .seed = sim_json_get_count(task, "seed")},
-                                .scenario = name,
-                                .timeout_s = batch.host->timeout_s,
-                                .is_reduced = true};
-        (void)json_array_append_new(batch.results, json_null());
+    luaL_checktype(lua, TASKS_INDEX, LUA_TTABLE);
+    const char *title = luaL_checkstring(lua, TITLE_INDEX);
+    lua_settop(lua, CALLBACK_INDEX);
+    lua_newtable(lua);
+    struct batch batch = {.host = host_of(lua),
+                          .lua = lua,
+                          .state = {.planned = lua_rawlen(lua, TASKS_INDEX)},
+                          .note = "interrupted"};
+    const bool is_complete = run_batch(&batch, title);
+    for (size_t index = 0; index < batch.jobs.count; index += 1) {
+        free(batch.jobs.items[index]);
     }
-    const bool is_complete = run_batch(&batch, title, note);
-    sim_lua_push_json(lua, batch.results);
-    json_decref(batch.results);
-    json_decref(tasks);
-    free(batch.tasks);
-    return is_complete ? 1 : luaL_error(lua, "%s", note);
+    free(batch.jobs.items);
+    return is_complete ? 1 : luaL_error(lua, "%s", batch.note);
 }
 
 static int parse_quantity(lua_State *lua)

@@ -90,13 +90,16 @@ local releases = require "sim.base.lua.releases"
 ---@field text string a complete scenario
 ---@field seed integer
 
+--- Is called as each run ends. It may append tasks, and reorder those after the first `started_count`.
+---@alias preflight.OnResult fun(task: any, result: table, started_count: integer)
+
 ---@class preflight.Native
 ---@field import_objects fun(objects: preflight.Object[]): table|false see native.import
 --- Returns bytes, bytes a second or nanoseconds, or nil if the text is not a quantity of that kind.
 ---@field parse_quantity fun(kind: "size"|"rate"|"duration", text: string): integer?
 --- Runs the tasks on all cores, and returns their results (docs/results.md) in the same order. A worker that crashes or
 --- times out gives a result with the verdict "error". `title` labels the progress. Raises an error after Ctrl-C.
----@field run fun(tasks: preflight.Task[], title: string): table[]
+---@field run fun(tasks: preflight.Task[], title: string, on_result?: preflight.OnResult): table[]
 ---@field show_table fun(document: table) prints the table of operations
 ---@field make_folder fun(): string? creates a temporary directory that takes the place of --out
 local native = {}

@@ -20,6 +20,8 @@ local operations = {}
 ---@field variants integer seeds that are equal modulo this number hit the same pod
 ---@field symptoms preflight.Symptom[] those that the manifests alone show
 ---@field text? string the scenario; absent if nothing is to be run
+---@field draft? preflight.Draft what `text` was written from
+---@field reads_all_data? boolean a pod may copy or verify all files, so the operation takes longer with more data
 ---@field skipped? string why the operation does not apply to these manifests
 
 local DEFAULT_LIMITS_S = { incomplete = 10, no_reader = 5, no_leader = 10 }
@@ -160,17 +162,17 @@ local OPERATIONS = {
     draft = draft_node_loss, refills = true, cuts_power = true },
   { name = "partition", title = "partition", opening = "When a pod is cut off for a minute",
     about = "A pod cannot reach its peers for a minute, while clients and probes still reach it.",
-    draft = draft_partition, forced = { incomplete = FAULT_S } },
+    draft = draft_partition, forced = { incomplete = FAULT_S }, keeps_processes = true },
   { name = "scale", title = "scale out and in", opening = "When a pod is added and removed again",
     about = "A workload gets one more replica, and loses it again.",
-    draft = draft_scale, is_planned = true },
+    draft = draft_scale, is_planned = true, adds_pods = true },
   { name = "delete-all", title = "delete all pods", opening = "After all pods are deleted",
     about = "All pods are deleted at once, with their grace periods.", draft = draft_delete_all,
     is_planned = true,
     forced = { no_reader = math.huge, no_writer = math.huge, no_leader = math.huge } },
   { name = "upgrade", title = "upgrade", opening = "In the change to the new manifests",
     about = "The manifests of --to are applied.", draft = rollout.draft_upgrade,
-    is_planned = true },
+    is_planned = true, adds_pods = true },
 }
 
 operations.NAMES = {}
@@ -268,6 +270,19 @@ local function inspect_manifests(model, load, operation_name)
   return symptoms
 end
 
+local function may_read_all_data(context, row, draft)
+  if row.adds_pods then return true end
+  for _, workload in ipairs(context.model.workloads) do
+    local volume = workload.volume
+    local keeps_volume = volume.kind:find("Claim") and not (volume.is_pinned and row.cuts_power)
+    if releases.by_name[workload.release].verifies_files and not row.keeps_processes
+      or not (keeps_volume or draft.keeps_pods) then
+      return true
+    end
+  end
+  return false
+end
+
 local function new_operation(row, symptoms)
   return {
     name = row.name, title = row.title, about = row.about, opening = row.opening,
@@ -308,6 +323,8 @@ function operations.plan(context)
       operation.limits = limit_outages(context, row)
       operation.file_limits = limit_files(context, row)
       operation.text, operation.skipped = draft and scenario.write(context, operation, draft), why
+      operation.draft = draft
+      operation.reads_all_data = draft and may_read_all_data(context, row, draft)
       operation.variants = draft and draft.variants or 1
       planned[#planned + 1] = operation
     end

@@ -3,11 +3,13 @@ local native = ...
 local format = require "sim.base.lua.format"
 local kustomize = require "sim.preflight.kustomize"
 local map = require("sim.base.lua.list").map
+local words = require "reports.lag.words"
 local operations = require "sim.preflight.operations"
 
 local report = {}
 
 report.VERSION = 1
+report.SMALL_SUFFIX = "-small" -- ends the name of a scenario with less data
 local STANDARD_INPUT = "standard input" -- the name of the file "-"
 
 ---@class preflight.Report
@@ -76,19 +78,30 @@ local function run_command(source, operation, seed)
   return path and ("replisim run %s --seed %s"):format(format.shell_word(path), seed)
 end
 
+local function describe_exploration(source, outcome)
+  return pick(outcome.exploration, "file_count", {
+    runs = #outcome.exploration.seeds,
+    unconfirmed = map(outcome.exploration.unconfirmed, function(failure)
+      return pick(failure, "id sentence seed",
+        { reproduce = run_command(source, outcome.name .. report.SMALL_SUFFIX, failure.seed) })
+    end),
+  })
+end
+
 local function describe_operation(source, outcome)
-  return pick(outcome, "name title reason failed_seeds lost_files lost_buffers \z
+  return pick(outcome, "name title reason seeds failed_seeds lost_files lost_buffers \z
     unregistered_files incomplete_s incomplete_pod no_reader_s no_writer_s no_leader_s takes_s \z
     resolved", {
     visible_s = next(outcome.visible_s) and outcome.visible_s or nil,
     verdict = verdict_of(outcome),
     about = outcome.operation.about,
     runs = #outcome.seeds,
+    small = outcome.exploration and describe_exploration(source, outcome),
     limits_s = next(outcome.operation.limits) and outcome.operation.limits or nil,
     reproduce = run_command(source, outcome.name, outcome.error_seed),
     symptoms = map(outcome.symptoms, function(symptom)
-      return pick(symptom, "id kind is_failure workload pod seconds files failed_seeds sentence",
-        { is_accepted = symptom.is_accepted or false })
+      return pick(symptom, "id kind is_failure workload pod seconds files failed_seeds \z
+        small_failed_seeds sentence", { is_accepted = symptom.is_accepted or false })
     end),
     violations = map(outcome.violations, function(violation)
       return pick(violation, "property runs detail rank",
@@ -109,7 +122,7 @@ end
 
 local function describe_finding(source, finding)
   local worst = finding.symptoms[1]
-  return pick(worst, "id sentence operation kind workload seed failed_seeds", {
+  return pick(worst, "id sentence operation kind workload seed failed_seeds small_failed_seeds", {
     is_accepted = are_accepted(finding.symptoms),
     symptoms = map(finding.symptoms, function(symptom) return symptom.id end),
     full_ids = map(finding.symptoms, function(symptom) return symptom.full_id or symptom.id end),
@@ -155,6 +168,20 @@ local function describe_notes(context, section)
   return texts
 end
 
+--- Returns the warnings about the manifests, followed by one for each failure that only runs with less data show.
+local function list_warnings(source)
+  local texts = describe_notes(source.context, "warning")
+  for _, outcome in ipairs(source.outcomes) do
+    local exploration = outcome.exploration
+    for _, failure in ipairs(exploration and exploration.unconfirmed or {}) do
+      texts[#texts + 1] = ("%s This happened with only %s (seed %d), but in none of %s at full \z
+        size."):format(failure.sentence, words.counted(exploration.file_count, "file"),
+        failure.seed, words.counted(#outcome.seeds, "run"))
+    end
+  end
+  return texts
+end
+
 --- Returns what --json prints.
 ---@param source preflight.Report
 ---@return table
@@ -168,7 +195,7 @@ function report.json(source)
     target = context.target and pick(context.target, "release release_title counts"),
     load = pick(context.load, "data_bytes file_bytes file_count ingest_every_s ingest_bytes \z
       disk_bytes_per_s network_bytes_per_s has_merges defaults texts"),
-    seeds = context.seeds,
+    seeds = context.seeds, is_exact = context.is_exact,
     limits_s = operations.base_limits(context),
     operations = map(source.outcomes, function(outcome)
       return describe_operation(source, outcome)
@@ -177,7 +204,7 @@ function report.json(source)
       return describe_finding(source, finding)
     end),
     try_fixes = try_command(source),
-    warnings = describe_notes(context, "warning"),
+    warnings = list_warnings(source),
     assumed = describe_notes(context, "assumed"),
     ignored = describe_notes(context, "ignored"),
   }))

@@ -23,7 +23,7 @@ return {
   },
   -- Volumes are unlimited, since `replisim check` compares their sizes with the data itself.
   storage = { read = $DISK, write = $DISK, capacity = "1000TiB" },
-  network = { bandwidth = $NETWORK }, closing = "short", limit = "30d", shortcuts = true,
+  network = { bandwidth = $NETWORK }, closing = "short", limit = "30d", shortcuts = $SHORTCUTS,
   expect = { properties = "report", lag_tolerance = $TOLERANCE,
     at_most = { $LIMITS } },
   run = function(c)
@@ -118,8 +118,9 @@ end
 ---@param context preflight.Context
 ---@param operation preflight.Operation
 ---@param draft preflight.Draft
+---@param file_count? integer the number of old files, if it is not that of the load; nothing else changes
 ---@return string
-function scenario.write(context, operation, draft)
+function scenario.write(context, operation, draft, file_count)
   local model, load, counts = context.model, context.load, context.model.counts
   -- A file is late only after twice the time in which one pod can send it to all others.
   local copy_s = model.pod_count * math.max(load.file_bytes, load.ingest_bytes)
@@ -144,12 +145,12 @@ function scenario.write(context, operation, draft)
     CLUSTER = fill {
       ("writers = %d, readers = %d, compactors = %d")
         :format(counts.writers, counts.readers, counts.compactors),
-      ("files = { count = %d, bytes = %d }"):format(load.file_count, load.file_bytes),
+      ("files = { count = %d, bytes = %d }"):format(file_count or load.file_count, load.file_bytes),
       table.unpack(draft.cluster_keys or model.cluster_keys) },
     DISK = load.disk_bytes_per_s, NETWORK = load.network_bytes_per_s,
     TOLERANCE = tolerance_s, TAIL = 2 * tolerance_s + math.ceil(2 * load.ingest_every_s),
     LIMITS = table.concat(limits, ", "), SETUP = setup_text(model, draft), STEPS = draft.steps,
-    BEGIN = steps.begin(model.workloads),
+    SHORTCUTS = not context.is_exact, BEGIN = steps.begin(model.workloads),
     PIECES = steps.pieces(model.workloads, load.ingest_every_s),
   }
   return (TEMPLATE:gsub("( *)%$(%u+)", function(indent, name)

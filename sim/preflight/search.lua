@@ -404,7 +404,7 @@ local function rank(state, symptom)
     or symptom.seconds and symptom.seconds < 2 * (symptom.limit_s or 0)
   local is_planned = state.outcomes[symptom.operation].operation.is_planned
   return symptom.is_accepted and 1 or 0, is_defect and 1 or 0, is_slight and 1 or 0,
-    COSTS[symptom.kind], is_planned and 0 or 1, -#symptom.failed_seeds
+    COSTS[symptom.kind], is_planned and 0 or 1, -#symptom.likely_seeds
 end
 
 -- Adds a finding for each group of open symptoms that agree in kind, defect and how far the search got.

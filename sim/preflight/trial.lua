@@ -16,6 +16,7 @@ local trial = {}
 
 ---@class preflight.Symptom
 ---@field variants? integer that of its operation
+---@field likely_seeds? integer[] `failed_seeds`, and those that fail with less data and did not run at full size
 ---@field rate? number the share of the seeds that show it, among those that hit the same pods
 ---@field control? { seeds: integer, failures: integer, is_enough: boolean } see trial.control
 
@@ -28,18 +29,26 @@ local LUCK = 0.05 -- the accepted probability that a useless change passes all f
 
 local function failed_residues(symptom, modulus)
   local is_hit = {}
-  for _, seed in ipairs(symptom.failed_seeds) do is_hit[seed % modulus] = true end
+  for _, seed in ipairs(symptom.likely_seeds) do is_hit[seed % modulus] = true end
   return is_hit
 end
 
---- Sets `variants` and `rate` of a symptom of the outcome.
+--- Sets `variants`, `likely_seeds` and `rate` of a symptom of the outcome. The seeds that ran at full size were chosen
+--- for being the worst, so they alone would make a rare symptom look frequent.
 ---@param symptom preflight.Symptom
 ---@param outcome preflight.Outcome
 function trial.measure_rate(symptom, outcome)
-  local modulus, count = outcome.operation.variants, 0
+  local modulus, count, has_run = outcome.operation.variants, 0, {}
+  for _, seed in ipairs(outcome.seeds) do has_run[seed] = true end
+  symptom.likely_seeds = { table.unpack(symptom.failed_seeds) }
+  for _, seed in ipairs(symptom.small_failed_seeds or {}) do
+    if not has_run[seed] then table.insert(symptom.likely_seeds, seed) end
+  end
   local is_hit = failed_residues(symptom, modulus)
-  for _, seed in ipairs(outcome.seeds) do count = count + (is_hit[seed % modulus] and 1 or 0) end
-  symptom.variants, symptom.rate = modulus, count > 0 and #symptom.failed_seeds / count or 1
+  for _, seed in ipairs((outcome.exploration or outcome).seeds) do
+    count = count + (is_hit[seed % modulus] and 1 or 0)
+  end
+  symptom.variants, symptom.rate = modulus, count > 0 and #symptom.likely_seeds / count or 1
 end
 
 --- Runs the jobs in one batch, so that all cores have work.

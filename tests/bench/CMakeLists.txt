@@ -43,3 +43,9 @@ add_test(NAME bench.pieces COMMAND python3 ${CMAKE_SOURCE_DIR}/tests/sim/engine/
     $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR}/tests/sim/stories/large_files.lua 8 5)
 add_test(NAME bench.random_pieces COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/random_pieces.py $<TARGET_FILE:replisim> 1)
 set_tests_properties(bench.production bench.pieces bench.random_pieces PROPERTIES LABELS bench TIMEOUT 1200 RUN_SERIAL TRUE)
+
+foreach(row cpu growth terabyte shortcuts nemesis objects)
+    add_test(NAME bench.check_${row}
+        COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/check.py $<TARGET_FILE:replisim> --row ${row})
+    set_tests_properties(bench.check_${row} PROPERTIES LABELS bench TIMEOUT 3600 RUN_SERIAL TRUE SKIP_RETURN_CODE 77)
+endforeach()

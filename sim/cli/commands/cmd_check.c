@@ -31,7 +31,7 @@ static struct {
     struct sweep_plan seeds;
     uint32_t jobs;
     double timeout_s;
-    bool is_json, is_markdown, is_verbose, has_no_fixes, wants_example;
+    bool is_json, is_markdown, is_verbose, has_no_fixes, is_exact, wants_example;
     json_t *request; /* the preflight.Request of main.lua */
     struct cli_progress progress;
 } given = {.seeds = {.seed_first = 1, .seed_last = SEED_COUNT_DEFAULT},
@@ -224,6 +224,7 @@ static void add_options_to_request(void)
         {"only", only},
         {"out", sim_json_text(given.out)},
         {"no_fixes", json_boolean(given.has_no_fixes)},
+        {"is_exact", json_boolean(given.is_exact)},
         {"is_verbose", json_boolean(given.is_verbose)},
         {0},
     };
@@ -441,6 +442,9 @@ static const struct cli_option option_rows[] = {
     {"--no-fixes", .flag = &given.has_no_fixes,
      .help = "skips the search for fixes, which takes most of the time. The search has a fixed "
              "budget of simulated events; --only gives one operation all of it"},
+    {"--exact", .flag = &given.is_exact,
+     .help = "runs every seed at full size, and simulates every event. By default, with thousands "
+             "of files, all seeds run with fewer files, and only the worst run at full size too"},
     CLI_HEADING("how to read the manifests:"),
     CLI_IMPORT_OPTIONS(&given.choice),
     {"--to-release", "RELEASE", .text = &given.choice.options.other_release,

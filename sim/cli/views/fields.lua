@@ -197,20 +197,26 @@ release, release_title, is_arc, counts, target: the release and the nodes by rol
 load: `{data_bytes, file_bytes, file_count, ingest_every_s, ingest_bytes, disk_bytes_per_s,
   network_bytes_per_s, has_merges, defaults, texts}`
 limits_s: the limits by measure. Those of an operation add its unavoidable downtime
-warnings, assumed, ignored: notes from reading the manifests
+is_exact: `--exact` was given
+warnings, assumed, ignored: notes from reading the manifests; a warning for each
+  `unconfirmed` failure
 try_fixes: the command that prints the manifests with all patches
-operations: `{name, title, about, verdict, reason, reproduce, runs, failed_seeds, limits_s}` and the
-  next five rows. `verdict` may also be `accepted` or `skipped`
+operations: `{name, title, about, verdict, reason, reproduce, runs, seeds, failed_seeds, limits_s}`
+  and the next six rows. `verdict` may also be `accepted` or `skipped`. All but `small` describe the
+  runs at full size
+small: `{file_count, runs, unconfirmed}` if all seeds first ran with less data. `unconfirmed` has
+  `{id, sentence, seed, reproduce}` for each failure or error that only those runs show
 lost_files, lost_buffers, unregistered_files, incomplete_s, incomplete_pod, no_reader_s:
   each from its worst run
 no_writer_s, no_leader_s, visible_s, takes_s: likewise; `visible_s` is `{p50, p90, p99, max}`, with
   false for never
 symptoms: `{id, kind, is_failure, is_accepted, workload, pod, seconds, files, failed_seeds,
-  sentence}`; `id` is `OPERATION/KIND/WORKLOAD`, and is stable between checks
+  small_failed_seeds, sentence}`; `id` is `OPERATION/KIND/WORKLOAD`, and is stable between checks
 resolved: ids of the baseline that no longer fail
 violations: internal properties: `{property, rank, runs, detail, reproduce}`
 findings: `{symptoms, full_ids, is_accepted, id, kind, operation, workload, sentence, failed_seeds,
-  seed, reproduce}` and the next two rows. `full_ids` tells apart symptoms whose ids were cut
+  small_failed_seeds, seed, reproduce}` and the next two rows. `full_ids` tells apart symptoms whose
+  ids were cut
 cause, advice, no_fix: `{text, file, line}`; `{text, command}`; `{text, defect, is_cut_short}`
 fix: `{text, changes, evidence, seeds, failed_seeds, caution, apply, patches}`
 ]] },

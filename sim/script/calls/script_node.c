@@ -359,15 +359,23 @@ static void note_partial_file(struct sim_pod *pod, struct rp_view name)
     }
 }
 
+static const struct script_option files_options[] = {
+    {"limit", SCRIPT_COUNT, .to = SCRIPT_WHOLE(uint64_t), .max = INT64_MAX, .by_default = "all",
+     .summary = "lists only the first paths"},
+    {0},
+};
+
 static int node_files(lua_State *lua)
 {
+    uint64_t limit = INT64_MAX;
+    script_read_options(lua, &limit);
     struct sim_pod *pod = script_self_node(lua);
     struct rp_view cursor = rp_view_text(""), paths[256];
     lua_newtable(lua);
     lua_Integer count = 0;
     for (;;) {
         size_t got = sim_pod_files(pod, cursor, paths, 256);
-        for (size_t index = 0; index < got; index += 1) {
+        for (size_t index = 0; index < got && count < (lua_Integer)limit; index += 1) {
             if (!is_own_note(paths[index])) {
                 note_partial_file(pod, paths[index]);
                 script_push_view(lua, paths[index]);
@@ -375,7 +383,7 @@ static int node_files(lua_State *lua)
             }
         }
         script_spend(lua, got);
-        if (got < 256) {
+        if (got < 256 || count == (lua_Integer)limit) {
             return 1;
         }
         cursor = paths[got - 1];
@@ -552,7 +560,7 @@ const struct script_call script_node_calls[] = {
     SCRIPT_CALL("n:holds_all", node_holds_all, LOOK, UNGUARDED,
                 "Returns whether the disk holds every committed file.", .result = "boolean"),
     SCRIPT_CALL("n:files", node_files, LOOK, UNGUARDED, "Lists the paths on the disk.",
-                .result = "string[]"),
+                .options = files_options, .result = "string[]"),
     SCRIPT_CALL("n:stats", node_stats, LOOK, UNGUARDED, "Returns the counters of the puller.",
                 .result = "table<string, integer>",
                 .details = "They add up over all starts, except those that begin with `catchup_`."),

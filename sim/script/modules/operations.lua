@@ -64,8 +64,8 @@ end
 -- ---- Waits --------------------------------------------------------------------------------------
 
 --- Waits until `find_obstacle` returns nothing. The run fails after `patience` without progress: no more pods are
---- updated or available, and no pod copies files faster than they are written. `is_waiting`, if given, is a cheaper test
---- of whether there is an obstacle.
+--- updated or available, and no pod copies files faster than they are written. `is_waiting`, if given, is a cheaper
+--- test of whether there is an obstacle.
 local function await(self, find_obstacle, is_waiting)
   local c, patience = self.c, self.options.patience
   local best, deadline = {}, c:now() + patience
@@ -100,8 +100,10 @@ local function unready_pod(self)
   return found
 end
 
-local function wrong_answer(self)
+--- Returns the obstacle of the first pod that answers wrongly. With `only`, no other pod is queried.
+local function wrong_answer(self, only)
   return find_pod(self, function(node, pod, name)
+    if only and pod.name ~= only then return nil end
     local is_queried = node.role ~= "compactor" and (not self.is_queried or self.is_queried[name]
       or self.is_queried["pod/" .. pod.name])
     local answer = is_queried and node:query() or {}
@@ -123,7 +125,12 @@ function Operation:recover()
       return not node:holds_all() and obstacle("pod %s does not get all files", pod)
     end) or obstacle("the pods do not finish registering and copying files")
   end, function() return not is_settled end)
-  await(self, wrong_answer)
+  -- A query visits all files, so the other pods are queried only once the last obstacle is gone.
+  local last
+  await(self, wrong_answer, function()
+    last = last and wrong_answer(self, last.pod) or wrong_answer(self)
+    return last
+  end)
 end
 
 -- ---- Steps --------------------------------------------------------------------------------------
@@ -137,7 +144,7 @@ local function begin_step(self)
     local compactors = c:nodes{ role = "compactor", up = true }
     local can_merge = inputs > 1 and #compactors > 0
     for _, node in ipairs(compactors) do
-      can_merge = can_merge and node:ready() and #node:files() > 2 * inputs
+      can_merge = can_merge and node:ready() and #node:files{ limit = 2 * inputs + 1 } > 2 * inputs
     end
     if can_merge then c:compact{ inputs = inputs } end
   end)
@@ -210,6 +217,9 @@ end
 
 local function has_lost_file(c)
   local nodes = c:nodes{ up = true }
+  for _, node in ipairs(nodes) do
+    if node:holds_all() then return false end
+  end
   for _, file in ipairs(c:manifest()) do
     local has_copy = false
     for _, node in ipairs(nodes) do has_copy = has_copy or node:has(file.path) end

@@ -215,6 +215,10 @@ local function seeing(row)
     if with then flush_and_settle(c, { files = 2, bytes = 100 }) end
     return #c:node("reader-1"):files()
   end)
+  row("n:files limit", 2, 3, function(c, with)
+    flush_and_settle(c, { files = 3, bytes = 100 })
+    return #c:node("reader-1"):files{ limit = with and 2 or nil }
+  end)
   row("n:query", 1, 0, function(c, with)
     local reader, paths = c:node("reader-1"), flush_and_settle(c)
     if with then

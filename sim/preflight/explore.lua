@@ -1,0 +1,169 @@
+-- Runs the operations for the table of a check. Where it saves time, all seeds first run with less data, and
+-- selection.lua then chooses those that run at full size. An outcome rests on the full-size runs alone.
+--
+-- A small run has fewer old files of the same size, so it is a cluster that could exist. Larger files would keep the
+-- time of a refill, but would exceed timeouts, hold up the pull workers and lengthen merges.
+local judge = require "sim.preflight.judge"
+local list = require "sim.base.lua.list"
+local native = require "sim.preflight.native"
+local scenario = require "sim.preflight.scenario"
+local selection = require "sim.preflight.selection"
+local steps = require "sim.import.manifest.steps"
+
+local explore = {}
+
+---@class preflight.Exploration the runs of an operation with less data
+---@field file_count integer
+---@field text string their scenario
+---@field seeds integer[]
+---@field unconfirmed {id?: string, sentence: string, seed: integer}[] failures and errors that only these runs have
+
+---@class preflight.Series the runs of one operation
+---@field operation preflight.Operation
+---@field exploration? preflight.Exploration
+---@field results {small: table<integer, table>, full: table<integer, table>} by seed
+---@field samples preflight.Samples
+---@field pending_count integer the runs that have not ended
+
+local FILES_MIN = 64 -- enough for the merges of all steps
+-- A small refill still outlasts the limits and the restart of a pod, and still overflows the pull queue.
+local REFILL_MIN_S, QUEUE_FACTOR, QUEUE_SIZE_DEFAULT = 180, 1.25, 1024
+-- A run without old files costs as much as this many files that stay in place, or that are copied.
+local BASE_FILES, BASE_COPIED_FILES = 1500, 300
+local EXTRA_SEEDS = 2 -- About this many seeds run at full size, besides one for each target.
+local COST_SHARE_MAX = 0.8
+
+local function count_small_files(context, operation)
+  local load, count = context.load, FILES_MIN
+  if not operation.reads_all_data then return count end
+  local bytes_per_s = math.min(load.disk_bytes_per_s, load.network_bytes_per_s)
+  count = math.max(count, REFILL_MIN_S * bytes_per_s / load.file_bytes)
+  for _, model in ipairs { context.model, context.target } do
+    for _, workload in ipairs(model.workloads) do
+      local size = tonumber(steps.setting(workload, "ARC_CLUSTER_REPLICATION_QUEUE_SIZE")) or 0
+      size = size > 0 and size or QUEUE_SIZE_DEFAULT
+      -- A queue that the full size cannot fill either need not overflow.
+      count = math.max(count, size < 2 * load.file_count and size * QUEUE_FACTOR or 0)
+    end
+  end
+  return math.ceil(count)
+end
+
+--- Returns nil if all seeds are to run at full size.
+---@return preflight.Exploration?
+local function plan_exploration(context, operation)
+  if context.is_exact or not operation.text then return nil end
+  local count, seed_count = count_small_files(context, operation), #context.seeds
+  local base = operation.reads_all_data and BASE_COPIED_FILES or BASE_FILES
+  local small_cost, full_cost = base + count, base + context.load.file_count
+  local cost = seed_count * small_cost + (operation.variants + EXTRA_SEEDS) * full_cost
+  if cost > COST_SHARE_MAX * seed_count * full_cost then return nil end
+  return { file_count = count, seeds = context.seeds, unconfirmed = {},
+    text = scenario.write(context, operation, operation.draft, count) }
+end
+
+---@return preflight.Sample
+local function take_sample(context, operation, result)
+  local outcome, measures = judge.judge(context, operation, { result }), {}
+  local function add_duration(key, seconds)
+    local limit_s = operation.limits[key]
+    measures[key] = { amount = seconds, is_duration = true, limit = limit_s,
+      is_failure = seconds > (limit_s or math.huge) }
+  end
+  for _, symptom in ipairs(outcome.symptoms) do
+    measures[symptom.id] = symptom.seed and {
+      amount = symptom.seconds or symptom.files or 0, is_duration = not not symptom.seconds,
+      is_failure = symptom.is_failure,
+      limit = symptom.limit_s or operation.file_limits[symptom.kind],
+    }
+  end
+  add_duration("takes", outcome.takes_s or 0)
+  add_duration("incomplete", outcome.incomplete_s) -- The limit is on the total of all workloads.
+  for percentile, seconds in pairs(outcome.visible_s) do
+    local key = "visible." .. percentile
+    if seconds and operation.limits[key] then add_duration(key, seconds) end
+  end
+  return { is_error = outcome.verdict == "error", measures = measures }
+end
+
+local function add_tasks(tasks, series, size, seeds)
+  local text = size == "small" and series.exploration.text or series.operation.text
+  for _, seed in ipairs(seeds) do
+    tasks[#tasks + 1] =
+      { name = series.operation.name, text = text, seed = seed, series = series, size = size }
+  end
+  series.pending_count = #seeds
+end
+
+--- Sorts the tasks that have not started. The longest runs come first, each after the small runs that choose them.
+local function sort_waiting(tasks, started_count)
+  local waiting = table.move(tasks, started_count + 1, #tasks, 1, {})
+  list.sort_by(waiting, function(task)
+    return task.series.operation.reads_all_data and 0 or 1, task.size == "small" and 0 or 1
+  end)
+  table.move(waiting, 1, #waiting, started_count + 1, tasks)
+end
+
+local function judge_size(context, series, size)
+  return judge.judge(context, series.operation,
+    list.map(context.seeds, function(seed) return series.results[size][seed] end))
+end
+
+--- Adds what the small runs showed to the outcome of the full-size runs.
+local function add_exploration(outcome, exploration, small)
+  local by_id, unconfirmed = {}, exploration.unconfirmed
+  outcome.exploration = exploration
+  for _, symptom in ipairs(outcome.symptoms) do
+    by_id[symptom.id], symptom.small_failed_seeds = symptom, symptom.seed and {}
+  end
+  for _, symptom in ipairs(small.symptoms) do
+    local full = by_id[symptom.id]
+    if symptom.seed and full and full.is_failure == symptom.is_failure then
+      full.small_failed_seeds = symptom.failed_seeds
+    elseif symptom.seed and symptom.is_failure then
+      table.insert(unconfirmed,
+        { id = symptom.id, sentence = symptom.sentence, seed = symptom.seed })
+    end
+  end
+  if small.error_seed and not outcome.error_seed then
+    table.insert(unconfirmed, { seed = small.error_seed, sentence =
+      ("A run of %s ends with an error: %s."):format(outcome.name, small.reason) })
+  end
+end
+
+--- Runs and judges the operations. The outcomes do not depend on the order in which the runs end.
+---@param context preflight.Context
+---@param plan preflight.Operation[]
+---@return preflight.Outcome[]
+function explore.run(context, plan)
+  local tasks = {}
+  local all_series = list.map(plan, function(operation)
+    ---@type preflight.Series
+    local series = { operation = operation, exploration = plan_exploration(context, operation),
+      results = { small = {}, full = {} }, pending_count = 0,
+      samples = { seeds = context.seeds, variants = operation.variants, small = {}, full = {} } }
+    add_tasks(tasks, series, series.exploration and "small" or "full",
+      operation.text and context.seeds or {})
+    return series
+  end)
+  sort_waiting(tasks, 0)
+  native.run(tasks, "operations", function(task, result, started_count)
+    local series = task.series
+    result.seed, series.results[task.size][task.seed] = task.seed, result
+    if not series.exploration then return end
+    series.samples[task.size][task.seed] = take_sample(context, series.operation, result)
+    series.pending_count = series.pending_count - 1
+    if series.pending_count > 0 then return end
+    add_tasks(tasks, series, "full", selection.choose(series.samples))
+    sort_waiting(tasks, started_count)
+  end)
+  return list.map(all_series, function(series)
+    local outcome = judge_size(context, series, "full")
+    if series.exploration then
+      add_exploration(outcome, series.exploration, judge_size(context, series, "small"))
+    end
+    return outcome
+  end)
+end
+
+return explore
