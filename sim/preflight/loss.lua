@@ -61,8 +61,7 @@ end
 ---@param log import.MisplacedLog
 ---@return string
 function loss.describe_misplaced(log)
-  return ("the write-ahead log in %s is deleted with the %s"):format(log.directory,
-    log.deleted_with)
+  return ("the write-ahead log in %s %s"):format(log.directory, log.fate)
 end
 
 local function describe_buffers(buffers, subject, workload)

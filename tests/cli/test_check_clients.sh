@@ -181,6 +181,40 @@ check 1 node-loss --no-fixes
 has out/check.json 'write buffer' 'log in /wal/POD is on a volume that is deleted with the pod' \
     'Set ARC_WAL_DIRECTORY to /app/data/wal'
 
+# logged_on VOLUME [CLAIM]: prints a writer whose log is on an entry of `volumes`, or on a second claim template.
+logged_on()
+{
+    workload in writer 1 WAL_ENABLED=true WAL_DIRECTORY=/wal |
+        sed "s,volumeMounts: \[,&{name: wal\, mountPath: /wal}\, ,; s|^      containers:|      volumes: [$1]\n&|
+            s|volumeClaimTemplates: \[|&${2:+$2, }|" >in.yaml
+}
+
+title="a write-ahead log on a hostPath stays behind on a lost Node"
+logged_on '{name: wal, hostPath: {path: /mnt/wal}}'
+check 1 node-loss --no-fixes
+has out/check.json 'rows in 1 write buffer' 'log in /wal is on a volume that stays behind'
+
+title="a write-ahead log on a volume of unknown lifetime"
+logged_on '{name: wal, csi: {driver: made.up}}'
+run import-k8s in.yaml
+has out.txt '["wal.enabled"] = false' 'may be deleted with the pod'
+
+title="a write-ahead log in an unknown directory"
+workload in writer 1 WAL_ENABLED=true WAL_DIRECTORY=x | sed 's/value: "x"/valueFrom: {secretKeyRef: {name: a, key: b}}/' >in.yaml
+check 1 pod-crash --no-fixes
+has out/check.json 'ARC_WAL_DIRECTORY is unknown' 'write buffer'
+
+title="a write-ahead log on a second claim"
+logged_on '' '{metadata: {name: wal}, spec: {storageClassName: network}}'
+run import-k8s in.yaml
+has out.txt '["wal.enabled"] = true'
+lacks out.txt pinned
+
+title="a local claim for the log ties the pod to its Node"
+logged_on '' '{metadata: {name: wal}, spec: {storageClassName: local-ssd}}'
+run import-k8s in.yaml
+has out.txt 'pinned = true' 'lost with the Node'
+
 title="a power loss with a log that is never synced"
 workload in writer 1 WAL_ENABLED=true WAL_SYNC_MODE=async >in.yaml
 check 1 node-loss --no-fixes

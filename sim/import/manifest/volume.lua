@@ -23,15 +23,28 @@ local function add_claim(controller, size, is_pinned)
     scenario.table(arguments) or "{}")
 end
 
+local function is_local(class) return value.contains(value.string(class), "local") end
+
+--- Any local claim ties the pod to its Node, such as one for the write-ahead log.
+local function has_local_template(controller)
+  for _, template in ipairs(controller.claims) do
+    if is_local(value.text(template, "spec.storageClassName")) then return true end
+  end
+  return false
+end
+
 --- `claim` is a PersistentVolumeClaim or a template of one.
 local function read_claim(controller, claim)
   local modes, class = claim:at("spec.accessModes"), claim:at("spec.storageClassName")
-  local is_pinned = controller.kind == "StatefulSet"
-    and value.contains(value.string(class.value), "local")
+  local is_pinned = controller.kind == "StatefulSet" and is_local(class.value)
   if is_pinned then
     class:use()
     job.note("assumed", "%s: the name of the storage class suggests local volumes, which tie pods "
       .. "to Nodes", controller.name)
+  elseif has_local_template(controller) then
+    is_pinned = true
+    job.note("assumed", "%s: another claim seems to be a local volume, which ties the pod to its "
+      .. "Node. All its volumes are simulated as lost with the Node", controller.name)
   end
   if #modes:list() == 1 and value.string(modes.value[1]):find("^ReadWriteOnce") then modes:use() end
   if #modes:list() == 1 and modes.value[1] == "ReadOnlyMany" then

@@ -17,10 +17,12 @@ local BUFFER_AGE_MIN_MS = 1000
 --- The setting keeps its value for messages and fixes, but the scenario does not get it.
 local function turn_wal_off(setup) setup.settings[WAL].key = nil end
 
---- A directory for the write-ahead log that does not last as long as it should.
+--- A directory for the write-ahead log that may not last as long as the data.
 ---@class import.MisplacedLog
 ---@field directory string for messages
----@field deleted_with "container"|"pod"
+---@field deleted_with "container"|"pod" what the simulation assumes
+---@field fate string for messages, such as "is deleted with the pod"
+---@field is_known boolean the input determines the directory
 ---@field is_enabled boolean
 ---@field better_directory? string one on the data volume, if that lasts longer
 
@@ -33,12 +35,22 @@ local function wal_directory(setup)
   return setup:absolute_path((setting.text:gsub(Setup.POD, "POD"))), true
 end
 
---- Returns true if the mount's volume is deleted with the pod. A claim template overrides a volume of the same name.
-local function is_ephemeral(controller, mount)
+--- Returns what happens to a log on another volume than the data when the pod is replaced. Returns nil if that volume
+--- lasts as long as the data's. A claim template overrides a volume of the same name.
+local function fate_of_volume(controller, mount)
   local entry = container.find_volume(controller.setup, mount)
-  return entry and not value.find(controller.claims, "metadata.name", value.text(mount, "name"))
-    and (value.has_key(entry, "emptyDir") or value.has(entry, "ephemeral")
-      or #json.keys(entry) == 1)
+  if not entry or value.find(controller.claims, "metadata.name", value.text(mount, "name")) then
+    return nil -- A local claim pins the data volume too (manifest/volume.lua).
+  elseif value.has_key(entry, "emptyDir") or value.has(entry, "ephemeral")
+    or #json.keys(entry) == 1 then
+    return "is deleted with the pod"
+  elseif value.has(entry, "hostPath") then
+    return not controller.volume.is_pinned and "stays behind when the pod moves to another Node"
+      or nil
+  elseif value.has(entry, "persistentVolumeClaim") and controller.kind ~= "StatefulSet" then
+    return nil
+  end
+  return "may be deleted with the pod"
 end
 
 --- Returns a directory on the data volume and outside Arc's storage, or nil.
@@ -58,33 +70,39 @@ local function find_misplaced_log(controller)
   local data_mount = container.find_mount(setup, setup:data_directory())
   local mount = container.find_mount(setup, directory)
   local keeps_data = controller.volume.kind:find("Claim") or controller.volume.kind == "hostPath"
-  local deleted_with = is_known
-    and (not mount and "container" or keeps_data and is_ephemeral(controller, mount) and "pod")
-  if deleted_with then
-    local is_secret = (setup.settings[WAL_DIRECTORY] or {}).is_secret
-    return { directory = is_secret and "wal.directory" or native.printable(directory),
-      deleted_with = deleted_with, is_enabled = setup:is_on(WAL),
+  local is_apart = value.text(mount, "name") ~= value.text(data_mount, "name")
+  local deleted_with, fate = "container", nil
+  if is_known and not mount then
+    fate = "is deleted with the container"
+  elseif is_known then
+    deleted_with, fate = "pod", keeps_data and is_apart and fate_of_volume(controller, mount)
+  elseif setup:nonempty(WAL_DIRECTORY) then
+    fate = "may be deleted with the container"
+  end
+  if fate then
+    local is_hidden = not is_known or (setup.settings[WAL_DIRECTORY] or {}).is_secret
+    return { directory = is_hidden and "wal.directory" or native.printable(directory),
+      deleted_with = deleted_with, fate = fate, is_known = is_known, is_enabled = setup:is_on(WAL),
       better_directory = find_better_directory(setup, data_mount) }
   end
-  local may_differ = value.text(mount, "name") ~= value.text(data_mount, "name")
-    or not is_known and setup:nonempty(WAL_DIRECTORY)
-  if setup:is_on(WAL) and data_mount and may_differ then
+  if setup:is_on(WAL) and data_mount and is_apart then
     setup:note("warning", "wal.directory may not be on the same volume as storage.local_path. The "
-      .. "simulation puts both on one volume.")
+      .. "simulation loses the write-ahead log whenever it loses the files.")
   end
 end
 
---- A simulated node has one volume, so a log that is deleted before that volume is simulated as off.
+--- A simulated node has one volume, so a log that may be lost before that volume is simulated as off.
 local function discount_log(setup, log)
-  if log.deleted_with == "container" then
-    setup:note("warning", "no volume is mounted at wal.directory, so the write-ahead log in %s is "
-      .. "deleted with the container. It is simulated as off.", log.directory)
-    turn_wal_off(setup)
-  else
-    setup:note("warning", "the write-ahead log in %s is on a volume that is deleted with the pod. "
-      .. "It is simulated as off in operations that replace pods.", log.directory)
+  if log.deleted_with == "pod" then
+    setup:note("warning", "the write-ahead log in %s is on a volume that %s. It is simulated as "
+      .. "off in operations that replace pods.", log.directory, log.fate)
     setup.settings[WAL].text, setup.settings[WAL].is_own = "false", true
+    return
   end
+  setup:note("warning", "%s, so the write-ahead log in %s %s. It is simulated as off.",
+    log.is_known and "no volume is mounted at wal.directory" or WAL_DIRECTORY .. " is unknown",
+    log.directory, log.fate)
+  turn_wal_off(setup)
 end
 
 --- Arc does not validate the mode. Its wal.Writer.sync does nothing for one that it does not know.
