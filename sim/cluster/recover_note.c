@@ -104,6 +104,8 @@ static void note_leader(struct sim_world *world)
     if (record != NULL) {
         add_note(world, "leader", rp_view_text(""),
                  sim_copy_text(sim_json_get_text(record, "text")));
+        json_object_set_new(record, "final_checks",
+                            json_boolean(world->run->phase == SIM_PHASE_CLOSING));
         result->no_leader = result->no_leader != NULL ? result->no_leader : json_incref(record);
         json_decref(record);
         if (is_passing(world)) {

@@ -33,7 +33,8 @@ local function describe_damage(result)
   if result.no_leader then
     local since_s = result.no_leader_since_s
     parts[#parts + 1] = ("the cluster has %s (%s)"):format(
-      since_s and ("had no leader since %.3f s"):format(since_s) or "no leader",
+      since_s and ("had no leader since %.3f s"):format(since_s)
+        or result.no_leader.final_checks and "no leader in the final checks" or "no leader",
       result.no_leader.why)
   end
   return parts[1] and table.concat(parts, " and ")

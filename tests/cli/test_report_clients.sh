@@ -272,6 +272,24 @@ run run stall.lua --set bytes=2KB --at-most no_writer=0
 expect 0 '' "writes that are answered in time"
 ! grep -Eq '^  (warning|unanswered)' out.txt || fail "writes that are answered in time: $(cat out.txt)"
 
+cat >leaderless.lua <<'END'
+return {
+  name = "leaderless",
+  params = { after = 0 },
+  cluster = { writers = 1, readers = 1 },
+  closing = "short",
+  run = function(c)
+    c:sleep(20)
+    c:node("reader-1"):kill()
+    c:sleep(c.params.after)
+  end,
+}
+END
+run run leaderless.lua --set after=30
+says '^  reason  *The cluster has had no leader since 2[0-9.]* s ' "no leader"
+run run leaderless.lua
+says '^  reason  *The cluster has no leader in the final checks ' "no leader after the scenario"
+
 # ---- A sweep ----
 run sweep outage.lua refill.lua --seeds 1..2 --junit junit.xml
 precedes '^  visible ' '^  lag ' "a sweep"
