@@ -9,6 +9,8 @@ return {
       release = rng:pick(RELEASES),
       config = {
         ["wal.enabled"] = rng:chance(0.5),
+        ["wal.sync_mode"] = rng:pick{ "fsync", "fdatasync", "async" },
+        ["auth.enabled"] = rng:chance(0.5),
         ["ingest.max_buffer_age_ms"] = rng:pick{ 100, 5000, 60000 },
         ["ingest.max_buffer_size"] = rng:int(1000, 20000),
         shutdown_timeout = rng:int(5, 30),
@@ -21,7 +23,9 @@ return {
   expect = { properties = "report", judge = "current" },
   run = function(c)
     local clients = c:clients{ rate = "2/s", arrivals = "poisson", bytes = "1B..8KiB" }
-    c:clients{ rate = "6/min", measurement = "mem", on_sigterm = "leave" }
+    local others = c:clients{ rate = "6/min", measurement = "mem", on_sigterm = "leave" }
+    c:every("1s..20s", function() others:write() end)
+    c:at(c.rng:int(1, 120), function() others:stop() end)
     c:nemesis{ every = "2s..10s", until_ = 90 }
     c:sleep(90)
     local status = clients:status()
