@@ -49,11 +49,11 @@ reach: counts of `{checked, faults, states, acks_sent, acks_received}`
 without, not_judged: properties skipped by `--without`; those that a live run cannot check
 visible_seconds: the time from the acknowledgement of a write until a node can return its rows, in
   the form of `lag_seconds`. A sample is one write on one node that had started before it. The nodes
-  are those that `c:clients` query, or else all but compactors and the writer. If no such node stays,
-  the first that can return the rows counts; if readers are queried, that must be a reader. A pod
-  that its controller still expects stays, as does a crashed node that clients query. Lost rows are
-  `missing`. So are writes that had been refused or unanswered for longer than `lag_tolerance` at
-  the end, and all writes if none was acknowledged. null in live runs
+  are those that `c:clients` query, or else all but compactors and the writer. If no such node
+  stays, the first that can return the rows counts; if readers are queried, that must be a reader. A
+  pod that its controller still expects stays, as does a crashed node that clients query. Lost rows
+  are `missing`. So are writes that had been refused or unanswered for longer than `lag_tolerance`
+  at the end, and all writes if none was acknowledged. null in live runs
 cut_short: the samples of `visible_seconds` whose node or rows were removed after they had waited
   longer than `lag_tolerance`, or than all others. They count as `arrived`, so their time is a lower
   bound

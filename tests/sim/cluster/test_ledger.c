@@ -13,7 +13,7 @@
 #include "tests/lib/test.h"
 
 #define SET_MAX     7
-#define LIMIT(text) SCRIPT_SET_LIMIT text
+#define LIMIT(text) (SCRIPT_SET_LIMIT text)
 
 /* Runs the scenario with `sets`, which ends at NULL or after SET_MAX entries. */
 static void run(struct script_options options, const char *const *sets,
