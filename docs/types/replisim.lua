@@ -169,8 +169,8 @@
 ---@field bytes? replisim.Size # what one write adds to a file
 ---@field rows? replisim.Count # of one write; see `ingest.max_buffer_size`
 ---@field measurement? string # each has its own buffer and files
----@field writes? replisim.Controller|string|(replisim.Controller|string)[] # the controllers, or pods such as "pod/writer-0", that get writes; other roles than writers forward to the primary
----@field queries? replisim.Controller|string|(replisim.Controller|string)[] # likewise for queries; `visible`, `incomplete` and `no_reader` count only these pods
+---@field writes? replisim.Controller|string|(replisim.Controller|string)[]|(replisim.Controller|string)[][] # the controllers, or pods such as "pod/writer-0", that get writes; other roles than writers forward to the primary. For several Services, give a list for each; an outage of any one counts
+---@field queries? replisim.Controller|string|(replisim.Controller|string)[]|(replisim.Controller|string)[][] # likewise for queries; `visible`, `incomplete` and `no_reader` count only these pods
 ---@field on_sigterm? "stay"|"leave" # clients stay connected to a terminating pod, or a balancer moves them away
 
 ---@class (exact) replisim.Cluster.compact
@@ -1026,9 +1026,15 @@
 --- Removes the machine and its local volumes.
 ---@field destroy fun(self: replisim.Machine)
 
+---@class (exact) replisim.Clients.move
+---@field writes? replisim.Controller|string|(replisim.Controller|string)[]|(replisim.Controller|string)[][]
+---@field queries? replisim.Controller|string|(replisim.Controller|string)[]|(replisim.Controller|string)[][]
+
 ---@class (exact) replisim.Clients
 --- Sends one additional write, and returns at once.
 ---@field write fun(self: replisim.Clients)
+--- Replaces the Services that were given to `c:clients`.
+---@field move fun(self: replisim.Clients, options?: replisim.Clients.move)
 --- Ends the regular writes.
 ---@field stop fun(self: replisim.Clients)
 --- Counts the writes so far, and the files that were made of them.

@@ -40,6 +40,10 @@ local releases = require "sim.base.lua.releases"
 ---@field id string the simulated node, such as "reader-2"
 ---@field role "writer"|"reader"|"compactor"
 
+---@class preflight.Route what one of the clients' Services selects of a workload
+---@field service string
+---@field backends string[] the workload's name or "pod/NAME", as in c:clients
+
 ---@class preflight.Workload
 ---@field kind "StatefulSet"|"Deployment"
 ---@field name string
@@ -50,8 +54,8 @@ local releases = require "sim.base.lua.releases"
 ---@field image string
 ---@field release string
 ---@field exact_release string for scenarios: a version of Arc if its rules of ingest differ from those of `release`
----@field write_backends? string[] its name or "pod/NAME", as in c:clients; without any, all writers get writes
----@field query_backends? string[] likewise for queries
+---@field write_routes? preflight.Route[] if no workload has any, all writers get writes
+---@field query_routes? preflight.Route[] likewise for queries
 ---@field wal? import.MisplacedLog absent unless the directory of the write-ahead log is known to be ephemeral
 ---@field version? string the value of --release, or else the tag of an Arc image
 ---@field replicas integer

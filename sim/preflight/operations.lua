@@ -37,9 +37,11 @@ local HARMLESS_FOR_ONE_POD = { clustering_off = true, replication_off = true,
 
 --- Returns true if clients use the pod, but not all pods of its workload.
 local function is_singled_out(workload, pod)
-  for _, backends in ipairs { workload.write_backends or {}, workload.query_backends or {} } do
-    for _, name in ipairs(#backends < #workload.pods and backends or {}) do
-      if name == "pod/" .. pod.name then return true end
+  for _, routes in ipairs { workload.write_routes or {}, workload.query_routes or {} } do
+    for _, route in ipairs(routes) do
+      for _, name in ipairs(#route.backends < #workload.pods and route.backends or {}) do
+        if name == "pod/" .. pod.name then return true end
+      end
     end
   end
   return false

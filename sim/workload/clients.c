@@ -7,6 +7,7 @@
 #include "sim/workload/workload.h"
 
 #define WRITE_COUNT_MAX 1000000u
+#define ANY_SERVICE     SIZE_MAX
 
 struct sim_clients {
     struct sim_world *world;
@@ -31,12 +32,20 @@ struct direct_write {
 
 /* ---- Routing ----------------------------------------------------------------------------------- */
 
-static bool selects(const struct sim_selector *selector, const struct sim_pod *pod)
+/* Without a Service, the default pods take the place of one. */
+static size_t service_count(const struct sim_selector *selector)
+{
+    return selector->count == 0 ? 1 : selector->backends[selector->count - 1].service_index + 1;
+}
+
+static bool selects(const struct sim_selector *selector, size_t service_index,
+                    const struct sim_pod *pod)
 {
     const char *name = sim_service_pod_name(pod);
     for (size_t row = 0; pod->controller != NULL && row < selector->count; row += 1) {
         const struct sim_backend *backend = &selector->backends[row];
-        if (strcmp(backend->controller, pod->controller) == 0 &&
+        if ((service_index == ANY_SERVICE || service_index == backend->service_index) &&
+            strcmp(backend->controller, pod->controller) == 0 &&
             (backend->pod == NULL || (name != NULL && strcmp(backend->pod, name) == 0))) {
             return true;
         }
@@ -59,10 +68,12 @@ static bool is_listening(const struct sim_pod *pod)
 
 /* Returns the writer that gets a write which is sent to this pod, or NULL. Standby and isolated writers take it
  * themselves, and other roles forward it to the primary. */
-static struct sim_pod *route(const struct sim_clients *clients, struct sim_pod *pod)
+static struct sim_pod *route(const struct sim_clients *clients, size_t service_index,
+                             struct sim_pod *pod)
 {
     const struct sim_selector *service = &clients->spec.writes;
-    const bool is_selected = service->count == 0 ? is_writer(pod) : selects(service, pod);
+    const bool is_selected =
+        service->count == 0 ? is_writer(pod) : selects(service, service_index, pod);
     const bool is_connected =
         pod->is_draining ? !clients->spec.leaves_at_sigterm : sim_pod_is_in_service(pod);
     if (!is_selected || !is_connected || !is_listening(pod)) {
@@ -82,7 +93,7 @@ static struct sim_pod *next_writer(struct sim_clients *clients)
     const struct sim_world *world = clients->world;
     for (size_t step = 0; step < world->pod_count; step += 1) {
         const size_t index = (clients->turn + step) % world->pod_count;
-        struct sim_pod *writer = route(clients, world->pods[index]);
+        struct sim_pod *writer = route(clients, ANY_SERVICE, world->pods[index]);
         if (writer != NULL) {
             clients->turn = index + 1;
             return writer;
@@ -96,22 +107,33 @@ static struct sim_pod *next_writer(struct sim_clients *clients)
 static bool is_queried(void *context, size_t set_index, const struct sim_pod *pod)
 {
     const struct sim_clients *clients = ((const struct sim_world *)context)->clients;
-    for (; set_index > 0; set_index -= 1) {
-        clients = clients->next;
+    for (; set_index >= service_count(&clients->spec.queries); clients = clients->next) {
+        set_index -= service_count(&clients->spec.queries);
     }
     const struct sim_selector *service = &clients->spec.queries;
-    return service->count == 0 ? strcmp(pod->role, "compactor") != 0 : selects(service, pod);
+    return service->count == 0 ? strcmp(pod->role, "compactor") != 0
+                               : selects(service, set_index, pod);
 }
 
-static bool has_accepting_writer(const struct sim_clients *clients)
+static bool has_accepting_writer(const struct sim_clients *clients, size_t service_index)
 {
     for (size_t index = 0; index < clients->world->pod_count; index += 1) {
-        const struct sim_pod *writer = route(clients, clients->world->pods[index]);
+        const struct sim_pod *writer = route(clients, service_index, clients->world->pods[index]);
         if (writer != NULL && !writer->is_refusing_writes) {
             return true;
         }
     }
     return false;
+}
+
+static bool is_each_service_accepting(const struct sim_clients *clients)
+{
+    const size_t count = service_count(&clients->spec.writes);
+    size_t index = 0;
+    while (index < count && has_accepting_writer(clients, index)) {
+        index += 1;
+    }
+    return index == count;
 }
 
 /* Clients that have stopped are not refused, but may still wait for an answer. */
@@ -120,7 +142,7 @@ static bool accepts_writes(void *context)
     const struct sim_world *world = context;
     const struct sim_clients *each = world->clients;
     while (each != NULL && !each->is_kept_waiting &&
-           (each->is_stopped || has_accepting_writer(each))) {
+           (each->is_stopped || is_each_service_accepting(each))) {
         each = each->next;
     }
     return each == NULL;
@@ -227,11 +249,27 @@ static struct sim_selector hold_selector(struct sim_world *world, struct sim_sel
     struct sim_backend *backends = sim_world_hold(world, (selector.count + 1) * sizeof *backends);
     for (size_t row = 0; row < selector.count; row += 1) {
         backends[row] = selector.backends[row];
+        RP_ASSERT(backends[row].service_index <=
+                  (row == 0 ? 0 : backends[row - 1].service_index + 1));
         if (backends[row].pod != NULL) {
             backends[row].pod = sim_world_format(world, "%s", backends[row].pod);
         }
     }
     return (struct sim_selector){backends, selector.count};
+}
+
+void sim_clients_move(struct sim_clients *clients, struct sim_selector writes,
+                      struct sim_selector queries)
+{
+    struct sim_world *world = clients->world;
+    size_t set_count = 0;
+    clients->spec.writes = hold_selector(world, writes);
+    clients->spec.queries = hold_selector(world, queries);
+    for (const struct sim_clients *each = world->clients; each != NULL; each = each->next) {
+        set_count += service_count(&each->spec.queries);
+    }
+    sim_service_set_clients(
+        world, &(struct sim_service_clients){world, set_count, is_queried, accepts_writes});
 }
 
 struct sim_clients *sim_clients_start(struct sim_world *world, const struct sim_clients_spec *spec)
@@ -241,8 +279,6 @@ struct sim_clients *sim_clients_start(struct sim_world *world, const struct sim_
     struct sim_clients *clients = sim_world_hold(world, sizeof *clients);
     *clients = (struct sim_clients){world, *spec, .next = world->clients};
     clients->spec.measurement = sim_world_format(world, "%s", spec->measurement);
-    clients->spec.writes = hold_selector(world, spec->writes);
-    clients->spec.queries = hold_selector(world, spec->queries);
     uint64_t number = 0;
     for (const struct sim_clients *each = world->clients; each != NULL; each = each->next) {
         number += 1;
@@ -250,8 +286,7 @@ struct sim_clients *sim_clients_start(struct sim_world *world, const struct sim_
     sim_rng_init(&clients->rng, world->spec.seed, "clients", rp_view_text(""), number);
     world->clients = clients;
     sim_ingest_enable(world);
-    sim_service_set_clients(
-        world, &(struct sim_service_clients){world, number + 1, is_queried, accepts_writes});
+    sim_clients_move(clients, spec->writes, spec->queries);
     /* The first write comes at a random phase, so that seeds differ in where the scenario's steps meet a buffer. */
     (void)sim_world_after(world, sim_rng_below(&clients->rng, spec->interval_ns),
                           SIM_EVENT_WORKLOAD, on_write_due, clients, 0);

@@ -18,11 +18,12 @@ struct sim_clients;
 struct sim_backend {
     const char *controller; /* lives as long as the world */
     const char *pod;        /* is copied; NULL: all pods */
+    size_t service_index;
 };
 
-/* The pods that a Service selects. */
+/* The pods that one or more Services select. Clients use them all, and an outage of any one Service counts. */
 struct sim_selector {
-    const struct sim_backend *backends; /* the array is copied */
+    const struct sim_backend *backends; /* the array is copied; service_index counts up from 0 */
     size_t count;                       /* 0: there is no such Service */
 };
 
@@ -48,6 +49,9 @@ struct sim_clients_status {
 struct sim_clients *sim_clients_start(struct sim_world *world, const struct sim_clients_spec *spec);
 /* Sends one additional write. */
 void sim_clients_write(struct sim_clients *clients);
+/* Replaces the Services of the clients. */
+void sim_clients_move(struct sim_clients *clients, struct sim_selector writes,
+                      struct sim_selector queries);
 void sim_clients_stop(struct sim_clients *clients);
 struct sim_clients_status sim_clients_status(const struct sim_clients *clients);
 

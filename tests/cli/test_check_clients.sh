@@ -89,10 +89,12 @@ a 'app: in'|b 'app: out'|{ queries = { "out" }, writes = { "in" } }
 a 'app: in'||{ writes = { "in" } }
 a 'part: db'||{ queries = { "in", "out" }, writes = { "in", "out" } }
 a 'part: db' 9100||{}
-query 'app: in'|b 'app: out'|{ queries = { "in", "out" }, writes = { "in" } }
+query 'app: in'|b 'app: out'|{ queries = { { "out" }, { "in" } }, writes = { "in" } }
 a 'statefulset.kubernetes.io/pod-name: in-1'||{ writes = { "pod/in-1" } }
 a 'app: out, apps.kubernetes.io/pod-index: "1"'||{ queries = { "pod/out-1" } }
-a 'statefulset.kubernetes.io/pod-name: in-0'|b 'app: in'|{ writes = { "in" } }
+a 'statefulset.kubernetes.io/pod-name: in-0'|b 'app: in'|{ writes = { { "pod/in-0" }, { "in" } } }
+a 'app: in'|b 'app: in'|{ writes = { "in" } }
+a 'statefulset.kubernetes.io/pod-name: out-0'|b 'statefulset.kubernetes.io/pod-name: out-1'|{ queries = { "pod/out-0", "pod/out-1" } }
 END
 
 title="a Service for clients that selects no pod"
@@ -112,6 +114,11 @@ title="the only pods behind the Services crash, and are neither first nor last"
 check 1 pod-crash --no-fixes --at-most no_writer=0s --at-most no_reader=0s
 has out.txt 'no writer accepts writes' 'no reader answers queries'
 
+title="a working Service does not hide the outage of another"
+{ service c 'app: in' && service d 'app: out'; } >>in.yaml
+check 1 pod-crash --no-fixes --at-most no_writer=0s --at-most no_reader=0s
+has out.txt 'no writer accepts writes' 'no reader answers queries'
+
 title="the output names what is added to a limit, and where a limit does not apply"
 { workload in writer 1 WAL_ENABLED=true && workload out reader 2; } >in.yaml
 check 0 delete-all --no-fixes --at-most no_writer=0s
@@ -122,7 +129,7 @@ lacks out/index.html 'without a limit'
 
 title="incomplete results count only on pods that clients query"
 { workload in writer 3 WAL_ENABLED=true && workload out reader 1; } >in.yaml
-check 0 partition --no-fixes
+check 0 partition --no-fixes --at-most incomplete=1h
 has out/check.json '"partition/incomplete/in"'
 service b 'app: out' >>in.yaml
 check 0 partition --no-fixes

@@ -79,7 +79,7 @@ function model.describe_workload(controller)
     container = value.text(setup.container, "name"), container_index = controller.container_index,
     image = value.text(setup.container, "image"), release = setup.release, version = setup.version,
     exact_release = setup.exact_release,
-    write_backends = controller.write_backends, query_backends = controller.query_backends,
+    write_routes = controller.write_routes, query_routes = controller.query_routes,
     wal = controller.wal,
     replicas = controller.replicas, role = controller.new_pod.role, node_ids = controller.node_ids,
     pods = list.map(setup.nodes,

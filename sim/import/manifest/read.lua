@@ -13,7 +13,7 @@
 --   new_pod                    a node that holds the role of pods that are added later
 --   node_ids
 --   first_ordinal              ordinals.start of a StatefulSet
---   write_backends, query_backends  what the clients' Services select of it (services.lua)
+--   write_routes, query_routes  what the clients' Services select of it (services.lua)
 --   replacement_s              how long replacing one pod may take, according to its fields
 --   is_held                    `paused` or `partition` keeps a rollout from replacing any pod
 local Field = require "sim.import.manifest.field"

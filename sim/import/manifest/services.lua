@@ -96,6 +96,21 @@ local function name_backends(backends)
     function(node) return is_selected[node] and "pod/" .. node.name end)
 end
 
+--- Returns what each Service selects of one controller. Services that give every pod an address of its own count as
+--- one, because nobody expects them to answer while their pod restarts.
+---@return preflight.Route[]
+local function name_routes(backends)
+  local controller = backends[1].controller
+  local function is_single(backend) return not backend.is_whole and #backend.nodes == 1 end
+  local singles = list.map(backends, function(backend) return is_single(backend) and backend end)
+  local has_one_each = singles[1] and #name_backends(singles) == #controller.setup.nodes
+  return list.map(list.group(backends, function(backend)
+    return has_one_each and is_single(backend) and singles or backend.service
+  end), function(group)
+    return { service = group[1].service.name, backends = name_backends(group) }
+  end)
+end
+
 --- Sets `field` in the controllers behind the Services, and notes what is assumed.
 local function route(backends, field, is_chosen, requests, default)
   local names, service_names = {}, {}
@@ -108,7 +123,7 @@ local function route(backends, field, is_chosen, requests, default)
   end
   for _, group in ipairs(list.group(chosen, function(backend) return backend.controller end)) do
     local own = name_backends(group)
-    group[1].controller[field] = own
+    group[1].controller[field] = name_routes(group)
     table.move(own, 1, #own, #names + 1, names)
   end
   if names[1] then
@@ -158,7 +173,7 @@ local function warn_of_empty_services(controllers, backends)
   end
 end
 
---- Sets `write_backends` and `query_backends` in the controllers. Call it once their pods have roles.
+--- Sets `write_routes` and `query_routes` in the controllers. Call it once their pods have roles.
 ---@param controllers table[]
 function services.route(controllers)
   local backends, has_readers = {}, false
@@ -173,8 +188,8 @@ function services.route(controllers)
     local is_named_for_queries = next(for_queries) and (name:find("quer") or name:find("read"))
     if is_named_for_queries or not has_readers then for_queries[name] = true end
   end
-  route(backends, "query_backends", for_queries, "queries", "pods")
-  route(backends, "write_backends", for_writes, "writes", "writers")
+  route(backends, "query_routes", for_queries, "queries", "pods")
+  route(backends, "write_routes", for_writes, "writes", "writers")
   warn_of_empty_services(controllers, backends)
 end
 

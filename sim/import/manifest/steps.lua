@@ -111,17 +111,31 @@ function steps.pieces(workloads, every_s)
   return math.max(math.ceil(math.min(writes_per_s, WRITES_PER_S_MAX) * every_s), PIECES_MIN)
 end
 
+--- Returns the expressions for the different sets of pods that the Services select.
+local function selections(workloads, field)
+  local by_service, texts, is_listed = {}, {}, {}
+  for _, workload in ipairs(workloads) do
+    for _, route in ipairs(workload[field] or {}) do
+      local names = by_service[route.service] or {}
+      by_service[route.service] = table.move(route.backends, 1, #route.backends, #names + 1, names)
+    end
+  end
+  for _, names in pairs(by_service) do
+    local text = steps.list(names)
+    texts[#texts + 1], is_listed[text] = not is_listed[text] and text or nil, true
+  end
+  return texts
+end
+
 --- Returns the table that names the controllers and pods behind the clients' Services.
 ---@param workloads preflight.Workload[]
 ---@return string
 function steps.services(workloads)
   local fields = {}
-  for key, field in pairs { writes = "write_backends", queries = "query_backends" } do
-    local names = {}
-    for _, workload in ipairs(workloads) do
-      for _, name in ipairs(workload[field] or {}) do names[#names + 1] = name end
-    end
-    fields[#fields + 1] = names[1] and ("%s = %s"):format(key, steps.list(names))
+  for key, field in pairs { writes = "write_routes", queries = "query_routes" } do
+    local texts = selections(workloads, field)
+    fields[#fields + 1] = texts[1] and ("%s = %s"):format(key,
+      texts[2] and ("{ %s }"):format(table.concat(texts, ", ")) or texts[1])
   end
   return fields[1] and ("{ %s }"):format(table.concat(fields, ", ")) or "{}"
 end

@@ -39,7 +39,7 @@ static struct sim_backend take_backend(lua_State *lua, const char *what)
 {
     const char *text = lua_type(lua, -1) == LUA_TSTRING ? lua_tostring(lua, -1) : "";
     if (strncmp(text, POD_PREFIX, strlen(POD_PREFIX)) != 0) {
-        return (struct sim_backend){take_controller_name(lua, -1, what), NULL};
+        return (struct sim_backend){.controller = take_controller_name(lua, -1, what)};
     }
     const char *name = text + strlen(POD_PREFIX);
     const char *dash = strrchr(name, '-');
@@ -52,30 +52,71 @@ static struct sim_backend take_backend(lua_State *lua, const char *what)
     if (controller == NULL || sim_controller_spec(controller)->kind != SIM_STATEFULSET) {
         luaL_error(lua, "%s: '%s' is not the name of a StatefulSet's pod", what, name);
     }
-    return (struct sim_backend){sim_controller_name(controller), name};
+    return (struct sim_backend){.controller = sim_controller_name(controller), .pod = name};
 }
 
-/* Reads a backend or a list of them. The array stays on the Lua stack. */
+/* Returns the length of the list on top of the stack, or 1 for any other value. */
+static size_t count_items(lua_State *lua, const char *what)
+{
+    const size_t count = lua_istable(lua, -1) ? script_take_list(lua, lua_gettop(lua), what,
+                                                                 "{ \"writer\", \"reader\" }")
+                                              : 1;
+    if (count == 0) {
+        luaL_error(lua, "%s: the list is empty; omit the key if there is no Service", what);
+    }
+    return count;
+}
+
+/* Pushes an item of the list at `index`, or the value itself if it is not a list. */
+static void push_item(lua_State *lua, int index, size_t row)
+{
+    if (lua_istable(lua, index)) {
+        (void)lua_rawgeti(lua, index, (lua_Integer)row + 1);
+    } else {
+        lua_pushvalue(lua, index);
+    }
+}
+
+/* Reads the backends of the value at `index`, and returns their number. With NULL, it only counts them. */
+static size_t read_backends(lua_State *lua, int index, const char *what,
+                            struct sim_backend *backends_out)
+{
+    size_t count = 0;
+    lua_pushvalue(lua, index);
+    const size_t item_count = count_items(lua, what);
+    push_item(lua, index, 0);
+    const bool has_several = lua_istable(lua, -1);
+    lua_pop(lua, 2);
+    for (size_t item = 0; item < item_count; item += 1) {
+        push_item(lua, index, item);
+        if (lua_istable(lua, -1) != has_several) {
+            luaL_error(lua,
+                       "%s: give a list for each Service, as in { { \"a\" }, { \"b\", \"c\" } }",
+                       what);
+        }
+        for (size_t row = 0, row_count = count_items(lua, what); row < row_count; row += 1) {
+            push_item(lua, lua_gettop(lua), row);
+            struct sim_backend backend = take_backend(lua, what);
+            backend.service_index = has_several ? item : 0;
+            if (backends_out != NULL) {
+                backends_out[count] = backend;
+            }
+            count += 1;
+            lua_pop(lua, 1);
+        }
+        lua_pop(lua, 1);
+    }
+    return count;
+}
+
+/* Reads a backend, a list of them, or one such list for each Service. The array stays on the Lua stack. */
 static void read_selector(const struct script_value *value)
 {
     lua_State *lua = value->lua;
     const int index = lua_gettop(lua);
-    const bool is_list = lua_istable(lua, index);
-    const size_t count =
-        is_list ? script_take_list(lua, index, value->what, "{ \"writer\", \"reader\" }") : 1;
-    if (count == 0) {
-        luaL_error(lua, "%s: the list is empty; omit the key if there is no Service", value->what);
-    }
+    const size_t count = read_backends(lua, index, value->what, NULL);
     struct sim_backend *backends = script_push_block(lua, count * sizeof *backends, NULL);
-    for (size_t row = 0; row < count; row += 1) {
-        if (is_list) {
-            (void)lua_rawgeti(lua, index, (lua_Integer)row + 1);
-        } else {
-            lua_pushvalue(lua, index);
-        }
-        backends[row] = take_backend(lua, value->what);
-        lua_pop(lua, 1);
-    }
+    (void)read_backends(lua, index, value->what, backends);
     *(struct sim_selector *)value->target = (struct sim_selector){backends, count};
 }
 
@@ -93,7 +134,7 @@ static void read_measurement(const struct script_value *value)
 #define CLIENTS(member) SCRIPT_MEMBER(struct sim_clients_spec, member)
 #define SELECTOR                                                                                   \
     .read = read_selector, .annotation = "replisim.Controller|string|(replisim.Controller|string)" \
-                                         "[]"
+                                         "[]|(replisim.Controller|string)[][]"
 static const struct script_option clients_options[] = {
     {"rate", SCRIPT_FREQUENCY, .to = CLIENTS(interval_ns), .min = INTERVAL_MIN_NS,
      .if_smaller = ": must be at most 1000/s; use larger writes", .by_default = "12/min",
@@ -109,7 +150,8 @@ static const struct script_option clients_options[] = {
      .by_default = "cpu", .summary = "each has its own buffer and files"},
     {"writes", SCRIPT_ANY, .to = CLIENTS(writes), SELECTOR, .by_default = "all writers",
      .summary = "the controllers, or pods such as \"pod/writer-0\", that get writes; other roles "
-                "than writers forward to the primary"},
+                "than writers forward to the primary. For several Services, give a list for each; "
+                "an outage of any one counts"},
     {"queries", SCRIPT_ANY, .to = CLIENTS(queries), SELECTOR,
      .by_default = "all nodes but compactors",
      .summary = "likewise for queries; `visible`, `incomplete` and `no_reader` count only these "
@@ -117,6 +159,13 @@ static const struct script_option clients_options[] = {
     {"on_sigterm", SCRIPT_EITHER, .to = CLIENTS(leaves_at_sigterm),
      .words = SCRIPT_WORDS("stay", "leave"), .by_default = "stay",
      .summary = "clients stay connected to a terminating pod, or a balancer moves them away"},
+    {0},
+};
+
+static const struct script_option move_options[] = {
+    {"writes", SCRIPT_ANY, .to = CLIENTS(writes), SELECTOR, .by_default = "all writers"},
+    {"queries", SCRIPT_ANY, .to = CLIENTS(queries), SELECTOR,
+     .by_default = "all nodes but compactors"},
     {0},
 };
 
@@ -146,6 +195,14 @@ static int call_write(lua_State *lua)
         return luaL_error(lua, "clients:write: more than a million files in one run");
     }
     sim_clients_write(script_self(lua));
+    return 0;
+}
+
+static int call_move(lua_State *lua)
+{
+    struct sim_clients_spec spec = {0};
+    script_read_options(lua, &spec);
+    sim_clients_move(script_self(lua), spec.writes, spec.queries);
     return 0;
 }
 
@@ -196,6 +253,8 @@ const struct script_call script_clients_calls[] = {
             "so counts them twice."),
     SCRIPT_CALL("clients:write", call_write, WORK, CHANGES,
                 "Sends one additional write, and returns at once."),
+    SCRIPT_CALL("clients:move", call_move, WORK, CHANGES,
+                "Replaces the Services that were given to `c:clients`.", .options = move_options),
     SCRIPT_CALL("clients:stop", call_stop, WORK, CHANGES, "Ends the regular writes.",
                 .details = "Once all clients have stopped, `c:settle` also waits for the buffers."),
     SCRIPT_CALL("clients:status", call_status, LOOK, READS,

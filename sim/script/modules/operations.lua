@@ -4,6 +4,7 @@
 local operations = {}
 
 local FILE_ROWS = 50000 -- the default of Arc's ingest.max_buffer_size
+local BUFFER_WAIT_S = 6 -- a little more than the default of Arc's ingest.max_buffer_age_ms
 
 --- An operation on the controllers of a cluster, under the load of clients.
 ---@class operations.Operation
@@ -12,7 +13,6 @@ local FILE_ROWS = 50000 -- the default of Arc's ingest.max_buffer_size
 ---@field options operations.Options
 ---@field began number
 ---@field clients? table
----@field earlier_files integer those of the clients that `connect` has replaced
 ---@field is_queried? table<string, boolean> by controller or "pod/NAME"; absent if clients query all pods
 local Operation = {}
 Operation.__index = Operation
@@ -25,7 +25,7 @@ Operation.__index = Operation
 ---@field pieces? integer the number of writes in that time; the default is 1
 
 --- The controllers and pods behind the clients' Services, as in c:clients.
----@alias operations.Services { writes: string[]?, queries: string[]? }
+---@alias operations.Services { writes: (string|string[])[]?, queries: (string|string[])[]? }
 
 --- Returns what keeps a step from completing. If the obstacle is a pod, `text` has a %s for its name.
 local function obstacle(text, pod)
@@ -50,15 +50,19 @@ end
 function Operation:connect(services)
   local options, pieces = self.options, self.options.pieces or 1
   if self.clients then
-    self.clients:stop()
-    self.earlier_files = self.earlier_files + self.clients:status().files
+    self.clients:move(services)
+  else
+    self.clients = self.c:clients{
+      rate = pieces / options.every, bytes = math.ceil(options.bytes / pieces),
+      rows = math.ceil(FILE_ROWS / pieces), writes = services.writes, queries = services.queries,
+    }
   end
-  self.clients = self.c:clients{
-    rate = pieces / options.every, bytes = math.ceil(options.bytes / pieces),
-    rows = math.ceil(FILE_ROWS / pieces), writes = services.writes, queries = services.queries,
-  }
   self.is_queried = services.queries and {}
-  for _, name in ipairs(services.queries or {}) do self.is_queried[name] = true end
+  for _, item in ipairs(services.queries or {}) do
+    for _, name in ipairs(type(item) == "table" and item or { item }) do
+      self.is_queried[name] = true
+    end
+  end
 end
 
 -- ---- Waits --------------------------------------------------------------------------------------
@@ -74,7 +78,7 @@ local function await(self, find_obstacle, is_waiting)
     best[key], deadline = value, c:now() + patience
   end
   while (is_waiting or find_obstacle)(self) do
-    local written = self.earlier_files + self.clients:status().files
+    local written = self.clients:status().files
     for name, set in pairs(self.sets) do
       local status = set:status()
       note(name .. " updated", status.updatedReplicas)
@@ -135,10 +139,13 @@ end
 
 -- ---- Steps --------------------------------------------------------------------------------------
 
---- A step coincides with a write, and with a merge if a compactor is able to make one.
+--- A step closely follows a flush, so that it meets copies under way, and coincides with a merge if a compactor is able
+--- to make one.
 local function begin_step(self)
   local c, inputs = self.c, self.options.merge or 0
+  local file_count, deadline = self.clients:status().files, c:now() + BUFFER_WAIT_S
   self.clients:write()
+  while self.clients:status().files == file_count and c:now() < deadline do c:sleep("50ms") end
   c:go(function()
     c:sleep("0s..20s")
     local compactors = c:nodes{ role = "compactor", up = true }
@@ -149,6 +156,11 @@ local function begin_step(self)
     if can_merge then c:compact{ inputs = inputs } end
   end)
   c:sleep("0s..2s")
+  -- A piece for each writer ensures that the step also meets rows in its buffer.
+  local has_pieces = (self.options.pieces or 1) > 1
+  for _ in ipairs(has_pieces and c:nodes{ role = "writer", up = true } or {}) do
+    self.clients:write()
+  end
 end
 
 --- Lets the cluster recover, and begins another step.
@@ -261,7 +273,7 @@ end
 ---@param services? operations.Services
 ---@return operations.Operation
 function operations.begin(c, sets, options, services)
-  local self = setmetatable({ c = c, sets = sets, options = options, earlier_files = 0 }, Operation)
+  local self = setmetatable({ c = c, sets = sets, options = options }, Operation)
   self:connect(services or {})
   c:sleep("15s..20s")
   self.began = c:now()

@@ -37,6 +37,7 @@ static const struct {
     {"c:fault_at", "It equals c:wait_event followed by a fault."},
     {"c:clients", INGEST},
     {"clients:write", INGEST},
+    {"clients:move", INGEST},
     {"clients:stop", INGEST},
     {"ingest.max_buffer_age_ms", INGEST},
     {"ingest.max_buffer_size", INGEST},

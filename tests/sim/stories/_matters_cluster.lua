@@ -155,6 +155,13 @@ local function files(row)
     if with then clients:write() end
     return clients:status().writes
   end)
+  row("clients:move", 1, 0, function(c, with)
+    local clients = c:clients{}
+    c:statefulset{ name = "none", role = "reader", replicas = 0, nodes = {} }
+    if with then clients:move{ writes = "none" } end
+    clients:write()
+    return clients:status().refused
+  end)
   row("clients:stop", 0, 5, function(c, with)
     local clients = c:clients{ rate = "1/s" }
     if with then clients:stop() end

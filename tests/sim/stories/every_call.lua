@@ -123,6 +123,7 @@ return {
     local clients = c:clients{ rate = "1/s", bytes = "1KiB..2KiB" }
     clients:write()
     c:check(clients:status().writes > 0, "the clients wrote nothing")
+    clients:move{}
     clients:stop()
     local a = c:attacker{ on_path = { w, r } }
     a:tamper{ type = "FetchFile", fields = { byte_offset = 7 }, p = 0.5, for_ = "1s" }

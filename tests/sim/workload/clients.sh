@@ -114,6 +114,9 @@ refused()
 refused "no controller 'web'" "c:clients{ writes = 'web' }"
 refused "'web-0' is not the name of a StatefulSet's pod" "c:clients{ writes = 'pod/web-0' }"
 refused 'the list is empty' 'c:clients{ queries = {} }'
+refused 'the list is empty' 'c:clients{ queries = { {} } }'
+refused 'a list for each Service' 'c:statefulset{ name = "a", role = "writer" } c:clients{ writes = { { "a" }, "a" } }'
+refused 'expected a controller' 'c:clients{}:move{ writes = { { { "a" } } } }'
 refused 'expected a controller' 'c:clients{ queries = { c:node("reader-1") } }'
 refused 'at most 1000/s' "c:clients{ rate = '1001/s' }"
 refused 'bytes: must be at least 1' 'c:clients{ bytes = 0 }'
