@@ -200,6 +200,21 @@ struct rp_store_port {
     void (*cancel)(void *state, struct rp_store_request *request);
 };
 
+/* ---- Knowledge that files are unchanged ------------------------------------------------------- */
+
+struct rp_unchanged {
+    struct rp_view end_path; /* the first file that may be missing, borrowed; empty: none */
+    rp_time_ns stat_ns;      /* how long a stat takes at present */
+};
+
+/* Only a simulated store knows what lies on its disk without looking. In a real process, `find` is NULL. */
+struct rp_unchanged_port {
+    void *state;
+    /* Returns true if a stat would now find each file of the node's manifest after `cursor` and before `end_path`, with
+     * its size. Returns false if that is unknown. */
+    bool (*find)(void *state, struct rp_view cursor, struct rp_unchanged *unchanged_out);
+};
+
 /* ---- Hash: SHA-256 of the contents of files --------------------------------------------------- */
 
 /* The bytes of one file after another, embedded first in what the port makes. All else (MACs, commands) is
@@ -381,6 +396,7 @@ struct rp_ports {
     struct rp_hash_port hash;
     struct rp_consensus_port consensus;
     struct rp_log_port log;
+    struct rp_unchanged_port unchanged;
 };
 
 #endif

@@ -482,6 +482,16 @@ size_t rp_manifest_page(const struct rp_manifest *manifest, struct rp_view curso
     return count;
 }
 
+size_t rp_manifest_rank(const struct rp_manifest *manifest, struct rp_view path)
+{
+    return rp_tree_rank(manifest->state->files, path);
+}
+
+const struct rp_file_entry *rp_manifest_file_at(const struct rp_manifest *manifest, size_t index)
+{
+    return rp_tree_at(manifest->state->files, index);
+}
+
 size_t rp_manifest_database_page(const struct rp_manifest *manifest, struct rp_view database,
                                  struct rp_view cursor, const struct rp_file_entry **entries_out,
                                  size_t max)

@@ -143,6 +143,10 @@ bool rp_manifest_has_older_node(const struct rp_manifest *manifest);
  * the caller. Returns how many; fewer than max only at the end. */
 size_t rp_manifest_page(const struct rp_manifest *manifest, struct rp_view cursor,
                         const struct rp_file_entry **entries_out, size_t max);
+/* Returns the number of files at or before `path`. */
+size_t rp_manifest_rank(const struct rp_manifest *manifest, struct rp_view path);
+/* Returns the file that has `index` files before it, borrowed. The index is below the file count. */
+const struct rp_file_entry *rp_manifest_file_at(const struct rp_manifest *manifest, size_t index);
 /* As page, but only entries of one database (the secondary index). */
 size_t rp_manifest_database_page(const struct rp_manifest *manifest, struct rp_view database,
                                  struct rp_view cursor, const struct rp_file_entry **entries_out,

@@ -278,6 +278,31 @@ struct rp_tree_neighbours rp_tree_neighbours(const struct rp_tree_node *root, st
     return neighbours;
 }
 
+size_t rp_tree_rank(const struct rp_tree_node *root, struct rp_view path)
+{
+    const struct rp_tree_key key = {.path = path};
+    size_t rank = 0;
+    for (const struct rp_tree_node *node = root; node != NULL;) {
+        const struct place place = place_in(RP_TREE_BY_PATH, node, &key);
+        rank += node->level == 0 ? place.count : sum_of(node->slots, slot_at(place)).entry_count;
+        node = node->slots[slot_at(place)].child;
+    }
+    return rank;
+}
+
+const struct rp_file_entry *rp_tree_at(const struct rp_tree_node *root, size_t index)
+{
+    RP_ASSERT(index < rp_tree_count(root));
+    while (root->level > 0) {
+        const struct slot *slot = root->slots;
+        for (; index >= slot->child->sum.entry_count; slot += 1) {
+            index -= slot->child->sum.entry_count;
+        }
+        root = slot->child;
+    }
+    return root->slots[index].first;
+}
+
 /* ---- Change ---------------------------------------------------------------------------------- */
 
 /* What takes a node's place: nothing, one node, or two after a split. References are the holder's. */

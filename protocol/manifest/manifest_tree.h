@@ -54,6 +54,11 @@ struct rp_tree_neighbours {
 };
 struct rp_tree_neighbours rp_tree_neighbours(const struct rp_tree_node *root, struct rp_view path);
 
+/* Returns the number of entries at or before a path, in a tree by path. */
+size_t rp_tree_rank(const struct rp_tree_node *root, struct rp_view path);
+/* Returns the entry that has `index` entries before it. The index is below the count. */
+const struct rp_file_entry *rp_tree_at(const struct rp_tree_node *root, size_t index);
+
 /* These functions exchange the reference in `*root` for one to the changed tree. An entry that is put replaces one with
  * the same key. An entry that is removed must be in the tree. Errors: RP_ERR_NOMEM, which changes nothing. */
 RP_MUST_USE int rp_tree_put(const struct rp_tree *tree, const struct rp_tree_node **root,

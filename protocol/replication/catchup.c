@@ -249,6 +249,21 @@ static void on_page(struct rp_catchup *catchup, const struct rp_catchup_event *e
     go_on(catchup, event->now_ns, &event->facts);
 }
 
+static void pass_over(struct rp_catchup *catchup, const struct rp_catchup_run *run,
+                      rp_time_ns now_ns)
+{
+    struct rp_catchup_counters *counters = rp_readiness_catchup(catchup->readiness);
+    catchup->walked_count += run->count;
+    counters->entries_walked += run->count;
+    counters->enqueued += run->count;
+    drop_page(catchup);
+    rp_file_entry_release(catchup->last);
+    catchup->last = rp_file_entry_retain(run->last);
+    catchup->is_last_page = false;
+    catchup->state = WALK_THROTTLE;
+    catchup->walk_deadline_ns = rp_time_add(now_ns, run->duration_ns);
+}
+
 static void on_offered(struct rp_catchup *catchup, const struct rp_catchup_event *event)
 {
     if (catchup->state != WALK_OFFER) {
@@ -264,7 +279,11 @@ static void on_offered(struct rp_catchup *catchup, const struct rp_catchup_event
     case RP_ANNOUNCE_DROPPED:
     case RP_ANNOUNCE_STOPPED: rp_readiness_dropped(catchup->readiness, entry->path); break;
     }
-    go_on(catchup, event->now_ns, &event->facts);
+    if (event->run.count > 0) {
+        pass_over(catchup, &event->run, event->now_ns);
+    } else {
+        go_on(catchup, event->now_ns, &event->facts);
+    }
 }
 
 /* ---- Barrier ---------------------------------------------------------------------------------- */

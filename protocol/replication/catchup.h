@@ -45,12 +45,19 @@ struct rp_catchup_facts {
     int64_t wall_unix_ns;
 };
 
+/* Consecutive files that are passed over without being offered (node_unchanged.h). */
+struct rp_catchup_run {
+    uint64_t count;
+    const struct rp_file_entry *last; /* borrowed from the manifest */
+    rp_time_ns duration_ns;
+};
+
 enum rp_catchup_event_kind {
     RP_CATCHUP_EV_START,
     RP_CATCHUP_EV_CHANGED,
     RP_CATCHUP_EV_BARRIER_DONE, /* error, index */
     RP_CATCHUP_EV_PAGE,         /* entries, entry_count, is_last, or error */
-    RP_CATCHUP_EV_OFFERED,      /* result */
+    RP_CATCHUP_EV_OFFERED,      /* result, run */
     RP_CATCHUP_EV_TIMER,
     RP_CATCHUP_EV_CANCEL
 };
@@ -66,6 +73,8 @@ struct rp_catchup_event {
     size_t entry_count;
     bool is_last;
     enum rp_announce_result result;
+    struct rp_catchup_run
+        run; /* of the files after the offered one; the walk pauses for its duration */
 };
 
 enum rp_catchup_action_kind {

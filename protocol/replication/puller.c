@@ -449,7 +449,10 @@ static bool make_room(struct rp_puller *puller, rp_time_ns now_ns)
 static enum rp_announce_result enqueue(struct rp_puller *puller, const struct rp_file_entry *entry,
                                        rp_time_ns now_ns)
 {
-    if (rp_puller_is_full(puller) && !make_room(puller, now_ns)) {
+    const bool has_backlog = now_ns < puller->backlog.end_ns;
+    const size_t depth =
+        rp_puller_waiting_count(puller) + (has_backlog ? puller->backlog.depth : 0);
+    if (depth >= puller->queue_max && !make_room(puller, now_ns)) {
         puller->has_refused = true;
         return drop(puller, now_ns);
     }
@@ -461,6 +464,10 @@ static enum rp_announce_result enqueue(struct rp_puller *puller, const struct rp
         rp_table_put(&puller->in_flight, job->entry->path, job, NULL) != 0) {
         rp_puller_job_free(puller, job);
         return drop(puller, now_ns);
+    }
+    if (has_backlog) {
+        const rp_time_ns due_ns = now_ns + puller->backlog.wait_ns;
+        job->due_ns = due_ns < puller->backlog.end_ns ? due_ns : puller->backlog.end_ns;
     }
     rp_puller_list_append(&puller->queue, job);
     puller->counters.enqueued += 1;
@@ -484,6 +491,14 @@ void rp_puller_skip(struct rp_puller *puller)
     puller->counters.skipped_dup += 1;
 }
 
+void rp_puller_pass_over(struct rp_puller *puller, uint64_t count,
+                         const struct rp_pull_backlog *backlog)
+{
+    puller->counters.enqueued += count;
+    puller->counters.skipped_local += count;
+    puller->backlog = *backlog;
+}
+
 enum rp_announce_result rp_puller_announce(struct rp_puller *puller,
                                            const struct rp_file_entry *entry,
                                            enum rp_announce_source source, rp_time_ns now_ns)
@@ -494,6 +509,9 @@ enum rp_announce_result rp_puller_announce(struct rp_puller *puller,
     if (skips_own(puller, entry, source)) {
         puller->counters.skipped_self += 1;
         return RP_ANNOUNCE_SELF;
+    }
+    if (source == RP_ANNOUNCE_WALK || source == RP_ANNOUNCE_RESCAN) {
+        puller->backlog.depth = 0; /* The pass fills the queue itself again. */
     }
     struct job *job = puller->traits->dedup == RP_DEDUP_NONE
                           ? NULL
@@ -551,6 +569,11 @@ bool rp_puller_is_full(const struct rp_puller *puller)
 uint32_t rp_puller_worker_count(const struct rp_puller *puller)
 {
     return puller->worker_count;
+}
+
+uint32_t rp_puller_idle_count(const struct rp_puller *puller)
+{
+    return puller->worker_count - puller->busy_count;
 }
 
 bool rp_puller_is_in_flight(const struct rp_puller *puller, struct rp_view path)

@@ -81,6 +81,16 @@ enum rp_announce_result rp_puller_announce(struct rp_puller *puller,
 /* Instead of an announcement, when the version is known to be here: counted as a duplicate. */
 void rp_puller_skip(struct rp_puller *puller);
 
+/* Stands for queued files that are passed over (node_unchanged.h). */
+struct rp_pull_backlog {
+    size_t depth;       /* the places that they take in the queue */
+    rp_time_ns wait_ns; /* how long a new file waits behind them */
+    rp_time_ns end_ns;
+};
+/* Counts this many files as queued and found present. The backlog replaces the previous one. */
+void rp_puller_pass_over(struct rp_puller *puller, uint64_t count,
+                         const struct rp_pull_backlog *backlog);
+
 /* The manifest lost the path: a job for it ends OBSOLETE (RP_PULL_MEMBERSHIP_HEARD only). Call from the
  * manifest's file_deleted. behaviour.md 7.8 */
 void rp_puller_deleted(struct rp_puller *puller, struct rp_view path, rp_time_ns now_ns);
@@ -242,6 +252,7 @@ size_t rp_puller_queue_depth(const struct rp_puller *puller);
 /* Returns true if another file would be dropped, or would displace one that is between two attempts. */
 bool rp_puller_is_full(const struct rp_puller *puller);
 uint32_t rp_puller_worker_count(const struct rp_puller *puller);
+uint32_t rp_puller_idle_count(const struct rp_puller *puller); /* workers without a job */
 /* Queued or with a worker. */
 bool rp_puller_is_in_flight(const struct rp_puller *puller, struct rp_view path);
 /* Something failed or was dropped since the last rescan that found nothing missing. */

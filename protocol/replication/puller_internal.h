@@ -19,7 +19,7 @@ struct job {
     uint32_t attempt;
     bool is_retry;     /* it came back from a pause */
     bool has_sunk;     /* bytes of it may wait at its worker */
-    rp_time_ns due_ns; /* of the next attempt, in a pause */
+    rp_time_ns due_ns; /* of the next attempt, in a pause or behind a backlog */
     enum rp_pull_outcome outcome;
 };
 
@@ -67,6 +67,7 @@ struct rp_puller {
     struct job_list pausing; /* the node has not been told yet */
     struct job_list paused;  /* by due_ns */
     struct job_list ended;
+    struct rp_pull_backlog backlog;
     bool was_retry;            /* the last job that a worker took */
     struct rp_table in_flight; /* path -> struct job; unused under RP_DEDUP_NONE */
     struct rp_demotions demotions;

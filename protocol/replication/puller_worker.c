@@ -117,10 +117,12 @@ static bool has_place_for_retry(const struct rp_puller *puller)
 static struct job *next_job(const struct rp_puller *puller, rp_time_ns now_ns)
 {
     struct job *retry = puller->paused.first;
+    struct job *first = puller->queue.first;
+    first = first != NULL && first->due_ns <= now_ns ? first : NULL;
     if (retry == NULL || retry->due_ns > now_ns || !has_place_for_retry(puller)) {
-        return puller->queue.first;
+        return first;
     }
-    return puller->was_retry && puller->queue.first != NULL ? puller->queue.first : retry;
+    return puller->was_retry && first != NULL ? first : retry;
 }
 
 static void take_job(struct rp_puller *puller, uint32_t index, struct job *job, rp_time_ns now_ns)
@@ -577,6 +579,11 @@ rp_time_ns rp_puller_deadline(const struct rp_puller *puller)
     const struct job *retry = puller->paused.first;
     if (retry != NULL && retry->due_ns < earliest && has_place_for_retry(puller)) {
         earliest = retry->due_ns;
+    }
+    const struct job *first = puller->queue.first;
+    if (first != NULL && first->due_ns != 0 && first->due_ns < earliest &&
+        puller->busy_count < puller->worker_count) {
+        earliest = first->due_ns;
     }
     return earliest;
 }

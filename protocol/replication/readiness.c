@@ -314,6 +314,22 @@ bool rp_readiness_present(struct rp_readiness *readiness, struct rp_view path)
            forget(readiness, path);
 }
 
+struct rp_view rp_readiness_next_failure(const struct rp_readiness *readiness, struct rp_view after)
+{
+    struct rp_view next = rp_view_make(NULL, 0);
+    size_t cursor = 0;
+    const struct mark *mark;
+    while (readiness->failed_count + readiness->dropped_count > 0 &&
+           (mark = rp_table_next(&readiness->marks, &cursor)) != NULL) {
+        const struct rp_view path = rp_view_make(mark->path, mark->path_length_bytes);
+        if ((mark->has_failed || mark->was_dropped) && rp_view_compare(path, after) > 0 &&
+            (next.length_bytes == 0 || rp_view_compare(path, next) < 0)) {
+            next = path;
+        }
+    }
+    return next;
+}
+
 void rp_readiness_all_present(struct rp_readiness *readiness)
 {
     readiness->unmarked_drops = 0;

@@ -64,6 +64,9 @@ bool rp_readiness_next_failed(const struct rp_readiness *readiness, size_t *curs
 void rp_readiness_give_up(struct rp_readiness *readiness);
 /* A rescan found nothing missing. */
 void rp_readiness_all_present(struct rp_readiness *readiness);
+/* Returns the first path after `after` whose pull has failed or was dropped, borrowed, or an empty view. */
+struct rp_view rp_readiness_next_failure(const struct rp_readiness *readiness,
+                                         struct rp_view after);
 
 void rp_readiness_walk_began(struct rp_readiness *readiness, int64_t wall_unix_ns);
 void rp_readiness_walk_ended(struct rp_readiness *readiness, bool is_complete,

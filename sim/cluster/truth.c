@@ -219,6 +219,7 @@ static void register_at(struct sim_truth *truth, const struct rp_observation *se
     sim_ledger_manifest_changed(truth->world, record->file.former);
     truth_version_promise_rows(truth, version);
     truth->registered_count += !was_registered;
+    truth->removal_index = was_registered ? truth->last_index : truth->removal_index;
     record->file.is_registered = true;
     record->file.version = version;
     record->file.sha256 = version != NULL ? version->sha256 : rp_view_make(NULL, 0);
@@ -296,6 +297,7 @@ static void take_out(struct sim_truth *truth, struct file_record *record,
     truth->gone_count -= is_gone(record);
     record->file.departure = departure;
     truth->registered_count -= 1;
+    truth->removal_index = truth->last_index;
     record->file.is_registered = false;
     record->file.delete_ns = sim_world_true_now(truth->world);
     (void)recount(truth, record, true);
@@ -489,6 +491,7 @@ void sim_truth_follow(struct sim_truth *truth, const struct sim_pod *pod,
 {
     truth->last_index = rp_manifest_applied_index(manifest);
     truth->last_pod = UINT64_MAX; /* nobody's callbacks of that index are news */
+    truth->is_rewritten = true;
     mark_undone_versions(truth, manifest);
     for (size_t number = 0; number < truth->file_count; number += 1) {
         compare_with(truth, truth->files.items[number], pod, manifest);
@@ -744,4 +747,32 @@ const struct sim_truth_file *sim_truth_next_missing(struct sim_truth *truth,
            (file = next_file(truth, place, true)) != NULL && sim_truth_holds(truth, pod, file)) {
     }
     return file;
+}
+
+/* The files that a pod lacks are mostly the newest, so the search begins with those. */
+const struct sim_truth_file *sim_truth_missing_after(const struct sim_truth *truth,
+                                                     const struct sim_pod *pod,
+                                                     struct rp_view cursor)
+{
+    const struct sim_truth_file *next = NULL;
+    uint64_t left_count = pod->missing_count;
+    for (size_t number = truth->file_count; left_count > 0; number -= 1) {
+        RP_ASSERT(number > 0);
+        const struct file_record *record = sim_dense_get(&truth->files, number - 1);
+        if (!record->file.is_registered || is_holder_of(record, pod->number)) {
+            continue;
+        }
+        left_count -= 1;
+        if (rp_view_compare(record->file.path, cursor) > 0 &&
+            (next == NULL || rp_view_compare(record->file.path, next->path) < 0)) {
+            next = &record->file;
+        }
+    }
+    return next;
+}
+
+bool sim_truth_covers(const struct sim_truth *truth, const struct rp_manifest *manifest)
+{
+    return !truth->is_rewritten && rp_manifest_applied_index(manifest) >= truth->removal_index &&
+           rp_manifest_file_count(manifest) <= truth->registered_count;
 }

@@ -121,5 +121,11 @@ bool sim_truth_lacks_before(const struct sim_truth *truth, const struct sim_pod 
 /* Returns the next committed file that the pod is missing, in path order, or NULL. `*place` starts at 0. */
 const struct sim_truth_file *sim_truth_next_missing(struct sim_truth *truth,
                                                     const struct sim_pod *pod, size_t *place);
+/* Returns the first such file after `cursor`, or NULL. */
+const struct sim_truth_file *sim_truth_missing_after(const struct sim_truth *truth,
+                                                     const struct sim_pod *pod,
+                                                     struct rp_view cursor);
+/* Returns true if each entry of a member's manifest is known to be the committed version of its file. */
+bool sim_truth_covers(const struct sim_truth *truth, const struct rp_manifest *manifest);
 
 #endif

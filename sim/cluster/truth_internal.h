@@ -27,6 +27,8 @@ struct sim_truth {
     const struct rp_command *decoded; /* that command, decoded on demand */
     size_t operation_next;            /* its first operation that has had no callback */
     uint64_t last_index;              /* of the last recorded command */
+    uint64_t removal_index;           /* of the last one that deleted or replaced a file */
+    bool is_rewritten;                /* another history has replaced the first */
     uint64_t forgotten_index;         /* of the manifest after that command */
     /* The process whose callbacks for that index count. A restarted process replays the log. */
     uint64_t last_pod, last_life;

@@ -151,6 +151,8 @@ bool sim_store_is_healthy(const struct sim_store *store); /* none is set */
 rp_time_ns sim_store_held_up_until(const struct sim_store *store);
 /* Returns the longest time that a call has queued and worked so far, without injected delays. */
 rp_time_ns sim_store_longest_call(const struct sim_store *store);
+/* Estimates how long a stat takes under the present load, if several are in flight. */
+rp_time_ns sim_store_stat_ns(const struct sim_store *store);
 
 /* ---- The log of consensus, on the same volume ---------------------------------------------------- */
 

@@ -202,6 +202,14 @@ static void op_start(struct store_op *op, uint64_t cost_ns)
     op_schedule(op, op->finish_ns);
 }
 
+/* Calls complete in order, so the slower ones of those in flight set the pace. */
+rp_time_ns sim_store_stat_ns(const struct sim_store *store)
+{
+    const struct sim_range latency_ns = store->spec.latency_ns;
+    return later(store->busy_until_ns, store_now(store)) - store_now(store) +
+           (latency_ns.low + 2 * latency_ns.high) / 3;
+}
+
 rp_time_ns store_read_ns(const struct sim_store *store, uint64_t bytes)
 {
     return time_of(bytes, store->spec.read_bytes_per_s);

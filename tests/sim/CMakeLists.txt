@@ -34,6 +34,9 @@ replisim_add_test(sim.handover SOURCES consensus/test_handover.c LINK replisim_s
 add_test(NAME sim.idle COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/consensus/compare_idle.py
     $<TARGET_FILE:replisim> ${CMAKE_CURRENT_SOURCE_DIR}/stories/idle.lua)
 set_tests_properties(sim.idle PROPERTIES LABELS sim TIMEOUT 120)
+add_test(NAME sim.unchanged COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/cluster/compare_unchanged.py
+    $<TARGET_FILE:replisim> ${CMAKE_CURRENT_SOURCE_DIR}/stories/unchanged.lua)
+set_tests_properties(sim.unchanged PROPERTIES LABELS sim TIMEOUT 120)
 replisim_add_test(sim.import SOURCES import/test_import.c LINK replisim_import replisim_sim PkgConfig::LUA LABELS unit)
 add_test(NAME sim.import.long COMMAND test_sim_import --long)
 set_tests_properties(sim.import.long PROPERTIES LABELS long TIMEOUT 600 ENVIRONMENT CK_TIMEOUT_MULTIPLIER=30)

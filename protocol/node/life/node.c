@@ -339,7 +339,8 @@ static const char *pending_work(const struct rp_node *node)
 bool rp_node_is_idle(const struct rp_node *node)
 {
     return node->manifest == NULL ||
-           (pending_work(node) == NULL && node_scrub_is_idle(node) && node_reconcile_is_idle(node));
+           (pending_work(node) == NULL && node_scrub_is_idle(node) &&
+            node_reconcile_is_idle(node) && !node_rescan_is_passing_over(node));
 }
 
 void rp_node_flush(struct rp_node *node, struct rp_flush_request *request)

@@ -4,6 +4,7 @@
 #include "protocol/node/flush/node_flush.h"
 #include "protocol/node/node_context.h"
 #include "protocol/node/transfer/node_pull.h"
+#include "protocol/node/transfer/node_unchanged.h"
 #include "protocol/replication/query_gate.h"
 
 /* A list of the manifest, for releases whose walk does not look at the manifest itself. */
@@ -33,6 +34,7 @@ struct node_catchup {
     struct rp_timer rescan_timer;
     struct rp_buffer rescan_cursor;
     bool is_rescanning;
+    bool is_passing_over;   /* the rescan waits for the end of a run of unchanged files */
     uint64_t missing_count; /* found by the rescan */
     struct rp_query_gate query_gate;
     struct rp_timer staleness_timer;
@@ -331,7 +333,10 @@ static void offer(struct rp_node *node, const struct rp_file_entry *listed)
 {
     struct rp_catchup_event event = {.kind = RP_CATCHUP_EV_OFFERED};
     const struct rp_file_entry *entry = rp_file_entry_retain(version_to_offer(node, listed));
+    const uint32_t idle_count = rp_puller_idle_count(node_puller(node));
     event.result = announce(node, entry);
+    event.run = node_pass_unchanged(node, entry->path, RP_ANNOUNCE_WALK,
+                                    rp_catchup_high_water(node->catchup->machine), idle_count);
     step(node, &event);
     if (rp_manifest_file(node->manifest, entry->path) == NULL) {
         /* The file was deleted after the page was made. */
@@ -457,10 +462,27 @@ static bool rescan_page(struct rp_node *node)
     return !is_last && !is_held_up;
 }
 
+/* Returns true if the rescan has passed over some files, and continues later. */
+static bool rescan_unchanged(struct rp_node *node)
+{
+    struct node_catchup *catchup = node->catchup;
+    const struct rp_catchup_run run = node_pass_unchanged(
+        node, rp_buffer_view(&catchup->rescan_cursor), RP_ANNOUNCE_RESCAN,
+        rp_catchup_high_water(catchup->machine), rp_puller_idle_count(node_puller(node)));
+    if (run.count > 0) {
+        catchup->missing_count += run.count; /* as many as it would have announced */
+        /* Out of memory, the same files are looked at again. */
+        rp_ignore(rp_buffer_set(&catchup->rescan_cursor, run.last->path));
+        node_arm_after(node, &catchup->rescan_timer, run.duration_ns);
+    }
+    catchup->is_passing_over = run.count > 0;
+    return catchup->is_passing_over;
+}
+
 static void on_rescan_timer(void *context)
 {
     struct rp_node *node = context;
-    while (rescan_page(node)) {
+    while (!rescan_unchanged(node) && rescan_page(node)) {
     }
     node_settle(node);
 }
@@ -656,7 +678,7 @@ void node_walk_stop(struct rp_node *node)
     node_disarm(node, &node->catchup->timer);
     node_disarm(node, &node->catchup->rescan_timer);
     node_disarm(node, &node->catchup->staleness_timer);
-    node->catchup->is_rescanning = false;
+    node->catchup->is_rescanning = node->catchup->is_passing_over = false;
 }
 
 bool node_walk_is_done(const struct rp_node *node)
@@ -666,7 +688,13 @@ bool node_walk_is_done(const struct rp_node *node)
 
 bool node_walk_is_idle(const struct rp_node *node)
 {
-    return node_walk_is_done(node) && !node->catchup->is_rescanning;
+    return node_walk_is_done(node) &&
+           (!node->catchup->is_rescanning || node->catchup->is_passing_over);
+}
+
+bool node_rescan_is_passing_over(const struct rp_node *node)
+{
+    return node->catchup->is_passing_over;
 }
 
 static void clear_part(struct rp_node *node)

@@ -104,6 +104,13 @@ static void on_announced(struct check_pod *pod, const struct rp_observation *see
     }
 }
 
+static void on_unchanged(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct history *history = pod->process_state[CHECK_PULL];
+    history->announced[RP_ANNOUNCE_QUEUED] += seen->value;
+    history->ended[RP_PULL_PRESENT] += seen->value;
+}
+
 static void on_pull_paused(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct check_pull *pull = pull_of_version(pod, seen);
@@ -490,6 +497,7 @@ static void rest(struct check_pod *pod, struct check_idle *rest)
 const struct checker checker_pull = {
     .process_bytes = sizeof(struct history),
     .on[RP_SEE_ANNOUNCED] = on_announced,
+    .on[RP_SEE_UNCHANGED] = on_unchanged,
     .on[RP_SEE_FILE_DELETED] = on_deleted,
     .on[RP_SEE_PULL_BEGIN] = on_pull_begin,
     .on[RP_SEE_PULL_PAUSED] = on_pull_paused,

@@ -5,8 +5,9 @@
 
 /* State for a life of a pod. */
 struct queue {
-    bool has_overrun;      /* the last announcement of a walk or rescan went beyond the mark */
-    rp_time_ns overrun_ns; /* when it did */
+    bool has_overrun;          /* the last announcement of a walk or rescan went beyond the mark */
+    rp_time_ns overrun_ns;     /* when it did */
+    rp_time_ns backlog_end_ns; /* until then, files that were passed over occupy the workers */
 };
 
 /* A tick of the node's own making: work is handed out by an event due at once. */
@@ -66,9 +67,11 @@ void check_queue_begins(struct check_pod *pod, struct check_path *record)
 static void check_workers(struct check_pod *pod, const struct rp_observation *seen)
 {
     (void)seen;
+    const struct queue *queue = pod->process_state[CHECK_QUEUE];
     struct check_process *life = &pod->process;
     bool is_idle_in_vain = life->waiting_count > 0 && life->active_count < worker_count(pod) &&
-                           life->begun_count > 0 && !life->is_stopping;
+                           life->begun_count > 0 && !life->is_stopping &&
+                           check_clock(pod) >= queue->backlog_end_ns;
     rp_time_ns now_ns = is_idle_in_vain ? check_clock(pod) : 0;
     if (life->waiting_count > 0) {
         check_reached(pod, SIM_PROP_USES_WORKERS);
@@ -82,6 +85,14 @@ static void check_workers(struct check_pod *pod, const struct rp_observation *se
                       (unsigned long long)life->waiting_count,
                       (unsigned long long)life->active_count);
     }
+}
+
+static void on_unchanged(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct queue *queue = pod->process_state[CHECK_QUEUE];
+    const rp_time_ns end_ns = check_clock(pod) + seen->value2;
+    check_workers(pod, seen);
+    queue->backlog_end_ns = end_ns > queue->backlog_end_ns ? end_ns : queue->backlog_end_ns;
 }
 
 /* behaviour.md 10.2 */
@@ -167,6 +178,7 @@ const struct checker checker_queue = {
     .process_bytes = sizeof(struct queue),
     .on[RP_SEE_ANNOUNCED] = on_announced,
     .on[RP_SEE_PULL_BEGIN] = on_pull_begin,
+    .on[RP_SEE_UNCHANGED] = on_unchanged,
     .on_any = check_workers,
     .idle = rest,
 };

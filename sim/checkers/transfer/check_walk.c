@@ -120,6 +120,18 @@ static void on_announced(struct check_pod *pod, const struct rp_observation *see
     check_marks_set(pod, &walk->owed, seen->path, (uint8_t)marks);
 }
 
+static void on_unchanged(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct walk *walk = pod->process_state[CHECK_WALK];
+    const struct rp_manifest *manifest = check_manifest_of(pod);
+    if (is_under_way(pod) && rp_view_is(seen->code, "walk")) {
+        const size_t first = rp_manifest_rank(manifest, seen->path) - 1;
+        for (size_t index = first; index < first + seen->value; index += 1) {
+            check_marks_set(pod, &walk->owed, rp_manifest_file_at(manifest, index)->path, 0);
+        }
+    }
+}
+
 /* ---- The end ---------------------------------------------------------------------------------- */
 
 static void check_accounted(struct check_pod *pod, struct rp_view path)
@@ -169,6 +181,7 @@ const struct checker checker_walk = {
     .on[RP_SEE_WALK_BEGIN] = on_begin,
     .on[RP_SEE_WALK_END] = on_end,
     .on[RP_SEE_ANNOUNCED] = on_announced,
+    .on[RP_SEE_UNCHANGED] = on_unchanged,
     .on[RP_SEE_FILE_REGISTERED] = on_registered,
     .on[RP_SEE_FILE_WAITS] = on_registered,
     .on[RP_SEE_FILE_DELETED] = on_deleted,

@@ -129,6 +129,7 @@ static const struct {
     [RP_SEE_WALK_END] = {"has compared its disk with the manifest", TOPIC_CATCH_UP},
     [RP_SEE_READY] = {"reports ready", TOPIC_CATCH_UP},
     [RP_SEE_RESCAN] = {"looks for missing files again", TOPIC_ROUTINE},
+    [RP_SEE_UNCHANGED] = {"finds a run of files unchanged", TOPIC_ROUTINE},
     [RP_SEE_PEER] = {"changes its view of a peer", TOPIC_ROUTINE},
     [RP_SEE_JOIN_BEGIN] = {"asks to join", TOPIC_CATCH_UP},
     [RP_SEE_JOIN_END] = {"has joined", TOPIC_CATCH_UP},

@@ -1,0 +1,84 @@
+#include "protocol/node/transfer/node_unchanged.h"
+
+#include "protocol/node/node_context.h"
+#include "protocol/node/transfer/node_pull.h"
+
+#define RUN_COUNT_MIN 16
+#define STEP_NS       RP_NS_PER_S
+
+static uint64_t smaller(uint64_t left, uint64_t right)
+{
+    return left < right ? left : right;
+}
+
+/* Returns true if the release queues every file of the present manifest, and a stat alone decides. */
+static bool checks_by_stat(const struct rp_traits *traits)
+{
+    return traits->presence == RP_PRESENT_PUBLISHED_SAME_SIZE &&
+           traits->own_files != RP_OWN_FILES_SKIPPED && traits->walk_pages == RP_WALK_TO_THE_END;
+}
+
+/* Returns the index of the first file from `path` on. An empty path stands for the end of the manifest. */
+static size_t index_of(const struct rp_manifest *manifest, struct rp_view path)
+{
+    if (path.length_bytes == 0) {
+        return rp_manifest_file_count(manifest);
+    }
+    return rp_manifest_rank(manifest, path) - (rp_manifest_file(manifest, path) != NULL);
+}
+
+/* behaviour.md 10.2: a pass fills the queue to the high-water mark once in each `period_ns`. Returns how long a new file
+ * waits on average, if the workers need `drain_ns` for that many files. */
+static rp_time_ns average_wait_ns(rp_time_ns drain_ns, rp_time_ns period_ns)
+{
+    return drain_ns >= period_ns ? drain_ns - period_ns / 2 : drain_ns * drain_ns / (2 * period_ns);
+}
+
+struct rp_catchup_run node_pass_unchanged(struct rp_node *node, struct rp_view cursor,
+                                          enum rp_announce_source source, size_t high_water,
+                                          uint32_t worker_count)
+{
+    const struct rp_unchanged_port *port = &node->ports.unchanged;
+    const struct rp_manifest *manifest = node->manifest;
+    struct rp_unchanged unchanged;
+    if (port->find == NULL || worker_count == 0 || !checks_by_stat(node->traits) ||
+        !port->find(port->state, cursor, &unchanged)) {
+        return (struct rp_catchup_run){0};
+    }
+    const rp_time_ns file_ns = unchanged.stat_ns / worker_count + 1;
+    const uint64_t burst_count = high_water + worker_count;
+    const size_t first = rp_manifest_rank(manifest, cursor);
+    const size_t end =
+        smaller(index_of(manifest, unchanged.end_path),
+                index_of(manifest, rp_readiness_next_failure(node->readiness, cursor)));
+    RP_ASSERT(first <= end);
+    if (end - first < RUN_COUNT_MIN) {
+        return (struct rp_catchup_run){0};
+    }
+    const uint64_t depth = smaller(end - first, high_water);
+    const uint64_t step_count =
+        smaller(STEP_NS / RP_WALK_PAUSE_NS * burst_count, STEP_NS / file_ns + 1);
+    const bool is_last_step = end - first <= step_count + depth;
+    const uint64_t count = is_last_step ? end - first : step_count;
+    const rp_time_ns paced_ns =
+        count / burst_count * RP_WALK_PAUSE_NS + count % burst_count * file_ns;
+    const rp_time_ns work_ns = paced_ns > count * file_ns ? paced_ns : count * file_ns;
+    const rp_time_ns wait_ns = average_wait_ns(depth * file_ns, smaller(work_ns, RP_WALK_PAUSE_NS));
+    const rp_time_ns backlog_ns = is_last_step ? work_ns : work_ns + wait_ns;
+    /* A rescan ends when it has queued the last file, while some of the run are still queued. Readiness waits until
+     * the files of the walk are checked. */
+    const uint64_t later_count = rp_manifest_file_count(manifest) - first - count;
+    const uint64_t queued_count =
+        source == RP_ANNOUNCE_RESCAN ? depth - smaller(depth, later_count) : 0;
+    const struct rp_catchup_run run = {
+        .count = count,
+        .last = rp_manifest_file_at(manifest, first + count - 1),
+        .duration_ns = work_ns - queued_count * file_ns,
+    };
+    const struct rp_pull_backlog backlog = {depth, wait_ns, node_now(node) + backlog_ns};
+    rp_puller_pass_over(node_puller(node), count, &backlog);
+    NODE_SEE(node, .kind = RP_SEE_UNCHANGED, .path = rp_manifest_file_at(manifest, first)->path,
+             .code = rp_view_text(source == RP_ANNOUNCE_WALK ? "walk" : "rescan"), .value = count,
+             .value2 = backlog_ns);
+    return run;
+}
