@@ -64,6 +64,16 @@ void rp_bridge_repeat_heartbeat(struct rp_bridge *leader, struct rp_bridge *foll
     renew_contact(leader, raft->id, rp_bridge_now(leader));
 }
 
+void rp_bridge_resume_with_other_members(struct rp_bridge *leader, rp_time_ns ago_ns)
+{
+    struct raft *raft = &leader->raft;
+    const raft_time now = raft->io->time(raft->io), ago = ago_ns / RP_NS_PER_MS;
+    RP_ASSERT(raft->state == RAFT_LEADER);
+    if (now > raft->election_timer_start + ago) {
+        raft->election_timer_start = now - ago;
+    }
+}
+
 /* The election timer runs for at least one election timeout, and messages only restart it. */
 rp_time_ns rp_bridge_tickless_ns(struct rp_bridge *bridge)
 {

@@ -189,11 +189,12 @@ void raft_loans_clear(struct raft_loans *loans);
 /* ---- raft_idle.c ----------------------------------------------------------------------------- */
 
 struct raft_idle {
-    /* The leader's last tick that ran: its time, the term and the commit index. */
+    /* The leader's last tick that ran: its time, the term, the commit index and the configuration's index. */
     rp_time_ns round_ns;
-    uint64_t round_term, round_index;
+    uint64_t round_term, round_index, round_members_index;
     uint64_t
         answered; /* a bit for each member that answered that tick promptly, by its row in the configuration */
+    bool has_skipped; /* a tick since then */
     bool is_tickless; /* a follower's tick timer is set beyond its next tick */
 };
 

@@ -28,6 +28,13 @@ static struct raft *raft_of(const struct sim_consensus_raft *member)
 
 /* ---- The leader ------------------------------------------------------------------------------ */
 
+/* Returns the log index of the latest configuration. */
+static uint64_t members_index(const struct raft *raft)
+{
+    return raft->configuration_uncommitted_index != 0 ? raft->configuration_uncommitted_index
+                                                      : raft->configuration_committed_index;
+}
+
 static bool is_as_at_last_tick(struct sim_consensus_raft *leader)
 {
     const struct raft *raft = raft_of(leader);
@@ -77,11 +84,17 @@ bool raft_idle_repeat_tick(struct sim_consensus_raft *member)
         return false;
     }
     if (!is_as_at_last_tick(member) || !find_idle_followers(member, followers, &count)) {
-        member->idle = (struct raft_idle){.round_ns = now_of(member),
+        if (member->idle.has_skipped && raft->current_term == member->idle.round_term &&
+            members_index(raft) != member->idle.round_members_index) {
+            rp_bridge_resume_with_other_members(member->bridge, member->tick_interval_ns);
+        }
+        member->idle = (struct raft_idle){.round_members_index = members_index(raft),
+                                          .round_ns = now_of(member),
                                           .round_term = raft->current_term,
                                           .round_index = raft->commit_index};
         return false;
     }
+    member->idle.has_skipped = true;
     for (unsigned row = 0; row < count; row += 1) {
         rp_bridge_repeat_heartbeat(member->bridge, followers[row]->bridge);
         member->params.shortcut.skipped(member->params.transport.context,
