@@ -387,11 +387,21 @@ struct rp_log_port {
 };
 
 /* All of them; lent to a node for its whole life. */
+/* Only a simulated network can foresee the outcome of a heartbeat. In a real process, `find` is NULL. */
+struct rp_node;
+struct rp_neighbour_port {
+    void *state;
+    /* Returns the node at `address` if it is certain to receive, authenticate and answer a heartbeat within milliseconds,
+     * and nothing watches the messages. Otherwise returns NULL. The node is borrowed until the event ends. */
+    struct rp_node *(*find)(void *state, struct rp_view address);
+};
+
 struct rp_ports {
     const struct rp_alloc *alloc;
     struct rp_clock_port clock;
     struct rp_random_port random;
     struct rp_net_port net;
+    struct rp_neighbour_port neighbour;
     struct rp_store_port store;
     struct rp_hash_port hash;
     struct rp_consensus_port consensus;

@@ -361,6 +361,7 @@ static int make_ports(struct sim_pod *pod)
     pod->hasher = (struct sim_hasher){world->bodies, pod, sim_pod_hashed, report_mixed_hash};
     pod->ports.hash = sim_hasher_port(&pod->hasher);
     pod->ports.random = (struct rp_random_port){pod, fill_random};
+    pod->ports.neighbour = (struct rp_neighbour_port){pod, sim_pod_find_neighbour};
     pod->ports.log = (struct rp_log_port){pod, write_log};
     int error = sim_net_attach(world->net, pod->site, sim_pod_address(pod), &gate, &pod->endpoint);
     if (error != 0) {

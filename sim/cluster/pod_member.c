@@ -3,6 +3,7 @@
  * (behaviour.md 15.1, 15.4).
  *
  * Packet loss and low bandwidth do not slow the handshake down. Two pods with one node id remain two members. */
+#include "protocol/limits.h"
 #include "sim/cluster/world_internal.h"
 #include "sim/consensus/raft_wire.h"
 
@@ -200,13 +201,13 @@ struct rp_view sim_pod_connected_address(const struct sim_pod *pod,
     return address;
 }
 
-/* ---- Skipped heartbeats (sim/consensus/raft_idle.c) --------------------------------------------- */
+/* ---- Skipped heartbeats of Raft (sim/consensus/raft_idle.c) ------------------------------------- */
 
 /* Returns true if no fault of the process depends on the messages that it receives. */
 static bool is_undisturbed(const struct sim_pod *pod)
 {
     return pod->state == SIM_POD_UP && !sim_pod_is_still(pod) && !pod->is_deaf &&
-           !pod->is_log_late && pod->stop_at_event == 0 && pod->memory_fault.chance == 0;
+           pod->stop_at_event == 0 && pod->memory_fault.chance == 0;
 }
 
 static enum sim_raft_fate foresee_heartbeat(void *context, uint64_t raft_id,
@@ -256,4 +257,31 @@ struct sim_raft_shortcut sim_pod_raft_shortcut(const struct sim_pod *pod)
 {
     const struct sim_raft_shortcut shortcut = {foresee_heartbeat, note_skipped_heartbeat};
     return pod->world->spec.has_shortcuts ? shortcut : (struct sim_raft_shortcut){NULL, NULL};
+}
+
+/* ---- Skipped heartbeats of the peer channel (struct rp_neighbour_port) -------------------------- */
+
+/* A wall clock that was set back can make a node refuse requests long afterwards. */
+static bool may_skip_peer_heartbeats(const struct sim_pod *pod)
+{
+    return is_undisturbed(pod) && !pod->is_hostile && pod->wall_changed_life != pod->life &&
+           sim_clock_off(pod->clock) == 0 &&
+           sim_endpoint_conn_count(pod->endpoint) < RP_INBOUND_COUNT_MAX / 2;
+}
+
+/* The final checks require that heartbeats are accepted, so they get real ones. */
+struct rp_node *sim_pod_find_neighbour(void *context, struct rp_view address)
+{
+    struct sim_pod *pod = context;
+    const struct sim_world *world = pod->world;
+    if (!world->spec.has_shortcuts || world->run->phase != SIM_PHASE_STORY ||
+        world->spec.is_judged_from_outside || world->has_mixed_macs || world->has_namesakes ||
+        !may_skip_peer_heartbeats(pod)) {
+        return NULL;
+    }
+    const struct sim_pod *other = sim_endpoint_foresee_dial(pod->endpoint, address);
+    return other != NULL && other->world == world && other->life_release == pod->life_release &&
+                   may_skip_peer_heartbeats(other)
+               ? other->node
+               : NULL;
 }

@@ -72,6 +72,9 @@ void sim_pod_delay_log(struct sim_pod *pod, const struct sim_raft_message *messa
 /* Returns zeros unless the scenario has `shortcuts`. */
 struct sim_raft_shortcut sim_pod_raft_shortcut(const struct sim_pod *pod);
 
+/* Implements struct rp_neighbour_port. The context is a pod. */
+struct rp_node *sim_pod_find_neighbour(void *context, struct rp_view address);
+
 /* Returns the IP address and port of the message's target if a connection to it is open, else `address`. */
 struct rp_view sim_pod_connected_address(const struct sim_pod *pod,
                                          const struct sim_raft_message *message,

@@ -122,6 +122,10 @@ void sim_endpoint_set_owner(struct sim_endpoint *endpoint, void *owner);
 void *sim_endpoint_add_stage(struct sim_endpoint *endpoint, rp_conn handle,
                              struct sim_coarse *transfer);
 
+/* Returns the owner of the endpoint that would accept a dial of `address` now, over fast links without faults. Returns
+ * NULL otherwise. Like a dial, it resolves the name. */
+void *sim_endpoint_foresee_dial(struct sim_endpoint *endpoint, struct rp_view address);
+
 /* Live connections of the endpoint, dials included. */
 size_t sim_endpoint_conn_count(const struct sim_endpoint *endpoint);
 

@@ -5,6 +5,10 @@
 #include "sim/net/net_internal.h"
 #include "sim/net/net_live.h"
 
+/* Within these limits a short exchange takes milliseconds, even next to other traffic. */
+#define FAST_LATENCY_MAX_NS  (10 * RP_NS_PER_MS)
+#define FAST_BYTES_PER_S_MIN UINT64_C(1000000)
+
 static void dial_outcome(struct net_conn *conn, int outcome, rp_time_ns at_ns)
 {
     conn->sides[0].has_outcome = true;
@@ -146,4 +150,28 @@ void net_dial_hurry(struct net_conn *conn)
     if (sim_event_queue_cancel(conn->net->spec.queue, conn->syn_event)) {
         syn_due(conn, 0);
     }
+}
+
+static bool is_fast(struct sim_net *net, sim_site from, sim_site to)
+{
+    const uint64_t bytes_per_s = sim_net_bandwidth(net, from, to);
+    return net->spec.latency_ns.high <= FAST_LATENCY_MAX_NS &&
+           (bytes_per_s == 0 || bytes_per_s >= FAST_BYTES_PER_S_MIN);
+}
+
+void *sim_endpoint_foresee_dial(struct sim_endpoint *endpoint, struct rp_view address)
+{
+    struct sim_net *net = endpoint->net;
+    const sim_site from = endpoint->site;
+    char text[SIM_ADDRESS_BYTES_MAX];
+    if (sim_dns_resolve(net->spec.dns, net_now(net), sim_net_site_id(net, from), &address, text) !=
+        0) {
+        return NULL;
+    }
+    const struct net_host *host = net_answering_host(net, address);
+    const bool is_accepted = host != NULL && host->is_present &&
+                             net_host_inbound(net, host, address) == SIM_NET_ANSWERS &&
+                             sim_net_is_faultless(net, from, host->site) &&
+                             is_fast(net, from, host->site) && is_fast(net, host->site, from);
+    return is_accepted ? host->endpoint->owner : NULL;
 }

@@ -33,7 +33,10 @@ replisim_add_test(sim.fill SOURCES workload/test_fill.c LINK replisim_script LAB
 replisim_add_test(sim.handover SOURCES consensus/test_handover.c LINK replisim_script LABELS sim TIMEOUT 120)
 add_test(NAME sim.idle COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/consensus/compare_idle.py
     $<TARGET_FILE:replisim> ${CMAKE_CURRENT_SOURCE_DIR}/stories/idle.lua)
-set_tests_properties(sim.idle PROPERTIES LABELS sim TIMEOUT 120)
+# A skipped heartbeat must end a peer's silence for the checkers too.
+add_test(NAME sim.idle_silence COMMAND replisim run ${CMAKE_SOURCE_DIR}/scenarios/rotation/lost_without_a_word.lua
+    --set shortcuts=true)
+set_tests_properties(sim.idle sim.idle_silence PROPERTIES LABELS sim TIMEOUT 120)
 add_test(NAME sim.unchanged COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/cluster/compare_unchanged.py
     $<TARGET_FILE:replisim> ${CMAKE_CURRENT_SOURCE_DIR}/stories/unchanged.lua)
 set_tests_properties(sim.unchanged PROPERTIES LABELS sim TIMEOUT 120)

@@ -122,11 +122,40 @@ static void send_heartbeat(struct rp_node *node, const struct rp_peer *peer, boo
     }
 }
 
+static bool is_known_as_healthy(const struct rp_peer *peer)
+{
+    return peer != NULL && peer->state == RP_PEER_HEALTHY && peer->has_heartbeat &&
+           peer->is_reached && !peer->is_unwritable;
+}
+
+/* A heartbeat between two nodes that know each other as healthy changes only the time of the last one. Where the network
+ * foresees that it succeeds (struct rp_neighbour_port), this has the effect of the heartbeat and its answer on both
+ * nodes. Returns false if the heartbeat must be sent. */
+static bool repeat_heartbeat(struct rp_node *node, const struct rp_peer *peer)
+{
+    const struct rp_neighbour_port *port = &node->ports.neighbour;
+    if (port->find == NULL || !is_known_as_healthy(peer) || is_unwritable(node)) {
+        return false;
+    }
+    struct rp_node *other = port->find(port->state, peer->address);
+    if (other == NULL || other->peers == NULL || !rp_view_equal(node_id(other), peer->id) ||
+        !is_known_as_healthy(rp_peers_get(other->peers, node_id(node))) ||
+        peer->is_near != (node->zone.length_bytes != 0 && rp_view_equal(node->zone, other->zone))) {
+        return false;
+    }
+    other->membership->is_dialled = true;
+    (void)rp_peers_heartbeat(other->peers, node_id(node), rp_view_text("healthy"), node_now(other));
+    NODE_SEE(other, .kind = RP_SEE_HEARTBEAT_REPEATED, .peer_id = node_id(node));
+    node->membership->is_dial_answered = true;
+    NODE_SEE(node, .kind = RP_SEE_HEARTBEAT, .peer_id = peer->id, .peer_address = peer->address);
+    return true;
+}
+
 static void send_heartbeats(struct rp_node *node)
 {
     size_t cursor = 0;
     for (const struct rp_peer *peer; (peer = rp_peers_next(node->peers, &cursor)) != NULL;) {
-        if (!peer->is_self && peer->address.length_bytes != 0) {
+        if (!peer->is_self && peer->address.length_bytes != 0 && !repeat_heartbeat(node, peer)) {
             send_heartbeat(node, peer, false);
         }
     }

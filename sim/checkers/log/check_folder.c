@@ -43,6 +43,7 @@ bool check_folder_takes_foreign(struct check_pod *pod, const struct rp_observati
     case RP_SEE_JOIN_END:
     case RP_SEE_JOIN_BELIEVED:
     case RP_SEE_HEARTBEAT:
+    case RP_SEE_HEARTBEAT_REPEATED:
     case RP_SEE_STARTED:
     case RP_SEE_STOP_BEGIN:
     case RP_SEE_HANDOVER_BEGIN:

@@ -290,6 +290,7 @@ const struct checker checker_members = {
     .on[RP_SEE_HANDOVER_END] = on_handover_end,
     .on[RP_SEE_STOPPED] = on_stopped,
     .on[RP_SEE_HEARTBEAT] = on_heartbeat,
+    .on[RP_SEE_HEARTBEAT_REPEATED] = on_accepted,
     .on[RP_SEE_SIGNED] = on_signed,
     .on[RP_SEE_REQUEST_ACCEPTED] = on_accepted,
     .process_begins = process_begins,

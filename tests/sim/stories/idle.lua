@@ -10,6 +10,10 @@ local function has_new_leader(c, leader)
   return function() return c:leader() and c:leader() ~= leader end
 end
 
+local function is_reader_unhealthy(c, leader)
+  return function() return leader:members()[c:readers()[1].id] ~= "healthy" end
+end
+
 --- Each function injects a fault, and returns the condition that ends the measurement.
 ---@type table<string, fun(c: replisim.Cluster, leader: replisim.Node): fun(): any>
 local FAULTS = {
@@ -30,6 +34,28 @@ local FAULTS = {
       if node ~= leader then node:kill() end
     end
     return function() return not c:leader() end
+  end,
+  reader_crash = function(c, leader)
+    c:readers()[1]:kill()
+    return is_reader_unhealthy(c, leader)
+  end,
+  reader_clock = function(c, leader)
+    c:readers()[1]:clock{ skew = "1h" }
+    return is_reader_unhealthy(c, leader)
+  end,
+  reader_partition = function(c, leader)
+    c.net:partition({ c:readers()[1] }, { leader })
+    return is_reader_unhealthy(c, leader)
+  end,
+  leader_refuses = function(c, leader)
+    c.net:refuse(leader)
+    return is_reader_unhealthy(c, leader)
+  end,
+  -- A sole leader must not step down while a new voter has yet to answer.
+  second_voter = function(c, leader)
+    local added = c:add{ role = "writer" }
+    c:always("the leader stays", function() return c:leader() == leader end)
+    return function() return added:ready() end
   end,
   transfer = function(c, leader)
     c:transfer_leader(other_than(c, leader))
@@ -58,7 +84,7 @@ return {
     c:go(function() c:flush{ files = 3, bytes = 1000, every = "7s" } end)
     c:sleep("20s..25s")
     local began = c:now()
-    c:wait(FAULTS[c.params.fault](c, leader), "20s")
+    c:wait(FAULTS[c.params.fault](c, leader), "60s")
     c:metric("seconds", c:now() - began)
   end,
 }
