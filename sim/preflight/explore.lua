@@ -50,7 +50,6 @@ local function count_small_files(context, operation)
 end
 
 --- Returns nil if all seeds are to run at full size.
----@return preflight.Exploration?
 local function plan_exploration(context, operation)
   if context.is_exact or not operation.text then return nil end
   local count, seed_count = count_small_files(context, operation), #context.seeds
@@ -62,7 +61,7 @@ local function plan_exploration(context, operation)
     text = scenario.write(context, operation, operation.draft, count) }
 end
 
----@return preflight.Sample
+--- Returns the preflight.Sample of a run.
 local function take_sample(context, operation, result)
   local outcome, measures = judge.judge(context, operation, { result }), {}
   local function add_duration(key, seconds)

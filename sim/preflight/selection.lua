@@ -29,8 +29,9 @@ local selection = {}
 ---@field full table<integer, preflight.Sample> by seed, for those that have run
 ---@field first_count? integer the size of the first choice, which selection.choose records
 
--- A duration is about the worst if it is shorter by at most this share, or by at most this many seconds.
-local SLACK_SHARE, SLACK_S = 0.07, 1
+-- A duration is about the worst if it is shorter by at most this share, or by at most this many seconds. Numbers of
+-- files differ more between the sizes, so they have a share of their own.
+local SLACK_SHARE, SLACK_S, FILES_SLACK_SHARE = 0.05, 0.5, 0.3
 -- At full size, a measure may exceed its small run by this multiple of the largest difference so far, plus this share
 -- of its limit.
 local DRIFT_FACTOR, LIMIT_SHARE = 1.5, 0.1
@@ -80,8 +81,10 @@ local function rank_remaining(samples, worst)
 end
 
 local function is_about_worst(measure, worst)
-  return measure ~= ABSENT and measure.is_failure == worst.is_failure and (not worst.is_duration
-    or measure.amount >= math.min(worst.amount * (1 - SLACK_SHARE), worst.amount - SLACK_S))
+  local slack = worst.is_duration and math.max(worst.amount * SLACK_SHARE, SLACK_S)
+    or worst.amount * FILES_SLACK_SHARE
+  return measure ~= ABSENT and measure.is_failure == worst.is_failure
+    and measure.amount >= worst.amount - slack
 end
 
 --- Returns few seeds, such that each of the predicates in `needs` is true for one of them. Earlier seeds are preferred.

@@ -120,14 +120,15 @@ class Bench:
         return all(results)
 
     def draw_case(self, rng: random.Random, number: int) -> list[str]:
-        """Returns the arguments for each manifest as it is, and then for variants of them."""
-        manifests = [[str(path)] for path in sorted(SAMPLES.glob("*.yaml"))] + self.given
+        """Returns the arguments for each manifest, and then for variants of them. The samples rescan every 5 s, which
+        would take hours with --exact."""
+        manifests = self.given + [[str(path), "--config", f"{RESCAN}=60"] for path in sorted(SAMPLES.glob("*.yaml"))]
         path, *arguments = manifests[number] if number < len(manifests) else rng.choice(manifests)
         text = enlarge_volumes(Path(path).read_text())
         if number >= len(manifests):
             text = re.sub(r"replicas: 2\b", f"replicas: {rng.choice([1, 2, 3])}", text)
             text = re.sub(r"(terminationGracePeriodSeconds:) \d+", rf"\1 {rng.choice([10, 30, 60])}", text)
-            arguments += ["--config", f"{RESCAN}={rng.choice([10, 60, 300])}",
+            arguments += ["--config", f"{RESCAN}={rng.choice([30, 120, 300])}",
                           "--config", f"replication_pull_workers={rng.choice([1, 4, 16])}",
                           "--ingest", rng.choice(["2/min", "12/min", "30/min"])]
         only = self.options.only or ",".join(rng.sample(OPERATIONS, self.options.operations))
