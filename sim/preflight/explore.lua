@@ -29,9 +29,10 @@ local FILES_MIN = 64 -- enough for the merges of all steps
 -- A small refill still outlasts the limits and the restart of a pod, and still overflows the pull queue.
 local REFILL_MIN_S, QUEUE_FACTOR, QUEUE_SIZE_DEFAULT = 180, 1.25, 1024
 -- A run without old files costs as much as this many files that stay in place, or that are copied.
-local BASE_FILES, BASE_COPIED_FILES = 1500, 300
-local EXTRA_SEEDS = 2 -- About this many seeds run at full size, besides one for each target.
-local COST_SHARE_MAX = 0.8
+local BASE_FILES, BASE_COPIED_FILES = 1000, 300
+local EXTRA_SEEDS = 1 -- About this many seeds run at full size, besides one for each target.
+-- An operation is explored only if that saves a fifth of its cost, and if the data has enough files for that to matter.
+local COST_SHARE_MAX, FULL_FILES_MIN = 0.8, 2000
 
 local function count_small_files(context, operation)
   local load, count = context.load, FILES_MIN
@@ -51,7 +52,9 @@ end
 
 --- Returns nil if all seeds are to run at full size.
 local function plan_exploration(context, operation)
-  if context.is_exact or not operation.text then return nil end
+  if context.is_exact or not operation.text or context.load.file_count < FULL_FILES_MIN then
+    return nil
+  end
   local count, seed_count = count_small_files(context, operation), #context.seeds
   local base = operation.reads_all_data and BASE_COPIED_FILES or BASE_FILES
   local small_cost, full_cost = base + count, base + context.load.file_count
