@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "protocol/manifest/command.h"
+#include "protocol/raft/bridge.h"
 #include "protocol/wire/auth.h"
 #include "sim/base/memory.h"
 #include "sim/cluster/world_state.h"
@@ -13,7 +14,8 @@
 #define PATH_BYTES        256u /* the node name is the only long part of a path */
 #define BATCH_NS          (200 * RP_NS_PER_MS)
 #define HASHED_BYTES_MAX  (UINT64_C(256) << 20)
-#define COMMAND_BYTES_MAX ((size_t)1 << 16)
+#define COMMAND_FILES     64u
+#define COMMAND_BYTES_MAX ((size_t)1 << 18)
 #define RETRY_NS          (100 * RP_NS_PER_MS)
 
 /* The content of a file. */
@@ -30,9 +32,11 @@ struct sim_fill {
     struct file_body *bodies; /* freed when all files are registered */
     size_t body_count;
     uint64_t file_count, registered_count;
-    uint64_t batch_count, answered_count; /* proposals in this batch, and their answers */
-    bool has_failed;                      /* a proposal of this batch failed */
-    uint64_t first_number;                /* the number in the first file's name */
+    uint64_t batch_count;   /* the files of this batch */
+    uint64_t awaited_count; /* its proposals that have no answer yet */
+    bool has_failed;        /* a proposal of this batch failed */
+    uint64_t grouped_count; /* the first files, which share their commands */
+    uint64_t first_number;  /* the number in the first file's name */
 };
 
 rp_time_ns sim_fill_length(const struct sim_cluster_spec *cluster)
@@ -188,49 +192,92 @@ static void set_disks_instant(struct sim_world *world, bool is_instant)
 
 /* ---- The log ------------------------------------------------------------------------------------ */
 
-/* Proposes a batch of files with one command each, as a node's registrar does. */
+/* Returns how many of the first files may share their commands (fill.h). */
+static uint64_t count_groupable_files(const struct sim_world *world, uint64_t file_count)
+{
+    uint64_t kept_max = 0, threshold_min = UINT64_MAX;
+    if (!world->spec.has_shortcuts || world->spec.cluster.consensus != SIM_CONSENSUS_RAFT) {
+        return 0;
+    }
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        const struct sim_pod *pod = world->pods[index];
+        const struct rp_traits *traits = rp_release_traits(pod->release);
+        struct rp_bridge_params params = {0};
+        if (traits->first_command_type_unknown <= RP_CMD_BATCH_FILE_OPS) {
+            return 0;
+        }
+        rp_bridge_params_configure(&params, &pod->config, traits);
+        kept_max = params.snapshot_trailing > kept_max ? params.snapshot_trailing : kept_max;
+        kept_max = params.snapshot_threshold > kept_max ? params.snapshot_threshold : kept_max;
+        threshold_min =
+            params.snapshot_threshold < threshold_min ? params.snapshot_threshold : threshold_min;
+    }
+    if (file_count > kept_max) {
+        return file_count - kept_max;
+    }
+    return file_count <= threshold_min / 5 * 3 ? file_count : 0;
+}
+
 static void register_batch(void *context, uint64_t argument);
 
 /* Handles a proposal's result. If there is briefly no leader, the rest of the batch is sent again. */
 static void on_registered(void *context, const struct sim_propose_result *result)
 {
     struct sim_fill *fill = context;
-    fill->answered_count += 1;
+    fill->awaited_count -= 1;
     fill->has_failed = fill->has_failed || result->error != 0;
-    if (fill->answered_count == fill->batch_count) {
+    if (fill->awaited_count == 0) {
         rp_time_ns pause_ns = fill->has_failed ? RETRY_NS : 0;
         fill->registered_count += fill->has_failed ? 0 : fill->batch_count;
         (void)sim_world_after(fill->world, pause_ns, SIM_EVENT_WORKLOAD, register_batch, fill, 0);
     }
 }
 
-static void register_file(struct sim_fill *fill, uint64_t row)
+/* Proposes one command for those of the files that are not registered yet. */
+static void register_files(struct sim_fill *fill, uint64_t first, uint64_t count)
 {
-    char path[PATH_BYTES];
-    struct rp_buffer command;
-    const struct rp_file_record record = build_file_record(fill, row, path);
+    char paths[COMMAND_FILES][PATH_BYTES];
+    struct rp_file_record records[COMMAND_FILES];
+    struct rp_batch_operation operations[COMMAND_FILES];
+    size_t new_count = 0;
+    RP_ASSERT(count <= COMMAND_FILES);
+    for (uint64_t row = first; row < first + count; row += 1) {
+        records[new_count] = build_file_record(fill, row, paths[new_count]);
+        operations[new_count] =
+            (struct rp_batch_operation){.type = RP_CMD_REGISTER_FILE, .file = &records[new_count]};
+        const struct sim_truth_file *file =
+            sim_truth_file(fill->world->truth, records[new_count].path);
+        new_count += file == NULL || !file->is_registered;
+    }
     const struct sim_propose_wait wait = {on_registered, fill};
-    const struct sim_truth_file *file = sim_truth_file(fill->world->truth, record.path);
-    if (file != NULL && file->is_registered) {
+    if (new_count == 0) {
         on_registered(fill, &(struct sim_propose_result){.error = 0});
         return;
     }
+    struct rp_buffer command;
     rp_buffer_init(&command, &fill->world->alloc, COMMAND_BYTES_MAX);
-    RP_ASSERT(rp_command_encode_register(&command, RP_CMD_REGISTER_FILE, &record) == 0);
+    sim_must_succeed(new_count == 1
+                         ? rp_command_encode_register(&command, RP_CMD_REGISTER_FILE, records)
+                         : rp_command_encode_batch(&command, operations, new_count));
     sim_workload_propose(fill->origin, rp_buffer_view(&command), &wait);
     rp_buffer_clear(&command);
 }
 
+/* A node's registrar proposes one command for each file. Not every release forwards a command with several. */
 static void register_batch(void *context, uint64_t argument)
 {
     struct sim_fill *fill = context;
-    uint64_t first = fill->registered_count, left_count = fill->file_count - first;
+    const uint64_t first = fill->registered_count, left_count = fill->file_count - first;
+    const bool is_grouped =
+        first + BATCH_FILES <= fill->grouped_count && sim_world_leader(fill->world) == fill->origin;
+    const uint64_t command_files = is_grouped ? COMMAND_FILES : 1;
+    _Static_assert(BATCH_FILES % COMMAND_FILES == 0, "a batch consists of whole commands");
     (void)argument;
     fill->batch_count = left_count < BATCH_FILES ? left_count : BATCH_FILES;
-    fill->answered_count = 0;
+    fill->awaited_count = fill->batch_count / command_files;
     fill->has_failed = false;
-    for (uint64_t row = 0; row < fill->batch_count; row += 1) {
-        register_file(fill, first + row);
+    for (uint64_t row = 0; row < fill->batch_count; row += command_files) {
+        register_files(fill, first + row, command_files);
     }
     if (left_count == 0) {
         set_disks_instant(fill->world, false);
@@ -290,6 +337,7 @@ int sim_fill_begin(struct sim_world *world, struct sim_fill **fill_out, char not
         return flush_live_files(fill, note_out);
     }
     run->flush_number += fill->file_count;
+    fill->grouped_count = count_groupable_files(world, fill->file_count);
     generate_file_bodies(fill);
     int error = store_all_files_on_nodes(fill, note_out);
     if (error == 0) {

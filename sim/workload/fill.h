@@ -2,6 +2,11 @@
  * `c:settle` had returned. The files are put on all disks at once, and each node treats them as verified. They are
  * registered through the Raft log as usual.
  *
+ * With `shortcuts`, files share their commands where the length of the log does not decide on snapshots. Either the
+ * last files still have enough commands to cause a snapshot and to fill the log behind it. Or all files are so few that
+ * two fifths of the snapshot threshold would be left; the first snapshot then comes after the whole threshold. A node
+ * that replays the log sees the same registrations in the same order.
+ *
  * Each distinct file content must be hashed once, so a limited number is generated, and files may share one. */
 #ifndef REPLISIM_SIM_WORKLOAD_FILL_H
 #define REPLISIM_SIM_WORKLOAD_FILL_H
