@@ -205,7 +205,8 @@ static void op_start(struct store_op *op, uint64_t cost_ns)
 /* Calls complete in order, so the slower ones of those in flight set the pace. */
 rp_time_ns sim_store_stat_ns(const struct sim_store *store)
 {
-    const struct sim_range latency_ns = store->spec.latency_ns;
+    const struct sim_range latency_ns =
+        store->is_instant ? (struct sim_range){0} : store->spec.latency_ns;
     return later(store->busy_until_ns, store_now(store)) - store_now(store) +
            (latency_ns.low + 2 * latency_ns.high) / 3;
 }

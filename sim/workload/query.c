@@ -31,15 +31,25 @@ static bool is_read(struct sim_pod *pod, const struct sim_truth_file *file)
            content->length_bytes == (uint64_t)file->size_bytes;
 }
 
+/* Returns true if the ground truth's record of a copy may replace a look at the disk. */
+static bool reads_each_held_file(struct sim_pod *pod)
+{
+    const struct rp_manifest *manifest = sim_pod_manifest(pod);
+    return pod->world->spec.has_shortcuts && manifest != NULL &&
+           !rp_manifest_knows_merges(manifest);
+}
+
 static void look_at_manifest(struct sim_pod *pod, struct rp_view prefix,
                              struct sim_query_answer *answer)
 {
     size_t place = sim_truth_place(pod->world->truth, prefix);
+    const bool trusts_truth = reads_each_held_file(pod);
     const struct sim_truth_file *file;
     while ((file = sim_truth_registered(pod->world->truth, &place)) != NULL &&
            rp_view_starts_with(file->path, prefix)) {
         answer->looked_count += 1;
-        if (!is_read(pod, file)) {
+        if (!(trusts_truth && sim_truth_holds(pod->world->truth, pod, file)) &&
+            !is_read(pod, file)) {
             answer->missing_count += 1;
             if (pod->is_damaged_unseen &&
                 rp_release_traits(pod->life_release)->presence == RP_PRESENT_VERIFIED) {

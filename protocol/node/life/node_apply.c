@@ -8,6 +8,7 @@
 #include "protocol/node/propose/node_propose.h"
 #include "protocol/node/transfer/node_catchup.h"
 #include "protocol/node/transfer/node_pull.h"
+#include "protocol/node/transfer/node_unchanged.h"
 
 /* What the replicated log says, and what follows from it (behaviour.md 1.3).
  *
@@ -34,7 +35,7 @@ static void take_registered(struct rp_node *node, const struct rp_file_entry *en
     node_walk_registered(node);
     node_registrar_seen(node, entry);
     node_reconcile_registered(node, entry->path);
-    if (node->are_callbacks_attached) {
+    if (node->are_callbacks_attached && !node_pass_registered(node, entry)) {
         node_pull_announce(node, entry, RP_ANNOUNCE_APPLIED);
     }
 }

@@ -82,3 +82,22 @@ struct rp_catchup_run node_pass_unchanged(struct rp_node *node, struct rp_view c
              .value2 = backlog_ns);
     return run;
 }
+
+/* The node's own record only selects the files for which it is worth asking the port. */
+bool node_pass_registered(struct rp_node *node, const struct rp_file_entry *entry)
+{
+    const struct rp_unchanged_port *port = &node->ports.unchanged;
+    struct rp_unchanged unchanged;
+    if (port->find == NULL || !checks_by_stat(node->traits) || node->is_stopping ||
+        !node->config.is_replication_enabled ||
+        rp_view_equal(entry->origin_node_id, node_id(node)) ||
+        !rp_presence_holds(node->presence, entry) ||
+        !port->find(port->state, rp_view_make(NULL, 0), &unchanged) || unchanged.stat_ns != 0 ||
+        unchanged.end_path.length_bytes != 0) {
+        return false;
+    }
+    rp_puller_pass_over(node_puller(node), 1, &(struct rp_pull_backlog){0});
+    NODE_SEE(node, .kind = RP_SEE_UNCHANGED, .path = entry->path, .code = rp_view_text("log"),
+             .value = 1);
+    return true;
+}

@@ -19,4 +19,8 @@ struct rp_catchup_run node_pass_unchanged(struct rp_node *node, struct rp_view c
                                           enum rp_announce_source source, size_t high_water,
                                           uint32_t worker_count);
 
+/* Passes over a newly registered file if its check would find it present and take no time, as while a cluster is
+ * preloaded. Returns false if the caller has to announce the file. */
+bool node_pass_registered(struct rp_node *node, const struct rp_file_entry *entry);
+
 #endif

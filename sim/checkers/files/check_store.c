@@ -2,6 +2,7 @@
  * serve-manifest-only. */
 #include "protocol/replication/progress.h"
 #include "sim/checkers/files/files.h"
+#include "sim/cluster/world_state.h"
 
 /* ---- Damage on purpose ------------------------------------------------------------------------ */
 
@@ -272,10 +273,15 @@ static void check_bytes(struct check_pod *pod, struct rp_view path,
     }
 }
 
-/* A hand put it there: what the node makes of it is judged later. */
+/* A file that the scenario has put there is exempt until the node has judged it. A node that passes over unchanged files
+ * gives no verdict on the preloaded ones, so those are never exempt. */
 static void on_put(struct check_pod *pod, struct rp_view path)
 {
-    damage_note(pod, path)->is_put = true;
+    const struct sim_world *world = pod->checks->world;
+    if (!world->spec.has_shortcuts || world->run->phase != SIM_PHASE_SETUP ||
+        check_traits(pod)->presence == RP_PRESENT_VERIFIED) {
+        damage_note(pod, path)->is_put = true;
+    }
 }
 
 static void on_visible(struct check_pod *pod, struct rp_view path, struct rp_view sha256,

@@ -4,6 +4,7 @@
 #include "protocol/raft/generation.h"
 #include "sim/checkers/files/files.h"
 #include "sim/checkers/log/log.h"
+#include "sim/cluster/world_state.h"
 
 /* Digests are remembered by log index, and leaders by term: rings, so memory is bounded. */
 #define INDEX_RING 16384u
@@ -255,15 +256,29 @@ static bool is_owed(struct check_pod *pod, const struct rp_file_entry *entry, ui
            !is_excused(pod, entry);
 }
 
+static void check_entry_is_here(struct check_pod *pod, const struct rp_file_entry *entry,
+                                uint64_t index, const char *what)
+{
+    if (entry != NULL && is_owed(pod, entry, index)) {
+        check_violate(pod, SIM_PROP_QUERY_COMPLETE, what,
+                      "the node reports ready although %.*s is missing", CHECK_TEXT(entry->path));
+    }
+}
+
+/* If the manifest has only committed versions, only those that the pod is missing can be owed. */
 static void check_entries(struct check_pod *pod, uint64_t index, const char *what)
 {
     struct check_files files = {.manifest = check_manifest_of(pod)};
-    for (const struct rp_file_entry *entry; (entry = check_files_next(&files)) != NULL;) {
-        if (is_owed(pod, entry, index)) {
-            check_violate(pod, SIM_PROP_QUERY_COMPLETE, what,
-                          "the node reports ready although %.*s is missing",
-                          CHECK_TEXT(entry->path));
+    if (pod->checks->world->spec.has_shortcuts && files.manifest != NULL &&
+        sim_truth_covers(CHECK_TRUTH(pod), files.manifest)) {
+        const struct sim_truth_file *file;
+        for (size_t place = 0; (file = check_next_missing(pod, &place)) != NULL;) {
+            check_entry_is_here(pod, check_entry(pod, file->path), index, what);
         }
+        return;
+    }
+    for (const struct rp_file_entry *entry; (entry = check_files_next(&files)) != NULL;) {
+        check_entry_is_here(pod, entry, index, what);
     }
 }
 

@@ -124,7 +124,7 @@ static void on_unchanged(struct check_pod *pod, const struct rp_observation *see
 {
     struct walk *walk = pod->process_state[CHECK_WALK];
     const struct rp_manifest *manifest = check_manifest_of(pod);
-    if (is_under_way(pod) && rp_view_is(seen->code, "walk")) {
+    if (is_under_way(pod) && !rp_view_is(seen->code, "rescan")) {
         const size_t first = rp_manifest_rank(manifest, seen->path) - 1;
         for (size_t index = first; index < first + seen->value; index += 1) {
             check_marks_set(pod, &walk->owed, rp_manifest_file_at(manifest, index)->path, 0);

@@ -16,6 +16,7 @@ class Run(NamedTuple):
     seconds: list[float]
     checked: int
     passed_over: int
+    entries: int  # of the log, for the 400 preloaded files
 
 
 def run(settings: list[str]) -> Run:
@@ -30,7 +31,7 @@ def run(settings: list[str]) -> Run:
     seconds = [metrics[name]["last"] for name in ("ready", "repaired", "copied")]
     records = [record for record in records if record.get("node") == "reader-1" and 0 < record["time_s"] < sum(seconds)]
     return Run(seconds, sum(record["name"] == "present" for record in records),
-               sum(record["value"] for record in records if record["name"] == "unchanged"))
+               sum(record["value"] for record in records if record["name"] == "unchanged"), metrics["entries"]["last"])
 
 
 def report(is_right: bool, *details: object) -> bool:
@@ -47,6 +48,10 @@ def main() -> int:
     exact, short = (run([f"shortcuts={flag}", "latency=100us..200us"]) for flag in ("false", "true"))
     results.append(report(all(math.isclose(a, b, abs_tol=0.1) for a, b in zip(exact.seconds, short.seconds))
                           and short.passed_over > 400, exact, short))
+    # 256 files share four entries, unless that would decide whether a snapshot is taken.
+    for settings, entries in ((["threshold=100", "trailing=100"], 148), (["threshold=500"], 400)):
+        result = run(["shortcuts=true", *settings])
+        results.append(report((exact.entries, short.entries, result.entries) == (400, 148, entries), *settings, result))
     for obstacle in ("slow=true", "queue=100"):
         result = run(["shortcuts=true", obstacle])
         results.append(report(result.passed_over == 0 and result.checked > 400, obstacle, result))

@@ -9,9 +9,10 @@ end
 return {
   name = "unchanged",
   about = "Walks and rescans take their time, delay new files, and find the files that have vanished.",
-  params = { queue = 320, slow = false, latency = "8ms..12ms" },
+  params = { queue = 320, slow = false, latency = "8ms..12ms", threshold = 10000, trailing = 0 },
   cluster = function(params)
     return { writers = 1, readers = 1, release = "arc-26.09", files = { count = 400, bytes = "1KiB" },
+      config = { raft_snapshot_threshold = params.threshold, raft_trailing_logs = params.trailing },
       configs = { ["reader-1"] = { replication_reconciliation_interval_seconds = 6,
         replication_queue_size = params.queue } } }
   end,
@@ -19,13 +20,14 @@ return {
   closing = "short",
   expect = { accept = { "arc-26.09" } },
   run = function(c)
-    local reader = c:node("reader-1")
+    local reader, files = c:node("reader-1"), c:manifest()
+    c:metric("entries", files[400].lsn - files[1].lsn + 1)
     if c.params.slow then reader:disk{ slow = "1ms" } end
     reader:kill()
     reader:start()
     c:metric("ready", seconds_until(c, function() return reader:ready() end))
 
-    local path = c:manifest()[380].path
+    local path = files[380].path
     reader:remove(path)
     c:metric("repaired", seconds_until(c, function() return reader:has(path) end))
 
