@@ -91,6 +91,9 @@
 /* The others are asked again this long after one of them gave hope. */
 #define RP_LOST_PAUSE_NS (20 * RP_NS_PER_S)
 
+/* behaviour.md 7.5: a fetch from a peer that has left or restarted ends after this long without a byte. */
+#define RP_FETCH_SILENCE_NS RP_NS_PER_S
+
 /* behaviour.md 10.2 */
 #define RP_WALK_PAGE_MAX       1000
 #define RP_WALK_PAUSE_NS       (50 * RP_NS_PER_MS)

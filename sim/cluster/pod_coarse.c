@@ -5,7 +5,9 @@
 #define PIECES_PER_TIMEOUT    32
 #define CALLS_PER_TIMEOUT     8 /* the same for a local read, which only has to end in time */
 #define PIECE_DURATION_MAX_NS (2 * RP_NS_PER_S)
-#define SLOW_FINE_COUNT       ((UINT64_C(64) << 30) / SIM_FINE_BYTES)
+/* The receiver must see progress before it takes the sender for silent. */
+#define PROGRESS_INTERVAL_NS (RP_FETCH_SILENCE_NS / 10 * 9)
+#define SLOW_FINE_COUNT      ((UINT64_C(64) << 30) / SIM_FINE_BYTES)
 
 /* With `storage.hash`, each piece holds the node up while it is hashed, so the size of pieces matters. */
 static bool moves_coarse_pieces(const struct sim_pod *pod)
@@ -41,6 +43,9 @@ static bool complete_route(struct sim_pod *pod, rp_conn destination, struct sim_
         return false;
     }
     sim_store_add_target(receiver->store, transfer);
+    transfer->interval_ns = PROGRESS_INTERVAL_NS;
+    /* This shortcut changes no time. A broken connection may lose more of a short copy, but never its first piece. */
+    transfer->reports_rarely = pod->world->spec.has_shortcuts;
     limit_duration(transfer, pod->config.replication_serve_timeout_ns);
     limit_duration(transfer, receiver->config.replication_fetch_timeout_ns);
     return true;

@@ -96,14 +96,23 @@ void sim_coarse_interrupt_all(struct sim_coarse_list *list)
     }
 }
 
-/* A route that has passed nothing for this long has become crowded, and needs the smaller chunks of fine pieces. */
+static void arm_deadline(struct sim_coarse *transfer)
+{
+    const rp_time_ns check_ns =
+        transfer->interval_ns == 0 ? RP_TIME_NEVER : now_of(transfer) + transfer->interval_ns;
+    sim_steps_arm(transfer->steps, &transfer->deadline, smaller(check_ns, transfer->wait_end_ns));
+}
+
+/* A route that has passed nothing during a whole wait has become crowded, and needs the smaller chunks of fine pieces. */
 static void on_deadline(void *context)
 {
     struct sim_coarse *transfer = context;
-    if (transfer->written_bytes == transfer->reported_bytes) {
-        stop(transfer);
-    } else {
+    if (transfer->written_bytes > transfer->reported_bytes) {
         report(transfer);
+    } else if (now_of(transfer) < transfer->wait_end_ns) {
+        arm_deadline(transfer);
+    } else {
+        stop(transfer);
     }
 }
 
@@ -120,8 +129,8 @@ void sim_coarse_wait(struct sim_coarse *transfer, uint64_t size_bytes)
     if (transfer->steps == NULL || transfer->written_bytes >= transfer->awaited_bytes) {
         report(transfer);
     } else {
-        sim_steps_arm(transfer->steps, &transfer->deadline,
-                      now_of(transfer) + transfer->duration_max_ns);
+        transfer->wait_end_ns = now_of(transfer) + transfer->duration_max_ns;
+        arm_deadline(transfer);
     }
 }
 

@@ -74,6 +74,8 @@ struct sim_coarse {
     struct sim_coarse_network network;
     rp_time_ns passage_ns;      /* about how long a fine piece now needs for the whole route */
     rp_time_ns duration_max_ns; /* no wait for a report lasts longer, apart from its last write */
+    rp_time_ns interval_ns;     /* if not 0, a wait ends after this time if there is any progress */
+    bool reports_rarely; /* a copy reports its first piece, and then only after `interval_ns` */
     struct sim_coarse **reference; /* if not NULL, points to this transfer while it is under way */
     /* Ends a wait: `size_bytes` more are written at `at_ns`. These may be none after an interruption. The function must
      * only schedule work. */
@@ -89,6 +91,7 @@ struct sim_coarse {
     uint64_t written_bytes, reported_bytes; /* whole fine pieces, until the end */
     uint64_t awaited_bytes;         /* the next report is due at this total; 0 if nobody waits */
     rp_time_ns read_ns, written_ns; /* when the latest call on each disk completes */
+    rp_time_ns wait_end_ns;
     struct sim_step send, take, deadline;
     struct sim_coarse_segment segments[SIM_COARSE_SEGMENTS_MAX];
 };
@@ -98,7 +101,7 @@ bool sim_coarse_start(struct sim_coarse_list *list, struct sim_coarse *transfer)
 /* Returns true if the transfer is under way, or has written bytes that it has not reported. */
 bool sim_coarse_has_more(const struct sim_coarse *transfer);
 /* Asks a transfer that has more for one report, when `size_bytes` more are written or all are. The report comes
- * earlier after `duration_max_ns` or an interruption, and may come during this call. */
+ * earlier after `interval_ns`, `duration_max_ns` or an interruption, and may come during this call. */
 void sim_coarse_wait(struct sim_coarse *transfer, uint64_t size_bytes);
 /* Ends the transfer without a report. Does nothing unless it is under way. */
 void sim_coarse_cancel(struct sim_coarse *transfer);

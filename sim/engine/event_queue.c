@@ -502,15 +502,20 @@ struct sim_steps *sim_event_queue_steps(struct sim_event_queue *queue)
 
 static void run_steps(struct sim_event_queue *queue, rp_time_ns until_ns)
 {
+    rp_time_ns event_ns = 0;
+    uint64_t sequence = queue->sequence_next;
     while (queue->steps.count > 0) {
-        const struct sim_step_entry first = queue->steps.entries[1];
-        if (first.at_ns > until_ns || first.at_ns >= sim_event_queue_next_time(queue)) {
+        const rp_time_ns at_ns = queue->steps.entries[1].at_ns;
+        if (at_ns >= event_ns || sequence != queue->sequence_next) {
+            event_ns = sim_event_queue_next_time(queue); /* steps add and cancel events */
+            sequence = queue->sequence_next;
+        }
+        if (at_ns > until_ns || at_ns >= event_ns) {
             return;
         }
-        RP_ASSERT(first.at_ns >= queue->now_ns);
-        queue->now_ns = first.at_ns;
-        sim_steps_disarm(&queue->steps, first.step);
-        first.step->run(first.step->context);
+        RP_ASSERT(at_ns >= queue->now_ns);
+        queue->now_ns = at_ns;
+        sim_steps_run_first(&queue->steps);
     }
 }
 

@@ -17,6 +17,9 @@ static void advance_flows_to_now(struct sim_line *line)
         line->now_ns = now_ns;
         return;
     }
+    if (now_ns == line->now_ns) {
+        return;
+    }
     uint64_t part_ns = (now_ns - line->now_ns) / line->flow_count;
     uint64_t left_ns = line->first->end_ns - line->served_ns;
     part_ns = part_ns < left_ns ? part_ns : left_ns;

@@ -28,29 +28,54 @@ static void settle(struct sim_steps *steps, uint32_t place, struct sim_step_entr
     put(steps, place, entry);
 }
 
-void sim_steps_arm(struct sim_steps *steps, struct sim_step *step, rp_time_ns at_ns)
+static uint32_t add_place(struct sim_steps *steps)
 {
-    if (step->place == 0) {
-        steps->count += 1;
-        step->place = steps->count;
-    }
+    steps->count += 1;
     if (steps->count >= steps->capacity) {
         steps->capacity = steps->capacity == 0 ? CAPACITY_FIRST : 2 * steps->capacity;
         steps->entries = sim_must(
             rp_resize(steps->alloc, steps->entries, steps->capacity * sizeof *steps->entries));
+    }
+    return steps->count;
+}
+
+static void remove_place(struct sim_steps *steps, uint32_t place)
+{
+    steps->count -= 1;
+    if (place <= steps->count) {
+        settle(steps, place, steps->entries[steps->count + 1]);
+    }
+}
+
+void sim_steps_arm(struct sim_steps *steps, struct sim_step *step, rp_time_ns at_ns)
+{
+    if (step->place == 0 && steps->is_first_free) {
+        steps->is_first_free = false;
+        step->place = 1;
+    } else if (step->place == 0) {
+        step->place = add_place(steps);
     }
     settle(steps, step->place, (struct sim_step_entry){at_ns, step});
 }
 
 void sim_steps_disarm(struct sim_steps *steps, struct sim_step *step)
 {
-    const uint32_t place = step->place;
-    if (place == 0) {
-        return;
+    if (step->place != 0) {
+        remove_place(steps, step->place);
+        step->place = 0;
     }
+}
+
+/* Most steps arm another one, which then takes the first place and saves reordering the heap twice. Until then the old
+ * entry stays in that place, since no step can be armed for an earlier time. */
+void sim_steps_run_first(struct sim_steps *steps)
+{
+    struct sim_step *step = steps->entries[1].step;
     step->place = 0;
-    steps->count -= 1;
-    if (place <= steps->count) {
-        settle(steps, place, steps->entries[steps->count + 1]);
+    steps->is_first_free = true;
+    step->run(step->context);
+    if (steps->is_first_free) {
+        steps->is_first_free = false;
+        remove_place(steps, 1);
     }
 }

@@ -24,11 +24,14 @@ struct sim_steps {
     const struct rp_alloc *alloc;   /* releases `entries` when the queue is freed */
     struct sim_step_entry *entries; /* owned */
     uint32_t count, capacity;
+    bool is_first_free; /* the first entry belongs to the running step, and may be reused */
 };
 
 /* Arms the step, or moves it if it is armed. `at_ns` must not be in the past. */
 void sim_steps_arm(struct sim_steps *steps, struct sim_step *step, rp_time_ns at_ns);
 /* Does nothing unless the step is armed. */
 void sim_steps_disarm(struct sim_steps *steps, struct sim_step *step);
+/* Disarms the first step and runs it. There must be one. */
+void sim_steps_run_first(struct sim_steps *steps);
 
 #endif

@@ -182,6 +182,8 @@ bool store_coarse_read(struct store_op *op, struct store_handle *handle)
     }
     /* The first fine piece of a copy is reported alone, so that the partial file exists as early as in reality. */
     const bool is_first = destination != 0 && op->call.offset_bytes == 0;
-    wait_for(op, handle->transfer, is_first ? SIM_FINE_BYTES : piece_bytes);
+    const struct sim_coarse *coarse = &handle->transfer->coarse;
+    const uint64_t later_bytes = coarse->reports_rarely ? coarse->size_bytes : piece_bytes;
+    wait_for(op, handle->transfer, is_first ? SIM_FINE_BYTES : later_bytes);
     return true;
 }

@@ -4,7 +4,9 @@ usage: random_pieces.py PROGRAM GENERATOR_SEED [CASE_NUMBER...]
 
 In each of 30 cases, p50 and p99 of the lag must agree within 10 %, as means over the same seeds, and the verdicts must
 be equal. Both kinds of run have the same arrivals but draw different latencies. The column "noise" shows what that
-alone does: it compares fine pieces with fine pieces on other seeds. If that exceeds 3 %, the case takes more seeds.
+alone does: it compares fine pieces with fine pieces on other seeds. A case takes more seeds
+while the spread of its fine runs gives that difference a standard error above 2 %.
+
 If REPLISIM_BASELINE names another build of replisim, the error of its coarse pieces is printed too.
 """
 
@@ -22,7 +24,7 @@ Case = dict[str, Any]
 SCENARIO = pathlib.Path(__file__).with_name("random_load.lua")
 CASE_COUNT = 30
 SEED_COUNTS = (2, 6, 18)
-NOISE_MAX, ERROR_MAX = 0.03, 0.1
+STANDARD_ERROR_MAX, ERROR_MAX = 0.02, 0.1
 PIECE_BYTES = 256 * 1024
 PIECES_PER_RUN = 50_000
 HASH_BYTES_PER_S = 1.75e9
@@ -88,6 +90,12 @@ def errors(runs: list[Outcome], reference: list[Outcome]) -> list[float]:
             for lag_s, reference_s in zip(mean_lags(runs), mean_lags(reference))]
 
 
+def spread(runs: list[Outcome]) -> float:
+    """Returns the larger coefficient of variation of p50 and p99."""
+    columns = [column for column in zip(*(outcome.lag_s for outcome in runs)) if math.inf not in column]
+    return max((statistics.stdev(column) / statistics.fmean(column) for column in columns), default=0)
+
+
 def compare(program: str, case: Case) -> tuple[list[Outcome], dict[str, list[float]], bool]:
     """Returns the fine runs, the relative differences of p50 and p99 by column, and whether the verdicts agree."""
     fine: list[Outcome] = []
@@ -95,7 +103,7 @@ def compare(program: str, case: Case) -> tuple[list[Outcome], dict[str, list[flo
     for count in SEED_COUNTS:
         other += [run(program, case, "fine", 1001 + index) for index in range(len(fine), count)]
         fine += [run(program, case, "fine", 1 + index) for index in range(len(fine), count)]
-        if max(map(abs, errors(other, fine))) <= NOISE_MAX:
+        if spread(fine + other) * math.sqrt(2 / count) <= STANDARD_ERROR_MAX:
             break
     seeds = range(1, len(fine) + 1)
     coarse = [run(program, case, "coarse", seed) for seed in seeds]
@@ -119,7 +127,7 @@ def main() -> int:
         for name, (p50, p99) in columns.items():
             line += f"  {name} {p50:+6.1%} {p99:+6.1%}"
             largest[name] = max(largest.get(name, 0), abs(p50), abs(p99))
-        if not verdicts_agree or max(map(abs, columns["error"])) > ERROR_MAX:
+        if not verdicts_agree or any(abs(error) > ERROR_MAX for error in columns["error"]):
             line += f"  FAILED: the {'lags' if verdicts_agree else 'verdicts'} differ with {case}"
             is_good = False
         print(line, flush=True)

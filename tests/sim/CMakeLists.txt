@@ -10,6 +10,9 @@ replisim_add_test(sim.coarse SOURCES engine/test_coarse.c LINK replisim_sim LABE
 add_test(NAME sim.pieces COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/engine/compare_pieces.py
     $<TARGET_FILE:replisim> ${CMAKE_CURRENT_SOURCE_DIR}/stories/large_files.lua 1 15)
 set_tests_properties(sim.pieces PROPERTIES LABELS slow TIMEOUT 300)
+add_test(NAME sim.pieces_saturated COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/engine/test_saturated.py
+    $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR}/tests/bench/random_load.lua)
+set_tests_properties(sim.pieces_saturated PROPERTIES LABELS sim)
 add_test(NAME sim.pieces_warning COMMAND replisim run ${CMAKE_CURRENT_SOURCE_DIR}/stories/large_files.lua
     --set case=gigabytes --set cluster.files.count=130 --set storage.hash=2GB/s)
 set_tests_properties(sim.pieces_warning PROPERTIES LABELS slow PASS_REGULAR_EXPRESSION "moved in fine pieces")

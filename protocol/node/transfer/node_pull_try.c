@@ -289,13 +289,11 @@ void node_try_finished(struct node_worker *worker, enum rp_fetch_outcome outcome
 
 /* A power loss closes no connection, nor does a pod whose address is gone. But nodes also join again while they go on
  * sending, and bytes may follow a goodbye. */
-#define SILENCE_NS RP_NS_PER_S
-
 void node_try_watch(struct node_worker *worker)
 {
     if (node_transfers_hear_cancel(worker->node, false)) {
         worker->watched_bytes = worker->sunk_bytes;
-        node_arm_after(worker->node, &worker->watch_timer, SILENCE_NS);
+        node_arm_after(worker->node, &worker->watch_timer, RP_FETCH_SILENCE_NS);
     }
 }
 

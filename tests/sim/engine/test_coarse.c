@@ -262,6 +262,21 @@ TEST(a_wait_is_limited_in_duration)
     ck_assert_uint_eq(stuck.passed_count, 0);
 }
 
+/* A piece takes 250 ms, so some intervals have no progress. That does not end the transfer. */
+TEST(progress_is_reported_at_the_end_of_each_interval_that_has_some)
+{
+    struct bench bench;
+    struct transfer transfer;
+    bench_init(&bench);
+    bench.line.bytes_per_s = 4 * SIM_FINE_BYTES;
+    copy_init(&transfer, &bench, 1);
+    transfer.coarse.interval_ns = 90 * MS;
+    ck_assert(start(&transfer, 20));
+    bench_finish(&bench);
+    ck_assert_uint_eq(transfer.report_count, 20);
+    ck_assert_uint_eq(transfer.done_ns, (1 + 5000 + 1) * MS);
+}
+
 TEST(short_transfers_and_slow_routes_are_refused)
 {
     struct bench bench;
