@@ -2,7 +2,6 @@
  * serve-manifest-only. */
 #include "protocol/replication/progress.h"
 #include "sim/checkers/files/files.h"
-#include "sim/cluster/world_state.h"
 
 /* ---- Damage on purpose ------------------------------------------------------------------------ */
 
@@ -277,9 +276,10 @@ static void check_bytes(struct check_pod *pod, struct rp_view path,
  * gives no verdict on the preloaded ones, so those are never exempt. */
 static void on_put(struct check_pod *pod, struct rp_view path)
 {
-    const struct sim_world *world = pod->checks->world;
-    if (!world->spec.has_shortcuts || world->run->phase != SIM_PHASE_SETUP ||
-        check_traits(pod)->presence == RP_PRESENT_VERIFIED) {
+    const bool is_preloaded = sim_world_spec(pod->checks->world)->has_shortcuts &&
+                              pod->process.is_open &&
+                              CHECK_SHOWN(pod, path, check_stored(pod, path)) != NULL;
+    if (!is_preloaded || check_traits(pod)->presence == RP_PRESENT_VERIFIED) {
         damage_note(pod, path)->is_put = true;
     }
 }

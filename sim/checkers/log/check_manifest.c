@@ -4,7 +4,6 @@
 #include "protocol/raft/generation.h"
 #include "sim/checkers/files/files.h"
 #include "sim/checkers/log/log.h"
-#include "sim/cluster/world_state.h"
 
 /* Digests are remembered by log index, and leaders by term: rings, so memory is bounded. */
 #define INDEX_RING 16384u
@@ -269,7 +268,7 @@ static void check_entry_is_here(struct check_pod *pod, const struct rp_file_entr
 static void check_entries(struct check_pod *pod, uint64_t index, const char *what)
 {
     struct check_files files = {.manifest = check_manifest_of(pod)};
-    if (pod->checks->world->spec.has_shortcuts && files.manifest != NULL &&
+    if (sim_world_spec(pod->checks->world)->has_shortcuts && files.manifest != NULL &&
         sim_truth_covers(CHECK_TRUTH(pod), files.manifest)) {
         const struct sim_truth_file *file;
         for (size_t place = 0; (file = check_next_missing(pod, &place)) != NULL;) {

@@ -105,6 +105,13 @@ const struct sim_truth_file *sim_truth_deleted(struct sim_truth *truth, size_t *
     return NULL;
 }
 
+/* The checkers then look at every entry of the manifest. */
+bool sim_truth_covers(const struct sim_truth *truth, const struct rp_manifest *manifest)
+{
+    (void)truth, (void)manifest;
+    return false;
+}
+
 uint64_t sim_truth_last_index(const struct sim_truth *truth)
 {
     return truth->last_index;
