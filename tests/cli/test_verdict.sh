@@ -125,7 +125,7 @@ scenario check 'c:sleep(2) c:check(false, "the sky is green")'
 fails check 'A check of the scenario failed at 2.000 s: the sky is green\.'
 lacks out.txt 'No copy is missing|had to be|No node reported' "the report of a failed run"
 scenario leaderless 'c:leader():kill() c:wait(function() return false end, "5s", "a leader")' 'cluster = { writers = 2, readers = 0 },'
-fails leaderless 'The cluster has no leader \(.*voters.*\), and a wait timed out at 5.000 s'
+fails leaderless 'The cluster has had no leader since 0.000 s \(.*voters.*\), and a wait timed out at 5.000 s'
 lose='c:node("reader-1"):stop{} c:flush{ path = "db/x.parquet" } c:sleep(1)
     c:node("writer-1"):replace{ identity = "stable", volume = "lost", grace = 0 }'
 one_voter='cluster = { writers = 1, readers = 1, voters = 1 },'
