@@ -220,8 +220,10 @@ static void register_at(struct sim_truth *truth, const struct rp_observation *se
     truth_version_promise_rows(truth, version);
     truth->registered_count += !was_registered;
     truth->removal_index = was_registered ? truth->last_index : truth->removal_index;
+    truth->is_size_max_loose |= was_registered;
     record->file.is_registered = true;
     record->file.version = version;
+    truth_version_raise_size_max(truth, version);
     record->file.sha256 = version != NULL ? version->sha256 : rp_view_make(NULL, 0);
     record->file.size_bytes = seen->size_bytes;
     record->file.lsn = seen->lsn;
@@ -297,6 +299,7 @@ static void take_out(struct sim_truth *truth, struct file_record *record,
     truth->gone_count -= is_gone(record);
     record->file.departure = departure;
     truth->registered_count -= 1;
+    truth->is_size_max_loose = true;
     truth->removal_index = truth->last_index;
     record->file.is_registered = false;
     record->file.delete_ns = sim_world_true_now(truth->world);

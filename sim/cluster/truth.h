@@ -76,6 +76,8 @@ const struct sim_truth_file *sim_truth_registered(struct sim_truth *truth, size_
  * NULL at the end. */
 const struct sim_truth_file *sim_truth_deleted(struct sim_truth *truth, size_t *cursor);
 size_t sim_truth_registered_count(const struct sim_truth *truth);
+/* Returns the bytes of the largest registered file. It visits all files only after a deletion or a replacement. */
+uint64_t sim_truth_size_max(struct sim_truth *truth);
 uint64_t sim_truth_last_index(const struct sim_truth *truth);
 /* Returns the log index up to which the committed manifest has forgotten deletions (behaviour.md 1.7). */
 uint64_t sim_truth_forgotten_index(const struct sim_truth *truth);

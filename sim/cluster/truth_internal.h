@@ -20,6 +20,8 @@ struct sim_truth {
     /* These members belong to truth.c. */
     struct sim_dense files, file_of; /* file_record in order of first commit, and by path number */
     size_t file_count, registered_count;
+    uint64_t size_max_bytes;     /* no registered file is larger */
+    bool is_size_max_loose;      /* the largest file may have been deleted or replaced since */
     size_t gone_count;           /* registered files that are on no disk */
     struct file_record **sorted; /* the first `sorted_count` of `files`, in path order */
     size_t sorted_count, sorted_max;
@@ -41,6 +43,8 @@ struct sim_version *truth_version_find(const struct sim_truth *truth, struct rp_
 void truth_version_adopt_put(struct sim_truth *truth, struct sim_pod *pod, struct rp_view path);
 /* Records that clients may rely on the version's rows from now on. The version may be NULL. */
 void truth_version_promise_rows(struct sim_truth *truth, const struct sim_version *version);
+/* Includes a newly registered version in `size_max_bytes`. The version may be NULL. */
+void truth_version_raise_size_max(struct sim_truth *truth, const struct sim_version *version);
 /* These functions handle RP_SEE_FLUSH_QUEUED, RP_SEE_COMPACTION and sim_truth_visible. */
 void truth_version_queued(struct sim_truth *truth, struct sim_pod *pod,
                           const struct rp_observation *seen);

@@ -262,3 +262,23 @@ void truth_version_visible(struct sim_truth *truth, const struct sim_pod *pod, s
         sim_loss_version(&latest->copies, pod, cause);
     }
 }
+
+void truth_version_raise_size_max(struct sim_truth *truth, const struct sim_version *version)
+{
+    if (version != NULL && version->length_bytes > truth->size_max_bytes) {
+        truth->size_max_bytes = version->length_bytes;
+    }
+}
+
+uint64_t sim_truth_size_max(struct sim_truth *truth)
+{
+    if (truth->is_size_max_loose) {
+        const struct sim_truth_file *file;
+        truth->is_size_max_loose = false;
+        truth->size_max_bytes = 0;
+        for (size_t place = 0; (file = sim_truth_registered(truth, &place)) != NULL;) {
+            truth_version_raise_size_max(truth, file->version);
+        }
+    }
+    return truth->size_max_bytes;
+}

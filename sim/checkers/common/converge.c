@@ -116,7 +116,7 @@ void sim_converge_finish(struct sim_converge *converge, uint64_t node_count, uin
 static struct sim_converge converge_of(struct sim_world *world, uint64_t bytes_per_s)
 {
     struct sim_converge converge;
-    uint64_t up_count = 0, size_max_bytes = 0;
+    uint64_t up_count = 0;
     sim_converge_begin(&converge, &world->spec);
     converge.slowest_bytes_per_s = least(converge.slowest_bytes_per_s, bytes_per_s);
     for (size_t index = 0; index < world->pod_count; index += 1) {
@@ -125,13 +125,8 @@ static struct sim_converge converge_of(struct sim_world *world, uint64_t bytes_p
             up_count += 1;
         }
     }
-    const struct sim_truth_file *file;
-    for (size_t place = 0; (file = sim_truth_registered(world->truth, &place)) != NULL;) {
-        size_max_bytes =
-            greatest(size_max_bytes, file->version == NULL ? 0 : file->version->length_bytes);
-    }
     sim_converge_finish(&converge, up_count, sim_truth_registered_count(world->truth),
-                        size_max_bytes);
+                        sim_truth_size_max(world->truth));
     return converge;
 }
 
