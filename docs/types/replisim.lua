@@ -97,7 +97,7 @@
 ---@field storage? replisim.Scenario.storage|fun(params: table, drawn: table): any
 ---@field closing? "full"|"short"|fun(params: table, drawn: table): any # "short" skips the rolling restart of the final checks
 ---@field limit? replisim.Duration|fun(params: table, drawn: table): any # virtual time that `run` may take
----@field shortcuts? boolean|fun(params: table, drawn: table): any # skips events that cannot change a verdict, which changes the fingerprint; `--set` overrides it, and live runs ignore it
+---@field shortcuts? boolean|fun(params: table, drawn: table): any # skips events whose outcome is certain. Random delays are then drawn differently, so a seed may give another run. `--set` overrides it, and live runs ignore it
 ---@field expect? replisim.Scenario.expect|fun(params: table, drawn: table): any
 ---@field breaks? table<string, string> # by release or range of releases, the property that it must violate; `replisim matrix` checks this
 ---@field run fun(c: replisim.Cluster)

@@ -129,8 +129,8 @@ local function describe_limits(check)
     and ". Unavoidable, and so without a limit: " .. table.concat(exceptions, "; ") or "")
 end
 
---- Returns what ran at which size, unless all ran at full size. Also returns the commands that reproduce the failures
---- that only runs with less data show.
+--- Returns what ran at which size, unless all ran at full size. Also returns the commands that reproduce the errors
+--- that only runs with less data have.
 local function describe_sizes(check)
   local full_count, small_count, fewest, most, commands = 0, 0, math.huge, 0, {}
   for _, operation in ipairs(check.operations) do
@@ -139,12 +139,12 @@ local function describe_sizes(check)
     if small then
       small_count = small_count + small.runs
       fewest, most = math.min(fewest, small.file_count), math.max(most, small.file_count)
-      for _, failure in ipairs(small.unconfirmed) do commands[#commands + 1] = failure.reproduce end
+      commands[#commands + 1] = small.error and small.error.reproduce
     end
   end
   if small_count == 0 then return nil, commands end
-  return ("The table shows %s at full size, chosen after %s with only %s%s. --exact runs every \z
-    seed at full size."):format(counted(full_count, "run"), counted(small_count, "run"),
+  return ("%s at full size, which the table shows, and %s with only %s%s (--exact takes no \z
+    shortcuts)"):format(words.count(full_count), words.count(small_count),
     fewest < most and words.count(fewest) .. " to " or "", counted(most, "file")), commands
 end
 
@@ -170,7 +170,8 @@ local function metric_cell(operation, text, kinds)
   if operation.runs == 0 or operation.verdict == "error" and not text then return "-" end
   local cell = { text = text or "none" }
   for _, symptom in ipairs(operation.symptoms) do
-    if kinds[symptom.kind] and symptom.is_failure and cell.tone ~= "bad" then
+    if kinds[symptom.kind] and symptom.is_failure and not symptom.is_small_only
+      and cell.tone ~= "bad" then
       cell.tone = symptom.is_accepted and "warn" or "bad"
     end
   end
@@ -287,12 +288,15 @@ end
 ---@param finding table a finding or a symptom
 ---@return string
 function wording.sentence(check, finding)
-  if #finding.failed_seeds == 0 then return finding.sentence end
-  local remark = #finding.failed_seeds .. " of " .. counted(#check.seeds, "seed")
-  for _, operation in ipairs(finding.small_failed_seeds and check.operations or {}) do
-    if operation.name == finding.id:match("^[^/]*") and operation.runs < #check.seeds then
-      remark = ("%d of %s at full size, %d of %d with less data"):format(#finding.failed_seeds,
-        counted(operation.runs, "seed"), #finding.small_failed_seeds, operation.small.runs)
+  local count, small_seeds = #finding.failed_seeds, finding.small_failed_seeds
+  if count + #(small_seeds or {}) == 0 then return finding.sentence end
+  local remark = count .. " of " .. counted(#check.seeds, "seed")
+  for _, operation in ipairs(small_seeds and check.operations or {}) do
+    if operation.name == finding.id:match("^[^/]*")
+      and (operation.runs < #check.seeds or count == 0) then
+      remark = ("%d of %s at full size, %d of %d with %s"):format(count,
+        counted(operation.runs, "seed"), #small_seeds, operation.small.runs,
+        counted(operation.small.file_count, "file"))
     end
   end
   return with_remark(finding.sentence, remark)

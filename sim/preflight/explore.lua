@@ -1,8 +1,11 @@
 -- Runs the operations for the table of a check. Where it saves time, all seeds first run with less data, and
--- selection.lua then chooses those that run at full size. An outcome rests on the full-size runs alone.
+-- selection.lua then chooses those that run at full size. The metrics of an outcome come from those alone.
 --
 -- A small run has fewer old files of the same size, so it is a cluster that could exist. Larger files would keep the
 -- time of a refill, but would exceed timeouts, hold up the pull workers and lengthen merges.
+--
+-- A failure of a small run counts even if no seed shows it at full size. Most failures depend on timing, which differs
+-- between the sizes, so a rare one would otherwise have to occur twice to be reported.
 local judge = require "sim.preflight.judge"
 local list = require "sim.base.lua.list"
 local native = require "sim.preflight.native"
@@ -16,7 +19,8 @@ local explore = {}
 ---@field file_count integer
 ---@field text string their scenario
 ---@field seeds integer[]
----@field unconfirmed {id?: string, sentence: string, seed: integer}[] failures and errors that only these runs have
+---@field error? {reason: string, seed: integer} an error that only these runs have
+---@field is_reported? boolean an error or a symptom needs their scenario to be reproduced
 
 ---@class preflight.Series the runs of one operation
 ---@field operation preflight.Operation
@@ -60,7 +64,7 @@ local function plan_exploration(context, operation)
   local small_cost, full_cost = base + count, base + context.load.file_count
   local cost = seed_count * small_cost + (operation.variants + EXTRA_SEEDS) * full_cost
   if cost > COST_SHARE_MAX * seed_count * full_cost then return nil end
-  return { file_count = count, seeds = context.seeds, unconfirmed = {},
+  return { file_count = count, seeds = context.seeds,
     text = scenario.write(context, operation, operation.draft, count) }
 end
 
@@ -113,23 +117,25 @@ end
 
 --- Adds what the small runs showed to the outcome of the full-size runs.
 local function add_exploration(outcome, exploration, small)
-  local by_id, unconfirmed = {}, exploration.unconfirmed
+  local symptoms, index_of = outcome.symptoms, {}
   outcome.exploration = exploration
-  for _, symptom in ipairs(outcome.symptoms) do
-    by_id[symptom.id], symptom.small_failed_seeds = symptom, symptom.seed and {}
+  for index, symptom in ipairs(symptoms) do
+    index_of[symptom.id], symptom.small_failed_seeds = index, symptom.seed and {}
   end
   for _, symptom in ipairs(small.symptoms) do
-    local full = by_id[symptom.id]
+    local full = symptoms[index_of[symptom.id]]
     if symptom.seed and full and full.is_failure == symptom.is_failure then
       full.small_failed_seeds = symptom.failed_seeds
-    elseif symptom.seed and symptom.is_failure then
-      table.insert(unconfirmed,
-        { id = symptom.id, sentence = symptom.sentence, seed = symptom.seed })
+    elseif symptom.seed and symptom.is_failure and outcome.verdict ~= "error" then
+      symptom.is_small_only, exploration.is_reported, outcome.verdict = true, true, "fail"
+      symptom.small_failed_seeds, symptom.failed_seeds = symptom.failed_seeds, {}
+      symptoms[index_of[symptom.id] or #symptoms + 1] = symptom
     end
   end
+  list.sort_by(symptoms, function(symptom) return symptom.is_failure and 0 or 1 end)
   if small.error_seed and not outcome.error_seed then
-    table.insert(unconfirmed, { seed = small.error_seed, sentence =
-      ("A run of %s ends with an error: %s."):format(outcome.name, small.reason) })
+    exploration.error = { reason = small.reason, seed = small.error_seed }
+    exploration.is_reported = true
   end
 end
 

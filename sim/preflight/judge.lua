@@ -44,6 +44,7 @@ local judge = {}
 ---@field cause? string what is wrong at that place, if the sentence does not say so
 ---@field advice? string what to do if the finding has no patch
 ---@field command? string the shell command that `advice` describes
+---@field is_small_only? boolean only runs with less data fail by it; `seed` and the metrics are those of one of them
 ---@field is_accepted? boolean --baseline lists this failure
 
 ---@class preflight.Violation an internal property that runs violated

@@ -104,7 +104,7 @@ end
 local function has_failure_or_error(outcomes)
   for _, outcome in ipairs(outcomes) do
     if outcome.verdict == "fail" or outcome.verdict == "error"
-      or outcome.exploration and outcome.exploration.unconfirmed[1] then
+      or outcome.exploration and outcome.exploration.is_reported then
       return true
     end
   end
@@ -116,7 +116,7 @@ local function list_files(outcomes, findings)
   for _, outcome in ipairs(outcomes) do
     local text, exploration = outcome.operation.text, outcome.exploration
     files[#files + 1] = text and { name = outcome.name .. ".lua", text = text }
-    files[#files + 1] = exploration and exploration.unconfirmed[1]
+    files[#files + 1] = exploration and exploration.is_reported
       and { name = outcome.name .. report.SMALL_SUFFIX .. ".lua", text = exploration.text }
   end
   for _, finding in ipairs(findings) do

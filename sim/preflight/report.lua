@@ -79,12 +79,11 @@ local function run_command(source, operation, seed)
 end
 
 local function describe_exploration(source, outcome)
+  local failure = outcome.exploration.error
   return pick(outcome.exploration, "file_count", {
     runs = #outcome.exploration.seeds,
-    unconfirmed = map(outcome.exploration.unconfirmed, function(failure)
-      return pick(failure, "id sentence seed",
-        { reproduce = run_command(source, outcome.name .. report.SMALL_SUFFIX, failure.seed) })
-    end),
+    error = failure and pick(failure, "reason seed",
+      { reproduce = run_command(source, outcome.name .. report.SMALL_SUFFIX, failure.seed) }),
   })
 end
 
@@ -101,7 +100,7 @@ local function describe_operation(source, outcome)
     reproduce = run_command(source, outcome.name, outcome.error_seed),
     symptoms = map(outcome.symptoms, function(symptom)
       return pick(symptom, "id kind is_failure workload pod seconds files failed_seeds \z
-        small_failed_seeds sentence", { is_accepted = symptom.is_accepted or false })
+        small_failed_seeds is_small_only sentence", { is_accepted = symptom.is_accepted or false })
     end),
     violations = map(outcome.violations, function(violation)
       return pick(violation, "property runs detail rank",
@@ -131,7 +130,8 @@ local function describe_finding(source, finding)
       or nil,
     fix = finding.fix and describe_fix(source, finding.fix),
     no_fix = finding.no_fix and pick(finding.no_fix, "text defect is_cut_short"),
-    reproduce = run_command(source, worst.operation, worst.seed),
+    reproduce = run_command(source,
+      worst.operation .. (worst.is_small_only and report.SMALL_SUFFIX or ""), worst.seed),
   })
 end
 
@@ -168,16 +168,14 @@ local function describe_notes(context, section)
   return texts
 end
 
---- Returns the warnings about the manifests, followed by one for each failure that only runs with less data show.
+--- Returns the warnings about the manifests, followed by one for each error that only runs with less data have.
 local function list_warnings(source)
   local texts = describe_notes(source.context, "warning")
   for _, outcome in ipairs(source.outcomes) do
-    local exploration = outcome.exploration
-    for _, failure in ipairs(exploration and exploration.unconfirmed or {}) do
-      texts[#texts + 1] = ("%s This happened with only %s (seed %d), but in none of %s at full \z
-        size."):format(failure.sentence, words.counted(exploration.file_count, "file"),
-        failure.seed, words.counted(#outcome.seeds, "run"))
-    end
+    local exploration = outcome.exploration or {}
+    texts[#texts + 1] = exploration.error and ("A run of %s with only %s ends with an error, \z
+      although none does at full size: %s."):format(outcome.name,
+      words.counted(exploration.file_count, "file"), exploration.error.reason)
   end
   return texts
 end

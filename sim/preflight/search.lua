@@ -440,11 +440,12 @@ function search.find(context, outcomes)
   local state = { results = {}, events = 0, title = "searching for fixes",
     base = candidate.new(context), open = {}, witness = {}, outcomes = {}, has_paired = {},
     partly_fixed = {}, is_slow_pass = false }
-  local findings, candidates = {}, {}
+  local findings, candidates, small_only = {}, {}, {}
   for _, outcome in ipairs(outcomes) do
     state.outcomes[outcome.name] = outcome
     for _, symptom in ipairs(filter(outcome.symptoms, function(each) return each.is_failure end)) do
-      state.open[#state.open + 1], state.witness[symptom] = symptom, symptom.failed_seeds[1]
+      table.insert(symptom.is_small_only and small_only or state.open, symptom)
+      state.witness[symptom] = symptom.failed_seeds[1]
       trial.measure_rate(symptom, outcome)
     end
   end
@@ -461,6 +462,12 @@ function search.find(context, outcomes)
     end
   end
   add_unfixed(state, findings, candidates)
+  for _, symptom in ipairs(small_only) do
+    findings[#findings + 1] = new_finding { symptom }
+    findings[#findings].no_fix = not symptom.advice and { is_cut_short = true, is_rare = true,
+      text = ("No fix was tested, because no run at full size shows this. To try more seeds, use \z
+        --only %s --seeds %d."):format(symptom.operation, 4 * #context.seeds) } or nil
+  end
   return findings
 end
 

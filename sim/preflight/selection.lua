@@ -1,10 +1,11 @@
 -- Chooses the seeds of an operation that run at full size, from runs of all seeds with less data.
 --
--- A seed makes the same random choices at both sizes, so its small run predicts its full-size run. The prediction only
--- saves runs; it never supplies a result. When no more seeds are chosen, these hold at full size:
+-- A seed makes the same choices of targets and pauses at both sizes, so its small run mostly predicts its full-size run.
+-- The prediction only saves runs; it never supplies a metric. When no more seeds are chosen, these hold at full size:
 --   * Each target of the operation has been hit.
 --   * For each measure, a seed has run that was about the worst in the small runs.
 --   * Each failure of a small run has been shown, or all seeds have run.
+--   * No duration is much shorter than in the worst small run, or all seeds have run.
 --   * Each failure has also been shown by a small run, or all seeds have run.
 --   * Each seed has run that could exceed a limit, given how much the sizes differ, unless another seed exceeds it.
 --   * One more seed has run for each seed that fails differently at the two sizes.
@@ -35,6 +36,9 @@ local SLACK_SHARE, SLACK_S, FILES_SLACK_SHARE = 0.05, 0.5, 0.3
 -- At full size, a measure may exceed its small run by this multiple of the largest difference so far, plus this share
 -- of its limit.
 local DRIFT_FACTOR, LIMIT_SHARE = 1.5, 0.1
+
+-- A duration is much shorter if it is less than this share of another, and shorter by more than this many seconds.
+local SHORT_SHARE, SHORT_S = 0.5, 10
 
 local ABSENT = { amount = 0, is_duration = false, is_failure = false }
 
@@ -135,6 +139,16 @@ local function choose_for_measure(samples, key, limit, remaining)
   end)
 end
 
+--- Returns the next seed to run for a duration that is much shorter at full size, in a list.
+local function choose_for_duration(samples, key, small, full, remaining)
+  if not small.is_duration
+    or full.amount >= math.min(small.amount * SHORT_SHARE, small.amount - SHORT_S) then
+    return {}
+  end
+  return (list.head(list.sort_by({ table.unpack(remaining) },
+    function(seed) return -measure_of(samples.small[seed], key).amount end), 1))
+end
+
 local function count_disagreements(samples, keys)
   return #filter(samples.seeds, function(seed)
     for key in pairs(samples.full[seed] and keys or {}) do
@@ -169,6 +183,10 @@ function selection.choose(samples)
     local is_shown = (worst_full[key] or ABSENT).is_failure
     if is_shown and not (worst_small[key] or ABSENT).is_failure then return remaining end
     for _, seed in ipairs(is_shown and {} or choose_for_measure(samples, key, limit, remaining)) do
+      is_chosen[seed] = true
+    end
+    for _, seed in ipairs(choose_for_duration(samples, key, worst_small[key] or ABSENT,
+      worst_full[key] or ABSENT, remaining)) do
       is_chosen[seed] = true
     end
   end

@@ -16,7 +16,7 @@ has exact/pod-crash.lua 'shortcuts = false'
 
 run "$@" --out quick
 expect 1 '' "the default"
-has out.txt 'at full size, chosen after 10 runs with only 64 files' 'at full size, '
+has out.txt 'which the table shows, and 10 with only 64 files' 'at full size, '
 has quick/pod-crash.lua 'shortcuts = true' 'count = 4096,'
 
 run "$@" --jobs 1 --out quick --json

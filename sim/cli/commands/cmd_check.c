@@ -444,7 +444,8 @@ static const struct cli_option option_rows[] = {
              "budget of simulated events; --only gives one operation all of it"},
     {"--exact", .flag = &given.is_exact,
      .help = "runs every seed at full size, and simulates every event. By default, with thousands "
-             "of files, all seeds run with fewer files, and only the worst run at full size too"},
+             "of files, all seeds run with fewer files, and only the worst run at full size too. "
+             "Both modes sample the same behaviour, but a seed can have another outcome"},
     CLI_HEADING("how to read the manifests:"),
     CLI_IMPORT_OPTIONS(&given.choice),
     {"--to-release", "RELEASE", .text = &given.choice.options.other_release,

@@ -198,20 +198,20 @@ load: `{data_bytes, file_bytes, file_count, ingest_every_s, ingest_bytes, disk_b
   network_bytes_per_s, has_merges, defaults, texts}`
 limits_s: the limits by measure. Those of an operation add its unavoidable downtime
 is_exact: `--exact` was given
-warnings, assumed, ignored: notes from reading the manifests; a warning for each
-  `unconfirmed` failure
+warnings, assumed, ignored: notes from reading the manifests; a warning for each `small.error`
 try_fixes: the command that prints the manifests with all patches
 operations: `{name, title, about, verdict, reason, reproduce, runs, seeds, failed_seeds, limits_s}`
   and the next six rows. `verdict` may also be `accepted` or `skipped`. All but `small` describe the
   runs at full size
-small: `{file_count, runs, unconfirmed}` if all seeds first ran with less data. `unconfirmed` has
-  `{id, sentence, seed, reproduce}` for each failure or error that only those runs show
+small: `{file_count, runs, error}` if all seeds first ran with less data. `error` is
+  `{reason, seed, reproduce}` if only those runs have one
 lost_files, lost_buffers, unregistered_files, incomplete_s, incomplete_pod, no_reader_s:
   each from its worst run
 no_writer_s, no_leader_s, visible_s, takes_s: likewise; `visible_s` is `{p50, p90, p99, max}`, with
   false for never
 symptoms: `{id, kind, is_failure, is_accepted, workload, pod, seconds, files, failed_seeds,
-  small_failed_seeds, sentence}`; `id` is `OPERATION/KIND/WORKLOAD`, and is stable between checks
+  small_failed_seeds, is_small_only, sentence}`; `id` is `OPERATION/KIND/WORKLOAD`, and is stable
+  between checks. With `is_small_only`, only runs with less data fail by it
 resolved: ids of the baseline that no longer fail
 violations: internal properties: `{property, rank, runs, detail, reproduce}`
 findings: `{symptoms, full_ids, is_accepted, id, kind, operation, workload, sentence, failed_seeds,

@@ -119,14 +119,15 @@ local function check_buffer_age(setup)
   local age_ms = tonumber(setup:value(BUFFER_AGE, ""))
   if age_ms and age_ms > 0 and age_ms < BUFFER_AGE_MIN_MS then
     setup:note("warning", "ingest.max_buffer_age_ms is simulated as %d, the least that is \z
-      supported. This overstates `visible` and the rows that a crash loses.", BUFFER_AGE_MIN_MS)
+      supported. This overstates the time until rows are visible, and the rows that a crash \z
+      loses.", BUFFER_AGE_MIN_MS)
     setup.settings[BUFFER_AGE].text = tostring(BUFFER_AGE_MIN_MS)
   elseif not age_ms and setup.reads_image_config then
     -- The image's value would make each check three times slower, so the user decides.
     setup:note(native.options.is_strict and "warning" or "assumed", "Arc's image sets \z
-      ingest.max_buffer_age_ms to 100, but 5000 is simulated. This overstates `visible`, and can \z
-      hide failures that come with many files. Also try --config ingest.max_buffer_age_ms=%d, \z
-      which is slower.", BUFFER_AGE_MIN_MS)
+      ingest.max_buffer_age_ms to 100, but 5000 is simulated. This overstates the time until \z
+      rows are visible, and can hide failures that come with many files. Also try \z
+      --config ingest.max_buffer_age_ms=%d, which is slower.", BUFFER_AGE_MIN_MS)
   elseif not age_ms then
     setup:note("assumed", "rows stay in the write buffer for 5 s, which is Arc's default; give \z
       --config ingest.max_buffer_age_ms=MS if your pods have another value")

@@ -489,7 +489,8 @@ const struct script_option script_scenario_options[] = {
     {"limit", SCRIPT_DURATION, SECTION, .by_default = "30m",
      .summary = "virtual time that `run` may take"},
     {"shortcuts", SCRIPT_FLAG, SECTION, .by_default = "false",
-     .summary = "skips events that cannot change a verdict, which changes the fingerprint; "
+     .summary = "skips events whose outcome is certain. Random delays are then drawn differently, "
+                "so a seed may give another run. "
                 "`--set` overrides it, and live runs ignore it"},
     {"expect", SCRIPT_TABLE, SECTION, .options = expect_options},
     {"breaks", SCRIPT_TABLE, .is_manual = true, .annotation = "table<string, string>",

@@ -1,8 +1,10 @@
 -- Tests sim/preflight/explore.lua with made-up runs, in which no reader answers for a given time. The limit is 20 s.
+local candidate = require "sim.preflight.candidate"
 local explore = require "sim.preflight.explore"
 local native = require "sim.preflight.native"
 local report = require "sim.preflight.report"
 local scenario = require "sim.preflight.scenario"
+local search = require "sim.preflight.search"
 local trial = require "sim.preflight.trial"
 local wording = require "reports.check.wording"
 
@@ -18,15 +20,19 @@ local CASES = {
     full = { [8] = 9 }, runs = "1 8", verdict = "pass" },
   { name = "a rare failure is confirmed, and stays rare", small = { [6] = 30 }, full = { [6] = 31 },
     runs = "6", verdict = "fail", seconds = 31, rate = 0.1,
-    remark = "(1 of 1 seed at full size, 1 of 10 with less data)" },
+    remark = "(1 of 1 seed at full size, 1 of 10 with 64 files)" },
   { name = "the next worst seed follows", small = { [3] = 30, [5] = 60, [9] = 40 },
     full = { [9] = 40 }, runs = "5 9", verdict = "fail", rate = 0.2 },
   { name = "a disagreement adds a seed", variants = 2, small = { 30, 30 }, full = { 30 },
     runs = "1 2 3", verdict = "fail" },
   { name = "a failure that moves to another seed is found", small = { [2] = 30 },
     full = { [10] = 30 }, runs = ALL, verdict = "fail", remark = "(1 of 10 seeds)" },
-  { name = "a failure of the small runs alone is a warning", small = { [2] = 30 }, runs = ALL,
-    verdict = "pass", unconfirmed = 2 },
+  { name = "a failure of the small runs alone counts", small = { [2] = 30 }, usual = 1, runs = ALL,
+    verdict = "fail", seconds = 1, reproduce = "replisim run out/op-small.lua --seed 2",
+    remark = "(0 of 10 seeds at full size, 1 of 10 with 64 files)" },
+  { name = "a long outage within the limit is sought at full size", limit = 1000,
+    small = { [2] = 300, [9] = 200 }, full = { [1] = 310 }, runs = "1 2 9", verdict = "pass",
+    seconds = 310 },
   { name = "a failure that the small runs lack runs all seeds", full = { 30 }, runs = ALL,
     verdict = "fail" },
   { name = "seeds near the limit run", usual = 3, small = { [2] = 19, [5] = 18.5 },
@@ -34,18 +40,18 @@ local CASES = {
   { name = "growth with the size widens that margin", usual = 1, small = { [2] = 12, [5] = 10 },
     full = { [2] = 19, [5] = 17 }, runs = "2 5", verdict = "pass" },
   { name = "an error in a small run is a warning", small = { [3] = "error" }, runs = ALL,
-    verdict = "pass", unconfirmed = 3 },
+    verdict = "pass", error_seed = 3 },
   { name = "an error at full size is the verdict", full = { "error" }, runs = "1", verdict = "error" },
   { name = "--exact explores nothing", is_exact = true, runs = ALL, verdict = "pass", small_runs = 0 },
   { name = "few files need no exploring", files = 1024, runs = ALL, verdict = "pass", small_runs = 0 },
 }
 
-local function make_result(seconds)
+local function make_result(seconds, limit_s)
   if seconds == "error" then return { verdict = "error", error = "crashed" } end
   local none = { seconds = 0 }
   return {
-    verdict = seconds > LIMIT_S and "fail" or "pass", lost = { count = 0, files = {} },
-    violations = { seconds > LIMIT_S and { measure = "no_reader" } or nil },
+    verdict = seconds > limit_s and "fail" or "pass", lost = { count = 0, files = {} },
+    violations = { seconds > limit_s and { measure = "no_reader" } or nil },
     metrics = { takes = { last = 60 } }, visible_seconds = { count = 0 },
     service = { pods = {}, unregistered = { count = 0 }, no_reader = { seconds = seconds },
       incomplete = none, no_writer = none, no_leader = none },
@@ -56,21 +62,23 @@ local function check_case(case)
   local function expect(what, actual, wanted)
     assert(actual == wanted, ("%s: %s is %s, not %s"):format(case.name, what, actual, wanted))
   end
-  local counts = { small = 0, full = 0 }
+  local counts, limit_s = { small = 0, full = 0 }, case.limit or LIMIT_S
   rawset(scenario, "write", function() return "small" end)
+  rawset(candidate, "new", function() return {} end)
   rawset(native, "run", function(tasks, _, on_result)
     for index, task in ipairs(tasks) do
       counts[task.text] = counts[task.text] + 1
-      on_result(task, make_result((case[task.text] or {})[task.seed] or case.usual or 0), index)
+      on_result(task, make_result((case[task.text] or {})[task.seed] or case.usual or 0, limit_s),
+        index)
     end
   end)
   ---@type any
   local context = { seeds = { 1, 2, 3, 4, 5, 6, 7, 8, 9, 10 }, is_exact = case.is_exact, limits = {},
-    load = { file_count = case.files or 50000 },
+    no_fixes = true, load = { file_count = case.files or 50000 },
     model = { workloads = {}, notes = { warning = {}, assumed = {}, ignored = {} } } }
   ---@type any
   local operation = { name = "op", opening = "In it", text = "full", variants = case.variants or 1,
-    symptoms = {}, limits = { no_reader = LIMIT_S }, file_limits = {} }
+    symptoms = {}, limits = { no_reader = limit_s }, file_limits = {} }
   local outcome = explore.run(context, { operation })[1]
   expect("the list of seeds", table.concat(outcome.seeds, " "), case.runs)
   expect("the number of runs", counts.full, #outcome.seeds)
@@ -82,12 +90,14 @@ local function check_case(case)
     expect("the rate", outcome.symptoms[1].rate, case.rate)
   end
   local check = report.json { context = context, outcomes = { outcome }, arguments = "",
+    findings = case.reproduce and search.find(context, { outcome }),
     folder = "out", verdict = report.verdict { outcome } }
-  expect("the number of warnings", #check.warnings, case.unconfirmed and 1 or 0)
-  if case.unconfirmed then
-    expect("the command", check.operations[1].small.unconfirmed[1].reproduce,
-      "replisim run out/op-small.lua --seed " .. case.unconfirmed)
+  expect("the number of warnings", #check.warnings, case.error_seed and 1 or 0)
+  if case.error_seed then
+    expect("the command", check.operations[1].small.error.reproduce,
+      "replisim run out/op-small.lua --seed " .. case.error_seed)
   end
+  if case.reproduce then expect("the command", check.findings[1].reproduce, case.reproduce) end
   if case.remark then
     expect("the remark", wording.sentence(check, check.operations[1].symptoms[1]):match("%b()"),
       case.remark)
