@@ -1,6 +1,6 @@
 -- Chooses the seeds of an operation that run at full size, from runs of all seeds with less data.
 --
--- A seed makes the same choices of targets and pauses at both sizes, so its small run mostly predicts its full-size run.
+-- A seed chooses the same targets and pauses at both sizes, so its small run mostly predicts its full-size run.
 -- The prediction only saves runs; it never supplies a metric. When no more seeds are chosen, these hold at full size:
 --   * Each target of the operation has been hit.
 --   * For each measure, a seed has run that was about the worst in the small runs.

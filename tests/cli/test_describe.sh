@@ -53,7 +53,8 @@ WORDS
 
 # What gates of a report are named after.
 run report --help
-tr '\n' ' ' <out.txt | sed -n 's/.* WHAT is \(visible[^;]*\);.*/\1/p' | sed 's/ or /, /' | tr -d ' ' | tr , '\n' | grep . >names.txt
+tr '\n' ' ' <out.txt | sed -n 's/.* WHAT is \(visible[^;]*\);.*/\1/p' |
+    sed 's/\. *With .* also  *be /, /; s/ or /, /g' | tr -d ' ' | tr , '\n' | grep . >names.txt
 [ "$(wc -l <names.txt)" -ge 15 ] || fail "report --help names no figures: $(cat out.txt)"
 while read -r name; do
     run describe "$name"

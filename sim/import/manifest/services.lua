@@ -98,6 +98,7 @@ end
 
 --- Returns what each Service selects of one controller. Services that give every pod an address of its own count as
 --- one, because nobody expects them to answer while their pod restarts.
+---@param backends import.Backend[]
 ---@return preflight.Route[]
 local function name_routes(backends)
   local controller = backends[1].controller
