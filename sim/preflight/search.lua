@@ -338,7 +338,9 @@ local function removed_by(state, fixed, lead)
     if job and is_testable and (symptom.rate >= RARE or symptom.kind == lead.kind)
       and not trial.failures(state, job)[symptom.id] then
       local seeds = trial.fresh_seeds(fixed, symptom, OTHER_SEEDS)
+      -- The next check runs the seeds of the table again, so those must pass too.
       local seed = trial.failing_seed(state, fixed, symptom, seeds)
+        or trial.failing_seed(state, fixed, symptom, symptom.failed_seeds)
       is_gone[symptom], state.witness[symptom] = not seed, seed
     end
   end
