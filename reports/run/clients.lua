@@ -15,7 +15,7 @@ clients.OUTAGES = {
 ---@field text string
 ---@field is_count? boolean the metric counts files, instead of seconds
 
---- What summaries of many runs report, worst first. The first two need controllers or clients.
+--- Summaries of many runs report these problems, worst first. The first two need controllers or clients.
 ---@type clients.Problem[]
 clients.PROBLEMS = {
   { key = "unregistered", label = "unregistered", is_count = true,

@@ -110,7 +110,7 @@ struct sim_consensus_transport {
 
 struct sim_consensus_raft;
 
-/* What would become of a heartbeat that was sent now. */
+/* The outcome that a heartbeat would have if it were sent now. */
 enum sim_raft_fate {
     SIM_RAFT_FATE_UNKNOWN,  /* a fault or an observer may act on it */
     SIM_RAFT_FATE_LOST,     /* no process of that member runs */

@@ -93,9 +93,7 @@ local DEFECTS = {
     "reference-last-copy-leaves", unless = "hands_over_files" },
 }
 
-local function filter(items, is_wanted)
-  return list.map(items, function(item) return is_wanted(item) and item end)
-end
+local filter = list.filter
 
 local function is_spent(state)
   local context = state.base.context

@@ -42,9 +42,7 @@ local SHORT_SHARE, SHORT_S = 0.5, 10
 
 local ABSENT = { amount = 0, is_duration = false, is_failure = false }
 
-local function filter(items, is_wanted)
-  return list.map(items, function(item) return is_wanted(item) and item end)
-end
+local filter = list.filter
 
 local function measure_of(sample, key) return sample.measures[key] or ABSENT end
 

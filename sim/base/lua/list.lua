@@ -11,6 +11,14 @@ function list.map(items, convert)
   return results
 end
 
+--- Returns the items for which `is_wanted` returns a true value.
+---@param items any[]
+---@param is_wanted fun(item: any): any
+---@return any[]
+function list.filter(items, is_wanted)
+  return list.map(items, function(item) return is_wanted(item) and item end)
+end
+
 --- Returns at most `limit` leading items of a list, and the number of the remaining ones.
 ---@generic T
 ---@param items T[]

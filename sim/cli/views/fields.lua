@@ -201,8 +201,8 @@ is_exact: `--exact` was given
 warnings, assumed, ignored: notes from reading the manifests; a warning for each `small.error`
 try_fixes: the command that prints the manifests with all patches
 operations: `{name, title, about, verdict, reason, reproduce, runs, seeds, failed_seeds, limits_s}`
-  and the next six rows. `verdict` may also be `accepted` or `skipped`. All but `small` describe the
-  runs at full size
+  and the next six rows. `verdict` may also be `accepted` or `skipped`. Seeds and metrics are those
+  of the runs at full size
 small: `{file_count, runs, error}` if all seeds first ran with less data. `error` is
   `{reason, seed, reproduce}` if only those runs have one
 lost_files, lost_buffers, unregistered_files, incomplete_s, incomplete_pod, no_reader_s:
