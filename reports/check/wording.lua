@@ -27,6 +27,7 @@ local RESULTS = {
   fail = { text = "FAIL", tone = "bad" },
   error = { text = "ERROR", tone = "bad" },
   accepted = { text = "accepted", tone = "warn" },
+  release = { text = "release", tone = "warn" },
   skipped = { text = "skipped" },
 }
 

@@ -64,7 +64,7 @@ RP_MUST_USE bool import_incident(const struct import_file *events, const struct 
 RP_MUST_USE bool import_manifests(const struct import_file *files, size_t file_count,
                                   const struct import_options *options,
                                   struct import_result *result_out);
-/* Both functions return the preflight.Model of sim/preflight/native.lua, which the caller owns, or NULL with an
+/* Both functions return the preflight.Model of sim/preflight/model/native.lua, which the caller owns, or NULL with an
  * error in the result. The second one imports the `objects` of an earlier model, which may have been changed. */
 json_t *import_model_of_files(const struct import_file *files, size_t file_count,
                               const struct import_options *options,

@@ -108,6 +108,31 @@ function job.note_about(section, subject, text)
   if subjects[#subjects] ~= subject then subjects[#subjects + 1] = subject end
 end
 
+--- Something in the input that could affect the pods, but that the simulation does not cover.
+---@class import.Unjudged
+---@field name string for --accept, such as "init-container/arc-reader/wipe". It must be the same in every release.
+---@field text string one or two sentences that say what it is, and what it could do
+---@field file? string
+---@field line? integer
+---@field is_accepted? boolean verdict.lua of `replisim check` sets this
+
+---@type import.Unjudged[]
+job.unjudged = {}
+local is_unjudged = {}
+
+--- Adds an item to `job.unjudged`, unless one has its name.
+---@param words string[] the kind of the item, and the names that locate it. The name is safe in a shell.
+---@param place? table
+---@param template string
+---@param ... any
+function job.leave_unjudged(words, place, template, ...)
+  local name = table.concat(words, "/"):gsub("[^%w/._-]", "_")
+  if is_unjudged[name] then return end
+  is_unjudged[name] = true
+  table.insert(job.unjudged, { name = name, text = template:format(...),
+    file = place and place.file, line = place and place.line })
+end
+
 ---@param note table
 ---@return string
 function job.note_text(note)

@@ -1,12 +1,13 @@
 -- Runs `replisim check`: runs the operations, searches for fixes, and returns the outputs.
 local baseline = require "sim.preflight.baseline"
-local explore = require "sim.preflight.explore"
-local kustomize = require "sim.preflight.kustomize"
-local load = require "sim.preflight.load"
-local native = require "sim.preflight.native"
-local operations = require "sim.preflight.operations"
+local delivery = require "sim.preflight.delivery.delivery"
+local explore = require "sim.preflight.runs.explore"
+local load = require "sim.preflight.model.load"
+local native = require "sim.preflight.model.native"
+local operations = require "sim.preflight.runs.operations"
 local report = require "sim.preflight.report"
-local search = require "sim.preflight.search"
+local search = require "sim.preflight.diagnosis.search"
+local verdict = require "sim.preflight.verdict"
 
 ---@class preflight.Limit
 ---@field amount number in seconds, bytes or files
@@ -22,6 +23,11 @@ local search = require "sim.preflight.search"
 ---@field out? string the directory of --out without a trailing slash; during the search, a temporary one by default
 ---@field no_fixes boolean --no-fixes was given
 ---@field is_exact boolean --exact was given
+---@field fail_on "all"|"manifests"
+---@field is_strict boolean --strict was given
+---@field accepted table<string, true> the names of --accept
+---@field unjudged import.Unjudged[] what the check did not judge, besides that which the models list
+---@field baseline_counts? table<string, integer> the `counts` of the baseline, if there is one
 
 ---@class preflight.Request the command line, from cmd_check.c
 ---@field model table the importer's document
@@ -36,6 +42,9 @@ local search = require "sim.preflight.search"
 ---@field arguments string
 ---@field no_fixes boolean
 ---@field is_exact boolean
+---@field fail_on? string
+---@field is_strict boolean
+---@field accept string[] each may list several names, separated by commas
 ---@field is_verbose boolean
 
 ---@class preflight.Response has either a refusal or all other members
@@ -82,23 +91,29 @@ local function make_context(request)
     model = native.complete_model(request.model),
     target = request.target and native.complete_model(request.target),
     limits = request.limits, seeds = {}, only = only, no_fixes = request.no_fixes,
-    is_exact = request.is_exact,
+    is_exact = request.is_exact, fail_on = request.fail_on or "all",
+    is_strict = request.is_strict, accepted = {}, unjudged = {},
     out = request.out and request.out:match("^(.+[^/])/*$") or request.out,
   }
+  for name in table.concat(request.accept, ","):gmatch("[^,%s]+") do
+    context.accepted[name] = true
+  end
   for seed = request.first_seed, request.last_seed do context.seeds[#context.seeds + 1] = seed end
   context.load, cause = load.choose(request.load, context.model, context.target)
   return context.load and context, cause
 end
 
 --- Returns a message if the check ran nothing and has no new finding, since it must not pass then.
-local function explain_empty_check(outcomes)
+local function explain_empty_check(context, outcomes)
   local reasons = {}
   for _, outcome in ipairs(outcomes) do
     if #outcome.seeds > 0 then return nil end
     reasons[#reasons + 1] = outcome.reason and ("\n  %s: %s"):format(outcome.name, outcome.reason)
   end
-  return report.verdict(outcomes) ~= "fail"
-    and "no operation applies to these manifests" .. table.concat(reasons) or nil
+  for _, outcome in ipairs(outcomes) do
+    if verdict.of_operation(context, outcome) == "fail" then return nil end
+  end
+  return "no operation applies to these manifests" .. table.concat(reasons)
 end
 
 local function has_failure_or_error(outcomes)
@@ -111,20 +126,13 @@ local function has_failure_or_error(outcomes)
   return false
 end
 
-local function list_files(outcomes, findings)
-  local files, patches = {}, {}
+local function add_scenarios(files, outcomes)
   for _, outcome in ipairs(outcomes) do
     local text, exploration = outcome.operation.text, outcome.exploration
     files[#files + 1] = text and { name = outcome.name .. ".lua", text = text }
     files[#files + 1] = exploration and exploration.is_reported
       and { name = outcome.name .. report.SMALL_SUFFIX .. ".lua", text = exploration.text }
   end
-  for _, finding in ipairs(findings) do
-    for _, patch in ipairs(finding.fix and finding.fix.patches or {}) do
-      files[#files + 1], patches[#patches + 1] = { name = patch.name, text = patch.text }, patch
-    end
-  end
-  files[#files + 1] = patches[1] and { name = kustomize.NAME, text = kustomize.script(patches) }
   return files
 end
 
@@ -140,23 +148,21 @@ function main.check(request)
 
   local outcomes = explore.run(context, plan)
   baseline.accept(known, outcomes)
-  cause = explain_empty_check(outcomes)
+  cause = explain_empty_check(context, outcomes)
   if cause then return { refusal = cause } end
   -- The commands that reproduce and fix a finding need files, even without --out.
   if not context.out and (request.is_verbose or has_failure_or_error(outcomes)) then
     context.out = native.make_folder()
   end
+  local findings = search.find(context, outcomes)
+  local files = add_scenarios(delivery.prepare(context, findings), outcomes)
   ---@type preflight.Report
   local result = {
-    verdict = report.verdict(outcomes), context = context, outcomes = outcomes,
-    arguments = request.arguments, folder = context.out, is_verbose = request.is_verbose,
+    verdict = verdict.of_check(context, outcomes), context = context, outcomes = outcomes,
+    findings = findings, arguments = request.arguments, folder = context.out,
+    is_verbose = request.is_verbose,
   }
-  native.show_table(report.document(result))
-  result.findings = search.find(context, outcomes)
-  return {
-    document = report.document(result), json = report.json(result),
-    files = list_files(outcomes, result.findings),
-  }
+  return { document = report.document(result), json = report.json(result), files = files }
 end
 
 return main

@@ -164,14 +164,6 @@ static int parse_quantity(lua_State *lua)
     return error == 0;
 }
 
-static int show_table(lua_State *lua)
-{
-    json_t *document = sim_lua_to_json(lua);
-    host_of(lua)->show_table(document);
-    json_decref(document);
-    return 0;
-}
-
 static int make_folder(lua_State *lua)
 {
     lua_pushstring(lua, host_of(lua)->make_folder());
@@ -185,13 +177,14 @@ struct main_call {
 
 static void call_main(lua_State *lua, void *context)
 {
-    static const luaL_Reg functions[] = {
-        {"import_objects", import_objects}, {"run", run},
-        {"parse_quantity", parse_quantity}, {"show_table", show_table},
-        {"make_folder", make_folder},       {NULL, NULL}};
+    static const luaL_Reg functions[] = {{"import_objects", import_objects},
+                                         {"run", run},
+                                         {"parse_quantity", parse_quantity},
+                                         {"make_folder", make_folder},
+                                         {NULL, NULL}};
     struct main_call *call = context;
     lua_getglobal(lua, "require");
-    lua_pushliteral(lua, "sim.preflight.native");
+    lua_pushliteral(lua, "sim.preflight.model.native");
     lua_call(lua, 1, 1);
     lua_pushlightuserdata(lua, call->host);
     luaL_setfuncs(lua, functions, 1);

@@ -14,7 +14,6 @@ struct preflight_host {
     const struct sweep_clockwork *clockwork;
     /* Reports the progress of a batch of runs. `state` is NULL when the batch has ended. */
     void (*show_progress)(const char *title, const struct sweep_state *state);
-    void (*show_table)(json_t *document); /* borrows the document */
     /* Creates the directory that takes the place of --out, and returns its path, or NULL if it cannot. */
     const char *(*make_folder)(void);
 };

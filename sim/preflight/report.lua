@@ -1,10 +1,12 @@
 -- Turns the report of a check into the document that --json prints and that every view reads (docs/results.md).
 local native = ...
+local filter = require("sim.base.lua.list").filter
 local format = require "sim.base.lua.format"
-local kustomize = require "sim.preflight.kustomize"
+local kustomize = require "sim.preflight.delivery.kustomize"
 local map = require("sim.base.lua.list").map
 local words = require "reports.lag.words"
-local operations = require "sim.preflight.operations"
+local operations = require "sim.preflight.runs.operations"
+local verdict = require "sim.preflight.verdict"
 
 local report = {}
 
@@ -13,10 +15,10 @@ report.SMALL_SUFFIX = "-small" -- ends the name of a scenario with less data
 local STANDARD_INPUT = "standard input" -- the name of the file "-"
 
 ---@class preflight.Report
----@field verdict "pass"|"fail"|"error" the result of report.verdict
+---@field verdict "pass"|"fail"|"error"
 ---@field context preflight.Context
 ---@field outcomes preflight.Outcome[]
----@field findings? preflight.Finding[] absent until the search for fixes has ended
+---@field findings preflight.Finding[]
 ---@field arguments string the command line after "replisim check", quoted for a shell
 ---@field folder? string the directory that has OPERATION.lua and the patches: --out, or else a temporary one
 ---@field is_verbose? boolean
@@ -53,22 +55,6 @@ local function are_accepted(symptoms)
   return has_accepted
 end
 
-local function verdict_of(outcome)
-  local is_accepted = outcome.verdict == "fail" and are_accepted(outcome.symptoms)
-  return is_accepted and "accepted" or outcome.verdict
-end
-
---- Returns the verdict of a check. Symptoms that the baseline accepts do not fail it, and a check that ran no
---- operation does not pass.
----@param outcomes preflight.Outcome[]
----@return "pass"|"fail"|"error"
-function report.verdict(outcomes)
-  local has = {}
-  for _, outcome in ipairs(outcomes) do has[verdict_of(outcome)] = true end
-  if has.error then return "error" end
-  return has.fail and "fail" or (has.pass or has.accepted) and "pass" or "error"
-end
-
 local function path_in_folder(source, name)
   return source.folder and (source.folder:gsub("^%-", "./-")) .. "/" .. name
 end
@@ -92,7 +78,7 @@ local function describe_operation(source, outcome)
     unregistered_files incomplete_s incomplete_pod no_reader_s no_writer_s no_leader_s takes_s \z
     resolved", {
     visible_s = next(outcome.visible_s) and outcome.visible_s or nil,
-    verdict = verdict_of(outcome),
+    verdict = verdict.of_operation(source.context, outcome),
     about = outcome.operation.about,
     runs = #outcome.seeds,
     small = outcome.exploration and describe_exploration(source, outcome),
@@ -100,7 +86,9 @@ local function describe_operation(source, outcome)
     reproduce = run_command(source, outcome.name, outcome.error_seed),
     symptoms = map(outcome.symptoms, function(symptom)
       return pick(symptom, "id kind is_failure workload pod seconds files failed_seeds \z
-        small_failed_seeds is_small_only sentence", { is_accepted = symptom.is_accepted or false })
+        small_failed_seeds is_small_only sentence part",
+        { is_accepted = symptom.is_accepted or false,
+          is_failing = verdict.is_failing(source.context, symptom) })
     end),
     violations = map(outcome.violations, function(violation)
       return pick(violation, "property runs detail rank",
@@ -122,7 +110,11 @@ end
 local function describe_finding(source, finding)
   local worst = finding.symptoms[1]
   return pick(worst, "id sentence operation kind workload seed failed_seeds small_failed_seeds", {
-    is_accepted = are_accepted(finding.symptoms),
+    is_accepted = are_accepted(finding.symptoms), part = finding.part,
+    is_failing = #filter(finding.symptoms,
+      function(symptom) return verdict.is_failing(source.context, symptom) end) > 0,
+    defects = map(finding.defects or {},
+      function(defect) return pick(defect, "name text scenario fixed_in") end),
     symptoms = map(finding.symptoms, function(symptom) return symptom.id end),
     full_ids = map(finding.symptoms, function(symptom) return symptom.full_id or symptom.id end),
     cause = finding.cause and pick(finding.cause, "text file line"),
@@ -138,7 +130,7 @@ end
 --- Returns the command that prints the manifests with all fixes, and whether it reads standard input. Returns nil if
 --- there is no fix.
 local function try_command(source)
-  local script, first = path_in_folder(source, kustomize.NAME), (source.findings or {})[1]
+  local script, first = path_in_folder(source, kustomize.NAME), source.findings[1]
   if not (script and first and first.fix) then return nil end
   local command, is_listed = "sh " .. format.shell_word(script), {}
   for _, object in ipairs((source.context.target or source.context.model).objects) do
@@ -193,14 +185,17 @@ function report.json(source)
     target = context.target and pick(context.target, "release release_title counts"),
     load = pick(context.load, "data_bytes file_bytes file_count ingest_every_s ingest_bytes \z
       disk_bytes_per_s network_bytes_per_s has_merges defaults texts"),
-    seeds = context.seeds, is_exact = context.is_exact,
+    seeds = context.seeds, is_exact = context.is_exact, fail_on = context.fail_on,
+    is_strict = context.is_strict,
     limits_s = operations.base_limits(context),
     operations = map(source.outcomes, function(outcome)
       return describe_operation(source, outcome)
     end),
-    findings = map(source.findings or {}, function(finding)
+    findings = map(source.findings, function(finding)
       return describe_finding(source, finding)
     end),
+    not_judged = map(verdict.list_unjudged(context),
+      function(item) return pick(item, "name text file line is_accepted") end),
     try_fixes = try_command(source),
     warnings = list_warnings(source),
     assumed = describe_notes(context, "assumed"),
@@ -221,7 +216,7 @@ function report.document(source)
       document.workloads[workload.name] = ('%s "%s"'):format(workload.kind, workload.name)
     end
   end
-  for index, finding in ipairs(source.findings or {}) do
+  for index, finding in ipairs(source.findings) do
     document.findings[index].before = printable(finding.symptoms[1].service)
     document.findings[index].after = printable(finding.fix and finding.fix.service)
   end

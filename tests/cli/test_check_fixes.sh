@@ -117,7 +117,7 @@ expect 1 '' "a rare symptom"
     "[(False, True)]" ] || fail "a rare symptom gets a fix: $(cat out.txt)"
 
 # Each defect that a finding can name has a scenario that fails with Arc's latest release.
-sed -n 's/^ *"\(reference-[a-z-]*\)", .* },$/\1/p' "$sources/sim/preflight/search.lua" >defects.txt
+sed -n 's/^ *"\(reference-[a-z-]*\)", .* },$/\1/p' "$sources/sim/preflight/diagnosis/search.lua" >defects.txt
 [ -s defects.txt ] || fail "search.lua lists no defects"
 while read -r name; do
     grep -rlF "name = \"$name\"" "$sources/scenarios/reference" | xargs grep -qE '(\.\.|arc-26\.09)"] =' ||

@@ -24,14 +24,14 @@
 
 static struct {
     struct cli_import_choice choice;
-    struct cli_words manifests, targets, configs, limits, only;
+    struct cli_words manifests, targets, configs, limits, only, accepted;
     SIM_ARRAY(struct import_config) import_configs;
     const char *data, *file_size, *ingest, *disk, *network;
-    const char *out, *junit, *baseline;
+    const char *out, *junit, *baseline, *fail_on;
     struct sweep_plan seeds;
     uint32_t jobs;
     double timeout_s;
-    bool is_json, is_markdown, is_verbose, has_no_fixes, is_exact, wants_example;
+    bool is_json, is_markdown, is_verbose, has_no_fixes, is_exact, is_strict, wants_example;
     json_t *request; /* the preflight.Request of main.lua */
     struct cli_progress progress;
 } given = {.seeds = {.seed_first = 1, .seed_last = SEED_COUNT_DEFAULT},
@@ -72,6 +72,12 @@ static bool take_limit(const char *value)
                               sim_measure_name(limit.measure),
                               json_pack("{sf ss}", "amount", limit.amount, "text", limit.text));
     return true;
+}
+
+static bool check_fail_on(const char *value)
+{
+    return strcmp(value, "all") == 0 || strcmp(value, "manifests") == 0 ||
+           cli_refuse("--fail-on %.100s: expected manifests or all", value);
 }
 
 static bool read_text(const char *option, const char *path, struct sim_text *text_out)
@@ -206,12 +212,17 @@ static bool read_baseline(void)
     return true;
 }
 
+static json_t *words_to_json(const struct cli_words *words)
+{
+    json_t *array = json_array();
+    for (size_t index = 0; index < words->count; index += 1) {
+        (void)json_array_append_new(array, sim_json_text(words->items[index]));
+    }
+    return array;
+}
+
 static void add_options_to_request(void)
 {
-    json_t *only = json_array();
-    for (size_t index = 0; index < given.only.count; index += 1) {
-        (void)json_array_append_new(only, sim_json_text(given.only.items[index]));
-    }
     const struct sim_json_member load[] = {
         {"data", sim_json_text(given.data)},       {"file_size", sim_json_text(given.file_size)},
         {"ingest", sim_json_text(given.ingest)},   {"disk", sim_json_text(given.disk)},
@@ -221,7 +232,10 @@ static void add_options_to_request(void)
         {"load", sim_json_set(json_object(), load)},
         {"first_seed", sim_json_count(given.seeds.seed_first)},
         {"last_seed", sim_json_count(given.seeds.seed_last)},
-        {"only", only},
+        {"only", words_to_json(&given.only)},
+        {"accept", words_to_json(&given.accepted)},
+        {"fail_on", sim_json_text(given.fail_on)},
+        {"is_strict", json_boolean(given.is_strict)},
         {"out", sim_json_text(given.out)},
         {"no_fixes", json_boolean(given.has_no_fixes)},
         {"is_exact", json_boolean(given.is_exact)},
@@ -242,14 +256,6 @@ static void show_progress(const char *title, const struct sweep_state *state)
     }
     cli_progress_clear(&given.progress);
     given.progress = (struct cli_progress){.is_quiet = !cli_has_terminal(), .budget_s = INFINITY};
-}
-
-static void show_table(json_t *document)
-{
-    if (!given.is_json && !given.is_markdown) {
-        (void)cli_view(stdout, "check.table", json_incref(document));
-        (void)fflush(stdout);
-    }
 }
 
 static const char *make_folder(void)
@@ -274,7 +280,6 @@ static json_t *run_check(struct sim_builder *error_out)
         .timeout_s = given.timeout_s,
         .clockwork = &cli_clockwork,
         .show_progress = show_progress,
-        .show_table = show_table,
         .make_folder = make_folder,
     };
     show_progress(NULL, NULL);
@@ -343,7 +348,7 @@ static int write_outputs(const json_t *response)
         (given.junit == NULL || cli_file_write_view(given.junit, "junit.check", document)) &&
         is_written;
     if (!given.is_json) {
-        (void)cli_view(stdout, given.is_markdown ? "check.markdown" : "check.findings",
+        (void)cli_view(stdout, given.is_markdown ? "check.markdown" : "check.text",
                        json_incref(document));
     } else if (cli_print_json(json_incref(json_object_get(response, "json")), JSON_FLAGS) !=
                CLI_EXIT_PASS) {
@@ -436,6 +441,14 @@ static const struct cli_option option_rows[] = {
              "`max` (none). Unavoidable downtime is allowed "
              "in addition to the limit of an outage, unless that is below the default, or 5s for "
              "`no_writer`. delete-all has no limit on downtime (docs/check.md)"},
+    {"--fail-on", "PART", .text = &given.fail_on, .take = check_fail_on,
+     .suggestions = "manifests all",
+     .help = "with `manifests`, fails only on what you can change in the manifests, and not on "
+             "what the release does wrong whatever you set; default `all`"},
+    {"--strict", .flag = &given.is_strict,
+     .help = "also fails on anything that was not judged, until --accept names it"},
+    {"--accept", "NAME", .list = &given.accepted,
+     .help = "accepts an item that was not judged; repeatable, or a comma-separated list"},
     {"--baseline", "FILE", .file = &given.baseline,
      .help = "accepts the findings in an earlier check.json or --json output, so that only new "
              "ones fail"},

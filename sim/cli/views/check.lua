@@ -1,4 +1,4 @@
--- Prints the result of `replisim check`: first the verdict and the table, and after the search for fixes the rest.
+-- Prints the result of `replisim check`.
 local format = require "sim.base.lua.format"
 local grid = require "reports.lag.grid"
 local markdown = require "reports.check.markdown"
@@ -84,18 +84,13 @@ local function fit_table(check)
   end
 end
 
----@param out terminal.Output
----@param check table the result of report.document
-function view.table(out, check)
+local function print_table(out, check)
   local lead = check.verdict:upper() .. "  "
   print_hanging(out, lead, wrap_text(wording.subject(check), WIDTH - #lead), COLOURS[check.verdict])
   print_rows(out, "  ", wording.conditions(check))
   out.raw("\n%s\n", grid.terminal(fit_table(check), function(tone, text)
     return out.paint(COLOURS[tone], text)
   end))
-  if check.verdict == "fail" and not check.no_fixes then
-    out.raw("Searching for fixes can take several minutes; --no-fixes skips it.\n")
-  end
 end
 
 local function first_notes(check, notes)
@@ -126,7 +121,8 @@ end
 
 ---@param out terminal.Output
 ---@param check table the result of report.document, with `has_page`
-function view.findings(out, check)
+function view.text(out, check)
+  print_table(out, check)
   for number, finding in ipairs(check.findings) do
     local lead = number .. ". "
     local text = (finding.is_accepted and "Accepted: " or "") .. wording.sentence(check, finding)

@@ -197,12 +197,13 @@ release, release_title, is_arc, counts, target: the release and the nodes by rol
 load: `{data_bytes, file_bytes, file_count, ingest_every_s, ingest_bytes, disk_bytes_per_s,
   network_bytes_per_s, has_merges, defaults, texts}`
 limits_s: the limits by measure. Those of an operation add its unavoidable downtime
-is_exact: `--exact` was given
+is_exact, is_strict, fail_on: `--exact` and `--strict` were given; `all` or `manifests`
+not_judged: `{name, text, file, line, is_accepted}`; `name` is the value for `--accept`
 warnings, assumed, ignored: notes from reading the manifests; a warning for each `small.error`
 try_fixes: the command that prints the manifests with all patches
 operations: `{name, title, about, verdict, reason, reproduce, runs, seeds, failed_seeds, limits_s}`
-  and the next six rows. `verdict` may also be `accepted` or `skipped`. Seeds and metrics are those
-  of the runs at full size
+  and the next six rows. `verdict` may also be `accepted`, `release` or `skipped`. Seeds and metrics
+  are those of the runs at full size
 small: `{file_count, runs, error}` if all seeds first ran with less data. `error` is
   `{reason, seed, reproduce}` if only those runs have one
 lost_files, lost_buffers, unregistered_files, incomplete_s, incomplete_pod, no_reader_s:
@@ -215,8 +216,10 @@ symptoms: `{id, kind, is_failure, is_accepted, workload, pod, seconds, files, fa
 resolved: ids of the baseline that no longer fail
 violations: internal properties: `{property, rank, runs, detail, reproduce}`
 findings: `{symptoms, full_ids, is_accepted, id, kind, operation, workload, sentence, failed_seeds,
-  small_failed_seeds, seed, reproduce}` and the next two rows. `full_ids` tells apart symptoms whose
+  small_failed_seeds, seed, reproduce}` and the next three rows. `full_ids` tells apart symptoms whose
   ids were cut
+part, is_failing, defects: `manifests`, `release` or `undecided`; whether it makes the exit code 1;
+  `{name, text, scenario, fixed_in}`. Symptoms have the first two as well
 cause, advice, no_fix: `{text, file, line}`; `{text, command}`; `{text, defect, is_cut_short}`
 fix: `{text, changes, evidence, seeds, failed_seeds, caution, apply, patches}`
 ]] },

@@ -32,14 +32,19 @@ local function new_child(parent, key, path, member)
     { document = parent.document, parent = parent, key = key, path = path, value = member }, Field)
 end
 
---- Ends the import with an error at the nearest key that appears in the file.
----@param cause string
-function Field:refuse(cause)
-  local document = self.document
+--- Returns the position of the nearest key that appears in the file.
+---@return {file: string, line: integer}
+function Field:place()
   local keyed = self ---@type any
   while keyed.parent and (not keyed.key or keyed.value == nil) do keyed = keyed.parent end
   local lines = keyed.parent and getmetatable(keyed.parent.value).lines
-  local line = lines and lines[keyed.key] or document.line
+  return { file = self.document.file, line = lines and lines[keyed.key] or self.document.line }
+end
+
+--- Ends the import with an error at the field's place.
+---@param cause string
+function Field:refuse(cause)
+  local document, line = self.document, self:place().line
   if value.contains(value.string(self.value), "{{") then native.fail(document.file, line) end
   native.fail(document.file, line,
     ("%s %s: %s %s"):format(document.kind, document.name, self.path, cause))

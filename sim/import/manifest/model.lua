@@ -1,4 +1,4 @@
--- Converts the manifests to the preflight.Model of sim/preflight/native.lua.
+-- Converts the manifests to the preflight.Model of sim/preflight/model/native.lua.
 local cluster = require "sim.import.workload.cluster"
 local container = require "sim.import.workload.container"
 local job = require "sim.import.job"
@@ -102,7 +102,7 @@ local function describe(controllers, objects)
     counts = { writers = counts.writer, readers = counts.reader, compactors = counts.compactor },
     configs = combined.configs, cluster_keys = combined.keys,
     seeds = combined.seeds, bootstrap = combined.bootstrap,
-    notes = job.notes, problems = problems.certain,
+    notes = job.notes, problems = problems.certain, unjudged = job.unjudged,
     workloads = list.map(controllers, model.describe_workload),
   }
 end

@@ -27,8 +27,8 @@ EXCEPTIONS = [
     ("sim/import/workload/setup.lua", "^(eval|sed|source|node|if|case) $"),  # shell commands
     ("sim/import/workload/checks.lua", "^exec $"),
     ("sim/import/workload/container.lua", "^Secret $"),  # a kind of Kubernetes object
-    ("sim/preflight/kustomize.lua", ""),  # a shell script
-    ("sim/import/read/yaml.c", " (TRUE|FALSE)$"), ("sim/preflight/patch.lua", " yes no "),  # YAML keywords
+    ("sim/preflight/delivery/kustomize.lua", ""),  # a shell script
+    ("sim/import/read/yaml.c", " (TRUE|FALSE)$"), ("sim/preflight/model/patch.lua", " yes no "),  # YAML keywords
     ("sim/search/shrink/lua_tree.lua", ""),  # Lua operators
     ("sim/search/sweep/db_", r"^(stretch|server), |\+ \?"),  # parts of SQL statements
     ("reports/lag/plots.lua", ""), ("reports/run/plots.lua", ""), ("reports/run/gnuplot.lua", ""),  # gnuplot commands

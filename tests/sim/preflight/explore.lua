@@ -1,11 +1,12 @@
--- Tests sim/preflight/explore.lua with made-up runs, in which no reader answers for a given time. The limit is 20 s.
-local candidate = require "sim.preflight.candidate"
-local explore = require "sim.preflight.explore"
-local native = require "sim.preflight.native"
+-- Tests explore.lua with made-up runs, in which no reader answers for a given time. The limit is 20 s.
+local candidate = require "sim.preflight.remedies.candidate"
+local explore = require "sim.preflight.runs.explore"
+local native = require "sim.preflight.model.native"
 local report = require "sim.preflight.report"
-local scenario = require "sim.preflight.scenario"
-local search = require "sim.preflight.search"
-local trial = require "sim.preflight.trial"
+local scenario = require "sim.preflight.runs.scenario"
+local search = require "sim.preflight.diagnosis.search"
+local trial = require "sim.preflight.runs.trial"
+local verdict = require "sim.preflight.verdict"
 local wording = require "reports.check.wording"
 
 local LIMIT_S, ALL = 20, "1 2 3 4 5 6 7 8 9 10"
@@ -74,8 +75,8 @@ local function check_case(case)
   end)
   ---@type any
   local context = { seeds = { 1, 2, 3, 4, 5, 6, 7, 8, 9, 10 }, is_exact = case.is_exact, limits = {},
-    no_fixes = true, load = { file_count = case.files or 50000 },
-    model = { workloads = {}, notes = { warning = {}, assumed = {}, ignored = {} } } }
+    no_fixes = true, load = { file_count = case.files or 50000 }, unjudged = {},
+    model = { unjudged = {}, workloads = {}, notes = { warning = {}, assumed = {}, ignored = {} } } }
   ---@type any
   local operation = { name = "op", opening = "In it", text = "full", variants = case.variants or 1,
     symptoms = {}, limits = { no_reader = limit_s }, file_limits = {} }
@@ -90,8 +91,8 @@ local function check_case(case)
     expect("the rate", outcome.symptoms[1].rate, case.rate)
   end
   local check = report.json { context = context, outcomes = { outcome }, arguments = "",
-    findings = case.reproduce and search.find(context, { outcome }),
-    folder = "out", verdict = report.verdict { outcome } }
+    findings = case.reproduce and search.find(context, { outcome }) or {},
+    folder = "out", verdict = verdict.of_check(context, { outcome }) }
   expect("the number of warnings", #check.warnings, case.error_seed and 1 or 0)
   if case.error_seed then
     expect("the command", check.operations[1].small.error.reproduce,

@@ -41,7 +41,7 @@ static void check_row(lua_State *lua, void *context)
     const struct row *row = &CASES[*(const int *)context];
     json_t *object = json_loads(row->object, 0, NULL);
     const char *chunk = lua_pushfstring(
-        lua, "local object, patch = ..., require 'sim.preflight.patch' return patch.yaml(%s)",
+        lua, "local object, patch = ..., require 'sim.preflight.model.patch' return patch.yaml(%s)",
         row->result);
     ck_assert_int_eq(luaL_loadstring(lua, chunk), LUA_OK);
     sim_lua_push_json(lua, object);

@@ -1,6 +1,6 @@
 -- Runs candidates, and decides whether they remove a symptom or cause another. No scenario runs twice with one seed.
-local judge = require "sim.preflight.judge"
-local native = require "sim.preflight.native"
+local judge = require "sim.preflight.runs.judge"
+local native = require "sim.preflight.model.native"
 
 local trial = {}
 

@@ -1,5 +1,5 @@
 -- The records and functions that C provides to `replisim check`. native.c adds the functions that are fields here.
-local problems = require "sim.preflight.problems"
+local problems = require "sim.preflight.model.problems"
 local releases = require "sim.base.lua.releases"
 
 --- A parsed Kubernetes object. In `value`, a table with a metatable is a JSON object with exactly the keys that the
@@ -80,12 +80,14 @@ local releases = require "sim.base.lua.releases"
 ---@field release_title string such as "Arc 26.09.4"
 ---@field is_arc boolean
 ---@field counts {writers: integer, readers: integer, compactors: integer}
----@field pod_count integer their sum
+---@field declared_counts? table<string, integer> likewise, if an autoscaler may shrink a workload to `counts`
+---@field pod_count integer the sum of `counts`
 ---@field configs string[] Lua assignments to the local table `configs`
 ---@field cluster_keys string[] the keys of a scenario's `cluster` besides the counts, each "key = value" in Lua
 ---@field seeds string[] the node ids in the key `seeds`
 ---@field bootstrap string[] the node ids in the key `bootstrap`
 ---@field notes preflight.Notes
+---@field unjudged import.Unjudged[]
 ---@field problems preflight.Problem[] each one is a finding, because no simulated run shows it reliably
 ---@field workloads preflight.Workload[]
 
@@ -104,7 +106,6 @@ local releases = require "sim.base.lua.releases"
 --- Runs the tasks on all cores, and returns their results (docs/results.md) in the same order. A worker that crashes or
 --- times out gives a result with the verdict "error". `title` labels the progress. Raises an error after Ctrl-C.
 ---@field run fun(tasks: preflight.Task[], title: string, on_result?: preflight.OnResult): table[]
----@field show_table fun(document: table) prints the table of operations
 ---@field make_folder fun(): string? creates a temporary directory that takes the place of --out
 local native = {}
 

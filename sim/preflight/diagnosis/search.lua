@@ -4,13 +4,13 @@
 -- smallest change that passes is confirmed on the fresh seeds and in the other operations. All symptoms that it removes
 -- are one finding, and the search continues from the patched objects, so applying the fixes in order gives what was
 -- tested. Changes that make every run slow are tried in a second pass, so that they do not delay the other fixes.
-local candidate = require "sim.preflight.candidate"
-local changes = require "sim.preflight.changes"
-local judge = require "sim.preflight.judge"
+local candidate = require "sim.preflight.remedies.candidate"
+local changes = require "sim.preflight.remedies.changes"
+local judge = require "sim.preflight.runs.judge"
 local list = require "sim.base.lua.list"
-local patch = require "sim.preflight.patch"
+local patch = require "sim.preflight.model.patch"
 local releases = require "sim.base.lua.releases"
-local trial = require "sim.preflight.trial"
+local trial = require "sim.preflight.runs.trial"
 local words = require "reports.lag.words"
 
 local search = {}
@@ -20,17 +20,11 @@ local search = {}
 ---@field file? string the manifest that has the field, if the cause is a field
 ---@field line? integer
 
----@class preflight.PatchFile
----@field name string a file name in the directory of --out, such as "fix-1-statefulset-arc-reader.yaml"
----@field text string YAML: a strategic merge patch, or a whole object if `is_resource`
----@field is_resource boolean
-
 ---@class preflight.Fix
 ---@field text string what to change, as imperative sentences
 ---@field changes string[] the names of its rows in changes.lua
----@field patches preflight.PatchFile[]
----@field apply string shell commands, one on each line, that apply the files in the directory of --out
----@field caution? string what else to do, as where Kubernetes refuses the change in place
+---@field steps preflight.Step[]
+---@field context preflight.Context with this fix and those before it applied
 ---@field seeds integer the number of fresh seeds that were run for the first symptom
 ---@field failed_seeds integer how many of them still show it
 ---@field evidence string says what was run, and how often the finding remained
@@ -47,6 +41,8 @@ local search = {}
 ---@field kind preflight.SymptomKind that of its first symptom
 ---@field symptoms preflight.Symptom[] the one for which the fix was searched comes first
 ---@field sentence string that of its first symptom
+---@field part? "manifests"|"release"|"undecided"
+---@field defects? table[] the defects of the release whose removal from the model ends it
 ---@field cause? preflight.Cause absent if no fix was found and the manifests show no cause
 ---@field fix? preflight.Fix
 ---@field no_fix? preflight.NoFix absent if there is a fix, or if none was searched for
@@ -350,7 +346,10 @@ local function adopt(state, fixed, first, number)
   local is_gone = removed_by(state, fixed, first)
   local others = filter(state.open, function(other) return is_gone[other] and other ~= first end)
   local finding = new_finding { first, table.unpack(others) }
-  local cause, fix = candidate.describe(fixed, number, first.workload)
+  local cause = candidate.cause(fixed, first.workload)
+  local fix = { steps = fixed.steps, context = fixed.context,
+    text = table.concat(candidate.sentences(fixed, "text"), " "),
+    changes = list.map(fixed.steps, function(step) return step.change.name end) }
   local job = { candidate = fixed, operation = first.operation, seeds = { first.seed } }
   local still, _, after = trial.failures(state, job)
   fix.service = after[1] and after[1].service
@@ -467,6 +466,11 @@ function search.find(context, outcomes)
     findings[#findings].no_fix = not symptom.advice and { is_cut_short = true, is_rare = true,
       text = ("No fix was tested, because no run at full size shows this. To try more seeds, use \z
         --only %s --seeds %d."):format(symptom.operation, 4 * #context.seeds) } or nil
+  end
+  for _, finding in ipairs(findings) do
+    finding.part = (finding.fix or not finding.symptoms[1].seed) and "manifests"
+      or (finding.no_fix or {}).defect and "release" or "undecided"
+    for _, symptom in ipairs(finding.symptoms) do symptom.part = finding.part end
   end
   return findings
 end

@@ -1,5 +1,5 @@
 -- Finds the place in the manifests of each problem that the importer reports.
-local patch = require "sim.preflight.patch"
+local patch = require "sim.preflight.model.patch"
 
 local problems = {}
 

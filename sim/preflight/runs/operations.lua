@@ -1,10 +1,10 @@
 -- Plans the operations of `replisim check`: their steps, their limits, and what the manifests alone show.
 local format = require "sim.base.lua.format"
-local loss = require "sim.preflight.loss"
-local native = require "sim.preflight.native"
+local loss = require "sim.preflight.model.loss"
+local native = require "sim.preflight.model.native"
 local releases = require "sim.base.lua.releases"
-local rollout = require "sim.preflight.rollout"
-local scenario = require "sim.preflight.scenario"
+local rollout = require "sim.preflight.runs.rollout"
+local scenario = require "sim.preflight.runs.scenario"
 local steps = require "sim.import.manifest.steps"
 
 local operations = {}
@@ -192,13 +192,24 @@ function operations.base_limits(context)
   return limits
 end
 
+--- Returns the numbers of pods by which downtime is unavoidable. Fewer replicas than were declared, or than the
+--- baseline had, never make a check easier.
+local function judged_counts(context)
+  local counts = {}
+  for role, count in pairs(context.model.counts) do
+    counts[role] = math.max(count, (context.model.declared_counts or {})[role] or 0,
+      (context.baseline_counts or {})[role] or 0)
+  end
+  return counts
+end
+
 --- Returns the limits on outages. They also allow for the absence of a pod that has no substitute, unless the user asks
 --- for less than the default.
 local function limit_outages(context, row)
-  local counts, limits = context.model.counts, {}
+  local counts, limits = judged_counts(context), {}
   local absence_s = FAULT_S + scenario.replacement_s(context)
   local has_one_reader = (counts.readers > 0 and counts.readers or counts.writers) == 1
-  local has_one_leader = context.model.pod_count == 1
+  local has_one_leader = counts.writers + counts.readers + counts.compactors == 1
     or counts.writers == 1 and not releases.by_name[context.model.release].manages_votes
   local alone_s = {
     no_reader = has_one_reader and (row.refills and math.huge or absence_s),

@@ -1,8 +1,7 @@
 -- Builds candidates, which are the user's objects with some changes applied, and describes them as fixes.
-local format = require "sim.base.lua.format"
-local native = require "sim.preflight.native"
-local operations = require "sim.preflight.operations"
-local patch = require "sim.preflight.patch"
+local native = require "sim.preflight.model.native"
+local operations = require "sim.preflight.runs.operations"
+local patch = require "sim.preflight.model.patch"
 
 local candidate = {}
 
@@ -19,9 +18,6 @@ local candidate = {}
 ---@field may_fail? boolean it may leave the symptom in a few seeds
 ---@field side_effect? preflight.Symptom the reason why it was rejected
 ---@field uncovered? preflight.Symptom a symptom that appears with it, but does not rule it out
-
-local RECREATE = "Kubernetes refuses this change in place, so the command deletes the StatefulSet \z
-  without its pods, and creates it again."
 
 local function append(list, element)
   local longer = { table.unpack(list) }
@@ -86,7 +82,7 @@ local function join(words)
 end
 
 --- Returns the distinct texts that the proposals have in `field`, with the names of their workloads.
----@param self preflight.Candidate
+---@param self {steps: preflight.Step[]}
 ---@param field "cause"|"text"|"caution"|"command"
 ---@return string[]
 function candidate.sentences(self, field)
@@ -104,60 +100,15 @@ function candidate.sentences(self, field)
   return texts
 end
 
-local function apply_command(file, directory)
-  local quote = format.shell_word
-  local path, metadata = quote(directory .. "/" .. file.name), file.value.metadata
-  if file.is_resource then return "kubectl apply -f " .. path end
-  local object = file.value.kind:lower() .. " " .. quote(metadata.name)
-    .. (metadata.namespace and " --namespace " .. quote(metadata.namespace) or "")
-  local command = not file.must_recreate and "kubectl patch %s --patch-file %s"
-    or "kubectl get %s -o yaml | kubectl patch --local -f - --patch-file %s -o yaml \z
-      | kubectl replace --force --cascade=orphan -f -"
-  return command:format(object, path)
-end
-
--- Returns one record for each object that the candidate patches or adds.
-local function patch_files(self, number)
-  local files = {}
-  for _, step in ipairs(self.steps) do
-    for _, proposal in ipairs(step.proposals) do
-      local object = proposal.resource or proposal.value
-      local metadata = { name = object.metadata.name, namespace = object.metadata.namespace }
-      local name = ("fix-%d-%s-%s.yaml"):format(number, object.kind:lower(), metadata.name)
-      name = name:gsub("[^%w.-]", "_")
-      local index, file = patch.find(files, "name", name)
-      file = file or { name = name, is_resource = proposal.resource ~= nil,
-        value = { apiVersion = object.apiVersion, kind = object.kind, metadata = metadata } }
-      file.value = patch.merge(file.value, { spec = proposal.spec or object.spec }, true)
-      file.must_recreate = file.must_recreate or proposal.must_recreate
-      files[index or #files + 1] = file
-    end
-  end
-  return files
-end
-
---- Returns the cause that the candidate removes, and its fix without the evidence.
----@param self preflight.Candidate
----@param number integer the rank of the finding, which names the files
----@param workload? string the workload whose line is preferred for the cause
----@return preflight.Cause, table
-function candidate.describe(self, number, workload)
-  local fix = { changes = {}, patches = {} }
-  local commands = candidate.sentences(self, "command")
-  local cautions = candidate.sentences(self, "caution")
-  fix.text = table.concat(candidate.sentences(self, "text"), " ")
-  for index, step in ipairs(self.steps) do fix.changes[index] = step.change.name end
-  for index, file in ipairs(patch_files(self, number)) do
-    fix.patches[index] =
-      { name = file.name, text = patch.yaml(file.value), is_resource = file.is_resource }
-    commands[#commands + 1] = apply_command(file, self.context.out or ".")
-    if file.must_recreate and cautions[1] ~= RECREATE then table.insert(cautions, 1, RECREATE) end
-  end
-  fix.apply, fix.caution = table.concat(commands, "\n"), cautions[1] and table.concat(cautions, " ")
+--- Returns the cause that the steps remove.
+---@param self {steps: preflight.Step[]}
+---@param workload? string the workload whose line is preferred
+---@return preflight.Cause
+function candidate.cause(self, workload)
   local proposals = self.steps[1].proposals
   local source = proposals[patch.find(proposals, "workload", workload) or 1]
   local text = table.concat(candidate.sentences(self, "cause"), " ")
-  return { text = text, file = source.file, line = source.line }, fix
+  return { text = text, file = source.file, line = source.line }
 end
 
 return candidate

@@ -6,11 +6,11 @@
 --
 -- A failure of a small run counts even if no seed shows it at full size. Most failures depend on timing, which differs
 -- between the sizes, so a rare one would otherwise have to occur twice to be reported.
-local judge = require "sim.preflight.judge"
+local judge = require "sim.preflight.runs.judge"
 local list = require "sim.base.lua.list"
-local native = require "sim.preflight.native"
-local scenario = require "sim.preflight.scenario"
-local selection = require "sim.preflight.selection"
+local native = require "sim.preflight.model.native"
+local scenario = require "sim.preflight.runs.scenario"
+local selection = require "sim.preflight.runs.selection"
 local steps = require "sim.import.manifest.steps"
 
 local explore = {}

@@ -1,8 +1,8 @@
 -- Drafts the operations that roll out new revisions: the rolling restart, and the change to the manifests of --to.
 local format = require "sim.base.lua.format"
-local native = require "sim.preflight.native"
-local patch = require "sim.preflight.patch"
-local scenario = require "sim.preflight.scenario"
+local native = require "sim.preflight.model.native"
+local patch = require "sim.preflight.model.patch"
+local scenario = require "sim.preflight.runs.scenario"
 local steps = require "sim.import.manifest.steps"
 
 local rollout = {}

@@ -1,8 +1,8 @@
 -- Judges the runs of an operation by what users notice.
 local format = require "sim.base.lua.format"
-local loss = require "sim.preflight.loss"
+local loss = require "sim.preflight.model.loss"
 local map = require("sim.base.lua.list").map
-local patch = require "sim.preflight.patch"
+local patch = require "sim.preflight.model.patch"
 local service_limit = require "sim.result.service_limit"
 local words = require "reports.lag.words"
 
@@ -46,6 +46,7 @@ local judge = {}
 ---@field command? string the shell command that `advice` describes
 ---@field is_small_only? boolean only runs with less data fail by it; `seed` and the metrics are those of one of them
 ---@field is_accepted? boolean --baseline lists this failure
+---@field part? "manifests"|"release"|"undecided" that of its finding
 
 ---@class preflight.Violation an internal property that runs violated
 ---@field property string

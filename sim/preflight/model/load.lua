@@ -1,6 +1,6 @@
 -- The data, the ingest rate and the hardware under which `replisim check` runs its operations.
 local format = require "sim.base.lua.format"
-local native = require "sim.preflight.native"
+local native = require "sim.preflight.model.native"
 
 ---@class preflight.Load
 ---@field data_bytes integer what every writer and reader holds when an operation begins

@@ -1,0 +1,105 @@
+-- The changes that `replisim check` can recommend. The modules in remedies/ say when each applies, and what it patches.
+local controllers = require "sim.preflight.remedies.controllers"
+local placement = require "sim.preflight.remedies.placement"
+local pods = require "sim.preflight.remedies.pods"
+local settings = require "sim.preflight.remedies.settings"
+local volumes = require "sim.preflight.remedies.volumes"
+
+---@class preflight.Change
+---@field name string
+---@field size integer how much it costs its user; of two that do the same, the smaller is recommended
+---@field helps string the kinds of symptom that it can remove
+---@field propose fun(site: preflight.Site): preflight.Proposal? returns nil if the change does not apply
+---@field operations? string the only operations that it can affect
+---@field is_for_all? boolean the workloads must agree in it, so it is never applied to only some
+---@field is_tuning? boolean it corrects no known mistake, so it is tried only for what the other changes leave
+---@field is_slow? boolean it makes runs many times longer, so it is tried last, and never in a pair
+
+local ANY = "lost unregistered stuck incomplete no_reader no_writer no_leader visible"
+local ROLLOUTS = "rolling-restart upgrade"
+
+--- The changes, by ascending size. Of equal sizes the earlier is preferred.
+---@class preflight.Changes
+---@field [integer] preflight.Change
+local changes = {}
+
+local function row(size, name, helps, propose, change)
+  change = change or {}
+  change.size, change.name, change.helps, change.propose = size, name, helps, propose
+  changes[#changes + 1] = change
+end
+
+row(1, "shared-secret", "cannot_start", settings.shared_secret, { is_for_all = true })
+row(1, "clustering", "cannot_start " .. ANY,
+  settings.switch_on("ENABLED", "Clustering is off in @."))
+row(1, "replication", "cannot_start " .. ANY,
+  settings.switch_on("REPLICATION_ENABLED", "Replication is off in @, so its pods copy no files."))
+row(1, "catch-up", "lost stuck incomplete", settings.switch_on("REPLICATION_CATCHUP_ENABLED",
+  "Catch-up is off in @, so a pod does not fetch the files that it missed."))
+
+row(1, "readiness-probe", "cannot_start " .. ANY, pods.readiness_probe)
+row(1, "liveness-probe", "cannot_start stuck no_reader no_leader",
+  pods.health_probe("livenessProbe"))
+row(1, "startup-probe", "cannot_start stuck no_reader no_leader", pods.health_probe("startupProbe"))
+row(1, "probe-address", "cannot_start", pods.probe_address)
+row(1, "volume-mount", "cannot_start " .. ANY, volumes.volume_mount)
+
+row(1, "published-addresses", "unregistered stuck incomplete no_reader no_leader",
+  controllers.publish_addresses)
+row(1, "update-strategy", ANY, controllers.update_strategy, { operations = ROLLOUTS })
+
+row(1, "reader-without-log", "cannot_start", settings.reader_without_log)
+row(1, "shutdown-timeout", "lost unregistered no_leader", settings.shutdown_timeout)
+row(2, "write-ahead-log", "lost", settings.write_ahead_log)
+
+row(2, "disruption-budget", "lost stuck no_reader no_writer no_leader", placement.budget,
+  { operations = "node-drain" })
+
+row(2, "raft-bootstrap", "cannot_start " .. ANY, settings.raft_bootstrap)
+row(2, "seeds", "cannot_start unregistered stuck no_leader", settings.seeds, { is_for_all = true })
+row(2, "grace-period", "lost unregistered no_leader", pods.grace(45))
+row(2, "query-gate", "incomplete", settings.query_gate)
+row(2, "max-staleness", "incomplete", settings.max_staleness)
+row(2, "longer-max-staleness", "no_reader", settings.longer_max_staleness)
+row(2, "reconciliation-interval", "stuck incomplete visible",
+  settings.tune("REPLICATION_RECONCILIATION_INTERVAL_SECONDS", 300, 10,
+    "Pods of @ look for missed files only every %d s."), { is_slow = true })
+row(2, "fetch-timeout", "lost stuck incomplete",
+  settings.tune("REPLICATION_FETCH_TIMEOUT_MS", 60000, settings.transfer_ms,
+    "Pods of @ abandon the download of a file after %d ms."))
+row(2, "serve-timeout", "lost stuck incomplete",
+  settings.tune("REPLICATION_SERVE_TIMEOUT_MS", 120000,
+    function(site) return 2 * settings.transfer_ms(site) end,
+    "Pods of @ stop sending a file after %d ms."))
+row(3, "pull-queue", "stuck incomplete", settings.tune("REPLICATION_QUEUE_SIZE", 1024,
+  function(site) return site.model.is_arc and math.max(1024, 2 * site.load.file_count) or 1024 end,
+  "Pods of @ drop downloads when more than %d are waiting."))
+row(3, "pull-workers", "incomplete", settings.tune("REPLICATION_PULL_WORKERS", 4, 16,
+  "Pods of @ download too few files in parallel (%d)."))
+row(3, "pre-stop", "lost unregistered", pods.pre_stop)
+row(3, "min-ready", "lost unregistered no_reader no_writer no_leader", pods.min_ready(30))
+row(4, "pod-management", "unregistered stuck no_reader no_leader", controllers.parallel)
+
+row(4, "anti-affinity", "lost stuck no_reader no_leader", placement.anti_affinity)
+
+row(4, "volume-size", "no_room stuck", volumes.volume_size)
+row(5, "volume-claim", ANY, volumes.volume_claim)
+row(6, "long-grace-period", "lost", pods.grace())
+row(6, "long-min-ready", "lost no_reader", pods.min_ready())
+row(7, "readers", "lost no_reader", controllers.replicas("reader", 2, "@ has a single pod."))
+row(7, "voters", "lost stuck no_leader", controllers.voters)
+row(7, "writers", ANY, controllers.replicas("writer", 3,
+  "@ has fewer than three pods, so it cannot tolerate the loss of one."))
+row(9, "newer-release", ANY, controllers.newer_release, { is_for_all = true })
+
+--- How messages refer to the changes whose names do not say which setting they change.
+changes.SETTINGS = {
+  ["published-addresses"] = "publishNotReadyAddresses", ["seeds"] = "seed addresses",
+  ["pre-stop"] = "preStop", ["pod-management"] = "podManagementPolicy",
+  ["min-ready"] = "minReadySeconds", ["long-min-ready"] = "a long minReadySeconds",
+  ["readers"] = "number of readers", ["voters"] = "number of voters",
+  ["writers"] = "number of writers", ["newer-release"] = "Arc version",
+  ["write-ahead-log"] = "write-ahead log", ["shutdown-timeout"] = "server.shutdown_timeout",
+}
+
+return changes

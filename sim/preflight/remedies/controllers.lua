@@ -1,0 +1,70 @@
+-- Remedies for the controllers and their Services.
+local edit = require "sim.preflight.remedies.edit"
+local releases = require "sim.base.lua.releases"
+
+local controllers = {}
+
+local NEWEST_ARC = releases.newest.version
+
+function controllers.update_strategy(site)
+  local key = site.workload.kind == "StatefulSet" and "updateStrategy" or "strategy"
+  local old = site.spec[key] or {}
+  if old.type ~= "Recreate" and ((old.rollingUpdate or {}).maxUnavailable or 1) == 1 then return end
+  return { cause = "A rollout of @ stops several pods at once.", at = "spec." .. key,
+    text = "Set maxUnavailable: 1 in the update strategy of @.",
+    spec = { [key] = { type = "RollingUpdate", rollingUpdate = { maxUnavailable = 1 } } } }
+end
+
+function controllers.parallel(site)
+  if site.workload.kind ~= "StatefulSet" or site.workload.replicas < 2 then return end
+  return site.spec.podManagementPolicy ~= "Parallel" and { at = "spec.podManagementPolicy",
+    cause = "With OrderedReady, @ starts no pod while an earlier one is not ready.",
+    text = "Set podManagementPolicy: Parallel in @.",
+    spec = { podManagementPolicy = "Parallel" }, must_recreate = true } or nil
+end
+
+function controllers.publish_addresses(site)
+  local index = site.workload.headless_service
+  if not index or site.model.objects[index].value.spec.publishNotReadyAddresses then return end
+  return { object = index, at = "spec.publishNotReadyAddresses",
+    cause = "The headless Service of @ lists only ready pods, so starting pods find no peers.",
+    text = "Set publishNotReadyAddresses: true in the headless Service of @.",
+    caution = "Clients must use another Service, or they reach pods that are not ready.",
+    spec = { publishNotReadyAddresses = true } }
+end
+
+function controllers.replicas(role, wanted, cause)
+  return function(site)
+    local count = site.workload.replicas
+    if site.workload.role ~= role or count == 0 or count >= wanted then return end
+    return { cause = cause, at = "spec.replicas", spec = { replicas = wanted },
+      text = ("Set replicas: %d in @."):format(wanted) }
+  end
+end
+
+function controllers.voters(site)
+  if releases.by_name[site.model.release].only_writers_vote then return end
+  return controllers.replicas("reader", 3,
+    "@ has fewer than three pods, so the majority needs all of them.")(site)
+end
+
+local function precedes_newest(release)
+  for name in pairs(releases.by_name) do
+    if name == releases.newest.name or name == release then return name ~= releases.newest.name end
+  end
+end
+
+function controllers.newer_release(site)
+  local workload = site.workload
+  if workload.exact_release == workload.release and not precedes_newest(workload.release) then
+    return
+  end
+  local directory, name, tag = site.workload.image:match("^(.-)([^/:@]+):([^/@]*)[^/]*$")
+  if not tag then return end
+  local image = directory .. name .. ":" .. tag:gsub("%d+%.%d+%.%d+", NEWEST_ARC)
+  return { cause = "This Arc release has a defect that is fixed in a later one.",
+    at = site.at .. ".image", text = ("Upgrade @ to Arc %s."):format(NEWEST_ARC),
+    spec = edit.container_patch(site, { image = image }) }
+end
+
+return controllers
