@@ -216,8 +216,8 @@ symptoms: `{id, kind, is_failure, is_accepted, workload, pod, seconds, files, fa
 resolved: ids of the baseline that no longer fail
 violations: internal properties: `{property, rank, runs, detail, reproduce}`
 findings: `{symptoms, full_ids, is_accepted, id, kind, operation, workload, sentence, failed_seeds,
-  small_failed_seeds, seed, reproduce}` and the next three rows. `full_ids` tells apart symptoms whose
-  ids were cut
+  small_failed_seeds, seed, reproduce}` and the next three rows. `full_ids` tells apart symptoms
+  whose ids were cut
 part, is_failing, defects: `manifests`, `release` or `undecided`; whether it makes the exit code 1;
   `{name, text, scenario, fixed_in}`. Symptoms have the first two as well
 cause, advice, no_fix: `{text, file, line}`; `{text, command}`; `{text, defect, is_cut_short}`
