@@ -15,7 +15,7 @@ local model = {}
 local PUBLIC_SETTINGS = value.set_of [[
   ARC_CLUSTER_ENABLED ARC_CLUSTER_ROLE ARC_CLUSTER_SEEDS ARC_CLUSTER_RAFT_BOOTSTRAP ARC_SERVER_PORT
   ARC_CLUSTER_COORDINATOR_ADDR ARC_CLUSTER_ADVERTISE_ADDR ARC_STORAGE_LOCAL_PATH
-  ARC_CLUSTER_CONTROL_ADDR]]
+  ARC_CLUSTER_CONTROL_ADDR ARC_CLUSTER_RAFT_BIND_ADDR]]
 
 --- Adds the line of each key below `member` to `lines`. A list element has the line of its first key.
 local function add_lines(document, member, prefix, lines)

@@ -1,7 +1,8 @@
 -- Applies strategic merge patches to parsed Kubernetes objects, and writes patches as YAML.
 --
 -- Only what changes.lua uses is implemented: merge keys, null, and `$patch: delete` in lists. kubectl puts new list
--- elements first and this module puts them last, so a patch must not contain a $(NAME) reference.
+-- elements first, and this module puts them last. Both keep the order of the elements that the patch names, so a patch
+-- of `env` must name each variable before a $(NAME) reference to it.
 local json = require "sim.base.lua.json"
 
 local patch = {}
@@ -34,13 +35,15 @@ function patch.find(list, key, value)
 end
 
 local function merge_list(list, changes, key, is_patch)
-  local merged = table.move(list, 1, #list, 1, {})
+  local merged, previous = table.move(list, 1, #list, 1, {}), 0
   for _, change in ipairs(changes) do
     local index, element = patch.find(merged, key, change[key])
+    if index then table.remove(merged, index) end
     if change["$patch"] ~= "delete" or is_patch then
-      merged[index or #merged + 1] = patch.merge(element, change, is_patch)
-    elseif index then
-      table.remove(merged, index)
+      previous = index and math.max(index, previous) or #merged + 1
+      table.insert(merged, previous, patch.merge(element, change, is_patch))
+    elseif index and index <= previous then
+      previous = previous - 1
     end
   end
   return merged

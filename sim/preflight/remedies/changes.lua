@@ -1,4 +1,5 @@
 -- The changes that `replisim check` can recommend. The modules in remedies/ say when each applies, and what it patches.
+local addresses = require "sim.preflight.remedies.addresses"
 local controllers = require "sim.preflight.remedies.controllers"
 local placement = require "sim.preflight.remedies.placement"
 local pods = require "sim.preflight.remedies.pods"
@@ -42,6 +43,7 @@ row(1, "liveness-probe", "cannot_start stuck no_reader no_leader",
   pods.health_probe("livenessProbe"))
 row(1, "startup-probe", "cannot_start stuck no_reader no_leader", pods.health_probe("startupProbe"))
 row(1, "probe-address", "cannot_start", pods.probe_address)
+row(1, "raft-address", "cannot_start", addresses.advertise)
 row(1, "volume-mount", "cannot_start " .. ANY, volumes.volume_mount)
 
 row(1, "published-addresses", "unregistered stuck incomplete no_reader no_leader",

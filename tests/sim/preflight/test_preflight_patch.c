@@ -18,7 +18,11 @@ static const struct row {
     {"variables merge by name", "{\"env\": [{\"name\": \"A\", \"valueFrom\": {\"x\": 1}}]}",
      "patch.merge(object, { env = { { name = 'B' }, "
      "{ name = 'A', value = 'a', valueFrom = patch.NULL } } })",
-     "env:\n  - name: A\n    value: a\n  - name: B\n"},
+     "env:\n  - name: B\n  - name: A\n    value: a\n"},
+    {"variables keep the order of the patch",
+     "{\"env\": [{\"name\": \"A\"}, {\"name\": \"B\"}, {\"name\": \"C\"}]}",
+     "patch.merge(object, { env = { { name = 'B' }, { name = 'A', value = '$(B)' } } })",
+     "env:\n  - name: B\n  - name: A\n    value: \"$(B)\"\n  - name: C\n"},
     {"other lists are replaced", "{\"args\": [\"a\", \"b\"]}",
      "patch.merge(object, { args = { 'c' } })", "args:\n  - c\n"},
     {"an element is deleted, and an empty map stays a map",
