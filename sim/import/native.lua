@@ -19,13 +19,16 @@
 ---@field is_verbose boolean
 ---@field is_strict boolean
 
+--- `template` is the path in Helm's `# Source:` comment.
+---@alias import.Consumer fun(object: table, line: integer, template?: string): boolean?
+
 ---@class import.Native
 ---@field options import.Options
 --- Ends the import with an error. Line 0 stands for the whole file. The default message says to render a Helm chart.
 ---@field fail fun(file: string, line: integer, message?: string)
 --- Passes each object of `options.files[index]` to `consume`, which returns true if it skips the object. Returns the
 --- members of struct import_event_file_info. The metatable of each mapping in a YAML manifest has a table `lines`.
----@field read fun(index: integer, consume: (fun(object: table, line: integer): boolean?), is_incident?: boolean): ...
+---@field read fun(index: integer, consume: import.Consumer, is_incident?: boolean): ...
 ---@field printable fun(text: string): string makes a text safe to show: one line, no longer than a Kubernetes name
 ---@field matches fun(glob: string, text: string): boolean
 ---@field hash fun(text: string): integer

@@ -106,7 +106,8 @@ static int call_consumer(lua_State *lua)
         add_key_lines(lua, item, item->value);
     }
     lua_pushinteger(lua, (lua_Integer)item->place.line);
-    lua_call(lua, 2, 1);
+    lua_pushstring(lua, item->template);
+    lua_call(lua, 3, 1);
     return 1;
 }
 

@@ -4,6 +4,7 @@ local container = require "sim.import.workload.container"
 local job = require "sim.import.job"
 local json = require "sim.base.lua.json"
 local list = require "sim.base.lua.list"
+local native = require "sim.import.native"
 local problems = require "sim.import.problems"
 local read = require "sim.import.manifest.read"
 local roles = require "sim.import.workload.roles"
@@ -43,6 +44,7 @@ local function list_objects(documents)
       and (not is_source or container.is_source_used(document.kind, document.name)) then
       document.number = #objects + 1
       objects[document.number] = { value = document.value, file = document.file,
+        template = document.template,
         line = document.line, lines = add_lines(document, document.value, "", value.new_map()) }
     end
   end
@@ -97,7 +99,7 @@ local function describe(controllers, objects)
   local combined = read.cluster(controllers)
   local counts = combined.counts
   return {
-    objects = objects,
+    objects = objects, files = native.options.files,
     application = roles.application_name(controllers[1].name),
     counts = { writers = counts.writer, readers = counts.reader, compactors = counts.compactor },
     configs = combined.configs, cluster_keys = combined.keys,

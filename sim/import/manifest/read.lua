@@ -75,7 +75,9 @@ end
 local function read_documents(keeps_sources)
   local names = table.move(options.files, 1, #options.files, 1, {})
   for index, file in ipairs(options.files) do
-    native.read(index, function(object, line) add_document(object, file, line, keeps_sources) end)
+    native.read(index, function(object, line, template)
+      add_document(object, file, line, keeps_sources).template = template
+    end)
   end
   for index, object in ipairs(options.objects or {}) do
     local file = value.shown(object, "file")

@@ -193,9 +193,9 @@ static void pass_item_to_consumer(struct import_reader *reader,
 
 bool import_deliver_item(struct import_reader *reader, json_t *value)
 {
-    const struct import_parsed_object item = {value, reader->lines, reader->place,
-                                              reader->size.text_bytes +
-                                                  reader->size.value_count * VALUE_BYTES};
+    const struct import_parsed_object item = {
+        value, reader->lines, reader->place,
+        reader->size.text_bytes + reader->size.value_count * VALUE_BYTES, reader->template};
     if (reader->list == NULL || inherit_kind_from_list(value, reader->list)) {
         pass_item_to_consumer(reader, &item, NULL);
     } else {

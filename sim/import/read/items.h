@@ -11,6 +11,8 @@ struct import_parsed_object {
     json_t *lines; /* for import_key_location; borrowed for the call; may be NULL */
     struct import_file_location place;
     size_t memory_bytes; /* an estimate for `value` and `lines` */
+    const char
+        *template; /* the path in Helm's "# Source:" comment, or NULL; borrowed for the call */
 };
 
 /* Metadata about an incident's event file, collected while its objects are read. */
@@ -56,6 +58,7 @@ struct import_reader {
     struct import_file_location place; /* where the current item begins */
     struct import_item_size size;      /* how much of the current item has been read */
     json_t *lines;                     /* owned; the line numbers of the current item, or NULL */
+    const char *template;              /* borrowed; that of the current item, or NULL */
     /* The items of a typed list, such as a StatefulSetList, take their kind from the list, whose `kind` may follow
      * them. They are held back until then. */
     const json_t *list; /* its other members so far; NULL outside a list and for a bare array */

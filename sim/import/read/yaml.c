@@ -1,5 +1,6 @@
 /* Converts YAML to JSON values as Kubernetes does. An alias shares the value of its anchor, but counts against the
  * limits as if it were expanded. If a key occurs twice, the later one wins. */
+#include <stdio.h>
 #include <stdlib.h>
 #include <yaml.h>
 
@@ -7,6 +8,7 @@
 #include "sim/import/read/items.h"
 
 #define DEPTH_MAX     100
+#define SOURCE_BYTES  256
 #define RESOLVED_TAGS YAML_INT_TAG " " YAML_FLOAT_TAG " " YAML_BOOL_TAG " " YAML_NULL_TAG
 
 struct yaml_reader {
@@ -22,12 +24,27 @@ struct yaml_reader {
     size_t braces_line; /* the last line with "{{" (a sign of a Helm template), or 0 */
     int last_byte;
     bool is_list, has_content, has_comment;
+    char source[SOURCE_BYTES]; /* the path in the last "# Source:" comment */
+    size_t source_line;        /* the line of that comment */
 };
 
 static struct import_file_location current_event_location(const struct yaml_reader *reader)
 {
     return (struct import_file_location){reader->input->place.file,
                                          reader->event.start_mark.line + 1};
+}
+
+/* Keeps the path if the line is the comment with which Helm names a template. The path has only harmless characters. */
+static void note_source(struct yaml_reader *reader, const unsigned char *line, size_t length_bytes)
+{
+    char text[SOURCE_BYTES];
+    if (length_bytes > 0 && length_bytes < sizeof text && line[0] == '#') {
+        memcpy(text, line, length_bytes);
+        text[length_bytes] = '\0';
+        if (sscanf(text, "# Source: %255[A-Za-z0-9_./-]", reader->source) == 1) {
+            reader->source_line = reader->fed_line - 1;
+        }
+    }
 }
 
 /* Feeds libyaml one line per call, so that `braces_line` (the last line with "{{") stays close to the line that is
@@ -55,6 +72,7 @@ static int feed_yaml_parser(void *context, unsigned char *buffer, size_t room_by
         reader->fed_line += byte == '\n';
         buffer[length++] = (unsigned char)byte;
     }
+    note_source(reader, buffer, length);
     *length_out = length;
     reader->fed_bytes += length;
     return reader->fed_bytes <= IMPORT_ITEM_BYTES_MAX ||
@@ -349,6 +367,7 @@ static json_t *read_value(struct yaml_reader *reader, size_t depth)
 
 static bool read_document(struct yaml_reader *reader)
 {
+    const size_t previous_line = reader->items->place.line;
     (void)json_object_clear(reader->anchors);
     reader->anchored = (struct import_item_size){0, 0};
     reader->is_list = false;
@@ -356,14 +375,21 @@ static bool read_document(struct yaml_reader *reader)
         return false;
     }
     begin_item(reader);
+    /* The parser may reach the next document's comment before this one is delivered. */
+    char source[SOURCE_BYTES];
+    memcpy(source, reader->source, sizeof source);
+    const bool has_source =
+        reader->source_line >= previous_line && reader->source_line < reader->items->place.line;
     if (reader->event.type == YAML_SEQUENCE_START_EVENT) {
         reader->has_content = true;
         return read_elements(reader, NULL, 0);
     }
     json_t *value = read_value(reader, 0);
     bool is_empty = json_is_null(value); /* Helm prints empty documents. */
+    reader->items->template = has_source ? source : NULL;
     bool is_read =
         value != NULL && (is_empty || reader->is_list || import_deliver_item(reader->items, value));
+    reader->items->template = NULL;
     reader->has_content = reader->has_content || !is_empty;
     json_decref(value);
     return is_read;

@@ -8,6 +8,7 @@ local releases = require "sim.base.lua.releases"
 ---@field value table holds the data of Secrets, so it must never be printed as a whole
 ---@field file string the path as the user gave it, or "standard input"
 ---@field line integer
+---@field template? string the path in the `# Source:` comment with which Helm printed it
 ---@field lines? table<string, integer> the lines of its fields, for native.line_of
 
 ---@class preflight.Note
@@ -75,6 +76,7 @@ local releases = require "sim.base.lua.releases"
 
 ---@class preflight.Model
 ---@field objects preflight.Object[] the controllers, Services, budgets, claims, ConfigMaps and Secrets of the input
+---@field files string[] all files of the input; empty in a model of native.import
 ---@field application string such as "arc" for the workloads arc-writer and arc-reader
 ---@field release string such as "arc-26.09"
 ---@field release_title string such as "Arc 26.09.4"
