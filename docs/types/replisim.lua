@@ -60,6 +60,7 @@
 ---@field advertise? "address"|"name" # a pod's IP address, or its DNS name as in Arc's charts
 ---@field env? replisim.Config|fun(params: table, drawn: table): any # configuration keys as variables of the pods. They override `config` and `--config FILE`, but not `--config KEY=VALUE`
 ---@field limits? replisim.Scenario.cluster.limits|fun(params: table, drawn: table): any # lowers compiled-in limits, so that a short run reaches them. `deletion_memory` must cover the inputs of the largest merge
+---@field without? any[]|fun(params: table, drawn: table): any # names of Arc's defects to remove from its models, as `replisim check` prints them
 
 ---@class (exact) replisim.Scenario.network
 ---@field latency? replisim.Duration
@@ -235,6 +236,7 @@
 ---@field advertise? "address"|"name" # a pod's IP address, or its DNS name as in Arc's charts
 ---@field env? replisim.Config|fun(params: table, drawn: table): any # configuration keys as variables of the pods. They override `config` and `--config FILE`, but not `--config KEY=VALUE`
 ---@field limits? replisim.Cluster.cluster.limits|fun(params: table, drawn: table): any # lowers compiled-in limits, so that a short run reaches them. `deletion_memory` must cover the inputs of the largest merge
+---@field without? any[]|fun(params: table, drawn: table): any # names of Arc's defects to remove from its models, as `replisim check` prints them
 
 ---@class (exact) replisim.Cluster.nemesis
 ---@field faults? string[] # see [faults.md](faults.md#random-faults)

@@ -1,5 +1,6 @@
 #include "sim/base/release_facts.h"
 
+#include "protocol/release_defects.h"
 #include "protocol/release_description.h"
 #include "protocol/release_version.h"
 
@@ -57,4 +58,25 @@ json_t *sim_release_ingest_facts(struct rp_view text)
                      "registers_last_flush", rules->registers_last_flush,
                      "honours_shutdown_timeout", rules->honours_shutdown_timeout, "has_ready_write",
                      rules->has_ready_write);
+}
+
+json_t *sim_release_defects(struct rp_view text)
+{
+    enum rp_release release;
+    char note[RP_RELEASE_NOTE_BYTES];
+    if (!rp_release_resolve(text, &release, note)) {
+        return NULL;
+    }
+    const rp_version version = rp_version_parse(text);
+    const struct rp_defect *defect;
+    json_t *defects = json_array();
+    for (size_t index = 0; (defect = rp_defect_at(index)) != NULL; index++) {
+        if (rp_defect_is_in(index, release, version)) {
+            json_array_append_new(
+                defects, json_pack("{ss ss ss ss ss*}", "name", defect->name, "text", defect->text,
+                                   "scenario", defect->scenario, "explains", defect->explains,
+                                   "fixed_in", rp_defect_fixed_in(index, release, version)));
+        }
+    }
+    return defects;
 }

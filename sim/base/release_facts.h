@@ -10,5 +10,7 @@
 json_t *sim_release_facts(void);
 /* Returns the rules of ingest for a release name or a version of Arc, or NULL if the text is neither. */
 json_t *sim_release_ingest_facts(struct rp_view text);
+/* Returns the array of the named defects that a release or a version has, or NULL if the text is neither. */
+json_t *sim_release_defects(struct rp_view text);
 
 #endif

@@ -18,7 +18,7 @@ const char *sim_history_force_obstacle(const struct sim_pod *pod)
     if (pod->world->spec.cluster.consensus != SIM_CONSENSUS_RAFT) {
         return "ideal consensus has no majority to lose";
     }
-    if (!rp_release_can_force(rp_release_traits(pod->release))) {
+    if (!rp_release_can_force(sim_world_traits(pod->world, pod->release))) {
         return RP_FORCE_NO_ABILITY_TEXT;
     }
     return has_own_cluster_log(pod) ? NULL : RP_FORCE_NO_LOG_TEXT;

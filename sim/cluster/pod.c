@@ -355,7 +355,7 @@ void sim_pod_record_fault(const struct sim_pod *pod, const char *name, enum sim_
 
 void sim_pod_scrub(struct sim_pod *pod)
 {
-    bool is_able = rp_release_traits(pod->life_release)->scrub != RP_SCRUB_NEVER;
+    bool is_able = sim_world_traits(pod->world, pod->life_release)->scrub != RP_SCRUB_NEVER;
     pod->is_damaged_unseen = pod->is_damaged_unseen && !is_able;
     if (pod->node != NULL) {
         rp_node_scrub(pod->node);

@@ -200,7 +200,8 @@ int sim_pod_raft_chunk(struct sim_pod *receiver, struct rp_view bytes, struct rp
     bool is_authentic = false;
     const struct sim_raft_receiver keys = {
         rp_view_text(receiver->config.shared_secret),
-        rp_config_second_secret(&receiver->config, rp_release_traits(receiver->release)),
+        rp_config_second_secret(&receiver->config,
+                                sim_world_traits(receiver->world, receiver->release)),
         sim_pod_secrets(receiver)};
     int error = sim_raft_message_decode(&world->alloc, bytes, &keys, &message, &is_authentic);
     if (error != 0) {

@@ -256,7 +256,8 @@ static int make_raft(struct sim_pod *pod)
         .folder = pod->folder,
         .volume = pod->store,
         .config = &pod->config,
-        .is_candidate_at_once = rp_release_traits(pod->release)->candidacy == RP_CANDIDACY_AT_ONCE,
+        .is_candidate_at_once =
+            sim_world_traits(pod->world, pod->release)->candidacy == RP_CANDIDACY_AT_ONCE,
         .has_reserve = pod->release == RP_RELEASE_CURRENT,
         .raft_address = rp_view_text(pod->raft_address),
         .cluster_name = rp_view_text(world->spec.cluster.name),
@@ -354,7 +355,7 @@ static int make_ports(struct sim_pod *pod)
     }
     pod->ports.alloc = &world->alloc;
     pod->ports.clock = *sim_clock_attach(pod->clock, &gate, pod->number);
-    sim_store_set_names(pod->store, rp_release_traits(pod->release));
+    sim_store_set_names(pod->store, sim_world_traits(pod->world, pod->release));
     pod->ports.store = *sim_store_attach(pod->store, &gate, &pod->ports.clock);
     pod->ports.unchanged =
         (struct rp_unchanged_port){pod, world->spec.has_shortcuts ? sim_pod_find_unchanged : NULL};
@@ -471,7 +472,7 @@ static void end_life(struct sim_pod *pod, bool is_kill, bool is_host)
                                     is_host || sim_store_faults(pod->store).loses_unsynced);
     }
     if (pod->misfit_ns != 0 && sim_world_true_now(world) > pod->misfit_ns &&
-        rp_release_traits(pod->life_release)->stop_order == RP_STOP_DRAINS_FIRST) {
+        sim_world_traits(pod->world, pod->life_release)->stop_order == RP_STOP_DRAINS_FIRST) {
         sim_world_needs_simulation(
             world, "a stop depends on `grace`, which a real node cannot see; set shutdown_timeout");
     }
@@ -558,7 +559,8 @@ static void boot(void *context, uint64_t argument)
     pod->crashed_ns = 0;
     pod->is_damaged_unseen = false; /* it looks through its files now */
     pod->life_release = pod->release;
-    pod->life_version = pod->version;
+    pod->life_ingest = *rp_release_ingest(pod->release, pod->version);
+    rp_defects_fix_ingest(world->spec.cluster.without, pod->release, &pod->life_ingest);
     pod->has_shutdown_timeout = pod->config.shutdown_timeout_ns != RP_SHUTDOWN_TIMEOUT_NS;
     pod->life_secrets = sim_pod_secrets(pod);
     pod->life_began_ns = sim_event_queue_now(world->queue);
@@ -573,7 +575,7 @@ static void boot(void *context, uint64_t argument)
     sim_pod_prepare_member(pod);
     char note[160] = "";
     sim_pod_place_config(pod);
-    pod->judgement = rp_config_judge(&pod->config, rp_release_traits(pod->release),
+    pod->judgement = rp_config_judge(&pod->config, sim_world_traits(pod->world, pod->release),
                                      world->spec.cluster.has_clustering_license, note);
     if (!make_process(pod, note)) {
         fail_boot(pod, note);
@@ -739,7 +741,8 @@ void sim_pod_kill(struct sim_pod *pod, bool is_host)
 static void judge_port(struct sim_pod *pod)
 {
     rp_time_ns stood_ns = sim_clock_now(pod->clock) - pod->frozen_since_ns;
-    bool is_blocked = rp_release_traits(pod->release)->stalled_port == RP_STALLED_PORT_BLOCKED;
+    bool is_blocked =
+        sim_world_traits(pod->world, pod->release)->stalled_port == RP_STALLED_PORT_BLOCKED;
     pod->is_deaf = pod->is_deaf || (is_blocked && stood_ns >= ABANDONED_NS);
 }
 

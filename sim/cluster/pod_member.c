@@ -24,7 +24,7 @@ static void warn_of_vote_settings_for_arc(struct sim_world *world)
 
 void sim_pod_prepare_member(struct sim_pod *pod)
 {
-    const struct rp_traits *traits = rp_release_traits(pod->release);
+    const struct rp_traits *traits = sim_world_traits(pod->world, pod->release);
     struct sim_world *world = pod->world;
     if (!rp_release_manages_votes(traits)) {
         warn_of_vote_settings_for_arc(world);
@@ -117,7 +117,7 @@ bool sim_pod_accepts_connection(struct sim_pod *pod, const struct sim_raft_messa
 {
     struct sim_world *world = pod->world;
     const rp_time_ns limit_ns =
-        rp_release_traits(pod->life_release)->handshake_limit_ms * RP_NS_PER_MS;
+        sim_world_traits(pod->world, pod->life_release)->handshake_limit_ms * RP_NS_PER_MS;
     if (limit_ns == 0 && !world->spec.cluster.advertises_names) {
         return true;
     }
@@ -184,7 +184,7 @@ struct rp_view sim_pod_connected_address(const struct sim_pod *pod,
 {
     const size_t count = pod->world->spec.cluster.advertises_names ? SIM_RAFT_CONNECTION_MAX : 0;
     const bool follows_address =
-        rp_release_traits(pod->life_release)->member_address == RP_MEMBER_REDIALLED;
+        sim_world_traits(pod->world, pod->life_release)->member_address == RP_MEMBER_REDIALLED;
     for (size_t slot = 0; slot < count; slot += 1) {
         const struct sim_raft_connection *connection = &pod->connections[slot];
         const struct sim_pod *peer = connection->peer;

@@ -235,8 +235,8 @@ void truth_version_job_noted(struct sim_truth *truth, struct sim_pod *pod,
                              const struct rp_observation *seen)
 {
     struct sim_version *version = truth_version_find(truth, seen->path, seen->sha256);
-    if (version != NULL &&
-        rp_release_traits(sim_pod_release(pod))->compaction == RP_COMPACTION_UNTIL_SEEN) {
+    if (version != NULL && sim_world_traits(sim_pod_world(pod), sim_pod_release(pod))->compaction ==
+                               RP_COMPACTION_UNTIL_SEEN) {
         version->has_unsynced_job = sim_store_faults(pod->store).lies_about_sync;
     }
 }

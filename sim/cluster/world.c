@@ -115,6 +115,27 @@ const char *sim_world_prefix(const struct sim_world *world)
     return sim_world_is_first(world) ? "" : world->spec.cluster.name;
 }
 
+static void warn_of_removed_defects(struct sim_world *world)
+{
+    struct sim_builder text = {0};
+    for (size_t index = 0; rp_defect_at(index) != NULL; index += 1) {
+        if ((world->spec.cluster.without >> index & 1) != 0) {
+            sim_builder_format(
+                &text, "%s%s",
+                text.length_bytes == 0
+                    ? "These defects were removed from Arc's models (cluster.without): "
+                    : ", ",
+                rp_defect_at(index)->name);
+        }
+    }
+    if (text.length_bytes != 0) {
+        sim_builder_text(&text, ".");
+        char *warning = sim_builder_take(&text);
+        sim_warnings_add(&world->run->result.warnings, warning, true);
+        free(warning);
+    }
+}
+
 struct sim_world *sim_world_make(struct sim_run *run, const struct sim_world_spec *spec)
 {
     struct sim_world *world = sim_allocate(&run->alloc, sizeof *world);
@@ -137,6 +158,7 @@ struct sim_world *sim_world_make(struct sim_run *run, const struct sim_world_spe
                  0);
     world->ideal_log = sim_ideal_log_new(&world->alloc);
     world->truth = sim_truth_new(world);
+    warn_of_removed_defects(world);
     return world;
 }
 

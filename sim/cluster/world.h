@@ -10,6 +10,7 @@
 
 #include "protocol/base/types.h"
 #include "protocol/config.h"
+#include "protocol/release_defects.h"
 #include "protocol/release_version.h"
 #include "sim/engine/event_queue.h"
 #include "sim/engine/rng.h"
@@ -88,7 +89,9 @@ struct sim_cluster_spec {
         [SIM_CONFIG_KEYS_MAX]; /* by index: the pods' environment sets the key, so no file can */
     enum rp_release release;
     rp_version version;
-    struct rp_traits traits[RP_RELEASE_COUNT]; /* with the limits of this cluster */
+    rp_defect_set without; /* the defects that are removed from Arc's models */
+    /* These have the limits of this cluster, and lack the removed defects. */
+    struct rp_traits traits[RP_RELEASE_COUNT];
     struct sim_node_spec *exceptions;
     size_t exception_count;
     bool is_tls;
@@ -170,7 +173,8 @@ rp_time_ns sim_world_true_now(const struct sim_world *world);
 /* Of a true time, in virtual seconds since time 0 (negative in set-up). */
 double sim_world_seconds(const struct sim_world *world, rp_time_ns true_ns);
 const struct sim_world_spec *sim_world_spec(const struct sim_world *world);
-/* Returns the traits of a release with the limits that the nodes of this cluster have. */
+/* Returns the traits that this cluster's nodes of a release have: with its limits, and without the removed defects.
+ * Code that models or checks a node uses these, and not rp_release_traits. */
 const struct rp_traits *sim_world_traits(const struct sim_world *world, enum rp_release release);
 
 /* For tests of the checkers: from now on consensus transports ask for no proof at all. */

@@ -278,7 +278,7 @@ static void list_alone(const struct sim_world *world, struct sim_cut_off_list *l
                                                 rp_release_name(pod->life_release), .is_odd = true};
         told->cause = pod->judgement == RP_CONFIG_STANDALONE ? SIM_CUT_OFF_STANDALONE
                                                              : SIM_CUT_OFF_NOT_STARTED;
-        (void)rp_config_judge(&pod->config, rp_release_traits(pod->life_release),
+        (void)rp_config_judge(&pod->config, sim_world_traits(pod->world, pod->life_release),
                               world->spec.cluster.has_clustering_license, told->note);
     }
 }

@@ -189,7 +189,7 @@ static bool keeps_vote(const struct sim_world *world, const struct sim_pod *foun
         preferred_count += sim_pod_is_ready(pod) && vote_order(pod) < vote_order(founder);
     }
     return world->spec.cluster.consensus != SIM_CONSENSUS_RAFT ||
-           !rp_release_manages_votes(rp_release_traits(sim_pod_release(founder))) ||
+           !rp_release_manages_votes(sim_world_traits(founder->world, sim_pod_release(founder))) ||
            preferred_count < world->spec.cluster.voter_max;
 }
 

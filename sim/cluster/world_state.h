@@ -103,11 +103,12 @@ struct sim_pod {
     char boot_note[320];    /* why its last boot failed, or "" */
     /* The result of validating the configuration at the last boot. */
     enum rp_config_judgement judgement;
-    enum rp_release release;          /* the release that the next process will run */
-    enum rp_release life_release;     /* the release of the current or last process */
-    rp_version version, life_version; /* of these two releases */
-    struct sim_secrets life_secrets;  /* the secrets of the current or last process */
-    struct rp_config config;          /* owned: the configuration for the next process */
+    enum rp_release release;            /* the release that the next process will run */
+    enum rp_release life_release;       /* the release of the current or last process */
+    rp_version version;                 /* of `release` */
+    struct rp_ingest_rules life_ingest; /* the rules of the current or last process */
+    struct sim_secrets life_secrets;    /* the secrets of the current or last process */
+    struct rp_config config;            /* owned: the configuration for the next process */
 
     sim_site site;
     char address[SIM_ADDRESS_BYTES_MAX];      /* the peer address, host:9100 */
@@ -349,7 +350,7 @@ static inline bool sim_pod_is_in_service(const struct sim_pod *pod)
 /* Returns the rules of ingest of the current or last process. */
 static inline const struct rp_ingest_rules *sim_pod_ingest_rules(const struct sim_pod *pod)
 {
-    return rp_release_ingest(pod->life_release, pod->life_version);
+    return &pod->life_ingest;
 }
 
 /* Returns the manifest of the pod's simulated node, or NULL. */

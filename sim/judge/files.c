@@ -280,9 +280,10 @@ static void check_registered(struct judge_pod *pod, const struct judge_copy *cop
     }
     const struct sim_truth_file *file = sim_truth_file(judge_truth(pod), copy->path);
     const bool was_killed = pod->killed_ns >= copy->written_ns;
-    const bool is_due = judge_is_member(pod) || (!pod->process.is_running && !was_killed &&
-                                                 rp_release_traits(copy->release)->flush_recovery ==
-                                                     RP_FLUSH_RECOVERY_NONE);
+    const bool is_due = judge_is_member(pod) ||
+                        (!pod->process.is_running && !was_killed &&
+                         sim_world_traits(pod->judge->world, copy->release)->flush_recovery ==
+                             RP_FLUSH_RECOVERY_NONE);
     if (is_due && !sim_version_is_stale(version, file != NULL && file->is_registered ? file->version
                                                                                      : NULL)) {
         judge_violate_as(&(struct judge_suspicion){

@@ -201,7 +201,7 @@ static uint64_t count_groupable_files(const struct sim_world *world, uint64_t fi
     }
     for (size_t index = 0; index < world->pod_count; index += 1) {
         const struct sim_pod *pod = world->pods[index];
-        const struct rp_traits *traits = rp_release_traits(pod->release);
+        const struct rp_traits *traits = sim_world_traits(pod->world, pod->release);
         struct rp_bridge_params params = {0};
         if (traits->first_command_type_unknown <= RP_CMD_BATCH_FILE_OPS) {
             return 0;

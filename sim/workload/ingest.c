@@ -510,7 +510,7 @@ static void on_signalled(struct sim_pod *pod)
     struct process *process = &ingest->process;
     const rp_time_ns pause_ns =
         pod->judgement == RP_CONFIG_RUN
-            ? rp_release_traits(pod->life_release)->stop_delay_s * RP_NS_PER_S
+            ? sim_world_traits(pod->world, pod->life_release)->stop_delay_s * RP_NS_PER_S
             : 0;
     process->is_signalled = true;
     process->signalled_ns = now_of(ingest);

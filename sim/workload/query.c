@@ -52,7 +52,7 @@ static void look_at_manifest(struct sim_pod *pod, struct rp_view prefix,
             !is_read(pod, file)) {
             answer->missing_count += 1;
             if (pod->is_damaged_unseen &&
-                rp_release_traits(pod->life_release)->presence == RP_PRESENT_VERIFIED) {
+                sim_world_traits(pod->world, pod->life_release)->presence == RP_PRESENT_VERIFIED) {
                 sim_world_needs_simulation(
                     pod->world, "n:query found a damaged file but cannot report it to a real node");
             }

@@ -44,13 +44,23 @@ static int release_facts(lua_State *lua)
     return 1;
 }
 
-static int ingest_facts(lua_State *lua)
+static int push_facts_of_version(lua_State *lua, json_t *(*facts_of)(struct rp_view text))
 {
-    json_t *facts = sim_release_ingest_facts(rp_view_text(luaL_checkstring(lua, 1)));
+    json_t *facts = facts_of(rp_view_text(luaL_checkstring(lua, 1)));
     luaL_argcheck(lua, facts != NULL, 1, "not a release or a version");
     sim_lua_push_json(lua, facts);
     json_decref(facts);
     return 1;
+}
+
+static int ingest_facts(lua_State *lua)
+{
+    return push_facts_of_version(lua, sim_release_ingest_facts);
+}
+
+static int defects(lua_State *lua)
+{
+    return push_facts_of_version(lua, sim_release_defects);
 }
 
 void sim_lua_load_module(lua_State *lua, const char *name)
@@ -73,6 +83,7 @@ static int load_module(lua_State *lua)
     static const luaL_Reg native[] = {{"one_line", one_line},
                                       {"release_facts", release_facts},
                                       {"ingest_facts", ingest_facts},
+                                      {"defects", defects},
                                       {NULL, NULL}};
     sim_lua_load_module(lua, lua_tostring(lua, 1));
     luaL_newlib(lua, native);

@@ -36,6 +36,17 @@ releases.by_name = native.release_facts()
 ---@type fun(release: string): releases.Ingest
 releases.ingest = native.ingest_facts
 
+---@class releases.Defect a row of protocol/release_defects.c
+---@field name string for a scenario's `cluster.without`
+---@field text string completes "In Arc 26.09.4, ..."
+---@field scenario string the name of a scenario that shows it
+---@field explains string the kinds of symptom of `check` that it can cause, separated by spaces
+---@field fixed_in? string the first later version of Arc without it
+
+--- Returns the defects of a release or a version of Arc, the most common causes of symptoms first.
+---@type fun(release: string): releases.Defect[]
+releases.defects = native.defects
+
 local arc_names = {}
 for name, facts in pairs(releases.by_name) do
   arc_names[#arc_names + 1] = facts.is_arc and name or nil

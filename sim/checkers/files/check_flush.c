@@ -8,8 +8,9 @@
 struct flush {
     struct rp_view path;
     struct check_pod *by;
-    struct flush *next;      /* of the maker's overtaken ones */
-    enum rp_release release; /* of the life that flushed it, and owes it */
+    struct flush *next;             /* of the maker's overtaken ones */
+    enum rp_release release;        /* of the life that flushed it, and owes it */
+    const struct rp_traits *traits; /* of that process */
     char sha256[RP_SHA256_HEX];
     uint64_t former_lsn;   /* of the last registration of these bytes before the flush, or 0 */
     int64_t stamp_unix_ns; /* of its file; 0 if there is none, or it is not judged */
@@ -44,7 +45,7 @@ static struct flush **overtaken_by_others(struct check_pod *pod)
 /* Returns true if the next process on the writer's disk would register the file. */
 static bool is_recoverable(const struct flush *flush)
 {
-    return rp_release_traits(flush->release)->flush_recovery == RP_FLUSH_RECOVERY_FROM_DISK;
+    return flush->traits->flush_recovery == RP_FLUSH_RECOVERY_FROM_DISK;
 }
 
 static bool is_version(const struct flush *flush, struct rp_view sha256)
@@ -122,6 +123,7 @@ static void on_flush_queued(struct check_pod *pod, const struct rp_observation *
     flush = check_record(latest_of(pod->checks), pod->checks->alloc, seen->path, sizeof *flush);
     flush->by = pod;
     flush->release = sim_pod_release(pod->pod);
+    flush->traits = check_traits(pod);
     flush->is_registered = flush->is_left = flush->is_destroyed = flush->is_waived = false;
     memcpy(flush->sha256, seen->sha256.bytes, RP_SHA256_HEX);
     const struct sim_version *version = CHECK_VERSION(pod, seen->path, seen->sha256);
@@ -332,8 +334,10 @@ static void on_disk_restored(struct check_pod *pod)
         const struct sim_version *version = check_stored_version(pod, path);
         if (version != NULL && (!version->was_registered || version->lsn > log.last_index)) {
             struct flush *flush = sim_allocate(pod->checks->alloc, sizeof *flush);
-            *flush = (struct flush){
-                .path = version->path, .release = sim_pod_release(pod->pod), .is_waived = true};
+            *flush = (struct flush){.path = version->path,
+                                    .release = sim_pod_release(pod->pod),
+                                    .traits = check_traits(pod),
+                                    .is_waived = true};
             memcpy(flush->sha256, version->sha256.bytes, RP_SHA256_HEX);
             add_overtaken(pod, flush);
         }

@@ -44,7 +44,7 @@ static const struct {
     {"network", " redial ", "a real process decides when it dials"},
     {NULL, " shared_bandwidth zone_bandwidth ", "it needs a simulated network"},
     {"flush", " rate arrivals ", "a driver cannot keep a schedule; use `every`"},
-    {"cluster", " limits license ", "it is compiled into a real program"},
+    {"cluster", " limits license without ", "it is compiled into a real program"},
     {"n:clock", " drift_ppm>5000 ", "libfaketime cannot make the timers of a process drift"},
     {"a:flood", " connections>4096 ",
      "a full real node drops its oldest idle connection, and a simulated one the newest"},

@@ -253,6 +253,24 @@ static void read_limits(const struct script_value *value)
     }
 }
 
+static void read_without(const struct script_value *value)
+{
+    lua_State *lua = value->lua;
+    struct sim_cluster_spec *cluster = value->target;
+    const char *names[RP_DEFECT_COUNT_MAX + 1] = {NULL};
+    for (size_t index = 0; rp_defect_at(index) != NULL; index += 1) {
+        names[index] = rp_defect_at(index)->name;
+    }
+    size_t count = script_take_list(lua, -1, value->what, "{ \"registration-not-retried\" }");
+    for (size_t row = 1; row <= count; lua_pop(lua, 1), row += 1) {
+        lua_rawgeti(lua, -1, (lua_Integer)row);
+        cluster->without |= 1U << script_take_word(lua, -1, value->what, names);
+    }
+    RP_FOR_EACH_RELEASE (release) {
+        rp_defects_fix_traits(cluster->without, release, &cluster->traits[release]);
+    }
+}
+
 static void read_restart(const struct script_value *value)
 {
     script_of(value->lua)->restart_ns = script_read_number(value);
@@ -316,6 +334,9 @@ const struct script_option script_cluster_options[] = {
     {"limits", SCRIPT_TABLE, .read = read_limits, .options = limit_options, .pass = 4, COMPUTED,
      .summary = "lowers compiled-in limits, so that a short run reaches them. `deletion_memory` "
                 "must cover the inputs of the largest merge"},
+    {"without", SCRIPT_LIST, .read = read_without, .pass = 4, COMPUTED,
+     .summary =
+         "names of Arc's defects to remove from its models, as `replisim check` prints them"},
     {0},
 };
 

@@ -1,0 +1,39 @@
+/* The named defects of Arc that a simulation can remove from its models (`cluster.without`). If a symptom ends when a
+ * defect is removed, then that defect causes it.
+ *
+ * A removal changes traits, rules of ingest, or both. A release or version has the defect if the removal changes
+ * anything, so no list says who has it. Removals commute, and any subset of them can run. */
+#ifndef REPLISIM_PROTOCOL_RELEASE_DEFECTS_H
+#define REPLISIM_PROTOCOL_RELEASE_DEFECTS_H
+
+#include "protocol/release_description.h"
+#include "protocol/release_version.h"
+
+struct rp_defect {
+    const char *name;     /* stable, since scenarios and baselines contain it */
+    const char *text;     /* completes "In Arc 26.09.4, ..." */
+    const char *scenario; /* shows the defect */
+    const char *explains; /* kinds of symptom of `replisim check`, separated by spaces */
+    /* Either of these may be NULL. */
+    void (*fix_traits)(struct rp_traits *traits);
+    void (*fix_ingest)(struct rp_ingest_rules *rules);
+};
+
+/* A set of defects has the bit 1 << index for each member. */
+typedef uint32_t rp_defect_set;
+#define RP_DEFECT_COUNT_MAX 32
+
+/* Returns NULL after the last defect. The most common causes of symptoms come first. */
+const struct rp_defect *rp_defect_at(size_t index);
+
+/* These functions change a copy of the release's traits or rules. They leave those of `current` as they are. */
+void rp_defects_fix_traits(rp_defect_set defects, enum rp_release release,
+                           struct rp_traits *traits);
+void rp_defects_fix_ingest(rp_defect_set defects, enum rp_release release,
+                           struct rp_ingest_rules *rules);
+
+bool rp_defect_is_in(size_t index, enum rp_release release, rp_version version);
+/* Returns the first later version of Arc without the defect, such as "26.09.2", or NULL if no model has one. */
+const char *rp_defect_fixed_in(size_t index, enum rp_release release, rp_version version);
+
+#endif
