@@ -15,16 +15,19 @@ static const char *required_string_member(const json_t *object, const char *key)
     return text;
 }
 
-/* Appends `prefix` and the quoted word to the member `text`. */
+/* Appends `prefix` and the quoted word to the member `text`. Quotes split "##[" and precede "::", because the
+ * escapes that keep these out of a CI log would change the word. */
 static void append_shell_quoted_word(json_t *arguments, const char *prefix, const char *word)
 {
     static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
                                 "_-+=./:,@%";
-    const char *quote = word[0] == '\0' || word[strspn(word, plain)] != '\0' ? "'" : "";
+    const bool is_plain = word[0] != '\0' && word[0] != ':' && word[strspn(word, plain)] == '\0';
+    const char *quote = is_plain ? "" : "'";
     struct sim_builder text = {0};
     sim_builder_format(&text, "%s%s%s", required_string_member(arguments, "text"), prefix, quote);
     for (; *word != '\0'; word++) {
         sim_builder_append(&text, *word == '\'' ? rp_view_text("'\\''") : rp_view_make(word, 1));
+        sim_builder_text(&text, strncmp(word, "##[", 3) == 0 ? "''" : "");
     }
     sim_builder_text(&text, quote);
     json_object_set_new(arguments, "text", json_string_nocheck(text.bytes));

@@ -45,6 +45,7 @@ int main(int argc, char **argv)
     /* A file that reaches the limit of its size is an error to be told, not the end. */
     signal(SIGXFSZ, SIG_IGN);
     sim_json_set_allocator();
+    cli_streams_filter();
     if (argc < 2) {
         cli_print_overview(stderr);
         return CLI_EXIT_WRONG;

@@ -35,6 +35,24 @@ struct real_log {
 
 /* ---- Lines ------------------------------------------------------------------------------------ */
 
+/* Escapes the bracket of each "##[" in a line of JSON, which a CI system would take for a command. */
+static int escape_workflow_commands(struct rp_buffer *line)
+{
+    static const char ESCAPE[] = "\\u005b";
+    for (size_t at = 2; at < line->length_bytes; at += 1) {
+        if (memcmp(line->bytes + at - 2, "##[", 3) == 0) {
+            const size_t rest_bytes = line->length_bytes - at - 1;
+            const int error = rp_buffer_append_text(line, &ESCAPE[1]); /* makes room */
+            if (error != 0) {
+                return error;
+            }
+            memmove(line->bytes + at + strlen(ESCAPE), line->bytes + at + 1, rest_bytes);
+            memcpy(line->bytes + at, ESCAPE, strlen(ESCAPE));
+        }
+    }
+    return 0;
+}
+
 static int format_json_line(struct real_log *log, enum rp_log_level level, struct rp_view text,
                             uint64_t suppressed_count)
 {
@@ -55,6 +73,7 @@ static int format_json_line(struct real_log *log, enum rp_log_level level, struc
     error = error != 0 ? error : rp_json_append_text(line, log->node_id);
     error = error != 0 ? error : rp_buffer_append_text(line, ",\"text\":");
     error = error != 0 ? error : rp_json_append_text(line, text);
+    error = error != 0 ? error : escape_workflow_commands(line);
     return error != 0 ? error : rp_buffer_append_text(line, suppressed_count == 0 ? "}\n" : end);
 }
 

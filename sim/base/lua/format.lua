@@ -26,11 +26,13 @@ function format.rough_seconds(s)
   return (("%.1f h"):format(s / 3600):gsub("%.0", ""))
 end
 
---- Returns a text as one word of a POSIX shell, in quotes only if it needs them.
+--- Returns a text as one word of a POSIX shell, in quotes only if it needs them. Quotes split "##[" and precede "::",
+--- because the escapes that keep these out of a CI log would change the word.
 ---@param text string
 ---@return string
 function format.shell_word(text)
-  return text:find("^[%w_@%%+=:,./-]+$") and text or "'" .. text:gsub("'", "'\\''") .. "'"
+  if text:find("^[%w_@%%+=,./-][%w_@%%+=:,./-]*$") then return text end
+  return "'" .. text:gsub("'", "'\\''"):gsub("##%[", "#''#[") .. "'"
 end
 
 local BYTE_UNITS = { "B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB" }

@@ -161,7 +161,7 @@ static bool describe_scenario_file(const char *path, const char *name, int *code
         if (about.params_json != NULL) {
             printf("  parameters  %s\n", about.params_json);
         }
-        printf("  run it      replisim run %s\n", path);
+        cli_line(stdout, "  run it      %s", cli_run_line(path));
     }
     script_about_clear(&about);
     return is_meant;

@@ -78,7 +78,7 @@ static bool open_files(void)
 static bool write_scenario(const char *scenario, const char *path)
 {
     if (path == NULL) {
-        (void)fputs(scenario, stdout);
+        cli_print_lua(scenario);
         (void)fflush(stdout); /* flush before the summary; main reports a write error */
         return true;
     }

@@ -186,7 +186,7 @@ static int write_output(const json_t *failure, const char *text)
     if (!shrink_text_fails_alone(text, given.request.seed, failure)) {
         return refuse_file();
     }
-    (void)fputs(text, stdout);
+    cli_print_lua(text);
     return CLI_EXIT_PASS;
 }
 

@@ -41,6 +41,19 @@ const char *cli_keep(char *text);
 enum cli_colour { CLI_PLAIN, CLI_BOLD, CLI_DIM, CLI_RED, CLI_GREEN, CLI_YELLOW };
 const char *cli_colour(FILE *file, enum cli_colour colour);
 
+/* ---- Standard output and standard error ------------------------------------------------------ */
+
+/* Replaces stdout and stderr with streams that cannot carry a workflow command of GitHub Actions. Call it once,
+ * before any output. */
+void cli_streams_filter(void);
+/* Returns the file descriptor of any stream. fileno() does not know those of stdout and stderr. */
+int cli_stream_descriptor(FILE *file);
+/* Prints a view to standard error, whose lines may be workflow commands. Borrows the document. */
+void cli_print_annotations(const char *view, json_t *document);
+/* Prints a scenario to standard output. Workflow commands get the escapes of Lua, which keep the meaning of quoted
+ * strings and of labels. */
+void cli_print_lua(const char *source);
+
 /* ---- Options --------------------------------------------------------------------------------- */
 
 struct live_settings;

@@ -5,6 +5,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "sim/base/printable.h"
 #include "sim/base/process/temporary.h"
 #include "sim/cli/common/cli.h"
 #include "sim/run/run.h"
@@ -21,7 +22,7 @@
 
 static struct {
     struct sim_world *volatile world;
-    const char *script;               /* borrowed: the scenario that is loaded and run */
+    const char *script;               /* the escaped path of the scenario that is loaded and run */
     uint64_t progress;                /* at the last look; UINT64_MAX: there was none */
     volatile sig_atomic_t has_script; /* it is loaded or runs */
     volatile sig_atomic_t overdue_s;  /* since the time-out */
@@ -137,7 +138,7 @@ void cli_watch_begin(double timeout_s)
 
 void cli_watch_script(const char *path)
 {
-    watch.script = path;
+    watch.script = cli_keep(sim_escape_to_one_line(path));
     watch.has_script = 1;
     handle(SIGVTALRM, on_look);
     look_each(STUCK_S);

@@ -66,7 +66,7 @@ const char *cli_colour(FILE *file, enum cli_colour colour)
     static const char *const codes[] = {"\x1b[0m",  "\x1b[1m",  "\x1b[2m",
                                         "\x1b[31m", "\x1b[32m", "\x1b[33m"};
     const char *no_color = getenv("NO_COLOR");
-    if ((no_color != NULL && no_color[0] != '\0') || !isatty(fileno(file))) {
+    if ((no_color != NULL && no_color[0] != '\0') || !isatty(cli_stream_descriptor(file))) {
         return "";
     }
     return codes[colour];
@@ -140,8 +140,7 @@ void cli_print_github(const char *annotations_view, const char *page_view, json_
     if (actions == NULL || strcmp(actions, "true") != 0) {
         return;
     }
-    (void)fflush(stdout);
-    cli_view(stderr, annotations_view, json_incref(document));
+    cli_print_annotations(annotations_view, document);
     FILE *page = path == NULL || path[0] == '\0' ? NULL : fopen(path, "a");
     if (page != NULL) {
         cli_view(page, page_view, json_incref(document));

@@ -1,4 +1,6 @@
 -- `replisim calibrate`: its summary, and the file of parameters. The documents are view_json of cmd_calibrate.c.
+local format = require "sim.base.lua.format"
+
 local calibrate = {}
 
 local function warn(out, prefix, document)
@@ -32,7 +34,8 @@ function calibrate.summary(out, document)
   end
   warn(out, "\n", document)
   if document.out then
-    out.raw("\nwritten: %s\nnext: replisim run FILE.lua --set %s", document.out, document.out)
+    out.raw("\nwritten: %s\nnext: replisim run FILE.lua --set %s", document.out,
+      format.shell_word(document.out))
   else
     out.raw("\nnext: replisim calibrate --out machine.toml   saves them for `--set machine.toml`")
   end

@@ -76,6 +76,22 @@ static void write_line(struct fixture *fixture, enum rp_log_level level, const c
     fixture->port.write(fixture->port.state, level, rp_view_text(text));
 }
 
+/* The runner of GitHub Actions obeys "##[NAME]" anywhere in a line. */
+TEST(a_line_has_no_workflow_command_and_keeps_its_text)
+{
+    struct fixture *fixture = malloc(sizeof *fixture);
+    size_t at = 0;
+    set_up_fixture(fixture);
+    write_line(fixture, RP_LOG_WARN, "##[error]a \\###[group]b ##[");
+    drain_log_pipe(fixture);
+    ck_assert_ptr_null(strstr(fixture->text, "##["));
+    json_t *line = parse_next_log_line(fixture, &at);
+    ck_assert_str_eq(json_member_text(line, "text"), "##[error]a \\###[group]b ##[");
+    json_decref(line);
+    tear_down_fixture(fixture);
+    free(fixture);
+}
+
 /* Each line is one JSON object with time, level and node, whatever the message contains. */
 TEST(each_event_is_one_line_of_json)
 {
