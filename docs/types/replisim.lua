@@ -435,6 +435,8 @@
 ---@field metric fun(self: replisim.Cluster, name: string, value: number)
 --- Begins a period with lag statistics of its own.
 ---@field window fun(self: replisim.Cluster, name: string)
+--- Labels this moment in the timeline of the pods.
+---@field step fun(self: replisim.Cluster, text: string, node?: replisim.NodeOrId)
 --- Returns a node. In a drill, no id means the local node.
 ---@field node fun(self: replisim.Cluster, id?: replisim.NodeOrId): replisim.Node
 --- Lists the nodes that match a filter, by id.

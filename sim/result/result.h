@@ -147,6 +147,7 @@ struct sim_result {
     struct sim_lost *lost; /* the first of them, in the order of their times */
     size_t lost_listed_count;
     struct json_t *service; /* see sim/cluster/service.h; NULL without controllers and clients */
+    struct json_t *steps; /* the calls of c:step, which become `service.steps`; NULL without any */
     /* These members of result.json are NULL in a live run. */
     struct json_t *writes, *availability; /* see sim/cluster/ledger.h and sim/run */
     struct json_t *live; /* the member `live` of result.json; NULL in a simulated run */

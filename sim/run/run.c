@@ -150,6 +150,7 @@ static void clear_result(struct sim_result *result)
     free(result->config_json);
     json_decref(result->arguments);
     json_decref(result->service);
+    json_decref(result->steps);
     json_decref(result->writes);
     json_decref(result->availability);
     json_decref(result->live);

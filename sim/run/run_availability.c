@@ -88,6 +88,9 @@ void sim_availability_end(struct sim_world *world)
     if (result->service != NULL) {
         json_object_set(result->service, "no_writer", no_writer);
     }
+    if (result->service != NULL && result->steps != NULL) {
+        json_object_set(result->service, "steps", result->steps);
+    }
     result->availability =
         json_pack("{so so so}", "no_reader", no_reader, "no_writer", no_writer, "primaries",
                   sim_lane_json(&availability->primaries, "node", end_ns));

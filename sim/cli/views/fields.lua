@@ -111,6 +111,7 @@ pods: `{name, controller, role, node, incomplete_s, missing, doubled, lane}`; `m
 lane: up to 200 of `{from_s, to_s, state}`. The states are `answering`, `down`, `unready`,
   `refusing` (by the query gate), `doubled` and `missing`; merged entries get the later state
 leaders: up to 200 of `{from_s, to_s, pod}`
+steps: `{at_s, text, pod}` for each call of `c:step`, if there is any
 unregistered, avoidable_loss: `{count, pod, path}` of acknowledged files that were never registered;
   of lost files that had time to be copied. If some are buffers, also `{buffers, writes}`
 ]] },

@@ -11,7 +11,7 @@
 static const char working_calls[] =
     " c:sleep c:now c:go c:at c:every c:wait c:settle c:always c:eventually c:check c:sometimes"
     " c:warn c:metric c:window c:node c:nodes c:writers c:readers c:compactors c:leader c:add"
-    " c:manifest c:rotate c:flush c:delete c:attacker c:machine c:statefulset c:deployment"
+    " c:step c:manifest c:rotate c:flush c:delete c:attacker c:machine c:statefulset c:deployment"
     " c:controller n:up n:stop n:kill n:start n:restart n:pause n:replace n:clock n:ready n:has"
     " n:sha256 n:holds_all n:files n:stats n:status n:members n:corrupt n:remove n:put n:scrub"
     " n:flush n:hostile n:query n:snapshot_volume n:restore_volume n:pod n:delete_pod n:evict"

@@ -84,6 +84,7 @@ end
 local CRASH = [[
 for index, target in ipairs{ %s } do
   if index > 1 then op:next_step() end
+  c:step("kill", op:pod(target))
   op:pod(target):kill{ host = false }
 end]]
 
@@ -116,18 +117,26 @@ local function draft_node_loss(context)
   return draft
 end
 
+local PARTITION = [[
+c:step("cut off", op:pod(target))
+c.net:isolate(op:pod(target))
+c:sleep(%d)
+c:step("reconnect")
+c.net:heal()]]
+
 local function draft_partition(context)
   if context.model.pod_count == 1 then return nil, "there is only one pod" end
-  local draft = for_one_target(choose_targets(context.model),
-    ("c.net:isolate(op:pod(target))\nc:sleep(%d)\nc.net:heal()"):format(FAULT_S))
+  local draft = for_one_target(choose_targets(context.model), PARTITION:format(FAULT_S))
   draft.keeps_pods = true
   return draft
 end
 
 local SCALE = [[
 local replicas = target:status().replicas
+c:step("scale to " .. replicas + 1)
 target:scale(replicas + 1, { wait = false })
 op:next_step()
+c:step("scale to " .. replicas)
 target:scale(replicas, { wait = false })]]
 
 local function draft_scale(context)
@@ -143,9 +152,11 @@ local function draft_scale(context)
   return for_one_target(targets, SCALE)
 end
 
-local function draft_delete_all()
-  return { steps = "for _, node in ipairs(c:nodes{ up = true }) do node:delete_pod() end" }
-end
+local DELETE_ALL = [[
+c:step("delete all pods")
+for _, node in ipairs(c:nodes{ up = true }) do node:delete_pod() end]]
+
+local function draft_delete_all() return { steps = DELETE_ALL } end
 
 --- `forced` has the seconds of each outage that the operation itself causes in any cluster. With `refills`, a pod may
 --- have to copy all files before it can answer. `cuts_power` decides which losses a setting can prevent.

@@ -23,7 +23,7 @@ local SECRET_PROBLEMS = { no_shared_secret = true, no_node_secret = true }
 ---@param context preflight.Context
 ---@return preflight.Draft
 function rollout.draft_restart(context)
-  return { steps = steps.rollout(context.model.workloads) }
+  return { steps = 'c:step("roll out")\n' .. steps.rollout(context.model.workloads) }
 end
 
 local function are_equal(left, right)
@@ -198,7 +198,8 @@ end
 ---@return preflight.Draft?, string?
 function rollout.draft_upgrade(context)
   local model, target = context.model, assert(context.target)
-  local lines, rolled, changes, fields, refusals, configs = {}, {}, {}, {}, {}, {}
+  local lines = { 'c:step("apply the new manifests")' }
+  local rolled, changes, fields, refusals, configs = {}, {}, {}, {}, {}
   for _, old in ipairs(model.workloads) do
     local _, new = patch.find(target.workloads, "name", old.name)
     local set = steps.set(old)

@@ -1,8 +1,11 @@
 /* A scenario's own checks, samples and states worth reaching. */
+#include "sim/base/json_value.h"
+#include "sim/cluster/service.h"
 #include "sim/script/calls/calls.h"
 
 #define WINDOWS_KEY "script.windows" /* names, in their order */
 #define WINDOWS_MAX 100
+#define STEPS_MAX   200
 
 /* Every function counts as true: a check of `n.ready` would hold for ever. */
 static void refuse_function(lua_State *lua, int index, const char *call)
@@ -103,6 +106,25 @@ static int call_window(lua_State *lua)
     return 0;
 }
 
+static int call_step(lua_State *lua)
+{
+    const char *text = script_take_text(lua, 2, "c:step: text");
+    const struct sim_pod *node =
+        lua_isnoneornil(lua, 3) ? NULL : script_take_node(lua, 3, "c:step: node");
+    struct sim_world *world = script_of(lua)->world;
+    struct sim_result *result = sim_world_result(world);
+    if (result->steps == NULL) {
+        result->steps = json_array();
+    }
+    if (json_array_size(result->steps) < STEPS_MAX) {
+        json_array_append_new(result->steps,
+                              json_pack("{sf so so}", "at_s", (double)sim_world_now(world) / 1e9,
+                                        "text", sim_json_text(text), "pod",
+                                        sim_json_text(sim_service_pod_name(node))));
+    }
+    return 0;
+}
+
 const struct script_call script_check_calls[] = {
     SCRIPT_CALL("c:check", call_check, JUDGE, READS,
                 "Violates `scenario-check` if a value is false.",
@@ -121,5 +143,9 @@ const struct script_call script_check_calls[] = {
                 SCRIPT_PARAMETERS({"name", SCRIPT_NAME}),
                 .details = "It lasts until the next one (`replisim report --window NAME`). A run "
                            "has at most 100."),
+    SCRIPT_CALL("c:step", call_step, LOOK, READS, "Labels this moment in the timeline of the pods.",
+                SCRIPT_PARAMETERS({"text", SCRIPT_TEXT}, {"node?", SCRIPT_NODE}),
+                .details = "The name of the node's pod follows the text. The result keeps the "
+                           "first 200 in `service.steps`. The fingerprint does not change."),
     {0},
 };

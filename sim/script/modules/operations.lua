@@ -186,6 +186,7 @@ function Operation:choose(choices) return choices[(self.c.seed - 1) % #choices +
 function Operation:delete_pods(set, replicas)
   for ordinal = replicas - 1, 0, -1 do
     await(self, unready_pod)
+    self.c:step("delete", set:pod(ordinal))
     set:pod(ordinal):delete_pod()
   end
 end
@@ -194,6 +195,7 @@ end
 ---@param set table
 function Operation:release_partition(set)
   await(self, unready_pod)
+  self.c:step("set partition to 0")
   set:patch{ updateStrategy = { rollingUpdate = { partition = 0 } } }
 end
 
@@ -205,6 +207,7 @@ function Operation:drain(names, new_names, reboot_s)
   local c = self.c
   for _, set in pairs(self.sets) do set:patch{ machines = new_names } end
   for _, name in ipairs(names) do
+    c:step("drain " .. name)
     c:machine(name):drain{ wait = false, timeout = 0 }
     await(self, function()
       local stays = find_pod(self, function(_, pod) return pod.machine == name and pod end)
@@ -220,9 +223,11 @@ end
 ---@param node table
 ---@param down_s number
 function Operation:lose_node(node, down_s)
-  local machine = self.c:machine(node)
+  local machine, name = self.c:machine(node), node:pod().machine
+  self.c:step("power off " .. name)
   machine:power_off()
   self.c:sleep(down_s)
+  self.c:step("replace " .. name)
   for _, set in pairs(self.sets) do set:patch{ machines = { "new-node" } } end
   machine:destroy()
 end
@@ -245,7 +250,9 @@ end
 ---@param set table
 function Operation:restart_after_loss(set)
   self:recover()
-  if has_lost_file(self.c) then set:pods()[1]:delete_pod() end
+  if not has_lost_file(self.c) then return end
+  self.c:step("delete", set:pods()[1])
+  set:pods()[1]:delete_pod()
 end
 
 --- Lets the cluster recover, and records the metric `takes`. The files of the next `tail_s` seconds must reach all

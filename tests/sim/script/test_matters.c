@@ -112,6 +112,20 @@ TEST(samples_and_states_are_in_the_result)
     ck_assert_uint_eq(fingerprints[0], fingerprints[1]);
 }
 
+TEST(a_step_is_in_the_result_and_keeps_the_fingerprint)
+{
+    struct script_outcome without, with;
+    run_row("c:step", false, &without);
+    run_row("c:step", true, &with);
+    ck_assert_ptr_null(json_object_get(without.result->service, "steps"));
+    const json_t *step = json_array_get(json_object_get(with.result->service, "steps"), 0);
+    ck_assert_str_eq(json_string_value(json_object_get(step, "text")), "kill");
+    ck_assert_str_eq(json_string_value(json_object_get(step, "pod")), "db-0");
+    ck_assert_uint_eq(with.result->fingerprint.low, without.result->fingerprint.low);
+    script_outcome_clear(&without);
+    script_outcome_clear(&with);
+}
+
 /* A new call of the binding comes with its row. */
 TEST(every_registered_call_has_a_row)
 {

@@ -140,6 +140,10 @@ local function checks(row)
   end, { violates = "liveness" })
   row("c:sometimes", 1, 0, function(c, with) c:sometimes("seen", with) end, { elsewhere = true })
   row("c:warn", 1, 0, function(c, with) if with then c:warn("a guess") end end, { elsewhere = true })
+  row("c:step", 1, 0, function(c, with)
+    local set = c:statefulset{ name = "db" }
+    if with then c:step("kill", set:pod(0)) end
+  end, { elsewhere = true })
   row("c:window", 1, 0, function(c, with) if with then c:window("update") end end, { elsewhere = true })
   row("c:metric", 1, 0, function(c, with) if with then c:metric("backlog", 7) end end, { elsewhere = true })
 end
