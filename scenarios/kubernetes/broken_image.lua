@@ -2,9 +2,9 @@
 -- work. The first pod to take it never becomes ready, so the rollout stops there. Going back to the good image changes
 -- nothing, since the controller still waits for that pod: somebody has to delete it.
 --
--- Here: the new image exits 2 s after each start. It is rolled back after five minutes, and the pod is deleted one
--- minute later. A file is flushed every 10 s. Meanwhile ten older ones are deleted and the log is truncated, so that
--- the returning pod needs a snapshot.
+-- Here: the new image exits 0.5 s after each start, before its first probe. It is rolled back after five minutes, and
+-- the pod is deleted one minute later. A file is flushed every 10 s. Meanwhile ten older ones are deleted and the log
+-- is truncated, so that the returning pod needs a snapshot.
 --
 -- Verdicts, with seeds 1 to 20:
 --   current    passes
@@ -32,7 +32,7 @@ return {
       volumeClaimTemplates = { storage = "1Gi" }, readinessProbe = {},
     }
     local stop_load = load.start(c, c.params.every)
-    set:patch{ crash_after = "2s" }
+    set:patch{ crash_after = "500ms" }
     c:sleep(c.params.noticed)
     set:undo{ wait = false }
     for _, path in ipairs(old) do c:delete(path) end

@@ -131,6 +131,10 @@ static void start_container(struct kube_pod *pod)
         return;
     }
     if (pod->start_at_ns == RP_TIME_NEVER) {
+        /* The kubelet starts the probes' timers after mounting the volumes, and before pulling the image. */
+        for (int kind = 0; kind < SIM_PROBE_COUNT; kind += 1) {
+            pod->probes[kind] = (struct kube_probe){.due_ns = kube_now(kube)};
+        }
         pod->start_at_ns =
             kube_now(kube) + sim_rng_range(&kube->rng, pod->controller->spec.start_delay_ns);
     }

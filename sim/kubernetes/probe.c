@@ -1,7 +1,18 @@
-/* Start-up, readiness and liveness probes (https://kubernetes.io/docs/concepts/workloads/pods/probes/).
- * They ask what the control port of a real node answers. A kubelet probes on a timer that is independent of the container,
- * and asks more often while a pod is not ready; these probes are timed from the container's start. */
+/* Startup, readiness and liveness probes, timed as in the kubelet's pkg/kubelet/prober. They ask what the control port of
+ * a real node answers.
+ *
+ * Each probe has a timer that starts before the pod's first container, and keeps its phase across restarts. A tick is
+ * skipped until initialDelaySeconds have passed since the container's start, and while the startup probe has not
+ * succeeded. Whenever the kubelet syncs a started container that is not ready, it runs the readiness probe at once and
+ * restarts that probe's timer. It syncs when it sees a new container, when a probe's result changes, and periodically.
+ *
+ * Not modelled: the time that a process needs before it listens, and periodic syncs that only shift a timer's phase. */
 #include "sim/kubernetes/kubernetes_internal.h"
+
+/* The kubelet lists its containers once a second, and probes none before it has seen it. */
+#define RELIST_NS RP_NS_PER_S
+/* The kubelet syncs a pod after its syncFrequency, plus a jitter of up to a half. */
+static const struct sim_range RESYNC_NS = {60 * RP_NS_PER_S, 90 * RP_NS_PER_S};
 
 struct sim_probe_spec sim_probe_defaults(void)
 {
@@ -21,35 +32,84 @@ static const struct sim_probe_spec *pod_probe_spec(const struct kube_pod *pod,
     return &pod->revision->template.probes[kind];
 }
 
-/* Without an initial delay the first probe comes after a period, so that a container has failureThreshold times
- * periodSeconds to start, as the documentation promises. */
-static void schedule_first_probe(struct kube_pod *pod, enum sim_probe_kind kind)
+/* Draws from a stream of the pod's own, so that probes do not shift the draws of start delays and DNS. */
+static rp_time_ns draw_duration(const struct kube_pod *pod, struct sim_range range_ns)
+{
+    struct sim_rng rng;
+    sim_rng_init(&rng, pod->kube->world->spec.seed, "probes", rp_view_text(pod->name),
+                 kube_now(pod->kube));
+    return sim_rng_range(&rng, range_ns);
+}
+
+static bool has_passed_startup(const struct kube_pod *pod)
+{
+    return !pod_probe_spec(pod, SIM_PROBE_STARTUP)->is_set ||
+           pod->probes[SIM_PROBE_STARTUP].success_count > 0;
+}
+
+/* Advances the probe's timer to its first tick at or after `from_ns`. */
+static void skip_ticks_before(struct kube_pod *pod, enum sim_probe_kind kind, rp_time_ns from_ns)
 {
     const struct sim_probe_spec *spec = pod_probe_spec(pod, kind);
-    rp_time_ns delay_ns = spec->initial_delay_ns != 0 ? spec->initial_delay_ns : spec->period_ns;
-    if (spec->is_set) {
-        pod->probes[kind].due_ns = kube_now(pod->kube) + delay_ns;
+    rp_time_ns *due_ns = &pod->probes[kind].due_ns;
+    if (spec->is_set && *due_ns < from_ns) {
+        *due_ns += (from_ns - *due_ns + spec->period_ns - 1) / spec->period_ns * spec->period_ns;
     }
 }
 
-/* The readiness and liveness probes wait until the start-up probe has succeeded. */
-static void finish_startup_probing(struct kube_pod *pod)
+/* Lets the probe run from `from_ns` on, once its initial delay has passed. */
+static void enable_probe(struct kube_pod *pod, enum sim_probe_kind kind, rp_time_ns from_ns)
 {
-    pod->probes[SIM_PROBE_STARTUP].due_ns = RP_TIME_NEVER;
-    pod->passes_readiness = !pod_probe_spec(pod, SIM_PROBE_READINESS)->is_set;
-    schedule_first_probe(pod, SIM_PROBE_READINESS);
-    schedule_first_probe(pod, SIM_PROBE_LIVENESS);
+    skip_ticks_before(pod, kind, from_ns);
+    skip_ticks_before(pod, kind, pod->began_ns + pod_probe_spec(pod, kind)->initial_delay_ns);
 }
 
+/* The periodic sync of an unready pod comes before the next tick of a readiness probe with a long period. */
+static void schedule_resync_if_unready(struct kube_pod *pod)
+{
+    rp_time_ns delay_end_ns =
+        pod->began_ns + pod_probe_spec(pod, SIM_PROBE_READINESS)->initial_delay_ns;
+    rp_time_ns from_ns = delay_end_ns > kube_now(pod->kube) ? delay_end_ns : kube_now(pod->kube);
+    rp_time_ns *due_ns = &pod->probes[SIM_PROBE_READINESS].due_ns;
+    if (!pod->passes_readiness && *due_ns > from_ns + RESYNC_NS.low) {
+        rp_time_ns resync_ns = from_ns + draw_duration(pod, RESYNC_NS);
+        *due_ns = resync_ns < *due_ns ? resync_ns : *due_ns;
+    }
+}
+
+/* The kubelet considers the container started at `started_ns`, and triggers the readiness probe. */
+static void finish_startup_probing(struct kube_pod *pod, rp_time_ns started_ns)
+{
+    pod->passes_readiness = !pod_probe_spec(pod, SIM_PROBE_READINESS)->is_set;
+    pod->probes[SIM_PROBE_READINESS].due_ns = started_ns;
+    enable_probe(pod, SIM_PROBE_READINESS, started_ns);
+    schedule_resync_if_unready(pod);
+    enable_probe(pod, SIM_PROBE_LIVENESS, started_ns);
+}
+
+/* An adopted container is past its initial delays. Its timers began one start delay before it. */
+static void resume_probes(struct kube_pod *pod)
+{
+    rp_time_ns age_ns = draw_duration(pod, pod->controller->spec.start_delay_ns);
+    for (int kind = 0; kind < SIM_PROBE_COUNT; kind += 1) {
+        const struct sim_probe_spec *spec = pod_probe_spec(pod, (enum sim_probe_kind)kind);
+        if (spec->is_set) {
+            pod->probes[kind].due_ns = pod->began_ns + spec->period_ns - age_ns % spec->period_ns;
+        }
+    }
+    pod->probes[SIM_PROBE_STARTUP].success_count = 1;
+}
+
+/* The counts of consecutive results belong to the pod, so a new container inherits them. */
 void kube_probes_begin(struct kube_pod *pod, bool has_started)
 {
-    for (int kind = 0; kind < SIM_PROBE_COUNT; kind += 1) {
-        pod->probes[kind] = (struct kube_probe){.due_ns = RP_TIME_NEVER};
-    }
-    if (has_started || !pod_probe_spec(pod, SIM_PROBE_STARTUP)->is_set) {
-        finish_startup_probing(pod);
+    pod->probes[SIM_PROBE_STARTUP].success_count = 0;
+    if (has_started) {
+        resume_probes(pod);
+    } else if (has_passed_startup(pod)) {
+        finish_startup_probing(pod, pod->began_ns + RELIST_NS);
     } else {
-        schedule_first_probe(pod, SIM_PROBE_STARTUP);
+        enable_probe(pod, SIM_PROBE_STARTUP, pod->began_ns + RELIST_NS);
     }
 }
 
@@ -59,7 +119,7 @@ static void record_probe_success(struct kube_pod *pod, enum sim_probe_kind kind)
     probe->failure_count = 0;
     probe->success_count += 1;
     if (kind == SIM_PROBE_STARTUP) {
-        finish_startup_probing(pod);
+        finish_startup_probing(pod, kube_now(pod->kube));
     } else if (kind == SIM_PROBE_READINESS &&
                probe->success_count >= pod_probe_spec(pod, kind)->success_threshold) {
         pod->passes_readiness = true;
@@ -97,9 +157,14 @@ static void record_probe_failure(struct kube_pod *pod, enum sim_probe_kind kind)
         return;
     }
     if (kind == SIM_PROBE_READINESS) {
+        /* The changed result causes a sync, unless the kubelet is busy stopping the container. */
+        if (pod->passes_readiness && pod->kill_at_ns == RP_TIME_NEVER) {
+            probe->due_ns = kube_now(pod->kube);
+        }
         pod->passes_readiness = false;
         warn_if_unready_for_lack_of_dns(pod);
     } else {
+        probe->failure_count = 0;
         kube_stop_container(pod, pod->revision->template.grace_ns, FAILED[kind]);
     }
 }
@@ -144,15 +209,21 @@ static void sync_probe(struct kube_pod *pod, enum sim_probe_kind kind)
     } else {
         record_probe_failure(pod, kind);
     }
+    if (kind == SIM_PROBE_READINESS) {
+        schedule_resync_if_unready(pod);
+    }
     kube->has_changed = true;
 }
 
 /* A container that is being stopped gets only its readiness probe. */
 void kube_probes_sync(struct kube_pod *pod)
 {
-    for (int kind = 0; kind < SIM_PROBE_COUNT; kind += 1) {
-        if (kind == SIM_PROBE_READINESS || pod->kill_at_ns == RP_TIME_NEVER) {
-            sync_probe(pod, (enum sim_probe_kind)kind);
+    for (int index = 0; index < SIM_PROBE_COUNT; index += 1) {
+        enum sim_probe_kind kind = (enum sim_probe_kind)index;
+        if (pod_probe_spec(pod, kind)->is_set &&
+            has_passed_startup(pod) != (kind == SIM_PROBE_STARTUP) &&
+            (kind == SIM_PROBE_READINESS || pod->kill_at_ns == RP_TIME_NEVER)) {
+            sync_probe(pod, kind);
         }
     }
 }

@@ -148,6 +148,8 @@ return function(t, rule)
     t.same(t.times(set, "Exited"), "7")
   end, PAIR)
 
+  -- The probes' timers start with the pod, 2 s before its container, so an adopted pod is probed at 8, 18, 28 s. The
+  -- readiness probe's timer restarts when the kubelet sees a new container, 1 s after its start.
   rule("without a readiness probe a pod is ready when it has started", PROBES .. "#probe-results", function(c)
     local set, node = cut_off(c, { readinessProbe = false }, 30)
     set:wait()
@@ -157,19 +159,19 @@ return function(t, rule)
   rule("a readiness probe follows the node's rule, and restarts nothing", PROBES .. "#readiness-probe", function(c)
     local set, node = cut_off(c, { readinessProbe = { initialDelaySeconds = 15, periodSeconds = 4 } }, 30)
     c:wait(function() return node:ready() end)
-    local probe = 17 + 4 * math.ceil((c:now() - 17) / 4)
+    local probe = 19 + 4 * math.ceil((c:now() - 19) / 4)
     set:wait()
-    t.same(t.times(set, "Unhealthy"):sub(1, 11), "17 21 25 29")
+    t.same(t.times(set, "Unhealthy"):sub(1, 8), "19 23 27")
     t.same(c:now(), probe)
     t.same(node:pod().restarts, 0)
   end, PAIR)
 
   rule("/ready and /health ignore catch-up", "docs/kubernetes.md", function(c)
     local set, node = cut_off(c, {
-      readinessProbe = { path = "/ready", initialDelaySeconds = 4 }, livenessProbe = { path = "/health", failureThreshold = 1 },
+      readinessProbe = { path = "/ready" }, livenessProbe = { path = "/health", failureThreshold = 1 },
     }, 60)
     c:sleep(50)
-    t.same(t.told(set, "Ready Unhealthy") .. ", " .. tostring(node:ready()), "6 Ready web-0, false")
+    t.same(t.told(set, "Ready Unhealthy") .. ", " .. tostring(node:ready()), "3 Ready web-0, false")
   end, PAIR)
 
   -- The node holds the only copy of a file, and waits for a peer to take it.
@@ -194,13 +196,13 @@ return function(t, rule)
     c:sleep(35)
     node:pause(30) -- three failures
     c:sleep(50)
-    t.same(t.times(set, "Unhealthy"), "12 22 42 52 62")
-    t.same(t.told(set, "NotReady Ready"), "62 NotReady web-0, 80 Ready web-0")
+    t.same(t.times(set, "Unhealthy"), "10 20 40 50 60 62") -- the change triggers a probe at 60 s
+    t.same(t.told(set, "NotReady Ready"), "60 NotReady web-0, 80 Ready web-0")
   end, PAIR)
 
   rule("an answer within timeoutSeconds counts", PROBES .. "#configure-probes", function(c)
     local set, node = one(c, { livenessProbe = { timeoutSeconds = 5, failureThreshold = 1 }, readinessProbe = false })
-    node:pause(14)
+    node:pause(12)
     c:sleep(30)
     t.same(#set:events(), 0)
   end, PAIR)
@@ -210,22 +212,22 @@ return function(t, rule)
     node:pause(1000)
     c:sleep(60)
     t.same(t.told(set, "Unhealthy Killing Exited Started"),
-      "11 Unhealthy web-0, 21 Unhealthy web-0, 31 Unhealthy web-0, 31 Killing web-0, 38 Exited web-0, 38 Started web-0")
+      "9 Unhealthy web-0, 19 Unhealthy web-0, 29 Unhealthy web-0, 29 Killing web-0, 36 Exited web-0, 36 Started web-0")
   end, PAIR)
 
   rule("a liveness probe on /readyz restarts a node that is not ready", PROBES .. "#configure-probes", function(c)
     local set = cut_off(c, { livenessProbe = { initialDelaySeconds = 5, periodSeconds = 5 } }, 100)
     c:sleep(50)
-    t.same(t.told(set, "Started Killing"), "0 Killing web-0, 2 Started web-0, 17 Killing web-0, 17 Started web-0, "
-      .. "32 Killing web-0, 42 Started web-0")
+    t.same(t.told(set, "Started Killing"), "0 Killing web-0, 2 Started web-0, 20 Killing web-0, 20 Started web-0, "
+      .. "35 Killing web-0, 45 Started web-0")
   end, PAIR)
 
   rule("a liveness probe does not wait for readiness", PROBES .. "#liveness-probe", function(c)
     local set = cut_off(c, {
       readinessProbe = { initialDelaySeconds = 60 }, livenessProbe = { initialDelaySeconds = 5, failureThreshold = 1 },
-    }, 10)
-    c:sleep(8)
-    t.same(t.told(set, "Started Ready Killing"), "0 Killing web-0, 2 Started web-0, 7 Killing web-0, 7 Started web-0")
+    }, 15)
+    c:sleep(11)
+    t.same(t.told(set, "Started Ready Killing"), "0 Killing web-0, 2 Started web-0, 10 Killing web-0, 10 Started web-0")
   end, PAIR)
 
   rule("a start-up probe that has succeeded is not repeated", PROBES .. "#startup-probe", function(c)
@@ -237,18 +239,39 @@ return function(t, rule)
     t.same(t.times(set, "Unhealthy") .. node:pod().restarts, "0")
   end, PAIR)
 
-  rule("a container has failureThreshold times periodSeconds to start", PROBING .. "#define-startup-probes", function(c)
+  rule("a container has at most failureThreshold times periodSeconds to start", PROBING .. "#define-startup-probes", function(c)
     local set = cut_off(c, { startupProbe = { failureThreshold = 30, periodSeconds = 10 }, livenessProbe = { failureThreshold = 1 } }, 400)
     c:sleep(305)
-    t.same(t.told(set, "Started Ready Killing"), "0 Killing web-0, 2 Started web-0, 302 Killing web-0, 302 Started web-0")
+    t.same(t.told(set, "Started Ready Killing"), "0 Killing web-0, 2 Started web-0, 300 Killing web-0, 300 Started web-0")
   end, PAIR)
 
-  -- This follows the docs. The kubelet's source counts the other probes' initial delay from the container's start.
-  rule("the other probes begin when the start-up probe has succeeded", PROBES .. "#configure-probes", function(c)
-    local set, node = one(c, { startupProbe = { path = "/healthz", initialDelaySeconds = 20 } })
-    node:delete_pod()
+  -- The next three rules follow the kubelet's source, pkg/kubelet/prober, which is more precise than the cited page.
+  for delay, ready_s in pairs{ [0] = "30", [25] = "30", [35] = "70" } do
+    rule(("a startup probe triggers readiness, whose delay of %d s counts from the start"):format(delay),
+      PROBES .. "#configure-probes", function(c)
+      local set, node = one(c, {
+        startupProbe = { path = "/healthz", initialDelaySeconds = 20 },
+        readinessProbe = { path = "/healthz", initialDelaySeconds = delay, periodSeconds = 40 },
+      })
+      node:delete_pod()
+      set:wait()
+      t.same(t.times(set, "Ready"), ready_s)
+    end, PAIR)
+  end
+
+  rule("a liveness probe keeps its phase when the container restarts", PROBES .. "#configure-probes", function(c)
+    local set, node = one(c, { livenessProbe = { path = "/healthz" }, readinessProbe = false })
+    c:at(13, function() node:kill{ host = false } end)
+    c:at(14, function() node:pause(10) end)
+    c:sleep(30)
+    t.same(t.told(set, "Started Unhealthy"), "13 Started web-0, 19 Unhealthy web-0")
+  end, PAIR)
+
+  rule("an unready pod is probed at least every 90 s", PROBES .. "#configure-probes", function(c)
+    local set = cut_off(c, { readinessProbe = { periodSeconds = 600 } }, 20)
     set:wait()
-    t.same(t.times(set, "Ready"), "25")
+    t.same(t.times(set, "Unhealthy"), "3")
+    c:check(c:now() >= 63 and c:now() <= 93, "ready after " .. c:now() .. " s")
   end, PAIR)
 
   -- The cited docs page covers disruption budget and grace period at its top, and the 5 min in the linked section.

@@ -149,7 +149,7 @@ return function(t, rule)
     rule(case[1], PAGE .. "#partitions", function(c)
       case[2].replicas = 1
       local set = c:statefulset(t.timed(case[2]))
-      set:rollout{ readinessProbe = { path = "/healthz", initialDelaySeconds = 7 }, wait = false }
+      set:rollout{ readinessProbe = { path = "/healthz", initialDelaySeconds = 7, periodSeconds = 1 }, wait = false }
       set:pod(0):delete_pod()
       c:sleep(20)
       set:rollout{ updateStrategy = { type = "RollingUpdate", rollingUpdate = { partition = 1 } }, readinessProbe = false, wait = false }

@@ -6,7 +6,9 @@ local t = {}
 function t.timed(fields)
   local all = {
     name = "web", role = "reader", terminationGracePeriodSeconds = 0, start_delay = 2, dns_delay = 0,
-    readinessProbe = { path = "/healthz", initialDelaySeconds = 3 },
+    readinessProbe = {
+      path = "/healthz", initialDelaySeconds = 3, periodSeconds = 1, failureThreshold = 30,
+    },
   }
   for key, value in pairs(fields or {}) do all[key] = value end
   return all
