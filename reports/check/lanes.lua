@@ -1,9 +1,12 @@
 -- Draws what the pods did over time. The lanes are HTML and not SVG, so their text keeps its size on any screen.
 local format = require "sim.base.lua.format"
+local html = require "reports.run.html"
+local list = require "sim.base.lua.list"
 
 local lanes = {}
 
 local PODS_MAX, TICKS_MAX = 24, 5
+local STEP_GAP = 0.08 -- Steps within this share of the run get one label, so that labels do not overlap.
 local STEPS_S = { 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600 }
 
 -- The colours are those of Okabe and Ito. States also differ in pattern or height, so they can be read without colour.
@@ -16,6 +19,7 @@ local STATES = {
   { "down", "not running" },
   { "leads", "has a leader" },
   { "leaderless", "no leader" },
+  { "symptom", "the finding" },
 }
 local LABELS = {}
 for _, state in ipairs(STATES) do LABELS[state[1]] = state[2] end
@@ -40,6 +44,13 @@ i.unready { background: #9aa3ad; clip-path: inset(20% 0); }
 i.down { background: var(--ink); clip-path: inset(44% 0); }
 i.leaderless { background: var(--ink); }
 .lane .missing, .lane .doubled, .lane .leaderless { min-width: 3px; z-index: 1; }
+i.symptom { background: var(--bad); }
+.lane .symptom { min-width: 6px; z-index: 2; }
+.lane .mark { top: -3px; bottom: -3px; outline: 1px solid var(--card); }
+.lane span { position: absolute; top: -4px; bottom: 0; z-index: 1;
+  border-left: 1px dashed var(--ink); }
+.steps span { top: 0; padding-left: 3px; line-height: 18px; font-weight: 600; }
+.step-list span { margin-right: 1rem; } .step-list { font-size: .85rem; margin: .2rem 0; }
 @media screen and (max-width: 640px) {
   .lanes { grid-template-columns: 1fr; gap: 1px; margin: .4rem 1rem .75rem .5rem; }
   .axis { margin-top: 4px; }
@@ -72,14 +83,88 @@ local function leadership_lane(service)
   return lane
 end
 
-local function put_lane(page, name, lane, picture)
+local function periods_in(lane, states)
+  return list.filter(lane, function(part) return states[part.state] end)
+end
+
+local function instants(times)
+  return list.map(times or {},
+    function(time) return { from_s = time.at_s, to_s = time.at_s, name = time.pod } end)
+end
+
+--- For each kind of symptom: the title of its lane, and a function that returns its periods in a run.
+local SYMPTOMS = {
+  lost = { "data lost", function(service) return instants(service.lost_times) end },
+  unregistered = { "files never registered",
+    function(service) return instants(service.unregistered_times) end },
+  no_reader = { "no reader", function(service) return service.no_reader_periods or {} end },
+  no_writer = { "no writer", function(service) return service.no_writer_periods or {} end },
+  no_leader = { "no leader",
+    function(service) return periods_in(leadership_lane(service), { leaderless = true }) end },
+  incomplete = { "incomplete results", function(service)
+    local periods = {}
+    for _, pod in ipairs(service.pods) do
+      local own = periods_in(pod.queried and pod.lane or {}, { missing = true, doubled = true })
+      table.move(own, 1, #own, #periods + 1, periods)
+    end
+    return periods
+  end },
+  -- A run is stuck from its last step or change of state until it gives up.
+  stuck = { "no progress", function(service)
+    local steps = service.steps or {}
+    local from_s = steps[1] and steps[#steps].at_s or 0
+    for _, pod in ipairs(service.pods) do
+      from_s = math.max(from_s, pod.lane[1] and pod.lane[#pod.lane].from_s or 0)
+    end
+    return { { from_s = from_s, to_s = end_of(service) } }
+  end },
+}
+
+--- Returns the share of the width at which a time is drawn. A loss can be noticed after the last lane has ended.
+local function percent(picture, at_s)
+  return 100 * math.min(math.max(at_s, 0), picture.end_s) / picture.end_s
+end
+
+local function put_part(page, picture, part, class, title)
+  local left, length_s = percent(picture, part.from_s), part.to_s - part.from_s
+  picture.is_used[class:match("%S+")] = true
+  page:put('<i class="%s" style="left:%.2f%%;width:%.2f%%" title="%s %s"></i>', class, left,
+    percent(picture, part.to_s) - left, title, length_s > 0
+    and "for " .. format.rough_seconds(length_s) or "at " .. format.rough_seconds(part.from_s))
+end
+
+--- Adds a lane, with a line at each group of steps. `marks` are the files of the symptom that belong to it.
+local function put_lane(page, name, lane, picture, marks)
   page:put('<div>%s</div><div class="lane">', name)
   for _, part in ipairs(lane) do
-    local length_s = part.to_s - part.from_s
-    picture.is_used[part.state] = true
-    page:put('<i class="%s" style="left:%.2f%%;width:%.2f%%" title="%s for %s"></i>', part.state,
-      100 * part.from_s / picture.end_s, 100 * length_s / picture.end_s,
-      part.pod and part.pod .. " leads" or LABELS[part.state], format.rough_seconds(length_s))
+    local title = part.pod and part.pod .. " leads" or LABELS[part.state]
+    put_part(page, picture, part, part.state, title)
+  end
+  for _, mark in ipairs(marks or {}) do put_part(page, picture, mark, "symptom mark", "a file") end
+  for _, group in ipairs(picture.step_groups) do
+    page:put('<span style="left:%.2f%%"></span>', percent(picture, group.at_s))
+  end
+  page:put("</div>\n")
+end
+
+--- Returns the steps of the operation in groups of those that are close in time.
+local function group_steps(service, picture)
+  local groups, titles = {}, {}
+  for _, pod in ipairs(service.pods) do titles[pod.name] = pod.title end
+  for _, step in ipairs(service.steps or {}) do
+    if not groups[1] or step.at_s - groups[#groups].at_s > STEP_GAP * picture.end_s then
+      groups[#groups + 1] = { at_s = step.at_s }
+    end
+    table.insert(groups[#groups],
+      step.text .. (step.pod and " " .. (titles[step.pod] or step.pod) or ""))
+  end
+  return groups
+end
+
+local function put_steps(page, picture)
+  page:put('<div class="soft">steps</div><div class="lane steps">')
+  for index, group in ipairs(picture.step_groups) do
+    page:put('<span style="left:%.2f%%">%c</span>', percent(picture, group.at_s), 64 + index)
   end
   page:put("</div>\n")
 end
@@ -117,7 +202,7 @@ local function choose_pods(service)
   return pods
 end
 
-local function put_run(page, title, service, picture)
+local function put_run(page, title, service, picture, symptom)
   local function total(outage)
     return outage.seconds > 0 and format.rough_seconds(outage.seconds) or "none"
   end
@@ -128,24 +213,40 @@ local function put_run(page, title, service, picture)
     total(service.incomplete), total(service.no_reader), total(service.no_writer),
     total(service.no_leader),
     #pods < #service.pods and ("; %d of %d pods are shown"):format(#pods, #service.pods) or "")
-  page:put('<h3>%s <span class="soft">%s</span></h3>\n', title, totals)
+  page:put('<h4>%s <span class="soft">%s</span></h4>\n', title, totals)
   page:put('<div class="lanes" role="img" aria-label="The states of the pods over time">\n')
+  picture.step_groups = group_steps(service, picture)
+  if picture.step_groups[1] then put_steps(page, picture) end
+  local periods = symptom and symptom[2](service) or {}
+  if symptom then
+    put_lane(page, html.fragment('<span class="bad">%s</span>', symptom[1]), list.map(periods,
+      function(part) return { from_s = part.from_s, to_s = part.to_s, state = "symptom" } end),
+      picture)
+  end
   for _, pod in ipairs(pods) do
-    put_lane(page, pod.title .. (pod.queried and "" or " (not queried)"), pod.lane, picture)
+    put_lane(page, pod.title .. (pod.queried and "" or " (not queried)"), pod.lane, picture,
+      list.filter(periods, function(part) return part.name == pod.name end))
   end
   put_lane(page, "leadership", leadership_lane(service), picture)
   put_axis(page, picture.end_s)
-  page:put("</div>\n")
+  page:put('</div>\n<p class="step-list">')
+  for index, group in ipairs(picture.step_groups) do
+    page:put("<span><strong>%c</strong>&nbsp;%s</span> ", 64 + index, table.concat(group, ", "))
+  end
+  page:put("</p>\n")
 end
 
 --- Adds the lanes of a finding before and after its fix, on one scale of time, and their legend.
 ---@param page html.Page
----@param before table the member `service` of a result
----@param after? table
-function lanes.put(page, before, after)
+---@param finding table its `before` and `after` are the member `service` of a result
+function lanes.put(page, finding)
+  local before, after, symptom = finding.before, finding.after, SYMPTOMS[finding.kind]
   local picture = { end_s = math.max(end_of(before), end_of(after or before), 1), is_used = {} }
-  put_run(page, after and "Before the fix" or "The worst run", before, picture)
-  if after then put_run(page, "After the fix", after, picture) end
+  put_run(page, after and "Before the fix" or "The worst run", before, picture, symptom)
+  -- The lanes alone do not show whether a run was stuck.
+  if after then
+    put_run(page, "After the fix", after, picture, finding.kind ~= "stuck" and symptom or nil)
+  end
   page:put('<p class="legend">')
   for _, state in ipairs(STATES) do
     if picture.is_used[state[1]] then

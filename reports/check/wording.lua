@@ -34,15 +34,29 @@ local RESULTS = {
 local MEASURES = { "incomplete", "no_reader", "no_writer", "no_leader", "visible.p50",
   "visible.p90", "visible.p99", "visible.max" }
 
-local OUTCOMES = {
-  { "error", "ended with an error" }, { "fail", "failed" }, { "pass", "passed" },
-  { "accepted", "accepted by the baseline" }, { "skipped", "skipped" },
-}
-
 --- Inserts a remark in brackets at the end of a text's first sentence.
 local function with_remark(text, remark)
   local at = (text .. " "):find("%. ") or #text + 1
   return ("%s (%s)%s"):format(text:sub(1, at - 1), remark, text:sub(at))
+end
+
+--- Adds the place in the manifests to the first sentence of a text.
+---@param text string
+---@param place { file: string?, line: integer? }
+---@return string
+function wording.with_place(text, place)
+  return place.file and with_remark(text, ("%s:%d"):format(place.file, place.line or 1)) or text
+end
+
+--- Returns the notes that do not repeat an item that was not judged.
+---@param check table
+---@param section "warnings"|"ignored"
+---@return string[]
+function wording.notes(check, section)
+  return list.filter(check[section], function(note)
+    return not list.filter(check.not_judged,
+      function(item) return note:find(item.text, 1, true) end)[1]
+  end)
 end
 
 --- Returns a size without trailing zeros: "500 GiB" or "1.5 MiB".
@@ -66,22 +80,6 @@ function wording.subject(check)
   return ("%s: %s, %s in %s; %s"):format(check.release_title, describe_cluster(check),
     size_text(check.load.data_bytes), counted(check.load.file_count, "file"),
     counted(#check.seeds, "seed"))
-end
-
---- Returns the reason for the verdict: how many operations did not pass, and the worst finding that is not accepted.
----@param check table
----@return string
-function wording.reason(check)
-  local counts = {}
-  for _, operation in ipairs(check.operations) do
-    counts[operation.verdict] = (counts[operation.verdict] or 0) + 1
-  end
-  local parts = list.map(OUTCOMES, function(row)
-    return counts[row[1]] and counts[row[1]] .. " " .. row[2]
-  end)
-  local open = list.map(check.findings,
-    function(finding) return not finding.is_accepted and finding.sentence .. " " end)
-  return ("%sOperations: %s."):format(open[1] or "", table.concat(parts, ", "))
 end
 
 --- Returns the options that were given, and those that have their defaults.
@@ -110,8 +108,8 @@ local function strictest_limits(check)
   return limits
 end
 
---- Returns the limits, followed by the operations that do not judge some of them.
-local function describe_limits(check)
+--- Returns the limits, followed by the operations that do not judge some of them, unless `is_short`.
+local function describe_limits(check, is_short)
   local strictest, values, exceptions = strictest_limits(check), {}, {}
   for _, measure in ipairs(MEASURES) do
     local limit_s = strictest[measure] and check.limits_s[measure]
@@ -123,8 +121,8 @@ local function describe_limits(check)
     local measures = list.map(operation.runs > 0 and MEASURES or {}, function(measure)
       return check.limits_s[measure] and not (operation.limits_s or {})[measure] and measure
     end)
-    exceptions[#exceptions + 1] = measures[1]
-      and ("%s in %s"):format(table.concat(measures, ", "), operation.name)
+    exceptions[#exceptions + 1] = measures[1] and not is_short
+      and ("%s in %s"):format(table.concat(measures, ", "), operation.name) or nil
   end
   return values[1] and table.concat(values, ", ") .. " (--at-most)" .. (exceptions[1]
     and ". Unavoidable, and so without a limit: " .. table.concat(exceptions, "; ") or "")
@@ -149,33 +147,50 @@ local function describe_sizes(check)
     fewest < most and words.count(fewest) .. " to " or "", counted(most, "file")), commands
 end
 
---- Returns the rows between the verdict and the table: the conditions under which the verdict holds.
+--- Returns the conditions under which the verdict holds.
 ---@param check table
+---@param is_short? boolean
 ---@return html.Row[]
-function wording.conditions(check)
+function wording.conditions(check, is_short)
   local given, defaults = load_options(check.load)
   local target, sizes, commands = check.target, describe_sizes(check)
+  local inherited = check.baseline and table.concat(check.baseline.inherited or {}, ", ")
   return {
+    { "simulated", { wording.subject(check) } },
     { "change to", { target and target.release_title .. ": " .. describe_cluster(target) } },
     { "load", { given } },
     { "defaults", { defaults } },
-    { "limits", { describe_limits(check) } },
+    { "limits", { describe_limits(check, is_short) } },
+    { "baseline", { inherited and check.baseline.path
+      .. (inherited ~= "" and ", which sets " .. inherited or "") } },
     { "runs", { sizes } },
-    { "warning", check.warnings },
+    { "warning", wording.notes(check, "warnings") },
     { "reproduce", commands, is_command = true },
   }
 end
 
---- Returns the cell of a metric. It has a tone if a symptom of one of `kinds` fails.
+--- Returns true for a loss, or an outage above the usual limit, that does not fail.
+---@param check table
+---@param symptom table
+---@return boolean
+function wording.is_tolerated(check, symptom)
+  return not symptom.is_failure
+    and (not symptom.seconds or symptom.seconds > (check.limits_s[symptom.kind] or math.huge))
+end
+
+--- Returns the cell of a metric. It has a tone if a symptom of one of `kinds` is a finding, and otherwise lists those
+--- symptoms.
 local function metric_cell(operation, text, kinds)
   if operation.runs == 0 or operation.verdict == "error" and not text then return "-" end
   local cell = { text = text or "none" }
-  for _, symptom in ipairs(operation.symptoms) do
-    if kinds[symptom.kind] and symptom.is_failure and not symptom.is_small_only
-      and cell.tone ~= "bad" then
-      cell.tone = symptom.is_accepted and "warn" or "bad"
+  local symptoms = list.filter(operation.symptoms,
+    function(symptom) return kinds[symptom.kind] and not symptom.is_small_only end)
+  for _, symptom in ipairs(symptoms) do
+    if symptom.is_failure and cell.tone ~= "bad" then
+      cell.tone = symptom.is_failing and "bad" or "warn"
     end
   end
+  cell.symptoms = not cell.tone and text and symptoms or nil
   return cell
 end
 
@@ -223,8 +238,9 @@ end
 
 --- Returns the table of operations.
 ---@param check table
----@param pod_width? integer for a terminal: longer names are shortened, and a measure without a limit has no column
----@return grid.Grid
+---@param pod_width? integer for a terminal: longer names are shortened, a measure without a limit has no column, and
+--- the mark of a tolerated cell is an asterisk
+---@return grid.Grid, boolean has_tolerated
 function wording.table(check, pod_width)
   local function column(text, cell_of)
     return { text = text, is_number = false, cell_of = cell_of }
@@ -251,14 +267,24 @@ function wording.table(check, pod_width)
     and column("visible." .. percentile, function(row) return visible_cell(row, percentile) end)
     or nil
   columns[#columns + 1] = column("takes", duration_cell)
-  return grid.new("Operations", check.operations, columns)
+  local operations, has_tolerated = grid.new("Operations", check.operations, columns), false
+  local function is_tolerated(symptom) return wording.is_tolerated(check, symptom) end
+  for _, row in ipairs(operations.rows) do
+    for _, cell in ipairs(row --[[@as table[] ]]) do
+      if list.filter(cell.symptoms or {}, is_tolerated)[1] then
+        cell.text, has_tolerated = cell.text .. (pod_width and "*" or " (tolerated)"), true
+      end
+    end
+  end
+  return operations, has_tolerated
 end
 
 --- Returns the rows below the table: operations without a verdict, and symptoms that do not fail the check.
 ---@param check table
+---@param is_short? boolean of what is tolerated, describe only losses
 ---@return html.Row[]
-function wording.footnotes(check)
-  local rows, limits, skipped, tolerated, resolved = {}, strictest_limits(check), {}, {}, {}
+function wording.footnotes(check, is_short)
+  local rows, skipped, tolerated, resolved = {}, {}, {}, {}
   for _, operation in ipairs(check.operations) do
     local reason = operation.reason and operation.title .. ": " .. operation.reason
     if operation.verdict == "skipped" then skipped[#skipped + 1] = reason end
@@ -267,9 +293,11 @@ function wording.footnotes(check)
       rows[#rows + 1] = { "reproduce", { operation.reproduce }, is_command = true }
     end
     for _, symptom in ipairs(operation.symptoms) do
-      -- An outage needs a note only where the table seems to contradict the limits.
-      local is_notable = not symptom.seconds or symptom.seconds > (limits[symptom.kind] or 0)
-      if is_notable and not symptom.is_failure then tolerated[#tolerated + 1] = symptom.sentence end
+      local is_unlimited = not symptom.is_failure and not check.limits_s[symptom.kind]
+      if (is_unlimited or wording.is_tolerated(check, symptom))
+        and not (is_short and symptom.seconds) then
+        tolerated[#tolerated + 1] = symptom.sentence
+      end
     end
     for _, id in ipairs(operation.resolved or {}) do resolved[#resolved + 1] = id end
   end
@@ -303,6 +331,21 @@ function wording.sentence(check, finding)
   return with_remark(finding.sentence, remark)
 end
 
+--- Returns the symptoms of a finding, in the order of the operations.
+---@param check table
+---@param finding table
+---@return table[]
+function wording.symptoms(check, finding)
+  local is_listed, symptoms = {}, {}
+  for _, id in ipairs(finding.symptoms) do is_listed[id] = true end
+  for _, operation in ipairs(check.operations) do
+    for _, symptom in ipairs(operation.symptoms) do
+      symptoms[#symptoms + 1] = is_listed[symptom.id] and symptom.is_failure and symptom or nil
+    end
+  end
+  return symptoms
+end
+
 --- Returns a sentence for each kind and workload among the further symptoms of a finding.
 local function further_symptoms(check, finding)
   local is_further, titles, sentences = {}, {}, {}
@@ -328,55 +371,96 @@ local function further_symptoms(check, finding)
   return sentences[1] and table.concat(sentences, " ")
 end
 
---- Returns the row that lists the further symptoms of a finding. Even the short form of an accepted finding needs it,
---- because the finding's sentence describes only one operation and one workload.
----@param check table
----@param finding table
----@return html.Row
-function wording.also(check, finding)
-  return { "also", { further_symptoms(check, finding) } }
+--- Returns how a symptom compares with the baseline, or nil if the baseline simply lists it.
+local function compare_with_baseline(comparison)
+  local status, before, after = comparison.status, comparison.before, comparison.after
+  local rates = before and after and (": %d of %s with the baseline's manifests, and %d with these")
+    :format(before.failures, counted(comparison.seeds, "further seed"), after.failures) or ""
+  if status == "grown" and comparison.grown_by == "seconds" then
+    return ("grew from %s to %s"):format(format.rough_seconds(before.seconds or 0),
+      format.rough_seconds(after.seconds))
+  elseif status == "grown" and comparison.grown_by == "files" then
+    return ("grew from %s to %s"):format(words.count(before.files or 0),
+      counted(after.files, "file"))
+  elseif status == "unknown" then
+    return "could not be in this baseline, which an older replisim wrote; --strict fails on it"
+  end
+  local clause = ({ new = "is new", grown = "has become more frequent",
+    shared = "is not in the baseline, but not new", rare = "is too rare to blame on the change",
+  })[status]
+  return clause and clause .. rates
 end
 
---- Returns the versions of Arc that run in the operation of a finding.
-local function releases_of(check, finding)
-  local old = check.release_title
-  local new = finding.operation == "upgrade" and check.target.release_title or old
-  return check.is_arc and old ~= new and ("both %s and %s"):format(old, new) or new
-end
-
---- Returns the cause of a finding, its fix, and the commands.
+--- Returns the short form of a finding: its further symptoms, and how each symptom compares with the baseline.
 ---@param check table
 ---@param finding table
 ---@return html.Row[]
-function wording.details(check, finding)
+function wording.extent(check, finding)
+  local comparisons = list.map(wording.symptoms(check, finding), function(symptom)
+    local clause = symptom.baseline and compare_with_baseline(symptom.baseline)
+    return clause and ("%s %s."):format(symptom.id, clause)
+  end)
+  return { { "also", { further_symptoms(check, finding) } }, { "baseline", comparisons } }
+end
+
+local function describe_defect(check, defect)
+  return ("%s, %s. To see it alone: replisim run %s --set release=%s"):format(defect.name,
+    defect.fixed_in and "fixed in " .. defect.fixed_in or "not fixed in any release of Arc yet",
+    defect.scenario, format.shell_word(check.exact_release or check.release))
+end
+
+--- Returns the cause of a finding, its fix, and the commands. A caution precedes all that applies the fix.
+---@param check table
+---@param finding table
+---@param is_short? boolean omit what was tried for a finding whose defect is known
+---@return html.Row[]
+function wording.details(check, finding, is_short)
   local cause, fix, no_fix = finding.cause, finding.fix or {}, finding.no_fix or {}
-  local advice = finding.advice or {}
-  local place = cause and cause.file and ("%s:%d"):format(cause.file, cause.line or 1)
+  local advice, values = finding.advice or {}, fix.values or {}
+  local defects = list.map(finding.defects or {},
+    function(defect) return describe_defect(check, defect) end)
+  local also, baseline = table.unpack(wording.extent(check, finding))
   return {
-    wording.also(check, finding),
-    { "cause", { place and with_remark(cause.text, place) or cause and cause.text } },
+    also, baseline,
+    { "cause", { cause and wording.with_place(cause.text, cause) } },
+    { "defect", defects },
     { "fix", { fix.text and fix.text .. " " .. fix.evidence } },
-    { "no fix", { no_fix.text } },
-    { "defect", { no_fix.defect
-      and ("In %s, %s."):format(releases_of(check, finding), no_fix.defect) } },
+    { "no fix", { not (is_short and defects[1]) and no_fix.text or nil } },
     { "advice", { advice.text } },
-    { "apply", fix.apply or { advice.command }, is_command = true },
     { "caution", { fix.caution } },
+    { "template", { (fix.templates or {})[1] and table.concat(fix.templates, ", ") } },
+    { "values", { values.text } },
+    { "", values.lines or {}, is_command = true, language = "yaml" },
+    { "by hand", { fix.manual } },
+    { "apply", fix.apply or { advice.command }, is_command = true },
     { "reproduce", { finding.reproduce }, is_command = true },
   }
 end
 
---- Returns the rows that say how to try all fixes without a cluster.
+--- Returns the row that warns against simply applying the fixes. It is empty if that is safe.
+---@param check table
+---@return html.Row
+function wording.rollout_caution(check)
+  local rollout = check.rollout
+  return { "caution", { rollout and rollout.verdict ~= "safe" and rollout.text or nil } }
+end
+
+--- Returns the rows about applying all fixes to a cluster. They belong before the first command of a finding.
 ---@param check table
 ---@return html.Row[]
-function wording.try_fixes(check)
-  if not check.try_fixes then return {} end
-  local verb = check.is_piped and "Pipe your input into" or "Run"
-  return {
-    { "try", { verb .. " this command to print the manifests with all fixes applied. Then run \z
-      replisim check on them. With Helm, make the same changes in your values." } },
-    { "", { check.try_fixes }, is_command = true },
-  }
+function wording.rollout(check)
+  local rollout = check.rollout or {}
+  local sentences = { rollout.verdict == "safe" and rollout.text or nil }
+  sentences[#sentences + 1] = rollout.evidence
+  local rows = { { "rollout", { sentences[1] and table.concat(sentences, " ") } } }
+  for number, step in ipairs(rollout.steps or {}) do
+    rows[#rows + 1] = { "step " .. number, { step.text } }
+    rows[#rows + 1] = { "", step.commands or {}, is_command = true }
+  end
+  rows[#rows + 1] =
+    { "reproduce", { rollout.verdict ~= "safe" and rollout.reproduce or nil }, is_command = true }
+  rows[#rows + 1] = { "helm", { (check.post_renderer or {}).text } }
+  return rows
 end
 
 --- Returns one sentence about violations of internal properties, and rows with their details.
@@ -411,7 +495,8 @@ end
 function wording.plain(rows)
   local lines = {}
   for _, row in ipairs(rows) do
-    for _, text in ipairs(row[2]) do lines[#lines + 1] = ("\n%s: %s"):format(row[1], text) end
+    local label = row[1] == "" and "  " or row[1] .. ": "
+    for _, text in ipairs(row[2]) do lines[#lines + 1] = "\n" .. label .. text end
   end
   return table.concat(lines)
 end

@@ -33,7 +33,7 @@ struct sim_service {
     bool is_leader_known; /* only files have changed since `leader` was determined */
     const char *leader;
     struct sim_outage incomplete, no_reader, no_leader;
-    struct sim_lane leaders;
+    struct sim_lane leaders, no_reader_periods;
 
     struct sim_rows **slots; /* all rows that were seen, by `slot` - 1 */
     size_t slot_count, slot_max;
@@ -280,6 +280,7 @@ static void sample(struct sim_service *service, rp_time_ns true_ns)
     sim_outage_record(&service->incomplete, wrong_count, now_ns);
     sim_outage_record(&service->no_reader,
                       !sim_service_is_answering(world, !sim_service_has_clients(world)), now_ns);
+    sim_lane_follow(&service->no_reader_periods, &service->no_reader, now_ns);
     sim_outage_record(&service->no_leader, service->leader == NULL, now_ns);
     sim_lane_extend(&service->leaders,
                     (struct sim_span){now_ns, service->leader, service->leader == NULL});
@@ -478,5 +479,7 @@ void sim_service_end(struct sim_world *world)
         "incomplete", incomplete, "no_reader", sim_outage_json(service->no_reader, end_ns),
         "no_leader", sim_outage_json(service->no_leader, end_ns), "pods", pods, "leaders",
         sim_lane_json(&service->leaders, "pod", end_ns));
+    json_object_set_new(world->run->result.service, "no_reader_periods",
+                        sim_lane_json(&service->no_reader_periods, "state", end_ns));
     world->service = NULL;
 }

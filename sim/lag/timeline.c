@@ -50,6 +50,13 @@ void sim_outage_record(struct sim_outage *outage, uint64_t file_count, rp_time_n
     }
 }
 
+void sim_lane_follow(struct sim_lane *lane, const struct sim_outage *outage, rp_time_ns now_ns)
+{
+    static const char TEXT[] = "outage";
+    sim_lane_extend(
+        lane, (struct sim_span){now_ns, outage->is_ongoing ? TEXT : NULL, outage->is_ongoing});
+}
+
 json_t *sim_lane_json(const struct sim_lane *lane, const char *key, rp_time_ns end_ns)
 {
     json_t *list = json_array();

@@ -32,6 +32,8 @@ struct sim_outage {
 void sim_lane_extend(struct sim_lane *lane, struct sim_span span);
 /* Records whether the condition holds from now on. `file_count` is 0 if it does not. */
 void sim_outage_record(struct sim_outage *outage, uint64_t file_count, rp_time_ns now_ns);
+/* Extends a lane that has a span "outage" for each period of the outage. Call it after sim_outage_record. */
+void sim_lane_follow(struct sim_lane *lane, const struct sim_outage *outage, rp_time_ns now_ns);
 
 /* These functions return members of result.json, which the caller releases. `key` names the text of a span. */
 json_t *sim_lane_json(const struct sim_lane *lane, const char *key, rp_time_ns end_ns);

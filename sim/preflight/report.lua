@@ -203,13 +203,15 @@ function report.json(source)
   }))
 end
 
---- Returns what the views read: report.json with two options, the titles of the `workloads`, whether the input of
---- `try_fixes` `is_piped`, and for each finding the member `service` of its run `before` and `after` the fix.
+--- Returns what the views read: report.json with two options, the `exact_release`, the titles of the `workloads`,
+--- whether the input of `try_fixes` `is_piped`, and for each finding the member `service` of its run `before` and
+--- `after` the fix.
 ---@param source preflight.Report
 ---@return table
 function report.document(source)
   local document = report.json(source)
   document.is_verbose, document.no_fixes = source.is_verbose, source.context.no_fixes
+  document.exact_release = source.context.model.workloads[1].exact_release
   document.workloads, document.is_piped = {}, select(2, try_command(source))
   for _, model in ipairs({ source.context.model, source.context.target }) do
     for _, workload in ipairs(model.workloads) do

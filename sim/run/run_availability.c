@@ -6,7 +6,7 @@
 struct sim_availability {
     struct sim_world *world;
     struct sim_outage no_reader, no_writer;
-    struct sim_lane primaries;
+    struct sim_lane primaries, no_writer_periods;
     rp_time_ns leaderless_ns; /* since when there has been no leader, or RP_TIME_NEVER */
 };
 
@@ -45,6 +45,7 @@ static void sample(struct sim_availability *availability, rp_time_ns true_ns)
     world->sample_at_ns = RP_TIME_NEVER;
     sim_outage_record(&availability->no_reader, !sim_service_is_answering(world, false), now_ns);
     sim_outage_record(&availability->no_writer, !has_accepting_writer(world, true_ns), now_ns);
+    sim_lane_follow(&availability->no_writer_periods, &availability->no_writer, now_ns);
     world->sampled_leader = sim_world_leader(world);
     if (world->sampled_leader != NULL) {
         availability->leaderless_ns = RP_TIME_NEVER;
@@ -87,6 +88,8 @@ void sim_availability_end(struct sim_world *world)
                             : sim_outage_json(availability->no_reader, end_ns);
     if (result->service != NULL) {
         json_object_set(result->service, "no_writer", no_writer);
+        json_object_set_new(result->service, "no_writer_periods",
+                            sim_lane_json(&availability->no_writer_periods, "state", end_ns));
     }
     if (result->service != NULL && result->steps != NULL) {
         json_object_set(result->service, "steps", result->steps);

@@ -8,6 +8,8 @@
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/run/run_internal.h"
 
+#define TIMES_LISTED_MAX 100
+
 struct lost_file {
     struct sim_world *world;
     const struct sim_copies *copies;
@@ -236,13 +238,26 @@ static json_t *tally_json(const struct file_tally *tally)
     return object;
 }
 
+static void list_file(json_t *list, const struct sim_pod *pod, double at_s)
+{
+    if (json_array_size(list) < TIMES_LISTED_MAX) {
+        json_array_append_new(list, json_pack("{so so}", "at_s", sim_json_real(at_s), "pod",
+                                              sim_json_text(sim_service_pod_name(pod))));
+    }
+}
+
 /* Completes the result's `service` with what only the end of the run shows. */
 static void add_files_to_service(struct sim_run *run, const struct lost_file_list *losses)
 {
     struct sim_world *world = run->worlds[0];
     struct file_tally avoidable = {0}, unregistered = {0};
+    json_t *lost_times = json_array(), *unregistered_times = json_array();
     for (size_t row = 0; row < losses->count; row += 1) {
         const struct lost_file *lost = &losses->items[row];
+        if (lost->world == world) {
+            list_file(lost_times, lost->copies->pod,
+                      sim_world_seconds(world, lost->copies->lost_ns));
+        }
         if (lost->world == world && had_time_to_be_copied(lost)) {
             count_file(&avoidable, lost->copies->pod, lost->path);
             avoidable.buffer_count += lost->buffer != NULL;
@@ -253,8 +268,12 @@ static void add_files_to_service(struct sim_run *run, const struct lost_file_lis
     for (size_t cursor = 0; (version = sim_truth_next_version(world->truth, &cursor)) != NULL;) {
         if (is_unregistered(version) && is_version_on_any_disk(world, version)) {
             count_file(&unregistered, run->pods[version->origin_pod], version->path);
+            list_file(unregistered_times, run->pods[version->origin_pod],
+                      sim_world_seconds(world, version->parts[0]->promised_ns));
         }
     }
+    json_object_set_new(run->result.service, "lost_times", lost_times);
+    json_object_set_new(run->result.service, "unregistered_times", unregistered_times);
     json_object_set_new(run->result.service, "unregistered", tally_json(&unregistered));
     json_object_set_new(run->result.service, "avoidable_loss", tally_json(&avoidable));
 }

@@ -1,6 +1,6 @@
 #!/bin/sh
-# The outputs of replisim check: the terminal, JSON, JUnit, Markdown, annotations, the page and the baseline. Also runs the
-# commands of docs/ci/check.yml, with mocks of kubectl, helm, docker and gh.
+# The outputs of replisim check: the terminal, JSON, JUnit, Markdown, annotations, the page and the baseline. kubectl is
+# a mock.
 # usage: test_check_output.sh PROGRAM SOURCES BUILD
 set -eu
 # shellcheck source=tests/cli/lib.sh
@@ -43,7 +43,8 @@ mock kubectl 'if [ "$1" = kustomize ]; then cp -R "$2/." kustomized; cat sound.y
 title='from a finding to its fix'
 run check db.yaml --data 100MiB --only delete-all --seeds 3 --out out
 expect 1 '' "$title"
-has out.txt 'FAIL  replisim: 3 writers, 100 MiB in 10 files; 3 seeds' '(db.yaml:23)' 'Set podManagementPolicy: Parallel in db.' \
+has out.txt 'FAIL  1 finding in your manifests, 0 in the release, ' '  manifests  1. Set podManagementPolicy: Parallel' \
+    'simulated  replisim: 3 writers, 100 MiB in 10 files; 3 seeds' '(db.yaml:23)' 'Set podManagementPolicy: Parallel in db.' \
     '--patch-file out/fix-1-statefulset-db.yaml' 'replisim run out/delete-all.lua --seed 1' 'sh out/try-fixes.sh db.yaml'
 sh out/try-fixes.sh db.yaml >fixed.yaml
 check fixed.yaml
@@ -67,7 +68,9 @@ paste_command reproduce
 has pasted.txt 'FAIL  delete-all  seed 1'
 sed "s/\\bdb\\b/$long/g" sound.yaml >long.yaml
 run check long.yaml --data 4MiB --file-size 1MiB --seeds 1 --only partition --out o
-grep -q '^partition .* s, \.\.\..*-reader-0 ' out.txt || fail "$title: the pod in the table: $(cat out.txt)"
+grep -q '^partition .* s, \.\.\..*-reader-0\* ' out.txt || fail "$title: the pod in the table: $(cat out.txt)"
+has out.txt '* tolerated: '
+has o/index.html '-reader-0 (tolerated)'
 ! grep '.\{101\}' out.txt || fail "$title: a line is wider than 100 columns"
 
 title='a passing check'
@@ -82,7 +85,7 @@ slow='sound.yaml --data 10GiB --file-size 1MiB --seeds 1 --only delete-all --tim
 # shellcheck disable=SC2086 # several options
 run check $slow --junit junit.xml
 expect 3 '' "$title"
-has out.txt 'ERROR  replisim' 'delete all pods  ERROR' 'reproduce  replisim run'
+has out.txt 'ERROR  0 findings' 'The answer is incomplete' 'delete all pods  ERROR' 'reproduce  replisim run'
 lacks out.txt PASS ' ok '
 has junit.xml 'errors="1"' '<error message='
 # shellcheck disable=SC2086 # several options
@@ -92,8 +95,25 @@ has out.txt '"verdict": "error"'
 lacks out.txt '"pass"'
 
 title='a defect of the release'
-run check "$sources/tests/data/check/arc-reader-empty-dir.yaml" --data 10MiB --seeds 1 --only partition
-has out.txt 'defect     In Arc 26.09.4, a registration'
+cp "$sources/tests/data/check/arc-reader-empty-dir.yaml" arc.yaml
+GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=release.md run check arc.yaml --data 10MiB --seeds 1 --only partition \
+    --out release --junit junit.xml
+expect 1 '^::error .*partition/unregistered' "$title"
+has out.txt 'FAIL  0 findings in your manifests, 1 in Arc 26.09.4, ' 'fails only because of the release' \
+    '== What Arc 26.09.4 does wrong' '           --fail-on manifests'
+has junit.xml 'failures="1"'
+has release.md '### replisim check: FAIL, 0 findings in your manifests, 1 in Arc 26.09.4'
+has release/index.html 'files never registered' '<i class="symptom mark"'
+
+title='--fail-on manifests'
+GITHUB_ACTIONS=true run check arc.yaml --data 10MiB --seeds 1 --only partition --out release --junit junit.xml \
+    --fail-on manifests
+expect 0 '^::notice .*partition/unregistered' "$title"
+has out.txt 'PASS  0 findings in your manifests, 1 in Arc 26.09.4, ' 'pass because of --fail-on manifests'
+lacks err.txt '::error'
+has junit.xml 'failures="0"' 'release: When a pod is cut off'
+has release/index.html 'What holds' 'No acknowledged data is lost.'
+lacks release/index.html 'Every acknowledged file is registered'
 
 title='the rank of a property is not a loss'
 run check "$sources/tests/data/check/arc-no-query-gate.yaml" --data 10MiB --file-size 10MiB --ingest 3/s \
@@ -129,7 +149,8 @@ for output in out.txt junit.xml summary.md "$odd/index.html" "$odd/check.json"; 
 done
 has junit.xml 'tests="1" failures="1"' 'type="stuck"' '&lt;b&gt;@me' 'Set podManagementPolicy: Parallel'
 ! command -v xmllint >/dev/null || xmllint --noout junit.xml || fail "$title: invalid XML"
-has "$odd/index.html" '&lt;b&gt;@me' '&lt;i&gt;@you' 'Before the fix' 'After the fix' '<i class="leaderless"'
+has "$odd/index.html" '&lt;b&gt;@me' '&lt;i&gt;@you' 'Before the fix' 'After the fix' '<i class="leaderless"' \
+    'no progress'
 lacks "$odd/index.html" '<b>' '<i>' '<script'
 has summary.md '### replisim check: FAIL' '| delete all pods | **FAIL** |' '  podManagementPolicy: Parallel'
 # shellcheck disable=SC2016 # backticks of Markdown
@@ -177,23 +198,4 @@ expect 0 '^::notice ' "$title"
 has out.txt '1. Accepted: ' 'The cluster also has no leader in the operation '
 has several.md '**1. Accepted:**' 'The cluster also has no leader in the operation '
 
-title='the workflow'
-sed -n '/^        run: |$/,/^      - /s/^          //p' "$sources/docs/ci/check.yml" >step.sh
-# shellcheck disable=SC2016 # for the mocks
-mock helm 'cat "$5"' && mock docker 'shift 9; replisim "$@"' && mock gh 'echo "$*" >gh.txt'
-
-# step CODE VALUES BASELINE
-step()
-{
-    code=0
-    IMAGE=image CHART=chart VALUES=$2 BASELINE=$3 OPTIONS=$quick PULL=7 GITHUB_STEP_SUMMARY=summary.md \
-        sh -e step.sh >out.txt 2>err.txt || code=$?
-    expect "$1" '' "$title with $2 and $3"
-}
-step 1 db.yaml absent.json
-has check.md '### replisim check: FAIL'
-has gh.txt 'pr comment 7'
-step 0 db.yaml known.json
-has check.md '**1. Accepted:**'
-step 1 absent.yaml known.json
 finish

@@ -1,5 +1,5 @@
 -- Prints the result of `replisim check`.
-local format = require "sim.base.lua.format"
+local answer = require "reports.check.answer"
 local grid = require "reports.lag.grid"
 local markdown = require "reports.check.markdown"
 local terminal = require "sim.cli.views.terminal"
@@ -7,10 +7,11 @@ local wording = require "reports.check.wording"
 
 local view = {}
 
-local WIDTH, LABEL_WIDTH, NOTES_MAX, DEFAULT_SEEDS = 100, 11, 3, 10
+local WIDTH, LABEL_WIDTH = 100, 11
 -- These are the colours of verdicts, of the tones of cells, and of labels.
 local COLOURS = {
   pass = "green", fail = "red", error = "red", bad = "red", warn = "yellow", warning = "yellow",
+  caution = "yellow",
 }
 
 --- Joins words into lines of at most `width` characters. A longer word gets a line of its own, and
@@ -62,13 +63,15 @@ end
 ---@param rows html.Row[]
 local function print_rows(out, indent, rows)
   for _, row in ipairs(rows) do
-    local lead = indent .. row[1] .. (" "):rep(LABEL_WIDTH - #row[1])
+    local lead = indent .. row[1] .. (" "):rep(math.max(LABEL_WIDTH - #row[1], 1))
     for _, text in ipairs(row[2]) do
       -- The command that reproduces a finding stays on one line, so that it can be taken from a log with grep.
-      local width = row[1] == "reproduce" and math.huge or WIDTH - #lead
-      local lines = (row.is_command and wrap_command or wrap_text)(text, width)
-      print_hanging(out, lead, lines, COLOURS[row[1]])
-      if row.is_command then lead = (" "):rep(#lead) end -- Commands are pasted together.
+      local width = (row[1] == "reproduce" or row.language) and math.huge or WIDTH - #lead
+      local number = row.is_list and text:match("^%d+%. ") or ""
+      local lines =
+        (row.is_command and wrap_command or wrap_text)(text:sub(#number + 1), width - #number)
+      print_hanging(out, lead .. number, lines, COLOURS[row[1]])
+      if row.is_command or row.is_list then lead = (" "):rep(#lead) end
     end
   end
 end
@@ -76,74 +79,91 @@ end
 --- Returns the table with names of pods that are as long as the width allows.
 local function fit_table(check)
   for pod_width = WIDTH, 1, -1 do
-    local operations, widest = wording.table(check, pod_width), 0
+    local widest, operations, has_tolerated = 0, wording.table(check, pod_width)
     for line in grid.terminal(operations, function(_, text) return text end):gmatch("[^\n]+") do
       widest = math.max(widest, grid.width(line))
     end
-    if widest <= WIDTH or pod_width == 1 then return operations end
+    if widest <= WIDTH or pod_width == 1 then return operations, has_tolerated end
   end
+end
+
+local function print_paragraph(out, lead, text, colour)
+  print_hanging(out, lead, wrap_text(text, WIDTH - #lead), colour)
+end
+
+local function print_answer(out, check)
+  local lead, reason = check.verdict:upper() .. "  ", answer.reason(check)
+  print_paragraph(out, lead, answer.counts(check), COLOURS[check.verdict])
+  if reason then print_paragraph(out, (" "):rep(#lead), reason) end
+  print_rows(out, "  ", answer.brief(check))
 end
 
 local function print_table(out, check)
-  local lead = check.verdict:upper() .. "  "
-  print_hanging(out, lead, wrap_text(wording.subject(check), WIDTH - #lead), COLOURS[check.verdict])
-  print_rows(out, "  ", wording.conditions(check))
-  out.raw("\n%s\n", grid.terminal(fit_table(check), function(tone, text)
+  local operations, has_tolerated = fit_table(check)
+  out.raw("\n%s", grid.terminal(operations, function(tone, text)
     return out.paint(COLOURS[tone], text)
   end))
+  if has_tolerated then out.raw("* tolerated: it is unavoidable, or --at-most allows it") end
+  out.raw("")
+  print_rows(out, "", wording.conditions(check, not check.is_verbose))
+  print_rows(out, "", wording.footnotes(check, not check.is_verbose))
 end
 
-local function first_notes(check, notes)
-  local shown, rest = terminal.head(notes, check.is_verbose and #notes or NOTES_MAX)
-  if rest > 0 then shown[#shown + 1] = ("--verbose shows %d more."):format(rest) end
-  return shown
+local function print_heading(out, title)
+  out.raw("\n%s", out.paint("bold", terminal.escape("== " .. title)))
 end
 
---- Returns the rows that say what to do next.
-local function next_steps(check)
-  if check.verdict == "error" then
-    return { { "next", { "Reproduce the error with the command above." } } }
-  elseif check.verdict == "pass" then
-    local advice = check.load.defaults.data and "Give the real amount of data, as in --data 500GiB."
-      or "Check each change in CI (docs/check.md)."
-    if #check.seeds < DEFAULT_SEEDS then
-      advice = ("Few seeds can miss a rare failure, so also run --seeds %d. %s"):format(
-        DEFAULT_SEEDS, advice)
-    end
-    return { { "next", { advice } } }
+local function print_part(out, check, part)
+  print_heading(out, part.title)
+  if part.name == "manifests" then print_rows(out, "", wording.rollout(check)) end
+  for _, number in ipairs(part.numbers) do
+    local lead, finding = number .. ". ", check.findings[number]
+    out.raw("")
+    print_paragraph(out, lead,
+      (finding.is_accepted and "Accepted: " or "") .. wording.sentence(check, finding), "bold")
+    print_rows(out, (" "):rep(#lead), finding.is_accepted and not check.is_verbose
+      and wording.extent(check, finding) or wording.details(check, finding, not check.is_verbose))
   end
-  local file = format.shell_word((check.folder or "OUT") .. "/check.json")
-  return {
-    { "next", { "To accept these findings and fail only on new ones, add this option:" } },
-    { "", { "--baseline " .. file }, is_command = true },
-  }
+end
+
+local function print_not_judged(out, check)
+  local open = answer.open_items(check)
+  local items = check.is_verbose and check.not_judged or open
+  if items[1] then print_heading(out, answer.NOT_JUDGED) end
+  for _, item in ipairs(items) do
+    out.line("%s", item.name)
+    print_paragraph(out, "   ", answer.item_text(item))
+  end
+  print_rows(out, "", { answer.accept(open) })
+end
+
+local function print_notes(out, check)
+  local ignored, internal, violations = wording.notes(check, "ignored"), wording.internal(check)
+  if check.is_verbose then
+    print_rows(out, "",
+      { { "assumed", check.assumed }, { "ignored", ignored }, { "internal", { internal } } })
+    return print_rows(out, "  ", violations)
+  end
+  local texts = { check.assumed[1] and terminal.count(#check.assumed, "assumption") }
+  texts[#texts + 1] = ignored[1] and terminal.count(#ignored, "ignored setting")
+  texts[#texts + 1] = internal and "violated properties of the protocol"
+  print_rows(out, "",
+    { { "more", { texts[1] and "--verbose adds " .. table.concat(texts, ", ") .. "." } } })
 end
 
 ---@param out terminal.Output
 ---@param check table the result of report.document, with `has_page`
 function view.text(out, check)
+  print_answer(out, check)
   print_table(out, check)
-  for number, finding in ipairs(check.findings) do
-    local lead = number .. ". "
-    local text = (finding.is_accepted and "Accepted: " or "") .. wording.sentence(check, finding)
-    print_hanging(out, lead, wrap_text(text, WIDTH - #lead), "bold")
-    local is_short = finding.is_accepted and not check.is_verbose
-    print_rows(out, (" "):rep(#lead),
-      is_short and { wording.also(check, finding) } or wording.details(check, finding))
-    out.raw("")
+  for _, part in ipairs((answer.parts(check))) do
+    if part.numbers[1] then print_part(out, check, part) end
   end
-  local internal, violations = wording.internal(check)
-  if internal and not check.is_verbose then internal = internal .. " --verbose has the details." end
-  print_rows(out, "", wording.footnotes(check))
-  print_rows(out, "", {
-    { "assumed", first_notes(check, check.assumed) },
-    { "ignored", first_notes(check, check.ignored) },
-    { "internal", { internal } },
-  })
-  if check.is_verbose then print_rows(out, "  ", violations) end
+  print_not_judged(out, check)
+  out.raw("")
+  print_notes(out, check)
   print_rows(out, "", { { "page", { check.has_page and check.folder .. "/index.html" or nil } } })
-  print_rows(out, "", wording.try_fixes(check))
-  print_rows(out, "", next_steps(check))
+  print_rows(out, "", answer.next(check))
 end
 
 ---@param out terminal.Output

@@ -114,6 +114,9 @@ leaders: up to 200 of `{from_s, to_s, pod}`
 steps: `{at_s, text, pod}` for each call of `c:step`, if there is any
 unregistered, avoidable_loss: `{count, pod, path}` of acknowledged files that were never registered;
   of lost files that had time to be copied. If some are buffers, also `{buffers, writes}`
+lost_times, unregistered_times: up to 100 of `{at_s, pod}`: the loss of a file or buffer; the
+  acknowledgement of a file that was never registered
+no_reader_periods, no_writer_periods: up to 100 of `{from_s, to_s, state}`; the state is `outage`
 ]] },
   { "CSV files", [[
 lag.csv: a row for each copy: `node`, `path`, `committed_s`, `lag_s`, `from_s`, `kind`, `end` and

@@ -1,4 +1,5 @@
 -- Reports a sweep or a check to GitHub Actions: annotations, and the summary page of the job.
+local answer = require "reports.check.answer"
 local clients = require "reports.run.clients"
 local sweep_view = require "sim.cli.views.sweep"
 local terminal = require "sim.cli.views.terminal"
@@ -65,23 +66,36 @@ function github.page(out, sweep)
   out.raw("\n  version: %s\n%s\n", sweep.program, fence)
 end
 
---- Annotates the manifest's line that causes each finding. An accepted finding is a notice.
+local function annotate_place(out, level, name, message, place)
+  local path = place.file ~= "standard input" and place.file and place.file:gsub("^%./", "")
+  annotate(out, level, "replisim check: " .. name, message, path, place.line or 1)
+end
+
+--- Annotates the line of the manifests that causes each finding, and each item that was not judged. Only what fails
+--- the check is an error.
 ---@param out terminal.Output
 ---@param check table the result of report.document
 function github.check(out, check)
+  local caution = wording.rollout_caution(check)
+  if caution[2][1] then
+    annotate(out, "warning", "replisim check: rollout",
+      caution[2][1] .. wording.plain(wording.rollout(check)))
+  end
   for _, finding in ipairs(check.findings) do
-    local cause = finding.cause or {}
-    local path = cause.file ~= "standard input" and cause.file and cause.file:gsub("^%./", "")
-    annotate(out, finding.is_accepted and "notice" or "error", "replisim check: " .. finding.id,
+    annotate_place(out, finding.is_failing and "error" or "notice", finding.id,
       wording.sentence(check, finding) .. wording.plain(wording.details(check, finding)),
-      path, cause.line or 1)
+      finding.cause or {})
+  end
+  for _, item in ipairs((head(answer.open_items(check), ANNOTATIONS_MAX))) do
+    annotate_place(out, check.is_strict and "error" or "warning", "not judged",
+      answer.item_text(item) .. wording.plain { answer.accept { item } }, item)
   end
   for _, operation in ipairs(check.operations) do
     if operation.verdict == "error" then
       annotate(out, "error", "replisim check: " .. operation.name, operation.reason)
     end
   end
-  for _, warning in ipairs((head(check.warnings, ANNOTATIONS_MAX))) do
+  for _, warning in ipairs((head(wording.notes(check, "warnings"), ANNOTATIONS_MAX))) do
     annotate(out, "warning", "replisim check", warning)
   end
 end

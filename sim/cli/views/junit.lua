@@ -1,4 +1,5 @@
 -- JUnit XML in the dialect that Jenkins, GitLab and GitHub Actions read. It is valid whatever bytes the texts hold.
+local answer = require "reports.check.answer"
 local clients = require "reports.run.clients"
 local format = require "sim.base.lua.format"
 local markup = require "sim.base.lua.markup"
@@ -187,19 +188,34 @@ local function describe_operation(check, operation, findings)
   local first, failures, others = nil, "", ""
   for _, symptom in ipairs(operation.symptoms) do
     local line, finding = wording.sentence(check, symptom), findings[symptom.id]
-    if symptom.is_failure and not symptom.is_accepted then
+    if symptom.is_failing then
       first = first or symptom
+      local rollout = finding and finding.fix
+        and wording.plain { wording.rollout_caution(check), table.unpack(wording.rollout(check)) }
       local details = finding and wording.plain(wording.details(check, finding)) or ""
-      failures = failures .. line .. details .. "\n\n"
+      failures = failures .. line .. (rollout or "") .. details .. "\n\n"
     else
-      others = others .. (symptom.is_accepted and "accepted: " or "tolerated: ") .. line .. "\n"
+      local label = symptom.is_accepted and "accepted" or symptom.is_failure and "release"
+      others = ("%s%s: %s\n"):format(others, label or "tolerated", line)
     end
   end
   return (first and tag('<failure message="%s" type="%s">%s</failure>', first.sentence, first.kind,
     markup.raw(text(failures))) or "") .. "<system-out>" .. text(others) .. "</system-out>"
 end
 
---- Prints a check of manifests, with one test case for each operation.
+--- Returns the test case of an item that was not judged, and its verdict. It passes once it is accepted.
+local function describe_item(check, item)
+  local message = answer.item_text(item)
+  local verdict = item.is_accepted and "pass" or check.is_strict and "fail" or "skipped"
+  local content = ({
+    pass = "<system-out>%s</system-out>", skipped = '<skipped message="%s">%s</skipped>',
+    fail = '<failure message="%s" type="not_judged">%s</failure>',
+  })[verdict]
+  return tag('<testcase name="%s" classname="replisim.check.not_judged">', item.name)
+    .. tag(content, message, answer.accept({ item })[2][1]) .. "</testcase>", verdict
+end
+
+--- Prints a check of manifests, with one test case for each operation, and for each item that was not judged.
 ---@param out terminal.Output
 ---@param check table the result of report.document
 function junit.check(out, check)
@@ -212,10 +228,14 @@ function junit.check(out, check)
     return tag('<testcase name="%s" classname="replisim.check">', operation.name)
       .. describe_operation(check, operation, findings) .. "</testcase>"
   end)
+  for _, item in ipairs(check.not_judged) do
+    local case, verdict = describe_item(check, item)
+    cases[#cases + 1], counts[verdict] = case, (counts[verdict] or 0) + 1
+  end
   print_suite(out, {
     name = "replisim check", is_root_named = true, failures = counts.fail, errors = counts.error,
-    skipped = counts.skipped, seconds = 0, release = check.release, warnings = check.warnings,
-    cases = cases,
+    skipped = counts.skipped, seconds = 0, release = check.release, cases = cases,
+    warnings = wording.notes(check, "warnings"),
   })
 end
 

@@ -1,0 +1,240 @@
+-- The answer of a check in its three parts: the manifests, the release, and what was not judged. All views share it.
+local format = require "sim.base.lua.format"
+local list = require "sim.base.lua.list"
+local wording = require "reports.check.wording"
+local words = require "reports.lag.words"
+
+local counted, filter = words.counted, list.filter
+local answer = {}
+
+answer.NOT_JUDGED = "What was not judged"
+local NAMES_MAX, DEFAULT_SEEDS = 6, 10
+
+--- A title may name the release as %s. Findings that a baseline accepts are a part of their own.
+local PARTS = {
+  { name = "manifests", title = "What to change in your manifests" },
+  { name = "undecided", title = "Undecided: your manifests or the release may be the cause" },
+  { name = "release", title = "What %s does wrong, whatever you set" },
+  { name = "accepted", title = "What the baseline accepts" },
+}
+
+---@class answer.Part
+---@field name "manifests"|"undecided"|"release"|"accepted"
+---@field title string
+---@field numbers integer[] positions in the check's `findings`, by which patch files are named
+
+local function name_release(check)
+  local other = check.target and check.target.release_title or check.release_title
+  return check.is_arc and other == check.release_title and other or "the release"
+end
+
+--- Returns all parts in order, also the empty ones, and the same by name.
+---@param check table
+---@return answer.Part[], table<string, answer.Part>
+function answer.parts(check)
+  local parts, by_name = {}, {}
+  for index, part in ipairs(PARTS) do
+    local title = part.title:format(name_release(check))
+    parts[index] = { name = part.name, title = title, numbers = {} }
+    by_name[part.name] = parts[index]
+  end
+  for number, finding in ipairs(check.findings) do
+    local name = finding.is_accepted and "accepted" or finding.part or "undecided"
+    table.insert(by_name[name].numbers, number)
+  end
+  return parts, by_name
+end
+
+--- Returns the items that were not judged, and that --accept does not name.
+---@param check table
+---@return table[]
+function answer.open_items(check)
+  return filter(check.not_judged, function(item) return not item.is_accepted end)
+end
+
+--- Returns the counts of all parts: "2 findings in your manifests, 1 in Arc 26.09.4, 3 items not judged".
+---@param check table
+---@return string
+function answer.counts(check)
+  local _, parts = answer.parts(check)
+  local undecided, accepted = #parts.undecided.numbers, #parts.accepted.numbers
+  local texts = { counted(#parts.manifests.numbers, "finding") .. " in your manifests" }
+  texts[#texts + 1] = undecided > 0 and undecided .. " undecided" or nil
+  texts[#texts + 1] = #parts.release.numbers .. " in " .. name_release(check)
+  texts[#texts + 1] = accepted > 0 and accepted .. " in the baseline" or nil
+  texts[#texts + 1] = counted(#check.not_judged, "item") .. " not judged"
+  return table.concat(texts, ", ")
+end
+
+--- Returns the set of what fails the check: the names of parts, and "strict".
+local function failing_parts(check)
+  local fails = { strict = check.is_strict and answer.open_items(check)[1] and true or nil }
+  for _, finding in ipairs(check.findings) do
+    for _, symptom in ipairs(wording.symptoms(check, finding)) do
+      local is_unknown = symptom.baseline and symptom.baseline.status == "unknown"
+      if symptom.is_failing then fails[is_unknown and "strict" or finding.part] = true end
+    end
+  end
+  return fails
+end
+
+--- Returns a sentence about the reason for the verdict, unless the counts make it plain.
+---@param check table
+---@return string?
+function answer.reason(check)
+  local fails, _, parts = failing_parts(check), answer.parts(check)
+  if check.verdict == "error" then
+    local broken = list.map(check.operations,
+      function(operation) return operation.verdict == "error" and operation.name end)
+    return ("The answer is incomplete, because these operations ended with an error: %s.")
+      :format(table.concat(broken, ", "))
+  elseif check.verdict == "pass" then
+    return parts.release.numbers[1]
+      and "The findings in the release pass because of --fail-on manifests."
+  elseif fails.manifests then
+    return nil
+  elseif fails.undecided then
+    return "An undecided finding fails like one in your manifests."
+  elseif fails.release then
+    return not fails.strict and "The check fails only because of the release." or nil
+  end
+  return "The check fails only because of --strict."
+end
+
+local function join_names(names)
+  local shown, rest = list.head(names, #names > NAMES_MAX and NAMES_MAX - 1 or NAMES_MAX)
+  return table.concat(shown, ", ") .. (rest > 0 and (", and %d more"):format(rest) or "")
+end
+
+--- Returns a finding in one sentence: the names of its defects, or its fix, or what happens.
+---@param finding table
+---@param number integer
+---@return string
+function answer.brief_finding(finding, number)
+  local names = list.map(finding.defects or {}, function(defect) return defect.name end)
+  local text = finding.part == "release" and names[1] and table.concat(names, ", ")
+    or finding.fix and not finding.is_accepted and finding.fix.text
+    or (finding.sentence .. " "):match("^(.-%.) ") or finding.sentence
+  return ("%d. %s"):format(number, text)
+end
+
+--- Returns a row for each part that has something, and a caution if applying the fixes can do harm.
+---@param check table
+---@return html.Row[]
+function answer.brief(check)
+  local rows = {}
+  for _, part in ipairs((answer.parts(check))) do
+    rows[#rows + 1] = { part.name, list.map(part.name ~= "accepted" and part.numbers or {},
+      function(number) return answer.brief_finding(check.findings[number], number) end),
+      is_list = true }
+  end
+  local names = list.map(answer.open_items(check), function(item) return item.name end)
+  local accepted = #check.not_judged - #names
+  local texts = { names[1] and join_names(names) }
+  texts[#texts + 1] = accepted > 0 and ("%d accepted with --accept"):format(accepted) or nil
+  rows[#rows + 1] = { "not judged", { texts[1] and table.concat(texts, "; ") } }
+  rows[#rows + 1] = wording.rollout_caution(check)
+  return rows
+end
+
+--- Returns what an item that was not judged is, with its place.
+---@param item table
+---@return string
+function answer.item_text(item)
+  local text = item.text:gsub("%.?$", ".", 1)
+  return (item.is_accepted and "Accepted: " or "") .. wording.with_place(text, item)
+end
+
+--- Returns the row with the option that accepts these items.
+---@param items table[]
+---@return html.Row
+function answer.accept(items)
+  local names = table.concat(list.map(items, function(item) return item.name end), ",")
+  return { "accept", { items[1] and "--accept " .. format.shell_word(names) }, is_command = true }
+end
+
+local function advise_baseline(check)
+  local file = format.shell_word((check.folder or "OUT"):gsub("^%-", "./-") .. "/"
+    .. (check.json_name or "check.json"))
+  local text = "To accept these findings and fail only on new ones, "
+  if check.baseline then return ("%sreplace the baseline with %s."):format(text, file) end
+  -- The next check replaces the files of --out, which may be the current directory.
+  local command = not (check.folder or ""):find("^[./]+$") and ("cp %s baseline.json"):format(file)
+  return ("%skeep a copy of check.json outside --out, and pass it with --baseline."):format(text),
+    command or nil
+end
+
+local function advise_after_pass(check)
+  if #check.seeds < DEFAULT_SEEDS then
+    return ("Few seeds can miss a rare failure, so also run --seeds %d."):format(DEFAULT_SEEDS)
+  elseif check.load.defaults.data then
+    return "Give the real amount of data, as in --data 500GiB."
+  elseif not check.is_strict and answer.open_items(check)[1] then
+    return "Review and accept what was not judged, and add --strict to fail on any new item."
+  end
+  return "Check each change in CI (docs/check.md)."
+end
+
+--- Returns a sentence that says what to do next, and perhaps its command.
+local function advise(check)
+  local fails = failing_parts(check)
+  if check.verdict == "error" then return "Reproduce the error with the command above." end
+  if check.try_fixes then
+    return (check.is_piped and "Pipe your input into" or "Run") .. " this command to print the \z
+      manifests with all fixes applied, and check those. It changes no cluster.", check.try_fixes
+  end
+  if check.verdict == "pass" then return advise_after_pass(check) end
+  if fails.manifests then return "Change the manifests as the findings say, and check again." end
+  if fails.undecided and check.no_fixes then
+    return "Check again without --no-fixes, which finds the causes and tests fixes."
+  end
+  if fails.undecided then return advise_baseline(check) end
+  if fails.release then
+    return "To fail only on what you can change, add this option:", "--fail-on manifests"
+  end
+  if answer.open_items(check)[1] then
+    return "Review what was not judged. Remove it, or add the option --accept as shown above."
+  end
+  return advise_baseline(check)
+end
+
+--- Returns the rows that say what to do next.
+---@param check table
+---@return html.Row[]
+function answer.next(check)
+  local text, command = advise(check)
+  return { { "next", { text } }, { "", { command }, is_command = true } }
+end
+
+--- What a check proves about each kind of symptom. %s is its limit.
+local CLAIMS = {
+  { "lost", text = "No acknowledged data is lost" },
+  { "unregistered", text = "Every acknowledged file is registered" },
+  { "stuck", text = "The cluster recovers" },
+  { "incomplete", text = "Queries get incomplete results for at most %s" },
+  { "no_reader", text = "Queries find no reader for at most %s" },
+  { "no_writer", text = "Writes are refused for at most %s" },
+  { "no_leader", text = "The cluster has no leader for at most %s" },
+}
+
+--- Returns a sentence for each property that holds in some operation, with the exceptions.
+---@param check table
+---@return string[]
+function answer.claims(check)
+  local ran = filter(check.operations, function(operation) return operation.runs > 0 end)
+  return list.map(CLAIMS, function(claim)
+    local kind, limit_s = claim[1], check.limits_s[claim[1]]
+    local exceptions = list.map(ran, function(operation)
+      local symptom = filter(operation.symptoms, function(each)
+        return each.kind == kind and (each.is_failure or wording.is_tolerated(check, each))
+      end)[1]
+      return symptom and ("%s (%s)"):format(operation.title, not symptom.is_failure and "tolerated"
+        or symptom.is_accepted and "accepted" or "the release")
+    end)
+    if #exceptions == #ran or claim.text:find("%%s") and not limit_s then return nil end
+    return claim.text:format(("%g s"):format(limit_s or 0))
+      .. (exceptions[1] and ", except in " .. table.concat(exceptions, ", ") or "") .. "."
+  end)
+end
+
+return answer
