@@ -49,7 +49,9 @@ i.symptom { background: var(--bad); }
 .lane .mark { top: -3px; bottom: -3px; outline: 1px solid var(--card); }
 .lane span { position: absolute; top: -4px; bottom: 0; z-index: 1;
   border-left: 1px dashed var(--ink); }
-.steps span { top: 0; padding-left: 3px; line-height: 18px; font-weight: 600; }
+.steps span { top: 0; padding-left: 3px; line-height: 18px; white-space: nowrap; overflow: hidden;
+  text-overflow: ellipsis; }
+div:has(> .bad) + .lane { background: var(--ground); }
 .step-list span { margin-right: 1rem; } .step-list { font-size: .85rem; margin: .2rem 0; }
 @media screen and (max-width: 640px) {
   .lanes { grid-template-columns: 1fr; gap: 1px; margin: .4rem 1rem .75rem .5rem; }
@@ -161,10 +163,14 @@ local function group_steps(service, picture)
   return groups
 end
 
+--- Adds the lane of the steps. A label is cut where the next one begins, so a list below the lanes repeats it.
 local function put_steps(page, picture)
   page:put('<div class="soft">steps</div><div class="lane steps">')
   for index, group in ipairs(picture.step_groups) do
-    page:put('<span style="left:%.2f%%">%c</span>', percent(picture, group.at_s), 64 + index)
+    local left, following = percent(picture, group.at_s), picture.step_groups[index + 1]
+    page:put('<span style="left:%.2f%%;width:%.2f%%"><strong>%c</strong> %s</span>', left,
+      (following and percent(picture, following.at_s) or 100) - left, 64 + index,
+      table.concat(group, ", "))
   end
   page:put("</div>\n")
 end

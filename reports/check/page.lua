@@ -15,6 +15,7 @@ h4 { margin: 1.25rem 0 0; } h4 .soft { font-weight: 400; font-size: .85rem; }
 .parts { display: grid; grid-template-columns: repeat(auto-fit, minmax(17rem, 1fr)); gap: 0 1rem; }
 .parts section { border-top: 4px solid var(--axis); } .parts p { margin: .3rem 0; }
 .parts .failing { border-top-color: var(--bad); } .parts .clear { border-top-color: #1f7a4d; }
+.parts a { color: inherit; text-decoration-color: var(--axis); }
 .parts h2 { font-size: 1rem; margin-bottom: .4rem; } ul { margin: 0; padding-left: 1.2rem; }
 li { overflow-wrap: anywhere; margin: .2rem 0; }
 summary { cursor: pointer; color: var(--soft); margin: .5rem 0; overflow-wrap: anywhere; }
@@ -49,7 +50,7 @@ local function put_box(page, title, lines, is_failing)
   page:put('<section class="%s"><h2>%s</h2>\n', is_failing and "failing"
     or lines[1] and "open-part" or "clear", title)
   for _, line in ipairs(lines) do page:put('<p><a href="#%s">%s</a></p>\n', line[1], line[2]) end
-  page:paragraph("soft", not lines[1] and "Nothing was found." or nil)
+  page:paragraph("soft", not lines[1] and "Nothing." or nil)
   page:put("</section>\n")
 end
 
@@ -91,13 +92,14 @@ function check_page.write(check, output)
   end
   page:put("}\n</style>\n")
   page:header({ verdict = check.verdict, title = answer.counts(check),
-    reason = answer.reason(check) }, { { "replisim check", { wording.subject(check) } } })
+    reason = answer.reason(check) }, {})
+  page:paragraph("soft", "replisim check simulated " .. wording.subject(check) .. ".")
   put_answer(page, check)
   put_list(page, "holds", "What holds in the simulated runs",
     check.verdict == "pass" and answer.claims(check) or {})
   page:put("<h2>The worst run of each operation</h2>\n")
   grid.put(page, operations)
-  page:rows(wording.conditions(check))
+  page:rows { select(2, table.unpack(wording.conditions(check))) }
   page:rows(wording.footnotes(check))
   for _, part in ipairs((answer.parts(check))) do
     if part.numbers[1] then page:put("<h2>%s</h2>\n", part.title) end

@@ -147,7 +147,7 @@ local function describe_sizes(check)
     fewest < most and words.count(fewest) .. " to " or "", counted(most, "file")), commands
 end
 
---- Returns the conditions under which the verdict holds.
+--- Returns the conditions under which the verdict holds. The first row has its subject.
 ---@param check table
 ---@param is_short? boolean
 ---@return html.Row[]
