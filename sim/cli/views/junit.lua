@@ -196,7 +196,8 @@ local function describe_operation(check, operation, findings)
       failures = failures .. line .. (rollout or "") .. details .. "\n\n"
     else
       local label = symptom.is_accepted and "accepted" or symptom.is_failure and "release"
-      others = ("%s%s: %s\n"):format(others, label or "tolerated", line)
+      local extent = finding and finding.id == symptom.id and wording.extent(check, finding) or {}
+      others = ("%s%s: %s%s\n"):format(others, label or "tolerated", line, wording.plain(extent))
     end
   end
   return (first and tag('<failure message="%s" type="%s">%s</failure>', first.sentence, first.kind,
