@@ -253,7 +253,7 @@
 ---@field member? replisim.NodeOrId # a node whose secret and clock it has, even while that node is down
 
 ---@class (exact) replisim.Cluster.statefulset.updateStrategy.rollingUpdate
----@field maxUnavailable? replisim.Count
+---@field maxUnavailable? replisim.Count # setting it turns on the feature gate MaxUnavailableStatefulSet
 ---@field partition? replisim.Count
 
 ---@class (exact) replisim.Cluster.statefulset.updateStrategy
@@ -295,6 +295,8 @@
 ---@field failureThreshold? replisim.Count
 
 ---@class (exact) replisim.Cluster.statefulset.podDisruptionBudget
+---@field name? string # controllers that give the same name and limit share one budget. A named budget without a limit allows no eviction
+---@field other_pods? replisim.Count # ready pods of other applications that it also selects
 ---@field minAvailable? replisim.Count
 ---@field maxUnavailable? replisim.Count
 ---@field unhealthyPodEvictionPolicy? "IfHealthyBudget"|"AlwaysAllow"
@@ -325,6 +327,7 @@
 ---@field start_delay? replisim.Duration # from scheduling to the start of the container
 ---@field dns_delay? replisim.Duration # how far endpoints and DNS lag behind
 ---@field machines? string[] # names of the machines that the pods may use
+---@field placement? string[] # the machine of each adopted node, in their order; later pods use `machines`
 
 ---@class (exact) replisim.Cluster.deployment.strategy.rollingUpdate
 ---@field maxUnavailable? replisim.Count
@@ -365,6 +368,8 @@
 ---@field failureThreshold? replisim.Count
 
 ---@class (exact) replisim.Cluster.deployment.podDisruptionBudget
+---@field name? string # controllers that give the same name and limit share one budget. A named budget without a limit allows no eviction
+---@field other_pods? replisim.Count # ready pods of other applications that it also selects
 ---@field minAvailable? replisim.Count
 ---@field maxUnavailable? replisim.Count
 ---@field unhealthyPodEvictionPolicy? "IfHealthyBudget"|"AlwaysAllow"
@@ -394,6 +399,7 @@
 ---@field start_delay? replisim.Duration # from scheduling to the start of the container
 ---@field dns_delay? replisim.Duration # how far endpoints and DNS lag behind
 ---@field machines? string[] # names of the machines that the pods may use
+---@field placement? string[] # the machine of each adopted node, in their order; later pods use `machines`
 
 ---@class (exact) replisim.Cluster
 ---@field params table
@@ -802,7 +808,7 @@
 ---@field flood fun(self: replisim.Attacker, node: replisim.NodeOrId, options?: replisim.Attacker.flood)
 
 ---@class (exact) replisim.Controller.rollout.updateStrategy.rollingUpdate
----@field maxUnavailable? replisim.Count
+---@field maxUnavailable? replisim.Count # setting it turns on the feature gate MaxUnavailableStatefulSet
 ---@field partition? replisim.Count
 
 ---@class (exact) replisim.Controller.rollout.updateStrategy
@@ -855,6 +861,8 @@
 ---@field failureThreshold? replisim.Count
 
 ---@class (exact) replisim.Controller.rollout.podDisruptionBudget
+---@field name? string # controllers that give the same name and limit share one budget. A named budget without a limit allows no eviction
+---@field other_pods? replisim.Count # ready pods of other applications that it also selects
 ---@field minAvailable? replisim.Count
 ---@field maxUnavailable? replisim.Count
 ---@field unhealthyPodEvictionPolicy? "IfHealthyBudget"|"AlwaysAllow"
@@ -889,7 +897,7 @@
 ---@field machines? string[] # names of the machines that the pods may use
 
 ---@class (exact) replisim.Controller.patch.updateStrategy.rollingUpdate
----@field maxUnavailable? replisim.Count
+---@field maxUnavailable? replisim.Count # setting it turns on the feature gate MaxUnavailableStatefulSet
 ---@field partition? replisim.Count
 
 ---@class (exact) replisim.Controller.patch.updateStrategy
@@ -942,6 +950,8 @@
 ---@field failureThreshold? replisim.Count
 
 ---@class (exact) replisim.Controller.patch.podDisruptionBudget
+---@field name? string # controllers that give the same name and limit share one budget. A named budget without a limit allows no eviction
+---@field other_pods? replisim.Count # ready pods of other applications that it also selects
 ---@field minAvailable? replisim.Count
 ---@field maxUnavailable? replisim.Count
 ---@field unhealthyPodEvictionPolicy? "IfHealthyBudget"|"AlwaysAllow"

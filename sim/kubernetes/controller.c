@@ -220,6 +220,8 @@ static void store_controller_spec(struct sim_controller *controller,
     }
     controller->spec = *spec;
     controller->spec.machines = machines;
+    controller->spec.placement = NULL;
+    controller->spec.placement_count = 0;
     controller->kube->has_max_unavailable_gate |= spec->has_max_unavailable;
     set_desired_revision(controller, revision);
 }
@@ -254,7 +256,8 @@ static bool has_enough_machines(const struct sim_controller_spec *spec, size_t n
     return spec->machine_count == 0 || usable_count >= needed_count;
 }
 
-static void adopt_node_as_pod(struct sim_controller *controller, size_t place, struct sim_pod *node)
+static void adopt_node_as_pod(struct sim_controller *controller, size_t place, struct sim_pod *node,
+                              struct sim_machine *machine)
 {
     size_t ordinal = controller->spec.kind == SIM_STATEFULSET ? place : 0;
     if (ordinal == controller->member_count) {
@@ -264,7 +267,7 @@ static void adopt_node_as_pod(struct sim_controller *controller, size_t place, s
     for (struct sim_pod *next = node->successor; next != NULL; next = next->successor) {
         sim_pod_keep(next, &controller->kube->keeper);
     }
-    kube_bind_pod(pod, kube_pick_machine(pod));
+    kube_bind_pod(pod, machine != NULL ? machine : kube_pick_machine(pod));
     kube_kubelet_adopt_process(pod);
     kube_deployment_adopt_pod(controller);
 }
@@ -290,7 +293,8 @@ int sim_controller_new(struct sim_kubernetes *kube, const char *name, const char
     controller->current = controller->update;
     controller->last_replicas = spec->replicas;
     for (size_t place = 0; place < node_count; place += 1) {
-        adopt_node_as_pod(controller, place, nodes[place]);
+        adopt_node_as_pod(controller, place, nodes[place],
+                          place < spec->placement_count ? spec->placement[place] : NULL);
     }
     kube_sync(kube);
     *controller_out = controller;

@@ -7,33 +7,45 @@
 /* kubectl retries a refused eviction at this interval. The number comes from its source code. */
 #define RETRY_NS (5 * RP_NS_PER_S)
 
-static uint32_t count_healthy_pods(const struct sim_controller *controller)
+/* The status of a PodDisruptionBudget, as the disruption controller computes it. */
+struct budget_status {
+    uint32_t current_healthy, desired_healthy, disruptions_allowed;
+};
+
+static bool shares_budget(const struct sim_controller *left, const struct sim_controller *right)
 {
-    uint32_t count = 0;
-    for (const struct kube_pod *pod = NULL; (pod = kube_next_pod(controller, pod)) != NULL;) {
-        count += pod->is_ready && !pod->is_deleted;
-    }
-    return count;
+    const char *name = left->spec.budget.name;
+    return left == right || (name[0] != '\0' && strcmp(name, right->spec.budget.name) == 0);
 }
 
-/* Returns the budget's desiredHealthy. Percentages of both kinds are rounded up. */
-static uint32_t budget_desired_healthy(const struct sim_controller_spec *spec)
+/* Percentages of both kinds are rounded up. A budget without a limit expects no pods, and so allows nothing. */
+static struct budget_status compute_budget_status(const struct sim_controller *controller)
 {
-    uint32_t amount = kube_pod_count_round_up(spec->budget.amount, spec->replicas);
-    if (spec->budget.count == 0) {
-        return 0;
+    const struct sim_disruption_budget *budget = &controller->spec.budget;
+    uint32_t expected = budget->other_pod_count, healthy = budget->other_pod_count, desired = 0;
+    for (const struct sim_controller *each = controller->kube->controllers; each != NULL;
+         each = each->next) {
+        expected += shares_budget(controller, each) ? each->spec.replicas : 0;
     }
-    if (spec->budget.is_min_available) {
-        return amount;
+    for (const struct kube_pod *pod = controller->kube->pods; pod != NULL; pod = pod->next) {
+        healthy += pod->is_ready && !pod->is_deleted && !pod->is_unlisted &&
+                   shares_budget(controller, pod->controller);
     }
-    return amount < spec->replicas ? spec->replicas - amount : 0;
+    const uint32_t amount = kube_pod_count_round_up(budget->amount, expected);
+    if (budget->limit == SIM_BUDGET_MIN_AVAILABLE) {
+        desired = amount;
+    } else if (budget->limit == SIM_BUDGET_MAX_UNAVAILABLE && amount < expected) {
+        desired = expected - amount;
+    }
+    const bool allows_any =
+        budget->count == 0 || (budget->count == 1 && budget->limit != SIM_BUDGET_NO_LIMIT);
+    return (struct budget_status){healthy, desired,
+                                  allows_any && healthy > desired ? healthy - desired : 0};
 }
 
 uint32_t kube_disruptions_allowed(const struct sim_controller *controller)
 {
-    uint32_t healthy = count_healthy_pods(controller),
-             required = budget_desired_healthy(&controller->spec);
-    return healthy > required && controller->spec.budget.count <= 1 ? healthy - required : 0;
+    return compute_budget_status(controller).disruptions_allowed;
 }
 
 /* Evicting a pod that several disruption budgets select fails with an API error that kubectl does not retry. */
@@ -54,12 +66,11 @@ static bool may_evict(const struct kube_pod *pod)
     if (budget->count > 1) {
         return false;
     }
-    uint32_t healthy = count_healthy_pods(controller),
-             required = budget_desired_healthy(&controller->spec);
-    if (pod->is_ready) {
-        return healthy > required;
-    }
-    return budget->always_evicts_unhealthy || (healthy >= required && healthy > 0);
+    const struct budget_status status = compute_budget_status(controller);
+    const bool is_met =
+        status.desired_healthy > 0 && status.current_healthy >= status.desired_healthy;
+    return status.disruptions_allowed > 0 ||
+           (!pod->is_ready && (budget->always_evicts_unhealthy || is_met));
 }
 
 static struct kube_pod *next_pod_on_machine(const struct sim_machine *machine,

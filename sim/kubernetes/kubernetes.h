@@ -68,7 +68,10 @@ struct sim_pod_template {
 
 struct sim_disruption_budget {
     size_t count; /* how many PDBs select the pods; the fields below apply only if it is 1 */
-    bool is_min_available; /* else `amount` is maxUnavailable */
+    /* Controllers whose budgets have the same name share one budget. An empty name is not shared. */
+    char name[SIM_KUBE_NAME_BYTES];
+    uint32_t other_pod_count; /* selected pods that are not simulated, and are always ready */
+    enum { SIM_BUDGET_NO_LIMIT, SIM_BUDGET_MIN_AVAILABLE, SIM_BUDGET_MAX_UNAVAILABLE } limit;
     struct sim_kube_int_or_percent amount;
     bool always_evicts_unhealthy;
 };
@@ -95,6 +98,9 @@ struct sim_controller_spec {
     /* The Nodes to schedule on; the array is copied. If there are none, each pod gets a Node of its own. */
     struct sim_machine *const *machines;
     size_t machine_count;
+    /* The Nodes of the first adopted pods, in their order. Only sim_controller_new reads it. */
+    struct sim_machine *const *placement;
+    size_t placement_count;
 };
 
 /* Returns a spec with the defaults of Kubernetes. */

@@ -90,7 +90,7 @@ struct sim_controller {
 };
 
 struct kube_probe {
-    rp_time_ns due_ns;                     /* RP_TIME_NEVER if the probe does not run */
+    rp_time_ns due_ns;                     /* the next tick of the probe's timer */
     uint32_t success_count, failure_count; /* consecutive results */
 };
 

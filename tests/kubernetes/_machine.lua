@@ -51,6 +51,21 @@ return function(t, rule)
     t.same(t.told(set, "Terminating"), "0 Terminating web-0, 10 Terminating web-1")
   end)
 
+  rule("controllers that name one budget share it", BUDGET .. "#arbitrary-controllers-and-selectors", function(c)
+    local budget, nodes = { name = "all", minAvailable = "50%", other_pods = 2 }, c:nodes()
+    local web = c:statefulset(t.timed{ nodes = { nodes[1], nodes[2] }, placement = { "a", "a" }, podDisruptionBudget = budget })
+    local db = c:statefulset(t.timed{ name = "db", nodes = { nodes[3] }, placement = { "b" }, podDisruptionBudget = budget })
+    t.same(db:status().disruptionsAllowed, 2)
+    c:machine("a"):drain{ wait = false }
+    t.same(web:status().readyReplicas .. " " .. db:status().disruptionsAllowed, "0 0")
+  end)
+
+  rule("a budget without a limit allows no eviction", BUDGET .. "#specifying-a-poddisruptionbudget", function(c)
+    local set, machine = crowded(c, { name = "empty" })
+    t.same(machine:drain{ timeout = 30 }, nil)
+    t.same(#set:events(), 0)
+  end)
+
   rule("percentages of a budget are rounded up", BUDGET .. "#rounding-logic-when-specifying-percentages", function(c)
     local set = crowded(c, { minAvailable = "34%" })
     t.same(set:status().disruptionsAllowed, 1)

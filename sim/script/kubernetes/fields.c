@@ -1,9 +1,12 @@
 /* Reads the fields of StatefulSets and Deployments, under their names in Kubernetes manifests. Values that the API
  * server refuses are refused here too. */
+#include <stdio.h>
+
 #include "protocol/base/quantity.h"
 #include "sim/script/kubernetes/calls.h"
 
 #define SURGE_PERCENT_MAX 10000
+#define OTHER_PODS_MAX    100000
 
 #define OPTION(member) SCRIPT_MEMBER(struct script_kubernetes_options, member)
 #define SPEC(member)   OPTION(spec.member)
@@ -107,7 +110,8 @@ static void read_empty_dir(const struct script_value *value)
 static const struct script_option set_rolling_options[] = {
     {"maxUnavailable", SCRIPT_COUNT, .to = SPEC(max_unavailable),
      .given = SPEC(has_max_unavailable), .read = read_count_or_percent, .max = 100,
-     .by_default = "1"},
+     .by_default = "1",
+     .summary = "setting it turns on the feature gate MaxUnavailableStatefulSet"},
     {"partition", SCRIPT_COUNT, .to = SPEC(partition), .max = INT32_MAX, .by_default = "0"},
     {0},
 };
@@ -201,7 +205,18 @@ static const struct script_option retention_options[] = {
     {0},
 };
 
+static void read_budget_name(const struct script_value *value)
+{
+    (void)snprintf(controller_spec_of(value)->budget.name, SIM_KUBE_NAME_BYTES, "%s",
+                   script_take_name(value->lua, -1, value->what));
+}
+
 static const struct script_option budget_options[] = {
+    {"name", SCRIPT_NAME, .read = read_budget_name,
+     .summary = "controllers that give the same name and limit share one budget. A named budget "
+                "without a limit allows no eviction"},
+    {"other_pods", SCRIPT_COUNT, .to = SPEC(budget.other_pod_count), .max = OTHER_PODS_MAX,
+     .by_default = "0", .summary = "ready pods of other applications that it also selects"},
     {"minAvailable", SCRIPT_COUNT, .to = SPEC(budget.amount), .read = read_count_or_percent,
      .max = 100},
     {"maxUnavailable", SCRIPT_COUNT, .to = SPEC(budget.amount), .read = read_count_or_percent,
@@ -216,8 +231,12 @@ static void add_disruption_budget(const struct script_value *value)
     struct sim_disruption_budget *budget = &controller_spec_of(value)->budget;
     const struct script_table nested = script_open_nested(value);
     budget->count += 1;
-    budget->is_min_available = script_get(value->lua, nested.index, "minAvailable");
-    if (script_get(value->lua, nested.index, "maxUnavailable") == budget->is_min_available) {
+    const bool has_min = script_get(value->lua, nested.index, "minAvailable");
+    const bool has_max = script_get(value->lua, nested.index, "maxUnavailable");
+    budget->limit = has_min   ? SIM_BUDGET_MIN_AVAILABLE
+                    : has_max ? SIM_BUDGET_MAX_UNAVAILABLE
+                              : SIM_BUDGET_NO_LIMIT;
+    if (has_min ? has_max : !has_max && !script_get(value->lua, nested.index, "name")) {
         luaL_error(value->lua, "%s: needs exactly one of minAvailable and maxUnavailable",
                    value->what);
     }
@@ -257,7 +276,9 @@ static void read_start_delay(const struct script_value *value)
     delay_ns->high += script_of(value->lua)->restart_ns;
 }
 
-static void read_k8s_node_names(const struct script_value *value)
+/* Returns the Nodes of a list of names, in memory on the Lua stack. Unknown Nodes are added. */
+static struct sim_machine **take_k8s_nodes(const struct script_value *value, bool may_repeat,
+                                           size_t *count_out)
 {
     lua_State *lua = value->lua;
     size_t count = lua_istable(lua, -1) ? lua_rawlen(lua, -1) : 0;
@@ -270,7 +291,7 @@ static void read_k8s_node_names(const struct script_value *value)
     for (size_t row = 0; row < count; row += 1) {
         lua_rawgeti(lua, -2, (lua_Integer)row + 1);
         machines[row] = sim_machine_add(kube, script_take_name(lua, -1, value->what));
-        for (size_t before = 0; before < row; before += 1) {
+        for (size_t before = 0; !may_repeat && before < row; before += 1) {
             if (machines[before] == machines[row]) {
                 luaL_error(lua, "%s: '%s' is named twice", value->what, lua_tostring(lua, -1));
             }
@@ -278,8 +299,20 @@ static void read_k8s_node_names(const struct script_value *value)
         script_spend(lua, 100 + row);
         lua_pop(lua, 1);
     }
-    controller_spec_of(value)->machines = machines;
-    controller_spec_of(value)->machine_count = count;
+    *count_out = count;
+    return machines;
+}
+
+static void read_k8s_node_names(const struct script_value *value)
+{
+    struct sim_controller_spec *spec = controller_spec_of(value);
+    spec->machines = take_k8s_nodes(value, false, &spec->machine_count);
+}
+
+static void read_placement(const struct script_value *value)
+{
+    struct sim_controller_spec *spec = controller_spec_of(value);
+    spec->placement = take_k8s_nodes(value, true, &spec->placement_count);
 }
 
 /* ---- All fields ------------------------------------------------------------------------------- */
@@ -359,6 +392,9 @@ const struct script_option script_controller_options[] = {
      .summary = "how far endpoints and DNS lag behind"},
     {"machines", SCRIPT_LIST, .read = read_k8s_node_names, .annotation = "string[]",
      .by_default = "one for each pod", .summary = "names of the machines that the pods may use"},
+    {"placement", SCRIPT_LIST, .read = read_placement, .variant = SCRIPT_CREATES,
+     .annotation = "string[]",
+     .summary = "the machine of each adopted node, in their order; later pods use `machines`"},
     {0},
 };
 
