@@ -253,6 +253,16 @@ local KINDS = {
     message = "$name: the data volume is shared or of a type that is not simulated. Each pod gets "
       .. "an emptyDir instead, which may lose files that the volume keeps." },
 
+  -- Placement
+  unschedulable = { id = "unschedulable-$name",
+    message = "a pod of $name stays Pending, because no Node$scope satisfies the $rule.$assumption",
+    remedy = "Relax the $rule, or allow more Nodes. If the cluster has more than three zones, name "
+      .. "them in a required node affinity." },
+  surge_unschedulable = { id = "surge-unschedulable-$name",
+    message = "a rollout of $name never ends: it adds a pod before it deletes one, and no "
+      .. "Node$scope satisfies the $rule for that pod.$assumption",
+    remedy = "Set maxUnavailable: 1 in the strategy of $name, or relax the $rule." },
+
   -- Other fields and objects
   wrong_selector = { id = "the-selector-does-not-match-the-labels-of-the-pod-template-",
     message = "the selector does not match the labels of the pod template, so Kubernetes refuses "

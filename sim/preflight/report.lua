@@ -172,6 +172,19 @@ local function list_warnings(source)
   return texts
 end
 
+local function describe_placement(model)
+  return {
+    nodes = map(model.placement.nodes, function(node) return pick(node, "name zone pods") end),
+    workloads = map(model.workloads, function(workload)
+      return pick(workload.placement, "name nodes zones pods_per_node_max is_schedulable")
+    end),
+    budgets = map(model.placement.budgets, function(budget)
+      return budget.workloads[1]
+        and pick(budget, "name workloads expected_pods desired_healthy disruptions_allowed")
+    end),
+  }
+end
+
 --- Returns what --json prints.
 ---@param source preflight.Report
 ---@return table
@@ -187,7 +200,7 @@ function report.json(source)
       disk_bytes_per_s network_bytes_per_s has_merges defaults texts"),
     seeds = context.seeds, is_exact = context.is_exact, fail_on = context.fail_on,
     is_strict = context.is_strict,
-    limits_s = operations.base_limits(context),
+    limits_s = operations.base_limits(context), placement = describe_placement(context.model),
     operations = map(source.outcomes, function(outcome)
       return describe_operation(source, outcome)
     end),

@@ -101,7 +101,7 @@ has check.json '"node-drain/stuck/replisim"' 'a disruption budget forbids evicti
 # `explain` can use the bundled module, and an error in the module names the line of the scenario.
 run explain out/node-drain.lua --seed 1
 has out.txt 'a disruption budget forbids evicting'
-sed 's/op:drain(/op:drain(nil, /' out/node-drain.lua >wrong.lua
+sed 's/op:drain_nodes(/op:drain_nodes(nil, /' out/node-drain.lua >wrong.lua
 run run wrong.lua
 expect 2 "wrong.lua:$(grep -n 'op:drain' wrong.lua | cut -d: -f1): " "an error in the module"
 

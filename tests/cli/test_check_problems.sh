@@ -178,6 +178,10 @@ pinned unquoted_variable 18 the-value-of-the-variable-x-is-not-a-string-so-kuber
 pinned unquoted_key 38 the-value-of-a-b-in-configmap-file-is-not-a-string-so-kuber \
     's/secretKeyRef: {name: keys, key: port/configMapKeyRef: {name: file, key: A_B/'
 pinned missing_key 12 the-pods-would-not-start-because-secret-keys-has-no-key-p- 's/key: port/key: p/'
+one_node='s|^      containers|      nodeName: a\n&|; s|^ *readinessProbe|          ports: [{containerPort: 81, hostPort: 81}]\n&|;'
+pinned unschedulable 12 unschedulable-db "$one_node"
+pinned surge_unschedulable 10 surge-unschedulable-db "$one_node s/StatefulSet/Deployment/; s/replicas: 2/replicas: 1/
+    /serviceName/d; /Templates/d; /volumeMounts/d; s/(POD).db/(POD)/; s/metadata.name/status.podIP/"
 
 # The kinds that are not listed above cannot be findings: one is always doubtful, and check refuses the other.
 printf '%s\n' address_not_headless unknown_image >>tested.txt

@@ -203,6 +203,10 @@ load: `{data_bytes, file_bytes, file_count, ingest_every_s, ingest_bytes, disk_b
 limits_s: the limits by measure. Those of an operation add its unavoidable downtime
 is_exact, is_strict, fail_on: `--exact` and `--strict` were given; `all` or `manifests`
 not_judged: `{name, text, file, line, is_accepted}`; `name` is the value for `--accept`
+placement: `nodes` are `{name, zone, pods}`, with several pods only if they are forced together.
+  `workloads` are `{name, nodes, zones, pods_per_node_max, is_schedulable}`; `nodes` and `zones` are
+  the only allowed ones, or absent. `budgets` are `{name, workloads, expected_pods, desired_healthy,
+  disruptions_allowed}` while all pods are ready
 warnings, assumed, ignored: notes from reading the manifests; a warning for each `small.error`
 try_fixes: the command that prints the manifests with all patches
 operations: `{name, title, about, verdict, reason, reproduce, runs, seeds, failed_seeds, limits_s}`

@@ -2,7 +2,6 @@
 local job = require "sim.import.job"
 local native = require "sim.import.native"
 local probe = require "sim.import.workload.probe"
-local related = require "sim.import.manifest.related"
 local scenario = require "sim.import.workload.scenario"
 local value = require "sim.import.value"
 
@@ -11,20 +10,41 @@ local reader = {}
 local START_S = 60 -- the time for a pod to start and catch up, on top of its configured delays
 local GRACE_S = 30
 local PROBE_PERIOD_S = 10
+local UNAVAILABLE_PERCENT = 25 -- the default of a Deployment
 local YEAR_S = 31536000
 
 local add = scenario.add
 
-local function read_rolling_update(controller, field)
-  local is_stateful, arguments = controller.kind == "StatefulSet", {}
-  local unavailable = field:at("maxUnavailable")
-  local surge = is_stateful and 0 or field:at("maxSurge"):count_or_percent(arguments)
-  if unavailable:count_or_percent(arguments) == 0 and surge == 0 then
-    unavailable:refuse(is_stateful and "cannot be 0" or "cannot be 0 when maxSurge is 0")
+--- With its default feature gates, the API server drops this field of a StatefulSet without validating it. A valid
+--- value is simulated, since whoever sets it expects it to apply.
+local function read_gated_unavailable(controller, field, arguments)
+  if field:use() == nil then return end
+  local amount = math.type(field.value) == "integer" and field.value
+    or tonumber(value.string(field.value):match("^(%d%d?%d?)%%$"))
+  if amount and amount > 0 and amount <= (amount == field.value and value.INT32_MAX or 100) then
+    field:count_or_percent(arguments)
+    controller.setup:note("assumed", "the feature gate MaxUnavailableStatefulSet is on. By \z
+      default, Kubernetes 1.34 drops maxUnavailable and replaces one pod at a time")
+  else
+    controller.setup:note("assumed", "the feature gate MaxUnavailableStatefulSet is off, as by \z
+      default in Kubernetes 1.34. With it, the API server refuses this value of maxUnavailable")
   end
-  if is_stateful then
+end
+
+local function read_rolling_update(controller, field)
+  local unavailable, arguments = field:at("maxUnavailable"), {}
+  if controller.kind == "StatefulSet" then
+    read_gated_unavailable(controller, unavailable, arguments)
     controller.partition = field:at("partition"):number(0, arguments)
     controller.is_held = controller.partition >= controller.replicas
+  else
+    local surge = field:at("maxSurge"):count_or_percent(arguments)
+    local amount = unavailable:count_or_percent(arguments)
+    if amount == 0 and surge == 0 then unavailable:refuse("cannot be 0 when maxSurge is 0") end
+    if math.type(unavailable.value) ~= "integer" then
+      amount = (amount or UNAVAILABLE_PERCENT) * controller.replicas // 100
+    end
+    controller.must_surge = amount == 0 and surge ~= 0 and controller.replicas > 0
   end
   return scenario.table(arguments) or field.value and "{}"
 end
@@ -94,10 +114,20 @@ local function read_probe(controller, name)
   add(controller.arguments, name, scenario.table(arguments))
 end
 
+--- Reads a number of seconds for which Kubernetes also accepts a negative value, and treats it as `floor_s`.
+local function read_seconds(field, floor_s, default_s, arguments)
+  if math.type(field.value) ~= "integer" or field.value >= 0 then
+    return field:number(default_s, arguments)
+  end
+  field:use()
+  add(arguments, field.key, floor_s)
+  return floor_s
+end
+
 local function read_termination(controller)
   local hook = controller.container:at("lifecycle.preStop")
-  controller.replacement_s = controller.replacement_s
-    + controller.pod_spec:at("terminationGracePeriodSeconds"):number(GRACE_S, controller.arguments)
+  controller.replacement_s = controller.replacement_s + read_seconds(
+    controller.pod_spec:at("terminationGracePeriodSeconds"), 1, GRACE_S, controller.arguments)
   local command_s = probe.pre_stop_sleep_s(controller.container.value)
   local sleep_s = hook:at("sleep.seconds"):number(command_s)
   if sleep_s then
@@ -106,38 +136,26 @@ local function read_termination(controller)
   end
 end
 
-local function read_anti_affinity(controller)
-  local terms = controller.pod_spec:at(
-    "affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution")
-  for index, term in ipairs(terms:list()) do
-    if value.at(term, "topologyKey") == "kubernetes.io/hostname"
-      and related.selects(term.labelSelector, controller) then
-      terms:element(index):use()
-      add(controller.arguments, "podAntiAffinity", true)
-      return
-    end
-  end
-end
-
---- A simulated Node is either healthy or unreachable, so only the toleration of that taint matters.
-local function read_toleration(controller)
-  local tolerations = controller.pod_spec:at("tolerations")
+--- A simulated Node is either healthy or unreachable, so only the first toleration of that taint has an effect. The
+--- Nodes are assumed to have no other taints than those that the pods tolerate.
+local function read_tolerations(controller)
+  local tolerations, has_match = controller.pod_spec:at("tolerations"), false
   for index, toleration in ipairs(tolerations:list()) do
     local key, effect = value.text(toleration, "key"), value.text(toleration, "effect")
     local is_for_all = key == "" and value.at(toleration, "operator") == "Exists"
-    if (is_for_all or key == "node.kubernetes.io/unreachable")
+    local field = tolerations:element(index)
+    if not has_match and (is_for_all or key == "node.kubernetes.io/unreachable")
       and (effect == "" or effect == "NoExecute") then
-      local field = tolerations:element(index)
-      if not field:at("tolerationSeconds"):number(nil, controller.arguments) then
+      has_match = true
+      if not read_seconds(field:at("tolerationSeconds"), 0, nil, controller.arguments) then
         add(controller.arguments, "tolerationSeconds", '"365d"')
       end
-      field:use()
-      return
     end
+    field:use()
   end
 end
 
---- Reads probes, termination settings, anti-affinity and tolerations.
+--- Reads probes, termination settings and tolerations.
 ---@param controller table
 function reader.read_pod(controller)
   local container = controller.container
@@ -150,8 +168,7 @@ function reader.read_pod(controller)
   for _, name in ipairs { "startupProbe", "readinessProbe", "livenessProbe" } do
     read_probe(controller, name)
   end
-  read_anti_affinity(controller)
-  read_toleration(controller)
+  read_tolerations(controller)
   -- config.read has already read these fields, and reports the settings that it ignores.
   for _, key in ipairs { "env", "envFrom" } do container:at(key):list() end
   for _, key in ipairs { "name", "env", "envFrom", "image", "workingDir" } do

@@ -89,6 +89,7 @@ function model.describe_workload(controller)
     pairs = controller.arguments, config = setup.lua_config, settings = describe_settings(setup),
     is_on_delete = controller.is_on_delete, replacement_s = controller.replacement_s,
     partition = controller.partition or 0, volume = controller.volume,
+    placement = controller.placement,
     is_replicating = not setup:is_off("ARC_CLUSTER_REPLICATION_ENABLED"),
     headless_service = controller.headless_service and controller.headless_service.number,
     budgets = list.map(controller.budgets, function(budget) return budget.number end),
@@ -103,7 +104,7 @@ local function describe(controllers, objects)
     application = roles.application_name(controllers[1].name),
     counts = { writers = counts.writer, readers = counts.reader, compactors = counts.compactor },
     configs = combined.configs, cluster_keys = combined.keys,
-    seeds = combined.seeds, bootstrap = combined.bootstrap,
+    seeds = combined.seeds, bootstrap = combined.bootstrap, placement = combined.placement,
     notes = job.notes, problems = problems.certain, unjudged = job.unjudged,
     workloads = list.map(controllers, model.describe_workload),
   }

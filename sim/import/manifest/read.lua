@@ -15,8 +15,11 @@
 --   first_ordinal              ordinals.start of a StatefulSet
 --   write_routes, query_routes  what the clients' Services select of it (services.lua)
 --   replacement_s              how long replacing one pod may take, according to its fields
+--   must_surge                 a rollout deletes no pod before a new one is ready
+--   rules, placement           where its pods may run (constraints.lua), and where they do (placement.lua)
 --   is_held                    `paused` or `partition` keeps a rollout from replacing any pod
 local Field = require "sim.import.manifest.field"
+local budgets = require "sim.import.manifest.budgets"
 local cluster = require "sim.import.workload.cluster"
 local config = require "sim.import.workload.config"
 local container = require "sim.import.workload.container"
@@ -27,6 +30,7 @@ local ingest = require "sim.import.workload.ingest"
 local job = require "sim.import.job"
 local list = require "sim.base.lua.list"
 local native = require "sim.import.native"
+local placement = require "sim.import.manifest.placement"
 local references = require "sim.import.manifest.references"
 local related = require "sim.import.manifest.related"
 local roles = require "sim.import.workload.roles"
@@ -219,6 +223,8 @@ function read.cluster(controllers)
     combined.counts.writer = 1
     job.note("assumed", "no pod is a writer, so writer-1 is added, without a controller (--role)")
   end
+  combined.placement = placement.read(controllers)
+  combined.placement.budgets = budgets.read(controllers)
   for index, controller in ipairs(controllers) do
     schema.check(controller)
     references.check(controller)

@@ -1,6 +1,5 @@
--- Finds and reads the objects that belong to a controller, such as the budgets and Services that select its pods.
+-- Finds and reads the objects that belong to a controller, such as the Services that select its pods.
 local Field = require "sim.import.manifest.field"
-local job = require "sim.import.job"
 local json = require "sim.base.lua.json"
 local list = require "sim.base.lua.list"
 local scenario = require "sim.import.workload.scenario"
@@ -123,24 +122,6 @@ function related.selects(selector, controller)
   return json.is_object(selector) and has_labels(labels, value.map(selector, "matchLabels"))
 end
 
---- Returns the budget as a Lua table, or nil if it does not select the pods or sets no limit.
-local function read_budget(controller, document)
-  if not related.selects(value.at(document.value, "spec.selector"), controller) then return nil end
-  local spec, arguments = Field.root(document):at("spec"), {}
-  spec:at("minAvailable"):count_or_percent(arguments)
-  spec:at("maxUnavailable"):count_or_percent(arguments)
-  if #arguments > 1 then spec:refuse("has both minAvailable and maxUnavailable") end
-  if #arguments == 0 then return nil end
-  if spec:at("selector"):usage() == "used" then
-    job.note("assumed", "%s: it shares the budget %s with another controller; the simulation gives "
-      .. "each its own", controller.name, document.name)
-  end
-  spec:at("selector"):use()
-  spec:at("unhealthyPodEvictionPolicy"):choice("IfHealthyBudget", "AlwaysAllow", arguments)
-  table.insert(controller.budgets, document)
-  return scenario.table(arguments)
-end
-
 local function read_headless_service(controller)
   local spec = Field.root(controller.headless_service):at("spec")
   local publishes = spec:at("publishNotReadyAddresses")
@@ -167,19 +148,11 @@ local function read_services(controller, service_name)
   return headless
 end
 
---- Reads the disruption budgets and the Services that select the controller's pods.
+--- Reads the Services that select the controller's pods.
 ---@param controller table
 function related.read(controller)
   local service_name = value.shown(controller.spec.value, "serviceName")
-  local budgets = list.map(related.find(controller, "PodDisruptionBudget"),
-    function(document) return read_budget(controller, document) end)
   controller.headless_service = read_services(controller, service_name)
-  if #budgets > 1 then
-    controller.setup:note("warning",
-      "%d PodDisruptionBudgets select the pods, so Kubernetes refuses every eviction.", #budgets)
-  end
-  scenario.add(controller.arguments, "podDisruptionBudget",
-    #budgets == 1 and budgets[1] or scenario.table(budgets))
   if not controller.headless_service then return end
   read_headless_service(controller)
   if controller.headless_service.name == service_name then

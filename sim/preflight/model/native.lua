@@ -45,6 +45,33 @@ local releases = require "sim.base.lua.releases"
 ---@field service string
 ---@field backends string[] the workload's name or "pod/NAME", as in c:clients
 
+---@class preflight.Domain a Node or a zone that has pods
+---@field name string
+---@field loss? string the worst that its loss costs, such as "the Raft majority"
+---@field zone? string of a Node
+---@field pods? string[] of a Node; several only if the manifests force them together
+
+---@class preflight.Budget a PodDisruptionBudget, with its status while all pods are ready
+---@field name string
+---@field object integer its index in `Model.objects`
+---@field workloads string[] if it is empty, the budget selects no pod of the input and has no status
+---@field expected_pods integer
+---@field desired_healthy integer
+---@field disruptions_allowed integer
+
+---@class preflight.Placement
+---@field nodes preflight.Domain[]
+---@field zones? preflight.Domain[] absent unless the manifests mention zones
+---@field budgets? preflight.Budget[]
+
+---@class preflight.WorkloadPlacement
+---@field pod_nodes string[] the Node of each pod
+---@field nodes? string[] the only Nodes that its selectors allow
+---@field zones? string[] likewise
+---@field only_nodes? string[] the Nodes for a replacement pod, if there is no spare one
+---@field pods_per_node_max integer how many of its pods the scheduler may put on one Node
+---@field is_schedulable boolean if false, its pods are placed without their constraints
+
 ---@class preflight.Workload
 ---@field kind "StatefulSet"|"Deployment"
 ---@field name string
@@ -70,6 +97,7 @@ local releases = require "sim.base.lua.releases"
 ---@field is_replicating boolean
 ---@field replacement_s integer how long replacing one pod may take, according to its fields
 ---@field volume preflight.Volume
+---@field placement preflight.WorkloadPlacement
 ---@field headless_service? integer an index in `Model.objects`
 ---@field budgets integer[] the indexes of the PodDisruptionBudgets that limit its evictions
 ---@field settings table<string, preflight.Setting> by variable, such as ARC_CLUSTER_SEEDS, even if a file sets it
@@ -88,6 +116,7 @@ local releases = require "sim.base.lua.releases"
 ---@field cluster_keys string[] the keys of a scenario's `cluster` besides the counts, each "key = value" in Lua
 ---@field seeds string[] the node ids in the key `seeds`
 ---@field bootstrap string[] the node ids in the key `bootstrap`
+---@field placement preflight.Placement
 ---@field notes preflight.Notes
 ---@field unjudged import.Unjudged[]
 ---@field problems preflight.Problem[] each one is a finding, because no simulated run shows it reliably

@@ -54,6 +54,7 @@ row(1, "reader-without-log", "cannot_start", settings.reader_without_log)
 row(1, "shutdown-timeout", "lost unregistered no_leader", settings.shutdown_timeout)
 row(2, "write-ahead-log", "lost", settings.write_ahead_log)
 
+row(2, "single-budget", "stuck", placement.single_budget, { operations = "node-drain" })
 row(2, "disruption-budget", "lost stuck no_reader no_writer no_leader", placement.budget,
   { operations = "node-drain" })
 
@@ -82,7 +83,9 @@ row(3, "pre-stop", "lost unregistered", pods.pre_stop)
 row(3, "min-ready", "lost unregistered no_reader no_writer no_leader", pods.min_ready(30))
 row(4, "pod-management", "unregistered stuck no_reader no_leader", controllers.parallel)
 
-row(4, "anti-affinity", "lost stuck no_reader no_leader", placement.anti_affinity)
+row(4, "node-pin", "cannot_start " .. ANY, placement.unpin_node,
+  { operations = "start node-drain node-loss zone-loss" })
+row(4, "zone-pin", "cannot_start " .. ANY, placement.unpin_zone, { operations = "start zone-loss" })
 
 row(4, "volume-size", "no_room stuck", volumes.volume_size)
 row(5, "volume-claim", ANY, volumes.volume_claim)
@@ -97,6 +100,7 @@ row(9, "newer-release", ANY, controllers.newer_release, { is_for_all = true })
 --- How messages refer to the changes whose names do not say which setting they change.
 changes.SETTINGS = {
   ["published-addresses"] = "publishNotReadyAddresses", ["seeds"] = "seed addresses",
+  ["node-pin"] = "choice of Nodes", ["zone-pin"] = "choice of zones",
   ["pre-stop"] = "preStop", ["pod-management"] = "podManagementPolicy",
   ["min-ready"] = "minReadySeconds", ["long-min-ready"] = "a long minReadySeconds",
   ["readers"] = "number of readers", ["voters"] = "number of voters",

@@ -1,5 +1,6 @@
 -- Plans the operations of `replisim check`: their steps, their limits, and what the manifests alone show.
 local format = require "sim.base.lua.format"
+local list = require "sim.base.lua.list"
 local loss = require "sim.preflight.model.loss"
 local native = require "sim.preflight.model.native"
 local releases = require "sim.base.lua.releases"
@@ -31,7 +32,6 @@ local OPTIONAL_LIMITS_S = { no_writer = 5, ["visible.p50"] = 0, ["visible.p90"] 
   ["visible.p99"] = 0, ["visible.max"] = 0 }
 --- The duration of a partition, of a Node's reboot, and from the failure of a Node to its removal.
 local FAULT_S = 60
-local NODE_COUNT_MIN = 3
 local HARMLESS_FOR_ONE_POD = { clustering_off = true, replication_off = true,
   no_raft_address = true }
 
@@ -47,15 +47,15 @@ local function is_singled_out(workload, pod)
   return false
 end
 
---- Returns an argument of op:pod for the first pod of each workload and role, beginning with the first writer, which
---- leads and has founded the cluster. Then come the last pods of the kinds that have several, and those that a
+--- Returns the `workload` and `index` of the first pod of each workload and role, beginning with the first writer,
+--- which leads and has founded the cluster. Then come the last pods of the kinds that have several, and those that a
 --- Service singles out.
-local function choose_targets(model)
+local function list_targets(model)
   local firsts, lasts = {}, {}
   for _, workload in ipairs(model.workloads) do
     local pods = workload.pods
     for index, pod in ipairs(pods) do
-      local target = ("{ %s, %d }"):format(steps.quote(workload.name), index - 1)
+      local target = { workload = workload, index = index }
       if index == 1 or pods[index - 1].role ~= pod.role then
         table.insert(firsts, pod.id == "writer-1" and 1 or #firsts + 1, target)
       elseif index == #pods or pods[index + 1].role ~= pod.role
@@ -67,18 +67,17 @@ local function choose_targets(model)
   return table.move(lasts, 1, #lasts, #firsts + 1, firsts)
 end
 
+--- Returns an argument of op:pod for each target.
+local function choose_targets(model)
+  return list.map(list_targets(model), function(target)
+    return ("{ %s, %d }"):format(steps.quote(target.workload.name), target.index - 1)
+  end)
+end
+
 --- Returns a draft whose steps act on `target`, which the seed selects.
 local function for_one_target(targets, text)
   return { variants = #targets,
     steps = ("local target = op:choose{ %s }\n%s"):format(table.concat(targets, ", "), text) }
-end
-
---- Names as few Nodes as keep the pods of each workload apart. Different workloads share them.
-local function name_nodes(model, prefix)
-  local count, names = NODE_COUNT_MIN, {}
-  for _, workload in ipairs(model.workloads) do count = math.max(count, workload.replicas) end
-  for index = 1, count do names[index] = prefix .. index end
-  return names
 end
 
 local CRASH = [[
@@ -93,15 +92,39 @@ local function draft_crash(context)
     steps = CRASH:format(table.concat(choose_targets(context.model), ", ")) }
 end
 
+--- Drains the Nodes of one workload in a row, so that only a budget keeps its pods from being down together. The
+--- writers come last, right after other pods that may vote.
 local function draft_drain(context)
-  local old, new = name_nodes(context.model, "node-"), name_nodes(context.model, "new-node-")
-  return { machines = old,
-    steps = ("op:drain(%s,\n  %s, %d)"):format(steps.list(old), steps.list(new), FAULT_S) }
+  local names, is_listed = {}, {}
+  local workloads = list.sort_by({ table.unpack(context.model.workloads) },
+    function(workload) return workload.role == "writer" and 1 or 0 end)
+  for _, workload in ipairs(workloads) do
+    for _, name in ipairs(workload.placement.pod_nodes) do
+      names[#names + 1], is_listed[name] = not is_listed[name] and name or nil, true
+    end
+  end
+  return { nodes = "limited",
+    steps = ("op:drain_nodes(%s, %d)"):format(steps.list(names), FAULT_S) }
+end
+
+--- Returns the Nodes that node-loss hits: each that has several pods, the most costly first, and those of the targets.
+local function choose_nodes(model)
+  local shared = list.filter(model.placement.nodes, function(node) return #node.pods > 1 end)
+  local names, is_listed = {}, {}
+  local function add(name)
+    names[#names + 1], is_listed[name] = not is_listed[name] and steps.quote(name) or nil, true
+  end
+  list.sort_by(shared, function(node) return node.loss and 0 or 1, -#node.pods end)
+  for _, node in ipairs(shared) do add(node.name) end
+  for _, target in ipairs(list_targets(model)) do
+    add(target.workload.placement.pod_nodes[target.index])
+  end
+  return names
 end
 
 local function draft_node_loss(context)
-  local draft = for_one_target(choose_targets(context.model),
-    ("op:lose_node(op:pod(target), %d)"):format(FAULT_S))
+  local draft = for_one_target(choose_nodes(context.model),
+    ("op:replace_node(target, %d)"):format(FAULT_S))
   local gated
   for _, workload in ipairs(context.model.workloads) do
     local is_better = not gated or workload.role == "reader" and gated.role ~= "reader"
@@ -113,7 +136,24 @@ local function draft_node_loss(context)
   if gated then
     draft.steps = ("%s\nop:restart_after_loss(%s)"):format(draft.steps, steps.set(gated))
   end
-  draft.machines = name_nodes(context.model, "node-")
+  draft.nodes = "placed"
+  return draft
+end
+
+--- Each seed hits one zone, the most costly first.
+local function draft_zone_loss(context)
+  local placement = context.model.placement
+  if not placement.zones then
+    return nil, "no topology spread constraint, affinity or node selector mentions zones"
+  end
+  local zones = list.sort_by({ table.unpack(placement.zones) },
+    function(zone) return zone.loss and 0 or 1 end)
+  local draft = for_one_target(list.map(zones, function(zone)
+    local names = list.map(placement.nodes,
+      function(node) return node.zone == zone.name and node.name end)
+    return ("{ zone = %s, nodes = %s }"):format(steps.quote(zone.name), steps.list(names))
+  end), ("op:cut_power(target.zone, target.nodes, %d)"):format(FAULT_S))
+  draft.nodes = "placed"
   return draft
 end
 
@@ -159,7 +199,8 @@ for _, node in ipairs(c:nodes{ up = true }) do node:delete_pod() end]]
 local function draft_delete_all() return { steps = DELETE_ALL } end
 
 --- `forced` has the seconds of each outage that the operation itself causes in any cluster. With `refills`, a pod may
---- have to copy all files before it can answer. `cuts_power` decides which losses a setting can prevent.
+--- have to copy all files before it can answer. `cuts_power` decides which losses a setting can prevent. An
+--- operation that `is_optional` is listed as skipped only if --only names it.
 local OPERATIONS = {
   { name = "rolling-restart", title = "rolling restart", opening = "In a rolling restart",
     about = "All workloads replace their pods at the same time, as in `helm upgrade`.",
@@ -173,6 +214,9 @@ local OPERATIONS = {
   { name = "node-loss", title = "node loss", opening = "After the loss of a Node",
     about = "A Node fails with its local disks, and is replaced a minute later.",
     draft = draft_node_loss, refills = true, cuts_power = true },
+  { name = "zone-loss", title = "zone loss", opening = "When a zone is down for a minute",
+    about = "All Nodes of one zone lose power, and return a minute later with their disks.",
+    draft = draft_zone_loss, cuts_power = true, is_optional = true },
   { name = "partition", title = "partition", opening = "When a pod is cut off for a minute",
     about = "A pod cannot reach its peers for a minute, while clients and probes still reach it.",
     draft = draft_partition, forced = { incomplete = FAULT_S }, keeps_processes = true },
@@ -350,7 +394,7 @@ function operations.plan(context)
       operation.draft = draft
       operation.reads_all_data = draft and may_read_all_data(context, row, draft)
       operation.variants = draft and draft.variants or 1
-      planned[#planned + 1] = operation
+      planned[#planned + 1] = (draft or context.only or not row.is_optional) and operation or nil
     end
   end
   return planned

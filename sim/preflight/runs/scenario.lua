@@ -66,7 +66,12 @@ local function setup_text(model, draft)
   local lines = {}
   for _, workload in ipairs(model.workloads) do
     local fields = draft.fields and draft.fields[workload] or scenario.fields(workload)
-    fields.machines = draft.machines and steps.list(draft.machines)
+    local placement = workload.placement
+    if draft.nodes and workload.replicas > 0 then
+      fields.placement = steps.list(placement.pod_nodes)
+      fields.machines = draft.nodes == "limited" and placement.only_nodes
+        and steps.list(placement.only_nodes) or nil
+    end
     lines[#lines + 1] = steps.controller(workload, fields)
     if not workload.is_replicating then
       lines[#lines + 1] = ("operations.remove_copies(%s) -- Replication is off.")
@@ -107,7 +112,9 @@ end
 --- The parts that an operation adds to the common scenario.
 ---@class preflight.Draft
 ---@field steps string Lua statements
----@field machines? string[] the Nodes that the pods share; by default each pod has its own
+--- By default each pod has a Node of its own. With "placed", the pods begin on the Nodes of the model's placement. With
+--- "limited", their replacements also get no other Nodes than the manifests allow.
+---@field nodes? "placed"|"limited"
 ---@field fields? table<preflight.Workload, table<string, string?>> replaces scenario.fields
 ---@field cluster_keys? string[] replaces that of the model
 ---@field configs? string[] replaces that of the model

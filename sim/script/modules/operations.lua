@@ -201,11 +201,9 @@ end
 
 --- Drains each Node as soon as the one before it is empty.
 ---@param names string[]
----@param new_names string[] the Nodes that take the evicted pods
----@param reboot_s number how long a pod with a local volume waits for its Node
-function Operation:drain(names, new_names, reboot_s)
+---@param reboot_s number how long a pod that can run nowhere else waits for its Node
+function Operation:drain_nodes(names, reboot_s)
   local c = self.c
-  for _, set in pairs(self.sets) do set:patch{ machines = new_names } end
   for _, name in ipairs(names) do
     c:step("drain " .. name)
     c:machine(name):drain{ wait = false, timeout = 0 }
@@ -219,15 +217,49 @@ function Operation:drain(names, new_names, reboot_s)
   end
 end
 
+--- Like drain_nodes, but the evicted pods of all controllers share the given new Nodes.
+---@param names string[]
+---@param new_names string[]
+---@param reboot_s number
+function Operation:drain(names, new_names, reboot_s)
+  for _, set in pairs(self.sets) do set:patch{ machines = new_names } end
+  self:drain_nodes(names, reboot_s)
+end
+
+--- Cuts the power of some Nodes, such as those of a zone, and restores it after a while.
+---@param label string
+---@param names string[]
+---@param down_s number
+function Operation:cut_power(label, names, down_s)
+  local c = self.c
+  c:step("power off " .. label)
+  for _, name in ipairs(names) do c:machine(name):power_off() end
+  c:sleep(down_s)
+  c:step("power on " .. label)
+  for _, name in ipairs(names) do c:machine(name):recover() end
+end
+
+local function power_off_and_wait(c, name, down_s)
+  c:step("power off " .. name)
+  c:machine(name):power_off()
+  c:sleep(down_s)
+  c:step("replace " .. name)
+end
+
+--- Cuts the power of a Node, and after a while removes it with its local disks. Its pods move to other Nodes.
+---@param name string
+---@param down_s number
+function Operation:replace_node(name, down_s)
+  power_off_and_wait(self.c, name, down_s)
+  self.c:machine(name):destroy()
+end
+
 --- Cuts the power of a pod's Node, and after a while replaces the Node and its local disks.
 ---@param node table
 ---@param down_s number
 function Operation:lose_node(node, down_s)
-  local machine, name = self.c:machine(node), node:pod().machine
-  self.c:step("power off " .. name)
-  machine:power_off()
-  self.c:sleep(down_s)
-  self.c:step("replace " .. name)
+  local machine = self.c:machine(node)
+  power_off_and_wait(self.c, node:pod().machine, down_s)
   for _, set in pairs(self.sets) do set:patch{ machines = { "new-node" } } end
   machine:destroy()
 end

@@ -1,0 +1,284 @@
+-- Decides on which Nodes and in which zones the pods are simulated. It reports pods that would stay Pending, and lists
+-- as not judged what it would cost if pods that may share a Node did so.
+local constraints = require "sim.import.manifest.constraints"
+local job = require "sim.import.job"
+local list = require "sim.base.lua.list"
+local native = require "sim.import.native"
+local releases = require "sim.base.lua.releases"
+local scenario = require "sim.import.workload.scenario"
+local scheduler = require "sim.import.manifest.scheduler"
+
+local placement = {}
+
+local VOTERS_MAX = 5 -- the default of the key `voters`
+local PARTNERS_MAX = 20 -- the workloads that are tried as neighbours of each other one
+local LOSSES = { "every copy of the files", "the Raft majority", "all readers", "all writers" }
+
+-- ---- Scheduling ---------------------------------------------------------------------------------
+
+local function report_pending(code, schedule)
+  local rule = schedule.obstacle
+  local names = rule.owner.rules.names
+  rule.owner.setup:problem(code, { name = schedule.pending.name,
+    rule = rule.path == "containers" and "hostPort" or rule.path:match("%a+$"),
+    field = "spec.template.spec." .. rule.path,
+    scope = names.node and names.node[1] and " among the allowed ones"
+      or rule.level == "zone" and (" in " .. job.count(#(names.zone or schedule.zones), "zone"))
+      or "" })
+end
+
+local function give_up(controller)
+  job.leave_unjudged({ "placement", controller.name }, controller.pod_spec:place(),
+    "The placement rules of %s have too many combinations to tell whether its pods can always be \z
+    scheduled.", controller.name)
+end
+
+--- Returns a schedule of all pods. Controllers whose pods cannot be scheduled lose their constraints.
+local function schedule_all(controllers)
+  while true do
+    local schedule = scheduler.place(controllers)
+    if schedule.nodes then return schedule end
+    if schedule.pending then report_pending("unschedulable", schedule) end
+    for _, controller in ipairs(schedule.pending and { schedule.pending } or controllers) do
+      if not schedule.pending then give_up(controller) end
+      controller.is_unconstrained, controller.is_pending = true, schedule.pending ~= nil
+    end
+  end
+end
+
+--- A Deployment whose maxUnavailable rounds to 0 deletes no pod before a new one is ready.
+local function check_surge(controllers, controller)
+  local rules = controller.rules
+  local is_limited = rules.names.node or rules.mentions_zones or rules.attracts[1]
+  if not (controller.must_surge and is_limited) or controller.is_unconstrained then return end
+  local schedule = scheduler.place(controllers, controller)
+  if schedule.pending then
+    report_pending("surge_unschedulable", schedule)
+  elseif not schedule.nodes then
+    give_up(controller)
+  end
+end
+
+-- ---- What the loss of a Node or zone costs ------------------------------------------------------
+
+--- Returns the numbers of pods by role, in total, and with a volume that outlives its Node.
+local function tally(members)
+  local counts = { writer = 0, reader = 0, compactor = 0, all = #members, durable = 0 }
+  for _, member in ipairs(members) do
+    local volume = member.workload.volume
+    counts[member.role] = counts[member.role] + 1
+    local is_durable = volume.kind:find("Claim") and not volume.is_pinned
+    counts.durable = counts.durable + (is_durable and 1 or 0)
+  end
+  return counts
+end
+
+--- Returns the LOSSES of a cluster without these pods. Voters are assumed to be among them wherever they may be.
+local function list_losses(cluster, members)
+  local all, lost, facts = cluster.counts, tally(members), cluster.facts
+  local limit = (facts.all_nodes_vote or facts.only_writers_vote) and all.all or VOTERS_MAX
+  local writers = math.min(all.writer, limit)
+  local others = facts.only_writers_vote and 0 or math.min(all.all, limit) - writers
+  local votes = math.min(lost.writer, writers) + math.min(lost.all - lost.writer, others)
+  local is_lost = { lost.all == all.all and lost.durable == 0,
+    votes > 0 and 2 * votes >= writers + others, lost.reader > 0 and lost.reader == all.reader,
+    lost.writer > 0 and lost.writer == all.writer }
+  return list.map(LOSSES, function(text, index) return is_lost[index] and text end)
+end
+
+--- Returns the most pods of the controller that the scheduler may put on one Node.
+local function count_per_node_max(cluster, controller)
+  local rules, count = controller.rules, controller.replicas
+  if scheduler.find_conflict(controller, controller, "node") then return math.min(count, 1) end
+  for _, rule in ipairs(controller.is_unconstrained and {} or rules.spreads) do
+    local names = rules.names.node or rule.level == "zone" and (rules.names.zone or cluster.zones)
+    local domain_count = math.min(names and #names or math.huge,
+      rule.level == "zone" and #cluster.zones or math.huge)
+    local most, total = rule.max_skew, 0
+    for target in next, rule.targets do total = total + target.replicas end
+    if names and domain_count >= rule.min_domains and not rule.counts_all_nodes then
+      most = (total + (domain_count - 1) * rule.max_skew) // domain_count
+    end
+    if rule.targets[controller] then count = math.min(count, most) end
+  end
+  return count
+end
+
+local function spreads_from(controller, other)
+  for _, rule in ipairs(controller.rules.spreads) do
+    if rule.level == "node" and rule.max_skew == 1 and rule.targets[controller]
+      and rule.targets[other] then
+      return true
+    end
+  end
+  return false
+end
+
+local function may_share_node(left, right)
+  return not scheduler.find_conflict(left, right, "node")
+    and not (spreads_from(left, right) and spreads_from(right, left))
+    and constraints.may_select_same_node(left.rules, right.rules)
+end
+
+--- Returns the first loss that a Node with the most pods of these controllers has, but no simulated Node.
+local function find_new_loss(cluster, group, first)
+  local members = {}
+  for index = first, #group do
+    table.move(group[index].setup.nodes, 1, group[index].pods_per_node_max, #members + 1, members)
+  end
+  return list.filter(list_losses(cluster, members),
+    function(text) return not cluster.is_simulated[text] end)[1]
+end
+
+--- Returns the controllers, beginning with this one, whose pods on one Node would cost more than was simulated.
+local function find_costly_group(cluster, controller)
+  local group = { controller }
+  local loss = find_new_loss(cluster, group, 1)
+  for _, other in ipairs(loss and {} or list.head(cluster.controllers, PARTNERS_MAX)) do
+    local fitting = list.filter(group,
+      function(each) return each ~= other and may_share_node(each, other) end)
+    if #fitting == #group and other.replicas > 0 and not find_new_loss(cluster, { other }, 1) then
+      group[#group + 1] = other
+      loss = find_new_loss(cluster, group, 1)
+      if loss then break end
+    end
+  end
+  if loss and loss ~= find_new_loss(cluster, group, 2) then return group, loss end
+end
+
+local function list_sharing(cluster)
+  local is_listed = {}
+  for _, controller in ipairs(cluster.controllers) do
+    local group, loss
+    if controller.replicas > 0 and not (controller.is_unconstrained or is_listed[controller]) then
+      group, loss = find_costly_group(cluster, controller)
+    end
+    local parts = list.map(group or {}, function(each)
+      is_listed[each] = true
+      return ("%s of %s"):format(job.count(each.pods_per_node_max, "pod"), each.name)
+    end)
+    if group then
+      job.leave_unjudged({ "shared-node", controller.name },
+        controller.pod_spec:at("affinity"):place(), "%s may run on one Node, whose loss would \z
+        cost %s. They are simulated apart. To keep them apart, add a required podAntiAffinity by \z
+        kubernetes.io/hostname%s.", table.concat(parts, " and "), loss,
+        group[2] and " that selects all of them" or "")
+    end
+  end
+end
+
+-- ---- The result ---------------------------------------------------------------------------------
+
+--- Gives each Node that has pods a name that a scenario can use, and returns these Nodes.
+local function name_nodes(controllers, schedule)
+  local nodes, is_taken, number = {}, {}, 0
+  for _, controller in ipairs(controllers) do
+    for _, name in ipairs(controller.rules.names.node or {}) do is_taken[name] = true end
+  end
+  for _, controller in ipairs(controllers) do
+    for _, member in ipairs(controller.setup.nodes) do
+      local node = schedule.nodes[member]
+      if not node.members then
+        node.members, nodes[#nodes + 1] = {}, node
+        node.label = node.name and #node.name <= 100 and node.name:match("^[%w._-]+$")
+        while not node.label do
+          number = number + 1
+          node.label = not is_taken["node-" .. number] and "node-" .. number
+        end
+      end
+      table.insert(node.members, member)
+    end
+  end
+  return nodes
+end
+
+--- Returns the only Nodes that can take a replacement pod, or nil if there is always another one.
+local function list_only_nodes(cluster, controller)
+  local rules, own = controller.rules, cluster.schedule.nodes[controller.setup.nodes[1] or false]
+  if controller.is_unconstrained or not own then return nil end
+  for _, rule in ipairs(rules.attracts) do
+    if rule.level == "node" and rule.targets[controller] and controller.replicas > 1
+      and own.counts[controller] == controller.replicas then
+      return { own.label }
+    end
+  end
+  local labels = {}
+  for _, name in ipairs(rules.names.node or {}) do
+    local node = cluster.by_name[name]
+    if not node then return nil end
+    local conflicts = list.filter(node.pods, function(pod)
+      return pod.controller ~= controller
+        and scheduler.find_conflict(controller, pod.controller, "node")
+    end)
+    labels[#labels + 1] = (#conflicts == 0 or node.counts[controller] == 1) and node.label or nil
+  end
+  return labels[1] and labels
+end
+
+local function describe_workload(cluster, controller)
+  local rules, only_nodes = controller.rules, list_only_nodes(cluster, controller)
+  local is_apart = scheduler.find_conflict(controller, controller, "node") ~= nil
+  scenario.add(controller.arguments, "podAntiAffinity", is_apart or nil)
+  controller.pods_per_node_max = count_per_node_max(cluster, controller)
+  if only_nodes and rules.names.node
+    and (#only_nodes == 1 or is_apart and #only_nodes <= controller.replicas) then
+    job.leave_unjudged({ "named-nodes", controller.name },
+      controller.pod_spec:at(rules.selection.path):place(), "%s has no Node to spare besides %s. \z
+      The simulation replaces a lost Node within a minute, but a pod stays Pending until a Node \z
+      has that name again.", controller.name, job.join(only_nodes))
+  end
+  local function names(level) return rules.names[level] and list.map(rules.names[level],
+    function(name) return native.printable(name) end) end
+  controller.placement = { name = controller.name, nodes = names("node"), zones = names("zone"),
+    pods_per_node_max = controller.pods_per_node_max, is_schedulable = not controller.is_pending,
+    only_nodes = only_nodes, pod_nodes = list.map(controller.setup.nodes,
+      function(member) return cluster.schedule.nodes[member].label end) }
+end
+
+local function describe_nodes(cluster, nodes)
+  return list.map(nodes, function(node)
+    local losses = list_losses(cluster, node.members)
+    for _, text in ipairs(losses) do cluster.is_simulated[text] = true end
+    if node.name then cluster.by_name[node.name] = node end
+    return { name = node.label, zone = native.printable(node.zone.name), loss = losses[1],
+      pods = list.map(node.members, function(member) return member.name end) }
+  end)
+end
+
+local function describe_zones(cluster)
+  return list.map(cluster.zones, function(zone)
+    local members = list.map(zone.pods, function(pod) return pod.member end)
+    return members[1]
+      and { name = native.printable(zone.name), loss = list_losses(cluster, members)[1] }
+  end)
+end
+
+--- Sets `placement` in each controller, and returns that of the cluster. The pods must have their roles.
+---@param controllers table[]
+---@return preflight.Placement
+function placement.read(controllers)
+  local by_document, members, mentions_zones = {}, {}, false
+  for _, controller in ipairs(controllers) do by_document[controller.document] = controller end
+  for _, controller in ipairs(controllers) do
+    controller.rules = constraints.read(controller, by_document)
+    mentions_zones = mentions_zones or controller.replicas > 0 and controller.rules.mentions_zones
+    table.move(controller.setup.nodes, 1, controller.replicas, #members + 1, members)
+  end
+  local schedule = schedule_all(controllers)
+  local cluster = { controllers = controllers, schedule = schedule, zones = schedule.zones,
+    counts = tally(members), facts = releases.by_name[controllers[1].setup.release],
+    is_simulated = {}, by_name = {} }
+  local nodes = describe_nodes(cluster, name_nodes(controllers, schedule))
+  for _, controller in ipairs(controllers) do
+    check_surge(controllers, controller)
+    describe_workload(cluster, controller)
+  end
+  list_sharing(cluster)
+  if mentions_zones then
+    job.note("assumed", "the cluster has Nodes in %d zones, and the pods are spread as evenly as \z
+      their required rules allow", #schedule.zones)
+  end
+  return { nodes = nodes, zones = mentions_zones and describe_zones(cluster) or nil }
+end
+
+return placement
