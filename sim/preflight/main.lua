@@ -1,12 +1,13 @@
 -- Runs `replisim check`: runs the operations, searches for fixes, and returns the outputs.
 local baseline = require "sim.preflight.baseline"
+local conditions = require "sim.preflight.conditions"
 local delivery = require "sim.preflight.delivery.delivery"
 local explore = require "sim.preflight.runs.explore"
-local load = require "sim.preflight.model.load"
 local native = require "sim.preflight.model.native"
 local operations = require "sim.preflight.runs.operations"
 local report = require "sim.preflight.report"
 local search = require "sim.preflight.diagnosis.search"
+local stored = require "sim.preflight.model.stored"
 local verdict = require "sim.preflight.verdict"
 
 ---@class preflight.Limit
@@ -25,7 +26,10 @@ local verdict = require "sim.preflight.verdict"
 ---@field is_exact boolean --exact was given
 ---@field fail_on "all"|"manifests"
 ---@field is_strict boolean --strict was given
----@field accepted table<string, true> the names of --accept
+---@field accepted table<string, true> the names of --accept, and those that the baseline did not judge
+---@field warnings string[] sentences about the check itself
+---@field baseline? {path: string, inherited: string[], conflicts: string[]?} the options that it supplied, and those
+--- with which it was not made
 ---@field unjudged import.Unjudged[] what the check did not judge, besides that which the models list
 ---@field baseline_counts? table<string, integer> the `counts` of the baseline, if there is one
 
@@ -34,11 +38,11 @@ local verdict = require "sim.preflight.verdict"
 ---@field target? table
 ---@field load table<string, string>
 ---@field limits table<string, preflight.Limit>
----@field first_seed integer
----@field last_seed integer
+---@field first_seed? integer absent without --seeds
+---@field last_seed? integer
 ---@field only string[] each may list several names, separated by commas
 ---@field out? string
----@field baseline? {path: string, document: any}
+---@field baseline? {path: string, document: any, remake_arguments: string} the last replaces --baseline with --json
 ---@field arguments string
 ---@field no_fixes boolean
 ---@field is_exact boolean
@@ -54,13 +58,6 @@ local verdict = require "sim.preflight.verdict"
 ---@field files? {name: string, text: string}[] the scenarios and patches
 
 local main = {}
-
---- Returns the ids that the baseline accepts, or nil and a message.
-local function read_baseline(file)
-  if not file then return {} end
-  local known, cause = baseline.read(file.document)
-  return known, cause and ("--baseline %s: %s"):format(file.path, cause)
-end
 
 --- Returns the names of --only, which are nil without that option; or false and a message.
 local function parse_only(request)
@@ -82,9 +79,12 @@ local function parse_only(request)
   return names
 end
 
+local function each_accepted(request) return table.concat(request.accept, ","):gmatch("[^,%s]+") end
+
 ---@param request preflight.Request
+---@param known? preflight.Baseline
 ---@return preflight.Context?, string?
-local function make_context(request)
+local function make_context(request, known)
   local only, cause = parse_only(request)
   if only == false then return nil, cause end
   local context = {
@@ -92,15 +92,24 @@ local function make_context(request)
     target = request.target and native.complete_model(request.target),
     limits = request.limits, seeds = {}, only = only, no_fixes = request.no_fixes,
     is_exact = request.is_exact, fail_on = request.fail_on or "all",
-    is_strict = request.is_strict, accepted = {}, unjudged = {},
+    is_strict = request.is_strict, accepted = {}, unjudged = {}, warnings = {},
     out = request.out and request.out:match("^(.+[^/])/*$") or request.out,
   }
-  for name in table.concat(request.accept, ","):gmatch("[^,%s]+") do
-    context.accepted[name] = true
+  for name in each_accepted(request) do context.accepted[name] = true end
+  cause = conditions.choose(context, request, known)
+  return not cause and context or nil, cause
+end
+
+local function warn_of_unused_names(context, request)
+  local is_seen = {}
+  for _, item in ipairs(verdict.list_unjudged(context)) do is_seen[item.name] = true end
+  for name in each_accepted(request) do
+    if not is_seen[name] then
+      is_seen[name] = true
+      table.insert(context.warnings,
+        ("--accept %s matches nothing that was not judged. Correct or remove it."):format(name))
+    end
   end
-  for seed = request.first_seed, request.last_seed do context.seeds[#context.seeds + 1] = seed end
-  context.load, cause = load.choose(request.load, context.model, context.target)
-  return context.load and context, cause
 end
 
 --- Returns a message if the check ran nothing and has no new finding, since it must not pass then.
@@ -139,16 +148,21 @@ end
 ---@param request preflight.Request
 ---@return preflight.Response
 function main.check(request)
-  local known, cause = read_baseline(request.baseline)
-  if not known then return { refusal = cause } end
-  local context, plan
-  context, cause = make_context(request)
+  local known, cause, context, plan
+  if request.baseline then
+    known, cause = stored.read(request.baseline.document)
+    if not known then
+      return { refusal = ("--baseline %s: %s"):format(request.baseline.path, cause) }
+    end
+  end
+  context, cause = make_context(request, known)
   if context then plan, cause = operations.plan(context) end
   if not (context and plan) then return { refusal = cause } end
 
   local outcomes = explore.run(context, plan)
-  baseline.accept(known, outcomes)
-  cause = explain_empty_check(context, outcomes)
+  local undecided = known and baseline.accept(context, known, outcomes)
+  cause = undecided and conditions.explain_conflict(context, request, undecided)
+    or explain_empty_check(context, outcomes)
   if cause then return { refusal = cause } end
   -- The commands that reproduce and fix a finding need files, even without --out.
   if not context.out and (request.is_verbose or has_failure_or_error(outcomes)) then
@@ -156,6 +170,7 @@ function main.check(request)
   end
   local findings = search.find(context, outcomes)
   local files = add_scenarios(delivery.prepare(context, findings), outcomes)
+  warn_of_unused_names(context, request)
   ---@type preflight.Report
   local result = {
     verdict = verdict.of_check(context, outcomes), context = context, outcomes = outcomes,

@@ -6,11 +6,11 @@ local kustomize = require "sim.preflight.delivery.kustomize"
 local map = require("sim.base.lua.list").map
 local words = require "reports.lag.words"
 local operations = require "sim.preflight.runs.operations"
+local stored = require "sim.preflight.model.stored"
 local verdict = require "sim.preflight.verdict"
 
 local report = {}
 
-report.VERSION = 1
 report.SMALL_SUFFIX = "-small" -- ends the name of a scenario with less data
 local STANDARD_INPUT = "standard input" -- the name of the file "-"
 
@@ -86,7 +86,7 @@ local function describe_operation(source, outcome)
     reproduce = run_command(source, outcome.name, outcome.error_seed),
     symptoms = map(outcome.symptoms, function(symptom)
       return pick(symptom, "id kind is_failure workload pod seconds files failed_seeds \z
-        small_failed_seeds is_small_only sentence part",
+        small_failed_seeds is_small_only sentence part mean baseline",
         { is_accepted = symptom.is_accepted or false,
           is_failing = verdict.is_failing(source.context, symptom) })
     end),
@@ -109,7 +109,8 @@ end
 
 local function describe_finding(source, finding)
   local worst = finding.symptoms[1]
-  return pick(worst, "id sentence operation kind workload seed failed_seeds small_failed_seeds", {
+  return pick(worst, "id sentence operation kind workload seed failed_seeds small_failed_seeds \z
+    baseline", {
     is_accepted = are_accepted(finding.symptoms), part = finding.part,
     is_failing = #filter(finding.symptoms,
       function(symptom) return verdict.is_failing(source.context, symptom) end) > 0,
@@ -163,6 +164,7 @@ end
 --- Returns the warnings about the manifests, followed by one for each error that only runs with less data have.
 local function list_warnings(source)
   local texts = describe_notes(source.context, "warning")
+  table.move(source.context.warnings, 1, #source.context.warnings, #texts + 1, texts)
   for _, outcome in ipairs(source.outcomes) do
     local exploration = outcome.exploration or {}
     texts[#texts + 1] = exploration.error and ("A run of %s with only %s ends with an error, \z
@@ -185,13 +187,19 @@ local function describe_placement(model)
   }
 end
 
---- Returns what --json prints.
----@param source preflight.Report
----@return table
-function report.json(source)
+local function list_limits(context)
+  local limits = {}
+  for measure, limit in pairs(context.limits) do
+    limits[#limits + 1] = pick(limit, "amount text", { measure = measure })
+  end
+  return limits
+end
+
+--- Returns what --json and the views have in common.
+local function describe(source)
   local context = source.context
   return printable(pick(context.model, "release release_title is_arc counts", {
-    version = report.VERSION,
+    version = stored.VERSION,
     verdict = source.verdict,
     command = "replisim check " .. source.arguments,
     folder = source.folder,
@@ -199,7 +207,7 @@ function report.json(source)
     load = pick(context.load, "data_bytes file_bytes file_count ingest_every_s ingest_bytes \z
       disk_bytes_per_s network_bytes_per_s has_merges defaults texts"),
     seeds = context.seeds, is_exact = context.is_exact, fail_on = context.fail_on,
-    is_strict = context.is_strict,
+    is_strict = context.is_strict, baseline = context.baseline, at_most = list_limits(context),
     limits_s = operations.base_limits(context), placement = describe_placement(context.model),
     operations = map(source.outcomes, function(outcome)
       return describe_operation(source, outcome)
@@ -216,13 +224,26 @@ function report.json(source)
   }))
 end
 
---- Returns what the views read: report.json with two options, the `exact_release`, the titles of the `workloads`,
+--- Returns what --json prints. It has the scenarios, so that a later check can run them as its baseline.
+---@param source preflight.Report
+---@return table
+function report.json(source)
+  local document = describe(source)
+  for index, outcome in ipairs(source.outcomes) do
+    local operation = document.operations[index]
+    operation.scenario = outcome.operation.text
+    if operation.small then operation.small.scenario = outcome.exploration.text end
+  end
+  return document
+end
+
+--- Returns what the views read: `describe` with two options, the `exact_release`, the titles of the `workloads`,
 --- whether the input of `try_fixes` `is_piped`, and for each finding the member `service` of its run `before` and
 --- `after` the fix.
 ---@param source preflight.Report
 ---@return table
 function report.document(source)
-  local document = report.json(source)
+  local document = describe(source)
   document.is_verbose, document.no_fixes = source.is_verbose, source.context.no_fixes
   document.exact_release = source.context.model.workloads[1].exact_release
   document.workloads, document.is_piped = {}, select(2, try_command(source))

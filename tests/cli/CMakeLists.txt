@@ -21,7 +21,7 @@ set_tests_properties(cli.bundled cli.live_verdicts PROPERTIES LABELS heavy)
 # This test waits for two minutes, so it starts first.
 set_tests_properties(cli.live_scenarios PROPERTIES LABELS slow COST 1000 TIMEOUT 600)
 # These tests feed the program files and arguments, so every submission runs them under the sanitizers.
-set_tests_properties(cli.bad_input cli.check_input cli.decisions cli.declare cli.encodings cli.import_formats
+set_tests_properties(cli.bad_input cli.check_baseline cli.check_input cli.decisions cli.declare cli.encodings cli.import_formats
     cli.import_k8s cli.options cli.stored cli.stored_check cli.values PROPERTIES LABELS input)
 # An example in the help is a live run of a minute, so this test starts first.
 set_tests_properties(cli.run PROPERTIES COST 1000)
@@ -32,7 +32,7 @@ set_property(TEST cli.import_setup APPEND PROPERTY LABELS nightly)
 set_tests_properties(cli.editor_types PROPERTIES LABELS lint)
 add_test(NAME cli.docs_commands_all COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_docs_commands.sh $<TARGET_FILE:replisim>
     ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR} all)
-set_tests_properties(cli.docs_commands_all cli.check_samples cli.fuzz_package PROPERTIES LABELS long TIMEOUT 3600)
+set_tests_properties(cli.docs_commands_all cli.check_edits cli.check_samples cli.fuzz_package PROPERTIES LABELS long TIMEOUT 3600)
 
 # The program with defects planted in it, for cli.diff, cli.hashes and cli.shrink.
 add_executable(replisim_planted planted.c $<TARGET_OBJECTS:replisim>)

@@ -18,17 +18,17 @@ ids()
     sed -n 's|.*"id": "\(start/cannot_start/.*\)",$|\1|p' "$1" | LC_ALL=C sort -u
 }
 
-# unaccepted: prints the ids of the failures that the last check did not accept.
-unaccepted()
+# with_status STATUS: prints the ids of the failures of the last check that have this status against the baseline.
+with_status()
 {
     python3 -c 'import json, sys
 for operation in json.load(sys.stdin)["operations"]:
     for symptom in operation["symptoms"]:
-        if symptom["is_failure"] and not symptom["is_accepted"]:
-            print(symptom["id"])' <out.txt | LC_ALL=C sort
+        if symptom["is_failure"] and symptom["baseline"]["status"] == sys.argv[1]:
+            print(symptom["id"])' "$1" <out.txt | LC_ALL=C sort
 }
 
-# The version that wrote the baselines knew neither the write buffer nor these mistakes, so they are new findings.
+# The version that wrote the baselines knew neither the write buffer nor these mistakes, so only --strict fails on them.
 echo pod-crash/lost/arc-writer >arc.missed
 printf 'start/cannot_start/arc-%s/no-raft-address\n' probes settings volumes writer >>arc.missed
 : >replisim.missed
@@ -69,27 +69,50 @@ for row in arc:40 replisim:4 standalone:3; do
     ids "$name.json" >stored-ids.txt
     [ "$(wc -l <stored-ids.txt)" -eq "${row#*:}" ] || fail "$name: the sample has other findings: $(cat stored-ids.txt)"
     check "$name.yaml" "$name.json"
-    expect "$([ -s "$name.missed" ] && echo 1 || echo 0)" '' "$name"
-    unaccepted | diff "$name.missed" - || fail "$name: other findings are new"
-    ids out.txt | grep -Fvx -f "$name.missed" | diff stored-ids.txt - || fail "$name: the ids have changed"
+    expect 0 '' "$name"
+    with_status unknown >unknown.txt
+    ! grep -Fvx -f unknown.txt "$name.missed" || fail "$name: these findings are not reported"
+    ids out.txt | grep -Fvx -f unknown.txt | diff stored-ids.txt - || fail "$name: the ids have changed"
     [ -z "$(resolved)" ] || fail "$name: findings count as resolved: $(resolved)"
 done
+
+run check standalone.yaml --only pod-crash --no-fixes --baseline standalone.json --out out --json --strict
+expect 1 '' "--strict with a finding that the baseline could not list"
+grep -q '"data_bytes": 1048576,' out.txt || fail "an older baseline does not supply its load"
+[ "$(grep -c '"is_failing": true' out.txt)" -eq 2 ] || fail "--strict does not fail on the finding"
+run check replisim.yaml --data 2MiB --only pod-crash --no-fixes --baseline replisim.json --out out --json
+expect 0 '' "an older baseline with another load"
+grep -q '"data_bytes": 2097152,' out.txt || fail "--data is ignored"
+grep -q 'The baseline was not made with --data 2MiB' out.txt || fail "no warning about the other load"
+
+# ---- A baseline with scenarios supplies its conditions, and its scenarios still run ----
+run check sizes.yaml --only pod-crash --no-fixes --baseline sizes.json --out out --json
+expect 0 '' "a baseline with scenarios"
+sed 's/failureThreshold: 3/failureThreshold: 4/' sizes.yaml >changed.yaml
+python3 -c 'import json, sys
+document = json.load(sys.stdin)
+for symptom in document["operations"][0]["symptoms"]:
+    symptom["mean"]["failures"] = 0.1
+json.dump(document, sys.stdout)' <sizes.json >doubtful.json
+run check changed.yaml --only pod-crash --no-fixes --baseline doubtful.json --out out --json
+expect 0 '' "a comparison with a stored scenario"
+grep -q '"before": {' out.txt || fail "the stored scenario did not run"
 
 # ---- A mistake of a known kind is new if its id has another value ----
 sed 's/scratch-space/spill/' arc.yaml >changed.yaml
 check changed.yaml arc.json
 expect 1 '' "a new mistake"
-[ "$(unaccepted | LC_ALL=C comm -13 arc.missed -)" = \
+[ "$(with_status new)" = \
     start/cannot_start/arc-volumes/the-volumemount-spill-names-no-volume-so-kubernetes-refuses ] ||
     fail "a new mistake: $(ids out.txt)"
 [ "$(resolved)" = start/cannot_start/arc-volumes/the-volumemount-scratch-space-names-no-volume-so-kubernetes ] ||
     fail "a fixed mistake is not resolved: $(resolved)"
 
 # ---- The scenarios end as they did ----
-# expect_failures SCENARIO CODE PLACES: checks the exit code, and the places of the violations that are not tolerated.
+# expect_failures SCENARIO CODE PLACES [SEED]: checks the exit code, and the places of the violations that are not tolerated.
 expect_failures()
 {
-    run run "$1.lua" --json
+    run run "$1.lua" --json --seed "${4:-1}"
     expect "$2" '' "$1"
     places=$(sed 's/{"property":/\n/g' out.txt | sed -n '/"tolerated":false/s/.*"place":"\([^"]*\)".*/\1/p')
     [ "$places" = "$3" ] || fail "$1 fails at '$places', not at '$3'"
@@ -99,7 +122,7 @@ expect_failures node-loss 0 ''
 grep -q '"takes":{"count":1,' out.txt || fail "node-loss does not complete its operation"
 expect_failures node-drain 1 story/wait
 grep -q '"reason":"[^"]*a disruption budget forbids evicting pod db-0' out.txt || fail "node-drain: $(cat out.txt)"
-expect_failures rolling-restart 1 expect/at-most-incomplete
+expect_failures rolling-restart 1 expect/at-most-incomplete 3
 grep -q '"tolerated":true' out.txt || fail "rolling-restart shows no defect of Arc"
 
 finish

@@ -11,16 +11,16 @@
 #include "sim/base/limit.h"
 #include "sim/base/process/temporary.h"
 #include "sim/base/text.h"
+#include "sim/cli/commands/check_folder.h"
 #include "sim/cli/commands/import_common.h"
 #include "sim/cli/views/sweep_view.h"
 #include "sim/preflight/native.h"
 
-#define SEED_COUNT_DEFAULT 10
-#define SEED_COUNT_MAX     1000
-#define SEED_MAX           UINT32_MAX /* leaves room for the fresh seeds that test a fix */
-#define TIMEOUT_DEFAULT_S  600
-#define EXAMPLE_PATH       "tests/data/check/arc-reader-empty-dir.yaml"
-#define JSON_FLAGS         (JSON_INDENT(2) | JSON_REAL_PRECISION(15))
+#define SEED_COUNT_MAX    1000
+#define SEED_MAX          UINT32_MAX /* leaves room for the fresh seeds that test a fix */
+#define TIMEOUT_DEFAULT_S 600
+#define EXAMPLE_PATH      "tests/data/check/arc-reader-empty-dir.yaml"
+#define JSON_FLAGS        (JSON_INDENT(2) | JSON_REAL_PRECISION(15))
 
 static struct {
     struct cli_import_choice choice;
@@ -31,11 +31,12 @@ static struct {
     struct sweep_plan seeds;
     uint32_t jobs;
     double timeout_s;
-    bool is_json, is_markdown, is_verbose, has_no_fixes, is_exact, is_strict, wants_example;
+    const char *remake_arguments; /* those of a check that prints a new baseline */
+    bool has_seeds, is_json, is_markdown, is_verbose, has_no_fixes, is_exact, is_strict,
+        wants_example;
     json_t *request; /* the preflight.Request of main.lua */
     struct cli_progress progress;
-} given = {.seeds = {.seed_first = 1, .seed_last = SEED_COUNT_DEFAULT},
-           .timeout_s = TIMEOUT_DEFAULT_S};
+} given = {.timeout_s = TIMEOUT_DEFAULT_S};
 
 /* ---- Options: each function returns false after printing an error ----------------------------- */
 
@@ -53,6 +54,7 @@ static bool take_seeds(const char *value)
     struct sweep_plan *seeds = &given.seeds;
     const bool is_parsed = sweep_parse_seeds(value, seeds, &ignored);
     sim_builder_clear(&ignored);
+    given.has_seeds = true;
     seeds->seed_first = strstr(value, "..") == NULL ? 1 : seeds->seed_first;
     return (is_parsed && seeds->seed_first <= seeds->seed_last && seeds->seed_last <= SEED_MAX &&
             seeds->seed_last - seeds->seed_first < SEED_COUNT_MAX) ||
@@ -111,17 +113,32 @@ static bool take_config(const char *value)
     return is_read;
 }
 
-static bool parse_command_line(const struct cli_command *command, int argc, char **argv)
+/* Returns the arguments, quoted for a shell. With `is_remake`, they lack --baseline and the choice of a format. */
+static const char *quote_arguments(int argc, char **argv, bool is_remake)
 {
     json_t *arguments = sim_arguments_new("check", "x");
     (void)json_object_set_new(arguments, "text", json_string(""));
     for (int index = 1; index < argc; index += 1) {
-        sim_arguments_add(arguments, argv[index], NULL);
+        const char *word = argv[index];
+        if (is_remake && strcmp(word, "--baseline") == 0) {
+            index += 1;
+        } else if (!is_remake || (strncmp(word, "--baseline=", strlen("--baseline=")) != 0 &&
+                                  strcmp(word, "--json") != 0 && strcmp(word, "--markdown") != 0)) {
+            sim_arguments_add(arguments, word, NULL);
+        }
     }
     const char *text = sim_json_get_text(arguments, "text");
-    given.request =
-        json_pack("{so s{}}", "arguments", sim_json_text(text + (*text == ' ')), "limits");
+    text = cli_keep(
+        sim_format("%s%s", text + (*text == ' '), is_remake ? " --json >new-baseline.json" : ""));
     json_decref(arguments);
+    return text;
+}
+
+static bool parse_command_line(const struct cli_command *command, int argc, char **argv)
+{
+    given.remake_arguments = quote_arguments(argc, argv, true);
+    given.request = json_pack("{so s{}}", "arguments",
+                              sim_json_text(quote_arguments(argc, argv, false)), "limits");
     return cli_parse(command, argc, argv);
 }
 
@@ -146,6 +163,9 @@ static bool check_options(void)
             return cli_refuse("--out %s: is part of the input; choose another directory",
                               given.out);
         }
+    }
+    if (given.baseline != NULL && cli_is_same_file(given.baseline, given.junit)) {
+        return cli_refuse("--baseline %s: --junit would overwrite it", given.baseline);
     }
     struct atomic_file junit = {.file = NULL};
     const bool is_writable = given.junit == NULL || cli_file_open(&junit, given.junit);
@@ -206,9 +226,10 @@ static bool read_baseline(void)
         return cli_refuse("--baseline %s:%d: %s; expected the output of replisim check --json",
                           given.baseline, error.line, error.text);
     }
-    (void)json_object_set_new(
-        given.request, "baseline",
-        json_pack("{so so}", "path", sim_json_text(given.baseline), "document", document));
+    (void)json_object_set_new(given.request, "baseline",
+                              json_pack("{so so so}", "path", sim_json_text(given.baseline),
+                                        "document", document, "remake_arguments",
+                                        sim_json_text(given.remake_arguments)));
     return true;
 }
 
@@ -230,8 +251,8 @@ static void add_options_to_request(void)
     };
     const struct sim_json_member members[] = {
         {"load", sim_json_set(json_object(), load)},
-        {"first_seed", sim_json_count(given.seeds.seed_first)},
-        {"last_seed", sim_json_count(given.seeds.seed_last)},
+        {"first_seed", given.has_seeds ? sim_json_count(given.seeds.seed_first) : json_null()},
+        {"last_seed", given.has_seeds ? sim_json_count(given.seeds.seed_last) : json_null()},
         {"only", words_to_json(&given.only)},
         {"accept", words_to_json(&given.accepted)},
         {"fail_on", sim_json_text(given.fail_on)},
@@ -310,21 +331,34 @@ static bool write_page(const struct atomic_folder *folder, json_t *document, boo
            cli_refuse("%s: the page could not be written: %s", given.out, note);
 }
 
-static bool write_folder(const json_t *response, bool *has_page_out)
+/* Returns a name for the JSON in --out. A check that did not pass leaves its baseline as it is. */
+static const char *choose_json_name(bool has_passed)
+{
+    static const char *const names[] = {"check.json", "check-failed.json", "check-failed-2.json"};
+    size_t index = 0;
+    while (
+        !has_passed && given.out != NULL && index + 1 < sizeof names / sizeof names[0] &&
+        cli_is_same_file(cli_keep(sim_format("%s/%s", given.out, names[index])), given.baseline)) {
+        index += 1;
+    }
+    return names[index];
+}
+
+static bool write_folder(const json_t *response, const char *json_name, bool *has_page_out)
 {
     const json_t *files = json_object_get(response, "files");
     const char *json =
         cli_keep(sim_must(json_dumps(json_object_get(response, "json"), JSON_FLAGS)));
     struct atomic_folder folder;
     bool is_written = cli_folder_open(&folder, given.out) &&
-                      write_file(&folder, "check.json", cli_keep(sim_format("%s\n", json))) &&
+                      write_file(&folder, json_name, cli_keep(sim_format("%s\n", json))) &&
                       write_page(&folder, json_object_get(response, "document"), has_page_out);
     for (size_t index = 0; is_written && index < json_array_size(files); index += 1) {
         const json_t *file = json_array_get(files, index);
         is_written =
             write_file(&folder, sim_json_get_text(file, "name"), sim_json_get_text(file, "text"));
     }
-    is_written = is_written && cli_folder_commit(&folder);
+    is_written = is_written && cli_check_folder_commit(&folder, given.baseline);
     atomic_folder_drop(&folder);
     if (is_written) {
         /* The directory of make_folder outlives the process. */
@@ -342,11 +376,15 @@ static int write_outputs(const json_t *response)
                      : strcmp(verdict, "fail") == 0 ? CLI_EXIT_FAIL
                                                     : CLI_EXIT_BROKEN;
     bool has_page = false;
-    bool is_written = given.out == NULL || write_folder(response, &has_page);
-    (void)json_object_set_new(document, "has_page", json_boolean(is_written && has_page));
-    is_written =
-        (given.junit == NULL || cli_file_write_view(given.junit, "junit.check", document)) &&
-        is_written;
+    const char *json_name = choose_json_name(code == CLI_EXIT_PASS);
+    (void)json_object_set_new(document, "json_name", json_string(json_name));
+    /* Every view has commands that need the files of the directory. */
+    if (given.out != NULL && !write_folder(response, json_name, &has_page)) {
+        return code == CLI_EXIT_PASS ? CLI_EXIT_WRONG : code;
+    }
+    (void)json_object_set_new(document, "has_page", json_boolean(has_page));
+    const bool is_written =
+        given.junit == NULL || cli_file_write_view(given.junit, "junit.check", document);
     if (!given.is_json) {
         (void)cli_view(stdout, given.is_markdown ? "check.markdown" : "check.text",
                        json_incref(document));
@@ -424,9 +462,10 @@ static const struct cli_option option_rows[] = {
      .help = "also checks the rollout from the given manifests to those that follow this option, "
              "such as an upgrade. The other operations use the old manifests"},
     {"--only", "OPERATION", .list = &given.only,
-     .suggestions =
-         "rolling-restart pod-crash node-drain node-loss partition scale delete-all upgrade",
-     .help = "checks only rolling-restart, pod-crash, node-drain, node-loss, partition, scale, "
+     .suggestions = "rolling-restart pod-crash node-drain node-loss zone-loss partition scale "
+                    "delete-all upgrade",
+     .help = "checks only rolling-restart, pod-crash, node-drain, node-loss, zone-loss, partition, "
+             "scale, "
              "delete-all or upgrade; repeatable, or a comma-separated list"},
     {"--seeds", "N", .take = take_seeds,
      .help = "runs each operation with N random seeds, or with a range such as 11..20; default 10. "
@@ -450,11 +489,15 @@ static const struct cli_option option_rows[] = {
     {"--accept", "NAME", .list = &given.accepted,
      .help = "accepts an item that was not judged; repeatable, or a comma-separated list"},
     {"--baseline", "FILE", .file = &given.baseline,
-     .help = "accepts the findings in an earlier check.json or --json output, so that only new "
-             "ones fail"},
+     .help =
+         "accepts the findings in an earlier check.json or --json output, and what it did not "
+         "judge, so that only new and clearly larger findings fail. Further seeds, with its "
+         "manifests and yours, decide a doubtful one. It supplies the load, seeds and limits that "
+         "you omit. With another load or a stricter limit, a doubtful finding gives exit code 2"},
     {"--no-fixes", .flag = &given.has_no_fixes,
-     .help = "skips the search for fixes, which takes most of the time. The search has a fixed "
-             "budget of simulated events; --only gives one operation all of it"},
+     .help = "skips the experiments that find fixes and decide whether a finding is due to the "
+             "manifests or the release, unless `--fail-on manifests` needs them. They take most of "
+             "the time"},
     {"--exact", .flag = &given.is_exact,
      .help = "runs every seed at full size, and simulates every event. By default, with thousands "
              "of files, all seeds run with fewer files, and only the worst run at full size too. "
@@ -472,7 +515,9 @@ static const struct cli_option option_rows[] = {
      .help = "sets a configuration key on every pod, overriding all other sources; repeatable"},
     CLI_HEADING("results:"),
     {"--out", "DIR", .alias = "-o", .folder = &given.out,
-     .help = "writes the patches, a scenario for each operation, check.json and index.html. "
+     .help = "writes the patches, a scenario for each operation, check.json and index.html, and "
+             "removes the files of an earlier check. If check.json is the baseline, a failing "
+             "check writes check-failed.json instead. "
              "Default: if there are findings, a new directory in $TMPDIR, which is not removed"},
     {"--example", .flag = &given.wants_example,
      .help = "prints sample manifests of an Arc cluster with one mistake, and checks nothing"},
@@ -496,11 +541,13 @@ const struct cli_command cli_check_command = {
     .usage = "MANIFEST.yaml|DIRECTORY|-... [OPTION...] [--to NEW...]",
     .prose =
         "Simulates the cluster that your manifests describe, under load, through a rolling "
-        "restart, crashes, drains, the loss of a Node, a partition, scaling, and the deletion of "
+        "restart, crashes, drains, the loss of a Node or a zone, a partition, scaling, and the "
+        "deletion of "
         "all pods. It needs no Kubernetes cluster.\n\n"
         "A table shows what users would notice: lost files, incomplete query results, and time "
-        "without a ready reader or a leader. Each finding names its cause in your manifests, and "
-        "gives the smallest patch that fixed it in further simulations.\n\n"
+        "without a ready reader or a leader. The answer has three parts: what to change in your "
+        "manifests, with patches that were tested in further simulations; what the release does "
+        "wrong whatever you set; and what was not judged.\n\n"
         "The input is YAML or JSON files, directories of them, or - for standard input. Include "
         "the Services, disruption budgets and ConfigMaps. The image tag selects the Arc release. "
         "Set --data and --ingest to your production values, because the verdict depends on them.\n",
@@ -508,9 +555,9 @@ const struct cli_command cli_check_command = {
     .epilogue =
         "Under GitHub Actions, findings also appear as annotations on the manifests.\n\n"
         "exit codes:\n"
-        "  0  no findings, or all are in the baseline\n"
-        "  1  there are new findings\n"
-        "  2  invalid option or file, or the deployment cannot be simulated\n"
+        "  0  no findings, or --baseline or --fail-on excuses all of them\n"
+        "  1  a finding fails, or with --strict something was not judged\n"
+        "  2  invalid option, file or baseline, or the deployment cannot be simulated\n"
         "  3  a simulation crashed or timed out\n"
         "  130  interrupted\n\n"
         "examples:\n"

@@ -221,7 +221,16 @@ no_writer_s, no_leader_s, visible_s, takes_s: likewise; `visible_s` is `{p50, p9
 symptoms: `{id, kind, is_failure, is_accepted, workload, pod, seconds, files, failed_seeds,
   small_failed_seeds, is_small_only, sentence}`; `id` is `OPERATION/KIND/WORKLOAD`, and is stable
   between checks. With `is_small_only`, only runs with less data fail by it
-resolved: ids of the baseline that no longer fail
+mean: of a symptom: `{failures, seconds, files}` over all runs, also those within the limit
+resolved: ids of the baseline that no longer fail, unless they were rare or their limit is looser
+scenario: of an operation, and of its `small`; a later check runs it if this file is its baseline
+at_most, baseline: `{measure, amount, text}`; `{path, inherited, conflicts}`, with the options that
+  it supplied, and those with which it was not made
+symptoms.baseline: `{status, seeds, before, after, grown_by}`; findings have that of their first
+  symptom. `status` is `new` or `grown`, which fail; `listed`; `shared` if the baseline's manifests
+  show it with other seeds; `rare` if too few seeds show it; or `unknown` if an older baseline could
+  not list it. `before` and `after` have the `failures` in that many further `seeds`, and the
+  largest `seconds` and `files`; `grown_by` names one of the three
 violations: internal properties: `{property, rank, runs, detail, reproduce}`
 findings: `{symptoms, full_ids, is_accepted, id, kind, operation, workload, sentence, failed_seeds,
   small_failed_seeds, seed, reproduce}` and the next three rows. `full_ids` tells apart symptoms

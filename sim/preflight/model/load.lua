@@ -35,6 +35,13 @@ local FILES_MAX, FILE_BYTES_MAX = 1000000, TIB
 local COPIES_MAX, COPY_MAX_S = 5000000, 24 * 3600
 local INGEST_EVERY_MIN_S, INGEST_EVERY_MAX_S = 0.05, 300
 
+--- Each option with the members of a load that it decides.
+local OPTIONS = {
+  { "data", "data_bytes" }, { "file_size", "file_bytes" },
+  { "ingest", "ingest_every_s", "ingest_bytes" }, { "disk", "disk_bytes_per_s" },
+  { "network", "network_bytes_per_s" },
+}
+
 local EXAMPLES = {
   size = "a size with a unit, such as 500GiB, 500Gi or 2TB",
   rate = "a rate with a unit, such as 125MB/s (bytes) or 1Gbit/s (bits)",
@@ -47,10 +54,18 @@ local PERIODS = {
 --- Ends load.choose with a message for the user.
 local function refuse(template, ...) error({ refusal = template:format(...) }) end
 
+--- Returns a size or a rate, or nil. A fraction of a byte is rounded up, as Kubernetes does.
+local function parse_bytes(kind, text)
+  local number, unit = text:match("^%s*(%d*%.%d+)(%s*%a.*)$")
+  local unit_bytes = number and native.parse_quantity(kind, "1" .. unit)
+  return native.parse_quantity(kind, text)
+    or unit_bytes and math.tointeger(math.ceil(tonumber(number) * unit_bytes))
+end
+
 --- Returns nil if the text is nil. A number without a unit is refused, since nobody means 500 bytes by "--data 500".
 local function parse(option, kind, text)
   if not text then return nil end
-  local amount = text:find("%a") and native.parse_quantity(kind, text)
+  local amount = text:find("%a") and parse_bytes(kind, text)
   if not amount or amount == 0 then refuse("%s %s: expected %s", option, text, EXAMPLES[kind]) end
   return amount
 end
@@ -70,10 +85,10 @@ local function parse_ingest(text, file_bytes)
   local period_s = period and parse_period(period)
   local count = period_s and tonumber(amount:gsub("%s*files?$", ""):match("^[%d.]+$") or "")
   if count and count > 0 then return period_s / count, file_bytes end
-  local bytes = period_s and native.parse_quantity("rate", amount .. "/s")
+  local bytes = period_s and parse_bytes("rate", amount .. "/s")
   local bytes_per_s = bytes and bytes / period_s
-    or text:find("%a") and native.parse_quantity("rate", text)
-  if not bytes_per_s then
+    or text:find("%a") and parse_bytes("rate", text)
+  if not bytes_per_s or bytes_per_s == 0 then
     refuse("--ingest %s: expected a rate above 0 of files or bytes, "
       .. "such as 12/min, 1/5s or 30GB/day", text)
   end
@@ -132,15 +147,16 @@ local function check_limits(chosen, pods)
   end
 end
 
-local function choose(given, model, target)
+local function choose(given, model, target, stored)
   local room_bytes = default_data_bytes(model)
-  local data_bytes = parse("--data", "size", given.data) or room_bytes
+  local data_bytes = parse("--data", "size", given.data) or stored and stored.data_bytes
+    or room_bytes
   local file_bytes = parse("--file-size", "size", given.file_size)
-  local usual_bytes = default_file_bytes(data_bytes, room_bytes)
+  -- A stored default need not suit other data.
+  local usual_bytes = stored and (stored.data_bytes == data_bytes or not stored.defaults.file_size)
+    and stored.file_bytes or default_file_bytes(data_bytes, room_bytes)
   local chosen = {
     data_bytes = data_bytes,
-    file_bytes = file_bytes or usual_bytes,
-    file_count = math.floor(data_bytes / (file_bytes or usual_bytes) + 0.5),
     ingest_every_s = FLUSH_EVERY_S,
     ingest_bytes = file_bytes or math.min(usual_bytes, FILE_BYTES_DEFAULT),
     disk_bytes_per_s = parse("--disk", "rate", given.disk or DISK_DEFAULT),
@@ -149,13 +165,24 @@ local function choose(given, model, target)
     defaults = {},
     texts = { disk = DISK_DEFAULT, network = NETWORK_DEFAULT },
   }
+  if stored and not (file_bytes or stored.defaults.file_size) then
+    chosen.ingest_bytes = usual_bytes
+  end
   if given.ingest then
     chosen.ingest_every_s, chosen.ingest_bytes = parse_ingest(given.ingest, chosen.ingest_bytes)
   end
-  for _, name in ipairs { "data", "file_size", "ingest", "disk", "network" } do
+  for _, option in ipairs(OPTIONS) do
+    local name = option[1]
     chosen.defaults[name] = given[name] == nil
     chosen.texts[name] = given[name] or chosen.texts[name]
+    if stored and not given[name] then
+      chosen.defaults[name] = stored.defaults[name] ~= false
+      chosen.texts[name] = stored.texts[name] or chosen.texts[name]
+      for index = 2, #option do chosen[option[index]] = stored[option[index]] end
+    end
   end
+  chosen.file_bytes = file_bytes or usual_bytes
+  chosen.file_count = math.floor(data_bytes / chosen.file_bytes + 0.5)
   check_limits(chosen, math.max(model.pod_count, (target or model).pod_count))
   return chosen
 end
@@ -164,12 +191,33 @@ end
 ---@param given table<string, string> the texts of the options, under the names of `Load.defaults`
 ---@param model preflight.Model
 ---@param target? preflight.Model
+---@param stored? preflight.Load that of a baseline, which replaces the defaults
 ---@return preflight.Load?, string?
-function load.choose(given, model, target)
-  local is_chosen, result = pcall(choose, given, model, target)
+function load.choose(given, model, target, stored)
+  local is_chosen, result = pcall(choose, given, model, target, stored)
   if is_chosen then return result end
   if type(result) ~= "table" then error(result, 0) end
   return nil, result.refusal
+end
+
+--- Returns the given options that differ from the load of a baseline, with their values, and the omitted options.
+---@param given table<string, string>
+---@param chosen preflight.Load
+---@param stored preflight.Load
+---@return string[], string[]
+function load.compare(given, chosen, stored)
+  local different, omitted = {}, {}
+  for _, option in ipairs(OPTIONS) do
+    local text, flag, is_equal = given[option[1]], "--" .. option[1]:gsub("_", "-"), true
+    for index = 2, #option do
+      -- JSON keeps 15 digits of a period.
+      is_equal = is_equal and math.abs(chosen[option[index]] - stored[option[index]]) < 1e-9
+    end
+    different[#different + 1] = text and not is_equal and flag .. " " .. format.shell_word(text)
+      or nil
+    omitted[#omitted + 1] = not text and flag or nil
+  end
+  return different, omitted
 end
 
 return load

@@ -45,7 +45,13 @@ local judge = {}
 ---@field advice? string what to do if the finding has no patch
 ---@field command? string the shell command that `advice` describes
 ---@field is_small_only? boolean only runs with less data fail by it; `seed` and the metrics are those of one of them
----@field is_accepted? boolean --baseline lists this failure
+---@field mean? preflight.Amounts over all runs, also those within the limit; absent if the manifests alone show it
+---@field largest? preflight.Amounts likewise, the largest of each
+---@field is_from_buffer? boolean the worst run loses only write buffers, or is stuck on a writer's last flush
+---@field is_accepted? boolean --baseline accepts this failure
+---@field baseline? preflight.BaselineResult why it does so or not
+---@field is_regression? boolean runs have shown that the change since the baseline caused or enlarged it
+---@field defects? table[] those of its finding in the baseline
 ---@field part? "manifests"|"release"|"undecided" that of its finding
 
 ---@class preflight.Violation an internal property that runs violated
@@ -102,7 +108,7 @@ judge.COSTS = {
 local function title_of(context, pod)
   local _, old = patch.find(context.model.workloads, "name", pod.controller)
   local _, new = patch.find((context.target or context.model).workloads, "name", pod.controller)
-  if (old or new).kind ~= "Deployment" then return pod.name, pod.name end
+  if (old or new or {}).kind ~= "Deployment" then return pod.name, pod.name end
   local lead = old and patch.find(old.pods, "id", pod.node) and "a pod of " or "a new pod of "
   return lead .. pod.controller, ('%sDeployment "%s"'):format(lead, pod.controller)
 end
@@ -149,7 +155,8 @@ local function find_lost(run, add)
   local clause, advice =
     loss.describe(run.result, subject_of_pod(run, pod), find_workload(run, pod))
   add("lost", run.exceeds.lost or run.exceeds.avoidable_loss,
-    { pod = pod, files = lost.count, advice = advice }, clause)
+    { pod = pod, files = lost.count, advice = advice,
+      is_from_buffer = select(2, loss.split(run.result)) == 0 }, clause)
 end
 
 local function find_unregistered(run, add)
@@ -173,7 +180,9 @@ local function find_stuck(run, add)
   if pod and pod.title ~= pod.name then -- Hide the random name, as title_of does.
     text = text:gsub("pod " .. pod.name:gsub("%p", "%%%0"), function() return pod.subject end, 1)
   end
-  add("stuck", true, { pod = pod and pod.name }, "the operation never completes: " .. text)
+  local is_from_buffer = patch.find(run.result.violations, "property", "last-copy") ~= nil
+  add("stuck", true, { pod = pod and pod.name, is_from_buffer = is_from_buffer },
+    "the operation never completes: " .. text)
 end
 
 --- Returns true if the run is stuck because a removed writer took its last file along, and a pod misses only that
@@ -245,6 +254,17 @@ local function is_worse(symptom, known)
   return (symptom.seconds or symptom.files or 0) > (known.seconds or known.files or 0)
 end
 
+--- Gives a symptom the `mean` and `largest` of the earlier runs, and adds its own. The mean is still a total.
+local function add_amounts(symptom, known)
+  local amounts = { failures = symptom.is_failure and 1 or 0, seconds = symptom.seconds or 0,
+    files = symptom.files or 0 }
+  symptom.mean, symptom.largest = known and known.mean or {}, known and known.largest or {}
+  for measure, amount in pairs(amounts) do
+    symptom.mean[measure] = (symptom.mean[measure] or 0) + amount
+    symptom.largest[measure] = math.max(symptom.largest[measure] or 0, amount)
+  end
+end
+
 --- Adds the symptoms of a run to `symptoms`, which keeps the worst occurrence of each id. Returns "fail" if one of them
 --- is a failure, and otherwise "pass".
 local function add_symptoms(operation, run, seed, symptoms)
@@ -262,6 +282,7 @@ local function add_symptoms(operation, run, seed, symptoms)
     local is_alike = known and known.is_failure == symptom.is_failure
     symptom.failed_seeds = is_alike and known.failed_seeds or {}
     table.insert(symptom.failed_seeds, seed)
+    add_amounts(symptom, known)
     if not known or is_worse(symptom, known) then symptoms[symptom.id] = symptom end
   end
   find_lost(run, add)
@@ -340,7 +361,12 @@ function judge.judge(context, operation, results)
       outcome.error_seed, outcome.reason = seed, result.error or "the run could not be judged"
     end
   end
-  for _, symptom in pairs(symptoms) do table.insert(outcome.symptoms, symptom) end
+  for _, symptom in pairs(symptoms) do
+    for measure, total in pairs(#results > 1 and symptom.mean or {}) do
+      symptom.mean[measure] = total / #results
+    end
+    table.insert(outcome.symptoms, symptom)
+  end
   for _, violation in pairs(violations) do table.insert(outcome.violations, violation) end
   table.sort(outcome.symptoms, is_graver)
   local is_failed = #outcome.failed_seeds > 0 or #operation.symptoms > 0

@@ -1,0 +1,179 @@
+-- Reads the check.json of an earlier check. It is a file of the user, so every value is validated before use.
+local json = require "sim.base.lua.json"
+local list = require "sim.base.lua.list"
+
+local stored = {}
+
+stored.VERSION = 1
+
+---@class preflight.Listed a failure that the baseline accepts
+---@field full_ids table<string|table, true> has stored.ANY if the baseline has no full ids
+---@field part? string
+---@field defects? table[]
+
+---@class preflight.StoredSymptom
+---@field is_failure boolean
+---@field mean preflight.Amounts in an older baseline, the sizes are those of the worst run
+---@field small_share number the share of the runs with less data that fail by it
+
+---@class preflight.StoredOperation
+---@field has_run boolean
+---@field seeds integer[]
+---@field limits_s table<string, number>
+---@field scenario? string
+---@field small_scenario? string
+---@field small_file_count? integer
+---@field symptoms table<string, preflight.StoredSymptom> by id
+
+--- An older baseline, which `is_complete` does not mark, may lack everything but `listed`.
+---@class preflight.Baseline
+---@field is_complete boolean it records its limits, the sizes of its findings, and its scenarios
+---@field listed table<string, preflight.Listed> by the id of the symptom
+---@field operations table<string, preflight.StoredOperation> by name
+---@field load? preflight.Load without `file_count` and `has_merges`
+---@field seeds? integer[]
+---@field limits table<string, preflight.Limit>
+---@field counts table<string, integer>
+---@field is_exact boolean
+---@field unjudged string[] the names of what was not judged
+
+stored.ANY = {}
+
+local ADVICE = "; a baseline is the output of `replisim check --json`, or check.json of --out"
+local AMOUNT_MAX, SEED_COUNT_MAX = 1 << 53, 1000
+local PARTS = { manifests = true, release = true, undecided = true }
+local TYPES = {
+  object = json.is_object, list = json.is_array,
+  text = function(value) return type(value) == "string" end,
+  number = function(value) return math.type(value) and value >= 0 and value <= AMOUNT_MAX end,
+  count = function(value)
+    return math.type(value) == "integer" and value >= 0 and value <= AMOUNT_MAX
+  end,
+}
+
+local function refuse(template, ...) error({ refusal = template:format(...) }) end
+
+--- Returns a member, which must have the given type or be absent.
+local function get(object, key, kind)
+  local value = object[key]
+  if value ~= nil and not TYPES[kind](value) then refuse("`%s` is not a valid %s", key, kind) end
+  return value
+end
+
+local function need(object, key, kind)
+  return get(object, key, kind) or refuse("`%s` is missing", key)
+end
+
+--- Returns a list whose elements all have the given type, or an empty one if it is absent.
+local function get_list(object, key, kind)
+  local items = get(object, key, "list") or {}
+  for _, item in ipairs(items) do
+    if not TYPES[kind](item) then refuse("an element of `%s` is not a valid %s", key, kind) end
+  end
+  return items
+end
+
+--- Returns a copy of an object whose members all have the given type. An empty object may be stored as a list.
+local function get_map(object, key, kind)
+  local members, map = json.is_array(object[key]) and {} or get(object, key, "object") or {}, {}
+  for name in pairs(members) do map[name] = get(members, name, kind) end
+  return map
+end
+
+local function read_findings(document)
+  local listed = {}
+  for index, finding in ipairs(document.findings) do
+    if not json.is_object(finding) or not json.is_array(finding.symptoms) then
+      refuse("finding %d has no list of ids in `symptoms`", index)
+    end
+    local full_ids = get_list(finding, "full_ids", "text")
+    local defects = list.map(get_list(finding, "defects", "object"), function(defect)
+      return { name = need(defect, "name", "text"), text = need(defect, "text", "text"),
+        scenario = get(defect, "scenario", "text"), fixed_in = get(defect, "fixed_in", "text") }
+    end)
+    for position, id in ipairs(get_list(finding, "symptoms", "text")) do
+      listed[id] = listed[id]
+        or { full_ids = {}, part = PARTS[finding.part] and finding.part, defects = defects }
+      listed[id].full_ids[full_ids[position] or stored.ANY] = true
+    end
+  end
+  return listed
+end
+
+local function read_operation(operation)
+  local small = get(operation, "small", "object") or {}
+  local runs, symptoms = get(operation, "runs", "count") or 0, {}
+  for _, symptom in ipairs(get_list(operation, "symptoms", "object")) do
+    local mean = get(symptom, "mean", "object") or symptom
+    symptoms[need(symptom, "id", "text")] = {
+      is_failure = symptom.is_failure == true,
+      small_share = #get_list(symptom, "small_failed_seeds", "count")
+        / math.max(get(small, "runs", "count") or 0, 1),
+      mean = { seconds = mean.seconds and get(mean, "seconds", "number") or 0,
+        files = get(mean, "files", "number") or 0,
+        failures = get(mean, "failures", "number")
+          or #get_list(symptom, "failed_seeds", "count") / math.max(runs, 1) },
+    }
+  end
+  return {
+    has_run = runs > 0, seeds = get_list(operation, "seeds", "count"), symptoms = symptoms,
+    limits_s = get_map(operation, "limits_s", "number"),
+    scenario = get(operation, "scenario", "text"), small_scenario = get(small, "scenario", "text"),
+    small_file_count = get(small, "file_count", "count"),
+  }
+end
+
+local function read_load(source)
+  local load = { texts = get_map(source, "texts", "text"), defaults = {},
+    ingest_every_s = need(source, "ingest_every_s", "number") }
+  for key in ("data_bytes file_bytes ingest_bytes disk_bytes_per_s network_bytes_per_s")
+    :gmatch("%S+") do
+    load[key] = need(source, key, "count")
+    if load[key] == 0 then refuse("`%s` is 0", key) end
+  end
+  for name, is_default in pairs(need(source, "defaults", "object")) do
+    load.defaults[name] = is_default == true
+  end
+  return load
+end
+
+local function read(document)
+  if not json.is_object(document) or not json.is_array(document.findings) then
+    refuse("the file has no list `findings`")
+  end
+  if document.version ~= stored.VERSION then refuse("`version` is not %d", stored.VERSION) end
+  local seeds = get_list(document, "seeds", "count")
+  local baseline = {
+    is_complete = document.at_most ~= nil, listed = read_findings(document), operations = {},
+    load = document.load ~= nil and read_load(need(document, "load", "object")) or nil,
+    seeds = seeds[1] and seeds, limits = {}, counts = get_map(document, "counts", "count"),
+    is_exact = document.is_exact == true,
+    unjudged = list.map(get_list(document, "not_judged", "object"),
+      function(item) return need(item, "name", "text") end),
+  }
+  for index, seed in ipairs(seeds) do
+    if index > SEED_COUNT_MAX or seed ~= seeds[1] + index - 1 then
+      refuse("`seeds` is not a range of at most %d seeds", SEED_COUNT_MAX)
+    end
+  end
+  for _, limit in ipairs(get_list(document, "at_most", "object")) do
+    baseline.limits[need(limit, "measure", "text")] =
+      { amount = need(limit, "amount", "number"), text = need(limit, "text", "text") }
+  end
+  for _, operation in ipairs(get_list(document, "operations", "object")) do
+    baseline.operations[need(operation, "name", "text")] = read_operation(operation)
+  end
+  return baseline
+end
+
+--- Returns the baseline, or nil and what is wrong with its document.
+---@param document any the parsed file of --baseline
+---@return preflight.Baseline?, string?
+function stored.read(document)
+  local is_read, result = pcall(read, document)
+  if is_read then return result end
+  if type(result) ~= "table" then error(result, 0) end
+  return nil, result.refusal .. ADVICE
+end
+
+return stored
