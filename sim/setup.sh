@@ -102,7 +102,7 @@ setup_build_packages="gcc libc6-dev cmake ninja-build pkg-config libraft0>=0.22.
     libjansson-dev libssl-dev>=3.0.3 libuv1-dev liblz4-dev libxxhash-dev libsqlite3-dev libyaml-dev gnuplot-nox"
 # What the tests need on top.
 setup_test_packages="check faketime parallel clang clang-format clang-tidy dpkg-dev
-    iproute2 libclang-rt-dev git libxml2-utils lua-check mold mypy procps pyflakes3 python3 python3-yaml
+    iproute2 libclang-rt-dev gh git libxml2-utils lua-check mold mypy procps pyflakes3 python3 python3-yaml
     rsync shellcheck sqlite3"
 
 # setup_conda_tool FOLDER COMMAND PACKAGE: puts a command that Debian lacks on the PATH. It is installed from conda-forge

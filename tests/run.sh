@@ -55,7 +55,10 @@ done
 # shellcheck disable=SC2086 # lists of words
 setup_packages $setup_build_packages $setup_test_packages
 case $only in
-*lint*) setup_conda_tool "$root/build/tools" lua-language-server lua-language-server=3.17 ;;
+*lint*)
+    setup_conda_tool "$root/build/tools" lua-language-server lua-language-server=3.17
+    setup_conda_tool "$root/build/actionlint" actionlint actionlint=1.7
+    ;;
 long) setup_conda_tool "$root/build/kubectl" kubectl kubernetes-client=1.34 ;;
 esac
 jobs=$(setup_jobs)

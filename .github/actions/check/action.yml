@@ -1,0 +1,78 @@
+name: replisim check
+description: Checks whether Kubernetes manifests of Arc lose data or serve incomplete results, and comments on the pull request.
+
+inputs:
+  manifests:
+    description: Rendered manifests, as files or directories, one on each line.
+    required: true
+  options:
+    description: Options of `replisim check`, such as `--data 500GiB`. They are split at white space, and cannot be quoted.
+    default: ""
+  baseline:
+    description: The check.json of an earlier run. While this file does not exist, every finding counts as new.
+    default: ""
+  name:
+    description: Tells several checks of one pull request apart. The comment, the artifact and its directory are replisim-NAME.
+    default: check
+  comment:
+    description: Whether to comment on the pull request. That needs the permission `pull-requests` with `write`.
+    default: "true"
+  token:
+    description: The token for the comment.
+    default: ${{ github.token }}
+
+outputs:
+  exit-code:
+    description: The exit code of `replisim check`; empty if it did not run.
+    value: ${{ steps.check.outputs.exit-code }}
+  directory:
+    description: The directory with check.json, junit.xml, index.html and the patches.
+    value: ${{ steps.check.outputs.directory }}
+
+runs:
+  using: composite
+  steps:
+    - id: prepare
+      shell: bash
+      env:
+        INPUT_NAME: ${{ inputs.name }}
+      run: bash "$GITHUB_ACTION_PATH/steps.sh" prepare
+    - id: restore
+      uses: actions/cache/restore@v5
+      with:
+        path: ${{ steps.prepare.outputs.program }}
+        key: ${{ steps.prepare.outputs.key }}
+    - if: steps.restore.outputs.cache-hit != 'true'
+      shell: bash
+      run: bash "$GITHUB_ACTION_PATH/steps.sh" build
+    # The program is saved before the check, because a job that fails saves no cache at its end.
+    - if: steps.restore.outputs.cache-hit != 'true'
+      uses: actions/cache/save@v5
+      with:
+        path: ${{ steps.prepare.outputs.program }}
+        key: ${{ steps.prepare.outputs.key }}
+    - id: check
+      shell: bash
+      env:
+        INPUT_NAME: ${{ inputs.name }}
+        INPUT_MANIFESTS: ${{ inputs.manifests }}
+        INPUT_OPTIONS: ${{ inputs.options }}
+        INPUT_BASELINE: ${{ inputs.baseline }}
+      run: bash "$GITHUB_ACTION_PATH/steps.sh" check
+    - if: ${{ !cancelled() && inputs.comment == 'true' && github.event.pull_request.number }}
+      shell: bash
+      env:
+        INPUT_NAME: ${{ inputs.name }}
+        GH_TOKEN: ${{ inputs.token }}
+        GH_ENTERPRISE_TOKEN: ${{ inputs.token }}
+        PULL_NUMBER: ${{ github.event.pull_request.number }}
+        PULL_COMMIT: ${{ github.event.pull_request.head.sha }}
+      run: bash "$GITHUB_ACTION_PATH/steps.sh" comment
+    # The directory has only what the check wrote. The manifests stay out of it, because they may have Secrets.
+    - if: ${{ !cancelled() && steps.check.outputs.directory }}
+      uses: actions/upload-artifact@v7
+      with:
+        name: ${{ steps.check.outputs.directory }}
+        path: ${{ steps.check.outputs.directory }}
+        if-no-files-found: ignore
+        overwrite: true

@@ -1,0 +1,120 @@
+#!/bin/bash
+# The steps of action.yml. Inputs arrive in variables, and are never read as shell code.
+# usage: steps.sh prepare|build|check|comment
+set -euo pipefail
+
+root=$(cd "$(dirname "$0")/../../.." && pwd)
+program=$RUNNER_TEMP/replisim-program
+# The build reads these parts of the checkout.
+sources=(CMakeLists.txt README.md LICENSE protocol fault sim reports scenarios docs tests .github/actions/check)
+
+name=replisim-${INPUT_NAME:-check}
+if ! [[ $name =~ ^[A-Za-z0-9_.-]{1,80}$ ]]; then
+    echo "::error::The input name may have only letters, digits, '_', '.' and '-', and at most 71 of them."
+    exit 2
+fi
+result=$RUNNER_TEMP/$name.md
+errors=$RUNNER_TEMP/$name.errors
+
+# The checkout of an action has no .git, and a branch or a tag can move, so the contents of the sources name the cache.
+prepare()
+{
+    rm -f "$result" "$errors"
+    local hash
+    hash=$(cd "$root" && find "${sources[@]}" -type f -print0 | LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum)
+    printf 'program=%s\nkey=replisim-%s-%s\n' "$program" "$(uname -m)" "${hash%% *}" >>"$GITHUB_OUTPUT"
+}
+
+# Only Debian packages a recent libraft, so any other system builds in a Debian root of its own.
+build()
+{
+    [ ! -x "$program/replisim" ] || return 0
+    local work as_root=()
+    work=$(mktemp -d "$RUNNER_TEMP/replisim-build.XXXXXX")
+    [ "$(id -u)" -eq 0 ] || as_root=(sudo)
+    if grep -qx ID=debian /etc/os-release; then
+        sh "$root/.github/actions/check/build.sh" "$work/build" "$work/program"
+    else
+        (cd "$root" && sh -ec '. sim/setup.sh && setup_packages debootstrap debian-archive-keyring')
+        "${as_root[@]}" debootstrap --variant=minbase bookworm "$work"
+        "${as_root[@]}" mkdir "$work/sources"
+        tar -C "$root" -c "${sources[@]}" | "${as_root[@]}" tar -C "$work/sources" -x
+        "${as_root[@]}" chroot "$work" env TMPDIR=/tmp sh /sources/.github/actions/check/build.sh /build /program
+    fi
+    cp -R "$work/program" "$program"
+    "${as_root[@]}" rm -rf --one-file-system "$work"
+}
+
+check()
+{
+    local arguments=() options=() line code=0
+    # A directory of the repository would be uploaded with the results.
+    if [ -e "$name" ] || [ -L "$name" ]; then
+        echo "$name already exists; give the action another name" | tee "$errors" >&2
+        exit 2
+    fi
+    while IFS= read -r line; do
+        [ -z "$line" ] || arguments+=("${line/#-/./-}")
+    done <<<"$INPUT_MANIFESTS"
+    if [ -e "$INPUT_BASELINE" ]; then
+        arguments+=("--baseline=$INPUT_BASELINE")
+    elif [ -n "$INPUT_BASELINE" ]; then
+        echo "::warning::The baseline does not exist, so every finding is new. Commit check.json of the artifact $name."
+    fi
+    read -r -d '' -a options <<<"$INPUT_OPTIONS" || true
+    mkdir "$name"
+    "$program/replisim" check "${arguments[@]}" --out "$name" --junit "$name/junit.xml" --markdown "${options[@]}" \
+        </dev/null >"$result" 2>"$errors" || code=$?
+    cat "$errors" >&2
+    printf 'exit-code=%s\ndirectory=%s\n' "$code" "$name" >>"$GITHUB_OUTPUT"
+    return "$code"
+}
+
+# Prints the result, or else why there is none. Indentation keeps the error from being read as Markdown.
+describe()
+{
+    if [ -s "$result" ]; then
+        cat "$result"
+    elif [ -e "$errors" ]; then
+        printf '### replisim check: ERROR\n\nThe manifests were not checked.\n\n'
+        tail -n 20 "$errors" | tr -d '\r' | cut -b 1-1000 | sed 's/^/    /'
+    else
+        printf '### replisim check: ERROR\n\nThe manifests were not checked, because replisim could not be built.\n'
+    fi
+    # shellcheck disable=SC2016 # Markdown
+    printf '\n`%s` of commit %s: [log and artifact](%s)\n' "$name" "$PULL_COMMIT" \
+        "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/actions/runs/$GITHUB_RUN_ID"
+}
+
+# Edits the comment that has this check's marker and the token's author, or else adds one. Anybody can post the marker.
+post()
+{
+    local marker="<!-- $name -->" issues=repos/$GITHUB_REPOSITORY/issues body=$RUNNER_TEMP/$name.comment ids
+    { echo "$marker" && describe; } >"$body"
+    export GH_HOST=${GITHUB_SERVER_URL#*://} MARKER=$marker AUTHOR
+    AUTHOR=$(gh api graphql -f 'query={ viewer { login } }' --jq .data.viewer.login) || return
+    # The two APIs may differ in whether an app's name ends in [bot].
+    ids=$(gh api --paginate "$issues/$PULL_NUMBER/comments?per_page=100" --jq '.[]
+        | select(.user.login == env.AUTHOR or .user.login == env.AUTHOR + "[bot]")
+        | select(.body // "" | startswith(env.MARKER)) | .id') || return
+    if [ -n "$ids" ]; then
+        gh api --silent --method PATCH "$issues/comments/${ids%%$'\n'*}" --field "body=@$body"
+    else
+        gh api --silent --method POST "$issues/$PULL_NUMBER/comments" --field "body=@$body"
+    fi
+}
+
+# The token of a pull request from a fork cannot write, which must not change the verdict.
+comment()
+{
+    post || echo "::warning::The comment could not be written. It needs gh, and a token with pull-requests: write," \
+        "which forks do not get. The summary of the job has the result."
+}
+
+case $1 in
+prepare) prepare ;;
+build) build ;;
+check) check ;;
+comment) comment ;;
+*) exit 2 ;;
+esac

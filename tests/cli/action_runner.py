@@ -1,0 +1,128 @@
+"""Runs the steps of .github/actions/check as a workflow would, with the real gh against a mock of GitHub's API.
+
+usage: action_runner.py PROGRAM SOURCES
+
+The program stands in for a cache hit. gh reaches the mock through a Unix socket, and so contacts nothing else.
+"""
+import http.server
+import json
+import os
+import re
+import shutil
+import socketserver
+import subprocess
+import sys
+import threading
+from typing import Any
+
+import yaml
+
+BOT = "github-actions[bot]"
+PAGE_SIZE = 2
+comments: list[dict[str, Any]] = []
+
+
+class Api(http.server.BaseHTTPRequestHandler):
+    def answer(self, status: int, document: Any, link: str = "") -> None:
+        body = json.dumps(document).encode()
+        self.send_response(status)
+        for name, value in (("Content-Type", "application/json"), ("Content-Length", str(len(body))), ("Link", link)):
+            self.send_header(name, value)
+        self.end_headers()
+        self.wfile.write(body)
+
+    def do_GET(self) -> None:
+        assert self.path.startswith("/repos/team/chart/issues/7/comments?")
+        page = int((re.findall(r"[?&]page=(\d+)", self.path) or ["1"])[0])
+        link = f'<https://api.github.com/repos/team/chart/issues/7/comments?page={page + 1}>; rel="next"'
+        self.answer(200, comments[(page - 1) * PAGE_SIZE:page * PAGE_SIZE], link if page * PAGE_SIZE < len(comments) else "")
+
+    def do_POST(self) -> None:
+        request = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        if self.path == "/graphql":
+            return self.answer(200, {"data": {"viewer": {"login": BOT}}})
+        if self.headers["Authorization"].endswith("read-only"):
+            return self.answer(403, {"message": "Resource not accessible by integration"})
+        if self.command == "PATCH":
+            comments[int(self.path.removeprefix("/repos/team/chart/issues/comments/"))]["body"] = request["body"]
+        else:
+            assert self.path == "/repos/team/chart/issues/7/comments"
+            add_comment(BOT, request["body"])
+        return self.answer(200, {})
+
+    do_PATCH = do_POST
+
+    def log_message(self, *_: Any) -> None:
+        pass
+
+
+def add_comment(author: str, body: str) -> None:
+    comments.append({"id": len(comments), "user": {"login": author}, "body": body})
+
+
+def run_action(skipped: tuple[str, ...] = ("build",), **inputs: str) -> dict[str, int]:
+    """Returns the exit code of each shell step."""
+    with open(os.environ["GITHUB_ACTION_PATH"] + "/action.yml", encoding="utf-8") as file:
+        action = yaml.safe_load(file)
+    values = {f"inputs.{name}": inputs.get(name, about.get("default")) for name, about in action["inputs"].items()}
+    values |= {"github.event.pull_request.number": "7", "github.event.pull_request.head.sha": "abc123",
+               "inputs.token": inputs.get("token", "writable")}
+    shutil.rmtree("replisim-" + values["inputs.name"], ignore_errors=True)
+    codes = {}
+    for step in action["runs"]["steps"]:
+        name = step.get("run", "").rpartition(" ")[2]
+        if name and name not in skipped:
+            assert "${{" not in step["run"], "a shell would read an input as code"
+            env = {key: values[text.strip("${} ")] for key, text in step.get("env", {}).items()}
+            codes[name] = subprocess.run(["bash", "-ec", step["run"]], env=os.environ | env, check=False).returncode
+    return codes
+
+
+def prepare(program: str, sources: str) -> None:
+    here = os.getcwd()
+    for folder in ("temp/replisim-program", "gh"):
+        os.makedirs(folder)
+    os.symlink(program, "temp/replisim-program/replisim")
+    with open("gh/config.yml", "w", encoding="utf-8") as file:
+        file.write(f"http_unix_socket: {here}/api.socket\n")
+    threading.Thread(target=socketserver.UnixStreamServer("api.socket", Api).serve_forever, daemon=True).start()
+    os.environ.update(GITHUB_ACTION_PATH=f"{sources}/.github/actions/check", RUNNER_TEMP=f"{here}/temp",
+                      GITHUB_OUTPUT=f"{here}/outputs.txt", GITHUB_REPOSITORY="team/chart", GITHUB_RUN_ID="1",
+                      GITHUB_SERVER_URL="https://github.com", GH_CONFIG_DIR=f"{here}/gh", GH_NO_UPDATE_NOTIFIER="1")
+
+
+def main() -> None:
+    program, sources = sys.argv[1:]
+    prepare(program, sources)
+    odd = "-a $(touch hacked) *.yaml"
+    shutil.copy(f"{sources}/tests/data/check/ordered-ready.yaml", odd)
+    options = "--data 1MiB --seeds 1\n--only delete-all --no-fixes --accept $(touch${IFS}hacked)"
+    others = [("mallory", "<!-- replisim-check -->\nPASS"), (BOT, "Another action quotes <!-- replisim-check -->"), ("ann", "")]
+    for author, body in others:
+        add_comment(author, body)
+
+    codes = run_action(manifests=odd + "\n", options=options, baseline="known.json")
+    assert codes == {"prepare": 0, "check": 1, "comment": 0}, codes
+    assert len(comments) == 4 and "replisim check: FAIL" in comments[3]["body"], comments
+    assert sorted(os.listdir("replisim-check")) == [".replisim-files", "check.json", "delete-all.lua", "index.html", "junit.xml"]
+
+    shutil.copy("replisim-check/check.json", "known.json")
+    assert run_action(manifests=odd, options=options, baseline="known.json")["check"] == 0
+    assert len(comments) == 4 and "replisim check: PASS" in comments[3]["body"], comments
+
+    assert run_action(manifests="absent.yaml", name="check-2")["check"] == 2
+    assert len(comments) == 5 and re.search(r"ERROR.*\n    [^\n]*absent.yaml", comments[4]["body"], re.S), comments
+    assert "replisim check: PASS" in comments[3]["body"]
+
+    assert run_action(("build", "check"), manifests=odd, token="read-only")["comment"] == 0
+    assert "replisim check: PASS" in comments[3]["body"]
+    run_action(("build", "check"), manifests=odd)
+    assert len(comments) == 5 and "could not be built" in comments[3]["body"], comments
+
+    assert run_action(manifests=odd, name="a --> b")["prepare"] == 2
+    assert [(each["user"]["login"], each["body"]) for each in comments[:3]] == others
+    assert not os.path.exists("hacked")
+
+
+if __name__ == "__main__":
+    main()
