@@ -133,6 +133,16 @@ function job.leave_unjudged(words, place, template, ...)
     file = place and place.file, line = place and place.line })
 end
 
+--- Warns that the simulation may be wrong about the input, and leaves that not judged.
+---@param words string[]
+---@param place? table
+---@param template string
+---@param ... any
+function job.doubt(words, place, template, ...)
+  job.note("warning", template, ...)
+  job.leave_unjudged(words, place, template, ...)
+end
+
 ---@param note table
 ---@return string
 function job.note_text(note)

@@ -17,6 +17,7 @@ local problems = {}
 ---@field probe? string such as "readinessProbe"
 ---@field field? string the path of the mistake: from the container, unless it begins with "spec."
 ---@field object? integer the number of the object that has `field`, if that is not the workload
+---@field file? string with `line`, the place of the mistake, if it has no `field`
 ---@field value? string the value that `field` should have
 ---@field id? string problems.report sets this field and the following ones
 ---@field full_id? string the id before it was cut, which tells problems with the same `id` apart
@@ -158,7 +159,36 @@ local KINDS = {
   unknown_image = { message = "$image, so only its Kubernetes settings are used. It was imported "
     .. "as the release current, replisim's own implementation$advice." },
 
+  misspelled_setting = { id = "misspelled-setting-$name", remedy = "Rename it to $meant.",
+    message = "$name has no effect, because the node has no such setting. It resembles $meant." },
+
+  -- What runs in the pod
+  deletes_data = { id = "deletes-data-$subject",
+    message = "the $subject deletes the node's data from its volume.$assumption",
+    remedy = "Remove that command, or limit it to temporary files." },
+  sidecar_exits = { id = "sidecar-exits-$name",
+    message = "the command of the $subject exits, so the kubelet keeps restarting it, and the pod "
+      .. "is not ready meanwhile.$assumption",
+    remedy = "Move it to initContainers, without restartPolicy, or give it a command that keeps "
+      .. "running." },
+  init_never_succeeds = { id = "never-succeeds-$subject",
+    message = "the $subject fails or never ends, so the pod never becomes ready.$assumption",
+    remedy = "Let its command end with exit code 0. A sidecar needs restartPolicy: Always." },
+  node_never_starts = { message = "the container's command does not start the node.$assumption",
+    remedy = "End the command by starting the node with exec." },
+  too_little_memory = { remedy = "Give Arc a memory limit of at least 1Gi.",
+    message = "the memory limit is at most 64Mi, which is too little for Arc.$assumption" },
+  unwritable_directory = { id = "unwritable-directory-$key",
+    message = EXITS .. ", because $key keeps it from creating the directory of $setting, which is "
+      .. "on no volume.$assumption",
+    remedy = "Set $setting to a directory on a writable volume." },
+  program_is_hidden = { remedy = "Mount the volume at /app/data.",
+    message = "a volume is mounted at /app, and hides Arc's program.$assumption" },
+
   -- Addresses
+  no_cluster_dns = { remedy = "Set dnsPolicy: $value.",
+    message = "the pods use their Node's DNS servers because of $key, so they cannot resolve "
+      .. "each other's names.$assumption" },
   http_on_loopback = { id = "arc-server-host-is-on-loopback-so-clients-and-probes-cannot",
     message = "$variable is on loopback, so clients and probes cannot connect.$assumption",
     remedy = USE_ANY_HOST },
@@ -264,6 +294,11 @@ local KINDS = {
     remedy = "Set maxUnavailable: 1 in the strategy of $name, or relax the $rule." },
 
   -- Other fields and objects
+  unknown_field = { id = "unknown-field-$key-$name-$path",
+    message = "Kubernetes has no field $path, so it refuses $kind $name, or drops the field.$hint",
+    remedy = "Correct the spelling or the indentation of $key." },
+  wrong_type = { id = "wrong-type-$key-$name-$path", remedy = "Write $key as $expected.",
+    message = "$path is not $expected, so Kubernetes refuses $kind $name." },
   wrong_selector = { id = "the-selector-does-not-match-the-labels-of-the-pod-template-",
     message = "the selector does not match the labels of the pod template, so Kubernetes refuses "
       .. "the $kind.", remedy = "Give the pod template the labels of the selector." },
@@ -293,10 +328,11 @@ end
 problems.certain = {}
 local is_reported = {}
 
---- Adds a problem to the notes of the import, and to `problems.certain` unless it is doubtful.
+--- Adds a problem to the notes of the import, and to `problems.certain`. A doubtful one is not judged instead.
 ---@param code string
 ---@param problem import.Problem
-function problems.report(code, problem)
+---@param place? table where a doubtful problem is shown, unless it has a `file`
+function problems.report(code, problem, place)
   local kind, key = KINDS[code], code
   for name, member in pairs(problem) do
     -- The same mistake in several fields, such as those of two containers, is one problem.
@@ -309,6 +345,10 @@ function problems.report(code, problem)
   job.note_about(problem.is_doubtful and "warning" or "severe", problem.workload, problem.text)
   if not (problem.is_doubtful or is_reported[key]) then table.insert(problems.certain, problem) end
   is_reported[key] = true
+  if not problem.is_doubtful then return end
+  local words = { (code:gsub("_", "-")), problem.workload }
+  words[#words + 1] = problem.probe or problem.variable or problem.name
+  job.leave_unjudged(words, problem.file and problem or place, "%s", problem.text)
 end
 
 return problems

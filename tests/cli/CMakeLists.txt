@@ -28,7 +28,7 @@ set_tests_properties(cli.run PROPERTIES COST 1000)
 set_property(TEST cli.arc_mock cli.bundled cli.explain_necessary cli.install cli.lag cli.live_scenarios cli.recipes
     cli.check_placement cli.check_sizes cli.shrink cli.shrink_cluster cli.stuck cli.traces APPEND PROPERTY LABELS nightly)
 # This test is quick, but takes over a minute under the sanitizers. The label keeps it out of their shares.
-set_property(TEST cli.import_setup APPEND PROPERTY LABELS nightly)
+set_property(TEST cli.import_setup cli.check_fields APPEND PROPERTY LABELS nightly)
 set_tests_properties(cli.editor_types PROPERTIES LABELS lint)
 add_test(NAME cli.docs_commands_all COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_docs_commands.sh $<TARGET_FILE:replisim>
     ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR} all)

@@ -110,7 +110,7 @@ pinned bootstrap_without_vote 52 arc-would-not-start-because-raft-bootstrap-is-s
     '/more variables/r reader.yaml'
 pinned invalid_heartbeat 26 arc-would-not-join-a-cluster-because-raft-heartbeat-timeout \
     "$(add CLUSTER_RAFT_HEARTBEAT_TIMEOUT 100)"
-pinned invalid_toml 13 arc-would-not-start-because-app-arc-toml-is-not-valid-toml "$mount_file"
+pinned invalid_toml 13 arc-would-not-start-because-app-arc-toml-is-not-valid-toml "s/, A_B: 1//; $mount_file"
 pinned wal_on_reader 53 wal-on-reader "$(add WAL_ENABLED true) /more variables/r logging.yaml"
 pinned probe_arc_path 14 the-readinessprobe-would-always-fail-because-arc-has-no-suc \
     's,/ready,/ready/write,; s/26.09.4/26.06.3/'
@@ -182,6 +182,20 @@ one_node='s|^      containers|      nodeName: a\n&|; s|^ *readinessProbe|       
 pinned unschedulable 12 unschedulable-db "$one_node"
 pinned surge_unschedulable 10 surge-unschedulable-db "$one_node s/StatefulSet/Deployment/; s/replicas: 2/replicas: 1/
     /serviceName/d; /Templates/d; /volumeMounts/d; s/(POD).db/(POD)/; s/metadata.name/status.podIP/"
+pinned misspelled_setting 26 misspelled-setting-arc-wal-enable "$(add WAL_ENABLE true)"
+pinned unknown_field 5 unknown-field-replica-db-spec-replica s/replicas/replica/
+pinned wrong_type 9 wrong-type-v-db-spec-template-metadata-labels-v 's/{labels: {app: db/&, v: 1/'
+node_field='s|^          image: .*|&\n          '
+pinned deletes_data 14 deletes-data-prestop-hook "${node_field}lifecycle: {preStop: {exec: {command: [rm, -r, /app/data]}}}|"
+pinned node_never_starts 14 node-never-starts "${node_field}command: [sleep, infinity]|"
+pinned too_little_memory 14 too-little-memory "${node_field}resources: {limits: {memory: 32Mi}}|"
+pinned unwritable_directory 14 unwritable-directory-readonlyrootfilesystem \
+    "${node_field}securityContext: {readOnlyRootFilesystem: true}|"
+pinned no_cluster_dns 11 no-cluster-dns 's/^      containers:/      dnsPolicy: Default\n&/'
+pinned program_is_hidden 15 program-is-hidden s,/app/data,/app,
+pinned sidecar_exits 12 sidecar-exits-s 's/^      containers:/&\n        - {name: s, image: busybox}/'
+pinned init_never_succeeds 11 never-succeeds-init-container-i \
+    's/^      containers:/      initContainers: [{name: i, image: busybox, command: [sleep, infinity]}]\n&/'
 
 # The kinds that are not listed above cannot be findings: one is always doubtful, and check refuses the other.
 printf '%s\n' address_not_headless unknown_image >>tested.txt

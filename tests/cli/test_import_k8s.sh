@@ -250,14 +250,13 @@ rolls_out "$data/cockroachdb.yaml" 'replicas = 3' 'podManagementPolicy = "Parall
     'livenessProbe = { path = "/healthz", initialDelaySeconds = 30, periodSeconds = 5 }' \
     'podDisruptionBudget = { maxUnavailable = 1 }' 'publishNotReadyAddresses = true' \
     'whole objects: Job/crdb-init' 'queries only to crdb, through Service crdb-public' \
-    'spec.template.spec: initContainers' 'spec: serviceAccountName, volumes' \
-    'containers[db]: args' 'containers[db]: ports'
+    'has initContainers[copy-certs]' 'spec: serviceAccountName' 'cannot follow the command' 'containers[db].ports'
 rolls_out "$data/elasticsearch.yaml" 'podAntiAffinity = true' 'storage = "30Gi"' 'terminationGracePeriodSeconds = 120' \
     'periodSeconds = 10, timeoutSeconds = 10, successThreshold = 3' 'caught up, like /readyz' \
-    'containers[elasticsearch]: resources'
+    'containers[elasticsearch].resources'
 rolls_out "$data/qdrant.yaml" 'preStop = "3s"' 'rollingUpdate = { partition = 0 }' 'storage = "10Gi"' \
     'startupProbe = { path = "/healthz", initialDelaySeconds = 10, periodSeconds = 5,' 'failureThreshold = 30 }' \
-    'readinessProbe = { path = "/readyz", initialDelaySeconds = 5,' 'containers: [backup]' '[qdrant-snapshots]'
+    'readinessProbe = { path = "/readyz", initialDelaySeconds = 5,' 'has containers[backup]' '[qdrant-snapshots]'
 rolls_out "$sources/docs/deploy/statefulset.yaml" 'replisim-0 is a writer' 'terminationGracePeriodSeconds = 45' \
     'max_staleness = "5m"' \
     'livenessProbe = { path = "/healthz", periodSeconds = 10, timeoutSeconds = 5, failureThreshold = 6 }'
@@ -273,7 +272,7 @@ cat >later.json <<'END'
 	"template": {"metadata": {"labels": {"app": "qdrant"}}, "spec": {"containers": [{"name": "qdrant"}]}}}}
 END
 run import-k8s "$data/qdrant.yaml" later.json --role 'qdrant-[34]=compactor'
-has out.txt 'writers = 1, readers = 2, compactors = 2' 'spec: tomorrow' 'a later one replaces it' 'podDisruptionBudget'
+has out.txt 'writers = 1, readers = 2, compactors = 2' 'no field spec.tomorrow' 'a later one replaces it' 'podDisruptionBudget'
 
 # A probe that has nothing but its handler is imported all the same.
 for handler in 'httpGet: {path: /ready, port: 80}' 'tcpSocket: {port: 80}' 'exec: {command: [check]}' 'grpc: {port: 80}'; do
@@ -281,7 +280,10 @@ for handler in 'httpGet: {path: /ready, port: 80}' 'tcpSocket: {port: 80}' 'exec
         "readinessProbe: {$handler}" >probe.yaml
     run import-k8s probe.yaml
     has out.txt 'readinessProbe = { path'
-    ! grep -q 'Ignored' err.txt || fail "$handler: $(cat err.txt)"
+    case $handler in
+    exec* | grpc*) has err.txt 'simulated as an HTTP' ;;
+    *) lacks err.txt Ignored ;;
+    esac
 done
 
 finish

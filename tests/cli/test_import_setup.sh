@@ -366,7 +366,7 @@ sed 's/^    op:finish.*/print("first", c:controller("ingest"):events()[1].time, 
 run run times.lua
 grep -qE 'first[[:space:]]+([12][0-9][.0-9]*)[[:space:]]+\1$' err.txt || fail "$title: $(cat err.txt out.txt)"
 run import-k8s in.yaml --verbose
-has err.txt 'containers[server]: ports'
+has err.txt 'containers[server].ports'
 
 begin "what is not simulated is flagged"
 object DaemonSet edge 'spec: {template: {spec: {containers: [{image: arc}]}}}'
@@ -390,7 +390,7 @@ flags "a seed under another Service" 'wrong Service or port' 's/metrics-1.peers/
 flags "a seed with another port" 'wrong Service or port' 's/svc:9100/svc:910/'
 flags "a read-only volume" 'mounted read-only' 's/mountPath:/readOnly: true, &/'
 flags "a directory for each pod" 'subPathExpr' 's/mountPath:/subPathExpr: x, &/'
-flags "an init container" 'an init container mounts' \
+flags "an init container" 'has initContainers[i]' \
     's/^      containers:/      initContainers: [{name: i, volumeMounts: [{name: store}]}]\n&/'
 flags "a scratch volume" 'only for this amount of data' \
     '/volumeClaimTemplates/d; s/volumes: \[/&{name: store, emptyDir: {}}/'
@@ -454,8 +454,8 @@ no|SERVER_HOST is on loopback|s/env: \[/&{name: ARC_SERVER_HOST, value: localhos
 yes|variable X is not a string|s/env: \[/&{name: X, value: 1}, /
 yes|ConfigMap c is not a string|s/^ *image:.*/&\n          envFrom: [{configMapRef: {name: c}}]/; 1i {kind: ConfigMap, metadata: {name: c}, data: {X: true}}
 no|Secret c is not valid base64|s/^ *image:.*/&\n          envFrom: [{secretRef: {name: c}}]/; 1i {kind: Secret, metadata: {name: c}, data: {X: hunter2-}}
-no|has no field spec.template.spec.containers[server].readynessProbe|s/readinessProbe/readynessProbe/
-no|has no field spec.template.spec.readinessProbe|s/^    *readinessProbe/      readinessProbe/
+yes|has no field spec.template.spec.containers[server].readynessProbe|s/readinessProbe/readynessProbe/
+yes|has no field spec.template.spec.readinessProbe|s/^    *readinessProbe/      readinessProbe/
 no|ordinals.start|s/^  replicas: 3/&\n  ordinals: {start: 10}/
 no|ReadOnlyMany|s/{name: store}}/{name: store}, spec: {accessModes: [ReadOnlyMany]}}/
 no|Service metrics-query does not select|s/{name: metrics}$/{name: metrics-writer}/; 1i {kind: Service, metadata: {name: metrics-query}, spec: {selector: {app: other}}}
@@ -464,7 +464,6 @@ no|Service peers is not in the input|/{name: peers}/d
 no|no volume holds the file of ARC_CLUSTER_TLS_KEY_FILE|s,env: \[,&{name: ARC_CLUSTER_TLS_ENABLED\, value: "true"}\, {name: ARC_CLUSTER_TLS_CERT_FILE\, value: /app/data/c}\, {name: ARC_CLUSTER_TLS_KEY_FILE\, value: /tls/k}\, ,
 yes|without a comma|s/env: \[/&{name: ARC_CLUSTER_SEEDS, value: "metrics-0.peers:9100 metrics-1.peers:9100"}, /
 no|Secret c is in another namespace|s/name: metrics}$/name: metrics, namespace: db}/; s/env: \[/&{name: X, valueFrom: {secretKeyRef: {name: c, key: k}}}, /; 1i {kind: Secret, metadata: {name: c, namespace: other}}
-no|no longer serves apps/v1beta2|s,^kind: StatefulSet,apiVersion: apps/v1beta2\n&,
 no|cannot form a new cluster|/args:/d; s/env: \[/&{name: ARC_CLUSTER_RAFT_BOOTSTRAP, value: "false"}, /
 no|is not cluster.local|s/.peers:/.peers.default.svc.cluster.locl:/
 no|Raft address is an IP address|s/$(POD).peers:92/$(IP):92/; s/env: \[/&{name: IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}, /
@@ -516,7 +515,7 @@ while IFS='|' read -r is_proven text first second; do
     } >edited.yaml
     run check edited.yaml --data 20MiB --seeds 1 --only scale --no-fixes --json --out checked
     has out.txt "$text"
-    [ "$text" = NetworkPolicy/a ] || lacks out.txt NetworkPolicy/a
+    lacks out.txt NetworkPolicy/a
     if [ "$is_proven" = yes ]; then has out.txt /cannot_start/ '"advice"'; else lacks out.txt cannot_start; fi
 done <<'END'
 yes|blocks ingress on the peer port|podSelector: {}
@@ -527,7 +526,7 @@ yes|blocks egress on the peer port|policyTypes: [Egress]
 no|admit all pods|podSelector: {}|ingress: [{ports: [{port: 9000, endPort: 9200}]}]
 no|admit all pods|ingress: [{ports: [{protocol: TCP}]}], egress: []
 no|admit all pods|policyTypes: [Egress], egress: [{ports: [{port: named-by-peers}]}]
-no|NetworkPolicy/a|podSelector: {matchLabels: {app: other}}
+no|"verdict"|podSelector: {matchLabels: {app: other}}
 END
 
 begin "a writer that the importer adds takes the load"

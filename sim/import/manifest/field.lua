@@ -1,5 +1,5 @@
--- A position in a document, with or without a value. Reading a value marks the field as used, and ignored.lua lists all
--- others. That list therefore includes fields that the importer does not know. An invalid field ends the import.
+-- A position in a document, with or without a value. Reading a value marks the field as used, which means simulated;
+-- fields/coverage.lua judges all others. An invalid field ends the import.
 local json = require "sim.base.lua.json"
 local native = require "sim.import.native"
 local scenario = require "sim.import.workload.scenario"
@@ -82,6 +82,14 @@ function Field:element(index)
   if name == "" then name = value.shown(member, "metadata.name") end
   local path = ("%s[%s]"):format(self.path, name == "" and index - 1 or name)
   return new_child(self, nil, path, member)
+end
+
+--- Returns the elements of a list, or the fields of a mapping.
+---@return import.Field[]
+function Field:members()
+  local members, get = {}, json.is_array(self.value) and self.element or self.child
+  for index, key in ipairs(json.keys(self.value)) do members[index] = get(self, key) end
+  return members
 end
 
 ---@return "used"|"partly_used"|nil

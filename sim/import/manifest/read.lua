@@ -2,8 +2,8 @@
 -- model.lua a document for `replisim check`.
 --
 -- A document is one Kubernetes object, with a printable `kind`, `name` and `namespace`, and its `file` and `line`. Only
--- a document of an imported kind has a `value`, and `marks` for its used fields. It `is_replaced` if a later object has
--- the same kind, namespace and name.
+-- a document of an imported kind has a `value`, and `marks` for its used fields. Another has an `unread_value` if it
+-- could affect the pods. A document `is_replaced` if a later object has the same kind, namespace and name.
 --
 -- A controller is the workload (see selection.lua) of a StatefulSet or Deployment. A selected one also has:
 --   document, documents        its own document, and all of the input
@@ -23,18 +23,18 @@ local budgets = require "sim.import.manifest.budgets"
 local cluster = require "sim.import.workload.cluster"
 local config = require "sim.import.workload.config"
 local container = require "sim.import.workload.container"
+local coverage = require "sim.import.fields.coverage"
 local fields = require "sim.import.manifest.controller"
-local ignored = require "sim.import.manifest.ignored"
 local image = require "sim.import.workload.image"
 local ingest = require "sim.import.workload.ingest"
 local job = require "sim.import.job"
 local list = require "sim.base.lua.list"
 local native = require "sim.import.native"
+local objects = require "sim.import.fields.objects"
 local placement = require "sim.import.manifest.placement"
 local references = require "sim.import.manifest.references"
 local related = require "sim.import.manifest.related"
 local roles = require "sim.import.workload.roles"
-local schema = require "sim.import.manifest.schema"
 local selection = require "sim.import.workload.selection"
 local services = require "sim.import.manifest.services"
 local value = require "sim.import.value"
@@ -70,9 +70,11 @@ local function add_document(object, file, line, keeps_sources)
   elseif kind ~= "ReplicaSet" and kind ~= "Job"
     and image.has_database(value.at(object, "spec.template")) then
     -- A ReplicaSet belongs to a Deployment, and a Job is not a member of the cluster.
-    job.note("warning", "%s %s runs nodes, but only StatefulSets and Deployments are simulated.",
+    job.doubt({ "object", kind, document.name }, document,
+      "%s %s runs nodes, but only StatefulSets and Deployments are simulated.",
       kind, document.name)
   end
+  document.unread_value = not document.value and objects.needs_value(object) and object or nil
   return document
 end
 
@@ -194,12 +196,15 @@ local function assign_node_ids(controller, counts)
   job.note("simulated", "%s %s, %s%s%s", controller.kind, controller.name, job.count(#ids, "pod"),
     #ids > 0 and ": " or "", job.join(ids, NODES_SHOWN_MAX))
   if #ids == 0 then
-    setup:note("warning", "replicas is 0, so the simulated cluster starts without these pods. If "
+    setup:doubt("no-replicas", nil,
+      "replicas is 0, so the simulated cluster starts without these pods. If "
       .. "an autoscaler adds them, set replicas to their usual number.")
   elseif controller.is_held then
-    setup:note("warning", "the rollout replaces no pod, because of `partition` or `paused`.")
+    setup:doubt("held-rollout", nil,
+      "the rollout replaces no pod, because of `partition` or `paused`.")
   elseif controller.is_on_delete then
-    setup:note("warning", "with OnDelete, Kubernetes replaces no pod by itself. The simulation "
+    setup:doubt("on-delete", nil,
+      "with OnDelete, Kubernetes replaces no pod by itself. The simulation "
       .. "deletes one pod at a time, and waits until it is ready again.")
   end
   -- All pods have one template, so a node id that does not contain the pod's name is not unique.
@@ -226,15 +231,13 @@ function read.cluster(controllers)
   combined.placement = placement.read(controllers)
   combined.placement.budgets = budgets.read(controllers)
   for index, controller in ipairs(controllers) do
-    schema.check(controller)
     references.check(controller)
     assign_node_ids(controller, combined.counts)
     combined.setups[index] = controller.setup
   end
   services.route(controllers)
   ingest.check(controllers)
-  ignored.report(documents, "ignored")
-  ignored.report(documents, "detail")
+  coverage.report(controllers, documents, Field.root)
   cluster.combine(combined)
   return combined
 end

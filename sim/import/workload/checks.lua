@@ -58,7 +58,7 @@ local function check_arc_role(setup, facts)
     and role ~= "standalone" then
     setup:problem("unknown_role", { variable = "ARC_CLUSTER_ROLE" })
   elseif facts.only_writers_vote and setup.role and setup.role ~= "writer"
-    and setup:bootstraps() then
+    and (setup:bootstraps() or setup:pod_bootstraps(1)) then
     setup:problem("bootstrap_without_vote", { variable = "ARC_CLUSTER_RAFT_BOOTSTRAP" })
   end
 end
@@ -71,7 +71,8 @@ local function check_arc_would_start(setup)
       setup:problem(code, { variable = needed, other_variable = flag })
     elseif is_on and needed:find("_FILE$") and setup:value(needed)
       and not container.find_mount(setup, setup:absolute_path(setup:value(needed))) then
-      setup:note("warning", "no volume holds the file of %s. The simulation assumes that the image "
+      setup:doubt("absent-file", needed,
+        "no volume holds the file of %s. The simulation assumes that the image "
         .. "contains it.", needed)
     end
   end
@@ -94,16 +95,10 @@ local function check_node_would_start(setup)
       { variable = "ARC_CLUSTER_SHARED_SECRET", is_doubtful = setup:may_differ() })
   end
   if not setup:knows_data_directory() then
-    setup:note("warning", "the input shows no absolute path for --data. The simulation assumes a "
+    setup:doubt("data-directory", nil,
+      "the input shows no absolute path for --data. The simulation assumes a "
       .. "directory on the data volume.")
   end
-end
-
-local function is_mounted_by_init_container(setup, volume_name)
-  for _, init in ipairs(value.list(setup.pod, "spec.initContainers")) do
-    if value.find(value.list(init, "volumeMounts"), "name", volume_name) then return true end
-  end
-  return false
 end
 
 local function check_volumes(setup)
@@ -111,24 +106,18 @@ local function check_volumes(setup)
   local volume_name, path = value.text(mount, "name"), setup.settings.ARC_STORAGE_LOCAL_PATH
   local raft_path = setup:absolute_path(setup:value("ARC_CLUSTER_RAFT_DATA_DIR", "./data/raft"))
   if not mount then
-    setup:note("warning", "no volume is mounted at storage.local_path (%s%s), so the files are "
+    setup:doubt("data-directory", nil,
+      "no volume is mounted at storage.local_path (%s%s), so the files are "
       .. "deleted with the pod.", path and "" or "default: ",
       path and path.is_secret and "from a Secret" or native.printable(setup:data_directory()))
   elseif mount.readOnly == true then
     setup:problem("read_only_volume", { field = ("volumeMounts.%d.readOnly"):format(index),
       depends_on = not path and "ARC_STORAGE_LOCAL_PATH" or nil })
   end
-  if value.has_key(mount, "subPathExpr") then
-    setup:note("warning", "the data volume has a subPathExpr. The simulation assumes that "
-      .. "a new pod gets the same directory.")
-  end
-  if volume_name ~= "" and is_mounted_by_init_container(setup, volume_name) then
-    setup:note("warning", "an init container mounts the data volume. The simulation "
-      .. "assumes that it deletes nothing.")
-  end
   if not setup.is_standalone
     and value.text(container.find_mount(setup, raft_path), "name") ~= volume_name then
-    setup:note("warning", "cluster.raft_data_dir is not on the same volume as storage.local_path. "
+    setup:doubt("raft-directory", nil,
+      "cluster.raft_data_dir is not on the same volume as storage.local_path. "
       .. "The simulation puts both on one volume.")
   end
 end
@@ -149,7 +138,8 @@ local function check_raft_address(setup)
   elseif is_advertised and text:find("^%[?" .. Setup.UNKNOWN .. "%]?:") then
     if not setup.absent_sources[advertised]
       and (setup.role == "writer" or releases.by_name[setup.release].all_nodes_vote) then
-      setup:note("warning", "the Raft address is an IP address. If a majority of the voters get \z
+      setup:doubt("raft-ip-address", nil,
+        "the Raft address is an IP address. If a majority of the voters get \z
         new addresses at once, Arc does not recover, but the simulation does. Advertise DNS names.")
     end
   elseif text:find("^" .. Setup.POD .. "%.") and not text:find("%.svc%.[^:]") then
@@ -165,20 +155,25 @@ local function check_membership(setup)
   setup:lacks("ARC_CLUSTER_ENABLED")
   setup:lacks("ARC_CLUSTER_ROLE")
   if setup.role == "writer" and setup:value("ARC_CLUSTER_ROLE") ~= "writer" then
-    setup:note("warning", "ARC_CLUSTER_ROLE is not set to writer, reader or compactor. These pods "
+    setup:doubt("role", nil,
+      "ARC_CLUSTER_ROLE is not set to writer, reader or compactor. These pods "
       .. "are simulated as writers (--role).")
   end
   if id and not id.is_in_command and value.contains(id.text, Setup.UNKNOWN)
     and setup.workload.kind == "StatefulSet" then
-    setup:note("warning", "ARC_CLUSTER_NODE_ID does not come from the pod's name. The simulation "
+    setup:doubt("node-id", nil,
+      "ARC_CLUSTER_NODE_ID does not come from the pod's name. The simulation "
       .. "assumes that it is unique and survives the pod.")
   end
   if not setup:nonempty("ARC_CLUSTER_ADVERTISE_ADDR") then
-    setup:note("assumed", "ARC_CLUSTER_ADVERTISE_ADDR is unset; peers can still reach the pods")
+    local text = "ARC_CLUSTER_ADVERTISE_ADDR is unset; peers can still reach the pods"
+    setup:note("assumed", text)
+    setup:leave_unjudged("peer-address", nil, "The simulation assumes this: %s.", text)
   end
   check_raft_address(setup)
   if not setup:nonempty("ARC_LICENSE_FILE_PATH") and setup:lacks("ARC_LICENSE_KEY") then
-    setup:note("warning", "neither ARC_LICENSE_KEY nor ARC_LICENSE_FILE_PATH is set. Without a "
+    setup:doubt("license", nil,
+      "neither ARC_LICENSE_KEY nor ARC_LICENSE_FILE_PATH is set. Without a "
       .. "license Arc forms no cluster, and each pod runs standalone. The simulation assumes a "
       .. "license.")
   end
@@ -201,6 +196,15 @@ local function check_listeners(setup)
   end
 end
 
+local function check_command(setup)
+  local trace, is_followed = setup.start.trace, setup.start.is_followed
+  if is_followed and not trace.commands[#trace.commands].is_exec or not is_followed
+    and setup.command:find("sh\n, %-%a*c\n") and not value.contains(setup.command, "exec ") then
+    setup:doubt("no-exec", nil, "the command runs a shell without exec, so the node may never \z
+      receive SIGTERM. The simulation assumes that it does.")
+  end
+end
+
 --- Refuses shared storage, and warns if the program would not start or would not join a cluster.
 ---@param setup import.Setup
 function checks.run(setup)
@@ -208,10 +212,7 @@ function checks.run(setup)
   if setup.program == "arc" then check_arc_would_start(setup) end
   if setup:runs_replisim_node() then check_node_would_start(setup) end
   check_listeners(setup)
-  if setup.command:find("sh\n, %-%a*c\n") and not value.contains(setup.command, "exec ") then
-    setup:note("warning", "the command runs a shell without exec, so the node may never receive "
-      .. "SIGTERM. The simulation assumes that it does.")
-  end
+  check_command(setup)
   if setup.is_standalone then
     setup:problem("clustering_off", { variable = "ARC_CLUSTER_ENABLED" })
   elseif setup:is_off("ARC_CLUSTER_REPLICATION_ENABLED") then
@@ -226,11 +227,11 @@ function checks.run(setup)
   end
   if setup.program == "arc" and not setup.is_standalone then check_membership(setup) end
   if #setup.expected > 0 then
-    setup:note("warning", "the pods work as simulated only if %s sets %s.", setup.unread_source,
-      job.join(setup.expected))
+    setup:doubt("required-variables", nil, "the pods work as simulated only if %s sets %s.",
+      setup.unread_source, job.join(setup.expected))
   end
   for _, setting in pairs(setup.settings) do
-    if setting.warning then setup:note("warning", "%s.", setting.warning) end
+    if setting.warning then setup:doubt("setting", setting.variable, "%s.", setting.warning) end
   end
 end
 

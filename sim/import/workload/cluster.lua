@@ -109,7 +109,8 @@ local function refuse_mismatch(setups, variable, default)
       or not setup:nonempty(variable) and default or setup.unread_source)
     if origin and not first_origin then first_name, first_origin = setup.workload.name, origin end
     if origin and origin ~= first_origin then
-      job.note("warning", "%s and %s read %s from different sources. Make sure that the values "
+      job.doubt({ "different-sources", setup.workload.name, variable }, setup:place_of(variable),
+        "%s and %s read %s from different sources. Make sure that the values "
         .. "are equal.", first_name, setup.workload.name, variable)
     end
   end
@@ -133,13 +134,13 @@ end
 
 -- Seed addresses and bootstrap
 
---- Returns the ids of the nodes for which `is_chosen(node, setup)` holds, and whether one of them belongs to a
+--- Returns the ids of the nodes for which `is_chosen(node, setup, index)` holds, and whether one of them belongs to a
 --- Deployment, so that its replacement gets a new id.
 local function choose_nodes(setups, is_chosen)
   local ids, has_replaceable = {}, false
   for _, setup in ipairs(setups) do
-    for _, node in ipairs(setup.nodes) do
-      if is_chosen(node, setup) then
+    for index, node in ipairs(setup.nodes) do
+      if is_chosen(node, setup, index) then
         table.insert(ids, node.id)
         has_replaceable = has_replaceable or setup.workload.kind ~= "StatefulSet"
       end
@@ -212,7 +213,8 @@ local function add_seeds_key(self)
     local seeds = setup.settings.ARC_CLUSTER_SEEDS or { text = "" }
     has_arc = has_arc or is_clustered_arc(setup)
     has_toml_list = has_toml_list or seeds.warning ~= nil -- Arc reads a TOML list as empty.
-    if seeds.text ~= "" and seeds.text ~= lists[#lists] and not seeds.is_in_command
+    if seeds.text ~= "" and seeds.text ~= lists[#lists]
+      and (setup.start.is_followed or not seeds.is_in_command)
       and not value.starts_with(seeds.text, Setup.UNKNOWN) then
       table.insert(lists, seeds.text)
     end
@@ -224,7 +226,8 @@ local function add_seeds_key(self)
   elseif #ids > 0 then
     job.note("simulated", "seed addresses: %s", job.join(ids, IDS_SHOWN_MAX))
   elseif #lists > 0 then
-    job.note("warning", "ARC_CLUSTER_SEEDS names no pod and no Service of the input. All writers "
+    job.doubt({ "seeds" }, self.setups[1]:place_of("ARC_CLUSTER_SEEDS"),
+      "ARC_CLUSTER_SEEDS names no pod and no Service of the input. All writers "
       .. "are assumed to be the seeds.")
     ids, has_replaceable = choose_nodes(self.setups, is_writer)
   elseif has_toml_list then
@@ -233,6 +236,10 @@ local function add_seeds_key(self)
     job.note("assumed", "all writers are the seed addresses, because replisim found no value for "
       .. "ARC_CLUSTER_SEEDS")
     ids, has_replaceable = choose_nodes(self.setups, is_writer)
+  end
+  if #lists == 0 and self.counts.writer + self.counts.reader > 1 then
+    job.leave_unjudged({ "seeds" }, nil, "The input has no value for ARC_CLUSTER_SEEDS. Without \z
+      seed addresses, a new pod cannot join the cluster.")
   end
   if has_replaceable then
     job.note("assumed", "a starting pod may ask any pod to let it join, since the seeds belong to "
@@ -245,11 +252,13 @@ end
 
 local function add_bootstrap_key(self)
   local variable, founder, may_be_set = "ARC_CLUSTER_RAFT_BOOTSTRAP", nil, false
-  local ids, has_replaceable = choose_nodes(self.setups, function(node, setup)
+  local ids, has_replaceable = choose_nodes(self.setups, function(node, setup, index)
+    if setup:pod_bootstraps(index) ~= nil then return setup:pod_bootstraps(index) end
     if setup:bootstraps() ~= nil then return setup:bootstraps() end
     if is_writer(node) and is_clustered_arc(setup) and setup.workload.kind == "StatefulSet" then
       founder = founder or node
-      may_be_set = may_be_set or setup:may_differ() or value.contains(setup.command, variable)
+      may_be_set = may_be_set or setup:may_differ() or setup:nonempty(variable) ~= nil
+        or not setup.start.is_followed and value.contains(setup.command, variable)
     end
   end)
   if #ids > 0 then
@@ -257,15 +266,20 @@ local function add_bootstrap_key(self)
   elseif founder and may_be_set then
     job.note("assumed", "the start script, which replisim does not run, sets %s on %s",
       variable, founder.name)
+    job.leave_unjudged({ "no-bootstrap" }, nil, "The input does not show which pod sets %s. The \z
+      simulation assumes that only %s does.", variable, founder.name)
   elseif #list.map(self.setups, is_clustered_arc) > 0 then
-    job.note("warning", "No pod sets %s, so these manifests cannot form a new cluster. The "
+    job.doubt({ "no-bootstrap" }, nil,
+      "No pod sets %s, so these manifests cannot form a new cluster. The "
       .. "simulation assumes that the cluster already exists.", variable)
   end
   if has_replaceable then
-    job.note("warning", "Every new pod of a Deployment has raft_bootstrap, and may form a cluster "
+    job.doubt({ "deployment-bootstrap" }, nil,
+      "Every new pod of a Deployment has raft_bootstrap, and may form a cluster "
       .. "of its own. The simulation lets it join instead.")
   elseif #ids > 1 then
-    job.note("warning", "Several pods set %s, so on a first install they may form separate "
+    job.doubt({ "several-bootstraps" }, nil,
+      "Several pods set %s, so on a first install they may form separate "
       .. "clusters. The simulation assumes that one cluster already exists.", variable)
   end
   self.bootstrap = #ids == 0 and founder and { founder.id } or ids

@@ -7,6 +7,8 @@ local job = require "sim.import.job"
 local list = require "sim.base.lua.list"
 local native = require "sim.import.native"
 local roles = require "sim.import.workload.roles"
+local start = require "sim.import.workload.start"
+local unsimulated = require "sim.import.workload.unsimulated"
 local value = require "sim.import.value"
 
 local config = {}
@@ -42,17 +44,14 @@ local ASSUMPTIONS = {
   ARC_CLUSTER_ROLE = "the role from --role, a label or the name",
 }
 
+-- All these variables as a list, with the index of each.
+local KNOWN = {}
+for _, set in ipairs { KEYS, CHECKED, ASSUMPTIONS } do
+  for variable in pairs(set) do KNOWN[#KNOWN + 1], KNOWN[variable] = variable, #KNOWN + 1 end
+end
+
 -- Parts of the names of variables that only have to be set. No check reads their values.
 local OPAQUE = { "_SECRET", "_KEY", "_FILE", "_HUB_ID" }
-
--- The options of `replisim node` that stand for settings.
-local NODE_OPTIONS = {
-  { option = "--data", variable = "ARC_STORAGE_LOCAL_PATH", suffix = "/files" },
-  { option = "--data", variable = "ARC_CLUSTER_RAFT_DATA_DIR", suffix = "/raft" },
-  { option = "--role", variable = "ARC_CLUSTER_ROLE" },
-  -- The port is not derived.
-  { option = "--listen", variable = "ARC_CLUSTER_CONTROL_ADDR", word = "127.0.0.1:0" },
-}
 
 -- Settings
 
@@ -75,7 +74,8 @@ end
 --- other settings stay unchanged.
 local function apply_unresolved(setup, setting)
   local is_on = setting.key == "enabled" or setting.is_secret and setting.is_bool
-  setup:note("warning", "the value of %s is not in the input. It is assumed to be %s.",
+  setup:doubt("unknown-value", setting.variable,
+    "the value of %s is not in the input. It is assumed to be %s.",
     setting.variable, is_on and "true" or "unset")
   if is_on then
     setting.text = "true"
@@ -83,27 +83,30 @@ local function apply_unresolved(setup, setting)
   end
 end
 
---- Validates and stores a setting. `entry` holds the arguments of native.read_like_arc if a file sets it. Returns false
---- if no simulation or check needs the setting.
+--- Validates and stores a setting. `entry` holds the arguments of native.read_like_arc if a file sets it.
 local function apply(setup, setting, entry)
   local variable = setting.variable
   local key, assumed = KEYS[variable], ASSUMPTIONS[variable]
-  if not (key or assumed or CHECKED[variable]) then return false end
+  if not KNOWN[variable] then
+    table.insert(setup.ignored, setting)
+    return
+  end
   if key and key.is_simulated then setting.key, setting.is_bool = key.name, key.is_bool end
   local is_unknown = contains(setting.text, Setup.POD, Setup.UNKNOWN)
   if is_unknown and setting.key then
-    apply_unresolved(setup, setting)
-    return true
+    return apply_unresolved(setup, setting)
   end
-  if is_unknown and assumed and setup.program == "arc" then
-    setup:note("warning", "the value of %s is not in the input. The simulation assumes %s.",
+  if is_unknown and assumed and setup.program == "arc" and not setup.start.by_pod[variable] then
+    setup:doubt("unknown-value", variable,
+      "the value of %s is not in the input. The simulation assumes %s.",
       variable, assumed)
   elseif is_unknown and setup.absent_sources[variable]
     and not contains(variable, table.unpack(OPAQUE)) then
-    setup:note("warning", "%s is not checked, because its value in %s is not in the input.",
+    setup:doubt("unknown-value", variable,
+      "%s is not checked, because its value in %s is not in the input.",
       variable, setup.absent_sources[variable])
   end
-  if setting.is_in_command and setting.key then
+  if setting.is_in_command and setting.key and not setup.start.is_followed then
     setup:note("warning", "the command sets %s. The assignment is assumed to apply to every pod.",
       variable)
   end
@@ -115,7 +118,6 @@ local function apply(setup, setting, entry)
     setup:refuse("%s is not a value of %s; see replisim describe %s", variable, key.name, key.name)
   end
   store(setup, setting)
-  return true
 end
 
 --- Returns the text without Setup.SECRET, and whether it had that mark.
@@ -132,10 +134,8 @@ local function read_toml(setup, path, marked_text)
     -- Skip top-level keys: `cluster_enabled` would map to the same variable as `enabled` in [cluster].
     if not contains(key, ".") then return end
     local variable = printable("ARC_" .. key:upper():gsub("%.", "_"))
-    local setting = { variable = variable, text = value.string(text), is_secret = is_secret }
-    if not apply(setup, setting, { key, text, kind }) and variable:find("^ARC_CLUSTER_") then
-      table.insert(setup.ignored, printable(key))
-    end
+    apply(setup, { variable = variable, name = printable(key), text = value.string(text),
+      is_secret = is_secret }, { key, text, kind })
   end)
   if cause then
     setup:problem("invalid_toml", { path = printable(path), line = line, cause = printable(cause) })
@@ -180,7 +180,8 @@ local function read_config_file(setup, mounted)
       path = other
       setup:note("assumed", "the node reads %s", path)
     elseif setup.program == "arc" and other ~= path then
-      setup:note("warning", "Arc does not read the mounted %s. It reads only %s%s.", other,
+      setup:doubt("unread-file", nil,
+        "Arc does not read the mounted %s. It reads only %s%s.", other,
         printable(path or setup:absolute_path("arc.toml")),
         path and "" or ", so mount the file there")
     end
@@ -190,7 +191,8 @@ local function read_config_file(setup, mounted)
   local text = container.read_file(setup, path) or ""
   if contains(text, Setup.UNKNOWN) then
     setup:add_unread_source(printable(path))
-    setup:note("warning", "the text of %s is not in the input, and may change the verdict.",
+    setup:doubt("absent-source", path,
+      "the text of %s is not in the input, and may change the verdict.",
       printable(path))
   else
     read_toml(setup, path, text)
@@ -199,18 +201,17 @@ end
 
 -- Variables and the command
 
-local function read_variable(setup, name, marked_text)
+local function read_variable(setup, name, marked_text, is_in_command)
   local text, is_secret = strip_secret_marks(marked_text)
-  local setting = { variable = name, text = text, is_variable = true, is_secret = is_secret }
   -- An empty variable counts as unset.
-  if name:find("^ARC_") and text ~= "" and not apply(setup, setting) then
-    table.insert(setup.ignored, name)
-  end
+  if text == "" then return end
+  apply(setup, { variable = printable(name), text = text, is_variable = true, is_secret = is_secret,
+    is_in_command = is_in_command })
 end
 
 local function word_at(command, position) return command:match("^[^ \t\n;&\"']*", position) end
 
---- The shell is not interpreted, so a value is unknown if it is computed or assigned twice.
+--- A value is unknown if it is computed or assigned twice.
 local function assign_in_command(setup, variable, word, suffix)
   local earlier = setup.settings[variable]
   local is_unknown = word == "" or word:find("[$`]") or earlier and earlier.is_in_command
@@ -218,10 +219,10 @@ local function assign_in_command(setup, variable, word, suffix)
     is_variable = true, is_in_command = true })
 end
 
---- Finds NAME=VALUE in a shell command, and options and KEY=VALUE in the arguments of `replisim node`.
-local function read_command(setup)
+--- Finds NAME=VALUE, and the options of `replisim node`, in a command that cannot be followed.
+local function search_command(setup)
   local command = setup.command
-  for _, row in ipairs(setup:runs_replisim_node() and NODE_OPTIONS or {}) do
+  for _, row in ipairs(setup:runs_replisim_node() and start.NODE_OPTIONS or {}) do
     local _, last = command:find(row.option, 1, true)
     local position = last and command:match("^[= \t\n,\\\"']+()", last + 1)
     if position then
@@ -234,9 +235,24 @@ local function read_command(setup)
       assign_in_command(setup, printable(name), word_at(command, position))
     elseif setup.program == "replisim" and not is_option then
       local key = name:gsub("^cluster%.", "")
-      assign_in_command(setup, native.config_variable(key), word_at(command, position))
+      local variable = native.config_variable(key)
+      if KNOWN[variable] then assign_in_command(setup, variable, word_at(command, position)) end
     end
   end
+end
+
+local function read_command(setup)
+  if not setup.start.is_followed then return search_command(setup) end
+  for name, text in pairs(setup.start.settings) do read_variable(setup, name, text, true) end
+end
+
+local function judge_ignored(setup)
+  local names = list.map(setup.ignored, function(setting)
+    local name = setting.name or setting.variable
+    unsimulated.judge(setup, setting, KNOWN)
+    return (name:find("^ARC_") or setting.variable:find("^ARC_CLUSTER_")) and name
+  end)
+  if #names > 0 then setup:note("ignored", "settings %s", job.join(names, IGNORED_SHOWN_MAX)) end
 end
 
 -- The setup
@@ -281,6 +297,8 @@ function config.read(workload, pod, spec, place)
   setup.variables = container.resolve_variables(setup)
   local mounted = mounted_config_paths(setup)
   image.read(setup, container.has_arc_variable(setup.variables) or #mounted > 0)
+  setup.start = start.follow(setup)
+  if setup.start.may_set_variables then setup:add_unread_source("the container's command") end
   read_config_file(setup, mounted)
   for _, option in ipairs(native.options.configs) do
     if option.file then
@@ -288,7 +306,7 @@ function config.read(workload, pod, spec, place)
       read_toml(setup, option.file, option.text)
     end
   end
-  for name, text in pairs(setup.variables) do read_variable(setup, printable(name), text) end
+  for name, text in pairs(setup.variables) do read_variable(setup, name, text) end
   read_command(setup)
   for _, option in ipairs(native.options.configs) do
     if option.key then
@@ -300,9 +318,7 @@ function config.read(workload, pod, spec, place)
   apply_defaults(setup)
   setup.role = configured_role(setup)
   checks.run(setup)
-  if #setup.ignored > 0 then
-    setup:note("ignored", "settings %s", job.join(setup.ignored, IGNORED_SHOWN_MAX))
-  end
+  judge_ignored(setup)
   return setup
 end
 

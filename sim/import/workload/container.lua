@@ -143,7 +143,8 @@ local function resolve_reference(setup, holder, config_map_key, secret_key)
     or by_namespace[namespace ~= "" and "" or json.keys(by_namespace)[1]]
   used_sources[name] = true
   if not entries and sources[name] then
-    setup:note("warning", "%s is in another namespace. The pods start only if their own namespace "
+    setup:doubt("other-namespace", name,
+      "%s is in another namespace. The pods start only if their own namespace "
       .. "has it too.", name)
   elseif not entries then
     setup:note("assumed", "the pods start, although %s is not in the input", name)
@@ -166,7 +167,8 @@ local function source_value(setup, reference, key, is_required)
     entry.text, entry.is_base64, entry.is_invalid = decoded or Setup.UNKNOWN, false, not decoded
   end
   if entry and entry.is_invalid then
-    setup:note("warning", "a value in %s is not valid base64, which Kubernetes refuses. Plain "
+    setup:doubt("invalid-base64", reference.name,
+      "a value in %s is not valid base64, which Kubernetes refuses. Plain "
       .. "text belongs in stringData. The simulation assumes a valid value.", reference.name)
   elseif entry and entry.needs_quotes then
     report_key(setup, "unquoted_key", reference, key)
@@ -235,7 +237,8 @@ function container.resolve_variables(setup)
       end
     elseif reference then
       setup:add_unread_source(reference.name)
-      setup:note("warning", "the variables of %s are unknown, and may change the verdict. "
+      setup:doubt("absent-source", reference.name,
+        "the variables of %s are unknown, and may change the verdict. "
         .. "Add it to the input.", reference.name)
     end
   end
@@ -256,6 +259,20 @@ function container.command_line(spec)
     end
   end
   return table.concat(words, ", ")
+end
+
+--- Returns `command` followed by `args`, with $(NAME) expanded.
+---@param spec table
+---@param variables table<string, string>
+---@return string[]
+function container.command_words(spec, variables)
+  local words = {}
+  for _, key in ipairs { "command", "args" } do
+    for _, word in ipairs(value.list(spec, key)) do
+      table.insert(words, expand(value.scalar(word), variables))
+    end
+  end
+  return words
 end
 
 -- Files

@@ -12,10 +12,15 @@ local ARC_NAMES = value.set_of "arc arc-enterprise arc-fips"
 
 local function basename(reference) return reference:match("^.*/(.*)") or reference end
 
+--- Returns the name of an image, without its registry, path, tag and digest.
+---@param reference string
+---@return string
+function image.name(reference) return basename(reference):match("^[^:@]*") end
+
 ---@param reference string
 ---@return "arc"|"replisim"|nil
 function image.program(reference)
-  local name = basename(reference):match("^[^:@]*")
+  local name = image.name(reference)
   -- Mirrors change the registry and the path, and some fold the path into the name.
   if ARC_NAMES[name] or name:find("[-_.]arc$") and name:find("basekick") then return "arc" end
   return (name == "replisim" or name:find("[-_.]replisim$")) and "replisim" or nil

@@ -109,7 +109,8 @@ end
 local function check_sync_mode(setup)
   local mode = setup:value(SYNC_MODE)
   if mode and not SYNC_MODES[mode] then
-    setup:note("warning", "%s is not fsync, fdatasync or async. Arc accepts it, and never syncs "
+    setup:doubt("setting", SYNC_MODE,
+      "%s is not fsync, fdatasync or async. Arc accepts it, and never syncs "
       .. "the write-ahead log, as with async.", SYNC_MODE)
     setup.settings[SYNC_MODE].text = "async"
   end
@@ -118,7 +119,8 @@ end
 local function check_buffer_age(setup)
   local age_ms = tonumber(setup:value(BUFFER_AGE, ""))
   if age_ms and age_ms > 0 and age_ms < BUFFER_AGE_MIN_MS then
-    setup:note("warning", "ingest.max_buffer_age_ms is simulated as %d, the least that is \z
+    setup:doubt("setting", BUFFER_AGE,
+      "ingest.max_buffer_age_ms is simulated as %d, the least that is \z
       supported. This overstates the time until rows are visible, and the rows that a crash \z
       loses.", BUFFER_AGE_MIN_MS)
     setup.settings[BUFFER_AGE].text = tostring(BUFFER_AGE_MIN_MS)

@@ -14,7 +14,8 @@ local value = require "sim.import.value"
 ---@field warning? string set if Arc interprets the value differently than written
 ---@field is_bool? boolean
 ---@field is_variable? boolean set by an environment variable, which overrides any file
----@field is_in_command? boolean a shell command sets it, so `text` is a guess
+---@field name? string the key as written, if a file sets the value
+---@field is_in_command? boolean the container's command sets it; `text` is a guess unless that is followed
 ---@field is_option? boolean set by --config KEY=VALUE
 ---@field is_own? boolean it goes into the workload's entry of `configs`, even if all workloads agree
 ---@field is_secret? boolean a part of `text` comes from a Secret
@@ -25,6 +26,7 @@ local value = require "sim.import.value"
 ---@field container? table the container that is the node; without `pod` it has at most an image
 ---@field place table
 ---@field command string `command` and `args`, joined into one text for searching
+---@field start import.Start what the command does
 ---@field variables table<string, string> the container's environment
 ---@field unread_source? string names the absent objects or files that may set any variable
 ---@field absent_sources table<string, string> by variable, the object that has its unknown value
@@ -34,7 +36,7 @@ local value = require "sim.import.value"
 ---@field exact_release? string `release` or a version of Arc, for a scenario with clients; see image.keep_version
 ---@field version? string the value of --release, or else the tag of an Arc image
 ---@field settings table<string, import.Setting> by variable
----@field ignored string[] the names of settings that are not simulated
+---@field ignored import.Setting[] the settings that are not simulated
 ---@field reads_image_config? boolean Arc reads the arc.toml of its official image, which is not simulated
 ---@field is_standalone? boolean clustering is off
 ---@field role? string the role in the configuration
@@ -76,6 +78,34 @@ function Setup:note(section, template, ...)
   job.note_about(section, self.workload.name, template:format(...))
 end
 
+--- Returns the place of the variable's entry in `env`, or else that of the workload.
+---@param variable? string
+---@return table
+function Setup:place_of(variable)
+  local entry = value.find(value.list(self.container, "env"), "name", variable or "")
+  local lines = type(entry) == "table" and (getmetatable(entry) or {}).lines
+  return lines and lines.name and { file = self.place.file, line = lines.name } or self.place
+end
+
+--- Leaves something not judged, under the name CODE/WORKLOAD or CODE/WORKLOAD/ABOUT.
+---@param code string
+---@param about? string such as a variable
+---@param template string
+---@param ... any
+function Setup:leave_unjudged(code, about, template, ...)
+  job.leave_unjudged({ code, self.workload.name, about }, self:place_of(about), template, ...)
+end
+
+--- Warns that the simulation may be wrong about the workload, and leaves that not judged.
+---@param code string
+---@param about? string
+---@param template string
+---@param ... any
+function Setup:doubt(code, about, template, ...)
+  self:note("warning", template, ...)
+  self:leave_unjudged(code, about, template, ...)
+end
+
 --- Reports a problem of the workload.
 ---@param code string a kind of problems.lua
 ---@param problem import.Problem
@@ -83,7 +113,7 @@ function Setup:problem(code, problem)
   local source = problem.depends_on and self:hidden_source(problem.depends_on)
   if source then problem.source, problem.is_doubtful = source, true end
   problem.workload = self.workload.name
-  problems.report(code, problem)
+  problems.report(code, problem, self:place_of(problem.variable))
 end
 
 --- Ends the import with an error that begins with the name of the workload.
@@ -111,8 +141,9 @@ function Setup:may_differ(variable)
   local source = self.unread_source
   if variable then source = self:hidden_source(variable) end
   return source ~= nil or not image.program(value.text(self.container, "image"))
-    or self.program == "replisim" and value.contains(self.command, ".toml")
-    or value.contains(self.command, "envsubst", "eval ", "sed ", "source ", ". /", ".sh")
+    or not self.start.is_followed
+      and (self.program == "replisim" and value.contains(self.command, ".toml")
+        or value.contains(self.command, "envsubst", "eval ", "sed ", "source ", ". /", ".sh"))
 end
 
 --- Returns true if the container's command or arguments run `replisim node`, so that its options are in the input.
@@ -176,13 +207,21 @@ function Setup:is_off(variable) return self:value(variable) ~= nil and not self:
 function Setup:bootstraps()
   local variable = "ARC_CLUSTER_RAFT_BOOTSTRAP"
   if not self:value(variable) then return nil end
-  if not self.settings[variable].is_in_command
+  if not self.settings[variable].is_in_command or self.start.is_followed
     or not value.contains(self.command, "if ", "case ", "&&", "||") then
     return self:is_on(variable)
   end
   -- A conditional assignment leaves the other pods with the value of the environment.
   return native.parse_flag(self.variables[variable] or "") and self:is_on(variable)
     and not value.contains(self.command, variable .. "=false") or nil
+end
+
+--- Returns whether a start script that treats the pods differently gives one of them raft_bootstrap, or else nil.
+---@param index integer 1 for the first pod
+---@return boolean?
+function Setup:pod_bootstraps(index)
+  local texts = self.start.by_pod.ARC_CLUSTER_RAFT_BOOTSTRAP
+  return texts and native.parse_flag(texts[index] or "") == true
 end
 
 --- Returns the absolute form of a path that the program's configuration names.

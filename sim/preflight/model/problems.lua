@@ -48,7 +48,8 @@ function problems.list(model, line_of)
       if is_meant and workload.replicas > 0 then
         local object, path = locate(model, workload, problem)
         found[#found + 1] = patch.merge(problem,
-          { workload = workload.name, file = object.file, line = line_of(object, path) })
+          { workload = workload.name, file = problem.file or object.file,
+            line = problem.file and problem.line or line_of(object, path) })
       end
     end
   end

@@ -26,6 +26,9 @@ EXCEPTIONS = [
      r"\(\[|restart|probe$|^pulling image|^resource:|Ready$|Starting$"),
     ("sim/import/workload/setup.lua", "^(eval|sed|source|node|if|case) $"),  # shell commands
     ("sim/import/workload/checks.lua", "^exec $"),
+    ("sim/import/fields/classes.lua", r"[^.]$"),  # lists of fields; the sentences end with a full stop
+    ("sim/import/fields/containers.lua", "^busybox "), ("sim/import/fields/rules.lua", "^false "),  # sets of words
+    ("sim/import/workload/shell.lua", ""),  # shell syntax
     ("sim/import/workload/container.lua", "^Secret $"),  # a kind of Kubernetes object
     ("sim/preflight/delivery/kustomize.lua", ""),  # a shell script
     ("sim/import/read/yaml.c", " (TRUE|FALSE)$"), ("sim/preflight/model/patch.lua", " yes no "),  # YAML keywords

@@ -1,0 +1,110 @@
+-- Classes the settings that no simulation or check reads, as harmless or as not judged. The keys are those of Arc's
+-- internal/config/config.go, written as variables without ARC_.
+local native = require "sim.import.native"
+local spelling = require "sim.import.spelling"
+local value = require "sim.import.value"
+
+local unsimulated = {}
+
+local OFF, ON = { "^[fF0]" }, { "^[tT1]" }
+local SIZE = { "^%d+$", "^[%d.]+ ?[KMGkmg]?[Bb]$" }
+
+-- The first row that has a matching glob applies. A row with an `effect` is harmless only if the value matches one of
+-- the patterns in `unless`. Any other row is harmless.
+local ROWS = {
+  { "SERVER_MAX_PAYLOAD_SIZE QUERY_S3_CACHE_SIZE COMPACTION_MEMORY_LIMIT", unless = SIZE,
+    effect = "Arc does not start unless this is a size such as 1GB." },
+  { "COMPACTION_CYCLE_TIMEOUT BACKUP_OPERATION_TIMEOUT TIERED_STORAGE_SCAN_TIMEOUT",
+    unless = { "^[1-9]%d*[smh]$" },
+      effect = "Arc does not start unless this is a duration such as 30m." },
+  { "TIERED_STORAGE_ENABLED ICEBERG_ENABLED MQTT_ENABLED EDGE_SYNC_*_ENABLED \z
+    CLUSTER_SHARDING_ENABLED",
+    unless = OFF, effect = "This feature moves, adds or deletes files." },
+  { "CLUSTER_FAILOVER_ENABLED", unless = ON,
+    effect = "The simulation always replaces a failed primary writer." },
+  { "CLUSTER_FAILOVER_TIMEOUT CLUSTER_FAILOVER_COOLDOWN", unless = { "^[1-5]?%d$", "^60$" },
+    effect = "It can delay the replacement of a failed primary writer." },
+  { "SERVER_READ_TIMEOUT SERVER_WRITE_TIMEOUT SERVER_IDLE_TIMEOUT INGEST_FLUSH_TIMEOUT_SECONDS",
+    unless = { "^[3-9]%d$", "^[1-9]%d%d+$" }, effect = "Below 30 seconds, it can abort writes." },
+  { "WAL_BUFFER_SIZE CLUSTER_REPLICATION_BUFFER_SIZE", unless = { "^[1-9]%d%d%d%d+$" },
+    effect = "Below the default of 10000, entries of the write-ahead log are dropped sooner." },
+  { "WAL_MAX_SIZE_MB WAL_MAX_AGE_SECONDS WAL_RECOVERY_INTERVAL_SECONDS WAL_RECOVERY_BATCH_SIZE \z
+    INGEST_FLUSH_QUEUE_SIZE CLUSTER_ROUTE_TIMEOUT CLUSTER_REPLICATION_LAG_LIMIT \z
+    CLUSTER_REPLICATION_ACK_INTERVAL", unless = { "^[1-9]%d%d+$" },
+    effect = "A small value can delay or drop writes." },
+  { "DATABASE_ARCX_EXTENSION_PATH", unless = {},
+    effect = "Arc loads this extension at its start." },
+  -- These settings concern logs, credentials, queries, and the format of files.
+  { "LOG_* TELEMETRY_* METRICS_* AUDIT_LOG_* AUTH_* LICENSE_ENABLED CLUSTER_RBAC_* CACHE_* \z
+    QUERY_* \z
+    GOVERNANCE_* DATABASE_* CLUSTER_ROUTE_RETRIES INGEST_COMPRESSION INGEST_*_DICTIONARY \z
+    INGEST_WRITE_STATISTICS INGEST_DATA_PAGE_VERSION INGEST_*_KEYS INGEST_*_COLUMNS \z
+    INGEST_FLUSH_WORKERS INGEST_SHARD_COUNT" },
+  -- These features act on a user's request, or are a part of the load, which the options of the check set.
+  { "BACKUP_* DELETE_* RETENTION_* SCHEDULER_* CONTINUOUS_QUERY_* COMPACTION_*" },
+  -- These settings apply only with object storage, or with a feature of the rows above.
+  { "STORAGE_S3_* STORAGE_AZURE_* SERVER_STORAGE_CREDENTIALS_FAIL_READY TIERED_STORAGE_* \z
+    ICEBERG_* \z
+    EDGE_SYNC_* CLUSTER_SHARDING_*" },
+}
+
+-- These variables change how any program runs.
+local RUNTIME = value.set_of "LD_PRELOAD LD_LIBRARY_PATH PATH GODEBUG"
+
+local function find_row(variable)
+  for _, row in ipairs(ROWS) do
+    for glob in row[1]:gmatch("%S+") do
+      if native.matches("ARC_" .. glob, variable) then return row end
+    end
+  end
+end
+
+local function matches_any(text, patterns)
+  for _, pattern in ipairs(patterns) do
+    if text:find(pattern) then return true end
+  end
+  return false
+end
+
+--- Returns the variable of `known` that a name resembles, perhaps without its prefix or section.
+local function find_meant(name, known)
+  local stem = name:upper():gsub("^ARC[-_.]", "")
+  local meant = spelling.nearest(name, known)
+  if stem == name:upper() then
+    return meant or stem:find("_") and known[known["ARC_" .. stem]] or nil
+  end
+  return meant or spelling.nearest("ARC_CLUSTER_" .. stem, known)
+    or spelling.nearest("ARC_CLUSTER_REPLICATION_" .. stem:gsub("^CLUSTER_", ""), known)
+end
+
+--- Returns true if another variable or the command uses the variable.
+local function is_referenced(setup, name)
+  for _, entry in ipairs(value.list(setup.container, "env")) do
+    if value.contains(value.text(entry, "value"), "$(" .. name .. ")") then return true end
+  end
+  return value.contains(setup.command, "$" .. name, "${" .. name, "$(" .. name)
+end
+
+--- Judges a variable, or a key of arc.toml, that the importer does not read. Call it once all settings are applied.
+---@param setup import.Setup
+---@param setting import.Setting
+---@param known table the variables that the importer reads, as a list and with the index of each
+function unsimulated.judge(setup, setting, known)
+  local variable, name = setting.variable, setting.name or setting.variable
+  local row = find_row(variable)
+  local effect = RUNTIME[variable] and "It changes how the node's program runs."
+    or row and row.effect and not matches_any(setting.text, row.unless) and row.effect
+  if not (row and row.effect) and not effect and not is_referenced(setup, variable) then
+    local meant, is_prefixed = find_meant(variable, known), variable:find("^ARC_")
+    if meant and not setup.variables[meant] and setup.program then
+      return setup:problem("misspelled_setting", { name = name, variable = variable, meant = meant,
+        is_doubtful = setup:may_differ(meant) or not is_prefixed })
+    end
+    effect = is_prefixed and not row and "Arc has no such setting, so it is probably misspelled."
+  end
+  if effect then
+    setup:leave_unjudged("setting", variable, "%s is not simulated. %s", name, effect)
+  end
+end
+
+return unsimulated
