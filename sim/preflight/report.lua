@@ -98,8 +98,8 @@ local function describe_operation(source, outcome)
 end
 
 local function describe_fix(source, fix)
-  return pick(fix, "text changes caution evidence seeds failed_seeds", {
-    apply = split_lines(fix.apply or ""),
+  return pick(fix, "text changes caution evidence seeds failed_seeds apply manual templates \z
+    values", {
     patches = map(fix.patches, function(patch)
       local file = path_in_folder(source, patch.name) or patch.name
       return { file = file, lines = split_lines(patch.text) }
@@ -131,13 +131,13 @@ end
 --- Returns the command that prints the manifests with all fixes, and whether it reads standard input. Returns nil if
 --- there is no fix.
 local function try_command(source)
-  local script, first = path_in_folder(source, kustomize.NAME), source.findings[1]
-  if not (script and first and first.fix) then return nil end
+  local script, context = path_in_folder(source, kustomize.NAME), source.context
+  if not (script and (context.delivery or {}).has_patches) then return nil end
   local command, is_listed = "sh " .. format.shell_word(script), {}
-  for _, object in ipairs((source.context.target or source.context.model).objects) do
-    if not is_listed[object.file] then
-      local word = object.file == STANDARD_INPUT and "-" or format.shell_word(object.file)
-      command, is_listed[object.file] = command .. " " .. word, true
+  for _, file in ipairs((context.target or context.model).files) do
+    if not is_listed[file] then
+      local word = file == STANDARD_INPUT and "-" or format.shell_word(file)
+      command, is_listed[file] = command .. " " .. word, true
     end
   end
   return command, is_listed[STANDARD_INPUT]
@@ -218,6 +218,8 @@ local function describe(source)
     not_judged = map(verdict.list_unjudged(context),
       function(item) return pick(item, "name text file line is_accepted") end),
     try_fixes = try_command(source),
+    rollout = (context.delivery or {}).rollout,
+    post_renderer = (context.delivery or {}).post_renderer,
     warnings = list_warnings(source),
     assumed = describe_notes(context, "assumed"),
     ignored = describe_notes(context, "ignored"),

@@ -9,7 +9,8 @@ endforeach()
 # The sanitizers skip these tests. The tests of sim/ and reports/ cover the first row, and the others check files,
 # scripts and docs around the program.
 set_tests_properties(cli.check_fixes cli.shrink cli.sweep cli.explore cli.explain cli.loss cli.report cli.check_operations
-    cli.check_output cli.check_placement cli.check_sizes cli.each_step cli.explain_necessary cli.shrink_cluster
+    cli.check_output cli.check_placement cli.check_delivery cli.check_sizes
+    cli.each_step cli.explain_necessary cli.shrink_cluster
     cli.action cli.install cli.recipes cli.ci cli.deploy cli.api_page cli.docs_commands cli.complete cli.describe cli.config cli.lag cli.matrix
     PROPERTIES LABELS slow)
 # These tests start real nodes or fuzzers, and mostly wait for real time to pass.
@@ -26,13 +27,15 @@ set_tests_properties(cli.bad_input cli.check_baseline cli.check_input cli.decisi
 # An example in the help is a live run of a minute, so this test starts first.
 set_tests_properties(cli.run PROPERTIES COST 1000)
 set_property(TEST cli.arc_mock cli.bundled cli.explain_necessary cli.install cli.lag cli.live_scenarios cli.recipes
-    cli.check_placement cli.check_sizes cli.shrink cli.shrink_cluster cli.stuck cli.traces APPEND PROPERTY LABELS nightly)
+    cli.check_placement cli.check_delivery cli.check_sizes cli.shrink cli.shrink_cluster cli.stuck cli.traces
+    APPEND PROPERTY LABELS nightly)
 # This test is quick, but takes over a minute under the sanitizers. The label keeps it out of their shares.
 set_property(TEST cli.import_setup cli.check_fields APPEND PROPERTY LABELS nightly)
 set_tests_properties(cli.editor_types PROPERTIES LABELS lint)
 add_test(NAME cli.docs_commands_all COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_docs_commands.sh $<TARGET_FILE:replisim>
     ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR} all)
-set_tests_properties(cli.docs_commands_all cli.check_edits cli.check_samples cli.fuzz_package PROPERTIES LABELS long TIMEOUT 3600)
+set_tests_properties(cli.docs_commands_all cli.check_apply cli.check_edits cli.check_samples cli.fuzz_package
+    PROPERTIES LABELS long TIMEOUT 3600)
 
 # The program with defects planted in it, for cli.diff, cli.hashes and cli.shrink.
 add_executable(replisim_planted planted.c $<TARGET_OBJECTS:replisim>)

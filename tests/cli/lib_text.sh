@@ -1,5 +1,6 @@
 # shellcheck shell=sh
 # Checks of fixed strings in files, for tests that have sourced lib.sh. Failures begin with $title, if it is set.
+export NAMESPACE=default # for the commands that replisim check prints
 
 # has FILE TEXT...
 has()

@@ -209,6 +209,9 @@ placement: `nodes` are `{name, zone, pods}`, with several pods only if they are 
   disruptions_allowed}` while all pods are ready
 warnings, assumed, ignored: notes from reading the manifests; a warning for each `small.error`
 try_fixes: the command that prints the manifests with all patches
+rollout: if the fixes restart pods: `{verdict, text, evidence, reproduce, steps}`. `verdict` is
+  `safe`, `needs_order`, `unsafe` or `unknown`; each step is `{text, commands}`
+post_renderer: if Helm manages a changed object: `{text, files}`
 operations: `{name, title, about, verdict, reason, reproduce, runs, seeds, failed_seeds, limits_s}`
   and the next six rows. `verdict` may also be `accepted`, `release` or `skipped`. Seeds and metrics
   are those of the runs at full size
@@ -238,6 +241,8 @@ findings: `{symptoms, full_ids, is_accepted, id, kind, operation, workload, sent
 part, is_failing, defects: `manifests`, `release` or `undecided`; whether it makes the exit code 1;
   `{name, text, scenario, fixed_in}`. Symptoms have the first two as well
 cause, advice, no_fix: `{text, file, line}`; `{text, command}`; `{text, defect, is_cut_short}`
-fix: `{text, changes, evidence, seeds, failed_seeds, caution, apply, patches}`
+fix: `{text, changes, evidence, seeds, failed_seeds, caution, apply, patches}` and the next row
+manual, templates, values: an edit that has no patch; Helm's templates; `{text, lines}` for
+  the chart's values
 ]] },
 }

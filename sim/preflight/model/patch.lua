@@ -10,7 +10,7 @@ local patch = {}
 --- Removes the field that it is assigned to.
 patch.NULL = function() end
 
--- A patch replaces any list that is not named here.
+--- A patch replaces any list that is not named here.
 local MERGE_KEYS =
   { containers = "name", env = "name", volumes = "name", volumeMounts = "mountPath" }
 local YAML_KEYWORDS = " y n yes no on off true false null "
@@ -21,6 +21,22 @@ end
 
 local function is_map(value)
   return type(value) == "table" and not is_list(value)
+end
+
+patch.MERGE_KEYS, patch.is_list, patch.is_map = MERGE_KEYS, is_list, is_map
+
+---@param left any
+---@param right any
+---@return boolean
+function patch.are_equal(left, right)
+  if left == right or type(left) ~= "table" or type(right) ~= "table" then return left == right end
+  for key, value in next, left do
+    if not patch.are_equal(value, right[key]) then return false end
+  end
+  for key in next, right do
+    if left[key] == nil then return false end
+  end
+  return true
 end
 
 --- Returns the index of the first element whose field `key` has this value, and that element.

@@ -50,7 +50,7 @@ end
 function edit.refill_s(site) return edit.copy_s(site, 2 * site.load.data_bytes) end
 
 --- Returns the fields of a container that set a variable. An assignment in the command overrides `env`, so it is
---- rewritten, unless the patch would then repeat a credential.
+--- rewritten. delivery/difference.lua keeps the rest of the command out of the patches.
 function edit.assignment(site, variable, value)
   local _, entry = patch.find(site.container.env, "name", variable)
   local old = site.workload.settings[variable] or {}
@@ -64,9 +64,6 @@ function edit.assignment(site, variable, value)
     for _, name in ipairs { variable, variable:sub(#"ARC_CLUSTER_" + 1):lower() } do
       local rewritten, found = text:gsub("(" .. name .. "=[\"']?)[%w.:,_-]+", "%1" .. value)
       text, count = rewritten, count + found
-    end
-    for _, word in ipairs { "SECRET", "KEY", "TOKEN", "PASSWORD" } do
-      count = text:upper():find(word) and 0 or count
     end
     if count > 0 then
       fields[list] = {}
