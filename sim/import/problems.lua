@@ -19,6 +19,8 @@ local problems = {}
 ---@field object? integer the number of the object that has `field`, if that is not the workload
 ---@field file? string with `line`, the place of the mistake, if it has no `field`
 ---@field value? string the value that `field` should have
+---@field correction? any the value that `field` of `object` should have, or its member `key`
+---@field is_about_absent_pods? boolean it is a finding although the workload has no replicas
 ---@field id? string problems.report sets this field and the following ones
 ---@field full_id? string the id before it was cut, which tells problems with the same `id` apart
 ---@field text? string
@@ -206,6 +208,19 @@ local KINDS = {
     "networkpolicy-$name-blocks-$direction-on-the-peer-port--so-the-pods-cannot", "peer port"),
   blocked_raft_port = blocked_port(
     "networkpolicy-$name-blocks-$direction-on-the-raft-port--so-the-pods-cannot", "Raft port"),
+  blocked_dns = { message = "NetworkPolicy $name blocks egress to DNS, so the pods cannot resolve "
+      .. "the names of their peers.$assumption",
+    remedy = "Allow egress to port 53, with UDP and TCP. If another NetworkPolicy does so, add it "
+      .. "to the input." },
+  blocked_clients = { message = "NetworkPolicy $name admits no clients to the pods' HTTP port."
+      .. "$assumption",
+    remedy = "Allow ingress to that port from the clients. If another NetworkPolicy does so, add "
+      .. "it to the input." },
+  no_governing_service = { message = "the input has Services for the pods, but not $name, which is "
+      .. "the serviceName. Without it, the advertised addresses do not resolve.",
+    remedy = "Add a Service $name with clusterIP: None, publishNotReadyAddresses: true and the "
+      .. "labels of the pod template as its selector." },
+  seed_no_pod = wrong_seed(nil, "names only pods that do not exist"),
   address_unexpanded = wrong_address("$variable-has-a-variable-that-is-not-expanded",
     "has a variable that is not expanded. Kubernetes expands only $(NAME), only in `env`, and only "
     .. "if NAME is defined earlier"),
@@ -237,6 +252,13 @@ local KINDS = {
     message = "the $probe has the wrong scheme: Arc serves only $value, because "
       .. "server.tls_enabled is $tls.$assumption",
     remedy = "Set scheme: $value in the $probe." },
+  probe_node_scheme = { id = "$probe-scheme", remedy = "Set scheme: HTTP in the $probe.",
+    message = "the $probe has the wrong scheme: the node serves only HTTP.$assumption" },
+  probe_host = { id = "$probe-host", remedy = "Remove host from the $probe.",
+    message = "the $probe has a loopback address as its host, so the kubelet probes its own Node "
+      .. "and not the pod.$assumption" },
+  probe_grpc = { id = "$probe-grpc", remedy = "Use httpGet in the $probe.",
+    message = "the $probe uses gRPC, which the node does not serve, so it $fails.$assumption" },
   probe_on_loopback = { id = "the-kubelet-s-probes-cannot-reach-the-node-because-control-",
     message = "the kubelet's probes cannot reach the node, because control_addr is on loopback."
       .. "$assumption",
@@ -267,6 +289,37 @@ local KINDS = {
   probe_node_path = { id = "the-$probe-requests-a-path-that-the-node-does-not-serve",
     message = "the $probe requests a path that the node does not serve. It is simulated as "
       .. "$path.", remedy = "Let the $probe request $path." },
+
+  -- The clients' Services
+  service_selects_none = { id = "selects-none-$name",
+    message = "Service $name selects no pod, so its clients reach nothing.$assumption",
+    remedy = "Give the Service's selector the labels of the pod template." },
+  service_without_pods = { id = "no-replicas-$name",
+    message = "Service $name selects only a workload without replicas, so its clients reach "
+      .. "nothing. The simulated clients use the other pods.",
+    remedy = "Raise replicas, or let the Service select pods that run." },
+  service_wrong_role = { id = "wrong-role-$name",
+    message = "Service $name is named for the role $role, but no Service for clients "
+      .. "selects a pod with that role.",
+    remedy = "Give the Service's selector the labels of those pods." },
+  service_other_pods = { id = "other-pods-$name",
+    message = "Service $name also selects the pods of $other, which get a share of the "
+      .. "requests.$assumption",
+    remedy = "Add a label to the selector that only the database's pods have." },
+  service_closed_port = { id = "closed-port-$name",
+    message = "Service $name targets port $port, on which the pods serve no clients.$assumption",
+    remedy = "Give the Service a TCP port whose targetPort is the pods' HTTP port." },
+  service_unready_pods = { id = "unready-pods-$name",
+    message = "Service $name publishes pods that are not ready, so clients reach pods that are "
+      .. "starting or stopping.$assumption",
+    remedy = "Give clients a Service without publishNotReadyAddresses." },
+  service_local_traffic = { id = "local-traffic-$name",
+    message = "Service $name has internalTrafficPolicy: Local, so it drops the requests of clients "
+      .. "on a Node without a ready pod.$assumption",
+    remedy = "Set internalTrafficPolicy: Cluster." },
+  route_unknown_port = { id = "unknown-port-$name",
+    message = "$kind $name sends requests to port $port of Service $service, which has no such "
+      .. "port.$assumption", remedy = "Use a port of the Service, and not its targetPort." },
 
   -- Volumes
   read_only_volume = { id = "the-data-volume-is-mounted-read-only-so-the-node-cannot-sto",

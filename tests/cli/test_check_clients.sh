@@ -103,7 +103,7 @@ title="a Service for clients that selects no pod"
     service other 'app: web' 3000
 } >in.yaml
 run import-k8s in.yaml
-has out.txt 'Service typo selects none' 'Service beyond selects none'
+has out.txt 'Service typo selects no pod' 'Service beyond selects none'
 lacks out.txt 'Service other selects none'
 
 title="the only pods behind the Services crash, and are neither first nor last"

@@ -122,6 +122,14 @@ run import-k8s --events all.json --replicas 2
 expect 2 '^all.json: --replicas 2: .*db-2' "fewer replicas than the events show"
 run import-k8s --events "$data/node_drain.events.json"
 has err.txt 'only the pods that have events (--pods)'
+for row in '1:db has only the 2 pods in the input' '3:db has a pod db-3, but the input has only 2 pods'; do
+    for ordinal in 0 "${row%%:*}"; do
+        echo "{\"kind\": \"Pod\", \"metadata\": {\"name\": \"db-$ordinal\", \"namespace\": \"default\"}}"
+    done >some.json
+    event db-0 '' Killing 00 | sed 's/"namespace": *"[^"]*"/"namespace": "default"/' >first.json
+    run import-k8s --events first.json --pods some.json
+    has err.txt "${row#*:}"
+done
 run import-k8s --events all.json --select app=db
 expect 2 '^all.json: --select app=db: .* needs --pods' "a label without pods"
 run import-k8s --events "$data/rolling_update.events.json" --container none

@@ -458,9 +458,10 @@ yes|has no field spec.template.spec.containers[server].readynessProbe|s/readines
 yes|has no field spec.template.spec.readinessProbe|s/^    *readinessProbe/      readinessProbe/
 no|ordinals.start|s/^  replicas: 3/&\n  ordinals: {start: 10}/
 no|ReadOnlyMany|s/{name: store}}/{name: store}, spec: {accessModes: [ReadOnlyMany]}}/
-no|Service metrics-query does not select|s/{name: metrics}$/{name: metrics-writer}/; 1i {kind: Service, metadata: {name: metrics-query}, spec: {selector: {app: other}}}
-no|Service metrics targets port 8080|/name: metrics}, spec/s/selector/ports: [{port: 80, targetPort: 8080}], &/
-no|Service peers is not in the input|/{name: peers}/d
+no|Service metrics-query selects none|s/{name: metrics}$/{name: metrics-writer}/; 1i {kind: Service, metadata: {name: metrics-query}, spec: {selector: {app: other}}}
+yes|Service metrics targets port 8080|/name: metrics}, spec/s/selector/ports: [{port: 80, targetPort: 8080}], &/
+yes|but not peers, which is the serviceName|/{name: peers}/d
+no|Service peers is not in the input|/kind: Service,/d
 no|no volume holds the file of ARC_CLUSTER_TLS_KEY_FILE|s,env: \[,&{name: ARC_CLUSTER_TLS_ENABLED\, value: "true"}\, {name: ARC_CLUSTER_TLS_CERT_FILE\, value: /app/data/c}\, {name: ARC_CLUSTER_TLS_KEY_FILE\, value: /tls/k}\, ,
 yes|without a comma|s/env: \[/&{name: ARC_CLUSTER_SEEDS, value: "metrics-0.peers:9100 metrics-1.peers:9100"}, /
 no|Secret c is in another namespace|s/name: metrics}$/name: metrics, namespace: db}/; s/env: \[/&{name: X, valueFrom: {secretKeyRef: {name: c, key: k}}}, /; 1i {kind: Secret, metadata: {name: c, namespace: other}}
@@ -523,9 +524,9 @@ yes|blocks ingress on the peer port|ingress: [{ports: [{port: http}, {port: 9100
 yes|blocks ingress on the Raft port|ingress: [{ports: [{port: 9100}]}]
 yes|blocks egress on the peer port|ingress: [{}], egress: [{ports: [{port: 53}]}]
 yes|blocks egress on the peer port|policyTypes: [Egress]
-no|admit all pods|podSelector: {}|ingress: [{ports: [{port: 9000, endPort: 9200}]}]
-no|admit all pods|ingress: [{ports: [{protocol: TCP}]}], egress: []
-no|admit all pods|policyTypes: [Egress], egress: [{ports: [{port: named-by-peers}]}]
+no|"verdict"|podSelector: {}|ingress: [{ports: [{port: 8000, endPort: 9200}]}]
+no|"verdict"|ingress: [{ports: [{protocol: TCP}]}], egress: []
+yes|blocks egress on the peer port|policyTypes: [Egress], egress: [{ports: [{port: undeclared}]}]
 no|"verdict"|podSelector: {matchLabels: {app: other}}
 END
 

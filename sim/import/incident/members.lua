@@ -244,6 +244,13 @@ local function add_missing_members(workload)
       job.count(#workload.members, "pod"))
   elseif not workload.facts then
     job.note("assumed", "%s has only the pods that have events (--pods)", name)
+  elseif workload.kind == "StatefulSet" and highest.ordinal >= #workload.members then
+    job.note("warning", "%s has a pod %s, but the input has only %s of it, and only those are \z
+      simulated. Give all pods with --pods, or their number with --replicas.", name, highest.name,
+      job.count(#workload.members, "pod"))
+  elseif workload.kind == "StatefulSet" then
+    job.note("assumed", "%s has only the %s in the input (--replicas)", name,
+      job.count(#workload.members, "pod"))
   end
 end
 

@@ -91,6 +91,7 @@ function model.describe_workload(controller)
     partition = controller.partition or 0, volume = controller.volume,
     placement = controller.placement,
     is_replicating = not setup:is_off("ARC_CLUSTER_REPLICATION_ENABLED"),
+    autoscaler = controller.autoscaler and controller.autoscaler.number,
     headless_service = controller.headless_service and controller.headless_service.number,
     budgets = list.map(controller.budgets, function(budget) return budget.number end),
   }
@@ -98,11 +99,17 @@ end
 
 local function describe(controllers, objects)
   local combined = read.cluster(controllers)
-  local counts = combined.counts
+  local counts, declared = combined.counts, {}
+  for role, count in pairs(counts) do declared[role .. "s"] = count end
+  for _, controller in ipairs(controllers) do
+    local key = controller.new_pod.role .. "s"
+    declared[key] = declared[key] + controller.declared_replicas - controller.replicas
+  end
   return {
     objects = objects, files = native.options.files,
     application = roles.application_name(controllers[1].name),
     counts = { writers = counts.writer, readers = counts.reader, compactors = counts.compactor },
+    declared_counts = declared,
     configs = combined.configs, cluster_keys = combined.keys,
     seeds = combined.seeds, bootstrap = combined.bootstrap, placement = combined.placement,
     notes = job.notes, problems = problems.certain, unjudged = job.unjudged,

@@ -12,6 +12,7 @@
 --   arguments                  the arguments of c:statefulset or c:deployment, each "key = value"
 --   new_pod                    a node that holds the role of pods that are added later
 --   node_ids
+--   autoscaler                 a document; `replicas` is then its minimum, and may be below `declared_replicas`
 --   first_ordinal              ordinals.start of a StatefulSet
 --   write_routes, query_routes  what the clients' Services select of it (services.lua)
 --   replacement_s              how long replacing one pod may take, according to its fields
@@ -19,17 +20,20 @@
 --   rules, placement           where its pods may run (constraints.lua), and where they do (placement.lua)
 --   is_held                    `paused` or `partition` keeps a rollout from replacing any pod
 local Field = require "sim.import.manifest.field"
+local autoscaler = require "sim.import.manifest.autoscaler"
 local budgets = require "sim.import.manifest.budgets"
 local cluster = require "sim.import.workload.cluster"
 local config = require "sim.import.workload.config"
 local container = require "sim.import.workload.container"
 local coverage = require "sim.import.fields.coverage"
+local dns = require "sim.import.manifest.dns"
 local fields = require "sim.import.manifest.controller"
 local image = require "sim.import.workload.image"
 local ingest = require "sim.import.workload.ingest"
 local job = require "sim.import.job"
 local list = require "sim.base.lua.list"
 local native = require "sim.import.native"
+local network = require "sim.import.manifest.network"
 local objects = require "sim.import.fields.objects"
 local placement = require "sim.import.manifest.placement"
 local references = require "sim.import.manifest.references"
@@ -45,7 +49,17 @@ local read = {}
 local NAME_BYTES_MAX = 63
 local FILES_SHOWN_MAX, NODES_SHOWN_MAX = 3, 6
 local IMPORTED_KINDS = value.set_of [[
-  StatefulSet Deployment Service PodDisruptionBudget PersistentVolumeClaim NetworkPolicy]]
+  StatefulSet Deployment Service PodDisruptionBudget PersistentVolumeClaim NetworkPolicy
+  HorizontalPodAutoscaler Ingress HTTPRoute]]
+
+-- These kinds name manifests instead of containing them. Each has the way to render those.
+local RENDER_CHART = "render its chart with `helm template RELEASE CHART --values FILE`"
+local RENDER_APPLICATION = "render it with `argocd app manifests NAME`"
+local WRAPPERS = {
+  HelmRelease = RENDER_CHART .. ", where FILE has its spec.values", HelmChart = RENDER_CHART,
+  Application = RENDER_APPLICATION, ApplicationSet = RENDER_APPLICATION,
+  Kustomization = "render it with `kubectl kustomize FOLDER`",
+}
 
 local options = native.options
 
@@ -110,6 +124,12 @@ local function find_controllers()
       })
     end
   end
+  for _, document in ipairs(#controllers == 0 and documents or {}) do
+    if WRAPPERS[document.kind] then
+      job.fail(document, "this %s only refers to the manifests; %s, and give replisim the output",
+        document.kind, WRAPPERS[document.kind])
+    end
+  end
   if #controllers == 0 then
     local advice = has_kind.Event and "; read its events with --events"
       or has_kind.Pod and "; read its pods with --pods, together with the --events of an incident"
@@ -138,6 +158,7 @@ local function read_controller(controller, seen)
   end
   if seen.names[controller.name] then name:refuse("is also the name of another controller") end
   controller.replicas = controller.spec:at("replicas"):number(1)
+  autoscaler.read(controller)
   seen.names[controller.name] = true
   seen.pods, seen.controllers = seen.pods + controller.replicas, seen.controllers + 1
   if math.max(seen.pods, seen.controllers) > job.NODES_MAX then
@@ -232,10 +253,13 @@ function read.cluster(controllers)
   combined.placement.budgets = budgets.read(controllers)
   for index, controller in ipairs(controllers) do
     references.check(controller)
+    autoscaler.check(controller)
     assign_node_ids(controller, combined.counts)
     combined.setups[index] = controller.setup
   end
   services.route(controllers)
+  network.check(controllers)
+  dns.check(controllers)
   ingest.check(controllers)
   coverage.report(controllers, documents, Field.root)
   cluster.combine(combined)

@@ -4,8 +4,6 @@ local address = require "sim.import.workload.address"
 local container = require "sim.import.workload.container"
 local json = require "sim.base.lua.json"
 local native = require "sim.import.native"
-local network = require "sim.import.manifest.network"
-local problems = require "sim.import.problems"
 local related = require "sim.import.manifest.related"
 local roles = require "sim.import.workload.roles"
 local value = require "sim.import.value"
@@ -48,35 +46,16 @@ local function selects_any_pod(controller, selector)
   end)
 end
 
---- Warns about a Service of Arc's pods that leads to none of the ports on which Arc listens.
-local function check_target_ports(setup, service)
-  local entries, is_open = value.list(service.value, "spec.ports"), {}
-  is_open[address.port(setup, "ARC_SERVER_PORT", 8000)] = true
-  for _, kind in ipairs(address.PEER_PORTS) do
-    is_open[address.port(setup, kind.bound, kind.default)] = true
-  end
-  if setup.program ~= "arc" or #entries == 0 or is_open[0] or address.is_shared(setup)
-    or setup:hidden_source("ARC_SERVER_PORT") then
-    return
-  end
-  local target
-  for _, entry in ipairs(entries) do
-    target = value.at(entry, "targetPort") or value.at(entry, "port")
-    if is_open[address.resolve_port(setup, target)] then return end
-  end
-  setup:note("warning", "Service %s targets port %s, on which Arc does not listen."
-    .. problems.ANYWAY, service.name, native.printable(value.scalar(target)))
-end
-
---- A Service is meant for a workload if it has its name or its serviceName, and probably if the names are similar.
+--- A Service is meant for a workload if it has its name or its serviceName, and probably if it is headless and the
+--- names are similar. endpoints.lua judges the other Services.
 local function check_service(controller, service)
   local selector = value.map(service.value, "spec.selector")
   local equal_count, known_count = count_labels(controller.document, selector)
   local is_governing = value.text(controller.spec.value, "serviceName") == service.name
-  local is_similar = has_similar_name(controller, service)
-  if equal_count == #json.keys(selector) then
-    if equal_count > 0 then check_target_ports(controller.setup, service) end
-  elseif is_governing or is_similar and not selects_any_pod(controller, selector) then
+  local is_similar = service.name == controller.name
+    or value.at(service.value, "spec.clusterIP") == "None" and has_similar_name(controller, service)
+  if equal_count == #json.keys(selector) then return end
+  if is_governing or is_similar and not selects_any_pod(controller, selector) then
     -- An operator may add a label, such as that of a leader, to running pods.
     local may_get_label = equal_count > 0 and equal_count == known_count
     controller.setup:problem("wrong_service_selector",
@@ -91,7 +70,8 @@ local function check_service_links(controller)
   if service and value.at(service.value, "spec.clusterIP") ~= "None" and setup.program == "arc"
     and value.at(setup.pod, "spec.enableServiceLinks") ~= false
     and not setup.variables.ARC_SERVER_PORT then
-    setup:note("warning", "Kubernetes sets ARC_SERVER_PORT to a URL because of Service arc-server, "
+    setup:doubt("service-links", nil,
+      "Kubernetes sets ARC_SERVER_PORT to a URL because of Service arc-server, "
       .. "and Arc reads that as its HTTP port. Set enableServiceLinks: false.")
   end
 end
@@ -135,7 +115,8 @@ local function host_mistake(controller, text)
   local mistake, is_doubtful = address.namespace_mistake(controller.setup, rest)
   if mistake then return "address_" .. mistake, is_doubtful end
   if not service then
-    controller.setup:note("warning", "Service %s is not in the input, and the pods have no DNS "
+    controller.setup:doubt("governing-service", nil,
+      "Service %s is not in the input, and the pods have no DNS "
       .. "names without it. The simulation assumes a headless Service without "
       .. "publishNotReadyAddresses.", value.shown(controller.spec.value, "serviceName"))
   end
@@ -222,10 +203,7 @@ function references.check(controller)
   for _, budget in ipairs(related.find(controller, "PodDisruptionBudget")) do
     check_budget(controller, budget)
   end
-  if not controller.setup.is_standalone then
-    check_addresses(controller)
-    network.check(controller)
-  end
+  if not controller.setup.is_standalone then check_addresses(controller) end
   check_service_links(controller)
   check_mount_names(controller, "initContainers")
   check_mount_names(controller, "containers")

@@ -4,11 +4,10 @@
 -- that selects readers to take queries. Without such a Service, clients use every pod that can serve them.
 local Field = require "sim.import.manifest.field"
 local address = require "sim.import.workload.address"
+local endpoints = require "sim.import.manifest.endpoints"
 local job = require "sim.import.job"
-local json = require "sim.base.lua.json"
 local list = require "sim.base.lua.list"
 local related = require "sim.import.manifest.related"
-local roles = require "sim.import.workload.roles"
 local value = require "sim.import.value"
 
 local services = {}
@@ -19,24 +18,20 @@ local services = {}
 ---@field controller table
 ---@field nodes table[] those that run at the beginning
 ---@field is_whole boolean the Service selects the pod template, and so every pod that is added later
-
-local function target_ports(setup, service)
-  return list.map(value.list(service.value, "spec.ports"), function(entry)
-    return address.resolve_port(setup, value.at(entry, "targetPort") or value.at(entry, "port"))
-  end)
-end
+---@field admits_clients boolean
 
 --- Returns false for a headless Service, and for one with only the ports on which the pods talk to each other.
 local function admits_clients(setup, service)
   if value.at(service.value, "spec.clusterIP") == "None" then return false end
-  local ports, is_peer_port = target_ports(setup, service), {}
+  local entries, is_peer_port = value.list(service.value, "spec.ports"), {}
   for _, kind in ipairs(address.PEER_PORTS) do
     is_peer_port[address.port(setup, kind.bound, kind.default)] = true
   end
-  for _, port in ipairs(ports) do
+  for _, entry in ipairs(entries) do
+    local port = address.resolve_port(setup, address.target_port(entry))
     if port == 0 or not is_peer_port[port] then return true end
   end
-  return #ports == 0
+  return #entries == 0
 end
 
 --- Returns the labels of a StatefulSet's pod, including those that Kubernetes adds.
@@ -49,7 +44,7 @@ local function pod_labels(controller, index)
   return labels
 end
 
---- Returns the controller's backends in the Services that clients can use.
+--- Returns the controller's backends in all Services.
 ---@param controller table
 ---@return import.Backend[]
 local function find_backends(controller)
@@ -61,14 +56,9 @@ local function find_backends(controller)
     local nodes = is_whole and setup.nodes or list.map(labels,
       function(each, index) return related.is_behind(service, each) and setup.nodes[index] end)
     if not (is_whole or nodes[1]) then return nil end
-    if value.at(service.value, "spec.clusterIP") ~= "None"
-      and value.at(service.value, "spec.publishNotReadyAddresses") == true then
-      setup:note("warning", "Service %s publishes pods that are not ready. Its clients can get "
-        .. "incomplete results that the simulation does not count.", service.name)
-    end
-    if not admits_clients(setup, service) then return nil end
     Field.root(service):at("spec.selector"):use()
-    return { service = service, controller = controller, nodes = nodes, is_whole = is_whole }
+    return { service = service, controller = controller, nodes = nodes, is_whole = is_whole,
+      admits_clients = admits_clients(setup, service) }
   end)
 end
 
@@ -136,44 +126,6 @@ local function route(backends, field, is_chosen, requests, default)
   end
 end
 
---- Returns true if the Service has the application's name or HTTP port, and selects no other workload of the input.
-local function seems_meant_for(controller, service)
-  local setup = controller.setup
-  if not admits_clients(setup, service)
-    or value.at(service.value, "spec.type") == "ExternalName" then
-    return false
-  end
-  local selector = value.map(service.value, "spec.selector")
-  local function is_other_backend(document)
-    return document ~= controller.document and related.is_behind(service, related.labels(document))
-  end
-  if json.keys(selector)[1]
-    and related.any_selected(controller, { matchLabels = selector }, is_other_backend) then
-    return false
-  end
-  for _, port in ipairs(target_ports(setup, service)) do
-    if port == address.port(setup, "ARC_SERVER_PORT", 8000) then return true end
-  end
-  return value.contains("-" .. service.name .. "-",
-    "-" .. roles.application_name(controller.name) .. "-")
-end
-
-local function warn_of_empty_services(controllers, backends)
-  local is_done = {}
-  for _, backend in ipairs(backends) do
-    if backend.nodes[1] then is_done[backend.service] = true end
-  end
-  for _, controller in ipairs(controllers) do
-    for _, service in ipairs(related.find(controller, "Service")) do
-      if not is_done[service] and seems_meant_for(controller, service) then
-        is_done[service] = true
-        job.note("warning", "Service %s selects none of the simulated pods, so the verdict does "
-          .. "not hold for its clients. Check its selector.", service.name)
-      end
-    end
-  end
-end
-
 --- Sets `write_routes` and `query_routes` in the controllers. Call it once their pods have roles.
 ---@param controllers table[]
 function services.route(controllers)
@@ -183,6 +135,8 @@ function services.route(controllers)
     table.move(own, 1, #own, #backends + 1, backends)
     has_readers = has_readers or has_role(nodes[1] and nodes or { controller.new_pod }, "reader")
   end
+  endpoints.check(controllers, backends)
+  backends = list.filter(backends, function(backend) return backend.admits_clients end)
   local for_writes = services_of_role(backends, "writer")
   local for_queries = services_of_role(backends, "reader")
   for name in pairs(for_writes) do
@@ -191,7 +145,6 @@ function services.route(controllers)
   end
   route(backends, "query_routes", for_queries, "queries", "pods")
   route(backends, "write_routes", for_writes, "writes", "writers")
-  warn_of_empty_services(controllers, backends)
 end
 
 return services

@@ -7,9 +7,17 @@
 #include "protocol/base/quantity.h"
 #include "sim/import/read/items.h"
 
-#define DEPTH_MAX     100
-#define SOURCE_BYTES  256
-#define RESOLVED_TAGS YAML_INT_TAG " " YAML_FLOAT_TAG " " YAML_BOOL_TAG " " YAML_NULL_TAG
+#define DEPTH_MAX      100
+#define SOURCE_BYTES   256
+#define RESOLVED_TAGS  YAML_INT_TAG " " YAML_FLOAT_TAG " " YAML_BOOL_TAG " " YAML_NULL_TAG
+#define NO_BREAK_SPACE "\xC2\xA0"
+#define BAD_INDENT     "the indentation has %s; indent with plain spaces"
+
+/* A recent line whose indentation has a character that looks like a space. */
+struct odd_indent {
+    size_t line;
+    const char *name;
+};
 
 struct yaml_reader {
     struct import_reader *items;
@@ -22,6 +30,7 @@ struct yaml_reader {
     size_t fed_bytes;                 /* the bytes passed to libyaml since the current item began */
     size_t deepest;                   /* the maximum nesting depth within the current value */
     size_t braces_line; /* the last line with "{{" (a sign of a Helm template), or 0 */
+    struct odd_indent odd_indents[8]; /* by line number, modulo the length */
     int last_byte;
     bool is_list, has_content, has_comment;
     char source[SOURCE_BYTES]; /* the path in the last "# Source:" comment */
@@ -47,6 +56,38 @@ static void note_source(struct yaml_reader *reader, const unsigned char *line, s
     }
 }
 
+/* Returns the name of the character at `text` if it looks like a space but cannot indent YAML, or else NULL. */
+static const char *odd_space_name(const char *text)
+{
+    if (import_starts_with(text, NO_BREAK_SPACE)) {
+        return "a no-break space (U+00A0)";
+    }
+    return *text == '\t' ? "a tab" : NULL;
+}
+
+static struct odd_indent *odd_indent_slot(struct yaml_reader *reader, size_t line)
+{
+    return &reader->odd_indents[line % (sizeof reader->odd_indents / sizeof *reader->odd_indents)];
+}
+
+/* Inspects the line that is fed next. A tab is valid in a block scalar, so it is reported only with a syntax error. */
+static void note_odd_indent(struct yaml_reader *reader)
+{
+    const char *text = import_input_peek_text(reader->input);
+    const size_t line = reader->input->place.line;
+    *odd_indent_slot(reader, line) =
+        (struct odd_indent){line, odd_space_name(text + strspn(text, " -"))};
+}
+
+/* Fails the job and returns true if the indentation of this line has an odd character. */
+static bool fail_if_oddly_indented(struct yaml_reader *reader, size_t line)
+{
+    const struct odd_indent *indent = odd_indent_slot(reader, line);
+    const struct import_file_location place = {reader->input->place.file, line};
+    return indent->line == line && indent->name != NULL &&
+           !import_fail(reader->items->job, place, "not valid YAML: " BAD_INDENT, indent->name);
+}
+
 /* Feeds libyaml one line per call, so that `braces_line` (the last line with "{{") stays close to the line that is
  * being parsed. */
 static int feed_yaml_parser(void *context, unsigned char *buffer, size_t room_bytes,
@@ -58,6 +99,9 @@ static int feed_yaml_parser(void *context, unsigned char *buffer, size_t room_by
     for (; reader->fed_line < reader->input->place.line && length < room_bytes; length += 1) {
         buffer[length] = '\n';
         reader->fed_line += 1;
+    }
+    if (reader->last_byte == '\n' || reader->last_byte == 0) {
+        note_odd_indent(reader);
     }
     for (int byte = 0; length < room_bytes && byte != '\n';) {
         byte = import_input_next_byte(reader->input);
@@ -105,6 +149,12 @@ static bool parse_next_event(struct yaml_reader *reader)
                            reader->parser.problem);
     }
     place.line = reader->parser.problem_mark.line + 1;
+    if (fail_if_oddly_indented(reader, place.line) ||
+        (reader->parser.error == YAML_SCANNER_ERROR && reader->parser.context != NULL &&
+         strstr(reader->parser.context, "simple key") != NULL &&
+         fail_if_oddly_indented(reader, reader->parser.context_mark.line + 1))) {
+        return false;
+    }
     return fail_syntax(reader, place, reader->parser.problem);
 }
 
@@ -287,6 +337,12 @@ static bool read_members(struct yaml_reader *reader, json_t *object, size_t dept
         const char *text = mapping_key_text(reader);
         if (text == NULL) {
             return fail_syntax(reader, current_event_location(reader), "a key is not a string");
+        }
+        /* YAML reads no-break spaces as a part of the key, which then belongs to another mapping. */
+        if (import_starts_with(text, NO_BREAK_SPACE) && reader->event.type == YAML_SCALAR_EVENT &&
+            reader->event.data.scalar.style == YAML_PLAIN_SCALAR_STYLE) {
+            return import_fail(reader->items->job, current_event_location(reader), BAD_INDENT,
+                               odd_space_name(text));
         }
         char *key = sim_copy_text(text);
         bool is_read = read_member(reader, object, key, depth);

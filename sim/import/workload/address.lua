@@ -48,6 +48,28 @@ function address.resolve_port(setup, port)
   return math.type(port) == "integer" and port or 0
 end
 
+--- Returns the setting that has the port for clients and probes.
+---@param setup import.Setup
+---@return string
+function address.http_variable(setup)
+  return setup.program == "replisim" and "ARC_CLUSTER_CONTROL_ADDR" or "ARC_SERVER_PORT"
+end
+
+--- Returns the port for clients and probes, or 0 if it is unknown.
+---@param setup import.Setup
+---@return integer
+function address.http_port(setup)
+  return address.port(setup, address.http_variable(setup), setup.program == "arc" and 8000 or 0)
+end
+
+--- Returns the number or name of the pods' port to which an entry of a Service's `ports` leads.
+---@param entry any
+---@return any
+function address.target_port(entry)
+  local target = value.at(entry, "targetPort")
+  return target ~= 0 and target ~= "" and target or value.at(entry, "port")
+end
+
 --- Returns true if a sidecar or a process of the host may listen on the pod's address too.
 ---@param setup import.Setup
 ---@return boolean
@@ -78,7 +100,7 @@ function address.namespace_mistake(setup, rest)
       "the pods run in the namespace that their addresses name, since the manifests set none")
   end
   if not is_other and #domain > #".svc." and not domain:find("^%.svc%.cluster%.local%.?$") then
-    job.note_about("warning", setup.workload.name, "the DNS domain in an address is not "
+    setup:doubt("dns-domain", nil, "the DNS domain in an address is not "
       .. "cluster.local. The simulation assumes that it is the domain of your cluster.")
   end
 end

@@ -1,6 +1,7 @@
 -- Maps the probes and the preStop hook of a container to those of a simulated pod.
 local Setup = require "sim.import.workload.setup"
 local address = require "sim.import.workload.address"
+local job = require "sim.import.job"
 local native = require "sim.import.native"
 local releases = require "sim.base.lua.releases"
 local value = require "sim.import.value"
@@ -10,6 +11,11 @@ local probe = {}
 local CONTROL_ADDRESS = "ARC_CLUSTER_CONTROL_ADDR"
 local PEER, RAFT = table.unpack(address.PEER_PORTS)
 local SIMULATED_PATHS = value.set_of "/readyz /healthz /ready /health"
+
+-- A probe that kills sooner than this is not judged. These are estimates, because a simulated process starts at once
+-- and never stalls. Arc opens its query engine, verifies its license and replays its log before it listens.
+local START_S = { arc = 15, replisim = 3 }
+local STALL_S = 5
 
 -- Maps Arc's HTTP routes to the simulated probe paths.
 local ARC_ROUTES = {
@@ -40,7 +46,7 @@ end
 --- Returns true if the probe may reach something other than the node: a sidecar, or another host.
 local function may_reach_other_server(setup, handler)
   local port = address.resolve_port(setup, value.at(handler, "port"))
-  if value.has(handler, "host") then return true end
+  if value.text(handler, "host") ~= "" then return true end
   if setup.program == "replisim" and port ~= 0
     and port == address.port(setup, CONTROL_ADDRESS, 9300) then
     return false
@@ -73,6 +79,21 @@ local function may_be_peer_port(setup, port)
   return port == peer_port or port == raft_port or peer_port == 0 or raft_port == 0
 end
 
+--- The kubelet resolves `host` on its own Node, and neither program serves gRPC.
+local function check_handler(setup, name, spec)
+  for _, kind in ipairs { "httpGet", "tcpSocket" } do
+    local host = value.text(spec, kind .. ".host")
+    if (host == "localhost" or host == "::1" or host:find("^127%."))
+      and value.at(setup.pod, "spec.hostNetwork") ~= true then
+      setup:problem("probe_host", { probe = name, field = ("%s.%s.host"):format(name, kind) })
+    end
+  end
+  if value.has(spec, "grpc") and setup.program then
+    setup:problem("probe_grpc", { probe = name, field = name .. ".grpc",
+      is_doubtful = may_reach_other_server(setup, spec.grpc) })
+  end
+end
+
 local function check_address(setup, name, spec)
   local is_http, is_arc = value.has(spec, "httpGet"), setup.program == "arc"
   local kind = is_http and "httpGet" or "tcpSocket"
@@ -97,7 +118,8 @@ local function check_address(setup, name, spec)
     problem.is_doubtful = setup:may_differ(variable) or may_reach_other_server(setup, handler)
       or not is_http and (setup:may_differ(PEER.bound) or setup:may_differ(RAFT.bound))
     if source then
-      setup:note("warning", "the %s uses port %d, but %s HTTP port is %s unless %s changes it "
+      setup:doubt("probe-port", name,
+        "the %s uses port %d, but %s HTTP port is %s unless %s changes it "
         .. "(%s). A probe on the wrong port always fails. The simulation assumes that the port "
         .. "is right.", name, port, is_arc and "Arc's" or "the node's", shown_port or "another",
         source, variable)
@@ -111,6 +133,31 @@ local function check_address(setup, name, spec)
     check_scheme(setup, name, handler)
   elseif handler ~= nil and needs_http_port and setup:runs_replisim_node() then
     check_control_address(setup, handler)
+    if value.text(handler, "scheme") == "HTTPS" then
+      setup:problem("probe_node_scheme", { probe = name, field = name .. ".httpGet.scheme",
+        value = "HTTP", is_doubtful = may_reach_other_server(setup, handler) })
+    end
+  end
+end
+
+--- Lists a probe that would kill a real process while it starts, or during a short stall.
+local function check_timing(setup, name, spec)
+  local function setting(key, default)
+    local number = value.at(spec, key)
+    return math.type(number) == "integer" and number > 0 and math.min(number, value.INT32_MAX)
+      or default
+  end
+  local failing_s = (setting("failureThreshold", 3) - 1) * setting("periodSeconds", 10)
+  local start_s, stall_s = setting("initialDelaySeconds", 0) + failing_s,
+    failing_s + setting("timeoutSeconds", 1)
+  local guards_start = name == "startupProbe" or not value.has(setup.container, "startupProbe")
+  local effect = guards_start and start_s < (START_S[setup.program] or 0)
+      and ("needs %d s to start"):format(start_s + 1)
+    or name == "livenessProbe" and stall_s < STALL_S and ("stalls for %d s"):format(stall_s)
+  if effect and name ~= "readinessProbe" then
+    job.leave_unjudged({ "probe-timing", setup.workload.name, name }, setup.place,
+      "The %s of %s can kill a process that %s. A simulated process starts at once and never \z
+      stalls. Raise failureThreshold.", name, setup.workload.name, effect)
   end
 end
 
@@ -136,7 +183,8 @@ local function simulated_arc_path(setup, name, spec, path)
   for _, route in ipairs(ARC_ROUTES) do
     if path and native.matches(route.glob, path) then
       if route.warning then
-        setup:note("warning", "the %s %s. It is simulated as %s.", name, route.warning, route.path)
+        setup:doubt("probe-route", name, "the %s %s. It is simulated as %s.", name,
+          route.warning, route.path)
       end
       return route.path
     end
@@ -153,7 +201,9 @@ function probe.path(setup, name)
   if not setup.pod then return setup.release == "current" and "/readyz" or "/ready" end
   local spec, is_readiness = value.at(setup.container, name), name == "readinessProbe"
   local path = request_path(spec)
+  check_handler(setup, name, spec)
   check_address(setup, name, spec)
+  check_timing(setup, name, spec)
   if setup.program == "arc" then return simulated_arc_path(setup, name, spec, path) end
   if path and not value.contains(value.text(spec, "httpGet.path"), "?") then
     if SIMULATED_PATHS[path] then
@@ -169,6 +219,9 @@ function probe.path(setup, name)
   end
   local needs_ready = not value.has(spec, "tcpSocket")
     and (is_readiness or (path or ""):find("ready"))
+  if value.has(spec, "httpGet") then
+    setup:leave_unjudged("probe-route", name, "the path of the %s is not simulated.", name)
+  end
   setup:note("assumed", "the %s succeeds %s", name, needs_ready
     and "once the node has caught up, like /readyz" or "while the process runs, like /healthz")
   return needs_ready and "/readyz" or "/healthz"

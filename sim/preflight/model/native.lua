@@ -97,6 +97,7 @@ local releases = require "sim.base.lua.releases"
 ---@field is_replicating boolean
 ---@field replacement_s integer how long replacing one pod may take, according to its fields
 ---@field volume preflight.Volume
+---@field autoscaler? integer an index in `Model.objects`; `replicas` is then its minimum
 ---@field placement preflight.WorkloadPlacement
 ---@field headless_service? integer an index in `Model.objects`
 ---@field budgets integer[] the indexes of the PodDisruptionBudgets that limit its evictions

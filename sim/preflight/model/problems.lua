@@ -45,7 +45,7 @@ function problems.list(model, line_of)
     for _, workload in ipairs(model.workloads) do
       local is_meant = problem.workload == workload.name
         or not problem.workload and (not problem.variable or workload.settings[problem.variable])
-      if is_meant and workload.replicas > 0 then
+      if is_meant and (workload.replicas > 0 or problem.is_about_absent_pods) then
         local object, path = locate(model, workload, problem)
         found[#found + 1] = patch.merge(problem,
           { workload = workload.name, file = problem.file or object.file,

@@ -3,6 +3,7 @@ local addresses = require "sim.preflight.remedies.addresses"
 local controllers = require "sim.preflight.remedies.controllers"
 local placement = require "sim.preflight.remedies.placement"
 local pods = require "sim.preflight.remedies.pods"
+local services = require "sim.preflight.remedies.services"
 local settings = require "sim.preflight.remedies.settings"
 local volumes = require "sim.preflight.remedies.volumes"
 
@@ -44,6 +45,15 @@ row(1, "liveness-probe", "cannot_start stuck no_reader no_leader",
 row(1, "startup-probe", "cannot_start stuck no_reader no_leader", pods.health_probe("startupProbe"))
 row(1, "probe-address", "cannot_start", pods.probe_address)
 row(1, "raft-address", "cannot_start", addresses.advertise)
+row(1, "service-selector", "cannot_start",
+  services.correct "service_selects_none service_wrong_role")
+row(1, "service-port", "cannot_start", services.correct "service_closed_port")
+row(1, "service-endpoints", "cannot_start", services.correct "service_unready_pods")
+row(1, "traffic-policy", "cannot_start", services.correct "service_local_traffic")
+row(1, "route-port", "cannot_start", services.correct "route_unknown_port")
+row(1, "dns-policy", "cannot_start", services.dns_policy)
+row(1, "network-policy", "cannot_start", services.network_policy)
+row(1, "probe-host", "cannot_start", services.probe_host)
 row(1, "volume-mount", "cannot_start " .. ANY, volumes.volume_mount)
 
 row(1, "published-addresses", "unregistered stuck incomplete no_reader no_leader",
@@ -91,6 +101,7 @@ row(4, "volume-size", "no_room stuck", volumes.volume_size)
 row(5, "volume-claim", ANY, volumes.volume_claim)
 row(6, "long-grace-period", "lost", pods.grace())
 row(6, "long-min-ready", "lost no_reader", pods.min_ready())
+row(7, "pods-behind-service", "cannot_start", services.pods_behind_service)
 row(7, "readers", "lost no_reader", controllers.replicas("reader", 2, "@ has a single pod."))
 row(7, "voters", "lost stuck no_leader", controllers.voters)
 row(7, "writers", ANY, controllers.replicas("writer", 3,

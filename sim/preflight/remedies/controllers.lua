@@ -10,7 +10,8 @@ function controllers.update_strategy(site)
   local key = site.workload.kind == "StatefulSet" and "updateStrategy" or "strategy"
   local old = site.spec[key] or {}
   if old.type ~= "Recreate" and ((old.rollingUpdate or {}).maxUnavailable or 1) == 1 then return end
-  return { cause = "A rollout of @ stops several pods at once.", at = "spec." .. key,
+  return { at = "spec." .. key, cause = "A rollout of @ stops several pods at once"
+      .. (key == "strategy" and "." or ", if the feature gate MaxUnavailableStatefulSet is on."),
     text = "Set maxUnavailable: 1 in the update strategy of @.",
     spec = { [key] = { type = "RollingUpdate", rollingUpdate = { maxUnavailable = 1 } } } }
 end
@@ -37,6 +38,16 @@ function controllers.replicas(role, wanted, cause)
   return function(site)
     local count = site.workload.replicas
     if site.workload.role ~= role or count == 0 or count >= wanted then return end
+    local index = site.workload.autoscaler
+    if index then
+      local maximum = site.model.objects[index].value.spec.maxReplicas
+      local is_too_low = math.type(maximum) == "integer" and maximum < wanted
+      return { object = index, at = "spec.minReplicas",
+        cause = "At the minimum of its autoscaler, " .. cause,
+        spec = { minReplicas = wanted, maxReplicas = is_too_low and wanted or nil },
+        text = ("Set minReplicas%s: %d in the HorizontalPodAutoscaler of @.")
+          :format(is_too_low and " and maxReplicas" or "", wanted) }
+    end
     return { cause = cause, at = "spec.replicas", spec = { replicas = wanted },
       text = ("Set replicas: %d in @."):format(wanted) }
   end
