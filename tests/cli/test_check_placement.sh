@@ -93,7 +93,7 @@ place()
 place 0 '' ''
 has out.txt '3 pods of w may run on one Node, whose loss would cost the Raft majority' \
     '2 pods of r may run on one Node, whose loss would cost all readers'
-has flat.txt 'pods:[w-0]' 'pods:[r-1]' name:shared-node/w name:shared-node/r
+has flat.txt 'pods:[w-0]' 'pods:[r-1]' name:shared-node/w name:shared-node/r name:parallel-drain/w
 
 place 0 "$(spread $host 'set: w' ScheduleAnyway)" "affinity: {$(apart $host 'set: typo')}"
 has flat.txt shared-node/w shared-node/r
@@ -151,6 +151,11 @@ has out.txt 'no Node in 2 zones satisfies the topologySpreadConstraints'
 place 1 "affinity: {$(beside $host 'set: r')}" "affinity: {$(beside $host 'set: w')}"
 has out.txt 'satisfies the podAffinity'
 
+title="one Node too few"
+workload w writer 10 "affinity: {$(among $host 'a, b, c, d, e, f, g, h, i'), $(apart $host 'set: w')}" >db.yaml
+run import-k8s db.yaml
+has out.txt 'a pod of w stays Pending'
+
 # The first choice for the readers would leave no Node for the writers.
 place 0 "affinity: {$(among $host 'a, b, c'), $(apart $host 'app: db')}" "affinity: {$(among $host 'a, d, e')}"
 has flat.txt 'name:d,pods:[r-' 'name:e,pods:[r-'
@@ -201,6 +206,7 @@ has flat.txt node-drain/no_reader/r 'desired_healthy:3,disruptions_allowed:2,exp
 cluster "$alone" "$alone"
 budget db 'app: db' 'minAvailable: 4' >>db.yaml
 check 0 node-drain
+lacks flat.txt parallel-drain
 echo '---
 {apiVersion: apps/v1, kind: Deployment, metadata: {name: ui}, spec: {replicas: 2, selector: {matchLabels: {app: db}},
  template: {metadata: {labels: {app: db}}, spec: {containers: [{name: ui, image: ui}]}}}}' >>db.yaml

@@ -13,6 +13,7 @@ local constraints = {}
 --- What a pod requires of one label of its Node.
 ---@class import.LabelRule
 ---@field only? string[] the allowed values; absent if any other than `excluded` is allowed
+---@field allowed? table<string, true> the same as a set
 ---@field excluded table<string, true>
 ---@field is_required? boolean
 ---@field is_forbidden? boolean
@@ -72,8 +73,11 @@ local function resolve_choice(choice)
   local resolved = {}
   for key, rule in pairs(choice) do
     local level = LEVELS[key]
+    rule.allowed = {}
     rule.only = rule.only and list.filter(rule.only, function(each)
-      return not rule.excluded[each]
+      if rule.excluded[each] or rule.allowed[each] then return false end
+      rule.allowed[each] = true
+      return true
     end)
     if rule.only and #rule.only == 0
       or rule.is_forbidden and (rule.is_required or level == "node") then
@@ -144,10 +148,10 @@ end
 
 local function are_compatible(left, right)
   for key, rule in pairs(left) do
-    local common = { [key] = { only = rule.only, excluded = {} } }
-    if rule.only and right[key] and right[key].only then
-      require_label(common, key, "In", right[key].only)
-      if #common[key].only == 0 then return false end
+    local other = right[key] or {}
+    if rule.only and other.only
+      and #list.filter(rule.only, function(each) return other.allowed[each] end) == 0 then
+      return false
     end
   end
   return true
@@ -192,25 +196,39 @@ local function matches_label_keys(controller, term, document)
   return true
 end
 
+--- Workloads often have equal terms, which are evaluated only once.
+local selections = {}
+
+--- Returns the controllers that a term selects, and whether it also selects pods of other applications.
+local function find_targets(controller, term, by_document)
+  local is_relative = value.has(term, "matchLabelKeys") or value.has(term, "mismatchLabelKeys")
+  local key = (is_relative and "/" .. controller.name or controller.namespace)
+    .. native.encode({ term })
+  if not selections[key] then
+    local selector, found = value.at(term, "labelSelector"), { targets = {} }
+    related.any_selected(controller, selector, function(document)
+      if related.selects(selector, { document = document }) and not document.is_replaced
+        and value.has(document.value, "spec.template")
+        and covers_namespace(controller, term, document)
+        and matches_label_keys(controller, term, document) then
+        if by_document[document] then found.targets[by_document[document]] = true end
+        found.has_others = found.has_others or not by_document[document]
+      end
+    end)
+    selections[key] = found
+  end
+  return selections[key].targets, selections[key].has_others
+end
+
 --- Reads an affinity term or a spread constraint. Also returns whether it selects pods of other applications.
 local function read_term(controller, field, path, by_document)
-  local term, selects_others = field.value, false
-  local rule = { owner = controller, path = path, targets = {},
+  local targets, has_others = find_targets(controller, field.value, by_document)
+  local rule = { owner = controller, path = path, targets = targets,
     level = LEVELS[value.string(field:at("topologyKey").value)] }
-  local selector = field:at("labelSelector").value
-  related.any_selected(controller, selector, function(document)
-    if related.selects(selector, { document = document }) and not document.is_replaced
-      and value.has(document.value, "spec.template")
-      and covers_namespace(controller, term, document)
-      and matches_label_keys(controller, term, document) then
-      if by_document[document] then rule.targets[by_document[document]] = true end
-      selects_others = selects_others or not by_document[document]
-    end
-  end)
-  for _, key in ipairs(value.list(term, "matchLabelKeys")) do
+  for _, key in ipairs(value.list(field.value, "matchLabelKeys")) do
     rule.is_per_revision = rule.is_per_revision or REVISION_LABELS[key]
   end
-  return rule, selects_others
+  return rule, has_others
 end
 
 local function use_term(controller, field)
@@ -238,19 +256,18 @@ end
 
 --- One pod must match all terms. Where pods of other applications run is unknown, so affinity to them is not simulated.
 local function read_affinity(controller, rules, by_document)
-  local path, attracts = "affinity.podAffinity", {}
+  local path, attracts, targets = "affinity.podAffinity", {}, nil
   local terms = elements(controller.pod_spec:at(path .. "." .. REQUIRED))
   controller.pod_spec:at(path .. "." .. PREFERRED):use()
   for index, term in ipairs(terms) do
     local rule, selects_others = read_term(controller, term, path, by_document)
     if selects_others or not (rule.level and next(rule.targets)) then return end
-    attracts[index] = rule
-    for target in next, attracts[1].targets do
-      attracts[1].targets[target] = rule.targets[target]
-    end
+    local common = {}
+    for target in next, targets or rule.targets do common[target] = rule.targets[target] end
+    attracts[index], targets = rule, common
   end
   for index, rule in ipairs(attracts) do
-    rule.targets, rules.attracts[index] = attracts[1].targets, rule
+    rule.targets, rules.attracts[index] = targets, rule
     rules.mentions_zones = rules.mentions_zones or rule.level == "zone"
     use_term(controller, terms[index])
   end

@@ -167,6 +167,15 @@ local function list_sharing(cluster)
   end
 end
 
+--- The simulation drains one Node at a time, which may not show that a budget is missing.
+local function list_missing_budget(cluster, controller)
+  local loss = list_losses(cluster, controller.setup.nodes)[1]
+  if controller.budgets[1] or controller.replicas < 2 or not loss then return end
+  job.leave_unjudged({ "parallel-drain", controller.name }, controller.spec:at("replicas"):place(),
+    "No PodDisruptionBudget selects the pods of %s, so draining several Nodes at once could cost \z
+    %s. The simulation drains one Node at a time.", controller.name, loss)
+end
+
 -- ---- The result ---------------------------------------------------------------------------------
 
 --- Gives each Node that has pods a name that a scenario can use, and returns these Nodes.
@@ -253,11 +262,12 @@ local function describe_zones(cluster)
   end)
 end
 
---- Sets `placement` in each controller, and returns that of the cluster. The pods must have their roles.
+--- Sets `placement` in each controller, and returns that of the cluster. The pods must have their roles, and
+--- the controllers their budgets.
 ---@param controllers table[]
 ---@return preflight.Placement
 function placement.read(controllers)
-  local by_document, members, mentions_zones = {}, {}, false
+  local by_document, members, mentions_zones = {}, {}, nil
   for _, controller in ipairs(controllers) do by_document[controller.document] = controller end
   for _, controller in ipairs(controllers) do
     controller.rules = constraints.read(controller, by_document)
@@ -272,6 +282,7 @@ function placement.read(controllers)
   for _, controller in ipairs(controllers) do
     check_surge(controllers, controller)
     describe_workload(cluster, controller)
+    list_missing_budget(cluster, controller)
   end
   list_sharing(cluster)
   if mentions_zones then

@@ -249,8 +249,9 @@ function read.cluster(controllers)
     combined.counts.writer = 1
     job.note("assumed", "no pod is a writer, so writer-1 is added, without a controller (--role)")
   end
+  local all_budgets = budgets.read(controllers)
   combined.placement = placement.read(controllers)
-  combined.placement.budgets = budgets.read(controllers)
+  combined.placement.budgets = all_budgets
   for index, controller in ipairs(controllers) do
     references.check(controller)
     autoscaler.check(controller)

@@ -39,10 +39,8 @@ end
 
 local function admits(label_rule, name)
   if not label_rule then return true end
-  for _, allowed in ipairs(label_rule.only or {}) do
-    if allowed == name then return true end
-  end
-  return not label_rule.only and not label_rule.excluded[name or false]
+  if label_rule.only then return label_rule.allowed[name or false] end
+  return not label_rule.excluded[name or false]
 end
 
 local function is_selected(rules, node, zone)
@@ -134,7 +132,8 @@ local function list_places(state, pod)
       if controller.is_unconstrained or is_selected(rules, node, zone) then
         local is_new = not node.name and not node.zone
         places[#places + 1] = { node = node, zone = zone, is_new = is_new,
-          key = ("%s/%s"):format(node.name or is_new and "" or index, zone.name) }
+          key = ("%s/%s"):format(node.name or is_new and "" or index,
+            state.has_zone_rules and zone.name or "") }
       end
     end
   end
@@ -160,7 +159,7 @@ local function bind(state, pod, place, change)
 end
 
 --- Places the pods from `index` on. Pods of one controller are interchangeable, so a place that has failed for one is
---- not tried for the later ones.
+--- not tried for the later ones. Without rules about zones, neither is the same Node in another zone.
 local function place_from(state, index, failed)
   local pod, tried = state.pods[index], {}
   if not pod then return true end
@@ -194,6 +193,7 @@ local function new_state(controllers)
   for _, controller in ipairs(controllers) do
     local rules = controller.rules
     for _, choice in ipairs(rules.choices) do
+      state.has_zone_rules = state.has_zone_rules or choice.zone ~= nil
       for _, name in ipairs(choice.zone and choice.zone.only or {}) do
         job.append_unique(zone_names, name, math.huge)
       end
@@ -206,6 +206,7 @@ local function new_state(controllers)
     end
     for _, rule in ipairs(rules.repels) do state.has_conflicts[rule.level] = true end
     state.has_conflicts.node = state.has_conflicts.node or next(rules.host_ports) ~= nil
+    state.has_zone_rules = state.has_zone_rules or rules.mentions_zones
     state.has_affinity = state.has_affinity
       or not controller.is_unconstrained and rules.attracts[1] ~= nil
   end

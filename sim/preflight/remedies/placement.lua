@@ -202,7 +202,7 @@ function placement.unpin_node(site)
   local own = site.workload.placement
   local fields, path = remove_pins(site, "node")
   local is_crowded = has_node(site, function(node) return #node.pods > 1 end)
-  if not fields or own.is_schedulable and not is_crowded then return nil end
+  if not (fields and path) or own.is_schedulable and not is_crowded then return nil end
   local name, needs_term = path:match("%a+$"), own.is_schedulable and own.pods_per_node_max > 1
   if needs_term then
     fields.affinity = fields.affinity or {}
@@ -226,7 +226,9 @@ function placement.unpin_zone(site)
   local fields, path = remove_pins(site, "zone")
   local is_confined = own.zones and #own.zones < 3 or value.has(fields, "affinity.podAffinity")
   local is_at_risk = has_node(site, function(node) return is_costly[node.zone] end)
-  if not (fields and is_confined) or own.is_schedulable and not is_at_risk then return nil end
+  if not (fields and path and is_confined) or own.is_schedulable and not is_at_risk then
+    return nil
+  end
   -- kubectl merges spread constraints by topologyKey and kustomize may replace them, so the patch has all of them.
   local key, name = "topology.kubernetes.io/zone", path:match("%a+$")
   local spreads = value.list(site.pod, "topologySpreadConstraints")
