@@ -9,6 +9,13 @@ if ! python3 -c 'import yaml' 2>/dev/null; then
     exit 77
 fi
 
+# An accepted outage fails when it grows.
+cp "$sources/tests/data/check/sound-three-writers.yaml" db.yaml
+run check db.yaml --data 1MiB --seeds 3 --only pod-crash --at-most no_leader=0s --no-fixes --out known
+run check db.yaml --only pod-crash --baseline known/check.json --config raft_election_timeout=5000 --no-fixes --json --out out
+expect 1 '' "slower elections"
+tr -d ' \n' <out.txt | grep -q '"grown_by":"seconds","seeds":12,"status":"grown"' || fail "slower elections: not grown"
+
 # The sample lacks only the query gate of its readers.
 gate='            - {name: ARC_CLUSTER_QUERY_GATE_ON_CATCHUP, value: "true"}'
 sed "/ARC_CLUSTER_ROLE, value: \"reader\"/a\\
