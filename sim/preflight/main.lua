@@ -3,6 +3,7 @@ local baseline = require "sim.preflight.baseline"
 local conditions = require "sim.preflight.conditions"
 local delivery = require "sim.preflight.delivery.delivery"
 local explore = require "sim.preflight.runs.explore"
+local grace = require "sim.preflight.grace"
 local native = require "sim.preflight.model.native"
 local operations = require "sim.preflight.runs.operations"
 local report = require "sim.preflight.report"
@@ -170,6 +171,7 @@ function main.check(request)
   end
   local findings = search.find(context, outcomes)
   local files = add_scenarios(delivery.prepare(context, findings), outcomes)
+  if known then grace.add_findings(context.model, known, outcomes, findings) end
   warn_of_unused_names(context, request)
   ---@type preflight.Report
   local result = {

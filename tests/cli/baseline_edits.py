@@ -92,9 +92,6 @@ HARMLESS: dict[str, Edit] = {
     "a label": lambda objects: workload(objects, "reader")["template"]["metadata"]["labels"].update(team="data"),
     "an annotation": lambda objects: objects[0]["metadata"].update(annotations={"owner": "data"}),
     "a log level": variable("writer", "ARC_LOG_LEVEL", "debug"),
-    "a time zone": variable("reader", "TZ", "UTC"),
-    "a shorter history": spec("writer", revisionHistoryLimit=3),
-    "a pull policy": lambda objects: container(objects, "reader").update(imagePullPolicy="IfNotPresent"),
     "larger claims": enlarge_claims,
     "objects in reverse order": lambda objects: objects.reverse(),
     "more grace time for the writers": grace("writer", 60),
@@ -108,6 +105,9 @@ HARMLESS: dict[str, Edit] = {
     "a pause between writers": spec("writer", minReadySeconds=7),
     "a longer pause between readers": spec("reader", minReadySeconds=20),
     "a preStop hook for the readers": pre_stop("reader", 3),
+    "a preStop hook for the writers": pre_stop("writer", 2),
+    "a delayed readiness probe for the writers": probe("writer", "readiness", initialDelaySeconds=3),
+    "a slower readiness probe for the writers": probe("writer", "readiness", periodSeconds=6),
     "a third reader": spec("reader", replicas=3),
 }
 

@@ -72,6 +72,15 @@ check db.yaml --baseline edited.json --out out
 expect 1 '' "$title"
 holds 'any("scenario does not run" in text for text in d["warnings"])'
 
+title='less time to stop'
+run check db.yaml --data 1MiB --seeds 1 --only scale --no-fixes --out graceful
+for row in 30:0 5:1; do
+    sed "s/terminationGracePeriodSeconds: 45/terminationGracePeriodSeconds: ${row%:*}/" db.yaml >cut.yaml
+    run check cut.yaml --only scale --no-fixes --baseline graceful/check.json --out out
+    expect "${row#*:}" '' "$title: ${row%:*} s"
+done
+grep -q 'SIGKILL follows SIGTERM after 5 s' out.txt || fail "$title: $(cat out.txt)"
+
 title='a failing check keeps a baseline in --out'
 sed 's|path: /readyz, port: 9300|path: /readyz, port: 9301|' db.yaml >bad.yaml
 ln -s known/check.json link.json
