@@ -130,8 +130,13 @@ enum rp_barrier {
     RP_BARRIER_FORWARDED,
     RP_BARRIER_READ_INDEX
 };
+/* behaviour.md 10.1: the walk also begins if the barrier fails, or only once it has passed. AFTER_BARRIER needs the
+ * barrier READ_INDEX, which is retried. */
+enum rp_walk_start { RP_WALK_EVEN_WITHOUT_BARRIER, RP_WALK_AFTER_BARRIER };
 /* behaviour.md 11 */
 enum rp_ready_rule { RP_READY_UP, RP_READY_WALK_DONE, RP_READY_SETTLED, RP_READY_BARRIER_SETTLED };
+/* behaviour.md 11: a file that no peer has keeps a starting node unready, or the node gives it up. */
+enum rp_lost_file { RP_LOST_FILE_AWAITED, RP_LOST_FILE_GIVEN_UP };
 /* behaviour.md 11: whether `max_staleness` ends the readiness of a node. LIMITED needs the barrier READ_INDEX. */
 enum rp_staleness { RP_STALENESS_UNLIMITED, RP_STALENESS_LIMITED };
 /* behaviour.md 1.2: whom the manifest names as the origin of a file that another node has rewritten. */
@@ -235,6 +240,10 @@ enum rp_cancel_rule { RP_CANCEL_BETWEEN_TRIES, RP_CANCEL_AT_STOP, RP_CANCEL_AT_O
 /* behaviour.md 13.4. HOOKS_FIRST: registrar, then coordinator with the listener last, then the flush
  * of what was ingested. REGISTERS_LAST_FLUSH: that flush comes first. */
 enum rp_stop_order { RP_STOP_HOOKS_FIRST, RP_STOP_REGISTERS_LAST_FLUSH, RP_STOP_DRAINS_FIRST };
+/* behaviour.md 13.4: whether a stop waits until a peer has the node's last files, and whether a stopping leader first
+ * transfers leadership. The order DRAINS_FIRST does both in its own way. */
+enum rp_last_copy { RP_LAST_COPY_LEAVES, RP_LAST_COPY_AWAITS_PEER };
+enum rp_stopping_leader { RP_STOPPING_LEADER_EXITS, RP_STOPPING_LEADER_TRANSFERS };
 /* behaviour.md 13.3, 10.1: is the listener open, and are file callbacks attached, before the walk? */
 enum rp_start_order { RP_START_WALK_BEFORE_LISTENER, RP_START_LISTENER_FIRST };
 enum rp_callbacks { RP_CALLBACKS_AFTER_CONSENSUS, RP_CALLBACKS_FROM_BIRTH };
@@ -311,7 +320,9 @@ struct rp_traits {
     enum rp_leader_wait leader_wait;
     enum rp_barrier barrier;
     uint32_t barrier_timeout_s; /* unless it is configured */
+    enum rp_walk_start walk_start;
     enum rp_ready_rule ready_rule;
+    enum rp_lost_file lost_file;
     enum rp_staleness staleness;
     enum rp_rewrite_origin rewrite_origin;
     enum rp_registration registration;
@@ -349,6 +360,8 @@ struct rp_traits {
     enum rp_cancel_rule cancel_rule;
     uint32_t stop_delay_s; /* the node keeps working this long after SIGTERM */
     enum rp_stop_order stop_order;
+    enum rp_last_copy last_copy;
+    enum rp_stopping_leader stopping_leader;
     enum rp_start_order start_order;
     enum rp_callbacks callbacks;
     enum rp_serve_context serve_context;

@@ -7,7 +7,9 @@
 /* The values of a trait ascend from the oldest behaviour, so a removal never undoes a fix of a later release. */
 #define AT_LEAST(trait, value) ((trait) = (trait) < (value) ? (value) : (trait))
 
-/* ---- Removals. Each cites behaviour.md, whose section 19 describes Arc's behaviour. ------------ */
+/* ---- Removals ---------------------------------------------------------------------------------- */
+
+/* Each number is a section of behaviour.md, whose section 19 says what Arc does there. */
 
 /* 2 */
 static void retry_registrations(struct rp_traits *traits)
@@ -15,10 +17,11 @@ static void retry_registrations(struct rp_traits *traits)
     AT_LEAST(traits->registration, RP_REGISTER_UNTIL_SEEN);
 }
 
-/* 2. Recovery uses the registrar that retries. */
+/* 2. Recovery needs a registrar that retries, and a manifest that tells a deleted file from a new one. */
 static void register_files_found_at_start(struct rp_traits *traits)
 {
     AT_LEAST(traits->flush_recovery, RP_FLUSH_RECOVERY_FROM_DISK);
+    AT_LEAST(traits->deletion_memory, RP_DELETIONS_TOMBSTONES);
     retry_registrations(traits);
 }
 
@@ -33,11 +36,52 @@ static void register_last_flush(struct rp_ingest_rules *rules)
     rules->registers_last_flush = true;
 }
 
-/* 10.4 */
+/* 13.4 */
+static void await_copies_at_stop(struct rp_traits *traits)
+{
+    AT_LEAST(traits->last_copy, RP_LAST_COPY_AWAITS_PEER);
+}
+
+/* 13.4 */
+static void transfer_leadership_at_stop(struct rp_traits *traits)
+{
+    AT_LEAST(traits->stopping_leader, RP_STOPPING_LEADER_TRANSFERS);
+}
+
+/* 12.2. Queries read the sources of a merge until its output has arrived. */
+static void merge_atomically(struct rp_traits *traits)
+{
+    if (traits->compaction != RP_COMPACTION_NONE) {
+        AT_LEAST(traits->merges, RP_MERGES_AS_A_WHOLE);
+        AT_LEAST(traits->compaction, RP_COMPACTION_UNTIL_SEEN);
+        AT_LEAST(traits->deletion_memory, RP_DELETIONS_TOMBSTONES);
+        AT_LEAST(traits->local_deletes, RP_DELETES_RECHECKED);
+    }
+}
+
+/* 10.1 */
+static void catch_up_only_with_leader(struct rp_traits *traits)
+{
+    if (traits->catchup != RP_CATCHUP_NONE) {
+        AT_LEAST(traits->barrier, RP_BARRIER_READ_INDEX);
+        AT_LEAST(traits->walk_start, RP_WALK_AFTER_BARRIER);
+    }
+}
+
+/* 11. Only from this rule on do failed pulls keep a node unready. */
+static void give_up_lost_files(struct rp_traits *traits)
+{
+    if (traits->ready_rule >= RP_READY_SETTLED) {
+        AT_LEAST(traits->lost_file, RP_LOST_FILE_GIVEN_UP);
+    }
+}
+
+/* 10.4. A rescan follows only a pull that counts as failed. */
 static void retry_failed_pulls(struct rp_traits *traits)
 {
-    if (traits->rescan == RP_RESCAN_NEVER) {
+    if (traits->rescan == RP_RESCAN_NEVER && traits->catchup != RP_CATCHUP_NONE) {
         traits->rescan = RP_RESCAN_WHILE_MISSING;
+        traits->no_peers = RP_NO_PEERS_FAILS;
     }
 }
 
@@ -45,6 +89,56 @@ static void retry_failed_pulls(struct rp_traits *traits)
 static void pull_own_files(struct rp_traits *traits)
 {
     AT_LEAST(traits->own_files, RP_OWN_FILES_WALKED);
+}
+
+/* 9.1 */
+static void ask_responsive_peers_first(struct rp_traits *traits)
+{
+    AT_LEAST(traits->candidates, RP_CANDIDATES_ORIGIN_IF_HEALTHY);
+    AT_LEAST(traits->unresponsive_peers, RP_UNRESPONSIVE_ASKED_LAST);
+}
+
+/* 5.1. Only a registrar that retries remembers a file until the node has applied its registration. */
+static void serve_files_not_yet_applied(struct rp_traits *traits)
+{
+    AT_LEAST(traits->serve_unheard, RP_UNHEARD_AWAITED);
+    retry_registrations(traits);
+}
+
+/* 6 */
+static void limit_fetch_time(struct rp_traits *traits)
+{
+    AT_LEAST(traits->body_deadline, RP_BODY_BOUND);
+}
+
+/* 13.3 */
+static void join_after_each_start(struct rp_traits *traits)
+{
+    AT_LEAST(traits->discovery, RP_DISCOVERY_UNTIL_JOINED);
+}
+
+/* 15.1 */
+static void identify_voters_by_log(struct rp_traits *traits)
+{
+    AT_LEAST(traits->member_identity, RP_MEMBER_IS_LOG_FOLDER);
+}
+
+/* 15.4 */
+static void use_pre_vote(struct rp_traits *traits)
+{
+    AT_LEAST(traits->candidacy, RP_CANDIDACY_ASKS_FIRST);
+}
+
+/* Arc's pull request 595 */
+static void keep_wal_at_start(struct rp_ingest_rules *rules)
+{
+    rules->wal_recovers = true;
+}
+
+/* Arc's issue 948 */
+static void replay_only_unflushed_rows(struct rp_ingest_rules *rules)
+{
+    rules->replays_flushed_rows = false;
 }
 
 /* ---- The table --------------------------------------------------------------------------------- */
@@ -56,16 +150,55 @@ static const struct rp_defect DEFECTS[] = {
      "reference-registered-once", "unregistered", .fix_traits = retry_registrations},
     {"last-flush-not-registered",
      "a stopping writer flushes its buffer after it has stopped registering files",
-     "reference-last-flush", "unregistered lost", flush_before_registrar_stops, register_last_flush},
+     "reference-last-buffer", "unregistered lost", flush_before_registrar_stops, register_last_flush},
     {"unregistered-after-restart",
      "a restarted writer does not register the files that it finds unregistered on its volume",
      "reference-killed-before-it-registered", "unregistered", .fix_traits = register_files_found_at_start},
+    {"last-flush-stays-behind",
+     "a stopping writer exits without waiting until another pod has its last files",
+     "reference-last-copy-leaves", "incomplete stuck no_reader visible lost", .fix_traits = await_copies_at_stop},
+    {"compaction-not-atomic",
+     "compaction does not replace files in one step, so queries miss rows or count them twice",
+     "reference-merge-beside-its-sources", "incomplete stuck visible lost", .fix_traits = merge_atomically},
+    {"no-leadership-transfer",
+     "a stopping leader exits without transferring leadership, and keeps its vote",
+     "reference-stopped-leader-keeps-its-vote", "no_leader stuck", .fix_traits = transfer_leadership_at_stop},
+    {"catch-up-without-leader",
+     "a starting pod can finish catch-up before it has the leader's file manifest, and then answers queries",
+     "reference-ready-without-leader", "incomplete", .fix_traits = catch_up_only_with_leader},
+    {"lost-file-blocks-queries",
+     "a registered file that no pod has any more keeps the query gate of every restarted pod closed",
+     "reference-lost-file-blocks-queries", "stuck no_reader", .fix_traits = give_up_lost_files},
     {"pull-not-retried",
      "a pod that fails three times to pull a file does not try again until it restarts",
      "reference-attempts-used-up", "incomplete stuck no_reader visible lost", .fix_traits = retry_failed_pulls},
     {"own-files-not-pulled",
      "a writer never pulls a missing file that it wrote itself",
      "reference-own-file-lost", "incomplete stuck visible lost", .fix_traits = pull_own_files},
+    {"dead-writer-asked-first",
+     "each pull first waits for the writer of the file, even if that pod is known to be down",
+     "reference-dead-origin-first", "incomplete stuck no_reader visible", .fix_traits = ask_responsive_peers_first},
+    {"writer-refuses-new-file",
+     "a writer refuses to serve its new file until it has itself applied the registration, so pods ask others in vain",
+     "reference-writer-refuses-new-file", "incomplete visible lost", .fix_traits = serve_files_not_yet_applied},
+    {"fetch-without-timeout",
+     "a transfer that stalls has no timeout, and occupies a pull worker",
+     "reference-body-without-deadline", "incomplete stuck no_reader visible", .fix_traits = limit_fetch_time},
+    {"leader-does-not-rejoin",
+     "a leader that restarts gracefully may never join again, so no pod pulls files from it",
+     "reference-leader-never-listed-again", "incomplete stuck no_reader unregistered visible", .fix_traits = join_after_each_start},
+    {"wal-deleted-at-start",
+     "a starting writer deletes the write-ahead log that it is writing, so a crash loses its write buffer",
+     "reference-wal-deleted-at-start", "lost", .fix_ingest = keep_wal_at_start},
+    {"wal-replays-flushed-rows",
+     "a writer that crashed replays rows that it had already flushed, so queries count them twice",
+     "reference-wal-replays-flushed-rows", "incomplete stuck", .fix_ingest = replay_only_unflushed_rows},
+    {"no-pre-vote",
+     "a voter that returns from a partition deposes the leader",
+     "reference-cut-off-voter-returns", "no_leader", .fix_traits = use_pre_vote},
+    {"empty-volume-votes",
+     "a voter that returns on an empty volume votes at once, and can elect a leader that lacks registered files",
+     "reference-empty-volume-votes", "lost unregistered stuck no_leader", .fix_traits = identify_voters_by_log},
 };
 /* clang-format on */
 

@@ -2,7 +2,7 @@
  * defect is removed, then that defect causes it.
  *
  * A removal changes traits, rules of ingest, or both. A release or version has the defect if the removal changes
- * anything, so no list says who has it. Removals commute, and any subset of them can run. */
+ * anything, so no list says who has it. Any subset of the removals can run. */
 #ifndef REPLISIM_PROTOCOL_RELEASE_DEFECTS_H
 #define REPLISIM_PROTOCOL_RELEASE_DEFECTS_H
 

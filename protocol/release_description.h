@@ -25,7 +25,8 @@ struct rp_model_rules {
     bool checks_paths;    /* if false, any non-empty path is valid */
     bool wants_canonical; /* paths must be canonical and contain a slash */
     bool checks_content;  /* hashes and sizes are validated */
-    bool has_merges;      /* the release tracks merges and remembers deletions */
+    bool has_merges;      /* the release tracks merges */
+    bool remembers_deletions;
 };
 
 /* What a version does between a client and a file. Only the simulated clients (sim/workload/ingest.h) and probes
@@ -39,6 +40,7 @@ struct rp_ingest_rules {
     bool registers_last_flush;     /* otherwise that flush comes after consensus has stopped */
     bool honours_shutdown_timeout; /* otherwise a stop has 30 s */
     bool has_ready_write;          /* the HTTP path /ready/write exists */
+    bool ready_follows_gate;       /* /ready fails while the query gate refuses queries */
 };
 
 struct rp_release_description {

@@ -313,6 +313,9 @@ static void end_barrier(struct rp_catchup *catchup, int error, const struct rp_c
         catchup->barrier_deadline_ns =
             asks_again(catchup) ? rp_time_add(event->now_ns, BARRIER_RETRY_NS) : RP_TIME_NEVER;
     }
+    if (error != 0 && catchup->traits->walk_start == RP_WALK_AFTER_BARRIER) {
+        return;
+    }
     if (catchup->state == WALK_BARRIER) {
         begin_walk(catchup, &event->facts);
     }

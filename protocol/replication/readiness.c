@@ -449,13 +449,17 @@ bool rp_readiness_release_room(struct rp_readiness *readiness, struct rp_view pa
 
 bool rp_readiness_lacks_failed_only(const struct rp_readiness *readiness)
 {
+    if (readiness->traits->lost_file == RP_LOST_FILE_AWAITED) {
+        return false;
+    }
     if (readiness->was_ready) {
         return readiness->sought_count > 0 && !readiness->is_stopped;
     }
-    return is_careful(readiness) && readiness->is_started && !readiness->is_stopped &&
-           readiness->has_barrier && readiness->is_vote_settled && readiness->is_walk_complete &&
-           readiness->tagged_count == 0 && readiness->dropped_count == 0 &&
-           readiness->unmarked_drops == 0 && readiness->failed_count > 0;
+    return readiness->is_started && !readiness->is_stopped &&
+           (!is_careful(readiness) || (readiness->has_barrier && readiness->is_vote_settled)) &&
+           readiness->is_walk_complete && readiness->tagged_count == 0 &&
+           readiness->dropped_count == 0 && readiness->unmarked_drops == 0 &&
+           readiness->failed_count > 0;
 }
 
 bool rp_readiness_next_failed(const struct rp_readiness *readiness, size_t *cursor,
@@ -478,7 +482,8 @@ void rp_readiness_give_up(struct rp_readiness *readiness)
     struct rp_view path;
     while (rp_readiness_next_failed(readiness, &cursor, &path)) {
         struct mark *mark = rp_table_get(&readiness->marks, path);
-        untrack(readiness, mark);
+        /* The other rules do not look at `was_ready`, so the failure must go. */
+        (is_careful(readiness) ? untrack : clear_trouble)(readiness, mark);
         mark->is_given_up = true;
     }
     readiness->was_ready = true;

@@ -5,12 +5,12 @@ return {
   about = "Arc connects first to an origin that is known to be dead, which costs ten seconds per file. "
     .. "`current` asks healthy peers first.",
   params = { files = 20 },
-  cluster = { writers = 1, readers = 2, config = { replication_pull_workers = 1 } },
+  cluster = { writers = 3, readers = 0, config = { replication_pull_workers = 1 } },
   closing = "short",
   breaks = { ["phase3.."] = "liveness" },
 
   run = function(c)
-    c:flush{ files = c.params.files }
+    c:node("writer-1"):flush{ files = c.params.files }
     c:settle("1m")
     c:node("writer-1"):kill{ host = true }
     c:sleep("1m")

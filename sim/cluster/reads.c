@@ -28,6 +28,14 @@ bool sim_pod_is_query_gated(const struct sim_pod *pod)
                              : pod->report == NULL || pod->report->is_query_gated;
 }
 
+/* A pod without a leader passes, because under OrderedReady the other voters would otherwise never start. */
+bool sim_pod_passes_ready_probe(const struct sim_pod *pod)
+{
+    return pod->state == SIM_POD_UP &&
+           !(sim_pod_ingest_rules(pod)->ready_follows_gate && sim_pod_is_query_gated(pod) &&
+             sim_pod_consensus_status(pod).has_leader);
+}
+
 bool sim_pod_answers_queries(const struct sim_pod *pod)
 {
     return sim_pod_has_process(pod) && !pod->is_frozen && !sim_pod_is_query_gated(pod);

@@ -43,6 +43,7 @@ replisim_add_test(protocol.query_gate SOURCES replication/test_query_gate.c LINK
 replisim_add_test(protocol.readiness SOURCES replication/test_readiness.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.reconcile SOURCES maintenance/test_reconcile.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.reconcile_sweep SOURCES maintenance/test_reconcile_sweep.c LINK replisim_protocol LABELS unit)
+replisim_add_test(protocol.release_defects SOURCES test_release_defects.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.registrar SOURCES registration/test_registrar.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.role_watch SOURCES membership/test_role_watch.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.sha256 SOURCES wire/test_sha256.c LINK replisim_protocol LABELS unit)

@@ -110,6 +110,10 @@ add_test(NAME scenarios.arc_model
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_arc_model.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
 set_tests_properties(scenarios.arc_model PROPERTIES LABELS sim TIMEOUT 120)
 
+add_test(NAME scenarios.defects
+    COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_defects.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
+set_tests_properties(scenarios.defects PROPERTIES LABELS sim TIMEOUT 120)
+
 add_test(NAME scenarios.seeds
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_seeds.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
 set_tests_properties(scenarios.seeds PROPERTIES LABELS sim TIMEOUT 120)

@@ -29,6 +29,7 @@ struct node_stop {
     struct rp_timer timer;
     struct rp_timer delay_timer; /* from SIGTERM to the first step */
     struct node_consensus_call call;
+    struct node_last_copy *last_copy; /* owned; NULL unless the stop has waited for copies */
     bool is_call_done;
     bool is_service_ended;
     bool is_closing;   /* consensus was asked to stop */
@@ -192,6 +193,7 @@ static const struct step DRAINS_FIRST[] = {
  * limit. */
 
 #define HOOKS_TOTAL_NS (30 * RP_NS_PER_S)
+#define LATER_HOOKS_NS (5 * RP_NS_PER_S)
 
 /* True: the time is over, and the stop ends with the timer's next event. */
 static bool cut_short(struct rp_node *node)
@@ -212,8 +214,37 @@ static void flush_rest(struct rp_node *node)
     node_arm_after(node, &node->stop->timer, HOOKS_TOTAL_NS / 2);
 }
 
+/* The wait leaves time for the later hooks. */
+static void await_copies(struct rp_node *node)
+{
+    struct node_stop *stop = node->stop;
+    if (node->traits->last_copy == RP_LAST_COPY_AWAITS_PEER &&
+        node->config.is_replication_enabled) {
+        stop->last_copy = node_last_copy_begin(node);
+        node_arm_at(node, &stop->timer, stop->began_ns + HOOKS_TOTAL_NS - LATER_HOOKS_NS);
+    }
+}
+
+static bool are_copies_made(const struct rp_node *node)
+{
+    return node_last_copy_is_over(node->stop->last_copy);
+}
+
+static void transfer_leadership(struct rp_node *node)
+{
+    if (node->traits->stopping_leader == RP_STOPPING_LEADER_TRANSFERS) {
+        NODE_CONSENSUS(transfer, &node->stop->call, node_now(node) + RP_STOP_LEAVE_NS);
+    }
+}
+
+static bool is_transfer_over(const struct rp_node *node)
+{
+    return !node->stop->call.is_in_flight;
+}
+
 static void stop_compaction(struct rp_node *node)
 {
+    node_last_copy_end(node->stop->last_copy);
     node_arm_after(node, &node->stop->timer, node_compact_stop(node) + RP_NS_PER_MS);
 }
 
@@ -243,6 +274,7 @@ static void end_consensus(struct rp_node *node)
 {
     node_compact_cancel(node);
     node_propose_stop(node);
+    node->stop->is_call_done = false;
     stop_consensus(node);
 }
 
@@ -273,9 +305,13 @@ static bool are_flushes_over(const struct rp_node *node)
 }
 
 /* The compaction watcher's last pass; then the coordinator's hook: goodbye to all, every pull's worker comes
- * back, and the listener closes last. What was ingested meanwhile is stored, and registered by nobody. */
+ * back, and the listener closes last. What was ingested meanwhile is stored, and registered by nobody.
+ *
+ * No release of Arc waits for copies or transfers leadership. Those steps do nothing unless a scenario has removed
+ * these defects. */
 #define LATER_HOOKS                                                                                \
-    {stop_compaction, node_compact_is_stopped}, {say_goodbye, node_leave_is_sent},                 \
+    {await_copies, are_copies_made}, {stop_compaction, node_compact_is_stopped},                   \
+        {transfer_leadership, is_transfer_over}, {say_goodbye, node_leave_is_sent},                \
         {end_loops, node_pull_is_idle}, {end_consensus, is_consensus_over},                        \
         {node_delete_stop, node_delete_is_idle},                                                   \
     {                                                                                              \
@@ -421,4 +457,9 @@ static int init_part(struct rp_node *node, void *state)
     return 0;
 }
 
-const struct node_part NODE_STOP_PART = {sizeof(struct node_stop), init_part, NULL};
+static void clear_part(struct rp_node *node)
+{
+    node_last_copy_free(node->stop->last_copy);
+}
+
+const struct node_part NODE_STOP_PART = {sizeof(struct node_stop), init_part, clear_part};

@@ -77,7 +77,11 @@ static struct model_history *model_history_for_pod(struct check_pod *pod)
     enum rp_release release = sim_pod_release(pod->pod);
     struct model_history *history = &histories[release];
     if (history->count == 0) {
-        model_init(&history->model, release, pod->checks->alloc, pod->checks->paths);
+        /* The traits only add rules, which a model of Arc gains when a scenario removes defects. */
+        struct rp_model_rules rules = rp_release_describe(release)->model;
+        rules.has_merges |= check_traits(pod)->merges == RP_MERGES_AS_A_WHOLE;
+        rules.remembers_deletions |= check_traits(pod)->deletion_memory == RP_DELETIONS_TOMBSTONES;
+        model_init(&history->model, rules, pod->checks->alloc, pod->checks->paths);
         history->model.remembered_max = check_traits(pod)->limits.deletion_memory;
         add_outcome(history, (struct command_outcome){.is_beginning = true});
     }
@@ -351,7 +355,7 @@ static void apply_to_model_and_compare(struct check_pod *pod, const struct rp_ma
                                                   .is_refused = !is_taken});
     check_outcome(pod, &history->model, &history->outcomes[history->count - 1]);
     compare_changed_state(pod, manifest, &history->model);
-    if (is_taken && history->model.has_replay && history->model.rules->has_merges) {
+    if (is_taken && history->model.has_replay && history->model.rules.has_merges) {
         check_violate(pod, SIM_PROP_NO_REPLAY, "request",
                       "log entry %llu applies a signed request for the second time",
                       (unsigned long long)applying->command.index);

@@ -58,11 +58,10 @@ struct model_entry_hashes model_version_of(const struct rp_file_record *file)
 
 /* ---- Files ------------------------------------------------------------------------------------ */
 
-void model_init(struct model *model, enum rp_release release, const struct rp_alloc *alloc,
+void model_init(struct model *model, struct rp_model_rules rules, const struct rp_alloc *alloc,
                 struct sim_paths *paths)
 {
-    *model = (struct model){
-        .rules = &rp_release_describe(release)->model, .alloc = alloc, .paths = paths};
+    *model = (struct model){.rules = rules, .alloc = alloc, .paths = paths};
     rp_table_init(&model->nodes.by_id, alloc);
     rp_arena_init(&model->arena, alloc);
 }
@@ -161,7 +160,7 @@ static void unregister_file(struct model *model, const struct sim_path *path)
     RP_ASSERT(file->is_registered);
     file->is_registered = false;
     model->counts.file_count -= 1;
-    if (model->rules->has_merges) {
+    if (model->rules.remembers_deletions) {
         struct model_past_registration *former = sim_allocate(model->alloc, sizeof *former);
         *former = (struct model_past_registration){file->formers, file->version.registration,
                                                    file->version.identity};
@@ -177,7 +176,7 @@ static void delete_file(struct model *model, const struct sim_path *path,
 {
     unregister_file(model, path);
     struct model_file *file = save_file_for_rollback(model, path);
-    file->deleted_index = model->rules->has_merges ? model->command.index : 0;
+    file->deleted_index = model->rules.remembers_deletions ? model->command.index : 0;
     file->successor = successor;
     add_callback(model, RP_SEE_FILE_DELETED, path, file->lsn);
 }
@@ -277,10 +276,10 @@ static bool apply_registration(struct model *model, struct rp_view bytes)
     struct rp_file_payload payload;
     if (!model_decode_payload(model, &RP_FILE_PAYLOAD_SHAPE, bytes, &payload) ||
         !model_read_times(model, bytes, &payload.file.record) ||
-        model_flaw(model->rules, &payload.file.record) != NULL) {
+        model_flaw(&model->rules, &payload.file.record) != NULL) {
         return false;
     }
-    if (!model->rules->has_merges) {
+    if (!model->rules.has_merges) {
         payload.replaces = 0;
         payload.file.record.lineage = (struct rp_lineage){0};
     }
@@ -345,7 +344,7 @@ static bool apply_deletion(struct model *model, struct rp_view bytes,
         payload.path.length_bytes == 0) {
         return false;
     }
-    if (!model->rules->has_merges) {
+    if (!model->rules.has_merges) {
         payload = (struct rp_delete_payload){.path = payload.path};
     }
     const struct sim_path *path = sim_paths_get(model->paths, payload.path);
@@ -432,8 +431,8 @@ static bool is_valid_barrier(struct model *model, struct rp_view bytes)
 static bool apply_command(struct model *model, const struct rp_command_envelope *command)
 {
     struct rp_batch_payload batch;
-    if (command->type > model->rules->type_max) {
-        return command->type == RP_CMD_BARRIER && model->rules->has_barriers &&
+    if (command->type > model->rules.type_max) {
+        return command->type == RP_CMD_BARRIER && model->rules.has_barriers &&
                is_valid_barrier(model, command->payload.view);
     }
     switch (command->type) {

@@ -87,7 +87,7 @@ struct model_command {
 };
 
 struct model {
-    const struct rp_model_rules *rules;
+    struct rp_model_rules rules;
     struct model_command command; /* the one that is being applied */
     const struct rp_alloc *alloc; /* borrowed; releases the model's memory when it ends */
     struct sim_paths *paths;      /* borrowed */
@@ -112,7 +112,7 @@ struct model {
 
 /* ---- Files and commands (model.c) ------------------------------------------------------------- */
 
-void model_init(struct model *model, enum rp_release release, const struct rp_alloc *alloc,
+void model_init(struct model *model, struct rp_model_rules rules, const struct rp_alloc *alloc,
                 struct sim_paths *paths);
 /* Returns false if the command is refused, in which case nothing has changed. */
 bool model_apply(struct model *model, const struct model_command *command);

@@ -1,0 +1,69 @@
+#!/bin/sh
+# Each named defect of Arc shows in its scenario, and is gone with `cluster.without`.
+# usage: test_defects.sh PROGRAM SOURCES [SEED]
+set -eu
+# shellcheck source=tests/cli/lib.sh
+. "$2/tests/cli/lib.sh"
+seed=${3:-1}
+cp "$sources"/scenarios/reference/_*.lua .
+
+# run_without SCENARIO VERSION NAMES: runs a reference scenario without the defects, whose names are quoted for Lua.
+run_without()
+{
+    file=$sources/scenarios/reference/$(echo "${1#reference-}" | tr - _).lua
+    sed "s/^  cluster = {/& without = { $3 },/" "$file" >scenario.lua
+    run run scenario.lua --seed "$seed" --set "release=$2" --json
+    [ "$code" -le 1 ] || fail "$1 as $2 without $3: exit code $code: $(head -n 3 err.txt)"
+}
+
+fingerprint()
+{
+    grep -o '"fingerprint":"[0-9a-f]*"' out.txt
+}
+
+run run reference-last-flush --json --set release=26.09.4
+usual=$(fingerprint)
+run_without reference-last-flush 26.09.4 '"last-flush-not-registered", "pull-not-retried"'
+[ "$(fingerprint)" = "$usual" ] || fail "removing defects that 26.09.4 lacks changes its run"
+grep -q 'defects were removed[^"]*: last-flush-not-registered, pull-not-retried\.' out.txt ||
+    fail "the result does not name the removed defects"
+
+# The error for an unknown name lists all defects, so each of them must have a row below.
+echo 'return { name = "x", cluster = { without = { "bugs" } }, run = function() end }' >unknown.lua
+run run unknown.lua
+expect 2 "cluster.without 'bugs' is unknown; the choices are registration-not-retried, " "an unknown name"
+sed 's/.*the choices are //; s/,//g; s/ and / /' err.txt | tr ' ' '\n' >names.txt
+
+cat >rows.txt <<'END'
+registration-not-retried 26.09.4 registers-all
+last-flush-not-registered 26.09.2 scenario-check
+unregistered-after-restart 26.09.4 nothing-forgotten
+last-flush-stays-behind 26.09.4 last-copy
+compaction-not-atomic 26.09.4 rows-stay
+no-leadership-transfer 26.09.4 liveness
+catch-up-without-leader 26.09.4 query-complete
+lost-file-blocks-queries 26.09.4 scenario-check
+pull-not-retried 26.06.3 converges
+own-files-not-pulled 26.06.3 converges
+dead-writer-asked-first 26.09.4 liveness
+writer-refuses-new-file 26.09.4 scenario-check
+fetch-without-timeout 26.06.3 every-wait-bounded
+leader-does-not-rejoin 26.06.3 lists-members
+wal-deleted-at-start 26.06.3 scenario-check
+wal-replays-flushed-rows 26.09.2 scenario-check
+no-pre-vote 26.09.4 no-vain-election
+empty-volume-votes 26.09.4 consensus-safe
+END
+cut -d ' ' -f 1 rows.txt | cmp -s - names.txt || fail "the rows are not those of: $(cat names.txt)"
+
+all=$(sed 's/.*/"&",/' names.txt | tr -d '\n')
+while read -r name version property; do
+    scenario=$(sed -n "/{\"$name\",/,/}/s/.*\"\(reference-[a-z-]*\)\".*/\1/p" "$sources/protocol/release_defects.c")
+    run_without "$scenario" "$version" ""
+    grep -q "\"property\":\"$property\"" out.txt || fail "$name: $scenario does not violate $property"
+    for names in "\"$name\"" "$all"; do
+        run_without "$scenario" "$version" "$names"
+        ! grep -q "\"property\":\"$property\"" out.txt || fail "$scenario violates $property without $names"
+    done
+done <rows.txt
+finish
