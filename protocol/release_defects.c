@@ -59,6 +59,12 @@ static void merge_atomically(struct rp_traits *traits)
     }
 }
 
+/* 11 */
+static void fail_ready_while_gated(struct rp_ingest_rules *rules)
+{
+    rules->ready_follows_gate = true;
+}
+
 /* 10.1 */
 static void catch_up_only_with_leader(struct rp_traits *traits)
 {
@@ -160,6 +166,9 @@ static const struct rp_defect DEFECTS[] = {
     {"compaction-not-atomic",
      "compaction does not replace files in one step, so queries miss rows or count them twice",
      "reference-merge-beside-its-sources", "incomplete stuck visible lost", .fix_traits = merge_atomically},
+    {"ready-before-catch-up",
+     "/ready succeeds while the query gate still refuses queries, so Kubernetes goes on to stop the next pod",
+     "reference-ready-before-catch-up", "no_reader", .fix_ingest = fail_ready_while_gated},
     {"no-leadership-transfer",
      "a stopping leader exits without transferring leadership, and keeps its vote",
      "reference-stopped-leader-keeps-its-vote", "no_leader stuck", .fix_traits = transfer_leadership_at_stop},

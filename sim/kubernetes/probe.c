@@ -7,6 +7,7 @@
  * restarts that probe's timer. It syncs when it sees a new container, when a probe's result changes, and periodically.
  *
  * Not modelled: the time that a process needs before it listens, and periodic syncs that only shift a timer's phase. */
+#include "sim/cluster/reads.h"
 #include "sim/kubernetes/kubernetes_internal.h"
 
 /* The kubelet lists its containers once a second, and probes none before it has seen it. */
@@ -177,7 +178,7 @@ static bool node_passes_probe(struct sim_pod *node, enum sim_probe_test test)
                        "simulate Arc, set path = \"/ready\" in place of the default, /readyz.");
     }
     switch (test) {
-    case SIM_PROBE_SERVES: return sim_pod_state(node) == SIM_POD_UP;
+    case SIM_PROBE_SERVES: return sim_pod_passes_ready_probe(node);
     case SIM_PROBE_CAUGHT_UP: return sim_pod_is_ready(node);
     case SIM_PROBE_IS_PRIMARY:
         return sim_pod_ingest_rules(node)->has_ready_write &&

@@ -21,9 +21,9 @@ fingerprint()
     grep -o '"fingerprint":"[0-9a-f]*"' out.txt
 }
 
-run run reference-last-flush --json --set release=26.09.4
+run run reference-last-buffer --json --set release=26.09.4
 usual=$(fingerprint)
-run_without reference-last-flush 26.09.4 '"last-flush-not-registered", "pull-not-retried"'
+run_without reference-last-buffer 26.09.4 '"last-flush-not-registered", "pull-not-retried"'
 [ "$(fingerprint)" = "$usual" ] || fail "removing defects that 26.09.4 lacks changes its run"
 grep -q 'defects were removed[^"]*: last-flush-not-registered, pull-not-retried\.' out.txt ||
     fail "the result does not name the removed defects"
@@ -40,6 +40,7 @@ last-flush-not-registered 26.09.2 scenario-check
 unregistered-after-restart 26.09.4 nothing-forgotten
 last-flush-stays-behind 26.09.4 last-copy
 compaction-not-atomic 26.09.4 rows-stay
+ready-before-catch-up 26.09.4 scenario-check
 no-leadership-transfer 26.09.4 liveness
 catch-up-without-leader 26.09.4 query-complete
 lost-file-blocks-queries 26.09.4 scenario-check
