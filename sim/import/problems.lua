@@ -346,6 +346,14 @@ local KINDS = {
       .. "Node$scope satisfies the $rule for that pod.$assumption",
     remedy = "Set maxUnavailable: 1 in the strategy of $name, or relax the $rule." },
 
+  -- The rules of sim/import/admission
+  invalid = { id = "invalid-$kind-$name-$short_path", remedy = "$correction",
+    message = "Kubernetes refuses $kind $name: $path $mistake." },
+  forbidden = { id = "forbidden-$short_path", remedy = "$correction",
+    message = "the policy of $policy refuses the pods: $path $mistake." },
+  unstartable = { id = "unstartable-$short_path", remedy = "$correction",
+    message = "the kubelet cannot start the pods: $path $mistake." },
+
   -- Other fields and objects
   unknown_field = { id = "unknown-field-$key-$name-$path",
     message = "Kubernetes has no field $path, so it refuses $kind $name, or drops the field.$hint",
@@ -400,7 +408,7 @@ function problems.report(code, problem, place)
   is_reported[key] = true
   if not problem.is_doubtful then return end
   local words = { (code:gsub("_", "-")), problem.workload }
-  words[#words + 1] = problem.probe or problem.variable or problem.name
+  words[#words + 1] = problem.probe or problem.variable or problem.short_path or problem.name
   job.leave_unjudged(words, problem.file and problem or place, "%s", problem.text)
 end
 

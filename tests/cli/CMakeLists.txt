@@ -22,8 +22,9 @@ set_tests_properties(cli.bundled cli.live_verdicts PROPERTIES LABELS heavy)
 # This test waits for two minutes, so it starts first.
 set_tests_properties(cli.live_scenarios PROPERTIES LABELS slow COST 1000 TIMEOUT 600)
 # These tests feed the program files and arguments, so every submission runs them under the sanitizers.
-set_tests_properties(cli.bad_input cli.check_baseline cli.check_input cli.decisions cli.declare cli.encodings cli.import_formats
-    cli.import_k8s cli.options cli.stored cli.stored_check cli.values PROPERTIES LABELS input)
+set_tests_properties(cli.bad_input cli.check_admission cli.check_baseline cli.check_input cli.decisions cli.declare
+    cli.encodings cli.import_formats cli.import_k8s cli.options cli.stored cli.stored_check cli.values
+    PROPERTIES LABELS input)
 # An example in the help is a live run of a minute, so this test starts first.
 set_tests_properties(cli.run PROPERTIES COST 1000)
 set_property(TEST cli.arc_mock cli.bundled cli.explain_necessary cli.install cli.lag cli.live_scenarios cli.recipes

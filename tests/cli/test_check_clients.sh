@@ -15,15 +15,19 @@ workload()
 {
     cat <<END
 ---
-{kind: Service, metadata: {name: $1}, spec: {clusterIP: None, publishNotReadyAddresses: true, selector: {app: $1}}}
+{apiVersion: v1, kind: Service, metadata: {name: $1},
+  spec: {clusterIP: None, publishNotReadyAddresses: true, selector: {app: $1}}}
 ---
+apiVersion: apps/v1
 kind: StatefulSet
 metadata: {name: $1}
 spec:
   serviceName: $1
   replicas: $3
   podManagementPolicy: Parallel
-  volumeClaimTemplates: [{metadata: {name: data}, spec: {storageClassName: $class}}]
+  selector: {matchLabels: {app: $1}}
+  volumeClaimTemplates: [{metadata: {name: data},
+    spec: {storageClassName: $class, accessModes: [ReadWriteOnce], resources: {requests: {storage: 100Gi}}}}]
   template:
     metadata: {labels: {app: $1, part: db}}
     spec:
@@ -48,7 +52,7 @@ END
 # service NAME LABEL [PORT]
 service()
 {
-    printf -- '---\n{kind: Service, metadata: {name: %s}, spec: {selector: {%s}, ports: [{port: %s}]}}\n' \
+    printf -- '---\n{apiVersion: v1, kind: Service, metadata: {name: %s}, spec: {selector: {%s}, ports: [{port: %s}]}}\n' \
         "$1" "$2" "${3:-8000}"
 }
 

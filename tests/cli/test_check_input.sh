@@ -11,17 +11,17 @@ mkdir tmp
 export TMPDIR="$scratch/tmp"
 
 cat >arc.yaml <<'END'
-kind: ConfigMap
+<<: {apiVersion: v1, kind: ConfigMap}
 metadata: {name: settings}
 data:
   ARC_CLUSTER_ENABLED: "true"
   ARC_CLUSTER_REPLICATION_ENABLED: "true"
 ---
-kind: Secret
+<<: {apiVersion: v1, kind: Secret}
 metadata: {name: keys}
 stringData: {secret: hunter2}
 ---
-kind: StatefulSet
+<<: {apiVersion: apps/v1, kind: StatefulSet}
 metadata: {name: store}
 spec:
   serviceName: store
@@ -41,7 +41,8 @@ spec:
             - {name: ARC_CLUSTER_RAFT_ADVERTISE_ADDR, value: "$(POD):9200"}
           readinessProbe: {httpGet: {path: /ready, port: 8000}}
           volumeMounts: [{name: data, mountPath: /app/data}]
-  volumeClaimTemplates: [{metadata: {name: data}, spec: {resources: {requests: {storage: 3Gi}}}}]
+  volumeClaimTemplates: [{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 3Gi}}}}]
+  selector: {matchLabels: {app: store}}
 END
 
 # quick ARGUMENT...: checks one operation with one seed, and prints JSON. Frequent rescans find a writer's last file.

@@ -10,11 +10,12 @@ unset GITHUB_ACTIONS
 cp "$sources/docs/deploy/statefulset.yaml" sound.yaml
 
 cat >arc.yaml <<'END'
-kind: StatefulSet
+<<: {apiVersion: apps/v1, kind: StatefulSet}
 metadata: {name: store}
 spec:
   replicas: 1
   template:
+    metadata: {labels: {app: store}}
     spec:
       containers:
         - name: arc
@@ -28,12 +29,13 @@ spec:
             - {name: ARC_CLUSTER_RAFT_ADVERTISE_ADDR, value: "$(POD):9200"}
           readinessProbe: {httpGet: {path: /ready, port: 8000}}
           volumeMounts: [{name: data, mountPath: /app/data}]
-  volumeClaimTemplates: [{metadata: {name: data}, spec: {resources: {requests: {storage: 3Gi}}}}]
+  volumeClaimTemplates: [{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 3Gi}}}}]
+  selector: {matchLabels: {app: store}}
 END
 {
     cat arc.yaml
     echo ---
-    sed 's/name: store/name: cache/; s/value: writer/value: reader/' arc.yaml
+    sed 's/: store/: cache/; s/value: writer/value: reader/' arc.yaml
 } >two.yaml
 
 # check CODE OPERATION ARGUMENT...: checks one operation with seed 1 and expects this exit code. Its scenario must
@@ -112,7 +114,7 @@ has check.json 'pod replisim-0 stays Running but not ready, and there is no lead
 # The operations still run if the manifests alone show a symptom.
 edit arc.yaml 's/CLUSTER_SHARED_SECRET, value: made-up/WAL_ENABLED, value: "true"/; s/3Gi/1Gi/'
 check 1 pod-crash edited.yaml
-has check.json '"start/cannot_start/store/' '"start/no_room/store"' '"line": 19' '"verdict": "pass"'
+has check.json '"start/cannot_start/store/' '"start/no_room/store"' '"line": 20' '"verdict": "pass"'
 
 # ---- Limits and waits ----
 
@@ -189,7 +191,7 @@ lacks err.txt made-
 with_secret()
 {
     sed "s/value: made-up/valueFrom: {secretKeyRef: {name: $1, key: secret}}/" arc.yaml
-    [ $# -eq 1 ] || printf '%s\n' --- "{kind: Secret, metadata: {name: $1}, stringData: {secret: $2}}"
+    [ $# -eq 1 ] || printf '%s\n' --- "{apiVersion: v1, kind: Secret, metadata: {name: $1}, stringData: {secret: $2}}"
 }
 
 while IFS='|' read -r wanted_code old new; do
@@ -220,7 +222,7 @@ has check.json '"writers": 3'
 {
     cat arc.yaml
     echo ---
-    sed 's/name: store/name: cache/; s/value: writer/value: reader/; s/StatefulSet/Deployment/
+    sed 's/: store/: cache/; s/value: writer/value: reader/; s/StatefulSet/Deployment/
         s/^  volumeClaimTemplates.*/      volumes: [{name: data, emptyDir: {}}]/' arc.yaml
 } >deployment.yaml
 check 1 scale deployment.yaml
@@ -228,12 +230,11 @@ has check.json 'again, queries on a new pod of Deployment \"cache\" miss' '"inco
 lacks out/index.html cache-reader
 cat deployment.yaml - >blocked.yaml <<'END'
 ---
-kind: PodDisruptionBudget
+<<: {apiVersion: policy/v1, kind: PodDisruptionBudget}
 metadata: {name: cache}
 spec: {maxUnavailable: 0, selector: {matchLabels: {app: cache}}}
 END
-edit blocked.yaml "/name: cache/,\$s/^  template:/&\\n    metadata: {labels: {app: cache}}/"
-check 1 node-drain edited.yaml
+check 1 node-drain blocked.yaml
 has check.json '"node-drain/stuck/cache"' 'forbids evicting a pod of Deployment \"cache\".'
 
 # Each workload has its own symptom, so the command that reproduces one must not show only the worst pod of all.

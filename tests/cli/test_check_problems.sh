@@ -7,13 +7,13 @@ set -eu
 . "$2/tests/cli/lib.sh"
 
 cat >sound.yaml <<'END'
-kind: StatefulSet
+<<: {apiVersion: apps/v1, kind: StatefulSet}
 metadata: {name: db, namespace: prod}
 spec:
   serviceName: db
   replicas: 2
   selector: {matchLabels: {app: db}}
-  volumeClaimTemplates: [{metadata: {name: data}}]
+  volumeClaimTemplates: [{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 3Gi}}}}]
   template:
     metadata: {labels: {app: db}}
     spec:
@@ -34,19 +34,19 @@ spec:
             - {name: ARC_CLUSTER_SEEDS, value: "db-0.db:9100"}
             # more variables
 ---
-kind: Service
+<<: {apiVersion: v1, kind: Service}
 metadata: {name: db}
 spec: {clusterIP: None, selector: {app: db}}
 ---
-kind: Secret
+<<: {apiVersion: v1, kind: Secret}
 metadata: {name: keys}
 stringData: {secret: hunter2, port: "81"}
 ---
-kind: ConfigMap
+<<: {apiVersion: v1, kind: ConfigMap}
 metadata: {name: file}
 data: {arc.toml: "[", A_B: 1}
 ---
-kind: NetworkPolicy
+<<: {apiVersion: networking.k8s.io/v1, kind: NetworkPolicy}
 metadata: {name: np}
 spec: {podSelector: {}, ingress: [{ports: [{port: 9100}, {port: 9200}]}]}
 END
@@ -201,6 +201,11 @@ pinned init_never_succeeds 11 never-succeeds-init-container-i \
 printf '%s\n' blocked_dns blocked_clients no_governing_service seed_no_pod probe_node_scheme probe_host probe_grpc \
     service_selects_none service_without_pods service_wrong_role service_other_pods service_closed_port \
     service_unready_pods service_local_traffic route_unknown_port >>tested.txt
+
+pinned invalid 7 invalid-statefulset-db-volumeclaimtemplates-data-spec-acces s/ReadWriteOnce/ReadWrite/
+pinned unstartable 13 unstartable-containers-node-image 's|arc:26|Mirror/Of/&|'
+pinned forbidden 5 forbidden-replicas \
+    '$a ---\n{apiVersion: v1, kind: ResourceQuota, metadata: {name: q, namespace: prod}, spec: {hard: {pods: 1}}}'
 
 # The kinds that are not listed above cannot be findings: one is always doubtful, and check refuses the other.
 printf '%s\n' address_not_headless unknown_image >>tested.txt

@@ -192,7 +192,7 @@ forms()
     same "a mark and CRLF" "$@"
     { printf '\377\376' && sed 's/$/\r/' "$file" | iconv -f UTF-8 -t UTF-16LE; } >form.txt
     same "UTF-16 of PowerShell" "$@"
-    LC_ALL=C sed "s/registry/r$(printf '\351')gistry/" "$file" >form.txt
+    LC_ALL=C sed "/image:/!s/registry/r$(printf '\351')gistry/; s/^# /#$(printf '\351')/" "$file" >form.txt
     same "Windows-1252" "$@"
 }
 forms "$data/elasticsearch.yaml"

@@ -120,6 +120,13 @@ for old in 26.04.1 v25.12.1-fips 26.04; do
     image=arc:$old
     refused '^in.yaml:[0-9]+: metrics: .*no peer replication'
 done
+# expect_finding yes|no: the last check found a mistake, besides the required fields that these excerpts omit.
+expect_finding()
+{
+    grep /cannot_start/ out.txt | grep -v /invalid- >found.txt || true
+    if [ "$1" = yes ]; then has found.txt /cannot_start/; else lacks found.txt /cannot_start/; fi
+}
+
 begin "--release overrides the tag"
 image=arc:26.04.1
 imports --release 26.09.4
@@ -414,7 +421,7 @@ while IFS='|' read -r is_proven warning edit; do
     run check edited.yaml --data 20MiB --seeds 1 --only scale --no-fixes --json --out checked
     has out.txt "$warning"
     lacks out.txt hunter2
-    if [ "$is_proven" = yes ]; then has out.txt /cannot_start/ '"advice"'; else lacks out.txt cannot_start; fi
+    expect_finding "$is_proven"
 done <<'END'
 yes|is not expanded|s/(POD)/{POD}/
 yes|RAFT_ADVERTISE_ADDR has a variable|s/(POD).peers:92/(NAME).peers:92/
@@ -517,7 +524,7 @@ while IFS='|' read -r is_proven text first second; do
     run check edited.yaml --data 20MiB --seeds 1 --only scale --no-fixes --json --out checked
     has out.txt "$text"
     lacks out.txt NetworkPolicy/a
-    if [ "$is_proven" = yes ]; then has out.txt /cannot_start/ '"advice"'; else lacks out.txt cannot_start; fi
+    expect_finding "$is_proven"
 done <<'END'
 yes|blocks ingress on the peer port|podSelector: {}
 yes|blocks ingress on the peer port|ingress: [{ports: [{port: http}, {port: 9100, protocol: UDP}]}]

@@ -20,6 +20,7 @@
 --   rules, placement           where its pods may run (constraints.lua), and where they do (placement.lua)
 --   is_held                    `paused` or `partition` keeps a rollout from replacing any pod
 local Field = require "sim.import.manifest.field"
+local admission = require "sim.import.admission.admission"
 local autoscaler = require "sim.import.manifest.autoscaler"
 local budgets = require "sim.import.manifest.budgets"
 local cluster = require "sim.import.workload.cluster"
@@ -76,6 +77,7 @@ local function add_document(object, file, line, keeps_sources)
     job.fail(document, "not a manifest: it has no `kind`. If this is a chart or its values, render "
       .. "it with `helm template`")
   end
+  admission.add(document, object)
   local _, is_kept_source = container.keep_source(object)
   if IMPORTED_KINDS[kind] or keeps_sources and is_kept_source then
     local key = kind .. "\n" .. document.namespace .. "\n" .. document.name
@@ -258,6 +260,7 @@ function read.cluster(controllers)
     assign_node_ids(controller, combined.counts)
     combined.setups[index] = controller.setup
   end
+  admission.check(controllers)
   services.route(controllers)
   network.check(controllers)
   dns.check(controllers)
