@@ -59,7 +59,14 @@ case $only in
     setup_conda_tool "$root/build/tools" lua-language-server lua-language-server=3.17
     setup_conda_tool "$root/build/actionlint" actionlint actionlint=1.7
     ;;
-long) setup_conda_tool "$root/build/kubectl" kubectl kubernetes-client=1.34 ;;
+long)
+    setup_conda_tool "$root/build/kubectl" kubectl kubernetes-client=1.34
+    setup_conda_tool "$root/build/helm" helm kubernetes-helm=4
+    if [ -z "${REPLISIM_KUBERNETES_BIN:-}" ]; then
+        setup_conda_tool "$root/build/kubernetes" kube-apiserver kubernetes-server=1.34
+        setup_conda_tool "$root/build/etcd" etcd etcd
+    fi
+    ;;
 esac
 jobs=$(setup_jobs)
 if ! cmake --preset "$preset" || ! cmake --build --preset "$preset" -j "$jobs" ${share:+--target "$share"}; then
