@@ -45,7 +45,7 @@ function answer.parts(check)
   return parts, by_name
 end
 
---- Returns the items that were not judged, and that --accept does not name.
+--- Returns the items that were not judged, and that neither --accept nor the baseline names.
 ---@param check table
 ---@return table[]
 function answer.open_items(check)
@@ -131,7 +131,7 @@ function answer.brief(check)
   local names = list.map(answer.open_items(check), function(item) return item.name end)
   local accepted = #check.not_judged - #names
   local texts = { names[1] and join_names(names) }
-  texts[#texts + 1] = accepted > 0 and ("%d accepted with --accept"):format(accepted) or nil
+  texts[#texts + 1] = accepted > 0 and accepted .. " accepted" or nil
   rows[#rows + 1] = { "not judged", { texts[1] and table.concat(texts, "; ") } }
   rows[#rows + 1] = wording.rollout_caution(check)
   return rows

@@ -377,10 +377,10 @@ local function compare_with_baseline(comparison)
   local rates = before and after and (": %d of %s with the baseline's manifests, and %d with these")
     :format(before.failures, counted(comparison.seeds, "further seed"), after.failures) or ""
   if status == "grown" and comparison.grown_by == "seconds" then
-    return ("grew from %s to %s"):format(format.rough_seconds(before.seconds or 0),
+    return ("grew from %s to %s"):format(format.rough_seconds(before.seconds),
       format.rough_seconds(after.seconds))
   elseif status == "grown" and comparison.grown_by == "files" then
-    return ("grew from %s to %s"):format(words.count(before.files or 0),
+    return ("grew from %s to %s"):format(words.count(before.files),
       counted(after.files, "file"))
   elseif status == "unknown" then
     return "could not be in this baseline, which an older replisim wrote; --strict fails on it"

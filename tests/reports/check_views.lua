@@ -49,7 +49,9 @@ local function render_all(check)
     markdown = render(check_view.markdown, check), github = render(github.check, check) }
   page.write(check, { write = function(_, text) texts.page = text end,
     template = function() return "@BODY@" end })
-  for name, text in pairs(texts) do texts[name] = text:gsub("</?span[^>]*>", ""):gsub("%s+", " ") end
+  for name, text in pairs(texts) do
+    texts[name] = text:gsub("</?span[^>]*>", ""):gsub("%s+", " ")
+  end
   return texts
 end
 
@@ -76,7 +78,8 @@ function tests.items_that_were_not_judged_fail_only_with_strict()
   has(views.terminal, "PASS 0 findings in your manifests, 0 in Arc 26.09.4, 3 items not judged",
     "sidecar/db/a, script/db; 1 accepted")
   for _, name in ipairs { "terminal", "markdown", "page" } do
-    has(views[name], "another doubt", "a sidecar runs (", "db.yaml:7", "--accept sidecar/db/a,script/db")
+    has(views[name], "another doubt", "a sidecar runs (", "db.yaml:7",
+      "--accept sidecar/db/a,script/db")
     lacks(views[name], "db: a sidecar")
   end
   has(views.junit, 'tests="4" failures="0"', 'skipped="2"')
@@ -94,8 +97,8 @@ function tests.findings_keep_their_numbers_in_their_parts()
   local views = render_all(new_check {
     { part = "manifests", is_failing = true }, { part = "undecided", is_accepted = true },
     { part = "undecided", is_failing = true }, { part = "release", defects = { defect } } })
-  has(views.terminal, "1 finding in your manifests, 1 undecided, 1 in Arc 26.09.4, 1 in the baseline",
-    "release 4. slow-start")
+  has(views.terminal, "1 finding in your manifests, 1 undecided, 1 in Arc 26.09.4,",
+    "1 in the baseline", "release 4. slow-start")
   for _, name in ipairs { "terminal", "markdown" } do
     has(views[name], "What to change", "1.", "Undecided", "3.", "does wrong", "4.", "fixed in",
       "27.01.1", "replisim run reference-slow", "baseline accepts", "2.")
@@ -113,7 +116,8 @@ function tests.cautions_precede_all_commands()
   for _, text in pairs(render_all(check)) do
     has(text, "This loses files.", "Copy them.", "kubectl cp", "Mind the step.", "extraEnv:",
       "kubectl patch")
-    assert(text:find("This loses files") < math.min(text:find("kubectl"), text:find("sh try") or #text))
+    local first_command = math.min(text:find("kubectl"), text:find("sh try") or #text)
+    assert(text:find("This loses files") < first_command)
   end
   has(render(check_view.text, check), " extraEnv:\n" .. (" "):rep(16) .. "- name: A\n")
 end
@@ -142,7 +146,8 @@ function tests.the_next_command_fits_the_failure()
     { "undecided", { folder = "." } },
     { "undecided", { no_fixes = true } },
   } do
-    local command = answer.next(new_check({ { part = case[1], is_failing = true } }, case[2]))[2][2][1]
+    local check = new_check({ { part = case[1], is_failing = true } }, case[2])
+    local command = answer.next(check)[2][2][1]
     assert(command == case[3], command)
   end
 end
@@ -154,7 +159,8 @@ function tests.lanes_draw_the_symptom_and_the_steps()
     pods = { { name = "db-x", title = "a pod of db", queried = true, lane = {
       { from_s = 0, to_s = 20, state = "answering" }, { from_s = 20, to_s = 30, state = "missing" },
       { from_s = 30, to_s = 100, state = "down" } } } },
-    leaders = { { from_s = 0, to_s = 20, pod = "db-x" }, { from_s = 30, to_s = 100, pod = "db-x" } },
+    leaders = { { from_s = 0, to_s = 20, pod = "db-x" },
+      { from_s = 30, to_s = 100, pod = "db-x" } },
     no_reader_periods = period, no_writer_periods = period,
     unregistered_times = { { at_s = 20, pod = "db-x" } }, lost_times = { { at_s = 170 } },
     steps = { { at_s = 10, text = "kill", pod = "db-x" }, { at_s = 11, text = "drain <node>" } } }
@@ -164,7 +170,8 @@ function tests.lanes_draw_the_symptom_and_the_steps()
     stuck = "30.00%;width:70.00%" } do
     local drawing = html.page()
     lanes.put(drawing, { kind = kind, before = service })
-    has(drawing:text(), "kill a pod of db, drain &lt;node&gt;", 'class="symptom" style="left:' .. place)
+    has(drawing:text(), "kill a pod of db, drain &lt;node&gt;",
+      'class="symptom" style="left:' .. place)
   end
 end
 
