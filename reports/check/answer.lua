@@ -106,7 +106,9 @@ local function join_names(names)
   return table.concat(shown, ", ") .. (rest > 0 and (", and %d more"):format(rest) or "")
 end
 
---- Returns a finding in one sentence: the names of its defects, or its fix, or what happens.
+local function first_sentence(text) return (text .. " "):match("^(.-%.) ") or text end
+
+--- Returns a finding in brief: the names of its defects, or its fix, or the mistake, or what happens.
 ---@param finding table
 ---@param number integer
 ---@return string
@@ -114,7 +116,9 @@ function answer.brief_finding(finding, number)
   local names = list.map(finding.defects or {}, function(defect) return defect.name end)
   local text = finding.part == "release" and names[1] and table.concat(names, ", ")
     or finding.fix and not finding.is_accepted and finding.fix.text
-    or (finding.sentence .. " "):match("^(.-%.) ") or finding.sentence
+    or finding.kind == "cannot_start" and finding.cause
+    and (finding.workload and finding.workload .. ": " or "") .. first_sentence(finding.cause.text)
+    or first_sentence(finding.sentence)
   return ("%d. %s"):format(number, text)
 end
 

@@ -53,9 +53,14 @@ end
 ---@param section "warnings"|"ignored"
 ---@return string[]
 function wording.notes(check, section)
+  local is_listed = {}
+  for _, item in ipairs(check.not_judged) do is_listed[item.text] = true end
   return list.filter(check[section], function(note)
-    return not list.filter(check.not_judged,
-      function(item) return note:find(item.text, 1, true) end)[1]
+    -- A note may begin with its workloads, and with "after the change".
+    for at in (": " .. note):gmatch("(): ") do
+      if is_listed[note:sub(at)] then return false end
+    end
+    return true
   end)
 end
 

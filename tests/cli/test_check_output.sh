@@ -80,6 +80,16 @@ expect 0 '' "$title"
 has out.txt '"verdict": "pass"' '"release": "current"' '"name": "delete-all"' '"lost_files": 0' '"findings": []'
 [ -z "$(ls tmp)" ] || fail "$title left $(ls tmp)"
 
+title='--strict'
+check sound.yaml --strict --junit junit.xml
+expect 1 '' "$title"
+has out.txt 'fails only because of --strict' '  not judged ' '(sound.yaml:'
+has junit.xml 'type="not_judged"'
+# shellcheck disable=SC2046 # the option and its value
+check sound.yaml --strict --junit junit.xml $(sed -n 's/^accept  *//p' out.txt)
+expect 0 '' "$title with the printed --accept"
+has junit.xml 'failures="0"' 'skipped="0"'
+
 title='a run that times out'
 slow='sound.yaml --data 10GiB --file-size 1MiB --seeds 1 --only delete-all --timeout 0.001'
 # shellcheck disable=SC2086 # several options
@@ -140,14 +150,14 @@ file=$(printf '%s\033[2J\n::error::\377.yaml' "$odd")
 sed 's/^      terminationGracePeriodSeconds.*/&\n      "<i>@you ##[error]": 1/' db.yaml >"$file"
 GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=summary.md check "$file" --out "$odd" --junit junit.xml
 expect 1 '^::error file=<b>@me .* 100%25%2C a%3Ab.*,line=[0-9]+,title=replisim check%3A delete-all/stuck/db::' "$title"
-has err.txt '::warning title=replisim check::db: Kubernetes has no field spec.template.spec.<i>@you \x23#[error].'
-[ "$(wc -l <err.txt)" -eq 2 ] || fail "$title: not one error and one warning: $(cat err.txt)"
+has err.txt 'Kubernetes has no field spec.template.spec.<i>@you \x23#[error]' 'not judged%3A shared-node/db::'
+[ "$(cut -d ' ' -f 1 err.txt | xargs)" = '::error ::error ::warning' ] || fail "$title: $(cat err.txt)"
 ! grep '^ *::' out.txt || fail "$title: a line is a command of GitHub"
 for output in out.txt junit.xml summary.md "$odd/index.html" "$odd/check.json"; do
     lacks "$output" "$escape" '##['
     iconv -f UTF-8 -t UTF-8 "$output" >/dev/null || fail "$title: $output is not UTF-8"
 done
-has junit.xml 'tests="1" failures="1"' 'type="stuck"' '&lt;b&gt;@me' 'Set podManagementPolicy: Parallel'
+has junit.xml 'tests="3" failures="2"' 'type="stuck"' '&lt;b&gt;@me' 'Set podManagementPolicy: Parallel'
 ! command -v xmllint >/dev/null || xmllint --noout junit.xml || fail "$title: invalid XML"
 has "$odd/index.html" '&lt;b&gt;@me' '&lt;i&gt;@you' 'Before the fix' 'After the fix' '<i class="leaderless"' \
     'no progress'

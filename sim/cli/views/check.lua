@@ -66,7 +66,8 @@ local function print_rows(out, indent, rows)
     local lead = indent .. row[1] .. (" "):rep(math.max(LABEL_WIDTH - #row[1], 1))
     for _, text in ipairs(row[2]) do
       -- The command that reproduces a finding stays on one line, so that it can be taken from a log with grep.
-      local width = (row[1] == "reproduce" or row.language) and math.huge or WIDTH - #lead
+      local is_whole = row[1] == "reproduce" or row[1] == "accept" or row.language
+      local width = is_whole and math.huge or WIDTH - #lead
       local number = row.is_list and text:match("^%d+%. ") or ""
       local lines =
         (row.is_command and wrap_command or wrap_text)(text:sub(#number + 1), width - #number)

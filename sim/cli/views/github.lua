@@ -87,7 +87,7 @@ function github.check(out, check)
       finding.cause or {})
   end
   for _, item in ipairs((head(answer.open_items(check), ANNOTATIONS_MAX))) do
-    annotate_place(out, check.is_strict and "error" or "warning", "not judged",
+    annotate_place(out, check.is_strict and "error" or "warning", "not judged: " .. item.name,
       answer.item_text(item) .. wording.plain { answer.accept { item } }, item)
   end
   for _, operation in ipairs(check.operations) do
