@@ -83,7 +83,7 @@ pinned()
     found=$(sed -n 's|.*"id": "start/cannot_start/[a-z]*/\(.*\)".*|\1|p' out.txt | sort -u)
     [ "$found" = "$3" ] || fail "$1: the id is '$found', not '$3' $(cat err.txt)"
     line=$(sed -n 's/.*"line": \([0-9]*\).*/\1/p' out.txt | head -n 1)
-    [ "$line" = "$2" ] || fail "$1: the line is '$line', not $2"
+    [ -z "$3" ] || [ "$line" = "$2" ] || fail "$1: the line is '$line', not $2"
 }
 
 pinned no_shared_secret 19 arc-would-not-start-without-a-shared-secret-arc-cluster-ena /SHARED_SECRET/d
@@ -169,7 +169,8 @@ pinned read_only_volume 15 the-data-volume-is-mounted-read-only-so-the-node-cann
 pinned unknown_volume 15 the-volumemount-other-names-no-volume-so-kubernetes-refuses \
     's/name: data, mountPath/name: other, mountPath/'
 pinned unused_claim 15 volume-claim-data-holds-none-of-the-files-because-it-is-m s,/app/data,/data,
-pinned shared_volume 12 b-the-data-volume-is-shared-or-of-a-type-that-is-not-simula '/more variables/r unused.yaml'
+# A workload without pods shares no volume, and one with pods is refused.
+pinned shared_volume '' '' '/more variables/r unused.yaml'
 pinned wrong_selector 9 the-selector-does-not-match-the-labels-of-the-pod-template- 's/matchLabels: {app: db/&2/'
 pinned wrong_service_selector 30 service-db-does-not-select-these-pods-so-nothing-reaches-th 's/selector: {app: db/&2/'
 pinned unquoted_variable 20 the-value-of-the-variable-arc-cluster-replication-enabled-is '/REPLICATION_ENABLED/s/"//g'

@@ -42,9 +42,11 @@ end
 function problems.list(model, line_of)
   local found = {}
   for _, problem in ipairs(model.problems) do
+    -- The id of shared_volume begins with the name of its workload, so the problem has that in `name`.
+    local owner = problem.workload or problem.code == "shared_volume" and problem.name
     for _, workload in ipairs(model.workloads) do
-      local is_meant = problem.workload == workload.name
-        or not problem.workload and (not problem.variable or workload.settings[problem.variable])
+      local is_meant = owner == workload.name
+        or not owner and (not problem.variable or workload.settings[problem.variable])
       if is_meant and (workload.replicas > 0 or problem.is_about_absent_pods) then
         local object, path = locate(model, workload, problem)
         found[#found + 1] = patch.merge(problem,

@@ -54,7 +54,9 @@ function controllers.replicas(role, wanted, cause)
 end
 
 function controllers.voters(site)
-  if releases.by_name[site.model.release].only_writers_vote then return end
+  if releases.by_name[site.model.release].only_writers_vote or site.model.pod_count >= 3 then
+    return
+  end
   return controllers.replicas("reader", 3,
     "@ has fewer than three pods, so the majority needs all of them.")(site)
 end
