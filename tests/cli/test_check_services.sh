@@ -77,7 +77,7 @@ while IFS='|' read -r wanted fix change; do
     run check in.yaml --only scale --seeds 1 --data 1MB --ingest 1/min --jobs 1 --json --out out $([ -n "$fix" ] || echo --no-fixes)
     [ "$code" -le 1 ] || fail "$change: $(cat err.txt)"
     found=$(sed -n 's|.*"id": "start/cannot_start/\(.*\)".*|\1|p; s|.*"name": "\(.*/.*\)".*|?\1|p' out.txt |
-        sed '/^?shared-node/d' | LC_ALL=C sort -u | xargs)
+        sed '/^?shared-node/d; /^?parallel-drain/d' | LC_ALL=C sort -u | xargs)
     [ "$found" = "$wanted" ] || fail "$change: found '$found', not '$wanted'"
     grep -qF -- "$fix" out.txt || fail "$change: no fix has '$fix'"
 done <<'END'
