@@ -101,7 +101,8 @@ function kustomize.post_renderer(files, held)
   local texts, all, names = { held[1] and HOLD }, {}, {}
   for index, file in ipairs(files) do
     texts[#texts + 1], all[index] = ("cat >%s <<'END'\n%sEND\n"):format(file.name, file.text), file
-    names[format.shell_word(tostring(file.target.metadata.name))] = not file.is_resource or nil
+    local word = format.shell_word(tostring(file.target.metadata.name))
+    names[word] = names[word] or not file.is_resource or nil
   end
   for _, value in ipairs(held) do all[#all + 1] = { name = "hold.yaml", target = value } end
   local words = {}

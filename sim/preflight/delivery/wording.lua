@@ -76,7 +76,7 @@ function wording.rollout(plan, actions)
   end
   local usual = plan.usual
     and (" %s Any later restart can do that too."):format(plan.usual.sentence) or ""
-  rollout.evidence = ("Each order was simulated with up to %s, and %s."):format(
+  rollout.evidence = ("The rollout was simulated with %s and %s."):format(
     words.counted(plan.seed_count, "seed"), words.counted(plan.file_count, "file"))
   if plan.verdict == "safe" then
     rollout.text = restart .. (plan.usual and ", which needs no special order." .. usual
@@ -85,7 +85,7 @@ function wording.rollout(plan, actions)
   end
   rollout.steps = list_steps(plan, actions)
   rollout.text = plan.harm.sentence .. (plan.verdict == "needs_order"
-    and " The following order avoided that in the simulation." .. usual
+    and " The rollout steps avoided that in the simulation." .. usual
     or " No order that replisim knows is safe. " .. (plan.remaining or { sentence = "" }).sentence)
   return rollout
 end
