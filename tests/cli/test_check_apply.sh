@@ -4,7 +4,9 @@
 # shellcheck disable=SC2016 # The manifests have $ signs.
 set -eu
 if [ "${4:-}" != started ]; then
-    command -v helm >/dev/null && command -v kubectl >/dev/null || { echo "SKIPPED: no helm or kubectl"; exit 77; }
+    for tool in helm kubectl; do
+        command -v "$tool" >/dev/null || { echo "SKIPPED: no $tool"; exit 77; }
+    done
     # The garbage collector completes a deletion with --cascade=orphan.
     PYTHONPATH=$2/tests/kubernetes/real${PYTHONPATH:+:$PYTHONPATH} exec python3 -B - sh "$0" "$1" "$2" "$3" started <<'END'
 import os, pathlib, subprocess, sys, tempfile

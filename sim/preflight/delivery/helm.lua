@@ -47,7 +47,8 @@ end
 function helm.values(model, differences)
   local lists, comments, is_guess = {}, "", false
   for _, workload in ipairs(model.workloads) do
-    local _, found = patch.find(differences, "object", model.objects[workload.object])
+    local object = model.objects[workload.object]
+    local _, found = patch.find(differences, "object", object)
     local variables, old = {}, nil
     if found and found.old then variables, old = variables_of(found, workload) end
     for _, entry in ipairs(variables) do
@@ -59,7 +60,7 @@ function helm.values(model, differences)
           workload.name, entry.name)
       end
       is_guess = is_guess
-        or not (metadata_text(found.old, "labels", "helm.sh/chart") or ""):find(ARC_CHART)
+        or not (metadata_text(object, "labels", "helm.sh/chart") or ""):find(ARC_CHART)
     end
   end
   local values, lines = {}, {}

@@ -56,7 +56,8 @@ fi
 cd "$work"
 cat >chart.yaml
 # kustomize ignores a patch that matches nothing.
-for name in @NAMES@; do
+set -- @NAMES@
+for name in "$@"; do
     grep -Eq "name: .?$name([^a-z0-9.-]|\$)" chart.yaml ||
         { echo "$0: the chart has no $name" >&2; exit 1; }
 done
