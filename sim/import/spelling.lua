@@ -4,37 +4,34 @@ local spelling = {}
 local DISTANCE_MAX = 2
 local LETTERS_PER_EDIT = 4 -- a short name resembles too many others
 
---- Returns the number of insertions, deletions and substitutions that turn one text into the other.
-local function distance(left, right)
-  local row = {}
-  for column = 0, #right do row[column] = column end
-  for index = 1, #left do
-    local diagonal, byte = row[0], left:byte(index)
-    row[0] = index
-    for column = 1, #right do
-      local substituted = diagonal + (byte == right:byte(column) and 0 or 1)
-      diagonal, row[column] = row[column],
-        math.min(row[column] + 1, row[column - 1] + 1, substituted)
-    end
-  end
-  return row[#right]
+--- Returns true if this many insertions, deletions and substitutions can turn one text into the other.
+local function is_within(left, right, edits)
+  if edits == 0 or math.abs(#left - #right) > edits then return left == right end
+  local index = 1
+  while index <= #left and left:byte(index) == right:byte(index) do index = index + 1 end
+  local left_rest, right_rest = left:sub(index + 1), right:sub(index + 1)
+  return is_within(left_rest, right_rest, edits - 1)
+    or is_within(left:sub(index), right_rest, edits - 1)
+    or is_within(left_rest, right:sub(index), edits - 1)
 end
 
-local function normalize(name) return (name:lower():gsub("[-_.]", "")) end
+local normalized = setmetatable({}, { __index = function(cache, name)
+  cache[name] = name:lower():gsub("[-_.]", "")
+  return cache[name]
+end })
 
 --- Returns the first of the most similar names, or nil if none is close. Case and punctuation are ignored.
 ---@param name string
 ---@param known string[]
 ---@return string?
 function spelling.nearest(name, known)
-  local given = normalize(name)
-  local best, limit = nil, math.min(#given // LETTERS_PER_EDIT, DISTANCE_MAX)
-  for _, candidate in ipairs(known) do
-    local other = normalize(candidate)
-    local edits = math.abs(#other - #given) <= limit and distance(given, other)
-    if edits and edits <= limit then best, limit = candidate, edits - 1 end
+  local given = normalized[name]
+  for edits = 0, math.min(#given // LETTERS_PER_EDIT, DISTANCE_MAX) do
+    for _, candidate in ipairs(known) do
+      if is_within(given, normalized[candidate], edits) then return candidate end
+    end
   end
-  return best
+  return nil
 end
 
 return spelling

@@ -120,6 +120,8 @@ setting/db/ARC_CLUSTER_MAX_STALENESS@env@- {name: ARC_CLUSTER_MAX_STALENESS, val
 !misspelled-setting-arc-query-gate-on-catchup@env@- {name: ARC_QUERY_GATE_ON_CATCHUP, value: "true"}
 misspelled-setting/db/WAL_ENABLED@env@- {name: WAL_ENABLED, value: "true"}
 absent-source/db/ConfigMap_c@container@envFrom: [{configMapRef: {name: c}}]
+absent-source/db/Secret_s@secret@- {name: ARC_CLUSTER_SHARED_SECRET, valueFrom: {secretKeyRef: {name: s, key: k, optional: true}}}
+@secret@- {name: ARC_CLUSTER_SHARED_SECRET, valueFrom: {secretKeyRef: {name: s, key: k}}}
 @before@set -eu; echo "starting $POD" >&2; cd /app
 @before@export ARC_CLUSTER_NODE_ID="$(hostname)"
 @bootstrap@if [ "${HOSTNAME##*-}" = 0 ]; then export ARC_CLUSTER_RAFT_BOOTSTRAP=true; fi
@@ -132,6 +134,7 @@ script/db no-bootstrap@before@[ -f /app/data/keep ] || rm -rf /app/data/*
 script/db no-bootstrap@before@echo "unclosed
 script/db no-bootstrap@start@exec ./arc --config /etc/arc.toml
 script/db@before@[ $POD = db-1 ] && export ARC_CLUSTER_RAFT_DATA_DIR=/app/data/other
+script/db no-bootstrap@before@set -e; [ "$POD" = db-9 ]
 no-exec/db@start@./arc
 !all-pods-have-the-same-arc-cluster-node-id-so-the-cluster-w@before@export ARC_CLUSTER_NODE_ID=one
 no-bootstrap !deletes-data-start-script@before@cd data && rm -rf raft; cd ..
@@ -145,6 +148,7 @@ sidecar/db/s@sidecar@- {name: s, image: exporter}
 @sidecar@- {name: s, image: busybox, command: [sh, -c, "while true; do date; sleep 60; done"]}
 sidecar/db/s@sidecar@- {name: s, image: busybox, command: [sh, -c, "while true; do date; break; done"]}
 sidecar/db/s@sidecar@- {name: s, image: busybox, command: [sleep, infinity], readinessProbe: {tcpSocket: {port: 1}}}
+sidecar/db/s@sidecar@- {name: s, image: busybox, command: [cat], tty: true}
 !sidecar-exits-s@sidecar@- {name: s, image: alpine, args: [sh, -c, "cp /a /b && echo done"]}
 !deletes-data-sidecar-s@sidecar@- {name: s, image: busybox, args: [sh, -c, "while :; do find /d -mtime +1 -delete; sleep 60; done"], volumeMounts: [{name: data, mountPath: /d}]}
 @pod@initContainers: [{name: i, image: busybox, command: [echo, hello]}]

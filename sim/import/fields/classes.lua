@@ -283,9 +283,22 @@ local TYPES = {
   IPBlock = "cidr except:[string]",
   HorizontalPodAutoscaler = object "spec:AutoscalerSpec",
   AutoscalerSpec = { simulated "scaleTargetRef:Target minReplicas:int32",
-    harmless("maxReplicas:int32 metrics:[any] behavior:any targetCPUUtilizationPercentage:int32",
+    harmless("maxReplicas:int32 metrics:[Metric] behavior:Behavior \z
+      targetCPUUtilizationPercentage:int32",
       "The check simulates the fewest replicas, and scaling by one.") },
   Target = { harmless("apiVersion kind name", "This identifies the workload.") },
+  Metric = "type resource:ResourceMetric containerResource:ContainerMetric pods:NamedMetric \z
+    external:NamedMetric object:ObjectMetric",
+  ResourceMetric = "name target:MetricTarget",
+  ContainerMetric = "name container target:MetricTarget",
+  NamedMetric = "metric:MetricName target:MetricTarget",
+  ObjectMetric = "metric:MetricName target:MetricTarget describedObject:Target",
+  MetricName = "name selector:LabelSelector",
+  MetricTarget = "type value:quantity averageValue:quantity averageUtilization:int32",
+  Behavior = "scaleUp:Scaling scaleDown:Scaling",
+  Scaling = "policies:[ScalingPolicy] selectPolicy stabilizationWindowSeconds:int32 \z
+    tolerance:quantity",
+  ScalingPolicy = "type value:int32 periodSeconds:int32",
   ConfigMap = { parts "metadata:ObjectMeta", harmless(
     "apiVersion kind immutable:bool data:{string} binaryData:{string}", CONFIGURATION) },
   Secret = { parts "metadata:ObjectMeta", harmless(

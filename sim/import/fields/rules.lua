@@ -173,10 +173,7 @@ function rules.user(field, controller)
     or user == nil and field.value == true
   if not is_deciding or user == 0 then return JUDGED end
   local is_arc_image = image.program(value.text(setup.container, "image")) == "arc"
-  if is_arc_image and user == nil then
-    return UNJUDGED,
-      "Arc's image names its user, so the kubelet refuses it without runAsUser: 1000."
-  elseif is_arc_image and user ~= ARC_USER
+  if is_arc_image and (user or ARC_USER) ~= ARC_USER
     and check_root_is_not_written(field, controller, Setup.ARC_DIRECTORY .. "/") == JUDGED then
     return JUDGED
   end
@@ -225,15 +222,24 @@ end
 
 -- Volumes
 
+local indexes = {}
+
+--- Returns the element of a list that has the name of a volume at the path.
+local function find_named(elements, path, volume)
+  if not indexes[elements] then
+    indexes[elements] = {}
+    for _, element in ipairs(elements) do indexes[elements][value.text(element, path)] = element end
+  end
+  return indexes[elements][value.text(volume.value, "name")]
+end
+
 local function is_data_volume(field, controller)
   return value.shown(field.value, "name") == controller.volume.name
 end
 
 ---@type import.Rule
 function rules.volume(field, controller)
-  if not value.find(controller.claims, "metadata.name", value.text(field.value, "name")) then
-    return PARTS
-  end
+  if not find_named(controller.claims, "metadata.name", field) then return PARTS end
   return HARMLESS, "The claim template of this name replaces it."
 end
 
@@ -252,8 +258,8 @@ function rules.host_path(field, controller)
     return UNJUDGED,
       "Pods on one Node share the directory, and a pod that moves leaves its files behind."
   end
-  local mount = value.find(value.list(controller.container.value, "volumeMounts"), "name",
-    value.text(field.parent.value, "name"))
+  local mount =
+    find_named(value.list(controller.container.value, "volumeMounts"), "name", field.parent)
   if mount and mount.readOnly ~= true then
     return UNJUDGED, "Pods on one Node share the directory."
   end

@@ -247,9 +247,9 @@ local function read_command(setup)
 end
 
 local function judge_ignored(setup)
+  unsimulated.judge(setup, KNOWN)
   local names = list.map(setup.ignored, function(setting)
     local name = setting.name or setting.variable
-    unsimulated.judge(setup, setting, KNOWN)
     return (name:find("^ARC_") or setting.variable:find("^ARC_CLUSTER_")) and name
   end)
   if #names > 0 then setup:note("ignored", "settings %s", job.join(names, IGNORED_SHOWN_MAX)) end
@@ -292,7 +292,7 @@ function config.read(workload, pod, spec, place)
     workload = workload, pod = pod, container = spec, place = place,
     unread_source = not pod and "the pod" or nil, absent_sources = {}, expected = {},
     command = container.command_line(spec), settings = value.new_map(), ignored = {}, nodes = {},
-    services = {},
+    services = {}, variable_lines = {},
   }, Setup)
   setup.variables = container.resolve_variables(setup)
   local mounted = mounted_config_paths(setup)

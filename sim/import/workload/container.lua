@@ -66,6 +66,8 @@ end
 -- Both tables are indexed by "KIND NAME". `sources` maps that to a namespace, and that to the entries of the object.
 local sources, used_sources, kept_bytes = {}, {}, 0
 
+local source_of_key = {} -- maps "KIND KEY" to the "KIND NAME" of an object that has the key
+
 local BASE64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
 
 --- Returns nil for invalid base64, such as plain text or an encrypted or redacted value.
@@ -121,6 +123,7 @@ function container.keep_source(object)
   copy_entries(entries, data, is_secret)
   copy_entries(entries, value.map(object, is_secret and "stringData" or "binaryData"),
     not is_secret)
+  for key in pairs(entries) do source_of_key[kind .. " " .. key] = name end
   return true, true
 end
 
@@ -129,6 +132,19 @@ end
 ---@param name string
 ---@return boolean
 function container.is_source_used(kind, name) return used_sources[kind .. " " .. name] == true end
+
+--- A Secret is often created apart from the manifests. Its absence is doubtful only if the reference is optional, or if
+--- the input has an object that it may be meant for.
+local function doubt_absent_source(setup, name, spec)
+  local other = source_of_key[name:match("^%a+") .. " " .. text_at(spec, "key")]
+  if other then
+    setup:doubt("absent-source", name, "%s is not in the input, but %s has the same key. Check \z
+      the name.", name, other)
+  elseif value.at(spec, "optional") == true and text_at(spec, "key") ~= "" then
+    setup:doubt("absent-source", name, "%s is optional and not in the input. The simulation \z
+      assumes that it exists.", name)
+  end
+end
 
 --- Looks up the ConfigMap or Secret that `holder` refers to under one of the keys. Returns nil if it has neither key.
 --- The result lacks `entries` if the input lacks the object.
@@ -148,6 +164,7 @@ local function resolve_reference(setup, holder, config_map_key, secret_key)
       .. "has it too.", name)
   elseif not entries then
     setup:note("assumed", "the pods start, although %s is not in the input", name)
+    doubt_absent_source(setup, name, spec)
   end
   return { spec = spec, name = name, entries = entries, mark = is_secret and Setup.SECRET or "" }
 end
@@ -243,6 +260,8 @@ function container.resolve_variables(setup)
     end
   end
   for _, entry in ipairs(value.list(setup.container, "env")) do
+    local lines = json.is_object(entry) and getmetatable(entry).lines
+    setup.variable_lines[text_at(entry, "name")] = lines and lines.name or nil
     set(text_at(entry, "name"), resolve_entry(setup, entry, variables))
   end
   return variables

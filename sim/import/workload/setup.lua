@@ -28,6 +28,7 @@ local value = require "sim.import.value"
 ---@field command string `command` and `args`, joined into one text for searching
 ---@field start import.Start what the command does
 ---@field variables table<string, string> the container's environment
+---@field variable_lines table<string, integer> the lines of the entries of `env`
 ---@field unread_source? string names the absent objects or files that may set any variable
 ---@field absent_sources table<string, string> by variable, the object that has its unknown value
 ---@field expected string[] required variables that only `unread_source` can set
@@ -82,9 +83,8 @@ end
 ---@param variable? string
 ---@return table
 function Setup:place_of(variable)
-  local entry = value.find(value.list(self.container, "env"), "name", variable or "")
-  local lines = type(entry) == "table" and (getmetatable(entry) or {}).lines
-  return lines and lines.name and { file = self.place.file, line = lines.name } or self.place
+  local line = self.variable_lines[variable]
+  return line and { file = self.place.file, line = line } or self.place
 end
 
 --- Leaves something not judged, under the name CODE/WORKLOAD or CODE/WORKLOAD/ABOUT.

@@ -18,6 +18,7 @@ local shell = {}
 ---@class import.Trace
 ---@field commands import.Command[] the programs that certainly run, in order
 ---@field exported table<string, string> the variables that the script passes to the last program
+---@field tokens? table[] those of the script
 ---@field is_complete boolean nothing else runs
 ---@field is_endless? boolean the script certainly never ends
 ---@field has_failed? boolean it certainly ends with an error
@@ -29,8 +30,9 @@ local HARMLESS = value.set_of "echo printf date id hostname uname pwd sync env p
 -- These programs end by themselves, and normally succeed.
 local FINITE = value.set_of "mkdir chown chmod touch cp mv rm ln ls df du sleep sysctl ulimit umask"
 -- These programs end by themselves, but a script may branch on their result.
-local FALLIBLE = value.set_of "cat find grep sed curl wget nslookup tar"
+local FALLIBLE = value.set_of "find curl wget nslookup tar"
 local BLOCK_ENDS = value.set_of "then elif else fi do done esac ;;"
+local TESTS = value.set_of "[ [[ test false"
 local LOOP_EXITS = value.set_of "break exit exec"
 local UNKNOWN = Setup.UNKNOWN
 
@@ -213,7 +215,10 @@ function Shell:execute(words, is_redirected)
     return self:start_program(table.move(words, 2, #words, 1, {}), true, is_redirected)
   elseif name == "unset" or name == "." or name == "source" or name == "eval" then
     self:give_up()
-  elseif not (name == "set" and (words[2] or ""):find("^%-[euxo]+$")) then
+  elseif name == "set" and (words[2] or ""):find("^%-[euxo]+$") then
+    self.stops_at_errors = true
+    if words[3] and not (self.is_bash and words[3] == "pipefail") then self:give_up() end
+  else
     return self:start_program(words, false, is_redirected)
   end
   return "true"
@@ -248,7 +253,7 @@ function Shell:simple_command(is_active)
 end
 
 function Shell:if_command(is_active)
-  local status = self:block(is_active)
+  local status = self:block(is_active, true)
   if is_active and not self.is_over and status ~= "true" and status ~= "false" then
     self:give_up()
   end
@@ -331,8 +336,13 @@ function Shell:command(is_active)
   return status or "unknown"
 end
 
-function Shell:and_or(is_active)
-  local status = self:command(is_active)
+function Shell:and_or(is_active, is_condition)
+  local keyword, status = self:peek(), self:command(is_active)
+  local is_tested = is_condition or self:peek() == "&&" or self:peek() == "||"
+  if self.stops_at_errors and TESTS[keyword] and is_active and not self.is_over and not is_tested
+    and status ~= "true" then
+    self:give_up()
+  end
   while self:peek() == "&&" or self:peek() == "||" do
     local is_and = self:take("&&") or not self:take("||")
     self:skip_lines()
@@ -350,12 +360,12 @@ function Shell:and_or(is_active)
 end
 
 --- Runs commands up to a word that ends a block. Returns the status of the last one that ran.
-function Shell:block(is_active)
+function Shell:block(is_active, is_condition)
   local status = "true"
   self:skip_lines()
   while self:peek() and not BLOCK_ENDS[self:peek()] do
     local was_over = self.is_over
-    local own = self:and_or(is_active)
+    local own = self:and_or(is_active, is_condition)
     if not was_over then status = own end
     if not (self:take(";") or self:take("\n") or not self:peek() or BLOCK_ENDS[self:peek()]) then
       self:abort()
@@ -365,21 +375,17 @@ function Shell:block(is_active)
   return status
 end
 
---- Returns the script of `sh -c SCRIPT`, `sh FILE` or a mounted FILE, and whether bash runs it.
+--- Returns the script of `sh -c SCRIPT`, or of `sh FILE` if the file is mounted.
 local function find_script(words, read_file)
-  local is_shell, is_bash = SHELLS[basename(words[1])], basename(words[1]) == "bash"
-  for index = 2, is_shell and #words or 0 do
-    if words[index]:find("^%-%a*c%a*$") then return words[index + 1], is_bash end
+  if not SHELLS[basename(words[1] or "")] then return nil end
+  for index = 2, #words do
+    if words[index]:find("^%-%a*c%a*$") then return words[index + 1] end
   end
-  local path = words[is_shell and 2 or 1] or ""
-  local text = path:find("^/") and read_file(path)
-  if not text or not is_known(text) then return nil end
-  local interpreter = text:match("^#![^\n]*%f[%w](%a*sh)%f[%W]")
-  return (is_shell or SHELLS[interpreter]) and plain(text) or nil,
-    is_bash or not is_shell and interpreter == "bash"
+  local text = (words[2] or ""):find("^/") and read_file(words[2])
+  return text and is_known(text) and plain(text) or nil
 end
 
----@param words string[] the command line, which is not empty
+---@param words string[] the command line
 ---@param environment table<string, string>
 ---@param directory string the working directory; "" if it is unknown
 ---@param read_file fun(path: string): string? returns the text of a mounted file
@@ -388,10 +394,11 @@ function shell.run(words, environment, directory, read_file)
   if INIT_PROGRAMS[basename(words[1] or "")] and words[2] == "--" and words[3] then
     words = table.move(words, 3, #words, 1, {})
   end
-  local script, is_bash = find_script(words[1] and words or { "" }, read_file)
+  local script = find_script(words, read_file)
   local self = setmetatable({ commands = {}, exported = value.new_map(), is_complete = true,
     environment = environment, variables = setmetatable({}, { __index = environment }),
-    directory = directory, read_file = read_file, is_bash = is_bash,
+    directory = directory, read_file = read_file, is_bash = basename(words[1] or "") == "bash",
+    stops_at_errors = (words[2] or ""):find("^%-%a*e") ~= nil,
     tokens = script and #script <= SCRIPT_BYTES_MAX and tokenize(script) or nil, index = 1 }, Shell)
   if self.tokens then
     local status = self:block(true)

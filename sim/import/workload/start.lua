@@ -15,6 +15,7 @@ local start = {}
 ---@field by_pod table<string, string[]> the values that differ between the pods, in the order of ordinals
 ---@field may_set_variables? boolean the command gets variables from something that is not in the input
 
+local TOKENS_MAX = 100000 -- bounds the time that following a script for all pods takes
 local ENTRY_POINTS = { arc = "./arc", replisim = "replisim" }
 local ARC_PROGRAM = Setup.ARC_DIRECTORY .. "/arc"
 
@@ -54,6 +55,7 @@ end
 
 --- Returns true if the command starts the node in the directory in which the importer resolves its paths.
 local function starts_node(setup, command, settings)
+  if command.is_redirected then return false end
   if setup.program ~= "arc" then
     return command.name == setup.program and read_options(command.words, settings)
   end
@@ -62,26 +64,32 @@ local function starts_node(setup, command, settings)
     and Setup.clean_path(command.words[1], command.directory) == ARC_PROGRAM
 end
 
+--- Returns the set of the variables that hold the pod's ordinal.
+local function find_index_variables(setup)
+  local is_index = {}
+  for _, entry in ipairs(value.list(setup.container, "env")) do
+    is_index[value.text(entry, "name")] =
+      value.contains(value.text(entry, "valueFrom.fieldRef.fieldPath"), "/pod-index")
+  end
+  return is_index
+end
+
 --- Returns the environment of one pod, and its name. The pods of a Deployment have no known names.
-local function pod_environment(setup, index)
+local function pod_environment(setup, index, is_index)
   local workload = setup.workload
   local ordinal = (math.tointeger(value.at(workload.spec.value, "ordinals.start")) or 0) + index - 1
   local name = workload.kind == "StatefulSet" and workload.name .. "-" .. ordinal or Setup.POD
-  local variables = { HOSTNAME = not value.at(setup.pod, "spec.hostNetwork") and name or nil }
-  for variable, text in pairs(setup.variables) do
-    variables[variable] = text:gsub(Setup.POD, name)
+  local function look_up(_, variable)
+    local text = setup.variables[variable]
+    if is_index[variable] and name ~= Setup.POD then return tostring(ordinal) end
+    if text then return (text:gsub(Setup.POD, name)) end
+    return variable == "HOSTNAME" and not value.at(setup.pod, "spec.hostNetwork") and name or nil
   end
-  for _, entry in ipairs(value.list(setup.container, "env")) do
-    if value.contains(value.text(entry, "valueFrom.fieldRef.fieldPath"), "/pod-index") then
-      variables[value.text(entry, "name")] = name == Setup.POD and name or tostring(ordinal)
-    end
-  end
-  return variables, name
+  return setmetatable({}, { __index = look_up }), name
 end
 
 --- Returns the trace of one pod's command, and its settings if it only starts the node.
-local function follow_pod(setup, index)
-  local variables, name = pod_environment(setup, index)
+local function follow_pod(setup, variables, name)
   local words = container.command_words(setup.container, variables)
   if not value.list(setup.container, "command")[1] then
     table.insert(words, 1, ENTRY_POINTS[setup.program] or Setup.UNKNOWN)
@@ -118,10 +126,11 @@ end
 function start.follow(setup)
   local result, pods = { settings = value.new_map(), by_pod = {} }, {}
   if not setup.workload.spec then return result end
+  local is_index = find_index_variables(setup)
   for index = 1, setup.command == "" and 1 or setup.workload.replicas + 1 do
-    local trace, settings = follow_pod(setup, index)
+    local trace, settings = follow_pod(setup, pod_environment(setup, index, is_index))
     result.trace, pods[index] = result.trace or trace, settings
-    if not settings then
+    if not settings or #(trace.tokens or {}) * setup.workload.replicas > TOKENS_MAX then
       result.may_set_variables = trace.may_set_variables or runs_wrapper(setup, trace)
       return result
     end

@@ -77,24 +77,22 @@ local function find_meant(name, known)
     or spelling.nearest("ARC_CLUSTER_REPLICATION_" .. stem:gsub("^CLUSTER_", ""), known)
 end
 
---- Returns true if another variable or the command uses the variable.
-local function is_referenced(setup, name)
-  for _, entry in ipairs(value.list(setup.container, "env")) do
-    if value.contains(value.text(entry, "value"), "$(" .. name .. ")") then return true end
+--- Returns the set of the variables that other variables or the command use.
+local function find_references(setup)
+  local is_referenced, texts = {}, { setup.command }
+  for index, entry in ipairs(value.list(setup.container, "env")) do
+    texts[index + 1] = value.text(entry, "value")
   end
-  return value.contains(setup.command, "$" .. name, "${" .. name, "$(" .. name)
+  for name in table.concat(texts, "\n"):gmatch("%$[({]?([%w_]+)") do is_referenced[name] = true end
+  return is_referenced
 end
 
---- Judges a variable, or a key of arc.toml, that the importer does not read. Call it once all settings are applied.
----@param setup import.Setup
----@param setting import.Setting
----@param known table the variables that the importer reads, as a list and with the index of each
-function unsimulated.judge(setup, setting, known)
+local function judge(setup, setting, known, is_referenced)
   local variable, name = setting.variable, setting.name or setting.variable
   local row = find_row(variable)
   local effect = RUNTIME[variable] and "It changes how the node's program runs."
     or row and row.effect and not matches_any(setting.text, row.unless) and row.effect
-  if not (row and row.effect) and not effect and not is_referenced(setup, variable) then
+  if not (row and row.effect) and not effect and not is_referenced[variable] then
     local meant, is_prefixed = find_meant(variable, known), variable:find("^ARC_")
     if meant and not setup.variables[meant] and setup.program then
       return setup:problem("misspelled_setting", { name = name, variable = variable, meant = meant,
@@ -105,6 +103,14 @@ function unsimulated.judge(setup, setting, known)
   if effect then
     setup:leave_unjudged("setting", variable, "%s is not simulated. %s", name, effect)
   end
+end
+
+--- Judges the variables and keys of arc.toml in `setup.ignored`.
+---@param setup import.Setup
+---@param known table the variables that the importer reads, as a list and with the index of each
+function unsimulated.judge(setup, known)
+  local is_referenced = find_references(setup)
+  for _, setting in ipairs(setup.ignored) do judge(setup, setting, known, is_referenced) end
 end
 
 return unsimulated
