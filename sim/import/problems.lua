@@ -58,6 +58,9 @@ local PHRASES = {
     return problem.probe == "readinessProbe" and "no rollout ends"
       or "the kubelet keeps killing the other pods"
   end,
+  subject = function(problem)
+    return (problem.runner:gsub("%-", " ")) .. (problem.name == "" and "" or " " .. problem.name)
+  end,
   fails = function(problem) return problem.is_doubtful and "may fail" or "would always fail" end,
   tls = function(problem) return problem.value == "HTTPS" and "on" or "off" end,
 }
@@ -165,7 +168,7 @@ local KINDS = {
     message = "$name has no effect, because the node has no such setting. It resembles $meant." },
 
   -- What runs in the pod
-  deletes_data = { id = "deletes-data-$subject",
+  deletes_data = { id = "deletes-data-$runner-$name",
     message = "the $subject deletes the node's data from its volume.$assumption",
     remedy = "Remove that command, or limit it to temporary files." },
   sidecar_exits = { id = "sidecar-exits-$name",
@@ -173,7 +176,7 @@ local KINDS = {
       .. "is not ready meanwhile.$assumption",
     remedy = "Move it to initContainers, without restartPolicy, or give it a command that keeps "
       .. "running." },
-  init_never_succeeds = { id = "never-succeeds-$subject",
+  init_never_succeeds = { id = "never-succeeds-$runner-$name",
     message = "the $subject fails or never ends, so the pod never becomes ready.$assumption",
     remedy = "Let its command end with exit code 0. A sidecar needs restartPolicy: Always." },
   node_never_starts = { message = "the container's command does not start the node.$assumption",

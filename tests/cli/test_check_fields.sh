@@ -67,6 +67,11 @@ spec:
   selector: {app: db}
   # service
 ---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {name: db}
+spec: {maxUnavailable: 1, selector: {matchLabels: {app: db}}}
+---
 # object
 END
 
@@ -99,6 +104,7 @@ field/db/volumes.n.nfs@pod@volumes: [{name: "n", nfs: {server: s, path: /}}]
 field/db/persistentVolumeClaimRetentionPolicy.whenDeleted@spec@persistentVolumeClaimRetentionPolicy: {whenDeleted: Delete}
 field/db/volumeClaimTemplates.data.spec.storageClassName@claim@storageClassName: ""
 @claim@storageClassName: gp3
+field/db/ordinals.start no-bootstrap !seed-no-pod@spec@ordinals: {start: 1}
 @container@resources: {limits: {memory: 4Gi, cpu: 2}, requests: {cpu: 0.1}}
 field/db/containers.arc.resources.limits.memory@container@resources: {limits: {memory: 256Mi}}
 field/db/containers.arc.resources.limits.cpu@container@resources: {limits: {cpu: 500}}
@@ -137,11 +143,11 @@ script/db@before@[ $POD = db-1 ] && export ARC_CLUSTER_RAFT_DATA_DIR=/app/data/o
 script/db no-bootstrap@before@set -e; [ "$POD" = db-9 ]
 no-exec/db@start@./arc
 !all-pods-have-the-same-arc-cluster-node-id-so-the-cluster-w@before@export ARC_CLUSTER_NODE_ID=one
-no-bootstrap !deletes-data-start-script@before@cd data && rm -rf raft; cd ..
+no-bootstrap !deletes-data-start-script-@before@cd data && rm -rf raft; cd ..
 no-bootstrap !node-never-starts@start@exec sleep infinity
 @container@lifecycle: {preStop: {exec: {command: [sh, -c, sleep 5]}}, postStart: {exec: {command: [echo, up]}}}
 hook/db/preStop@container@lifecycle: {preStop: {exec: {command: [sh, -c, "kill -9 1"]}}}
-!never-succeeds-poststart-hook@container@lifecycle: {postStart: {exec: {command: [sh, -c, "exit 1"]}}}
+!never-succeeds-hook-poststart@container@lifecycle: {postStart: {exec: {command: [sh, -c, "exit 1"]}}}
 @container@readinessProbe: {exec: {command: [curl, -sf, "http://localhost:8000/ready"]}}
 probe/db/readinessProbe@container@readinessProbe: {exec: {command: [cat, /tmp/ready]}}
 sidecar/db/s@sidecar@- {name: s, image: exporter}

@@ -187,7 +187,7 @@ pinned misspelled_setting 26 misspelled-setting-arc-wal-enable "$(add WAL_ENABLE
 pinned unknown_field 5 unknown-field-replica-db-spec-replica s/replicas/replica/
 pinned wrong_type 9 wrong-type-v-db-spec-template-metadata-labels-v 's/{labels: {app: db/&, v: 1/'
 node_field='s|^          image: .*|&\n          '
-pinned deletes_data 14 deletes-data-prestop-hook "${node_field}lifecycle: {preStop: {exec: {command: [rm, -r, /app/data]}}}|"
+pinned deletes_data 14 deletes-data-hook-prestop "${node_field}lifecycle: {preStop: {exec: {command: [rm, -r, /app/data]}}}|"
 pinned node_never_starts 14 node-never-starts "${node_field}command: [sleep, infinity]|"
 pinned too_little_memory 14 too-little-memory "${node_field}resources: {limits: {memory: 32Mi}}|"
 pinned unwritable_directory 14 unwritable-directory-readonlyrootfilesystem \

@@ -67,7 +67,9 @@ local TYPES = {
   },
   StatefulSetStrategy = "type rollingUpdate:StatefulSetUpdate",
   StatefulSetUpdate = "partition:int32 maxUnavailable:int_or_string",
-  Ordinals = "start:int32",
+  Ordinals = { conditional("start:int32=0", function()
+    return rules.UNJUDGED, "The simulation numbers the pods from 0."
+  end) },
   Retention = { simulated "whenScaled",
     unjudged("whenDeleted=Retain", "Deleting or replacing the StatefulSet deletes all its data.") },
   DeploymentSpec = {

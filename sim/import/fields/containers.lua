@@ -64,7 +64,8 @@ end
 local function gives_volume_to_node(setup, view, command)
   local words = list.filter(command.words, function(word) return word ~= "-R" end)
   local _, inner, mount = locate(view, words[3] or "")
-  return command.name == "chown" and #words == 3 and inner == "" and mount.readOnly ~= true
+  return command.name == "chown" and #words == 3 and inner == ""
+    and value.at(mount, "readOnly") ~= true
     and tonumber(words[2]:match("^(%d+):?%d*$") or "")
       == (rules.security(setup, setup.container, "runAsUser") or false)
     and (rules.security(setup, view.container, "runAsUser") or 0) == 0
@@ -135,7 +136,7 @@ local function judge_command(field, controller)
       end
     end
   elseif deletes_data(controller, setup, trace) then
-    rules.report(field, controller, "deletes_data", { subject = "start script" })
+    rules.report(field, controller, "deletes_data", { runner = "start-script", name = "" })
   elseif setup.program and (shell.exits(trace)
     or trace.is_endless and has_only_harmless_commands(setup, setup, trace)) then
     rules.report(field, controller, "node_never_starts", {})
@@ -158,13 +159,14 @@ function containers.judge(field, controller)
   end
   local view, name = view_of(setup, spec), value.shown(spec, "name")
   local is_sidecar = field.parent.key == "containers" or spec.restartPolicy == "Always"
+  local runner = is_sidecar and "sidecar" or "init-container"
   local trace, is_base = follow(view)
   local code = deletes_data(controller, view, trace) and "deletes_data"
     or is_sidecar and shell.exits(trace) and "sidecar_exits"
     or not is_sidecar and (trace.is_endless or trace.has_failed) and "init_never_succeeds"
   if code then
     return rules.report(field:child("name"), controller, code,
-      { name = name, subject = (is_sidecar and "sidecar" or "init container") .. " " .. name })
+      { runner = runner, name = name })
   end
   local runs_as_root = not rules.security(setup, spec, "runAsUser")
   if is_base and is_plain(spec) and has_only_harmless_commands(setup, view, trace)
@@ -175,7 +177,7 @@ function containers.judge(field, controller)
   local effect = (is_sidecar and "The pod is not ready while this sidecar fails."
     or "The node does not start until this init container succeeds.")
     .. (mount and mount.readOnly ~= true and " It can also change the node's files." or "")
-  return UNJUDGED, effect, { is_sidecar and "sidecar" or "init-container", controller.name, name }
+  return UNJUDGED, effect, { runner, controller.name, name }
 end
 
 local function exec_words(handler)
@@ -192,10 +194,10 @@ function containers.hook(field, controller)
   local trace = value.has(field.value, "exec")
     and run(setup, exec_words(field.value), setup.variables)
   if trace and deletes_data(controller, setup, trace) then
-    return rules.report(field, controller, "deletes_data", { subject = field.key .. " hook" })
+    return rules.report(field, controller, "deletes_data", { runner = "hook", name = field.key })
   elseif trace and not is_stop and (trace.has_failed or trace.is_endless) then
     return rules.report(field, controller, "init_never_succeeds",
-      { subject = field.key .. " hook" })
+      { runner = "hook", name = field.key })
   elseif trace and not trace.is_endless and has_only_harmless_commands(setup, setup, trace) then
     return HARMLESS, "Every command of its script is harmless."
   end

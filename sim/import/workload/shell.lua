@@ -52,7 +52,7 @@ local function read_word(text, position)
     local literal = not source and (not is_quoted and text:match("^'[^']*'", position)
       or text:match(is_quoted and '^\\[$`"\\\n]' or "^\\.", position))
     local piece = source or literal or text:sub(position, position)
-    if piece == "`" or piece == "'" and not is_quoted then return nil end
+    if piece == "`" or piece == "'" and not is_quoted then return nil, position end
     if piece == '"' then is_quoted = not is_quoted end
     table.insert(parts, source and { source = source, is_quoted = is_quoted } or { text =
       literal and (literal:match("^'(.*)'$") or literal:match("^\\([^\n]?)"))
@@ -260,8 +260,10 @@ function Shell:if_command(is_active)
   self:expect("then")
   local result = self:block(is_active and status == "true")
   local is_open = is_active and status == "false"
-  local other = self:take("elif") and self:if_command(is_open)
-  if not other then
+  local other
+  if self:take("elif") then
+    other = self:if_command(is_open)
+  else
     other = self:take("else") and self:block(is_open) or "true"
     self:expect("fi")
   end
@@ -282,7 +284,7 @@ function Shell:case_command(is_active)
       token = self:take_word()
       -- A quoted pattern is literal.
       if not token or token.text:find("[\"'\\].*[*?[]") then self:abort() end
-      is_match = is_match or token and subject and native.matches(self:expand(token), subject)
+      if token and subject and native.matches(self:expand(token), subject) then is_match = true end
     until not self:take("|")
     self:expect(")")
     local own = self:block(is_match)
