@@ -10,5 +10,6 @@ unused_args = false
 max_line_length = false
 
 for _, folder in ipairs({ "sim", "reports" }) do
-  files[folder] = { unused_args = true, max_line_length = 100, max_comment_line_length = 120 }
+  files[folder] = { read_globals = { "coroutine" }, unused_args = true,
+    max_line_length = 100, max_comment_line_length = 120 }
 end

@@ -4,10 +4,10 @@ local conditions = require "sim.preflight.conditions"
 local delivery = require "sim.preflight.delivery.delivery"
 local explore = require "sim.preflight.runs.explore"
 local grace = require "sim.preflight.grace"
+local list_findings = require("sim.preflight.diagnosis.findings").list
 local native = require "sim.preflight.model.native"
 local operations = require "sim.preflight.runs.operations"
 local report = require "sim.preflight.report"
-local search = require "sim.preflight.diagnosis.search"
 local stored = require "sim.preflight.model.stored"
 local verdict = require "sim.preflight.verdict"
 
@@ -169,7 +169,7 @@ function main.check(request)
   if not context.out and (request.is_verbose or has_failure_or_error(outcomes)) then
     context.out = native.make_folder()
   end
-  local findings = search.find(context, outcomes)
+  local findings = list_findings(context, outcomes)
   local files = add_scenarios(delivery.prepare(context, findings), outcomes)
   if known then grace.add_findings(context.model, known, outcomes, findings) end
   warn_of_unused_names(context, request)

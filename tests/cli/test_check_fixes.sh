@@ -39,7 +39,8 @@ run check both.yaml "$@" --only delete-all --out both
 # An assignment in the arguments overrides `env`, so the patch rewrites it.
 sed 's|--data, /data|&, --config, replication_enabled=false|' "$samples/sound-five-writers.yaml" >off.yaml
 run check off.yaml "$@" --only scale --out off
-grep -q '"replication_enabled=true"' off/fix-1-statefulset-db.yaml || fail "args are not patched: $(cat out.txt)"
+grep -q 'replication_enabled=true' off/fix-1-statefulset-db.json6902.yaml ||
+    fail "args are not patched: $(cat out.txt)"
 
 # With --to, the new manifests are patched.
 sed 's|/readyz|/healthz|' "$samples/no-budget.yaml" >new.yaml
@@ -104,23 +105,4 @@ sed 's/maxUnavailable: 1/maxUnavailable: 0/' sound.yaml >blocked.yaml
 run check blocked.yaml --data 20MiB --seeds 2 --only node-drain --at-most no_leader=1ms --out blocked
 [ "$(json blocked/check.json 'report["findings"][0].get("fix", {}).get("changes")')" = "['disruption-budget']" ] ||
     fail "a blocked drain gets no fix: $(cat out.txt)"
-grep -q 'It uncovers another problem' blocked/check.json || fail "the later symptom is not shown: $(cat out.txt)"
-
-# A symptom that is too rare for the control gets no fix. The limit is just below the slowest of 13 elections.
-set -- "$samples/sound-three-writers.yaml" --data 20MiB --only pod-crash --out rare
-run check "$@" --seeds 13 --at-most no_leader=1us --no-fixes
-seed=$(json rare/check.json 'report["findings"][0]["seed"]')
-limit=$(json rare/check.json 'int(report["operations"][0]["no_leader_s"] * 1000) - 1')
-run check "$@" --seeds "$seed..$seed" --at-most "no_leader=${limit}ms"
-expect 1 '' "a rare symptom"
-[ "$(json rare/check.json '[("fix" in each, "No fix was tested" in each["no_fix"]["text"]) for each in report["findings"]]')" = \
-    "[(False, True)]" ] || fail "a rare symptom gets a fix: $(cat out.txt)"
-
-# Each defect that a finding can name has a scenario that fails with Arc's latest release.
-sed -n 's/^ *"\(reference-[a-z-]*\)", .* },$/\1/p' "$sources/sim/preflight/diagnosis/search.lua" >defects.txt
-[ -s defects.txt ] || fail "search.lua lists no defects"
-while read -r name; do
-    grep -rlF "name = \"$name\"" "$sources/scenarios/reference" | xargs grep -qE '(\.\.|arc-26\.09)"] =' ||
-        fail "no scenario $name shows a defect of arc-26.09"
-done <defects.txt
 finish

@@ -246,7 +246,7 @@ has out.txt 'queries on store-' 'queries on cache-'
 
 edit arc.yaml 's/26.09.4/26.06.3/; s/replicas: 1/replicas: 3/'
 run check edited.yaml --only partition --seeds 1 --data 10MiB --json
-has out.txt 'Arc 26.06.3 may behave differently from what is simulated' 'Changing these did not help'
+has out.txt 'Arc 26.06.3 may behave differently from what is simulated' 'registration-not-retried'
 
 {
     sed 's/replicas: 1/replicas: 3/' arc.yaml

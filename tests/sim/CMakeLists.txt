@@ -108,7 +108,7 @@ replisim_add_test(sim.sandbox SOURCES script/test_sandbox.c script/fake_world.c 
 replisim_add_test(sim.script SOURCES script/test_script.c LINK replisim_script LABELS sim)
 replisim_add_test(sim.script_calls SOURCES script/test_script_calls.c LINK replisim_script LABELS sim TIMEOUT 120)
 replisim_add_test(sim.second_secret SOURCES cluster/test_second_secret.c LINK replisim_script LABELS sim)
-replisim_add_test(sim.preflight_explore SOURCES preflight/test_preflight_explore.c LINK replisim_lua LABELS unit)
+replisim_add_test(sim.preflight_runs SOURCES preflight/test_preflight_runs.c LINK replisim_lua LABELS unit)
 replisim_add_test(sim.preflight_patch SOURCES preflight/test_preflight_patch.c LINK replisim_lua LABELS unit)
 replisim_add_test(sim.shown SOURCES result/test_shown.c LINK replisim_script LABELS sim TIMEOUT 300)
 replisim_add_test(sim.shrink SOURCES search/test_shrink.c search/shrink_lua.c LINK replisim_shrink LABELS unit)

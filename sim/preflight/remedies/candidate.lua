@@ -1,7 +1,9 @@
 -- Builds candidates, which are the user's objects with some changes applied, and describes them as fixes.
+local map = require("sim.base.lua.list").map
 local native = require "sim.preflight.model.native"
 local operations = require "sim.preflight.runs.operations"
 local patch = require "sim.preflight.model.patch"
+local steps = require "sim.import.manifest.steps"
 
 local candidate = {}
 
@@ -9,15 +11,15 @@ local candidate = {}
 ---@field change preflight.Change
 ---@field proposals preflight.Proposal[]
 
+---@class preflight.Proposal
+---@field replacement? table the whole new object, for a change that no patch can make
+
 ---@class preflight.Candidate
 ---@field context preflight.Context with the patched model, or with --to the patched target
 ---@field operations table<string, preflight.Operation> by name
 ---@field steps preflight.Step[]
----@field is_tried? boolean the search sets this field and the following ones
----@field is_promising? boolean it removed the symptom on one seed, or halved it
----@field may_fail? boolean it may leave the symptom in a few seeds
----@field side_effect? preflight.Symptom the reason why it was rejected
----@field uncovered? preflight.Symptom a symptom that appears with it, but does not rule it out
+---@field texts table<string, string> the scenarios that trial.lua has written for it
+---@field without? string the key of a scenario's `cluster` that removes defects from the model
 
 local function append(list, element)
   local longer = { table.unpack(list) }
@@ -25,13 +27,40 @@ local function append(list, element)
   return longer
 end
 
---- Returns the candidate without any change.
+local function copy(source)
+  local target = {}
+  for name, value in pairs(source) do target[name] = value end
+  return target
+end
+
+--- Returns the candidate without any change. It has the operations that a change can affect, whatever --only says.
 ---@param context preflight.Context
 ---@return preflight.Candidate
 function candidate.new(context)
-  local by_name = {}
-  for _, planned in ipairs(operations.plan(context) or {}) do by_name[planned.name] = planned end
-  return { context = context, operations = by_name, steps = {} }
+  local by_name, whole = {}, copy(context)
+  whole.only = context.target and { "upgrade" }
+  for _, planned in ipairs(operations.plan(whole) or {}) do by_name[planned.name] = planned end
+  return { context = context, operations = by_name, steps = {}, texts = {} }
+end
+
+--- Returns the context of a check of the old manifests alone.
+---@param context preflight.Context
+---@return preflight.Context
+function candidate.before_upgrade(context)
+  local old = copy(context)
+  old.target = nil
+  return old
+end
+
+--- Returns the same manifests with a release that lacks these defects.
+---@param base preflight.Candidate
+---@param defects {name: string}[]
+---@return preflight.Candidate
+function candidate.without(base, defects)
+  local repaired, names = copy(base), map(defects, function(defect) return defect.name end)
+  table.sort(names)
+  repaired.texts, repaired.without = {}, "without = " .. steps.list(names)
+  return repaired
 end
 
 local function propose(context, change, workload)
@@ -56,7 +85,7 @@ end
 ---@return preflight.Candidate?
 function candidate.with(base, change, only)
   local key = base.context.target and "target" or "model"
-  local model, context, proposals = base.context[key], {}, {}
+  local model, context, proposals = base.context[key], copy(base.context), {}
   local objects = table.move(model.objects, 1, #model.objects, 1, {})
   for _, workload in ipairs(model.workloads) do
     local proposal = (not only or only[workload.name]) and propose(base.context, change, workload)
@@ -64,11 +93,11 @@ function candidate.with(base, change, only)
       local old = objects[proposal.object]
       proposals[#proposals + 1] = proposal
       objects[proposal.resource and #objects + 1 or proposal.object] = {
-        value = proposal.resource or patch.merge(old.value, { spec = proposal.spec }),
+        value = proposal.resource or proposal.replacement
+          or patch.merge(old.value, { spec = proposal.spec }),
         file = old.file, line = old.line, lines = old.lines }
     end
   end
-  for name, value in pairs(base.context) do context[name] = value end
   context[key] = #proposals > 0 and native.import(objects) or nil
   if not context[key] then return nil end
   local changed = candidate.new(context)

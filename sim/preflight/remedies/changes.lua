@@ -15,7 +15,6 @@ local volumes = require "sim.preflight.remedies.volumes"
 ---@field operations? string the only operations that it can affect
 ---@field is_for_all? boolean the workloads must agree in it, so it is never applied to only some
 ---@field is_tuning? boolean it corrects no known mistake, so it is tried only for what the other changes leave
----@field is_slow? boolean it makes runs many times longer, so it is tried last, and never in a pair
 
 local ANY = "lost unregistered stuck incomplete no_reader no_writer no_leader visible"
 local ROLLOUTS = "rolling-restart upgrade"
@@ -29,6 +28,11 @@ local function row(size, name, helps, propose, change)
   change = change or {}
   change.size, change.name, change.helps, change.propose = size, name, helps, propose
   changes[#changes + 1] = change
+end
+
+local function tuning(...)
+  row(...)
+  changes[#changes].is_tuning = true
 end
 
 row(1, "shared-secret", "cannot_start", settings.shared_secret, { is_for_all = true })
@@ -69,28 +73,34 @@ row(2, "disruption-budget", "lost stuck no_reader no_writer no_leader", placemen
   { operations = "node-drain" })
 
 row(2, "raft-bootstrap", "cannot_start " .. ANY, settings.raft_bootstrap)
-row(2, "seeds", "cannot_start unregistered stuck no_leader", settings.seeds, { is_for_all = true })
-row(2, "grace-period", "lost unregistered no_leader", pods.grace(45))
+tuning(2, "seeds", "cannot_start unregistered stuck no_leader", settings.seeds,
+  { is_for_all = true })
+row(2, "grace-period", "lost unregistered stuck incomplete no_leader", pods.enough_grace)
+row(2, "probe-patience", "stuck no_reader no_writer no_leader", pods.probe_patience)
 row(2, "query-gate", "incomplete", settings.query_gate)
 row(2, "max-staleness", "incomplete", settings.max_staleness)
-row(2, "longer-max-staleness", "no_reader", settings.longer_max_staleness)
-row(2, "reconciliation-interval", "stuck incomplete visible",
-  settings.tune("REPLICATION_RECONCILIATION_INTERVAL_SECONDS", 300, 10,
-    "Pods of @ look for missed files only every %d s."), { is_slow = true })
-row(2, "fetch-timeout", "lost stuck incomplete",
+tuning(2, "shorter-max-staleness", "incomplete", settings.shorter_max_staleness)
+tuning(2, "longer-max-staleness", "no_reader", settings.longer_max_staleness)
+for _, default in ipairs(settings.DEFAULTS) do
+  row(2, "default-" .. default.key:gsub("[._]", "-"), ANY, settings.restore(default))
+end
+row(2, "reconciliation-interval", "stuck incomplete visible", settings.reconciliation_interval)
+tuning(2, "fetch-timeout", "lost stuck incomplete",
   settings.tune("REPLICATION_FETCH_TIMEOUT_MS", 60000, settings.transfer_ms,
     "Pods of @ abandon the download of a file after %d ms."))
-row(2, "serve-timeout", "lost stuck incomplete",
+tuning(2, "serve-timeout", "lost stuck incomplete",
   settings.tune("REPLICATION_SERVE_TIMEOUT_MS", 120000,
     function(site) return 2 * settings.transfer_ms(site) end,
     "Pods of @ stop sending a file after %d ms."))
-row(3, "pull-queue", "stuck incomplete", settings.tune("REPLICATION_QUEUE_SIZE", 1024,
+tuning(3, "pull-queue", "stuck incomplete", settings.tune("REPLICATION_QUEUE_SIZE", 1024,
   function(site) return site.model.is_arc and math.max(1024, 2 * site.load.file_count) or 1024 end,
   "Pods of @ drop downloads when more than %d are waiting."))
-row(3, "pull-workers", "incomplete", settings.tune("REPLICATION_PULL_WORKERS", 4, 16,
+tuning(3, "pull-workers", "incomplete", settings.tune("REPLICATION_PULL_WORKERS", 4, 16,
   "Pods of @ download too few files in parallel (%d)."))
-row(3, "pre-stop", "lost unregistered", pods.pre_stop)
-row(3, "min-ready", "lost unregistered no_reader no_writer no_leader", pods.min_ready(30))
+tuning(3, "longer-grace-period", "lost unregistered no_leader", pods.grace(45))
+tuning(3, "pre-stop", "lost unregistered", pods.pre_stop)
+tuning(3, "min-ready", "lost unregistered no_reader no_writer no_leader", pods.min_ready,
+  { operations = ROLLOUTS })
 row(4, "pod-management", "unregistered stuck no_reader no_leader", controllers.parallel)
 
 row(4, "node-pin", "cannot_start " .. ANY, placement.unpin_node,
@@ -99,23 +109,22 @@ row(4, "zone-pin", "cannot_start " .. ANY, placement.unpin_zone, { operations = 
 
 row(4, "volume-size", "no_room stuck", volumes.volume_size)
 row(5, "volume-claim", ANY, volumes.volume_claim)
-row(6, "long-grace-period", "lost", pods.grace())
-row(6, "long-min-ready", "lost no_reader", pods.min_ready())
+tuning(6, "long-grace-period", "lost", pods.grace())
 row(7, "pods-behind-service", "cannot_start", services.pods_behind_service)
 row(7, "readers", "lost no_reader", controllers.replicas("reader", 2, "@ has a single pod."))
 row(7, "voters", "lost stuck no_leader", controllers.voters)
 row(7, "writers", ANY, controllers.replicas("writer", 3,
   "@ has fewer than three pods, so it cannot tolerate the loss of one."))
-row(9, "newer-release", ANY, controllers.newer_release, { is_for_all = true })
+row(8, "stateful-set", ANY, volumes.stateful_set)
 
 --- How messages refer to the changes whose names do not say which setting they change.
 changes.SETTINGS = {
   ["published-addresses"] = "publishNotReadyAddresses", ["seeds"] = "seed addresses",
   ["node-pin"] = "choice of Nodes", ["zone-pin"] = "choice of zones",
   ["pre-stop"] = "preStop", ["pod-management"] = "podManagementPolicy",
-  ["min-ready"] = "minReadySeconds", ["long-min-ready"] = "a long minReadySeconds",
+  ["min-ready"] = "minReadySeconds", ["stateful-set"] = "the kind of controller",
   ["readers"] = "number of readers", ["voters"] = "number of voters",
-  ["writers"] = "number of writers", ["newer-release"] = "Arc version",
+  ["writers"] = "number of writers",
   ["write-ahead-log"] = "write-ahead log", ["shutdown-timeout"] = "server.shutdown_timeout",
 }
 

@@ -1,10 +1,7 @@
 -- Remedies for the controllers and their Services.
-local edit = require "sim.preflight.remedies.edit"
 local releases = require "sim.base.lua.releases"
 
 local controllers = {}
-
-local NEWEST_ARC = releases.newest.version
 
 function controllers.update_strategy(site)
   local key = site.workload.kind == "StatefulSet" and "updateStrategy" or "strategy"
@@ -59,25 +56,6 @@ function controllers.voters(site)
   end
   return controllers.replicas("reader", 3,
     "@ has fewer than three pods, so the majority needs all of them.")(site)
-end
-
-local function precedes_newest(release)
-  for name in pairs(releases.by_name) do
-    if name == releases.newest.name or name == release then return name ~= releases.newest.name end
-  end
-end
-
-function controllers.newer_release(site)
-  local workload = site.workload
-  if workload.exact_release == workload.release and not precedes_newest(workload.release) then
-    return
-  end
-  local directory, name, tag = site.workload.image:match("^(.-)([^/:@]+):([^/@]*)[^/]*$")
-  if not tag then return end
-  local image = directory .. name .. ":" .. tag:gsub("%d+%.%d+%.%d+", NEWEST_ARC)
-  return { cause = "This Arc release has a defect that is fixed in a later one.",
-    at = site.at .. ".image", text = ("Upgrade @ to Arc %s."):format(NEWEST_ARC),
-    spec = edit.container_patch(site, { image = image }) }
 end
 
 return controllers

@@ -1,12 +1,15 @@
 -- Remedies for probes and termination.
 local edit = require "sim.preflight.remedies.edit"
 local patch = require "sim.preflight.model.patch"
+local steps = require "sim.import.manifest.steps"
 
 local pods = {}
 
 local STOP_S = 10 -- what a stop takes after shutdown_timeout
+local GRACE_S, MIN_READY_S = 30, 30
+local PATIENCE_S = 30 -- the time for which a probe with the defaults of Kubernetes may fail
 
-local function grace_s(site) return site.pod.terminationGracePeriodSeconds or 30 end
+local function grace_s(site) return site.pod.terminationGracePeriodSeconds or GRACE_S end
 
 local function probe(site, name, path, cause)
   local old, is_arc = site.container[name] or {}, site.model.is_arc
@@ -72,6 +75,31 @@ function pods.grace(wanted_s)
   end
 end
 
+--- Gives the node the default grace period after its preStop hook, which uses up a part of it.
+function pods.enough_grace(site)
+  local hook_s = tonumber((steps.fields(site.workload).preStop or ""):match("%d+")) or 0
+  local timeout_s = tonumber((edit.setting(site, "SHUTDOWN_TIMEOUT") or ""):match("^(%d+)s?$"))
+  if grace_s(site) >= hook_s + GRACE_S and (timeout_s or GRACE_S) >= STOP_S then return end
+  return pods.grace(hook_s + GRACE_S + 15)(site)
+end
+
+--- Lets the probes that kill a container fail for as long as Kubernetes' defaults do.
+function pods.probe_patience(site)
+  for _, name in ipairs { "startupProbe", "livenessProbe" } do
+    local old = site.container[name]
+    local function number(key, default) return (old[key] or 0) > 0 and old[key] or default end
+    local period_s = old and number("periodSeconds", 10)
+    local patience_s = old and period_s * number("failureThreshold", 3)
+    if old and patience_s < PATIENCE_S then
+      local count = math.ceil(2 * PATIENCE_S / period_s)
+      return { at = ("%s.%s.failureThreshold"):format(site.at, name),
+        cause = ("The %s of @ kills a pod that does not answer for %d s."):format(name, patience_s),
+        text = ("Set failureThreshold: %d in the %s of @."):format(count, name),
+        spec = edit.container_patch(site, { [name] = { failureThreshold = count } }) }
+    end
+  end
+end
+
 function pods.pre_stop(site)
   if (site.container.lifecycle or {}).preStop then return end
   local hook = { lifecycle = { preStop = { exec = { command = { "sleep", "15" } } } } }
@@ -82,17 +110,14 @@ function pods.pre_stop(site)
       { terminationGracePeriodSeconds = grace_s(site) + 15 }) }
 end
 
-function pods.min_ready(wanted_s)
-  return function(site)
-    local seconds = wanted_s or edit.refill_s(site)
-    if site.workload.replicas < 2 or (site.spec.minReadySeconds or 0) >= seconds then return end
-    -- The deadline must exceed minReadySeconds.
-    local deadline_s = site.workload.kind == "Deployment"
-      and seconds + (site.spec.progressDeadlineSeconds or 600) or nil
-    return { cause = "A rollout of @ replaces the next pod before the previous one has caught up.",
-      at = "spec.minReadySeconds", text = ("Set minReadySeconds: %d in @."):format(seconds),
-      spec = { minReadySeconds = seconds, progressDeadlineSeconds = deadline_s } }
-  end
+function pods.min_ready(site)
+  if site.workload.replicas < 2 or (site.spec.minReadySeconds or 0) >= MIN_READY_S then return end
+  -- The deadline must exceed minReadySeconds.
+  local deadline_s = site.workload.kind == "Deployment"
+    and MIN_READY_S + (site.spec.progressDeadlineSeconds or 600) or nil
+  return { cause = "A rollout of @ replaces the next pod before the previous one has caught up.",
+    at = "spec.minReadySeconds", text = ("Set minReadySeconds: %d in @."):format(MIN_READY_S),
+    spec = { minReadySeconds = MIN_READY_S, progressDeadlineSeconds = deadline_s } }
 end
 
 return pods

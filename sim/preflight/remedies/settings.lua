@@ -1,5 +1,6 @@
 -- Remedies that change the configuration of the nodes.
 local edit = require "sim.preflight.remedies.edit"
+local list = require "sim.base.lua.list"
 local loss = require "sim.preflight.model.loss"
 local patch = require "sim.preflight.model.patch"
 local releases = require "sim.base.lua.releases"
@@ -115,6 +116,35 @@ function settings.shutdown_timeout(site)
   end
 end
 
+--- The numbers that can cause a symptom if they are far from their default.
+settings.DEFAULTS = {
+  { key = "cluster.raft_election_timeout", value = 1000 },
+  { key = "cluster.raft_heartbeat_timeout", value = 500 },
+  { key = "cluster.health_check_interval", value = 5 },
+  { key = "cluster.unhealthy_threshold", value = 3 },
+  { key = "cluster.replication_retry_max_attempts", value = 3, is_minimum = true },
+  { key = "ingest.max_buffer_age_ms", value = 5000, is_maximum = true },
+}
+
+--- Returns a row's function that gives a setting its default, if the manifests change it.
+function settings.restore(default)
+  local variable = "ARC_" .. default.key:upper():gsub("%.", "_")
+  return function(site)
+    local old = tonumber(steps.setting(site.workload, variable) or "") or 0
+    if old > 0 and (old < default.value and not default.is_maximum
+      or old > default.value and not default.is_minimum) then
+      return edit.set_variable(site, variable, default.value,
+        ("%s is not %d, its default, in @."):format(default.key, default.value))
+    end
+  end
+end
+
+function settings.reconciliation_interval(site)
+  if not releases.by_name[site.workload.release].rescans then return end
+  return settings.tune("REPLICATION_RECONCILIATION_INTERVAL_SECONDS", 300, 10,
+    "Pods of @ look for missed files only every %d s.")(site)
+end
+
 function settings.raft_bootstrap(site)
   if not edit.is_on(site, "RAFT_BOOTSTRAP") then return end
   local proposal = edit.set(site, "RAFT_BOOTSTRAP", false,
@@ -124,7 +154,13 @@ function settings.raft_bootstrap(site)
 end
 
 function settings.query_gate(site)
-  if edit.is_on(site, "QUERY_GATE_ON_CATCHUP") or not site.model.is_arc then return end
+  local is_routed = #list.filter(site.model.workloads,
+    function(workload) return (workload.query_routes or {})[1] end) > 0
+  if edit.is_on(site, "QUERY_GATE_ON_CATCHUP") or not site.model.is_arc
+    or site.workload.role == "compactor"
+    or is_routed and not (site.workload.query_routes or {})[1] then
+    return
+  end
   local proposal = edit.set(site, "QUERY_GATE_ON_CATCHUP", true,
     "Pods of @ answer queries while they catch up, because /ready does not wait for that.")
   proposal.caution = "If a registered file is ever lost, each pod that restarts refuses all \z
@@ -132,12 +168,17 @@ function settings.query_gate(site)
   return proposal
 end
 
-function settings.max_staleness(site)
+function settings.shorter_max_staleness(site)
   if site.model.is_arc then return end
   local proposal = edit.set(site, "MAX_STALENESS", "1m",
     "Pods of @ stay ready too long while they are behind.")
   proposal.caution = "A bulk import can then take all readers out of the Service at once."
   return proposal
+end
+
+function settings.max_staleness(site)
+  return not (edit.setting(site, "MAX_STALENESS") or ""):find("[1-9]")
+    and settings.shorter_max_staleness(site) or nil
 end
 
 function settings.longer_max_staleness(site)

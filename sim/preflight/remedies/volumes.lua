@@ -44,8 +44,7 @@ function volumes.volume_mount(site)
     at = ("%s.volumeMounts.%s.%s"):format(site.at, index, key) }
 end
 
-function volumes.volume_claim(site)
-  if volumes.volume_mount(site) then return end
+local function add_claim(site)
   local volume, size = site.workload.volume, claim_size(site)
   local name, index = volume.name or "files", patch.find(site.pod.volumes, "name", volume.name)
   local directory, spec = data_root(site) or volume.directory, nil
@@ -54,7 +53,7 @@ function volumes.volume_claim(site)
   elseif volume.kind == "none" and directory and not index then
     spec = edit.container_patch(site, { volumeMounts = { { name = name, mountPath = directory } } })
   end
-  if not spec or site.workload.kind ~= "StatefulSet" then return end
+  if not spec then return end
   spec.volumeClaimTemplates = { table.unpack(site.spec.volumeClaimTemplates or {}) }
   table.insert(spec.volumeClaimTemplates, { metadata = { name = name },
     spec = { accessModes = { "ReadWriteOnce" }, resources = { requests = { storage = size } } } })
@@ -63,6 +62,28 @@ function volumes.volume_claim(site)
     text = ("Give @ a volume claim of %s."):format(size), spec = spec, must_recreate = true,
     caution = "Then delete the pods of @ one at a time, and let each new one copy all files. \z
       Begin with ordinal 0, because a pod without a claim can block those with higher ordinals." }
+end
+
+function volumes.volume_claim(site)
+  return site.workload.kind == "StatefulSet" and not volumes.volume_mount(site) and add_claim(site)
+    or nil
+end
+
+--- Turns a Deployment into a StatefulSet with a claim. No patch can do that, so the result is only advice.
+function volumes.stateful_set(site)
+  local claim = site.workload.kind == "Deployment" and add_claim(site)
+  if not claim then return end
+  local objects = site.model.objects
+  local service = objects[site.workload.headless_service]
+  local spec = patch.merge(claim.spec, { podManagementPolicy = "Parallel",
+    serviceName = service and service.value.metadata.name,
+    strategy = patch.NULL, progressDeadlineSeconds = patch.NULL, paused = patch.NULL }, true)
+  return { at = "kind",
+    cause = "@ is a Deployment, so each new pod has a new name, and starts without files.",
+    text = ("Run @ as a StatefulSet with podManagementPolicy: Parallel and a volume claim of %s.")
+      :format(claim_size(site)),
+    replacement = patch.merge(objects[site.workload.object].value,
+      { kind = "StatefulSet", spec = spec }) }
 end
 
 function volumes.volume_size(site)

@@ -7,7 +7,12 @@ local effect = {}
 --- The size of a symptom in one run. It is false if the run does not fail by that symptom.
 ---@alias preflight.Size {seconds: number?, files: integer?}|false
 
-local LUCK = 0.02 -- the accepted probability that equal series differ this much; six of six seeds reach it
+-- The accepted probability that equal series differ this much. It is small because a check makes dozens of comparisons,
+-- and repeats each as its seeds grow. Eight wins without a loss reach it.
+local LUCK = 0.004
+-- If equal series fail at any rate, a seed is a win with a probability of at most 1/4. So this many wins suffice if
+-- there are no other seeds.
+local ALL_WINS_MIN = 6
 --- Queries that miss this many more files are worse even if they do so for no longer. A defect that keeps one file
 --- away for minutes would otherwise hide a pod that answers while it is empty.
 local MISSING_FILES_MIN = 20
@@ -31,7 +36,24 @@ local function compare_amounts(before, after, key, factor, saving_min)
   if wins <= losses or old_sum - new_sum < saving_min * #before then return "no" end
   -- A series that is short of the factor may reach it with more seeds, unless some seed contradicts it.
   if old_sum < factor * new_sum and (old_sum < 2 * new_sum or losses > 0) then return "no" end
-  return old_sum >= factor * new_sum and tail_probability(wins, losses) <= LUCK and "yes" or "maybe"
+  local is_certain = wins == #before and wins >= ALL_WINS_MIN
+    or tail_probability(wins, losses) <= LUCK
+  return old_sum >= factor * new_sum and is_certain and "yes" or "maybe"
+end
+
+--- Returns true if the symptom is gone in some seed, or less than half as large.
+---@param before preflight.Size[]
+---@param after preflight.Size[] for the same seeds
+---@return boolean
+function effect.has_win(before, after)
+  for index, old in ipairs(before) do
+    local new = after[index]
+    if old and (not new or (old.seconds or 0) > 2 * (new.seconds or 0)
+      or (old.files or 0) > 2 * (new.files or 0)) then
+      return true
+    end
+  end
+  return false
 end
 
 --- Returns "yes" if the symptom is clearly smaller in `after`, and "maybe" if more seeds could show that.

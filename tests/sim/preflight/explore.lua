@@ -1,11 +1,10 @@
 -- Tests explore.lua with made-up runs, in which no reader answers for a given time. The limit is 20 s.
 local candidate = require "sim.preflight.remedies.candidate"
 local explore = require "sim.preflight.runs.explore"
+local findings = require "sim.preflight.diagnosis.findings"
 local native = require "sim.preflight.model.native"
 local report = require "sim.preflight.report"
 local scenario = require "sim.preflight.runs.scenario"
-local search = require "sim.preflight.diagnosis.search"
-local trial = require "sim.preflight.runs.trial"
 local verdict = require "sim.preflight.verdict"
 local wording = require "reports.check.wording"
 
@@ -19,11 +18,11 @@ local CASES = {
     runs = "7", verdict = "pass", seconds = 10 },
   { name = "the worst seed also serves its target", variants = 2, small = { [8] = 9 },
     full = { [8] = 9 }, runs = "1 8", verdict = "pass" },
-  { name = "a rare failure is confirmed, and stays rare", small = { [6] = 30 }, full = { [6] = 31 },
-    runs = "6", verdict = "fail", seconds = 31, rate = 0.1,
+  { name = "a rare failure is confirmed", small = { [6] = 30 }, full = { [6] = 31 },
+    runs = "6", verdict = "fail", seconds = 31,
     remark = "(1 of 1 seed at full size, 1 of 10 with 64 files)" },
   { name = "the next worst seed follows", small = { [3] = 30, [5] = 60, [9] = 40 },
-    full = { [9] = 40 }, runs = "5 9", verdict = "fail", rate = 0.2 },
+    full = { [9] = 40 }, runs = "5 9", verdict = "fail" },
   { name = "a disagreement adds a seed", variants = 2, small = { 30, 30 }, full = { 30 },
     runs = "1 2 3", verdict = "fail" },
   { name = "a failure that moves to another seed is found", small = { [2] = 30 },
@@ -65,7 +64,8 @@ local function check_case(case)
   end
   local counts, limit_s = { small = 0, full = 0 }, case.limit or LIMIT_S
   rawset(scenario, "write", function() return "small" end)
-  rawset(candidate, "new", function() return {} end)
+  rawset(candidate, "new", function(context) return { context = context, operations = {} } end)
+  rawset(candidate, "with", function() return nil end)
   rawset(native, "run", function(tasks, _, on_result)
     for index, task in ipairs(tasks) do
       counts[task.text] = counts[task.text] + 1
@@ -76,7 +76,9 @@ local function check_case(case)
   ---@type any
   local context = { seeds = { 1, 2, 3, 4, 5, 6, 7, 8, 9, 10 }, is_exact = case.is_exact, limits = {},
     no_fixes = true, load = { file_count = case.files or 50000 }, unjudged = {},
-    model = { unjudged = {}, workloads = {}, notes = { warning = {}, assumed = {}, ignored = {} } } }
+    warnings = {},
+    model = { unjudged = {}, workloads = {}, placement = { nodes = {}, budgets = {} },
+      notes = { warning = {}, assumed = {}, ignored = {} } } }
   ---@type any
   local operation = { name = "op", opening = "In it", text = "full", variants = case.variants or 1,
     symptoms = {}, limits = { no_reader = limit_s }, file_limits = {} }
@@ -86,12 +88,8 @@ local function check_case(case)
   expect("the number of small runs", counts.small, case.small_runs or 10)
   expect("the verdict", outcome.verdict, case.verdict)
   if case.seconds then expect("the outage", outcome.no_reader_s, case.seconds) end
-  if case.rate then
-    trial.measure_rate(outcome.symptoms[1], outcome)
-    expect("the rate", outcome.symptoms[1].rate, case.rate)
-  end
   local check = report.json { context = context, outcomes = { outcome }, arguments = "",
-    findings = case.reproduce and search.find(context, { outcome }) or {},
+    findings = case.reproduce and findings.list(context, { outcome }) or {},
     folder = "out", verdict = verdict.of_check(context, { outcome }) }
   expect("the number of warnings", #check.warnings, case.error_seed and 1 or 0)
   if case.error_seed then

@@ -1,0 +1,92 @@
+-- Names the defects of a release whose removal from the model ends a symptom.
+local Experiment = require "sim.preflight.diagnosis.experiment"
+local candidate = require "sim.preflight.remedies.candidate"
+local list = require "sim.base.lua.list"
+local releases = require "sim.base.lua.releases"
+local trial = require "sim.preflight.runs.trial"
+
+local defects = {}
+
+---@class preflight.Experiment
+---@field defects? table[] rows of releases.defects; defects.name sets this field and the following ones
+---@field counts? {runs: integer, failures: table[], has_fixes: boolean, repeated: integer} the runs of the test
+---@field is_unexplained? boolean the symptom is frequent and large, and stays without any known defect
+
+--- Returns the defects of the releases that run, the most common causes first.
+local function list_defects(context)
+  local rows, is_listed = {}, {}
+  for _, model in ipairs { context.model, context.target } do
+    for _, workload in ipairs(model.workloads) do
+      for _, row in ipairs(releases.defects(workload.exact_release)) do
+        rows[#rows + 1], is_listed[row.name] = not is_listed[row.name] and row or nil, true
+      end
+    end
+  end
+  return rows
+end
+
+--- Returns runs that show the symptom: those of the experiment if it has any, and else one of the table.
+local function find_runs(experiment, fixed, base)
+  local sizes = experiment:count_seeds(fixed, Experiment.FEW_SEEDS)
+  if Experiment.summarize(sizes)[1] then return { candidate = fixed, sizes = sizes } end
+  local seed, file_count = experiment:table_run(base.context)
+  return { candidate = base, file_count = file_count,
+    sizes = experiment:sizes(base, { seed }, file_count) }
+end
+
+--- Returns true if the first runs that show the symptom lose it without these defects. Removing a defect leaves a run
+--- as it is until the defect would have acted, so one run usually rules it out.
+local function is_ended(experiment, runs, rows)
+  local repaired = candidate.without(runs.candidate, rows)
+  local witnesses = Experiment.witnesses(runs.sizes)
+  for _, seeds in ipairs { { witnesses[1] }, witnesses } do
+    local _, old = Experiment.summarize(experiment:sizes(runs.candidate, seeds, runs.file_count))
+    local _, new = Experiment.summarize(experiment:sizes(repaired, seeds, runs.file_count))
+    if Experiment.FACTOR * new > old then return false end
+  end
+  return true
+end
+
+--- Returns a set of the rows that ends the symptom, from which none can be left out.
+local function find_smallest(experiment, runs, rows)
+  local likely = list.filter(rows,
+    function(row) return row.explains:find(experiment.kind, 1, true) end)
+  for _, row in ipairs(likely) do
+    if is_ended(experiment, runs, { row }) then return { row } end
+  end
+  local kept = likely[2] and is_ended(experiment, runs, likely) and likely
+    or rows[1] and is_ended(experiment, runs, rows) and rows
+  -- The rarest causes are left out first, several at a time.
+  local width = kept and #kept // 2 or 0
+  while kept and width > 0 do
+    for last = #kept, 1, -width do
+      local fewer = table.move(kept, 1, math.max(last - width, 0), 1, {})
+      table.move(kept, last + 1, #kept, #fewer + 1, fewer)
+      kept = fewer[1] and is_ended(experiment, runs, fewer) and fewer or kept
+    end
+    width = width // 2
+  end
+  return kept
+end
+
+--- Sets the `defects` of each experiment.
+---@param work preflight.Work
+---@param experiments preflight.Experiment[] those whose symptoms no remedy removes
+---@param base preflight.Candidate
+---@param fixed_for fun(experiment: preflight.Experiment): preflight.Candidate has the fixes for its operation, since a
+--- mistake in the manifests could hide a defect
+function defects.name(work, experiments, base, fixed_for)
+  local rows = list_defects(base.context)
+  work.title = "naming defects"
+  trial.each(work, experiments, function(experiment)
+    local runs = find_runs(experiment, fixed_for(experiment), base)
+    local failures, mean = Experiment.summarize(runs.sizes)
+    experiment.defects = failures[1] and find_smallest(experiment, runs, rows) or {}
+    experiment.counts = { runs = #runs.sizes, failures = failures,
+      has_fixes = runs.candidate ~= base, repeated = #Experiment.witnesses(runs.sizes) }
+    experiment.is_unexplained = not experiment.defects[1] and #failures > 1
+      and mean >= (experiment.limit_s or 0)
+  end)
+end
+
+return defects

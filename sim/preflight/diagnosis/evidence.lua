@@ -1,0 +1,130 @@
+-- Says what the experiments showed about a finding.
+local Experiment = require "sim.preflight.diagnosis.experiment"
+local changes = require "sim.preflight.remedies.changes"
+local format = require "sim.base.lua.format"
+local list = require "sim.base.lua.list"
+local trial = require "sim.preflight.runs.trial"
+local words = require "reports.lag.words"
+
+local evidence = {}
+
+local TOO_RARE = "It is too rare on new random seeds to tell whether a remedy removes it."
+local EVIDENCE_SEEDS_MIN = 6
+
+--- Returns the largest size among failures, as in " (up to 5 min and 12 files)", or "" if they have none.
+local function describe_size(failures)
+  local seconds, files = 0, 0
+  for _, size in ipairs(failures) do
+    seconds, files = math.max(seconds, size.seconds or 0), math.max(files, size.files or 0)
+  end
+  local parts = { seconds > 0 and format.rough_seconds(seconds) or nil }
+  parts[#parts + 1] = files > 0 and words.counted(files, "file") or nil
+  return parts[1] and (" (up to %s)"):format(table.concat(parts, " and ")) or ""
+end
+
+--- Returns a sentence if the table's run is about as bad with all fixes. Sets the `service` of the fix.
+local function repeat_worst_run(fix, symptom, fixed)
+  local experiment = symptom.experiment
+  local job = { candidate = fixed, operation = symptom.operation, seeds = { symptom.seed },
+    file_count = symptom.is_small_only and experiment.small_file_count
+      or fixed.context.load.file_count }
+  fix.service = trial.run(experiment.work, job)[1].service
+  local left = experiment:sizes(fixed, job.seeds, job.file_count)[1]
+  return left and fix.failed_seeds == 0
+    and (" Seed %d still fails%s."):format(symptom.seed, describe_size { left }) or ""
+end
+
+--- Sets the evidence of a finding's fix.
+---@param finding preflight.Finding
+---@param base preflight.Candidate
+---@param choice preflight.Choice
+---@param fix_count integer
+function evidence.describe_fix(finding, base, choice, fix_count)
+  local fix, first = assert(finding.fix), finding.symptoms[1]
+  local experiment = first.experiment
+  fix.seeds, fix.failed_seeds = 0, 0
+  fix.evidence = "With this fix, the manifests no longer have this mistake."
+  if experiment then
+    local fixed = choice.candidate_for(experiment)
+    local seeds = experiment:seeds(math.max(experiment.seed_count, EVIDENCE_SEEDS_MIN), base, fixed)
+    local old = Experiment.summarize(experiment:sizes(base, seeds))
+    local new = Experiment.summarize(experiment:sizes(fixed, seeds))
+    fix.seeds, fix.failed_seeds = #seeds, #new
+    fix.evidence = ("With %s, the finding appeared in %d of %s with new random seeds%s; without, \z
+      in %d%s.%s%s"):format(fix_count == 1 and "this fix" or "all fixes", #new,
+      words.counted(#seeds, "run"), describe_size(new), #old, describe_size(old),
+      new[1] and " No known remedy removes the rest." or "", repeat_worst_run(fix, first, fixed))
+  end
+  for _, remedy in ipairs(finding.remedies) do
+    local harm = choice.side_effects[remedy]
+    fix.evidence = fix.evidence .. (harm and " It causes a lesser problem: " .. harm.sentence or "")
+  end
+end
+
+--- Returns the cause of a finding that defects explain.
+---@param context preflight.Context
+---@param finding preflight.Finding
+---@return preflight.Cause?
+function evidence.describe_defects(context, finding)
+  local clauses = list.map(finding.defects or {}, function(defect) return defect.text end)
+  local title, target = context.model.release_title, context.target
+  if target and finding.symptoms[1].operation == "upgrade" and target.release_title ~= title then
+    title = ("%s or %s"):format(title, target.release_title)
+  end
+  return clauses[1] and { text = ("In %s, %s."):format(title, table.concat(clauses, "; and ")) }
+end
+
+local function title_of(remedy)
+  return changes.SETTINGS[remedy.change.name] or remedy.change.name:gsub("-", " ")
+end
+
+local function describe_attempts(experiment)
+  local rejection = experiment.rejection
+  if experiment.answer == "maybe" then
+    return TOO_RARE
+  elseif rejection then
+    return ("One change (%s) removes it, but causes another finding: %s")
+      :format(title_of(rejection.remedy), rejection.harm.sentence)
+  end
+  local titles = list.map(list.group(experiment.tried, title_of),
+    function(remedies) return (title_of(remedies[1])) end)
+  if not titles[1] then return "No known remedy applies." end
+  return ("Changing these did not clearly help: %s."):format(table.concat(titles, ", "))
+end
+
+--- Says what was tried for a finding without a fix.
+---@param context preflight.Context
+---@param finding preflight.Finding
+---@return preflight.NoFix
+function evidence.describe_failure(context, finding)
+  local experiment = assert(finding.symptoms[1].experiment)
+  local work, counts, first = experiment.work, experiment.counts, (finding.defects or {})[1]
+  if finding.part == "undecided" or not counts then
+    return { is_cut_short = true, text = work.events > work.events_max
+      and ("The experiments reached their limit on work; --only %s gives this operation all of it.")
+        :format(experiment.operation.name)
+      or TOO_RARE }
+  end
+  local result = (" %s appeared in %d of %s%s%s"):format(
+    counts.has_fixes and "With the fixes above, it" or "It", #counts.failures,
+    words.counted(counts.runs, "run"), describe_size(counts.failures),
+    first and (". Removing %s from the model ended it in the %s repeated."):format(
+      finding.defects[2] and "these defects" or "this defect",
+      counts.repeated == 1 and "run that was" or counts.repeated .. " runs that were")
+    or context.model.is_arc and ". No known defect of the release explains it." or ".")
+  return { is_cut_short = false, text = describe_attempts(experiment) .. result,
+    defect = first and ("%s (see the scenario %s)"):format(first.text, first.scenario) }
+end
+
+--- Returns an item for the list of what was not judged, if neither a remedy nor a defect explains a clear symptom.
+---@param experiment preflight.Experiment
+---@return import.Unjudged?
+function evidence.describe_unexplained(experiment)
+  return experiment.is_unexplained and {
+    name = ("cause/%s/%s"):format(experiment.operation.name, experiment.kind),
+    text = experiment.symptoms[1].sentence .. " Neither a known remedy nor a known defect \z
+      explains this, so the manifests may be the cause.",
+  } or nil
+end
+
+return evidence
