@@ -77,6 +77,10 @@ end
 
 --- Returns the status of a failing symptom, or else nil and the comparison that decides it. Returns neither if the
 --- conditions of the check rule out a comparison.
+---@param context preflight.Context
+---@param known preflight.Baseline
+---@param outcome preflight.Outcome
+---@param symptom preflight.Symptom
 ---@return preflight.BaselineStatus?, preflight.Comparison?
 local function classify(context, known, outcome, symptom)
   local entry, old = known.listed[symptom.id], known.operations[outcome.name]
@@ -97,24 +101,28 @@ local function classify(context, known, outcome, symptom)
   end
   local small, is_small = outcome.exploration, symptom.is_small_only
   if is_listed and not (size and compare.is_suspect(symptom, size.mean)) then
-    is_small = size and small and small.file_count == old.small_file_count
+    is_small = size ~= nil and small ~= nil and small.file_count == old.small_file_count
       and #symptom.small_failed_seeds / #small.seeds > SMALL_SUSPECT_FACTOR * size.small_share
     if not is_small then return "listed" end
   end
   if has_conflict then return nil end
   local old_text = old.scenario
-  if is_small then
+  local new_text = outcome.operation.text
+  if is_small and small then
+    new_text = small.text
     old_text = small.file_count == old.small_file_count and old.small_scenario or nil
   end
   if not (old_text or is_listed) and known.is_complete then return "new" end
   -- An older baseline shows only that an outage stayed within its limit, in a simulation that has changed since.
   local within_limit = { failures = 0, seconds = symptom.limit_s or 0, files = 0 }
   return nil, { symptom = symptom, operation = outcome.operation, is_listed = is_listed,
-    new_text = is_small and small.text or outcome.operation.text, old_text = old_text,
+    new_text = new_text, old_text = old_text,
     old_amounts = not old_text and (is_listed and size.mean or within_limit) or nil }
 end
 
 --- Returns the status that follows from a comparison.
+---@param known preflight.Baseline
+---@param comparison preflight.Comparison
 ---@return preflight.BaselineStatus
 local function conclude(known, comparison)
   local is_listed = comparison.is_listed

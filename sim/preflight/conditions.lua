@@ -14,7 +14,8 @@ local SEED_COUNT_DEFAULT = 10
 local function allowed_amount(known, measure)
   local limits = known.limits
   local limit = limits[measure] or measure == "avoidable_loss" and limits.lost
-  return limit and limit.amount or operations.base_limits({ limits = {} })[measure]
+  local without_limits = { limits = {} } --[[@as any]]
+  return limit and limit.amount or operations.base_limits(without_limits)[measure]
     or (measure == "avoidable_loss" or measure == "unregistered") and 0 or math.huge
 end
 
@@ -33,19 +34,23 @@ local function choose_limits(context, known, inherited, conflicts)
   context.limits, inherited[#inherited + 1] = limits, is_inherited and "--at-most" or nil
 end
 
+local function choose_load(context, request, stored_load)
+  local cause
+  context.load, cause = load.choose(request.load, context.model, context.target, stored_load)
+  return cause
+end
+
 --- Sets `load`, `seeds`, `limits`, `is_exact` and what else the baseline decides. Returns a message if it cannot.
 ---@param context preflight.Context
 ---@param request preflight.Request
 ---@param known? preflight.Baseline
 ---@return string?
 function conditions.choose(context, request, known)
-  local cause
   for seed = request.first_seed or 1, request.last_seed or SEED_COUNT_DEFAULT do
     table.insert(context.seeds, seed)
   end
-  context.load, cause = load.choose(request.load, context.model, context.target,
-    known and known.load)
-  if not (known and context.load) then return cause end
+  local cause = choose_load(context, request, known and known.load)
+  if cause or not known then return cause end
 
   local conflicts, inherited = {}, {}
   if known.load then conflicts, inherited = load.compare(request.load, context.load, known.load) end
@@ -66,9 +71,8 @@ function conditions.choose(context, request, known)
     findings are not comparable. Make a new baseline."):format(table.concat(conflicts, " ")))
   if known.is_complete then return nil end
   -- The versions that wrote incomplete baselines took nothing from them, and accepted them under any load.
-  context.load, cause = load.choose(request.load, context.model, context.target)
   context.baseline.inherited = { known.seeds == context.seeds and "--seeds" or nil }
-  return cause
+  return choose_load(context, request, nil)
 end
 
 --- Returns the message for a finding that may be due to options with which the baseline was not made.

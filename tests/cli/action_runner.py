@@ -15,7 +15,7 @@ import sys
 import threading
 from typing import Any
 
-import yaml
+import yaml  # type: ignore[import]
 
 BOT = "github-actions[bot]"
 PAGE_SIZE = 2

@@ -10,7 +10,7 @@ import subprocess
 import sys
 from typing import Any, Callable
 
-import yaml
+import yaml  # type: ignore[import]
 
 Objects = list[dict[str, Any]]
 Edit = Callable[[Objects], object]

@@ -132,7 +132,7 @@ local function read_load(source)
     load[key] = need(source, key, "count")
     if load[key] == 0 then refuse("`%s` is 0", key) end
   end
-  for name, is_default in pairs(need(source, "defaults", "object")) do
+  for name, is_default in pairs(get(source, "defaults", "object") or {}) do
     load.defaults[name] = is_default == true
   end
   return load

@@ -50,7 +50,7 @@ end
 ---@param old_mean preflight.Amounts
 ---@return boolean
 function compare.is_suspect(symptom, old_mean)
-  local mean = symptom.mean
+  local mean = assert(symptom.mean)
   return #list.filter(MEASURES, function(measure)
     return mean[measure] > SUSPECT_FACTOR * old_mean[measure]
       and (measure == "failures" or exceeds(symptom, measure, symptom.largest, old_mean))
