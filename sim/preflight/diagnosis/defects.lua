@@ -30,21 +30,14 @@ local function find_runs(experiment, fixed, base)
   local sizes = experiment:count_seeds(fixed, Experiment.FEW_SEEDS)
   if Experiment.summarize(sizes)[1] then return { candidate = fixed, sizes = sizes } end
   local seed, file_count = experiment:table_run(base.context)
+  local worst = experiment.symptoms[1]
+  local is_known = file_count == base.context.load.file_count
   return { candidate = base, file_count = file_count,
-    sizes = experiment:sizes(base, { seed }, file_count) }
+    sizes = is_known and { worst } or experiment:sizes(base, { seed }, file_count) }
 end
 
---- Returns true if the first runs that show the symptom lose it without these defects. Removing a defect leaves a run
---- as it is until the defect would have acted, so one run usually rules it out.
 local function is_ended(experiment, runs, rows)
-  local repaired = candidate.without(runs.candidate, rows)
-  local witnesses = Experiment.witnesses(runs.sizes)
-  for _, seeds in ipairs { { witnesses[1] }, witnesses } do
-    local _, old = Experiment.summarize(experiment:sizes(runs.candidate, seeds, runs.file_count))
-    local _, new = Experiment.summarize(experiment:sizes(repaired, seeds, runs.file_count))
-    if Experiment.FACTOR * new > old then return false end
-  end
-  return true
+  return experiment:is_ended(runs.sizes, candidate.without(runs.candidate, rows), runs.file_count)
 end
 
 --- Returns a set of the rows that ends the symptom, from which none can be left out.
@@ -67,6 +60,16 @@ local function find_smallest(experiment, runs, rows)
     width = width // 2
   end
   return kept
+end
+
+--- Returns true if the symptom that a candidate often shows ends without the defects of its release.
+---@param experiment preflight.Experiment
+---@param tried preflight.Candidate
+---@param sizes preflight.Size[] those of its runs
+---@return boolean
+function defects.explain(experiment, tried, sizes)
+  local rows = list_defects(tried.context)
+  return rows[1] ~= nil and experiment:is_ended(sizes, candidate.without(tried, rows))
 end
 
 --- Sets the `defects` of each experiment.

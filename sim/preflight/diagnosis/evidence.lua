@@ -1,5 +1,6 @@
 -- Says what the experiments showed about a finding.
 local Experiment = require "sim.preflight.diagnosis.experiment"
+local candidate = require "sim.preflight.remedies.candidate"
 local changes = require "sim.preflight.remedies.changes"
 local format = require "sim.base.lua.format"
 local list = require "sim.base.lua.list"
@@ -82,6 +83,8 @@ local function describe_attempts(experiment)
   local rejection = experiment.rejection
   if experiment.answer == "maybe" then
     return TOO_RARE
+  elseif experiment.workaround then
+    return "The manifests have no mistake that causes it."
   elseif rejection then
     return ("One change (%s) removes it, but causes another finding: %s")
       :format(title_of(rejection.remedy), rejection.harm.sentence)
@@ -114,6 +117,15 @@ function evidence.describe_failure(context, finding)
     or context.model.is_arc and ". No known defect of the release explains it." or ".")
   return { is_cut_short = false, text = describe_attempts(experiment) .. result,
     defect = first and ("%s (see the scenario %s)"):format(first.text, first.scenario) }
+end
+
+--- Returns advice if tuning avoids the symptom of an experiment.
+---@param experiment preflight.Experiment
+---@return string?
+function evidence.describe_workaround(experiment)
+  local steps = list.map(experiment.workaround or {}, function(remedy) return remedy.steps[1] end)
+  return steps[1] and ("A workaround ended it in the few runs that were tried. %s")
+    :format(table.concat(candidate.sentences({ steps = steps }, "text"), " "))
 end
 
 --- Returns an item for the list of what was not judged, if neither a remedy nor a defect explains a clear symptom.

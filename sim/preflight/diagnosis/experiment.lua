@@ -200,6 +200,23 @@ function Experiment.witnesses(sizes)
     function(failure) return failure.seed end)
 end
 
+--- Returns true if the first runs that show the symptom lose it with the candidate. A change leaves a run as it is
+--- until it acts, so one run usually rules a change out. This is too little evidence to fail a check on.
+---@param sizes preflight.Size[] has a failure
+---@param candidate preflight.Candidate
+---@param file_count? integer
+---@return boolean
+function Experiment:is_ended(sizes, candidate, file_count)
+  local failures, witnesses = Experiment.summarize(sizes), Experiment.witnesses(sizes)
+  for _, count in ipairs { 1, #witnesses } do
+    local _, old = Experiment.summarize(list.head(failures, count))
+    local _, new =
+      Experiment.summarize(self:sizes(candidate, list.head(witnesses, count), file_count))
+    if Experiment.FACTOR * new > old then return false end
+  end
+  return true
+end
+
 --- Returns "yes" if the symptom is clearly smaller with `after`, and "maybe" if the seeds or the limit on work do not
 --- suffice to tell.
 ---@param before preflight.Candidate

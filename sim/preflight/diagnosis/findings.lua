@@ -247,6 +247,10 @@ local function diagnose(work, context, open, outcomes, remedies_of)
   end)
   for _, experiment in ipairs(experiments) do
     context.unjudged[#context.unjudged + 1] = evidence.describe_unexplained(experiment)
+    for _, symptom in ipairs(experiment.symptoms) do
+      symptom.advice = symptom.advice
+        or experiment.answer ~= "yes" and evidence.describe_workaround(experiment) or nil
+    end
   end
   return fixed
 end

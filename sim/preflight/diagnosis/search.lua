@@ -5,6 +5,7 @@
 -- do no harm in any operation, including those that --only omits, so that a partial check gives no contrary advice.
 local Experiment = require "sim.preflight.diagnosis.experiment"
 local Remedies = require "sim.preflight.diagnosis.remedies"
+local defects = require "sim.preflight.diagnosis.defects"
 local judge = require "sim.preflight.runs.judge"
 local list = require "sim.base.lua.list"
 local trial = require "sim.preflight.runs.trial"
@@ -15,6 +16,7 @@ local search = {}
 ---@field answer? "yes"|"maybe"|"no" whether remedies remove the symptom; search.choose sets this and the next fields
 ---@field tried? preflight.Remedy[] those that could have helped
 ---@field needs? preflight.Remedy[] those of the chosen set without which the symptom returns
+---@field workaround? preflight.Remedy[] tuning that avoids it, although a defect causes it
 ---@field is_harm? boolean remedies cause the symptom
 ---@field rejection? {remedy: preflight.Remedy, harm: preflight.Symptom} why a remedy that it needs was not chosen
 
@@ -91,7 +93,16 @@ local function test_known(state, experiments)
   return pool
 end
 
---- Tests the tuning on what the pool leaves. Returns the pool with those changes that can have helped.
+local function find_workaround(remedies, experiment, sizes, known, helpers)
+  for _, helper in ipairs(helpers[2] and helpers or {}) do
+    local tuned = remedies:build(union(known, { helper }), experiment.operation.name)
+    if experiment:is_ended(sizes, tuned) then return { helper } end
+  end
+  return helpers
+end
+
+--- Tests the tuning on what the pool leaves. Returns the pool with those changes that can have helped. Tuning that only
+--- dodges a defect is a workaround: the manifests have no mistake, and the defect acts whenever the timing differs.
 local function test_tuning(state, experiments, pool)
   local remedies = state.remedies
   state.tuning = state.tuning or remedies:find(union(remedies.required, state.known), true)
@@ -105,12 +116,16 @@ local function test_tuning(state, experiments, pool)
     local name = experiment.operation.name
     if not helpers[1] or experiment.is_rare then return end
     experiment.tried = union(experiment.tried, helpers)
-    experiment:count_seeds(remedies:build(known, name), TUNING_SEEDS_MAX)
-    if not experiment.is_rare and is_smaller(state, experiment, known, tuned[name]) == "yes" then
-      experiment.answer, pool = "yes", union(pool, helpers)
-    else
-      experiment.seed_count = seed_count
+    local sizes = experiment:count_seeds(remedies:build(known, name), TUNING_SEEDS_MAX)
+    if not experiment.is_rare and experiment:is_ended(sizes, remedies:build(tuned[name], name)) then
+      if defects.explain(experiment, remedies:build(known, name), sizes) then
+        experiment.workaround = find_workaround(remedies, experiment, sizes, known, helpers)
+      elseif is_smaller(state, experiment, known, tuned[name]) == "yes" then
+        experiment.answer, pool = "yes", union(pool, helpers)
+        return
+      end
     end
+    experiment.seed_count = seed_count
   end)
   return pool
 end

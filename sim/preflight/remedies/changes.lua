@@ -82,7 +82,7 @@ row(2, "max-staleness", "incomplete", settings.max_staleness)
 tuning(2, "shorter-max-staleness", "incomplete", settings.shorter_max_staleness)
 tuning(2, "longer-max-staleness", "no_reader", settings.longer_max_staleness)
 for _, default in ipairs(settings.DEFAULTS) do
-  row(2, "default-" .. default.key:gsub("[._]", "-"), ANY, settings.restore(default))
+  row(2, "default-" .. default.key:match("%.(.*)"):gsub("_", "-"), ANY, settings.restore(default))
 end
 row(2, "reconciliation-interval", "stuck incomplete visible", settings.reconciliation_interval)
 tuning(2, "fetch-timeout", "lost stuck incomplete",

@@ -123,6 +123,10 @@ settings.DEFAULTS = {
   { key = "cluster.health_check_interval", value = 5 },
   { key = "cluster.unhealthy_threshold", value = 3 },
   { key = "cluster.replication_retry_max_attempts", value = 3, is_minimum = true },
+  { key = "cluster.replication_fetch_timeout_ms", value = 60000, is_minimum = true },
+  { key = "cluster.replication_serve_timeout_ms", value = 120000, is_minimum = true },
+  { key = "cluster.replication_queue_size", value = 1024, is_minimum = true },
+  { key = "cluster.replication_pull_workers", value = 4, is_minimum = true },
   { key = "ingest.max_buffer_age_ms", value = 5000, is_maximum = true },
 }
 

@@ -43,6 +43,8 @@ local CASES = {
     run = function(has) return { incomplete = { seconds = 400, files = has.b and 2 or 60 } } end },
   { name = "tuning is tried for what remains", expected = "manifests one/no_reader [t]",
     run = function(has) return { no_reader = not has.t and { seconds = 60 } } end },
+  { name = "tuning that dodges a defect is only a workaround", expected = "release one/lost <x>",
+    advice = true, run = function(has) return { lost = not (has.t or has.x) and { files = 1 } } end },
   { name = "a defect is named", expected = "release one/lost <y>",
     run = function(has) return { lost = not has.y and { files = 1 } } end },
   { name = "two defects are named", expected = "release one/lost <x z>",
@@ -161,6 +163,7 @@ for _, case in ipairs(CASES) do
     lucky_count = lucky_count + (found:find("^manifests") and 1 or 0)
   else
     assert(found == case.expected, ("%s: %s"):format(case.name, found))
+    assert((outcome.symptoms[1].advice ~= nil) == (case.advice or false), case.name .. ": advice")
     assert((context.unjudged[1] or {}).name == case.unjudged, case.name .. ": what is not judged")
   end
 end
