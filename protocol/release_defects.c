@@ -97,6 +97,14 @@ static void pull_own_files(struct rp_traits *traits)
     AT_LEAST(traits->own_files, RP_OWN_FILES_WALKED);
 }
 
+/* 7.3 */
+static void ignore_part_files(struct rp_traits *traits)
+{
+    if (traits->presence == RP_PRESENT_SAME_SIZE) {
+        traits->presence = RP_PRESENT_PUBLISHED_SAME_SIZE;
+    }
+}
+
 /* 9.1 */
 static void ask_responsive_peers_first(struct rp_traits *traits)
 {
@@ -156,7 +164,8 @@ static const struct rp_defect DEFECTS[] = {
      "reference-registered-once", "unregistered", .fix_traits = retry_registrations},
     {"last-flush-not-registered",
      "a stopping writer flushes its buffer after it has stopped registering files",
-     "reference-last-buffer", "unregistered lost", flush_before_registrar_stops, register_last_flush},
+     "reference-last-buffer", "unregistered lost", .fix_traits = flush_before_registrar_stops,
+     .fix_ingest = register_last_flush},
     {"unregistered-after-restart",
      "a restarted writer does not register the files that it finds unregistered on its volume",
      "reference-killed-before-it-registered", "unregistered", .fix_traits = register_files_found_at_start},
@@ -174,7 +183,7 @@ static const struct rp_defect DEFECTS[] = {
      "reference-stopped-leader-keeps-its-vote", "no_leader stuck", .fix_traits = transfer_leadership_at_stop},
     {"catch-up-without-leader",
      "a starting pod can finish catch-up before it has the leader's file manifest, and then answers queries",
-     "reference-ready-without-leader", "incomplete", .fix_traits = catch_up_only_with_leader},
+     "reference-ready-without-leader", "incomplete stuck", .fix_traits = catch_up_only_with_leader},
     {"lost-file-blocks-queries",
      "a registered file that no pod has any more keeps the query gate of every restarted pod closed",
      "reference-lost-file-blocks-queries", "stuck no_reader", .fix_traits = give_up_lost_files},
@@ -195,13 +204,18 @@ static const struct rp_defect DEFECTS[] = {
      "reference-body-without-deadline", "incomplete stuck no_reader visible", .fix_traits = limit_fetch_time},
     {"leader-does-not-rejoin",
      "a leader that restarts gracefully may never join again, so no pod pulls files from it",
-     "reference-leader-never-listed-again", "incomplete stuck no_reader unregistered visible", .fix_traits = join_after_each_start},
-    {"wal-deleted-at-start",
-     "a starting writer deletes the write-ahead log that it is writing, so a crash loses its write buffer",
-     "reference-wal-deleted-at-start", "lost", .fix_ingest = keep_wal_at_start},
+     "reference-leader-never-listed-again", "incomplete stuck no_reader unregistered visible",
+     .fix_traits = join_after_each_start},
     {"wal-replays-flushed-rows",
      "a writer that crashed replays rows that it had already flushed, so queries count them twice",
      "reference-wal-replays-flushed-rows", "incomplete stuck", .fix_ingest = replay_only_unflushed_rows},
+    {"wal-deleted-at-start",
+     "a starting writer deletes the write-ahead log that it is writing, so a crash loses its write buffer",
+     "reference-wal-deleted-at-start", "lost", .fix_ingest = keep_wal_at_start},
+    {"part-file-counts-as-present",
+     "a leftover .part file of the right size counts as the file, which is then never pulled",
+     "storage-part-file-counts-as-present", "incomplete stuck visible", .fix_traits = ignore_part_files,
+     .fixed_in = "26.09.3"},
     {"no-pre-vote",
      "a voter that returns from a partition deposes the leader",
      "reference-cut-off-voter-returns", "no_leader", .fix_traits = use_pre_vote},
@@ -254,6 +268,10 @@ bool rp_defect_is_in(size_t index, enum rp_release release, rp_version version)
 
 const char *rp_defect_fixed_in(size_t index, enum rp_release release, rp_version version)
 {
+    RP_ASSERT(index < DEFECT_COUNT);
+    if (DEFECTS[index].fixed_in != NULL) {
+        return DEFECTS[index].fixed_in;
+    }
     const struct rp_ingest_rules *rules = rp_release_ingest(release, version);
     for (;;) {
         const char *next = (++rules)->since;

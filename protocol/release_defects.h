@@ -17,6 +17,8 @@ struct rp_defect {
     /* Either of these may be NULL. */
     void (*fix_traits)(struct rp_traits *traits);
     void (*fix_ingest)(struct rp_ingest_rules *rules);
+    /* NULL unless Arc fixed the defect after the first version of the model that lacks it (`first_exact`). */
+    const char *fixed_in;
 };
 
 /* A set of defects has the bit 1 << index for each member. */

@@ -29,6 +29,7 @@ static const struct {
     {"wal-deleted-at-start", "26.06.3", true, "26.09.1"},
     {"wal-deleted-at-start", "26.09.1", false, NULL},
     {"wal-replays-flushed-rows", "26.09.1", true, "26.09.3"},
+    {"part-file-counts-as-present", "26.06.3", true, "26.09.3"},
     {"lost-file-blocks-queries", "phase3", false, NULL},
 };
 

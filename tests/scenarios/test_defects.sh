@@ -7,10 +7,10 @@ set -eu
 seed=${3:-1}
 cp "$sources"/scenarios/reference/_*.lua .
 
-# run_without SCENARIO VERSION NAMES: runs a reference scenario without the defects, whose names are quoted for Lua.
+# run_without SCENARIO VERSION NAMES: runs a bundled scenario without the defects, whose names are quoted for Lua.
 run_without()
 {
-    file=$sources/scenarios/reference/$(echo "${1#reference-}" | tr - _).lua
+    file=$sources/scenarios/${1%%-*}/$(echo "${1#*-}" | tr - _).lua
     sed "s/^  cluster = {/& without = { $3 },/" "$file" >scenario.lua
     run run scenario.lua --seed "$seed" --set "release=$2" --json
     [ "$code" -le 1 ] || fail "$1 as $2 without $3: exit code $code: $(head -n 3 err.txt)"
@@ -50,8 +50,9 @@ dead-writer-asked-first 26.09.4 liveness
 writer-refuses-new-file 26.09.4 scenario-check
 fetch-without-timeout 26.06.3 every-wait-bounded
 leader-does-not-rejoin 26.06.3 lists-members
-wal-deleted-at-start 26.06.3 scenario-check
 wal-replays-flushed-rows 26.09.2 scenario-check
+wal-deleted-at-start 26.06.3 scenario-check
+part-file-counts-as-present 26.06.3 intact-bytes
 no-pre-vote 26.09.4 no-vain-election
 empty-volume-votes 26.09.4 consensus-safe
 END
@@ -59,7 +60,7 @@ cut -d ' ' -f 1 rows.txt | cmp -s - names.txt || fail "the rows are not those of
 
 all=$(sed 's/.*/"&",/' names.txt | tr -d '\n')
 while read -r name version property; do
-    scenario=$(sed -n "/{\"$name\",/,/}/s/.*\"\(reference-[a-z-]*\)\".*/\1/p" "$sources/protocol/release_defects.c")
+    scenario=$(sed -n "/{\"$name\",/,/}/s/^ *\"\([a-z-]*\)\", .*/\1/p" "$sources/protocol/release_defects.c")
     run_without "$scenario" "$version" ""
     grep -q "\"property\":\"$property\"" out.txt || fail "$name: $scenario does not violate $property"
     for names in "\"$name\"" "$all"; do
