@@ -252,7 +252,6 @@ void rp_defects_fix_ingest(rp_defect_set defects, enum rp_release release,
     }
 }
 
-/* The copies are made with memcpy, so that their padding compares equal. */
 bool rp_defect_is_in(size_t index, enum rp_release release, rp_version version)
 {
     RP_ASSERT(index < DEFECT_COUNT);
@@ -262,6 +261,7 @@ bool rp_defect_is_in(size_t index, enum rp_release release, rp_version version)
     struct rp_ingest_rules rules;
     rp_defects_fix_traits(1U << index, release, memcpy(&traits, usual_traits, sizeof traits));
     rp_defects_fix_ingest(1U << index, release, memcpy(&rules, usual_rules, sizeof rules));
+    /* NOLINTNEXTLINE(bugprone-suspicious-memory-comparison): memcpy has copied the padding too. */
     return memcmp(usual_traits, &traits, sizeof traits) != 0 ||
            memcmp(usual_rules, &rules, sizeof rules) != 0;
 }
