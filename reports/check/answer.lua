@@ -22,6 +22,7 @@ local PARTS = {
 ---@field name "manifests"|"undecided"|"release"|"accepted"
 ---@field title string
 ---@field numbers integer[] positions in the check's `findings`, by which patch files are named
+---@field rollout html.Row[] how to apply the fixes, if they are in this part
 
 local function name_release(check)
   local other = check.target and check.target.release_title or check.release_title
@@ -35,7 +36,8 @@ function answer.parts(check)
   local parts, by_name = {}, {}
   for index, part in ipairs(PARTS) do
     local title = part.title:format(name_release(check))
-    parts[index] = { name = part.name, title = title, numbers = {} }
+    parts[index] = { name = part.name, title = title, numbers = {},
+      rollout = part.name == "manifests" and wording.rollout(check) or {} }
     by_name[part.name] = parts[index]
   end
   for number, finding in ipairs(check.findings) do

@@ -237,7 +237,8 @@ local function put_run(page, title, service, picture, symptom)
   put_axis(page, picture.end_s)
   page:put('</div>\n<p class="step-list">')
   for index, group in ipairs(picture.step_groups) do
-    page:put("<span><strong>%c</strong>&nbsp;%s</span> ", 64 + index, table.concat(group, ", "))
+    page:put("<span><strong>%c</strong>&nbsp;from %s: %s</span> ", 64 + index,
+      format.rough_seconds(group.at_s), table.concat(group, ", "))
   end
   page:put("</p>\n")
 end

@@ -81,10 +81,11 @@ function markdown.render(check)
   add_rows(blocks, wording.footnotes(check, true))
   for _, part in ipairs((answer.parts(check))) do
     blocks[#blocks + 1] = part.numbers[1] and "#### " .. prose(part.title)
-    if part.name == "manifests" then add_rows(blocks, wording.rollout(check)) end
     for _, number in ipairs(part.numbers) do
       blocks[#blocks + 1] = render_finding(check, check.findings[number], number)
     end
+    blocks[#blocks + 1] = part.rollout[1] and "#### " .. wording.ROLLOUT
+    add_rows(blocks, part.rollout)
   end
   add_not_judged(blocks, check)
   if check.verdict == "fail" then add_rows(blocks, answer.next(check)) end

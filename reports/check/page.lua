@@ -12,7 +12,8 @@ local check_page = {}
 local STYLE = [[
 section h2, h3.finding { margin: 0 0 .75rem; font-size: 1.05rem; overflow-wrap: anywhere; }
 h4 { margin: 1.25rem 0 0; } h4 .soft { font-weight: 400; font-size: .85rem; }
-.parts { display: grid; grid-template-columns: repeat(auto-fit, minmax(17rem, 1fr)); gap: 0 1rem; }
+.parts { display: flex; flex-wrap: wrap; gap: 0 1rem; } .parts section { flex: 1 1 17rem; }
+.parts .failing:first-child { flex-basis: 100%; }
 .parts section { border-top: 4px solid var(--axis); } .parts p { margin: .3rem 0; }
 .parts .failing { border-top-color: var(--bad); } .parts .clear { border-top-color: #1f7a4d; }
 .parts a { color: inherit; text-decoration-color: var(--axis); }
@@ -103,9 +104,12 @@ function check_page.write(check, output)
   page:rows(wording.footnotes(check))
   for _, part in ipairs((answer.parts(check))) do
     if part.numbers[1] then page:put("<h2>%s</h2>\n", part.title) end
-    if part.name == "manifests" then page:rows(wording.rollout(check)) end
     for _, number in ipairs(part.numbers) do
       put_finding(page, check, check.findings[number], number)
+    end
+    if part.rollout[1] then
+      page:put("<h2>%s</h2>\n", wording.ROLLOUT)
+      page:rows(part.rollout)
     end
   end
   put_list(page, "not-judged", answer.NOT_JUDGED, list.map(check.not_judged, function(item)

@@ -408,10 +408,17 @@ function wording.extent(check, finding)
   return { { "also", { further_symptoms(check, finding) } }, { "baseline", comparisons } }
 end
 
-local function describe_defect(check, defect)
-  return ("%s, %s. To see it alone: replisim run %s --set release=%s"):format(defect.name,
-    defect.fixed_in and "fixed in " .. defect.fixed_in or "not fixed in any release of Arc yet",
-    defect.scenario, format.shell_word(check.exact_release or check.release))
+local function list_fixes(check)
+  return list.map(check.findings, function(finding) return finding.fix end)
+end
+
+--- Returns the commands that stand for those of all fixes, or nil if each fix shows its own. Helm applies all fixes at
+--- once. The steps of a rollout contain the commands, so none remain.
+local function shared_commands(check)
+  if check.rollout and (check.rollout.steps or {})[1] then return {} end
+  local fixes = list.filter(list_fixes(check), function(fix) return fix.apply[1] end)
+  local groups = list.group(fixes, function(fix) return table.concat(fix.apply, "\n") end)
+  return fixes[2] and not groups[2] and fixes[1].apply or nil
 end
 
 --- Returns the cause of a finding, its fix, and the commands. A caution precedes all that applies the fix.
@@ -422,13 +429,21 @@ end
 function wording.details(check, finding, is_short)
   local cause, fix, no_fix = finding.cause, finding.fix or {}, finding.no_fix or {}
   local advice, values = finding.advice or {}, fix.values or {}
-  local defects = list.map(finding.defects or {},
-    function(defect) return describe_defect(check, defect) end)
+  local defects = list.map(finding.defects or {}, function(defect)
+    return ("%s: %s."):format(defect.name,
+      defect.fixed_in and "fixed in " .. defect.fixed_in or "no known release fixes it")
+  end)
+  local examples = list.map(finding.defects or {}, function(defect)
+    return ("replisim run %s --set release=%s"):format(defect.scenario,
+      format.shell_word(check.exact_release or check.release))
+  end)
+  local commands = fix.apply and (shared_commands(check) and {} or fix.apply) or { advice.command }
   local also, baseline = table.unpack(wording.extent(check, finding))
   return {
     also, baseline,
     { "cause", { cause and wording.with_place(cause.text, cause) } },
     { "defect", defects },
+    { "example", examples, is_command = true },
     { "fix", { fix.text and fix.text .. " " .. fix.evidence } },
     { "no fix", { not (is_short and defects[1]) and no_fix.text or nil } },
     { "advice", { advice.text } },
@@ -437,7 +452,7 @@ function wording.details(check, finding, is_short)
     { "values", { values.text } },
     { "", values.lines or {}, is_command = true, language = "yaml" },
     { "by hand", { fix.manual } },
-    { "apply", fix.apply or { advice.command }, is_command = true },
+    { "apply", commands, is_command = true },
     { "reproduce", { finding.reproduce }, is_command = true },
   }
 end
@@ -450,22 +465,31 @@ function wording.rollout_caution(check)
   return { "caution", { rollout and rollout.verdict ~= "safe" and rollout.text or nil } }
 end
 
---- Returns the rows about applying all fixes to a cluster. They belong before the first command of a finding.
+wording.ROLLOUT = "How to apply the fixes"
+
+--- Returns the rows about applying all fixes to a cluster. They belong after the fixes, whose cautions must come first.
 ---@param check table
----@return html.Row[]
-function wording.rollout(check)
-  local rollout = check.rollout or {}
+---@param is_alone? boolean the rows are shown without the fixes, so they begin with the cautions
+---@return html.Row[] only rows that have text
+function wording.rollout(check, is_alone)
+  local rollout, commands = check.rollout or {}, shared_commands(check)
   local sentences = { rollout.verdict == "safe" and rollout.text or nil }
   sentences[#sentences + 1] = rollout.evidence
-  local rows = { { "rollout", { sentences[1] and table.concat(sentences, " ") } } }
+  local rows = {
+    is_alone and wording.rollout_caution(check) or { "caution", {} },
+    { "caution", list.map(is_alone and commands and list_fixes(check) or {},
+      function(fix) return fix.caution end) },
+    { "rollout", { sentences[1] and table.concat(sentences, " ") } },
+    { "helm", { (check.post_renderer or {}).text } },
+    { "apply", commands or {}, is_command = true },
+  }
   for number, step in ipairs(rollout.steps or {}) do
     rows[#rows + 1] = { "step " .. number, { step.text } }
     rows[#rows + 1] = { "", step.commands or {}, is_command = true }
   end
   rows[#rows + 1] =
     { "reproduce", { rollout.verdict ~= "safe" and rollout.reproduce or nil }, is_command = true }
-  rows[#rows + 1] = { "helm", { (check.post_renderer or {}).text } }
-  return rows
+  return list.filter(rows, function(row) return row[2][1] end)
 end
 
 --- Returns one sentence about violations of internal properties, and rows with their details.

@@ -114,12 +114,24 @@ function tests.cautions_precede_all_commands()
     try_fixes = "sh try.sh", rollout = { verdict = "needs_order", text = "This loses files.",
       steps = { { text = "Copy them.", commands = { "kubectl cp" } } } } })
   for _, text in pairs(render_all(check)) do
-    has(text, "This loses files.", "Copy them.", "kubectl cp", "Mind the step.", "extraEnv:",
-      "kubectl patch")
+    has(text, "Mind the step.", "Copy them.", "kubectl cp")
+    has(text, "extraEnv:")
+    lacks(text, "kubectl patch") -- Only the steps have the safe order.
     local first_command = math.min(text:find("kubectl"), text:find("sh try") or #text)
     assert(text:find("This loses files") < first_command)
   end
   has(render(check_view.text, check), " extraEnv:\n" .. (" "):rep(16) .. "- name: A\n")
+end
+
+function tests.commands_that_apply_all_fixes_appear_once_after_all_cautions()
+  local function finding(caution)
+    return { part = "manifests", is_failing = true, fix = { text = "Fix.", evidence = "Tested.",
+      caution = caution, apply = { "kubectl delete", "helm upgrade" }, patches = {} } }
+  end
+  for _, text in pairs(render_all(new_check { finding(), finding("It deletes.") })) do
+    assert(select(2, text:gsub("helm upgrade", "")) == 1, text)
+    assert(text:find("It deletes") < text:find("kubectl delete"), text)
+  end
 end
 
 function tests.comparisons_with_the_baseline_are_shown()

@@ -13,6 +13,8 @@ local COLOURS = {
   pass = "green", fail = "red", error = "red", bad = "red", warn = "yellow", warning = "yellow",
   caution = "yellow",
 }
+-- The commands with these labels stay on one line, so that they can be taken from a log with grep.
+local UNWRAPPED = { reproduce = true, example = true, accept = true }
 
 --- Joins words into lines of at most `width` characters. A longer word gets a line of its own, and
 --- so does each stage of a pipeline.
@@ -65,9 +67,7 @@ local function print_rows(out, indent, rows)
   for _, row in ipairs(rows) do
     local lead = indent .. row[1] .. (" "):rep(math.max(LABEL_WIDTH - #row[1], 1))
     for _, text in ipairs(row[2]) do
-      -- The command that reproduces a finding stays on one line, so that it can be taken from a log with grep.
-      local is_whole = row[1] == "reproduce" or row[1] == "accept" or row.language
-      local width = is_whole and math.huge or WIDTH - #lead
+      local width = (UNWRAPPED[row[1]] or row.language) and math.huge or WIDTH - #lead
       local number = row.is_list and text:match("^%d+%. ") or ""
       local lines =
         (row.is_command and wrap_command or wrap_text)(text:sub(#number + 1), width - #number)
@@ -116,15 +116,16 @@ end
 
 local function print_part(out, check, part)
   print_heading(out, part.title)
-  if part.name == "manifests" then print_rows(out, "", wording.rollout(check)) end
-  for _, number in ipairs(part.numbers) do
+  for index, number in ipairs(part.numbers) do
     local lead, finding = number .. ". ", check.findings[number]
-    out.raw("")
+    if index > 1 then out.raw("") end
     print_paragraph(out, lead,
       (finding.is_accepted and "Accepted: " or "") .. wording.sentence(check, finding), "bold")
     print_rows(out, (" "):rep(#lead), finding.is_accepted and not check.is_verbose
       and wording.extent(check, finding) or wording.details(check, finding, not check.is_verbose))
   end
+  if part.rollout[1] then print_heading(out, wording.ROLLOUT) end
+  print_rows(out, "", part.rollout)
 end
 
 local function print_not_judged(out, check)

@@ -76,10 +76,10 @@ end
 ---@param out terminal.Output
 ---@param check table the result of report.document
 function github.check(out, check)
-  local caution = wording.rollout_caution(check)
-  if caution[2][1] then
-    annotate(out, "warning", "replisim check: rollout",
-      caution[2][1] .. wording.plain(wording.rollout(check)))
+  local rollout = wording.rollout(check, true)
+  if rollout[1] then
+    annotate(out, rollout[1][1] == "caution" and "warning" or "notice", "replisim check: rollout",
+      wording.ROLLOUT .. wording.plain(rollout))
   end
   for _, finding in ipairs(check.findings) do
     annotate_place(out, finding.is_failing and "error" or "notice", finding.id,

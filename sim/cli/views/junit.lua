@@ -185,21 +185,21 @@ local function describe_operation(check, operation, findings)
   if operation.verdict == "error" then
     return tag('<error message="%s">%s</error>', operation.reason, operation.reproduce or "")
   end
-  local first, failures, others = nil, "", ""
+  local first, has_fix, failures, others = nil, false, "", ""
   for _, symptom in ipairs(operation.symptoms) do
     local line, finding = wording.sentence(check, symptom), findings[symptom.id]
     if symptom.is_failing then
       first = first or symptom
-      local rollout = finding and finding.fix
-        and wording.plain { wording.rollout_caution(check), table.unpack(wording.rollout(check)) }
       local details = finding and wording.plain(wording.details(check, finding)) or ""
-      failures = failures .. line .. (rollout or "") .. details .. "\n\n"
+      failures, has_fix = failures .. line .. details .. "\n\n", has_fix or finding and finding.fix
     else
       local label = symptom.is_accepted and "accepted" or symptom.is_failure and "release"
       local extent = finding and finding.id == symptom.id and wording.extent(check, finding) or {}
       others = ("%s%s: %s%s\n"):format(others, label or "tolerated", line, wording.plain(extent))
     end
   end
+  local rollout = has_fix and wording.rollout(check, true) or {}
+  if rollout[1] then failures = failures .. wording.ROLLOUT .. wording.plain(rollout) end
   return (first and tag('<failure message="%s" type="%s">%s</failure>', first.sentence, first.kind,
     markup.raw(text(failures))) or "") .. "<system-out>" .. text(others) .. "</system-out>"
 end
