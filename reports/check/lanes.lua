@@ -49,7 +49,7 @@ i.symptom { background: var(--bad); }
 .lane .mark { top: -3px; bottom: -3px; outline: 1px solid var(--card); }
 .lane span { position: absolute; top: -4px; bottom: 0; z-index: 1;
   border-left: 1px dashed var(--ink); }
-.steps span { top: 0; padding-left: 3px; line-height: 18px; white-space: nowrap; overflow: hidden;
+.steps span { top: 0; padding: 0 3px; line-height: 18px; white-space: nowrap; overflow: hidden;
   text-overflow: ellipsis; }
 div:has(> .bad) + .lane { background: var(--ground); }
 .step-list span { margin-right: 1rem; } .step-list { font-size: .85rem; margin: .2rem 0; }

@@ -47,18 +47,22 @@ local function put_finding(page, check, finding, number)
 end
 
 --- Adds a box with a link for each of `lines`, which are pairs of an anchor and a text.
-local function put_box(page, title, lines, is_failing)
+local function put_box(page, title, lines, is_failing, is_certain)
   page:put('<section class="%s"><h2>%s</h2>\n', is_failing and "failing"
-    or lines[1] and "open-part" or "clear", title)
+    or not lines[1] and is_certain and "clear" or "other", title)
   for _, line in ipairs(lines) do page:put('<p><a href="#%s">%s</a></p>\n', line[1], line[2]) end
-  page:paragraph("soft", not lines[1] and "Nothing." or nil)
+  page:paragraph("soft",
+    not lines[1] and (is_certain and "Nothing was found." or "Not known.") or nil)
   page:put("</section>\n")
 end
 
 --- Adds the three parts in brief. The others appear only if they have findings.
 local function put_answer(page, check)
+  local parts, by_name = answer.parts(check)
+  local is_certain = check.verdict ~= "error"
+    and not (by_name.undecided.numbers[1] or by_name.accepted.numbers[1])
   page:put('<div class="parts">\n')
-  for _, part in ipairs((answer.parts(check))) do
+  for _, part in ipairs(parts) do
     local lines, is_failing = {}, false
     for index, number in ipairs(part.numbers) do
       local finding = check.findings[number]
@@ -66,12 +70,12 @@ local function put_answer(page, check)
       is_failing = is_failing or finding.is_failing
     end
     if lines[1] or part.name == "manifests" or part.name == "release" then
-      put_box(page, part.title, lines, is_failing)
+      put_box(page, part.title, lines, is_failing, is_certain)
     end
   end
   put_box(page, answer.NOT_JUDGED, list.map(check.not_judged, function(item)
     return { "not-judged", item.name .. (item.is_accepted and " (accepted)" or "") }
-  end), check.is_strict and answer.open_items(check)[1])
+  end), check.is_strict and answer.open_items(check)[1], true)
   page:put("</div>\n")
   page:rows { wording.rollout_caution(check), table.unpack(answer.next(check)) }
 end
@@ -86,21 +90,20 @@ end
 ---@param check table the result of report.document
 ---@param output report.Output
 function check_page.write(check, output)
-  local page, operations = html.page(), wording.table(check)
+  local page, conditions, operations = html.page(), wording.conditions(check), wording.table(check)
   page:put("<style>\n%s@media screen and (max-width: 640px) {\n", markup.raw(STYLE .. lanes.STYLE))
   for index = 3, #operations.columns do
     page:put('td:nth-child(%d)::before { content: "%s"; }\n', index, operations.columns[index].text)
   end
   page:put("}\n</style>\n")
   page:header({ verdict = check.verdict, title = answer.counts(check),
-    reason = answer.reason(check) }, {})
-  page:paragraph("soft", "replisim check simulated " .. wording.subject(check) .. ".")
+    reason = answer.reason(check) }, { conditions[1] })
   put_answer(page, check)
   put_list(page, "holds", "What holds in the simulated runs",
     check.verdict == "pass" and answer.claims(check) or {})
   page:put("<h2>The worst run of each operation</h2>\n")
   grid.put(page, operations)
-  page:rows { select(2, table.unpack(wording.conditions(check))) }
+  page:rows { table.unpack(conditions, 2) }
   page:rows(wording.footnotes(check))
   for _, part in ipairs((answer.parts(check))) do
     if part.numbers[1] then page:put("<h2>%s</h2>\n", part.title) end

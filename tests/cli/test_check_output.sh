@@ -110,7 +110,9 @@ GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=release.md run check arc.yaml --data 10M
     --out release --junit junit.xml
 expect 1 '^::error .*partition/unregistered' "$title"
 has out.txt 'FAIL  0 findings in your manifests, 1 in Arc 26.09.4, ' 'fails only because of the release' \
-    '== What Arc 26.09.4 does wrong' '           --fail-on manifests'
+    '== What Arc 26.09.4 does wrong' '           --fail-on manifests' '  release    1. registration-not-retried'
+paste_command example
+has pasted.txt 'FAIL  reference-registered-once'
 has junit.xml 'failures="1"'
 has release.md '### replisim check: FAIL, 0 findings in your manifests, 1 in Arc 26.09.4'
 has release/index.html 'files never registered' '<i class="symptom mark"'

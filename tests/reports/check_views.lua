@@ -104,6 +104,8 @@ function tests.findings_keep_their_numbers_in_their_parts()
       "27.01.1", "replisim run reference-slow", "baseline accepts", "2.")
   end
   has(views.github, "::error", "::notice", "::error", "::notice")
+  views = render_all(new_check { { part = "undecided", is_failing = true } })
+  has(views.page, "What to change in your manifests</h2> <p class=\"soft\">Not known.")
 end
 
 function tests.cautions_precede_all_commands()
