@@ -124,11 +124,11 @@ function answer.brief_finding(finding, number)
   return ("%d. %s"):format(number, text)
 end
 
---- Returns a row for each part that has something, and a caution if applying the fixes can do harm.
+--- Returns a caution if applying the fixes can do harm, and a row for each part that has something.
 ---@param check table
 ---@return html.Row[]
 function answer.brief(check)
-  local rows = {}
+  local rows = { wording.rollout_caution(check) }
   for _, part in ipairs((answer.parts(check))) do
     rows[#rows + 1] = { part.name, list.map(part.name ~= "accepted" and part.numbers or {},
       function(number) return answer.brief_finding(check.findings[number], number) end),
@@ -139,7 +139,6 @@ function answer.brief(check)
   local texts = { names[1] and join_names(names) }
   texts[#texts + 1] = accepted > 0 and accepted .. " accepted" or nil
   rows[#rows + 1] = { "not judged", { texts[1] and table.concat(texts, "; ") } }
-  rows[#rows + 1] = wording.rollout_caution(check)
   return rows
 end
 

@@ -247,12 +247,13 @@ end
 ---@param page html.Page
 ---@param finding table its `before` and `after` are the member `service` of a result
 function lanes.put(page, finding)
-  local before, after, symptom = finding.before, finding.after, SYMPTOMS[finding.kind]
+  local before, after, symptom = finding.before, finding.after, SYMPTOMS[finding.drawn.kind]
   local picture = { end_s = math.max(end_of(before), end_of(after or before), 1), is_used = {} }
-  put_run(page, after and "Before the fix" or "The worst run", before, picture, symptom)
+  local title = after and "Before the fix" or "The worst run of " .. finding.drawn.operation
+  put_run(page, title, before, picture, symptom)
   -- The lanes alone do not show whether a run was stuck.
   if after then
-    put_run(page, "After the fix", after, picture, finding.kind ~= "stuck" and symptom or nil)
+    put_run(page, "After the fix", after, picture, finding.drawn.kind ~= "stuck" and symptom or nil)
   end
   page:put('<p class="legend">')
   for _, state in ipairs(STATES) do

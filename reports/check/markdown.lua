@@ -88,6 +88,7 @@ function markdown.render(check)
     add_rows(blocks, part.rollout)
   end
   add_not_judged(blocks, check)
+  add_rows(blocks, wording.warnings(check))
   if check.verdict == "fail" then add_rows(blocks, answer.next(check)) end
   blocks[#blocks + 1] = folded("What was assumed and ignored", add_rows({}, {
     { "assumed", check.assumed }, { "ignored", wording.notes(check, "ignored") },

@@ -104,6 +104,7 @@ function check_page.write(check, output)
   page:put("<h2>The worst run of each operation</h2>\n")
   grid.put(page, operations)
   page:rows { table.unpack(conditions, 2) }
+  page:rows(wording.warnings(check))
   page:rows(wording.footnotes(check))
   for _, part in ipairs((answer.parts(check))) do
     if part.numbers[1] then page:put("<h2>%s</h2>\n", part.title) end

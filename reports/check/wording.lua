@@ -158,7 +158,7 @@ end
 ---@return html.Row[]
 function wording.conditions(check, is_short)
   local given, defaults = load_options(check.load)
-  local target, sizes, commands = check.target, describe_sizes(check)
+  local target, sizes = check.target, describe_sizes(check)
   local inherited = check.baseline and table.concat(check.baseline.inherited or {}, ", ")
   return {
     { "simulated", { wording.subject(check) } },
@@ -169,8 +169,16 @@ function wording.conditions(check, is_short)
     { "baseline", { inherited and check.baseline.path
       .. (inherited ~= "" and ", which sets " .. inherited or "") } },
     { "runs", { sizes } },
-    { "warning", wording.notes(check, "warnings") },
-    { "reproduce", commands, is_command = true },
+  }
+end
+
+--- Returns the warnings, and the commands that reproduce the errors among them.
+---@param check table
+---@return html.Row[]
+function wording.warnings(check)
+  local _, commands = describe_sizes(check)
+  return {
+    { "warning", wording.notes(check, "warnings") }, { "reproduce", commands, is_command = true },
   }
 end
 

@@ -243,7 +243,7 @@ end
 
 --- Returns what the views read: `describe` with two options, the `exact_release`, the titles of the `workloads`,
 --- whether the input of `try_fixes` `is_piped`, and for each finding the member `service` of its run `before` and
---- `after` the fix.
+--- `after` the fix. That run shows the first symptom that has one, whose kind and operation are in `drawn`.
 ---@param source preflight.Report
 ---@return table
 function report.document(source)
@@ -257,7 +257,9 @@ function report.document(source)
     end
   end
   for index, finding in ipairs(source.findings) do
-    document.findings[index].before = printable(finding.symptoms[1].service)
+    local drawn = filter(finding.symptoms, function(symptom) return symptom.service end)[1] or {}
+    document.findings[index].drawn = pick(drawn, "kind operation")
+    document.findings[index].before = printable(drawn.service)
     document.findings[index].after = printable(finding.fix and finding.fix.service)
   end
   return document

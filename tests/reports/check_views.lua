@@ -183,7 +183,7 @@ function tests.lanes_draw_the_symptom_and_the_steps()
     incomplete = usual, unregistered = "20.00%;width:0", lost = "100.00%;width:0",
     stuck = "30.00%;width:70.00%" } do
     local drawing = html.page()
-    lanes.put(drawing, { kind = kind, before = service })
+    lanes.put(drawing, { drawn = { kind = kind, operation = "op" }, before = service })
     has(drawing:text(), "kill a pod of db, drain &lt;node&gt;",
       'class="symptom" style="left:' .. place)
   end

@@ -525,9 +525,11 @@ static const struct cli_option option_rows[] = {
     {"--markdown", .flag = &given.is_markdown,
      .help = "prints the result as Markdown that fits into a GitHub comment"},
     {"--junit", "FILE", .file = &given.junit,
-     .help = "writes a JUnit report with one test case for each operation; accepted findings pass"},
+     .help = "writes a JUnit report with a test case for each operation, and for each item that "
+             "was not judged"},
     {"--verbose", .alias = "-v", .flag = &given.is_verbose,
-     .help = "also lists all assumptions and the violated internal properties"},
+     .help = "also lists the assumptions, all that is tolerated or accepted, and the violated "
+             "internal properties"},
     {"--jobs", "N", .alias = "-j", .count = &given.jobs, .min = 1, .max = PROCESS_JOBS_MAX,
      .help = "runs N simulations in parallel; default: the number of CPUs"},
     CLI_RUN_TIMEOUT_OPTION(.seconds = &given.timeout_s),

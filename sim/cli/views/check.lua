@@ -163,6 +163,7 @@ function view.text(out, check)
   end
   print_not_judged(out, check)
   out.raw("")
+  print_rows(out, "", wording.warnings(check))
   print_notes(out, check)
   print_rows(out, "", { { "page", { check.has_page and check.folder .. "/index.html" or nil } } })
   print_rows(out, "", answer.next(check))
