@@ -78,8 +78,8 @@ function tests.items_that_were_not_judged_fail_only_with_strict()
   has(views.terminal, "PASS 0 findings in your manifests, 0 in Arc 26.09.4, 3 items not judged",
     "sidecar/db/a, script/db; 1 accepted")
   for _, name in ipairs { "terminal", "markdown", "page" } do
-    has(views[name], "another doubt", "a sidecar runs (", "db.yaml:7",
-      "--accept sidecar/db/a,script/db")
+    has(views[name], "a sidecar runs (", "db.yaml:7", "--accept sidecar/db/a,script/db")
+    has(views[name], "another doubt")
     lacks(views[name], "db: a sidecar")
   end
   has(views.junit, 'tests="4" failures="0"', 'skipped="2"')
