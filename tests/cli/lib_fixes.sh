@@ -20,10 +20,3 @@ expect_first_fix()
     found=$(json "$name/check.json" '" ".join(report["findings"][0].get("fix", {}).get("changes", []))')
     [ "$found" = "$(sed -n 's/^# Fix: //p' "$samples/$name.yaml")" ] || fail "$name: the first fix is '$found'"
 }
-
-# has_symptom_of_first_finding NAME FILE: the report in FILE still has a symptom of the sample's first finding.
-has_symptom_of_first_finding()
-{
-    json "$2" '"\n".join(id for finding in report["findings"] for id in finding["symptoms"])' >left.txt
-    json "$1/check.json" '"\n".join(report["findings"][0]["symptoms"])' | grep -Fx -f - left.txt
-}
