@@ -97,6 +97,9 @@ has flat.txt 'pods:[w-0]' 'pods:[r-1]' name:shared-node/w name:shared-node/r nam
 
 place 0 "$(spread $host 'set: w' ScheduleAnyway)" "affinity: {$(apart $host 'set: typo')}"
 has flat.txt shared-node/w shared-node/r
+# A spread constraint with an empty selector counts no pod.
+place 0 "$(spread $host '' DoNotSchedule)" "$alone"
+has flat.txt shared-node/w
 
 for rule in "$(spread $host 'set: w' DoNotSchedule)" "$(spread $zone 'set: w' DoNotSchedule)" \
     "affinity: {$(apart $zone 'set: w')}; nodeSelector: {disk: fast}; tolerations: [{key: db, operator: Exists}]"; do
@@ -150,6 +153,10 @@ place 1 "$(spread $zone 'set: w' 'DoNotSchedule, minDomains: 3'); affinity: {$(a
 has out.txt 'no Node in 2 zones satisfies the topologySpreadConstraints'
 place 1 "affinity: {$(beside $host 'set: r')}" "affinity: {$(beside $host 'set: w')}"
 has out.txt 'satisfies the podAffinity'
+
+# The readers find a Node only if they come first.
+place 0 "$alone" "affinity: {$(beside $host 'app: db')}"
+has flat.txt name:start-order/r
 
 title="one Node too few"
 workload w writer 10 "affinity: {$(among $host 'a, b, c, d, e, f, g, h, i'), $(apart $host 'set: w')}" >db.yaml

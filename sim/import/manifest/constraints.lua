@@ -278,6 +278,12 @@ local function read_spreads(controller, rules, by_document)
   for _, field in ipairs(elements(controller.pod_spec:at(path))) do
     local rule = read_term(controller, field, path, by_document)
     local is_strict = field:at("whenUnsatisfiable").value ~= "ScheduleAnyway"
+    -- The scheduler counts no pod for an empty selector, although that matches all.
+    if not next(value.map(field.value, "labelSelector.matchLabels"))
+      and not value.list(field.value, "labelSelector.matchExpressions")[1]
+      and not value.list(field.value, "matchLabelKeys")[1] then
+      rule.targets = {}
+    end
     local function count(key)
       local number = field:at(key):use()
       return math.type(number) == "integer" and math.min(math.max(number, 1), job.NODES_MAX) or 1

@@ -37,6 +37,12 @@ end
 local function schedule_all(controllers)
   while true do
     local schedule = scheduler.place(controllers)
+    if schedule.at_risk then
+      job.leave_unjudged({ "start-order", schedule.at_risk.name },
+        schedule.at_risk.pod_spec:place(), "A pod of %s can stay Pending, depending on the order \z
+        in which the pods are scheduled. The simulation uses an order that works.",
+        schedule.at_risk.name)
+    end
     if schedule.nodes then return schedule end
     if schedule.pending then report_pending("unschedulable", schedule) end
     for _, controller in ipairs(schedule.pending and { schedule.pending } or controllers) do

@@ -1,6 +1,7 @@
 -- Places the pods on Nodes as far apart as their constraints allow, with the filters of kube-scheduler. The cluster is
 -- unknown, so it has the Nodes and zones that the manifests name, any number of other Nodes, and at least three zones.
--- The search backtracks, so a pod is called unschedulable only if no placement exists.
+-- The search backtracks, so a pod is called unschedulable only if no placement exists in either of two orders
+-- of the workloads.
 --
 -- A controller has `rules` (constraints.lua). If it `is_unconstrained`, its pods neither obey nor trigger any rule.
 local job = require "sim.import.job"
@@ -24,6 +25,7 @@ local LEVELS = { "node", "zone" }
 ---@field zones import.Domain[]
 ---@field pending? table the controller of the pod that found no Node
 ---@field obstacle? import.PlacementRule the rule that kept it out
+---@field at_risk? table a controller whose pods find no Node if the workloads start in another order
 
 local work_count = 0
 
@@ -218,14 +220,17 @@ local function new_state(controllers)
 end
 
 --- Returns the controllers in the order of placement: each after one that it has affinity to, and otherwise those with
---- the fewest choices first.
-local function order(controllers)
+--- the fewest choices first, or last if `is_reversed`.
+local function order(controllers, is_reversed)
   local waiting = list.sort_by({ table.unpack(controllers) }, function(controller)
     local rules = controller.rules
     return rules.skips_scheduler and 0 or 1, #rules.attracts,
       rules.names.node and #rules.names.node or math.huge,
       rules.names.zone and #rules.names.zone or math.huge
   end)
+  if is_reversed then
+    waiting = list.map(waiting, function(_, index) return waiting[#waiting + 1 - index] end)
+  end
   local ordered, placed = {}, new_domain()
   repeat
     local count = #ordered
@@ -240,13 +245,9 @@ local function order(controllers)
   return table.move(waiting, 1, #waiting, #ordered + 1, ordered)
 end
 
---- Places all pods. On success, each pod in `setup.nodes` is a key of the result's `nodes`.
----@param controllers table[]
----@param surging? table a controller that has one more pod, of a new revision
----@return import.Schedule
-function scheduler.place(controllers, surging)
+local function place_in_order(controllers, surging, is_reversed)
   local state, pods = new_state(controllers), {}
-  for _, controller in ipairs(order(controllers)) do
+  for _, controller in ipairs(order(controllers, is_reversed)) do
     for _, member in ipairs(controller.setup.nodes) do
       pods[#pods + 1] = { controller = controller, role = member.role, member = member }
     end
@@ -262,6 +263,19 @@ function scheduler.place(controllers, surging)
   local nodes = {}
   for index, pod in ipairs(pods) do nodes[pod.member or pod] = state.result[index] end
   return { nodes = nodes, zones = state.zones }
+end
+
+--- Places all pods. On success, each pod in `setup.nodes` is a key of the result's `nodes`.
+---@param controllers table[]
+---@param surging? table a controller that has one more pod, of a new revision
+---@return import.Schedule
+function scheduler.place(controllers, surging)
+  local schedule = place_in_order(controllers, surging, false)
+  local reversed = schedule.pending and controllers[2]
+    and place_in_order(controllers, surging, true)
+  if not (reversed and reversed.nodes) then return schedule end
+  reversed.at_risk = schedule.pending
+  return reversed
 end
 
 return scheduler
