@@ -2,6 +2,7 @@
 # replisim check reports what the API server, admission or the kubelet refuse, at the line of the mistake.
 # kubernetes.real compares many more cases with a real API server, but has no kubelet.
 # usage: test_check_admission.sh PROGRAM SOURCES BUILD
+# shellcheck disable=SC2016 # $a is a command of sed.
 set -eu
 # shellcheck source=tests/cli/lib.sh
 . "$2/tests/cli/lib.sh"
@@ -32,7 +33,8 @@ print(*sorted({each["cause"]["line"] for each in json.load(sys.stdin)["findings"
 # ---- The API server ----
 
 findings ''
-findings 's|policy/v1|&beta1|; s/name: queries/name: 1queries/; s/endPort: 9200/endPort: 92000/; s/maxReplicas: 4/maxReplicas: 1/
+findings 's|policy/v1|&beta1|; s/name: queries/name: 1queries/; s/endPort: 9200/endPort: 92000/
+    s/maxReplicas: 4/maxReplicas: 1/
     s/maxSkew: 1/maxSkew: 0/; s/name: peers, containerPort/name: http , containerPort/; s/sleep: {seconds: 5/&0/
     s/ReadWriteOncePod/&, ReadWriteOnce/; s/restartPolicy: Always/restartPolicy: Never/; s/weight: 50/weight: 101/
     s/operator: Equal/operator: Exists/; s/name: exporter/name: Exporter/; s/memory: 2Gi/memory: 4.1Gi/' \
@@ -53,21 +55,24 @@ expect 2 '^in.yaml:[0-9]+: .*metadata.namespace has a line break' "$title"
 findings 's/runAsUser: 1000/runAsUser: 0/; s/busybox:1.37/busybox:1.37+b/; s/{key: motd/{key: other/
     s/volumeMode: Filesystem/volumeMode: Block/; s/fsGroup: 1000/sysctls: [{name: vm.max_map_count, value: "1"}]/
     s/{requests: {cpu: 50m}}/{limits: {memory: 512m}}/' runAsUser busybox 'key: other' volumeMode sysctls 512m
-findings "s/{key: motd/{key: other/; s/defaultMode: 292/optional: true/; s/fsGroup: 1000/sysctls: [{name: net.a, value: a}]/
+findings "s/{key: motd/{key: other/; s/defaultMode: 292/optional: true/
+    s/fsGroup: 1000/sysctls: [{name: net.a, value: a}]/
     s|busybox:1.37|Mirror.example:5000/a__b/busy--box:v1_2@sha256:$(printf '%064d' 0)|"
 title="Arc's image has no numeric user"
-sed 's|registry.example.com/arc|ghcr.io/basekick-labs/arc|; s/^      containers:/      securityContext: {runAsNonRoot: true}\n&/' \
+sed 's|registry.example.com/arc|ghcr.io/basekick-labs/arc|
+    s/^      containers:/      securityContext: {runAsNonRoot: true}\n&/' \
     "$sources/tests/data/check/arc-reader-empty-dir.yaml" >arc.yaml
 run check arc.yaml --only pod-crash --seeds 1 --data 1MB --no-fixes --json --out out
 has out.txt 'start/cannot_start/arc-writer/unstartable-securitycontext-runasnonroot'
 
 # ---- The policies of the namespace ----
 
-findings 's/enforce: baseline/enforce: restricted/; 0,/name: node/s//name: main/' 'name: wait' 'name: node' 'name: exporter'
-findings 's/capabilities: {drop/capabilities: {add: [SYS_ADMIN], drop/; s/cpu: 50m/cpu: 501m/; s/{storage: 1Ti/{storage: 1Gi/' \
-    SYS_ADMIN 501m 'storage: 30Gi'
+findings 's/enforce: baseline/enforce: restricted/; 0,/name: node/s//name: main/' \
+    'name: wait' 'name: node' 'name: exporter'
+findings 's/capabilities: {drop/capabilities: {add: [SYS_ADMIN], drop/; s/cpu: 50m/cpu: 501m/
+    s/{storage: 1Ti/{storage: 1Gi/' SYS_ADMIN 501m 'storage: 30Gi'
 findings 's/pods: 7/pods: 4/' 'replicas: 2'
 findings 's/pods: 7/pods: 5/; s/requests.cpu: 8/requests.cpu: 3400m/'
-# A policy that may be in another namespace is only a warning.
+# A policy in another namespace does not apply.
 findings 's/pods: 7/pods: 4/; s/{name: quota/&, namespace: other/'
 finish

@@ -206,7 +206,7 @@ printf '%s\n' blocked_dns blocked_clients no_governing_service seed_no_pod probe
 pinned invalid 7 invalid-statefulset-db-volumeclaimtemplates-data-spec-acces s/ReadWriteOnce/ReadWrite/
 pinned unstartable 13 unstartable-containers-node-image 's|arc:26|Mirror/Of/&|'
 pinned forbidden 5 forbidden-replicas \
-    '$a ---\n{apiVersion: v1, kind: ResourceQuota, metadata: {name: q, namespace: prod}, spec: {hard: {pods: 1}}}'
+    "\$a ---\\n{apiVersion: v1, kind: ResourceQuota, metadata: {name: q, namespace: prod}, spec: {hard: {pods: 1}}}"
 
 # The kinds that are not listed above cannot be findings: one is always doubtful, and check refuses the other.
 printf '%s\n' address_not_headless unknown_image >>tested.txt

@@ -56,7 +56,7 @@ function admission.add(document, object)
   -- The API server omits apiVersion from the items of a list, which have a uid.
   rule.apply(root, { kind = formats.one_of(kind), KINDS[kind].rules,
     [root:get("metadata.uid") and "apiVersion" or "apiVersion!"] =
-      formats.one_of(KINDS[kind].versions),
+      formats.one_of(KINDS[kind].versions, "is not one that Kubernetes 1.34 serves"),
     ["metadata!"] = { formats.metadata, namespace = formats.label,
       [root:get("metadata.generateName") and "name" or "name!"] = KINDS[kind].name } })
   local is_source = kind == "ConfigMap" or kind == "Secret"

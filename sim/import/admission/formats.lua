@@ -5,10 +5,10 @@ local value = require "sim.import.value"
 
 local formats = {}
 
-local function of_type(kind, wanted, test)
+local function of_type(kind, wanted, test, mistake)
   return function(at)
     if type(at.value) == kind and not test(at.value) then
-      at:refuse("is invalid", ("Write %s."):format(wanted))
+      at:refuse(mistake or "is invalid", ("Write %s."):format(wanted))
     end
   end
 end
@@ -29,11 +29,12 @@ function formats.range(least, most)
 end
 
 ---@param words string separated by `|`
+---@param mistake? string
 ---@return function
-function formats.one_of(words)
+function formats.one_of(words, mistake)
   local set = value.set_of((words:gsub("|", " ")))
-  return formats.text(words:gsub("|([^|]*)$", " or %1"):gsub("|", ", "),
-    function(word) return set[word] end)
+  return of_type("string", words:gsub("|([^|]*)$", " or %1"):gsub("|", ", "),
+    function(word) return set[word] end, mistake)
 end
 
 local text, range, one_of = formats.text, formats.range, formats.one_of
@@ -80,7 +81,7 @@ formats.relative_path = text("a relative path without ..",
   function(path) return not path:find("^/") and not ("/" .. path .. "/"):find("/%.%./") end)
 formats.address = text("an IP address", formats.is_address)
 formats.cidr = text("a range such as 10.0.0.0/8", function(cidr)
-  local address, bits = cidr:match("^([^/]*)/(%d+)$")
+  local address, bits = cidr:match("^ *([^/ ]*)/(%d+) *$")
   return bits and formats.is_address(address)
     and tonumber(bits) <= (address:find(":") and 128 or 32)
 end)

@@ -76,6 +76,7 @@ local SERVICE = { type = one_of "ClusterIP|NodePort|LoadBalancer|ExternalName",
   ["internalTrafficPolicy="] = one_of "Cluster|Local",
   ["ipFamilyPolicy="] = one_of "SingleStack|PreferDualStack|RequireDualStack",
   ["trafficDistribution="] = one_of "PreferClose|PreferSameZone|PreferSameNode",
+  ["loadBalancerSourceRanges.*"] = formats.cidr,
   ["ports.*"] = { name = label, ["port!"] = formats.port, protocol = formats.protocol,
     targetPort = { range(0, 65535), formats.port_name }, nodePort = range(0, 65535) },
   unique "ports.*.name", unique("ports.*.port", function(at)

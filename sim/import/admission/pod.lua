@@ -74,14 +74,15 @@ local CONTAINER = {
   terminationMessagePolicy = one_of "File|FallbackToLogsOnError",
   ["ports.*"] = { name = formats.port_name, ["containerPort!"] = formats.port,
     hostPort = range(0, 65535), protocol = formats.protocol },
+  when(is("securityContext.privileged", "-|false"),
+    { ["volumeMounts.*.mountPropagation"] = one_of "None|HostToContainer" }),
   unique "ports.*.name", unique "volumeMounts.*.mountPath",
   ["env.*"] = ENV, ["envFrom.*"] = { exclusive("configMapRef|secretRef", true), prefix = VARIABLE,
     ["configMapRef|secretRef.name!"] = when(function(at)
       return not value.string(at.value):find("%-$") -- The server validates this name as a prefix.
     end, subdomain) },
   ["volumeMounts.*"] = { ["mountPath!"] = ANY, exclusive "subPath|subPathExpr",
-    ["subPath|subPathExpr"] = formats.relative_path,
-    ["mountPropagation="] = one_of "None|HostToContainer|Bidirectional" },
+    ["subPath|subPathExpr"] = formats.relative_path },
   ["livenessProbe|readinessProbe|startupProbe"] = PROBE,
   ["livenessProbe|startupProbe.successThreshold"] = range(0, 1),
   ["readinessProbe.terminationGracePeriodSeconds"] = forbidden "in a readinessProbe",

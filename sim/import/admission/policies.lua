@@ -1,11 +1,12 @@
 -- Finds pods and claims that the policies of their namespace refuse: Pod Security, LimitRanges and ResourceQuotas.
 local formats = require "sim.import.admission.formats"
+local list = require "sim.base.lua.list"
 local rule = require "sim.import.admission.rule"
 local value = require "sim.import.value"
 
 local policies = {}
 
-local one_of, thousandths, when = formats.one_of, formats.thousandths, rule.when
+local one_of, thousandths = formats.one_of, formats.thousandths
 local CONTAINERS = "containers|initContainers.*"
 
 -- Pod Security
@@ -60,13 +61,19 @@ end
 -- Resources
 
 local RESOURCES = { "cpu", "memory", "ephemeral-storage" }
+local ITEMS_MAX, QUOTA_KEYS_MAX = 5, 50 -- bound the time that matching them with containers takes
+
+local function items_of(range)
+  return list.map(list.head(value.list(range.value, "spec.limits"), ITEMS_MAX),
+    function(_, index) return range:child("spec", "limits", index) end)
+end
 
 --- Returns the request and the limit that a container gets, from the defaults of the LimitRanges.
 local function resolve(container, resource, ranges)
   local function own(key) return thousandths(container:child("resources", key, resource).value) end
   local request, limit = own("requests") or own("limits"), own("limits")
   for _, range in ipairs(ranges) do
-    for _, item in ipairs(rule.find(range, "spec.limits.*")) do
+    for _, item in ipairs(items_of(range)) do
       local function bound(key) return thousandths(item:child(key, resource).value) end
       if item:get("type") == "Container" then
         limit = limit or bound("default") or bound("max")
@@ -109,7 +116,8 @@ end
 ---@param ranges import.Cursor[] all LimitRanges of the namespace
 function policies.check_range(range, workload, ranges)
   local containers = rule.find(workload, "template.spec." .. CONTAINERS)
-  for _, item in ipairs(rule.find(range, "spec.limits.*")) do
+  local sizes = rule.find(workload, "volumeClaimTemplates.*.spec.resources.requests.storage")
+  for _, item in ipairs(items_of(range)) do
     for _, resource in ipairs(RESOURCES) do
       for _, container in ipairs(item:get("type") == "Container" and containers or {}) do
         local amounts, at = resolve(container, resource, ranges), container:child("resources")
@@ -126,10 +134,9 @@ function policies.check_range(range, workload, ranges)
             limits = pod_total(workload, "limits", resource, ranges) })
       end
     end
-    rule.apply(workload, when(function() return item:get("type") == "PersistentVolumeClaim" end,
-      { ["volumeClaimTemplates.*.spec.resources.requests.storage"] = function(at)
-        check_bounds(item, "storage", at, { requests = thousandths(at.value) })
-      end }))
+    for _, at in ipairs(item:get("type") == "PersistentVolumeClaim" and sizes or {}) do
+      check_bounds(item, "storage", at, { requests = thousandths(at.value) })
+    end
   end
 end
 
@@ -162,7 +169,7 @@ end
 function policies.check_quota(quota, workload, ranges, used)
   if rule.find(quota, "spec.scopes|scopeSelector.*")[1] then return end
   local replicas = math.tointeger(workload:get("replicas")) or 1
-  for _, hard in ipairs(rule.find(quota, "spec.hard.*")) do
+  for _, hard in ipairs((list.head(rule.find(quota, "spec.hard.*"), QUOTA_KEYS_MAX))) do
     local usage = replicas * pod_usage(workload, tostring(hard.key), ranges)
     used[hard.key] = (used[hard.key] or 0) + usage
     if usage > 0 and used[hard.key] > (thousandths(hard.value) or math.huge) then

@@ -51,7 +51,8 @@ end
 ---@return any
 function Cursor:get(path)
   local found = value.at(self.value, path)
-  if found ~= "" then return found end
+  if found == "" then return nil end
+  return found
 end
 
 --- Returns the path as in messages, and the line of the nearest key that is in the file.
@@ -118,7 +119,10 @@ end
 ---@param at import.Cursor
 ---@param rules table|function
 function rule.apply(at, rules)
-  if type(rules) == "function" then return rules(at) end
+  if type(rules) == "function" then
+    rules(at)
+    return
+  end
   for path, each in pairs(rules) do
     walk(at, type(path) == "string" and steps_of[path] or {}, 1, each)
   end
