@@ -18,7 +18,8 @@ endfunction()
 random_test(kubernetes.random 1..20 sim)
 random_test(kubernetes.random.many_seeds 21..1000 long)
 
-add_test(NAME kubernetes.real COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/real/compare.py $<TARGET_FILE:replisim>)
+add_test(NAME kubernetes.real
+    COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/real/differential.py $<TARGET_FILE:replisim>)
 set_tests_properties(kubernetes.real PROPERTIES LABELS long SKIP_RETURN_CODE 77 TIMEOUT 3000)
 
 replisim_assign_shares()

@@ -1,6 +1,5 @@
 """Applies the manifests of one case to the control plane, in a namespace of their own."""
 
-from typing import Any
 from urllib.parse import quote
 
 from control_plane import ControlPlane, Object, Response
@@ -23,6 +22,15 @@ class Deployment:
 
     def pods(self) -> list[Object]:
         return self.items(f"{self.core}/pods")
+
+    def select(self, selector: Object | None) -> list[Object]:
+        """Returns the pods that a selector with matchLabels, In and NotIn selects."""
+        if selector is None:
+            return []
+        terms = [f"{key}={label}" for key, label in selector.get("matchLabels", {}).items()] + [
+            f"{each['key']} {each['operator'].lower()} ({','.join(each['values'])})"
+            for each in selector.get("matchExpressions", [])]
+        return self.items(f"{self.core}/pods?labelSelector={quote(','.join(terms))}")
 
     def of_kinds(self, *kinds: str) -> list[tuple[str, Object]]:
         return [(path, item) for path, item in self.stored if item["kind"] in kinds]
@@ -77,6 +85,6 @@ class Deployment:
         self.plane.must("DELETE", f"{self.core}/pods?gracePeriodSeconds=0")
 
 
-def is_refusal(message: Any) -> bool:
+def is_refusal(message: str) -> bool:
     """Conflicts and timeouts are not refusals, because the controller retries them."""
     return " is invalid: " in message or " is forbidden: " in message

@@ -1,6 +1,7 @@
 """Changes manifests at random. A mutation does not know whether its result is valid: the API server decides."""
 
 import copy
+import json
 import random
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -15,6 +16,7 @@ POLICIES = ("Namespace", "LimitRange", "ResourceQuota")
 HOST, ZONE = "kubernetes.io/hostname", "topology.kubernetes.io/zone"
 REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
 POD, CONTAINER = "spec template spec ", "spec template spec containers 0 "
+ZONES, NAMED_NODES = ["zone-a", "zone-b", "zone-c"], ["host-a", "host-b", "host-c"]
 REMOVE, REPEAT = "(removed)", "(repeated)"
 
 TEXTS = ["", "other", "Other", "a_b", "a.b", "-a", "a b", "a/b", "../a", "9", "a" * 16, "a" * 64, 5, True]
@@ -54,7 +56,7 @@ SETTINGS: list[tuple[tuple[str, ...], str, list[Any]]] = [
     (WORKLOADS, POD + "topologySpreadConstraints", [
         [{"maxSkew": 1, "topologyKey": ZONE, "whenUnsatisfiable": when, **more}]
         for when in ("DoNotSchedule", "ScheduleAnyway")
-        for more in ({}, {"minDomains": 2}, {"matchLabelKeys": ["app"]})]),
+        for more in list[Object]([{}, {"minDomains": 2}, {"matchLabelKeys": ["app"]}])]),
     (WORKLOADS, POD + f"affinity nodeAffinity {REQUIRED} nodeSelectorTerms", [
         [{"matchExpressions": [{"key": "pool", "operator": operator, "values": values}]}]
         for operator in ("NotIn", "Exists", "Gt") for values in ([], ["1"], ["1", "2"])]),
@@ -77,6 +79,29 @@ SETTINGS: list[tuple[tuple[str, ...], str, list[Any]]] = [
     (WORKLOADS, CONTAINER + "lifecycle preStop", [
         {}, {"exec": {"command": []}}, *({"sleep": {"seconds": seconds}} for seconds in (0, 30, 45, 46))]),
     (WORKLOADS, POD + "volumes 0 hostPath", [{"path": "/mnt"}]),
+    (WORKLOADS, POD + "volumes 1", [
+        {"name": "more", **source} for source in list[Object]([
+            {"projected": {"sources": [{"secret": {"name": "db"}}]}}, {"projected": {"sources": [{"secret": {}}]}},
+            {"secret": {"secretName": "db", "defaultMode": 644}}, {"secret": {}}, {"persistentVolumeClaim": {}},
+            {"ephemeral": {}}, {"hostPath": {"path": "/a/../b"}}, {}])]),
+    (WORKLOADS, POD + "hostAliases", [[{"ip": "10.0.0.1", "hostnames": ["a"]}], [{"ip": "a"}], [{"ip": "::1"}]]),
+    (WORKLOADS, POD + "dnsConfig", [{"nameservers": ["a"]}, {"options": [{"value": "2"}]}, {"options": []}]),
+    (WORKLOADS, POD + "securityContext fsGroupChangePolicy", ["OnRootMismatch", "Never"]),
+    (WORKLOADS, POD + f"affinity nodeAffinity {REQUIRED} nodeSelectorTerms", [
+        [{"matchFields": [{"key": key, "operator": "In", "values": values}]}]
+        for key in ("metadata.name", "name") for values in (["a"], ["a", "b"])]),
+    (WORKLOADS, CONTAINER + "envFrom", [[{"prefix": prefix, "secretRef": {"name": "db"}}] for prefix in ("1 ", "a=")]),
+    (WORKLOADS, CONTAINER + "env 0 valueFrom", [
+        {"resourceFieldRef": {"resource": "limits.memory"}}, {"resourceFieldRef": {"resource": "memory"}},
+        {"fieldRef": {"fieldPath": "metadata.labels['app']"}}, {"fieldRef": {"fieldPath": "metadata.labels.app"}}]),
+    (WORKLOADS, CONTAINER + "volumeMounts 0 mountPropagation", ["HostToContainer", "Bidirectional"]),
+    (WORKLOADS, CONTAINER + "resources limits", [{"example.com/gpu": 1}, {"ephemeral-storage": "1Gi"}]),
+    (("Service",), "spec trafficDistribution", ["PreferClose", "PreferSameNode", "Close"]),
+    (("Service",), "spec loadBalancerSourceRanges", [["10.0.0.0/8"], ["10.0.0.1"], []]),
+    (("HorizontalPodAutoscaler",), "spec behavior scaleDown", [
+        {"stabilizationWindowSeconds": 3600}, {"stabilizationWindowSeconds": 3601}, {"selectPolicy": "Disabled"},
+        {"policies": [{"type": "Pods", "value": 1, "periodSeconds": 1801}]}]),
+    (("LimitRange",), "spec limits 2", [{"type": "Pod", "max": {"cpu": limit}} for limit in ("2", "1999m")]),
     (("Service",), "spec type", ["ClusterIP", "NodePort", "LoadBalancer", "Headless"]),
     (("Service",), "spec clusterIP", ["None", "none", ""]),
     (("Service",), "spec externalTrafficPolicy", ["Local"]),
@@ -109,6 +134,9 @@ class Mutation:
         holder: Any = objects[self.index]
         title = f"{holder.get('kind')} #{self.index}: {'.'.join(map(str, self.path))} = {self.value!r}"
         for depth, key in enumerate(self.path):
+            if isinstance(holder, list) and key == len(holder) and isinstance(self.value, dict) \
+                    and depth + 1 == len(self.path):
+                holder.append(None)
             if not (isinstance(holder, dict) and isinstance(key, str)
                     or isinstance(holder, list) and isinstance(key, int) and key < len(holder)):
                 return ""
@@ -163,7 +191,84 @@ def of_settings(objects: list[Object]) -> list[list[Mutation]]:
 
 def mutate_fields(objects: list[Object], draw: random.Random) -> list[str]:
     """Changes one field, or sometimes two. More would hide a missed refusal behind another."""
-    groups, done, count = [of_present_fields(objects), of_settings(objects)], [], draw.choice([1, 1, 1, 2])
+    groups, count = [of_present_fields(objects), of_settings(objects)], draw.choice([1, 1, 1, 2])
+    done: list[str] = []
     while len(done) < count:
         done += filter(None, [draw.choice(draw.choice(draw.choice(groups))).apply(objects)])
     return done
+
+
+def resize(objects: list[Object], draw: random.Random) -> list[Object]:
+    """Returns the workloads with new numbers of replicas and a common label. Removes what limits those numbers."""
+    objects[:] = [item for item in objects if item["kind"] not in ("ResourceQuota", "HorizontalPodAutoscaler")]
+    workloads = [item for item in objects if item["kind"] in WORKLOADS]
+    for item in workloads:
+        item["spec"]["replicas"] = draw.randint(1, 4)
+        item["spec"]["template"]["metadata"]["labels"]["part"] = "db"
+        for key in ("affinity", "topologySpreadConstraints"):
+            item["spec"]["template"]["spec"].pop(key, None)
+    return workloads
+
+
+def draw_selector(workloads: list[Object], draw: random.Random) -> Object:
+    labels = draw.choice(workloads)["spec"]["selector"]["matchLabels"]
+    key, label = list(labels.items())[-1]
+    selectors: list[Object] = [
+        {"matchLabels": labels}, {"matchLabels": {"part": "db"}}, {"matchLabels": {"part": "other"}}, {},
+        {"matchExpressions": [{"key": key, "operator": draw.choice(["In", "NotIn"]), "values": [label]}]}]
+    return copy.deepcopy(draw.choices(selectors, [4, 4, 1, 1, 2])[0])
+
+
+def describe(workloads: list[Object], keys: tuple[str, ...] = ()) -> list[str]:
+    return [f"{item['kind']} {item['metadata']['name']}: {item['spec']['replicas']} replicas "
+            + json.dumps({key: part for key, part in item["spec"]["template"]["spec"].items() if key in keys})
+            for item in workloads]
+
+
+def mutate_budgets(objects: list[Object], draw: random.Random) -> list[str]:
+    workloads = resize(objects, draw)
+    specs = []
+    for _ in range(draw.choice([1, 1, 2, 2, 3])):
+        spec: Object = {"selector": draw_selector(workloads, draw)} if draw.random() < 0.95 else {}
+        if draw.random() < 0.9:
+            spec[draw.choice(["minAvailable", "maxUnavailable"])] = draw.choice(
+                [0, 1, 1, 2, 3, 9, "0%", "1%", "25%", "34%", "50%", "67%", "100%"])
+        specs.append(spec)
+    objects[:] = [item for item in objects if item["kind"] != "PodDisruptionBudget"] + [
+        {"apiVersion": "policy/v1", "kind": "PodDisruptionBudget", "metadata": {"name": f"budget-{index}"},
+         "spec": spec} for index, spec in enumerate(specs)]
+    return describe(workloads) + [json.dumps(spec) for spec in specs]
+
+
+def add_constraint(pod: Object, workloads: list[Object], draw: random.Random) -> None:
+    key = draw.choice([HOST, ZONE])
+    names = NAMED_NODES if key == HOST else ZONES
+    term = {"topologyKey": key, "labelSelector": draw_selector(workloads, draw)}
+    kind = draw.choice(["nodeSelector", "nodeAffinity", "podAntiAffinity", "podAffinity", "spread"] * 2 + ["hostPort"])
+    if kind == "nodeSelector":
+        pod.setdefault(kind, {})[key] = draw.choice(names)
+    elif kind == "nodeAffinity":
+        terms = pod.setdefault("affinity", {}).setdefault(kind, {REQUIRED: {"nodeSelectorTerms": []}})[REQUIRED]
+        # Excluding a zone would leave open whether the cluster has three others.
+        operator = draw.choice(["In", "In", "NotIn"]) if key == HOST else "In"
+        terms["nodeSelectorTerms"].append({"matchExpressions": [
+            {"key": key, "operator": operator, "values": draw.sample(names, draw.randint(1, 3))}]})
+    elif kind == "spread":
+        others = [each for each in pod.get("topologySpreadConstraints", []) if each["topologyKey"] != key]
+        extras: list[Object] = [{}, {}, {"minDomains": draw.randint(2, 3)}, {"nodeAffinityPolicy": "Ignore"}]
+        more = draw.choice(extras)
+        pod["topologySpreadConstraints"] = [
+            *others, {"maxSkew": draw.choice([1, 1, 2]), "whenUnsatisfiable": "DoNotSchedule", **term, **more}]
+    elif kind == "hostPort":
+        pod["containers"][0]["ports"] = [{"name": "http", "containerPort": 9300, "hostPort": 9300}]
+    else:
+        pod.setdefault("affinity", {}).setdefault(kind, {REQUIRED: []})[REQUIRED].append(term)
+
+
+def mutate_placement(objects: list[Object], draw: random.Random) -> list[str]:
+    workloads = resize(objects, draw)
+    objects[:] = [item for item in objects if item["kind"] != "Namespace"]  # Its policy forbids hostPort.
+    for _ in range(draw.randint(1, 4)):
+        add_constraint(draw.choice(workloads)["spec"]["template"]["spec"], workloads, draw)
+    return describe(workloads, ("nodeSelector", "affinity", "topologySpreadConstraints")) + [
+        f"{item['metadata']['name']} has a hostPort" for item in workloads if "hostPort" in json.dumps(item)]

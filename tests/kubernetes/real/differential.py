@@ -1,5 +1,8 @@
 """Compares `replisim check` with a real Kubernetes control plane, on manifests that are mutated at random.
 
+In every case, what the server refuses must fail the check, and what it accepts must not be called refused. Cases that
+change budgets also compare evictions, and those that change placement rules compare with the scheduler.
+
 Exits with 1 after printing each disagreement, and with 77 if the programs of the control plane are not installed.
 """
 
@@ -18,12 +21,17 @@ from pathlib import Path
 
 import yaml  # type: ignore
 
+import evictions
 import mutations
+import placements
 from control_plane import PROGRAMS, ControlPlane, Object, find_programs
 from deployment import Deployment
 
 HERE = Path(__file__).resolve().parent
 BASES = ["many_fields.yaml", "many_fields.yaml", "../../data/check/sound-writer-and-readers.yaml"]
+MUTATE = {"fields": mutations.mutate_fields, "budgets": mutations.mutate_budgets,
+          "placement": mutations.mutate_placement}
+TOPICS = ["fields", "budgets", "fields", "placement", "fields"]
 # Findings with these ids say that the API server refuses an object or a pod.
 REFUSED_IDS = re.compile(r"invalid-|forbidden-|unknown-field|wrong-type|the-selector-does-not-match|the-volumemount-"
                          r"|the-value-of-|the-port-of-the-")
@@ -75,17 +83,40 @@ def place_in(namespace: str, objects: list[Object]) -> None:
             item["metadata"]["name" if item["kind"] == "Namespace" else "namespace"] = namespace
 
 
-def run_case(plane: ControlPlane, program: str, namespace: str, objects: list[Object],
-             counts: Counter[str]) -> list[str]:
-    """Returns the disagreements, and adds to `counts` what was compared."""
-    place_in(namespace, objects)
-    check, deployment = run_check(program, objects, plane.folder), Deployment(plane, namespace)
-    try:
-        refusal = deployment.apply(objects)
-        counts["refused" if refusal else "accepted"] += 1
-        return compare_refusals(refusal, check)
-    finally:
-        deployment.remove()
+@dataclass
+class Comparison:
+    program: str
+    plane: ControlPlane
+    scheduler: placements.Scheduler
+    counts: Counter[str]  # what was compared
+
+    def run(self, topic: str, namespace: str, objects: list[Object], draw: random.Random) -> list[str]:
+        """Returns the disagreements."""
+        place_in(namespace, objects)
+        check, deployment = run_check(self.program, objects, self.plane.folder), Deployment(self.plane, namespace)
+        try:
+            refusal = deployment.apply(objects)
+            self.counts["refused" if refusal else "accepted"] += 1
+            disagreements = compare_refusals(refusal, check)
+            if disagreements or topic == "fields":
+                return disagreements
+            if refusal or not check.report:
+                return [f"the case should be valid: {refusal or check.error}"]
+            if topic == "budgets":
+                disagreements, answers = evictions.compare(
+                    self.program, deployment, check.report["placement"], self.plane.folder / "out/pod-crash.lua", draw)
+                self.counts.update("evictions allowed" if each else "evictions denied" for each in answers)
+                return disagreements
+        finally:
+            deployment.remove()
+        # Affinity to pods that are not in the input is not simulated.
+        if any(each["name"].endswith("/affinity") for each in check.report["not_judged"]):
+            self.counts["placements not judged"] += 1
+            return []
+        workloads = [item for item in objects if item["kind"] in mutations.WORKLOADS]
+        disagreements, kind = placements.compare(self.scheduler, workloads, check.report["placement"], draw)
+        self.counts[f"placements {kind}"] += 1
+        return disagreements
 
 
 def load_bases(program: str) -> list[list[Object]]:
@@ -99,6 +130,7 @@ def main() -> int:
     parser.add_argument("--cases", type=int, default=300)
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--first", type=int, default=0, help="the number of the first case")
+    parser.add_argument("--topic", choices=MUTATE, help="the default is all")
     options = parser.parse_args()
     programs = find_programs()
     if not programs:
@@ -107,15 +139,17 @@ def main() -> int:
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
     bases, counts = load_bases(options.program), Counter[str]()
     with tempfile.TemporaryDirectory() as folder, ControlPlane(programs, Path(folder)) as plane:
+        comparison = Comparison(options.program, plane, placements.Scheduler(plane), counts)
         for number in range(options.first, options.first + options.cases):
+            topic = options.topic or TOPICS[number % len(TOPICS)]
             draw = random.Random(f"{options.seed}/{number}")
             objects = copy.deepcopy(draw.choice(bases))
-            changes = mutations.mutate_fields(objects, draw)
-            disagreements = run_case(plane, options.program, f"case-{number}", objects, counts)
+            changes = MUTATE[topic](objects, draw)
+            disagreements = comparison.run(topic, f"case-{number}", objects, draw)
             if disagreements:
                 counts["cases that disagree"] += 1
-                print(f"FAILED: --seed {options.seed} --first {number} --cases 1", *changes, *disagreements,
-                      sep="\n  ", flush=True)
+                print(f"FAILED: --seed {options.seed} --topic {topic} --first {number} --cases 1", *changes,
+                      *disagreements, sep="\n  ", flush=True)
     print(f"{options.cases} cases:", ", ".join(f"{count} {name}" for name, count in sorted(counts.items())))
     return 1 if counts["cases that disagree"] else 0
 
