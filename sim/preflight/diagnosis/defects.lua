@@ -9,7 +9,7 @@ local defects = {}
 
 ---@class preflight.Experiment
 ---@field defects? table[] rows of releases.defects; defects.name sets this field and the following ones
----@field counts? {runs: integer, failures: table[], has_fixes: boolean, repeated: integer} the runs of the test
+---@field counts? {runs: integer, failures: table[], is_table: boolean, repeated: integer} the runs of the test
 ---@field is_unexplained? boolean the symptom is frequent and large, and stays without any known defect
 
 --- Returns the defects of the releases that run, the most common causes first.
@@ -25,15 +25,15 @@ local function list_defects(context)
   return rows
 end
 
---- Returns runs that show the symptom: those of the experiment if it has any, and else one of the table.
+--- Returns runs that show the symptom: those of the experiment, unless the table has more.
 local function find_runs(experiment, fixed, base)
   local sizes = experiment:count_seeds(fixed, Experiment.FEW_SEEDS)
-  if Experiment.summarize(sizes)[1] then return { candidate = fixed, sizes = sizes } end
-  local seed, file_count = experiment:table_run(base.context)
-  local worst = experiment.symptoms[1]
-  local is_known = file_count == base.context.load.file_count
+  local seeds, file_count = experiment:table_runs(base.context)
+  if #Experiment.witnesses(sizes) >= (fixed == base and #seeds or 1) then
+    return { candidate = fixed, sizes = sizes }
+  end
   return { candidate = base, file_count = file_count,
-    sizes = is_known and { worst } or experiment:sizes(base, { seed }, file_count) }
+    sizes = experiment:sizes(base, seeds, file_count) }
 end
 
 local function is_ended(experiment, runs, rows)
@@ -72,23 +72,33 @@ function defects.explain(experiment, tried, sizes)
   return rows[1] ~= nil and experiment:is_ended(sizes, candidate.without(tried, rows))
 end
 
---- Sets the `defects` of each experiment.
+local function name_in(experiment, runs, rows)
+  local failures, mean = Experiment.summarize(runs.sizes)
+  experiment.defects = failures[1] and find_smallest(experiment, runs, rows) or {}
+  experiment.counts = { runs = #runs.sizes, failures = failures, is_table = runs.file_count ~= nil,
+    repeated = #Experiment.witnesses(runs.sizes) }
+  experiment.is_unexplained = not experiment.defects[1] and #failures > 1
+    and mean >= (experiment.limit_s or 0)
+end
+
+--- Sets the `defects` of each experiment. The fixes for its operation are applied, since a mistake in the manifests
+--- could hide a defect.
 ---@param work preflight.Work
 ---@param experiments preflight.Experiment[] those whose symptoms no remedy removes
 ---@param base preflight.Candidate
----@param fixed_for fun(experiment: preflight.Experiment): preflight.Candidate has the fixes for its operation, since a
---- mistake in the manifests could hide a defect
-function defects.name(work, experiments, base, fixed_for)
+---@param choice preflight.Choice
+function defects.name(work, experiments, base, choice)
   local rows = list_defects(base.context)
   work.title = "naming defects"
   trial.each(work, experiments, function(experiment)
-    local runs = find_runs(experiment, fixed_for(experiment), base)
-    local failures, mean = Experiment.summarize(runs.sizes)
-    experiment.defects = failures[1] and find_smallest(experiment, runs, rows) or {}
-    experiment.counts = { runs = #runs.sizes, failures = failures,
-      has_fixes = runs.candidate ~= base, repeated = #Experiment.witnesses(runs.sizes) }
-    experiment.is_unexplained = not experiment.defects[1] and #failures > 1
-      and mean >= (experiment.limit_s or 0)
+    local fixed = choice.is_fixed[experiment.operation.name] and choice.candidate_for(experiment)
+    name_in(experiment, find_runs(experiment, fixed or base, base), rows)
+    -- A defect can also defeat the remedy, as when a query gate opens too early.
+    local remedied = experiment.is_unexplained and choice.known_for(experiment)
+    local sizes = remedied and experiment:count_seeds(remedied, Experiment.FEW_SEEDS)
+    if sizes and Experiment.witnesses(sizes)[2] then
+      name_in(experiment, { candidate = remedied, sizes = sizes }, rows)
+    end
   end)
 end
 

@@ -108,13 +108,17 @@ function evidence.describe_failure(context, finding)
         :format(experiment.operation.name)
       or TOO_RARE }
   end
-  local result = (" %s appeared in %d of %s%s%s"):format(
-    counts.has_fixes and "With the fixes above, it" or "It", #counts.failures,
-    words.counted(counts.runs, "run"), describe_size(counts.failures),
-    first and (". Removing %s from the model ended it in the %s repeated."):format(
+  local result = counts.is_table and ""
+    or (" It stayed in %d of %s with new random seeds%s."):format(#counts.failures,
+      words.counted(counts.runs, "run"), describe_size(counts.failures))
+  if first then
+    result = result .. (" Removing %s from the model ended it in %s."):format(
       finding.defects[2] and "these defects" or "this defect",
-      counts.repeated == 1 and "run that was" or counts.repeated .. " runs that were")
-    or context.model.is_arc and ". No known defect of the release explains it." or ".")
+      counts.repeated == 1 and "the only run that was repeated, which can be luck"
+        or ("the %d runs that were repeated"):format(counts.repeated))
+  elseif context.model.is_arc then
+    result = result .. " No known defect of the release explains it."
+  end
   return { is_cut_short = false, text = describe_attempts(experiment) .. result,
     defect = first and ("%s (see the scenario %s)"):format(first.text, first.scenario) }
 end

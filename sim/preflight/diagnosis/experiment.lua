@@ -29,6 +29,7 @@ local FILES_MIN = 64 -- enough for the merges of all steps
 local REFILL_S = 60 -- A refill of this length outlasts the limits, and the restart of a pod.
 local GROWS_WITH_REFILL =
   { lost = true, incomplete = true, no_reader = true, no_writer = true, visible = true }
+local LARGE_FILES = 10000
 local SIZE_STEP = 8 -- the factor between two numbers of files
 --- A symptom is removed if its mean size shrinks by this factor.
 Experiment.FACTOR = 4
@@ -159,12 +160,20 @@ local function is_too_rare(failure_count, seed_count)
   return (failure_count + 1) * Experiment.MANY_SEEDS < WINS_MIN * seed_count
 end
 
---- Returns the seed and the number of files of the cheapest run in the table that shows the symptom.
+--- Returns a few seeds that show the symptom in the table, and their number of files. Large runs are used sparingly.
 ---@param context preflight.Context
----@return integer, integer
-function Experiment:table_run(context)
-  local small = (self.symptoms[1].small_failed_seeds or {})[1]
-  return small or self.symptoms[1].seed, small and self.small_file_count or context.load.file_count
+---@return integer[], integer
+function Experiment:table_runs(context)
+  local is_small = (self.symptoms[1].small_failed_seeds or {})[1] ~= nil
+  local file_count = is_small and self.small_file_count or context.load.file_count
+  local seeds = { not is_small and self.symptoms[1].seed or nil }
+  for _, symptom in ipairs(self.symptoms) do
+    for _, seed in ipairs(is_small and symptom.small_failed_seeds or symptom.failed_seeds) do
+      local is_new = not list.filter(seeds, function(other) return other == seed end)[1]
+      seeds[#seeds + 1] = is_new and seed or nil
+    end
+  end
+  return list.head(seeds, file_count > LARGE_FILES and 1 or FAILURES_MIN), file_count
 end
 
 --- Returns the failures that last about as long as the worst one in the table. Shorter ones may have another cause.

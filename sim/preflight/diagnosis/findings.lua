@@ -48,7 +48,6 @@ local findings = {}
 ---@field is_manual? boolean no patch can apply them, so its first symptom has them as `advice`
 
 ---@class preflight.Symptom
----@field defects? table[] those of its finding
 ---@field experiment? preflight.Experiment
 
 local filter = list.filter
@@ -238,13 +237,7 @@ local function diagnose(work, context, open, outcomes, remedies_of)
     return each.answer == "no" or each.answer == "maybe" and each.kind ~= "lost"
       and work.events <= work.events_max
   end)
-  local has_fix = {}
-  for _, experiment in ipairs(experiments) do
-    if experiment.answer == "yes" then has_fix[experiment.operation.name] = true end
-  end
-  defects.name(work, left, base, function(experiment)
-    return has_fix[experiment.operation.name] and choice.candidate_for(experiment) or base
-  end)
+  defects.name(work, left, base, choice)
   for _, experiment in ipairs(experiments) do
     context.unjudged[#context.unjudged + 1] = evidence.describe_unexplained(experiment)
     for _, symptom in ipairs(experiment.symptoms) do

@@ -23,6 +23,8 @@ local search = {}
 ---@class preflight.Choice
 ---@field remedies preflight.Remedy[] includes the required ones
 ---@field candidate_for fun(experiment: preflight.Experiment): preflight.Candidate has them, as far as they matter
+---@field known_for fun(experiment: preflight.Experiment): preflight.Candidate also has the known ones that it tried
+---@field is_fixed table<string, true> the operations in which they remove a symptom
 ---@field side_effects table<preflight.Remedy, preflight.Symptom> harm that is less costly than what the remedy removes
 
 local filter, union = list.filter, Remedies.union
@@ -59,7 +61,10 @@ local function stays_in_known_runs(remedies, experiment, sizes)
   local tried = remedies:build(union(remedies.required, experiment.tried))
   local seeds, file_count = list.map(experiment:comparable(sizes),
     function(failure) return failure.seed end), nil
-  if not seeds[1] then seeds[1], file_count = experiment:table_run(remedies.base.context) end
+  if not seeds[1] then
+    seeds, file_count = experiment:table_runs(remedies.base.context)
+    seeds = { seeds[1] }
+  end
   return 2 * #experiment:comparable(experiment:sizes(tried, seeds, file_count)) >= #seeds
 end
 
@@ -275,8 +280,15 @@ function search.choose(work, remedies, experiments)
     state.is_excused, state.is_stuck, state.side_effects = {}, {}, {}
     kept = choose_once(state, experiments)
   end
-  return { remedies = kept, side_effects = state.side_effects or {},
-    candidate_for = function(each) return remedies:build(kept, each.operation.name) end }
+  local is_fixed = {}
+  for _, experiment in ipairs(experiments) do
+    if experiment.answer == "yes" then is_fixed[experiment.operation.name] = true end
+  end
+  return { remedies = kept, side_effects = state.side_effects or {}, is_fixed = is_fixed,
+    candidate_for = function(each) return remedies:build(kept, each.operation.name) end,
+    known_for = function(each)
+      return remedies:build(union(kept, helpers_of(remedies.known, each)), each.operation.name)
+    end }
 end
 
 return search
