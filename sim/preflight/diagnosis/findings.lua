@@ -54,6 +54,8 @@ local filter = list.filter
 local PARTS = { manifests = 1, undecided = 2, release = 3 }
 local CAUSES_MAX = 3
 
+---@param symptoms preflight.Symptom[]
+---@return preflight.Symptom[]
 local function by_cost(symptoms)
   return list.sort_by(symptoms, function(symptom)
     return judge.COSTS[symptom.kind], symptom.is_small_only and 1 or 0,
