@@ -41,6 +41,9 @@ findings 's|policy/v1|&beta1|; s/name: queries/name: 1queries/; s/endPort: 9200/
     v1beta1 1queries endPort maxReplicas maxSkew 'http , ' 'seconds: 50' ReadWriteOnce Never weight dedicated \
     Exporter 4.1Gi
 has out.txt 'containers[node].resources.requests.memory is above the limit' 'Write policy/v1.'
+# The simulation would reject these values too, so it must get valid ones.
+findings 's/progressDeadlineSeconds: 900/progressDeadlineSeconds: 10/' progressDeadline
+findings '/progressDeadlineSeconds/d; s/minReadySeconds: 10/minReadySeconds: 600/' 'minReadySeconds: 600'
 # Kubernetes accepts these: equal quantities, a custom resource, and an item of a list from the API server.
 findings 's/memory: 2Gi/memory: 4096Mi/; s/cpu: 50m/cpu: .5e0/; s/maxReplicas: 4/maxReplicas: 2/
     $a ---\n{apiVersion: serving.knative.dev/v1, kind: Service, metadata: {name: web}, spec: {}}

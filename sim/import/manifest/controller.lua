@@ -9,6 +9,7 @@ local reader = {}
 
 local START_S = 60 -- the time for a pod to start and catch up, on top of its configured delays
 local GRACE_S = 30
+local PROGRESS_DEADLINE_S = 600
 local PROBE_PERIOD_S = 10
 local UNAVAILABLE_PERCENT = 25 -- the default of a Deployment
 local YEAR_S = 31536000
@@ -67,10 +68,16 @@ function reader.read_spec(controller)
   spec:at("selector"):use()
   read_strategy(controller, is_stateful and "updateStrategy" or "strategy",
     is_stateful and "OnDelete" or "Recreate")
-  controller.replacement_s = START_S + spec:at("minReadySeconds"):number(0, arguments)
+  local min_ready_s = spec:at("minReadySeconds"):number(0, arguments)
+  controller.replacement_s = START_S + min_ready_s
   if not is_stateful then
     controller.is_held = spec:at("paused"):use() == true or controller.replicas == 0
-    spec:at("progressDeadlineSeconds"):number(0, arguments)
+    local deadline = spec:at("progressDeadlineSeconds")
+    if deadline:number(PROGRESS_DEADLINE_S) > min_ready_s then
+      deadline:number(nil, arguments)
+    else -- The rules of admission report this, and the simulation assumes a valid deadline.
+      add(arguments, deadline.key, min_ready_s + PROGRESS_DEADLINE_S)
+    end
     return
   end
   controller.first_ordinal = spec:at("ordinals.start"):number(0)
