@@ -28,17 +28,6 @@ bool sim_pod_is_query_gated(const struct sim_pod *pod)
                              : pod->report == NULL || pod->report->is_query_gated;
 }
 
-/* A pod that finds no leader passes in the end, because under OrderedReady the other voters would never start. */
-bool sim_pod_passes_ready_probe(const struct sim_pod *pod)
-{
-    if (pod->state != SIM_POD_UP || !sim_pod_ingest_rules(pod)->ready_follows_gate ||
-        !sim_pod_is_query_gated(pod)) {
-        return pod->state == SIM_POD_UP;
-    }
-    return !sim_pod_consensus_status(pod).has_leader &&
-           sim_world_true_now(pod->world) - pod->life_began_ns >= RP_WALK_LEADER_WAIT_NS;
-}
-
 bool sim_pod_answers_queries(const struct sim_pod *pod)
 {
     return sim_pod_has_process(pod) && !pod->is_frozen && !sim_pod_is_query_gated(pod);

@@ -26,7 +26,5 @@ bool sim_rows_are_on_any_disk(const struct sim_world *world, const struct sim_ro
 bool sim_pod_answers_queries(const struct sim_pod *pod);
 /* Returns true if the pod refuses queries. A real process does so until its first report. */
 bool sim_pod_is_query_gated(const struct sim_pod *pod);
-/* Returns true if Arc's /ready would succeed, provided that HTTP is open. */
-bool sim_pod_passes_ready_probe(const struct sim_pod *pod);
 
 #endif

@@ -139,6 +139,9 @@ local KINDS = {
   bootstrap_without_vote = { id = "arc-would-not-start-because-raft-bootstrap-is-set-for-a-rol",
     message = EXITS .. ", because raft_bootstrap is set for a role that does not vote.$assumption",
     remedy = "Set raft_bootstrap only for a writer." },
+  several_bootstraps = { remedy = "Set $variable only in the first pod of the writers.",
+    message = "several pods set $variable, so on a first install each forms a cluster of its own. "
+      .. "The simulation assumes that one cluster already exists." },
   invalid_heartbeat = { id = "arc-would-not-join-a-cluster-because-raft-heartbeat-timeout",
     message = STAYS_ALONE .. ", because raft_heartbeat_timeout is below 500 or above "
       .. "raft_election_timeout.",

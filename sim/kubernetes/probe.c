@@ -42,6 +42,18 @@ static rp_time_ns draw_duration(const struct kube_pod *pod, struct sim_range ran
     return sim_rng_range(&rng, range_ns);
 }
 
+/* Returns true if Arc's /ready would succeed, provided that HTTP is open. A pod that finds no leader passes in the end,
+ * because under OrderedReady the other voters would never start. */
+static bool passes_ready_probe(const struct sim_pod *pod)
+{
+    if (pod->state != SIM_POD_UP || !sim_pod_ingest_rules(pod)->ready_follows_gate ||
+        !sim_pod_is_query_gated(pod)) {
+        return pod->state == SIM_POD_UP;
+    }
+    return !sim_pod_consensus_status(pod).has_leader &&
+           sim_world_true_now(pod->world) - pod->life_began_ns >= RP_WALK_LEADER_WAIT_NS;
+}
+
 static bool has_passed_startup(const struct kube_pod *pod)
 {
     return !pod_probe_spec(pod, SIM_PROBE_STARTUP)->is_set ||
@@ -178,7 +190,7 @@ static bool node_passes_probe(struct sim_pod *node, enum sim_probe_test test)
                        "simulate Arc, set path = \"/ready\" in place of the default, /readyz.");
     }
     switch (test) {
-    case SIM_PROBE_SERVES: return sim_pod_passes_ready_probe(node);
+    case SIM_PROBE_SERVES: return passes_ready_probe(node);
     case SIM_PROBE_CAUGHT_UP: return sim_pod_is_ready(node);
     case SIM_PROBE_IS_PRIMARY:
         return sim_pod_ingest_rules(node)->has_ready_write &&

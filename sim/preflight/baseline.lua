@@ -4,7 +4,7 @@
 -- its operation, kind and workload. A symptom that the baseline lacks, or has with a smaller size, may be luck, so
 -- runs/compare.lua decides it with the scenario that the baseline has stored.
 local compare = require "sim.preflight.runs.compare"
-local grace = require "sim.preflight.grace"
+local safeguards = require "sim.preflight.safeguards"
 local stored = require "sim.preflight.model.stored"
 
 local baseline = {}
@@ -170,8 +170,8 @@ end
 --- Returns true if the check would have shown the baseline's failure, if it were still there.
 local function would_show(context, known, outcome, id)
   local old, kind = known.operations[outcome.name], id:match("^[^/]*/([^/]*)")
-  -- A cut grace period is a finding only against the baseline from before the cut.
-  if id:sub(-#grace.ID_SUFFIX) == grace.ID_SUFFIX then return false end
+  -- A lost safeguard is a finding only against a baseline that still had it.
+  if id:find(safeguards.ID_PART, 1, true) then return false end
   if not old or outcome.name == "start" and kind ~= "no_room" then return true end
   if context.baseline.conflicts then return false end
   local limits, size = outcome.operation.limits, old.symptoms[id]

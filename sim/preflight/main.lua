@@ -3,11 +3,11 @@ local baseline = require "sim.preflight.baseline"
 local conditions = require "sim.preflight.conditions"
 local delivery = require "sim.preflight.delivery.delivery"
 local explore = require "sim.preflight.runs.explore"
-local grace = require "sim.preflight.grace"
 local list_findings = require("sim.preflight.diagnosis.findings").list
 local native = require "sim.preflight.model.native"
 local operations = require "sim.preflight.runs.operations"
 local report = require "sim.preflight.report"
+local safeguards = require "sim.preflight.safeguards"
 local stored = require "sim.preflight.model.stored"
 local verdict = require "sim.preflight.verdict"
 
@@ -32,6 +32,7 @@ local verdict = require "sim.preflight.verdict"
 ---@field baseline? {path: string, inherited: string[], conflicts: string[]?} the options that it supplied, and those
 --- with which it was not made
 ---@field unjudged import.Unjudged[] what the check did not judge, besides that which the models list
+---@field list_lost_safeguards? fun(context: preflight.Context): preflight.Symptom[] compares with the baseline
 ---@field baseline_counts? table<string, integer> the `counts` of the baseline, if there is one
 
 ---@class preflight.Request the command line, from cmd_check.c
@@ -98,6 +99,7 @@ local function make_context(request, known)
   }
   for name in each_accepted(request) do context.accepted[name] = true end
   cause = conditions.choose(context, request, known)
+  context.list_lost_safeguards = known and safeguards.inspector(known.missing_safeguards)
   return not cause and context or nil, cause
 end
 
@@ -160,6 +162,7 @@ function main.check(request)
   if context then plan, cause = operations.plan(context) end
   if not (context and plan) then return { refusal = cause } end
 
+  context.unjudged = operations.list_single_pods(context)
   local outcomes = explore.run(context, plan)
   local undecided = known and baseline.accept(context, known, outcomes)
   cause = undecided and conditions.explain_conflict(context, request, undecided)
@@ -171,7 +174,6 @@ function main.check(request)
   end
   local findings = list_findings(context, outcomes)
   local files = add_scenarios(delivery.prepare(context, findings), outcomes)
-  if known then grace.add_findings(context.model, known, outcomes, findings) end
   warn_of_unused_names(context, request)
   ---@type preflight.Report
   local result = {

@@ -2,11 +2,11 @@
 local native = ...
 local filter = require("sim.base.lua.list").filter
 local format = require "sim.base.lua.format"
-local grace = require "sim.preflight.grace"
 local kustomize = require "sim.preflight.delivery.kustomize"
 local map = require("sim.base.lua.list").map
 local words = require "reports.lag.words"
 local operations = require "sim.preflight.runs.operations"
+local safeguards = require "sim.preflight.safeguards"
 local stored = require "sim.preflight.model.stored"
 local verdict = require "sim.preflight.verdict"
 
@@ -232,7 +232,7 @@ end
 ---@return table
 function report.json(source)
   local document = describe(source)
-  document.stop_s = grace.stop_times(source.context.model)
+  document.missing_safeguards = safeguards.list_missing(source.context)
   for index, outcome in ipairs(source.outcomes) do
     local operation = document.operations[index]
     operation.scenario = outcome.operation.text

@@ -79,7 +79,13 @@ for row in 30:0 5:1; do
     run check cut.yaml --only scale --no-fixes --baseline graceful/check.json --out out
     expect "${row#*:}" '' "$title: ${row%:*} s"
 done
-grep -q 'SIGKILL follows SIGTERM after 5 s' out.txt || fail "$title: $(cat out.txt)"
+grep -q 'are killed 5 s after' out.txt || fail "$title: $(cat out.txt)"
+
+title='a lost safeguard fails although no run shows it, and gets a fix'
+sed 's/maxUnavailable: 1/maxUnavailable: 3/' db.yaml >cut.yaml
+run check cut.yaml --only scale --baseline graceful/check.json --out out
+expect 1 '' "$title"
+grep -q 'maxUnavailable: 1' out/fix-1-*.yaml || fail "$title: $(cat out.txt)"
 
 title='a failing check keeps a baseline in --out'
 sed 's|path: /readyz, port: 9300|path: /readyz, port: 9301|' db.yaml >bad.yaml

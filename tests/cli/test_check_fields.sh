@@ -94,7 +94,10 @@ done <<'END'
 @pod@dnsConfig: {nameservers: []}
 @pod@hostNetwork: false
 !no-cluster-dns@pod@hostNetwork: true
-@pod@priorityClassName: high
+absent/PriorityClass/high@pod@priorityClassName: high
+@pod@priorityClassName: system-cluster-critical
+absent/ServiceAccount/db@pod@serviceAccountName: db
+@pod@serviceAccountName: default
 @pod@securityContext: {runAsUser: 1000, fsGroup: 1000, seccompProfile: {type: RuntimeDefault}}
 volume-owner/db@pod@securityContext: {runAsUser: 1000}
 !unwritable-directory-runasuser@pod@securityContext: {runAsUser: 2000, fsGroup: 2000}
@@ -133,7 +136,7 @@ absent-source/db/Secret_s@secret@- {name: ARC_CLUSTER_SHARED_SECRET, valueFrom: 
 @bootstrap@if [ "${HOSTNAME##*-}" = 0 ]; then export ARC_CLUSTER_RAFT_BOOTSTRAP=true; fi
 no-bootstrap@bootstrap@case $POD in *-0) ARC_CLUSTER_RAFT_BOOTSTRAP=true ;; esac
 no-bootstrap@bootstrap@case $POD in arc-0) export ARC_CLUSTER_RAFT_BOOTSTRAP=true ;; esac
-several-bootstraps@bootstrap@case $POD in db-*) export ARC_CLUSTER_RAFT_BOOTSTRAP=true ;; esac
+!several-bootstraps@bootstrap@case $POD in db-*) export ARC_CLUSTER_RAFT_BOOTSTRAP=true ;; esac
 script/db no-bootstrap@bootstrap@case $UNSET in *-0) export ARC_CLUSTER_RAFT_BOOTSTRAP=true ;; esac
 script/db no-bootstrap@before@migrate --all
 script/db no-bootstrap@before@[ -f /app/data/keep ] || rm -rf /app/data/*

@@ -254,7 +254,7 @@ has out.txt 'Arc 26.06.3 may behave differently from what is simulated' 'registr
     sed 's/name: store/name: merge/; s/value: writer/value: compactor/' arc.yaml
 } >merge.yaml
 run check merge.yaml --only pod-crash --seeds 1 --data 20MiB --file-size 1MiB --at-most incomplete=0s --json
-has out.txt 'return duplicate rows' 'a merged file and its sources count twice'
+has out.txt 'return duplicate rows' 'compaction-not-atomic'
 
 # An accepted finding in the manifests does not make a check pass that has run nothing.
 edit arc.yaml '/SHARED_SECRET/d'

@@ -63,7 +63,7 @@ second()
     sed -n '1,/more variables/p' sound.yaml | sed "1s/^/---\\n/; s/name: db,/name: b,/; $2" >"$1"
 }
 
-second reader.yaml 's/writer/reader/; s/SEEDS, value: .*/RAFT_BOOTSTRAP, value: "true"}/'
+second reader.yaml 's/writer/reader/; s/replicas: 2/replicas: 1/; s/SEEDS, value: .*/RAFT_BOOTSTRAP, value: "true"}/'
 second logging.yaml 's/writer/reader/; s/CLUSTER_SEEDS, value: .*/WAL_ENABLED, value: "true"}/'
 second unused.yaml 's/replicas: 2/replicas: 0/; /Templates/d
     s/^      containers/      volumes: [{name: data, nfs: {}}]\n&/'
@@ -108,6 +108,7 @@ pinned system_directory 26 arc-would-not-start-because-storage-local-path-is-in-
 pinned unknown_role 21 arc-would-not-start-because-cluster-role-is-not-writer-rea s/writer/primary/
 pinned bootstrap_without_vote 52 arc-would-not-start-because-raft-bootstrap-is-set-for-a-rol \
     '/more variables/r reader.yaml'
+pinned several_bootstraps 26 several-bootstraps "$(add CLUSTER_RAFT_BOOTSTRAP true)"
 pinned invalid_heartbeat 26 arc-would-not-join-a-cluster-because-raft-heartbeat-timeout \
     "$(add CLUSTER_RAFT_HEARTBEAT_TIMEOUT 100)"
 pinned invalid_toml 13 arc-would-not-start-because-app-arc-toml-is-not-valid-toml "s/, A_B: 1//; $mount_file"
@@ -212,4 +213,17 @@ pinned forbidden 5 forbidden-replicas \
 printf '%s\n' address_not_headless unknown_image >>tested.txt
 sed -n '/^local KINDS/,/^}/s/^  \([a-z_]*\) = .*/\1/p' "$sources/sim/import/problems.lua" | sort >kinds.txt
 sort -u tested.txt | diff kinds.txt - || fail "the kinds of problems.lua (<) differ from those of this test (>)"
+# The pods of replisim's own node must agree on the secret too, unless they accept a second one.
+sed 's/valueFrom: {secretKeyRef.*/value: one-made-up-secret/' "$sources/tests/data/check/sound-writer-and-readers.yaml" |
+    awk '/one-made-up/ && seen++ { sub(/one/, "another") } 1' >secrets.yaml
+run check secrets.yaml --only scale --seeds 1 --data 1MB --no-fixes
+expect 2 '' "two secrets"
+grep -q 'differ in ARC_CLUSTER_SHARED_SECRET' err.txt || fail "two secrets: $(cat out.txt err.txt)"
+
+# The downtime of the only writer is tolerated, and so is not judged.
+set -- "$sources/tests/data/check/sound-writer-and-readers.yaml" --only scale --seeds 1 --data 1MB --no-fixes
+run check "$@"
+grep -q single-writer out.txt || fail "one writer: $(cat out.txt)"
+run check "$@" --at-most no_writer=0s
+! grep -q single-writer out.txt || fail "one writer with a limit: $(cat out.txt)"
 finish

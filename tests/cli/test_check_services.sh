@@ -116,7 +116,7 @@ db-reader/no-cluster-dns db-writer/no-cluster-dns|Set dnsPolicy: ClusterFirst in
 ?probe-route/db-reader/livenessProbe||probe 'livenessProbe: {httpGet: {path: /healthz?full, port: http}}'
 ?governing-service/db-reader db-reader/no-governing-service||edit '/name: db-reader-peers/d'
 db-reader/seed-no-pod|Set ARC_CLUSTER_SEEDS=db-writer-0|edit '/# reader/s/db-writer-\([01]\)/db-\1/g'
-db-reader/seed-no-pod db-writer/seed-no-pod||edit 's/3 # writer/3\n  ordinals: {start: 2}/'
+?field/db-writer/ordinals.start db-reader/seed-no-pod db-writer/seed-no-pod||edit 's/3 # writer/3\n  ordinals: {start: 2}/'
 ||edit 's/db-writer-1\./db-writer-7./'
 db-reader/readinessprobe-scheme|Set scheme: HTTP in|edit '/# reader/s/port: http/&, scheme: HTTPS/'
 ?field/db-reader/containers.node.readinessProbe.httpGet.host db-reader/readinessprobe-host|Remove host from the probes of db-reader.|edit '/# reader/s/port: http/&, host: localhost/'

@@ -258,7 +258,7 @@ rolls_out "$data/cockroachdb.yaml" 'replicas = 3' 'podManagementPolicy = "Parall
     'livenessProbe = { path = "/healthz", initialDelaySeconds = 30, periodSeconds = 5 }' \
     'podDisruptionBudget = { maxUnavailable = 1 }' 'publishNotReadyAddresses = true' \
     'whole objects: Job/crdb-init' 'queries only to crdb, through Service crdb-public' \
-    'has initContainers[copy-certs]' 'spec: serviceAccountName' 'cannot follow the command' 'containers[db].ports'
+    'has initContainers[copy-certs]' 'has serviceAccountName' 'cannot follow the command' 'containers[db].ports'
 rolls_out "$data/elasticsearch.yaml" 'podAntiAffinity = true' 'storage = "30Gi"' 'terminationGracePeriodSeconds = 120' \
     'periodSeconds = 10, timeoutSeconds = 10, successThreshold = 3' 'caught up, like /readyz' \
     'containers[elasticsearch].resources'

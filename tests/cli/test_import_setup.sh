@@ -324,7 +324,7 @@ object Service peers 'spec: {selector: {app: metrics}}'
 replicas=2 env="$env $(variables SEEDS=peers:9100 RAFT_BOOTSTRAP=true)"
 imports
 has s.lua 'seeds = { "writer-1", "writer-2" }' 'bootstrap = { "writer-1", "writer-2" }'
-has s.lua 'c:warn("Several pods set ARC_CLUSTER_RAFT_BOOTSTRAP'
+has s.lua 'c:warn("several pods set ARC_CLUSTER_RAFT_BOOTSTRAP'
 [ "$(grep -c c:warn s.lua)" -eq 1 ] || fail "$title: further warnings: $(cat s.lua)"
 
 begin "a name does not give Arc a role"
@@ -478,7 +478,7 @@ no|Raft address is an IP address|s/$(POD).peers:92/$(IP):92/; s/env: \[/&{name: 
 no|because of Service arc-server|1i {kind: Service, metadata: {name: arc-server}, spec: {selector: {app: metrics}}}
 no|cannot form a new cluster|/args:/d
 no|shell without exec|s/^ *args:.*/          command: [sh, -c, ".\/arc | tee log"]/
-no|may form separate clusters|/args:/d; s/env: \[/&{name: ARC_CLUSTER_RAFT_BOOTSTRAP, value: "true"}, /
+yes|each forms a cluster of its own|/args:/d; s/env: \[/&{name: ARC_CLUSTER_RAFT_BOOTSTRAP, value: "true"}, /
 no|with OnDelete|s/^  replicas: 3/&\n  updateStrategy: {type: OnDelete}/
 no|replicas is 0|1i {kind: StatefulSet, metadata: {name: spare}, spec: {replicas: 0, template: {spec: {containers: [{image: "arc:26.09.4", env: [{name: ARC_CLUSTER_ROLE, value: compactor}]}]}}}}
 END

@@ -227,7 +227,7 @@ symptoms: `{id, kind, is_failure, is_accepted, workload, pod, seconds, files, fa
 mean: of a symptom: `{failures, seconds, files}` over all runs, also those within the limit
 resolved: ids of the baseline that no longer fail, unless they were rare or their limit is looser
 scenario: of an operation, and of its `small`; a later check runs it if this file is its baseline
-stop_s: the seconds from SIGTERM to SIGKILL, by workload
+missing_safeguards: by workload, the names of the basic remedies that apply to it, joined by spaces
 at_most, baseline: `{measure, amount, text}`; `{path, inherited, conflicts}`, with the options that
   it supplied, and those with which it was not made
 symptoms.baseline: `{status, seeds, before, after, grown_by}`; findings have that of their first

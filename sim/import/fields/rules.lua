@@ -285,6 +285,21 @@ function rules.mount_path(field, controller)
   return HARMLESS, "It holds no data files."
 end
 
+--- The API server creates no pod that names a ServiceAccount or PriorityClass that does not exist.
+---@type import.Rule
+function rules.required_object(field, controller)
+  local kind = field.key == "priorityClassName" and "PriorityClass" or "ServiceAccount"
+  local name = value.shown(field.parent.value, field.key)
+  local exists = name == "" or name == "default" and kind == "ServiceAccount"
+    or starts_with(name, "system-") and kind == "PriorityClass"
+  for _, document in ipairs(controller.documents) do
+    exists = exists or document.kind == kind and document.name == name
+  end
+  if exists then return HARMLESS, "The object exists." end
+  return UNJUDGED, "The input lacks this object, without which no pod is created.",
+    { "absent", kind, name }
+end
+
 ---@type import.Rule
 function rules.storage_class(field)
   if field.value == "" then

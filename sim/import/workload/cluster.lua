@@ -91,13 +91,20 @@ local function absent_key(setup, variable)
     .. value.text(entry, "valueFrom.configMapKeyRef.key")
 end
 
+--- replisim's node can accept a second secret. Its mismatches matter only to `replisim check`, which must not pass
+--- them.
+local function must_agree(setup)
+  return is_clustered_arc(setup) or setup.program == "replisim" and native.options.is_strict
+    and not setup.settings.ARC_CLUSTER_SECOND_SHARED_SECRET
+end
+
 --- Refuses workloads that differ in `variable`, since their pods would reject each other. If there is no `default`,
 --- workloads without the variable are not compared. Warns if the input leaves agreement open.
 local function refuse_mismatch(setups, variable, default)
   local other_name, other_text, first_name, first_origin
   for _, setup in ipairs(setups) do
     local text = setup:value(variable, setup:is_unset(variable) and default or nil)
-    if text and is_clustered_arc(setup) then
+    if text and must_agree(setup) then
       if other_text and text ~= other_text then
         job.fail(setup.place, "%s and %s differ in %s, so they do not form one cluster. Give both "
           .. "the same value, or choose one cluster with --select",
@@ -105,7 +112,7 @@ local function refuse_mismatch(setups, variable, default)
       end
       other_name, other_text = setup.workload.name, text
     end
-    local origin = is_clustered_arc(setup) and (text or absent_key(setup, variable)
+    local origin = must_agree(setup) and (text or absent_key(setup, variable)
       or not setup:nonempty(variable) and default or setup.unread_source)
     if origin and not first_origin then first_name, first_origin = setup.workload.name, origin end
     if origin and origin ~= first_origin then
@@ -278,9 +285,7 @@ local function add_bootstrap_key(self)
       "Every new pod of a Deployment has raft_bootstrap, and may form a cluster "
       .. "of its own. The simulation lets it join instead.")
   elseif #ids > 1 then
-    job.doubt({ "several-bootstraps" }, nil,
-      "Several pods set %s, so on a first install they may form separate "
-      .. "clusters. The simulation assumes that one cluster already exists.", variable)
+    problems.report("several_bootstraps", { variable = variable })
   end
   self.bootstrap = #ids == 0 and founder and { founder.id } or ids
   add(self.keys, "bootstrap", scenario.strings(self.bootstrap))

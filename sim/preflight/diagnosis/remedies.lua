@@ -108,7 +108,9 @@ local function find_required(self, mistakes)
       return not left[("%s %s"):format(symptom.id, symptom.full_id)]
     end
     for _, symptom in ipairs(mistakes) do
-      if change.helps:find(symptom.kind, 1, true) and not only[symptom.workload] then
+      local can_help = symptom.change == change
+        or not symptom.change and change.helps:find(symptom.kind, 1, true)
+      if can_help and not only[symptom.workload] then
         local remedy, left = try(self, self.required, change,
           not change.is_for_all and { [symptom.workload] = true } or nil)
         only[symptom.workload] = remedy and is_gone(left, symptom) or nil

@@ -34,7 +34,7 @@ stored.VERSION = 1
 ---@field seeds? integer[]
 ---@field limits table<string, preflight.Limit>
 ---@field counts table<string, integer>
----@field stop_times table<string, number> seconds from SIGTERM to SIGKILL, by workload
+---@field missing_safeguards table<string, string> see safeguards.list_missing
 ---@field is_exact boolean
 ---@field unjudged string[] the names of what was not judged
 
@@ -148,7 +148,8 @@ local function read(document)
     is_complete = document.at_most ~= nil, listed = read_findings(document), operations = {},
     load = document.load ~= nil and read_load(need(document, "load", "object")) or nil,
     seeds = seeds[1] and seeds, limits = {}, counts = get_map(document, "counts", "count"),
-    is_exact = document.is_exact == true, stop_times = get_map(document, "stop_s", "number"),
+    is_exact = document.is_exact == true,
+    missing_safeguards = get_map(document, "missing_safeguards", "text"),
     unjudged = list.map(get_list(document, "not_judged", "object"),
       function(item) return need(item, "name", "text") end),
   }

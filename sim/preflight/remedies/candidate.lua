@@ -63,7 +63,12 @@ function candidate.without(base, defects)
   return repaired
 end
 
-local function propose(context, change, workload)
+--- Returns what a change would do to a workload, with the place of its cause, or nil if it does not apply.
+---@param context preflight.Context
+---@param change preflight.Change
+---@param workload preflight.Workload
+---@return preflight.Proposal?
+function candidate.propose(context, change, workload)
   local model = context.target or context.model
   local spec = model.objects[workload.object].value.spec
   local proposal = change.propose { model = model, load = context.load, workload = workload,
@@ -88,7 +93,8 @@ function candidate.with(base, change, only)
   local model, context, proposals = base.context[key], copy(base.context), {}
   local objects = table.move(model.objects, 1, #model.objects, 1, {})
   for _, workload in ipairs(model.workloads) do
-    local proposal = (not only or only[workload.name]) and propose(base.context, change, workload)
+    local proposal = (not only or only[workload.name])
+      and candidate.propose(base.context, change, workload)
     if proposal then
       local old = objects[proposal.object]
       proposals[#proposals + 1] = proposal

@@ -14,6 +14,7 @@ local volumes = require "sim.preflight.remedies.volumes"
 ---@field propose fun(site: preflight.Site): preflight.Proposal? returns nil if the change does not apply
 ---@field operations? string the only operations that it can affect
 ---@field is_for_all? boolean the workloads must agree in it, so it is never applied to only some
+---@field is_safeguard? boolean manifests that need it fail against a baseline that did not
 ---@field is_tuning? boolean it corrects no known mistake, so it is tried only for what the other changes leave
 
 local ANY = "lost unregistered stuck incomplete no_reader no_writer no_leader visible"
@@ -116,6 +117,12 @@ row(7, "voters", "lost stuck no_leader", controllers.voters)
 row(7, "writers", ANY, controllers.replicas("writer", 3,
   "@ has fewer than three pods, so it cannot tolerate the loss of one."))
 row(8, "stateful-set", ANY, volumes.stateful_set)
+
+local SAFEGUARDS = [[ readiness-probe published-addresses update-strategy write-ahead-log
+  disruption-budget grace-period query-gate pod-management volume-claim readers voters writers ]]
+for _, change in ipairs(changes) do
+  change.is_safeguard = SAFEGUARDS:find("%s" .. change.name:gsub("%p", "%%%0") .. "%s") ~= nil
+end
 
 --- How messages refer to the changes whose names do not say which setting they change.
 changes.SETTINGS = {

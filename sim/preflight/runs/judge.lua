@@ -44,6 +44,7 @@ local judge = {}
 ---@field cause? string what is wrong at that place, if the sentence does not say so
 ---@field advice? string what to do if the finding has no patch
 ---@field command? string the shell command that `advice` describes
+---@field change? table the row of changes.lua that restores a safeguard that the manifests have lost
 ---@field is_small_only? boolean only runs with less data fail by it; `seed` and the metrics are those of one of them
 ---@field mean? preflight.Amounts over all runs, also those within the limit; absent if the manifests alone show it
 ---@field largest? preflight.Amounts likewise, the largest of each
@@ -86,6 +87,8 @@ local judge = {}
 
 local PERCENTILES = { { "p50", "half of all" }, { "p90", "10 % of the" }, { "p99", "1 % of the" },
   { "max", "some" } }
+
+local MANY_FILES = 20 -- as a factor
 
 --- The most costly kind of symptom has the lowest number.
 judge.COSTS = {
@@ -162,9 +165,15 @@ end
 local function find_unregistered(run, add)
   local files = run.service.unregistered
   if files.count == 0 then return end
+  local has_others = false
+  for _, file in ipairs(run.service.unregistered_times or {}) do
+    has_others = has_others or file.pod ~= files.pod
+  end
   add("unregistered", run.exceeds.unregistered, { pod = files.pod, files = files.count },
-    ("%s acknowledges %s that the cluster never registers, so no other pod gets the rows%s")
-      :format(subject_of_pod(run, files.pod) or "a writer", words.counted(files.count, "file"),
+    ("%s %s that the cluster never registers, so no other pod gets the rows%s")
+      :format(has_others and "the writers acknowledge"
+        or (subject_of_pod(run, files.pod) or "a writer") .. " acknowledges",
+        words.counted(files.count, "file"),
         loss.describe_orphans(find_workload(run, files.pod))))
 end
 
@@ -251,6 +260,10 @@ end
 
 local function is_worse(symptom, known)
   if symptom.is_failure ~= known.is_failure then return symptom.is_failure end
+  -- A pod that answers while it is empty is worse than one that misses a few files for longer.
+  local more, fewer = symptom.files or 0, known.files or 0
+  local ratio = math.max(more, fewer) / math.max(math.min(more, fewer), 1)
+  if symptom.seconds and ratio > MANY_FILES then return more > fewer end
   return (symptom.seconds or symptom.files or 0) > (known.seconds or known.files or 0)
 end
 

@@ -258,6 +258,22 @@ local function judged_counts(context)
   return counts
 end
 
+--- Returns an item that is not judged for each role with a single pod, whose downtime the limits excuse.
+---@param context preflight.Context
+---@return import.Unjudged[]
+function operations.list_single_pods(context)
+  local counts, limits, items = judged_counts(context), operations.base_limits(context), {}
+  for role, kind in pairs { reader = "no_reader", writer = "no_writer" } do
+    local default_s = DEFAULT_LIMITS_S[kind] or OPTIONAL_LIMITS_S[kind]
+    if counts[role .. "s"] == 1 and (limits[kind] or default_s) >= default_s then
+      items[#items + 1] = { name = "single-" .. role, text = ("There is only one %s, so each \z
+        restart or failure of it is an outage, which is tolerated. Add a replica, or judge that \z
+        with --at-most %s=0s."):format(role, kind) }
+    end
+  end
+  return items
+end
+
 --- Returns the limits on outages. They also allow for the absence of a pod that has no substitute, unless the user asks
 --- for less than the default.
 local function limit_outages(context, row)
@@ -377,6 +393,9 @@ function operations.plan(context)
   end
   local start = new_operation({ name = "start", title = "start as configured" },
     inspect_manifests(context.model, context.load, "start"))
+  for _, symptom in ipairs(context.list_lost_safeguards and context:list_lost_safeguards() or {}) do
+    table.insert(start.symptoms, symptom)
+  end
   local planned = { #start.symptoms > 0 and start or nil }
   for _, row in ipairs(OPERATIONS) do
     if is_selected[row.name] then
