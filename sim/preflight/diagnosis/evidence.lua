@@ -103,8 +103,8 @@ function evidence.describe_failure(context, finding)
   local experiment = assert(finding.symptoms[1].experiment)
   local work, counts, first = experiment.work, experiment.counts, (finding.defects or {})[1]
   if experiment.is_blocked then
-    return { is_cut_short = true, text = "No known remedy or defect explains it. Correct the other \z
-      mistakes first, since they may be the cause." }
+    return { is_cut_short = true, text = "No known remedy or defect explains it. Correct the \z
+      other mistakes first, since they may be the cause." }
   elseif finding.part == "undecided" or not counts then
     return { is_cut_short = true, text = work.events > work.events_max
       and ("The experiments reached their limit on work; --only %s gives this operation all of it.")

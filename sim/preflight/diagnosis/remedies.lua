@@ -50,7 +50,7 @@ end
 ---@return boolean
 function Remedies.can_help(remedy, symptom)
   return remedy.affects[symptom.operation] ~= nil and Remedies.can_affect(remedy, symptom.operation)
-    and remedy.change.helps:find(symptom.kind, 1, true) ~= nil
+    and (remedy.mistakes or remedy.change.helps:find(symptom.kind, 1, true)) ~= nil
 end
 
 --- Returns the user's manifests with these remedies, applied in the given order.
