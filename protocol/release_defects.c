@@ -217,7 +217,7 @@ static const struct rp_defect DEFECTS[] = {
      "storage-part-file-counts-as-present", "incomplete stuck visible", .fix_traits = ignore_part_files,
      .fixed_in = "26.09.3"},
     {"no-pre-vote",
-     "a voter that returns from a partition deposes the leader",
+     "a voter that returns after a restart or a partition deposes the leader",
      "reference-cut-off-voter-returns", "no_leader", .fix_traits = use_pre_vote},
     {"empty-volume-votes",
      "a voter that returns on an empty volume votes at once, and can elect a leader that lacks registered files",

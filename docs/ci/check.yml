@@ -26,6 +26,6 @@ jobs:
         if: ${{ !cancelled() }}
         with:
           manifests: rendered.yaml
-          options: --data 500GiB --ingest 12/min --fail-on manifests
+          options: --data 500GiB --ingest 12/min --fail-on manifests --strict
           # The baseline is check.json from the artifact of an earlier run.
           baseline: replisim-baseline.json

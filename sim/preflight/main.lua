@@ -163,6 +163,7 @@ function main.check(request)
   if not (context and plan) then return { refusal = cause } end
 
   context.unjudged = operations.list_single_pods(context)
+  safeguards.note_short_grace(context)
   local outcomes = explore.run(context, plan)
   local undecided = known and baseline.accept(context, known, outcomes)
   cause = undecided and conditions.explain_conflict(context, request, undecided)

@@ -10,12 +10,15 @@ local safeguards = {}
 
 safeguards.ID_PART = "/lacks-"
 
+---@class preflight.Proposal
+---@field is_minor? boolean the workload has the safeguard, although less of it than the proposal
+
 local function each_weakness(context, visit)
   for _, workload in ipairs(context.model.workloads) do
     for _, change in ipairs(workload.replicas > 0 and changes or {}) do
       local proposal = change.is_safeguard
         and candidate.propose(candidate.before_upgrade(context), change, workload)
-      if proposal then visit(workload, change, proposal) end
+      if proposal and not proposal.is_minor then visit(workload, change, proposal) end
     end
   end
 end
@@ -30,6 +33,19 @@ function safeguards.list_missing(context)
     missing[workload.name] = (missing[workload.name] .. " " .. change.name):gsub("^ ", "")
   end)
   return missing
+end
+
+--- Appends an item that is not judged for each workload whose pods have too little time to stop. Other missing
+--- safeguards show in the runs, or have items of their own.
+---@param context preflight.Context
+function safeguards.note_short_grace(context)
+  each_weakness(context, function(workload, change, proposal)
+    context.unjudged[#context.unjudged + 1] = change.name == "grace-period" and {
+      name = "short-grace/" .. workload.name, file = proposal.file, line = proposal.line,
+      text = proposal.cause:gsub("@", { ["@"] = workload.name })
+        .. " Every planned restart is then a crash, which can cost more than in the simulation.",
+    } or nil
+  end)
 end
 
 --- Returns a function that lists a symptom for each safeguard that a workload of the baseline has lost.

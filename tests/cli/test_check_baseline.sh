@@ -74,12 +74,14 @@ holds 'any("scenario does not run" in text for text in d["warnings"])'
 
 title='less time to stop'
 run check db.yaml --data 1MiB --seeds 1 --only scale --no-fixes --out graceful
-for row in 30:0 5:1; do
+for row in 30:0 20:0 5:1; do
     sed "s/terminationGracePeriodSeconds: 45/terminationGracePeriodSeconds: ${row%:*}/" db.yaml >cut.yaml
     run check cut.yaml --only scale --no-fixes --baseline graceful/check.json --out out
     expect "${row#*:}" '' "$title: ${row%:*} s"
 done
 grep -q 'are killed 5 s after' out.txt || fail "$title: $(cat out.txt)"
+
+grep -q short-grace/db out.txt || fail "$title: it is not listed as not judged: $(cat out.txt)"
 
 title='a lost safeguard fails although no run shows it, and gets a fix'
 sed 's/maxUnavailable: 1/maxUnavailable: 3/' db.yaml >cut.yaml

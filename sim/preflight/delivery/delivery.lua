@@ -158,6 +158,7 @@ end
 
 --- Writes the post-renderer of each Helm release, and gives each of its differences the commands `apply` and `resume`.
 local function add_post_renderers(context, differences, is_held, files)
+  helm.complete_releases(differences)
   local groups = list.group(differences, function(found)
     return found.release and has_command(found, is_held) and (found.release.name or "")
   end)

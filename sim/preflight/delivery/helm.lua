@@ -31,6 +31,21 @@ function helm.release_of(object)
   }
 end
 
+--- Gives an object that does not name its release that of the others, if they name only one. Otherwise one release
+--- would get two post-renderers, and each upgrade would undo the fixes of the other.
+---@param differences preflight.Difference[]
+function helm.complete_releases(differences)
+  local named
+  for _, found in ipairs(differences) do
+    local release = found.release or {}
+    if named and release.name and release.name ~= named.name then return end
+    named = named or release.name and release
+  end
+  for _, found in ipairs(named and differences or {}) do
+    found.release = found.release and named
+  end
+end
+
 --- Returns the variables that a patch sets in the container of a workload, and the variables that it had before.
 local function variables_of(found, workload)
   local pod = ((found.spec or {}).template or {}).spec or {}

@@ -10,7 +10,7 @@ local words = require "reports.lag.words"
 local evidence = {}
 
 local TOO_RARE = "It is too rare on new random seeds to tell whether a remedy removes it."
-local EVIDENCE_SEEDS_MIN = 6
+local SEEDS_MIN = 6
 
 --- Returns the largest size among failures, as in " (up to 5 min and 12 files)", or "" if they have none.
 local function describe_size(failures)
@@ -47,7 +47,8 @@ function evidence.describe_fix(finding, base, choice, fix_count)
   fix.evidence = "With this fix, the manifests no longer have this mistake."
   if experiment then
     local fixed = choice.candidate_for(experiment)
-    local seeds = experiment:seeds(math.max(experiment.seed_count, EVIDENCE_SEEDS_MIN), base, fixed)
+    local seed_count = math.max(experiment.evidence_count or experiment.seed_count, SEEDS_MIN)
+    local seeds = experiment:seeds(seed_count, base, fixed)
     local old = Experiment.summarize(experiment:sizes(base, seeds))
     local new = Experiment.summarize(experiment:sizes(fixed, seeds))
     fix.seeds, fix.failed_seeds = #seeds, #new
@@ -58,7 +59,7 @@ function evidence.describe_fix(finding, base, choice, fix_count)
   end
   for _, remedy in ipairs(finding.remedies) do
     local harm = choice.side_effects[remedy]
-    fix.evidence = fix.evidence .. (harm and " It causes a lesser problem: " .. harm.sentence or "")
+    fix.evidence = fix.evidence .. (harm and " It has a side effect: " .. harm.sentence or "")
   end
 end
 
@@ -84,7 +85,7 @@ local function describe_attempts(experiment)
   if experiment.answer == "maybe" then
     return TOO_RARE
   elseif experiment.workaround then
-    return "The manifests have no mistake that causes it."
+    return "No known remedy removes it reliably."
   elseif rejection then
     return ("One change (%s) removes it, but causes another finding: %s")
       :format(title_of(rejection.remedy), rejection.harm.sentence)
@@ -105,6 +106,9 @@ function evidence.describe_failure(context, finding)
   if experiment.is_blocked then
     return { is_cut_short = true, text = "No known remedy or defect explains it. Correct the \z
       other mistakes first, since they may be the cause." }
+  elseif experiment.rejection and context.only then
+    return { is_cut_short = true, text = describe_attempts(experiment)
+      .. " Check without --only, since the change may be needed in other operations." }
   elseif finding.part == "undecided" or not counts then
     return { is_cut_short = true, text = work.events > work.events_max
       and ("The experiments reached their limit on work; --only %s gives this operation all of it.")

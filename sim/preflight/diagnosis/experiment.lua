@@ -17,6 +17,7 @@ local trial = require "sim.preflight.runs.trial"
 ---@field targets table<integer, true> the seeds that hit the affected pods, modulo the operation's `variants`
 ---@field seed_count integer in this many seeds the symptom is expected FAILURES_MIN times, unless it is rare
 ---@field is_rare? boolean
+---@field compared_count? integer the seeds of the last comparison
 local Experiment = {}
 Experiment.__index = Experiment
 
@@ -250,6 +251,7 @@ function Experiment:is_smaller(before, after, rule)
       answer = effect.is_smaller(old, self:sizes(after, seeds), measure,
         rule.factor or Experiment.FACTOR)
     end
+    self.compared_count = count
     if answer == "yes" or answer == "no" and count >= self.seed_count then return answer end
     if is_too_rare(#Experiment.summarize(old), count) then break end
   end

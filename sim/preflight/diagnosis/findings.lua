@@ -194,10 +194,21 @@ local function suspect_cause(remedies, symptom)
   return cause
 end
 
-local function part_of(symptom)
-  if not symptom.seed or symptom.is_regression then return "manifests" end
+--- Returns true if there are more pods than in the baseline. Each of them gives a defect more occasions.
+local function has_more_pods(context)
+  local count = 0
+  for _, each in pairs(context.baseline_counts or {}) do count = count + each end
+  return context.model.pod_count > count
+end
+
+local function part_of(context, symptom)
+  if not symptom.seed or symptom.is_regression and not has_more_pods(context) then
+    return "manifests"
+  end
   if symptom.is_accepted then return symptom.part or "undecided" end
   local experiment = symptom.experiment or {}
+  -- An operation that --only omits could make the rejected remedy worth its harm.
+  if experiment.rejection and context.only then return "undecided" end
   return (experiment.answer == "no" or (experiment.defects or {})[1]) and "release" or "undecided"
 end
 
@@ -205,7 +216,7 @@ end
 local function list_unfixed(context, symptoms, remedies_of)
   local causes = {}
   local groups = list.group(symptoms, function(symptom)
-    local part = part_of(symptom)
+    local part = part_of(context, symptom)
     symptom.defects = symptom.experiment and symptom.experiment.defects or symptom.defects
     causes[symptom] = symptom.seed and part ~= "release" and not symptom.is_accepted
       and suspect_cause(remedies_of[symptom], symptom) or nil
@@ -215,7 +226,7 @@ local function list_unfixed(context, symptoms, remedies_of)
     return ("%s %s %s %s"):format(part, (symptom.baseline or {}).status, symptom.advice, subject)
   end)
   return list.map(groups, function(group)
-    local finding = new_finding(group, part_of(group[1]))
+    local finding = new_finding(group, part_of(context, group[1]))
     finding.cause = finding.cause or causes[group[1]] or evidence.describe_defects(context, finding)
     finding.no_fix = group[1].experiment and evidence.describe_failure(context, finding)
     return finding

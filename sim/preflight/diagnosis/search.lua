@@ -17,6 +17,7 @@ local search = {}
 ---@field tried? preflight.Remedy[] those that could have helped
 ---@field needs? preflight.Remedy[] those of the chosen set without which the symptom returns
 ---@field workaround? preflight.Remedy[] tuning that avoids it, although a defect causes it
+---@field evidence_count? integer the number of seeds that gave the answer
 ---@field is_harm? boolean remedies cause the symptom
 ---@field rejection? {remedy: preflight.Remedy, harm: preflight.Symptom} why a remedy that it needs was not chosen
 
@@ -30,6 +31,7 @@ local search = {}
 local filter, union = list.filter, Remedies.union
 -- A remedy stays in the set if the symptom would be twice as large without it.
 local LEAVING_OUT = { factor = 2, counts_any = true }
+local USUAL_SHARE = 0.75 -- A symptom in this share of the runs does not depend on luck.
 local HARM_SEEDS_MIN = 3
 local TUNING_SEEDS_MAX = 6 -- Tuning is advised only against what occurs in about half of the runs.
 
@@ -82,6 +84,28 @@ local function test_pool(remedies, experiment, all)
   return answer == "yes" and answer or left[1] and "no" or "maybe"
 end
 
+local function find_workaround(remedies, experiment, sizes, known, helpers)
+  for _, helper in ipairs(helpers[2] and helpers or {}) do
+    local tuned = remedies:build(union(known, { helper }), experiment.operation.name)
+    if experiment:is_ended(sizes, tuned) then return { helper } end
+  end
+  return helpers
+end
+
+--- Returns true if the pool only makes a defect strike less often. Such an effect is near the limit of what the seeds
+--- can show, so a check that failed on it would pass again after any change of timing.
+local function is_only_rarer(remedies, experiment, all)
+  local base = remedies.base
+  local seeds = experiment:seeds(experiment.compared_count, base, all)
+  local old = experiment:sizes(base, seeds)
+  local is_rarer = #Experiment.summarize(old) < USUAL_SHARE * #seeds
+    and experiment:comparable(experiment:sizes(all, seeds))[1]
+    and defects.explain(experiment, base, old)
+  experiment.workaround = is_rarer and find_workaround(remedies, experiment, old,
+    remedies.required, helpers_of(remedies.known, experiment)) or nil
+  return is_rarer
+end
+
 --- Sets the `answer` of each experiment for the known remedies. Returns those that can help in any experiment.
 local function test_known(state, experiments)
   local remedies, pool = state.remedies, state.remedies.required
@@ -92,18 +116,13 @@ local function test_known(state, experiments)
   trial.each(state.work, experiments, function(experiment)
     experiment.answer = "no"
     if not experiment.tried[1] then return end
-    experiment.answer =
-      test_pool(remedies, experiment, remedies:build(pool, experiment.operation.name))
+    local all = remedies:build(pool, experiment.operation.name)
+    local answer = test_pool(remedies, experiment, all)
+    experiment.answer = answer == "yes" and is_only_rarer(remedies, experiment, all) and "no"
+      or answer
+    experiment.evidence_count = experiment.compared_count
   end)
   return pool
-end
-
-local function find_workaround(remedies, experiment, sizes, known, helpers)
-  for _, helper in ipairs(helpers[2] and helpers or {}) do
-    local tuned = remedies:build(union(known, { helper }), experiment.operation.name)
-    if experiment:is_ended(sizes, tuned) then return { helper } end
-  end
-  return helpers
 end
 
 --- Tests the tuning on what the pool leaves. Returns the pool with those changes that can have helped. Tuning that only
@@ -127,6 +146,7 @@ local function test_tuning(state, experiments, pool)
         experiment.workaround = find_workaround(remedies, experiment, sizes, known, helpers)
       elseif is_smaller(state, experiment, known, tuned[name]) == "yes" then
         experiment.answer, pool = "yes", union(pool, helpers)
+        experiment.evidence_count = experiment.compared_count
         return
       end
     end
@@ -226,14 +246,15 @@ local function find_culprit(state, kept, harm)
   return optional[1]
 end
 
---- Accepts the harm if its culprit removes something more costly, and otherwise rejects the culprit. Returns true if it
---- was accepted.
+--- Accepts the harm if it is a slight outage or its culprit removes something more costly, and otherwise rejects the
+--- culprit. Returns true if it was accepted.
 local function weigh(state, kept, harm, goals)
   local culprit = find_culprit(state, kept, harm)
   local helped = filter(goals,
     function(goal) return #without(goal.needs, culprit) < #goal.needs end)
   for _, goal in ipairs(helped) do
-    if not goal.is_harm and judge.COSTS[goal.kind] < judge.COSTS[harm.kind] then
+    if not is_grave(harm)
+      or not goal.is_harm and judge.COSTS[goal.kind] < judge.COSTS[harm.kind] then
       state.is_excused[Experiment.key(harm.symptoms[1])] = true
       state.side_effects[culprit] = state.side_effects[culprit] or harm.symptoms[1]
       return true

@@ -81,7 +81,7 @@ local function add_budget(site)
   local namespace = workload.namespace ~= "" and workload.namespace or nil
   while is_taken[name] do name = name .. "-pdb" end
   return { at = "spec.replicas",
-    cause = "No PodDisruptionBudget keeps a drain from evicting several pods of @ at once.",
+    cause = "No PodDisruptionBudget makes a drain wait until the last evicted pod of @ is back.",
     text = "Give @ a PodDisruptionBudget with maxUnavailable: 1.",
     resource = { apiVersion = "policy/v1", kind = "PodDisruptionBudget",
       metadata = { name = name, namespace = namespace },

@@ -80,7 +80,9 @@ function pods.enough_grace(site)
   local hook_s = tonumber((steps.fields(site.workload).preStop or ""):match("%d+")) or 0
   local timeout_s = tonumber((edit.setting(site, "SHUTDOWN_TIMEOUT") or ""):match("^(%d+)s?$"))
   if grace_s(site) >= hook_s + GRACE_S and (timeout_s or GRACE_S) >= STOP_S then return end
-  return pods.grace(hook_s + GRACE_S + 15)(site)
+  local proposal = pods.grace(hook_s + GRACE_S + 15)(site)
+  if proposal then proposal.is_minor = grace_s(site) - hook_s > STOP_S + 5 end
+  return proposal
 end
 
 --- Lets the probes that kill a container fail for as long as Kubernetes' defaults do.

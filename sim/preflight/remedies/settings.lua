@@ -153,7 +153,8 @@ function settings.raft_bootstrap(site)
   if not edit.is_on(site, "RAFT_BOOTSTRAP") then return end
   local proposal = edit.set(site, "RAFT_BOOTSTRAP", false,
     "With raft_bootstrap, pods of @ that start on an empty volume can form a second cluster.")
-  proposal.caution = "Apply this only after the cluster has formed."
+  proposal.caution = site.workload.role == "writer"
+    and "Apply this only after the cluster has formed." or nil
   return proposal
 end
 

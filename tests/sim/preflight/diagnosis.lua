@@ -56,13 +56,29 @@ local CASES = {
   { name = "a symptom that needs all the data gets it", expected = "manifests one/stuck [b]",
     run = function(has, run) return { stuck = run.file_count > 4000 and not has.b and {} } end },
   { name = "a remedy that loses data in an omitted operation is rejected",
-    expected = "release one/no_reader <x>", only_one = true,
+    expected = "release one/no_reader <x>", has_two = true,
     run = function(has, run)
       if run.operation == "two" then return { lost = has.a and { files = 1 } } end
       return { no_reader = not (has.a or has.x) and { seconds = 60 } }
     end },
+  { name = "--only cannot weigh that harm", expected = "undecided one/no_reader <x>",
+    has_two = true, only = { "one" },
+    run = function(has, run)
+      if run.operation == "two" then return { lost = has.a and { files = 1 } } end
+      return { no_reader = not (has.a or has.x) and { seconds = 60 } }
+    end },
+  { name = "a slight outage rejects no remedy", expected = "manifests one/no_reader [a]",
+    run = function(has)
+      return { no_reader = not has.a and { seconds = 60 },
+        incomplete = has.a and { seconds = 15, files = 1 } }
+    end },
+  { name = "making a defect rarer is only a workaround", expected = "release one/stuck <x>",
+    advice = true,
+    run = function(has, run)
+      return { stuck = not has.x and run.seed % (has.a and 16 or 2) == (has.a and 7 or 1) and {} }
+    end },
   { name = "another remedy replaces a harmful one", expected = "manifests one/no_reader [c]",
-    only_one = true,
+    has_two = true,
     run = function(has, run)
       if run.operation == "two" then return { lost = has.a and { files = 1 } } end
       return { no_reader = not (has.a or has.c) and { seconds = 60 } }
@@ -107,7 +123,7 @@ local function simulate(case, operation, text, seed)
   for name in text:gmatch("%f[%w]%l%f[%W]") do has[name] = true end
   local run = { operation = operation, text = text, seed = seed,
     file_count = tonumber(text:match("^%d+")) }
-  for kind, size in pairs((operation == "one" or case.only_one) and case.run(has, run) or {}) do
+  for kind, size in pairs((operation == "one" or case.has_two) and case.run(has, run) or {}) do
     symptoms[#symptoms + 1] = size and { id = operation .. "/" .. kind, operation = operation,
       kind = kind, seconds = size.seconds, files = size.files, limit_s = size.seconds and LIMIT_S,
       is_failure = true, seed = seed, failed_seeds = { seed }, sentence = "It fails." } or nil
@@ -153,7 +169,7 @@ for _, case in ipairs(CASES) do
   install(case)
   ---@type any
   local context = { seeds = { 1 }, load = { file_count = 5000 }, unjudged = {},
-    no_fixes = case.no_fixes, fail_on = case.fail_on,
+    no_fixes = case.no_fixes, fail_on = case.fail_on, only = case.only,
     model = { workloads = { {} }, release_title = "Arc" } }
   ---@type any
   local outcome = simulate(case, "one", "5000", 1)
