@@ -84,6 +84,11 @@ source|s,^---,&\n# Source: db/templates/all.yaml,|"${RELEASE:?}" "${CHART:?}" --
 label|s,^metadata: {,&labels: {app.kubernetes.io/managed-by: Helm\, app.kubernetes.io/instance: a}\, ,|a "${CHART:?}" --namespace "${NAMESPACE:?}"
 annotation|s,^metadata: {,&annotations: {meta.helm.sh/release-name: b\, meta.helm.sh/release-namespace: c}\, ,|b "${CHART:?}" --namespace c
 END
+# One release gets one post-renderer, even if only some of its objects name it.
+sed 's/^metadata: {name: arc-reader/metadata: {labels: {app.kubernetes.io\/instance: a}, name: arc-reader/
+    s,^---,&\n# Source: db/templates/all.yaml,; s/ready, port: 8000/ready, port: 8001/' missing.yaml >partly.yaml
+check partly --data 20MiB
+[ "$(echo partly/post-renderer*)" = partly/post-renderer.sh ] || fail "post-renderers:" partly/post-renderer*
 holds source 'fix["templates"] == ["db/templates/all.yaml"]'
 
 # The script gets the files without a simulated object too.

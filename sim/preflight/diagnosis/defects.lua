@@ -40,6 +40,20 @@ local function is_ended(experiment, runs, rows)
   return experiment:is_ended(runs.sizes, candidate.without(runs.candidate, rows), runs.file_count)
 end
 
+--- Leaves out the rows that are not needed to end the symptom: the rarest causes first, and several at a time.
+local function reduce(experiment, runs, kept)
+  local width = #kept // 2
+  while width > 0 do
+    for last = #kept, 1, -width do
+      local fewer = table.move(kept, 1, math.max(last - width, 0), 1, {})
+      table.move(kept, last + 1, #kept, #fewer + 1, fewer)
+      kept = fewer[1] and is_ended(experiment, runs, fewer) and fewer or kept
+    end
+    width = width // 2
+  end
+  return kept
+end
+
 --- Returns a set of the rows that ends the symptom, from which none can be left out.
 local function find_smallest(experiment, runs, rows)
   local likely = list.filter(rows,
@@ -49,17 +63,12 @@ local function find_smallest(experiment, runs, rows)
   end
   local kept = likely[2] and is_ended(experiment, runs, likely) and likely
     or rows[1] and is_ended(experiment, runs, rows) and rows
-  -- The rarest causes are left out first, several at a time.
-  local width = kept and #kept // 2 or 0
-  while kept and width > 0 do
-    for last = #kept, 1, -width do
-      local fewer = table.move(kept, 1, math.max(last - width, 0), 1, {})
-      table.move(kept, last + 1, #kept, #fewer + 1, fewer)
-      kept = fewer[1] and is_ended(experiment, runs, fewer) and fewer or kept
-    end
-    width = width // 2
-  end
-  return kept
+  if not kept then return nil end
+  -- One run is usually enough to choose among them.
+  local first = { candidate = runs.candidate, file_count = runs.file_count,
+    sizes = { (Experiment.summarize(runs.sizes))[1] } }
+  local fewer = reduce(experiment, first, kept)
+  return is_ended(experiment, runs, fewer) and fewer or reduce(experiment, runs, kept)
 end
 
 --- Returns true if the symptom that a candidate often shows ends without the defects of its release.

@@ -31,6 +31,7 @@ local REFILL_S = 60 -- A refill of this length outlasts the limits, and the rest
 local GROWS_WITH_REFILL =
   { lost = true, incomplete = true, no_reader = true, no_writer = true, visible = true }
 local LARGE_FILES = 10000
+local OVERFLOW_FILES = 1280 -- These overflow a pull queue of the default size.
 local SIZE_STEP = 8 -- the factor between two numbers of files
 --- A symptom is removed if its mean size shrinks by this factor.
 Experiment.FACTOR = 4
@@ -147,7 +148,8 @@ function Experiment:choose_size(base, count_max)
   local sizes = self:sizes(base, self:seeds(ROUNDS[2], base))
   local _, mean = Experiment.summarize(sizes)
   while count < count_max and not is_like_table(sizes) do
-    count = 2 * SIZE_STEP * count > count_max and count_max or SIZE_STEP * count
+    count = count < OVERFLOW_FILES and OVERFLOW_FILES or SIZE_STEP * count
+    count = 3 * count > 2 * count_max and count_max or count
     local failures, larger = Experiment.summarize(self:sizes(base, seeds, count))
     if #failures > 1 and larger > 2 * mean then
       self.file_count = count

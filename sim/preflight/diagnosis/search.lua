@@ -106,6 +106,16 @@ local function is_only_rarer(remedies, experiment, all)
   return is_rarer
 end
 
+--- Returns true if a symptom that depends on luck is removed only by remedies for other symptoms, which shift its
+--- timing.
+local function is_incidental(remedies, experiment)
+  local base = remedies.base
+  local own = remedies:build(union(remedies.required, experiment.tried), experiment.operation.name)
+  local old = experiment:sizes(base, experiment:seeds(experiment.compared_count, base, own))
+  return #Experiment.summarize(old) < USUAL_SHARE * #old
+    and experiment:is_smaller(base, own, { counts_any = true }) == "no"
+end
+
 --- Sets the `answer` of each experiment for the known remedies. Returns those that can help in any experiment.
 local function test_known(state, experiments)
   local remedies, pool = state.remedies, state.remedies.required
@@ -118,9 +128,9 @@ local function test_known(state, experiments)
     if not experiment.tried[1] then return end
     local all = remedies:build(pool, experiment.operation.name)
     local answer = test_pool(remedies, experiment, all)
-    experiment.answer = answer == "yes" and is_only_rarer(remedies, experiment, all) and "no"
-      or answer
     experiment.evidence_count = experiment.compared_count
+    experiment.answer = answer == "yes" and (is_only_rarer(remedies, experiment, all)
+      or is_incidental(remedies, experiment)) and "no" or answer
   end)
   return pool
 end

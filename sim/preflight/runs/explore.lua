@@ -89,7 +89,8 @@ local function take_sample(context, operation, result)
     local key = "visible." .. percentile
     if seconds and operation.limits[key] then add_duration(key, seconds) end
   end
-  return { is_error = outcome.verdict == "error", measures = measures }
+  local stuck = list.filter(outcome.symptoms, function(symptom) return symptom.kind == "stuck" end)
+  return { is_error = outcome.verdict == "error", is_stuck = stuck[1] ~= nil, measures = measures }
 end
 
 local function add_tasks(tasks, series, size, seeds)

@@ -9,6 +9,7 @@
 --   * Each failure has also been shown by a small run, or all seeds have run.
 --   * Each seed has run that could exceed a limit, given how much the sizes differ, unless another seed exceeds it.
 --   * One more seed has run for each seed that fails differently at the two sizes.
+-- Only the first two hold once a full-size run is stuck. The operation has then failed, and such runs take the longest.
 local list = require "sim.base.lua.list"
 
 local selection = {}
@@ -21,6 +22,7 @@ local selection = {}
 
 ---@class preflight.Sample what one run showed
 ---@field is_error boolean
+---@field is_stuck boolean
 ---@field measures table<string, preflight.Measure> by a key that all runs of the operation share
 
 ---@class preflight.Samples
@@ -172,6 +174,9 @@ function selection.choose(samples)
     local first = choose_first(samples, worst_small, remaining)
     samples.first_count = #first
     return first
+  end
+  for _, sample in pairs(samples.full) do
+    if sample.is_stuck then return {} end
   end
   local limits, is_chosen = {}, {}
   for _, worst in ipairs { worst_small, worst_full } do

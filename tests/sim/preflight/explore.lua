@@ -39,6 +39,7 @@ local CASES = {
     full = { [2] = 19, [5] = 21 }, runs = ALL, verdict = "fail" },
   { name = "growth with the size widens that margin", usual = 1, small = { [2] = 12, [5] = 10 },
     full = { [2] = 19, [5] = 17 }, runs = "2 5", verdict = "pass" },
+  { name = "a stuck run ends the choice", full = { "stuck" }, runs = "1", verdict = "fail" },
   { name = "an error in a small run is a warning", small = { [3] = "error" }, runs = ALL,
     verdict = "pass", error_seed = 3 },
   { name = "an error at full size is the verdict", full = { "error" }, runs = "1", verdict = "error" },
@@ -49,6 +50,11 @@ local CASES = {
 local function make_result(seconds, limit_s)
   if seconds == "error" then return { verdict = "error", error = "crashed" } end
   local none = { seconds = 0 }
+  if seconds == "stuck" then
+    local result = make_result(0, limit_s)
+    result.verdict, result.violations = "fail", { { place = "wait", detail = "it waits" } }
+    return result
+  end
   return {
     verdict = seconds > limit_s and "fail" or "pass", lost = { count = 0, files = {} },
     violations = { seconds > limit_s and { measure = "no_reader" } or nil },
