@@ -114,7 +114,8 @@ function Experiment:sizes(candidate, seeds, file_count)
   local key, sizes = Experiment.key(self.symptoms[1]), {}
   for index, run in ipairs(trial.run(self.work, { candidate = candidate, seeds = seeds,
     operation = self.operation.name, file_count = file_count or self.file_count })) do
-    sizes[index] = run.is_error and { seconds = ERROR_SIZE, files = ERROR_SIZE }
+    sizes[index] = run.is_error
+      and { seconds = ERROR_SIZE, files = ERROR_SIZE, seed = seeds[index] }
       or list.filter(run.failures, function(each) return Experiment.key(each) == key end)[1]
       or false
   end

@@ -74,7 +74,8 @@ local function test_pool(remedies, experiment, all)
   local base, rule = remedies.base, { counts_any = true }
   local sizes = experiment:count_seeds(base, Experiment.FEW_SEEDS, true)
   if not (experiment.is_rare and is_grave(experiment)) then
-    return experiment:is_smaller(base, all, rule) == "yes" and "yes" or "no"
+    local answer = experiment:is_smaller(base, all, rule)
+    return answer == "maybe" and not is_grave(experiment) and "no" or answer
   elseif stays_in_known_runs(remedies, experiment, sizes) then
     return "no"
   end
@@ -129,8 +130,9 @@ local function test_known(state, experiments)
     local all = remedies:build(pool, experiment.operation.name)
     local answer = test_pool(remedies, experiment, all)
     experiment.evidence_count = experiment.compared_count
-    experiment.answer = answer == "yes" and (is_only_rarer(remedies, experiment, all)
-      or is_incidental(remedies, experiment)) and "no" or answer
+    local is_marginal = answer == "yes" and experiment.kind ~= "lost"
+      and (is_only_rarer(remedies, experiment, all) or is_incidental(remedies, experiment))
+    experiment.answer = is_marginal and "no" or answer
   end)
   return pool
 end
@@ -313,7 +315,11 @@ function search.choose(work, remedies, experiments)
   end
   local is_fixed = {}
   for _, experiment in ipairs(experiments) do
-    if experiment.answer == "yes" then is_fixed[experiment.operation.name] = true end
+    if experiment.answer == "yes" then
+      is_fixed[experiment.operation.name] = true
+    elseif work.events > work.events_max then
+      experiment.answer = "maybe" -- A comparison that was cut short must not blame the release.
+    end
   end
   return { remedies = kept, side_effects = state.side_effects or {}, is_fixed = is_fixed,
     candidate_for = function(each) return remedies:build(kept, each.operation.name) end,

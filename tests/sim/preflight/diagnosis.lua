@@ -92,6 +92,9 @@ local CASES = {
     run = function(has)
       return { lost = not has.a and { files = 1 }, no_reader = has.a and { seconds = 60 } }
     end },
+  { name = "the limit on work blames nothing on the release", expected = "undecided one/no_reader",
+    events = 1e9,
+    run = function(has) return { no_reader = not (has.a or has.x) and { seconds = 15 } } end },
   { name = "--no-fixes decides nothing", expected = "undecided one/lost", no_fixes = true,
     run = function(has) return { lost = not has.b and { files = 3 } } end },
   { name = "--fail-on manifests needs the experiments", expected = "manifests one/lost [b]",
@@ -128,7 +131,7 @@ local function simulate(case, operation, text, seed)
       kind = kind, seconds = size.seconds, files = size.files, limit_s = size.seconds and LIMIT_S,
       is_failure = true, seed = seed, failed_seeds = { seed }, sentence = "It fails." } or nil
   end
-  return { symptoms = symptoms }
+  return { symptoms = symptoms, events = case.events }
 end
 
 local function install(case)
