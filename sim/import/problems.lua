@@ -379,6 +379,9 @@ local KINDS = {
   unquoted_key = { id = "the-value-of-$key-in-$name-is-not-a-string--so-kubernetes-refuses",
     message = "the value of $key in $name is not a string, so Kubernetes refuses that object."
       .. "$assumption", remedy = USE_QUOTES },
+  not_base64 = { remedy = "Put plain text into stringData.",
+    message = "the value of $key in $name is not valid base64, so Kubernetes refuses that object."
+      .. "$assumption" },
   missing_key = { id = "the-pods-would-not-start--because-$name-has-no-key-$key-",
     message = "the pods would not start, because $name has no key $key.",
     remedy = "Add the key, or correct the reference to it." },

@@ -179,6 +179,7 @@ pinned unquoted_variable 18 the-value-of-the-variable-x-is-not-a-string-so-kuber
     's/PORT, valueFrom.*/X, value: 1}/'
 pinned unquoted_key 38 the-value-of-a-b-in-configmap-file-is-not-a-string-so-kuber \
     's/secretKeyRef: {name: keys, key: port/configMapKeyRef: {name: file, key: A_B/'
+pinned not_base64 12 not-base64 's/^stringData: {secret: hunter2, port: "81"}/data: {secret: aHVudGVyMg==, port: "8 1!"}/'
 pinned missing_key 12 the-pods-would-not-start-because-secret-keys-has-no-key-p- 's/key: port/key: p/'
 one_node='s|^      containers|      nodeName: a\n&|; s|^ *readinessProbe|          ports: [{containerPort: 81, hostPort: 81}]\n&|;'
 pinned unschedulable 12 unschedulable-db "$one_node"
@@ -211,7 +212,7 @@ pinned forbidden 5 forbidden-replicas \
 
 # The kinds that are not listed above cannot be findings: one is always doubtful, and check refuses the other.
 printf '%s\n' address_not_headless unknown_image >>tested.txt
-sed -n '/^local KINDS/,/^}/s/^  \([a-z_]*\) = .*/\1/p' "$sources/sim/import/problems.lua" | sort >kinds.txt
+sed -n '/^local KINDS/,/^}/s/^  \([a-z0-9_]*\) = .*/\1/p' "$sources/sim/import/problems.lua" | sort >kinds.txt
 sort -u tested.txt | diff kinds.txt - || fail "the kinds of problems.lua (<) differ from those of this test (>)"
 # The pods of replisim's own node must agree on the secret too, unless they accept a second one.
 sed 's/valueFrom: {secretKeyRef.*/value: one-made-up-secret/' "$sources/tests/data/check/sound-writer-and-readers.yaml" |
@@ -226,4 +227,8 @@ run check "$@"
 grep -q single-writer out.txt || fail "one writer: $(cat out.txt)"
 run check "$@" --at-most no_writer=0s
 ! grep -q single-writer out.txt || fail "one writer with a limit: $(cat out.txt)"
+# Drains of one Node at a time need not show that a budget allows too much.
+sed 's/minAvailable: 2/minAvailable: 1/' "$sources/tests/data/check/sound-three-writers.yaml" >generous.yaml
+run check generous.yaml --only scale --seeds 1 --data 1MB --no-fixes
+grep -q parallel-drain/db out.txt || fail "a generous budget: $(cat out.txt)"
 finish

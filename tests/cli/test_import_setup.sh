@@ -460,7 +460,7 @@ yes|SERVER_HOST is on loopback|s/env: \[/&{name: ARC_SERVER_HOST, value: localho
 no|SERVER_HOST is on loopback|s/env: \[/&{name: ARC_SERVER_HOST, value: localhost}, /; s/^      containers:/&\n        - {name: proxy}/
 yes|variable X is not a string|s/env: \[/&{name: X, value: 1}, /
 yes|ConfigMap c is not a string|s/^ *image:.*/&\n          envFrom: [{configMapRef: {name: c}}]/; 1i {kind: ConfigMap, metadata: {name: c}, data: {X: true}}
-no|Secret c is not valid base64|s/^ *image:.*/&\n          envFrom: [{secretRef: {name: c}}]/; 1i {kind: Secret, metadata: {name: c}, data: {X: hunter2-}}
+yes|Secret c is not valid base64|s/^ *image:.*/&\n          envFrom: [{secretRef: {name: c}}]/; 1i {kind: Secret, metadata: {name: c}, data: {X: hunter2-}}
 yes|has no field spec.template.spec.containers[server].readynessProbe|s/readinessProbe/readynessProbe/
 yes|has no field spec.template.spec.readinessProbe|s/^    *readinessProbe/      readinessProbe/
 no|ordinals.start|s/^  replicas: 3/&\n  ordinals: {start: 10}/
@@ -477,6 +477,7 @@ no|is not cluster.local|s/.peers:/.peers.default.svc.cluster.locl:/
 no|Raft address is an IP address|s/$(POD).peers:92/$(IP):92/; s/env: \[/&{name: IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}, /
 no|because of Service arc-server|1i {kind: Service, metadata: {name: arc-server}, spec: {selector: {app: metrics}}}
 no|cannot form a new cluster|/args:/d
+no|names a namespace, and the pods do not|s/env: \[/&{name: X, valueFrom: {secretKeyRef: {name: c, key: k}}}, /; 1i {kind: Secret, metadata: {name: c, namespace: other}, stringData: {k: v}}
 no|shell without exec|s/^ *args:.*/          command: [sh, -c, ".\/arc | tee log"]/
 yes|each forms a cluster of its own|/args:/d; s/env: \[/&{name: ARC_CLUSTER_RAFT_BOOTSTRAP, value: "true"}, /
 no|with OnDelete|s/^  replicas: 3/&\n  updateStrategy: {type: OnDelete}/

@@ -86,6 +86,7 @@ function budgets.read(controllers)
       arguments = arguments, has_limit = #arguments > 0 }
     spec:at("selector"):use()
     spec:at("unhealthyPodEvictionPolicy"):choice("IfHealthyBudget", "AlwaysAllow", arguments)
+    document.disruptions_allowed = status.disruptions_allowed
     status.name, status.object = document.name, document.number
     status.workloads = list.map(selected, function(controller)
       table.insert(controller.budgets, document)

@@ -173,13 +173,17 @@ local function list_sharing(cluster)
   end
 end
 
---- The simulation drains one Node at a time, which may not show that a budget is missing.
+--- The simulation drains one Node at a time, which may not show that a budget is missing or allows too much.
 local function list_missing_budget(cluster, controller)
-  local loss = list_losses(cluster, controller.setup.nodes)[1]
-  if controller.budgets[1] or controller.replicas < 2 or not loss then return end
+  local budget = controller.budgets[1]
+  local evicted = list.head(controller.setup.nodes,
+    controller.budgets[2] and 0 or budget and budget.disruptions_allowed or controller.replicas)
+  local loss = evicted[2] and list_losses(cluster, evicted)[1]
+  if not loss then return end
   job.leave_unjudged({ "parallel-drain", controller.name }, controller.spec:at("replicas"):place(),
-    "No PodDisruptionBudget selects the pods of %s, so draining several Nodes at once could cost \z
-    %s. The simulation drains one Node at a time.", controller.name, loss)
+    "%s of %s, so draining several Nodes at once could cost %s. The simulation drains one Node at \z
+    a time.", budget and ("PodDisruptionBudget %s allows evicting %d pods"):format(budget.name,
+      #evicted) or "No PodDisruptionBudget selects the pods", controller.name, loss)
 end
 
 -- ---- The result ---------------------------------------------------------------------------------

@@ -158,10 +158,10 @@ local function resolve_reference(setup, holder, config_map_key, secret_key)
   local entries = by_namespace[namespace]
     or by_namespace[namespace ~= "" and "" or json.keys(by_namespace)[1]]
   used_sources[name] = true
-  if not entries and sources[name] then
+  if sources[name] and not (by_namespace[namespace] or by_namespace[""]) then
     setup:doubt("other-namespace", name,
-      "%s is in another namespace. The pods start only if their own namespace "
-      .. "has it too.", name)
+      "%s %s. The pods start only if their own namespace has it too.", name,
+      entries and "names a namespace, and the pods do not" or "is in another namespace")
   elseif not entries then
     setup:note("assumed", "the pods start, although %s is not in the input", name)
     doubt_absent_source(setup, name, spec)
@@ -184,9 +184,7 @@ local function source_value(setup, reference, key, is_required)
     entry.text, entry.is_base64, entry.is_invalid = decoded or Setup.UNKNOWN, false, not decoded
   end
   if entry and entry.is_invalid then
-    setup:doubt("invalid-base64", reference.name,
-      "a value in %s is not valid base64, which Kubernetes refuses. Plain "
-      .. "text belongs in stringData. The simulation assumes a valid value.", reference.name)
+    report_key(setup, "not_base64", reference, key)
   elseif entry and entry.needs_quotes then
     report_key(setup, "unquoted_key", reference, key)
   end

@@ -103,9 +103,9 @@ end
 function evidence.describe_failure(context, finding)
   local experiment = assert(finding.symptoms[1].experiment)
   local work, counts, first = experiment.work, experiment.counts, (finding.defects or {})[1]
-  if experiment.is_blocked then
-    return { is_cut_short = true, text = "No known remedy or defect explains it. Correct the \z
-      other mistakes first, since they may be the cause." }
+  if experiment.is_open then
+    return { is_cut_short = true, text = "No known remedy or defect explains it, so the manifests \z
+      may be the cause. Correct their other findings first." }
   elseif experiment.rejection and context.only then
     return { is_cut_short = true, text = describe_attempts(experiment)
       .. " Check without --only, since the change may be needed in other operations." }

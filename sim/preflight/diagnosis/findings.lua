@@ -48,7 +48,7 @@ local findings = {}
 ---@field is_manual? boolean no patch can apply them, so its first symptom has them as `advice`
 
 ---@class preflight.Experiment
----@field is_blocked? boolean nothing explains the symptom, but the manifests have a mistake without a remedy
+---@field is_open? boolean nothing explains the symptom, and it must not be blamed on the release for that
 
 ---@class preflight.Symptom
 ---@field experiment? preflight.Experiment
@@ -254,12 +254,13 @@ local function diagnose(work, context, open, outcomes, remedies_of)
       and work.events <= work.events_max
   end)
   defects.name(work, left, base, choice)
-  -- A mistake without a remedy stays in all runs, and may be the cause of what nothing else explains.
+  -- A mistake without a remedy stays in all runs, and may be the cause of what nothing else explains. Nor is
+  -- lost data blamed on the release without a defect.
   local mistake_count = #open - #simulated
   for _, remedy in ipairs(remedies.required) do mistake_count = mistake_count - #remedy.mistakes end
   for _, experiment in ipairs(experiments) do
-    if experiment.is_unexplained and mistake_count > 0 then
-      experiment.answer, experiment.is_unexplained, experiment.is_blocked = "maybe", false, true
+    if experiment.is_unexplained and (mistake_count > 0 or experiment.kind == "lost") then
+      experiment.answer, experiment.is_unexplained, experiment.is_open = "maybe", false, true
     end
     context.unjudged[#context.unjudged + 1] = evidence.describe_unexplained(experiment)
     for _, symptom in ipairs(experiment.symptoms) do

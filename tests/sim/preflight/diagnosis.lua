@@ -51,6 +51,8 @@ local CASES = {
     run = function(has) return { lost = not (has.x and has.z) and { files = 1 } } end },
   { name = "what nothing explains is not judged", expected = "release one/stuck",
     unjudged = "cause/one/stuck", run = function() return { stuck = {} } end },
+  { name = "a loss that nothing explains stays undecided", expected = "undecided one/lost",
+    run = function() return { lost = { files = 1 } } end },
   { name = "a rare loss stays undecided", expected = "undecided one/lost",
     run = function(has, run) return { lost = run.seed == 1 and not has.a and { files = 1 } } end },
   { name = "a symptom that needs all the data gets it", expected = "manifests one/stuck [b]",
