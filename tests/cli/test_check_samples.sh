@@ -21,7 +21,7 @@ for sample in "$samples"/${SAMPLES:-*}.yaml; do
     expect_first_fix "$name" "$@"
     sh "$name/try-fixes.sh" "$sample" >"$name/fixed.yaml" || fail "$name: kubectl refuses the patches"
     run check "$name/fixed.yaml" "$@" --fail-on manifests
-    expect 0 PASS "$name with its fixes"
+    expect 0 '' "$name with its fixes"
 done
 
 for sample in "$samples"/sound-*.yaml "$sources/docs/deploy/statefulset.yaml"; do
