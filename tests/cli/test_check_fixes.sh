@@ -67,6 +67,12 @@ s/ready, port: 8000/ready, port: web/|port: web|Set port: 8000
 s/"$(POD_NAME)"/one/|NODE_ID|valueFrom.fieldRef
 END
 
+# A claim at the wrong path hides that it is also too small, and one fix corrects both.
+sed 's|mountPath: /app/data|mountPath: /srv|; s/30Gi/10Mi/' sound.yaml >wrong.yaml
+run check wrong.yaml --data 20MiB --seeds 1 --only scale --out wrong
+[ "$(json wrong/check.json 'report["findings"][0].get("fix", {}).get("changes")')" = "['volume-mount', 'volume-size']" ] ||
+    fail "a hidden mistake gets no fix: $(cat out.txt)"
+
 # The options and routes of `replisim node` are read too. Each row has the first finding's kind, and its fix or advice.
 while IFS='|' read -r edit operation kind answer; do
     sed "$edit" "$samples/sound-three-writers.yaml" >wrong.yaml

@@ -231,4 +231,8 @@ run check "$@" --at-most no_writer=0s
 sed 's/minAvailable: 2/minAvailable: 1/' "$sources/tests/data/check/sound-three-writers.yaml" >generous.yaml
 run check generous.yaml --only scale --seeds 1 --data 1MB --no-fixes
 grep -q parallel-drain/db out.txt || fail "a generous budget: $(cat out.txt)"
+# No remedy reads a field of the wrong type.
+sed 's/serviceName: db/serviceName: true/' sound.yaml >typed.yaml
+run check typed.yaml --only scale --seeds 1 --data 1MB
+expect 1 '' "a serviceName that is not a string"
 finish

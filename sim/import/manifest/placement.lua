@@ -43,6 +43,10 @@ local function schedule_all(controllers)
         in which the pods are scheduled. The simulation uses an order that works.",
         schedule.at_risk.name)
     end
+    if schedule.may_spread then
+      job.leave_unjudged({ "start-order", "sharing" }, nil, "Which pods share a Node depends on \z
+        the order in which they are scheduled. The simulation uses one order.")
+    end
     if schedule.nodes then return schedule end
     if schedule.pending then report_pending("unschedulable", schedule) end
     for _, controller in ipairs(schedule.pending and { schedule.pending } or controllers) do

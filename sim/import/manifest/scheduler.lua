@@ -26,6 +26,7 @@ local LEVELS = { "node", "zone" }
 ---@field pending? table the controller of the pod that found no Node
 ---@field obstacle? import.PlacementRule the rule that kept it out
 ---@field at_risk? table a controller whose pods find no Node if the workloads start in another order
+---@field may_spread? boolean the pods use more Nodes if the workloads start in another order
 
 local work_count = 0
 
@@ -265,15 +266,24 @@ local function place_in_order(controllers, surging, is_reversed)
   return { nodes = nodes, zones = state.zones }
 end
 
+local function count_nodes(schedule)
+  return #list.group(schedule.nodes, function(node) return node end)
+end
+
 --- Places all pods. On success, each pod in `setup.nodes` is a key of the result's `nodes`.
 ---@param controllers table[]
 ---@param surging? table a controller that has one more pod, of a new revision
 ---@return import.Schedule
 function scheduler.place(controllers, surging)
   local schedule = place_in_order(controllers, surging, false)
-  local reversed = schedule.pending and controllers[2]
+  local is_shared = not surging and schedule.nodes and count_nodes(schedule) < #schedule.nodes
+  local reversed = (schedule.pending or is_shared) and controllers[2]
     and place_in_order(controllers, surging, true)
   if not (reversed and reversed.nodes) then return schedule end
+  if is_shared then
+    schedule.may_spread = count_nodes(reversed) > count_nodes(schedule)
+    return schedule
+  end
   reversed.at_risk = schedule.pending
   return reversed
 end

@@ -132,6 +132,7 @@ local function group_remedies(choice, experiments)
     return group_of[name]
   end
   for _, remedy in ipairs(choice.remedies) do
+    if remedy.joins then group_of[remedy.change.name] = group_of[remedy.joins.change.name] end
     if remedy.mistakes then add(remedy, remedy.mistakes) end
   end
   local goals = filter(experiments, function(each) return each.answer == "yes" end)

@@ -10,6 +10,8 @@ local list = require "sim.base.lua.list"
 ---@field only? table<string, true> the names of the workloads; by default all
 ---@field steps preflight.Step[] what it did when it was found
 ---@field affects table<string, true> the names of the operations whose scenario it changes
+---@field uncovered preflight.Symptom[] the mistakes that only show with it
+---@field joins? preflight.Remedy the one that uncovered its mistakes, if the user's manifests show none of them
 ---@field mistakes? preflight.Symptom[] those that it removes without any run
 
 ---@class preflight.Remedies
@@ -81,18 +83,19 @@ local function list_mistakes(tried)
 end
 
 --- Returns the remedy that the change adds to `applied`, and the mistakes that are left. Returns nil if the change does
---- not apply, or makes a mistake itself.
+--- not apply, or makes a mistake itself. Putting the files on a claim that is too small only uncovers a mistake.
 local function try(self, applied, change, only)
   local names = {}
   for name in pairs(only or {}) do names[#names + 1] = name end
   self.count = self.count + 1
   local remedy = { key = change.name .. " " .. table.concat(names, " "), rank = self.count,
-    change = change, only = only, affects = {} }
+    change = change, only = only, affects = {}, uncovered = {} }
   local old, new = self:build(applied), self:build(Remedies.union(applied, { remedy }))
   if new == old then return nil end
   local known, left = list_mistakes(old), list_mistakes(new)
-  for id in pairs(left) do
-    if not known[id] then return nil end
+  for id, symptom in pairs(left) do
+    if not known[id] and symptom.kind ~= "no_room" then return nil end
+    if not known[id] then remedy.uncovered[#remedy.uncovered + 1] = symptom end
   end
   for name, operation in pairs(new.operations) do
     remedy.affects[name] = operation.text ~= (old.operations[name] or {}).text or nil
@@ -102,6 +105,7 @@ local function try(self, applied, change, only)
 end
 
 local function find_required(self, mistakes)
+  local uncovered_by = {}
   for _, change in ipairs(changes) do
     local only = {}
     local function is_gone(left, symptom)
@@ -121,8 +125,13 @@ local function find_required(self, mistakes)
       remedy, left = try(self, self.required, change, not change.is_for_all and only or nil)
     end
     if remedy then
-      remedy.mistakes = list.filter(mistakes, function(each) return is_gone(left, each) end)
+      local gone = list.filter(mistakes, function(each) return is_gone(left, each) end)
+      remedy.mistakes = list.filter(gone, function(each) return not uncovered_by[each] end)
+      remedy.joins = not remedy.mistakes[1] and uncovered_by[gone[1]] or nil
       mistakes = list.filter(mistakes, function(each) return not is_gone(left, each) end)
+      for _, each in ipairs(remedy.uncovered) do
+        mistakes[#mistakes + 1], uncovered_by[each] = each, remedy
+      end
       table.insert(self.required, remedy)
     end
   end
@@ -140,7 +149,8 @@ function Remedies:find(applied, is_tuning)
         function(workload) return { [workload.name] = true } end)
     for _, only in ipairs((change.is_tuning or false) == is_tuning and scopes or {}) do
       local remedy = try(self, Remedies.union(applied, found), change, only or nil)
-      found[#found + 1] = remedy and next(remedy.affects) and remedy or nil
+      found[#found + 1] = remedy and next(remedy.affects) and not remedy.uncovered[1] and remedy
+        or nil
     end
   end
   return found

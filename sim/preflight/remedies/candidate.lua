@@ -70,6 +70,8 @@ end
 ---@return preflight.Proposal?
 function candidate.propose(context, change, workload)
   local model = context.target or context.model
+  -- Remedies read fields without checking their types.
+  if patch.find(model.problems, "code", "wrong_type") then return nil end
   local spec = model.objects[workload.object].value.spec
   local proposal = change.propose { model = model, load = context.load, workload = workload,
     spec = spec, pod = spec.template.spec,

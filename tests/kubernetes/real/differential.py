@@ -109,8 +109,8 @@ class Comparison:
                 return disagreements
         finally:
             deployment.remove()
-        # Affinity to pods that are not in the input is not simulated.
-        if any(each["name"].endswith("/affinity") for each in check.report["not_judged"]):
+        # Affinity to pods outside the input is not simulated, and some sharing depends on the order of pods.
+        if any(each["name"].endswith(("/affinity", "start-order/sharing")) for each in check.report["not_judged"]):
             self.counts["placements not judged"] += 1
             return []
         workloads = [item for item in objects if item["kind"] in mutations.WORKLOADS]
