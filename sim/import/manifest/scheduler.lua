@@ -266,8 +266,14 @@ local function place_in_order(controllers, surging, is_reversed)
   return { nodes = nodes, zones = state.zones }
 end
 
+--- Returns the number of Nodes that have pods, and the number of pods.
 local function count_nodes(schedule)
-  return #list.group(schedule.nodes, function(node) return node end)
+  local is_used, node_count, pod_count = {}, 0, 0
+  for _, node in next, schedule.nodes do
+    node_count, pod_count = node_count + (is_used[node] and 0 or 1), pod_count + 1
+    is_used[node] = true
+  end
+  return node_count, pod_count
 end
 
 --- Places all pods. On success, each pod in `setup.nodes` is a key of the result's `nodes`.
@@ -276,12 +282,14 @@ end
 ---@return import.Schedule
 function scheduler.place(controllers, surging)
   local schedule = place_in_order(controllers, surging, false)
-  local is_shared = not surging and schedule.nodes and count_nodes(schedule) < #schedule.nodes
+  local node_count, pod_count = 0, 0
+  if schedule.nodes and not surging then node_count, pod_count = count_nodes(schedule) end
+  local is_shared = node_count < pod_count
   local reversed = (schedule.pending or is_shared) and controllers[2]
     and place_in_order(controllers, surging, true)
   if not (reversed and reversed.nodes) then return schedule end
   if is_shared then
-    schedule.may_spread = count_nodes(reversed) > count_nodes(schedule)
+    schedule.may_spread = count_nodes(reversed) > node_count
     return schedule
   end
   reversed.at_risk = schedule.pending
