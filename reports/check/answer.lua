@@ -211,7 +211,7 @@ function answer.next(check)
   return { { "next", { text } }, { "", { command }, is_command = true } }
 end
 
---- What a check proves about each kind of symptom. %s is its limit.
+--- Each row says what a passing check shows about one kind of symptom. %s is its limit.
 local CLAIMS = {
   { "lost", text = "No acknowledged data is lost" },
   { "unregistered", text = "Every acknowledged file is registered" },

@@ -221,7 +221,7 @@ local function pod_template(document)
     or document.kind == "Pod" and object or nil
 end
 
---- A pod is no endpoint of a named targetPort that it does not declare.
+--- A pod is not an endpoint of a named targetPort that it does not declare.
 local function check_other_pods(selected, others)
   local service, setup = selected.service, selected.controller.setup
   local entry = list.filter(value.list(service.value, "spec.ports"),

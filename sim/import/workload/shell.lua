@@ -348,7 +348,7 @@ function Shell:and_or(is_active, is_condition)
   while self:peek() == "&&" or self:peek() == "||" do
     local is_and = self:take("&&") or not self:take("||")
     self:skip_lines()
-    -- It does not matter whether a program fails if the script then only goes on, or exits.
+    -- A program's failure does not matter if the script then only goes on, or exits.
     local is_moot = not is_and and (self:peek() == "true" or self:peek() == "exit")
     if is_active and not self.is_over and not is_moot
       and (status == "unknown" or status == "likely" and not is_and) then

@@ -3,7 +3,8 @@ local patch = require "sim.preflight.model.patch"
 
 local helm = {}
 
-local ARC_CHART = "^arc%-enterprise%-%d" -- It has the lists writer.extraEnv, reader.extraEnv and compactor.extraEnv.
+-- Arc's chart has the lists writer.extraEnv, reader.extraEnv and compactor.extraEnv.
+local ARC_CHART = "^arc%-enterprise%-%d"
 
 ---@class preflight.Release a Helm release
 ---@field name? string absent if the manifests do not show it

@@ -1,7 +1,7 @@
 -- Groups the symptoms of a check into findings, and decides by experiment whose each one is.
 --
 -- A finding is the manifests' if known remedies remove it without causing a worse one. Otherwise it is the release's.
--- It is undecided, and fails like one of the manifests, if no experiment ran or the symptom is too rare for one.
+-- A finding is undecided, and fails like one of the manifests, if no experiment ran or none could decide.
 local Experiment = require "sim.preflight.diagnosis.experiment"
 local Remedies = require "sim.preflight.diagnosis.remedies"
 local candidate = require "sim.preflight.remedies.candidate"
