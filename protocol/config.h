@@ -34,6 +34,9 @@ struct rp_config {
     rp_time_ns replication_reconciliation_interval_ns;
     uint32_t replication_catchup_queue_high_water_ppm; /* 0.8 = 800000; integer by decision */
     bool is_query_gate_on_catchup;
+    bool is_raft_pre_vote;
+    bool is_stale_local_sweep;
+    uint32_t stale_local_sweep_max_ppm;
     /* reconciliation.* (behaviour.md 12.3) */
     bool is_reconciliation_enabled, is_reconciliation_dry_run;
     rp_time_ns reconciliation_grace_ns;
@@ -47,6 +50,9 @@ struct rp_config {
     rp_time_ns buffer_age_max_ns;
     uint32_t buffer_row_count_max;
     bool is_wal_enabled, is_auth_enabled;
+    rp_time_ns ingest_fence_after_ns; /* 0: derived from the health checks */
+    rp_time_ns write_forward_timeout_ns;
+    char *wal_ack_mode;
     char *wal_sync_mode;
     /* Ours, not of the reference: */
     rp_time_ns scrub_interval_ns;       /* 0: off */

@@ -82,6 +82,11 @@ static const struct rp_key_use PHASE2_KEYS[] = {
     {"max_staleness", IGNORED, "stays ready"},
     {"second_shared_secret", IGNORED, "has one secret"},
     {"zone", IGNORED, "has no zones"},
+    {"raft_pre_vote", IGNORED, NULL},
+    {"ingest_fence_after_ms", IGNORED, NULL},
+    {"write_forward_timeout_ms", IGNORED, NULL},
+    {"stale_local_sweep", IGNORED, NULL},
+    {"wal.ack_mode", IGNORED, NULL},
     {"auth.", IGNORED, "opens HTTP at once"},
     {"ingest.", USED, FOR_CLIENTS},
     {"wal.", USED, FOR_CLIENTS},
@@ -278,6 +283,34 @@ static const struct rp_ingest_rules ARC_26_09_INGEST[] = {
     .traits.walk_pages = RP_WALK_TO_THE_END,                                                       \
     .traits.reconciliation = RP_RECONCILE_OWN_COPY_GONE_WHEN_READY
 
+/* ---- arc-27.01 ------------------------------------------------------------------------------- */
+
+static const struct rp_known_defect ARC_27_01_DEFECTS[] = {
+    {0},
+};
+
+static const struct rp_key_use ARC_27_01_KEYS[] = {
+    {"raft_pre_vote", USED, NULL},
+    {"ingest_fence_after_ms", USED, FOR_CLIENTS},
+    {"write_forward_timeout_ms", USED, FOR_CLIENTS},
+    {"stale_local_sweep", USED, NULL},
+    {"wal.ack_mode", USED, FOR_CLIENTS},
+    {0},
+};
+
+static const struct rp_ingest_rules ARC_27_01_INGEST[] = {
+    {.has_buffer = true, .awaits_leader = true, .wal_recovers = true, .honours_shutdown_timeout = true,
+     .has_ready_write = true, .registers_last_flush = true},
+    {0},
+};
+
+#define ARC_27_01                                                                                  \
+    SUCCESSOR_OF(ARC_26_09, "arc-27.01", "a preview of Arc 27.01.1, with its defects"),            \
+    .versions = {"27.01.1", "27.01.1", .preview_commit = "1097ae43"},                              \
+    .defects = ARC_27_01_DEFECTS,                                                                  \
+    .keys = ARC_27_01_KEYS,                                                                        \
+    .ingest = ARC_27_01_INGEST
+
 /* ---- current --------------------------------------------------------------------------------- */
 
 static const struct rp_key_use CURRENT_KEYS[] = {
@@ -292,6 +325,10 @@ static const struct rp_key_use CURRENT_KEYS[] = {
     {"replication_retry_max_attempts", USED, "each attempt asks all peers in turn"},
     {"replication_queue_size", USED, "files that do not fit are fetched later"},
     {"shutdown_timeout", USED, "in a simulation it follows the grace period unless it is set"},
+    {"raft_pre_vote", IGNORED, NULL},
+    {"ingest_fence_after_ms", IGNORED, NULL},
+    {"write_forward_timeout_ms", IGNORED, NULL},
+    {"stale_local_sweep", IGNORED, NULL},
     {"auth.", IGNORED, "has no API for clients"},
     {"ingest.", IGNORED, "has no buffer"},
     {"wal.", IGNORED, "acknowledges a write after its flush"},
@@ -413,7 +450,7 @@ static const struct rp_release_description CURRENT = {
 /* A later initializer of a member overrides an earlier one (C11 6.7.9), which is intended here. */
 #pragma GCC diagnostic push
 #pragma GCC diagnostic ignored "-Woverride-init"
-static const struct rp_release_description ARC_RELEASES[] = {{PHASE2}, {PHASE3}, {ARC}, {ARC_26_09}};
+static const struct rp_release_description ARC_RELEASES[] = {{PHASE2}, {PHASE3}, {ARC}, {ARC_26_09}, {ARC_27_01}};
 #pragma GCC diagnostic pop
 /* clang-format on */
 

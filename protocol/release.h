@@ -18,6 +18,7 @@ enum rp_release {
     RP_RELEASE_PHASE3,
     RP_RELEASE_ARC,
     RP_RELEASE_ARC_26_09,
+    RP_RELEASE_ARC_27_01,
     RP_RELEASE_CURRENT = 7,
     RP_RELEASE_COUNT /* the length of an array that is indexed by release */
 };

@@ -52,6 +52,8 @@ struct rp_release_description {
             *approximation; /* which state of Arc the model follows; NULL if it follows `last` */
         /* The versions before this one have defects of replication that the model lacks. May be NULL. */
         const char *first_exact;
+        /* The commit of Arc's development branch that the model follows. NULL if it follows a released version. */
+        const char *preview_commit;
     } versions;
     /* These lists hold the changes from the predecessor, and end with a zero row. The first matching row counts. */
     const struct rp_known_defect *defects;

@@ -88,9 +88,11 @@ local function draw_cluster(rng, drawn)
 end
 
 -- Only `arc` and `current` accept each other's MACs. A cluster therefore begins with any other release on all nodes,
--- and the action `upgrade` mixes it.
+-- and the action `upgrade` mixes it. A preview has no settled wire protocol, so it is not mixed with `current`.
 local function draw_releases(rng, drawn, ids)
-  local older = draw.some(rng, tables.releases, function(name) return name ~= "current" end)
+  local older = draw.some(rng, tables.releases, function(name)
+    return name ~= "current" and not tables.release_facts[name].preview_commit
+  end)
   local release = rng:chance(0.6) and "arc" or rng:pick(older)
   local share = release == "arc" and rng:pick{ 0.3, 0.6 } or 1
   drawn.cluster.releases, drawn.cluster.leader = by_node(rng, ids, share, { release }), nil

@@ -28,9 +28,10 @@ static json_t *facts_of(enum rp_release release)
         {"renews_idle_connections", traits->forward_idle == RP_FORWARD_IDLE_RENEWED},
     };
     json_t *facts =
-        json_pack("{ss ss* si}", "name", described->name, "version",
+        json_pack("{ss ss* ss* si}", "name", described->name, "version",
                   described->versions.approximation == NULL ? described->versions.last : NULL,
-                  "stop_delay_s", (int)traits->stop_delay_s);
+                  "preview_commit", described->versions.preview_commit, "stop_delay_s",
+                  (int)traits->stop_delay_s);
     for (size_t row = 0; row < sizeof flags / sizeof flags[0]; row++) {
         json_object_set_new(facts, flags[row].name, json_boolean(flags[row].is_true));
     }

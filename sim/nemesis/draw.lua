@@ -128,6 +128,11 @@ local function draw_value(rng, key, is_workable)
   return bounds and math.max(bounds[1], math.min(value, bounds[2])) or value
 end
 
+--- Returns true if the first release that uses the key is a preview, which runs only when the user selects it.
+local function is_of_preview(key)
+  return key.releases[1] and tables.release_facts[key.releases[1]].preview_commit ~= nil
+end
+
 --- Draws a configuration for all nodes or for some, with which the cluster can work, or else an extreme one.
 ---@param rng replisim.Rng
 ---@param share number the probability with which each key is set
@@ -138,6 +143,7 @@ function draw.config(rng, share, use, prefix)
   local config = {}
   for _, key in ipairs(tables.config) do
     local is_drawable = key.settable and not key.per_node and not key.for_clients and #key.edges > 0
+      and not is_of_preview(key)
     if is_drawable and key.name:find(prefix or "", 1, true) == 1 and rng:chance(share) then
       config[key.name] = draw_value(rng, key, use ~= "extreme")
     end

@@ -34,14 +34,14 @@ expect()
     [ -z "$2" ] || grep -Eq -- "$2" "$scratch/err.txt" || fail "$3: error without $2: $(cat "$scratch/err.txt")"
 }
 
-# newest_arc: prints the name of the newest release of Arc, and the version that it models.
+# newest_arc: prints the name of the newest release of Arc that is not a preview, and the version that it models.
 newest_arc()
 {
     echo 'return { name = "newest", closing = "short", run = function(c)
       local tables = require "replisim.tables"
       for index = #tables.releases, 1, -1 do
         local facts = tables.release_facts[tables.releases[index]]
-        if facts.version then return print(facts.name .. " " .. facts.version) end
+        if facts.version and not facts.preview_commit then return print(facts.name .. " " .. facts.version) end
       end end }' >"$scratch/newest.lua"
     "$program" run "$scratch/newest.lua" 2>&1 >/dev/null | sed 's/.*\] //'
 }

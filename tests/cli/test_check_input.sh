@@ -127,7 +127,7 @@ refused 'standard input can be only one' - --to - <arc.yaml
 
 newest=$(newest_arc | cut -d ' ' -f 2)
 for image in arc arc:latest arc:26.09 arc:26.12.1 arc:99.01.1 arc@sha256:0123; do
-    case $image in arc:26.*) advised=26.09.4 ;; *) advised=$newest ;; esac
+    case $image in arc:26.*) advised=26.09.4 ;; arc:99.*) advised=27.01.1 ;; *) advised=$newest ;; esac
     edited "s/arc:26.09.4/$image/"
     refused "^edited.yaml:11: store: the image $image .* --release $advised" edited.yaml
 done

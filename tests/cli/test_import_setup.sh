@@ -106,7 +106,7 @@ arc:26.05.1 26.05.1 Arc 26.05.1 has no model
 arc:26.06 arc Arc 26.06 has no model
 arc:26.09.1 arc Arc 26.09.1 has no model
 arc:26.09.10 arc-26.09 Arc 26.09.10 may differ
-arc:99.01.1 $newest Arc 99.01.1 may differ
+arc:99.01.1 arc-27.01 Arc 99.01.1 may differ
 arc:latest $newest The image arc:latest names no version
 arc:current $newest The image arc:current names no version
 mirror.example:5000/arc $newest The image arc names no version

@@ -5,6 +5,7 @@ local releases = {}
 ---@class releases.Facts
 ---@field name string
 ---@field version? string the version of Arc that the release models exactly, such as "26.09.4"
+---@field preview_commit? string the commit that the model follows, if Arc has not released that version
 ---@field stop_delay_s integer how long a node keeps working after SIGTERM
 ---@field is_arc boolean the release is a model of Arc
 ---@field honours_server_host boolean all of its versions listen on the address in `server.host`
@@ -51,8 +52,8 @@ releases.defects = native.defects
 local arc_names = {}
 for name, facts in pairs(releases.by_name) do
   arc_names[#arc_names + 1] = facts.is_arc and name or nil
-  --- The newest release that models a version of Arc.
-  releases.newest = facts.version and facts or releases.newest
+  --- The newest release that models a released version of Arc.
+  releases.newest = facts.version and not facts.preview_commit and facts or releases.newest
 end
 
 --- Formats a set of releases, as in "phase2, arc and later Arc models". A release that only inherits changes no text.
