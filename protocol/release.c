@@ -11,11 +11,15 @@
 #include "protocol/base/panic.h"
 #include "protocol/release_description.h"
 
+/* The defects of the older releases have no `source`. */
+#pragma GCC diagnostic ignored "-Wmissing-field-initializers"
+
 /* clang-format off */
 /* A release inherits everything except its name, its summary and its versions. */
 #define SUCCESSOR_OF(predecessor, its_name, its_about)                                             \
     predecessor, .name = (its_name), .about = (its_about), .versions = {0}
 #define FIXED   NULL
+#define STAYS   ""
 #define IGNORED true
 #define USED    false
 #define FOR_CLIENTS "only in scenarios with c:clients"
@@ -492,7 +496,8 @@ const char *rp_release_defect(enum rp_release release, const char *property)
          at = predecessor_of(at)) {
         for (const struct rp_known_defect *row = at->defects; row != NULL && row->property != NULL;
              row++) {
-            if (strcmp(row->property, property) == 0) {
+            const bool is_inherited = row->reason != NULL && strcmp(row->reason, STAYS) == 0;
+            if (!is_inherited && strcmp(row->property, property) == 0) {
                 return row->reason;
             }
         }

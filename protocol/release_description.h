@@ -7,8 +7,11 @@
 /* A defect that violates several properties has a row for each of them. */
 struct rp_known_defect {
     const char *property; /* a name of docs/properties.md */
-    /* "SECTIONS: text", with sections of behaviour.md, or of wire.md after "wire". NULL: the release fixed it. */
+    /* "SECTIONS: text", with sections of behaviour.md, or of wire.md after "wire". NULL: the release fixed it.
+     * Empty: the predecessor's reason still applies. */
     const char *reason;
+    /* The file and function of Arc that has the defect, or the behaviour that removed it. May be NULL. */
+    const char *source;
 };
 
 /* Says what a release does with the configuration keys that begin with `prefix` (behaviour.md 14). */

@@ -101,6 +101,7 @@
 ---@field shortcuts? boolean|fun(params: table, drawn: table): any # skips events whose outcome is certain. Random delays are then drawn differently, so a seed may give another run. `--set` overrides it, and live runs ignore it
 ---@field expect? replisim.Scenario.expect|fun(params: table, drawn: table): any
 ---@field breaks? table<string, string> # by release or range of releases, the property that it must violate; `replisim matrix` checks this
+---@field source? string # one line on where Arc's source has the defect in `breaks`, or what fixed it
 ---@field run fun(c: replisim.Cluster)
 
 ---@class (exact) replisim.Cluster.wait

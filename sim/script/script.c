@@ -355,6 +355,7 @@ int script_read_about(const char *path, struct script_about *about_out)
     if (is_ok) {
         *about_out = declaration.head;
         sim_make_printable(&about_out->about);
+        sim_make_printable(&about_out->source);
     } else {
         *about_out = (struct script_about){0};
         script_about_clear(&declaration.head);

@@ -23,12 +23,12 @@ cut -d '|' -f 3 page.md | grep '^ `' | sort | uniq -d >twice.txt
 
 # Of a folder with other things in it.
 mkdir -p mine/deep/er
-printf 'return { name = "one", about = "A | bar,\\nand a line.", run = function(c) end, breaks = { arc = "converges", phase2 = "converges", phase3 = "liveness" } }\n' >mine/one.lua
+printf 'return { name = "one", about = "A | bar,\\nand a line.", run = function(c) end, breaks = { arc = "converges", phase2 = "converges", phase3 = "liveness" }, source = "In a | b." }\n' >mine/one.lua
 printf 'return { name = "two", run = function(c) end }\n' >mine/deep/er/two.lua
 printf 'return {}\n' >mine/_helper.lua
 run list scenarios --markdown mine
 expect 0 '' "a page of a folder"
-grep -qF '| `one.lua` | `one` | A \| bar, and a line. | `converges` in phase2, arc; `liveness` in phase3 |' out.txt ||
+grep -qF '| `one.lua` | `one` | A \| bar, and a line. | `converges` in phase2, arc; `liveness` in phase3. In a \| b. |' out.txt ||
     fail "the row of one.lua: $(cat out.txt)"
 grep -qF '## deep/er: 1' out.txt || fail "the theme of two.lua: $(cat out.txt)"
 grep -qF '2 scenarios in 2 folders' out.txt || fail "the counts: $(cat out.txt)"

@@ -23,9 +23,9 @@ static json_t *scenario_json(const char *path, const struct script_about *about)
                                                     "property", property));
         }
     }
-    return json_pack("{so so? so? so}", "path", json_string_nocheck(path), "name",
+    return json_pack("{so so? so? so? so}", "path", json_string_nocheck(path), "name",
                      json_string_nocheck(about->name), "about", json_string_nocheck(about->about),
-                     "breaks", breaks);
+                     "source", json_string_nocheck(about->source), "breaks", breaks);
 }
 
 /* Appends the scenarios of a path to `rows`. Returns false after printing an error. A file that cannot be read gets a

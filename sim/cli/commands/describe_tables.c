@@ -65,6 +65,23 @@ static void add_row(json_t *tables, const char *table, const char *name, const c
     json_array_append_new(json_object_get(tables, table), row);
 }
 
+/* Returns what the releases' own rows say about Arc's source. A release that only inherits adds nothing. */
+static json_t *defect_sources(enum sim_property property)
+{
+    json_t *sources = json_array();
+    RP_FOR_EACH_RELEASE (release) {
+        for (const struct rp_known_defect *row = rp_release_describe(release)->defects;
+             row != NULL && row->property != NULL; row++) {
+            if (row->source != NULL && strcmp(row->property, sim_property_name(property)) == 0) {
+                json_array_append_new(
+                    sources, json_pack("{ss ss sb}", "release", rp_release_name(release), "text",
+                                       row->source, "is_fixed", row->reason == NULL));
+            }
+        }
+    }
+    return sources;
+}
+
 static void add_properties(json_t *tables)
 {
     for (enum sim_property property = 0; property < SIM_PROPERTY_COUNT; property++) {
@@ -79,9 +96,10 @@ static void add_properties(json_t *tables)
             }
         }
         add_row(tables, "properties", sim_property_name(property), sim_property_about(property),
-                json_pack("{ss si ss* ss so}", "rank", sim_rank_name(rank), "order", (int)rank,
+                json_pack("{ss si ss* ss so so}", "rank", sim_rank_name(rank), "order", (int)rank,
                           "details", sim_property_details(property), "judged",
-                          sim_property_judged(property), "broken_by", broken_by));
+                          sim_property_judged(property), "broken_by", broken_by, "sources",
+                          defect_sources(property)));
     }
     for (size_t index = 0; index < sim_sweep_property_count(); index++) {
         const struct sim_sweep_property *property = sim_sweep_property_at(index);

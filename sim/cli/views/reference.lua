@@ -30,6 +30,10 @@ local function property_entry(row)
     lines[#lines + 1] = ("- Known to be violated by %s: %s (%s.md, %s)."):format(known[1], reason,
       wire == "" and "behaviour" or wire, section)
   end
+  for _, source in ipairs(row.sources or {}) do
+    local form = source.is_fixed and "- Fixed in %s: %s." or "- In the source of %s: %s."
+    lines[#lines + 1] = form:format(source.release, source.text)
+  end
   return { name = row.name, kind = "property: " .. row.rank, text = table.concat(lines, "\n") }
 end
 

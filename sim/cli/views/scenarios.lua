@@ -105,6 +105,9 @@ local function breaks_cell(breaks)
   end), "; ")
 end
 
+--- Returns the text as it can stand in a cell of a Markdown table.
+local function cell(text) return (text:gsub("|", "\\|"):gsub("[\r\n]", " ")) end
+
 --- Prints one table for each folder.
 ---@param out terminal.Output
 ---@param listing cli.Listing
@@ -114,15 +117,20 @@ function scenarios.page(out, listing)
   out.raw("# Scenarios\n\nThis page lists %s in %s. `replisim run NAME` runs one, and "
     .. "`replisim describe NAME`\nshows its parameters, which `--set KEY=VALUE` changes. The last "
     .. "column names the property that an Arc\nrelease violates in the scenario "
-    .. "(`--set release=arc`); `replisim matrix NAME` verifies this.",
+    .. "(`--set release=arc`); `replisim matrix NAME` verifies this. The column also says where\n"
+    .. "the defect is in Arc's source, or what fixed it.",
     count(#listing.scenarios, "scenario"), count(#folders, "folder"))
   for _, folder in ipairs(folders) do
     out.raw("\n## %s: %d\n", folder[1].folder, #folder)
     out.raw("| file | name | what it shows | violated by Arc |\n| --- | --- | --- | --- |")
     for _, scenario in ipairs(folder) do
       if scenario.breaks then
+        local violated = breaks_cell(scenario.breaks)
+        if scenario.source then
+          violated = violated .. (violated == "" and "" or ". ") .. cell(scenario.source)
+        end
         out.raw("| `%s` | `%s` | %s | %s |", scenario.relative, scenario.name or "",
-          (scenario.about or ""):gsub("|", "\\|"):gsub("[\r\n]", " "), breaks_cell(scenario.breaks))
+          cell(scenario.about or ""), violated)
       end
     end
   end

@@ -14,7 +14,7 @@ struct script_breaks {
 };
 
 struct script_about {
-    char *name, *about; /* owned; NULL if absent */
+    char *name, *about, *source; /* owned; NULL if absent */
     struct script_breaks breaks;
     int64_t phase;     /* 0 if absent */
     char *params_json; /* owned */

@@ -12,8 +12,9 @@ void script_about_clear(struct script_about *about)
 {
     free(about->name);
     free(about->about);
+    free(about->source);
     free(about->params_json);
-    about->name = about->about = about->params_json = NULL;
+    about->name = about->about = about->source = about->params_json = NULL;
 }
 
 /* ---- The file ------------------------------------------------------------------------------------ */
@@ -216,6 +217,9 @@ static int declare_head(lua_State *lua)
     if (script_get(lua, 2, "about")) {
         declaration->head.about = sim_copy_text(script_take_text(lua, -1, "about"));
         script_record_section(lua, "about");
+    }
+    if (script_get(lua, 2, "source")) {
+        declaration->head.source = sim_copy_text(script_take_text(lua, -1, "source"));
     }
     if (script_get(lua, 2, "phase")) {
         declaration->head.phase = (int64_t)script_take_count(lua, -1, "phase", 100);
@@ -496,6 +500,8 @@ const struct script_option script_scenario_options[] = {
     {"breaks", SCRIPT_TABLE, .is_manual = true, .annotation = "table<string, string>",
      .summary = "by release or range of releases, the property that it must violate; `replisim "
                 "matrix` checks this"},
+    {"source", SCRIPT_TEXT, .is_manual = true,
+     .summary = "one line on where Arc's source has the defect in `breaks`, or what fixed it"},
     {"run", SCRIPT_FUNCTION, .is_manual = true, .is_required = true,
      .annotation = "fun(c: replisim.Cluster)"},
     {0},
