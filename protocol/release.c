@@ -313,6 +313,9 @@ static const struct rp_ingest_rules ARC_27_01_INGEST[] = {
     .versions = {"27.01.1", "27.01.1", .preview_commit = "1097ae43"},                              \
     .defects = ARC_27_01_DEFECTS,                                                                  \
     .keys = ARC_27_01_KEYS,                                                                        \
+    .model.has_staging = true,                                                                     \
+    .traits.compaction_commit = RP_COMMIT_STAGED,                                                  \
+    .traits.self_record = RP_SELF_RECORD_MAINTAINED,                                               \
     .ingest = ARC_27_01_INGEST
 
 /* ---- current --------------------------------------------------------------------------------- */
@@ -445,6 +448,8 @@ static const struct rp_release_description CURRENT = {
     .traits.reconciliation = RP_RECONCILE_HELD_NOWHERE,
     .traits.deletion_memory = RP_DELETIONS_TOMBSTONES,
     .traits.merges = RP_MERGES_AS_A_WHOLE,
+    .traits.compaction_commit = RP_COMMIT_UNSTAGED,
+    .traits.self_record = RP_SELF_RECORD_MAINTAINED,
     .traits.first_command_type_unknown = 12,
     .traits.limits = {RP_LIMIT_TABLE(RP_LIMIT_DEFAULT)},
 };

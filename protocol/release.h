@@ -276,6 +276,10 @@ enum rp_deletion_memory { RP_DELETIONS_FORGOTTEN, RP_DELETIONS_TOMBSTONES };
 /* Does the output of a compaction wait until it can take the place of its sources, all at once? Else
  * it is a file like any other, and so are they. */
 enum rp_merge_rule { RP_MERGES_UNKNOWN, RP_MERGES_AS_A_WHOLE };
+/* With STAGED, nodes advertise staged compaction when they join, and the leader enables it once all of them have. */
+enum rp_compaction_commit { RP_COMMIT_UNSTAGED, RP_COMMIT_STAGED };
+/* With UNTIL_JOINED discovery, a leader writes its own record only soon after its start, or whenever it is outdated. */
+enum rp_self_record { RP_SELF_RECORD_AT_START, RP_SELF_RECORD_MAINTAINED };
 
 struct rp_traits {
     enum rp_mac_delimiter mac_delimiter;
@@ -374,6 +378,8 @@ struct rp_traits {
     enum rp_reconciliation reconciliation;
     enum rp_deletion_memory deletion_memory;
     enum rp_merge_rule merges;
+    enum rp_compaction_commit compaction_commit;
+    enum rp_self_record self_record;
     int first_command_type_unknown; /* from here on apply refuses what the leader takes from nobody */
     struct rp_limits limits;        /* the same in all releases */
 };
@@ -391,6 +397,11 @@ uint32_t rp_release_parse_range(struct rp_view text);
 static inline bool rp_release_manages_votes(const struct rp_traits *traits)
 {
     return traits->suffrage == RP_SUFFRAGE_MANAGED;
+}
+
+static inline bool rp_release_can_stage(const struct rp_traits *traits)
+{
+    return traits->compaction_commit == RP_COMMIT_STAGED;
 }
 
 static inline bool rp_release_can_force(const struct rp_traits *traits)

@@ -30,6 +30,7 @@ struct rp_model_rules {
     bool checks_content;  /* hashes and sizes are validated */
     bool has_merges;      /* the release tracks merges */
     bool remembers_deletions;
+    bool has_staging; /* the release knows the commands of staged compaction */
 };
 
 /* What a version does between a client and a file. Only the simulated clients (sim/workload/ingest.h) and probes

@@ -22,7 +22,8 @@ enum rp_command_type {
     RP_CMD_ASSIGN_COMPACTOR = 9,
     RP_CMD_BATCH_FILE_OPS = 10,
     RP_CMD_UPDATE_FILE = 11,
-    RP_CMD_BARRIER = 30 /* changes nothing: whoever applied it has all that came before */
+    RP_CMD_BARRIER = 30, /* changes nothing: whoever applied it has all that came before */
+    RP_CMD_ENABLE_STAGING = 45
 };
 
 /* A 128-bit digest (protocol/base/digest.h). */
@@ -127,6 +128,8 @@ struct rp_node_record {
     struct rp_view raft_address;
     int64_t joined_unix_s; /* timestamp of the join request that made this record */
     bool is_bound_fetch;
+    /* The node advertised staged compaction. Releases without it drop this field, so the digest omits it. */
+    bool can_stage;
     /* Set at apply. */
     uint64_t index;      /* of the command that made this record */
     uint64_t born_index; /* at which this raft id was first recorded for this node */

@@ -122,6 +122,7 @@ static int decode_by_type(struct draft *draft, const struct rp_command_envelope 
     case RP_CMD_UPDATE_FILE: return decode_operations(draft, envelope, 1);
     case RP_CMD_BATCH_FILE_OPS: return decode_batch(draft, bytes);
     case RP_CMD_BARRIER: return decode_node_id(draft, &RP_BARRIER_SHAPE, bytes);
+    case RP_CMD_ENABLE_STAGING: return 0;
     default: return RP_ERR_UNKNOWN_TYPE;
     }
 }

@@ -57,7 +57,7 @@ static const struct rp_json_field DELETE_FIELDS[] = {
 };
 const struct rp_json_shape RP_DELETE_SHAPE = RP_JSON_SHAPE(struct rp_delete_payload, DELETE_FIELDS);
 
-/* The last four keys are ours (behaviour.md 15.1). */
+/* The last five keys are ours (behaviour.md 15.1). */
 static const struct rp_json_field NODE_FIELDS[] = {
     {RP_JSON_FIELD(struct rp_node_record, id, "id", RP_JSON_TEXT)},
     {RP_JSON_FIELD(struct rp_node_record, name, "name", RP_JSON_TEXT)},
@@ -77,6 +77,7 @@ static const struct rp_json_field NODE_FIELDS[] = {
      .omit_zero = true},
     {RP_JSON_FIELD(struct rp_node_record, is_bound_fetch, "bound_fetch", RP_JSON_BOOL),
      .omit_zero = true},
+    {RP_JSON_FIELD(struct rp_node_record, can_stage, "can_stage", RP_JSON_BOOL), .omit_zero = true},
 };
 const struct rp_json_shape RP_NODE_SHAPE = RP_JSON_SHAPE(struct rp_node_record, NODE_FIELDS);
 

@@ -22,6 +22,7 @@ struct memo {
     enum rp_deletion_memory deletion_memory;
     uint32_t deletion_count_max;
     enum rp_merge_rule merges;
+    enum rp_compaction_commit compaction_commit;
     int first_command_type_unknown;
     uint32_t forwarded_commands;
     struct rp_state *before;          /* owned */
@@ -161,6 +162,7 @@ static bool is_answer(const struct memo *memo, const struct question *question)
            memo->deletion_memory == question->traits->deletion_memory &&
            memo->deletion_count_max == question->traits->limits.deletion_memory &&
            memo->merges == question->traits->merges &&
+           memo->compaction_commit == question->traits->compaction_commit &&
            memo->first_command_type_unknown == question->traits->first_command_type_unknown &&
            memo->forwarded_commands == question->traits->forwarded_commands &&
            is_same_state(memo->before, question->state);
@@ -198,6 +200,7 @@ static void remember(struct rp_entry_pool *pool, const struct question *question
     memo->deletion_memory = question->traits->deletion_memory;
     memo->deletion_count_max = question->traits->limits.deletion_memory;
     memo->merges = question->traits->merges;
+    memo->compaction_commit = question->traits->compaction_commit;
     memo->first_command_type_unknown = question->traits->first_command_type_unknown;
     memo->forwarded_commands = question->traits->forwarded_commands;
     memo->before = rp_state_retain(question->state);

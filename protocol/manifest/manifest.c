@@ -458,6 +458,21 @@ bool rp_manifest_has_older_node(const struct rp_manifest *manifest)
     return row < rp_manifest_node_count(manifest);
 }
 
+bool rp_manifest_is_staging(const struct rp_manifest *manifest)
+{
+    return manifest->state->is_staging;
+}
+
+bool rp_manifest_can_all_stage(const struct rp_manifest *manifest)
+{
+    size_t row = 0;
+    while (row < rp_manifest_node_count(manifest) &&
+           manifest->state->nodes->records[row]->can_stage) {
+        row += 1;
+    }
+    return row == rp_manifest_node_count(manifest);
+}
+
 size_t rp_manifest_deletion_count(const struct rp_manifest *manifest)
 {
     return rp_tree_count(manifest->state->deleted);

@@ -68,6 +68,11 @@ const struct rp_node_record *rp_manifest_node_by_raft_id(const struct rp_manifes
 const struct rp_node_record *rp_manifest_primary_writer(const struct rp_manifest *manifest);
 const struct rp_node_record *rp_manifest_active_compactor(const struct rp_manifest *manifest);
 
+/* Trait compaction_commit: returns true once the cluster has enabled staged compaction. */
+bool rp_manifest_is_staging(const struct rp_manifest *manifest);
+/* Returns true if every node of the node table advertised staged compaction. */
+bool rp_manifest_can_all_stage(const struct rp_manifest *manifest);
+
 /* Trait deletion_memory: was the path deleted, not long ago, and not registered since? At which log
  * index; 0: it is not known to be. A node that slept through deletions asks this of what it has. */
 uint64_t rp_manifest_deletion(const struct rp_manifest *manifest, struct rp_view path);

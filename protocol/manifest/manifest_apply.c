@@ -315,12 +315,14 @@ static int apply_add_or_update_node(struct manifest_change *change,
         return RP_ERR_INVALID;
     }
     const struct rp_node_record *before = rp_state_node(change->next, record->id);
-    if (before == NULL || before->raft_id == 0 || before->raft_id != record->raft_id) {
-        return store_node_record(change, record->id, record);
-    }
+    const bool is_same_member =
+        before != NULL && before->raft_id != 0 && before->raft_id == record->raft_id;
     struct rp_node_record kept = *record;
-    kept.born_index = before->born_index;
-    return store_copy_of_record(change, &kept);
+    kept.born_index = is_same_member ? before->born_index : record->born_index;
+    kept.can_stage = record->can_stage && rp_release_can_stage(change->traits);
+    return is_same_member || kept.can_stage != record->can_stage
+               ? store_copy_of_record(change, &kept)
+               : store_node_record(change, record->id, record);
 }
 
 /* Changes the state or the writer state in the record of `id`. */
@@ -402,6 +404,7 @@ static int apply_by_type(struct manifest_change *change, const struct rp_command
     case RP_CMD_DEMOTE_WRITER: return apply_demote_writer(change, command->node_id);
     case RP_CMD_ASSIGN_COMPACTOR: return apply_assign_compactor(change, command->node_id);
     case RP_CMD_BARRIER: return apply_barrier(change, command->token);
+    case RP_CMD_ENABLE_STAGING: change->next->is_staging = change->has_untold = true; return 0;
     default: return apply_file_operations(change, command);
     }
 }
@@ -409,6 +412,9 @@ static int apply_by_type(struct manifest_change *change, const struct rp_command
 /* A release supports the command types below its first unknown one, and any type that it accepts when forwarded. */
 static bool is_command_type_supported(const struct rp_traits *traits, uint8_t type)
 {
+    if (type == RP_CMD_ENABLE_STAGING) {
+        return rp_release_can_stage(traits);
+    }
     return type < traits->first_command_type_unknown ||
            (type < 32 && (traits->forwarded_commands & RP_FORWARDED(type)) != 0);
 }

@@ -5,6 +5,8 @@
  * deletions by path, since version 3 former registrations by identity, since version 4 how far back that
  * memory reaches, which files were replaced by which, and merges; last 16 bytes of mixing hash over all
  * before. Equal states give equal bytes. Releases without that memory write version 3, with nothing in it.
+ * The version byte also says whether compaction is staged. Like Arc, a release ignores the fields that it does not know,
+ * so its own snapshots lack them.
  * Arc's: JSON, with maps of nodes and files, and the two roles. */
 #include "protocol/base/bytes.h"
 #include "protocol/base/digest.h"
@@ -18,6 +20,9 @@
 #define VERSION_ROLES  2
 #define VERSION_FORMER 3
 #define VERSION        4
+#define IS_STAGING     0x40 /* a flag in the version byte */
+#define NODE_IS_BOUND  1
+#define NODE_CAN_STAGE 2
 #define HEADER_BYTES   4 /* magic and version */
 #define TRAILER_BYTES  16
 #define NOT_SAID       UINT64_MAX
@@ -98,7 +103,8 @@ static void put_node(struct writer *writer, const struct rp_node_record *record)
     put_number(writer, record->raft_id);
     put_text(writer, record->raft_address);
     put_signed(writer, record->joined_unix_s);
-    put_number(writer, record->is_bound_fetch ? 1 : 0);
+    put_number(writer, (record->is_bound_fetch ? NODE_IS_BOUND : 0u) |
+                           (record->can_stage ? NODE_CAN_STAGE : 0u));
     put_number(writer, record->index);
     put_number(writer, record->born_index);
 }
@@ -166,7 +172,8 @@ static void put_state(struct writer *writer, const struct rp_state *state,
     for (size_t i = 0; i < sizeof MAGIC; i++) {
         put_byte(writer, MAGIC[i]);
     }
-    put_number(writer, has_memory ? VERSION : VERSION_FORMER);
+    put_number(writer,
+               (has_memory ? VERSION : VERSION_FORMER) | (state->is_staging ? IS_STAGING : 0));
     put_number(writer, applied_index);
     size_t node_count = state->nodes == NULL ? 0 : state->nodes->count;
     put_number(writer, node_count);
@@ -218,6 +225,7 @@ struct reader {
     struct rp_view rest;
     int error;
     uint8_t version;
+    bool is_staging;
 };
 
 static uint64_t take_number(struct reader *reader)
@@ -347,7 +355,9 @@ static int take_node(struct reader *reader, struct restored *restored)
     record.raft_id = take_number(reader);
     record.raft_address = take_text(reader);
     record.joined_unix_s = take_signed(reader);
-    record.is_bound_fetch = take_number(reader) != 0;
+    const uint64_t flags = take_number(reader);
+    record.is_bound_fetch = (flags & NODE_IS_BOUND) != 0;
+    record.can_stage = (flags & NODE_CAN_STAGE) != 0 && rp_release_can_stage(restored->traits);
     record.index = take_number(reader);
     record.born_index = take_number(reader);
     return reader->error != 0 ? reader->error : add_node(restored, &record);
@@ -364,7 +374,8 @@ static int check_frame(struct rp_view bytes, struct reader *reader)
     if (memcmp(trailer, bytes.bytes + length_bytes, TRAILER_BYTES) != 0) {
         return RP_ERR_SYNTAX;
     }
-    reader->version = bytes.bytes[sizeof MAGIC];
+    reader->version = bytes.bytes[sizeof MAGIC] & (uint8_t)~IS_STAGING;
+    reader->is_staging = (bytes.bytes[sizeof MAGIC] & IS_STAGING) != 0;
     if (reader->version < VERSION_FIRST || reader->version > VERSION) {
         return RP_ERR_TYPE;
     }
@@ -468,6 +479,7 @@ static int read_ours(struct rp_view bytes, struct restored *restored)
     if (error != 0) {
         return error;
     }
+    restored->state->is_staging = reader.is_staging && rp_release_can_stage(restored->traits);
     restored->index = take_number(&reader);
     error = take_list(&reader, restored, take_node);
     error = error != 0 ? error : take_list(&reader, restored, take_entry);
@@ -505,6 +517,7 @@ static int read_node(struct restored *restored, struct rp_arena *arena, struct r
         return error;
     }
     record.id = key;
+    record.can_stage = false;
     record.index = restored->index;
     record.born_index = restored->index;
     return add_node(restored, &record);

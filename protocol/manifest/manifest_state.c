@@ -65,6 +65,7 @@ int rp_state_copy(const struct rp_state *source, struct rp_state **copy_out)
         (*copy_out)->requests_by_age = rp_tree_retain(source->requests_by_age);
         (*copy_out)->forgotten_index = source->forgotten_index;
         (*copy_out)->merging = rp_tree_retain(source->merging);
+        (*copy_out)->is_staging = source->is_staging;
         (*copy_out)->nodes = rp_node_table_retain(source->nodes);
     }
     return error;
@@ -118,7 +119,7 @@ static bool same_nodes(const struct rp_node_table *left, const struct rp_node_ta
 bool rp_state_equal(const struct rp_state *left, const struct rp_state *right)
 {
     return left->forgotten_index == right->forgotten_index &&
-           rp_tree_equal(left->merging, right->merging) &&
+           left->is_staging == right->is_staging && rp_tree_equal(left->merging, right->merging) &&
            rp_tree_equal(left->deleted, right->deleted) &&
            rp_tree_equal(left->requests, right->requests) &&
            rp_tree_equal(left->former, right->former) && same_nodes(left->nodes, right->nodes) &&

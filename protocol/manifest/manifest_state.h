@@ -36,6 +36,7 @@ struct rp_state {
     uint64_t forgotten_index;
     const struct rp_tree_node *merging; /* owned, by path (manifest_merge.h) */
     struct rp_node_table *nodes;        /* owned, shared; NULL: none */
+    bool is_staging;                    /* staged compaction is enabled; no command disables it */
 };
 
 enum rp_effect_kind {

@@ -59,6 +59,10 @@ RP_MUST_USE int rp_node_start(struct rp_node *node);
  * with RP_ERR_UNSUPPORTED. As a leader it gives no vote to another program, whatever its release. */
 void rp_node_guard_joins(struct rp_node *node);
 
+/* Sets the time from the start until the node first tries to enable staged compaction; call it before the start. A
+ * simulation needs this to set up a cluster that has long been running. */
+void rp_node_set_staging_delay(struct rp_node *node, rp_time_ns delay_ns);
+
 /* For a host that knows when it will end the process: in place of `shutdown_timeout`, before the stop. */
 void rp_node_limit_handover(struct rp_node *node, rp_time_ns limit_ns);
 /* Ordered stop: hands over what only this node holds, at most for `shutdown_timeout`, and ends within

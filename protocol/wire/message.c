@@ -31,6 +31,9 @@ uint32_t rp_message_features(const struct rp_traits *traits)
     if (traits->mac_scope == RP_MAC_SIGNS_MESSAGE) {
         features |= RP_HAS_SIGNED_ANSWERS;
     }
+    if (rp_release_can_stage(traits)) {
+        features |= RP_HAS_CAPABILITIES;
+    }
     return features;
 }
 

@@ -43,6 +43,7 @@ struct rp_join_request {
     uint64_t raft_id;          /* ours, key "raft_id": behaviour.md 15.1. 0: not sent */
     bool is_bound_fetch;       /* ours, key "bound_fetch": this node signs and wants second MACs */
     struct rp_view bound_hmac; /* ours, key "bound_hmac": kind RP_AUTH_BOUND_JOIN */
+    bool can_stage; /* ours, key "can_stage": stands for Arc's capability of staged compaction */
 };
 
 struct rp_node_info {

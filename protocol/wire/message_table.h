@@ -14,7 +14,8 @@ enum rp_message_feature {
     RP_HAS_BINDING = 8,        /* keys of our own */
     RP_HAS_FORWARD_BINDING = 16,
     RP_HAS_JOIN_BINDING = 32,
-    RP_HAS_SIGNED_ANSWERS = 64 /* and binary entries in ReplicateSync */
+    RP_HAS_SIGNED_ANSWERS = 64, /* and binary entries in ReplicateSync */
+    RP_HAS_CAPABILITIES = 128
 };
 
 struct rp_message_kind {

@@ -24,6 +24,7 @@ static json_t *facts_of(enum rp_release release)
         {"retries_registrations", traits->registration != RP_REGISTER_ONCE},
         {"recovers_flushes", traits->flush_recovery != RP_FLUSH_RECOVERY_NONE},
         {"merges_atomically", traits->merges != RP_MERGES_UNKNOWN},
+        {"stages_compaction", rp_release_can_stage(traits)},
         {"rescans", traits->rescan == RP_RESCAN_INTERVAL},
         {"renews_idle_connections", traits->forward_idle == RP_FORWARD_IDLE_RENEWED},
     };

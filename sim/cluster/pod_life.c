@@ -589,6 +589,7 @@ static void boot(void *context, uint64_t argument)
     sim_truth_life_begins(world->truth, pod);
     world->check->life_begins(pod->checked);
     pod->state = SIM_POD_UP;
+    sim_pod_set_up_staging(pod);
     if (pod->node != NULL && rp_node_start(pod->node) != 0) {
         fail_boot(pod, "the node did not start");
         return;

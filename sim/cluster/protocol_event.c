@@ -38,6 +38,8 @@ static const struct row {
      "a registration or another command is proposed, or forwarded to the leader"},
     {"command-answered", RP_SEE_PROPOSE_END, ALWAYS, "a proposal has succeeded or failed"},
     {"registration-done", RP_SEE_REGISTER_DONE, ALWAYS, "the origin has finished a registration"},
+    {"staging-enabled", RP_SEE_STAGING_ENABLED, ALWAYS,
+     "the node learns that compaction is staged, so that older nodes cannot join (arc-27.01)"},
     {"merge-progress", RP_SEE_COMPACTION, ALWAYS, "a merge on this node has reached a new stage"},
     {"merge-committed", RP_SEE_FILE_WAITS, ALWAYS,
      "a merge is committed, and its output waits for a copy on another node"},

@@ -98,4 +98,7 @@ void sim_pod_thaw(struct sim_pod *pod);
 /* pod_unchanged.c: implements rp_unchanged_port.find; `state` is the pod. */
 bool sim_pod_find_unchanged(void *state, struct rp_view cursor, struct rp_unchanged *unchanged_out);
 
+/* Has staged compaction enabled during set-up, unless the cluster has older nodes, which must all get in. */
+void sim_pod_set_up_staging(struct sim_pod *pod);
+
 #endif

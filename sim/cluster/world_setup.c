@@ -90,6 +90,21 @@ rp_time_ns sim_world_founding_ns(const struct sim_cluster_spec *cluster)
     return HEAD_START_NS + voter_count * CHANGE_GAP_NS + (node_count - voter_count) * JOIN_GAP_NS;
 }
 
+void sim_pod_set_up_staging(struct sim_pod *pod)
+{
+    const struct sim_world *world = pod->world;
+    const rp_time_ns now_ns = sim_world_true_now(world);
+    if (pod->node == NULL || now_ns >= world->run->zero_ns) {
+        return;
+    }
+    bool can_all_stage = true;
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        can_all_stage &= rp_release_can_stage(sim_world_traits(world, world->pods[index]->release));
+    }
+    rp_node_set_staging_delay(pod->node,
+                              can_all_stage ? 2 * HEAD_START_NS : world->run->zero_ns - now_ns);
+}
+
 /* ---- What is not ready --------------------------------------------------------------------------- */
 
 /* What a node that does not run, or has not caught up, waits for. */

@@ -164,3 +164,8 @@ add_test(NAME sim.inheritance COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_inheri
 set_tests_properties(sim.inheritance PROPERTIES LABELS slow TIMEOUT 300)
 
 replisim_assign_shares()
+foreach(case refuses_older survives_restarts all_roll_back leader_first leader_last older_node_restarts)
+    add_test(NAME sim.staging_switch.${case}
+        COMMAND replisim run ${CMAKE_CURRENT_SOURCE_DIR}/stories/staging_switch.lua --set case=${case})
+    set_tests_properties(sim.staging_switch.${case} PROPERTIES LABELS sim)
+endforeach()

@@ -156,6 +156,7 @@ static int on_apply(void *context, uint64_t index, uint64_t term, struct rp_view
         return error; /* The command is neither applied nor refused, and the process ends. */
     }
     NODE_SEE(node, .kind = RP_SEE_APPLIED, .value = index, .value2 = term, .error = error);
+    node_capability_applied(node);
     node_walk_applied(node, index, command);
     node_kick(node);
     return error;
@@ -186,6 +187,7 @@ static int on_restore(void *context, struct rp_view snapshot)
     }
     NODE_SEE(node, .kind = RP_SEE_RESTORED, .value = rp_manifest_applied_index(node->manifest),
              .error = error);
+    node_capability_applied(node);
     node_kick(node);
     return error;
 }

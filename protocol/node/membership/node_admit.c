@@ -22,6 +22,7 @@ struct node_join {
 
 static void free_join(struct node_join *join)
 {
+    join->node->membership->older_join_count -= !join->record.can_stage;
     rp_arena_clear(&join->texts);
     rp_release(join->node->ports.alloc, join);
 }
@@ -215,6 +216,8 @@ static void record_and_admit_joiner(struct node_inbound *inbound,
     }
     join->node = node;
     join->inbound = inbound;
+    join->record.can_stage = request->can_stage;
+    node->membership->older_join_count += !request->can_stage;
     /* wire.md 5.6: only replisim sends a raft id. A joiner without one would never vote, so it stays out of
      * consensus. */
     join->skips_consensus = node->membership->guards_joins && request->raft_id == 0 &&
@@ -397,6 +400,11 @@ void node_join_handle_request(struct node_inbound *inbound, const struct rp_mess
     learn_raft_address_from_join(node, request, proof, &status);
     if (!status.is_leader || proof != NODE_JOIN_FOR_US) {
         redirect_to_leader(inbound, request->auth_nonce, &status);
+        return;
+    }
+    const char *refusal = node_capability_refusal(node, request);
+    if (refusal != NULL) {
+        send_join_refusal(inbound, request->auth_nonce, rp_view_text(refusal));
         return;
     }
     record_and_admit_joiner(inbound, request);

@@ -24,6 +24,7 @@ static struct rp_node_record own_record(const struct rp_node *node)
         .raft_address = rp_view_text(node->config.raft_advertise_addr),
         .joined_unix_s = node_wall_s(node),
         .is_bound_fetch = node->traits->fetch_binding == RP_FETCH_BINDING_ADDRESSEE,
+        .can_stage = rp_release_can_stage(node->traits),
     };
 }
 
@@ -166,6 +167,14 @@ static bool has_moved(const struct rp_node *node)
     return own != NULL && !rp_view_is(own->raft_address, node->config.raft_advertise_addr);
 }
 
+/* Returns true if the node table describes this node wrongly. Arc does not count a missing record. */
+static bool is_outdated(const struct rp_node *node)
+{
+    const struct rp_node_record *own = rp_manifest_node(node->manifest, node_id(node));
+    return own != NULL && (!rp_view_is(own->address, node->config.advertise_addr) ||
+                           own->can_stage != rp_release_can_stage(node->traits));
+}
+
 /* behaviour.md 13.3: do the others list this node, as far as its release looks? If not, a leader proposes its
  * record, and another node asks to join. */
 static bool is_listed(const struct rp_node *node, const struct rp_consensus_status *status)
@@ -178,6 +187,9 @@ static bool is_listed(const struct rp_node *node, const struct rp_consensus_stat
                                        rp_manifest_node(node->manifest, node_id(node)) != NULL
                                  : status->has_leader && !has_moved(node);
     case RP_DISCOVERY_UNTIL_JOINED:
+        if (status->is_leader && node->traits->self_record == RP_SELF_RECORD_MAINTAINED) {
+            return membership->self.has_succeeded && !is_outdated(node);
+        }
         return status->is_leader ? membership->has_proposed || is_old : membership->has_joined;
     case RP_DISCOVERY_UNTIL_RECORDED: break;
     }
@@ -454,6 +466,7 @@ static int encode_request(struct rp_node *node, struct rp_view *frame_out)
                                            node_consensus_status(node).session, version),
         .raft_id = own.raft_id,
         .is_bound_fetch = own.is_bound_fetch,
+        .can_stage = own.can_stage,
     };
     int error = node_sign(node, RP_AUTH_JOIN, &message, nonce, &request->auth_timestamp, mac);
     if (error != 0) {
@@ -632,6 +645,7 @@ void node_discovery_start(struct rp_node *node)
     rp_readiness_set_held(node->readiness, node_folder_is_in_doubt(node));
     node_timer_init(&node->membership->discovery_timer, on_discovery_timer, node);
     node_arm_after(node, &node->membership->discovery_timer, 0);
+    node_capability_start(node);
 }
 
 void node_discovery_again(struct rp_node *node)
@@ -643,4 +657,5 @@ void node_discovery_again(struct rp_node *node)
 void node_discovery_stop(struct rp_node *node)
 {
     node_disarm(node, &node->membership->discovery_timer);
+    node_disarm(node, &node->membership->staging_timer);
 }

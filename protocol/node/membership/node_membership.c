@@ -39,7 +39,9 @@ static void on_peer_changed(void *context, const struct rp_peer *peer, enum rp_p
 static void on_proposed(struct rp_node_proposal *proposal, int error)
 {
     struct rp_node *node = proposal->context;
-    ((struct membership_proposal *)(void *)proposal)->is_pending = false;
+    struct membership_proposal *ended = (struct membership_proposal *)(void *)proposal;
+    ended->is_pending = false;
+    ended->has_succeeded |= error == 0;
     if (error == 0 && !node->is_dead) {
         node_registry_run(node); /* the next departure may be waiting */
     }

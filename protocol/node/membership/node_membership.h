@@ -19,6 +19,8 @@ void node_discovery_start(struct rp_node *node); /* asks seeds until a leader is
 bool node_join_is_with_leader(const struct rp_node *node);
 /* Called from within apply and restore, when a record of the node table is new or has changed. */
 void node_registry_take(struct rp_node *node, const struct rp_node_record *record);
+/* Called after apply and restore, to report that the cluster has enabled staged compaction. */
+void node_capability_applied(struct rp_node *node);
 /* Runs the work that was deferred when node records changed or new peers appeared. */
 void node_registry_run(struct rp_node *node);
 void node_membership_run(struct rp_node *node);

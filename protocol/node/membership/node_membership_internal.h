@@ -14,6 +14,7 @@
 struct membership_proposal {
     struct rp_node_proposal proposal;
     bool is_pending;
+    bool has_succeeded; /* at least once in this process */
 };
 
 struct node_membership {
@@ -32,6 +33,12 @@ struct node_membership {
     uint32_t redirect_count;
     bool guards_joins; /* set by rp_node_guard_joins */
     unsigned probe_step;
+    /* node_capability.c */
+    struct rp_timer staging_timer;
+    rp_time_ns staging_delay_ns; /* set by rp_node_set_staging_delay, or 0 */
+    struct membership_proposal staging;
+    uint32_t older_join_count; /* joins under way of nodes that cannot stage */
+    bool was_staging;          /* as last reported to observers */
     /* node_folder.c */
     struct rp_folder_check folder;
     /* node_health.c */
@@ -77,6 +84,12 @@ void node_membership_propose(struct rp_node *node, struct membership_proposal *p
 
 /* node_admit.c */
 void node_join_handle_request(struct node_inbound *inbound, const struct rp_message *message);
+
+/* node_capability.c */
+void node_capability_start(struct rp_node *node);
+/* Returns the reason why a leader must refuse this join, or NULL. */
+const char *node_capability_refusal(const struct rp_node *node,
+                                    const struct rp_join_request *request);
 
 /* node_folder.c */
 bool node_folder_is_checked(const struct rp_node *node);

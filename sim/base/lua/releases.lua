@@ -19,6 +19,7 @@ local releases = {}
 ---@field retries_registrations boolean
 ---@field recovers_flushes boolean a starting node registers what an earlier process left unregistered
 ---@field merges_atomically boolean a merged file replaces its sources in one step
+---@field stages_compaction boolean once all nodes can stage compaction, the cluster refuses nodes that cannot
 ---@field rescans boolean a node looks for missing files every `replication_reconciliation_interval_seconds`
 ---@field renews_idle_connections boolean a follower dials the leader again after an idle period
 

@@ -431,6 +431,9 @@ static bool is_valid_barrier(struct model *model, struct rp_view bytes)
 static bool apply_command(struct model *model, const struct rp_command_envelope *command)
 {
     struct rp_batch_payload batch;
+    if (command->type == RP_CMD_ENABLE_STAGING) {
+        return model->rules.has_staging;
+    }
     if (command->type > model->rules.type_max) {
         return command->type == RP_CMD_BARRIER && model->rules.has_barriers &&
                is_valid_barrier(model, command->payload.view);
