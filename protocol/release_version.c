@@ -83,8 +83,9 @@ bool rp_release_resolve(struct rp_view text, enum rp_release *release_out,
         NOTE("has no model of its own. The nearest is the release %s, which is Arc %s.",
              found->name, found->versions.approximation);
     } else if (version > version_number(found->versions.last)) {
-        NOTE("may differ from the %s model, the release %s, which is Arc %s.",
-             next == NULL ? "newest" : "nearest", found->name, found->versions.last);
+        NOTE("may differ from what is simulated: the release %s, which models Arc %s. Later "
+             "changes are not simulated.",
+             found->name, found->versions.last);
     } else if (found->versions.first_exact != NULL &&
                version < version_number(found->versions.first_exact)) {
         NOTE("has defects of replication that %s fixed. They are not simulated: the release %s "

@@ -62,7 +62,7 @@ local TROUBLE, OUTAGE = "runs files seed repeat", "runs max seed repeat"
 --- The members that --json shows (docs/results.md), by the key of an object, or of a list of objects if it ends in [].
 --- A member with a question mark is omitted if it is nil.
 local PUBLIC = {
-  report = "version window by scenarios changes differences limits releases warnings",
+  report = "version window by scenarios changes differences limits releases previews warnings",
   ["scenarios[]"] = "scenario path params value seeds without_result copies missing lag \z
     median_run stages worst nodes slow_copies transfers run_range notes troubles releases \z
     warnings visible no_reader no_writer refill_p99 refill_max lost_writes incomplete \z
@@ -106,7 +106,7 @@ local function public(value, name)
   local keys, copy = {}, {}
   if name == "visible" then value = rename_visible(value) end
   for key, optional in PUBLIC[name]:gmatch("([^ ?]+)(%??)") do
-    local is_remark = key == "releases" or key == "warnings"
+    local is_remark = key == "releases" or key == "previews" or key == "warnings"
     copy[key] = public((is_remark and value.remarks or value)[key], key)
     if copy[key] ~= nil or optional == "" then keys[#keys + 1] = key end
   end

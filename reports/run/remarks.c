@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/base/memory.h"
+#include "sim/base/release_facts.h"
 
 #define WARNINGS_MAX      100
 #define RELEASES_MAX      16
@@ -93,11 +94,24 @@ void report_remarks_clear(struct report_remarks *remarks)
     *remarks = (struct report_remarks){.run_count = 0};
 }
 
+static json_t *list_previews(const json_t *names)
+{
+    uint32_t releases = 0;
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        enum rp_release release;
+        if (rp_release_parse(rp_view_text(json_string_value(json_array_get(names, i))), &release)) {
+            releases |= 1U << release;
+        }
+    }
+    return sim_release_previews(releases);
+}
+
 json_t *report_remarks_document(const struct report_remarks *remarks)
 {
     const bool is_empty = remarks->run_count == 0;
-    return json_pack("{sI sb so so}", "runs", (json_int_t)remarks->run_count,
-                     "has_dropped_warnings", remarks->has_dropped_warnings, "releases",
+    return json_pack("{sI so sb so so}", "runs", (json_int_t)remarks->run_count, "previews",
+                     list_previews(remarks->releases), "has_dropped_warnings",
+                     remarks->has_dropped_warnings, "releases",
                      is_empty ? json_array() : json_deep_copy(remarks->releases), "warnings",
                      is_empty ? json_array() : json_deep_copy(remarks->warnings));
 }

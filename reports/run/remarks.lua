@@ -5,6 +5,7 @@ local remarks = {}
 
 ---@class remarks.Remarks the result of report_remarks_document
 ---@field releases string[]
+---@field previews releases.Preview[] their notices are also among the warnings
 ---@field warnings { text: string, first: boolean, runs: integer, scenario: string? }[]
 ---@field runs integer
 ---@field has_dropped_warnings boolean

@@ -3,6 +3,44 @@
 #include "protocol/release_defects.h"
 #include "protocol/release_description.h"
 #include "protocol/release_version.h"
+#include "sim/base/failure.h"
+
+/* Returns NULL unless the release is a preview. */
+static json_t *preview_of(enum rp_release release)
+{
+    const struct rp_release_description *described = rp_release_describe(release);
+    const char *version = described->versions.last, *commit = described->versions.preview_commit;
+    if (commit == NULL) {
+        return NULL;
+    }
+    json_t *text = json_sprintf("The model of Arc %s is a preview. It follows commit %s of Arc's "
+                                "development branch, and the released version may differ.",
+                                version, commit);
+    return json_pack("{ss ss ss so}", "release", described->name, "version", version, "commit",
+                     commit, "text", text);
+}
+
+json_t *sim_release_previews(uint32_t releases)
+{
+    json_t *previews = json_array();
+    RP_FOR_EACH_RELEASE (release) {
+        json_t *preview = (releases >> release & 1) != 0 ? preview_of(release) : NULL;
+        if (preview != NULL) {
+            json_array_append_new(previews, preview);
+        }
+    }
+    return previews;
+}
+
+bool sim_release_check_wire(enum rp_release release, struct sim_builder *reason_out)
+{
+    const struct rp_release_description *described = rp_release_describe(release);
+    return described->versions.preview_commit == NULL ||
+           sim_fail(reason_out,
+                    "the release %s can only be simulated, because the wire protocol of Arc %s "
+                    "was not settled at commit %s, which its model follows",
+                    described->name, described->versions.last, described->versions.preview_commit);
+}
 
 static json_t *facts_of(enum rp_release release)
 {
@@ -29,10 +67,10 @@ static json_t *facts_of(enum rp_release release)
         {"renews_idle_connections", traits->forward_idle == RP_FORWARD_IDLE_RENEWED},
     };
     json_t *facts =
-        json_pack("{ss ss* ss* si}", "name", described->name, "version",
+        json_pack("{ss ss* ss* so* si}", "name", described->name, "version",
                   described->versions.approximation == NULL ? described->versions.last : NULL,
-                  "preview_commit", described->versions.preview_commit, "stop_delay_s",
-                  (int)traits->stop_delay_s);
+                  "preview_commit", described->versions.preview_commit, "preview",
+                  preview_of(release), "stop_delay_s", (int)traits->stop_delay_s);
     for (size_t row = 0; row < sizeof flags / sizeof flags[0]; row++) {
         json_object_set_new(facts, flags[row].name, json_boolean(flags[row].is_true));
     }
@@ -63,6 +101,16 @@ json_t *sim_release_ingest_facts(struct rp_view text)
                      rules->has_ready_write);
 }
 
+/* Returns NULL unless the version is that of a preview. */
+static const char *preview_commit_of(const char *version)
+{
+    enum rp_release release;
+    char note[RP_RELEASE_NOTE_BYTES];
+    return version != NULL && rp_release_resolve(rp_view_text(version), &release, note)
+               ? rp_release_describe(release)->versions.preview_commit
+               : NULL;
+}
+
 json_t *sim_release_defects(struct rp_view text)
 {
     enum rp_release release;
@@ -75,10 +123,12 @@ json_t *sim_release_defects(struct rp_view text)
     json_t *defects = json_array();
     for (size_t index = 0; (defect = rp_defect_at(index)) != NULL; index++) {
         if (rp_defect_is_in(index, release, version)) {
-            json_array_append_new(
-                defects, json_pack("{ss ss ss ss ss*}", "name", defect->name, "text", defect->text,
-                                   "scenario", defect->scenario, "explains", defect->explains,
-                                   "fixed_in", rp_defect_fixed_in(index, release, version)));
+            const char *fixed_in = rp_defect_fixed_in(index, release, version);
+            json_array_append_new(defects,
+                                  json_pack("{ss ss ss ss ss* ss*}", "name", defect->name, "text",
+                                            defect->text, "scenario", defect->scenario, "explains",
+                                            defect->explains, "fixed_in", fixed_in,
+                                            "fixed_in_preview", preview_commit_of(fixed_in)));
         }
     }
     return defects;

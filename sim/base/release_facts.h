@@ -4,7 +4,8 @@
 
 #include <jansson.h>
 
-#include "protocol/base/types.h"
+#include "protocol/release.h"
+#include "sim/base/builder.h"
 
 /* Returns an object with a member for each release, in their order. The caller owns it. */
 json_t *sim_release_facts(void);
@@ -12,5 +13,12 @@ json_t *sim_release_facts(void);
 json_t *sim_release_ingest_facts(struct rp_view text);
 /* Returns the array of the named defects that a release or a version has, or NULL if the text is neither. */
 json_t *sim_release_defects(struct rp_view text);
+
+/* Returns an array with `{release, version, commit, text}` for each preview in a set, which has one bit for each release.
+ * `text` is the notice that accompanies every verdict about the release. The caller owns the array. */
+json_t *sim_release_previews(uint32_t releases);
+/* Returns false and appends the reason if the wire protocol of the release is not modelled. Such a release must not
+ * speak to a real peer, nor write a real data folder. */
+bool sim_release_check_wire(enum rp_release release, struct sim_builder *reason_out);
 
 #endif

@@ -17,12 +17,14 @@ job.input_name = native.options.files[1]
 
 --- The notes of each section of the summary. Warnings are whole sentences, and also appear in every verdict.
 job.notes = {
+  preview = {}, -- a scenario does not repeat these, since each run adds its own
   severe = {}, -- a warning that the deployment would not work as it is simulated; see problems.lua
   warning = {}, simulated = {}, assumed = {}, ignored = {}, unknown = {},
   detail = {}, -- ignored, and without effect on the verdict; shown only with --verbose
 }
 
 local SECTIONS = {
+  { "preview", "Preview" },
   { "severe", "Warnings" },
   { "warning", "Warnings" },
   { "simulated", "Simulated" },

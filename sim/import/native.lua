@@ -36,9 +36,9 @@
 ---@field format_time fun(unix_s: integer): string
 ---@field encode fun(value: table): string returns JSON text
 ---@field decode fun(text: string): table|false
---- Returns the release and the note of rp_release_resolve, whether the text is the name of a release, and whether
---- it is a version after the release's last one.
----@field resolve_release fun(text: string): string?, string?, boolean, boolean
+--- Returns the release and the note of rp_release_resolve, whether the text is the name of a release, and a number
+--- that orders versions, which is 0 for any other text.
+---@field resolve_release fun(text: string): string?, string?, boolean, integer
 ---@field parse_flag fun(text: string): boolean?
 --- Returns the name of a configuration key or alias, whether it is a boolean, and whether it concerns only one node.
 ---@field config_key_at fun(index: integer): string?, boolean, boolean

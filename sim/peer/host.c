@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "sim/base/lua/host.h"
+#include "sim/base/release_facts.h"
 #include "sim/peer/native_internal.h"
 
 void *peer_new_object(lua_State *lua, size_t size_bytes, const char *name, lua_CFunction release)
@@ -186,10 +187,14 @@ static json_t *describe_release(const struct rp_traits *traits)
 static json_t *describe_constants(enum rp_release tested, json_t *options)
 {
     json_t *releases = json_object();
+    struct sim_builder reason = {0};
     RP_FOR_EACH_RELEASE (release) {
-        json_object_set_new(releases, rp_release_name(release),
-                            describe_release(rp_release_traits(release)));
+        if (sim_release_check_wire(release, &reason)) {
+            json_object_set_new(releases, rp_release_name(release),
+                                describe_release(rp_release_traits(release)));
+        }
     }
+    sim_builder_clear(&reason);
     const char *release = rp_release_name(tested);
     return json_pack("{sO ss sO so si si si si sI ss}", "options", options, "release", release,
                      "traits", json_object_get(releases, release), "releases", releases,

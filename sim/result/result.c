@@ -11,6 +11,7 @@
 #include "sim/base/lua/host.h"
 #include "sim/base/memory.h"
 #include "sim/base/printable.h"
+#include "sim/base/release_facts.h"
 #include "sim/result/cut_off.h"
 #include "sim/result/expect.h"
 
@@ -227,9 +228,16 @@ json_t *sim_result_remarks(const struct sim_result *result)
             json_array_append_new(releases, json_string(name));
         }
     }
-    return json_pack("{so so so}", "releases", releases, "warnings",
-                     make_names(result->warnings.texts, result->warnings.count), "warnings_first",
-                     sim_json_count(result->warnings.first_count));
+    /* The notice of a preview is stored as a leading warning, so that every view of the result shows it. */
+    json_t *previews = sim_release_previews(result->releases);
+    json_t *warnings = make_names(result->warnings.texts, result->warnings.count);
+    const size_t preview_count = json_array_size(previews);
+    for (size_t i = 0; i < preview_count; i++) {
+        json_array_insert(warnings, i, json_object_get(json_array_get(previews, i), "text"));
+    }
+    return json_pack("{so so so so}", "releases", releases, "previews", previews, "warnings",
+                     warnings, "warnings_first",
+                     sim_json_count(preview_count + result->warnings.first_count));
 }
 
 static json_t *make_reason(const struct sim_result *result)

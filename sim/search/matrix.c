@@ -5,6 +5,7 @@
 #include "sim/base/failure.h"
 #include "sim/base/json_value.h"
 #include "sim/base/process/pool.h"
+#include "sim/base/release_facts.h"
 #include "sim/result/expect.h"
 #include "sim/result/result.h"
 #include "sim/search/sweep/run.h"
@@ -244,9 +245,12 @@ json_t *matrix_json(const struct matrix *matrix, bool for_view)
     } else {
         json_object_set_new(document, "as_declared", json_boolean(!matrix->has_surprise));
     }
+    uint32_t releases = 0;
     for (size_t i = 0; i < matrix->rows.count; i++) {
         json_array_append_new(rows, row_json(matrix, &matrix->rows.items[i], for_view));
+        releases |= 1U << matrix->rows.items[i].release;
     }
+    json_object_set_new(document, "previews", sim_release_previews(releases));
     json_object_set_new(document, "rows", rows);
     if (for_view) {
         json_t *ranks = json_object();

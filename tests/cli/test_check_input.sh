@@ -125,11 +125,14 @@ refused 'standard input can be only one' - --to - <arc.yaml
 
 # ---- What cannot be simulated ----
 
-newest=$(newest_arc | cut -d ' ' -f 2)
-for image in arc arc:latest arc:26.09 arc:26.12.1 arc:99.01.1 arc@sha256:0123; do
-    case $image in arc:26.*) advised=26.09.4 ;; arc:99.*) advised=27.01.1 ;; *) advised=$newest ;; esac
+for row in 26.09.5:26.09.4 26.12.1:26.09.4 27.01.2:27.01.1 v27.02.1-fips:27.01.1; do
+    edited "s/arc:26.09.4/arc:${row%:*}/"
+    refused "^edited.yaml:11: store: the image arc:${row%:*} is .* no model .* --release ${row#*:}, .* older .* may not hold" \
+        edited.yaml
+done
+for image in arc arc:latest arc:26.09 arc:27.01 arc@sha256:0123; do
     edited "s/arc:26.09.4/$image/"
-    refused "^edited.yaml:11: store: the image $image .* --release $advised" edited.yaml
+    refused "^edited.yaml:11: store: the image $image does not say which version .* --release VERSION" edited.yaml
 done
 quick edited.yaml --data 10MB --release 26.09.4
 has out.txt '"release": "arc-26.09"'

@@ -25,7 +25,7 @@ expect_no_items()
 # ---- A replisim node passes every item, except for the known failures ----
 run list releases
 expect 0 '' "the releases"
-releases=$(sed 's/ .*//' out.txt)
+releases=$(grep -v preview out.txt | sed 's/ .*//') # cli.preview tests that real nodes refuse a preview
 case $releases in
 *phase2*current) ;;
 *) fail "other releases than expected, the last of which is current: $releases" ;;

@@ -153,8 +153,10 @@ set_tests_properties(sim.judge_live PROPERTIES LABELS long TIMEOUT 600 PASS_REGU
 set(descriptions_file ${CMAKE_SOURCE_DIR}/protocol/release.c)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${descriptions_file})
 file(READ ${descriptions_file} descriptions)
+# Only the newest release can be a preview. If it is one, so is its heir.
+string(REGEX MATCH "\\.preview_commit = \"[0-9a-f]+\"" preview "${descriptions}")
 string(REGEX REPLACE "(ARC_RELEASES\\[\\] = [^;]*{([A-Z0-9_]+)})[, \n]*};"
-    "\\1, {SUCCESSOR_OF(\\2, \"heir\", \"a copy\"), .versions = {.first = \"90.01.1\", .last = \"90.01.1\"}}};"
+    "\\1, {SUCCESSOR_OF(\\2, \"heir\", \"a copy\"), .versions = {.first = \"90.01.1\", .last = \"90.01.1\", ${preview}}}};"
     descriptions "${descriptions}")
 file(CONFIGURE OUTPUT heir_release.c CONTENT "@descriptions@" @ONLY)
 add_executable(replisim_heir ${CMAKE_CURRENT_BINARY_DIR}/heir_release.c $<TARGET_OBJECTS:replisim>)

@@ -60,12 +60,12 @@ LUA
 for side in parent heir; do
     release=$([ $side = heir ] && echo heir || echo "$parent")
     {
-        sed 's/{"scenario"/\n/g' matrix.json | grep -F "\"release\":\"$release\"" | sed 's/}[],}]*$//'
+        sed 's/{"scenario"/\n/g' matrix.json | tail -n +2 | grep -F "\"release\":\"$release\"" | sed 's/}[],}]*$//'
         "$program" matrix "$@" --release "$release" --json
         "$program" describe "$release" | grep -A 20 'Known to violate'
         "$program" run accepts.lua --seed 1 --set "release=$release" 2>&1 |
-            grep -Ev '^  (ran|fingerprint) |] version'
-    } >$side.txt
+            grep -Ev '^  (ran|fingerprint) |] (version|preview)\b'
+    } | sed -E 's/(Arc |"version":")[0-9.]+/\1VERSION/g' >$side.txt
 done
 grep -q '"as_declared":true' heir.txt || fail "the matrix has no row for the heir"
 grep -q '^  accepted converges' heir.txt || fail "no defect is tolerated: $(tail -n 5 heir.txt)"
@@ -92,12 +92,13 @@ for sample in arc-no-query-gate arc-reader-empty-dir; do
     agree "check of $sample"
 done
 
-# The importer refuses an unknown role, and takes the newest release for an image without a version.
-sed -e 's/arc:26\.09\.4/arc:latest/' -e '/ARC_CLUSTER_ROLE/s/reader/raeder/' \
+# The importer refuses an unknown role, and takes the newest release for a version that has no model.
+sed -e 's/arc:26\.09\.4/arc:99.01.1/' -e '/ARC_CLUSTER_ROLE/s/reader/raeder/' \
     "$sources/tests/data/check/arc-no-query-gate.yaml" >arc.yaml
-"$original" import-k8s arc.yaml 2>&1 | sed "s/$version/VERSION/g" >parent.txt
-"$program" import-k8s arc.yaml 2>&1 | sed 's/90\.01\.1/VERSION/g' >heir.txt
-grep -q 'release heir' heir.txt || fail "the newest release is not the default: $(head -n 5 heir.txt)"
+# The names differ in length, which moves line breaks, so the words are compared.
+"$original" import-k8s arc.yaml 2>&1 | sed "s/$version/VERSION/g" | tr -s ' ' '\n' >parent.txt
+"$program" import-k8s arc.yaml 2>&1 | sed 's/90\.01\.1/VERSION/g' | tr -s ' ' '\n' >heir.txt
+grep -qx '"heir",' heir.txt || fail "the newest release is not chosen: $(head -n 5 heir.txt)"
 agree "the importer"
 
 finish

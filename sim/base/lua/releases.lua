@@ -2,10 +2,17 @@
 local native = ...
 local releases = {}
 
+---@class releases.Preview an item of the member `previews` of the JSON documents
+---@field release string
+---@field version string
+---@field commit string
+---@field text string the notice that accompanies every verdict about the release
+
 ---@class releases.Facts
 ---@field name string
 ---@field version? string the version of Arc that the release models exactly, such as "26.09.4"
 ---@field preview_commit? string the commit that the model follows, if Arc has not released that version
+---@field preview? releases.Preview set if `preview_commit` is
 ---@field stop_delay_s integer how long a node keeps working after SIGTERM
 ---@field is_arc boolean the release is a model of Arc
 ---@field honours_server_host boolean all of its versions listen on the address in `server.host`
@@ -45,6 +52,7 @@ releases.ingest = native.ingest_facts
 ---@field scenario string the name of a scenario that shows it
 ---@field explains string the kinds of symptom of `check` that it can cause, separated by spaces
 ---@field fixed_in? string the first later version of Arc without it
+---@field fixed_in_preview? string if `fixed_in` is known only as a preview, the commit that its model follows
 
 --- Returns the defects of a release or a version of Arc, the most common causes of symptoms first.
 ---@type fun(release: string): releases.Defect[]
@@ -55,6 +63,20 @@ for name, facts in pairs(releases.by_name) do
   arc_names[#arc_names + 1] = facts.is_arc and name or nil
   --- The newest release that models a released version of Arc.
   releases.newest = facts.version and not facts.preview_commit and facts or releases.newest
+end
+
+--- Returns the previews among the releases of the rows, each once. Unknown names are skipped.
+---@param ... { release: string }[] lists, such as the workloads of several models
+---@return releases.Preview[]
+function releases.previews(...)
+  local is_member, previews = {}, {}
+  for _, rows in ipairs { ... } do
+    for _, row in ipairs(rows) do is_member[row.release] = true end
+  end
+  for name, facts in pairs(releases.by_name) do
+    previews[#previews + 1] = is_member[name] and facts.preview or nil
+  end
+  return previews
 end
 
 --- Formats a set of releases, as in "phase2, arc and later Arc models". A release that only inherits changes no text.

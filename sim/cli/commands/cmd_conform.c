@@ -36,6 +36,9 @@ static int print_report(json_t *report)
 
 static int conform_command(void)
 {
+    if (!cli_check_wire(cli_peer.release)) {
+        return CLI_EXIT_WRONG;
+    }
     if (given.is_list) {
         cli_view(stdout, "conform.catalogue", call_catalogue("list"));
         return CLI_EXIT_PASS;

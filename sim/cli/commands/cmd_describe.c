@@ -4,6 +4,7 @@
 #include "protocol/base/nearest.h"
 #include "protocol/config.h"
 #include "protocol/limits.h"
+#include "protocol/release_version.h"
 #include "sim/base/json_value.h"
 #include "sim/cli/commands/commands.h"
 #include "sim/checkers/common/converge.h"
@@ -122,6 +123,19 @@ static bool describe_from_tables(const char *name, bool is_any_word)
         print_floors();
     }
     return is_found;
+}
+
+/* Describes the release that a version of Arc selects. */
+static bool describe_version(const char *name, int *code_out)
+{
+    enum rp_release release;
+    char note[RP_RELEASE_NOTE_BYTES];
+    const bool is_known = rp_release_resolve(rp_view_text(name), &release, note);
+    if (note[0] != '\0') {
+        cli_refuse("%s%s", is_known ? "warning: " : "", note);
+        *code_out = is_known ? CLI_EXIT_PASS : CLI_EXIT_WRONG;
+    }
+    return is_known ? describe_from_tables(rp_release_name(release), false) : note[0] != '\0';
 }
 
 static bool describe_limits(const char *name)
@@ -257,7 +271,7 @@ static int describe(void)
     }
     const bool is_found = describe_limits(name) || describe_from_tables(name, false) ||
                           describe_scenario(name, false, &code) || describe_command(name) ||
-                          describe_from_tables(name, true);
+                          describe_from_tables(name, true) || describe_version(name, &code);
     return is_found || describe_scenario(name, true, &code) ? code : describe_nothing(name);
 }
 

@@ -344,6 +344,9 @@ static int fuzz_command(void)
     struct fuzz_run run = {.target = given.target,
                            .seconds = given.seconds > 0 ? given.seconds : DEFAULT_SECONDS,
                            .on_progress = print_progress};
+    if (!cli_check_wire(cli_peer.release)) {
+        return CLI_EXIT_WRONG;
+    }
     if (given.is_steps) {
         cli_view(stdout, "fuzz.steps",
                  cli_peer_call("fuzz.run", "list_steps", json_object(), NULL));

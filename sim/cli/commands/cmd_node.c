@@ -119,6 +119,9 @@ static int node_command(void)
     struct rp_config config;
     /* Ignore SIGHUP for now. The node installs its own handler once it has read its certificates. */
     (void)signal(SIGHUP, SIG_IGN);
+    if (!cli_check_wire(given.release)) {
+        return CLI_EXIT_WRONG;
+    }
     if (given.has_generation && !given.is_forced) {
         return cli_error("replisim node: --generation needs --force-new-cluster");
     }

@@ -8,6 +8,7 @@
 #include "protocol/base/panic.h"
 #include "protocol/base/quantity.h"
 #include "protocol/release_version.h"
+#include "sim/base/release_facts.h"
 #include "sim/search/sweep/plan.h"
 
 #define ROW_COUNT_MAX 64
@@ -69,6 +70,12 @@ bool cli_take_release(const char *value, enum rp_release *release_out)
     return cli_refuse("--release %s: unknown release; %s%s", value,
                       nearest.best == NULL ? "see replisim list releases" : "did you mean ",
                       nearest.best == NULL ? "" : nearest.best);
+}
+
+bool cli_check_wire(enum rp_release release)
+{
+    struct sim_builder reason = {0};
+    return sim_release_check_wire(release, &reason) || cli_refuse_with(&reason);
 }
 
 static bool take_property(const char *name, const char *value, struct cli_properties *properties)

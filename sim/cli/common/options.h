@@ -104,6 +104,9 @@ bool cli_take_seconds(const char *name, const char *value, double *seconds_out);
 bool cli_take_release(const char *value, enum rp_release *release_out);
 bool cli_take_setting(struct live_settings *settings, const char *key, const char *value);
 
+/* Returns false after printing an error if the release cannot be used with real processes. */
+bool cli_check_wire(enum rp_release release);
+
 /* Accepts decimal digits only, 0 to 2^64-1. */
 bool cli_parse_u64(const char *text, uint64_t *value_out);
 /* Accepts "90", "1.5" or "1m30s", above 0. */

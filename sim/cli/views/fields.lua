@@ -24,6 +24,9 @@ release, releases, config: the cluster's release; all that ran; the keys that we
   secrets
 verdict, error: `pass`, `fail`, `error`, or in a live run `inconclusive`; the text of an error
 reason: why the run failed, or why it passed although something went wrong; else null
+previews: `{release, version, commit, text}` for each release whose model follows a commit of Arc's
+  development branch. `text` is also a warning. The JSON of `sweep`, `report`, `matrix`, `shrink`,
+  `explain` and `check` has this member too
 warnings, warnings_first: sentences; how many of them precede `reason` in a verdict
 repeat, arguments: the command that reproduces the run; its `{command, path, options, text}`
 fingerprint: a hash of all events, equal for the same program, scenario, parameters and seed

@@ -8,6 +8,7 @@ local matrix = {}
 ---@class matrix.Table the output of --json, with further members in each row
 ---@field seed string
 ---@field rows table[] a row has `arguments` if it did not end as expected
+---@field previews releases.Preview[]
 ---@field ranks table<string, string> by property
 ---@field release string only with --release, as are the next three
 ---@field version string? if --release names a version
@@ -29,6 +30,13 @@ local function make_name_padder(rows)
   local width = #"scenario"
   for _, row in ipairs(rows) do width = math.max(width, #row.scenario) end
   return function(name) return name .. (" "):rep(width - #name + 2) end
+end
+
+local function print_heading(out, document, heading)
+  for _, preview in ipairs(document.previews) do
+    out.raw("%s: %s", out.paint("yellow", "warning"), preview.text)
+  end
+  out.raw("%s", out.paint("bold", heading))
 end
 
 local function print_violations(out, row, ranks)
@@ -57,7 +65,7 @@ end
 function matrix.declared(out, document)
   local rows, column, wrong = document.rows, make_name_padder(document.rows), 0
   local header = "release   must violate           result   violated"
-  out.raw("%s", out.paint("bold", column("scenario") .. header))
+  print_heading(out, document, column("scenario") .. header)
   for _, row in ipairs(rows) do
     local result = out.paint("red", "WRONG   ")
     if row.as_declared then result = out.paint("green", "ok      ") else wrong = wrong + 1 end
@@ -75,7 +83,7 @@ end
 function matrix.release(out, document)
   local rows, column, totals = document.rows, make_name_padder(document.rows), {}
   local header = "result   violated, or why there is no verdict"
-  out.raw("%s", out.paint("bold", column("scenario") .. header))
+  print_heading(out, document, column("scenario") .. header)
   for _, row in ipairs(rows) do
     local result = out.paint(COLOURS[row["end"]] or "red", ("%-8s"):format(row["end"]))
     out.write(column(row.scenario) .. result .. " ")

@@ -64,6 +64,8 @@ local function release_entry(row, tables)
     end
   end)
   local text = #broken > 0 and "\nKnown to violate: " .. table.concat(broken, ", ") .. "." or ""
+  local preview = releases.by_name[row.name].preview
+  if preview then text = "\n" .. preview.text .. text end
   return { name = row.name, kind = "release", text = row.about .. text, facts = {
     { "all nodes", "replisim run FILE.lua --set release=" .. row.name },
     { "in a scenario", ('cluster = { release = "%s" }'):format(row.name) },

@@ -88,9 +88,7 @@ static int resolve_release(lua_State *lua)
     lua_pushstring(lua, is_known ? rp_release_name(release) : NULL);
     lua_pushstring(lua, note[0] == '\0' ? NULL : note);
     lua_pushboolean(lua, rp_release_parse(check_view(lua, 1), &release));
-    const char *last = is_known ? rp_release_describe(release)->versions.last : NULL;
-    lua_pushboolean(lua, last != NULL && rp_version_parse(check_view(lua, 1)) >
-                                             rp_version_parse(rp_view_text(last)));
+    lua_pushinteger(lua, rp_version_parse(check_view(lua, 1)));
     return 4;
 }
 

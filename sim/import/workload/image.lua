@@ -10,6 +10,8 @@ local image = {}
 local options, newest = native.options, releases.newest
 local ARC_NAMES = value.set_of "arc arc-enterprise arc-fips"
 
+local FULL_VERSION = "^v?(%d+%.%d+%.%d+)"
+
 local function basename(reference) return reference:match("^.*/(.*)") or reference end
 
 --- Returns the name of an image, without its registry, path, tag and digest.
@@ -36,6 +38,21 @@ function image.has_database(pod)
   return false
 end
 
+local function version_number(text) return (select(4, native.resolve_release(text))) end
+
+--- Returns true if the version is later than the one that the release models. A month stands for its last patch.
+local function is_beyond_model(version, release)
+  local modelled = releases.by_name[release].version
+  return modelled ~= nil and version_number(version) > version_number(modelled)
+end
+
+--- Returns "Arc 26.09.4", or "a preview of Arc 27.01.1".
+local function describe_model(facts)
+  return (facts.preview and "a preview of Arc " or "Arc ") .. facts.version
+end
+
+local function tag_of(name) return name:match("^[^:@]*:([^@]*)") or "" end
+
 --- Warns of a version that has no model of its own.
 local function warn_of_inexact_release(setup, note)
   -- The note uses replisim's names of releases, which a user of `check` does not know.
@@ -47,11 +64,19 @@ local function warn_of_inexact_release(setup, note)
   end
 end
 
-local function apply_release_option(setup, has_arc_settings)
+local function apply_release_option(setup, name, option, has_arc_settings)
   local release, note = native.resolve_release(setup.version)
   if not release then job.fail(setup.place, "--release: not a release") end
   setup.release = release
   warn_of_inexact_release(setup, note)
+  -- The verdict must not bear the number of a version that was not simulated.
+  local modelled = releases.by_name[release].version
+  if is_beyond_model(setup.version, release) then setup.version = modelled end
+  if setup.program == "arc" and is_beyond_model(tag_of(name), release)
+    and tag_of(name):find(FULL_VERSION) then
+    job.note("warning", "The image %s is newer than what %s selects, so the verdict says nothing \z
+      about Arc's changes after %s.", name, option, modelled)
+  end
   if setup.program or not setup.container then return end
   if has_arc_settings and release ~= "current" then
     setup.program = "arc"
@@ -65,27 +90,39 @@ local function apply_release_option(setup, has_arc_settings)
   end
 end
 
+--- Refuses an image that may contain a version without a model.
+local function refuse_tag(setup, name, option)
+  local models = {}
+  for _, facts in pairs(releases.by_name) do
+    models[#models + 1] = facts.version and describe_model(facts)
+  end
+  local known = table.concat(models, " and ", math.max(#models - 1, 1))
+  if setup.version:find(FULL_VERSION) and version_number(setup.version) > 0 then
+    local older = releases.by_name[setup.release].version
+    setup:refuse("the image %s is a version of Arc that replisim has no model of. Its newest "
+      .. "models are %s. With %s %s, it would check that older version instead, and the verdict "
+      .. "may not hold for yours", name, known, option, older)
+  end
+  setup:refuse("the image %s does not say which version of Arc it contains. Give the version "
+    .. "that your pods run, with %s VERSION. The newest models are %s", name, option, known)
+end
+
 local function read_arc_tag(setup, name, option)
-  setup.version = name:match("^[^:@]*:([^@]*)") or ""
-  local release, note, is_name, is_newer = native.resolve_release(setup.version)
+  setup.version = tag_of(name)
+  local release, note, is_name = native.resolve_release(setup.version)
   -- A tag such as `current` names a release of replisim, but no version of Arc.
   if is_name then release, note = nil, nil end
-  local nearest = releases.by_name[release or newest.name]
-  local doubt = is_newer and nearest.version
-      and ("may be newer than Arc %s, the %s version that replisim models")
-        :format(nearest.version, nearest == newest and "last" or "nearest")
-    or not release and not note and "names no version of Arc"
-  setup.release = nearest.name
-  if doubt and options.is_strict then
-    setup:refuse("the image %s %s. Give the version to simulate, as in %s %s",
-      name, doubt, option, nearest.version)
+  setup.release = release or newest.name
+  if options.is_strict
+    and (release and is_beyond_model(setup.version, release) or not release and not note) then
+    refuse_tag(setup, name, option)
   elseif release then
     warn_of_inexact_release(setup, note)
   elseif note then
     setup:refuse("image %s: %s", name, note)
   else
     job.note("warning", "The image %s names no version of Arc. It was imported as the newest "
-      .. "model, the release %s (--release).", name, newest.name)
+      .. "model of a released version, %s (--release).", name, newest.name)
   end
 end
 
@@ -100,13 +137,15 @@ function image.read(setup, has_arc_settings)
     option, setup.version = "--to-release", options.other_release
   end
   if setup.version then
-    apply_release_option(setup, has_arc_settings)
+    apply_release_option(setup, name, option, has_arc_settings)
   elseif setup.program == "arc" then
     read_arc_tag(setup, name, option)
   elseif not setup.program then
     problems.report("unknown_image",
       { name = name ~= "" and name or nil, is_doubtful = not has_arc_settings })
   end
+  local preview = releases.by_name[setup.release].preview
+  if preview then job.note_about("preview", nil, preview.text) end
   if not setup.program and options.is_strict then
     setup:refuse('the image "%s" is neither Arc nor replisim. Choose the right pods with --select '
       .. "or --container. For your own build of Arc, give its version with %s; the container then "
@@ -117,7 +156,7 @@ end
 --- Sets `exact_release` to the version of Arc if its ingest differs from the last version of its release.
 ---@param setup table
 function image.keep_version(setup)
-  local version = (setup.version or ""):match("^v?(%d+%.%d+%.%d+)")
+  local version = (setup.version or ""):match(FULL_VERSION)
   setup.exact_release = setup.release
   if not version or native.resolve_release(version) ~= setup.release then return end
   local usual = releases.ingest(setup.release)

@@ -1,5 +1,6 @@
 /* Decides which scenarios can run live. Whatever real processes cannot do faithfully is refused. */
 #include "sim/base/failure.h"
+#include "sim/base/release_facts.h"
 #include "sim/live/run/run_internal.h"
 
 #define VOTER_MAX      5u /* A real node has no setting for this. */
@@ -153,6 +154,12 @@ bool live_check_rehearsal(const struct live_run *live, const struct script_outco
     const size_t voter_max = world->spec.cluster.voter_max;
     const uint32_t lacking = rehearsal->result->releases & ~live_driver_releases(live->driver);
     char note[160];
+    RP_FOR_EACH_RELEASE (release) {
+        if ((rehearsal->result->releases >> release & 1) != 0 &&
+            !sim_release_check_wire(release, reason_out)) {
+            return false;
+        }
+    }
     if (world->run->live_obstacle != NULL) {
         return sim_fail(reason_out, "%s", world->run->live_obstacle);
     }

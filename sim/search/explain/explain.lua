@@ -116,7 +116,8 @@ local function explanation_to_json(explanation)
     { "cut_short", explanation.is_cut_short },
     { "repeat", "replisim run " .. explanation.arguments.text },
     { "lost", first.lost_count }, { "lost_first", first.lost },
-    { "releases", first.remarks.releases }, { "warnings", first.remarks.warnings },
+    { "releases", first.remarks.releases }, { "previews", first.remarks.previews },
+    { "warnings", first.remarks.warnings },
   }
 end
 

@@ -73,10 +73,10 @@ function file.summary(small)
     decisions = small.fault_count, kept = small.kept_count, trials = small.try_count,
     runs = small.run_count, wall_seconds = small.wall_s, cut_short = small.is_cut_short,
     out = small.out, ["repeat"] = "replisim run " .. small.own_arguments.text,
-    releases = remarks.releases, warnings = remarks.warnings,
+    releases = remarks.releases, previews = remarks.previews, warnings = remarks.warnings,
   }, {
     "property", "place", "crash", "decisions", "kept", "trials", "runs", "wall_seconds",
-    "cut_short", "out", "repeat", "releases", "warnings",
+    "cut_short", "out", "repeat", "releases", "previews", "warnings",
   })
 end
 

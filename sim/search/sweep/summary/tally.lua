@@ -23,7 +23,7 @@ local OUTAGE = { "scenario", "path", "runs", "max", "worst" }
 local LINE = {
   "summary", "runs", "ends", "seeds", "shard", "scenarios", "vacuous", "events", "bytes_replicated",
   "virtual_seconds", "lag", "lost", "groups", "not_reached", "never_reached_states", "reach",
-  "under_floor", "novelty", "each_step", "releases", "warnings", "reason",
+  "under_floor", "novelty", "each_step", "releases", "previews", "warnings", "reason",
   "visible", "refill", "no_reader", "no_writer", "incomplete", "unregistered",
   visible = DELAY, lag = DELAY, refill = DELAY, no_reader = OUTAGE, no_writer = OUTAGE,
   incomplete = OUTAGE, unregistered = OUTAGE,
@@ -162,8 +162,8 @@ function tally.finish(sum, totals)
     return row.count < row.floor and row
   end)
   document.each_step = document.each_step and judge_each_step(sum, document.each_step)
-  document.remarks, document.releases, document.warnings =
-    remarks, remarks.releases, remarks.warnings
+  document.remarks, document.releases, document.previews, document.warnings =
+    remarks, remarks.releases, remarks.previews, remarks.warnings
   local line = project(document, LINE)
   for _, range in ipairs(line.not_reached) do -- A count beyond 2^63-1 is a string until here.
     if type(range.runs) == "string" then range.runs = math.maxinteger end
