@@ -82,7 +82,8 @@
     X(RP_SEE_STORE_FAILED, "store-failed")     /* E: an I/O error, or no space */                    \
     X(RP_SEE_UNCHANGED, "unchanged") /* P(first) C(pass), value: files passed over, value2: ns */    \
     X(RP_SEE_HEARTBEAT_REPEATED, "heartbeat-repeated") /* N: in place of a heartbeat from it */      \
-    X(RP_SEE_STAGING_ENABLED, "staging-enabled") /* the manifest now has staged compaction on */
+    X(RP_SEE_STAGING_ENABLED, "staging-enabled") /* the manifest now has staged compaction on */     \
+    X(RP_SEE_JOIN_REFUSED, "join-refused") /* N A: this leader refuses a node that cannot stage */
 
 #define RP_OBSERVATION_ENUM(name, text) name,
 enum rp_observation_kind { RP_OBSERVATION_TABLE(RP_OBSERVATION_ENUM) RP_OBSERVATION_KIND_COUNT };

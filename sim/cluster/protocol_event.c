@@ -16,6 +16,8 @@ static const struct row {
     {"join-begin", RP_SEE_JOIN_BEGIN, ALWAYS, "the node asks to join the cluster"},
     {"join-failed", RP_SEE_JOIN_END, HAS_ERROR, "a join request has failed"},
     {"join-end", RP_SEE_JOIN_END, ALWAYS, "the node has joined"},
+    {"join-refused", RP_SEE_JOIN_REFUSED, ALWAYS,
+     "the leader refuses an older node, whose id takes the place of the path (arc-27.01)"},
     {"peer-changed", RP_SEE_PEER, ALWAYS, "a peer was added or removed, or its health changed"},
     {"alias-taken", RP_SEE_ALIAS, ALWAYS,
      "the node takes an alias, because another process has its id"},
@@ -99,8 +101,9 @@ void sim_protocol_events_see(struct sim_pod *pod, const struct rp_observation *s
     };
     for (size_t event = 0; event < SIM_PROTOCOL_EVENT_COUNT; event += 1) {
         if (rows[event].kind == seen->kind && holds[rows[event].condition]) {
-            watch->occurred(watch->context,
-                            (struct sim_protocol_occurrence){event, pod, seen->path});
+            const struct rp_view subject =
+                seen->kind == RP_SEE_JOIN_REFUSED ? seen->peer_id : seen->path;
+            watch->occurred(watch->context, (struct sim_protocol_occurrence){event, pod, subject});
             return;
         }
     }

@@ -6,7 +6,7 @@
 #include "protocol/observe.h"
 #include "sim/cluster/pod.h"
 
-#define SIM_PROTOCOL_EVENT_COUNT 47
+#define SIM_PROTOCOL_EVENT_COUNT 48
 
 /* An event is an index below SIM_PROTOCOL_EVENT_COUNT. */
 const char *sim_protocol_event_name(size_t event);

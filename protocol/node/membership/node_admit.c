@@ -404,6 +404,8 @@ void node_join_handle_request(struct node_inbound *inbound, const struct rp_mess
     }
     const char *refusal = node_capability_refusal(node, request);
     if (refusal != NULL) {
+        NODE_SEE(node, .kind = RP_SEE_JOIN_REFUSED, .peer_id = request->node_id,
+                 .peer_address = request->coord_addr);
         send_join_refusal(inbound, request->auth_nonce, rp_view_text(refusal));
         return;
     }

@@ -134,6 +134,7 @@ static const struct {
     [RP_SEE_JOIN_BEGIN] = {"asks to join", TOPIC_CATCH_UP},
     [RP_SEE_JOIN_END] = {"has joined", TOPIC_CATCH_UP},
     [RP_SEE_HEARTBEAT] = {"completes a heartbeat", TOPIC_ROUTINE},
+    [RP_SEE_JOIN_REFUSED] = {"refuses the join of an older node", TOPIC_ROUTINE},
     [RP_SEE_STAGING_ENABLED] = {"enables staged compaction", TOPIC_ROUTINE},
     [RP_SEE_HEARTBEAT_REPEATED] = {"receives a heartbeat", TOPIC_ROUTINE},
     [RP_SEE_LEADER] = {"sees a new leader", TOPIC_CONSENSUS | TOPIC_CATCH_UP},

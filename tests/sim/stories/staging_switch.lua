@@ -17,9 +17,11 @@ end
 ---@return boolean
 local function admits_older(c)
   local older = c:add{ release = OLD }
+  local _, refused = c:wait_event("join-refused", { timeout = "20s" })
   c:flush{ files = 1 }
-  c:sleep("40s")
+  c:sleep("20s")
   local is_admitted = older:holds_all()
+  c:check(is_admitted == (refused ~= older.id), "the event join-refused is wrong")
   if not is_admitted then older:restart{ release = NEW } end
   return is_admitted
 end
