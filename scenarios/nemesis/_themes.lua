@@ -102,13 +102,20 @@ function themes.enables(rng, words, name)
   return false
 end
 
+-- These events occur only in a preview release. Drawing them would change the runs of all other releases.
+local PREVIEW_EVENTS = { ["staging-enabled"] = true, ["join-refused"] = true }
+
 --- Draws the protocol events to react to: most of the theme's, and others with probability `share`.
 ---@param c replisim.Cluster
 ---@param share number
 ---@return string[]
 function themes.draw_events(c, share)
   local words = c.drawn.theme.events
-  return draw.some(c.rng, c:protocol_events(), function(event)
+  local events = {}
+  for _, event in ipairs(c:protocol_events()) do
+    if not PREVIEW_EVENTS[event] then events[#events + 1] = event end
+  end
+  return draw.some(c.rng, events, function(event)
     return themes.enables(c.rng, words, event) or c.rng:chance(words and share / 5 or share)
   end)
 end

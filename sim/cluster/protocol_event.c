@@ -17,7 +17,7 @@ static const struct row {
     {"join-failed", RP_SEE_JOIN_END, HAS_ERROR, "a join request has failed"},
     {"join-end", RP_SEE_JOIN_END, ALWAYS, "the node has joined"},
     {"join-refused", RP_SEE_JOIN_REFUSED, ALWAYS,
-     "the leader refuses an older node, whose id takes the place of the path (arc-27.01)"},
+     "a leader of arc-27.01 refuses the node, because it cannot stage compaction"},
     {"peer-changed", RP_SEE_PEER, ALWAYS, "a peer was added or removed, or its health changed"},
     {"alias-taken", RP_SEE_ALIAS, ALWAYS,
      "the node takes an alias, because another process has its id"},
@@ -92,6 +92,11 @@ void sim_protocol_events_watch(struct sim_world *world, struct sim_protocol_watc
 void sim_protocol_events_see(struct sim_pod *pod, const struct rp_observation *seen)
 {
     const struct sim_protocol_watch *watch = &pod->world->run->protocol_watch;
+    /* Only the leader knows why it refuses a join, but the event belongs to the refused node. */
+    pod = seen->kind == RP_SEE_JOIN_REFUSED ? sim_pod_means(pod, seen->peer_id) : pod;
+    if (pod == NULL) {
+        return;
+    }
     const bool holds[] = {
         [ALWAYS] = true,
         [HAS_ERROR] = seen->error != 0,
@@ -101,9 +106,8 @@ void sim_protocol_events_see(struct sim_pod *pod, const struct rp_observation *s
     };
     for (size_t event = 0; event < SIM_PROTOCOL_EVENT_COUNT; event += 1) {
         if (rows[event].kind == seen->kind && holds[rows[event].condition]) {
-            const struct rp_view subject =
-                seen->kind == RP_SEE_JOIN_REFUSED ? seen->peer_id : seen->path;
-            watch->occurred(watch->context, (struct sim_protocol_occurrence){event, pod, subject});
+            watch->occurred(watch->context,
+                            (struct sim_protocol_occurrence){event, pod, seen->path});
             return;
         }
     }

@@ -147,17 +147,10 @@ function driver.list_all_kinds()
   return append_all_kinds{ "everything" }
 end
 
--- These events occur only in a preview release. Drawing them would change the runs of all other releases.
-local PREVIEW_EVENTS = { ["staging-enabled"] = true, ["join-refused"] = true }
-
 ---@param c replisim.Cluster
 ---@return string[]
 function driver.list_events(c)
-  local events = {}
-  for _, event in ipairs(c:protocol_events()) do
-    if not PREVIEW_EVENTS[event] then events[#events + 1] = event end
-  end
-  return events
+  return c:protocol_events()
 end
 
 --- Starts the nemesis. script_nemesis.c has validated the options.

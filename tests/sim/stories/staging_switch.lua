@@ -17,11 +17,11 @@ end
 ---@return boolean
 local function admits_older(c)
   local older = c:add{ release = OLD }
-  local _, refused = c:wait_event("join-refused", { timeout = "20s" })
+  local refused = c:wait_event("join-refused", { timeout = "20s" })
   c:flush{ files = 1 }
   c:sleep("20s")
   local is_admitted = older:holds_all()
-  c:check(is_admitted == (refused ~= older.id), "the event join-refused is wrong")
+  c:check(is_admitted == (refused ~= older), "the event join-refused is wrong")
   if not is_admitted then older:restart{ release = NEW } end
   return is_admitted
 end
