@@ -145,11 +145,10 @@ static void read_scalar(struct rp_arc_setting *setting, const struct rp_config_k
         (void)snprintf(setting->number, sizeof setting->number, "%" PRId64, integer);
         is_same = is_decimal && meant == (double)integer;
     } else {
-        /* The only non-integer key is a fraction. A value outside 0 to 1 selects its default. */
-        double number = cast_number(kind, text);
-        bool is_share = number > 0 && number < 1;
-        int length =
-            snprintf(setting->number, sizeof setting->number, "%.6f", is_share ? number : 0);
+        /* The non-integer keys are fractions. A value outside 0 to 1 becomes 0, except for a limit of 1 or more. */
+        double number = cast_number(kind, text), share = number > 0 && number < 1 ? number : 0;
+        share = number >= 1 && strcmp(key->name, "stale_local_sweep_max_fraction") == 0 ? 1 : share;
+        int length = snprintf(setting->number, sizeof setting->number, "%.6f", share);
         while (length > 1 && strchr("0.", setting->number[length - 1]) != NULL) {
             setting->number[--length] = '\0';
         }
@@ -195,11 +194,12 @@ static void read_setting(size_t index, enum rp_toml_kind kind, struct rp_view wr
     } else if (is_toml_array(kind)) {
         setting->value = rp_view_text("");
         if (kind == RP_TOML_NESTED || written.length_bytes > 0) {
-            (void)snprintf(setting->warning, sizeof setting->warning,
-                           "%s: Arc reads a list as an empty string%s", key->name,
-                           strcmp(key->name, "seeds") == 0
-                               ? ", and so has no seeds; it expects one string with commas"
-                               : "");
+            (void)snprintf(
+                setting->warning, sizeof setting->warning,
+                "%s: Arc reads a list as an empty string%s", key->name,
+                strcmp(key->name, "seeds") == 0
+                    ? ", and so has no seeds; before 27.01.1 it expects one string with commas"
+                    : "");
         }
     } else if (strcmp(key->name, "reconciliation.schedule") == 0 && written.length_bytes > 0) {
         read_schedule(setting);

@@ -133,6 +133,13 @@ local KINDS = {
   system_directory = { id = "arc-would-not-start-because-storage-local-path-is-in-a-syst",
     message = EXITS .. ", because storage.local_path is in a system directory.$assumption",
     remedy = "Set storage.local_path to a directory on the data volume." },
+  invalid_setting = { id = "invalid-setting-$variable",
+    remedy = "Change $variable so that it is $expected.",
+    message = "since $version, Arc does not start unless $variable is $expected.$assumption" },
+  backups_overlap = { remedy = "Set $variable to a directory outside storage.local_path, or set "
+      .. "ARC_BACKUP_ENABLED=false. Do not change storage.local_path without moving the files.",
+    message = "since $version, Arc does not start if one of storage.local_path and "
+      .. "backup.local_path (by default ./data/backups) contains the other.$assumption" },
   unknown_role = { id = "arc-would-not-start-because-cluster-role-is-not-writer-rea",
     message = EXITS .. ", because cluster.role is not writer, reader, compactor or standalone."
       .. "$assumption", remedy = "Set cluster.role to one of these, in lower case." },

@@ -105,6 +105,8 @@ pinned invalid_memory_limit 26 arc-would-not-start-because-database-memory-limit
     "$(add DATABASE_MEMORY_LIMIT 4Gi)"
 pinned system_directory 26 arc-would-not-start-because-storage-local-path-is-in-a-syst \
     "$(add STORAGE_LOCAL_PATH /etc/data) s,/app/data,/etc,"
+pinned invalid_setting 26 invalid-setting-arc-wal-ack-mode "s/26.09.4/27.01.1/; $(add WAL_ACK_MODE sync)"
+pinned backups_overlap 26 backups-overlap "s/26.09.4/27.01.1/; $(add STORAGE_LOCAL_PATH /app/data)"
 pinned unknown_role 21 arc-would-not-start-because-cluster-role-is-not-writer-rea s/writer/primary/
 pinned bootstrap_without_vote 52 arc-would-not-start-because-raft-bootstrap-is-set-for-a-rol \
     '/more variables/r reader.yaml'

@@ -10,6 +10,7 @@ local roles = require "sim.import.workload.roles"
 local start = require "sim.import.workload.start"
 local unsimulated = require "sim.import.workload.unsimulated"
 local value = require "sim.import.value"
+local versions = require "sim.import.workload.versions"
 
 local config = {}
 
@@ -87,6 +88,7 @@ end
 local function apply(setup, setting, entry)
   local variable = setting.variable
   local key, assumed = KEYS[variable], ASSUMPTIONS[variable]
+  if versions.ignores(setup, variable) then return end
   if not KNOWN[variable] then
     table.insert(setup.ignored, setting)
     return
@@ -110,7 +112,10 @@ local function apply(setup, setting, entry)
     setup:note("warning", "the command sets %s. The assignment is assumed to apply to every pod.",
       variable)
   end
-  if setup.program == "arc" and not is_unknown and not setting.is_option then
+  if not is_unknown and versions.refuses(setup, setting) then
+    setting.key = nil -- The simulation uses the default.
+  elseif setup.program == "arc" and not is_unknown and not setting.is_option
+    and not versions.reads_array(setup, variable) then
     convert_like_arc(setting,
       native.read_like_arc(table.unpack(entry or { variable, setting.text })))
   end
@@ -317,6 +322,7 @@ function config.read(workload, pod, spec, place)
   if not pod then return setup end
   apply_defaults(setup)
   setup.role = configured_role(setup)
+  versions.check(setup)
   checks.run(setup)
   judge_ignored(setup)
   return setup

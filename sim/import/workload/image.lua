@@ -46,6 +46,14 @@ local function is_beyond_model(version, release)
   return modelled ~= nil and version_number(version) > version_number(modelled)
 end
 
+--- Returns true if the pods' release models this version of Arc, or a later one.
+---@param setup table
+---@param version string
+---@return boolean
+function image.is_at_least(setup, version)
+  return version_number(releases.by_name[setup.release].version or "") >= version_number(version)
+end
+
 --- Returns "Arc 26.09.4", or "a preview of Arc 27.01.1".
 local function describe_model(facts)
   return (facts.preview and "a preview of Arc " or "Arc ") .. facts.version

@@ -8,6 +8,8 @@ local unsimulated = {}
 
 local OFF, ON = { "^[fF0]" }, { "^[tT1]" }
 local SIZE = { "^%d+$", "^[%d.]+ ?[KMGkmg]?[Bb]$" }
+local MINUTES = "^[1-9]%d*[mh]$"
+local REFUSES_AT_LIMIT = "A writer refuses writes when it reaches this limit."
 
 -- The first row that has a matching glob applies. A row with an `effect` is harmless only if the value matches one of
 -- the patterns in `unless`. Any other row is harmless.
@@ -24,7 +26,23 @@ local ROWS = {
     effect = "The simulation always replaces a failed primary writer." },
   { "CLUSTER_FAILOVER_TIMEOUT CLUSTER_FAILOVER_COOLDOWN", unless = { "^[1-5]?%d$", "^60$" },
     effect = "It can delay the replacement of a failed primary writer." },
-  { "SERVER_READ_TIMEOUT SERVER_WRITE_TIMEOUT SERVER_IDLE_TIMEOUT INGEST_FLUSH_TIMEOUT_SECONDS",
+  { "CLUSTER_WAL_COVERAGE CLUSTER_STREAM_TAKEOVER", unless = OFF,
+    effect = "This experimental feature changes which rows survive the loss of a writer." },
+  { "CLUSTER_STREAM_TAKEOVER_GRACE", unless = { "^[1-9]%d+s$", MINUTES },
+    effect = "Arc does not start unless this is a duration of at least 10s." },
+  { "CLUSTER_STREAM_TAKEOVER_DEPARTED_TTL", unless = { MINUTES },
+    effect = "Arc does not start unless this is a duration of at least 1m." },
+  { "CLUSTER_REPLICATION_PULL_BYTES_PER_SECOND", unless = { "^0$" },
+    effect = "It slows catch-up and the copying of new files; --network gives an estimate." },
+  { "WAL_DISK_MIN_FREE_MB", unless = { "^%d%d?%d?%d?$" },
+    effect = "A writer refuses writes while its volume has less free space than this." },
+  { "WAL_MAX_DIRECTORY_MB", unless = { "^0$", "^[1-9]%d%d%d%d+$" }, effect = REFUSES_AT_LIMIT },
+  { "INGEST_MAX_BUFFERED_BYTES", unless = { "^0$", "^auto$", "^[1-9][%d.]*GB$" },
+    effect = REFUSES_AT_LIMIT },
+  { "INGEST_MAX_ROW_GROUP_ROWS", unless = { "^0$", "^[2-9]%d%d%d$", "^[1-9]%d%d%d%d+$" },
+    effect = "Arc does not start unless this is 0 or at least 1024." },
+  { "SERVER_READ_TIMEOUT SERVER_WRITE_TIMEOUT SERVER_IDLE_TIMEOUT INGEST_FLUSH_TIMEOUT_SECONDS \z
+    WAL_ACK_TIMEOUT_SECONDS",
     unless = { "^[3-9]%d$", "^[1-9]%d%d+$" }, effect = "Below 30 seconds, it can abort writes." },
   { "WAL_BUFFER_SIZE CLUSTER_REPLICATION_BUFFER_SIZE", unless = { "^[1-9]%d%d%d%d+$" },
     effect = "Below the default of 10000, entries of the write-ahead log are dropped sooner." },
@@ -39,13 +57,17 @@ local ROWS = {
     QUERY_* \z
     GOVERNANCE_* DATABASE_* CLUSTER_ROUTE_RETRIES INGEST_COMPRESSION INGEST_*_DICTIONARY \z
     INGEST_WRITE_STATISTICS INGEST_DATA_PAGE_VERSION INGEST_*_KEYS INGEST_*_COLUMNS \z
-    INGEST_FLUSH_WORKERS INGEST_SHARD_COUNT" },
+    INGEST_FLUSH_WORKERS INGEST_SHARD_COUNT INGEST_WRITE_PAGE_INDEX FLIGHT_SQL_*" },
+  -- The first setting matters only on a full volume. With any value of the second, the log is also synced on a timer.
+  { "WAL_DISK_PRESSURE_ENABLED WAL_SYNC_BYTES" },
   -- These features act on a user's request, or are a part of the load, which the options of the check set.
-  { "BACKUP_* DELETE_* RETENTION_* SCHEDULER_* CONTINUOUS_QUERY_* COMPACTION_*" },
+  { "BACKUP_* DELETE_* RETENTION_* SCHEDULER_* CONTINUOUS_QUERY_* COMPACTION_* INGEST_IMPORT_* \z
+    CLUSTER_IMPORT_FORWARD_TIMEOUT_MS INGEST_WAIT_VISIBLE_*" },
   -- These settings apply only with object storage, or with a feature of the rows above.
   { "STORAGE_S3_* STORAGE_AZURE_* SERVER_STORAGE_CREDENTIALS_FAIL_READY TIERED_STORAGE_* \z
     ICEBERG_* \z
-    EDGE_SYNC_* CLUSTER_SHARDING_*" },
+    EDGE_SYNC_* CLUSTER_SHARDING_* STORAGE_GCS_* CLUSTER_STANDBY_STORE_MAX_BYTES \z
+    CLUSTER_ORIGIN_STREAM_QUEUE_BYTES" },
 }
 
 -- These variables change how any program runs.
