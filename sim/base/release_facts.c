@@ -57,6 +57,7 @@ static json_t *facts_of(enum rp_release release)
         {"only_writers_vote", traits->suffrage == RP_SUFFRAGE_WRITERS},
         {"manages_votes", rp_release_manages_votes(traits)},
         {"empty_volume_votes", traits->member_identity == RP_MEMBER_IS_NODE_ID},
+        {"uses_pre_vote", traits->candidacy != RP_CANDIDACY_AT_ONCE},
         {"verifies_files", traits->presence == RP_PRESENT_VERIFIED},
         {"hands_over_files", traits->stop_order == RP_STOP_DRAINS_FIRST},
         {"retries_registrations", traits->registration != RP_REGISTER_ONCE},

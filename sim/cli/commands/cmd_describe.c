@@ -285,7 +285,8 @@ const struct cli_command cli_describe_command = {
     .summary = "explains a property, fault, configuration key, release, call or scenario",
     .usage = "NAME\n"
              "converges FILE.lua [--set KEY=VALUE]...",
-    .prose = "Explains a property, fault, configuration key, release, ack code, protocol event, "
+    .prose = "Explains a property, fault, configuration key, release or version of Arc, ack code, "
+             "protocol event, "
              "scenario,\n"
              "command, call (c:settle), option (grace), metric (lag.p99) or result field (lost). "
              "Other names:\n\n"

@@ -159,7 +159,8 @@ static const struct cli_option option_rows[] = {
      .suggestions = "writer reader compactor standalone",
      .help = "writer, reader, compactor or standalone"},
     {"--release", "NAME", .release = &given.release,
-     .help = "behaves like this Arc release; see `replisim list releases`"},
+     .help = "behaves like this Arc release, which must not be a preview; see `replisim list "
+             "releases`"},
     {"--log", "LEVEL", .take = parse_log_level_option, .suggestions = "debug info warn error",
      .help = "debug, info, warn or error; default: info"},
     {"--trace", "FILE", .file = &given.trace_path,

@@ -27,7 +27,8 @@ bool cli_peer_take_size(const char *value);
     {"--cluster", "NAME", .settings = &cli_peer.settings, .key = "cluster_name", \
      .help = "the cluster name; default: ARC_CLUSTER_CLUSTER_NAME, or arc-cluster"}, \
     {"--release", "NAME", .release = &cli_peer.release, \
-     .help = "the release that the node runs (`replisim list releases`); default: current"}, \
+     .help = "the release that the node runs (`replisim list releases`), which must not be a " \
+             "preview; default: current"}, \
     {"--listen", "HOST:PORT", .text = &cli_peer.listen, \
      .help = "joins the cluster with this address, and tests how the node fetches; port 0 " \
              "selects a free port"}, \

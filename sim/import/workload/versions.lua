@@ -103,6 +103,15 @@ local function read_switch(setup, variable)
   return native.parse_flag(text) == true, true
 end
 
+--- Returns the port of the Flight SQL listener, or nil if that is off or its port is unknown.
+---@param setup import.Setup
+---@return integer?
+function versions.flight_sql_port(setup)
+  local is_on = native.parse_flag(find_text(setup, "ARC_FLIGHT_SQL_ENABLED") or "")
+  local port = tonumber(find_text(setup, "ARC_FLIGHT_SQL_PORT") or "50051")
+  return applies_to(setup) and is_on and port and math.tointeger(port) or nil
+end
+
 local function check_value(setup, rule)
   local variable = rule.variable
   local text, is_known = find_text(setup, variable)

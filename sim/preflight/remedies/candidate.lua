@@ -74,7 +74,7 @@ function candidate.propose(context, change, workload)
   if patch.find(model.problems, "code", "wrong_type") then return nil end
   local spec = model.objects[workload.object].value.spec
   local proposal = change.propose { model = model, load = context.load, workload = workload,
-    spec = spec, pod = spec.template.spec,
+    old_model = context.target and context.model, spec = spec, pod = spec.template.spec,
     container = spec.template.spec.containers[workload.container_index],
     at = "spec.template.spec.containers." .. workload.container_index }
   if not proposal then return nil end

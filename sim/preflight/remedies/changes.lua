@@ -74,6 +74,8 @@ row(2, "disruption-budget", "lost stuck no_reader no_writer no_leader", placemen
   { operations = "node-drain" })
 
 row(2, "raft-bootstrap", "cannot_start " .. ANY, settings.raft_bootstrap)
+row(2, "pre-vote", "no_leader no_writer", settings.pre_vote)
+row(2, "no-pre-vote", "stuck no_leader no_writer", settings.no_pre_vote_in_upgrade)
 tuning(2, "seeds", "cannot_start unregistered stuck no_leader", settings.seeds,
   { is_for_all = true })
 row(2, "grace-period", "lost unregistered stuck incomplete no_leader", pods.enough_grace)
@@ -131,7 +133,7 @@ changes.SETTINGS = {
   ["pre-stop"] = "preStop", ["pod-management"] = "podManagementPolicy",
   ["min-ready"] = "minReadySeconds", ["stateful-set"] = "the kind of controller",
   ["readers"] = "number of readers", ["voters"] = "number of voters",
-  ["writers"] = "number of writers",
+  ["writers"] = "number of writers", ["pre-vote"] = "pre-vote", ["no-pre-vote"] = "pre-vote",
   ["write-ahead-log"] = "write-ahead log", ["shutdown-timeout"] = "server.shutdown_timeout",
 }
 

@@ -5,6 +5,7 @@ local edit = {}
 
 ---@class preflight.Site one workload, with shortcuts into its object
 ---@field model preflight.Model
+---@field old_model? preflight.Model with --to, what runs before the change; `model` is then the new manifests
 ---@field load preflight.Load
 ---@field workload preflight.Workload
 ---@field spec table

@@ -127,6 +127,7 @@ settings.DEFAULTS = {
   { key = "cluster.replication_serve_timeout_ms", value = 120000, is_minimum = true },
   { key = "cluster.replication_queue_size", value = 1024, is_minimum = true },
   { key = "cluster.replication_pull_workers", value = 4, is_minimum = true },
+  { key = "cluster.write_forward_timeout_ms", value = 60000, is_minimum = true },
   { key = "ingest.max_buffer_age_ms", value = 5000, is_maximum = true },
 }
 
@@ -147,6 +148,35 @@ function settings.reconciliation_interval(site)
   if not releases.by_name[site.workload.release].rescans then return end
   return settings.tune("REPLICATION_RECONCILIATION_INTERVAL_SECONDS", 300, 10,
     "Pods of @ look for missed files only every %d s.")(site)
+end
+
+--- Returns true if the workload votes, and asks for pre-votes unless raft_pre_vote is off.
+local function can_ask_pre_votes(workload)
+  local facts = releases.by_name[workload.release]
+  return workload.role == "writer" and facts.is_arc and facts.uses_pre_vote
+end
+
+local function replaces_voters_without_pre_vote(site)
+  return list.filter(site.old_model and site.old_model.workloads or {}, function(workload)
+    return workload.role == "writer" and not releases.by_name[workload.release].uses_pre_vote
+  end)[1] ~= nil
+end
+
+function settings.pre_vote(site)
+  return can_ask_pre_votes(site.workload) and not replaces_voters_without_pre_vote(site)
+    and settings.switch_on("RAFT_PRE_VOTE",
+      "Pre-vote is off in @, so a writer that returns deposes the leader.")(site) or nil
+end
+
+function settings.no_pre_vote_in_upgrade(site)
+  if not (can_ask_pre_votes(site.workload) and replaces_voters_without_pre_vote(site))
+    or edit.setting(site, "RAFT_PRE_VOTE") and not edit.is_on(site, "RAFT_PRE_VOTE") then
+    return nil
+  end
+  local proposal = edit.set(site, "RAFT_PRE_VOTE", false, "New pods of @ ask for pre-votes, which \z
+    old pods do not answer. One old and one new writer may then elect no leader.")
+  proposal.caution = "Remove the variable once all pods are upgraded, which takes another rollout."
+  return proposal
 end
 
 function settings.raft_bootstrap(site)
