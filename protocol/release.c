@@ -290,6 +290,16 @@ static const struct rp_ingest_rules ARC_26_09_INGEST[] = {
 /* ---- arc-27.01 ------------------------------------------------------------------------------- */
 
 static const struct rp_known_defect ARC_27_01_DEFECTS[] = {
+    {"serve-manifest-only", STAYS, "coordinator.go, handleFetchFile, reads the manifest only before the transfer"},
+    {"exact-stream", STAYS, "coordinator.go, handleFetchFile, copies the file to its end"},
+    {"cancel-stops-work", STAYS, "coordinator.go, handleFetchFile, sends until its write deadline"},
+    {"no-leaks", STAYS, "coordinator.go, Stop, does not wait for handleFetchFile"},
+    {"manifest-clean", STAYS, "raft/fsm.go, applyRegisterFileStruct"},
+    {"mac-binds-all", STAYS, "security/auth.go, computeFetchHMACRaw, and coordinator.go, handleLeaveNotify"},
+    {"no-replay", STAYS, "coordinator.go, handleFetchFile"},
+    {"freshness-window", STAYS, "security/auth.go, ValidateFetchHMAC"},
+    {"lists-members", STAYS, "coordinator.go, handleLeaveNotify and discoveryShouldRun"},
+    {"reconcile-conservative", STAYS, "internal/reconciliation/sweep_manifest.go, sweepOrphanManifest"},
     {0},
 };
 
@@ -316,6 +326,7 @@ static const struct rp_ingest_rules ARC_27_01_INGEST[] = {
     .model.has_staging = true,                                                                     \
     .traits.compaction_commit = RP_COMMIT_STAGED,                                                  \
     .traits.self_record = RP_SELF_RECORD_MAINTAINED,                                               \
+    .traits.reconciliation = RP_RECONCILE_OWN_COPY_GONE_WITH_LEADER,                               \
     .ingest = ARC_27_01_INGEST
 
 /* ---- current --------------------------------------------------------------------------------- */

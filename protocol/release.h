@@ -261,11 +261,13 @@ enum rp_walk_pages { RP_WALK_FULL_COPY, RP_WALK_EMPTY_PAGE_ENDS, RP_WALK_TO_THE_
 /* behaviour.md 12.2. UNTIL_SEEN: jobs are known by the manifest, not by memory. */
 enum rp_compaction { RP_COMPACTION_NONE, RP_COMPACTION_WATCHED, RP_COMPACTION_UNTIL_SEEN };
 /* behaviour.md 12.3. OWN_COPY_GONE deletes the cluster's entry when the origin's own copy is
- * missing; WHEN_READY not before the origin is ready; HELD_NOWHERE asks the others first. */
+ * missing; WHEN_READY not before the origin is ready; WITH_LEADER also needs a leader, and keeps files that await
+ * registration; HELD_NOWHERE asks the others first. */
 enum rp_reconciliation {
     RP_RECONCILE_NONE,
     RP_RECONCILE_OWN_COPY_GONE,
     RP_RECONCILE_OWN_COPY_GONE_WHEN_READY,
+    RP_RECONCILE_OWN_COPY_GONE_WITH_LEADER,
     RP_RECONCILE_HELD_NOWHERE
 };
 /* Are files that were verified once verified again in the background? */

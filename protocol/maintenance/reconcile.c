@@ -26,6 +26,16 @@ static const struct reconcile_rules RULES[] = {
                                                .entries_need_ready = true,
                                                .compares_all_files = true,
                                                .prefix_segments = 2},
+    [RP_RECONCILE_OWN_COPY_GONE_WITH_LEADER] = {.is_there = true,
+                                                .request_overrules = true,
+                                                .acts_on_partial = true,
+                                                .judges_by_name = true,
+                                                .sweeps_are_apart = true,
+                                                .entries_need_ready = true,
+                                                .compares_all_files = true,
+                                                .spares_pending = true,
+                                                .grace_min_ns = 3600 * RP_NS_PER_S,
+                                                .prefix_segments = 2},
     [RP_RECONCILE_HELD_NOWHERE] = {.is_there = true,
                                    .asks_peers = true,
                                    .needs_caught_up = true,
@@ -73,6 +83,9 @@ int rp_reconcile_new(const struct rp_reconcile_settings *settings, const struct 
     reconcile->settings = *settings;
     reconcile->settings.host = NULL;
     reconcile->settings.schedule = rp_view_make(NULL, 0);
+    if (settings->grace_ns < reconcile->rules.grace_min_ns) {
+        reconcile->settings.grace_ns = reconcile->rules.grace_min_ns;
+    }
     if (settings->recheck_max > RP_RECONCILE_RECHECKS_MAX) {
         reconcile->settings.recheck_max = RP_RECONCILE_RECHECKS_MAX;
     }

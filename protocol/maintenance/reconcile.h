@@ -28,6 +28,9 @@
  *   OWN_COPY_GONE_WHEN_READY
  *                  the same, but a node that is not ready deletes no entries, and
  *                  files are compared with all entries in the first place.
+ *   OWN_COPY_GONE_WITH_LEADER
+ *                  also keeps files that await registration, and raises the grace period to an hour. The
+ *                  host allows no sweep without a leader.
  *   HELD_NOWHERE   asks every known node first and keeps what cannot be told; configuration and
  *                  request must both allow it; acts only after catch-up and a whole listing, on what
  *                  this life saw as an orphan already one grace ago by its monotonic clock. */

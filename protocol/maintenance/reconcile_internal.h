@@ -33,6 +33,7 @@ struct reconcile_rules {
     bool needs_sighting;      /* age also counts from the first sighting in this life */
     bool spares_pending;      /* what is being stored, registered or pulled is no orphan */
     bool compares_all_files;  /* files of other nodes' entries are no orphans in the first place */
+    rp_time_ns grace_min_ns;  /* a shorter grace period is raised to this one */
     unsigned prefix_segments; /* of a path, that are listed as one */
 };
 

@@ -8,6 +8,7 @@ return {
   cluster = { writers = 1, readers = 2 },
   closing = "short",
   breaks = { ["phase2.."] = "scenario-check" },
+  source = "Stays in 27.01: security/auth.go, computeFetchHMACRaw, does not cover the recipient.",
 
   run = function(c)
     local writer, reader, other = c:node("writer-1"), c:node("reader-1"), c:node("reader-2")

@@ -8,6 +8,7 @@ return {
   cluster = { writers = 1, readers = 1 },
   closing = "short",
   breaks = { ["phase2.."] = "no-replay" },
+  source = "Stays in 27.01: coordinator.go, handleFetchFile, does not use the nonce cache.",
 
   run = function(c)
     local writer, reader = c:node("writer-1"), c:node("reader-1")

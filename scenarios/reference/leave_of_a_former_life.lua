@@ -8,6 +8,8 @@ return {
   cluster = { writers = 1, readers = 2 },
   closing = "short",
   breaks = { ["phase2.."] = "mac-binds-all" },
+  source = "Stays in 27.01: coordinator.go, handleLeaveNotify, removes whichever process has the "
+    .. "name.",
 
   run = function(c)
     local reader = c:node("reader-1")

@@ -9,6 +9,8 @@ return {
   cluster = { writers = 1, readers = 1 },
   closing = "short",
   breaks = { ["arc-26.09.."] = "scenario-check" },
+  source = "Stays in 27.01: raft/path_validation.go, ValidateManifestPath, accepts names that "
+    .. "storage.ValidateKey refuses.",
 
   run = function(c)
     local writer, reader = c:node("writer-1"), c:node("reader-1")

@@ -9,6 +9,8 @@ return {
   cluster = { writers = 1, readers = 1 },
   closing = "short",
   breaks = { ["phase2.."] = "manifest-clean" },
+  source = "Stays in 27.01: raft/fsm.go, applyRegisterFileStruct, checks only the path and the "
+    .. "time.",
 
   run = function(c)
     local writer = c:node("writer-1")

@@ -7,6 +7,7 @@ return {
   cluster = { writers = 1, readers = 1 },
   closing = "short",
   breaks = { ["arc.."] = "scenario-check" },
+  source = "Stays in 27.01: security/auth.go, computeFetchHMACRaw, does not cover the offset.",
 
   run = function(c)
     local writer, reader = c:node("writer-1"), c:node("reader-1")

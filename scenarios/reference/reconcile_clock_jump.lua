@@ -17,7 +17,10 @@ return {
   },
   closing = "short",
   limit = "1h",
-  breaks = { ["arc.."] = "reconcile-conservative" },
+  breaks = { ["arc..arc-26.09"] = "reconcile-conservative" },
+  source = "Fixed in 27.01: reconciliation needs a leader, and keeps files that await "
+    .. "registration (release notes #1210, and "
+    .. "internal/reconciliation/pending_remote_1214_test.go).",
 
   run = function(c)
     local writer = c:node("writer-2")

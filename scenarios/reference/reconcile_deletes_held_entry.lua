@@ -21,6 +21,9 @@ return {
   closing = "short",
   limit = "12h",
   breaks = { ["arc.."] = "reconcile-conservative" },
+  source = "Stays in 27.01: internal/reconciliation/sweep_manifest.go, sweepOrphanManifest, looks "
+    .. "only at the local disk (read before the changes of #1214, which ask no peer on local "
+    .. "storage).",
 
   run = function(c)
     local writer = c:node("writer-1")

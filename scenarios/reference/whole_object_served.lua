@@ -9,6 +9,7 @@ return {
   cluster = { writers = 1, readers = 1 },
   closing = "short",
   breaks = { ["phase2.."] = "exact-stream" },
+  source = "Stays in 27.01: coordinator.go, handleFetchFile, copies the file to its end.",
 
   run = function(c)
     local writer = c:node("writer-1")

@@ -6,6 +6,8 @@ return {
   params = { files = 5 },
   cluster = { writers = 1, readers = 2 },
   breaks = { ["phase2.."] = "converges" },
+  source = "Stays in 27.01: coordinator.go, handleJoinRequest, admits a second process under the "
+    .. "leader's own name.",
 
   run = function(c)
     c:flush{ files = c.params.files }

@@ -8,6 +8,8 @@ return {
   cluster = { writers = 1, readers = 2 },
   closing = "short",
   breaks = { ["phase2..arc"] = "scenario-check", ["arc-26.09.."] = "lists-members" },
+  source = "Stays in 27.01: coordinator.go, handleJoinRequest and handleLeaveNotify, identify a "
+    .. "node by its name alone.",
 
   run = function(c)
     c:flush{ files = c.params.files }

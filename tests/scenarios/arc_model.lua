@@ -261,6 +261,18 @@ fact("a promotion does not list a primary that has left", ALL, { writers = 3, re
   end
 end)
 
+local RECONCILED = { writers = 1, readers = 1, config = { ["reconciliation.enabled"] = true } }
+
+fact("reconciliation needs a leader only from 27.01", "arc-26.09 arc-27.01", RECONCILED, function(c)
+  local reader = c:node("reader-1")
+  c:flush{}
+  c:settle("1m")
+  assert(not c:reconcile(reader).aborted)
+  c:leader():kill{}
+  c:sleep("30s")
+  assert(c:reconcile(reader).aborted == (reader.release == "arc-27.01"))
+end)
+
 return {
   name = "arc-model",
   about = "The models of Arc's releases do what was measured in Arc or read in its source.",

@@ -54,14 +54,21 @@ static const struct rp_file_entry *host_find(void *context, struct rp_view path)
 
 static bool host_is_pending(void *context, struct rp_view path)
 {
-    return node_file_ask(context, NODE_USE_REMOVE_ORPHAN, path) != NODE_FILE_FREE;
+    const struct rp_node *node = context;
+    if (node->traits->reconciliation == RP_RECONCILE_OWN_COPY_GONE_WITH_LEADER) {
+        return node->file_facts[NODE_FILE_IS_FLUSHED](node, path);
+    }
+    return node_file_ask(node, NODE_USE_REMOVE_ORPHAN, path) != NODE_FILE_FREE;
 }
 
-/* behaviour.md 12.3, gate: with storage of its own every node may do both halves. */
+/* behaviour.md 12.3, gate: with storage of its own every node may do both halves. Where Arc passes a barrier before
+ * each half, the model only requires a known leader. */
 static bool host_may_sweep(void *context)
 {
     const struct rp_node *node = context;
-    return node->phase == NODE_RUNNING;
+    return node->phase == NODE_RUNNING &&
+           (node->traits->reconciliation != RP_RECONCILE_OWN_COPY_GONE_WITH_LEADER ||
+            node_consensus_status(node).has_leader);
 }
 
 static bool host_is_caught_up(void *context)

@@ -201,6 +201,32 @@ TEST(entries_wait_until_the_node_is_ready, .end = ROWS(ready_rows))
     ck_assert_int_eq(bench.ended.end, RP_RECONCILE_COMPLETE);
 }
 
+/* The configured grace period is one minute. Only `arc-27.01` raises it to an hour, and keeps pending files. */
+static const struct {
+    const char *name;
+    enum rp_release release;
+    int age_hours;
+    bool is_pending, is_removed;
+} spared_rows[] = {
+    {"26.09, pending", RP_RELEASE_ARC_26_09, 100, true, true},
+    {"26.09, an hour old", RP_RELEASE_ARC_26_09, 1, false, true},
+    {"27.01, pending", RP_RELEASE_ARC_27_01, 100, true, false},
+    {"27.01, an hour old", RP_RELEASE_ARC_27_01, 1, false, false},
+    {"27.01, two hours old", RP_RELEASE_ARC_27_01, 2, false, true},
+};
+
+TEST(pending_and_young_files_are_kept_from_27_01, .end = ROWS(spared_rows))
+{
+    bench.settings.grace_ns = 60 * RP_NS_PER_S;
+    bench_add_entry("db/cpu/b.parquet", "other");
+    bench_add_file("db/cpu/x.parquet", spared_rows[_i].age_hours);
+    bench.pending = spared_rows[_i].is_pending ? "db/cpu/x.parquet" : NULL;
+    bench_new(spared_rows[_i].release);
+    act();
+    ck_assert_msg(bench.remove_count == spared_rows[_i].is_removed, "%s (%d)", spared_rows[_i].name,
+                  _i);
+}
+
 /* reference-tests.md, Sweeps: LocalModeFiltersForeignOriginFiles. */
 TEST(entries_of_others_are_none_of_our_business)
 {
