@@ -300,11 +300,12 @@ static const struct rp_known_defect ARC_27_01_DEFECTS[] = {
     {"freshness-window", STAYS, "security/auth.go, ValidateFetchHMAC"},
     {"lists-members", STAYS, "coordinator.go, handleLeaveNotify and discoveryShouldRun"},
     {"reconcile-conservative", STAYS, "internal/reconciliation/sweep_manifest.go, sweepOrphanManifest"},
+    {"no-vain-election", FIXED, "a voter asks for pre-votes before each election (hashicorp/raft 1.7.3, runCandidate)"},
     {0},
 };
 
 static const struct rp_key_use ARC_27_01_KEYS[] = {
-    {"raft_pre_vote", USED, NULL},
+    {"raft_pre_vote", USED, "older releases do not answer pre-votes"},
     {"ingest_fence_after_ms", USED, FOR_CLIENTS},
     {"write_forward_timeout_ms", USED, FOR_CLIENTS},
     {"stale_local_sweep", USED, NULL},
@@ -327,6 +328,9 @@ static const struct rp_ingest_rules ARC_27_01_INGEST[] = {
     .traits.compaction_commit = RP_COMMIT_STAGED,                                                  \
     .traits.self_record = RP_SELF_RECORD_MAINTAINED,                                               \
     .traits.reconciliation = RP_RECONCILE_OWN_COPY_GONE_WITH_LEADER,                               \
+    .traits.candidacy = RP_CANDIDACY_ASKS_EACH_TERM,                                               \
+    .traits.pre_vote_form = RP_PRE_VOTE_OWN_RPC,                                                   \
+    .traits.stalled_port = RP_STALLED_PORT_OPEN,                                                   \
     .ingest = ARC_27_01_INGEST
 
 /* ---- current --------------------------------------------------------------------------------- */
@@ -428,6 +432,7 @@ static const struct rp_release_description CURRENT = {
     .traits.handshake_limit_ms = 0,
     .traits.is_log_late = false,
     .traits.candidacy = RP_CANDIDACY_ASKS_FIRST,
+    .traits.pre_vote_form = RP_PRE_VOTE_VOTE_FLAG,
     .traits.lost_majority = RP_LOST_MAJORITY_FORCED,
     .traits.stalled_port = RP_STALLED_PORT_OPEN,
     .traits.leave_rule = RP_LEAVE_MARKS,

@@ -176,8 +176,12 @@ enum rp_member_address { RP_MEMBER_KEEPS_CONNECTION, RP_MEMBER_REDIALLED };
 /* behaviour.md 10.1: how the catch-up learns that there is a leader. */
 enum rp_leader_wait { RP_LEADER_POLLED, RP_LEADER_NOTIFIED };
 /* behaviour.md 15.4: does a node that hears no leader ask the others first whether they would vote for it?
- * If not, each of its tries is a new term, and the leader steps down when it hears of that. */
-enum rp_candidacy { RP_CANDIDACY_AT_ONCE, RP_CANDIDACY_ASKS_FIRST };
+ * If not, each of its tries is a new term, and the leader steps down when it hears of that. With ASKS_EACH_TERM it asks
+ * again after each failed election, and never asks if `raft_pre_vote` is off. */
+enum rp_candidacy { RP_CANDIDACY_AT_ONCE, RP_CANDIDACY_ASKS_FIRST, RP_CANDIDACY_ASKS_EACH_TERM };
+/* The form of a pre-vote request. A node with OWN_RPC sends a type of request on which a node with UNKNOWN closes the
+ * connection, which counts as a refusal. Every node answers a VOTE_FLAG request. */
+enum rp_pre_vote_form { RP_PRE_VOTE_UNKNOWN, RP_PRE_VOTE_OWN_RPC, RP_PRE_VOTE_VOTE_FLAG };
 /* behaviour.md 15.5: can an operator force a new cluster from one node's log when the majority is lost? */
 enum rp_lost_majority { RP_LOST_MAJORITY_FINAL, RP_LOST_MAJORITY_FORCED };
 /* behaviour.md 15.4: connections that others gave up while a node stood still block its port for consensus. */
@@ -349,6 +353,7 @@ struct rp_traits {
     uint32_t handshake_limit_ms; /* of a new consensus connection; 0: none */
     bool is_log_late; /* a starting follower may know the leader before it has applied the log */
     enum rp_candidacy candidacy;
+    enum rp_pre_vote_form pre_vote_form;
     enum rp_lost_majority lost_majority;
     enum rp_stalled_port stalled_port;
     enum rp_leave_rule leave_rule;

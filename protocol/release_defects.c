@@ -143,6 +143,14 @@ static void use_pre_vote(struct rp_traits *traits)
     AT_LEAST(traits->candidacy, RP_CANDIDACY_ASKS_FIRST);
 }
 
+/* 15.4 */
+static void ask_older_voters(struct rp_traits *traits)
+{
+    if (traits->pre_vote_form == RP_PRE_VOTE_OWN_RPC) {
+        traits->pre_vote_form = RP_PRE_VOTE_VOTE_FLAG;
+    }
+}
+
 /* Arc's pull request 595 */
 static void keep_wal_at_start(struct rp_ingest_rules *rules)
 {
@@ -219,6 +227,9 @@ static const struct rp_defect DEFECTS[] = {
     {"no-pre-vote",
      "a voter that returns after a restart or a partition deposes the leader",
      "reference-cut-off-voter-returns", "no_leader", .fix_traits = use_pre_vote},
+    {"pre-vote-unanswered",
+     "a voter cannot be elected with the vote of an older release, so one old and one new voter may elect nobody",
+     "reference-pre-vote-unanswered", "no_leader stuck", .fix_traits = ask_older_voters},
     {"empty-volume-votes",
      "a voter that returns on an empty volume votes at once, and can elect a leader that lacks registered files",
      "reference-empty-volume-votes", "lost unregistered stuck no_leader", .fix_traits = identify_voters_by_log},

@@ -127,6 +127,10 @@ int rp_guards_started(const struct rp_guards *guards, bool is_forced)
 void rp_guards_tick(const struct rp_guards *guards)
 {
     struct raft *raft = guards->raft;
+    if (guards->repeats_pre_vote && raft->state == RAFT_CANDIDATE &&
+        raft->io->time(raft->io) >= raft_timeout(raft)) {
+        raft->candidate_state.in_pre_vote = true;
+    }
     const bool will_lead = raft->state == RAFT_FOLLOWER &&
                            raft->io->time(raft->io) >= raft_timeout(raft) &&
                            is_only_voter(raft, raft->id);

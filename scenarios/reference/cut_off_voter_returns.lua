@@ -2,11 +2,12 @@
 -- elect another leader, and files that are flushed in that moment have to wait.
 return {
   name = "reference-cut-off-voter-returns",
-  about = "In Arc, a writer that returns from a partition deposes the leader and causes a needless election.",
+  about = "In Arc before 27.01, a writer that returns from a partition deposes the leader and causes a needless election.",
   params = {},
   cluster = { writers = 3, readers = 1 },
   closing = "short",
-  breaks = { ["arc.."] = "no-vain-election" },
+  breaks = { ["arc..arc-26.09"] = "no-vain-election" },
+  source = "Fixed in 27.01: a voter asks for pre-votes before each election (hashicorp/raft 1.7.3, runCandidate).",
 
   run = function(c)
     c:flush{ files = 3 }

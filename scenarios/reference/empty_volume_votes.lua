@@ -8,6 +8,7 @@ return {
   cluster = { writers = 3, readers = 0 },
   closing = "short",
   breaks = { ["phase2.."] = "consensus-safe" },
+  source = "Stays in 27.01: hashicorp/raft 1.7.3, requestPreVote and requestVote.",
 
   run = function(c)
     local leader, emptied, behind = c:node("writer-1"), c:node("writer-2"), c:node("writer-3")

@@ -2,11 +2,12 @@
 -- 400 ms for it. The reader joins, never receives the log, and reports ready after 30 s without a file.
 return {
   name = "reference-handshake-too-slow",
-  about = "In `arc` and `arc-26.09`, a node with more than 100 ms of latency to the leader never receives the log.",
+  about = "In Arc, a node with more than 100 ms of latency to the leader never receives the log.",
   params = { latency = "120ms" },
   cluster = { writers = 3, readers = 0 },
   closing = "short",
   breaks = { ["arc.."] = "liveness" },
+  source = "Stays in 27.01: security/raft_auth.go, clientHandshake.",
 
   run = function(c)
     c:flush{ files = 5 }

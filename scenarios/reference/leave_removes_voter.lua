@@ -9,6 +9,7 @@ return {
   cluster = { writers = 3, readers = 0 },
   closing = "short",
   breaks = { ["arc.."] = "liveness" },
+  source = "Stays in 27.01: coordinator.go, handleLeaveNotify.",
 
   run = function(c)
     local near, far = c:node("writer-2"), c:node("writer-3")

@@ -2,11 +2,12 @@
 -- seems fine and answers queries, but learns of no new file until it is restarted.
 return {
   name = "reference-stood-still-and-deaf",
-  about = "In Arc, a node that was frozen for 20 s receives no new files until it restarts.",
+  about = "In Arc before 27.01, a node that was frozen for 20 s receives no new files until it restarts.",
   params = { pause = "20s" },
   cluster = { writers = 2, readers = 2 },
   closing = "short",
-  breaks = { ["arc.."] = "converges" },
+  breaks = { ["arc..arc-26.09"] = "converges" },
+  source = "Fixed in 27.01: handshakes run concurrently (security/raft_auth.go, acceptLoop).",
 
   run = function(c)
     c:flush{ files = 3 }

@@ -8,6 +8,7 @@ return {
   cluster = { writers = 3, readers = 0 },
   closing = "short",
   breaks = { ["phase2.."] = "liveness" },
+  source = "Stays in 27.01: coordinator.go, Stop and handleLeaveNotify.",
 
   run = function(c)
     for _ = 1, 2 do

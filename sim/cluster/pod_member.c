@@ -95,9 +95,25 @@ static const struct sim_pod *pod_at_site(const struct sim_world *world, sim_site
     return NULL;
 }
 
-/* Arc accepts one connection at a time, and sleeps for up to 1 s after a failed handshake. A leader dials more often, so
- * once a queue has formed, each connection is abandoned before its turn. The accepting side needs only one of the two
- * round trips. If that fits the limit, it fails only when dials overlap, and a queue forms much later. */
+/* hashicorp/raft counts a pre-vote as granted if the peer answers "unexpected command". The network transport of 1.6
+ * never gets that far: it closes the connection on an unknown type of request (handleCommand). */
+static bool is_unknown_request(const struct sim_pod *pod, const struct sim_raft_message *message,
+                               sim_site from)
+{
+    const struct sim_world *world = pod->world;
+    if (message->wire.kind != RP_RAFT_VOTE || !message->wire.body.request_vote.pre_vote ||
+        sim_world_traits(world, pod->life_release)->pre_vote_form != RP_PRE_VOTE_UNKNOWN) {
+        return false;
+    }
+    const struct sim_pod *sender = pod_at_site(world, from);
+    return sender != NULL &&
+           sim_world_traits(world, sender->life_release)->pre_vote_form == RP_PRE_VOTE_OWN_RPC;
+}
+
+/* Before 27.01, Arc accepts one connection at a time, and sleeps for up to 1 s after a failed handshake. A leader
+ * dials more often, so once a queue has formed, each connection is abandoned before its turn. The accepting side needs
+ * only one of the two round trips. If that fits the limit, it fails only when dials overlap, and a queue forms much
+ * later. */
 static void note_leader_handshake(struct sim_pod *pod, rp_time_ns duration_ns, rp_time_ns limit_ns)
 {
     const struct sim_range soon_s = {2, 6}, late_s = {20, 300};
@@ -116,8 +132,11 @@ bool sim_pod_accepts_connection(struct sim_pod *pod, const struct sim_raft_messa
                                 sim_site from)
 {
     struct sim_world *world = pod->world;
-    const rp_time_ns limit_ns =
-        sim_world_traits(pod->world, pod->life_release)->handshake_limit_ms * RP_NS_PER_MS;
+    const struct rp_traits *traits = sim_world_traits(world, pod->life_release);
+    const rp_time_ns limit_ns = traits->handshake_limit_ms * RP_NS_PER_MS;
+    if (is_unknown_request(pod, message, from)) {
+        return false;
+    }
     if (limit_ns == 0 && !world->spec.cluster.advertises_names) {
         return true;
     }
@@ -133,7 +152,8 @@ bool sim_pod_accepts_connection(struct sim_pod *pod, const struct sim_raft_messa
     }
     const bool is_new = now_ns >= connection->inbound_until_ns && limit_ns != 0 && world->is_formed;
     const rp_time_ns handshake_ns = is_new ? random_handshake_duration(pod, from) : 0;
-    if (sim_raft_message_kind(message) == RP_RAFT_APPEND) {
+    if (sim_raft_message_kind(message) == RP_RAFT_APPEND &&
+        traits->stalled_port == RP_STALLED_PORT_BLOCKED) {
         note_leader_handshake(pod, handshake_ns, limit_ns);
     }
     if (handshake_ns > limit_ns) {

@@ -63,7 +63,8 @@ void sim_pod_watch_node(struct sim_pod *pod);
 /* pod_member.c */
 /* Called at each start, before the ports are made. */
 void sim_pod_prepare_member(struct sim_pod *pod);
-/* Returns false if the message needs a new connection whose handshake exceeds the release's limit. */
+/* Returns false if the message needs a new connection whose handshake exceeds the release's limit, or if the pod closes
+ * the connection because it does not know the type of the request. */
 bool sim_pod_accepts_connection(struct sim_pod *pod, const struct sim_raft_message *message,
                                 sim_site from);
 /* Called before a message is delivered. The first AppendEntries of a process decides when it gets the log. */

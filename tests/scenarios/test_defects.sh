@@ -11,7 +11,8 @@ cp "$sources"/scenarios/reference/_*.lua .
 run_without()
 {
     file=$sources/scenarios/${1%%-*}/$(echo "${1#*-}" | tr - _).lua
-    sed "s/^  cluster = {/& without = { $3 },/" "$file" >scenario.lua
+    sed -e "s/^  cluster = {/& without = { $3 },/" \
+        -e "/^  cluster = function/,/^  end,/s/return {/& without = { $3 },/" "$file" >scenario.lua
     run run scenario.lua --seed "$seed" --set "release=$2" --json
     [ "$code" -le 1 ] || fail "$1 as $2 without $3: exit code $code: $(head -n 3 err.txt)"
 }
@@ -54,6 +55,7 @@ wal-replays-flushed-rows 26.09.2 scenario-check
 wal-deleted-at-start 26.06.3 scenario-check
 part-file-counts-as-present 26.06.3 intact-bytes
 no-pre-vote 26.09.4 no-vain-election
+pre-vote-unanswered 27.01.1 liveness
 empty-volume-votes 26.09.4 consensus-safe
 END
 cut -d ' ' -f 1 rows.txt | cmp -s - names.txt || fail "the rows are not those of: $(cat names.txt)"

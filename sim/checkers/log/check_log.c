@@ -2,6 +2,7 @@
  * twice, and apply-deterministic over a whole run. Votes and logs are read off the disks that they lie on. */
 #include "protocol/base/digest.h"
 #include "protocol/raft/generation.h"
+#include "protocol/release_description.h"
 #include "sim/base/arena.h"
 #include "sim/checkers/log/log.h"
 
@@ -69,12 +70,19 @@ void check_log_called(struct check_pod *pod, uint64_t raft_id)
     known->is_called = true;
 }
 
+/* Returns true if the operator has turned pre-votes off in a release that has the key. */
+static bool is_pre_vote_off(const struct check_pod *pod)
+{
+    return !pod->config->is_raft_pre_vote &&
+           !rp_release_key_use(sim_pod_release(pod->pod), "raft_pre_vote").is_ignored;
+}
+
 /* properties.md, no-vain-election. A candidate that had a reason to stand may continue in the following terms without a
  * new one, as libraft does until it hears of a leader. It makes no difference whether some of these terms were heard. */
 static void check_candidate(struct check_pod *pod, struct vote *candidate, uint64_t term)
 {
     const struct log *log = pod->checks->state[CHECK_LOG];
-    if (term == candidate->stood_term) {
+    if (term == candidate->stood_term || is_pre_vote_off(pod)) {
         return;
     }
     check_reached(pod, SIM_PROP_NO_VAIN_ELECTION);
