@@ -193,8 +193,9 @@ static const struct row ROWS[] = {
              "whether buffered rows are also kept in a write-ahead log"),
     ROW_TEXT("wal.sync_mode", wal_sync_mode, "fdatasync", "",
              "fsync and fdatasync sync the write-ahead log every 100 ms; async never does"),
-    ROW_TEXT("wal.ack_mode", wal_ack_mode, "", "",
-             "whether a write is acknowledged before or after the write-ahead log is synced"),
+    ROW_TEXT("wal.ack_mode", wal_ack_mode, "auto", "",
+             "when a write is acknowledged: with auto and durable after the write-ahead log is "
+             "synced, in every sync mode; with queued at once"),
     {{"ingest_fence_after_ms", RP_CONFIG_INTEGER, "ms", "0", "<= 0: derived from the health checks",
       "time without contact to the leader after which a writer refuses writes"},
      .type = FIELD_DURATION_OFF,
@@ -462,7 +463,11 @@ static int set_row_text(struct rp_config *config, const struct row *row, struct 
 
 static int set_default(struct rp_config *config, const struct row *row, char note[NOTE_BYTES])
 {
-    return set_row_text(config, row, rp_view_text(row->key.default_text), note);
+    int error = set_row_text(config, row, rp_view_text(row->key.default_text), note);
+    if (row->offset == AT(shutdown_timeout_ns)) {
+        config->given_shutdown_timeout_ns = 0;
+    }
+    return error;
 }
 
 static int set_duration(struct rp_config *config, const struct row *row, int64_t duration_ns,
@@ -476,6 +481,9 @@ static int set_duration(struct rp_config *config, const struct row *row, int64_t
     }
     rp_time_ns *field = field_of(config, row);
     *field = (rp_time_ns)duration_ns;
+    if (row->offset == AT(shutdown_timeout_ns)) {
+        config->given_shutdown_timeout_ns = *field;
+    }
     return 0;
 }
 

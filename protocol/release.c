@@ -206,7 +206,7 @@ static const struct rp_ingest_rules ARC_INGEST[] = {
     .traits.stalled_port = RP_STALLED_PORT_BLOCKED,                                                \
     .traits.local_deletes = RP_DELETES_QUEUED,                                                     \
     .traits.resume = RP_RESUME_PART,                                                               \
-    .traits.stop_delay_s = 10,                                                                     \
+    .traits.stop_delay_max_s = 10,                                                                 \
     .traits.serve_context = RP_SERVE_CONTEXT_FROM_START,                                           \
     .traits.secret_rule = RP_SECRET_ALWAYS,                                                        \
     .traits.walk_pages = RP_WALK_EMPTY_PAGE_ENDS,                                                  \
@@ -300,22 +300,28 @@ static const struct rp_known_defect ARC_27_01_DEFECTS[] = {
     {"freshness-window", STAYS, "security/auth.go, ValidateFetchHMAC"},
     {"lists-members", STAYS, "coordinator.go, handleLeaveNotify and discoveryShouldRun"},
     {"reconcile-conservative", STAYS, "internal/reconciliation/sweep_manifest.go, sweepOrphanManifest"},
+    {"crash-durable", FIXED, "every file and its folder are synced (internal/storage/local_durable.go, syncDir)"},
+    {"keeps-majority", STAYS, "coordinator.go, Stop"},
+    {"stops-in-time", "13.4: a stop may flush for half of shutdown_timeout, and delete files for 10 s",
+     "cmd/arc/main.go, SetCloseBudget; coordinator.go, stopDeleteWorkers"},
     {"no-vain-election", FIXED, "a voter asks for pre-votes before each election (hashicorp/raft 1.7.3, runCandidate)"},
     {0},
 };
 
 static const struct rp_key_use ARC_27_01_KEYS[] = {
-    {"raft_pre_vote", USED, "older releases do not answer pre-votes"},
+    {"raft_pre_vote", USED, "nodes of older releases do not answer pre-votes"},
     {"ingest_fence_after_ms", USED, FOR_CLIENTS},
     {"write_forward_timeout_ms", USED, FOR_CLIENTS},
     {"stale_local_sweep", USED, NULL},
     {"wal.ack_mode", USED, FOR_CLIENTS},
+    {"shutdown_timeout", USED, "a fifth of it, and at most 10 s, is the pause after SIGTERM; the default and 0 mean 30"},
     {0},
 };
 
 static const struct rp_ingest_rules ARC_27_01_INGEST[] = {
     {.has_buffer = true, .awaits_leader = true, .wal_recovers = true, .honours_shutdown_timeout = true,
-     .has_ready_write = true, .registers_last_flush = true},
+     .has_ready_write = true, .registers_last_flush = true,
+     .has_ack_mode = true, .flushes_replayed_rows = true},
     {0},
 };
 
@@ -331,6 +337,8 @@ static const struct rp_ingest_rules ARC_27_01_INGEST[] = {
     .traits.candidacy = RP_CANDIDACY_ASKS_EACH_TERM,                                               \
     .traits.pre_vote_form = RP_PRE_VOTE_OWN_RPC,                                                   \
     .traits.stalled_port = RP_STALLED_PORT_OPEN,                                                   \
+    .traits.file_sync = RP_FILES_SYNCED,                                                           \
+    .traits.stop_time = RP_STOP_TIME_DIVIDED,                                                      \
     .ingest = ARC_27_01_INGEST
 
 /* ---- current --------------------------------------------------------------------------------- */
@@ -404,6 +412,7 @@ static const struct rp_release_description CURRENT = {
     .traits.rescan = RP_RESCAN_WHILE_MISSING,
     .traits.own_files = RP_OWN_FILES_CHECKED,
     .traits.staging = RP_STAGING_PRIVATE,
+    .traits.file_sync = RP_FILES_SYNCED,
     .traits.store_names = RP_STORE_NAMES_EXACT,
     .traits.unusable_names = RP_UNUSABLE_NAMES_PULLED,
     .traits.catchup = RP_CATCHUP_WALK,
@@ -449,7 +458,8 @@ static const struct rp_release_description CURRENT = {
     .traits.resume = RP_RESUME_SAME_PEER,
     .traits.mismatch_removes = RP_MISMATCH_REMOVES_STAGING,
     .traits.cancel_rule = RP_CANCEL_AT_ONCE,
-    .traits.stop_delay_s = 0,
+    .traits.stop_delay_max_s = 0,
+    .traits.stop_time = RP_STOP_TIME_FIXED,
     .traits.stop_order = RP_STOP_DRAINS_FIRST,
     .traits.last_copy = RP_LAST_COPY_AWAITS_PEER,
     .traits.stopping_leader = RP_STOPPING_LEADER_TRANSFERS,

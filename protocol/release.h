@@ -118,6 +118,8 @@ enum rp_rescan { RP_RESCAN_NEVER, RP_RESCAN_INTERVAL, RP_RESCAN_WHILE_MISSING };
 enum rp_own_files { RP_OWN_FILES_SKIPPED, RP_OWN_FILES_WALKED, RP_OWN_FILES_CHECKED };
 /* behaviour.md 8 */
 enum rp_staging { RP_STAGING_TEMP, RP_STAGING_PART_FILE, RP_STAGING_PRIVATE };
+/* Whether a file and its folder are synced when the file gets its final name. */
+enum rp_file_sync { RP_FILES_UNSYNCED, RP_FILES_SYNCED };
 /* CHECKED: exact, and the store accepts only names that it can keep (behaviour.md 5.2). */
 enum rp_store_names { RP_STORE_NAMES_MAPPED, RP_STORE_NAMES_EXACT, RP_STORE_NAMES_CHECKED };
 /* behaviour.md 7.3: a file is pulled that no store accepts under its name, or given up at once. */
@@ -249,6 +251,8 @@ enum rp_stop_order { RP_STOP_HOOKS_FIRST, RP_STOP_REGISTERS_LAST_FLUSH, RP_STOP_
  * transfers leadership. The order DRAINS_FIRST does both in its own way. */
 enum rp_last_copy { RP_LAST_COPY_LEAVES, RP_LAST_COPY_AWAITS_PEER };
 enum rp_stopping_leader { RP_STOPPING_LEADER_EXITS, RP_STOPPING_LEADER_TRANSFERS };
+/* The steps of a stop have fixed time limits, or shares of `shutdown_timeout` (stop_budget.h). */
+enum rp_stop_time { RP_STOP_TIME_FIXED, RP_STOP_TIME_DIVIDED };
 /* behaviour.md 13.3, 10.1: is the listener open, and are file callbacks attached, before the walk? */
 enum rp_start_order { RP_START_WALK_BEFORE_LISTENER, RP_START_LISTENER_FIRST };
 enum rp_callbacks { RP_CALLBACKS_AFTER_CONSENSUS, RP_CALLBACKS_FROM_BIRTH };
@@ -325,6 +329,7 @@ struct rp_traits {
     enum rp_rescan rescan;
     enum rp_own_files own_files;
     enum rp_staging staging;
+    enum rp_file_sync file_sync;
     enum rp_store_names store_names;
     enum rp_unusable_names unusable_names;
     enum rp_catchup_rule catchup;
@@ -370,7 +375,8 @@ struct rp_traits {
     enum rp_resume resume;
     enum rp_mismatch_removes mismatch_removes;
     enum rp_cancel_rule cancel_rule;
-    uint32_t stop_delay_s; /* the node keeps working this long after SIGTERM */
+    uint32_t stop_delay_max_s; /* the node keeps working at most this long after SIGTERM */
+    enum rp_stop_time stop_time;
     enum rp_stop_order stop_order;
     enum rp_last_copy last_copy;
     enum rp_stopping_leader stopping_leader;

@@ -41,6 +41,8 @@ struct rp_ingest_rules {
     bool awaits_leader; /* with authentication, HTTP opens only once a leader is known */
     bool wal_recovers;  /* otherwise recovery unlinks the WAL file that the new process writes */
     bool replays_flushed_rows;
+    bool flushes_replayed_rows;    /* recovery flushes its rows before it deletes their WAL files */
+    bool has_ack_mode;             /* unless `wal.ack_mode` is "queued", a write awaits the sync */
     bool registers_last_flush;     /* otherwise that flush comes after consensus has stopped */
     bool honours_shutdown_timeout; /* otherwise a stop has 30 s */
     bool has_ready_write;          /* the HTTP path /ready/write exists */

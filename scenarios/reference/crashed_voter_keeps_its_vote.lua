@@ -8,6 +8,7 @@ return {
   cluster = { writers = 3, readers = 0 },
   closing = "short",
   breaks = { ["phase2.."] = "liveness" },
+  source = "Stays in 27.01: coordinator.go removes a voter only in handleLeaveNotify and on an operator's request.",
 
   run = function(c)
     for _, id in ipairs{ "writer-3", "writer-2" } do

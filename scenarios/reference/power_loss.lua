@@ -2,11 +2,13 @@
 -- never sync what they pulled, so the files that every reader had published are on no disk any more.
 return {
   name = "reference-power-loss",
-  about = "Arc never syncs downloaded files, so a power loss on all readers destroys the last copies.",
+  about = "Before 27.01, Arc does not sync downloaded files, so a power loss on all readers destroys the "
+    .. "last copies.",
   params = { files = 3 },
   cluster = { writers = 1, readers = 2 },
   closing = "short",
-  breaks = { ["phase2.."] = "scenario-check" },
+  breaks = { ["phase2..arc-26.09"] = "scenario-check" },
+  source = "Fixed in 27.01: every file and its folder are synced (internal/storage/local_durable.go, syncDir).",
 
   run = function(c)
     local readers = c:readers()

@@ -11,7 +11,7 @@ return {
       releases = { ["writer-2"] = params.release == "current" and "arc" or "arc-26.09" } }
   end,
   closing = "short",
-  expect = { accept = { "arc.." } },
+  expect = { accept = { "arc" } },
   breaks = { ["arc-27.01"] = "liveness" },
   source = "New in 27.01: hashicorp/raft 1.6.0 closes the connection (handleCommand), and 1.7.3 counts that as a "
     .. "refusal (preElectSelf).",

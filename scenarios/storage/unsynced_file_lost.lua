@@ -1,6 +1,6 @@
 -- A writer loses power seconds after it wrote and registered files that no peer could fetch yet. A release that
--- syncs before it registers finds them on its disk again. Arc syncs nothing, so the manifest keeps listing files
--- that no longer exist anywhere.
+-- syncs before it registers finds them on its disk again. Arc before 27.01 syncs nothing, so the manifest keeps
+-- listing files that no longer exist anywhere.
 return {
   name = "storage-unsynced-file-lost",
   about = "In older releases a power loss soon after a flush loses registered files; `current` syncs a file "
@@ -8,7 +8,8 @@ return {
   params = { files = 3 },
   cluster = { writers = 1, readers = 2 },
   closing = "short",
-  breaks = { ["phase2..arc"] = "crash-durable", ["arc-26.09.."] = "scenario-check" },
+  breaks = { ["phase2..arc"] = "crash-durable", ["arc-26.09"] = "scenario-check" },
+  source = "Fixed in 27.01: every file and its folder are synced (internal/storage/local_durable.go, syncDir).",
 
   run = function(c)
     local writer = c:node("writer-1")

@@ -3,6 +3,7 @@
 #include "protocol/release_defects.h"
 #include "protocol/release_description.h"
 #include "protocol/release_version.h"
+#include "protocol/stop_budget.h"
 #include "sim/base/failure.h"
 
 /* Returns NULL unless the release is a preview. */
@@ -64,14 +65,15 @@ static json_t *facts_of(enum rp_release release)
         {"recovers_flushes", traits->flush_recovery != RP_FLUSH_RECOVERY_NONE},
         {"merges_atomically", traits->merges != RP_MERGES_UNKNOWN},
         {"stages_compaction", rp_release_can_stage(traits)},
+        {"divides_shutdown_timeout", traits->stop_time == RP_STOP_TIME_DIVIDED},
         {"rescans", traits->rescan == RP_RESCAN_INTERVAL},
         {"renews_idle_connections", traits->forward_idle == RP_FORWARD_IDLE_RENEWED},
     };
-    json_t *facts =
-        json_pack("{ss ss* ss* so* si}", "name", described->name, "version",
-                  described->versions.approximation == NULL ? described->versions.last : NULL,
-                  "preview_commit", described->versions.preview_commit, "preview",
-                  preview_of(release), "stop_delay_s", (int)traits->stop_delay_s);
+    json_t *facts = json_pack(
+        "{ss ss* ss* so* si}", "name", described->name, "version",
+        described->versions.approximation == NULL ? described->versions.last : NULL,
+        "preview_commit", described->versions.preview_commit, "preview", preview_of(release),
+        "stop_delay_s", (int)(rp_stop_budget_of(traits, 0).delay_ns / RP_NS_PER_S));
     for (size_t row = 0; row < sizeof flags / sizeof flags[0]; row++) {
         json_object_set_new(facts, flags[row].name, json_boolean(flags[row].is_true));
     }
@@ -95,11 +97,11 @@ json_t *sim_release_ingest_facts(struct rp_view text)
         return NULL;
     }
     const struct rp_ingest_rules *rules = rp_release_ingest(release, rp_version_parse(text));
-    return json_pack("{sb sb sb sb sb sb}", "has_buffer", rules->has_buffer, "wal_recovers",
-                     rules->wal_recovers, "replays_flushed_rows", rules->replays_flushed_rows,
-                     "registers_last_flush", rules->registers_last_flush,
-                     "honours_shutdown_timeout", rules->honours_shutdown_timeout, "has_ready_write",
-                     rules->has_ready_write);
+    return json_pack("{sb sb sb sb sb sb sb}", "has_buffer", rules->has_buffer, "has_ack_mode",
+                     rules->has_ack_mode, "wal_recovers", rules->wal_recovers,
+                     "replays_flushed_rows", rules->replays_flushed_rows, "registers_last_flush",
+                     rules->registers_last_flush, "honours_shutdown_timeout",
+                     rules->honours_shutdown_timeout, "has_ready_write", rules->has_ready_write);
 }
 
 /* Returns NULL unless the version is that of a preview. */

@@ -1,5 +1,6 @@
 /* Judges readiness, leaders, lists of members and graceful stops. */
 #include "protocol/limits.h"
+#include "protocol/stop_budget.h"
 #include "protocol/membership/peers.h"
 #include "sim/judge/state.h"
 
@@ -176,14 +177,15 @@ void judge_stop_ends(struct judge_pod *pod, bool is_killed)
     const rp_time_ns took_ns = judge_now(pod) - process->stop_ns;
     const rp_time_ns grace_ns = sim_pod_grace_ns(pod->pod);
     const rp_time_ns timeout_ns = process->config.shutdown_timeout_ns;
+    const rp_time_ns delay_ns =
+        rp_stop_budget_of(traits, process->config.given_shutdown_timeout_ns).delay_ns;
     const bool hands_over = traits->stop_order == RP_STOP_DRAINS_FIRST;
     const rp_time_ns handover_max_ns = timeout_ns == RP_SHUTDOWN_TIMEOUT_NS ? grace_ns : timeout_ns;
     const bool is_early = took_ns < grace_ns / 2 && took_ns < timeout_ns * 9 / 10;
     const bool was_paused = sim_pod_state(pod->pod) == SIM_POD_PAUSED ||
                             sim_pod_frozen_ns(pod->pod) != process->stop_frozen_ns;
     judge_check(pod, SIM_PROP_STOPS_IN_TIME,
-                was_paused || took_ns <= STOP_NS + JUDGE_SLACK_NS +
-                                             traits->stop_delay_s * RP_NS_PER_S +
+                was_paused || took_ns <= STOP_NS + JUDGE_SLACK_NS + delay_ns +
                                              (hands_over ? handover_max_ns : 0),
                 "stop/late", "the shutdown took %llu ms", CHECK_MS(took_ns));
     const rp_time_ns idle_ns = judge_now(pod) - process->hindered_ns;

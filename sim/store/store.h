@@ -9,7 +9,8 @@
  * folder). Staged bytes are not, until published: SIGKILL keeps them, power loss may not. A removal
  * is durable at once. A plain file (file_open) is durable SIM_STORE_WRITEBACK_NS after its last write
  * or rename, when the system has written it back by itself; a store that keeps the reference's names
- * never syncs (behaviour.md 8), so there that holds for published objects too.
+ * never syncs (behaviour.md 8), so there that holds for published objects too. With the trait RP_FILES_SYNCED such a
+ * store syncs each file that it publishes or renames.
  *
  * Not modelled: page cache hits, elevator and queue depth, fragmentation, block sizes, metadata
  * space, time to truncate or unlink, the journal of the file system, folders and their modes. */

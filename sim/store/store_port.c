@@ -159,11 +159,18 @@ static rp_time_ns later(rp_time_ns left_ns, rp_time_ns right_ns)
     return left_ns > right_ns ? left_ns : right_ns;
 }
 
-/* A store that keeps the reference's names never syncs (behaviour.md 8). */
+static bool syncs_files(const struct sim_store *store)
+{
+    return store->names == NULL || store->names->file_sync == RP_FILES_SYNCED;
+}
+
+/* No release of Arc syncs a removal (behaviour.md 8). Only they rename plain files. */
 static bool is_synced(const struct store_op *op)
 {
-    return op->store->names == NULL &&
-           (op->call.kind == FAULT_CALL_STAGE_PUBLISH || op->call.kind == FAULT_CALL_REMOVE);
+    const bool is_arc = op->store->names != NULL;
+    return syncs_files(op->store) &&
+           (op->call.kind == FAULT_CALL_STAGE_PUBLISH ||
+            op->call.kind == (is_arc ? FAULT_CALL_FILE_RENAME : FAULT_CALL_REMOVE));
 }
 
 /* With its sync, and behind those of the same name that are under way. */
@@ -349,7 +356,7 @@ static int publish(struct sim_store *store, struct store_stage *stage,
         return RP_ERR_NOMEM;
     }
     object->mtime_unix_ns = store_stamp(store);
-    object->durable_ns = store_durable_ns(store, store->names == NULL);
+    object->durable_ns = store_durable_ns(store, syncs_files(store));
     object->content = stage->content;
     sim_content_init(&stage->content, store->disks->spec.bodies);
     int error = store_show(store, stage->path, hash_of(stage), object, true);
@@ -494,6 +501,7 @@ static int apply_file_rename(struct sim_store *store, struct store_op *op)
     store_unname(store, object);
     store_table_remove(&store->table, record);
     touch(store, object);
+    object->durable_ns = store_durable_ns(store, is_synced(op));
     int error = store_show(store, to, rp_view_text(NULL), object, true);
     if (error == 0) {
         op->request->stat = store_object_stat(object);

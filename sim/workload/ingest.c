@@ -1,17 +1,17 @@
 #include "sim/workload/ingest.h"
 
+#include "protocol/stop_budget.h"
 #include "protocol/wire/path.h"
 #include "sim/base/memory.h"
 #include "sim/cluster/world_state.h"
 #include "sim/workload/workload.h"
 
 /* These are Arc's constants and defaults. */
-#define LEADER_WAIT_NS      (30 * RP_NS_PER_S)
-#define LEADER_POLL_NS      (100 * RP_NS_PER_MS)
-#define SHUTDOWN_TIMEOUT_NS (30 * RP_NS_PER_S)
-#define WAL_SYNC_NS         (100 * RP_NS_PER_MS)
-#define WAL_FILE_AGE_NS     (3600 * RP_NS_PER_S)
-#define WAL_FILE_BYTES      (UINT64_C(100) << 20)
+#define LEADER_WAIT_NS  (30 * RP_NS_PER_S)
+#define LEADER_POLL_NS  (100 * RP_NS_PER_MS)
+#define WAL_SYNC_NS     (100 * RP_NS_PER_MS)
+#define WAL_FILE_AGE_NS (3600 * RP_NS_PER_S)
+#define WAL_FILE_BYTES  (UINT64_C(100) << 20)
 /* Linux writes dirty pages back after this time (vm.dirty_expire_centisecs). */
 #define WRITEBACK_NS (30 * RP_NS_PER_S)
 
@@ -59,9 +59,9 @@ struct flush {
 struct process {
     const struct rp_ingest_rules *rules; /* NULL unless a process with a buffer runs */
     /* The settings are copies, because the pod's configuration may already be that of its next process. */
-    rp_time_ns age_max_ns, shutdown_timeout_ns;
+    rp_time_ns age_max_ns, shutdown_timeout_ns, stop_delay_ns;
     uint64_t row_count_max;
-    bool has_wal, syncs_wal, replicates;
+    bool has_wal, syncs_wal, awaits_sync, replicates;
 
     bool is_starting, is_signalled, is_exiting;
     rp_time_ns started_ns, signalled_ns;
@@ -397,16 +397,19 @@ static struct sim_ingest *attach(struct sim_pod *pod)
         pod->ingest = sim_world_hold(pod->world, sizeof *pod->ingest);
         pod->ingest->pod = pod;
     }
-    const bool has_timeout = rules->honours_shutdown_timeout && pod->has_shutdown_timeout &&
-                             config->shutdown_timeout_ns != 0;
+    const rp_time_ns timeout_ns =
+        rules->honours_shutdown_timeout ? config->given_shutdown_timeout_ns : 0;
+    const struct rp_traits *traits = sim_world_traits(pod->world, pod->life_release);
     pod->ingest->process = (struct process){
         .rules = rules,
         .age_max_ns = config->buffer_age_max_ns,
-        .shutdown_timeout_ns = has_timeout ? config->shutdown_timeout_ns : SHUTDOWN_TIMEOUT_NS,
+        .shutdown_timeout_ns = timeout_ns != 0 ? timeout_ns : RP_ARC_SHUTDOWN_TIMEOUT_NS,
+        .stop_delay_ns = rp_stop_budget_of(traits, timeout_ns).delay_ns,
         .row_count_max = config->buffer_row_count_max,
         .has_wal = config->is_wal_enabled,
         .syncs_wal = strcmp(config->wal_sync_mode, "fsync") == 0 ||
                      strcmp(config->wal_sync_mode, "fdatasync") == 0,
+        .awaits_sync = rules->has_ack_mode && strcmp(config->wal_ack_mode, "queued") != 0,
         .replicates = config->is_replication_enabled && pod->judgement == RP_CONFIG_RUN,
         .started_ns = now_of(pod->ingest),
         .is_wal_unlinked = !rules->wal_recovers,
@@ -415,16 +418,20 @@ static struct sim_ingest *attach(struct sim_pod *pod)
     return pod->ingest;
 }
 
-/* Recovery deletes the files that it has read, and does not log their rows again. */
+/* Recovery does not log its rows again. It deletes the files that it has read at once, or after it has flushed them. */
 static void replay_wal(struct buffer *buffer)
 {
     const struct entries logged = buffer->logged;
+    const bool is_flushed = buffer->ingest->process.rules->flushes_replayed_rows;
     buffer->logged = (struct entries){0};
     for (size_t row = 0; row < logged.count; row += 1) {
         struct entry entry = logged.rows[row];
         entry.is_replayed = true;
-        entry.unlogged = SIM_LOSS_WAL_DISCARDED;
+        entry.unlogged = is_flushed ? SIM_LOSS_NONE : SIM_LOSS_WAL_DISCARDED;
         take(buffer, entry);
+    }
+    if (is_flushed) {
+        flush_buffer(buffer);
     }
     sim_world_let_go(buffer->ingest->pod->world, logged.rows);
 }
@@ -508,10 +515,7 @@ static void on_signalled(struct sim_pod *pod)
         return;
     }
     struct process *process = &ingest->process;
-    const rp_time_ns pause_ns =
-        pod->judgement == RP_CONFIG_RUN
-            ? sim_world_traits(pod->world, pod->life_release)->stop_delay_s * RP_NS_PER_S
-            : 0;
+    const rp_time_ns pause_ns = pod->judgement == RP_CONFIG_RUN ? process->stop_delay_ns : 0;
     process->is_signalled = true;
     process->signalled_ns = now_of(ingest);
     disarm(ingest, &process->http_timer);
@@ -538,8 +542,9 @@ static enum sim_loss_cause find_loss_cause(const struct sim_ingest *ingest,
     if (entry->unlogged != SIM_LOSS_NONE) {
         return process->is_signalled && !is_power_loss ? SIM_LOSS_SHUTDOWN : entry->unlogged;
     }
-    return is_power_loss && now_of(ingest) - entry->taken_ns <= unsynced_ns ? SIM_LOSS_WAL_UNSYNCED
-                                                                            : SIM_LOSS_NONE;
+    const bool is_synced = process->awaits_sync || entry->is_replayed ||
+                           now_of(ingest) - entry->taken_ns > unsynced_ns;
+    return is_power_loss && !is_synced ? SIM_LOSS_WAL_UNSYNCED : SIM_LOSS_NONE;
 }
 
 /* Moves what recovery will replay to `logged`, and reports the rest of the unflushed entries as lost. Flushed rows are

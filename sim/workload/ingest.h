@@ -1,14 +1,15 @@
 /* Models what lies between a client and a file in Arc: the buffers, the write-ahead log (WAL), and when HTTP is open.
  * struct rp_ingest_rules says how the versions differ. A release without a buffer is not affected.
  *
- *   start --- leader known, or 30 s ---> HTTP open --- SIGTERM, 10 s ---> HTTP closed ---> exit
+ *   start --- leader known, or 30 s ---> HTTP open --- SIGTERM, pause --> HTTP closed ---> exit
  *     |                                     |                                |               |
  *   the WAL is replayed         a write joins the buffer of its      the last flush,    or here, where
  *   into the buffers            measurement, which is flushed        registered         nobody registers it
  *                               at its age or size
  *
- * Not modelled: the time and space that the WAL takes, its settings other than `enabled` and `sync_mode`, a WAL in a
- * volume snapshot, writes that span partition hours, and compaction's removal of duplicate rows. */
+ * Not modelled: the time and space that the WAL takes, its settings other than `enabled`, `sync_mode` and `ack_mode`, a
+ * WAL in a volume snapshot, the rows that a crash between a flush and its checkpoint doubles, writes that span partition
+ * hours, and compaction's removal of duplicate rows. */
 #ifndef REPLISIM_SIM_WORKLOAD_INGEST_H
 #define REPLISIM_SIM_WORKLOAD_INGEST_H
 

@@ -29,6 +29,12 @@ run_without reference-last-buffer 26.09.4 '"last-flush-not-registered", "pull-no
 grep -q 'defects were removed[^"]*: last-flush-not-registered, pull-not-retried\.' out.txt ||
     fail "the result does not name the removed defects"
 
+# Arc 27.01 syncs both the files that it flushes and those that it pulls.
+for name in storage-unsynced-file-lost reference-power-loss; do
+    run run "$name" --json --set release=arc-27.01
+    grep -q '"lost":{"count":0,' out.txt || fail "$name loses files as arc-27.01"
+done
+
 # The error for an unknown name lists all defects, so each of them must have a row below.
 echo 'return { name = "x", cluster = { without = { "bugs" } }, run = function() end }' >unknown.lua
 run run unknown.lua

@@ -10,6 +10,7 @@
 #include "protocol/node/propose/node_propose.h"
 #include "protocol/node/transfer/node_catchup.h"
 #include "protocol/node/transfer/node_pull.h"
+#include "protocol/stop_budget.h"
 
 /* An ordered stop is a row of steps, one after another; trait `stop_order` chooses the row
  * (behaviour.md 13.4). */
@@ -23,6 +24,7 @@ struct step {
 struct node_stop {
     const struct step *steps;
     size_t step_count, step;
+    struct rp_stop_budget budget;
     rp_time_ns began_ns;
     void (*done)(void *context);
     void *context;
@@ -189,17 +191,14 @@ static const struct step DRAINS_FIRST[] = {
 
 /* Its shutdown (behaviour.md 13.4) runs hooks, those of the registrar, the compaction watcher and the
  * coordinator, and flushes the ingest buffer: after them all, when registrar and consensus are gone, or
- * before them. Thirty seconds in all, looked at between hooks only; hardly a single wait in between has a
- * limit. */
-
-#define HOOKS_TOTAL_NS (30 * RP_NS_PER_S)
-#define LATER_HOOKS_NS (5 * RP_NS_PER_S)
+ * before them. The total time (stop_budget.h) is checked only between hooks, and few of the waits have a limit of
+ * their own. */
 
 /* True: the time is over, and the stop ends with the timer's next event. */
 static bool cut_short(struct rp_node *node)
 {
     struct node_stop *stop = node->stop;
-    stop->is_cut_short = node_now(node) - stop->began_ns >= HOOKS_TOTAL_NS;
+    stop->is_cut_short = node_now(node) - stop->began_ns >= stop->budget.total_ns;
     if (stop->is_cut_short) {
         stop->step = stop->step_count - 1;
         node_arm_after(node, &stop->timer, 0);
@@ -211,7 +210,7 @@ static bool cut_short(struct rp_node *node)
 static void flush_rest(struct rp_node *node)
 {
     node->is_flush_open = false;
-    node_arm_after(node, &node->stop->timer, HOOKS_TOTAL_NS / 2);
+    node_arm_after(node, &node->stop->timer, node->stop->budget.flush_ns);
 }
 
 /* The wait leaves time for the later hooks. */
@@ -221,7 +220,7 @@ static void await_copies(struct rp_node *node)
     if (node->traits->last_copy == RP_LAST_COPY_AWAITS_PEER &&
         node->config.is_replication_enabled) {
         stop->last_copy = node_last_copy_begin(node);
-        node_arm_at(node, &stop->timer, stop->began_ns + HOOKS_TOTAL_NS - LATER_HOOKS_NS);
+        node_arm_at(node, &stop->timer, stop->began_ns + stop->budget.total_ns / 6 * 5);
     }
 }
 
@@ -409,7 +408,7 @@ static void begin_stop(void *context)
 }
 
 /* behaviour.md 13.4: Arc gives load balancers time to see that it is not ready. The delay counts towards
- * HOOKS_TOTAL_NS. */
+ * the total time. */
 int rp_node_stop(struct rp_node *node, void (*done)(void *context), void *context)
 {
     struct node_stop *stop = node->stop;
@@ -419,8 +418,8 @@ int rp_node_stop(struct rp_node *node, void (*done)(void *context), void *contex
     stop->done = done;
     stop->context = context;
     stop->began_ns = node_now(node);
-    if (node->phase == NODE_RUNNING && node->traits->stop_delay_s != 0) {
-        node_arm_after(node, &stop->delay_timer, node->traits->stop_delay_s * RP_NS_PER_S);
+    if (node->phase == NODE_RUNNING && stop->budget.delay_ns != 0) {
+        node_arm_after(node, &stop->delay_timer, stop->budget.delay_ns);
     } else {
         begin_stop(node);
     }
@@ -450,6 +449,7 @@ static int init_part(struct rp_node *node, void *state)
     node->stop = stop;
     stop->steps = ORDERS[node->traits->stop_order].steps;
     stop->step_count = ORDERS[node->traits->stop_order].count;
+    stop->budget = rp_stop_budget_of(node->traits, node->config.given_shutdown_timeout_ns);
     node_timer_init(&stop->timer, on_timer, node);
     node_timer_init(&stop->delay_timer, begin_stop, node);
     node_consensus_call_init(&stop->call, node, on_stop_call, node);

@@ -13,7 +13,7 @@ local releases = {}
 ---@field version? string the version of Arc that the release models exactly, such as "26.09.4"
 ---@field preview_commit? string the commit that the model follows, if Arc has not released that version
 ---@field preview? releases.Preview set if `preview_commit` is
----@field stop_delay_s integer how long a node keeps working after SIGTERM
+---@field stop_delay_s integer how long a node keeps working after SIGTERM, with the default `shutdown_timeout`
 ---@field is_arc boolean the release is a model of Arc
 ---@field honours_server_host boolean all of its versions listen on the address in `server.host`
 ---@field refuses_unknown_roles boolean a node with an unknown role does not start
@@ -28,6 +28,7 @@ local releases = {}
 ---@field recovers_flushes boolean a starting node registers what an earlier process left unregistered
 ---@field merges_atomically boolean a merged file replaces its sources in one step
 ---@field stages_compaction boolean once all nodes can stage compaction, the cluster refuses nodes that cannot
+---@field divides_shutdown_timeout boolean the pause after SIGTERM is at most a fifth of `shutdown_timeout`
 ---@field rescans boolean a node looks for missing files every `replication_reconciliation_interval_seconds`
 ---@field renews_idle_connections boolean a follower dials the leader again after an idle period
 
@@ -37,6 +38,7 @@ releases.by_name = native.release_facts()
 
 ---@class releases.Ingest
 ---@field has_buffer boolean writes are acknowledged before they are in a file
+---@field has_ack_mode boolean a write is acknowledged after the log is synced, unless `wal.ack_mode` is "queued"
 ---@field wal_recovers boolean the write-ahead log saves the buffer in a crash
 ---@field replays_flushed_rows boolean recovery doubles the rows that were flushed before the crash
 ---@field registers_last_flush boolean the file that a stopping writer makes is registered

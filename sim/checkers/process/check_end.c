@@ -1,6 +1,7 @@
 /* How a life ends: stops-in-time, memory-safe; of its timers also no-leaks, of its probe stays-ready. Keeps the facts
  * of a life that are about its stop. */
 #include "protocol/limits.h"
+#include "protocol/stop_budget.h"
 #include "sim/checkers/common/checker.h"
 
 /* State for a life of a pod. */
@@ -38,7 +39,8 @@ static void check_stop_time(struct check_pod *pod, const char *what)
 {
     const struct stop *stop = pod->process_state[CHECK_END];
     rp_time_ns took_ns = stop_time(pod);
-    rp_time_ns delay_ns = check_traits(pod)->stop_delay_s * RP_NS_PER_S;
+    rp_time_ns delay_ns =
+        rp_stop_budget_of(check_traits(pod), pod->config->given_shutdown_timeout_ns).delay_ns;
     if (pod->process.is_stop_asked) {
         check_require(pod, SIM_PROP_STOPS_IN_TIME,
                       took_ns <= delay_ns + RP_STOP_TOTAL_NS + stop->handover_ns, what,

@@ -30,22 +30,23 @@ function loss.is_wal_sound(workload)
 end
 
 --- Returns true if a setting can prevent any loss in an operation that kills writers. After a power loss that also
---- needs a volume that outlives the Node, and a synced log may still lose its last moment.
+--- needs a volume that outlives the Node, and without `wal.ack_mode` a synced log may still lose its last moment.
 ---@param model preflight.Model
 ---@param cuts_power? boolean
 ---@return boolean
 function loss.is_preventable(model, cuts_power)
-  local lacks_setting = false
+  local has_remedy = false
   for _, workload in ipairs(model.workloads) do
     if workload.role == "writer" and workload.replicas > 0 then
       local facts, volume = releases.ingest(workload.exact_release), workload.volume
       local keeps_volume = not cuts_power or volume.kind:find("Claim") and not volume.is_pinned
       if not (facts.has_buffer and facts.wal_recovers and keeps_volume) then return false end
-      lacks_setting = lacks_setting or not steps.is_on(workload, "ARC_WAL_ENABLED")
+      has_remedy = has_remedy or facts.has_ack_mode
+        or not steps.is_on(workload, "ARC_WAL_ENABLED")
         or steps.setting(workload, "ARC_WAL_SYNC_MODE") == "async"
     end
   end
-  return lacks_setting or not cuts_power
+  return has_remedy or not cuts_power
 end
 
 --- Returns the lost buffers of a run, and the number of its lost files.
@@ -64,13 +65,31 @@ function loss.describe_misplaced(log)
   return ("the write-ahead log in %s %s"):format(log.directory, log.fate)
 end
 
+--- Returns the reason for a lost buffer, and advice if there is any.
+---@param cause string
+---@param workload? preflight.Workload
+---@return string, string?
+local function explain_cause(cause, workload)
+  local reason, advice = table.unpack(BUFFER_CAUSES[cause])
+  if not workload then return reason, advice end
+  if cause == "wal-unsynced" and releases.ingest(workload.exact_release).has_ack_mode then
+    return "wal.ack_mode is queued, so writes are acknowledged before the log is synced",
+      "Set ARC_WAL_ACK_MODE=durable in the writers."
+  elseif cause == "shutdown" and releases.by_name[workload.release].divides_shutdown_timeout then
+    return reason, "Arc pauses for a fifth of server.shutdown_timeout (6 s by default, at most \z
+      10 s) before it flushes. Set terminationGracePeriodSeconds to at least preStop plus that \z
+      timeout, which is 30 s by default."
+  end
+  return reason, advice
+end
+
 local function describe_buffers(buffers, subject, workload)
   local bytes, cause = 0, buffers[1].cause
   for _, buffer in ipairs(buffers) do
     bytes = bytes + buffer.size_bytes
     cause = buffer.had_time and buffer.cause or cause
   end
-  local reason, advice = table.unpack(BUFFER_CAUSES[cause])
+  local reason, advice = explain_cause(cause, workload)
   local log = workload and workload.wal
   if log and log.is_enabled and (cause == "shutdown" or cause == "flush-failed") then
     reason = ("%s, and %s"):format(cause == "shutdown" and reason or "the flush failed",

@@ -522,8 +522,8 @@ const struct script_call script_node_calls[] = {
                 .result = "boolean"),
     SCRIPT_CALL("n:stop", node_stop, FAULT, SLEEPS,
                 "Stops the process gracefully, and waits for its end.", .options = stop_options,
-                .details = "`arc` and `arc-26.09` keep working for the first 10 s. A second call "
-                           "keeps the first grace period."),
+                .details = "`arc` and `arc-26.09` keep working for the first 10 s, and `arc-27.01` "
+                           "by default for 6 s. A second call keeps the first grace period."),
     SCRIPT_CALL("n:kill", node_kill, FAULT, CHANGES,
                 "Cuts the power of the host, or kills the process.", .options = kill_options),
     SCRIPT_CALL(

@@ -143,6 +143,18 @@ function cases.crash(c)
 end
 
 -- The writer restarts without a leader. Returns the number of its files that are never registered.
+function cases.crash_twice(c)
+  local writer = c:node("writer-3")
+  write_to_all(manual_clients(c))
+  for _ = 1, 2 do
+    c:sleep(1)
+    writer:kill{ host = false }
+    writer:start()
+  end
+  c:sleep(20)
+  return c:node("reader-1"):query().duplicated
+end
+
 function cases.early_replay(c)
   local writer = c:node("writer-3")
   write_to_all(manual_clients(c))

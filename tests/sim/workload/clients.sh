@@ -67,6 +67,12 @@ sees 0 none stop arc-26.09 $slow shutdown_timeout=10 wal=writer
 sees 1 none stop 26.06.3 $slow shutdown_timeout=10
 sees 4 none stop_time arc-26.09 shutdown_timeout=4
 sees 10 none stop_time 26.06.3 shutdown_timeout=4
+sees 6 none stop_time arc-27.01
+sees 6 none stop_time arc-27.01 shutdown_timeout=0
+sees 6 none stop_time arc-27.01 shutdown_timeout=-1
+sees 5 none stop_time arc-27.01 shutdown_timeout=25
+sees 10 none stop_time arc-27.01 shutdown_timeout=120
+sees 0 none stop arc-27.01 $slow shutdown_timeout=1
 
 # Crashes
 sees 0 none crash current how=process
@@ -76,6 +82,11 @@ sees 0 none crash arc-26.09 how=power wal=writer
 sees 0 wal-unsynced crash arc-26.09 how=at-once wal=writer
 sees 0 wal-unsynced crash arc-26.09 how=power wal=writer wal.sync_mode=async
 sees 0 wal-unsynced crash arc-26.09 how=power wal=writer wal.sync_mode=misspelt
+sees 0 none crash arc-27.01 how=at-once wal=writer wal.sync_mode=async
+sees 0 wal-unsynced crash arc-27.01 how=at-once wal=writer wal.ack_mode=queued
+sees 0 buffer crash arc-27.01 how=process
+sees 0 wal-discarded crash_twice arc-26.09 wal=writer
+sees 0 none crash_twice arc-27.01 wal=writer
 sees 0 wal-volume crash arc-26.09 how=volume wal=writer
 sees 1 none crash 26.09.2 how=process wal=writer
 sees 1 none crash 26.09.1 how=process wal=writer

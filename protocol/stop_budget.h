@@ -1,0 +1,19 @@
+/* How Arc divides the time of a graceful stop (behaviour.md 13.4). */
+#ifndef REPLISIM_PROTOCOL_STOP_BUDGET_H
+#define REPLISIM_PROTOCOL_STOP_BUDGET_H
+
+#include "protocol/release.h"
+
+/* Arc's default for `server.shutdown_timeout`. */
+#define RP_ARC_SHUTDOWN_TIMEOUT_NS (30 * RP_NS_PER_S)
+
+struct rp_stop_budget {
+    rp_time_ns delay_ns; /* the node keeps working this long after SIGTERM */
+    rp_time_ns flush_ns; /* the time limit of the last flush */
+    rp_time_ns total_ns; /* no further step begins this long after SIGTERM */
+};
+
+/* `timeout_ns` is the configured `server.shutdown_timeout`, or 0 if it is not set. */
+struct rp_stop_budget rp_stop_budget_of(const struct rp_traits *traits, rp_time_ns timeout_ns);
+
+#endif
