@@ -30,6 +30,7 @@ enum field_type {
     FIELD_DURATION,     /* rp_time_ns; 0 or less: the default */
     FIELD_DURATION_OFF, /* as before, but 0 is kept: it means off, or what the release has */
     FIELD_SHARE,        /* ppm; outside 0..1 or no number: the default */
+    FIELD_SHARE_LIMIT,  /* ppm; above 1: 1; 0 or less is refused */
     FIELD_UNUSED        /* a duration that is checked and forgotten */
 };
 
@@ -150,9 +151,9 @@ static const struct row ROWS[] = {
     ROW_BOOL("stale_local_sweep", is_stale_local_sweep, "true",
              "whether a node removes files whose deletion it missed"),
     {{"stale_local_sweep_max_fraction", RP_CONFIG_NUMBER, "", "0.5",
-      "<= 0, >= 1 or not a number: 0.5",
-      "largest share of a node's files that one such pass may remove"},
-     .type = FIELD_SHARE,
+      ">= 1: no limit; <= 0 or not a number: refused",
+      "largest share of a node's files that one pass may remove, if they are 1000 or more"},
+     .type = FIELD_SHARE_LIMIT,
      .offset = AT(stale_local_sweep_max_ppm)},
     ROW_BOOL("reconciliation.enabled", is_reconciliation_enabled, "false",
              "whether manifest and disk are compared regularly"),
@@ -405,7 +406,7 @@ const char *rp_config_format(const struct rp_config *config, size_t index, char 
     }
     if (row->type == FIELD_COUNT) {
         (void)snprintf(room, 32, "%" PRIu32, *(const uint32_t *)field);
-    } else if (row->type == FIELD_SHARE) {
+    } else if (row->type == FIELD_SHARE || row->type == FIELD_SHARE_LIMIT) {
         (void)snprintf(room, 32, "%g", *(const uint32_t *)field / (double)PPM_PER_ONE);
     } else {
         const rp_time_ns duration_ns = *(const rp_time_ns *)field;
@@ -531,12 +532,24 @@ static int set_share(struct rp_config *config, const struct row *row, double val
     return 0;
 }
 
+static int set_share_limit(struct rp_config *config, const struct row *row, double value,
+                           char note[NOTE_BYTES])
+{
+    if (value >= 1) {
+        *(uint32_t *)field_of(config, row) = PPM_PER_ONE;
+        return 0;
+    }
+    return value > 0 ? set_share(config, row, value, note)
+                     : refuse(row, note, ": must be greater than 0");
+}
+
 static int set_number(struct rp_config *config, const struct row *row, double value,
                       char note[NOTE_BYTES])
 {
     switch (row->type) {
     case FIELD_COUNT: return set_count(config, row, value, note);
     case FIELD_SHARE: return set_share(config, row, value, note);
+    case FIELD_SHARE_LIMIT: return set_share_limit(config, row, value, note);
     case FIELD_DURATION:
     case FIELD_DURATION_OFF:
     case FIELD_UNUSED: return set_duration_number(config, row, value, note);
@@ -568,11 +581,13 @@ static int set_number_text(struct rp_config *config, const struct row *row, stru
     if (row->unit_ns != 0) {
         return set_duration_text(config, row, text, note);
     }
-    if (row->type == FIELD_SHARE && rp_quantity_share(text, &value) != 0) {
-        return is_nan(text) ? set_default(config, row, note)
-                            : refuse_text(row, note, text, RP_QUANTITY_SHARE_FORMS);
+    const bool is_share = row->type == FIELD_SHARE || row->type == FIELD_SHARE_LIMIT;
+    if (is_share && rp_quantity_share(text, &value) != 0) {
+        return is_nan(text) && row->type == FIELD_SHARE
+                   ? set_default(config, row, note)
+                   : refuse_text(row, note, text, RP_QUANTITY_SHARE_FORMS);
     }
-    if (row->type != FIELD_SHARE && rp_quantity_number(text, &value) != 0) {
+    if (!is_share && rp_quantity_number(text, &value) != 0) {
         return refuse_text(row, note, text, "a whole number");
     }
     return set_number(config, row, value, note);

@@ -108,6 +108,9 @@
 #define RP_DELETE_QUEUE_MAX    1024
 #define RP_DELETE_WORKERS      2
 #define RP_DELETE_GRACE_NS     (500 * RP_NS_PER_MS)
+/* Arc's sweep of missed deletions: the time between passes, and how long a copy must have been unlisted. */
+#define RP_SWEEP_INTERVAL_NS (300 * RP_NS_PER_S)
+#define RP_SWEEP_CONFIRM_NS  (600 * RP_NS_PER_S)
 
 /* behaviour.md 12.2 */
 #define RP_COMPACTION_LOOK_NS  (1 * RP_NS_PER_S)

@@ -215,6 +215,27 @@ struct rp_unchanged_port {
     bool (*find)(void *state, struct rp_view cursor, struct rp_unchanged *unchanged_out);
 };
 
+/* ---- The journal of local copies (trait `copy_journal`) ---------------------------------------- */
+
+/* A file on the disk, and what is on record for it. Both numbers are 0 if nothing is. */
+struct rp_copy {
+    struct rp_store_stat stat;
+    uint64_t lsn;      /* the latest log index at which the node saw the file registered */
+    uint64_t checksum; /* stands for the file's SHA-256; 0: unknown */
+};
+
+/* The journal outlives the process. A record ends when its file is removed, replaced or changed in size. These calls take
+ * no time and do not fail. In a real process, they are NULL. */
+struct rp_copies_port {
+    void *state;
+    struct rp_copy (*find)(void *state, struct rp_view path);
+    /* Records the file that is at `path` now, which must exist. */
+    void (*put)(void *state, struct rp_view path, uint64_t lsn, uint64_t checksum);
+    /* Visits the records in the order of their paths, and returns their number. */
+    size_t (*each)(void *state, void (*visit)(void *context, struct rp_view path, uint64_t lsn),
+                   void *context);
+};
+
 /* ---- Hash: SHA-256 of the contents of files --------------------------------------------------- */
 
 /* The bytes of one file after another, embedded first in what the port makes. All else (MACs, commands) is
@@ -407,6 +428,7 @@ struct rp_ports {
     struct rp_consensus_port consensus;
     struct rp_log_port log;
     struct rp_unchanged_port unchanged;
+    struct rp_copies_port copies;
 };
 
 #endif

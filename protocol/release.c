@@ -329,6 +329,10 @@ static const struct rp_ingest_rules ARC_27_01_INGEST[] = {
     SUCCESSOR_OF(ARC_26_09, "arc-27.01", "a preview of Arc 27.01.1, with its defects"),            \
     .versions = {"27.01.1", "27.01.1", .preview_commit = "1097ae43"},                              \
     .defects = ARC_27_01_DEFECTS,                                                                  \
+    .traits.dedup = RP_DEDUP_SUCCESSOR,                                                            \
+    .traits.copy_journal = RP_COPY_JOURNAL_HASHES,                                                 \
+    .traits.no_peers = RP_NO_PEERS_FAILS_AFTER_BACKOFF,                                            \
+    .traits.resume = RP_RESUME_PART_AT_ONCE,                                                       \
     .keys = ARC_27_01_KEYS,                                                                        \
     .model.has_staging = true,                                                                     \
     .traits.compaction_commit = RP_COMMIT_STAGED,                                                  \

@@ -79,8 +79,12 @@ enum rp_restore_announce {
     RP_RESTORE_ANNOUNCES_NODES_AND_DELETIONS,
     RP_RESTORE_ANNOUNCES
 };
-/* behaviour.md 7 */
-enum rp_dedup { RP_DEDUP_NONE, RP_DEDUP_PATH, RP_DEDUP_VERSION };
+/* behaviour.md 7. Another version of a path in flight is dropped (PATH), waits for the end of that pull (SUCCESSOR), or
+ * cancels it (VERSION). */
+enum rp_dedup { RP_DEDUP_NONE, RP_DEDUP_PATH, RP_DEDUP_SUCCESSOR, RP_DEDUP_VERSION };
+/* Whether a node records what its copies hold, and sweeps those of deleted files (node_copies.h). A copy without a
+ * record is hashed, or trusted by its size. A journal needs the dedup SUCCESSOR. */
+enum rp_copy_journal { RP_COPY_JOURNAL_NONE, RP_COPY_JOURNAL_HASHES, RP_COPY_JOURNAL_TRUSTS };
 /* behaviour.md 7.8: whether a pulled file is published only while it is the version in the manifest. */
 enum rp_publish_check { RP_PUBLISH_UNCHECKED, RP_PUBLISH_IF_IN_MANIFEST };
 enum rp_candidates {
@@ -110,7 +114,8 @@ enum rp_presence_rule {
 enum rp_full_disk { RP_FULL_DISK_FAILS_PULL, RP_FULL_DISK_MAKES_ROOM };
 /* FOLLOWS_FLUSH: the pull of a path starts over when a flush of that path ends. It needs presence VERIFIED. */
 enum rp_pull_after_flush { RP_PULL_IGNORES_FLUSH, RP_PULL_FOLLOWS_FLUSH };
-enum rp_no_peers { RP_NO_PEERS_UNCOUNTED, RP_NO_PEERS_FAILS };
+/* behaviour.md 7.3: the outcome of a pull whose last attempt finds no peer to ask. */
+enum rp_no_peers { RP_NO_PEERS_UNCOUNTED, RP_NO_PEERS_FAILS_AFTER_BACKOFF, RP_NO_PEERS_FAILS };
 enum rp_backoff_rule { RP_BACKOFF_HOLDS_WORKER, RP_BACKOFF_FREES_WORKER };
 /* behaviour.md 10.4. INTERVAL: all files are looked for again, whatever is known of them. */
 enum rp_rescan { RP_RESCAN_NEVER, RP_RESCAN_INTERVAL, RP_RESCAN_WHILE_MISSING };
@@ -236,9 +241,16 @@ enum rp_pull_membership {
     RP_PULL_MEMBERSHIP_HEARD
 };
 /* behaviour.md 7.6. PART: from the second attempt on, whatever the store shows under the name is the
- * prefix. PART_IF_ABSENT: the staging file is, unless there is a file under the name. SAME_PEER: a try
+ * prefix. PART_IF_ABSENT: the staging file is, unless there is a file under the name. PART_AT_ONCE: the same in
+ * every attempt, and after a wrong checksum of a resumed try the same peer is asked for the whole file. SAME_PEER: a try
  * goes on where the last one at that peer broke off, in this life. */
-enum rp_resume { RP_RESUME_NEVER, RP_RESUME_PART, RP_RESUME_PART_IF_ABSENT, RP_RESUME_SAME_PEER };
+enum rp_resume {
+    RP_RESUME_NEVER,
+    RP_RESUME_PART,
+    RP_RESUME_PART_IF_ABSENT,
+    RP_RESUME_PART_AT_ONCE,
+    RP_RESUME_SAME_PEER
+};
 /* behaviour.md 7.5: what goes when a checksum or an offset was wrong. */
 enum rp_mismatch_removes { RP_MISMATCH_REMOVES_FINAL, RP_MISMATCH_REMOVES_STAGING };
 /* behaviour.md 6.2, 7.9, 5.1: does a transfer in progress hear a cancellation? AT_STOP: a pull does, when
@@ -315,6 +327,7 @@ struct rp_traits {
     enum rp_admission admission;
     enum rp_restore_announce restore_announce;
     enum rp_dedup dedup;
+    enum rp_copy_journal copy_journal;
     enum rp_publish_check publish_check;
     enum rp_candidates candidates;
     enum rp_unresponsive_peers unresponsive_peers;

@@ -105,6 +105,14 @@ static void ignore_part_files(struct rp_traits *traits)
     }
 }
 
+/* node_copies.h */
+static void trust_unknown_copies(struct rp_traits *traits)
+{
+    if (traits->copy_journal == RP_COPY_JOURNAL_HASHES) {
+        traits->copy_journal = RP_COPY_JOURNAL_TRUSTS;
+    }
+}
+
 /* 9.1 */
 static void ask_responsive_peers_first(struct rp_traits *traits)
 {
@@ -224,6 +232,9 @@ static const struct rp_defect DEFECTS[] = {
      "a leftover .part file of the right size counts as the file, which is then never pulled",
      "storage-part-file-counts-as-present", "incomplete stuck visible", .fix_traits = ignore_part_files,
      .fixed_in = "26.09.3"},
+    {"first-start-hashes-all",
+     "the first start after the upgrade hashes every file on the volume, and pulls of new files wait behind that",
+     "reference-first-start-hashes-all", "incomplete stuck no_reader visible lost", .fix_traits = trust_unknown_copies},
     {"no-pre-vote",
      "a voter that returns after a restart or a partition deposes the leader",
      "reference-cut-off-voter-returns", "no_leader", .fix_traits = use_pre_vote},

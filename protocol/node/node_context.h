@@ -98,6 +98,8 @@ struct rp_node {
                        struct rp_view payload, struct rp_view rest);
     /* Pulls: fetches the manifest's version in place of a refused one. */
     void (*pull_again)(struct rp_node *node, const struct rp_file_entry *entry);
+    /* Pulls: the local copy may be of an earlier version of this entry (RP_DEDUP_SUCCESSOR only). */
+    void (*refresh)(struct rp_node *node, const struct rp_file_entry *entry);
     /* Pulls the manifest's version, unless it is here, is being pulled, or a flush is about to replace it. */
     void (*pull_if_missing)(struct rp_node *node, struct rp_view path);
     /* Pulls: ends the pull of a stand-in whose copy is about to be removed. */
@@ -122,6 +124,7 @@ struct rp_node {
 
     /* The parts, each with a struct that only its own files know. */
     struct node_deletes *deletes;
+    struct node_sweep *sweep;
     struct node_progress *progress; /* of the check at the start */
     struct node_proposals *proposals;
     struct node_flushes *flushes;

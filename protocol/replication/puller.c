@@ -72,12 +72,14 @@ void rp_puller_list_remove(struct job *job)
 
 /* ---- Jobs ------------------------------------------------------------------------------------- */
 
-static struct job *job_new(struct rp_puller *puller, const struct rp_file_entry *entry)
+static struct job *job_new(struct rp_puller *puller, const struct rp_file_entry *entry,
+                           bool is_suspect)
 {
     struct job *job = rp_allocate_zeroed(puller->alloc, sizeof *job);
     if (job != NULL) {
         job->entry = rp_file_entry_retain(entry);
         job->worker = RP_PULL_NO_WORKER;
+        job->is_suspect = is_suspect;
     }
     return job;
 }
@@ -401,6 +403,16 @@ static bool is_served(struct rp_puller *puller, const struct job *job,
     return entry->lsn < latest->entry->lsn || rp_file_entry_same_content(entry, latest->entry);
 }
 
+/* RP_DEDUP_SUCCESSOR: a higher log index makes a successor even if the content is the same, and so does a suspicion. */
+static bool is_successor(const struct job *job, const struct rp_file_entry *entry, bool is_suspect)
+{
+    const struct job *latest = job->successor != NULL ? job->successor : job;
+    const bool is_newer = entry->lsn == latest->entry->lsn
+                              ? !rp_file_entry_same_content(entry, latest->entry)
+                              : entry->lsn > latest->entry->lsn;
+    return is_newer || (is_suspect && !latest->is_suspect);
+}
+
 /* In the queue that of the older version; one that paused has none there. */
 static void take_place(struct rp_puller *puller, struct job *old, struct job *fresh)
 {
@@ -409,9 +421,11 @@ static void take_place(struct rp_puller *puller, struct job *old, struct job *fr
 }
 
 static enum rp_announce_result replace(struct rp_puller *puller, struct job *job,
-                                       const struct rp_file_entry *entry, rp_time_ns now_ns)
+                                       const struct rp_file_entry *entry, bool is_suspect,
+                                       rp_time_ns now_ns)
 {
-    struct job *fresh = job_new(puller, entry);
+    const struct job *latest = job->successor != NULL ? job->successor : job;
+    struct job *fresh = job_new(puller, entry, is_suspect || latest->is_suspect);
     if (fresh == NULL) {
         rp_puller_deleted(puller, entry->path,
                           now_ns); /* The older version is obsolete all the same. */
@@ -427,7 +441,9 @@ static enum rp_announce_result replace(struct rp_puller *puller, struct job *job
     } else {
         end_successor(puller, job, RP_PULL_OBSOLETE, now_ns);
         job->successor = fresh;
-        rp_puller_abandon(puller, worker, ABANDON_OBSOLETE, now_ns);
+        if (rp_puller_is_versioned(puller)) {
+            rp_puller_abandon(puller, worker, ABANDON_OBSOLETE, now_ns);
+        }
     }
     puller->counters.enqueued += 1;
     return RP_ANNOUNCE_REPLACED;
@@ -447,7 +463,7 @@ static bool make_room(struct rp_puller *puller, rp_time_ns now_ns)
 }
 
 static enum rp_announce_result enqueue(struct rp_puller *puller, const struct rp_file_entry *entry,
-                                       rp_time_ns now_ns)
+                                       bool is_suspect, rp_time_ns now_ns)
 {
     const bool has_backlog = now_ns < puller->backlog.end_ns;
     const size_t depth =
@@ -456,7 +472,7 @@ static enum rp_announce_result enqueue(struct rp_puller *puller, const struct rp
         puller->has_refused = true;
         return drop(puller, now_ns);
     }
-    struct job *job = job_new(puller, entry);
+    struct job *job = job_new(puller, entry, is_suspect);
     if (job == NULL) {
         return drop(puller, now_ns);
     }
@@ -499,9 +515,9 @@ void rp_puller_pass_over(struct rp_puller *puller, uint64_t count,
     puller->backlog = *backlog;
 }
 
-enum rp_announce_result rp_puller_announce(struct rp_puller *puller,
-                                           const struct rp_file_entry *entry,
-                                           enum rp_announce_source source, rp_time_ns now_ns)
+static enum rp_announce_result announce(struct rp_puller *puller, const struct rp_file_entry *entry,
+                                        enum rp_announce_source source, bool is_suspect,
+                                        rp_time_ns now_ns)
 {
     if (puller->is_stopped) {
         return RP_ANNOUNCE_STOPPED;
@@ -517,13 +533,31 @@ enum rp_announce_result rp_puller_announce(struct rp_puller *puller,
                           ? NULL
                           : rp_table_get(&puller->in_flight, entry->path);
     if (job == NULL) {
-        return enqueue(puller, entry, now_ns);
+        return enqueue(puller, entry, is_suspect, now_ns);
     }
-    if (rp_puller_is_versioned(puller) && !is_served(puller, job, entry)) {
-        return replace(puller, job, entry, now_ns);
+    if (puller->traits->dedup == RP_DEDUP_SUCCESSOR
+            ? is_successor(job, entry, is_suspect)
+            : rp_puller_is_versioned(puller) && !is_served(puller, job, entry)) {
+        return replace(puller, job, entry, is_suspect, now_ns);
     }
     puller->counters.skipped_dup += 1;
     return RP_ANNOUNCE_DUPLICATE;
+}
+
+enum rp_announce_result rp_puller_announce(struct rp_puller *puller,
+                                           const struct rp_file_entry *entry,
+                                           enum rp_announce_source source, rp_time_ns now_ns)
+{
+    return announce(puller, entry, source, false, now_ns);
+}
+
+enum rp_announce_result rp_puller_announce_suspect(struct rp_puller *puller,
+                                                   const struct rp_file_entry *entry,
+                                                   enum rp_announce_source source,
+                                                   rp_time_ns now_ns)
+{
+    RP_ASSERT(puller->traits->dedup == RP_DEDUP_SUCCESSOR);
+    return announce(puller, entry, source, true, now_ns);
 }
 
 void rp_puller_deleted(struct rp_puller *puller, struct rp_view path, rp_time_ns now_ns)

@@ -78,6 +78,12 @@ enum rp_announce_result rp_puller_announce(struct rp_puller *puller,
                                            const struct rp_file_entry *entry,
                                            enum rp_announce_source source, rp_time_ns now_ns);
 
+/* Like rp_puller_announce, for a file whose local copy must not be judged by its size alone (RP_DEDUP_SUCCESSOR). */
+enum rp_announce_result rp_puller_announce_suspect(struct rp_puller *puller,
+                                                   const struct rp_file_entry *entry,
+                                                   enum rp_announce_source source,
+                                                   rp_time_ns now_ns);
+
 /* Instead of an announcement, when the version is known to be here: counted as a duplicate. */
 void rp_puller_skip(struct rp_puller *puller);
 
@@ -130,6 +136,7 @@ struct rp_pull_action {
     uint32_t worker;                   /* index; RP_PULL_NO_WORKER: never got one (DO_END) */
     const struct rp_file_entry *entry; /* borrowed until the next rp_puller_next */
     uint32_t attempt;                  /* 1.. ; DO_END: attempts begun, 0 for none */
+    bool is_suspect;                   /* DO_CHECK: see rp_puller_announce_suspect */
     /* DO_FETCH: */
     struct rp_pull_candidate candidate; /* borrowed until this worker's answer */
     enum rp_resume resume; /* behaviour.md 7.6: with what this try may go on; NEVER: begin at 0 */
@@ -146,7 +153,7 @@ void rp_puller_checked(struct rp_puller *puller, uint32_t worker, bool is_presen
                        rp_time_ns now_ns);
 
 /* Answers DO_CHECK, too: nobody is asked, as the outcome is known. The manifest has the path no more
- * (OBSOLETE), or no store accepts it (FAILED). */
+ * (OBSOLETE), or no store accepts it or its suspect copy cannot be read (FAILED). */
 void rp_puller_settled(struct rp_puller *puller, uint32_t worker, enum rp_pull_outcome outcome,
                        rp_time_ns now_ns);
 

@@ -17,6 +17,7 @@ struct job {
     uint32_t worker;                   /* RP_PULL_NO_WORKER while queued */
     uint32_t left_worker;              /* whose it was before its last pause */
     uint32_t attempt;
+    bool is_suspect;   /* see rp_puller_announce_suspect */
     bool is_retry;     /* it came back from a pause */
     bool has_sunk;     /* bytes of it may wait at its worker */
     rp_time_ns due_ns; /* of the next attempt, in a pause or behind a backlog */
@@ -47,6 +48,8 @@ struct worker {
     struct rp_pull_candidate *candidates; /* in `arena` */
     size_t candidate_count, candidate_index;
     uint32_t mismatch_count; /* in this attempt */
+    bool has_resumed;        /* the try began at an offset */
+    bool is_starting_over;   /* the try repeats a resumed one whose checksum was wrong */
     struct rp_arena arena;   /* of one attempt */
     /* What the node has not taken out yet. */
     bool has_begin, has_action, has_cancel;

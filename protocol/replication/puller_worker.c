@@ -34,19 +34,21 @@ static struct mismatch_rule mismatch_rule(const struct rp_traits *traits)
     return RULES[traits->after_mismatch];
 }
 
-/* behaviour.md 7.6: the first attempt never looks for what an earlier pull left. */
-static enum rp_resume resume_of(const struct rp_puller *puller, uint32_t attempt)
+/* behaviour.md 7.6: in older releases, the first attempt never looks for what an earlier pull left. */
+static enum rp_resume resume_of(const struct rp_puller *puller, const struct worker *worker)
 {
-    bool is_fresh = attempt == 1 && puller->traits->resume != RP_RESUME_SAME_PEER;
+    bool is_fresh = worker->is_starting_over ||
+                    (worker->job->attempt == 1 && puller->traits->resume < RP_RESUME_PART_AT_ONCE);
     return is_fresh ? RP_RESUME_NEVER : puller->traits->resume;
 }
 
 /* Existence is a quick look. A judgement by content may have to read the whole file, which takes as long
  * as it is large: there the node bounds each call of the store (node_presence.c). */
-static rp_time_ns check_timeout(const struct rp_puller *puller)
+static rp_time_ns check_timeout(const struct rp_puller *puller, const struct job *job)
 {
-    return puller->traits->presence == RP_PRESENT_VERIFIED ? RP_TIME_NEVER
-                                                           : RP_SERVE_EXISTS_TIMEOUT_NS;
+    return puller->traits->presence == RP_PRESENT_VERIFIED || job->is_suspect
+               ? RP_TIME_NEVER
+               : RP_SERVE_EXISTS_TIMEOUT_NS;
 }
 
 /* wire.md 6: where the body is unbounded, so is the try. */
@@ -90,7 +92,8 @@ static void begin_attempt(struct rp_puller *puller, struct worker *worker, rp_ti
 {
     worker->job->attempt += 1;
     worker->mismatch_count = 0;
-    enter(puller, worker, WORKER_CHECKING, rp_time_add(now_ns, check_timeout(puller)));
+    worker->has_resumed = worker->is_starting_over = false;
+    enter(puller, worker, WORKER_CHECKING, rp_time_add(now_ns, check_timeout(puller, worker->job)));
 }
 
 /* ---- Who is next ------------------------------------------------------------------------------- */
@@ -159,12 +162,16 @@ void rp_puller_employ(struct rp_puller *puller, rp_time_ns now_ns)
 }
 
 /* The newer version that came meanwhile goes behind all others: ahead of them, files that are written
- * faster than pulled would keep the workers for themselves. */
-static void promote_successor(struct rp_puller *puller, struct job *successor)
+ * faster than pulled would keep the workers for themselves. Under RP_DEDUP_SUCCESSOR they do. */
+static void promote_successor(struct rp_puller *puller, struct job *successor, uint32_t index,
+                              rp_time_ns now_ns)
 {
     int error = rp_table_put(&puller->in_flight, successor->entry->path, successor, NULL);
     RP_ASSERT(error == 0); /* replaces an equal key: needs no memory */
     rp_puller_list_append(&puller->queue, successor);
+    if (puller->traits->dedup == RP_DEDUP_SUCCESSOR) {
+        take_job(puller, index, successor, now_ns);
+    }
 }
 
 static void dismiss(struct rp_puller *puller, struct worker *worker)
@@ -188,7 +195,7 @@ static void end_worker(struct rp_puller *puller, struct worker *worker,
     job->successor = NULL;
     dismiss(puller, worker);
     if (successor != NULL) {
-        promote_successor(puller, successor);
+        promote_successor(puller, successor, job->worker, now_ns);
     } else {
         rp_puller_forget_in_flight(puller, job);
     }
@@ -312,9 +319,10 @@ static void give_state(struct rp_puller *puller, struct worker *worker,
     };
     worker->has_action = false;
     action->kind = KINDS[worker->state];
+    action->is_suspect = worker->job->is_suspect;
     if (worker->state == WORKER_FETCHING) {
         action->candidate = worker->candidates[worker->candidate_index];
-        action->resume = resume_of(puller, worker->job->attempt);
+        action->resume = resume_of(puller, worker);
     }
 }
 
@@ -482,6 +490,7 @@ void rp_puller_sunk(struct rp_puller *puller, uint32_t index, uint64_t byte_offs
     RP_ASSERT(index < puller->worker_count);
     struct job *job = puller->workers[index].job;
     job->has_sunk = job->has_sunk || sunk_bytes > 0;
+    puller->workers[index].has_resumed = byte_offset > 0;
     puller->counters.resumed += byte_offset > 0 && sunk_bytes > 0;
     puller->counters.body_bytes += sunk_bytes;
 }
@@ -520,7 +529,11 @@ void rp_puller_fetched(struct rp_puller *puller, uint32_t index, enum rp_pull_tr
 {
     struct worker *worker = answering(puller, index, WORKER_FETCHING);
     bool is_late = worker->abandonment == ABANDON_TIMEOUT;
-    puller->counters.checksum_mismatch += result == RP_TRY_CHECKSUM_MISMATCH;
+    worker->is_starting_over = result == RP_TRY_CHECKSUM_MISMATCH && worker->has_resumed &&
+                               puller->traits->resume == RP_RESUME_PART_AT_ONCE;
+    worker->has_resumed = false;
+    puller->counters.checksum_mismatch +=
+        result == RP_TRY_CHECKSUM_MISMATCH && !worker->is_starting_over;
     puller->counters.bad_offset_server += result == RP_TRY_BAD_OFFSET;
     puller->counters.bad_offset_backend += result == RP_TRY_BAD_OFFSET_BACKEND;
     if (result == RP_TRY_OK) {
@@ -536,6 +549,8 @@ void rp_puller_fetched(struct rp_puller *puller, uint32_t index, enum rp_pull_tr
         end_worker(puller, worker, RP_PULL_OBSOLETE, now_ns);
     } else if (result == RP_TRY_CANCELLED && !is_late && ends_when_cancelled(puller)) {
         end_worker(puller, worker, RP_PULL_CANCELLED, now_ns);
+    } else if (worker->is_starting_over) {
+        try_candidate(puller, worker, now_ns);
     } else if (result == RP_TRY_CHECKSUM_MISMATCH) {
         on_mismatch(puller, worker, now_ns);
     } else if (result == RP_TRY_UNFINISHED) {
@@ -591,8 +606,9 @@ rp_time_ns rp_puller_deadline(const struct rp_puller *puller)
 static void on_backoff_over(struct rp_puller *puller, struct worker *worker, rp_time_ns now_ns)
 {
     if (worker->job->attempt >= puller->attempt_max) {
-        /* behaviour.md 7.3: an empty peer list on the last attempt is counted nowhere. */
-        end_worker(puller, worker, RP_PULL_NO_PEERS, now_ns);
+        /* behaviour.md 7.3: the last attempt found no peer. */
+        const bool is_counted = puller->traits->no_peers != RP_NO_PEERS_UNCOUNTED;
+        end_worker(puller, worker, is_counted ? RP_PULL_FAILED : RP_PULL_NO_PEERS, now_ns);
     } else {
         begin_attempt(puller, worker, now_ns);
     }

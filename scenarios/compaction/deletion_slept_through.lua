@@ -5,11 +5,13 @@
 return {
   name = "compaction-deletion-slept-through",
   about = "A reader that was down during deletions catches up from a snapshot and removes those files. "
-    .. "Arc's releases keep them, and queries read their rows.",
+    .. "Arc keeps them, from 27.01 on for up to 20 minutes, and queries read their rows.",
   params = { files = 12, deleted = 8 },
   cluster = { writers = 1, readers = 3 },
   closing = "short",
-  breaks = { ["phase2.."] = "no-resurrection" },
+  breaks = { ["phase2..arc-26.09"] = "no-resurrection", ["arc-27.01.."] = "callback-order" },
+  source = "Fixed in 27.01: a sweep removes the files 15 to 20 minutes after the start "
+    .. "(stale_local.go, staleLocalPass).",
 
   run = function(c)
     local reader = c:node("reader-3")

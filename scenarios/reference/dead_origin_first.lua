@@ -8,6 +8,7 @@ return {
   cluster = { writers = 3, readers = 0, config = { replication_pull_workers = 1 } },
   closing = "short",
   breaks = { ["phase3.."] = "liveness" },
+  source = "Stays in 27.01: coordinator.go, the resolver in startFilePullerLocked.",
 
   run = function(c)
     c:node("writer-1"):flush{ files = c.params.files }

@@ -8,6 +8,8 @@ return {
   cluster = { writers = 1, readers = 1 },
   closing = "short",
   breaks = { ["phase2.."] = "publish-current" },
+  source = "Stays in 27.01: filereplication/puller.go, processEntryOnce, removes the file only "
+    .. "after it has published it.",
 
   run = function(c)
     c.net:link("writer-1", "reader-1", { bandwidth = "10Mbit/s" })

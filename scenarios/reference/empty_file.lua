@@ -9,6 +9,7 @@ return {
   cluster = { writers = 1, readers = 1 },
   closing = "short",
   breaks = { ["arc.."] = "converges" },
+  source = "Stays in 27.01: coordinator.go, handleFetchFile.",
 
   run = function(c)
     local path = c:flush{ files = 1, bytes = 0 }[1]

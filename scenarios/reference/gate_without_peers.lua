@@ -8,7 +8,9 @@ return {
   params = {},
   cluster = { writers = 2, readers = 1, voters = 1 },
   closing = "short",
-  breaks = { ["arc.."] = "query-complete" },
+  breaks = { ["arc..arc-26.09"] = "query-complete" },
+  source = "Fixed in 27.01: a pull without a peer counts as failed (filereplication/puller.go, "
+    .. "processEntryOnce).",
 
   run = function(c)
     local leader = c:node("writer-1")

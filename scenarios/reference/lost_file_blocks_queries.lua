@@ -9,6 +9,7 @@ return {
   cluster = { writers = 2, readers = 1, config = { query_gate_on_catchup = true } },
   closing = "short",
   breaks = { ["arc.."] = "scenario-check" },
+  source = "Stays in 27.01: filereplication/puller.go, finishEntryMarking and FullyCaughtUp.",
 
   run = function(c)
     local reader = c:node("reader-1")

@@ -9,7 +9,9 @@ return {
   params = { bytes = "4MiB" },
   cluster = { writers = 1, readers = 1 },
   closing = "short",
-  breaks = { ["phase3.."] = "converges" },
+  breaks = { ["phase3..arc-26.09"] = "converges", ["arc-27.01.."] = "publish-current" },
+  source = "Fixed in 27.01: the new version waits as a successor, although the old one is "
+    .. "published first (filereplication/puller.go, enqueueRequest).",
 
   run = function(c)
     local path = "db/cpu/2026/04/11/16/again.parquet"

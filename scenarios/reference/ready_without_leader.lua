@@ -9,6 +9,7 @@ return {
   cluster = { writers = 1, readers = 2 },
   closing = "short",
   breaks = { ["phase3.."] = "query-complete" },
+  source = "Stays in 27.01: coordinator.go, runCatchUpOnce.",
 
   run = function(c)
     local reader = c:node("reader-1")

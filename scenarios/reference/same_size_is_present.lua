@@ -8,6 +8,8 @@ return {
   cluster = { writers = 1, readers = 1 },
   closing = "short",
   breaks = { ["phase3.."] = "intact-bytes" },
+  source = "Stays in 27.01: stale_local.go, observeListed, trusts a record while inode, size and "
+    .. "modification time are unchanged.",
 
   run = function(c)
     local reader = c:node("reader-1")

@@ -12,6 +12,7 @@ return {
   },
   closing = "short",
   breaks = { ["phase2..arc"] = "converges", ["arc-26.09.."] = "callback-order" },
+  source = "Stays in 27.01: raft/fsm.go, Restore, announces only deletions.",
 
   run = function(c)
     local reader = c:node("reader-2")

@@ -60,6 +60,7 @@ static json_t *facts_of(enum rp_release release)
         {"empty_volume_votes", traits->member_identity == RP_MEMBER_IS_NODE_ID},
         {"uses_pre_vote", traits->candidacy != RP_CANDIDACY_AT_ONCE},
         {"verifies_files", traits->presence == RP_PRESENT_VERIFIED},
+        {"hashes_unknown_copies", traits->copy_journal == RP_COPY_JOURNAL_HASHES},
         {"hands_over_files", traits->stop_order == RP_STOP_DRAINS_FIRST},
         {"retries_registrations", traits->registration != RP_REGISTER_ONCE},
         {"recovers_flushes", traits->flush_recovery != RP_FLUSH_RECOVERY_NONE},

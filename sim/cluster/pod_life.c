@@ -357,6 +357,7 @@ static int make_ports(struct sim_pod *pod)
     pod->ports.clock = *sim_clock_attach(pod->clock, &gate, pod->number);
     sim_store_set_names(pod->store, sim_world_traits(pod->world, pod->release));
     pod->ports.store = *sim_store_attach(pod->store, &gate, &pod->ports.clock);
+    pod->ports.copies = sim_store_copies_port(pod->store);
     pod->ports.unchanged =
         (struct rp_unchanged_port){pod, world->spec.has_shortcuts ? sim_pod_find_unchanged : NULL};
     pod->hasher = (struct sim_hasher){world->bodies, pod, sim_pod_hashed, report_mixed_hash};

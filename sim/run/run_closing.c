@@ -16,6 +16,7 @@
 #define PAUSE_POLL_NS RP_NS_PER_MS
 /* T_conv grows with the square of what can go wrong in a big cluster; nobody waits for days. */
 #define REST_BOUND_NS (2 * 60 * 60 * RP_NS_PER_S)
+#define SWEEP_POLL_NS (60 * RP_NS_PER_S)
 #define GRACE_NS      (30 * RP_NS_PER_S)
 #define STOP_GAP_NS   RP_NS_PER_MS
 
@@ -249,12 +250,38 @@ static bool await_pause_of_periodic_work(struct sim_pod *pod)
     return true;
 }
 
+static bool awaits_sweep(const struct sim_run *run)
+{
+    for (size_t index = 0; index < run->pod_count; index += 1) {
+        if (run->pods[index]->node != NULL && rp_node_awaits_sweep(run->pods[index]->node)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Gives the sweep of missed deletions the time that it takes by design: up to one interval until a pass finds a copy,
+ * the confirmation, and one more pass. Queries are judged meanwhile as always. Returns true if it has waited. */
+static bool await_sweep(struct sim_run *run)
+{
+    const rp_time_ns began_ns = sim_run_now(run);
+    const rp_time_ns end_ns =
+        began_ns + RP_SWEEP_CONFIRM_NS + 2 * RP_SWEEP_INTERVAL_NS + SWEEP_POLL_NS;
+    while (!is_liveness_tolerated(run) && sim_run_now(run) < end_ns && awaits_sweep(run) &&
+           sim_run_for(run, SWEEP_POLL_NS)) {
+    }
+    return sim_run_now(run) > began_ns;
+}
+
 static void rest_and_check(struct sim_run *run)
 {
     const rp_time_ns began_ns = sim_run_now(run);
     bool is_quiet = come_to_rest(run);
     if (is_quiet && sim_run_now(run) - began_ns > run->longest_rest_ns) {
         run->longest_rest_ns = sim_run_now(run) - began_ns;
+    }
+    if (await_sweep(run)) {
+        is_quiet = come_to_rest(run);
     }
     for (size_t row = 0; row < run->world_count && !run->is_interrupted; row += 1) {
         struct sim_world *world = run->worlds[row];

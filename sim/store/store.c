@@ -306,6 +306,7 @@ void sim_store_killed(struct sim_store *store, bool is_power_lost)
     if (is_power_lost) {
         unsynced_vanish(store);
     }
+    store_copies_lose_unsynced(&store->table, store_now(store));
     store->faults.loses_unsynced = false; /* it acts once */
 }
 

@@ -103,6 +103,8 @@ uint64_t sim_store_capacity(const struct sim_store *store);
  * stamps of files and is borrowed (NULL: stamps are true virtual time). */
 const struct rp_store_port *sim_store_attach(struct sim_store *store, const struct sim_gate *gate,
                                              const struct rp_clock_port *clock);
+/* The journal of local copies is part of the volume. A kill loses the records of the last second. */
+struct rp_copies_port sim_store_copies_port(struct sim_store *store);
 /* Names on the disk are from now on those of this release (trait `store_names`); at first, exact.
  * Truth is asked by path all the same; sim_store_names tells what is on the disk. */
 void sim_store_set_names(struct sim_store *store, const struct rp_traits *traits);

@@ -19,6 +19,7 @@ struct sim_store_image *sim_store_image_new(const struct sim_store *store)
             sim_must_succeed(store_table_put(&image->table, record, copy));
         }
     }
+    store_copies_assign(&image->table, &store->table);
     return image;
 }
 
@@ -53,4 +54,5 @@ void sim_store_restore(struct sim_store *store, struct sim_store_image *image)
         restore_snapshot_object(store, record->name, store_table_get(&image->table, record));
     }
     store->names = names;
+    store_copies_assign(&store->table, &image->table);
 }

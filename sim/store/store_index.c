@@ -198,6 +198,7 @@ void store_table_clear(struct store_table *table)
         store_table_remove(table, store_table_next(table, &place));
     }
     rp_release(table->index->alloc, (void *)table->objects);
+    rp_release(table->index->alloc, table->copies);
     *table = (struct store_table){.index = table->index};
 }
 

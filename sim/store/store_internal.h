@@ -37,11 +37,19 @@ struct store_index {
     size_t room; /* of both arrays; above every number */
 };
 
+/* A record in the journal of local copies. It is void unless its stat is that of the object under the name. */
+struct store_copy {
+    struct rp_copy copy;
+    rp_time_ns synced_ns;
+};
+
 /* The final objects of one disk or image. */
 struct store_table {
     struct store_index *index;     /* borrowed */
     struct store_object **objects; /* owned references, by the number of a record; NULL: absent */
     size_t room, count;
+    struct store_copy *copies; /* owned; by the number of a record */
+    size_t copy_max;
 };
 
 struct store_stage {
@@ -123,6 +131,10 @@ bool store_coarse_write(struct store_op *op, struct store_handle *handle);
 void store_coarse_cancel(struct store_op *op);
 /* Interrupts and frees the handle's transfer, if it has one. */
 void store_coarse_end(struct sim_store *store, struct store_handle *handle);
+
+/* store_copies.c */
+void store_copies_lose_unsynced(struct store_table *table, rp_time_ns now_ns);
+void store_copies_assign(struct store_table *target, const struct store_table *source);
 
 /* store_port.c */
 int64_t store_stamp(const struct sim_store *store);

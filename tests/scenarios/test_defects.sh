@@ -60,6 +60,7 @@ leader-does-not-rejoin 26.06.3 lists-members
 wal-replays-flushed-rows 26.09.2 scenario-check
 wal-deleted-at-start 26.06.3 scenario-check
 part-file-counts-as-present 26.06.3 intact-bytes
+first-start-hashes-all 27.01.1 liveness
 no-pre-vote 26.09.4 no-vain-election
 pre-vote-unanswered 27.01.1 liveness
 empty-volume-votes 26.09.4 consensus-safe

@@ -1,5 +1,6 @@
 #include "protocol/base/list.h"
 #include "protocol/base/multimap.h"
+#include "protocol/node/files/node_copies.h"
 #include "protocol/node/files/node_files.h"
 #include "protocol/node/node_context.h"
 
@@ -436,6 +437,7 @@ static void remove_next(struct delete_worker *worker)
     struct node_deletes *deletes = node->deletes;
     while (is_listed(node) && worker->batch != NULL &&
            rp_manifest_file(node->manifest, worker->batch->entry->path) != NULL) {
+        node->refresh(node, rp_manifest_file(node->manifest, worker->batch->entry->path));
         drop_first(node, &worker->batch);
     }
     struct queued_delete *item = deletes->queue;
@@ -588,6 +590,7 @@ void node_delete_stop(struct rp_node *node)
 {
     node->deletes->is_closed = true;
     stop_graces(node);
+    node_sweep_stop(node);
     if (is_listed(node)) {
         drain_queue(node);
     } else {
@@ -602,7 +605,7 @@ bool node_delete_is_idle(const struct rp_node *node)
     for (size_t index = 0; index < RP_DELETE_WORKERS; index += 1) {
         is_idle = is_idle && node->deletes->workers[index].batch == NULL;
     }
-    return is_idle;
+    return is_idle && node_sweep_is_idle(node);
 }
 
 static int init_part(struct rp_node *node, void *state)

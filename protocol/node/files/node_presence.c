@@ -1,5 +1,6 @@
 #include "protocol/node/files/node_presence.h"
 
+#include "protocol/node/files/node_copies.h"
 #include "protocol/node/files/node_files.h"
 #include "protocol/node/node_context.h"
 #include "protocol/replication/progress.h"
@@ -206,13 +207,16 @@ static void clear_part(struct rp_node *node)
 
 /* ---- Calls ---------------------------------------------------------------------------------------- */
 
-#define OVERDUE_WAIT_NS (100 * RP_NS_PER_MS)
+#define OVERDUE_WAIT_NS  (100 * RP_NS_PER_MS)
+#define SUSPECT_STALL_NS (30 * RP_NS_PER_S)
 
 /* The time-out is for one call of the store, since a whole file may take long. One timer serves
  * all calls: when it fires, it looks how old the present call is. */
 static rp_time_ns call_deadline(const struct node_check *check)
 {
-    return check->called_ns + check->node->config.replication_fetch_timeout_ns;
+    return check->called_ns + (check->is_suspect
+                                   ? SUSPECT_STALL_NS
+                                   : check->node->config.replication_fetch_timeout_ns);
 }
 
 static void stat_name(struct node_check *check);
@@ -312,7 +316,9 @@ static void end_reading(struct node_check *check)
     if (verdict == RP_PRESENCE_PRESENT) {
         rp_presence_stamp(node->presence, check->entry->path, node_now(node));
     }
-    if (verdict == RP_PRESENCE_DAMAGED) {
+    if (check->is_suspect) {
+        node_copies_record(node, check->entry, &check->stat, rp_view_make(hex, sizeof hex));
+    } else if (verdict == RP_PRESENCE_DAMAGED) {
         remember_damage(check, rp_view_make(hex, sizeof hex));
     }
     if (verdict == RP_PRESENCE_DAMAGED && node->progress->files != NULL &&
@@ -425,6 +431,12 @@ static void on_stated(void *owner, int error)
         rp_presence_verified(check->node->presence, check->entry, &check->stat);
         verdict = RP_PRESENCE_PRESENT;
     }
+    if (verdict == RP_PRESENCE_PRESENT && check->is_suspect) {
+        const enum node_copy_verdict known = node_copies_observe(check->node, check->entry);
+        verdict = known == NODE_COPY_UNKNOWN ? RP_PRESENCE_HASH_NEEDED
+                  : known == NODE_COPY_STALE ? RP_PRESENCE_ABSENT
+                                             : verdict;
+    }
     bool is_hashed =
         verdict == RP_PRESENCE_HASH_NEEDED || (verdict == RP_PRESENCE_PRESENT && check->is_again);
     if (!is_hashed) {
@@ -457,7 +469,8 @@ void node_check_init(struct node_check *check, struct rp_node *node,
     node_timer_init(&check->timer, on_timer, check);
 }
 
-static void begin(struct node_check *check, const struct rp_file_entry *entry, bool is_again)
+static void begin(struct node_check *check, const struct rp_file_entry *entry, bool is_again,
+                  bool is_suspect)
 {
     check->entry = entry;
     memset(&check->stat, 0, sizeof check->stat);
@@ -465,18 +478,24 @@ static void begin(struct node_check *check, const struct rp_file_entry *entry, b
     check->offset_bytes = 0;
     check->is_part = false;
     check->is_again = is_again;
+    check->is_suspect = is_suspect;
     check->was_held = rp_presence_holds(check->node->presence, entry);
     stat_name(check);
 }
 
 void node_check_begin(struct node_check *check, const struct rp_file_entry *entry)
 {
-    begin(check, entry, false);
+    begin(check, entry, false, false);
 }
 
 void node_check_again(struct node_check *check, const struct rp_file_entry *entry)
 {
-    begin(check, entry, true);
+    begin(check, entry, true, false);
+}
+
+void node_check_suspect(struct node_check *check, const struct rp_file_entry *entry)
+{
+    begin(check, entry, false, true);
 }
 
 void node_check_cancel(struct node_check *check)
@@ -503,6 +522,7 @@ void rp_node_has_stored(struct rp_node *node, const struct rp_file_entry *entry,
         rp_presence_stamp(node->presence, entry->path, node_now(node));
         node_delete_arrived(node, entry->path);
         note_checked(node, entry, stat);
+        node_copies_record(node, entry, stat, entry->sha256);
     } else {
         rp_presence_forget(node->presence, entry->path);
     }

@@ -26,6 +26,7 @@ struct node_check {
     uint64_t offset_bytes;
     bool is_part;    /* the part file is looked at */
     bool is_again;   /* hashes the file even if it was hashed before */
+    bool is_suspect; /* see node_check_suspect */
     bool is_waiting; /* until it is known what an earlier life has checked */
     bool was_held;   /* the file counted as present when the check began */
     bool is_overdue; /* the call in flight has passed its deadline */
@@ -43,6 +44,13 @@ void node_check_init(struct node_check *check, struct rp_node *node,
 void node_check_begin(struct node_check *check, const struct rp_file_entry *entry);
 /* For the scrub: hashes the file even if it was hashed before. */
 void node_check_again(struct node_check *check, const struct rp_file_entry *entry);
+/* Judges a copy of the right size by the journal (node_copies.h), and hashes it if the journal lacks its checksum. */
+void node_check_suspect(struct node_check *check, const struct rp_file_entry *entry);
+/* Returns true after `done` if a suspect copy exists but could not be hashed. */
+static inline bool node_check_is_unreadable(const struct node_check *check)
+{
+    return check->is_suspect && check->has_failed && check->stat.is_present;
+}
 /* `done` comes soon, with false. */
 void node_check_cancel(struct node_check *check);
 /* Frees memory, also in the middle of a check. */

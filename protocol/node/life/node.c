@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "protocol/node/files/node_copies.h"
 #include "protocol/node/files/node_files.h"
 #include "protocol/node/files/node_presence.h"
 #include "protocol/node/flush/node_flush.h"
@@ -74,11 +75,13 @@ static const struct node_part AUTH_PART = {0, init_auth, clear_auth};
  * answered, and their owners must still be there. The node is dead by then and calls no port, so the parts
  * leave their timers armed. */
 static const struct node_part *const PARTS[] = {
-    &AUTH_PART,          &NODE_MEMBERSHIP_PART, &NODE_APPLY_PART,    &NODE_FILES_PART,
-    &NODE_DELETE_PART,   &NODE_PROGRESS_PART,   &NODE_FLUSH_PART,    &NODE_FLUSH_NOTES_PART,
-    &NODE_RECOVERY_PART, &NODE_PULL_PART,       &NODE_WALK_PART,     &NODE_LOST_PART,
-    &NODE_SERVE_PART,    &NODE_RECONCILE_PART,  &NODE_SCRUB_PART,    &NODE_LEFTOVERS_PART,
-    &NODE_COMPACT_PART,  &NODE_VOUCH_PART,      &NODE_HANDOVER_PART, &NODE_PROPOSE_PART,
+    &AUTH_PART,          &NODE_MEMBERSHIP_PART, &NODE_APPLY_PART,
+    &NODE_FILES_PART,    &NODE_DELETE_PART,     &NODE_SWEEP_PART,
+    &NODE_PROGRESS_PART, &NODE_FLUSH_PART,      &NODE_FLUSH_NOTES_PART,
+    &NODE_RECOVERY_PART, &NODE_PULL_PART,       &NODE_WALK_PART,
+    &NODE_LOST_PART,     &NODE_SERVE_PART,      &NODE_RECONCILE_PART,
+    &NODE_SCRUB_PART,    &NODE_LEFTOVERS_PART,  &NODE_COMPACT_PART,
+    &NODE_VOUCH_PART,    &NODE_HANDOVER_PART,   &NODE_PROPOSE_PART,
 };
 
 struct made_part {
@@ -302,6 +305,7 @@ int rp_node_start(struct rp_node *node)
         return error;
     }
     node_progress_start(node);
+    node_sweep_start(node);
     node_flush_notes_start(node);
     node_recovery_start(node);
     node_leftovers_begin(node);

@@ -1,5 +1,6 @@
 #include "protocol/node/life/node_life.h"
 
+#include "protocol/node/files/node_copies.h"
 #include "protocol/node/files/node_files.h"
 #include "protocol/node/flush/node_flush.h"
 #include "protocol/node/maintenance/node_maintenance.h"
@@ -35,6 +36,9 @@ static void take_registered(struct rp_node *node, const struct rp_file_entry *en
     node_walk_registered(node);
     node_registrar_seen(node, entry);
     node_reconcile_registered(node, entry->path);
+    if (node->are_callbacks_attached) {
+        (void)node_copies_observe(node, entry);
+    }
     if (node->are_callbacks_attached && !node_pass_registered(node, entry)) {
         node_pull_announce(node, entry, RP_ANNOUNCE_APPLIED);
     }
@@ -55,6 +59,10 @@ static void on_registered(void *context, const struct rp_file_entry *entry,
     }
     if (!has_waited) {
         take_registered(node, entry);
+        if (replaced != NULL && node->are_callbacks_attached &&
+            !rp_file_entry_same_content(replaced, entry)) {
+            node->refresh(node, entry);
+        }
         return;
     }
     node_compact_changed(node, entry);

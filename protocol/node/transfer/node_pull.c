@@ -1,5 +1,6 @@
 #include "protocol/node/transfer/node_pull.h"
 
+#include "protocol/node/files/node_copies.h"
 #include "protocol/node/files/node_files.h"
 #include "protocol/node/transfer/node_pull_internal.h"
 #include "protocol/wire/path.h"
@@ -16,7 +17,11 @@ static void on_checked(void *owner, bool is_present)
     worker->state = NODE_WORKER_IDLE;
     rp_file_entry_release(worker->entry);
     worker->entry = NULL;
-    rp_puller_checked(node->pulls->puller, worker->index, is_present, node_now(node));
+    if (node_check_is_unreadable(&worker->check)) { /* The next rescan hashes the copy again. */
+        rp_puller_settled(node->pulls->puller, worker->index, RP_PULL_FAILED, node_now(node));
+    } else {
+        rp_puller_checked(node->pulls->puller, worker->index, is_present, node_now(node));
+    }
     node_settle(node);
 }
 
@@ -27,18 +32,36 @@ static bool is_unusable(const struct rp_node *node, const struct rp_file_entry *
            rp_path_storable(entry->path) != RP_PATH_OK;
 }
 
+/* RP_DEDUP_SUCCESSOR: if the manifest has a newer version than this one, announces it and returns true. */
+static bool turn_to_newer(struct rp_node *node, const struct rp_file_entry *entry)
+{
+    const struct rp_file_entry *listed = node->traits->dedup == RP_DEDUP_SUCCESSOR
+                                             ? rp_manifest_file(node->manifest, entry->path)
+                                             : NULL;
+    if (listed == NULL || listed->lsn < entry->lsn || rp_file_entry_same_content(listed, entry)) {
+        return false;
+    }
+    node_pull_announce(node, listed, RP_ANNOUNCE_SCRUB);
+    return true;
+}
+
 static void begin_check(struct node_worker *worker, const struct rp_pull_action *action)
 {
     struct rp_node *node = worker->node;
-    bool is_unlisted = node_try_is_unlisted(node, action->entry);
-    if (is_unlisted || is_unusable(node, action->entry)) {
+    bool is_obsolete =
+        node_try_is_unlisted(node, action->entry) || turn_to_newer(node, action->entry);
+    if (is_obsolete || is_unusable(node, action->entry)) {
         rp_puller_settled(node->pulls->puller, worker->index,
-                          is_unlisted ? RP_PULL_OBSOLETE : RP_PULL_FAILED, node_now(node));
+                          is_obsolete ? RP_PULL_OBSOLETE : RP_PULL_FAILED, node_now(node));
         return;
     }
     worker->state = NODE_WORKER_CHECKING;
     worker->entry = rp_file_entry_retain(action->entry);
-    node_check_begin(&worker->check, worker->entry);
+    if (action->is_suspect) {
+        node_check_suspect(&worker->check, worker->entry);
+    } else {
+        node_check_begin(&worker->check, worker->entry);
+    }
 }
 
 /* The peer is known to answer, and has not stalled a pull lately. */
@@ -339,7 +362,13 @@ static void end_pull(struct rp_node *node, struct node_worker *worker,
     }
     node_see_entry(node, RP_SEE_PULL_END, entry, (uint64_t)action->outcome, action->attempt, 0);
     bool is_replaced = action->outcome == RP_PULL_OBSOLETE && is_pulled(node, entry->path);
-    rp_readiness_pull_ended(node->readiness, entry->path, action->outcome, is_replaced);
+    if (action->outcome == RP_PULL_PULLED || action->outcome == RP_PULL_FAILED) {
+        (void)turn_to_newer(node, entry);
+    }
+    /* A successor inherits the duty to open the query gate. */
+    if (node->traits->dedup != RP_DEDUP_SUCCESSOR || !is_pulled(node, entry->path)) {
+        rp_readiness_pull_ended(node->readiness, entry->path, action->outcome, is_replaced);
+    }
     if (rp_manifest_file(node->manifest, entry->path) == NULL) {
         rp_readiness_deleted(node->readiness, entry->path); /* the deletion came before this end */
     }
@@ -415,11 +444,24 @@ static void on_puller_timer(void *context)
 
 /* ---- Announcements ------------------------------------------------------------------------------ */
 
+/* Returns true if the size of the local copy does not prove that it is this version. */
+static bool is_suspect(struct rp_node *node, const struct rp_file_entry *entry,
+                       enum rp_announce_source source)
+{
+    if (source == RP_ANNOUNCE_WALK || source == RP_ANNOUNCE_RESCAN) {
+        return node_copies_are_recorded(node) &&
+               node_copies_observe(node, entry) != NODE_COPY_TRUSTED;
+    }
+    return source == RP_ANNOUNCE_SCRUB && node->traits->dedup == RP_DEDUP_SUCCESSOR;
+}
+
 enum rp_announce_result node_pull_offer(struct rp_node *node, const struct rp_file_entry *entry,
                                         enum rp_announce_source source)
 {
     enum rp_announce_result result =
-        rp_puller_announce(node->pulls->puller, entry, source, node_now(node));
+        is_suspect(node, entry, source)
+            ? rp_puller_announce_suspect(node->pulls->puller, entry, source, node_now(node))
+            : rp_puller_announce(node->pulls->puller, entry, source, node_now(node));
     node_see_entry(node, RP_SEE_ANNOUNCED, entry, (uint64_t)result, (uint64_t)source, 0);
     if (source == RP_ANNOUNCE_RESCAN && is_timed(node, entry->path)) {
         rp_readiness_track_unmarked(node->readiness, entry->path);
@@ -486,6 +528,15 @@ static void pull_again(struct rp_node *node, const struct rp_file_entry *entry)
 {
     node_pull_announce(node, entry, RP_ANNOUNCE_SCRUB);
     node_kick(node);
+}
+
+/* Pulls a path whose content has changed in the manifest, even if the local copy has the new size. */
+static void refresh(struct rp_node *node, const struct rp_file_entry *entry)
+{
+    if (node->traits->dedup == RP_DEDUP_SUCCESSOR && !node->is_stopping &&
+        !rp_view_equal(entry->origin_node_id, node_id(node))) {
+        pull_again(node, entry);
+    }
 }
 
 /* A pull gives way to a flush of its path, which may end without being registered. Whichever ends last calls this. */
@@ -567,6 +618,7 @@ static int init_part(struct rp_node *node, void *state)
     node->file_facts[NODE_FILE_IS_PULLED] = is_pulled;
     node->file_facts[NODE_FILE_IS_ARRIVING] = is_arriving;
     node->pull_again = pull_again;
+    node->refresh = refresh;
     node->pull_if_missing = pull_if_missing;
     node->drop_pull = drop_pull;
     node->drop_partials = node_partial_make_room;

@@ -404,7 +404,7 @@ void node_try_begin(struct node_worker *worker, const struct rp_pull_action *act
     worker->peer_id_bytes = peer_id.length_bytes < sizeof worker->peer_id ? peer_id.length_bytes
                                                                           : sizeof worker->peer_id;
     rp_view_copy(worker->peer_id, rp_view_make(peer_id.bytes, worker->peer_id_bytes));
-    if (worker->resume == RP_RESUME_PART || worker->resume == RP_RESUME_PART_IF_ABSENT) {
+    if (worker->resume != RP_RESUME_NEVER && worker->resume != RP_RESUME_SAME_PEER) {
         node_prefix_begin(&worker->prefix, worker->entry, worker->resume == RP_RESUME_PART);
         return;
     }

@@ -1,5 +1,6 @@
 #include "protocol/node/transfer/node_unchanged.h"
 
+#include "protocol/node/files/node_copies.h"
 #include "protocol/node/node_context.h"
 #include "protocol/node/transfer/node_pull.h"
 
@@ -34,6 +35,15 @@ static rp_time_ns average_wait_ns(rp_time_ns drain_ns, rp_time_ns period_ns)
     return drain_ns >= period_ns ? drain_ns - period_ns / 2 : drain_ns * drain_ns / (2 * period_ns);
 }
 
+/* Returns the index of the first file in the range that has to be hashed or replaced, or `end` if there is none. */
+static size_t first_suspect(const struct rp_node *node, size_t first, size_t end)
+{
+    while (first < end && node_copies_vouch_for(node, rp_manifest_file_at(node->manifest, first))) {
+        first += 1;
+    }
+    return first;
+}
+
 struct rp_catchup_run node_pass_unchanged(struct rp_node *node, struct rp_view cursor,
                                           enum rp_announce_source source, size_t high_water,
                                           uint32_t worker_count)
@@ -48,16 +58,18 @@ struct rp_catchup_run node_pass_unchanged(struct rp_node *node, struct rp_view c
     const rp_time_ns file_ns = unchanged.stat_ns / worker_count + 1;
     const uint64_t burst_count = high_water + worker_count;
     const size_t first = rp_manifest_rank(manifest, cursor);
-    const size_t end =
-        smaller(index_of(manifest, unchanged.end_path),
-                index_of(manifest, rp_readiness_next_failure(node->readiness, cursor)));
+    const uint64_t step_count =
+        smaller(STEP_NS / RP_WALK_PAUSE_NS * burst_count, STEP_NS / file_ns + 1);
+    size_t end = smaller(index_of(manifest, unchanged.end_path),
+                         index_of(manifest, rp_readiness_next_failure(node->readiness, cursor)));
     RP_ASSERT(first <= end);
+    if (node_copies_are_recorded(node)) {
+        end = first_suspect(node, first, smaller(end, first + step_count + high_water + 1));
+    }
     if (end - first < RUN_COUNT_MIN) {
         return (struct rp_catchup_run){0};
     }
     const uint64_t depth = smaller(end - first, high_water);
-    const uint64_t step_count =
-        smaller(STEP_NS / RP_WALK_PAUSE_NS * burst_count, STEP_NS / file_ns + 1);
     const bool is_last_step = end - first <= step_count + depth;
     const uint64_t count = is_last_step ? end - first : step_count;
     const rp_time_ns paced_ns =

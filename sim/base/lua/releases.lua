@@ -22,6 +22,7 @@ local releases = {}
 ---@field manages_votes boolean the leader moves votes from absent nodes to reachable ones
 ---@field empty_volume_votes boolean a voter that returns on an empty volume is still a voter
 ---@field uses_pre_vote boolean a voter asks the others before it starts an election
+---@field hashes_unknown_copies boolean a node hashes the files that an older release has left, at its first start
 ---@field verifies_files boolean a node checks the contents of its files when it starts
 ---@field hands_over_files boolean a stopping node waits until others have its files
 ---@field retries_registrations boolean

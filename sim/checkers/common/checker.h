@@ -237,9 +237,10 @@ struct check_pull {
     bool is_at_hostile, was_at_hostile;
     /* The disk had a fault while the node looked for the file locally. */
     bool is_doubtful;
-    bool is_paused;  /* the pull released its worker until its next attempt */
-    bool is_retry;   /* the pull has resumed after a pause */
-    bool is_deleted; /* the file was deleted during the pull */
+    bool is_paused;   /* the pull released its worker until its next attempt */
+    bool is_retry;    /* the pull has resumed after a pause */
+    bool is_deleted;  /* the file was deleted during the pull */
+    bool has_resumed; /* its latest try asked for an offset */
 };
 
 /* A file that was announced to the node's puller, which accepted it for download. The record exists while an
@@ -252,6 +253,7 @@ struct check_path {
     /* The path counts as starved if the process's begun_count exceeds this before its pull begins. */
     uint64_t begun_max;
     struct check_pull *pulls;
+    bool has_successor; /* the next pull of the path begins without queueing (RP_DEDUP_SUCCESSOR) */
     bool is_publishing;
     /* The rename into place began on a disk whose calls cannot be cancelled. */
     bool is_past_cancelling;

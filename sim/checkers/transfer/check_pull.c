@@ -188,13 +188,16 @@ static void on_pull_begin(struct check_pod *pod, const struct rp_observation *se
     pull->size_bytes = seen->size_bytes < 0 ? 0 : (uint64_t)seen->size_bytes;
     pull->is_doubtful = check_has_disk_fault(pod);
     uint64_t waited = waiting_of(record);
-    if (waited != 0) {
+    const bool has_turn =
+        !record->has_successor; /* A successor continues the turn of its predecessor. */
+    record->has_successor = false;
+    if (waited != 0 && has_turn) {
         check_queue_begins(pod, record);
     }
     pull->next = record->pulls;
     record->pulls = pull;
     check_queue_changes(pod);
-    pod->process.begun_count += 1;
+    pod->process.begun_count += has_turn;
     pod->process.active_count += 1;
     recount(pod, record, waited);
 }
@@ -220,12 +223,15 @@ static uint32_t attempt_max(struct check_pod *pod)
 }
 
 /* properties.md, retry-budget: exactly the configured attempts. A name that no store accepts may be given up
- * before. */
+ * before, and so may a copy that cannot be hashed. */
 static void check_attempts_used(struct check_pod *pod, const struct rp_observation *seen)
 {
     uint64_t max = attempt_max(pod);
+    const struct check_pull *pull = pull_of_version(pod, seen);
+    bool may_be_unreadable = check_traits(pod)->copy_journal != RP_COPY_JOURNAL_NONE &&
+                             pull != NULL && pull->attempt < seen->value2;
     bool is_early = seen->value == RP_PULL_FAILED && seen->value2 != max &&
-                    rp_path_storable(seen->path) == RP_PATH_OK;
+                    rp_path_storable(seen->path) == RP_PATH_OK && !may_be_unreadable;
     if (is_early || seen->value2 > max) {
         check_violate(pod, SIM_PROP_RETRY_BUDGET, "pull-end/attempts",
                       "the download of %.*s ended after %llu attempts; the limit is %llu",
@@ -261,6 +267,8 @@ static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen
     struct check_pull *pull = pull_of_version(pod, seen);
     if (pull != NULL && seen->value2 > 0) {
         pull_unlink(pod, record, pull);
+        record->has_successor =
+            check_traits(pod)->dedup == RP_DEDUP_SUCCESSOR && record->owed_count > 0;
     }
     recount(pod, record, waited);
     if (record->owed_count == 0 && record->pulls == NULL) {
@@ -432,6 +440,7 @@ static void on_dial(struct check_pod *pod, const struct rp_observation *seen)
                       CHECK_TEXT(seen->peer_id), CHECK_TEXT(seen->path));
     }
     pull->is_verified = false;
+    pull->has_resumed = seen->value2 != 0;
     if (pull->mismatch_count >= mismatch_max(pod) && seen->value == pull->attempt) {
         check_violate(pod, SIM_PROP_MISMATCH_STOPS_ATTEMPT, "dial/after-mismatch",
                       "%.*s is asked for %.*s after a checksum mismatch in the same attempt",
@@ -449,7 +458,11 @@ static void on_fetch_end(struct check_pod *pod, const struct rp_observation *see
     pull->try_ended_ns = check_now(pod->checks);
     pull->try_ended_clock_ns = check_clock(pod);
     pull->is_verified = seen->value == RP_FETCH_OK;
-    if (seen->value == RP_FETCH_CHECKSUM_MISMATCH) {
+    if (seen->value == RP_FETCH_CHECKSUM_MISMATCH && pull->has_resumed &&
+        check_traits(pod)->resume == RP_RESUME_PART_AT_ONCE) {
+        pull->dial_count -=
+            1; /* The partial file is blamed, so the same peer is asked once more. */
+    } else if (seen->value == RP_FETCH_CHECKSUM_MISMATCH) {
         check_reached(pod, SIM_PROP_MISMATCH_STOPS_ATTEMPT);
         pull->mismatch_count += 1;
     }

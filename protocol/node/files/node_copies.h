@@ -1,0 +1,35 @@
+/* Arc's journal of local copies (trait `copy_journal`), and the sweep that removes copies whose deletion was missed.
+ *
+ * The journal records each file that this node has seen registered while its copy had the right size, and the copy's
+ * checksum if the node has pulled, written or hashed it. A record describes one file by inode, size and modification time,
+ * so it does not notice damage in place. Nodes without replication or without catch-up keep no journal.
+ *
+ * Not modelled: the time and the failures of the journal's I/O, and the cluster name in its header. */
+#ifndef REPLISIM_PROTOCOL_NODE_FILES_NODE_COPIES_H
+#define REPLISIM_PROTOCOL_NODE_FILES_NODE_COPIES_H
+
+#include "protocol/node/node_context.h"
+
+enum node_copy_verdict {
+    NODE_COPY_TRUSTED, /* it has the entry's checksum, or there is no copy of that size */
+    NODE_COPY_UNKNOWN,
+    NODE_COPY_STALE /* it is known to have another checksum */
+};
+
+bool node_copies_are_recorded(const struct rp_node *node);
+/* Records the copy of an entry that the manifest lists, and returns what is known of it. Without a journal, that is
+ * UNKNOWN. May be called from within apply. */
+enum node_copy_verdict node_copies_observe(struct rp_node *node, const struct rp_file_entry *entry);
+/* Returns true if the journal has this entry's checksum on record for the file at its path. */
+bool node_copies_vouch_for(const struct rp_node *node, const struct rp_file_entry *entry);
+/* Records the checksum of the file that `stat` describes, unless that file was replaced or is no longer listed. */
+void node_copies_record(struct rp_node *node, const struct rp_file_entry *entry,
+                        const struct rp_store_stat *stat, struct rp_view sha256_hex);
+
+/* node_sweep.c */
+extern const struct node_part NODE_SWEEP_PART;
+void node_sweep_start(struct rp_node *node);
+void node_sweep_stop(struct rp_node *node);
+bool node_sweep_is_idle(const struct rp_node *node);
+
+#endif
