@@ -1,6 +1,7 @@
 -- The answer of a check in its three parts: the manifests, the release, and what was not judged. All views share it.
 local format = require "sim.base.lua.format"
 local list = require "sim.base.lua.list"
+local upgrade = require "reports.check.upgrade"
 local wording = require "reports.check.wording"
 local words = require "reports.lag.words"
 
@@ -65,7 +66,7 @@ function answer.counts(check)
   texts[#texts + 1] = #parts.release.numbers .. " in " .. name_release(check)
   texts[#texts + 1] = accepted > 0 and accepted .. " in the baseline" or nil
   texts[#texts + 1] = counted(#check.not_judged, "item") .. " not judged"
-  return table.concat(texts, ", ")
+  return table.concat(texts, ", ") .. (upgrade.one_way(check) and "; the upgrade is one-way" or "")
 end
 
 --- Returns the set of what fails the check: the names of parts, and "strict".
@@ -115,7 +116,10 @@ local function first_sentence(text) return (text .. " "):match("^(.-%.) ") or te
 ---@param number integer
 ---@return string
 function answer.brief_finding(finding, number)
-  local names = list.map(finding.defects or {}, function(defect) return defect.name end)
+  local names = list.map(finding.defects or {}, function(defect)
+    local titles = list.map(defect.releases or {}, function(release) return release.title end)
+    return defect.name .. (titles[1] and (" (%s)"):format(table.concat(titles, " and ")) or "")
+  end)
   local text = finding.part == "release" and names[1] and table.concat(names, ", ")
     or finding.fix and not finding.is_accepted and finding.fix.text
     or finding.kind == "cannot_start" and finding.cause
@@ -124,11 +128,13 @@ function answer.brief_finding(finding, number)
   return ("%d. %s"):format(number, text)
 end
 
---- Returns a caution if applying the fixes can do harm, and a row for each part that has something.
+--- Returns the rows about --to and previews, a caution if applying the fixes can do harm, and a row for each
+--- part that has something.
 ---@param check table
 ---@return html.Row[]
 function answer.brief(check)
-  local rows = { wording.rollout_caution(check) }
+  local rows = { { "one-way", { (upgrade.one_way(check)) } }, wording.previews(check),
+    { "upgrade", { (upgrade.summary(check)) } }, wording.rollout_caution(check) }
   for _, part in ipairs((answer.parts(check))) do
     rows[#rows + 1] = { part.name, list.map(part.name ~= "accepted" and part.numbers or {},
       function(number) return answer.brief_finding(check.findings[number], number) end),
@@ -184,6 +190,9 @@ end
 local function advise(check)
   local fails = failing_parts(check)
   if check.verdict == "error" then return "Reproduce the error with the command above." end
+  if (check.upgrade or {}).release_change == "locked_out" and fails.manifests then
+    return "Do not apply these manifests to this cluster."
+  end
   if check.try_fixes then
     return (check.is_piped and "Pipe your input into" or "Run") .. " this command to print the \z
       manifests with all fixes applied, and check those. It changes no cluster.", check.try_fixes
@@ -226,7 +235,7 @@ local CLAIMS = {
 ---@param check table
 ---@return string[]
 function answer.claims(check)
-  local ran = filter(check.operations, function(operation) return operation.runs > 0 end)
+  local ran = filter(check.operations, wording.is_judged)
   return list.map(CLAIMS, function(claim)
     local kind, limit_s = claim[1], check.limits_s[claim[1]]
     local exceptions = list.map(ran, function(operation)

@@ -2,6 +2,7 @@
 local answer = require "reports.check.answer"
 local grid = require "reports.lag.grid"
 local list = require "sim.base.lua.list"
+local upgrade = require "reports.check.upgrade"
 local wording = require "reports.check.wording"
 
 local markdown = {}
@@ -79,6 +80,9 @@ function markdown.render(check)
   blocks[#blocks + 1] = grid.markdown(operations, #operations.rows):sub(1, -2)
   add_rows(blocks, wording.conditions(check, true))
   add_rows(blocks, wording.footnotes(check, true))
+  local way_back = upgrade.details(check)
+  blocks[#blocks + 1] = way_back[1] and "#### " .. upgrade.TITLE
+  add_rows(blocks, way_back)
   for _, part in ipairs((answer.parts(check))) do
     blocks[#blocks + 1] = part.numbers[1] and "#### " .. prose(part.title)
     for _, number in ipairs(part.numbers) do

@@ -5,6 +5,7 @@ local html = require "reports.run.html"
 local lanes = require "reports.check.lanes"
 local list = require "sim.base.lua.list"
 local markup = require "sim.base.lua.markup"
+local upgrade = require "reports.check.upgrade"
 local wording = require "reports.check.wording"
 
 local check_page = {}
@@ -18,6 +19,7 @@ h4 { margin: 1.25rem 0 0; } h4 .soft { font-weight: 400; font-size: .85rem; }
 .parts .failing { border-top-color: var(--bad); } .parts .clear { border-top-color: #1f7a4d; }
 .parts a { color: inherit; text-decoration-color: var(--axis); }
 .parts h2 { font-size: 1rem; margin-bottom: .4rem; } ul { margin: 0; padding-left: 1.2rem; }
+section.one-way { border-left: 6px solid var(--bad); } .one-way p { margin: 0; }
 li { overflow-wrap: anywhere; margin: .2rem 0; }
 summary { cursor: pointer; color: var(--soft); margin: .5rem 0; overflow-wrap: anywhere; }
 td { min-width: 5rem; } td:nth-child(3) { white-space: nowrap; }
@@ -97,7 +99,13 @@ function check_page.write(check, output)
   end
   page:put("}\n</style>\n")
   page:header({ verdict = check.verdict, title = answer.counts(check),
-    reason = answer.reason(check) }, { conditions[1] })
+    reason = answer.reason(check) }, { conditions[1], wording.previews(check) })
+  local one_way = upgrade.one_way(check)
+  if one_way then
+    page:put('<section class="one-way"><h2>This upgrade is one-way</h2>\n<p>%s \z
+      <a href="#upgrade">Details</a></p></section>\n', one_way)
+  end
+  page:paragraph("answer", upgrade.summary(check))
   put_answer(page, check)
   put_list(page, "holds", "What holds in the simulated runs",
     check.verdict == "pass" and answer.claims(check) or {})
@@ -106,6 +114,12 @@ function check_page.write(check, output)
   page:rows { table.unpack(conditions, 2) }
   page:rows(wording.warnings(check))
   page:rows(wording.footnotes(check))
+  local way_back = upgrade.details(check)
+  if way_back[1] then
+    page:put('<h2 id="upgrade">%s</h2>\n<section>\n', upgrade.TITLE)
+    page:rows(way_back)
+    page:put("</section>\n")
+  end
   for _, part in ipairs((answer.parts(check))) do
     if part.numbers[1] then page:put("<h2>%s</h2>\n", part.title) end
     for _, number in ipairs(part.numbers) do

@@ -16,6 +16,7 @@ local ALSO = {
   no_writer = "The cluster also refuses writes", visible = "Rows also become visible too late",
   stuck = "%s also fails to recover", cannot_start = "%s also has a configuration error",
   no_room = "%s also has too small a volume", refused = "Kubernetes also refuses the change to %s",
+  locked_out = "%s is also locked out",
 }
 -- A property's rank is what a violation can cost. Only the table says what it did cost.
 local RISKS = {
@@ -28,6 +29,7 @@ local RESULTS = {
   error = { text = "ERROR", tone = "bad" },
   accepted = { text = "accepted", tone = "warn" },
   release = { text = "release", tone = "warn" },
+  one_way = { text = "one-way", tone = "warn" },
   skipped = { text = "skipped" },
 }
 
@@ -102,6 +104,13 @@ local function load_options(load)
   return given[1] and table.concat(given, " "), defaults[1] and table.concat(defaults, " ")
 end
 
+--- Returns true if the operation has runs whose symptoms were judged. A run that locks a pod out ends early.
+---@param operation table
+---@return boolean
+function wording.is_judged(operation)
+  return operation.runs > operation.locked_out_runs and not operation.is_trial
+end
+
 --- Returns the strictest limit that any operation has for each measure.
 local function strictest_limits(check)
   local limits = {}
@@ -123,7 +132,7 @@ local function describe_limits(check, is_short)
       .. (extra_s > 0 and (" + %gs unavoidable"):format(extra_s) or "")
   end
   for _, operation in ipairs(check.operations) do
-    local measures = list.map(operation.runs > 0 and MEASURES or {}, function(measure)
+    local measures = list.map(wording.is_judged(operation) and MEASURES or {}, function(measure)
       return check.limits_s[measure] and not (operation.limits_s or {})[measure] and measure
     end)
     exceptions[#exceptions + 1] = measures[1] and not is_short
@@ -172,6 +181,13 @@ function wording.conditions(check, is_short)
   }
 end
 
+--- Returns the row with the notice of each release that is modelled as a preview.
+---@param check table
+---@return html.Row
+function wording.previews(check)
+  return { "preview", list.map(check.previews, function(preview) return preview.text end) }
+end
+
 --- Returns the warnings, and the commands that reproduce the errors among them.
 ---@param check table
 ---@return html.Row[]
@@ -194,7 +210,9 @@ end
 --- Returns the cell of a metric. It has a tone if a symptom of one of `kinds` is a finding, and otherwise lists those
 --- symptoms.
 local function metric_cell(operation, text, kinds)
-  if operation.runs == 0 or operation.verdict == "error" and not text then return "-" end
+  if not wording.is_judged(operation) or operation.verdict == "error" and not text then
+    return "-"
+  end
   local cell = { text = text or "none" }
   local symptoms = list.filter(operation.symptoms,
     function(symptom) return kinds[symptom.kind] and not symptom.is_small_only end)
@@ -232,7 +250,7 @@ local function outage_cell(operation, measure, pod)
   local seconds = operation[measure .. "_s"]
   local text = seconds > 0 and format.rough_seconds(seconds) .. (pod and ", " .. pod or "")
   local cell = metric_cell(operation, text, { [measure] = true })
-  if text and pod then cell.is_name = true end
+  if text and pod and wording.is_judged(operation) then cell.is_name = true end
   return cell
 end
 
@@ -438,12 +456,15 @@ function wording.details(check, finding, is_short)
   local cause, fix, no_fix = finding.cause, finding.fix or {}, finding.no_fix or {}
   local advice, values = finding.advice or {}, fix.values or {}
   local defects = list.map(finding.defects or {}, function(defect)
-    return ("%s: %s."):format(defect.name,
-      defect.fixed_in and "fixed in " .. defect.fixed_in or "no known release fixes it")
+    return ("%s: %s."):format(defect.name, defect.fixed_in_preview
+      and ("not in the preview of %s; no released version is known to fix it")
+        :format(defect.fixed_in)
+      or defect.fixed_in and "fixed in " .. defect.fixed_in or "no known release fixes it")
   end)
   local examples = list.map(finding.defects or {}, function(defect)
     return ("replisim run %s --set release=%s"):format(defect.scenario,
-      format.shell_word(check.exact_release or check.release))
+      format.shell_word(((defect.releases or {})[1] or {}).name or check.exact_release
+        or check.release))
   end)
   local commands = fix.apply and (shared_commands(check) and {} or fix.apply) or { advice.command }
   local also, baseline = table.unpack(wording.extent(check, finding))

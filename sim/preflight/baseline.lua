@@ -4,6 +4,7 @@
 -- its operation, kind and workload. A symptom that the baseline lacks, or has with a smaller size, may be luck, so
 -- runs/compare.lua decides it with the scenario that the baseline has stored.
 local compare = require "sim.preflight.runs.compare"
+local operations = require "sim.preflight.runs.operations"
 local safeguards = require "sim.preflight.safeguards"
 local stored = require "sim.preflight.model.stored"
 
@@ -87,6 +88,9 @@ local function classify(context, known, outcome, symptom)
   local is_listed = entry
     and (entry.full_ids[stored.ANY] or entry.full_ids[symptom.full_id or symptom.id]) or false
   if not (is_listed or known.is_complete) and is_newer_kind(context, symptom) then
+    return "unknown"
+  end
+  if not old and known.has_plain_upgrade and operations.IS_UPGRADE[outcome.name] then
     return "unknown"
   end
   local has_conflict = context.baseline.conflicts ~= nil
@@ -229,6 +233,7 @@ function baseline.accept(context, known, outcomes)
       outcome.resolved = list_resolved(context, known, outcome)
     end
     if known.is_complete and outcome.verdict == "fail" and outcome.seeds[1]
+      and not (known.has_plain_upgrade and operations.IS_UPGRADE[outcome.name])
       and not (known.operations[outcome.name] or {}).has_run then
       table.insert(context.warnings,
         ("The baseline did not run %s, so all its findings are new."):format(outcome.name))

@@ -3,12 +3,12 @@ local baseline = require "sim.preflight.baseline"
 local conditions = require "sim.preflight.conditions"
 local delivery = require "sim.preflight.delivery.delivery"
 local explore = require "sim.preflight.runs.explore"
-local list_findings = require("sim.preflight.diagnosis.findings").list
 local native = require "sim.preflight.model.native"
 local operations = require "sim.preflight.runs.operations"
 local report = require "sim.preflight.report"
 local safeguards = require "sim.preflight.safeguards"
 local stored = require "sim.preflight.model.stored"
+local upgrade = require "sim.preflight.upgrade"
 local verdict = require "sim.preflight.verdict"
 
 ---@class preflight.Limit
@@ -64,18 +64,21 @@ local main = {}
 --- Returns the names of --only, which are nil without that option; or false and a message.
 local function parse_only(request)
   if #request.only == 0 then return nil end
-  local is_known, names = {}, {}
+  local is_known, names, has_upgrade = {}, {}, false
   for _, name in ipairs(operations.NAMES) do is_known[name] = true end
   for name in (table.concat(request.only, ",") .. ","):gmatch("%s*(.-)%s*,") do
     names[#names + 1] = name:lower():gsub("[ _]", "-")
     if not is_known[names[#names]] then
       return false, ('--only: "%s" is not an operation; choose from %s'):format(name,
         table.concat(operations.NAMES, ", "))
-    elseif names[#names] == "upgrade" and not request.target then
-      return false, "--only upgrade needs the new manifests: --to NEW..."
+    elseif operations.IS_UPGRADE[names[#names]] and not request.target then
+      return false, ("--only %s needs the new manifests: --to NEW..."):format(names[#names])
     end
+    has_upgrade = has_upgrade or operations.IS_UPGRADE[names[#names]]
   end
-  if request.target and not table.concat(names, ","):find("upgrade") then
+  -- The other operations of --to begin with the upgrade, whose findings they would otherwise report as their own.
+  names[#names + 1] = has_upgrade and "upgrade" or nil
+  if request.target and not has_upgrade then
     return false, "--to: only the operation upgrade checks the new manifests; add it to --only"
   end
   return names
@@ -130,7 +133,7 @@ end
 
 local function has_failure_or_error(outcomes)
   for _, outcome in ipairs(outcomes) do
-    if outcome.verdict == "fail" or outcome.verdict == "error"
+    if outcome.verdict == "fail" or outcome.verdict == "error" or outcome.verdict == "one_way"
       or outcome.exploration and outcome.exploration.is_reported then
       return true
     end
@@ -173,7 +176,7 @@ function main.check(request)
   if not context.out and (request.is_verbose or has_failure_or_error(outcomes)) then
     context.out = native.make_folder()
   end
-  local findings = list_findings(context, outcomes)
+  local findings = upgrade.list_findings(context, outcomes)
   local files = add_scenarios(delivery.prepare(context, findings), outcomes)
   warn_of_unused_names(context, request)
   ---@type preflight.Report

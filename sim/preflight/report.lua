@@ -6,8 +6,10 @@ local kustomize = require "sim.preflight.delivery.kustomize"
 local map = require("sim.base.lua.list").map
 local words = require "reports.lag.words"
 local operations = require "sim.preflight.runs.operations"
+local releases = require "sim.base.lua.releases"
 local safeguards = require "sim.preflight.safeguards"
 local stored = require "sim.preflight.model.stored"
+local upgrade = require "sim.preflight.upgrade"
 local verdict = require "sim.preflight.verdict"
 
 local report = {}
@@ -75,16 +77,19 @@ local function describe_exploration(source, outcome)
 end
 
 local function describe_operation(source, outcome)
+  local lockouts = filter(outcome.milestones, function(run) return run.locked_out_s end)
   return pick(outcome, "name title reason seeds failed_seeds lost_files lost_buffers \z
     unregistered_files incomplete_s incomplete_pod no_reader_s no_writer_s no_leader_s takes_s \z
     resolved", {
     visible_s = next(outcome.visible_s) and outcome.visible_s or nil,
     verdict = verdict.of_operation(source.context, outcome),
     about = outcome.operation.about,
-    runs = #outcome.seeds,
+    runs = #outcome.seeds, is_trial = outcome.operation.is_trial,
+    locked_out_runs = #lockouts,
+    refused_runs = #filter(lockouts, function(run) return run.refused_s end),
     small = outcome.exploration and describe_exploration(source, outcome),
     limits_s = next(outcome.operation.limits) and outcome.operation.limits or nil,
-    reproduce = run_command(source, outcome.name, outcome.error_seed),
+    reproduce = run_command(source, outcome.name, outcome.error_seed or (lockouts[1] or {}).seed),
     symptoms = map(outcome.symptoms, function(symptom)
       return pick(symptom, "id kind is_failure workload pod seconds files failed_seeds \z
         small_failed_seeds is_small_only sentence part mean baseline",
@@ -116,7 +121,8 @@ local function describe_finding(source, finding)
     is_failing = #filter(finding.symptoms,
       function(symptom) return verdict.is_failing(source.context, symptom) end) > 0,
     defects = map(finding.defects or {},
-      function(defect) return pick(defect, "name text scenario fixed_in") end),
+      function(defect) return pick(defect, "name text scenario fixed_in fixed_in_preview \z
+        releases") end),
     symptoms = map(finding.symptoms, function(symptom) return symptom.id end),
     full_ids = map(finding.symptoms, function(symptom) return symptom.full_id or symptom.id end),
     cause = finding.cause and pick(finding.cause, "text file line"),
@@ -205,6 +211,8 @@ local function describe(source)
     command = "replisim check " .. source.arguments,
     folder = source.folder,
     target = context.target and pick(context.target, "release release_title counts"),
+    previews = releases.previews(context.model.workloads, (context.target or {}).workloads or {}),
+    upgrade = upgrade.summarize(context, source.outcomes),
     load = pick(context.load, "data_bytes file_bytes file_count ingest_every_s ingest_bytes \z
       disk_bytes_per_s network_bytes_per_s has_merges defaults texts"),
     seeds = context.seeds, is_exact = context.is_exact, fail_on = context.fail_on,

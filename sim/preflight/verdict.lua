@@ -16,7 +16,7 @@ end
 --- baseline has them all, and otherwise "release".
 ---@param context preflight.Context
 ---@param outcome preflight.Outcome
----@return "pass"|"fail"|"error"|"skipped"|"accepted"|"release"
+---@return "pass"|"fail"|"error"|"skipped"|"one_way"|"accepted"|"release"
 function verdict.of_operation(context, outcome)
   if outcome.verdict ~= "fail" then return outcome.verdict end
   local result

@@ -460,13 +460,16 @@ static const struct cli_option option_rows[] = {
     CLI_HEADING("what to check:"),
     {"--to", "NEW...", .list = &given.targets, .complete = cli_complete_files,
      .help = "also checks the rollout from the given manifests to those that follow this option, "
-             "such as an upgrade. The other operations use the old manifests"},
+             "such as an upgrade. If the release changes, it adds a fault during the upgrade, a "
+             "pause and roll-backs. The other operations use the old manifests"},
     {"--only", "OPERATION", .list = &given.only,
      .suggestions = "rolling-restart pod-crash node-drain node-loss zone-loss partition scale "
-                    "delete-all upgrade",
+                    "delete-all upgrade upgrade-fault upgrade-pause rollback-midway rollback "
+                    "rollback-late",
      .help = "checks only rolling-restart, pod-crash, node-drain, node-loss, zone-loss, partition, "
-             "scale, "
-             "delete-all or upgrade; repeatable, or a comma-separated list"},
+             "scale, delete-all or upgrade; repeatable, or a comma-separated list. With --to, "
+             "upgrade-fault, upgrade-pause, rollback-midway, rollback and rollback-late "
+             "each include upgrade"},
     {"--seeds", "N", .take = take_seeds,
      .help = "runs each operation with N random seeds, or with a range such as 11..20; default 10. "
              "In node-loss and partition, seed 1 hits the leader and later seeds hit other pods. "

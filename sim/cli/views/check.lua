@@ -3,6 +3,7 @@ local answer = require "reports.check.answer"
 local grid = require "reports.lag.grid"
 local markdown = require "reports.check.markdown"
 local terminal = require "sim.cli.views.terminal"
+local upgrade = require "reports.check.upgrade"
 local wording = require "reports.check.wording"
 
 local view = {}
@@ -11,7 +12,7 @@ local WIDTH, LABEL_WIDTH = 100, 11
 -- These are the colours of verdicts, of the tones of cells, and of labels.
 local COLOURS = {
   pass = "green", fail = "red", error = "red", bad = "red", warn = "yellow", warning = "yellow",
-  caution = "yellow",
+  caution = "yellow", ["one-way"] = "red",
 }
 -- The commands with these labels stay on one line, so that they can be taken from a log with grep.
 local UNWRAPPED = { reproduce = true, example = true, accept = true }
@@ -158,6 +159,9 @@ end
 function view.text(out, check)
   print_answer(out, check)
   print_table(out, check)
+  local way_back = upgrade.details(check)
+  if way_back[1] then print_heading(out, upgrade.TITLE) end
+  print_rows(out, "", way_back)
   for _, part in ipairs((answer.parts(check))) do
     if part.numbers[1] then print_part(out, check, part) end
   end

@@ -214,10 +214,22 @@ warnings, assumed, ignored: notes from reading the manifests; a warning for each
 try_fixes: the command that prints the manifests with all patches
 rollout: if the fixes restart pods: `{verdict, text, evidence, reproduce, steps}`. `verdict` is
   `safe`, `needs_order`, `unsafe` or `unknown`; each step is `{text, commands}`
+upgrade: with `--to`: `{release_change, rollout_s, rolled_out_runs, whole_s}` and the next three
+  rows, from the runs at full size. `release_change` is `none`, `reversible`, `one_way`, or
+  `locked_out` for a downgrade that the cluster refuses. Kubernetes completes the slowest rollout
+  after `rollout_s`, and all pods have caught up after `whole_s`
+last_stop, switch, late_switch: the run of `upgrade` that stopped its last old pod first; that
+  turned staged compaction on first; the run of `rollback-late` that did so when pods restarted.
+  Each is `{seed, last_pod, last_stop_s, last_start_s, staging_s}`, in seconds since the manifests
+  were applied. `switch_runs` and `late_switch_runs` count such runs
+pause: `{workload, paused_runs}`: the runs in which one old pod kept staged compaction off
+cautions: what Arc's release notes add: `failed_flush`, `wal_stream`, `release_notes`
 post_renderer: if Helm manages a changed object: `{text, files}`
 operations: `{name, title, about, verdict, reason, reproduce, runs, seeds, failed_seeds, limits_s}`
-  and the next six rows. `verdict` may also be `accepted`, `release` or `skipped`. Seeds and metrics
-  are those of the runs at full size
+  and the next six rows. `verdict` may also be `accepted`, `release`, `skipped` or `one_way`. Seeds
+  and metrics are those of the runs at full size. `locked_out_runs` counts those that started an old
+  pod after staged compaction was on, and `refused_runs` those in which its join was refused. With
+  `is_trial`, nothing else was judged
 small: `{file_count, runs, error}` if all seeds first ran with less data. `error` is
   `{reason, seed, reproduce}` if only those runs have one
 lost_files, lost_buffers, unregistered_files, incomplete_s, incomplete_pod, no_reader_s:
@@ -243,7 +255,8 @@ findings: `{symptoms, full_ids, is_accepted, id, kind, operation, workload, sent
   small_failed_seeds, seed, reproduce}` and the next three rows. `full_ids` tells apart symptoms
   whose ids were cut
 part, is_failing, defects: `manifests`, `release` or `undecided`; whether it makes the exit code 1;
-  `{name, text, scenario, fixed_in}`. Symptoms have the first two as well
+  `{name, text, scenario, fixed_in, fixed_in_preview, releases}`, the
+  last as `{name, title}` if `--to` changes the release. Symptoms have the first two as well
 cause, advice, no_fix: `{text, file, line}`; `{text, command}`; `{text, defect, is_cut_short}`
 fix: `{text, changes, evidence, seeds, failed_seeds, caution, apply, patches}` and the next row
 manual, templates, values: an edit that has no patch; Helm's templates; `{text, lines}` for

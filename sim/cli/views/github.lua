@@ -3,6 +3,7 @@ local answer = require "reports.check.answer"
 local clients = require "reports.run.clients"
 local sweep_view = require "sim.cli.views.sweep"
 local terminal = require "sim.cli.views.terminal"
+local upgrade = require "reports.check.upgrade"
 local wording = require "reports.check.wording"
 local count, head = terminal.count, terminal.head
 local github = {}
@@ -77,6 +78,11 @@ end
 ---@param check table the result of report.document
 function github.check(out, check)
   local rollout = wording.rollout(check, true)
+  local one_way = upgrade.one_way(check)
+  if one_way then annotate(out, "warning", "replisim check: one-way upgrade", one_way) end
+  for _, preview in ipairs(check.previews) do
+    annotate(out, "notice", "replisim check: preview", preview.text)
+  end
   if rollout[1] then
     annotate(out, rollout[1][1] == "caution" and "warning" or "notice", "replisim check: rollout",
       wording.ROLLOUT .. wording.plain(rollout))

@@ -6,6 +6,7 @@ local markup = require "sim.base.lua.markup"
 local remarks = require "reports.run.remarks"
 local terminal = require "sim.cli.views.terminal"
 local violations = require "reports.run.violations"
+local upgrade = require "reports.check.upgrade"
 local wording = require "reports.check.wording"
 local junit = {}
 
@@ -182,6 +183,9 @@ end
 --- Returns the content of an operation's test case. `findings` has the finding of each symptom by its id.
 local function describe_operation(check, operation, findings)
   if operation.verdict == "skipped" then return tag('<skipped message="%s"/>', operation.reason) end
+  if operation.verdict == "one_way" then
+    return tag("<system-out>one-way: %s</system-out>", upgrade.one_way(check))
+  end
   if operation.verdict == "error" then
     return tag('<error message="%s">%s</error>', operation.reason, operation.reproduce or "")
   end
@@ -233,10 +237,14 @@ function junit.check(out, check)
     local case, verdict = describe_item(check, item)
     cases[#cases + 1], counts[verdict] = case, (counts[verdict] or 0) + 1
   end
+  local warnings = { (upgrade.one_way(check)) }
+  for _, texts in ipairs { wording.previews(check)[2], wording.notes(check, "warnings") } do
+    table.move(texts, 1, #texts, #warnings + 1, warnings)
+  end
   print_suite(out, {
     name = "replisim check", is_root_named = true, failures = counts.fail, errors = counts.error,
     skipped = counts.skipped, seconds = 0, release = check.release, cases = cases,
-    warnings = wording.notes(check, "warnings"),
+    warnings = warnings,
   })
 end
 

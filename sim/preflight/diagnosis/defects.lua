@@ -12,13 +12,21 @@ local defects = {}
 ---@field counts? {runs: integer, failures: table[], is_table: boolean, repeated: integer} the runs of the test
 ---@field is_unexplained? boolean the symptom is frequent and large, and stays without any known defect
 
---- Returns the defects of the releases that run, the most common causes first.
+--- Returns the defects of the releases that run, the most common causes first. If --to changes the release, each
+--- row has the `releases` among the two that have the defect, as `{name, title}`.
 local function list_defects(context)
-  local rows, is_listed = {}, {}
+  local rows, by_name = {}, {}
+  local has_two = context.target and context.target.release_title ~= context.model.release_title
   for _, model in ipairs { context.model, context.target } do
     for _, workload in ipairs(model.workloads) do
       for _, row in ipairs(releases.defects(workload.exact_release)) do
-        rows[#rows + 1], is_listed[row.name] = not is_listed[row.name] and row or nil, true
+        rows[#rows + 1] = not by_name[row.name] and row or nil
+        local known = by_name[row.name] or row
+        by_name[row.name], known.releases = known, known.releases or has_two and {} or nil
+        if has_two and (known.releases[#known.releases] or {}).title ~= model.release_title then
+          table.insert(known.releases,
+            { name = workload.exact_release, title = model.release_title })
+        end
       end
     end
   end

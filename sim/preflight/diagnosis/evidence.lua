@@ -68,12 +68,15 @@ end
 ---@param finding preflight.Finding
 ---@return preflight.Cause?
 function evidence.describe_defects(context, finding)
-  local clauses = list.map(finding.defects or {}, function(defect) return defect.text end)
-  local title, target = context.model.release_title, context.target
-  if target and finding.symptoms[1].operation == "upgrade" and target.release_title ~= title then
-    title = ("%s or %s"):format(title, target.release_title)
+  local function title_of_releases(defect)
+    local titles = list.map(defect.releases or {}, function(release) return release.title end)
+    return titles[1] and table.concat(titles, " and ") or context.model.release_title
   end
-  return clauses[1] and { text = ("In %s, %s."):format(title, table.concat(clauses, "; and ")) }
+  local sentences = list.map(list.group(finding.defects or {}, title_of_releases), function(group)
+    local clauses = list.map(group, function(defect) return defect.text end)
+    return ("In %s, %s."):format(title_of_releases(group[1]), table.concat(clauses, "; and "))
+  end)
+  return sentences[1] and { text = table.concat(sentences, " ") }
 end
 
 local function title_of(remedy)

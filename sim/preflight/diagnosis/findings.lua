@@ -9,6 +9,7 @@ local defects = require "sim.preflight.diagnosis.defects"
 local evidence = require "sim.preflight.diagnosis.evidence"
 local judge = require "sim.preflight.runs.judge"
 local list = require "sim.base.lua.list"
+local operations = require "sim.preflight.runs.operations"
 local search = require "sim.preflight.diagnosis.search"
 local trial = require "sim.preflight.runs.trial"
 
@@ -285,7 +286,9 @@ function findings.list(context, outcomes)
       failures[#failures + 1] = symptom.is_failure and symptom or nil
     end
   end
-  local function is_old(symptom) return context.target and symptom.operation ~= "upgrade" end
+  local function is_old(symptom)
+    return context.target and not operations.IS_UPGRADE[symptom.operation]
+  end
   local open = filter(failures, function(symptom) return not symptom.is_accepted end)
   local old = filter(open, is_old)
   local new = filter(open, function(symptom) return not is_old(symptom) end)

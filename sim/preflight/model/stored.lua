@@ -36,6 +36,7 @@ stored.VERSION = 1
 ---@field counts table<string, integer>
 ---@field missing_safeguards table<string, string> see safeguards.list_missing
 ---@field is_exact boolean
+---@field has_plain_upgrade boolean it had --to, in a version that had only the operation upgrade for that
 ---@field unjudged string[] the names of what was not judged
 
 stored.ANY = {}
@@ -90,7 +91,12 @@ local function read_findings(document)
     local full_ids = get_list(finding, "full_ids", "text")
     local defects = list.map(get_list(finding, "defects", "object"), function(defect)
       return { name = need(defect, "name", "text"), text = need(defect, "text", "text"),
-        scenario = get(defect, "scenario", "text"), fixed_in = get(defect, "fixed_in", "text") }
+        scenario = get(defect, "scenario", "text"), fixed_in = get(defect, "fixed_in", "text"),
+        fixed_in_preview = get(defect, "fixed_in_preview", "text"),
+        releases = defect.releases and list.map(get_list(defect, "releases", "object"),
+          function(release)
+            return { name = need(release, "name", "text"), title = need(release, "title", "text") }
+          end) }
     end)
     for position, id in ipairs(get_list(finding, "symptoms", "text")) do
       listed[id] = listed[id]
@@ -149,6 +155,7 @@ local function read(document)
     load = document.load ~= nil and read_load(need(document, "load", "object")) or nil,
     seeds = seeds[1] and seeds, limits = {}, counts = get_map(document, "counts", "count"),
     is_exact = document.is_exact == true,
+    has_plain_upgrade = document.target ~= nil and document.upgrade == nil,
     missing_safeguards = get_map(document, "missing_safeguards", "text"),
     unjudged = list.map(get_list(document, "not_judged", "object"),
       function(item) return need(item, "name", "text") end),

@@ -38,8 +38,10 @@ end
 ---@return preflight.Candidate
 function candidate.new(context)
   local by_name, whole = {}, copy(context)
-  whole.only = context.target and { "upgrade" }
-  for _, planned in ipairs(operations.plan(whole) or {}) do by_name[planned.name] = planned end
+  whole.only = context.target and operations.UPGRADES
+  for _, planned in ipairs(operations.plan(whole) or {}) do
+    by_name[planned.name] = not planned.is_trial and planned or nil
+  end
   return { context = context, operations = by_name, steps = {}, texts = {} }
 end
 

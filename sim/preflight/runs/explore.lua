@@ -29,6 +29,7 @@ local explore = {}
 ---@field samples preflight.Samples
 ---@field pending_count integer the runs that have not ended
 
+local TRIAL_SEEDS = 3 -- An operation that `is_trial` provokes what it looks for, so few runs suffice.
 local FILES_MIN = 64 -- enough for the merges of all steps
 -- A small refill still outlasts the limits and the restart of a pod, and still overflows the pull queue.
 local REFILL_MIN_S, QUEUE_FACTOR, QUEUE_SIZE_DEFAULT = 180, 1.25, 1024
@@ -56,7 +57,8 @@ end
 
 --- Returns nil if all seeds are to run at full size.
 local function plan_exploration(context, operation)
-  if context.is_exact or not operation.text or context.load.file_count < FULL_FILES_MIN then
+  if context.is_exact or not operation.text or operation.is_trial
+    or context.load.file_count < FULL_FILES_MIN then
     return nil
   end
   local count, seed_count = count_small_files(context, operation), #context.seeds
@@ -89,7 +91,13 @@ local function take_sample(context, operation, result)
     local key = "visible." .. percentile
     if seconds and operation.limits[key] then add_duration(key, seconds) end
   end
-  local stuck = list.filter(outcome.symptoms, function(symptom) return symptom.kind == "stuck" end)
+  -- An event of an upgrade that some small run shows must be looked for at full size.
+  for _, key in ipairs { "staging_s", "locked_out_s" } do
+    measures[key] = (outcome.milestones[1] or {})[key]
+      and { amount = 1, is_duration = false, is_failure = false }
+  end
+  local stuck = list.filter(outcome.symptoms,
+    function(symptom) return symptom.kind == "stuck" or symptom.kind == "locked_out" end)
   return { is_error = outcome.verdict == "error", is_stuck = stuck[1] ~= nil, measures = measures }
 end
 
@@ -152,7 +160,8 @@ function explore.run(context, plan)
       results = { small = {}, full = {} }, pending_count = 0,
       samples = { seeds = context.seeds, variants = operation.variants, small = {}, full = {} } }
     add_tasks(tasks, series, series.exploration and "small" or "full",
-      operation.text and context.seeds or {})
+      operation.is_trial and list.head(context.seeds, TRIAL_SEEDS)
+        or operation.text and context.seeds or {})
     return series
   end)
   sort_waiting(tasks, 0)

@@ -20,6 +20,7 @@ local judge = {}
 ---| "cannot_start" # pods would not start as configured
 ---| "no_room" # the data does not fit a volume
 ---| "refused" # Kubernetes refuses a change of --to
+---| "locked_out" # a pod runs a release that the cluster no longer accepts
 
 ---@class preflight.Symptom
 ---@field id string "OPERATION/KIND/WORKLOAD", or without the workload; cannot_start adds the problem
@@ -61,11 +62,25 @@ local judge = {}
 ---@field seed integer the first of these runs
 ---@field detail string
 
+--- What a run of an upgrade observed. Times are in seconds since the new manifests were applied.
+---@class preflight.Milestones
+---@field seed integer
+---@field rolled_out_s? number Kubernetes reported all rollouts as complete
+---@field soaked_s? number the first rollout had been at rest for a while, and the next step began
+---@field staging_s? number the cluster turned staged compaction on
+---@field last_pod? string the last pod that Kubernetes began to stop before that, which it did at `last_stop_s`
+---@field last_stop_s? number
+---@field last_start_s? number when that pod started again, if it did so before `staging_s`
+---@field paused_s? number the rollout was at rest with one old pod, and staged compaction was still off
+---@field still_open_s? number a trial reached its end without locking a pod out
+---@field locked_out_s? number a pod ran the old release although staged compaction was on
+---@field refused_s? number the leader refused such a pod's request to join
+
 ---@class preflight.Outcome
 ---@field name string
 ---@field title string
 ---@field operation preflight.Operation
----@field verdict "pass"|"fail"|"error"|"skipped"
+---@field verdict "pass"|"fail"|"error"|"skipped"|"one_way" with the last, a pod was locked out as expected
 ---@field reason? string the error, or why the operation was skipped
 ---@field error_seed? integer the first run that ended with an error
 ---@field seeds integer[] the seeds that ran at full size
@@ -81,6 +96,7 @@ local judge = {}
 ---@field no_leader_s number
 ---@field visible_s table<string, number|false> by percentile; false if those rows never became visible
 ---@field takes_s? number the duration of the operation; absent if no run completed it
+---@field milestones preflight.Milestones[] of each run
 ---@field violations preflight.Violation[] these do not decide the verdict
 ---@field resolved? string[] the ids in --baseline that no longer fail
 ---@field symptoms preflight.Symptom[] failures first, and the gravest kind first
@@ -92,8 +108,8 @@ local MANY_FILES = 20 -- as a factor
 
 --- The most costly kind of symptom has the lowest number.
 judge.COSTS = {
-  refused = 0, cannot_start = 1, no_room = 2, lost = 3, unregistered = 4, stuck = 5, incomplete = 6,
-  no_reader = 7, no_writer = 8, no_leader = 9, visible = 10,
+  refused = 0, locked_out = 1, cannot_start = 2, no_room = 3, lost = 4, unregistered = 5, stuck = 6,
+  incomplete = 7, no_reader = 8, no_writer = 9, no_leader = 10, visible = 11,
 }
 
 --- One run, with the failures that its scenario's `expect` found. The verdict of a check rests on those alone, so that
@@ -192,6 +208,15 @@ local function find_stuck(run, add)
   local is_from_buffer = patch.find(run.result.violations, "property", "last-copy") ~= nil
   add("stuck", true, { pod = pod and pod.name, is_from_buffer = is_from_buffer },
     "the operation never completes: " .. text)
+end
+
+--- The run ends at this point, so its other symptoms would be incomplete, and no remedy could remove them.
+local function find_locked_out(run, add)
+  local pod = run.obstacle and run.obstacle.blocking_pod
+  add("locked_out", true, { pod = pod }, ("%s starts with the older release, %s"):format(
+    subject_of_pod(run, pod), run.result.metrics.refused_at
+      and "and the cluster refuses its request to join"
+      or "which cannot apply the cluster's log"))
 end
 
 --- Returns true if the run is stuck because a removed writer took its last file along, and a pod misses only that
@@ -298,6 +323,10 @@ local function add_symptoms(operation, run, seed, symptoms)
     add_amounts(symptom, known)
     if not known or is_worse(symptom, known) then symptoms[symptom.id] = symptom end
   end
+  if run.result.metrics.locked_out_at then
+    find_locked_out(run, add)
+    return verdict
+  end
   find_lost(run, add)
   find_unregistered(run, add)
   find_stuck(run, add)
@@ -328,6 +357,17 @@ local function add_metrics(outcome, run)
   outcome.takes_s = takes and math.max(outcome.takes_s or 0, takes.last) or outcome.takes_s
 end
 
+--- Returns the preflight.Milestones of a run, from the metrics of sim/script/modules/operations.lua.
+local function read_milestones(run, seed)
+  local milestones, first_step = { seed = seed }, (run.service.steps or {})[1]
+  for name, metric in pairs(first_step and run.result.metrics or {}) do
+    local key, pod = name:match("^(.*)_at/?(.*)$")
+    if key then milestones[key .. "_s"] = metric.last - first_step.at_s end
+    if pod and pod ~= "" then milestones.last_pod = (run.pods[pod] or {}).title or pod end
+  end
+  return milestones
+end
+
 local function add_violations(result, seed, violations)
   local is_counted = {}
   for _, violation in ipairs(result.violations) do
@@ -348,6 +388,16 @@ local function is_graver(left, right)
   return left.id .. left.sentence < right.id .. right.sentence
 end
 
+--- An operation does not pass if a run has locked a pod out, or if a trial has not reached its end.
+local function qualify_pass(outcome)
+  local function count(key) return #map(outcome.milestones, function(run) return run[key] end) end
+  if count("locked_out_s") > 0 then
+    outcome.verdict = "one_way"
+  elseif outcome.operation.is_trial and count("still_open_s") < #outcome.seeds then
+    outcome.verdict, outcome.reason = "skipped", "the rollout did not get far enough to tell"
+  end
+end
+
 ---@param context preflight.Context
 ---@param operation preflight.Operation
 ---@param results table[] the result of each run; empty if the operation has no scenario
@@ -356,7 +406,7 @@ function judge.judge(context, operation, results)
   local outcome = {
     name = operation.name, title = operation.title, operation = operation,
     reason = operation.skipped, symptoms = { table.unpack(operation.symptoms) },
-    seeds = {}, failed_seeds = {}, violations = {},
+    seeds = {}, failed_seeds = {}, violations = {}, milestones = {},
     lost_files = 0, lost_buffers = 0, unregistered_files = 0, incomplete_s = 0, no_reader_s = 0,
     no_writer_s = 0, no_leader_s = 0, visible_s = {},
   }
@@ -365,12 +415,15 @@ function judge.judge(context, operation, results)
     local seed = result.seed or context.seeds[index]
     outcome.seeds[index] = seed
     local run = result.verdict ~= "error" and result.service and read_run(context, result)
+    outcome.milestones[#outcome.milestones + 1] = run and read_milestones(run, seed) or nil
+    local is_exempt = run and (operation.is_trial
+      or (operation.draft or {}).may_lock_out and result.metrics.locked_out_at)
     -- A verdict that no symptom explains is an error, since a baseline could otherwise hide it.
-    if run and add_symptoms(operation, run, seed, symptoms) == result.verdict then
+    if run and not is_exempt and add_symptoms(operation, run, seed, symptoms) == result.verdict then
       if result.verdict == "fail" then table.insert(outcome.failed_seeds, seed) end
       add_metrics(outcome, run)
       add_violations(result, seed, violations)
-    elseif not outcome.error_seed then
+    elseif not (is_exempt or outcome.error_seed) then
       outcome.error_seed, outcome.reason = seed, result.error or "the run could not be judged"
     end
   end
@@ -385,6 +438,7 @@ function judge.judge(context, operation, results)
   local is_failed = #outcome.failed_seeds > 0 or #operation.symptoms > 0
   outcome.verdict = outcome.error_seed and "error" or is_failed and "fail"
     or #results == 0 and "skipped" or "pass"
+  if outcome.verdict == "pass" then qualify_pass(outcome) end
   return outcome
 end
 

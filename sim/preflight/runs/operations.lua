@@ -3,6 +3,7 @@ local format = require "sim.base.lua.format"
 local list = require "sim.base.lua.list"
 local loss = require "sim.preflight.model.loss"
 local native = require "sim.preflight.model.native"
+local release_change = require "sim.preflight.runs.release_change"
 local releases = require "sim.base.lua.releases"
 local rollout = require "sim.preflight.runs.rollout"
 local scenario = require "sim.preflight.runs.scenario"
@@ -23,6 +24,8 @@ local operations = {}
 ---@field text? string the scenario; absent if nothing is to be run
 ---@field draft? preflight.Draft what `text` was written from
 ---@field reads_all_data? boolean a pod may copy or verify all files, so the operation takes longer with more data
+---@field is_upgrade? boolean it applies the manifests of --to
+---@field is_trial? boolean see preflight.Draft
 ---@field skipped? string why the operation does not apply to these manifests
 
 local DEFAULT_LIMITS_S = { incomplete = 10, no_reader = 5, no_leader = 10 }
@@ -200,7 +203,8 @@ local function draft_delete_all() return { steps = DELETE_ALL } end
 
 --- `forced` has the seconds of each outage that the operation itself causes in any cluster. With `refills`, a pod may
 --- have to copy all files before it can answer. `cuts_power` decides which losses a setting can prevent. An
---- operation that `is_optional` is listed as skipped only if --only names it.
+--- operation that `is_optional` is listed as skipped only if --only names it. One that `is_upgrade` applies the
+--- manifests of --to. One that `has_two_parts`, such as a rollout and its roll-back, gets the limits for each of them.
 local OPERATIONS = {
   { name = "rolling-restart", title = "rolling restart", opening = "In a rolling restart",
     about = "All workloads replace their pods at the same time, as in `helm upgrade`.",
@@ -228,12 +232,37 @@ local OPERATIONS = {
     is_planned = true,
     forced = { no_reader = math.huge, no_writer = math.huge, no_leader = math.huge } },
   { name = "upgrade", title = "upgrade", opening = "In the change to the new manifests",
-    about = "The manifests of --to are applied.", draft = rollout.draft_upgrade,
-    is_planned = true, adds_pods = true },
+    about = "The manifests of --to are applied.", draft = release_change.draft_upgrade,
+    is_planned = true, adds_pods = true, is_upgrade = true },
+  { name = "upgrade-fault", title = "upgrade, fault",
+    opening = "When the leader fails in the middle of the upgrade",
+    about = "While old and new writers run together, the leader loses power for a minute, crashes \z
+      or is drained. Then the upgrade continues.", draft = release_change.draft_fault,
+    cuts_power = true, adds_pods = true, is_upgrade = true, is_optional = true,
+    has_two_parts = true },
+  { name = "upgrade-pause", title = "upgrade, pause",
+    about = "A partition keeps one pod on the old release, while it and the other pods are \z
+      deleted in turn.",
+    draft = release_change.draft_pause, is_upgrade = true, is_optional = true },
+  { name = "rollback-midway", title = "roll-back, midway",
+    opening = "In a roll-back before the last old pod has stopped",
+    about = "The old manifests are applied again while one old pod is left.",
+    draft = release_change.draft_rollback_midway, is_planned = true, adds_pods = true,
+    is_upgrade = true, is_optional = true, has_two_parts = true },
+  { name = "rollback", title = "roll-back", opening = "In a roll-back after the upgrade",
+    about = "The old manifests are applied again 30 s after the rollout has completed.",
+    draft = release_change.draft_rollback, is_planned = true, adds_pods = true,
+    is_upgrade = true, is_optional = true, has_two_parts = true },
+  { name = "rollback-late", title = "roll-back, late",
+    about = "The old manifests are applied again after the new pods have restarted once.",
+    draft = release_change.draft_rollback_late, is_upgrade = true, is_optional = true },
 }
 
-operations.NAMES = {}
-for index, row in ipairs(OPERATIONS) do operations.NAMES[index] = row.name end
+operations.NAMES = list.map(OPERATIONS, function(row) return row.name end)
+--- The names of the operations that need --to, and the same as a set.
+operations.UPGRADES = list.map(OPERATIONS, function(row) return row.is_upgrade and row.name end)
+operations.IS_UPGRADE = {}
+for _, name in ipairs(operations.UPGRADES) do operations.IS_UPGRADE[name] = true end
 
 --- Returns the seconds that --at-most or the defaults allow, by measure.
 ---@param context preflight.Context
@@ -278,7 +307,7 @@ end
 --- for less than the default.
 local function limit_outages(context, row)
   local counts, limits = judged_counts(context), {}
-  local absence_s = FAULT_S + scenario.replacement_s(context)
+  local absence_s = FAULT_S + scenario.replacement_s(context, row.is_upgrade)
   local has_one_reader = (counts.readers > 0 and counts.readers or counts.writers) == 1
   local has_one_leader = counts.writers + counts.readers + counts.compactors == 1
     or counts.writers == 1 and not releases.by_name[context.model.release].manages_votes
@@ -291,7 +320,7 @@ local function limit_outages(context, row)
     local default_s = DEFAULT_LIMITS_S[kind] or OPTIONAL_LIMITS_S[kind]
     limit_s = limit_s + (limit_s >= default_s and alone_s[kind] or 0)
       + (row.forced and row.forced[kind] or 0)
-    limits[kind] = limit_s < math.huge and limit_s or nil
+    limits[kind] = limit_s < math.huge and limit_s * (row.has_two_parts and 2 or 1) or nil
   end
   return limits
 end
@@ -370,7 +399,7 @@ end
 local function new_operation(row, symptoms)
   return {
     name = row.name, title = row.title, about = row.about, opening = row.opening,
-    is_planned = row.is_planned or false, symptoms = symptoms,
+    is_planned = row.is_planned or false, is_upgrade = row.is_upgrade, symptoms = symptoms,
     limits = {}, file_limits = {}, variants = 1,
   }
 end
@@ -389,7 +418,7 @@ function operations.plan(context)
   end
   local is_selected = {}
   for _, name in ipairs(context.only or operations.NAMES) do
-    is_selected[name] = name ~= "upgrade" or context.target ~= nil
+    is_selected[name] = not operations.IS_UPGRADE[name] or context.target ~= nil
   end
   local start = new_operation({ name = "start", title = "start as configured" },
     inspect_manifests(context.model, context.load, "start"))
@@ -407,8 +436,11 @@ function operations.plan(context)
       for _, symptom in ipairs(draft and draft.symptoms or {}) do
         table.insert(operation.symptoms, symptom)
       end
-      operation.limits = limit_outages(context, row)
-      operation.file_limits = limit_files(context, row)
+      operation.is_trial = draft and draft.is_trial
+      if not operation.is_trial then
+        operation.limits = limit_outages(context, row)
+        operation.file_limits = limit_files(context, row)
+      end
       operation.text, operation.skipped = draft and scenario.write(context, operation, draft), why
       operation.draft = draft
       operation.reads_all_data = draft and may_read_all_data(context, row, draft)

@@ -19,6 +19,9 @@ local IMMUTABLE_DEFAULTS = {
 local SHARED = { "ARC_CLUSTER_CLUSTER_NAME", "ARC_CLUSTER_TLS_ENABLED", "ARC_CLUSTER_ENABLED" }
 local SECRET = "ARC_CLUSTER_SHARED_SECRET"
 local SECRET_PROBLEMS = { no_shared_secret = true, no_node_secret = true }
+local SCALE = "%s:scale(%d, { wait = false })"
+local HOLD =
+  '%s:patch{ updateStrategy = { type = "RollingUpdate", rollingUpdate = { partition = %d } } }'
 
 ---@param context preflight.Context
 ---@return preflight.Draft
@@ -195,10 +198,13 @@ end
 
 --- Returns the draft of the change to `context.target`, or nil and why it cannot be simulated.
 ---@param context preflight.Context
+---@param held? {name: string, count: integer} a partition keeps this many pods of a StatefulSet as they are
 ---@return preflight.Draft?, string?
-function rollout.draft_upgrade(context)
+function rollout.draft_upgrade(context, held)
   local model, target = context.model, assert(context.target)
-  local lines = { 'c:step("apply the new manifests")' }
+  local lines = { 'c:step("apply the new manifests")',
+    held and HOLD:format(steps.set(held), held.count) }
+  local rollback, deletions = { 'c:step("roll back")' }, {}
   local rolled, changes, fields, refusals, configs = {}, {}, {}, {}, {}
   for _, old in ipairs(model.workloads) do
     local _, new = patch.find(target.workloads, "name", old.name)
@@ -219,10 +225,18 @@ function rollout.draft_upgrade(context)
       refusals[#refusals + 1] = describe_refusal(target, new, refused)
     elseif new and new_spec and not (are_equal(old_spec.template, new_spec.template)
       and old.exact_release == new.exact_release and whole_config(old) == whole_config(new)) then
-      rolled[#rolled + 1] = new
+      -- The partition replaces the update strategy of the held StatefulSet.
+      local workload = held and held.name == new.name
+        and setmetatable({ is_on_delete = false, partition = 0 }, { __index = new }) or new
+      rolled[#rolled + 1], changes[workload] = workload, changes[new]
+      rollback[#rollback + 1] = set .. ":undo{ wait = false }"
+      deletions[#deletions + 1] = workload.is_on_delete
+        and ("op:delete_pods(%s, %d)"):format(set, old.replicas) or nil
     else
-      lines[#lines + 1] = ("%s:scale(%d, { wait = false })"):format(set, new and new.replicas or 0)
+      lines[#lines + 1] = SCALE:format(set, new and new.replicas or 0)
     end
+    rollback[#rollback + 1] = (new or {}).replicas ~= old.replicas
+      and SCALE:format(set, old.replicas) or nil
   end
   for _, new in ipairs(target.workloads) do
     if not patch.find(model.workloads, "name", new.name) then
@@ -230,16 +244,19 @@ function rollout.draft_upgrade(context)
       added.nodes, added.config = nil, whole_config(new)
       added.release = steps.quote(new.exact_release)
       lines[#lines + 1] = steps.controller(new, added)
+      rollback[#rollback + 1] = SCALE:format(steps.set(new), 0)
     end
   end
   local keys, why = upgrade_cluster_keys(model, target)
   if not keys then return nil, why end
   if steps.services(target.workloads) ~= steps.services(model.workloads) then
     lines[#lines + 1] = "op:connect" .. steps.services(target.workloads)
+    rollback[#rollback + 1] = "op:connect" .. steps.services(model.workloads)
   end
+  table.move(deletions, 1, #deletions, #rollback + 1, rollback)
   lines[#lines + 1] = rolled[1] and steps.rollout(rolled, changes)
   return { steps = table.concat(lines, "\n"), fields = fields, cluster_keys = keys,
-    configs = configs, symptoms = refusals }
+    configs = configs, symptoms = refusals, rollback = table.concat(rollback, "\n") }
 end
 
 return rollout

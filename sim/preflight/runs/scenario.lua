@@ -31,7 +31,7 @@ return {
     $SETUP
     $BEGIN
     $STEPS
-    op:finish($TAIL)
+    $FINISH
   end,
 }
 ]]
@@ -83,14 +83,18 @@ end
 
 --- Returns the longest time that the replacement of one pod may take.
 ---@param context preflight.Context
+---@param is_upgrade? boolean the pod may start with the release of --to for the first time
 ---@return integer seconds
-function scenario.replacement_s(context)
+function scenario.replacement_s(context, is_upgrade)
   local longest_s = 0
   -- A node that verifies its files reads them at each start, on a disk that it may share with the ingest.
   local verify_s = 2 * context.load.data_bytes // context.load.disk_bytes_per_s
   for _, model in ipairs({ context.model, context.target }) do
     for _, workload in ipairs(model.workloads) do
-      local start_s = releases.by_name[workload.release].verifies_files and verify_s or 0
+      local facts = releases.by_name[workload.release]
+      local hashes_once = is_upgrade and facts.hashes_unknown_copies
+        and not releases.by_name[context.model.release].hashes_unknown_copies
+      local start_s = (facts.verifies_files or hashes_once) and verify_s or 0
       longest_s = math.max(longest_s, workload.replacement_s + start_s)
     end
   end
@@ -121,6 +125,9 @@ end
 ---@field keeps_pods? boolean containers may restart, but no pod is replaced
 ---@field variants? integer see preflight.Operation
 ---@field symptoms? preflight.Symptom[] those that need no run
+---@field rollback? string of an upgrade: the statements that apply the old manifests again
+---@field may_lock_out? boolean the upgrade is one-way, so a run that locks an old pod out has no symptoms
+---@field is_trial? boolean the runs only show whether old pods are locked out, and have no symptoms
 
 ---@param context preflight.Context
 ---@param operation preflight.Operation
@@ -147,7 +154,7 @@ function scenario.write(context, operation, draft, file_count)
       or "\nlocal configs = {}\n" .. table.concat(configs, "\n")),
     EVERY = decimal(load.ingest_every_s), BYTES = load.ingest_bytes,
     MERGE = load.has_merges and scenario.MERGE_INPUTS or 0,
-    PATIENCE = steps.LONGEST_RETRY_S + scenario.replacement_s(context)
+    PATIENCE = steps.LONGEST_RETRY_S + scenario.replacement_s(context, operation.is_upgrade)
       + math.ceil(scenario.MERGE_INPUTS * copy_s),
     CLUSTER = fill {
       ("writers = %d, readers = %d, compactors = %d")
@@ -155,7 +162,8 @@ function scenario.write(context, operation, draft, file_count)
       ("files = { count = %d, bytes = %d }"):format(file_count or load.file_count, load.file_bytes),
       table.unpack(draft.cluster_keys or model.cluster_keys) },
     DISK = load.disk_bytes_per_s, NETWORK = load.network_bytes_per_s,
-    TOLERANCE = tolerance_s, TAIL = 2 * tolerance_s + math.ceil(2 * load.ingest_every_s),
+    TOLERANCE = tolerance_s, FINISH = draft.is_trial and "-- The cluster need not recover."
+      or ("op:finish(%d)"):format(2 * tolerance_s + math.ceil(2 * load.ingest_every_s)),
     LIMITS = table.concat(limits, ", "), SETUP = setup_text(model, draft), STEPS = draft.steps,
     SHORTCUTS = not context.is_exact, BEGIN = steps.begin(model.workloads),
     PIECES = steps.pieces(model.workloads, load.ingest_every_s),

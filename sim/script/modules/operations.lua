@@ -1,10 +1,14 @@
 -- The module "replisim.operations": the steps and waits of the scenarios that `replisim check` and `import-k8s` write
 -- (docs/scenario-api.md, Operations). It runs in the sandbox, and uses only the calls that any scenario has. Users keep
 -- those scenarios, so a function here must keep its meaning.
+local release_facts = require("replisim.tables").release_facts
+
 local operations = {}
 
 local FILE_ROWS = 50000 -- the default of Arc's ingest.max_buffer_size
 local BUFFER_WAIT_S = 6 -- a little more than the default of Arc's ingest.max_buffer_age_ms
+local SOAK_S = 30 -- Arc's leader tries three times in this period to turn staged compaction on.
+local JOIN_WAIT_S, PAUSE_ROUNDS = 15, 3
 
 --- An operation on the controllers of a cluster, under the load of clients.
 ---@class operations.Operation
@@ -13,6 +17,7 @@ local BUFFER_WAIT_S = 6 -- a little more than the default of Arc's ingest.max_bu
 ---@field options operations.Options
 ---@field began number
 ---@field clients? table
+---@field is_staged? boolean the cluster has turned staged compaction on; absent unless that is watched
 ---@field is_queried? table<string, boolean> by controller or "pod/NAME"; absent if clients query all pods
 local Operation = {}
 Operation.__index = Operation
@@ -116,13 +121,42 @@ local function wrong_answer(self, only)
   end)
 end
 
---- Waits until all pods are ready, have all files and answer correctly.
-function Operation:recover()
-  local c, is_settled = self.c, false
+--- Records when Kubernetes last began to stop a pod, and when that pod started again.
+local function record_last_stop(self)
+  local stop, start
+  for _, set in pairs(self.sets) do
+    for _, event in ipairs(set:events()) do
+      if event.reason == "Terminating" and (not stop or event.time >= stop.time) then
+        stop, start = event, nil
+      elseif event.reason == "Started" and stop and event.pod == stop.pod then
+        start = event
+      end
+    end
+  end
+  if stop then self.c:metric("last_stop_at/" .. stop.pod, stop.time) end
+  if start then self.c:metric("last_start_at", start.time) end
+end
+
+--- Waits until all pods are ready, and one of them leads.
+local function await_pods(self, metric)
+  local c = self.c
   c:sleep(1) -- Kubernetes notices what the step did.
   await(self, function()
-    return unready_pod(self) or not c:leader() and obstacle("no pod becomes the leader")
+    local found = unready_pod(self)
+    if metric and not found then
+      c:metric(metric, c:now())
+      if self.is_staged == false then record_last_stop(self) end
+      metric = nil
+    end
+    return found or not c:leader() and obstacle("no pod becomes the leader")
   end)
+end
+
+--- Waits until all pods are ready, have all files and answer correctly.
+---@param metric? string gets the time at which Kubernetes first reports all pods as ready and updated
+function Operation:recover(metric)
+  local c, is_settled = self.c, false
+  await_pods(self, metric)
   c:go(function() is_settled = c:settle("30d") end)
   await(self, function()
     return unready_pod(self) or find_pod(self, function(node, pod)
@@ -287,11 +321,113 @@ function Operation:restart_after_loss(set)
   set:pods()[1]:delete_pod()
 end
 
---- Lets the cluster recover, and records the metric `takes`. The files of the next `tail_s` seconds must reach all
---- pods, too.
+-- ---- Changes of the release ---------------------------------------------------------------------
+
+--- Waits until the rollouts have gone as far as their partitions allow, and lets the cluster run for a while.
+---@param metric? string gets the time at which that has ended
+function Operation:soak(metric)
+  await_pods(self)
+  self.c:sleep(SOAK_S)
+  if metric then self.c:metric(metric, self.c:now()) end
+end
+
+--- Disrupts the leader's pod or Node, and waits until all pods are ready again.
+---@param fault "power-off"|"crash"|"drain"
+---@param down_s number
+function Operation:disrupt_leader(fault, down_s)
+  await_pods(self)
+  local leader = self.c:leader()
+  local pod = leader:pod()
+  begin_step(self)
+  if fault == "crash" then
+    self.c:step("kill", leader)
+    leader:kill{ host = false }
+  elseif fault == "drain" then
+    self:drain_nodes({ pod.machine }, down_s)
+  else
+    self:cut_power("the Node of " .. pod.name, { pod.machine }, down_s)
+  end
+  self:soak()
+end
+
+--- Records when the cluster turns staged compaction on, and which pod was stopped last. The call returns immediately.
+function Operation:watch_staging()
+  local c = self.c
+  self.is_staged = false
+  c:go(function()
+    c:wait_event("staging-enabled", { timeout = "30d" })
+    self.is_staged = true
+    c:step("staged compaction is on")
+    c:metric("staging_at", c:now())
+    record_last_stop(self)
+  end)
+end
+
+local function stages_compaction(node) return release_facts[node.release].stages_compaction end
+
+local function locked_out_pod(self)
+  return self.is_staged and find_pod(self, function(node, pod)
+    return pod.state == "Running" and not stages_compaction(node) and node
+  end)
+end
+
+--- Fails the run once a pod runs a release without staged compaction while that is on. The call returns immediately.
+---@param is_staged? boolean it is on already; otherwise op:watch_staging must observe that
+function Operation:watch_old_pods(is_staged)
+  local c, name = self.c, nil
+  self.is_staged = is_staged or self.is_staged
+  c:every(1, function()
+    local node = not name and locked_out_pod(self)
+    if not node then return end
+    name = node:pod().name
+    c:metric("locked_out_at", c:now())
+    -- A leader of the older release admits the pod.
+    if c:wait_event("join-refused", { node = node, timeout = JOIN_WAIT_S }) then
+      c:metric("refused_at", c:now())
+    end
+    c:wait(function() return false end, 0,
+      ("pod %s lacks staged compaction, which the cluster has turned on"):format(name),
+      { pod = name })
+  end)
+end
+
+--- Deletes the new pods one at a time, except for the leader. An old leader does not record that a joining pod can
+--- stage compaction, so that stays off until the pod joins again.
+function Operation:restart_pods()
+  for _, set in pairs(self.sets) do
+    for _, node in ipairs(set:pods()) do
+      if stages_compaction(node) and node ~= self.c:leader() then
+        self.c:step("delete", node)
+        node:delete_pod()
+        await_pods(self)
+      end
+    end
+  end
+  self.c:sleep(SOAK_S)
+end
+
+--- Tests whether the only old pod keeps staged compaction off: first as it is, and then when it and the others restart.
+---@param set table its partition keeps the first pod on the old release
+function Operation:test_pause(set)
+  local c = self.c
+  if self.is_staged then return end
+  c:metric("paused_at", c:now())
+  for round = 1, PAUSE_ROUNDS do
+    c:step("delete", set:pod(0))
+    set:pod(0):delete_pod()
+    self:soak()
+    if round < PAUSE_ROUNDS and not self.is_staged then self:restart_pods() end
+  end
+  if not self.is_staged then c:metric("still_open_at", c:now()) end
+end
+
+-- ---- Beginning and end --------------------------------------------------------------------------
+
+--- Lets the cluster recover, and records the metrics `rolled_out_at` and `takes`. The files of the next `tail_s`
+--- seconds must reach all pods, too.
 ---@param tail_s number
 function Operation:finish(tail_s)
-  self:recover()
+  self:recover("rolled_out_at")
   self.c:metric("takes", self.c:now() - self.began)
   self.c:sleep(tail_s)
   self:recover()
