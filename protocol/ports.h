@@ -236,6 +236,17 @@ struct rp_copies_port {
                    void *context);
 };
 
+/* ---- A journal in the Raft folder ------------------------------------------------------------- */
+
+/* Only the model of Arc 27.01 keeps a journal, so in a real process the calls are NULL. They complete at once. */
+struct rp_journal_port {
+    void *state;
+    void (*append)(void *state, struct rp_view bytes); /* a power loss may undo it until a sync */
+    void (*sync)(void *state);
+    void (*empty)(void *state);          /* durable at once */
+    struct rp_view (*read)(void *state); /* borrowed until the next call */
+};
+
 /* ---- Hash: SHA-256 of the contents of files --------------------------------------------------- */
 
 /* The bytes of one file after another, embedded first in what the port makes. All else (MACs, commands) is
@@ -429,6 +440,7 @@ struct rp_ports {
     struct rp_log_port log;
     struct rp_unchanged_port unchanged;
     struct rp_copies_port copies;
+    struct rp_journal_port journal;
 };
 
 #endif

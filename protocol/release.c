@@ -305,6 +305,11 @@ static const struct rp_known_defect ARC_27_01_DEFECTS[] = {
     {"stops-in-time", "13.4: a stop may flush for half of shutdown_timeout, and delete files for 10 s",
      "cmd/arc/main.go, SetCloseBudget; coordinator.go, stopDeleteWorkers"},
     {"no-vain-election", FIXED, "a voter asks for pre-votes before each election (hashicorp/raft 1.7.3, runCandidate)"},
+    {"registers-all", FIXED, "a journal retries the registration (registration_outbox.go, run)"},
+    {"nothing-forgotten", "2: only files in the journal are registered, and a crash can lose its newest records",
+     "registration_outbox.go, RegisterFile and NewRegistrationOutbox"},
+    {"last-copy", STAYS, "registration_outbox.go, Stop; coordinator.go, Stop"},
+    {"roles-hold", FIXED, "the origin must be the sender (forward_apply.go, manifestCommandSpeaksFor)"},
     {0},
 };
 
@@ -343,6 +348,8 @@ static const struct rp_ingest_rules ARC_27_01_INGEST[] = {
     .traits.stalled_port = RP_STALLED_PORT_OPEN,                                                   \
     .traits.file_sync = RP_FILES_SYNCED,                                                           \
     .traits.stop_time = RP_STOP_TIME_DIVIDED,                                                      \
+    .traits.registration = RP_REGISTER_FROM_JOURNAL,                                               \
+    .traits.forward_origin = RP_FORWARD_ORIGIN_SENDER_IF_FORWARDED,                                \
     .ingest = ARC_27_01_INGEST
 
 /* ---- current --------------------------------------------------------------------------------- */

@@ -56,8 +56,13 @@ enum rp_forward_binding { RP_FORWARD_BINDING_NONE, RP_FORWARD_BINDING_ADDRESSEE 
 enum rp_forward_order { RP_FORWARD_ORDER_ANY, RP_FORWARD_ORDER_LATEST_CONNECTION };
 /* The leader appends a registration that its manifest already has to the log again, or only acknowledges it. */
 enum rp_repeated_registration { RP_REPETITION_APPENDED, RP_REPETITION_ACKNOWLEDGED };
-/* behaviour.md 3: whom may a forwarded registration name as the origin of its file? */
-enum rp_forward_origin { RP_FORWARD_ORIGIN_ANY, RP_FORWARD_ORIGIN_SENDER };
+/* behaviour.md 3: whom may a forwarded registration name as the origin of its file? SENDER_IF_FORWARDED
+ * checks neither the leader's own commands nor updates in a batch. */
+enum rp_forward_origin {
+    RP_FORWARD_ORIGIN_ANY,
+    RP_FORWARD_ORIGIN_SENDER_IF_FORWARDED,
+    RP_FORWARD_ORIGIN_SENDER
+};
 /* The second MAC of a join, that binds what it says of the node and whom it is meant for. */
 enum rp_join_binding { RP_JOIN_BINDING_NONE, RP_JOIN_BINDING_STATEMENT };
 /* Fields on the wire: 0x20 byte_offset, 0x21 code and byte_offset; heartbeat's MAC. */
@@ -150,7 +155,11 @@ enum rp_staleness { RP_STALENESS_UNLIMITED, RP_STALENESS_LIMITED };
 /* behaviour.md 1.2: whom the manifest names as the origin of a file that another node has rewritten. */
 enum rp_rewrite_origin { RP_REWRITE_ORIGIN_FIRST_WRITER, RP_REWRITE_ORIGIN_REWRITER };
 /* behaviour.md 2, 3 */
-enum rp_registration { RP_REGISTER_ONCE, RP_REGISTER_UNTIL_SEEN };
+enum rp_registration {
+    RP_REGISTER_ONCE,
+    RP_REGISTER_FROM_JOURNAL, /* node_outbox.c; it needs the stop order REGISTERS_LAST_FLUSH */
+    RP_REGISTER_UNTIL_SEEN
+};
 /* behaviour.md 2: whether a starting node finds and registers the files that an earlier process left unregistered. */
 enum rp_flush_recovery { RP_FLUSH_RECOVERY_NONE, RP_FLUSH_RECOVERY_FROM_DISK };
 /* behaviour.md 2: whether a writer refuses files once it has had no leader for `flush_leader_timeout`. */

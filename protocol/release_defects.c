@@ -14,15 +14,31 @@
 /* 2 */
 static void retry_registrations(struct rp_traits *traits)
 {
-    AT_LEAST(traits->registration, RP_REGISTER_UNTIL_SEEN);
+    if (traits->registration == RP_REGISTER_ONCE) {
+        traits->registration = RP_REGISTER_UNTIL_SEEN;
+    }
 }
 
 /* 2. Recovery needs a registrar that retries, and a manifest that tells a deleted file from a new one. */
-static void register_files_found_at_start(struct rp_traits *traits)
+static void recover_from_disk(struct rp_traits *traits)
 {
     AT_LEAST(traits->flush_recovery, RP_FLUSH_RECOVERY_FROM_DISK);
     AT_LEAST(traits->deletion_memory, RP_DELETIONS_TOMBSTONES);
-    retry_registrations(traits);
+    AT_LEAST(traits->registration, RP_REGISTER_UNTIL_SEEN);
+}
+
+static void register_files_found_at_start(struct rp_traits *traits)
+{
+    if (traits->registration != RP_REGISTER_FROM_JOURNAL) {
+        recover_from_disk(traits);
+    }
+}
+
+static void register_files_outside_journal(struct rp_traits *traits)
+{
+    if (traits->registration == RP_REGISTER_FROM_JOURNAL) {
+        recover_from_disk(traits);
+    }
 }
 
 /* 13.4 */
@@ -244,6 +260,10 @@ static const struct rp_defect DEFECTS[] = {
     {"empty-volume-votes",
      "a voter that returns on an empty volume votes at once, and can elect a leader that lacks registered files",
      "reference-empty-volume-votes", "lost unregistered stuck no_leader", .fix_traits = identify_voters_by_log},
+    {"file-not-in-journal",
+     "a writer registers only the files in its journal, which lacks those of older versions and can lose the newest "
+     "in a crash",
+     "reference-file-not-in-journal", "unregistered", .fix_traits = register_files_outside_journal},
 };
 /* clang-format on */
 

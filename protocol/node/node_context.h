@@ -127,6 +127,7 @@ struct rp_node {
     struct node_sweep *sweep;
     struct node_progress *progress; /* of the check at the start */
     struct node_proposals *proposals;
+    struct node_barrier *barriers; /* a list; each is borrowed from a part */
     struct node_flushes *flushes;
     struct node_pulls *pulls;
     struct node_catchup *catchup;

@@ -88,10 +88,13 @@ static bool may_propose(const struct rp_traits *traits, struct rp_view text)
 
 /* What a node queued before it took an alias has its former name. Releases without a second MAC leave a rewritten file
  * the origin that it had (behaviour.md 1.2). */
-static bool is_senders_own(struct rp_view sender, bool is_bound,
+static bool is_senders_own(const struct rp_traits *traits, struct rp_view sender, bool is_bound,
                            const struct rp_command_operation *operation)
 {
     struct rp_view origin = operation->entry->origin_node_id;
+    if (traits->forward_origin == RP_FORWARD_ORIGIN_SENDER_IF_FORWARDED) {
+        return rp_view_equal(sender, origin) || operation->type != RP_CMD_REGISTER_FILE;
+    }
     return rp_view_equal(sender, origin) || rp_alias_is_of(sender, origin) ||
            (operation->type == RP_CMD_UPDATE_FILE && !is_bound);
 }
@@ -112,7 +115,7 @@ enum rp_forward_verdict rp_forward_judge_origins(const struct rp_traits *traits,
     enum rp_forward_verdict verdict = RP_FORWARD_PROPOSE;
     for (size_t row = 0; row < command->operation_count; row += 1) {
         const struct rp_command_operation *operation = &command->operations[row];
-        if (operation->entry != NULL && !is_senders_own(sender, is_bound, operation)) {
+        if (operation->entry != NULL && !is_senders_own(traits, sender, is_bound, operation)) {
             verdict = RP_FORWARD_ORIGIN_REFUSED;
         }
     }

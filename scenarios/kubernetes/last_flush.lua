@@ -22,6 +22,8 @@ return {
   closing = "short",
   expect = { lost = 0, at_most = { incomplete = "10s" } },
   breaks = { ["phase2..arc"] = "registers-all", ["arc-26.09.."] = "last-copy" },
+  source = "Stays in 27.01: registration_outbox.go, Stop, waits only for the registration; "
+    .. "coordinator.go, Stop.",
 
   run = function(c)
     local function statefulset(role)

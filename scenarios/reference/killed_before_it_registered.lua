@@ -7,7 +7,9 @@ return {
   params = { files = 2 },
   cluster = { writers = 2, readers = 1 },
   closing = "short",
-  breaks = { ["phase2.."] = "nothing-forgotten" },
+  breaks = { ["phase2..arc-26.09"] = "nothing-forgotten" },
+  source = "Fixed in 27.01: the next process reads a journal (registration_outbox.go, "
+    .. "NewRegistrationOutbox).",
 
   run = function(c)
     local writer = c:node("writer-2")

@@ -8,6 +8,8 @@ return {
   network = { bandwidth = "5Mbit/s" },
   closing = "short",
   breaks = { ["phase2.."] = "last-copy" },
+  source = "Stays in 27.01: registration_outbox.go, Stop, waits only for the registration; "
+    .. "coordinator.go, Stop.",
 
   run = function(c)
     c:node("writer-1"):flush{ files = c.params.files, bytes = "1MiB" }

@@ -8,7 +8,8 @@ return {
   params = { files = 5 },
   cluster = { writers = 1, readers = 2, leader = "reader-1" },
   closing = "short",
-  breaks = { ["arc.."] = "registers-all" },
+  breaks = { ["arc..arc-26.09"] = "registers-all" },
+  source = "Fixed in 27.01: registrations are retried (registration_outbox.go, run).",
 
   run = function(c)
     local writer = c:node("writer-1")

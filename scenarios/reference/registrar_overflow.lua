@@ -7,7 +7,8 @@ return {
   params = { files = 4200 },
   cluster = { writers = 2, readers = 1 },
   closing = "short",
-  breaks = { ["arc.."] = "registers-all" },
+  breaks = { ["arc..arc-26.09"] = "registers-all" },
+  source = "Fixed in 27.01: the queue has no limit (registration_outbox.go, enqueueLocked).",
 
   run = function(c)
     local writer = c:node("writer-1")

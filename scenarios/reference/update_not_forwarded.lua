@@ -8,7 +8,9 @@ return {
   params = {},
   cluster = { writers = 1, readers = 2, leader = "reader-1" },
   closing = "short",
-  breaks = { ["arc.."] = "registers-all" },
+  breaks = { ["arc..arc-26.09"] = "registers-all" },
+  source = "Fixed in 27.01: a rewrite is sent as a batch (internal/api/delete.go, "
+    .. "replaceManifestAfterRewrite).",
 
   run = function(c)
     local writer = c:node("writer-1")

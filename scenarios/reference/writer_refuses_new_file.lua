@@ -9,6 +9,7 @@ return {
   cluster = { writers = 2, readers = 2 },
   closing = "short",
   breaks = { ["arc.."] = "scenario-check" },
+  source = "Stays in 27.01: coordinator.go, handleFetchFile.",
 
   run = function(c)
     local writer, reader = c:node("writer-2"), c:node("reader-1")

@@ -9,7 +9,9 @@ return {
   cluster = function(p) return { writers = p.writers, readers = p.readers, voters = p.writers } end,
   network = { bandwidth = "200Mbit/s" },
   closing = "short",
-  breaks = { ["arc.."] = "registers-all" },
+  breaks = { ["arc..arc-26.09"] = "registers-all" },
+  source = "Fixed in 27.01 if the volume is kept: a journal retries the registration "
+    .. "(registration_outbox.go, run).",
 
   run = function(c)
     local is_writing, is_over = true, false

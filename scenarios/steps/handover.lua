@@ -4,6 +4,7 @@ return {
   name = "steps-handover",
   about = "A writer on a scratch volume is replaced right after a flush. It hands over its files, and the new pod becomes ready.",
   breaks = { ["arc-26.09.."] = "keeps-majority" },
+  source = "Stays in 27.01: coordinator.go, Stop.",
   cluster = { writers = 2, readers = 1 },
 
   run = function(c)

@@ -63,7 +63,8 @@ static json_t *facts_of(enum rp_release release)
         {"hashes_unknown_copies", traits->copy_journal == RP_COPY_JOURNAL_HASHES},
         {"hands_over_files", traits->stop_order == RP_STOP_DRAINS_FIRST},
         {"retries_registrations", traits->registration != RP_REGISTER_ONCE},
-        {"recovers_flushes", traits->flush_recovery != RP_FLUSH_RECOVERY_NONE},
+        {"recovers_flushes", traits->flush_recovery != RP_FLUSH_RECOVERY_NONE ||
+                                 traits->registration == RP_REGISTER_FROM_JOURNAL},
         {"merges_atomically", traits->merges != RP_MERGES_UNKNOWN},
         {"stages_compaction", rp_release_can_stage(traits)},
         {"divides_shutdown_timeout", traits->stop_time == RP_STOP_TIME_DIVIDED},

@@ -360,6 +360,7 @@ static int make_ports(struct sim_pod *pod)
     pod->ports.copies = sim_store_copies_port(pod->store);
     pod->ports.unchanged =
         (struct rp_unchanged_port){pod, world->spec.has_shortcuts ? sim_pod_find_unchanged : NULL};
+    pod->ports.journal = sim_raft_folder_journal(pod->folder, world->queue);
     pod->hasher = (struct sim_hasher){world->bodies, pod, sim_pod_hashed, report_mixed_hash};
     pod->ports.hash = sim_hasher_port(&pod->hasher);
     pod->ports.random = (struct rp_random_port){pod, fill_random};
@@ -397,6 +398,9 @@ static void free_consensus(struct sim_pod *pod, bool is_kill, bool is_host)
     if (is_kill) {
         const bool is_power_lost = is_host || sim_store_faults(pod->store).loses_unsynced;
         sim_consensus_raft_kill(pod->raft, is_power_lost);
+        if (is_power_lost) {
+            sim_raft_folder_cut_journal(pod->folder);
+        }
     } else {
         sim_consensus_raft_free(pod->raft);
     }

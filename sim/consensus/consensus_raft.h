@@ -38,6 +38,7 @@ struct sim_store;
 
 /* ---- The folder ------------------------------------------------------------------------------ */
 
+struct sim_event_queue;
 struct sim_raft_folder;
 
 /* An empty folder with the id drawn for it (not 0). */
@@ -48,6 +49,11 @@ struct sim_raft_folder *sim_raft_folder_copy(const struct sim_raft_folder *folde
 /* As rp_stored_log_replay, of what was written: damage is not seen. */
 RP_MUST_USE int sim_raft_folder_replay(const struct sim_raft_folder *folder,
                                        struct rp_manifest *manifest);
+/* Returns the port of the folder's journal. `queue` is borrowed, and supplies the time. */
+struct rp_journal_port sim_raft_folder_journal(struct sim_raft_folder *folder,
+                                               const struct sim_event_queue *queue);
+/* Removes the part of the journal that a power loss would destroy now. */
+void sim_raft_folder_cut_journal(struct sim_raft_folder *folder);
 uint64_t sim_raft_folder_raft_id(const struct sim_raft_folder *folder);
 /* No member may be running on the folder. */
 void sim_raft_folder_set_raft_id(struct sim_raft_folder *folder, uint64_t raft_id);

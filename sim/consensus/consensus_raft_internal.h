@@ -28,6 +28,13 @@ struct raft_stored_snapshot {
 };
 
 /* What the volume has taken: SIGKILL leaves it as it is, power loss what is synced of it. */
+struct raft_journal {
+    struct rp_buffer bytes;
+    size_t synced_bytes;
+    rp_time_ns dirtied_ns;               /* of the first append after `synced_bytes` */
+    const struct sim_event_queue *queue; /* borrowed; NULL until a process has had the journal */
+};
+
 struct sim_raft_folder {
     const struct rp_alloc *alloc;
     uint64_t raft_id;
@@ -47,7 +54,14 @@ struct sim_raft_folder {
     /* The change of the members that was decoded last, which takes the square of their number. */
     struct rp_block *decoded_block; /* owned reference, or NULL */
     struct raft_configuration decoded;
+    struct raft_journal journal;
 };
+
+/* ---- raft_journal.c -------------------------------------------------------------------------- */
+
+/* Copies a journal, or only its durable part if it is in use. */
+void raft_journal_copy(const struct raft_journal *source, bool is_in_use,
+                       struct raft_journal *target);
 
 /* ---- raft_folder.c --------------------------------------------------------------------------- */
 

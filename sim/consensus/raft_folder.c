@@ -11,6 +11,7 @@ struct sim_raft_folder *sim_raft_folder_new(const struct rp_alloc *alloc, uint64
     folder->raft_id = raft_id;
     folder->serial = raft_id;
     folder->first_index = 1;
+    rp_buffer_init(&folder->journal.bytes, alloc, SIZE_MAX / 2);
     return folder;
 }
 
@@ -50,6 +51,7 @@ void sim_raft_folder_free(struct sim_raft_folder *folder)
     raft_stored_snapshot_clear(&folder->snapshot);
     rp_block_release(folder->decoded_block);
     raft_configuration_close(&folder->decoded);
+    rp_buffer_clear(&folder->journal.bytes);
     rp_release(folder->alloc, folder);
 }
 
@@ -340,6 +342,7 @@ struct sim_raft_folder *sim_raft_folder_copy(const struct sim_raft_folder *folde
         add_shared(copy, folder->cut, folder->cut_count);
     }
     copy->synced_index = sim_raft_folder_last_index(copy);
+    raft_journal_copy(&folder->journal, is_in_use, &copy->journal);
     return copy;
 }
 

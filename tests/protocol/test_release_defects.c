@@ -17,8 +17,14 @@ static const struct {
     bool has_it;
     const char *fixed_in;
 } VERSIONS[] = {
-    {"registration-not-retried", "26.09.4", true, NULL},
-    {"registration-not-retried", "26.06.3", true, NULL},
+    {"registration-not-retried", "26.09.4", true, "27.01.1"},
+    {"registration-not-retried", "26.06.3", true, "27.01.1"},
+    {"registration-not-retried", "27.01.1", false, NULL},
+    {"unregistered-after-restart", "26.09.4", true, "27.01.1"},
+    {"file-not-in-journal", "26.09.4", false, NULL},
+    {"file-not-in-journal", "27.01.1", true, NULL},
+    {"last-flush-stays-behind", "27.01.1", true, NULL},
+    {"writer-refuses-new-file", "27.01.1", true, NULL},
     {"last-flush-not-registered", "26.06.3", true, "26.09.3"},
     {"last-flush-not-registered", "26.09.2", true, "26.09.3"},
     {"last-flush-not-registered", "26.09.3", false, NULL},

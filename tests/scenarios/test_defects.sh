@@ -64,6 +64,7 @@ first-start-hashes-all 27.01.1 liveness
 no-pre-vote 26.09.4 no-vain-election
 pre-vote-unanswered 27.01.1 liveness
 empty-volume-votes 26.09.4 consensus-safe
+file-not-in-journal 27.01.1 nothing-forgotten
 END
 cut -d ' ' -f 1 rows.txt | cmp -s - names.txt || fail "the rows are not those of: $(cat names.txt)"
 

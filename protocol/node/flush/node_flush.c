@@ -362,8 +362,7 @@ static bool must_wait(const struct rp_node *node, const struct rp_flush_request 
             return true;
         }
     }
-    const struct rp_file_record *parent =
-        rp_registrar_pending(node->flushes->registrar, request->path);
+    const struct rp_file_record *parent = node_registrar_pending(node, request->path);
     if (node->file_facts[NODE_FILE_IS_ARRIVING](node, request->path) ||
         (parent != NULL && parent->request_id != 0)) {
         return true;
@@ -422,7 +421,7 @@ static struct node_flush *new_flush(struct rp_node *node, struct rp_flush_reques
     struct rp_view read = rp_view_make(NULL, 0);
     if (request->is_update && rp_manifest_knows_merges(node->manifest)) {
         const struct rp_file_entry *entry = rp_manifest_file(node->manifest, request->path);
-        parent = rp_registrar_pending(node->flushes->registrar, request->path);
+        parent = node_registrar_pending(node, request->path);
         read = request->read_sha256.length_bytes != 0 || entry == NULL ? request->read_sha256
                                                                        : entry->sha256;
     }
@@ -529,7 +528,8 @@ bool node_flush_is_storing(const struct rp_node *node)
 bool node_flush_is_idle(const struct rp_node *node)
 {
     return node->flushes->first == NULL && node->flushes->requests == NULL &&
-           rp_registrar_is_idle(node->flushes->registrar) && node_flush_notes_are_idle(node) &&
+           rp_registrar_is_idle(node->flushes->registrar) &&
+           node_outbox_count(node->flushes->outbox) == 0 && node_flush_notes_are_idle(node) &&
            node_recovery_is_idle(node) && !node_recovery_is_using_disk(node);
 }
 
@@ -542,8 +542,7 @@ bool node_flush_has_version(const struct rp_node *node, const struct rp_file_rec
             return true;
         }
     }
-    const struct rp_file_record *pending =
-        rp_registrar_pending(node->flushes->registrar, record->path);
+    const struct rp_file_record *pending = node_registrar_pending(node, record->path);
     return pending != NULL && rp_view_equal(pending->sha256, record->sha256);
 }
 
@@ -557,7 +556,7 @@ static bool is_stored(const struct rp_node *node, struct rp_view path)
 static bool is_pending(const struct rp_node *node, struct rp_view path)
 {
     return find_flush(node->flushes->first, path) != NULL ||
-           rp_registrar_pending(node->flushes->registrar, path) != NULL;
+           node_registrar_pending(node, path) != NULL;
 }
 
 bool node_flush_is_path_busy(const struct rp_node *node, struct rp_view path)
@@ -575,7 +574,7 @@ bool rp_node_write_failed(struct rp_node *node, int error, uint64_t size_bytes)
 
 static bool is_newer(const struct rp_node *node, struct rp_view path)
 {
-    const struct rp_file_record *file = rp_registrar_pending(node->flushes->registrar, path);
+    const struct rp_file_record *file = node_registrar_pending(node, path);
     const struct rp_file_entry *entry = file == NULL ? NULL : node_file_wanted(node, path);
     return entry != NULL && !rp_view_equal(file->sha256, entry->sha256);
 }
@@ -596,6 +595,7 @@ static int init_part(struct rp_node *node, void *state)
 static void clear_part(struct rp_node *node)
 {
     node_requests_cancel(node);
+    node_outbox_free(node->flushes->outbox);
     rp_registrar_free(node->flushes->registrar);
     rp_hash_close(node->flushes->hash);
 }

@@ -45,6 +45,8 @@ struct rp_registrar_counters node_registrar_counters(const struct rp_node *node)
 
 /* ---- Files that an earlier process flushed and did not get registered ---- */
 
+/* Starts to register the files in the journal, if this node has an outbox. */
+void node_outbox_start(struct rp_node *node);
 /* Starts to read the notes of earlier flushes. Their files are registered once the manifest is current. */
 void node_flush_notes_start(struct rp_node *node);
 void node_recovery_start(struct rp_node *node);

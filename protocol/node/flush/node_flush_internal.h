@@ -11,6 +11,7 @@ struct node_flushes {
     struct node_request *requests; /* signed requests that wait for their admission */
     struct rp_hash *hash;
     struct rp_registrar *registrar;
+    struct node_outbox *outbox; /* owned; NULL unless it takes the place of the registrar */
     struct rp_timer registrar_timer;
     rp_time_ns
         left_ns; /* when consensus reported the loss of the leader; RP_TIME_NEVER: it has not */
@@ -47,6 +48,26 @@ RP_MUST_USE int node_registrar_queue(struct rp_node *node, const struct rp_file_
 RP_MUST_USE int node_registrar_queue_recovered(struct rp_node *node,
                                                const struct rp_file_record *record,
                                                uint64_t known_index);
+
+/* Returns the record of this path that waits for its registration, or NULL. */
+const struct rp_file_record *node_registrar_pending(const struct rp_node *node,
+                                                    struct rp_view path);
+
+/* ---- node_outbox.c ---- */
+
+/* Creates the outbox and loads its journal, if this node has one. Errors: RP_ERR_NOMEM. */
+RP_MUST_USE int node_outbox_init(struct rp_node *node);
+/* Queues a stored file, and appends it to the journal. Errors: RP_ERR_NOMEM. */
+RP_MUST_USE int node_outbox_add(struct node_outbox *outbox, const struct rp_file_record *file);
+const struct rp_file_record *node_outbox_pending(const struct node_outbox *outbox,
+                                                 struct rp_view path);
+/* The following functions may also be called on a node without an outbox. */
+void node_outbox_free(struct node_outbox *outbox);
+void node_outbox_leader_changed(struct rp_node *node);
+/* Gives the current attempt RP_REGISTRAR_DRAIN_NS, and as much to a last pass that ends at its first failure. */
+void node_outbox_stop(struct rp_node *node);
+bool node_outbox_is_stopped(const struct node_outbox *outbox);
+size_t node_outbox_count(const struct node_outbox *outbox);
 
 /* ---- node_flush_note.c ---- */
 

@@ -37,7 +37,8 @@ int node_registrar_queue(struct rp_node *node, const struct rp_file_record *reco
     event.file = record;
     event.reservation = reservation;
     event.is_rewrite = may_have_older_versions(node, record->path);
-    int error = rp_registrar_step(node->flushes->registrar, &event);
+    int error = node->flushes->outbox != NULL ? node_outbox_add(node->flushes->outbox, record)
+                                              : rp_registrar_step(node->flushes->registrar, &event);
     if (error == RP_ERR_STOPPED && retries_until_in_manifest(node)) {
         rp_registrar_unreserve(node->flushes->registrar, reservation);
     }
@@ -46,8 +47,14 @@ int node_registrar_queue(struct rp_node *node, const struct rp_file_record *reco
     }
     NODE_SEE(node, .kind = RP_SEE_FLUSH_QUEUED, .error = error, .path = record->path,
              .sha256 = record->sha256, .size_bytes = record->size_bytes,
-             .value = rp_registrar_counters(node->flushes->registrar).queue_depth);
+             .value = node_registrar_counters(node).queue_depth);
     return error;
+}
+
+const struct rp_file_record *node_registrar_pending(const struct rp_node *node, struct rp_view path)
+{
+    return node->flushes->outbox != NULL ? node_outbox_pending(node->flushes->outbox, path)
+                                         : rp_registrar_pending(node->flushes->registrar, path);
 }
 
 bool node_registrar_has_room(const struct rp_node *node, size_t coming_count)
@@ -251,6 +258,7 @@ void node_registrar_leader_changed(struct rp_node *node)
 {
     node->flushes->left_ns =
         node_consensus_status(node).has_leader ? RP_TIME_NEVER : node_now(node);
+    node_outbox_leader_changed(node);
     send_registrar_event(node, RP_REGISTRAR_EV_LEADER_CHANGED);
 }
 
@@ -295,6 +303,7 @@ void node_registrar_stop(struct rp_node *node)
 
 void node_registrar_stop_batched(struct rp_node *node)
 {
+    node_outbox_stop(node);
     send_registrar_event(node, RP_REGISTRAR_EV_STOP_BATCHED);
 }
 
@@ -321,12 +330,14 @@ void node_registrar_stop_now(struct rp_node *node)
 
 bool node_registrar_is_stopped(const struct rp_node *node)
 {
-    return node->flushes->is_registrar_stopped;
+    return node->flushes->is_registrar_stopped && node_outbox_is_stopped(node->flushes->outbox);
 }
 
 struct rp_registrar_counters node_registrar_counters(const struct rp_node *node)
 {
-    return rp_registrar_counters(node->flushes->registrar);
+    struct rp_registrar_counters counters = rp_registrar_counters(node->flushes->registrar);
+    counters.queue_depth += node_outbox_count(node->flushes->outbox);
+    return counters;
 }
 
 /* ---- Creation and shutdown ----------------------------------------------------------------- */
@@ -334,5 +345,6 @@ struct rp_registrar_counters node_registrar_counters(const struct rp_node *node)
 int node_registrar_init(struct rp_node *node)
 {
     node_timer_init(&node->flushes->registrar_timer, on_timer, node);
-    return rp_registrar_new(node->traits, node->ports.alloc, &node->flushes->registrar);
+    int error = rp_registrar_new(node->traits, node->ports.alloc, &node->flushes->registrar);
+    return error != 0 ? error : node_outbox_init(node);
 }

@@ -306,6 +306,7 @@ int rp_node_start(struct rp_node *node)
     }
     node_progress_start(node);
     node_sweep_start(node);
+    node_outbox_start(node);
     node_flush_notes_start(node);
     node_recovery_start(node);
     node_leftovers_begin(node);

@@ -6,6 +6,7 @@
 #include "protocol/node/maintenance/node_maintenance.h"
 #include "protocol/node/membership/node_membership.h"
 #include "protocol/node/node_context.h"
+#include "protocol/node/propose/node_barrier.h"
 #include "protocol/node/propose/node_propose.h"
 #include "protocol/node/transfer/node_catchup.h"
 #include "protocol/node/transfer/node_pull.h"
@@ -166,6 +167,7 @@ static int on_apply(void *context, uint64_t index, uint64_t term, struct rp_view
     NODE_SEE(node, .kind = RP_SEE_APPLIED, .value = index, .value2 = term, .error = error);
     node_capability_applied(node);
     node_walk_applied(node, index, command);
+    node_barriers_applied(node, command);
     node_kick(node);
     return error;
 }

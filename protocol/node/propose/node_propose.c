@@ -279,7 +279,10 @@ static void propose_locally(struct node_pending_proposal *pending, struct rp_vie
 {
     struct rp_node *node = pending->node;
     enum rp_forward_verdict verdict =
-        rp_forward_judge_origins(node->traits, node->ports.alloc, node_id(node), true, command);
+        node->traits->forward_origin == RP_FORWARD_ORIGIN_SENDER
+            ? rp_forward_judge_origins(node->traits, node->ports.alloc, node_id(node), true,
+                                       command)
+            : RP_FORWARD_PROPOSE;
     if (verdict == RP_FORWARD_ORIGIN_REFUSED) {
         conclude(pending, RP_ERR_AUTH, "auth", "file of another origin");
         return;

@@ -298,9 +298,12 @@ static void drop_flushes(struct check_pod *pod, bool is_disk_lost)
     }
 }
 
+/* A process with a journal leaves its pending files to the next one, even in a graceful stop. From then on
+ * nothing-forgotten covers them. */
 static void life_ends(struct check_pod *pod, bool is_crash)
 {
-    if (is_crash || !pod->process.is_stopped) {
+    if (is_crash || !pod->process.is_stopped ||
+        check_traits(pod)->registration == RP_REGISTER_FROM_JOURNAL) {
         drop_flushes(pod, false);
     }
 }
