@@ -310,6 +310,21 @@ static const struct rp_known_defect ARC_27_01_DEFECTS[] = {
      "registration_outbox.go, RegisterFile and NewRegistrationOutbox"},
     {"last-copy", STAYS, "registration_outbox.go, Stop; coordinator.go, Stop"},
     {"roles-hold", FIXED, "the origin must be the sender (forward_apply.go, manifestCommandSpeaksFor)"},
+    {"intact-bytes", "7.3: a file that was damaged in place after its checksum was recorded counts as present",
+     "stale_local.go, observeListed"},
+    {"atomic-publish", "8: a download that fails leaves its partial file", "filereplication/puller.go, fetchFrom"},
+    {"publish-current", STAYS, "filereplication/puller.go, processEntryOnce, reads the manifest after the rename"},
+    {"no-resurrection", "12.1: the sweep skips copies that were stale before the upgrade, and refuses to remove over "
+                        "half of a node's files", "stale_local.go, staleLocalPass"},
+    {"callback-order", STAYS, "raft/fsm.go, Restore, announces only deletions"},
+    {"outcome-accounting", "7.9: downloads that are queued at a stop are not counted",
+     "filereplication/puller.go, Stop"},
+    {"query-complete", "10.1, 7.3: catch-up also ends without a current manifest, and trusts files that were damaged "
+                       "in place", "coordinator.go, runCatchUpOnce; stale_local.go, observeListed"},
+    {"converges", "7.3: a file that was damaged in place counts as present; 5.1: an empty file is never served; 15.4: "
+                  "an old and a new voter may elect nobody",
+     "stale_local.go, observeListed; coordinator.go, handleFetchFile; hashicorp/raft 1.7.3, preElectSelf"},
+    {"stays-complete", "7.3: a file that was damaged in place counts as present", "stale_local.go, observeListed"},
     {0},
 };
 

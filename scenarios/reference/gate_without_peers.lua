@@ -3,8 +3,8 @@
 -- without the file. (It is the only voter and so the leader, so that its walk sees the file.)
 return {
   name = "reference-gate-without-peers",
-  about = "In Arc, a pull that finds no peer to ask is not counted as failed, so the node becomes ready "
-    .. "without the file.",
+  about = "Before Arc 27.01, a pull that finds no peer to ask is not counted as failed, so the node "
+    .. "becomes ready without the file.",
   params = {},
   cluster = { writers = 2, readers = 1, voters = 1 },
   closing = "short",

@@ -4,8 +4,8 @@
 -- both versions have the same size.
 return {
   name = "reference-newer-version-discarded",
-  about = "In Arc, a new version that is announced during a pull of the old one is dropped as a duplicate "
-    .. "and never fetched.",
+  about = "Before Arc 27.01, a new version that is announced during a pull of the old one is dropped as a "
+    .. "duplicate and never fetched.",
   params = { bytes = "4MiB" },
   cluster = { writers = 1, readers = 1 },
   closing = "short",

@@ -9,7 +9,9 @@ return {
   params = { voters = 3, truncate = false },
   cluster = function(params) return { writers = 2, readers = 2, voters = params.voters } end,
   expect = { lost = 0 },
-  breaks = { arc = "query-complete", ["arc-26.09.."] = "intact-bytes" },
+  breaks = { arc = "query-complete", ["arc-26.09"] = "intact-bytes" },
+  source = "Fixed in 27.01: a copy whose recorded checksum differs is pulled again "
+    .. "(stale_local.go, observeListed).",
 
   run = function(c)
     local paths = c:flush{ files = 6, bytes = "10KiB" }

@@ -95,6 +95,19 @@ TEST(defaults_are_the_documented_ones)
     ck_assert_str_eq(config.zone, "");
 }
 
+/* Arc accepts any positive number, and refuses to start with another. */
+TEST(sweep_fraction_above_one_means_no_limit)
+{
+    static const char KEY[] = "stale_local_sweep_max_fraction";
+    ck_assert_int_eq(set(KEY, "2"), 0);
+    ck_assert_uint_eq(config.stale_local_sweep_max_ppm, 1000000);
+    ck_assert_int_eq(set(KEY, "0.25"), 0);
+    ck_assert_int_ne(set(KEY, "0"), 0);
+    ck_assert_int_ne(set(KEY, "nan"), 0);
+    ck_assert_int_ne(set_value(KEY, number(NAN)), 0);
+    ck_assert_uint_eq(config.stale_local_sweep_max_ppm, 250000);
+}
+
 /* config-highwater-unclamped: anything that is no share of the queue gives the default. */
 TEST(high_water_outside_the_queue_is_the_default)
 {

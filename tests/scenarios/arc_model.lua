@@ -273,6 +273,90 @@ fact("reconciliation needs a leader only from 27.01", "arc-26.09 arc-27.01", REC
   assert(c:reconcile(reader).aborted == (reader.release == "arc-27.01"))
 end)
 
+-- reader-2 keeps the old release, so that reader-1 can return to it. Hashing all files takes 20 s.
+local UPGRADING = {
+  writers = 1, readers = 2, files = { count = 40, bytes = "1GiB" },
+  releases = { ["reader-1"] = "arc-26.09", ["reader-2"] = "arc-26.09" },
+}
+
+---@param c Cluster
+---@param release string
+---@return number seconds until reader-1 has caught up
+local function restart_as(c, release)
+  local reader = c:node("reader-1")
+  reader:restart{ release = release }
+  local began = c:now()
+  c:wait(function() return reader:ready() end, "1m", "reader-1 has caught up")
+  return c:now() - began
+end
+
+fact("each file is hashed at the first start that finds it", "arc-27.01", UPGRADING, function(c)
+  assert(restart_as(c, "arc-27.01") > 19)
+  assert(restart_as(c, "arc-27.01") < 2)
+  restart_as(c, "arc-26.09")
+  c:flush{ files = 10, bytes = "1GiB" }
+  c:settle("5m")
+  local seconds = restart_as(c, "arc-27.01")
+  assert(seconds > 4.9 and seconds < 7, seconds)
+end)
+
+fact("only the first start finds damage in place", "arc-27.01", UPGRADING, function(c)
+  local reader, path = c:node("reader-1"), c:flush{}[1]
+  c:settle("1m")
+  for _, is_found in ipairs{ true, false } do
+    reader:corrupt(path, { kind = "flip" })
+    restart_as(c, "arc-27.01")
+    assert(reader:has(path) == is_found)
+  end
+end)
+
+-- reader-1 is down while the files are deleted, and then gets a snapshot.
+---@param c Cluster
+---@param paths string[]
+---@param start table options of its next start
+---@return Node
+local function miss_deletions(c, paths, start)
+  local reader = c:node("reader-1")
+  reader:stop{}
+  for _, path in ipairs(paths) do c:delete(path) end
+  c:truncate_log()
+  reader:start(start)
+  return reader
+end
+
+local PAIR = { writers = 1, readers = 1 }
+
+fact("the sweep removes a recorded copy after 15 to 20 minutes", "arc-27.01", PAIR, function(c)
+  local paths = c:flush{ files = 2 }
+  c:settle("1m")
+  c:node("reader-1"):put("db/cpu/unregistered.parquet", "1KiB")
+  local reader = miss_deletions(c, { paths[1] }, {})
+  c:sleep("899s")
+  assert(#reader:files() == 3)
+  c:sleep("302s")
+  assert(#reader:files() == 2 and not reader:has(paths[1]))
+end)
+
+fact("the sweep leaves a copy that was stale before the upgrade", "arc-27.01",
+  { writers = 1, readers = 1, releases = { ["reader-1"] = "arc-26.09" } }, function(c)
+  local paths = c:flush{}
+  c:settle("1m")
+  local reader = miss_deletions(c, paths, { release = "arc-27.01" })
+  c:sleep("21m")
+  assert(#reader:files() == 1)
+end)
+
+for name, case in pairs{
+  ["a fraction of 1 lets the sweep remove all copies"] = { { stale_local_sweep_max_fraction = 1 }, 0 },
+  ["the sweep can be turned off"] = { { stale_local_sweep_max_fraction = 1, stale_local_sweep = false }, 1000 },
+} do
+  fact(name, "arc-27.01", { writers = 1, readers = 1, files = { count = 1000, bytes = "1KiB" } }, function(c)
+    local reader = miss_deletions(c, c:node("reader-1"):files(), { config = case[1] })
+    c:sleep("21m")
+    assert(#reader:files() == case[2], #reader:files())
+  end)
+end
+
 return {
   name = "arc-model",
   about = "The models of Arc's releases do what was measured in Arc or read in its source.",

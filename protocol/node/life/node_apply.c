@@ -59,11 +59,11 @@ static void on_registered(void *context, const struct rp_file_entry *entry,
         node_recovery_count_removal(node);
     }
     if (!has_waited) {
-        take_registered(node, entry);
         if (replaced != NULL && node->are_callbacks_attached &&
             !rp_file_entry_same_content(replaced, entry)) {
             node->refresh(node, entry);
         }
+        take_registered(node, entry);
         return;
     }
     node_compact_changed(node, entry);

@@ -114,8 +114,7 @@ static void act(const struct rp_pull_action *action)
     case RP_PULL_DO_FETCH:
         peer[0] = (char)action->candidate.node_id.bytes[0];
         note("", peer,
-             action->resume == RP_RESUME_PART || action->resume == RP_RESUME_PART_IF_ABSENT ? "+"
-                                                                                            : "");
+             action->resume != RP_RESUME_NEVER && action->resume != RP_RESUME_SAME_PEER ? "+" : "");
         if (bench.is_silent) {
             bench.waiting[bench.waiting_count++] = *action;
         } else {
@@ -209,6 +208,9 @@ static const struct {
      ".abc.a+b+c+.a+b+c+=failed ", 0, 1, 9, 0},
     {"the third peer is right", RP_RELEASE_ARC_26_09, "abcd", "cco", 0, false, ".abc=pulled ", 1, 0,
      2, 0},
+    {"the first attempt may resume", RP_RELEASE_ARC_27_01, "a", "o", 0, false, ".a+=pulled ", 1, 0,
+     0, 0},
+    {"no peer is a failure", RP_RELEASE_ARC_27_01, "", "o", 0, false, "...=failed ", 0, 1, 0, 3},
     {"cancelled ends at once", RP_RELEASE_PHASE3, "abc", "x", 0, false, ".a=cancelled ", 0, 0, 0,
      0},
     {"phase2 retries a cancelled", RP_RELEASE_PHASE2, "a", "xo", 0, false, ".a.a=pulled ", 1, 0, 0,
@@ -813,6 +815,52 @@ TEST(older_version_ends_without_memory_for_the_newer)
     drain();
     ck_assert(!rp_puller_is_in_flight(bench.puller, old.path));
     ck_assert(rp_puller_is_missing_any(bench.puller));
+    teardown();
+}
+
+/* The only worker checks db/a while db/b and two more versions of db/a are announced. */
+TEST(successor_waits_for_the_pull_and_keeps_its_worker)
+{
+    setup(RP_RELEASE_ARC_27_01, (struct rp_puller_settings){.worker_count = 1});
+    struct rp_file_entry first = make_entry("db/a", "h1", 1), other = make_entry("db/b", "h", 2);
+    struct rp_file_entry second = make_entry("db/a", "h2", 3), third = make_entry("db/a", "h3", 3);
+    bench.is_silent = true;
+    rp_puller_start(bench.puller, 0);
+    announce(&first);
+    announce(&other);
+    drain();
+    ck_assert_int_eq(rp_puller_announce_suspect(bench.puller, &second, RP_ANNOUNCE_SCRUB, 0),
+                     RP_ANNOUNCE_REPLACED);
+    ck_assert_int_eq(announce(&second), RP_ANNOUNCE_DUPLICATE);
+    ck_assert_int_eq(announce(&third), RP_ANNOUNCE_REPLACED);
+    ck_assert_int_eq(announce(&first), RP_ANNOUNCE_DUPLICATE);
+    drain();
+    rp_puller_checked(bench.puller, 0, true, 0);
+    drain();
+    ck_assert_str_eq(bench.log, ".=obsolete =present .");
+    ck_assert(rp_view_is(bench.waiting[1].entry->sha256, "h3") && bench.waiting[1].is_suspect);
+    teardown();
+}
+
+/* The partial file may be of another version, so only a wrong checksum of a whole file counts against the peer. */
+TEST(resumed_try_with_a_wrong_checksum_starts_over_at_the_same_peer)
+{
+    setup(RP_RELEASE_ARC_27_01, (struct rp_puller_settings){.worker_count = 1});
+    struct rp_file_entry entry = make_entry("db/a", "h", 1);
+    bench.peers = "ab";
+    bench.is_silent = true;
+    rp_puller_start(bench.puller, 0);
+    announce(&entry);
+    drain();
+    rp_puller_checked(bench.puller, 0, false, 0);
+    drain();
+    rp_puller_sunk(bench.puller, 0, 4, 6);
+    rp_puller_fetched(bench.puller, 0, RP_TRY_CHECKSUM_MISMATCH, 0);
+    bench.is_silent = false;
+    bench.results = "co";
+    drain();
+    ck_assert_str_eq(bench.log, ".a+ab+=pulled ");
+    ck_assert_uint_eq(counters()->checksum_mismatch, 1);
     teardown();
 }
 
