@@ -8,6 +8,7 @@
 --
 -- Verdicts, with seeds 1 to 20:
 --   current    passes
+--   arc-27.01  violates liveness: the deleted files stay until the sweep
 --   arc-26.09  violates no-resurrection, liveness: the pod keeps the deleted files
 --   arc        violates no-resurrection, liveness; may violate query-complete: likewise, and it may be ready too early
 --   phase3     violates no-resurrection, query-complete, liveness: likewise, and it is ready too early
@@ -22,7 +23,8 @@ return {
   cluster = { writers = 3, readers = 0, config = { shutdown_timeout = "5s" } },
   closing = "short",
   expect = { lost = 0 },
-  breaks = { ["phase2.."] = "no-resurrection" },
+  breaks = { ["phase2..arc-26.09"] = "no-resurrection", ["arc-27.01.."] = "liveness" },
+  source = "Fixed in 27.01: a sweep removes the files, but only after 15 minutes (stale_local.go, staleLocalPass).",
 
   run = function(c)
     local old = c:flush{ files = 10, bytes = "4KiB" }

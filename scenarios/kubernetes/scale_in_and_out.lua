@@ -9,6 +9,7 @@
 --
 -- Verdicts, with seeds 1 to 20:
 --   current    passes
+--   arc-27.01  violates liveness: the deleted files stay until the sweep
 --   arc-26.09  violates no-resurrection, liveness: the old claims bring the deleted files back
 --   arc        violates no-resurrection, liveness: likewise
 --   phase3     violates no-resurrection, query-complete, liveness: likewise, and pods are ready before they have the
@@ -23,7 +24,8 @@ return {
   cluster = { writers = 3, readers = 0 },
   closing = "short",
   expect = { lost = 0 },
-  breaks = { ["phase2.."] = "no-resurrection" },
+  breaks = { ["phase2..arc-26.09"] = "no-resurrection", ["arc-27.01.."] = "liveness" },
+  source = "Fixed in 27.01: a sweep removes the files, but only after 15 minutes (stale_local.go, staleLocalPass).",
 
   run = function(c)
     local old = c:flush{ files = 5, bytes = "4KiB" }

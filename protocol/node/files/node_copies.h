@@ -1,4 +1,5 @@
-/* Arc's journal of local copies (trait `copy_journal`), and the sweep that removes copies whose deletion was missed.
+/* Arc's journal of local copies (trait `copy_journal`). Walks judge copies by it, and node_sweep.h removes those of
+ * deleted files.
  *
  * The journal records each file that this node has seen registered while its copy had the right size, and the copy's
  * checksum if the node has pulled, written or hashed it. A record describes one file by inode, size and modification time,
@@ -25,11 +26,5 @@ bool node_copies_vouch_for(const struct rp_node *node, const struct rp_file_entr
 /* Records the checksum of the file that `stat` describes, unless that file was replaced or is no longer listed. */
 void node_copies_record(struct rp_node *node, const struct rp_file_entry *entry,
                         const struct rp_store_stat *stat, struct rp_view sha256_hex);
-
-/* node_sweep.c */
-extern const struct node_part NODE_SWEEP_PART;
-void node_sweep_start(struct rp_node *node);
-void node_sweep_stop(struct rp_node *node);
-bool node_sweep_is_idle(const struct rp_node *node);
 
 #endif

@@ -1,6 +1,5 @@
 #include "protocol/base/list.h"
 #include "protocol/base/multimap.h"
-#include "protocol/node/files/node_copies.h"
 #include "protocol/node/files/node_files.h"
 #include "protocol/node/node_context.h"
 
@@ -590,7 +589,6 @@ void node_delete_stop(struct rp_node *node)
 {
     node->deletes->is_closed = true;
     stop_graces(node);
-    node_sweep_stop(node);
     if (is_listed(node)) {
         drain_queue(node);
     } else {
@@ -605,7 +603,7 @@ bool node_delete_is_idle(const struct rp_node *node)
     for (size_t index = 0; index < RP_DELETE_WORKERS; index += 1) {
         is_idle = is_idle && node->deletes->workers[index].batch == NULL;
     }
-    return is_idle && node_sweep_is_idle(node);
+    return is_idle;
 }
 
 static int init_part(struct rp_node *node, void *state)

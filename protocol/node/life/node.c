@@ -2,7 +2,6 @@
 
 #include <stdio.h>
 
-#include "protocol/node/files/node_copies.h"
 #include "protocol/node/files/node_files.h"
 #include "protocol/node/files/node_presence.h"
 #include "protocol/node/flush/node_flush.h"
@@ -14,6 +13,7 @@
 #include "protocol/node/transfer/node_catchup.h"
 #include "protocol/node/transfer/node_pull.h"
 #include "protocol/node/transfer/node_serve.h"
+#include "protocol/node/transfer/node_sweep.h"
 #include "protocol/role.h"
 
 /* ---- Work ---------------------------------------------------------------------------------------- */
@@ -328,6 +328,7 @@ static const char *pending_work(const struct rp_node *node)
            : !node_flush_is_idle(node)                   ? "a flush or its registration"
            : !node_propose_is_idle(node)                 ? "a proposal"
            : !node_delete_is_idle(node)                  ? "a deletion"
+           : !node_sweep_is_idle(node)                   ? "a sweep of missed deletions"
            : !node_leftovers_is_idle(node)               ? "a search for copies of deleted files"
            : node_scrub_is_requested(node)               ? "a requested scrub"
            : !node_vouch_is_idle(node)                   ? "a verification for a peer"

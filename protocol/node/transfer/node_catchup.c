@@ -4,6 +4,7 @@
 #include "protocol/node/flush/node_flush.h"
 #include "protocol/node/node_context.h"
 #include "protocol/node/transfer/node_pull.h"
+#include "protocol/node/transfer/node_sweep.h"
 #include "protocol/node/transfer/node_unchanged.h"
 #include "protocol/replication/query_gate.h"
 
@@ -666,6 +667,7 @@ static int init_part(struct rp_node *node, void *state)
 void node_walk_stop(struct rp_node *node)
 {
     node_lost_stop(node);
+    node_sweep_stop(node);
     struct rp_catchup_event event = {.kind = RP_CATCHUP_EV_CANCEL};
     step(node, &event);
     struct rp_catchup_action action;

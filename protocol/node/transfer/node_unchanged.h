@@ -5,6 +5,7 @@
  * for the average time that they would spend behind the run, and find the queue as full as the run can make it.
  *
  * Invariant: each file of the run would have ended as `present` when the run began, and no failure of it is on record.
+ * Where the node keeps a journal of its copies, that has the checksum of each file.
  * A run covers a second of checks and one queue of files at most. A change of the disk is therefore noticed as by a pass
  * that began that much earlier. */
 #ifndef REPLISIM_PROTOCOL_NODE_TRANSFER_NODE_UNCHANGED_H

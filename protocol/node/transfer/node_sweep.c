@@ -1,12 +1,9 @@
-/* Removes recorded copies that the manifest has not listed for ten minutes (node_copies.h). A pass runs every five
- * minutes, so a copy goes 15 to 20 minutes after the start of a node that missed its deletion.
- *
- * Arc commits a barrier command before every pass. The model asks for a read index instead, and only if a recorded copy
- * is unlisted. */
+#include "protocol/node/transfer/node_sweep.h"
+
 #include "protocol/node/files/node_copies.h"
 #include "protocol/node/files/node_files.h"
+#include "protocol/node/propose/node_barrier.h"
 
-#define POLL_NS           (25 * RP_NS_PER_MS)
 #define REMOVAL_COUNT_MAX 10000 /* in one pass */
 #define BREAKER_COUNT_MIN 1000  /* fewer copies are removed whatever their share is */
 
@@ -19,14 +16,15 @@ struct candidate {
 
 struct node_sweep {
     struct rp_node *node;
-    struct rp_timer timer, poll_timer;
-    struct node_consensus_call barrier;
+    struct rp_timer timer;
+    struct node_barrier barrier;
     struct node_call call;
-    rp_time_ns deadline_ns, scanned_ns;
+    rp_time_ns scanned_ns;
     struct candidate *candidates, **end; /* owned; in the order of their paths */
     struct candidate *former;            /* owned, during a scan: the rest of the previous list */
     const struct candidate *cursor;      /* the next one to consider for removal */
     size_t confirmed_count, removed_count;
+    bool awaits_barrier;
 };
 
 static bool is_enabled(const struct rp_node *node)
@@ -152,25 +150,14 @@ static void skip(struct node_sweep *sweep)
     drop(sweep->node, &sweep->candidates, NULL);
 }
 
-static void await_index(void *context)
-{
-    struct node_sweep *sweep = context;
-    if (node_consensus_status(sweep->node).applied_index >= sweep->barrier.request.index) {
-        scan(sweep);
-    } else if (node_now(sweep->node) < sweep->deadline_ns) {
-        node_arm_after(sweep->node, &sweep->poll_timer, POLL_NS);
-    } else {
-        skip(sweep);
-    }
-}
-
 static void on_barrier(void *owner, int error)
 {
     struct node_sweep *sweep = owner;
-    if (error != 0 || sweep->node->is_dead || !rp_timer_is_armed(&sweep->timer)) {
+    sweep->awaits_barrier = false;
+    if (error != 0) {
         skip(sweep);
     } else {
-        await_index(sweep);
+        scan(sweep);
     }
 }
 
@@ -186,8 +173,8 @@ static void on_timer(void *context)
         skip(sweep);
         return;
     }
-    sweep->deadline_ns = node_now(node) + rp_config_barrier_timeout(&node->config, node->traits);
-    NODE_CONSENSUS(read_index, &sweep->barrier, sweep->deadline_ns);
+    sweep->awaits_barrier = true;
+    node_barrier_begin(&sweep->barrier, rp_config_barrier_timeout(&node->config, node->traits));
 }
 
 void node_sweep_start(struct rp_node *node)
@@ -200,14 +187,14 @@ void node_sweep_start(struct rp_node *node)
 void node_sweep_stop(struct rp_node *node)
 {
     node_disarm(node, &node->sweep->timer);
-    node_disarm(node, &node->sweep->poll_timer);
+    node_barrier_cancel(&node->sweep->barrier);
+    node->sweep->awaits_barrier = false;
     node->sweep->cursor = NULL;
 }
 
 bool node_sweep_is_idle(const struct rp_node *node)
 {
-    return !node->sweep->call.is_in_flight && !node->sweep->barrier.is_in_flight &&
-           !rp_timer_is_armed(&node->sweep->poll_timer);
+    return !node->sweep->call.is_in_flight && !node->sweep->awaits_barrier;
 }
 
 static int init_part(struct rp_node *node, void *state)
@@ -216,14 +203,14 @@ static int init_part(struct rp_node *node, void *state)
     node->sweep = sweep;
     sweep->node = node;
     node_timer_init(&sweep->timer, on_timer, sweep);
-    node_timer_init(&sweep->poll_timer, await_index, sweep);
-    node_consensus_call_init(&sweep->barrier, node, on_barrier, sweep);
+    node_barrier_init(&sweep->barrier, node, on_barrier, sweep);
     node_call_init(&sweep->call, node, sweep);
     return 0;
 }
 
 static void clear_part(struct rp_node *node)
 {
+    node_barrier_clear(&node->sweep->barrier);
     drop(node, &node->sweep->candidates, NULL);
 }
 
