@@ -10,13 +10,18 @@ upgrade.TITLE = "The upgrade and the way back"
 local LATER_S = 30 -- A recovery that ends this soon after the rollout is not mentioned.
 
 local CAUTIONS = {
-  failed_flush = "With the write-ahead log on, the old release loses the rows of a failed flush \z
-    when it stops gracefully. If a writer has logged \"Flush failed\" since its start, stop its \z
-    writes and kill it with SIGKILL, so that the new release replays the log.",
-  wal_stream = "Readers or compactors have the write-ahead log on, and the new release no longer \z
-    streams it to them. Upgrade them before the writers, and stop them gracefully.",
-  release_notes = "Read the upgrade notes of the release. It refuses some column names and some \z
-    storage paths, and moves retention, tiering and continuous queries into the cluster for good.",
+  failed_flush = "Not simulated: with the write-ahead log on, the old release loses the rows of a \z
+    failed flush when it stops gracefully. If a writer has logged \"Flush failed\" since its \z
+    start, stop its writes, wait for its buffers to flush, and kill it with SIGKILL, so that the \z
+    new release replays the log.",
+  wal_stream = "Not simulated: readers or compactors have the write-ahead log on, and the new \z
+    release no longer streams it to them. Upgrade them before the writers.",
+  pre_vote = "Old writers do not answer pre-votes. If the leader fails while an old writer lags \z
+    behind, which few runs hit, nobody may be elected until it returns. To rule that out, set \z
+    ARC_CLUSTER_RAFT_PRE_VOTE=false until all pods are new.",
+  release_notes = "Not simulated: the new release refuses some column names and storage paths, \z
+    and moves retention, tiering and continuous queries into the cluster for good. Read its \z
+    upgrade notes.",
 }
 local ROLLBACKS = {
   { "rollback-midway", "While one old pod is left" }, { "rollback", "Right after the rollout" },
@@ -145,8 +150,7 @@ function upgrade.details(check)
     { "roll-back", list.map(ROLLBACKS,
       function(row) return describe_rollback(check, table.unpack(row)) end) },
     { "pause", { describe_pause(check) } },
-    { "caution", list.map(summary.cautions,
-      function(code) return "Not simulated: " .. CAUTIONS[code] end) },
+    { "caution", list.map(summary.cautions, function(code) return CAUTIONS[code] end) },
   }
 end
 

@@ -3,9 +3,9 @@
 local findings = require "sim.preflight.diagnosis.findings"
 local list = require "sim.base.lua.list"
 local native = require "sim.preflight.model.native"
-local operations = require "sim.preflight.runs.operations"
 local patch = require "sim.preflight.model.patch"
 local release_change = require "sim.preflight.runs.release_change"
+local releases = require "sim.base.lua.releases"
 local steps = require "sim.import.manifest.steps"
 
 local upgrade = {}
@@ -14,8 +14,9 @@ local function find_outcome(outcomes, name) return select(2, patch.find(outcomes
 
 -- ---- Findings -----------------------------------------------------------------------------------
 
---- Returns the failure of the operation `upgrade` that a failure of a later operation merely repeats. Each of those
---- begins with the upgrade, and has at most two rollouts. Lost data always gets its own diagnosis.
+--- Returns the failure of the operation `upgrade` that one of `upgrade-fault` merely repeats, since that
+--- contains the whole upgrade. Lost data always gets its own diagnosis. So does a roll-back, in which the other release
+--- may cause the same symptom.
 local function find_original(context, plain, symptom)
   local function size_of(each) return each.seconds or each.files or 0 end
   local slack = symptom.seconds and symptom.limit_s or context.model.counts.writers
@@ -54,9 +55,9 @@ end
 function upgrade.list_findings(context, outcomes)
   local plain, lockouts, repeated = find_outcome(outcomes, "upgrade"), {}, {}
   local all = findings.list(context, list.map(outcomes, function(outcome)
-    local is_later = outcome ~= plain and operations.IS_UPGRADE[outcome.name]
     local open = list.filter(outcome.symptoms, function(symptom)
-      local original = is_later and symptom.is_failure and find_original(context, plain, symptom)
+      local original = outcome.name == "upgrade-fault" and symptom.is_failure
+        and find_original(context, plain, symptom)
       if symptom.kind == "locked_out" then
         lockouts[#lockouts + 1] = symptom
       elseif original then
@@ -85,15 +86,22 @@ local function runs_with(outcome, key)
     function(run) return run[key] end)
 end
 
---- Returns the codes of what Arc's release notes say about a one-way upgrade, as far as no run can show it.
-local function list_cautions(model)
-  local has_log = {}
-  for _, workload in ipairs(model.workloads) do
+--- Returns the codes of what Arc's release notes say about a one-way upgrade, as far as the runs do not show it.
+local function list_cautions(context)
+  local has_log, asks_pre_votes = {}, false
+  for _, workload in ipairs(context.target.workloads) do
+    local variable = "ARC_CLUSTER_RAFT_PRE_VOTE"
+    asks_pre_votes = asks_pre_votes or workload.role == "writer"
+      and releases.by_name[workload.release].uses_pre_vote
+      and (not steps.setting(workload, variable) or steps.is_on(workload, variable))
+  end
+  for _, workload in ipairs(context.model.workloads) do
     local key = workload.role == "writer" and "writer" or "other"
     has_log[key] = has_log[key] or steps.is_on(workload, "ARC_WAL_ENABLED")
   end
   local codes = { has_log.writer and "failed_flush" or nil }
   codes[#codes + 1] = has_log.other and "wal_stream" or nil
+  codes[#codes + 1] = asks_pre_votes and context.model.counts.writers > 1 and "pre_vote" or nil
   codes[#codes + 1] = "release_notes"
   return codes
 end
@@ -117,7 +125,7 @@ function upgrade.summarize(context, outcomes)
     late_switch = restarts[1], late_switch_runs = #restarts,
     pause = pause and pause.seeds[1] and { workload = release_change.find_hold(context).name,
       paused_runs = #runs_with(pause, "paused_s") },
-    cautions = change == "one_way" and list_cautions(context.model) or {},
+    cautions = change == "one_way" and list_cautions(context) or {},
   }
 end
 

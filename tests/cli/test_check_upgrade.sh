@@ -71,7 +71,7 @@ check 0 old.yaml --to new.yaml --only upgrade-pause,rollback-midway,rollback-lat
 holds 'upgrade["switch_runs"] == 0 and upgrade["late_switch_runs"] == 1'
 holds 'upgrade["last_stop"]["last_pod"] == "arc-writer-0" and upgrade["pause"]["paused_runs"] == 1'
 holds 'op["rollback-midway"]["verdict"] == "pass" and op["rollback-late"]["verdict"] == "one_way"'
-holds 'op["rollback-late"]["refused_runs"] == 1'
+holds 'op["rollback-late"]["refused_runs"] == 1 and "pre_vote" in upgrade["cautions"]'
 has text.txt 'the cluster can lock old pods out for good' 'partition to 1 in the new StatefulSet arc-writer'
 
 # ---- A downgrade fails, whatever --fail-on says, and has no remedy ----

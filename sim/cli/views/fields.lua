@@ -223,7 +223,7 @@ last_stop, switch, late_switch: the run of `upgrade` that stopped its last old p
   Each is `{seed, last_pod, last_stop_s, last_start_s, staging_s}`, in seconds since the manifests
   were applied. `switch_runs` and `late_switch_runs` count such runs
 pause: `{workload, paused_runs}`: the runs in which one old pod kept staged compaction off
-cautions: what Arc's release notes add: `failed_flush`, `wal_stream`, `release_notes`
+cautions: what Arc's release notes add: `failed_flush`, `wal_stream`, `pre_vote`, `release_notes`
 post_renderer: if Helm manages a changed object: `{text, files}`
 operations: `{name, title, about, verdict, reason, reproduce, runs, seeds, failed_seeds, limits_s}`
   and the next six rows. `verdict` may also be `accepted`, `release`, `skipped` or `one_way`. Seeds
