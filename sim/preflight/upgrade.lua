@@ -43,7 +43,7 @@ local function describe_lockout(context, symptoms)
       text = ("Once all members run %s, the cluster turns staged compaction on for good, and \z
         refuses pods of %s at join. Such a pod also skips the new commands in its Raft log, so \z
         its list of files diverges, which is not simulated."):format(new, old),
-      file = object and object.file or nil, line = object and native.line_of(object,
+      file = object and object.file or nil, line = workload and object and native.line_of(object,
         ("spec.template.spec.containers.%d.image"):format(workload.container_index)) or nil } }
 end
 

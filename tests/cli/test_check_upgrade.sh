@@ -7,10 +7,10 @@ set -eu
 # shellcheck source=tests/cli/lib_text.sh
 . "$2/tests/cli/lib_text.sh"
 unset GITHUB_ACTIONS
-seeds=1
+seeds=1 data=100MiB
 
 # The example, with volume claims for the readers.
-run check --example
+"$program" check --example >out.txt
 sed '/^      volumes:/,$d' out.txt >old.yaml
 sed -n '/^  volumeClaimTemplates:/,/requests/p' out.txt >>old.yaml
 sed 's/:26\.09\.4/:27.01.1/' old.yaml >new.yaml
@@ -25,7 +25,7 @@ check()
     shift
     title="check $*"
     rm -rf out
-    run check --seeds "$seeds" --data 100MiB --out out "$@"
+    run check --seeds "$seeds" --data "$data" --out out "$@"
     expect "$wanted" "" "$title"
     tr '\n' ' ' <out.txt | tr -s ' ' >text.txt
 }
@@ -89,11 +89,16 @@ seeds=1
 
 check 1 old.yaml --to new.yaml --only upgrade-fault --at-most incomplete=1h --at-most no_reader=1h \
     --at-most no_leader=1h --at-most no_writer=1h
-holds '[release["title"] for each in check["findings"] for defect in each["defects"]
-    if defect["name"] == "registration-not-retried" for release in defect["releases"]][:1] == ["Arc 26.09.4"]'
-holds 'any("upgrade-fault/unregistered/arc-writer" in each["symptoms"] and each["operation"] == "upgrade"
-    for each in check["findings"])'
+holds '{release["title"] for each in check["findings"] if each["kind"] == "unregistered"
+    for defect in each["defects"] for release in defect["releases"]} == {"Arc 26.09.4"}'
 lacks text.txt 'Arc 26.09.4 or Arc 27.01.1'
+
+# Nor the reverse: only the new release hashes all files, which takes a minute on this disk.
+data=600MiB
+check 1 old-single.yaml --to new-single.yaml --only upgrade --disk 10MB/s --file-size 2MiB
+data=100MiB
+holds 'upgrade["whole_s"] > upgrade["rollout_s"] + 30'
+has text.txt 'has caught up only after' 'first-start-hashes-all (Arc 27.01.1)' '--set release=arc-27.01'
 
 # ---- Without a change of the release, and with an older baseline ----
 
@@ -109,5 +114,10 @@ python3 -c 'import json; check = json.load(open("out/check.json")); del check["u
     >baseline.json
 check 0 older.yaml --to old.yaml --only rollback --no-fixes --baseline baseline.json
 holds 'op["rollback"]["verdict"] == "accepted"'
+
+# What the upgrade does in any case is one finding, although upgrade-fault shows it too.
+check 1 older.yaml --to old.yaml --only upgrade-fault --no-fixes
+holds 'any("upgrade-fault/unregistered/arc-writer" in each["symptoms"] and each["operation"] == "upgrade"
+    for each in check["findings"])'
 
 finish

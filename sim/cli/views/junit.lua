@@ -184,7 +184,7 @@ end
 local function describe_operation(check, operation, findings)
   if operation.verdict == "skipped" then return tag('<skipped message="%s"/>', operation.reason) end
   if operation.verdict == "one_way" then
-    return tag("<system-out>one-way: %s</system-out>", upgrade.one_way(check))
+    return tag("<system-out>one-way: %s</system-out>", assert(upgrade.one_way(check)))
   end
   if operation.verdict == "error" then
     return tag('<error message="%s">%s</error>', operation.reason, operation.reproduce or "")

@@ -7,13 +7,17 @@ local trial = require "sim.preflight.runs.trial"
 
 local defects = {}
 
+---@class releases.Defect
+---@field releases? {name: string, title: string}[] set by list_defects
+
 ---@class preflight.Experiment
 ---@field defects? table[] rows of releases.defects; defects.name sets this field and the following ones
 ---@field counts? {runs: integer, failures: table[], is_table: boolean, repeated: integer} the runs of the test
 ---@field is_unexplained? boolean the symptom is frequent and large, and stays without any known defect
 
 --- Returns the defects of the releases that run, the most common causes first. If --to changes the release, each
---- row has the `releases` among the two that have the defect, as `{name, title}`.
+--- row has the `releases` among the two that have the defect, and those of only one release come first, since
+--- they say more about the upgrade.
 local function list_defects(context)
   local rows, by_name = {}, {}
   local has_two = context.target and context.target.release_title ~= context.model.release_title
@@ -30,7 +34,7 @@ local function list_defects(context)
       end
     end
   end
-  return rows
+  return list.sort_by(rows, function(row) return #(row.releases or {}) end)
 end
 
 --- Returns runs that show the symptom: those of the experiment, unless the table has more.

@@ -30,7 +30,7 @@ local function list_changed(context)
   return list.sort_by(list.map(context.model.workloads, function(old)
     local _, new = patch.find(context.target.workloads, "name", old.name)
     local replicas = new and math.min(old.replicas, new.replicas) or 0
-    return replicas > 0 and old.exact_release ~= new.exact_release
+    return new and replicas > 0 and old.exact_release ~= new.exact_release
       and { name = old.name, replicas = replicas, kind = old.kind, role = old.role }
   end), function(changed) return changed.role == "writer" and 0 or 1, -changed.replicas end)
 end
@@ -79,7 +79,7 @@ local function draft_rollout(context, count_held)
   if count_held and not hold then
     return nil, "no StatefulSet can keep an old pod while new pods run"
   end
-  local held = count_held and { name = hold.name, count = count_held(hold.replicas) }
+  local held = count_held and hold and { name = hold.name, count = count_held(hold.replicas) }
   local draft = assert(rollout.draft_upgrade(context, held))
   if draft.symptoms[1] then return nil, "Kubernetes refuses the change" end
   draft.steps = (change == "one_way" and "op:watch_staging()\nop:watch_old_pods()\n" or "")
@@ -107,7 +107,7 @@ end
 ---@return preflight.Draft?, string?
 function release_change.draft_pause(context)
   local draft, why, held = draft_rollout(context, one)
-  if not draft then return nil, why end
+  if not (draft and held) then return nil, why end
   if release_change.classify(context) ~= "one_way" then return nil, NOT_ONE_WAY end
   draft.is_trial = true
   return append(draft, ("op:test_pause(%s)"):format(steps.set(held)))
