@@ -29,7 +29,9 @@ for story in "$@"; do
             code=0
             "$program" matrix "$story" --release "$release" --seed "$seed" >"$table" || code=$?
             [ "$code" -ne 2 ] || exit 2
-            printf '%s\t%s\t%s\t%s\n' "$story" "$release" "$seed" "$(sed -n '2s/^[^ ]*  *//p' "$table")" >>"$runs"
+            # The row follows the heading, which the notice of a preview may precede.
+            row=$(sed -n '/^scenario  *result /{n;s/^[^ ]*  *//p;q;}' "$table")
+            printf '%s\t%s\t%s\t%s\n' "$story" "$release" "$seed" "$row" >>"$runs"
         done
     done
 done
