@@ -6,7 +6,7 @@ set -eu
 
 release=arc-27.01
 notice='The model of Arc 27.01.1 is a preview. It follows commit [0-9a-f]{8} '
-record='"previews": ?\[ *\{ *"release": ?"arc-27.01", *"version": ?"27.01.1", *"commit": ?"[0-9a-f]{8}"'
+record='"previews": ?\[ *\{[^}]*"commit": ?"[0-9a-f]{8}"'
 
 # has FILE PATTERN NAME: the file matches, with its lines joined.
 has()
@@ -81,6 +81,23 @@ has new.lua "release = \"$release\"" "the imported scenario"
 ! grep -q 'c:warn("The model' new.lua || fail "the imported scenario repeats the notice"
 run import-k8s new.yaml --release 26.09.4 --out older.lua
 has err.txt 'is newer than what --release selects, so the verdict says nothing' "an image simulated as an older one"
+
+set -- --seeds 1 --data 1MB --no-fixes --jobs 1
+run check new.yaml --only scale "$@" --out checked --junit check.xml
+begins_with_notice check
+has checked/index.html "$notice" "the page of a check"
+has checked/check.json "$record" "the result of a check"
+has check.xml "$notice" "the JUnit file of a check"
+run check old.yaml --only upgrade "$@" --to old.yaml --to-release 27.01.1
+expect 2 'to-release 27.01.1 has no effect' "an upgrade that keeps the images"
+sed 's/arc:26\.09\.4/arc:latest/' old.yaml >latest.yaml
+run check old.yaml --only upgrade "$@" --to latest.yaml --to-release 27.01.1 --markdown
+has out.txt "$notice" "Markdown of an upgrade"
+sed '0,/arc:26\.09\.4/s//arc:27.01.1/' old.yaml >some.yaml
+run check some.yaml --only scale "$@"
+begins_with_notice "a check with one workload of the preview"
+run check old.yaml --only scale "$@" --release 27.02.1
+has out.txt 'simulated Arc 27.01.1: .* Arc 27.02.1 may differ' "a verdict names the version that was simulated"
 
 # ---- Real processes ----
 

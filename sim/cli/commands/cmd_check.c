@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 
 #include "protocol/base/error.h"
+#include "protocol/release_version.h"
 #include "reports/run/render.h"
 #include "sim/base/arguments.h"
 #include "sim/base/json_value.h"
@@ -192,6 +193,28 @@ static bool import_into_request(const char *key, const struct cli_words *manifes
     return model != NULL && json_object_set_new(given.request, key, model) == 0;
 }
 
+/* --to-release applies only to new images. Without any, the verdict would not be about the release that it names. */
+static bool check_target_release(const char *text, const json_t *old_images)
+{
+    const json_t *workloads =
+        json_object_get(json_object_get(given.request, "target"), "workloads");
+    enum rp_release release;
+    char note[RP_RELEASE_NOTE_BYTES];
+    if (text == NULL || !rp_release_resolve(rp_view_text(text), &release, note)) {
+        return true;
+    }
+    for (size_t index = 0; index < json_array_size(workloads); index += 1) {
+        const json_t *workload = json_array_get(workloads, index);
+        if (json_object_get(old_images, sim_json_get_text(workload, "image")) == NULL ||
+            strcmp(sim_json_get_text(workload, "release"), rp_release_name(release)) == 0) {
+            return true;
+        }
+    }
+    return cli_refuse("--to-release %s has no effect, because the --to manifests have the same "
+                      "images as the old ones. Change the image tag in them",
+                      text);
+}
+
 static bool import_models(void)
 {
     struct import_options *options = &given.choice.options;
@@ -211,7 +234,8 @@ static bool import_models(void)
         (void)json_object_set_new(
             images, sim_json_get_text(json_array_get(workloads, index), "image"), json_true());
     }
-    return given.targets.count == 0 || import_into_request("target", &given.targets);
+    return given.targets.count == 0 || (import_into_request("target", &given.targets) &&
+                                        check_target_release(options->other_release, images));
 }
 
 static bool read_baseline(void)
