@@ -292,7 +292,7 @@ static const struct rp_ingest_rules ARC_26_09_INGEST[] = {
 static const struct rp_known_defect ARC_27_01_DEFECTS[] = {
     {"serve-manifest-only", STAYS, "coordinator.go, handleFetchFile, reads the manifest only before the transfer"},
     {"exact-stream", STAYS, "coordinator.go, handleFetchFile, copies the file to its end"},
-    {"cancel-stops-work", STAYS, "coordinator.go, handleFetchFile, sends until its write deadline"},
+    {"cancel-stops-work", STAYS, "internal/storage/local.go, ReadToAt and WriteReader, ignore their context"},
     {"no-leaks", STAYS, "coordinator.go, Stop, does not wait for handleFetchFile"},
     {"manifest-clean", STAYS, "raft/fsm.go, applyRegisterFileStruct"},
     {"mac-binds-all", STAYS, "security/auth.go, computeFetchHMACRaw, and coordinator.go, handleLeaveNotify"},

@@ -9,6 +9,7 @@
 -- Verdicts, with seeds 1 to 20:
 --   current    passes
 --   arc-27.01  violates liveness: the deleted files stay until the sweep
+--   arc-27.01  violates callback-order, liveness: the pod keeps the deleted files for about 15 minutes
 --   arc-26.09  violates no-resurrection, liveness: the pod keeps the deleted files
 --   arc        violates no-resurrection, liveness; may violate query-complete: likewise, and it may be ready too early
 --   phase3     violates no-resurrection, query-complete, liveness: likewise, and it is ready too early
@@ -23,8 +24,9 @@ return {
   cluster = { writers = 3, readers = 0, config = { shutdown_timeout = "5s" } },
   closing = "short",
   expect = { lost = 0 },
-  breaks = { ["phase2..arc-26.09"] = "no-resurrection", ["arc-27.01.."] = "liveness" },
-  source = "Fixed in 27.01: a sweep removes the files, but only after 15 minutes (stale_local.go, staleLocalPass).",
+  breaks = { ["phase2..arc-26.09"] = "no-resurrection", ["arc-27.01.."] = "callback-order" },
+  source = "In 27.01 a sweep removes the deleted files after up to 20 minutes (stale_local.go, "
+    .. "staleLocalPass). A snapshot still does not announce new files (raft/fsm.go, Restore).",
 
   run = function(c)
     local old = c:flush{ files = 10, bytes = "4KiB" }

@@ -9,6 +9,8 @@
 --
 -- Verdicts, with seeds 1 to 20:
 --   current    passes: the old pod goes on under an alias, and the files of both are copied at once
+--   arc-27.01  violates mac-binds-all, lists-members, registers-all, converges, liveness; may violate query-complete:
+--              the old pod's leave notice removes the new pod, which never joins again
 --   arc-26.09  violates registers-all, liveness, scenario-check; loses files: nobody fetches the old pod's last files,
 --              and the new pod's are not registered
 --   arc        violates registers-all, converges, liveness, scenario-check; loses files: likewise, and the new pod does
@@ -26,6 +28,8 @@ return {
   closing = "short",
   expect = { lost = 0 },
   breaks = { ["phase2.."] = "registers-all" },
+  source = "Stays in 27.01: coordinator.go, handleLeaveNotify, removes the new pod, and "
+    .. "discoveryShouldRun keeps it from joining again, so its journal finds no leader.",
 
   run = function(c)
     local set = c:statefulset{ name = "db", role = "writer", readinessProbe = {} }

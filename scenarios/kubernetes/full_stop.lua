@@ -23,6 +23,8 @@ return {
   closing = "short",
   expect = { lost = 0 },
   breaks = { ["phase2.."] = "query-complete" },
+  source = "Stays in 27.01: coordinator.go, runCatchUpOnce, walks the manifest even if no leader "
+    .. "appears.",
 
   run = function(c)
     local old = c:flush{ files = 10, bytes = "4KiB" }

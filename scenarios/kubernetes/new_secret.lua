@@ -7,6 +7,8 @@
 --
 -- Verdicts, with seeds 1 to 20:
 --   current    passes
+--   arc-27.01  violates query-complete; may violate liveness: it also ignores the second secret, but registers the
+--              files afterwards
 --   arc-26.09  violates registers-all, liveness; may violate query-complete: it ignores the second secret, so pods
 --              refuse each other in the second round
 --   arc        violates registers-all, query-complete, liveness: likewise
@@ -32,7 +34,10 @@ return {
   cluster = { writers = 3, readers = 0, config = { shared_secret = OLD } },
   closing = "short",
   expect = { lost = 0 },
-  breaks = { ["phase2.."] = "registers-all" },
+  breaks = { ["phase2..arc-26.09"] = "registers-all", ["arc-27.01.."] = "query-complete" },
+  source = "In 27.01 a journal retries the registrations (registration_outbox.go, run). There is "
+    .. "still one secret (coordinator.go, handleJoinRequest), and a refused pod reports ready "
+    .. "(runCatchUpOnce).",
 
   run = function(c)
     local set = c:statefulset{

@@ -8,6 +8,7 @@
 --
 -- Verdicts, with seeds 1 to 20:
 --   current    passes
+--   arc-27.01  passes
 --   arc-26.09  may violate registers-all, liveness, cancel-stops-work: a file that comes while the leader is evicted
 --              stays on its writer
 --   arc        may violate registers-all, liveness, query-complete: likewise, and pods may be ready before they know

@@ -7,6 +7,7 @@
 --
 -- Verdicts, with seeds 1 to 20:
 --   current    passes
+--   arc-27.01  may violate cancel-stops-work: every file arrives, but a stopping pod may finish a cancelled pull
 --   arc-26.09  violates registers-all, liveness: files that come while the leader changes stay on their writer
 --   arc        violates registers-all, liveness; may violate query-complete: likewise, and pods may be ready before
 --              they know the manifest
@@ -21,7 +22,9 @@ return {
   cluster = { writers = 3, readers = 0 },
   closing = "short",
   expect = { lost = 0 },
-  breaks = { ["phase2.."] = "registers-all" },
+  breaks = { ["phase2..arc-26.09"] = "registers-all" },
+  source = "Fixed in 27.01: a journal retries the registration until there is a new leader "
+    .. "(registration_outbox.go, run).",
 
   run = function(c)
     local set = c:statefulset{

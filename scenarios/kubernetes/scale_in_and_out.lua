@@ -10,6 +10,7 @@
 -- Verdicts, with seeds 1 to 20:
 --   current    passes
 --   arc-27.01  violates liveness: the deleted files stay until the sweep
+--   arc-27.01  violates liveness: the old claims bring the deleted files back for up to 20 minutes
 --   arc-26.09  violates no-resurrection, liveness: the old claims bring the deleted files back
 --   arc        violates no-resurrection, liveness: likewise
 --   phase3     violates no-resurrection, query-complete, liveness: likewise, and pods are ready before they have the
@@ -25,7 +26,8 @@ return {
   closing = "short",
   expect = { lost = 0 },
   breaks = { ["phase2..arc-26.09"] = "no-resurrection", ["arc-27.01.."] = "liveness" },
-  source = "Fixed in 27.01: a sweep removes the files, but only after 15 minutes (stale_local.go, staleLocalPass).",
+  source = "In 27.01 a sweep removes the deleted files, but only after up to 20 minutes "
+    .. "(stale_local.go, staleLocalPass).",
 
   run = function(c)
     local old = c:flush{ files = 5, bytes = "4KiB" }

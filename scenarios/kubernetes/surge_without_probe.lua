@@ -31,6 +31,8 @@ return {
   closing = "short",
   expect = { lost = 0 },
   breaks = { ["phase2.."] = "last-copy" },
+  source = "Stays in 27.01: coordinator.go, Stop, does not wait until a peer has the node's "
+    .. "files.",
 
   run = function(c)
     local paths = load.registered(c)

@@ -24,6 +24,8 @@ return {
   closing = "short",
   expect = { lost = 0 },
   breaks = { ["phase2..arc"] = "converges", ["arc-26.09.."] = "query-complete" },
+  source = "Stays in 27.01: only writers vote (coordinator.go, handleJoinRequest), and catch-up "
+    .. "ends without a leader (runCatchUpOnce).",
 
   run = function(c)
     local old = c:flush{ files = c.params.files, bytes = "4KiB" }
