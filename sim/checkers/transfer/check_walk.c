@@ -152,7 +152,10 @@ static void check_accounted(struct check_pod *pod, struct rp_view path)
 static void on_end(struct check_pod *pod, const struct rp_observation *seen)
 {
     bool is_completed = seen->value2 == 1;
-    if (is_completed && (pod->process.is_stopping || pod->process.observed[seen->kind].count > 1)) {
+    /* Arc's stop registers files first, and the walk continues meanwhile. */
+    bool is_cancelled =
+        pod->process.is_stopping && check_traits(pod)->stop_order == RP_STOP_DRAINS_FIRST;
+    if (is_completed && (is_cancelled || pod->process.observed[seen->kind].count > 1)) {
         check_violate(pod, SIM_PROP_WALK_COMPLETE, "walk-end",
                       "catch-up is reported as complete after its end or cancellation");
     } else if (is_completed && has_seen(pod, RP_SEE_WALK_BEGIN)) {
