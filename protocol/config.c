@@ -197,6 +197,10 @@ static const struct row ROWS[] = {
     ROW_TEXT("wal.ack_mode", wal_ack_mode, "auto", "",
              "when a write is acknowledged: with auto and durable after the write-ahead log is "
              "synced, in every sync mode; with queued at once"),
+    ROW_BOOL("failover_enabled", is_failover_enabled, "false",
+             "whether the leader replaces a primary writer that has failed"),
+    ROW_S("failover_cooldown", failover_cooldown_ns, "60",
+          "time after a failover in which its leader begins no other"),
     {{"ingest_fence_after_ms", RP_CONFIG_INTEGER, "ms", "0", "<= 0: derived from the health checks",
       "time without contact to the leader after which a writer refuses writes"},
      .type = FIELD_DURATION_OFF,

@@ -35,6 +35,8 @@ struct rp_config {
     uint32_t replication_catchup_queue_high_water_ppm; /* 0.8 = 800000; integer by decision */
     bool is_query_gate_on_catchup;
     bool is_raft_pre_vote;
+    bool is_failover_enabled;
+    rp_time_ns failover_cooldown_ns;
     bool is_stale_local_sweep;
     uint32_t stale_local_sweep_max_ppm;
     /* reconciliation.* (behaviour.md 12.3) */

@@ -89,6 +89,7 @@ static const struct rp_key_use PHASE2_KEYS[] = {
     {"raft_pre_vote", IGNORED, NULL},
     {"ingest_fence_after_ms", IGNORED, NULL},
     {"write_forward_timeout_ms", IGNORED, NULL},
+    {"failover_", IGNORED, "always replaces a failed primary writer"},
     {"stale_local_sweep", IGNORED, NULL},
     {"wal.ack_mode", IGNORED, NULL},
     {"auth.", IGNORED, "opens HTTP at once"},
@@ -325,6 +326,8 @@ static const struct rp_known_defect ARC_27_01_DEFECTS[] = {
                   "an old and a new voter may elect nobody",
      "stale_local.go, observeListed; coordinator.go, handleFetchFile; hashicorp/raft 1.7.3, preElectSelf"},
     {"stays-complete", "7.3: a file that was damaged in place counts as present", "stale_local.go, observeListed"},
+    {"refuses-alone", "2: a writer without a leader refuses clients only with failover and three voters, and still "
+                      "stores files", "ingest_fence.go, evaluate"},
     {0},
 };
 
@@ -332,6 +335,8 @@ static const struct rp_key_use ARC_27_01_KEYS[] = {
     {"raft_pre_vote", USED, "nodes of older releases do not answer pre-votes"},
     {"ingest_fence_after_ms", USED, FOR_CLIENTS},
     {"write_forward_timeout_ms", USED, FOR_CLIENTS},
+    {"failover_enabled", USED, "in a simulation it is on unless it is set; the license is assumed to allow it"},
+    {"failover_cooldown", USED, NULL},
     {"stale_local_sweep", USED, NULL},
     {"wal.ack_mode", USED, FOR_CLIENTS},
     {"shutdown_timeout", USED, "a fifth of it, and at most 10 s, is the pause after SIGTERM; the default and 0 mean 30"},
@@ -341,6 +346,7 @@ static const struct rp_key_use ARC_27_01_KEYS[] = {
 static const struct rp_ingest_rules ARC_27_01_INGEST[] = {
     {.has_buffer = true, .awaits_leader = true, .wal_recovers = true, .honours_shutdown_timeout = true,
      .has_ready_write = true, .registers_last_flush = true,
+     .has_ready_read = true, .guards_metrics = true, .fences_writes = true,
      .has_ack_mode = true, .flushes_replayed_rows = true},
     {0},
 };
@@ -353,6 +359,7 @@ static const struct rp_ingest_rules ARC_27_01_INGEST[] = {
     .traits.copy_journal = RP_COPY_JOURNAL_HASHES,                                                 \
     .traits.no_peers = RP_NO_PEERS_FAILS_AFTER_BACKOFF,                                            \
     .traits.resume = RP_RESUME_PART_AT_ONCE,                                                       \
+    .traits.failover = RP_FAILOVER_COUNTED,                                                        \
     .keys = ARC_27_01_KEYS,                                                                        \
     .model.has_staging = true,                                                                     \
     .traits.compaction_commit = RP_COMMIT_STAGED,                                                  \
@@ -384,6 +391,7 @@ static const struct rp_key_use CURRENT_KEYS[] = {
     {"raft_pre_vote", IGNORED, NULL},
     {"ingest_fence_after_ms", IGNORED, NULL},
     {"write_forward_timeout_ms", IGNORED, NULL},
+    {"failover_", IGNORED, "always replaces a failed primary writer"},
     {"stale_local_sweep", IGNORED, NULL},
     {"auth.", IGNORED, "has no API for clients"},
     {"ingest.", IGNORED, "has no buffer"},

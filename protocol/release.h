@@ -206,6 +206,9 @@ enum rp_stalled_port { RP_STALLED_PORT_OPEN, RP_STALLED_PORT_BLOCKED };
 enum rp_leave_rule { RP_LEAVE_REMOVES, RP_LEAVE_MARKS };
 /* A change of the primary writer leaves the registry as it is, or registers the node again like any other change. */
 enum rp_promotion { RP_PROMOTION_KEEPS_HEALTH, RP_PROMOTION_REGISTERS };
+/* How the primary writer is chosen: like the active compactor, or as in node_failover.c. With HANDED_OVER, a primary
+ * that leads also promotes another writer before it stops. */
+enum rp_failover { RP_FAILOVER_AT_HEALTH_CHECK, RP_FAILOVER_COUNTED, RP_FAILOVER_HANDED_OVER };
 /* behaviour.md 9.3: heartbeats carry and need a MAC. */
 enum rp_heartbeat_auth { RP_HEARTBEAT_OPEN, RP_HEARTBEAT_SIGNED };
 /* Is a peer what its heartbeat says of it? The text is under no MAC; who leaves says so in a notice. */
@@ -385,6 +388,7 @@ struct rp_traits {
     enum rp_stalled_port stalled_port;
     enum rp_leave_rule leave_rule;
     enum rp_promotion promotion;
+    enum rp_failover failover;
     enum rp_undialled_leader undialled_leader;
     enum rp_node_memory node_memory;
     enum rp_shared_name shared_name;

@@ -175,6 +175,14 @@ static void ask_older_voters(struct rp_traits *traits)
     }
 }
 
+/* protocol/node/membership/node_failover.c. In the other releases a standby takes writes, so no hand-over is needed. */
+static void hand_over_primary_at_stop(struct rp_traits *traits)
+{
+    if (traits->failover == RP_FAILOVER_COUNTED) {
+        traits->failover = RP_FAILOVER_HANDED_OVER;
+    }
+}
+
 /* Arc's pull request 595 */
 static void keep_wal_at_start(struct rp_ingest_rules *rules)
 {
@@ -210,6 +218,9 @@ static const struct rp_defect DEFECTS[] = {
     {"ready-before-catch-up",
      "/ready succeeds while the query gate still refuses queries, so Kubernetes goes on to stop the next pod",
      "reference-ready-before-catch-up", "no_reader", .fix_ingest = fail_ready_while_gated},
+    {"no-primary-handover",
+     "a stopping primary writer that leads does not hand over its role, so all writes are refused until it is replaced",
+     "reference-stopped-primary-keeps-its-role", "no_writer", .fix_traits = hand_over_primary_at_stop},
     {"no-leadership-transfer",
      "a stopping leader exits without transferring leadership, and keeps its vote",
      "reference-stopped-leader-keeps-its-vote", "no_leader stuck", .fix_traits = transfer_leadership_at_stop},

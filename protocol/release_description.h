@@ -46,6 +46,9 @@ struct rp_ingest_rules {
     bool registers_last_flush;     /* otherwise that flush comes after consensus has stopped */
     bool honours_shutdown_timeout; /* otherwise a stop has 30 s */
     bool has_ready_write;          /* the HTTP path /ready/write exists */
+    bool has_ready_read;           /* the HTTP path /ready/read exists */
+    bool guards_metrics;           /* with authentication, the paths of metrics need a token */
+    bool fences_writes;            /* only the primary writer takes writes (sim/workload/fence.h) */
     bool ready_follows_gate;       /* /ready fails while the query gate refuses queries */
 };
 

@@ -272,7 +272,7 @@
 ---@field sizeLimit? replisim.Size # above it the pod is evicted
 
 ---@class (exact) replisim.Cluster.statefulset.startupProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, and "/ready/write" does so on the primary writer only, from Arc 26.09.2 on
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write"|"/ready/read" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, as does "/ready/read" from Arc 27.01 on; "/ready/write" needs a primary writer that takes writes, and Arc 26.09.2 or later
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -280,7 +280,7 @@
 ---@field failureThreshold? replisim.Count
 
 ---@class (exact) replisim.Cluster.statefulset.readinessProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, and "/ready/write" does so on the primary writer only, from Arc 26.09.2 on
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write"|"/ready/read" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, as does "/ready/read" from Arc 27.01 on; "/ready/write" needs a primary writer that takes writes, and Arc 26.09.2 or later
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -288,7 +288,7 @@
 ---@field failureThreshold? replisim.Count
 
 ---@class (exact) replisim.Cluster.statefulset.livenessProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, and "/ready/write" does so on the primary writer only, from Arc 26.09.2 on
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write"|"/ready/read" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, as does "/ready/read" from Arc 27.01 on; "/ready/write" needs a primary writer that takes writes, and Arc 26.09.2 or later
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -345,7 +345,7 @@
 ---@field sizeLimit? replisim.Size # above it the pod is evicted
 
 ---@class (exact) replisim.Cluster.deployment.startupProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, and "/ready/write" does so on the primary writer only, from Arc 26.09.2 on
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write"|"/ready/read" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, as does "/ready/read" from Arc 27.01 on; "/ready/write" needs a primary writer that takes writes, and Arc 26.09.2 or later
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -353,7 +353,7 @@
 ---@field failureThreshold? replisim.Count
 
 ---@class (exact) replisim.Cluster.deployment.readinessProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, and "/ready/write" does so on the primary writer only, from Arc 26.09.2 on
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write"|"/ready/read" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, as does "/ready/read" from Arc 27.01 on; "/ready/write" needs a primary writer that takes writes, and Arc 26.09.2 or later
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -361,7 +361,7 @@
 ---@field failureThreshold? replisim.Count
 
 ---@class (exact) replisim.Cluster.deployment.livenessProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, and "/ready/write" does so on the primary writer only, from Arc 26.09.2 on
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write"|"/ready/read" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, as does "/ready/read" from Arc 27.01 on; "/ready/write" needs a primary writer that takes writes, and Arc 26.09.2 or later
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -838,7 +838,7 @@
 ---@field sizeLimit? replisim.Size # above it the pod is evicted
 
 ---@class (exact) replisim.Controller.rollout.startupProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, and "/ready/write" does so on the primary writer only, from Arc 26.09.2 on
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write"|"/ready/read" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, as does "/ready/read" from Arc 27.01 on; "/ready/write" needs a primary writer that takes writes, and Arc 26.09.2 or later
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -846,7 +846,7 @@
 ---@field failureThreshold? replisim.Count
 
 ---@class (exact) replisim.Controller.rollout.readinessProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, and "/ready/write" does so on the primary writer only, from Arc 26.09.2 on
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write"|"/ready/read" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, as does "/ready/read" from Arc 27.01 on; "/ready/write" needs a primary writer that takes writes, and Arc 26.09.2 or later
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -854,7 +854,7 @@
 ---@field failureThreshold? replisim.Count
 
 ---@class (exact) replisim.Controller.rollout.livenessProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, and "/ready/write" does so on the primary writer only, from Arc 26.09.2 on
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write"|"/ready/read" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, as does "/ready/read" from Arc 27.01 on; "/ready/write" needs a primary writer that takes writes, and Arc 26.09.2 or later
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -927,7 +927,7 @@
 ---@field sizeLimit? replisim.Size # above it the pod is evicted
 
 ---@class (exact) replisim.Controller.patch.startupProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, and "/ready/write" does so on the primary writer only, from Arc 26.09.2 on
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write"|"/ready/read" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, as does "/ready/read" from Arc 27.01 on; "/ready/write" needs a primary writer that takes writes, and Arc 26.09.2 or later
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -935,7 +935,7 @@
 ---@field failureThreshold? replisim.Count
 
 ---@class (exact) replisim.Controller.patch.readinessProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, and "/ready/write" does so on the primary writer only, from Arc 26.09.2 on
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write"|"/ready/read" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, as does "/ready/read" from Arc 27.01 on; "/ready/write" needs a primary writer that takes writes, and Arc 26.09.2 or later
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration
@@ -943,7 +943,7 @@
 ---@field failureThreshold? replisim.Count
 
 ---@class (exact) replisim.Controller.patch.livenessProbe
----@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, and "/ready/write" does so on the primary writer only, from Arc 26.09.2 on
+---@field path? "/healthz"|"/readyz"|"/health"|"/ready"|"/ready/write"|"/ready/read" # "/readyz" is `n:ready()`; Arc's "/ready" succeeds until SIGTERM, as does "/ready/read" from Arc 27.01 on; "/ready/write" needs a primary writer that takes writes, and Arc 26.09.2 or later
 ---@field initialDelaySeconds? replisim.Duration
 ---@field periodSeconds? replisim.Duration
 ---@field timeoutSeconds? replisim.Duration

@@ -12,6 +12,7 @@ return {
   closing = "short",
   expect = { at_most = { no_reader = "5s" } },
   breaks = { ["arc-26.09.."] = "scenario-check" },
+  source = "Stays in 27.01: internal/api/server.go, readinessProblem. /ready/read ignores catch-up too.",
 
   run = function(c)
     local is_arc = c:node("reader-1").release ~= "current"

@@ -259,13 +259,13 @@ void sim_world_spec_init(struct sim_world_spec *spec)
     spec->storage.latency_ns = (struct sim_range){50 * RP_NS_PER_US, 200 * RP_NS_PER_US};
     spec->storage.capacity_bytes = 1024 * GIB;
     spec->limit_ns = 30 * 60 * RP_NS_PER_S;
-    /* A simulated cluster replicates unless the scenario says otherwise. */
+    /* A simulated cluster replicates and fails over unless the scenario says otherwise. */
     struct rp_config *config = &spec->cluster.config;
     char note[160];
     sim_must_succeed(rp_config_init(config, sim_libc_alloc()));
     sim_must_succeed(rp_config_set_text(config, rp_view_text("shared_secret"),
                                         rp_view_text("the secret of the simulated cluster"), note));
-    config->is_enabled = config->is_replication_enabled = true;
+    config->is_enabled = config->is_replication_enabled = config->is_failover_enabled = true;
     RP_FOR_EACH_RELEASE (release) {
         spec->cluster.traits[release] = *rp_release_traits(release);
     }

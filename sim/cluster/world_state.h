@@ -89,9 +89,11 @@ struct sim_pod {
     bool is_in_service;  /* the pod's supervisor routes queries to it */
     bool is_draining;    /* the process is terminating, and was in service when that began */
     bool is_http_closed; /* the process answers neither clients nor probes; only with c:clients */
-    bool is_refusing_writes;             /* the last write of a client to this process failed */
-    const char *controller;              /* borrowed: the name of its pod's controller, or NULL */
-    struct sim_ingest *ingest;           /* the buffers and the write-ahead log, or NULL */
+    bool is_refusing_writes;   /* the last write of a client to this process failed */
+    bool is_fenced;            /* the process takes no writes itself; only with c:clients */
+    struct sim_fence *fence;   /* held by the world; NULL until a process has had a fence */
+    const char *controller;    /* borrowed: the name of its pod's controller, or NULL */
+    struct sim_ingest *ingest; /* the buffers and the write-ahead log, or NULL */
     struct sim_service_pod *service_pod; /* borrowed: the record of its Kubernetes pod, or NULL */
     struct sim_pod_answers answers;
     rp_time_ns refusing_until_ns; /* see sim_ledger_refused */

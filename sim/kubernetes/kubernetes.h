@@ -40,11 +40,15 @@ enum sim_probe_kind { SIM_PROBE_STARTUP, SIM_PROBE_READINESS, SIM_PROBE_LIVENESS
 
 /* The condition that a probe's path tests. */
 enum sim_probe_test {
-    SIM_PROBE_ANSWERS,   /* /healthz and /health: the process answers */
-    SIM_PROBE_SERVES,    /* /ready: the process answers and has not received SIGTERM */
-    SIM_PROBE_CAUGHT_UP, /* /readyz: the node has also finished its catch-up */
-    SIM_PROBE_IS_PRIMARY /* /ready/write: as /ready, and the node is the primary writer */
+    SIM_PROBE_ANSWERS,     /* /healthz and /health: the process answers */
+    SIM_PROBE_SERVES,      /* /ready: the process answers and has not received SIGTERM */
+    SIM_PROBE_CAUGHT_UP,   /* /readyz: the node has also finished its catch-up */
+    SIM_PROBE_IS_PRIMARY,  /* /ready/write: as /ready, and the node takes writes as the primary */
+    SIM_PROBE_SERVES_READS /* /ready/read: as /ready, in the versions that have the path */
 };
+
+/* Returns true if the node would pass this test now. SIM_PROBE_ANSWERS assumes that its process runs. */
+bool sim_probe_passes(struct sim_pod *node, enum sim_probe_test test);
 
 struct sim_probe_spec {
     bool is_set;

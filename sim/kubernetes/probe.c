@@ -182,6 +182,35 @@ static void record_probe_failure(struct kube_pod *pod, enum sim_probe_kind kind)
     }
 }
 
+/* A writer with a fence goes by its own manifest, so it stays the primary while there is no leader. */
+static bool takes_writes_as_primary(struct sim_pod *node)
+{
+    if (!sim_pod_ingest_rules(node)->fences_writes) {
+        return sim_world_primary_writer(sim_pod_world(node)) == node;
+    }
+    const struct rp_manifest *manifest = sim_pod_manifest(node);
+    const struct rp_node_record *primary =
+        manifest == NULL ? NULL : rp_manifest_primary_writer(manifest);
+    return primary != NULL && rp_view_equal(primary->id, sim_pod_goes_by(node)) &&
+           !node->is_fenced && passes_ready_probe(node);
+}
+
+bool sim_probe_passes(struct sim_pod *node, enum sim_probe_test test)
+{
+    const struct rp_ingest_rules *rules = sim_pod_ingest_rules(node);
+    if (node->is_http_closed) {
+        return false;
+    }
+    switch (test) {
+    case SIM_PROBE_SERVES: return passes_ready_probe(node);
+    case SIM_PROBE_CAUGHT_UP: return sim_pod_is_ready(node);
+    case SIM_PROBE_IS_PRIMARY: return rules->has_ready_write && takes_writes_as_primary(node);
+    case SIM_PROBE_SERVES_READS: return rules->has_ready_read && passes_ready_probe(node);
+    case SIM_PROBE_ANSWERS: break;
+    }
+    return true;
+}
+
 static bool node_passes_probe(struct sim_pod *node, enum sim_probe_test test)
 {
     if (test == SIM_PROBE_CAUGHT_UP && sim_pod_release(node) != RP_RELEASE_CURRENT) {
@@ -189,15 +218,7 @@ static bool node_passes_probe(struct sim_pod *node, enum sim_probe_test test)
                        "The simulated probes wait for catch-up, but Arc's probes do not. To "
                        "simulate Arc, set path = \"/ready\" in place of the default, /readyz.");
     }
-    switch (test) {
-    case SIM_PROBE_SERVES: return passes_ready_probe(node);
-    case SIM_PROBE_CAUGHT_UP: return sim_pod_is_ready(node);
-    case SIM_PROBE_IS_PRIMARY:
-        return sim_pod_ingest_rules(node)->has_ready_write &&
-               sim_world_primary_writer(sim_pod_world(node)) == node;
-    case SIM_PROBE_ANSWERS: break;
-    }
-    return true;
+    return sim_probe_passes(node, test);
 }
 
 /* Runs the probe if it is due. A paused process has until the probe's timeout to answer. */

@@ -3,11 +3,13 @@
 #include "protocol/base/list.h"
 #include "sim/base/memory.h"
 #include "sim/cluster/world_state.h"
+#include "sim/workload/fence.h"
 #include "sim/workload/ingest.h"
 #include "sim/workload/workload.h"
 
 #define WRITE_COUNT_MAX 1000000u
 #define ANY_SERVICE     SIZE_MAX
+#define FORWARD_POLL_NS (100 * RP_NS_PER_MS)
 
 struct sim_clients {
     struct sim_world *world;
@@ -16,18 +18,22 @@ struct sim_clients {
     struct sim_rng rng;
     size_t turn; /* the index of the pod that is asked first for the next write */
     bool is_stopped;
-    struct direct_write *oldest, *newest; /* the writes that wait for an answer */
-    bool is_kept_waiting;                 /* the oldest of them is overdue */
+    struct waiting_write *oldest, *newest; /* the writes that wait for an answer */
+    bool is_kept_waiting;                  /* the oldest of them is overdue */
     struct sim_clients *next;
 };
 
-/* A write to a node without a buffer, which acknowledges it after the flush. */
-struct direct_write {
+/* A write to a node without a buffer, which acknowledges it after the flush, or a forwarded write that hangs. */
+struct waiting_write {
     struct sim_clients *clients;
     struct sim_pod *pod;
     uint64_t life;
     rp_time_ns overdue_ns; /* true time at which a client would stop waiting */
-    struct direct_write *previous, *next;
+    /* These three are set if `pod` has forwarded the write. */
+    struct sim_pod *writer;
+    uint64_t size_bytes;
+    rp_time_ns timeout_at_ns;
+    struct waiting_write *previous, *next;
 };
 
 /* ---- Routing ----------------------------------------------------------------------------------- */
@@ -66,40 +72,51 @@ static bool is_listening(const struct sim_pod *pod)
                                          sim_pod_ingest_rules(pod)->has_buffer));
 }
 
-/* Returns the writer that gets a write which is sent to this pod, or NULL. Standby and isolated writers take it
+/* Returns what becomes of a write that is sent to this pod. Without a fence, standby and isolated writers take it
  * themselves, and other roles forward it to the primary. */
-static struct sim_pod *route(const struct sim_clients *clients, size_t service_index,
-                             struct sim_pod *pod)
+static struct sim_write_route route(const struct sim_clients *clients, size_t service_index,
+                                    struct sim_pod *pod, uint64_t size_bytes)
 {
+    const struct sim_write_route none = {SIM_WRITE_NO_CONNECTION, NULL};
     const struct sim_selector *service = &clients->spec.writes;
     const bool is_selected =
         service->count == 0 ? is_writer(pod) : selects(service, service_index, pod);
     const bool is_connected =
         pod->is_draining ? !clients->spec.leaves_at_sigterm : sim_pod_is_in_service(pod);
     if (!is_selected || !is_connected || !is_listening(pod)) {
-        return NULL;
+        return none;
+    }
+    if (sim_pod_ingest_rules(pod)->fences_writes) {
+        return sim_fence_route(pod, size_bytes);
     }
     if (is_writer(pod)) {
-        return pod;
+        return (struct sim_write_route){SIM_WRITE_ACCEPTED, pod};
     }
     struct sim_pod *primary = sim_world_primary_writer(clients->world);
-    const bool is_reachable = primary != NULL && is_listening(primary) &&
-                              !sim_net_is_cut(clients->world->net, pod->site, primary->site);
-    return is_reachable ? primary : NULL;
+    if (primary == NULL || !is_listening(primary) ||
+        sim_net_is_cut(clients->world->net, pod->site, primary->site)) {
+        return none;
+    }
+    return (struct sim_write_route){primary->is_fenced ? SIM_WRITE_REFUSED : SIM_WRITE_ACCEPTED,
+                                    primary};
 }
 
-static struct sim_pod *next_writer(struct sim_clients *clients)
+/* Routes a write through the next pod that takes a connection, and stores that pod in `pod_out`. */
+static struct sim_write_route route_next(struct sim_clients *clients, uint64_t size_bytes,
+                                         struct sim_pod **pod_out)
 {
     const struct sim_world *world = clients->world;
     for (size_t step = 0; step < world->pod_count; step += 1) {
         const size_t index = (clients->turn + step) % world->pod_count;
-        struct sim_pod *writer = route(clients, ANY_SERVICE, world->pods[index]);
-        if (writer != NULL) {
+        const struct sim_write_route found =
+            route(clients, ANY_SERVICE, world->pods[index], size_bytes);
+        if (found.fate != SIM_WRITE_NO_CONNECTION) {
             clients->turn = index + 1;
-            return writer;
+            *pod_out = world->pods[index];
+            return found;
         }
     }
-    return NULL;
+    return (struct sim_write_route){SIM_WRITE_NO_CONNECTION, NULL};
 }
 
 /* ---- What the ledger asks ---------------------------------------------------------------------- */
@@ -115,15 +132,19 @@ static bool is_queried(void *context, size_t set_index, const struct sim_pod *po
                                : selects(service, set_index, pod);
 }
 
+/* A Service keeps sending writes to a pod whose fence refuses them, so one such pod is an outage. */
 static bool has_accepting_writer(const struct sim_clients *clients, size_t service_index)
 {
+    bool has_writer = false;
     for (size_t index = 0; index < clients->world->pod_count; index += 1) {
-        const struct sim_pod *writer = route(clients, service_index, clients->world->pods[index]);
-        if (writer != NULL && !writer->is_refusing_writes) {
-            return true;
+        const struct sim_write_route found = route(
+            clients, service_index, clients->world->pods[index], clients->spec.size_bytes.high);
+        if (found.fate == SIM_WRITE_REFUSED || found.fate == SIM_WRITE_HANGS) {
+            return false;
         }
+        has_writer |= found.fate == SIM_WRITE_ACCEPTED && !found.writer->is_refusing_writes;
     }
-    return false;
+    return has_writer;
 }
 
 static bool is_each_service_accepting(const struct sim_clients *clients)
@@ -169,9 +190,17 @@ static void update_waiting(void *context, uint64_t argument)
     }
 }
 
+static void end_waiting(struct waiting_write *write)
+{
+    struct sim_clients *clients = write->clients;
+    RP_QUEUE_REMOVE(clients->oldest, clients->newest, write);
+    update_waiting(clients, 0);
+    sim_world_let_go(clients->world, write);
+}
+
 static void on_direct_write_done(void *context, int error, const struct sim_flush_result *result)
 {
-    struct direct_write *write = context;
+    struct waiting_write *write = context;
     struct sim_clients *clients = write->clients;
     clients->status.acknowledged_count += result->path_count;
     clients->status.file_count += result->path_count;
@@ -181,20 +210,24 @@ static void on_direct_write_done(void *context, int error, const struct sim_flus
         write->pod->is_refusing_writes = error != 0;
         sim_service_changed(clients->world);
     }
-    RP_QUEUE_REMOVE(clients->oldest, clients->newest, write);
-    update_waiting(clients, 0);
-    sim_world_let_go(clients->world, write);
+    end_waiting(write);
+}
+
+static struct waiting_write *begin_waiting(struct sim_clients *clients, struct sim_pod *pod)
+{
+    struct waiting_write *write = sim_world_hold(clients->world, sizeof *write);
+    const rp_time_ns tolerance_ns = clients->world->spec.lag_tolerance_ns;
+    *write = (struct waiting_write){
+        clients, pod, pod->life, .overdue_ns = sim_world_true_now(clients->world) + tolerance_ns};
+    RP_QUEUE_APPEND(clients->oldest, clients->newest, write);
+    (void)sim_world_after(clients->world, tolerance_ns, SIM_EVENT_WORKLOAD, update_waiting, clients,
+                          0);
+    return write;
 }
 
 static void write_directly(struct sim_clients *clients, struct sim_pod *pod, uint64_t size_bytes)
 {
-    struct direct_write *write = sim_world_hold(clients->world, sizeof *write);
-    const rp_time_ns tolerance_ns = clients->world->spec.lag_tolerance_ns;
-    *write = (struct direct_write){clients, pod, pod->life,
-                                   .overdue_ns = sim_world_true_now(clients->world) + tolerance_ns};
-    RP_QUEUE_APPEND(clients->oldest, clients->newest, write);
-    (void)sim_world_after(clients->world, tolerance_ns, SIM_EVENT_WORKLOAD, update_waiting, clients,
-                          0);
+    struct waiting_write *write = begin_waiting(clients, pod);
     const struct sim_flush_spec spec = {.file_count = 1,
                                         .size_bytes = {size_bytes, size_bytes},
                                         .measurement = clients->spec.measurement};
@@ -203,12 +236,10 @@ static void write_directly(struct sim_clients *clients, struct sim_pod *pod, uin
         pod, &spec, &(struct sim_flush_wait){on_direct_write_done, write}, note));
 }
 
-void sim_clients_write(struct sim_clients *clients)
+/* Gives a write to the writer, or counts it as refused if that is NULL. */
+static void deliver(struct sim_clients *clients, struct sim_pod *writer, uint64_t size_bytes)
 {
     const struct sim_clients_spec *spec = &clients->spec;
-    const uint64_t size_bytes = sim_rng_range(&clients->rng, spec->size_bytes);
-    struct sim_pod *writer = next_writer(clients);
-    clients->status.write_count += 1;
     if (writer == NULL) {
         clients->status.refused_count += 1;
         sim_ledger_refused(clients->world, NULL);
@@ -220,6 +251,47 @@ void sim_clients_write(struct sim_clients *clients)
     } else {
         write_directly(clients, writer, size_bytes);
     }
+}
+
+/* Ends a forwarded write once its writer answers, one of the two processes ends, or its time is up. */
+static void poll_forwarded_write(void *context, uint64_t writer_life)
+{
+    struct waiting_write *write = context;
+    struct sim_clients *clients = write->clients;
+    struct sim_world *world = clients->world;
+    if (world->run->phase != SIM_PHASE_STORY) {
+        return;
+    }
+    const bool is_open = write->pod->life == write->life && write->pod->node != NULL &&
+                         write->writer->life == writer_life &&
+                         sim_world_true_now(world) < write->timeout_at_ns;
+    const enum sim_write_fate fate =
+        is_open ? sim_fence_forward(write->pod, write->writer) : SIM_WRITE_REFUSED;
+    if (fate == SIM_WRITE_HANGS) {
+        (void)sim_world_after(world, FORWARD_POLL_NS, SIM_EVENT_WORKLOAD, poll_forwarded_write,
+                              write, writer_life);
+        return;
+    }
+    deliver(clients, fate == SIM_WRITE_ACCEPTED ? write->writer : NULL, write->size_bytes);
+    end_waiting(write);
+}
+
+void sim_clients_write(struct sim_clients *clients)
+{
+    const uint64_t size_bytes = sim_rng_range(&clients->rng, clients->spec.size_bytes);
+    struct sim_pod *pod = NULL;
+    const struct sim_write_route found = route_next(clients, size_bytes, &pod);
+    clients->status.write_count += 1;
+    if (found.fate != SIM_WRITE_HANGS) {
+        deliver(clients, found.fate == SIM_WRITE_ACCEPTED ? found.writer : NULL, size_bytes);
+        return;
+    }
+    struct waiting_write *write = begin_waiting(clients, pod);
+    write->writer = found.writer;
+    write->size_bytes = size_bytes;
+    write->timeout_at_ns =
+        sim_world_true_now(clients->world) + sim_fence_forward_timeout(pod, found.writer);
+    poll_forwarded_write(write, found.writer->life);
 }
 
 static void on_write_due(void *context, uint64_t argument)
@@ -307,7 +379,7 @@ struct sim_clients_status sim_clients_status(const struct sim_clients *clients)
 void sim_clients_end(struct sim_world *world)
 {
     for (const struct sim_clients *each = world->clients; each != NULL; each = each->next) {
-        for (const struct direct_write *write = each->oldest; write != NULL; write = write->next) {
+        for (const struct waiting_write *write = each->oldest; write != NULL; write = write->next) {
             sim_ledger_unanswered(world);
         }
     }

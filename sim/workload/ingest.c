@@ -4,6 +4,7 @@
 #include "protocol/wire/path.h"
 #include "sim/base/memory.h"
 #include "sim/cluster/world_state.h"
+#include "sim/workload/fence.h"
 #include "sim/workload/workload.h"
 
 /* These are Arc's constants and defaults. */
@@ -390,6 +391,7 @@ static struct sim_ingest *attach(struct sim_pod *pod)
 {
     const struct rp_ingest_rules *rules = sim_pod_ingest_rules(pod);
     const struct rp_config *config = &pod->config;
+    sim_fence_attach(pod);
     if (!rules->has_buffer) {
         return NULL;
     }

@@ -48,6 +48,7 @@ unregistered-after-restart 26.09.4 nothing-forgotten
 last-flush-stays-behind 26.09.4 last-copy
 compaction-not-atomic 26.09.4 rows-stay
 ready-before-catch-up 26.09.4 scenario-check
+no-primary-handover 27.01.1 scenario-check
 no-leadership-transfer 26.09.4 liveness
 catch-up-without-leader 26.09.4 query-complete
 lost-file-blocks-queries 26.09.4 scenario-check

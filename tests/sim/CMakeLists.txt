@@ -63,11 +63,13 @@ replisim_add_test(sim.longer_log SOURCES consensus/test_longer_log.c consensus/c
 replisim_add_test(sim.history SOURCES cluster/test_history.c LINK replisim_script LABELS sim TIMEOUT 120)
 add_test(NAME sim.clients
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/workload/clients.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
+add_test(NAME sim.fence
+    COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/workload/fence.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
 add_test(NAME sim.clients.random
     COMMAND replisim sweep ${CMAKE_CURRENT_SOURCE_DIR}/stories/clients_random.lua --seeds 1..8 --quiet)
 add_test(NAME sim.clients.random.many_seeds
     COMMAND replisim sweep ${CMAKE_CURRENT_SOURCE_DIR}/stories/clients_random.lua --seeds 9..500 --quiet)
-set_tests_properties(sim.clients sim.clients.random PROPERTIES LABELS sim TIMEOUT 120)
+set_tests_properties(sim.clients sim.fence sim.clients.random PROPERTIES LABELS sim TIMEOUT 120)
 set_tests_properties(sim.clients.random.many_seeds PROPERTIES LABELS long TIMEOUT 900)
 replisim_add_test(sim.service SOURCES cluster/test_service.c LINK replisim_script LABELS sim slow TIMEOUT 120)
 replisim_add_test(sim.ledger SOURCES cluster/test_ledger.c LINK replisim_script)

@@ -305,12 +305,14 @@ void node_health_start(struct rp_node *node)
     node_timer_init(&node->membership->health_timer, on_health_timer, node);
     node_consensus_call_init(&node->membership->hand_over_call, node, on_handed_over, node);
     node_arm_after(node, &node->membership->health_timer, node->config.health_check_interval_ns);
+    node_failover_start(node);
     send_heartbeats(node);
 }
 
 void node_health_stop(struct rp_node *node)
 {
     node_disarm(node, &node->membership->health_timer);
+    node_disarm(node, &node->membership->failover.timer);
 }
 
 /* ---- Received --------------------------------------------------------------------------------- */

@@ -24,6 +24,9 @@ static void on_peer_changed(void *context, const struct rp_peer *peer, enum rp_p
     struct rp_node *node = context;
     NODE_SEE(node, .kind = RP_SEE_PEER, .peer_id = peer->id, .peer_address = peer->address,
              .code = rp_view_text(rp_peer_state_name(peer->state)), .value = (uint64_t)change);
+    if (change == RP_PEER_FAILED) {
+        node_failover_peer_failed(node, peer);
+    }
     if (change == RP_PEER_RESTARTED || peer->state == RP_PEER_LEAVING) {
         node_pull_peer_ended(node, peer->id);
     }
@@ -168,7 +171,9 @@ void node_roles_check(struct rp_node *node)
         return;
     }
     fail_over_role_if_needed(node, RP_CMD_ASSIGN_COMPACTOR, "compactor", 1);
-    fail_over_role_if_needed(node, RP_CMD_PROMOTE_WRITER, "writer", 2);
+    if (node->traits->failover == RP_FAILOVER_AT_HEALTH_CHECK) {
+        fail_over_role_if_needed(node, RP_CMD_PROMOTE_WRITER, "writer", 2);
+    }
 }
 
 /* ---- Work and set-up --------------------------------------------------------------------------- */

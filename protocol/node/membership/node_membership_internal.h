@@ -17,6 +17,15 @@ struct membership_proposal {
     bool has_succeeded; /* at least once in this process */
 };
 
+struct node_failover {
+    struct rp_timer timer;
+    struct rp_node_proposal proposal;
+    bool is_pending;
+    bool is_replacing; /* the proposal replaces a primary that has failed */
+    uint32_t failed_check_count;
+    rp_time_ns cooldown_end_ns;
+};
+
 struct node_membership {
     /* node_join.c */
     struct rp_timer discovery_timer;
@@ -71,6 +80,7 @@ struct node_membership {
     struct rp_role_watch role_watch;
     struct rp_role_vacancy writer, compactor;
     struct membership_proposal role;
+    struct node_failover failover; /* node_failover.c */
     /* aliases: node_registry.c */
     char alias_text[RP_ALIAS_BYTES_MAX];
     uint64_t held_raft_id; /* our raft id, once it is recorded under our name; else 0 */
@@ -90,6 +100,11 @@ void node_capability_start(struct rp_node *node);
 /* Returns the reason why a leader must refuse this join, or NULL. */
 const char *node_capability_refusal(const struct rp_node *node,
                                     const struct rp_join_request *request);
+
+/* node_failover.c */
+void node_failover_start(struct rp_node *node);
+/* Reports that a peer has become unhealthy. For the primary writer this counts as a failed check. */
+void node_failover_peer_failed(struct rp_node *node, const struct rp_peer *peer);
 
 /* node_folder.c */
 bool node_folder_is_checked(const struct rp_node *node);

@@ -45,6 +45,9 @@ releases.by_name = native.release_facts()
 ---@field registers_last_flush boolean the file that a stopping writer makes is registered
 ---@field honours_shutdown_timeout boolean
 ---@field has_ready_write boolean the path /ready/write exists
+---@field has_ready_read boolean the path /ready/read exists
+---@field guards_metrics boolean with authentication, the paths of metrics need a token
+---@field fences_writes boolean only the primary writer takes writes
 
 --- Returns the rules of ingest for the name of a release or a version of Arc.
 ---@type fun(release: string): releases.Ingest

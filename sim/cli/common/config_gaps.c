@@ -5,6 +5,7 @@
 #include "protocol/base/bytes.h"
 #include "protocol/base/quantity.h"
 #include "protocol/config_arc.h"
+#include "protocol/release_description.h"
 #include "sim/base/memory.h"
 #include "sim/cli/common/cli.h"
 
@@ -45,13 +46,14 @@ static int add_entry(void *context, const struct rp_toml_entry *entry, char note
     const struct rp_view name =
         has_prefix(entry->key, SECTION) ? rp_view_skip(entry->key, strlen(SECTION)) : entry->key;
     const struct rp_config_key *key = rp_config_key_find(is_arc_key ? rp_view_text(arc.key) : name);
+    if (is_key(entry->key, SECTION "failover_enabled")) {
+        gaps->has_failover = is_on(value);
+    }
     if (key != NULL && !rp_config_is_of_one_node(rp_view_text(key->name))) {
         return 0; /* the simulation applies it */
     }
     if (is_key(entry->key, SECTION "tls_enabled")) {
         gaps->has_tls = is_on(value);
-    } else if (is_key(entry->key, SECTION "failover_enabled")) {
-        gaps->has_failover = is_on(value);
     } else if (is_key(entry->key, SECTION "shared_secret")) {
         if (value.length_bytes ==
             0) { /* simulated nodes have a secret, and all secrets act alike */
@@ -99,7 +101,7 @@ void cli_config_gaps_compare(struct cli_config_gaps *gaps, const struct sim_clus
         const char *key = rp_config_key_at(index)->name;
         char default_room[32], simulated_room[32];
         if (!gaps->is_settled[index] && !cluster->is_env_key[index] &&
-            !rp_config_is_of_one_node(rp_view_text(key))) {
+            !rp_config_is_of_one_node(rp_view_text(key)) && strcmp(key, "failover_enabled") != 0) {
             gaps->is_settled[index] =
                 warn_if_different(gaps, key, rp_config_format(&defaults, index, default_room),
                                   rp_config_format(&cluster->config, index, simulated_room),
@@ -112,9 +114,11 @@ void cli_config_gaps_compare(struct cli_config_gaps *gaps, const struct sim_clus
         warn_if_different(gaps, "tls_enabled", flag_text(gaps->has_tls), flag_text(cluster->is_tls),
                           gaps->has_tls ? "; add --set cluster.tls=true" : "");
     if (!gaps->is_failover_reported &&
+        (cluster->config.is_failover_enabled ||
+         rp_release_key_use(cluster->release, "failover_enabled").is_ignored) &&
         (cluster->writer_count > 1 || cluster->compactor_count > 1)) {
         gaps->is_failover_reported =
             warn_if_different(gaps, "failover_enabled", flag_text(gaps->has_failover), "true",
-                              ", which always replaces a failed primary");
+                              ", which replaces a failed primary");
     }
 }

@@ -2,6 +2,7 @@
 local Setup = require "sim.import.workload.setup"
 local checks = require "sim.import.workload.checks"
 local container = require "sim.import.workload.container"
+local failover = require "sim.import.workload.failover"
 local image = require "sim.import.workload.image"
 local job = require "sim.import.job"
 local list = require "sim.base.lua.list"
@@ -89,7 +90,7 @@ local function apply(setup, setting, entry)
   local variable = setting.variable
   local key, assumed = KEYS[variable], ASSUMPTIONS[variable]
   if versions.ignores(setup, variable) then return end
-  if not KNOWN[variable] then
+  if not KNOWN[variable] or failover.is_ignored(setup, variable) then
     table.insert(setup.ignored, setting)
     return
   end
@@ -277,6 +278,8 @@ local function apply_defaults(setup)
   if setup.is_standalone or is_arc and not setup:nonempty(replication.variable) then
     store(setup, replication)
   end
+  local no_failover = failover.default_setting(setup)
+  if no_failover then store(setup, no_failover) end
 end
 
 --- Arc's default role, standalone, accepts writes and votes, whatever labels and names say.

@@ -6,6 +6,7 @@
 #include "sim/cluster/history.h"
 #include "sim/cluster/live_port.h"
 #include "sim/cluster/report.h"
+#include "sim/kubernetes/kubernetes.h"
 #include "sim/script/calls/calls.h"
 
 struct sim_pod *script_present_self(lua_State *lua)
@@ -261,10 +262,16 @@ static int node_clock(lua_State *lua)
 
 static int node_ready(lua_State *lua)
 {
-    static const char *const paths[] = {"/readyz", "/ready", "/healthz", "/health", NULL};
-    const struct sim_pod *pod = script_self_node(lua);
+    static const char *const paths[] = {"/readyz",      "/ready",      "/healthz", "/health",
+                                        "/ready/write", "/ready/read", NULL};
+    struct sim_pod *pod = script_self_node(lua);
     const enum sim_pod_state state = sim_pod_state(pod);
     size_t path = lua_isnoneornil(lua, 2) ? 0 : script_take_word(lua, 2, "n:ready", paths);
+    if (path >= 4) {
+        const enum sim_probe_test test = path == 4 ? SIM_PROBE_IS_PRIMARY : SIM_PROBE_SERVES_READS;
+        lua_pushboolean(lua, sim_probe_passes(pod, test));
+        return 1;
+    }
     lua_pushboolean(lua, path == 0   ? sim_pod_is_ready(pod)
                          : path == 1 ? state == SIM_POD_UP
                                      : state != SIM_POD_DOWN && state != SIM_POD_PAUSED);

@@ -40,9 +40,9 @@ static void read_count_or_percent(const struct script_value *value)
 
 static void read_probe_path(const struct script_value *value)
 {
-    static const enum sim_probe_test tests[] = {SIM_PROBE_ANSWERS, SIM_PROBE_CAUGHT_UP,
-                                                SIM_PROBE_ANSWERS, SIM_PROBE_SERVES,
-                                                SIM_PROBE_IS_PRIMARY};
+    static const enum sim_probe_test tests[] = {SIM_PROBE_ANSWERS,    SIM_PROBE_CAUGHT_UP,
+                                                SIM_PROBE_ANSWERS,    SIM_PROBE_SERVES,
+                                                SIM_PROBE_IS_PRIMARY, SIM_PROBE_SERVES_READS};
     *(enum sim_probe_test *)value->target = tests[script_read_number(value)];
 }
 
@@ -51,11 +51,13 @@ static void read_probe_path(const struct script_value *value)
 #define ONE_OR_MORE    .max = INT32_MAX, .if_smaller = ": must be at least 1"
 static const struct script_option probe_options[] = {
     {"path", SCRIPT_WORD, .to = PROBE(test), .read = read_probe_path,
-     .words = SCRIPT_WORDS("/healthz", "/readyz", "/health", "/ready", "/ready/write"),
+     .words =
+         SCRIPT_WORDS("/healthz", "/readyz", "/health", "/ready", "/ready/write", "/ready/read"),
      .by_default = "/readyz",
-     .summary = "\"/readyz\" is `n:ready()`; Arc's \"/ready\" succeeds until SIGTERM, and "
-                "\"/ready/write\" "
-                "does so on the primary writer only, from Arc 26.09.2 on"},
+     .summary =
+         "\"/readyz\" is `n:ready()`; Arc's \"/ready\" succeeds until SIGTERM, as does "
+         "\"/ready/read\" from Arc 27.01 on; \"/ready/write\" needs a primary writer that takes "
+         "writes, and Arc 26.09.2 or later"},
     {"initialDelaySeconds", SCRIPT_DURATION, .to = PROBE(initial_delay_ns), .by_default = "0"},
     {"periodSeconds", SCRIPT_DURATION, .to = PROBE(period_ns), SECOND_OR_MORE, .by_default = "10"},
     {"timeoutSeconds", SCRIPT_DURATION, .to = PROBE(timeout_ns), SECOND_OR_MORE, .by_default = "1"},

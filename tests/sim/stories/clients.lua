@@ -25,6 +25,15 @@ local function write_to_all(clients)
   for _ = 1, 3 do clients:write() end
 end
 
+-- Returns a writer, and a function that gives it one write. From Arc 27.01 on, only the primary keeps writes.
+local function choose_writer(c)
+  local clients = manual_clients(c)
+  if c:node("writer-3").release == "arc-27.01" then
+    return c:primary(), function() clients:write() end
+  end
+  return c:node("writer-3"), function() write_to_all(clients) end
+end
+
 -- Returns the number of files on the node's disk that the manifest does not list.
 local function unregistered_count(c, node)
   local is_listed, count = {}, 0
@@ -128,11 +137,11 @@ end
 
 -- The writer has flushed one write and buffers another when it dies. Returns what a reader then reads twice.
 function cases.crash(c)
-  local writer, clients = c:node("writer-3"), manual_clients(c)
+  local writer, write = choose_writer(c)
   c:sleep(c.params.after)
-  write_to_all(clients)
+  write()
   c:sleep(7)
-  write_to_all(clients)
+  write()
   if c.params.how ~= "at-once" then c:sleep(1) end
   writer:kill{ host = c.params.how ~= "process" }
   if c.params.how == "volume" then writer:replace{ identity = "stable", volume = "lost" } end
@@ -144,8 +153,8 @@ end
 
 -- The writer restarts without a leader. Returns the number of its files that are never registered.
 function cases.crash_twice(c)
-  local writer = c:node("writer-3")
-  write_to_all(manual_clients(c))
+  local writer, write = choose_writer(c)
+  write()
   for _ = 1, 2 do
     c:sleep(1)
     writer:kill{ host = false }

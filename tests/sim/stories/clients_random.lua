@@ -1,6 +1,7 @@
 -- Clients write to a random version of Arc, with random settings, under random faults. The run must end without a
 -- failed assertion, and the clients must keep their pace.
-local RELEASES = { "phase3", "26.05.1", "26.06.3", "arc", "26.09.2", "arc-26.09", "current" }
+local RELEASES = { "phase3", "26.05.1", "26.06.3", "arc", "26.09.2", "arc-26.09", "arc-27.01",
+  "current" }
 
 return {
   name = "clients-random",
