@@ -225,6 +225,10 @@ local KINDS = {
       .. "the names of their peers.$assumption",
     remedy = "Allow egress to port 53, with UDP and TCP. If another NetworkPolicy does so, add it "
       .. "to the input." },
+  blocked_forwarding = { message = "NetworkPolicy $name blocks $direction on the HTTP port between "
+      .. "the writers, so a standby cannot forward writes to the primary.$assumption",
+    remedy = "Allow the HTTP port (by default 8000) between the writers. If another NetworkPolicy "
+      .. "does so, add it to the input." },
   blocked_clients = { message = "NetworkPolicy $name admits no clients to the pods' HTTP port."
       .. "$assumption",
     remedy = "Allow ingress to that port from the clients. If another NetworkPolicy does so, add "
@@ -295,6 +299,9 @@ local KINDS = {
   probe_arc_path = { id = "the-$probe-would-always-fail--because-arc-has-no-such-http",
     message = "the $probe would always fail, because Arc has no such HTTP route. It is simulated "
       .. "as $path.", remedy = "Let the $probe request $path with httpGet." },
+  probe_needs_token = { remedy = "Let the $probe request $path.",
+    message = "the $probe would always fail, because Arc's metrics need a token unless "
+      .. "auth.metrics_public is set. It is simulated as $path." },
   probe_primary_only = { remedy = "Let the $probe request $path. Only a load balancer should "
       .. "request /ready/write.",
     message = "the $probe requests /ready/write, which succeeds only on the primary writer, so "

@@ -11,10 +11,11 @@ local conditions = {}
 local SEED_COUNT_DEFAULT = 10
 
 --- Returns the amount that a baseline allowed for a measure of --at-most in every operation.
-local function allowed_amount(known, measure)
+local function allowed_amount(context, known, measure)
   local limits = known.limits
   local limit = limits[measure] or measure == "avoidable_loss" and limits.lost
-  local without_limits = { limits = {} } --[[@as any]]
+  local without_limits =
+    { limits = {}, model = context.model, target = context.target } --[[@as any]]
   return limit and limit.amount or operations.base_limits(without_limits)[measure]
     or (measure == "avoidable_loss" or measure == "unregistered") and 0 or math.huge
 end
@@ -22,7 +23,7 @@ end
 --- Completes `context.limits`. Appends the options that the baseline cannot be compared under to `conflicts`.
 local function choose_limits(context, known, inherited, conflicts)
   for measure, limit in pairs(known.is_complete and context.limits or {}) do
-    if limit.amount < allowed_amount(known, measure) then
+    if limit.amount < allowed_amount(context, known, measure) then
       conflicts[#conflicts + 1] = ("--at-most %s=%s"):format(measure, limit.text)
     end
   end

@@ -116,12 +116,12 @@ title="the only pods behind the Services crash, and are neither first nor last"
     service a 'statefulset.kubernetes.io/pod-name: in-1' && service b 'app: out, apps.kubernetes.io/pod-index: "1"'
 } >in.yaml
 check 1 pod-crash --no-fixes --at-most no_writer=0s --at-most no_reader=0s
-has out.txt 'no writer accepts writes' 'no reader answers queries'
+has out.txt 'writes are refused' 'no reader answers queries'
 
 title="a working Service does not hide the outage of another"
 { service c 'app: in' && service d 'app: out'; } >>in.yaml
 check 1 pod-crash --no-fixes --at-most no_writer=0s --at-most no_reader=0s
-has out.txt 'no writer accepts writes' 'no reader answers queries'
+has out.txt 'writes are refused' 'no reader answers queries'
 
 title="the output names what is added to a limit, and where a limit does not apply"
 { workload in writer 1 WAL_ENABLED=true && workload out reader 2; } >in.yaml
@@ -275,7 +275,7 @@ has out/rolling-restart.lua '"/ready/write"'
 # ---- Limits on what clients see ----
 
 title="no_writer"
-has out/check.json 'no writer accepts writes for'
+has out/check.json 'writes are refused for'
 has out/index.html 'no writer' 'visible.p99'
 check 1 rolling-restart --no-fixes --at-most no_writer=1s
 failures no_writer/in
@@ -309,5 +309,36 @@ for gate in false true; do
 done
 has out/check.json '"node-loss/stuck/out"' 'a lost file stays registered, so out-0 refuses all queries' \
     'DELETE /api/v1/cluster/files' 'the query gate is on, and a writer can lose files'
+
+# ---- Only the primary takes writes ----
+
+class=network seed=1 size=1MiB
+others='--at-most incomplete=1h --at-most lost=9'
+# shellcheck disable=SC2086 # The options are split on purpose.
+{
+    title="failover is off unless the manifests turn it on" version=27.01.1
+    workload in writer 3 WAL_ENABLED=true >in.yaml
+    check 1 node-loss $others
+    failures no_writer/in
+    has out.txt 'no writer' 'no_writer=5s' 'Failover is off in' 'ARC_CLUSTER_FAILOVER_ENABLED'
+
+    title="a failover and a partition are tolerated"
+    workload in writer 3 WAL_ENABLED=true CLUSTER_FAILOVER_ENABLED=true | sed 's,/ready,/ready/read,' >in.yaml
+    check 0 node-loss,partition $others
+    has out/check.json '"node-loss/no_writer/in"' '"partition/no_writer/in"' writer_failover
+    has out/partition.lua '"/ready/read"'
+
+    title="a planned stop of the primary is a defect of the release"
+    check 1 rolling-restart $others
+    failures no_writer/in
+    has out.txt no-primary-handover
+
+    title="an older version has neither a limit on no_writer nor /ready/read" version=26.09.4
+    workload in writer 3 WAL_ENABLED=true CLUSTER_FAILOVER_ENABLED=false | sed 's,/ready,/ready/read,' >in.yaml
+    check 1 node-loss --no-fixes $others
+    failures cannot_start/in/the-readinessprobe-would-always-fail-because-arc-has-no-suc
+    has out.txt 'ARC_CLUSTER_FAILOVER_ENABLED is not simulated'
+    ! grep -q no_writer out/node-loss.lua || fail "$title"
+}
 
 finish

@@ -71,6 +71,7 @@ mount_file='s|/app/data|&}, {name: c, mountPath: /app/arc.toml, subPath: arc.tom
     s|^      containers|      volumes: [{name: c, configMap: {name: file}}]\n&|'
 node='s|arc:26.09.4|replisim\n          args: [node, --data, /app/data]|;'
 server_tls="$(add SERVER_TLS_ENABLED true) s/port: 8000/&, scheme: HTTPS/;"
+arc_27='s/26.09.4/27.01.1/; s/{port: 9200}/&, {port: 8000}/;'
 cluster_tls=$(add CLUSTER_TLS_ENABLED true)
 : >tested.txt
 
@@ -105,8 +106,8 @@ pinned invalid_memory_limit 26 arc-would-not-start-because-database-memory-limit
     "$(add DATABASE_MEMORY_LIMIT 4Gi)"
 pinned system_directory 26 arc-would-not-start-because-storage-local-path-is-in-a-syst \
     "$(add STORAGE_LOCAL_PATH /etc/data) s,/app/data,/etc,"
-pinned invalid_setting 26 invalid-setting-arc-wal-ack-mode "s/26.09.4/27.01.1/; $(add WAL_ACK_MODE sync)"
-pinned backups_overlap 26 backups-overlap "s/26.09.4/27.01.1/; $(add STORAGE_LOCAL_PATH /app/data)"
+pinned invalid_setting 26 invalid-setting-arc-wal-ack-mode "$arc_27 $(add WAL_ACK_MODE sync)"
+pinned backups_overlap 26 backups-overlap "$arc_27 $(add STORAGE_LOCAL_PATH /app/data)"
 pinned unknown_role 21 arc-would-not-start-because-cluster-role-is-not-writer-rea s/writer/primary/
 pinned bootstrap_without_vote 52 arc-would-not-start-because-raft-bootstrap-is-set-for-a-rol \
     '/more variables/r reader.yaml'
@@ -163,6 +164,8 @@ pinned probe_node_port 15 the-readinessprobe-does-not-use-the-node-s-http-port-9
 pinned probe_node_secret_port 15 the-readinessprobe-does-not-use-the-node-s-http-port-which- \
     "$node s/name: PORT/name: ARC_CLUSTER_CONTROL_ADDR/; s/\"81/\":81/"
 pinned probe_arc_path 14 the-readinessprobe-would-always-fail-because-arc-has-no-suc s,/ready,/other,
+pinned probe_needs_token 14 probe-needs-token "$arc_27 s,/ready,/metrics,"
+pinned blocked_forwarding 42 blocked-forwarding s/26.09.4/27.01.1/
 pinned probe_primary_only 14 probe-primary-only s,/ready,/ready/write,
 pinned probe_primary_only 14 probe-primary-only 's,/ready,/ready/write,; s/readiness/liveness/'
 pinned probe_node_path 15 the-readinessprobe-requests-a-path-that-the-node-does-not-se \

@@ -502,7 +502,7 @@ static const struct cli_option option_rows[] = {
      .suggestions = "incomplete= no_reader= no_writer= no_leader= visible.p99=",
      .help = "changes a limit for each run, as in no_leader=1m; repeatable. WHAT is an outage: "
              "`incomplete` (default 10s), `no_reader` (5s), `no_leader` (10s) or `no_writer` "
-             "(none); a number of "
+             "(5s from Arc 27.01 on, otherwise none); a number of "
              "files: `lost`, `avoidable_loss` or `unregistered`; or `visible.p50`, `p90`, `p99` or "
              "`max` (none). Unavoidable downtime is allowed "
              "in addition to the limit of an outage, unless that is below the default, or 5s for "

@@ -145,6 +145,11 @@ local function public_port(setup, kind)
   return port ~= 0 and not (setup.settings[kind.bound] or {}).is_secret and port or nil
 end
 
+--- Returns true if the controller's version forwards writes from a standby writer to the primary.
+local function forwards_writes(setup)
+  return setup.release ~= nil and releases.ingest(setup.release).fences_writes
+end
+
 --- Returns true if the problem is certain. Its further fields tell a remedy what a new policy must allow.
 local function report(controller, policies, direction, code, problem)
   local setup, policy = controller.setup, policies[direction][1]
@@ -154,6 +159,8 @@ local function report(controller, policies, direction, code, problem)
   problem.limits_ingress, problem.limits_egress = #policies.ingress > 0, #policies.egress > 0
   problem.peer_port = public_port(setup, address.PEER_PORTS[1])
   problem.raft_port = public_port(setup, address.PEER_PORTS[2])
+  problem.forward_port = forwards_writes(setup)
+    and public_port(setup, { bound = address.http_variable(setup), default = 8000 }) or nil
   setup:problem(code, problem)
   return not problem.is_doubtful
 end
@@ -195,6 +202,27 @@ local function check_peers(controller, policies, controllers, direction)
       elseif outcome ~= ALLOWED then
         leave_unjudged(controller, policies, direction, "peers",
           ("It may block connections with %s, which the simulation allows."):format(other.name))
+      end
+    end
+  end
+  return false
+end
+
+--- A standby writer forwards each write to the primary's HTTP port. Returns true after reporting that it cannot.
+local function check_forwarding(controller, policies, controllers, direction)
+  for _, other in ipairs(controllers) do
+    local source, target = other, controller
+    if direction == "egress" then source, target = controller, other end
+    if has_writer(source) and has_writer(target) and forwards_writes(source.setup)
+      and (other ~= controller or controller.replicas > 1) then
+      local port = { setup = target.setup, number = address.http_port(target.setup) }
+      local outcome = evaluate(policies, direction, port,
+        function(peer) return match_peer(peer, other) end)
+      if outcome ~= ALLOWED then
+        report(controller, policies, direction, "blocked_forwarding", {
+          is_doubtful = outcome == UNKNOWN or port.number == 0
+            or target.setup:may_differ(address.http_variable(target.setup)) })
+        return true
       end
     end
   end
@@ -278,6 +306,9 @@ function network.check(controllers)
     if not (controller.setup.is_standalone or check_peers(controller, policies, running, "ingress")
       or check_peers(controller, policies, running, "egress")) then
       check_dns(controller, policies)
+      if not check_forwarding(controller, policies, running, "ingress") then
+        check_forwarding(controller, policies, running, "egress")
+      end
     end
     check_license_server(controller, policies)
     check_client_port(controller, policies, controllers)

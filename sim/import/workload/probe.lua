@@ -21,8 +21,8 @@ local STALL_S = 5
 local ARC_ROUTES = {
   { glob = "/ready", path = "/ready" },
   { glob = "/health", path = "/health" },
-  { glob = "/metrics", path = "/health" },
-  { glob = "/api/v1/metrics*", path = "/health" },
+  { glob = "/metrics", path = "/health", is_metrics = true },
+  { glob = "/api/v1/metrics*", path = "/health", is_metrics = true },
   { glob = "/ready/write", path = "/ready", warning = "succeeds only on the primary writer" },
   { glob = "/api/*", path = "/health",
     warning = "requests a route of Arc's API, which may need a token or refuse queries" },
@@ -167,6 +167,19 @@ local function has_other_than_primary(setup)
   return not setup.is_standalone and setup.workload.replicas > primary_count
 end
 
+--- Where the routes of metrics need a token, a probe without one gets the status 401.
+local function check_metrics_route(setup, name, spec)
+  if setup.exact_release and releases.ingest(setup.exact_release).guards_metrics
+    and not setup:is_off("ARC_AUTH_ENABLED") then
+    local is_public = value.find(setup.ignored, "variable", "ARC_AUTH_METRICS_PUBLIC")
+    if not (is_public and native.parse_flag(is_public.text)) then
+      setup:problem("probe_needs_token", { probe = name, path = "/health",
+        is_doubtful = value.has(spec, "httpGet.httpHeaders") or not value.has(spec, "httpGet")
+          or setup:may_differ("ARC_AUTH_ENABLED") })
+    end
+  end
+end
+
 --- The result is never /readyz, because no Arc route waits for catch-up.
 local function simulated_arc_path(setup, name, spec, path)
   if not path and not value.has(spec, "grpc") then
@@ -180,8 +193,13 @@ local function simulated_arc_path(setup, name, spec, path)
     if code then setup:problem(code, { probe = name, path = meant }) end
     return (code or setup.is_standalone) and meant or path
   end
+  if path == "/ready/read" and setup.exact_release
+    and releases.ingest(setup.exact_release).has_ready_read then
+    return path
+  end
   for _, route in ipairs(ARC_ROUTES) do
     if path and native.matches(route.glob, path) then
+      if route.is_metrics then check_metrics_route(setup, name, spec) end
       if route.warning then
         setup:doubt("probe-route", name, "the %s %s. It is simulated as %s.", name,
           route.warning, route.path)

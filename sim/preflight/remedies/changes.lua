@@ -61,7 +61,7 @@ row(1, "network-policy", "cannot_start", services.network_policy)
 row(1, "probe-host", "cannot_start", services.probe_host)
 row(1, "volume-mount", "cannot_start " .. ANY, volumes.volume_mount)
 
-row(1, "published-addresses", "unregistered stuck incomplete no_reader no_leader",
+row(1, "published-addresses", "unregistered stuck incomplete no_reader no_writer no_leader",
   controllers.publish_addresses)
 row(1, "update-strategy", ANY, controllers.update_strategy, { operations = ROLLOUTS })
 
@@ -80,6 +80,8 @@ tuning(2, "seeds", "cannot_start unregistered stuck no_leader", settings.seeds,
   { is_for_all = true })
 row(2, "grace-period", "lost unregistered stuck incomplete no_leader", pods.enough_grace)
 row(2, "probe-patience", "stuck no_reader no_writer no_leader", pods.probe_patience)
+row(2, "failover", "no_writer", settings.switch_on("FAILOVER_ENABLED",
+  "Failover is off in @, so all writes are refused until a failed primary writer returns."))
 row(2, "query-gate", "incomplete", settings.query_gate)
 row(2, "max-staleness", "incomplete", settings.max_staleness)
 tuning(2, "shorter-max-staleness", "incomplete", settings.shorter_max_staleness)

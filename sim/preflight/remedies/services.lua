@@ -66,14 +66,16 @@ end
 ---@param site preflight.Site
 ---@return preflight.Proposal?
 function services.network_policy(site)
-  local problem = find_problem(site, "blocked_peer_port blocked_raft_port blocked_dns",
+  local problem = find_problem(site,
+    "blocked_peer_port blocked_raft_port blocked_dns blocked_forwarding",
     function(each) return each.peer_port and each.raft_port end)
   local peers = list.map(site.model.workloads, function(workload)
     local selector = site.model.objects[workload.object].value.spec.selector
     return selector and { podSelector = selector }
   end)
   if not problem or #peers < #site.model.workloads then return nil end
-  local ports = { { port = problem.peer_port }, { port = problem.raft_port } }
+  local ports = { { port = problem.peer_port }, { port = problem.raft_port },
+    problem.forward_port and { port = problem.forward_port } }
   local dns = { ports = { { port = 53, protocol = "UDP" }, { port = 53, protocol = "TCP" } } }
   local spec = { podSelector = site.spec.selector, policyTypes = {} }
   if problem.limits_ingress then

@@ -13,7 +13,7 @@ local judge = {}
 ---| "unregistered" # an acknowledged file never reached the file manifest
 ---| "incomplete" # a pod that clients query answered queries with rows missing or doubled
 ---| "no_reader" # no ready pod answered queries
----| "no_writer" # no pod accepted writes
+---| "no_writer" # no pod accepted writes, or one that clients use refused them at its fence
 ---| "no_leader"
 ---| "visible" # acknowledged rows reached queries later than --at-most allows
 ---| "stuck" # a rollout, a drain or the cluster never recovered
@@ -258,7 +258,7 @@ local function find_outages(run, add)
   for _, row in ipairs({
     { "no_reader", reader or writer,
       ("no %s answers queries"):format(reader and "reader" or "pod") },
-    { "no_writer", writer, "no writer accepts writes" },
+    { "no_writer", writer, "writes are refused" },
     { "no_leader", writer, "the cluster has no leader to register new files" },
   }) do
     local outage = run.service[row[1]]

@@ -29,12 +29,16 @@ local operations = {}
 ---@field skipped? string why the operation does not apply to these manifests
 
 local DEFAULT_LIMITS_S = { incomplete = 10, no_reader = 5, no_leader = 10 }
---- These measures are judged only if --at-most names them. Unavoidable downtime is allowed in addition to a limit of at
---- least this many seconds.
+--- These measures are judged only if --at-most names them, and no_writer also where only the primary takes writes.
+--- Unavoidable downtime is allowed in addition to a limit of at least this many seconds.
 local OPTIONAL_LIMITS_S = { no_writer = 5, ["visible.p50"] = 0, ["visible.p90"] = 0,
   ["visible.p99"] = 0, ["visible.max"] = 0 }
 --- The duration of a partition, of a Node's reboot, and from the failure of a Node to its removal.
 local FAULT_S = 60
+--- With its default settings, Arc replaces a failed primary writer within 35 s, after an election if that one led.
+local FAILOVER_S = 40
+--- After a partition, a writer needs the leader's log, 2 s of steady contact, and a heartbeat of the primary.
+local REJOIN_S = 10
 local HARMLESS_FOR_ONE_POD = { clustering_off = true, replication_off = true,
   no_raft_address = true }
 
@@ -205,25 +209,27 @@ local function draft_delete_all() return { steps = DELETE_ALL } end
 --- have to copy all files before it can answer. `cuts_power` decides which losses a setting can prevent. An
 --- operation that `is_optional` is listed as skipped only if --only names it. One that `is_upgrade` applies the
 --- manifests of --to. One that `has_two_parts`, such as a rollout and its roll-back, gets the limits for each of them.
+--- Where only the primary takes writes, no setting keeps writes from being refused for `fenced_s`.
 local OPERATIONS = {
   { name = "rolling-restart", title = "rolling restart", opening = "In a rolling restart",
     about = "All workloads replace their pods at the same time, as in `helm upgrade`.",
     draft = rollout.draft_restart, is_planned = true },
   { name = "pod-crash", title = "pod crash", opening = "After a container crashes",
     about = "Containers of each kind are killed one after another, beginning with the leader.",
-    draft = draft_crash },
+    draft = draft_crash, fenced_s = FAILOVER_S },
   { name = "node-drain", title = "node drain", opening = "When the Nodes are drained",
     about = "Each Node is drained as soon as the one before it is empty.",
     draft = draft_drain, is_planned = true },
   { name = "node-loss", title = "node loss", opening = "After the loss of a Node",
     about = "A Node fails with its local disks, and is replaced a minute later.",
-    draft = draft_node_loss, refills = true, cuts_power = true },
+    draft = draft_node_loss, refills = true, cuts_power = true, fenced_s = FAILOVER_S },
   { name = "zone-loss", title = "zone loss", opening = "When a zone is down for a minute",
     about = "All Nodes of one zone lose power, and return a minute later with their disks.",
-    draft = draft_zone_loss, cuts_power = true, is_optional = true },
+    draft = draft_zone_loss, cuts_power = true, is_optional = true, fenced_s = FAILOVER_S },
   { name = "partition", title = "partition", opening = "When a pod is cut off for a minute",
     about = "A pod cannot reach its peers for a minute, while clients and probes still reach it.",
-    draft = draft_partition, forced = { incomplete = FAULT_S }, keeps_processes = true },
+    draft = draft_partition, forced = { incomplete = FAULT_S }, keeps_processes = true,
+    fenced_s = FAULT_S + REJOIN_S },
   { name = "scale", title = "scale out and in", opening = "When a pod is added and removed again",
     about = "A workload gets one more replica, and loses it again.",
     draft = draft_scale, is_planned = true, adds_pods = true },
@@ -239,7 +245,7 @@ local OPERATIONS = {
     about = "While old and new writers run together, the leader loses power for a minute, crashes \z
       or is drained. Then the upgrade continues.", draft = release_change.draft_fault,
     cuts_power = true, adds_pods = true, is_upgrade = true, is_optional = true,
-    has_two_parts = true },
+    has_two_parts = true, fenced_s = FAILOVER_S },
   { name = "upgrade-pause", title = "upgrade, pause",
     about = "A partition keeps one pod on the old release, while it and the other pods are \z
       deleted in turn.",
@@ -264,11 +270,25 @@ operations.UPGRADES = list.map(OPERATIONS, function(row) return row.is_upgrade a
 operations.IS_UPGRADE = {}
 for _, name in ipairs(operations.UPGRADES) do operations.IS_UPGRADE[name] = true end
 
+--- Returns true if only the primary takes writes in some pods of the operation, or of any operation.
+local function fences_writes(context, row)
+  local is_target_used = not row or row.is_upgrade
+  for _, model in ipairs { context.model, is_target_used and context.target or nil } do
+    for _, workload in ipairs(model.workloads) do
+      if releases.ingest(workload.exact_release or workload.release).fences_writes then
+        return true
+      end
+    end
+  end
+  return false
+end
+
 --- Returns the seconds that --at-most or the defaults allow, by measure.
 ---@param context preflight.Context
+---@param row? table an element of OPERATIONS; by default all of them
 ---@return table<string, number>
-function operations.base_limits(context)
-  local limits = {}
+function operations.base_limits(context, row)
+  local limits = { no_writer = fences_writes(context, row) and OPTIONAL_LIMITS_S.no_writer or nil }
   for kind, default_s in pairs(DEFAULT_LIMITS_S) do limits[kind] = default_s end
   for kind, limit in pairs(context.limits) do
     if limits[kind] or OPTIONAL_LIMITS_S[kind] then limits[kind] = limit.amount end
@@ -313,10 +333,11 @@ local function limit_outages(context, row)
     or counts.writers == 1 and not releases.by_name[context.model.release].manages_votes
   local alone_s = {
     no_reader = has_one_reader and (row.refills and math.huge or absence_s),
-    no_writer = counts.writers == 1 and (row.refills and math.huge or absence_s),
+    no_writer = counts.writers == 1 and (row.refills and math.huge or absence_s)
+      or fences_writes(context, row) and row.fenced_s,
     no_leader = has_one_leader and absence_s,
   }
-  for kind, limit_s in pairs(operations.base_limits(context)) do
+  for kind, limit_s in pairs(operations.base_limits(context, row)) do
     local default_s = DEFAULT_LIMITS_S[kind] or OPTIONAL_LIMITS_S[kind]
     limit_s = limit_s + (limit_s >= default_s and alone_s[kind] or 0)
       + (row.forced and row.forced[kind] or 0)
