@@ -267,6 +267,27 @@ workload in writer 1 SERVER_SHUTDOWN_TIMEOUT=30s >in.yaml
 check 0 rolling-restart
 has out.txt 'as 0, which selects the default'
 
+title="27.01 keeps time for the last flush"
+version=27.01.1
+workload in writer 1 SERVER_SHUTDOWN_TIMEOUT=10 >in.yaml
+check 0 rolling-restart --no-fixes
+
+title="a grace period within the pause of 27.01"
+workload in writer 1 SERVER_SHUTDOWN_TIMEOUT=20 | sed 's/^      containers:/      terminationGracePeriodSeconds: 3\n&/' >in.yaml
+check 1 rolling-restart --no-fixes
+has out/check.json 'a fifth of server.shutdown_timeout'
+lacks out/check.json 'pause of 10 s' 'Set ARC_SERVER_SHUTDOWN_TIMEOUT'
+
+title="27.01 syncs its log before it acknowledges, in any sync mode"
+workload in writer 1 WAL_ENABLED=true WAL_SYNC_MODE=async >in.yaml
+check 0 node-loss --no-fixes
+lacks out/check.json 'write buffer of'
+workload in writer 1 WAL_ENABLED=true WAL_SYNC_MODE=async WAL_ACK_MODE=queued >in.yaml
+check 1 node-loss --no-fixes
+has out.txt 'ARC_WAL_ACK_MODE=durable'
+lacks out.txt ARC_WAL_SYNC_MODE=fdatasync
+version=26.09.4
+
 title="the only writer may probe /ready/write"
 workload in writer 1 | sed 's,/ready,&/write,' >in.yaml
 check 0 rolling-restart --no-fixes

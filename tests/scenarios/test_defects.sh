@@ -35,6 +35,11 @@ for name in storage-unsynced-file-lost reference-power-loss; do
     grep -q '"lost":{"count":0,' out.txt || fail "$name loses files as arc-27.01"
 done
 
+run run reference-pre-vote-unanswered --set release=arc-27.01 --set pre_vote=false
+expect 0 '' "an old and a new voter without pre-votes"
+run run reference-cut-off-voter-returns --set release=arc-27.01 --config raft_pre_vote=false
+expect 0 '' "needless elections that the operator has chosen"
+
 # The error for an unknown name lists all defects, so each of them must have a row below.
 echo 'return { name = "x", cluster = { without = { "bugs" } }, run = function() end }' >unknown.lua
 run run unknown.lua

@@ -1,4 +1,5 @@
 /* Crashes, and what they take: crash-durable, and of nothing-forgotten the rewrites. */
+#include "protocol/release_description.h"
 #include "sim/checkers/files/files.h"
 
 /* State for a life of a pod. */
@@ -32,8 +33,8 @@ static void on_published(struct check_pod *pod, struct rp_view path, struct rp_v
     }
 }
 
-/* properties.md, crash-durable: the medium is asked, and neither the port nor the node's traits. Older releases sync
- * nothing, and are judged by what a crash really takes. */
+/* properties.md, crash-durable: the medium is asked, and neither the port nor the node's traits. Releases that are
+ * known to sync nothing are judged by what a crash really takes. */
 static void check_synced(struct check_pod *pod, struct rp_view path)
 {
     struct syncs *syncs = pod->process_state[CHECK_CRASH];
@@ -41,7 +42,7 @@ static void check_synced(struct check_pod *pod, struct rp_view path)
     check_reached(pod, SIM_PROP_CRASH_DURABLE);
     if (count > 0) {
         check_marks_set(pod, &syncs->untold, path, (uint8_t)(count - 1));
-    } else if (check_is_current(pod)) {
+    } else if (rp_release_defect(sim_pod_release(pod->pod), "crash-durable") == NULL) {
         check_violate(pod, SIM_PROP_CRASH_DURABLE, "published/not-durable",
                       "%.*s is reported as stored but would not survive a power loss",
                       CHECK_TEXT(path));

@@ -110,8 +110,8 @@ local function check_sync_mode(setup)
   local mode = setup:value(SYNC_MODE)
   if mode and not SYNC_MODES[mode] then
     setup:doubt("setting", SYNC_MODE,
-      "%s is not fsync, fdatasync or async. Arc accepts it, and never syncs "
-      .. "the write-ahead log, as with async.", SYNC_MODE)
+      "%s is not fsync, fdatasync or async. Arc accepts it, and treats it as async, "
+      .. "which has no periodic sync of the write-ahead log.", SYNC_MODE)
     setup.settings[SYNC_MODE].text = "async"
   end
 end

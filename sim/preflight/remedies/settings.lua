@@ -91,6 +91,10 @@ function settings.write_ahead_log(site)
     return nil
   elseif not steps.is_on(workload, "ARC_WAL_ENABLED") then
     return edit.set_variable(site, "ARC_WAL_ENABLED", true, WAL_IS_OFF)
+  elseif releases.ingest(workload.exact_release).has_ack_mode then
+    return steps.setting(workload, "ARC_WAL_ACK_MODE") == "queued"
+      and edit.set_variable(site, "ARC_WAL_ACK_MODE", "durable",
+        "Pods of @ acknowledge writes before the write-ahead log is synced.") or nil
   elseif steps.setting(workload, "ARC_WAL_SYNC_MODE") == "async" then
     return edit.set_variable(site, "ARC_WAL_SYNC_MODE", "fdatasync",
       "The write-ahead log of @ is never synced.")
@@ -109,7 +113,8 @@ function settings.shutdown_timeout(site)
   local variable, workload = "ARC_SERVER_SHUTDOWN_TIMEOUT", site.workload
   local seconds = tonumber(steps.setting(workload, variable) or "")
   if site.model.is_arc and seconds and seconds > 0 and seconds < ARC_SHUTDOWN_S
-    and releases.ingest(workload.exact_release).honours_shutdown_timeout then
+    and releases.ingest(workload.exact_release).honours_shutdown_timeout
+    and not releases.by_name[workload.release].divides_shutdown_timeout then
     return edit.set_variable(site, variable, ARC_SHUTDOWN_S, ("server.shutdown_timeout is %d s in \z
       @. Arc pauses for 10 s of it, and skips its last flush and leave notice when it runs out.")
       :format(seconds))
