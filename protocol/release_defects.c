@@ -314,9 +314,10 @@ bool rp_defect_is_in(size_t index, enum rp_release release, rp_version version)
     struct rp_ingest_rules rules;
     rp_defects_fix_traits(1U << index, release, memcpy(&traits, usual_traits, sizeof traits));
     rp_defects_fix_ingest(1U << index, release, memcpy(&rules, usual_rules, sizeof rules));
-    /* NOLINTNEXTLINE(bugprone-suspicious-memory-comparison): memcpy has copied the padding too. */
+    /* NOLINTBEGIN(bugprone-suspicious-memory-comparison): memcpy has copied the padding too. */
     return memcmp(usual_traits, &traits, sizeof traits) != 0 ||
            memcmp(usual_rules, &rules, sizeof rules) != 0;
+    /* NOLINTEND(bugprone-suspicious-memory-comparison) */
 }
 
 const char *rp_defect_fixed_in(size_t index, enum rp_release release, rp_version version)
