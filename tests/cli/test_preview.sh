@@ -63,7 +63,7 @@ for command in "sweep s.lua --set release=$release --seeds 1..1 --jobs 1" "repor
 done
 
 for name in $release 27.01.1 v27.01.1-fips 27.01; do
-    run describe $name
+    run describe "$name"
     expect 0 '' "describe $name"
     begins_with_notice "describe $name"
 done
@@ -109,7 +109,7 @@ for version in $release 27.01.1 27.02.1; do
         run $command --release $version
         expect 2 'wire protocol of Arc 27.01.1 was not settled' "$command as $version"
     done
-    run run s.lua --live replisim --set release=$version
+    run run s.lua --live replisim --set "release=$version"
     expect 2 'wire protocol of Arc 27.01.1 was not settled' "a live run as $version"
 done
 run run one.lua --live replisim
