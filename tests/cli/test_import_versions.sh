@@ -66,6 +66,23 @@ lacks "$FINDING|/ARC_CLUSTER_WAL_COVERAGE"
 judge 27.01.1 AUTH_ENABLED=false AUTH_BOOTSTRAP_TOKEN=short BACKUP_ENABLED=false STORAGE_LOCAL_PATH=/app/data
 lacks "$FINDING"
 
+# A Service may lead to the Flight SQL listener while that is on, and a probe may request /ready/read.
+cp example.yaml plain.yaml
+sed 's|path: /ready,|path: /ready/read,|' plain.yaml >example.yaml
+grep -q /ready/read example.yaml || fail "the example has no readiness probe"
+cat >>example.yaml <<'END'
+---
+apiVersion: v1
+kind: Service
+metadata: {name: arc-flight}
+spec: {selector: {app: arc-reader}, ports: [{port: 50051}]}
+END
+judge 27.01.1 FLIGHT_SQL_ENABLED=true
+lacks "$FINDING|service-port|readiness-probe"
+judge 27.01.1
+has "${FINDING}closed-port-arc-flight"
+mv plain.yaml example.yaml
+
 # Only 27.01.1 reads a TOML array of seed addresses.
 printf '[cluster]\nseeds = ["arc-writer-1.arc-writer:9100"]\n' >arc.toml
 sed -i '/name: ARC_CLUSTER_SEEDS/d' example.yaml

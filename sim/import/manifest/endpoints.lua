@@ -9,6 +9,7 @@ local related = require "sim.import.manifest.related"
 local roles = require "sim.import.workload.roles"
 local selection = require "sim.import.workload.selection"
 local value = require "sim.import.value"
+local versions = require "sim.import.workload.versions"
 
 local endpoints = {}
 
@@ -161,7 +162,7 @@ local function declared_port(pod, target)
   end
 end
 
---- Returns "http", "peer", "sidecar", "closed" or "unknown" for an entry of a Service's `ports`.
+--- Returns "http", "peer", "flight", "sidecar", "closed" or "unknown" for an entry of a Service's `ports`.
 local function classify_port(setup, entry)
   local target, http_port = address.target_port(entry), address.http_port(setup)
   local port, protocol = address.resolve_port(setup, target), value.text(entry, "protocol")
@@ -172,6 +173,7 @@ local function classify_port(setup, entry)
       return value.at(entry, "port") == http_port and "closed" or "peer"
     end
   end
+  if is_tcp and port == versions.flight_sql_port(setup) then return "flight" end
   if address.is_shared(setup) and declared_port(setup.pod, target) then return "sidecar" end
   local is_unnamed = type(target) == "string" and port == 0
   local may_listen = http_port == 0 or address.is_shared(setup)

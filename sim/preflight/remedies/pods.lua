@@ -1,6 +1,7 @@
 -- Remedies for probes and termination.
 local edit = require "sim.preflight.remedies.edit"
 local patch = require "sim.preflight.model.patch"
+local releases = require "sim.base.lua.releases"
 local steps = require "sim.import.manifest.steps"
 
 local pods = {}
@@ -43,6 +44,10 @@ function pods.probe_address(site)
 end
 
 function pods.readiness_probe(site)
+  local path = ((site.container.readinessProbe or {}).httpGet or {}).path
+  if path == "/ready/read" and releases.ingest(site.workload.exact_release).has_ready_read then
+    return nil -- With local storage, that path equals /ready.
+  end
   return probe(site, "readinessProbe", site.model.is_arc and "/ready" or "/readyz",
     not site.container.readinessProbe and "Without a readinessProbe, pods of @ are ready at once."
     or site.model.is_arc and "The readinessProbe of @ does not request Arc's /ready."
