@@ -224,8 +224,8 @@ struct rp_copy {
     uint64_t checksum; /* stands for the file's SHA-256; 0: unknown */
 };
 
-/* The journal outlives the process. A record ends when its file is removed, replaced or changed in size. These calls take
- * no time and do not fail. In a real process, they are NULL. */
+/* The journal outlives the process. A record ends when its file is removed, replaced or changed in size. These calls
+ * take no time and do not fail. In a real process, they are NULL. */
 struct rp_copies_port {
     void *state;
     struct rp_copy (*find)(void *state, struct rp_view path);

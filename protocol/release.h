@@ -252,9 +252,9 @@ enum rp_pull_membership {
     RP_PULL_MEMBERSHIP_ASKED,
     RP_PULL_MEMBERSHIP_HEARD
 };
-/* behaviour.md 7.6. PART: from the second attempt on, whatever the store shows under the name is the
- * prefix. PART_IF_ABSENT: the staging file is, unless there is a file under the name. PART_AT_ONCE: the same in
- * every attempt, and after a wrong checksum of a resumed try the same peer is asked for the whole file. SAME_PEER: a try
+/* behaviour.md 7.6. PART: from the second attempt on, whatever the store shows under the name is the prefix.
+ * PART_IF_ABSENT: the staging file is, unless there is a file under the name. PART_AT_ONCE: the same in every
+ * attempt, and after a wrong checksum of a resumed try the same peer is asked for the whole file. SAME_PEER: a try
  * goes on where the last one at that peer broke off, in this life. */
 enum rp_resume {
     RP_RESUME_NEVER,

@@ -204,8 +204,8 @@ bool rp_node_is_query_gated(const struct rp_node *node);
 
 /* behaviour.md 12.1: returns true if the path was deleted and registered again, and a copy here may be older than that. */
 bool rp_node_has_outdated(const struct rp_node *node, struct rp_view path);
-/* Returns true if the node has the copy of a deleted file that its periodic sweep would consider (node_copies.h). The cost
- * grows with the number of files. */
+/* Returns true if the node has the copy of a deleted file that its periodic sweep would consider (node_copies.h).
+ * The cost grows with the number of files. */
 bool rp_node_awaits_sweep(const struct rp_node *node);
 
 struct rp_query_answer {

@@ -2,8 +2,8 @@
  * deleted files.
  *
  * The journal records each file that this node has seen registered while its copy had the right size, and the copy's
- * checksum if the node has pulled, written or hashed it. A record describes one file by inode, size and modification time,
- * so it does not notice damage in place. Nodes without replication or without catch-up keep no journal.
+ * checksum if the node has pulled, written or hashed it. A record describes one file by inode, size and modification
+ * time, so it does not notice damage in place. Nodes without replication or without catch-up keep no journal.
  *
  * Not modelled: the time and the failures of the journal's I/O, and the cluster name in its header. */
 #ifndef REPLISIM_PROTOCOL_NODE_FILES_NODE_COPIES_H

@@ -1,6 +1,6 @@
-/* Arc's sweep of missed deletions. It removes the copies that the journal has on record (node_copies.h), and that the
- * manifest has not listed for ten minutes. A pass runs every five minutes, so a copy goes 15 to 20 minutes after the start
- * of a node that missed its deletion.
+/* Arc's sweep of missed deletions. It removes the copies that the journal has on record (node_copies.h), and that
+ * the manifest has not listed for ten minutes. A pass runs every five minutes, so a copy goes 15 to 20 minutes after
+ * the start of a node that missed its deletion.
  *
  * Arc passes a barrier before every pass. The model does so only if a recorded copy is unlisted. */
 #ifndef REPLISIM_PROTOCOL_NODE_TRANSFER_NODE_SWEEP_H
