@@ -83,6 +83,18 @@ judge 27.01.1
 has "${FINDING}closed-port-arc-flight"
 mv plain.yaml example.yaml
 
+# Pre-vote should be off while old writers run, and on at any other time.
+set -- --seeds 1 --data 1MB --no-fixes --at-most no_leader=0s --json
+judge 27.01.1 CLUSTER_RAFT_PRE_VOTE=false
+run check edited.yaml --only rolling-restart "$@"
+has 'Pre-vote is off in arc-writer,'
+run check example.yaml --to edited.yaml --only upgrade "$@"
+lacks 'Pre-vote is off|ask for pre-votes'
+sed 's/arc:26\.09\.4/arc:27.01.1/' example.yaml >edited.yaml
+title="an upgrade with pre-vote"
+run check example.yaml --to edited.yaml --only upgrade "$@"
+has 'New pods of arc-writer ask for pre-votes'
+
 # Only 27.01.1 reads a TOML array of seed addresses.
 printf '[cluster]\nseeds = ["arc-writer-1.arc-writer:9100"]\n' >arc.toml
 sed -i '/name: ARC_CLUSTER_SEEDS/d' example.yaml
