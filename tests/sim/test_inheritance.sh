@@ -84,7 +84,7 @@ for sample in arc-no-query-gate arc-reader-empty-dir; do
         checker=$([ $side = heir ] && echo "$program" || echo "$original")
         sed "s/arc:26\.09\.4/arc:$tag/" "$sources/tests/data/check/$sample.yaml" >arc.yaml
         rm -rf checked
-        "$checker" check arc.yaml --only partition --seeds 1 --data 20MiB --out checked --json 2>err.txt |
+        "$checker" check arc.yaml --only rolling-restart --seeds 1 --data 20MiB --out checked --json 2>err.txt |
             sed "s/$tag/VERSION/g" | grep -v '"wall_s' >$side.txt
     done
     grep -q '"release": "heir"' heir.txt || fail "$sample: the version does not select the heir"

@@ -69,9 +69,12 @@ static void add_row(json_t *tables, const char *table, const char *name, const c
 static json_t *defect_sources(enum sim_property property)
 {
     json_t *sources = json_array();
+    const struct rp_known_defect *inherited = NULL;
     RP_FOR_EACH_RELEASE (release) {
-        for (const struct rp_known_defect *row = rp_release_describe(release)->defects;
-             row != NULL && row->property != NULL; row++) {
+        const struct rp_known_defect *rows = rp_release_describe(release)->defects;
+        const bool is_own = rows != NULL && rows != inherited;
+        inherited = rows;
+        for (const struct rp_known_defect *row = rows; is_own && row->property != NULL; row++) {
             if (row->source != NULL && strcmp(row->property, sim_property_name(property)) == 0) {
                 json_array_append_new(
                     sources, json_pack("{ss ss sb}", "release", rp_release_name(release), "text",
