@@ -91,7 +91,7 @@ end
 -- and the action `upgrade` mixes it. A preview has no settled wire protocol, so it is not mixed with `current`.
 local function draw_releases(rng, drawn, ids)
   local older = draw.some(rng, tables.releases, function(name)
-    return name ~= "current" and not tables.release_facts[name].preview_commit
+    return name ~= "current" and not draw.is_preview(name)
   end)
   local release = rng:chance(0.6) and "arc" or rng:pick(older)
   local share = release == "arc" and rng:pick{ 0.3, 0.6 } or 1

@@ -75,6 +75,13 @@ local function concurrently(self, nodes, step)
   self.c:wait(function() return remaining == 0 end, "1h", "the concurrent steps of an action end")
 end
 
+local function has_preview(self)
+  for _, node in ipairs(self.c:nodes()) do
+    if self.draw.is_preview(node.release) then return true end
+  end
+  return false
+end
+
 --- Restarts every node with these keys, one at a time, including the nodes that appear meanwhile.
 local function roll_out(self, keys, release)
   local is_done = {}
@@ -139,12 +146,15 @@ end)
 
 action("reconfigure", "all nodes are restarted with other values of some keys",
   { takes_down = true, is_exclusive = true, on = "bare" }, function(self)
-  roll_out(self, self.draw.config(self.rng, 0.1, "all"))
+  roll_out(self, self.draw.config(self.rng, 0.1, "all", nil, has_preview(self)))
 end)
 
 action("upgrade", "all nodes are restarted with the release `current`",
   { takes_down = true, is_exclusive = true, on = "bare", weight = 3 }, function(self)
-  if #self.c:nodes{ release = "current" } == #self.c:nodes() then return false end
+  -- The wire protocol of a preview is not settled, so nothing is known about a mix with `current`.
+  if #self.c:nodes{ release = "current" } == #self.c:nodes() or has_preview(self) then
+    return false
+  end
   roll_out(self, {}, "current")
 end)
 

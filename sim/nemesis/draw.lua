@@ -128,9 +128,11 @@ local function draw_value(rng, key, is_workable)
   return bounds and math.max(bounds[1], math.min(value, bounds[2])) or value
 end
 
---- Returns true if the first release that uses the key is a preview, which runs only when the user selects it.
-local function is_of_preview(key)
-  return key.releases[1] and tables.release_facts[key.releases[1]].preview_commit ~= nil
+--- Returns true if the release follows a version that Arc has not published. It runs only when the user selects it.
+---@param release? string
+---@return boolean
+function draw.is_preview(release)
+  return release ~= nil and tables.release_facts[release].preview_commit ~= nil
 end
 
 --- Draws a configuration for all nodes or for some, with which the cluster can work, or else an extreme one.
@@ -138,12 +140,13 @@ end
 ---@param share number the probability with which each key is set
 ---@param use "all"|"some"|"extreme"
 ---@param prefix? string restricts the keys to those that begin with it
+---@param has_preview? boolean also draws the keys that only a preview uses
 ---@return table<string, any>
-function draw.config(rng, share, use, prefix)
+function draw.config(rng, share, use, prefix, has_preview)
   local config = {}
   for _, key in ipairs(tables.config) do
     local is_drawable = key.settable and not key.per_node and not key.for_clients and #key.edges > 0
-      and not is_of_preview(key)
+      and (has_preview or not draw.is_preview(key.releases[1]))
     if is_drawable and key.name:find(prefix or "", 1, true) == 1 and rng:chance(share) then
       config[key.name] = draw_value(rng, key, use ~= "extreme")
     end
