@@ -41,9 +41,12 @@ struct rp_ingest_rules {
     bool awaits_leader; /* with authentication, HTTP opens only once a leader is known */
     bool wal_recovers;  /* otherwise recovery unlinks the WAL file that the new process writes */
     bool replays_flushed_rows;
-    bool flushes_replayed_rows;    /* recovery flushes its rows before it deletes their WAL files */
-    bool has_ack_mode;             /* unless `wal.ack_mode` is "queued", a write awaits the sync */
-    bool registers_last_flush;     /* otherwise that flush comes after consensus has stopped */
+    bool flushes_replayed_rows; /* recovery flushes its rows before it deletes their WAL files */
+    bool
+        journals_flushes; /* each file enters a journal, also during the start, and only then leaves the WAL */
+    bool keeps_wal_local;      /* otherwise a writer streams its WAL to the readers that have one */
+    bool has_ack_mode;         /* unless `wal.ack_mode` is "queued", a write awaits the sync */
+    bool registers_last_flush; /* otherwise that flush comes after consensus has stopped */
     bool honours_shutdown_timeout; /* otherwise a stop has 30 s */
     bool has_ready_write;          /* the HTTP path /ready/write exists */
     bool has_ready_read;           /* the HTTP path /ready/read exists */

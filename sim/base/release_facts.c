@@ -99,9 +99,10 @@ json_t *sim_release_ingest_facts(struct rp_view text)
         return NULL;
     }
     const struct rp_ingest_rules *rules = rp_release_ingest(release, rp_version_parse(text));
-    return json_pack("{sb sb sb sb sb sb sb sb sb sb}", "has_buffer", rules->has_buffer,
-                     "has_ack_mode", rules->has_ack_mode, "wal_recovers", rules->wal_recovers,
-                     "replays_flushed_rows", rules->replays_flushed_rows, "registers_last_flush",
+    return json_pack("{sb sb sb sb sb sb sb sb sb sb sb}", "has_buffer", rules->has_buffer,
+                     "keeps_wal_local", rules->keeps_wal_local, "has_ack_mode", rules->has_ack_mode,
+                     "wal_recovers", rules->wal_recovers, "replays_flushed_rows",
+                     rules->replays_flushed_rows, "registers_last_flush",
                      rules->registers_last_flush, "honours_shutdown_timeout",
                      rules->honours_shutdown_timeout, "has_ready_write", rules->has_ready_write,
                      "has_ready_read", rules->has_ready_read, "guards_metrics",

@@ -269,10 +269,11 @@ rp_time_ns sim_ledger_acknowledged_ns(const struct sim_rows *rows)
 }
 
 static bool has_other_file(const struct sim_world *world, const struct sim_write *write,
-                           const struct sim_rows *rows)
+                           const struct sim_rows *rows, bool must_be_registered)
 {
     for (const struct write_place *place = write->places; place != NULL; place = place->older) {
         if (place->rows != NULL && place->rows != rows && !place->rows->is_undone &&
+            (place->rows->is_committed || !must_be_registered) &&
             sim_rows_are_on_any_disk(world, place->rows, 0)) {
             return true;
         }
@@ -280,14 +281,15 @@ static bool has_other_file(const struct sim_world *world, const struct sim_write
     return false;
 }
 
-bool sim_ledger_is_replayed(const struct sim_world *world, const struct sim_version *version)
+bool sim_ledger_is_replayed(const struct sim_world *world, const struct sim_version *version,
+                            bool must_be_registered)
 {
     bool has_all = version != NULL;
     for (size_t part = 0; has_all && part < version->part_count; part += 1) {
         const struct sim_rows *rows = version->parts[part];
         has_all = rows->is_repeated;
         for (size_t index = 0; has_all && index < rows->write_count; index += 1) {
-            has_all = has_other_file(world, rows->writes[index], rows);
+            has_all = has_other_file(world, rows->writes[index], rows, must_be_registered);
         }
     }
     return has_all;

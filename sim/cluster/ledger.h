@@ -77,8 +77,10 @@ enum sim_answer sim_ledger_answer(struct sim_pod *pod, const struct sim_rows *ro
 uint64_t sim_ledger_repeated_count(struct sim_pod *pod, struct rp_view prefix);
 /* Returns when the oldest write in the rows was acknowledged, or their `promised_ns` if that is earlier. */
 rp_time_ns sim_ledger_acknowledged_ns(const struct sim_rows *rows);
-/* Returns true if each write in the version is also in another file, which a disk has. */
-bool sim_ledger_is_replayed(const struct sim_world *world, const struct sim_version *version);
+/* Returns true if each write in the version is also in another file, which a disk has. With
+ * `must_be_registered`, only files that were registered count. */
+bool sim_ledger_is_replayed(const struct sim_world *world, const struct sim_version *version,
+                            bool must_be_registered);
 
 /* The writes that were lost with one buffer. */
 struct sim_lost_buffer {

@@ -72,7 +72,7 @@ static void add_file_if_lost(struct lost_file_list *losses, struct sim_world *wo
 {
     if (file->copies.cause != SIM_LOSS_NONE && !was_merged_or_rewritten(file) &&
         !are_merge_sources_on_disk(world, file->version) &&
-        !sim_ledger_is_replayed(world, file->version)) {
+        !sim_ledger_is_replayed(world, file->version, false)) {
         *SIM_APPEND(*losses) = (struct lost_file){
             world, &file->copies, file->path, true_size_bytes(file), file, file->version, NULL};
     }
@@ -91,7 +91,7 @@ static void add_unregistered_if_lost(struct lost_file_list *losses, struct sim_w
                                      const struct sim_version *version)
 {
     if (is_unregistered(version) && !is_version_on_any_disk(world, version) &&
-        !sim_ledger_is_replayed(world, version)) {
+        !sim_ledger_is_replayed(world, version, false)) {
         *SIM_APPEND(*losses) = (struct lost_file){
             world, &version->copies, version->path, version->length_bytes, NULL, version, NULL};
     }
@@ -246,6 +246,13 @@ static void list_file(json_t *list, const struct sim_pod *pod, double at_s)
     }
 }
 
+/* A writer with a journal and a write-ahead log registers the rows of an interrupted flush in another file. */
+static bool is_flushed_again(const struct sim_run *run, const struct sim_version *version)
+{
+    return run->pods[version->origin_pod]->life_ingest.journals_flushes &&
+           sim_ledger_is_replayed(run->worlds[0], version, true);
+}
+
 /* Completes the result's `service` with what only the end of the run shows. */
 static void add_files_to_service(struct sim_run *run, const struct lost_file_list *losses)
 {
@@ -266,7 +273,8 @@ static void add_files_to_service(struct sim_run *run, const struct lost_file_lis
     }
     const struct sim_version *version;
     for (size_t cursor = 0; (version = sim_truth_next_version(world->truth, &cursor)) != NULL;) {
-        if (is_unregistered(version) && is_version_on_any_disk(world, version)) {
+        if (is_unregistered(version) && is_version_on_any_disk(world, version) &&
+            !is_flushed_again(run, version)) {
             count_file(&unregistered, run->pods[version->origin_pod], version->path);
             list_file(unregistered_times, run->pods[version->origin_pod],
                       sim_world_seconds(world, version->parts[0]->promised_ns));

@@ -62,7 +62,7 @@ struct process {
     /* The settings are copies, because the pod's configuration may already be that of its next process. */
     rp_time_ns age_max_ns, shutdown_timeout_ns, stop_delay_ns;
     uint64_t row_count_max;
-    bool has_wal, syncs_wal, awaits_sync, replicates;
+    bool has_wal, syncs_wal, awaits_sync, streams_wal;
 
     bool is_starting, is_signalled, is_exiting;
     rp_time_ns started_ns, signalled_ns;
@@ -158,7 +158,7 @@ static void stream_to_followers(const struct sim_pod *writer, struct sim_write *
     for (size_t index = 0; index < world->pod_count; index += 1) {
         struct sim_pod *pod = world->pods[index];
         struct process *process = pod->ingest == NULL ? NULL : &pod->ingest->process;
-        if (process == NULL || !process->has_wal || !process->replicates || process->is_starting ||
+        if (process == NULL || !process->has_wal || !process->streams_wal || process->is_starting ||
             pod->is_frozen || strcmp(pod->role, "writer") == 0 ||
             sim_net_is_cut(world->net, writer->site, pod->site)) {
             continue;
@@ -187,7 +187,7 @@ static bool record_file(const struct flush *flush)
             mark_done(buffer, &entries[row]);
         }
         *entries[0].write.file_count += 1;
-        if (ingest->process.has_wal && ingest->process.replicates && new_count > 0) {
+        if (ingest->process.has_wal && ingest->process.streams_wal && new_count > 0) {
             stream_to_followers(ingest->pod, records, new_count);
         }
     }
@@ -299,7 +299,8 @@ static bool has_registrar(const struct sim_ingest *ingest)
 {
     const struct process *process = &ingest->process;
     return ingest->pod->node != NULL && ingest->pod->judgement == RP_CONFIG_RUN &&
-           !process->is_starting && (!process->is_exiting || process->rules->registers_last_flush);
+           (!process->is_starting || process->rules->journals_flushes) &&
+           (!process->is_exiting || process->rules->registers_last_flush);
 }
 
 /* Without a registrar the node has no part in the flush: the file appears on the disk, and nobody learns of it. */
@@ -412,7 +413,8 @@ static struct sim_ingest *attach(struct sim_pod *pod)
         .syncs_wal = strcmp(config->wal_sync_mode, "fsync") == 0 ||
                      strcmp(config->wal_sync_mode, "fdatasync") == 0,
         .awaits_sync = rules->has_ack_mode && strcmp(config->wal_ack_mode, "queued") != 0,
-        .replicates = config->is_replication_enabled && pod->judgement == RP_CONFIG_RUN,
+        .streams_wal = config->is_replication_enabled && pod->judgement == RP_CONFIG_RUN &&
+                       !rules->keeps_wal_local,
         .started_ns = now_of(pod->ingest),
         .is_wal_unlinked = !rules->wal_recovers,
         .wal_file_began_ns = now_of(pod->ingest),
@@ -438,7 +440,7 @@ static void replay_wal(struct buffer *buffer)
     sim_world_let_go(buffer->ingest->pod->world, logged.rows);
 }
 
-/* The registrar is attached just before HTTP opens. */
+/* Without a journal, the registrar is attached just before HTTP opens. */
 static void open_http(struct sim_ingest *ingest)
 {
     ingest->process.is_starting = false;
@@ -584,6 +586,22 @@ static void abandon_buffer(struct buffer *buffer, bool is_wal_purged, bool is_po
     buffer->row_count = 0;
 }
 
+/* A file that reached the disk but not the journal is never registered. The WAL still has its rows, so the next process
+ * stores them again. */
+static void abandon_flush(const struct flush *flush, bool is_power_loss)
+{
+    struct buffer *buffer = flush->buffer;
+    const struct sim_ingest *ingest = buffer->ingest;
+    if (!record_file(flush) || !ingest->process.rules->journals_flushes) {
+        return;
+    }
+    for (size_t row = flush->first; row < flush->end; row += 1) {
+        if (find_loss_cause(ingest, &buffer->taken.rows[row], is_power_loss) == SIM_LOSS_NONE) {
+            append(ingest->pod->world, &buffer->logged, buffer->taken.rows[row]);
+        }
+    }
+}
+
 static void on_ended(struct sim_pod *pod, bool is_kill, bool is_power_loss)
 {
     struct sim_ingest *ingest = pod->ingest;
@@ -596,7 +614,7 @@ static void on_ended(struct sim_pod *pod, bool is_kill, bool is_power_loss)
         !is_kill && now_of(ingest) - process->signalled_ns < process->shutdown_timeout_ns;
     process->is_exiting = true;
     while (process->flushes != NULL) {
-        (void)record_file(process->flushes);
+        abandon_flush(process->flushes, is_kill && is_power_loss);
         free_flush(process->flushes);
     }
     for (struct buffer *buffer = ingest->buffers; buffer != NULL; buffer = buffer->next) {

@@ -175,8 +175,13 @@ foreach(case refuses_older survives_restarts all_roll_back leader_first leader_l
 endforeach()
 foreach(case stop_keeps_journal written_back_before_power_loss wal_syncs_journal missing_file_is_dropped
         vanished_file_is_deleted settled_file_stays_deleted roll_back_ignores_journal upgrade_ignores_older_files
-        leader_checks_origin)
+        leader_checks_origin kill_before_append)
     add_test(NAME sim.outbox.${case}
         COMMAND replisim run ${CMAKE_CURRENT_SOURCE_DIR}/stories/outbox.lua --set case=${case})
+    set_tests_properties(sim.outbox.${case} PROPERTIES LABELS sim)
+endforeach()
+foreach(case replayed_rows_are_registered interrupted_flush_is_repeated reader_gets_no_stream)
+    add_test(NAME sim.outbox.${case}
+        COMMAND replisim run ${CMAKE_CURRENT_SOURCE_DIR}/stories/outbox_clients.lua --set case=${case})
     set_tests_properties(sim.outbox.${case} PROPERTIES LABELS sim)
 endforeach()

@@ -219,6 +219,26 @@ static void restart_pull(struct node_flush *flush)
     }
 }
 
+static void queue_registration(struct node_flush *flush, const struct rp_file_record *record)
+{
+    struct rp_node *node = flush->node;
+    finish(flush,
+           node_registrar_queue(node, record, flush->request->is_update, flush->reservation));
+    node_registrar_run(node);
+}
+
+static void on_folder_synced(void *owner, int error)
+{
+    (void)error;
+    struct node_flush *flush = owner;
+    const struct rp_file_record record = record_of(flush);
+    if (node_is_ended(flush->node)) {
+        finish(flush, RP_ERR_CANCELLED);
+    } else {
+        queue_registration(flush, &record);
+    }
+}
+
 static void on_published(void *owner, int error)
 {
     struct node_flush *flush = owner;
@@ -243,9 +263,13 @@ static void on_published(void *owner, int error)
         /* As a later life would tell it (node_recovery.c). */
         record.created_at = rp_wall_time_of(flush->call.request.stat.mtime_unix_ns);
     }
-    finish(flush,
-           node_registrar_queue(node, &record, flush->request->is_update, flush->reservation));
-    node_registrar_run(node);
+    if (node->flushes->outbox != NULL) {
+        /* Arc syncs the folder before it appends to the journal, so a crash can come in between. A stat stands for
+         * that call. */
+        NODE_STORE(stat, &flush->call, on_folder_synced, record.path);
+    } else {
+        queue_registration(flush, &record);
+    }
 }
 
 static void on_written(void *owner, int error)

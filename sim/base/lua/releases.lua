@@ -40,6 +40,7 @@ releases.by_name = native.release_facts()
 ---@class releases.Ingest
 ---@field has_buffer boolean writes are acknowledged before they are in a file
 ---@field has_ack_mode boolean a write is acknowledged after the log is synced, unless `wal.ack_mode` is "queued"
+---@field keeps_wal_local boolean the write-ahead log is not streamed to readers
 ---@field wal_recovers boolean the write-ahead log saves the buffer in a crash
 ---@field replays_flushed_rows boolean recovery doubles the rows that were flushed before the crash
 ---@field registers_last_flush boolean the file that a stopping writer makes is registered

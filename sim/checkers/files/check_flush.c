@@ -48,6 +48,11 @@ static bool is_recoverable(const struct flush *flush)
     return flush->traits->flush_recovery == RP_FLUSH_RECOVERY_FROM_DISK;
 }
 
+static bool is_journaled(const struct flush *flush)
+{
+    return flush->traits->registration == RP_REGISTER_FROM_JOURNAL;
+}
+
 static bool is_version(const struct flush *flush, struct rp_view sha256)
 {
     return rp_view_equal(rp_view_make(flush->sha256, RP_SHA256_HEX), sha256);
@@ -217,6 +222,11 @@ static void on_register_done(struct check_pod *pod, const struct rp_observation 
     struct flush *flush = own_flush(pod, seen->path);
     if (flush != NULL && is_version(flush, seen->sha256)) {
         flush->is_left = true;
+        /* An outbox does not register a version again that the manifest lists. */
+        const struct rp_file_entry *listed = check_entry(pod, seen->path);
+        if (is_journaled(flush) && listed != NULL && is_version(flush, listed->sha256)) {
+            flush->is_registered = true;
+        }
         flush->is_waived = flush->is_waived || is_gone(pod, seen) || is_overtaken(pod, seen);
     }
 }
@@ -352,6 +362,14 @@ static void on_disk_restored(struct check_pod *pod)
 /* The writer cannot reach the leader, or an orderly stop left it to the next life, which has not begun. */
 static bool is_put_off(const struct flush *flush)
 {
+    struct rp_node *node = sim_pod_node(flush->by->pod);
+    if (is_journaled(flush) && !flush->is_left && node != NULL) {
+        struct rp_node_inspection inspection;
+        rp_node_inspect(node, &inspection);
+        if (!inspection.has_leader) {
+            return true; /* The outbox keeps trying, and `converges` reports the missing leader. */
+        }
+    }
     return sim_world_is_outside(flush->by->checks->world, flush->by->pod) ||
            (is_recoverable(flush) && !sim_pod_is_up(flush->by->pod));
 }

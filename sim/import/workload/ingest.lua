@@ -4,6 +4,7 @@ local Setup = require "sim.import.workload.setup"
 local container = require "sim.import.workload.container"
 local json = require "sim.base.lua.json"
 local native = require "sim.import.native"
+local releases = require "sim.base.lua.releases"
 local value = require "sim.import.value"
 
 local ingest = {}
@@ -142,7 +143,9 @@ local function is_logging(controller)
 end
 
 local function streams(controller)
-  return is_logging(controller) and not controller.setup:is_off("ARC_CLUSTER_REPLICATION_ENABLED")
+  local setup = controller.setup
+  return is_logging(controller) and not setup:is_off("ARC_CLUSTER_REPLICATION_ENABLED")
+    and not releases.ingest(setup.exact_release or setup.release).keeps_wal_local
 end
 
 --- Few runs lose a registered file, so this risk also needs a warning.

@@ -249,10 +249,10 @@ const struct script_call script_clients_calls[] = {
             "process's first hour or 100 MB. From 27.01 on, the log is synced before each "
             "acknowledgement, unless `wal.ack_mode` is \"queued\".\n"
             "- A starting node replays its log, before 26.09.3 including the rows that it had "
-            "flushed. What it flushes before it answers clients is never registered.\n"
-            "- A reader with a log keeps its own copy of the rows of one writer that has a log, "
-            "and "
-            "so counts them twice."),
+            "flushed. Before 27.01, what it flushes before it answers clients is never "
+            "registered.\n"
+            "- Before 27.01, a reader with a log keeps its own copy of the rows of one writer that "
+            "has a log, and so counts them twice."),
     SCRIPT_CALL("clients:write", call_write, WORK, CHANGES,
                 "Sends one additional write, and returns at once."),
     SCRIPT_CALL("clients:move", call_move, WORK, CHANGES,

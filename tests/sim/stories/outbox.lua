@@ -50,6 +50,15 @@ function cases.wal_syncs_journal(c, writer)
   expect_registered(c, 2)
 end
 
+function cases.kill_before_append(c, writer)
+  c:go(function() writer:flush{ files = 1 } end)
+  c:wait_event("file-stored", { node = writer })
+  writer:kill{ host = false }
+  writer:start{}
+  expect_registered(c, 0)
+  c:check(#writer:files() == 1, "the file is not on the disk")
+end
+
 function cases.missing_file_is_dropped(c, writer)
   writer:remove(flush_in_isolation(c, writer)[1])
   c:sleep("10s")
