@@ -401,6 +401,9 @@ static void free_consensus(struct sim_pod *pod, bool is_kill, bool is_host)
         if (is_power_lost) {
             sim_raft_folder_cut_journal(pod->folder);
         }
+    } else if (pod->is_stopped) {
+        /* A stop of Arc that runs out of time exits without closing consensus. */
+        sim_consensus_raft_kill(pod->raft, false);
     } else {
         sim_consensus_raft_free(pod->raft);
     }
