@@ -167,7 +167,6 @@ add_test(NAME sim.inheritance COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_inheri
     ${CMAKE_SOURCE_DIR} $<TARGET_FILE:replisim_heir>)
 set_tests_properties(sim.inheritance PROPERTIES LABELS slow TIMEOUT 300)
 
-replisim_assign_shares()
 foreach(case refuses_older survives_restarts all_roll_back leader_first leader_last older_node_restarts)
     add_test(NAME sim.staging_switch.${case}
         COMMAND replisim run ${CMAKE_CURRENT_SOURCE_DIR}/stories/staging_switch.lua --set case=${case})
@@ -185,3 +184,5 @@ foreach(case replayed_rows_are_registered interrupted_flush_is_repeated reader_g
         COMMAND replisim run ${CMAKE_CURRENT_SOURCE_DIR}/stories/outbox_clients.lua --set case=${case})
     set_tests_properties(sim.outbox.${case} PROPERTIES LABELS sim)
 endforeach()
+
+replisim_assign_shares()
