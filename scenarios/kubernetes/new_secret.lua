@@ -7,7 +7,7 @@
 --
 -- Verdicts, with seeds 1 to 20:
 --   current    passes
---   arc-27.01  violates query-complete; may violate liveness: it also ignores the second secret, but registers the
+--   arc-27.01  may violate query-complete, liveness: it also ignores the second secret, but registers the
 --              files afterwards
 --   arc-26.09  violates registers-all, liveness; may violate query-complete: it ignores the second secret, so pods
 --              refuse each other in the second round
