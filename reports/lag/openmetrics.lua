@@ -56,7 +56,7 @@ local FAMILIES = {
     "files"),
   outage_family("incomplete", "How long queries had missing or duplicate rows, in the worst run."),
   outage_family("no_reader", "How long no reader answered queries, in the worst run."),
-  outage_family("no_writer", "How long no writer accepted writes, in the worst run."),
+  outage_family("no_writer", "How long writes were refused, in the worst run."),
   { name = "replisim_writes_lost", type = "gauge",
     help = "Acknowledged writes that were lost from a buffer.",
     items = function(scenario) return { scenario.visible and scenario } end,

@@ -6,7 +6,7 @@ local clients = {}
 --- The outages of a result's `availability`. The key is also the name of the metric.
 clients.OUTAGES = {
   { key = "no_reader", label = "no reader", text = "no reader answered queries" },
-  { key = "no_writer", label = "no writer", text = "no writer accepted writes" },
+  { key = "no_writer", label = "no writer", text = "writes were refused" },
 }
 
 ---@class clients.Problem

@@ -100,9 +100,9 @@ says '^  visible  .* max 2[0-9.]* s; 5 samples$' "a run"
 says '^    stages  .*waiting for commit (9[0-9]|100) %' "a run"
 precedes '^  visible' '^  lag ' "a run"
 says '^  no reader  *no reader answered queries for [0-9.]* s, from ' "a run"
-says '^  no writer  *no writer accepted writes for 2[0-9.]* s, from ' "a run"
+says '^  no writer  *writes were refused for 2[0-9.]* s, from ' "a run"
 says 'Acknowledged writes were visible within 2[0-9.]* s\.' "a page" page/index.html
-says 'No writer accepted writes for ' "a page" page/index.html
+says 'Writes were refused for ' "a page" page/index.html
 says '>waiting for commit</th>' "a page" page/index.html
 precedes 'What clients saw' '<h2>Replication</h2>' "a page" page/index.html
 if command -v gnuplot >/dev/null 2>&1; then
@@ -296,7 +296,7 @@ precedes '^  visible ' '^  lag ' "a sweep"
 says '^  refill  .* in 2 runs, for up to 2[0-9.]* s \(refill, seed [12]\)$' "a sweep"
 says '^  no writer  .* in 2 runs, .*\(outage, seed [12]\)$' "a sweep"
 says '^visible p50 .* max 2[0-9.]* s' "JUnit" junit.xml
-says '^no writer accepted writes in 2 runs' "JUnit" junit.xml
+says '^writes were refused in 2 runs' "JUnit" junit.xml
 run sweep outage.lua --seeds 1..9 --db a.db --json
 slowest=$(sqlite3 a.db "SELECT max(json_extract(result, '\$.visible_seconds.max')) FROM document")
 outage=$(sqlite3 a.db "SELECT max(json_extract(result, '\$.availability.no_writer.seconds')) FROM document")
@@ -307,7 +307,7 @@ outage=$(sqlite3 a.db "SELECT max(json_extract(result, '\$.availability.no_write
 # ---- Reports ----
 run report a.db
 precedes '^  visible  ' '^  lag  ' "a report"
-says '^Acknowledged writes waited up to 2.* No writer accepted writes in 9 of 9 runs' "a report"
+says '^Acknowledged writes waited up to 2.* Writes were refused in 9 of 9 runs' "a report"
 run report a.db --json
 [ "$(member 'scenarios[0].visible.samples') $(member 'scenarios[0].no_writer.runs')" = '45 9' ] || fail "--json: $(cat out.txt)"
 says '"visible":\{.*"stages":\{"buffered":' "--json"
