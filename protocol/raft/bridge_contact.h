@@ -1,4 +1,4 @@
-/* Reports a member's contact with the leader, for the simulator's model of Arc's ingest fence (sim/workload/fence.h). */
+/* Reports a member's contact with the leader, for the model of Arc's ingest fence (sim/workload/fence.h). */
 #ifndef REPLISIM_PROTOCOL_RAFT_BRIDGE_CONTACT_H
 #define REPLISIM_PROTOCOL_RAFT_BRIDGE_CONTACT_H
 

@@ -24,9 +24,6 @@ static void on_peer_changed(void *context, const struct rp_peer *peer, enum rp_p
     struct rp_node *node = context;
     NODE_SEE(node, .kind = RP_SEE_PEER, .peer_id = peer->id, .peer_address = peer->address,
              .code = rp_view_text(rp_peer_state_name(peer->state)), .value = (uint64_t)change);
-    if (change == RP_PEER_FAILED) {
-        node_failover_peer_failed(node, peer);
-    }
     if (change == RP_PEER_RESTARTED || peer->state == RP_PEER_LEAVING) {
         node_pull_peer_ended(node, peer->id);
     }
@@ -36,6 +33,9 @@ static void on_peer_changed(void *context, const struct rp_peer *peer, enum rp_p
             rp_puller_peer_started(node_puller(node), node_now(node));
         }
         node_pull_hope(node);
+    }
+    if (change == RP_PEER_FAILED) {
+        node_failover_peer_failed(node, peer);
     }
 }
 
