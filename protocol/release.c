@@ -291,6 +291,14 @@ static const struct rp_ingest_rules ARC_26_09_INGEST[] = {
 /* ---- arc-27.01 ------------------------------------------------------------------------------- */
 
 static const struct rp_known_defect ARC_27_01_DEFECTS[] = {
+    {"rows-stay", "12.2: a merge is committed once one other node has its output, and the other nodes remove the "
+                  "sources within 6 s, even without it",
+     "compaction_staged.go, stagedMinHolders and waitStagedAdoption"},
+    {"merge-is-current", "1.9, 12.2: until staged compaction is enabled, nothing that a merge or rewrite has read is "
+                         "compared with what it replaces; the model never compares it for a rewrite",
+     "raft/compaction_commit.go, manifestCASRefusalsLocked"},
+    {"no-wrong-delete", "12.2: until staged compaction is enabled, a compactor removes what it has merged before the "
+                        "manifest does", "compaction_staged.go, StagedCompactionMode"},
     {"serve-manifest-only", STAYS, "coordinator.go, handleFetchFile, reads the manifest only before the transfer"},
     {"exact-stream", STAYS, "coordinator.go, handleFetchFile, copies the file to its end"},
     {"cancel-stops-work", STAYS, "internal/storage/local.go, ReadToAt and WriteReader, ignore their context"},

@@ -213,7 +213,7 @@ static const struct rp_defect DEFECTS[] = {
      "a stopping writer exits without waiting until another pod has its last files",
      "reference-last-copy-leaves", "incomplete stuck no_reader visible lost", .fix_traits = await_copies_at_stop},
     {"compaction-not-atomic",
-     "compaction does not replace files in one step, so queries miss rows or count them twice",
+     "a pod does not replace merged files on its volume in one step, so queries miss rows or count them twice",
      "reference-merge-beside-its-sources", "incomplete stuck visible lost", .fix_traits = merge_atomically},
     {"ready-before-catch-up",
      "/ready succeeds while the query gate still refuses queries, so Kubernetes goes on to stop the next pod",

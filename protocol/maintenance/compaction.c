@@ -3,6 +3,7 @@
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "protocol/limits.h"
+#include "protocol/maintenance/compaction_staged.h"
 #include "protocol/manifest/command.h"
 
 /* What a job needs next. */
@@ -13,6 +14,7 @@ enum step {
     STEP_ASK,       /* whether another node has an output */
     STEP_REPLACE,   /* the sources that have not named their output yet */
     STEP_TAKE_BACK, /* the outputs that wait */
+    STEP_STAGED,    /* a command of a staged job */
     STEP_DONE,
     STEP_GIVE_UP
 };
@@ -21,6 +23,7 @@ struct plan {
     enum step step;
     size_t left_count;               /* of the sources that the step is about */
     bool has_registers, has_deletes; /* of a batch */
+    enum rp_staged_step staged;
 };
 
 /* One completion file, or an output that waits without one. */
@@ -36,6 +39,8 @@ struct job {
     bool is_to_go;    /* it has a ticket, and was not handed out yet */
     struct plan plan; /* the last one that was begun */
     rp_time_ns rest_until_ns;
+    rp_time_ns staged_ns; /* for rp_staged_next_step */
+    size_t source_removed_count;
     size_t held_count; /* outputs that another node has, the first ones */
     rp_time_ns asked_first_ns, ask_again_ns;
     rp_time_ns
@@ -51,6 +56,7 @@ struct rp_compaction_watcher {
     char *node_id;         /* owned */
     struct rp_view origin; /* that text, or a borrowed one */
     bool is_merging;       /* outputs wait until they take the place of their sources */
+    bool can_stage;
     const struct rp_manifest *manifest; /* as of the last look */
     struct job *jobs;                   /* in order of arrival */
     uint64_t next_ticket, asked_ticket; /* the question that is open; 0: none */
@@ -215,6 +221,20 @@ static struct plan plan_merge(const struct rp_compaction_watcher *compaction, co
     return is_all_known ? plan_replacing(compaction, job) : plan;
 }
 
+static struct plan plan_staged(const struct rp_compaction_watcher *compaction, struct job *job,
+                               bool is_current)
+{
+    const enum rp_staged_step step =
+        job->is_found && !is_current ? RP_STAGED_WAIT
+                                     : rp_staged_next_step(&job->completion, compaction->manifest,
+                                                           compaction->now_ns, &job->staged_ns);
+    return (struct plan){.staged = step,
+                         .step = step == RP_STAGED_WAIT        ? STEP_NONE
+                                 : step == RP_STAGED_COMMITTED ? STEP_DONE
+                                 : step == RP_STAGED_DROPPED   ? STEP_GIVE_UP
+                                                               : STEP_STAGED};
+}
+
 /* ---- Birth and death ------------------------------------------------------------------------- */
 
 int rp_compaction_new(const struct rp_traits *traits, const struct rp_alloc *alloc,
@@ -236,6 +256,7 @@ int rp_compaction_new(const struct rp_traits *traits, const struct rp_alloc *all
     compaction->node_id = id;
     compaction->origin = rp_view_text(id);
     compaction->is_merging = traits->compaction == RP_COMPACTION_UNTIL_SEEN;
+    compaction->can_stage = rp_release_can_stage(traits);
     compaction->stop_deadline_ns = RP_TIME_NEVER;
     rp_buffer_init(&compaction->command, alloc, RP_COMPLETION_BYTES_MAX);
     *compaction_out = compaction;
@@ -306,6 +327,9 @@ int rp_compaction_put(struct rp_compaction_watcher *compaction, struct rp_view j
     }
     rp_arena_init(&job->arena, compaction->alloc);
     int error = rp_completion_decode(json, &job->arena, &job->completion);
+    if (error == 0 && job->completion.state == RP_COMPLETION_STAGED && !compaction->can_stage) {
+        error = RP_ERR_INVALID;
+    }
     if (error != 0) {
         job_free(compaction, job);
         return error;
@@ -409,7 +433,7 @@ static void list_operations(struct draft *draft)
 {
     const struct plan *plan = &draft->job->plan;
     const struct rp_completion *completion = &draft->job->completion;
-    if (plan->step == STEP_REGISTER || plan->has_registers) {
+    if (plan->step == STEP_REGISTER || plan->step == STEP_STAGED || plan->has_registers) {
         add_outputs(draft);
     }
     for (size_t i = 0; plan->has_deletes && i < completion->source_count; i++) {
@@ -418,9 +442,25 @@ static void list_operations(struct draft *draft)
     for (size_t i = 0; plan->step == STEP_REPLACE && i < completion->source_count; i++) {
         add_replacement(draft, i);
     }
+    for (size_t i = 0; plan->step == STEP_STAGED && i < completion->source_count; i++) {
+        add_deletion(draft, completion->sources[i].path)->delete_sha256 =
+            completion->sources[i].sha256;
+    }
     if (plan->step == STEP_TAKE_BACK) {
         add_taking_back(draft);
     }
+}
+
+static int encode_draft(struct rp_buffer *out, const struct draft *draft, size_t count)
+{
+    const struct plan *plan = &draft->job->plan;
+    if (plan->step != STEP_STAGED) {
+        return rp_command_encode_batch(out, draft->operations, count);
+    }
+    return plan->staged == RP_STAGED_COMMIT
+               ? rp_command_encode_commit(out, draft->operations, count)
+               : rp_staged_encode(out, plan->staged, draft->records[0],
+                                  draft->compaction->manifest);
 }
 
 /* Halves what is replaced until the rest can be sent; the next look goes on. */
@@ -432,7 +472,7 @@ static int encode_fitting(struct rp_compaction_watcher *compaction, const struct
     }
     for (;;) {
         rp_buffer_reset(&compaction->command);
-        int error = rp_command_encode_batch(&compaction->command, draft->operations, count);
+        int error = encode_draft(&compaction->command, draft, count);
         bool is_large = error == RP_ERR_TOO_LARGE ||
                         compaction->command.length_bytes > RP_COMPACTION_COMMAND_BYTES_MAX;
         if (!is_large) {
@@ -478,8 +518,10 @@ static void look_at(struct rp_compaction_watcher *compaction, struct job *job, b
     if (job->ticket != 0 || job->progress != RP_COMPACTION_OPEN) {
         return;
     }
-    struct plan plan =
-        compaction->is_merging ? plan_merge(compaction, job, is_current) : plan_watched(job);
+    struct plan plan = job->completion.state == RP_COMPLETION_STAGED
+                           ? plan_staged(compaction, job, is_current)
+                       : compaction->is_merging ? plan_merge(compaction, job, is_current)
+                                                : plan_watched(job);
     bool is_resting =
         compaction->now_ns < job->rest_until_ns && !has_moved(job, &plan) && plan.step != STEP_ASK;
     if (plan.step == STEP_DONE || plan.step == STEP_GIVE_UP) {
@@ -542,7 +584,14 @@ static bool next_removal(struct rp_compaction_watcher *compaction,
             continue;
         }
         action_out->job_id = job->completion.job_id;
-        bool has_output = job->progress == RP_COMPACTION_GIVEN_UP &&
+        const bool is_staged = job->completion.state == RP_COMPLETION_STAGED;
+        if (is_staged && job->is_found &&
+            job->source_removed_count < job->completion.source_count) {
+            action_out->kind = RP_COMPACTION_DO_REMOVE_SOURCE;
+            action_out->path = job->completion.sources[job->source_removed_count++].path;
+            return true;
+        }
+        bool has_output = job->progress == RP_COMPACTION_GIVEN_UP && !is_staged &&
                           job->output_removed_count < job->completion.output_count;
         if (has_output) {
             action_out->kind = RP_COMPACTION_DO_REMOVE_OUTPUT;

@@ -6,6 +6,7 @@
  * RP_COMPACTION_WATCHED: what was registered is known to this life only. output_written: one batch
  * registers the outputs; sources_deleted: one batch registers them if that was not done yet, then
  * deletes the sources; after that the file goes. A batch too large to be sent fails, again and again.
+ * A job whose completion file says "staged" follows compaction_staged.h instead.
  * RP_COMPACTION_UNTIL_SEEN: what is left to do is read from the node's own manifest, so nothing is done
  * twice, whatever was lost with a life:
  *
@@ -33,6 +34,7 @@ enum rp_compaction_action_kind {
     RP_COMPACTION_DO_PROPOSE, /* ticket, command: answer with rp_compaction_answered */
     RP_COMPACTION_DO_ASK, /* path: does another node have it? One at a time: rp_compaction_told */
     RP_COMPACTION_DO_REMOVE_OUTPUT, /* job_id, path, sha256: an output that nobody will register, and what is staged of it */
+    RP_COMPACTION_DO_REMOVE_SOURCE, /* path: an input of an earlier process's staged job, unless it is registered */
     RP_COMPACTION_DO_REMOVE /* job_id: its completion file; rp_compaction_removed follows */
 };
 struct rp_compaction_action {

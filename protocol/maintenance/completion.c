@@ -49,6 +49,7 @@ static const char *const STATE_NAMES[] = {
     [RP_COMPLETION_WRITING_OUTPUT] = "writing_output",
     [RP_COMPLETION_OUTPUT_WRITTEN] = "output_written",
     [RP_COMPLETION_SOURCES_DELETED] = "sources_deleted",
+    [RP_COMPLETION_STAGED] = "staged",
 };
 #define STATE_COUNT (sizeof STATE_NAMES / sizeof STATE_NAMES[0])
 

@@ -19,7 +19,8 @@
 enum rp_completion_state {
     RP_COMPLETION_WRITING_OUTPUT,
     RP_COMPLETION_OUTPUT_WRITTEN,
-    RP_COMPLETION_SOURCES_DELETED
+    RP_COMPLETION_SOURCES_DELETED,
+    RP_COMPLETION_STAGED /* the only state of a staged job (compaction_staged.h) */
 };
 
 struct rp_completion_source {

@@ -23,8 +23,18 @@ enum rp_command_type {
     RP_CMD_BATCH_FILE_OPS = 10,
     RP_CMD_UPDATE_FILE = 11,
     RP_CMD_BARRIER = 30, /* changes nothing: whoever applied it has all that came before */
-    RP_CMD_ENABLE_STAGING = 45
+    RP_CMD_ENABLE_STAGING = 45,
+    /* manifest_staging.h. The commit has the payload of a batch, and the others that of a registration. */
+    RP_CMD_STAGE_OUTPUT = 46,
+    RP_CMD_HOLD_OUTPUT = 47,
+    RP_CMD_COMMIT_OUTPUT = 48,
+    RP_CMD_ABORT_OUTPUT = 49
 };
+
+static inline bool rp_command_is_about_staged_output(uint8_t type)
+{
+    return type >= RP_CMD_STAGE_OUTPUT && type <= RP_CMD_ABORT_OUTPUT;
+}
 
 /* A 128-bit digest (protocol/base/digest.h). */
 struct rp_digest {
@@ -177,6 +187,8 @@ struct rp_batch_operation {
 };
 RP_MUST_USE int rp_command_encode_batch(struct rp_buffer *out,
                                         const struct rp_batch_operation *operations, size_t count);
+RP_MUST_USE int rp_command_encode_commit(struct rp_buffer *out,
+                                         const struct rp_batch_operation *operations, size_t count);
 
 /* Just the type byte, for the forward list (behaviour.md 3). Errors: RP_ERR_SYNTAX, RP_ERR_TYPE. */
 RP_MUST_USE int rp_command_peek_type(struct rp_view command, struct rp_arena *arena,

@@ -120,6 +120,12 @@ static int decode_by_type(struct draft *draft, const struct rp_command_envelope 
     case RP_CMD_REGISTER_FILE:
     case RP_CMD_DELETE_FILE:
     case RP_CMD_UPDATE_FILE: return decode_operations(draft, envelope, 1);
+    case RP_CMD_STAGE_OUTPUT:
+    case RP_CMD_HOLD_OUTPUT:
+    case RP_CMD_ABORT_OUTPUT:
+        return decode_operations(
+            draft, &(struct rp_command_envelope){RP_CMD_REGISTER_FILE, envelope->payload}, 1);
+    case RP_CMD_COMMIT_OUTPUT:
     case RP_CMD_BATCH_FILE_OPS: return decode_batch(draft, bytes);
     case RP_CMD_BARRIER: return decode_node_id(draft, &RP_BARRIER_SHAPE, bytes);
     case RP_CMD_ENABLE_STAGING: return 0;

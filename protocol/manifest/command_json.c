@@ -240,8 +240,8 @@ static int encode_operations(const struct rp_batch_operation *operations, size_t
     return 0;
 }
 
-int rp_command_encode_batch(struct rp_buffer *out, const struct rp_batch_operation *operations,
-                            size_t count)
+static int encode_batch(struct rp_buffer *out, enum rp_command_type type,
+                        const struct rp_batch_operation *operations, size_t count)
 {
     struct rp_arena arena;
     struct rp_buffer json;
@@ -255,11 +255,23 @@ int rp_command_encode_batch(struct rp_buffer *out, const struct rp_batch_operati
     }
     if (error == 0) {
         struct rp_batch_payload payload = {envelopes, count, true};
-        error = encode(out, RP_CMD_BATCH_FILE_OPS, &RP_BATCH_SHAPE, &payload);
+        error = encode(out, type, &RP_BATCH_SHAPE, &payload);
     }
     rp_buffer_clear(&json);
     rp_arena_clear(&arena);
     return error;
+}
+
+int rp_command_encode_batch(struct rp_buffer *out, const struct rp_batch_operation *operations,
+                            size_t count)
+{
+    return encode_batch(out, RP_CMD_BATCH_FILE_OPS, operations, count);
+}
+
+int rp_command_encode_commit(struct rp_buffer *out, const struct rp_batch_operation *operations,
+                             size_t count)
+{
+    return encode_batch(out, RP_CMD_COMMIT_OUTPUT, operations, count);
 }
 
 int rp_command_refusal(int error)

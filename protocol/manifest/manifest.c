@@ -3,6 +3,7 @@
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "protocol/manifest/manifest_merge.h"
+#include "protocol/manifest/manifest_staging.h"
 
 struct rp_manifest {
     const struct rp_traits *traits;
@@ -461,6 +462,24 @@ bool rp_manifest_has_older_node(const struct rp_manifest *manifest)
 bool rp_manifest_is_staging(const struct rp_manifest *manifest)
 {
     return manifest->state->is_staging;
+}
+
+const struct rp_file_entry *rp_manifest_staged(const struct rp_manifest *manifest,
+                                               struct rp_view name)
+{
+    return rp_tree_find(manifest->state->staged, name);
+}
+
+const struct rp_file_entry *rp_manifest_next_staged(const struct rp_manifest *manifest,
+                                                    struct rp_view cursor)
+{
+    return rp_tree_neighbours(manifest->state->staged, cursor).after;
+}
+
+const struct rp_file_entry *rp_manifest_staged_for(const struct rp_manifest *manifest,
+                                                   struct rp_view path, struct rp_view sha256)
+{
+    return rp_staging_find(manifest->state, path, sha256);
 }
 
 bool rp_manifest_can_all_stage(const struct rp_manifest *manifest)

@@ -2,6 +2,7 @@
 #include "protocol/base/panic.h"
 #include "protocol/limits.h"
 #include "protocol/manifest/manifest_merge.h"
+#include "protocol/manifest/manifest_staging.h"
 #include "protocol/manifest/manifest_state.h"
 
 /* Applies a command to a state, and reports the changes through callbacks (behaviour.md 1.3). */
@@ -389,15 +390,26 @@ static int apply_barrier(struct manifest_change *change, struct rp_view token)
     return 0;
 }
 
+static int apply_remove_node(struct manifest_change *change, struct rp_view id)
+{
+    if (rp_state_node(change->next, id) == NULL) {
+        return 0;
+    }
+    int error = store_node_record(change, id, NULL);
+    return error != 0 ? error : rp_staging_remove_node(change->next, id);
+}
+
 static int apply_by_type(struct manifest_change *change, const struct rp_command *command)
 {
+    if (rp_command_is_about_staged_output(command->type)) {
+        change->has_untold = true;
+        int error = rp_staging_apply(change->next, command);
+        return error != 0 || !command->is_batch ? error : apply_file_operations(change, command);
+    }
     switch (command->type) {
     case RP_CMD_ADD_NODE:
     case RP_CMD_UPDATE_NODE: return apply_add_or_update_node(change, command->node);
-    case RP_CMD_REMOVE_NODE:
-        return rp_state_node(change->next, command->node_id) == NULL
-                   ? 0
-                   : store_node_record(change, command->node_id, NULL);
+    case RP_CMD_REMOVE_NODE: return apply_remove_node(change, command->node_id);
     case RP_CMD_UPDATE_NODE_STATE:
         return update_node_state(change, command->node_id, &command->new_state, NULL);
     case RP_CMD_PROMOTE_WRITER: return apply_promote_writer(change, command);
@@ -412,7 +424,7 @@ static int apply_by_type(struct manifest_change *change, const struct rp_command
 /* A release supports the command types below its first unknown one, and any type that it accepts when forwarded. */
 static bool is_command_type_supported(const struct rp_traits *traits, uint8_t type)
 {
-    if (type == RP_CMD_ENABLE_STAGING) {
+    if (type == RP_CMD_ENABLE_STAGING || rp_command_is_about_staged_output(type)) {
         return rp_release_can_stage(traits);
     }
     return type < traits->first_command_type_unknown ||

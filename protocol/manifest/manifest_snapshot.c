@@ -5,7 +5,8 @@
  * deletions by path, since version 3 former registrations by identity, since version 4 how far back that
  * memory reaches, which files were replaced by which, and merges; last 16 bytes of mixing hash over all
  * before. Equal states give equal bytes. Releases without that memory write version 3, with nothing in it.
- * The version byte also says whether compaction is staged. Like Arc, a release ignores the fields that it does not know,
+ * The version byte also says whether compaction is staged, in which case the staged outputs come last.
+ * Like Arc, a release ignores the fields that it does not know,
  * so its own snapshots lack them.
  * Arc's: JSON, with maps of nodes and files, and the two roles. */
 #include "protocol/base/bytes.h"
@@ -200,6 +201,12 @@ static void put_state(struct writer *writer, const struct rp_state *state,
         put_merges(writer, state->deleted, count_replaced(state->deleted));
         put_merges(writer, state->merging, rp_tree_count(state->merging));
     }
+    if (state->is_staging) {
+        put_number(writer, rp_tree_count(state->staged));
+        for (size_t i = 0; i < rp_tree_count(state->staged); i++) {
+            put_entry(writer, rp_tree_at(state->staged, i));
+        }
+    }
 }
 
 int rp_snapshot_write(const struct rp_state *state, const struct rp_traits *traits,
@@ -323,9 +330,9 @@ static int add_node(struct restored *restored, const struct rp_node_record *sour
     return error;
 }
 
-static int take_entry(struct reader *reader, struct restored *restored)
+static struct rp_file_record take_record(struct reader *reader)
 {
-    struct rp_file_record file;
+    struct rp_file_record file = {0};
     file.path = take_text(reader);
     file.sha256 = take_text(reader);
     file.size_bytes = take_signed(reader);
@@ -335,8 +342,31 @@ static int take_entry(struct reader *reader, struct restored *restored)
     file.origin_node_id = take_text(reader);
     file.tier = take_text(reader);
     file.created_at = take_time(reader);
+    return file;
+}
+
+static int take_entry(struct reader *reader, struct restored *restored)
+{
+    const struct rp_file_record file = take_record(reader);
     uint64_t lsn = take_number(reader);
     return reader->error != 0 ? reader->error : add_file(restored, &file, lsn);
+}
+
+static int take_staged(struct reader *reader, struct restored *restored)
+{
+    const struct rp_file_record file = take_record(reader);
+    const uint64_t lsn = take_number(reader);
+    if (reader->error != 0 || !restored->state->is_staging) {
+        return reader->error;
+    }
+    const struct rp_file_entry *entry = NULL;
+    int error = rp_file_entry_new(restored->alloc, &file, lsn, &entry);
+    if (error == 0) {
+        error = rp_tree_put(&(struct rp_tree){restored->alloc, RP_TREE_BY_PATH},
+                            &restored->state->staged, entry);
+    }
+    rp_file_entry_release(entry);
+    return error;
 }
 
 static int take_node(struct reader *reader, struct restored *restored)
@@ -469,7 +499,7 @@ static int take_rest(struct reader *reader, struct restored *restored)
         error = take_list(reader, restored, take_replaced);
         error = error == 0 ? take_list(reader, restored, take_merging) : error;
     }
-    return error;
+    return error == 0 && reader->is_staging ? take_list(reader, restored, take_staged) : error;
 }
 
 static int read_ours(struct rp_view bytes, struct restored *restored)

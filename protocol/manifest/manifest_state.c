@@ -47,6 +47,7 @@ void rp_state_release(struct rp_state *state)
     rp_tree_release(state->alloc, state->requests);
     rp_tree_release(state->alloc, state->requests_by_age);
     rp_tree_release(state->alloc, state->merging);
+    rp_tree_release(state->alloc, state->staged);
     rp_node_table_release(state->alloc, state->nodes);
     rp_release(state->alloc, state);
 }
@@ -65,6 +66,7 @@ int rp_state_copy(const struct rp_state *source, struct rp_state **copy_out)
         (*copy_out)->requests_by_age = rp_tree_retain(source->requests_by_age);
         (*copy_out)->forgotten_index = source->forgotten_index;
         (*copy_out)->merging = rp_tree_retain(source->merging);
+        (*copy_out)->staged = rp_tree_retain(source->staged);
         (*copy_out)->is_staging = source->is_staging;
         (*copy_out)->nodes = rp_node_table_retain(source->nodes);
     }
@@ -119,7 +121,8 @@ static bool same_nodes(const struct rp_node_table *left, const struct rp_node_ta
 bool rp_state_equal(const struct rp_state *left, const struct rp_state *right)
 {
     return left->forgotten_index == right->forgotten_index &&
-           left->is_staging == right->is_staging && rp_tree_equal(left->merging, right->merging) &&
+           left->is_staging == right->is_staging && rp_tree_equal(left->staged, right->staged) &&
+           rp_tree_equal(left->merging, right->merging) &&
            rp_tree_equal(left->deleted, right->deleted) &&
            rp_tree_equal(left->requests, right->requests) &&
            rp_tree_equal(left->former, right->former) && same_nodes(left->nodes, right->nodes) &&

@@ -37,6 +37,7 @@ struct rp_state {
     const struct rp_tree_node *merging; /* owned, by path (manifest_merge.h) */
     struct rp_node_table *nodes;        /* owned, shared; NULL: none */
     bool is_staging;                    /* staged compaction is enabled; no command disables it */
+    const struct rp_tree_node *staged;  /* owned, by staged name (manifest_staging.h) */
 };
 
 enum rp_effect_kind {

@@ -136,6 +136,7 @@ struct rp_node {
     struct node_scrub *scrub;
     struct node_leftovers *leftovers;
     struct node_compaction *compaction;
+    struct node_staged *staged;
     struct node_reconcile *reconcile;
     struct node_membership *membership;
     struct node_handover *handover;

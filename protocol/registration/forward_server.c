@@ -131,6 +131,11 @@ static enum rp_forward_verdict judge_command(const struct rp_forward_host *host,
     if (rp_command_peek_type(request->command_json.view, arena, &type) != 0) {
         return RP_FORWARD_BAD_COMMAND;
     }
+    if (rp_command_is_about_staged_output(type) && rp_release_can_stage(host->traits)) {
+        return type == RP_CMD_HOLD_OUTPUT || may_propose(host->traits, role)
+                   ? RP_FORWARD_PROPOSE
+                   : RP_FORWARD_ROLE_REFUSED;
+    }
     if (type >= 32 || (host->traits->forwarded_commands & RP_FORWARDED(type)) == 0) {
         return RP_FORWARD_TYPE_REFUSED;
     }

@@ -7,7 +7,9 @@ return {
   params = { files = 4, bytes = "400KiB", lost = "before" }, -- or "after"
   cluster = { writers = 1, readers = 2, compactors = 1 },
   closing = "short",
-  breaks = { ["phase2.."] = "rows-stay" },
+  breaks = { ["phase2..arc-26.09"] = "rows-stay" },
+  source = "Fixed in 27.01: the commit waits for a holder (internal/compaction/watcher_staged.go, "
+    .. "applyStaged).",
 
   run = function(c)
     local compactor = c:node("compactor-1")

@@ -9,6 +9,8 @@ return {
   network = { latency = "1ms..3ms" },
   closing = "short",
   breaks = { ["arc.."] = "liveness" },
+  source = "Stays in 27.01: the only voter loses its volume, and no other node gets a vote (coordinator.go, "
+    .. "handleJoinRequest).",
 
   run = function(c)
     c:flush{ files = c.params.files, bytes = c.params.bytes }

@@ -10,6 +10,7 @@ return {
   cluster = { writers = 1, readers = 1, compactors = 1 },
   closing = "short",
   breaks = { ["arc.."] = "liveness" },
+  source = "Stays in 27.01: one command lists all inputs (compaction_staged.go, Stage).",
 
   run = function(c)
     local tenant = ("a-long-name-of-a-part-of-a-tenant/"):rep(20) .. "db"

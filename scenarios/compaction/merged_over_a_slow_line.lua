@@ -8,6 +8,8 @@ return {
   cluster = { writers = 1, readers = 3, compactors = 1 },
   closing = "short",
   breaks = { ["phase2.."] = "scenario-check" },
+  source = "Stays in 27.01: inputs wait for the output for at most 5 s (compaction_staged.go, "
+    .. "waitStagedAdoption).",
 
   run = function(c)
     local far = { c:node("reader-2"), c:node("reader-3") }

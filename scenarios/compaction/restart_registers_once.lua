@@ -10,7 +10,9 @@ return {
   cluster = { writers = 1, readers = 1, compactors = 1 },
   network = { latency = "2ms..3ms" },
   closing = "short",
-  breaks = { ["arc.."] = "scenario-check" },
+  breaks = { ["arc..arc-26.09"] = "scenario-check" },
+  source = "Fixed in 27.01: a job whose inputs are gone is not staged again (raft/compaction_commit.go, "
+    .. "applyStageCompaction).",
 
   run = function(c)
     local compactor = c:node("compactor-1")

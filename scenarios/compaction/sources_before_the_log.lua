@@ -8,7 +8,9 @@ return {
   params = { inputs = 3 },
   cluster = { writers = 1, readers = 2, compactors = 1 },
   closing = "short",
-  breaks = { ["arc.."] = "no-wrong-delete" },
+  breaks = { ["arc..arc-26.09"] = "no-wrong-delete" },
+  source = "Fixed in 27.01: the compactor keeps its inputs until the commit "
+    .. "(internal/compaction/watcher_staged.go, commitStaged).",
 
   run = function(c)
     local compactor = c:node("compactor-1")

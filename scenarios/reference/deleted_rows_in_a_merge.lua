@@ -7,7 +7,8 @@ return {
   params = { bytes = "2MiB" },
   cluster = { writers = 1, readers = 1, compactors = 1 },
   closing = "short",
-  breaks = { ["phase2.."] = "merge-is-current" },
+  breaks = { ["phase2..arc-26.09"] = "merge-is-current" },
+  source = "Fixed in 27.01: the commit checks the inputs (raft/compaction_commit.go, applyCommitCompaction).",
 
   run = function(c)
     local paths = c:flush{ files = 4, bytes = c.params.bytes }

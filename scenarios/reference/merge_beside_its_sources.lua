@@ -8,6 +8,9 @@ return {
   cluster = { writers = 1, readers = 2, compactors = 1 },
   closing = "short",
   breaks = { ["phase2.."] = "rows-stay" },
+  source = "Changed in 27.01: no row is read twice (open_compactions.go), but a node that asks for the "
+    .. "staged output before the compactor has applied it is refused, and misses rows after the commit "
+    .. "(compaction_staged.go, pullStagedOutputs).",
 
   run = function(c)
     c:flush{ files = 3, bytes = "100KiB" }

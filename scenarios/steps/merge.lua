@@ -4,6 +4,7 @@ return {
   name = "steps-merge",
   about = "A compactor merges two files, and all nodes replace them with the output. No query misses rows or reads them twice.",
   breaks = { ["arc.."] = "rows-stay" },
+  source = "Stays in 27.01: the commit waits for one holder only (compaction_staged.go, stagedMinHolders).",
   cluster = { writers = 1, readers = 1, compactors = 1, files = { count = 2, bytes = "4KiB" } },
 
   run = function(c)

@@ -38,8 +38,14 @@ bool sim_pod_reads(struct sim_pod *pod, struct rp_view path)
     struct rp_node *node = sim_pod_node(pod);
     /* A real process is taken to read every file on its disk, as Arc does. */
     const struct rp_manifest *manifest = node == NULL ? NULL : rp_node_manifest(node);
-    if (manifest == NULL || !rp_manifest_knows_merges(manifest)) {
+    if (manifest == NULL) {
         return true;
+    }
+    if (!rp_manifest_knows_merges(manifest)) {
+        const struct rp_file_entry *output = rp_node_merged_into(node, path);
+        const struct sim_content *content =
+            output == NULL ? NULL : sim_store_content(sim_pod_store(pod), output->path);
+        return content == NULL || content->length_bytes != (uint64_t)output->size_bytes;
     }
     const struct rp_file_entry *entry = rp_manifest_file(manifest, path);
     bool is_outdated = rp_node_has_outdated(node, path);

@@ -1,6 +1,7 @@
 /* Decides which files on its disk a query on a node reads.
  *
- * Arc's releases list their folders and read every file. `current` follows its manifest: it reads the current files,
+ * Arc's releases list their folders and read every file, except the inputs of a staged compaction whose output is
+ * there (rp_node_merged_into). `current` follows its manifest: it reads the current files,
  * and copies that stand in for a merged file that has not arrived yet (rp_manifest_stands_in_for). An old copy under
  * a reused name counts only as such a stand-in. */
 #ifndef REPLISIM_SIM_CLUSTER_READS_H

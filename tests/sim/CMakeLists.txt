@@ -167,6 +167,11 @@ add_test(NAME sim.inheritance COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_inheri
     ${CMAKE_SOURCE_DIR} $<TARGET_FILE:replisim_heir>)
 set_tests_properties(sim.inheritance PROPERTIES LABELS slow TIMEOUT 300)
 
+foreach(case slow_reader_keeps_inputs input_deleted no_holder compactor_killed single_node)
+    add_test(NAME sim.staged_compaction.${case}
+        COMMAND replisim run ${CMAKE_CURRENT_SOURCE_DIR}/stories/staged_compaction.lua --set case=${case})
+    set_tests_properties(sim.staged_compaction.${case} PROPERTIES LABELS sim)
+endforeach()
 foreach(case refuses_older survives_restarts all_roll_back leader_first leader_last older_node_restarts)
     add_test(NAME sim.staging_switch.${case}
         COMMAND replisim run ${CMAKE_CURRENT_SOURCE_DIR}/stories/staging_switch.lua --set case=${case})

@@ -40,7 +40,8 @@ static void take_registered(struct rp_node *node, const struct rp_file_entry *en
     if (node->are_callbacks_attached) {
         (void)node_copies_observe(node, entry);
     }
-    if (node->are_callbacks_attached && !node_pass_registered(node, entry)) {
+    if (!node_staged_adopts(node, entry) && node->are_callbacks_attached &&
+        !node_pass_registered(node, entry)) {
         node_pull_announce(node, entry, RP_ANNOUNCE_APPLIED);
     }
 }
@@ -108,7 +109,7 @@ static void on_deleted(void *context, const struct rp_file_entry *removed, struc
     if (is_undone(node, removed)) {
         node_delete_doubt(node, removed); /* The copy stays, and its name may be used again. */
         node_recovery_again(node);
-    } else {
+    } else if (!node_staged_keeps_input(node, removed)) {
         node_delete_take(node, removed);
     }
     node_stop_deleted(node);
@@ -166,6 +167,7 @@ static int on_apply(void *context, uint64_t index, uint64_t term, struct rp_view
     }
     NODE_SEE(node, .kind = RP_SEE_APPLIED, .value = index, .value2 = term, .error = error);
     node_capability_applied(node);
+    node_staged_applied(node);
     node_walk_applied(node, index, command);
     node_barriers_applied(node, command);
     node_kick(node);
@@ -198,6 +200,7 @@ static int on_restore(void *context, struct rp_view snapshot)
     NODE_SEE(node, .kind = RP_SEE_RESTORED, .value = rp_manifest_applied_index(node->manifest),
              .error = error);
     node_capability_applied(node);
+    node_staged_applied(node);
     node_kick(node);
     return error;
 }

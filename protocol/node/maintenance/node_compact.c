@@ -2,6 +2,7 @@
 
 #include "protocol/base/list.h"
 #include "protocol/maintenance/compaction.h"
+#include "protocol/manifest/manifest_staging.h"
 #include "protocol/node/files/node_files.h"
 #include "protocol/node/flush/node_flush.h"
 #include "protocol/node/node_context.h"
@@ -12,7 +13,8 @@
  *   hash -> note "writing_output" -> store the output -> note "output_written"
  *        [-> remove the sources here -> note "sources_deleted"]  -> the watcher goes on
  *
- * In brackets: trait RP_COMPACTION_WATCHED. Ours leaves its copies to the log, like everybody.
+ * In brackets: trait RP_COMPACTION_WATCHED. Ours leaves its copies to the log, like everybody. A staged job stores
+ * the output under its staged name, and then writes its only note, "staged".
  *
  * Outputs that wait in the manifest, and that nobody will finish, are looked for as well: each node looks
  * after its own, and the leader after those of nodes that are gone. */
@@ -52,7 +54,8 @@ struct node_job {
     bool is_waiting;                     /* for the watcher */
     bool is_room_coming, has_asked_room; /* for the note, as for a flush */
     size_t removed_count;
-    struct rp_buffer name; /* of the note */
+    struct rp_buffer name;        /* of the note */
+    struct rp_buffer staged_name; /* empty unless the job is staged */
     struct node_job *previous, *next;
 };
 
@@ -65,6 +68,7 @@ static void free_job(struct node_job *job)
 {
     node_note_clear(&job->note);
     rp_buffer_clear(&job->name);
+    rp_buffer_clear(&job->staged_name);
     rp_arena_clear(&job->arena);
     rp_release(job->compaction->node->ports.alloc, job);
 }
@@ -141,7 +145,10 @@ static void go_on(struct node_job *job)
         store_output(job);
         return;
     }
-    job->is_waiting = job->state == RP_COMPLETION_SOURCES_DELETED ||
+    if (job->state == RP_COMPLETION_STAGED) {
+        node_staged_found(job->compaction->node, job->output.path, job->output.size_bytes);
+    }
+    job->is_waiting = job->state != RP_COMPLETION_OUTPUT_WRITTEN ||
                       !rp_compaction_removes_sources(job->compaction->watcher);
     arm_look(job->compaction);
     if (!job->is_waiting) {
@@ -185,7 +192,7 @@ static void on_noted(void *owner, int error)
         note_failed(job, error);
         return;
     }
-    NODE_SEE(job->compaction->node, .kind = RP_SEE_COMPACTION, .path = job->output.path,
+    NODE_SEE(job->compaction->node, .kind = RP_SEE_COMPACTION, .path = job->request->path,
              .sha256 = rp_view_make(job->output.sha256, RP_SHA256_HEX),
              .size_bytes = (int64_t)job->output.size_bytes,
              .code = rp_view_text(rp_completion_state_name(job->state)),
@@ -230,7 +237,8 @@ static void on_output(struct rp_flush_request *request, int error)
     struct node_job *job = request->context;
     job->is_storing = false;
     if (error == 0 && !node_is_ended(job->compaction->node)) {
-        note_state(job, RP_COMPLETION_OUTPUT_WRITTEN);
+        note_state(job, job->staged_name.length_bytes != 0 ? RP_COMPLETION_STAGED
+                                                           : RP_COMPLETION_OUTPUT_WRITTEN);
         return;
     }
     if (!node_is_ended(job->compaction->node)) {
@@ -485,6 +493,9 @@ static void pump(struct node_compaction *compaction)
         case RP_COMPACTION_DO_PROPOSE: propose(compaction, &action); break;
         case RP_COMPACTION_DO_ASK: ask(compaction, &action); break;
         case RP_COMPACTION_DO_REMOVE_OUTPUT: remove_output(compaction, &action); break;
+        case RP_COMPACTION_DO_REMOVE_SOURCE:
+            node_staged_remove_input(compaction->node, action.path);
+            break;
         case RP_COMPACTION_DO_REMOVE: remove_note(compaction, action.job_id); break;
         }
     }
@@ -536,6 +547,8 @@ static void look(struct node_compaction *compaction)
     const struct rp_node *node = compaction->node;
     bool is_current = node_is_manifest_current(node) &&
                       !node->file_facts[NODE_FILE_IS_UNLISTED](node, rp_view_make(NULL, 0));
+    is_current =
+        is_current && (!rp_release_can_stage(node->traits) || node_staged_has_barrier(node));
     if (is_current && !compaction->is_stopping) {
         take_back_abandoned(compaction);
     }
@@ -619,6 +632,7 @@ void node_compact_start(struct rp_node *node)
 {
     struct node_compaction *compaction = node->compaction;
     compaction->began_ns = node_now(node);
+    node_staged_start(node);
     if (rp_node_can_compact(node) && !node_is_reader(node)) {
         compaction->is_scanning = true;
         node_leftovers_find_jobs(node);
@@ -652,6 +666,7 @@ rp_time_ns node_compact_stop(struct rp_node *node)
     if (!rp_node_can_compact(node)) {
         return 0;
     }
+    node_staged_stop(node);
     bool is_reference = rp_compaction_removes_sources(compaction->watcher);
     bool has_jobs = rp_compaction_open_count(compaction->watcher) > 0;
     rp_time_ns drain_ns = is_reference ? RP_COMPACTION_DRAIN_NS : RP_REGISTRAR_DRAIN_NS;
@@ -692,6 +707,7 @@ static struct node_job *new_job(struct rp_node *node, struct rp_compact_request 
         .read = read_output,
     };
     rp_arena_init(&job->arena, node->ports.alloc);
+    rp_buffer_init(&job->staged_name, node->ports.alloc, RP_FRAME_LENGTH_MAX);
     rp_buffer_init(&job->name, node->ports.alloc, RP_FRAME_LENGTH_MAX);
     node_note_init(&job->note, node, 0, job);
     job->note.is_one_piece = true;
@@ -700,12 +716,18 @@ static struct node_job *new_job(struct rp_node *node, struct rp_compact_request 
     return job;
 }
 
+static bool stages_jobs(const struct rp_node *node)
+{
+    return rp_manifest_is_staging(node->manifest) && !rp_manifest_knows_merges(node->manifest);
+}
+
 /* The hashes of the sources are noted where the watcher compares them. Releases that remove the sources
  * at once do not need them. */
 static int note_sources(struct rp_node *node, struct node_job *job)
 {
     const struct rp_compact_request *request = job->request;
-    bool has_hashes = !rp_compaction_removes_sources(node->compaction->watcher);
+    bool has_hashes =
+        !rp_compaction_removes_sources(node->compaction->watcher) || stages_jobs(node);
     job->sources =
         rp_arena_allocate(&job->arena, (request->source_count + 1) * sizeof job->sources[0]);
     int error = job->sources == NULL ? RP_ERR_NOMEM : 0;
@@ -734,6 +756,11 @@ static int begin_job(struct rp_node *node, struct node_job *job)
         error = node_flush_check(node, &job->output);
     }
     memcpy(request->sha256, job->output.sha256, RP_SHA256_HEX);
+    if (error == 0 && stages_jobs(node)) {
+        error = rp_staged_name(&job->staged_name, request->path,
+                               rp_view_make(request->sha256, RP_SHA256_HEX));
+        job->output.path = rp_buffer_view(&job->staged_name);
+    }
     return error;
 }
 
@@ -753,7 +780,11 @@ void rp_node_compact(struct rp_node *node, struct rp_compact_request *request)
         return;
     }
     RP_LIST_ADD(node->compaction->jobs, job);
-    note_state(job, RP_COMPLETION_WRITING_OUTPUT);
+    if (stages_jobs(node)) {
+        store_output(job);
+    } else {
+        note_state(job, RP_COMPLETION_WRITING_OUTPUT);
+    }
 }
 
 bool node_compact_is_idle(const struct rp_node *node)
@@ -763,7 +794,7 @@ bool node_compact_is_idle(const struct rp_node *node)
         return true;
     }
     return compaction->jobs == NULL && !compaction->is_scanning && compaction->removal_count == 0 &&
-           rp_compaction_open_count(compaction->watcher) == 0;
+           rp_compaction_open_count(compaction->watcher) == 0 && node_staged_is_idle(node);
 }
 
 /* Callers that still wait are told; notes stay on the disk for the next life. */
@@ -771,6 +802,7 @@ void node_compact_cancel(struct rp_node *node)
 {
     struct node_compaction *compaction = node->compaction;
     compaction->is_cancelled = true;
+    node_staged_cancel(node);
     node_disarm(node, &compaction->look_timer);
     node_ask_end(&compaction->ask);
     for (struct node_job *job = compaction->jobs, *next; job != NULL; job = next) {

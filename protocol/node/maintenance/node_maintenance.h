@@ -40,6 +40,24 @@ void node_compact_has_all(struct rp_node *node);
 /* Called while a log entry is applied, when a compaction output becomes pending or replaces its sources. */
 void node_compact_changed(struct rp_node *node, const struct rp_file_entry *output);
 
+/* Local copies of staged outputs (node_staged.c). Compaction starts and stops this part. */
+extern const struct node_part NODE_STAGED_PART;
+void node_staged_start(struct rp_node *node);
+void node_staged_stop(struct rp_node *node); /* inputs no longer wait for their output */
+void node_staged_cancel(struct rp_node *node);
+bool node_staged_is_idle(const struct rp_node *node);
+/* Reports that a copy lies under this staged name. */
+void node_staged_found(struct rp_node *node, struct rp_view name, uint64_t size_bytes);
+/* Removes the copy of an input, unless the manifest or a flush has the path. */
+void node_staged_remove_input(struct rp_node *node, struct rp_view path);
+/* Returns true if this process has caught up with a leader, so that the manifest shows what became of a job. */
+bool node_staged_has_barrier(const struct rp_node *node);
+/* Called for each registration. Returns true if a staged copy will be renamed, so that the file needs no pull. */
+bool node_staged_adopts(struct rp_node *node, const struct rp_file_entry *entry);
+/* Called for each deletion. Returns true if it is passed to node_delete_take later, because the output is on its way. */
+bool node_staged_keeps_input(struct rp_node *node, const struct rp_file_entry *entry);
+void node_staged_applied(struct rp_node *node); /* called after apply and restore */
+
 /* Reconciliation: compares the manifest with the disk and with the peers. */
 extern const struct node_part NODE_RECONCILE_PART;
 void node_reconcile_start(struct rp_node *node);

@@ -118,7 +118,9 @@ int node_fetch_prepare(struct node_fetch *fetch, struct rp_fetch_request *reques
     request->node_id = node_id(node);
     request->cluster = node->cluster;
     request->nonce = rp_view_make(fetch->nonce, RP_NONCE_HEX);
-    request->fetch_timeout_ns = node->config.replication_fetch_timeout_ns;
+    if (request->fetch_timeout_ns == 0) {
+        request->fetch_timeout_ns = node->config.replication_fetch_timeout_ns;
+    }
     fetch->path = request->path;
     fetch->peer_id = peer_id;
     fetch->byte_offset = (uint64_t)request->byte_offset;

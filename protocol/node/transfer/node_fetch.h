@@ -32,8 +32,8 @@ struct node_fetch {
 
 void node_fetch_init(struct node_fetch *fetch, struct rp_node *node,
                      const struct node_fetch_owner *vtable, void *owner);
-/* Fills in the fields that all requests of a node share. An empty `peer_id` is not shown to observers. The request's
- * texts and the path are borrowed until the fetch ends. Errors: as rp_fetch_client_new. */
+/* Fills in the fields that all requests of a node share, and the timeout unless it is set.
+ * An empty `peer_id` is not shown to observers. The request's texts and the path are borrowed until the fetch ends. Errors: as rp_fetch_client_new. */
 RP_MUST_USE int node_fetch_prepare(struct node_fetch *fetch, struct rp_fetch_request *request,
                                    struct rp_view peer_id);
 /* Starts the fetch by dialling the address. */

@@ -1,6 +1,7 @@
 #include "protocol/node/transfer/node_serve.h"
 
 #include "protocol/base/list.h"
+#include "protocol/manifest/manifest_staging.h"
 #include "protocol/node/files/node_files.h"
 #include "protocol/node/node_context.h"
 #include "protocol/node/node_inbound.h"
@@ -287,7 +288,9 @@ static bool remember_nonce(void *context, struct rp_view sender, struct rp_view 
 
 static const struct rp_file_entry *find_entry(void *context, struct rp_view path)
 {
-    return node_file_wanted(context, path);
+    const struct rp_node *node = context;
+    const struct rp_file_entry *entry = node_file_wanted(node, path);
+    return entry != NULL ? entry : rp_manifest_staged(node->manifest, path);
 }
 
 static bool is_flushed(void *context, struct rp_view path)

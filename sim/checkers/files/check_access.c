@@ -1,4 +1,5 @@
 /* What a node asks of its disk: path-confined, staging-discipline, apply-nonblocking. */
+#include "protocol/manifest/manifest_staging.h"
 #include "protocol/limits.h"
 #include "protocol/wire/path.h"
 #include "sim/checkers/files/files.h"
@@ -57,6 +58,10 @@ static bool is_known(struct check_pod *pod, struct rp_view path)
 {
     const struct sim_truth *truth = CHECK_TRUTH(pod);
     const struct access *access = pod->state[CHECK_ACCESS];
+    const struct rp_file_record staged = rp_staged_output(path);
+    if (staged.path.length_bytes != 0 && CHECK_VERSION(pod, staged.path, staged.sha256) != NULL) {
+        return true;
+    }
     return access->has_compacted || sim_truth_file(truth, path) != NULL || is_note(path) ||
            check_entry(pod, path) != NULL || check_reconcile_is_running(pod) ||
            check_marks_get(pod, pod->process_state[CHECK_ACCESS], path) == MARK_MERGE_OUTPUT;

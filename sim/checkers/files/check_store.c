@@ -1,5 +1,6 @@
 /* Disks and what is served from them: intact-bytes, atomic-publish, publish-current,
  * serve-manifest-only. */
+#include "protocol/manifest/manifest_staging.h"
 #include "protocol/replication/progress.h"
 #include "sim/checkers/files/files.h"
 
@@ -288,6 +289,13 @@ static void on_visible(struct check_pod *pod, struct rp_view path, struct rp_vie
                        const struct sim_content *content)
 {
     damage_forget(check_store_damage(pod, path));
+    const struct rp_file_record staged = rp_staged_output(path);
+    const struct sim_version *output =
+        staged.path.length_bytes == 0 ? NULL : CHECK_VERSION(pod, staged.path, staged.sha256);
+    if (output != NULL) { /* A staged copy is not a pull, but it must be intact too. */
+        check_bytes(pod, path, output, content);
+        return;
+    }
     struct check_path *record = check_path_find(pod, path);
     struct rp_view asked = record != NULL && record->is_publishing
                                ? rp_view_make(record->publish_sha256, RP_SHA256_HEX)
@@ -314,8 +322,14 @@ static void on_visible(struct check_pod *pod, struct rp_view path, struct rp_vie
 
 /* ---- Serving ---------------------------------------------------------------------------------- */
 
+/* A staged output is served beyond its commit, and so is checked only here. */
 static void on_serve_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
+    const struct rp_file_record staged = rp_staged_output(seen->path);
+    if (staged.path.length_bytes != 0 && CHECK_VERSION(pod, staged.path, staged.sha256) == NULL) {
+        check_violate(pod, SIM_PROP_SERVE_MANIFEST_ONLY, "serve-begin/not-staged",
+                      "the node serves %.*s, which no merge has made", CHECK_TEXT(seen->path));
+    }
     check_require(pod, SIM_PROP_SERVE_MANIFEST_ONLY,
                   check_stored(pod, seen->path) != NULL || check_store_is_exempt(pod, seen->path),
                   "serve-begin/not-visible", "%.*s is offered to a peer, but is not on the disk",
@@ -324,7 +338,7 @@ static void on_serve_begin(struct check_pod *pod, const struct rp_observation *s
 
 static void on_serve_bytes(struct check_pod *pod, const struct rp_observation *seen)
 {
-    if (seen->value == 0) {
+    if (seen->value == 0 || rp_staged_output(seen->path).path.length_bytes != 0) {
         return;
     }
     const struct rp_file_entry *entry = entry_or_source(pod, seen);

@@ -29,7 +29,8 @@ static bool role_may_change_manifest(struct rp_view role)
 static bool is_file_command(uint8_t type)
 {
     return type == RP_CMD_REGISTER_FILE || type == RP_CMD_UPDATE_FILE ||
-           type == RP_CMD_DELETE_FILE || type == RP_CMD_BATCH_FILE_OPS;
+           type == RP_CMD_DELETE_FILE || type == RP_CMD_BATCH_FILE_OPS ||
+           rp_command_is_about_staged_output(type);
 }
 
 /* Returns true if a pod with this id uses the alias, or has used it. */
@@ -48,7 +49,9 @@ static bool is_alias_of(const struct sim_checks *checks, struct rp_view alias, s
 static void check_sender_is_file_origin(struct check_pod *pod, struct rp_view sender, bool is_older,
                                         const struct rp_command *command, const char *what)
 {
-    for (size_t row = 0; row < command->operation_count; row += 1) {
+    const bool is_origin_free =
+        command->type == RP_CMD_ABORT_OUTPUT || command->type == RP_CMD_HOLD_OUTPUT;
+    for (size_t row = 0; !is_origin_free && row < command->operation_count; row += 1) {
         const struct rp_command_operation *operation = &command->operations[row];
         const struct rp_file_entry *entry = operation->entry;
         if (entry == NULL || (is_older && operation->type == RP_CMD_UPDATE_FILE)) {
@@ -98,7 +101,8 @@ static void on_proposes(struct check_pod *pod, struct rp_view bytes)
     sim_must_succeed(rp_command_decode(pod->checks->alloc, 0, bytes, &command));
     if (is_own) {
         check_sender_is_file_origin(pod, sim_pod_goes_by(pod->pod), false, command, "own/origin");
-    } else if (command->type != RP_CMD_BARRIER) { /* Any member may ask for a barrier. */
+    } else if (command->type != RP_CMD_BARRIER && command->type != RP_CMD_HOLD_OUTPUT) {
+        /* Any member may ask for a barrier, or report a staged copy. */
         check_forwarded_command(pod, rp_view_make(forwarded->sender, forwarded->sender_bytes),
                                 command);
     }

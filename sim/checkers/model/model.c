@@ -428,11 +428,32 @@ static bool is_valid_barrier(struct model *model, struct rp_view bytes)
            barrier.token.length_bytes != 0 && barrier.token.length_bytes <= TOKEN_BYTES_MAX;
 }
 
+/* The model has no staged outputs, so it believes a node's refusal. It checks that a commit finds its inputs unchanged. */
+static bool apply_staged(struct model *model, const struct rp_command_envelope *command)
+{
+    struct rp_batch_payload batch;
+    if (model->command.is_refused_by_node || command->type != RP_CMD_COMMIT_OUTPUT) {
+        return !model->command.is_refused_by_node;
+    }
+    bool is_valid = model_decode_payload(model, &RP_BATCH_SHAPE, command->payload.view, &batch);
+    for (size_t row = 1; is_valid && row < batch.operation_count; row += 1) {
+        struct rp_delete_payload input;
+        is_valid = model_decode_payload(model, &RP_DELETE_SHAPE, batch.operations[row].payload.view,
+                                        &input) &&
+                   is_registered_with_sha256(
+                       model_file(model, sim_paths_get(model->paths, input.path)), input.sha256);
+    }
+    return is_valid && apply_operations(model, batch.operations, batch.operation_count);
+}
+
 static bool apply_command(struct model *model, const struct rp_command_envelope *command)
 {
     struct rp_batch_payload batch;
     if (command->type == RP_CMD_ENABLE_STAGING) {
         return model->rules.has_staging;
+    }
+    if (rp_command_is_about_staged_output(command->type)) {
+        return model->rules.has_staging && apply_staged(model, command);
     }
     if (command->type > model->rules.type_max) {
         return command->type == RP_CMD_BARRIER && model->rules.has_barriers &&

@@ -1,0 +1,41 @@
+/* Staged compaction in the manifest (trait compaction_commit; Arc's raft/compaction_commit.go).
+ *
+ *     STAGE_OUTPUT --> staged --HOLD_OUTPUT--> held --COMMIT_OUTPUT--> registered, and its inputs deleted
+ *                        '------ABORT_OUTPUT, or the removal of its compactor------> forgotten
+ *
+ * A staged output is an entry in a table of its own, under its staged name. Its `tier` names a node that holds a copy,
+ * and is empty until there is one. If the cluster has no other node, it names the compactor. The commit carries the
+ * output and the inputs as a batch. */
+#ifndef REPLISIM_PROTOCOL_MANIFEST_MANIFEST_STAGING_H
+#define REPLISIM_PROTOCOL_MANIFEST_MANIFEST_STAGING_H
+
+#include "protocol/manifest/command_decode.h"
+
+#define RP_STAGED_PREFIX "_compaction_staged/"
+
+/* Sets the buffer to the staged name of an output: the prefix, its hash, a slash and its path. Errors: RP_ERR_NOMEM,
+ * RP_ERR_TOO_LARGE. */
+RP_MUST_USE int rp_staged_name(struct rp_buffer *name_out, struct rp_view path,
+                               struct rp_view sha256);
+/* Returns the path and the hash in a staged name. Both are empty for any other name. */
+struct rp_file_record rp_staged_output(struct rp_view name);
+
+/* These functions return a staged entry or NULL. It is borrowed until the manifest changes. */
+const struct rp_file_entry *rp_manifest_staged(const struct rp_manifest *manifest,
+                                               struct rp_view name);
+const struct rp_file_entry *rp_manifest_next_staged(const struct rp_manifest *manifest,
+                                                    struct rp_view cursor);
+const struct rp_file_entry *rp_manifest_staged_for(const struct rp_manifest *manifest,
+                                                   struct rp_view path, struct rp_view sha256);
+
+/* The remaining functions are for manifest_apply.c and manifest.c. */
+struct rp_state;
+const struct rp_file_entry *rp_staging_find(const struct rp_state *state, struct rp_view path,
+                                            struct rp_view sha256);
+/* Applies one of the four commands to the staged entries. The caller then applies the batch of a commit.
+ * Errors: RP_ERR_NOMEM; refusals: RP_ERR_INVALID, RP_ERR_NOT_FOUND. */
+RP_MUST_USE int rp_staging_apply(struct rp_state *state, const struct rp_command *command);
+/* Drops the outputs that a removed node has staged, and forgets that it holds others. Errors: RP_ERR_NOMEM. */
+RP_MUST_USE int rp_staging_remove_node(struct rp_state *state, struct rp_view node_id);
+
+#endif

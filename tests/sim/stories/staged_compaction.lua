@@ -1,0 +1,86 @@
+-- Tests staged compaction in arc-27.01 (protocol/node/maintenance/node_staged.c). The leader compacts, so it knows of a
+-- staged output before the readers ask for it.
+
+---@type table<string, fun(c: replisim.Cluster)>
+local cases = {}
+
+---@param c replisim.Cluster
+---@param count integer
+local function check_file_counts(c, count)
+  c:sleep("1m")
+  c:check(#c:manifest() == count, "the manifest has " .. #c:manifest() .. " files")
+  for _, node in ipairs(c:nodes{}) do
+    c:check(#node:files() == count, node.id .. " has " .. #node:files() .. " files")
+  end
+end
+
+--- Makes the output take about three seconds to reach the readers.
+---@param c replisim.Cluster
+---@param ... string
+local function slow_down(c, ...)
+  for _, id in ipairs{ ... } do c.net:link(id, "all", { bandwidth = "800kbit/s" }) end
+end
+
+--- Begins a merge, and returns while the readers fetch its output.
+---@param c replisim.Cluster
+local function begin_slow_merge(c)
+  slow_down(c, "reader-1", "reader-2")
+  c:go(function() c:compact{ inputs = 3 } end)
+  c:sleep("2s")
+  c:check(#c:manifest() == 3, "the merge is committed without a holder")
+end
+
+function cases.slow_reader_keeps_inputs(c)
+  slow_down(c, "reader-2")
+  local output = c:compact{ inputs = 3 }
+  c:check(output and not c:node("reader-2"):has(output), "the commit has waited for both readers")
+  check_file_counts(c, 1)
+end
+
+function cases.input_deleted(c)
+  begin_slow_merge(c)
+  c:delete(c:manifest()[2].path)
+  check_file_counts(c, 2)
+end
+
+function cases.no_holder(c)
+  for _, node in ipairs(c:readers()) do node:disk{ free = "50KiB" } end
+  local began = c:now()
+  c:check(c:compact{ inputs = 3, timeout = "15m" } == nil, "the merge is committed without a holder")
+  c:check(math.abs(c:now() - began - 603) < 3, "the merge is aborted after " .. c:now() - began .. " s")
+  check_file_counts(c, 3)
+end
+
+function cases.compactor_killed(c)
+  begin_slow_merge(c)
+  c:node("writer-1"):kill{ host = false }
+  c:sleep("5s")
+  c:node("writer-1"):start()
+  check_file_counts(c, 1)
+end
+
+function cases.single_node(c)
+  c:check(c:compact{ inputs = 3, timeout = "5s" } ~= nil, "the merge waits for a holder")
+  check_file_counts(c, 1)
+end
+
+return {
+  name = "staged-compaction",
+  about = "A staged output replaces its inputs once another node has it, and queries read each row once.",
+  params = { case = "slow_reader_keeps_inputs" },
+  cluster = function(params)
+    return { writers = 1, readers = params.case == "single_node" and 0 or 2, release = "arc-27.01" }
+  end,
+  closing = "short",
+  run = function(c)
+    c:flush{ files = 3, bytes = "100KiB" }
+    c:settle("1m")
+    c:every("200ms", function()
+      for _, node in ipairs(c:readers()) do
+        local answer = node:query{}
+        c:check(answer.duplicated == 0, node.id .. " reads rows twice")
+      end
+    end)
+    cases[c.params.case](c)
+  end,
+}
