@@ -59,6 +59,20 @@ function cases.compactor_killed(c)
   check_file_counts(c, 1)
 end
 
+-- Only its snapshot tells the restarted reader of the staged output, and no other node can hold it.
+function cases.snapshot_keeps_output(c)
+  local reader = c:node("reader-1")
+  for _, node in ipairs(c:readers()) do node:disk{ free = "50KiB" } end
+  begin_slow_merge(c)
+  c:snapshot(reader)
+  reader:kill{ host = false }
+  reader:disk{}
+  reader:start()
+  c:sleep("1m")
+  c:check(#c:manifest() == 1, "the merge is not committed")
+  c:node("reader-2"):disk{}
+end
+
 function cases.single_node(c)
   c:check(c:compact{ inputs = 3, timeout = "5s" } ~= nil, "the merge waits for a holder")
   check_file_counts(c, 1)
@@ -72,6 +86,9 @@ return {
     return { writers = 1, readers = params.case == "single_node" and 0 or 2, release = "arc-27.01" }
   end,
   closing = "short",
+  expect = function(params)
+    return params.case == "snapshot_keeps_output" and { accept = { "arc-27.01" } } or {}
+  end,
   run = function(c)
     c:flush{ files = 3, bytes = "100KiB" }
     c:settle("1m")
