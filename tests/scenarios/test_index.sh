@@ -21,6 +21,11 @@ awk -F' [|] ' '/^[|] `/ && ($3 !~ /^[A-Z`].*[.]$/ || length($3) < 60) { print $1
 cut -d '|' -f 3 page.md | grep '^ `' | sort | uniq -d >twice.txt
 [ ! -s twice.txt ] || fail "names that two scenarios have: $(cat twice.txt)"
 
+# A scenario that breaks arc-26.09 or a later release says where Arc's source has the defect, or what fixed it.
+grep -rlE '^ *breaks = .*([.][.]"|arc-[0-9])' "$sources/scenarios" >recent.txt
+xargs grep -L '^ *source = ' <recent.txt >unsourced.txt || true
+[ ! -s unsourced.txt ] || fail "scenarios without a source: $(cat unsourced.txt)"
+
 # Of a folder with other things in it.
 mkdir -p mine/deep/er
 printf 'return { name = "one", about = "A | bar,\\nand a line.", run = function(c) end, breaks = { arc = "converges", phase2 = "converges", phase3 = "liveness" }, source = "In a | b." }\n' >mine/one.lua

@@ -153,6 +153,32 @@ TEST(descriptions_name_existing_properties_and_keys)
     }
 }
 
+static bool has_source(enum rp_release release, const char *property)
+{
+    const struct rp_known_defect *row = rp_release_describe(release)->defects;
+    while (row->property != NULL && strcmp(row->property, property) != 0) {
+        row++;
+    }
+    return row->source != NULL;
+}
+
+/* The newest release inherits no defect unseen: each one was found in Arc's source, or traced to its fix. */
+TEST(defects_of_the_newest_release_have_a_source)
+{
+    const enum rp_release newest = (enum rp_release)(test_release_count() - 2);
+    char missing[2048] = "";
+    for (enum sim_property property = 0; property < SIM_PROPERTY_COUNT; property++) {
+        const char *name = sim_property_name(property);
+        const bool is_known =
+            rp_release_defect(newest, name) != NULL || rp_release_defect(newest - 1, name) != NULL;
+        if (is_known && !has_source(newest, name)) {
+            const size_t length = strlen(missing);
+            (void)snprintf(missing + length, sizeof missing - length, " %s", name);
+        }
+    }
+    ck_assert_msg(missing[0] == '\0', "no row with a source:%s", missing);
+}
+
 TEST(range_names_consecutive_releases_of_arc)
 {
     const uint32_t all_of_arc = (1U << (test_release_count() - 1)) - 1;
