@@ -271,7 +271,7 @@ static int describe(void)
     }
     const bool is_found = describe_limits(name) || describe_from_tables(name, false) ||
                           describe_scenario(name, false, &code) || describe_command(name) ||
-                          describe_from_tables(name, true) || describe_version(name, &code);
+                          describe_version(name, &code) || describe_from_tables(name, true);
     return is_found || describe_scenario(name, true, &code) ? code : describe_nothing(name);
 }
 
