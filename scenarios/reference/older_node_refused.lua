@@ -7,7 +7,7 @@ return {
   cluster = function(params) return { writers = 1, readers = 2, release = params.release } end,
   closing = "short",
   expect = { accept = { "arc" } },
-  breaks = { ["arc-27.01"] = "scenario-check" },
+  breaks = { ["arc-27.01.."] = "scenario-check" },
   source = "New in 27.01: compaction_commit.go, compactionCommitJoinGate.",
 
   run = function(c)

@@ -8,7 +8,7 @@ return {
   cluster = function(params) return { writers = 1, readers = 2, release = params.release } end,
   closing = "short",
   expect = { accept = { "arc" } },
-  breaks = { ["arc-27.01"] = "manifest-agreement" },
+  breaks = { ["arc-27.01.."] = "manifest-agreement" },
   source = "New in 27.01: stream_claims.go, streamClaimsJoinGate, removes no member; raft/fsm.go, Apply, skips "
     .. "unknown commands.",
 

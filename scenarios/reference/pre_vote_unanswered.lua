@@ -12,7 +12,7 @@ return {
   end,
   closing = "short",
   expect = { accept = { "arc" } },
-  breaks = { ["arc-27.01"] = "liveness" },
+  breaks = { ["arc-27.01.."] = "liveness" },
   source = "New in 27.01: hashicorp/raft 1.6.0 closes the connection (handleCommand), and 1.7.3 counts that as a "
     .. "refusal (preElectSelf).",
 
