@@ -114,15 +114,19 @@ local function describe_fix(source, fix)
 end
 
 local function describe_finding(source, finding)
-  local worst = finding.symptoms[1]
+  local worst, model = finding.symptoms[1], source.context.model
+  -- The operations that use only the old manifests do not record a release.
+  local old_release = (source.context.target or model).release_title ~= model.release_title
+    and { { name = model.workloads[1].exact_release, title = model.release_title } } or nil
   return pick(worst, "id sentence operation kind workload seed failed_seeds small_failed_seeds \z
     baseline", {
     is_accepted = are_accepted(finding.symptoms), part = finding.part,
     is_failing = #filter(finding.symptoms,
       function(symptom) return verdict.is_failing(source.context, symptom) end) > 0,
-    defects = map(finding.defects or {},
-      function(defect) return pick(defect, "name text scenario fixed_in fixed_in_preview \z
-        releases") end),
+    defects = map(finding.defects or {}, function(defect)
+      return pick(defect, "name text scenario fixed_in fixed_in_preview",
+        { releases = defect.releases or old_release })
+    end),
     symptoms = map(finding.symptoms, function(symptom) return symptom.id end),
     full_ids = map(finding.symptoms, function(symptom) return symptom.full_id or symptom.id end),
     cause = finding.cause and pick(finding.cause, "text file line"),

@@ -96,9 +96,14 @@ lacks text.txt 'Arc 26.09.4 or Arc 27.01.1'
 # Nor the reverse: only the new release hashes all files, which takes a minute on this disk.
 data=600MiB
 check 1 old-single.yaml --to new-single.yaml --only upgrade --disk 10MB/s --file-size 2MiB
-data=100MiB
 holds 'upgrade["whole_s"] > upgrade["rollout_s"] + 30'
 has text.txt 'has caught up only after' 'first-start-hashes-all (Arc 27.01.1)' '--set release=arc-27.01'
+
+# A query gate is the remedy for missing files, but stays closed during the hashing, so its rollout needs that data.
+for name in old new; do sed '/QUERY_GATE/d' $name-single.yaml >$name-ungated.yaml; done
+check 1 old-ungated.yaml --to new-ungated.yaml --only upgrade --disk 10MB/s --file-size 2MiB
+has text.txt 'and 300 files' 'Also wait until it answers queries'
+data=100MiB
 
 # ---- Without a change of the release, and with an older baseline ----
 

@@ -56,7 +56,8 @@ local function list_steps(plan, actions)
   add(actions.has_manual, "Make the changes that have no patch.")
   add(plan.held[1], ("Delete one pod at a time, from ordinal 0 upwards, in this order: %s. After \z
     each, wait until the new pod is ready and has all files. Being ready does not show that, so \z
-    compare its data directory with that of another pod."):format(names(plan.held)))
+    compare its data directory with that of another pod.%s"):format(names(plan.held),
+    plan.hashes and " Also wait until it answers queries, since it first hashes all files." or ""))
   add(actions.resume[1], "Restore the update strategy.", actions.resume)
   add(plan.pauses_writes, "Resume the writes.")
   return steps
@@ -78,6 +79,7 @@ function wording.rollout(plan, actions)
     and (" %s Any later restart can do that too."):format(plan.usual.sentence) or ""
   rollout.evidence = ("The rollout was simulated with %s and %s."):format(
     words.counted(plan.seed_count, "seed"), words.counted(plan.file_count, "file"))
+    .. (plan.hashes and " With more data, the first start hashes files for longer." or "")
   if plan.verdict == "safe" then
     rollout.text = restart .. (plan.usual and ", which needs no special order." .. usual
       or ". That rollout passed in the simulation.")

@@ -30,6 +30,7 @@ local explore = {}
 ---@field pending_count integer the runs that have not ended
 
 local TRIAL_SEEDS = 3 -- An operation that `is_trial` provokes what it looks for, so few runs suffice.
+local RUN_MAX_S = 30 * 24 * 3600 -- the `limit` of the scenarios
 local FILES_MIN = 64 -- enough for the merges of all steps
 -- A small refill still outlasts the limits and the restart of a pod, and still overflows the pull queue.
 local REFILL_MIN_S, QUEUE_FACTOR, QUEUE_SIZE_DEFAULT = 180, 1.25, 1024
@@ -91,10 +92,12 @@ local function take_sample(context, operation, result)
     local key = "visible." .. percentile
     if seconds and operation.limits[key] then add_duration(key, seconds) end
   end
-  -- An event of an upgrade that some small run shows must be looked for at full size.
-  for _, key in ipairs { "staging_s", "locked_out_s" } do
-    measures[key] = (outcome.milestones[1] or {})[key]
-      and { amount = 1, is_duration = false, is_failure = false }
+  -- The seed that closes the way back first must run at full size, so an earlier time is a larger amount.
+  for _, key in ipairs { "locked_out_s", operation.name == "upgrade" and "last_stop_s" or nil,
+    operation.name == "upgrade" and "staging_s" or nil } do
+    local at_s = (outcome.milestones[1] or {})[key]
+    measures[key] =
+      at_s and { amount = RUN_MAX_S - at_s, slack = 1, is_duration = false, is_failure = false }
   end
   local stuck = list.filter(outcome.symptoms,
     function(symptom) return symptom.kind == "stuck" or symptom.kind == "locked_out" end)

@@ -19,6 +19,7 @@ local selection = {}
 ---@field is_duration boolean
 ---@field is_failure boolean
 ---@field limit? number
+---@field slack? number replaces the usual margin within which an amount is about the worst
 
 ---@class preflight.Sample what one run showed
 ---@field is_error boolean
@@ -85,7 +86,8 @@ local function rank_remaining(samples, worst)
 end
 
 local function is_about_worst(measure, worst)
-  local slack = worst.is_duration and math.max(worst.amount * SLACK_SHARE, SLACK_S)
+  local slack = worst.slack
+    or worst.is_duration and math.max(worst.amount * SLACK_SHARE, SLACK_S)
     or worst.amount * FILES_SLACK_SHARE
   return measure ~= ABSENT and measure.is_failure == worst.is_failure
     and measure.amount >= worst.amount - slack
