@@ -38,6 +38,8 @@ struct import_options {
     bool is_verbose;     /* also list the ignored fields that cannot change the verdict */
     /* If this object is set, `release` applies only to the images that are its keys, and `other_release` to the rest. */
     const json_t *release_images;
+    const json_t
+        *target_release_images; /* `check` uses it in that place for the manifests of --to */
     const char *other_release;
     const struct import_config *configs;
     size_t config_count;

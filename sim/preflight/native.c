@@ -20,9 +20,13 @@ static const struct preflight_host *host_of(lua_State *lua)
 static int import_objects(lua_State *lua)
 {
     struct import_result result;
+    struct import_options options = *host_of(lua)->import_options;
+    if (lua_toboolean(lua, 2)) {
+        options.release_images = options.target_release_images;
+    }
     lua_pushvalue(lua, 1);
     json_t *objects = sim_lua_to_json(lua);
-    json_t *model = import_model_of_objects(objects, host_of(lua)->import_options, &result);
+    json_t *model = import_model_of_objects(objects, &options, &result);
     sim_lua_push_json(lua, model);
     json_decref(model);
     json_decref(objects);

@@ -120,6 +120,10 @@ python3 -c 'import json; check = json.load(open("out/check.json")); del check["u
 check 0 older.yaml --to old.yaml --only rollback --no-fixes --baseline baseline.json
 holds 'op["rollback"]["verdict"] == "accepted"'
 
+# Between older releases, the further operations run only on request.
+check 1 older.yaml --to old.yaml --no-fixes
+holds '"upgrade" in op and not {"upgrade-fault", "rollback-midway", "rollback"} & set(op)'
+
 # What the upgrade does in any case is one finding, although upgrade-fault shows it too.
 check 1 older.yaml --to old.yaml --only upgrade-fault --no-fixes
 holds 'any("upgrade-fault/unregistered/arc-writer" in each["symptoms"] and each["operation"] == "upgrade"

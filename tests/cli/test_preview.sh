@@ -89,7 +89,10 @@ has checked/index.html "$notice" "the page of a check"
 has checked/check.json "$record" "the result of a check"
 has check.xml "$notice" "the JUnit file of a check"
 run check old.yaml --only upgrade "$@" --to old.yaml --to-release 27.01.1
-expect 2 'to-release 27.01.1 has no effect' "an upgrade that keeps the images"
+begins_with_notice "an upgrade that keeps the images"
+has out.txt 'one-way' "an upgrade that keeps the images"
+run check old.yaml --only upgrade "$@" --to - --to-release 27.01.1 <old.yaml
+expect 2 'must then be files' "the same from standard input"
 sed 's/arc:26\.09\.4/arc:latest/' old.yaml >latest.yaml
 run check old.yaml --only upgrade "$@" --to latest.yaml --to-release 27.01.1 --markdown
 has out.txt "$notice" "Markdown of an upgrade"

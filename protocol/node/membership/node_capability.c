@@ -49,7 +49,9 @@ void node_capability_start(struct rp_node *node)
 
 void rp_node_set_staging_delay(struct rp_node *node, rp_time_ns delay_ns)
 {
-    node->membership->staging_delay_ns = delay_ns;
+    if (node->membership != NULL) { /* A standalone node has none. */
+        node->membership->staging_delay_ns = delay_ns;
+    }
 }
 
 const char *node_capability_refusal(const struct rp_node *node,

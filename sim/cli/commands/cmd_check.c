@@ -5,7 +5,6 @@
 #include <sys/stat.h>
 
 #include "protocol/base/error.h"
-#include "protocol/release_version.h"
 #include "reports/run/render.h"
 #include "sim/base/arguments.h"
 #include "sim/base/json_value.h"
@@ -193,26 +192,39 @@ static bool import_into_request(const char *key, const struct cli_words *manifes
     return model != NULL && json_object_set_new(given.request, key, model) == 0;
 }
 
-/* --to-release applies only to new images. Without any, the verdict would not be about the release that it names. */
-static bool check_target_release(const char *text, const json_t *old_images)
+static bool has_new_image(const json_t *old_images)
 {
     const json_t *workloads =
         json_object_get(json_object_get(given.request, "target"), "workloads");
-    enum rp_release release;
-    char note[RP_RELEASE_NOTE_BYTES];
-    if (text == NULL || !rp_release_resolve(rp_view_text(text), &release, note)) {
-        return true;
-    }
     for (size_t index = 0; index < json_array_size(workloads); index += 1) {
-        const json_t *workload = json_array_get(workloads, index);
-        if (json_object_get(old_images, sim_json_get_text(workload, "image")) == NULL ||
-            strcmp(sim_json_get_text(workload, "release"), rp_release_name(release)) == 0) {
+        const char *image = sim_json_get_text(json_array_get(workloads, index), "image");
+        if (json_object_get(old_images, image) == NULL) {
             return true;
         }
     }
-    return cli_refuse("--to-release %s has no effect, because the --to manifests have the same "
-                      "images as the old ones. Change the image tag in them",
-                      text);
+    return false;
+}
+
+/* --to-release applies to the new images, or to all if none is new. Returns false after printing an error. */
+static bool import_target(const json_t *old_images)
+{
+    if (!import_into_request("target", &given.targets)) {
+        return false;
+    }
+    if (given.choice.options.other_release == NULL || has_new_image(old_images)) {
+        return true;
+    }
+    for (size_t index = 0; index < given.targets.count; index += 1) {
+        if (strcmp(given.targets.items[index], "-") == 0) {
+            return cli_refuse("--to-release: the --to manifests keep the old images, and must then "
+                              "be files instead of standard input");
+        }
+    }
+    struct import_options *options = &given.choice.options;
+    options->release_images = options->target_release_images = json_object();
+    const bool is_imported = import_into_request("target", &given.targets);
+    options->release_images = old_images;
+    return is_imported;
 }
 
 static bool import_models(void)
@@ -229,13 +241,12 @@ static bool import_models(void)
     /* --release describes the present images. If it applied to new ones too, it would hide an upgrade. */
     const json_t *workloads = json_object_get(json_object_get(given.request, "model"), "workloads");
     json_t *images = json_object();
-    options->release_images = images;
+    options->release_images = options->target_release_images = images;
     for (size_t index = 0; index < json_array_size(workloads); index += 1) {
         (void)json_object_set_new(
             images, sim_json_get_text(json_array_get(workloads, index), "image"), json_true());
     }
-    return given.targets.count == 0 || (import_into_request("target", &given.targets) &&
-                                        check_target_release(options->other_release, images));
+    return given.targets.count == 0 || import_target(images);
 }
 
 static bool read_baseline(void)
@@ -533,7 +544,7 @@ static const struct cli_option option_rows[] = {
     CLI_IMPORT_OPTIONS(&given.choice),
     {"--to-release", "RELEASE", .text = &given.choice.options.other_release,
      .take = cli_check_release, .complete = cli_complete_releases,
-     .help = "overrides the image tag of the --to manifests, to which --release does not apply"},
+     .help = "overrides the tag of the new images in the --to manifests, or of all if none is new"},
     {"--config", "FILE", .list = &given.configs, .take = take_config,
      .complete = cli_complete_files,
      .help =

@@ -132,7 +132,7 @@ local releases = require "sim.base.lua.releases"
 ---@alias preflight.OnResult fun(task: any, result: table, started_count: integer)
 
 ---@class preflight.Native
----@field import_objects fun(objects: preflight.Object[]): table|false see native.import
+---@field import_objects fun(objects: preflight.Object[], is_target?: boolean): table|false see native.import
 --- Returns bytes, bytes a second or nanoseconds, or nil if the text is not a quantity of that kind.
 ---@field parse_quantity fun(kind: "size"|"rate"|"duration", text: string): integer?
 --- Runs the tasks on all cores, and returns their results (docs/results.md) in the same order. A worker that crashes or
@@ -180,13 +180,14 @@ end
 --- Imports the objects with the user's --release, --config, --select and similar options, so the model needs no further
 --- options to run. --release applies only to the images of the checked manifests, and --to-release to any other.
 ---@param objects preflight.Object[] a new object may lack `file` and `line`
+---@param is_target? boolean the objects derive from the manifests of --to
 ---@return preflight.Model? model nil if the importer refuses the objects
-function native.import(objects)
+function native.import(objects, is_target)
   local without_lines = {}
   for index, object in ipairs(objects) do
     without_lines[index] = { file = object.file, line = object.line, value = object.value }
   end
-  local document = native.import_objects(without_lines)
+  local document = native.import_objects(without_lines, is_target)
   if not document then return nil end
   document.objects = objects
   return native.complete_model(document)

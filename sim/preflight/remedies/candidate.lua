@@ -108,7 +108,7 @@ function candidate.with(base, change, only)
         file = old.file, line = old.line, lines = old.lines }
     end
   end
-  context[key] = #proposals > 0 and native.import(objects) or nil
+  context[key] = #proposals > 0 and native.import(objects, key == "target") or nil
   if not context[key] then return nil end
   local changed = candidate.new(context)
   changed.steps = append(base.steps, { change = change, proposals = proposals })

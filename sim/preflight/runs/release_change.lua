@@ -75,6 +75,10 @@ end
 local function draft_rollout(context, count_held)
   local change, hold = release_change.classify(context), release_change.find_hold(context)
   if change == "none" then return nil, "--to does not change the release" end
+  -- An existing gate for two older releases keeps its verdict.
+  if not (context.only or stages_compaction(context.target)) then
+    return nil, "it runs only if --only names it"
+  end
   if change == "locked_out" then return nil, "the pods of --to cannot join the cluster" end
   if count_held and not hold then
     return nil, "no StatefulSet can keep an old pod while new pods run"

@@ -370,6 +370,13 @@ bool rp_node_has_outdated(const struct rp_node *node, struct rp_view path)
     return false;
 }
 
+const struct rp_file_entry *rp_node_merged_into(const struct rp_node *node, struct rp_view path)
+{
+    (void)node;
+    (void)path;
+    return NULL;
+}
+
 struct sim_world *sim_pod_world(struct sim_pod *pod)
 {
     return pod->world;
