@@ -204,6 +204,8 @@ enum rp_lost_majority { RP_LOST_MAJORITY_FINAL, RP_LOST_MAJORITY_FORCED };
 enum rp_stalled_port { RP_STALLED_PORT_OPEN, RP_STALLED_PORT_BLOCKED };
 /* behaviour.md 5.3: what an orderly stop's leave does to membership. */
 enum rp_leave_rule { RP_LEAVE_REMOVES, RP_LEAVE_MARKS };
+/* A leader handles a join at once, or after the removals that earlier leave notices have begun. */
+enum rp_join_order { RP_JOIN_AT_ONCE, RP_JOIN_AFTER_REMOVALS };
 /* A change of the primary writer leaves the registry as it is, or registers the node again like any other change. */
 enum rp_promotion { RP_PROMOTION_KEEPS_HEALTH, RP_PROMOTION_REGISTERS };
 /* How the primary writer is chosen: like the active compactor, or as in node_failover.c. With HANDED_OVER, a primary
@@ -387,6 +389,7 @@ struct rp_traits {
     enum rp_lost_majority lost_majority;
     enum rp_stalled_port stalled_port;
     enum rp_leave_rule leave_rule;
+    enum rp_join_order join_order;
     enum rp_promotion promotion;
     enum rp_failover failover;
     enum rp_undialled_leader undialled_leader;

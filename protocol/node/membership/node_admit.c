@@ -18,6 +18,7 @@ struct node_join {
     struct rp_node_record record;
     struct rp_node_proposal proposal;
     struct node_consensus_call call;
+    struct node_join *next; /* in `waiting_joins` */
 };
 
 static void free_join(struct node_join *join)
@@ -202,6 +203,33 @@ static void on_connection_ended(void *session, int error)
 static const struct node_session_type SESSION = {.events = {.ended = on_connection_ended},
                                                  .cancel = cancel_join_session};
 
+static void propose_record(struct node_join *join)
+{
+    struct rp_node *node = join->node;
+    rp_buffer_reset(&node->command);
+    if (node->is_dead ||
+        rp_command_encode_node(&node->command, RP_CMD_ADD_NODE, &join->record) != 0) {
+        refuse_and_free_join(join, "out of memory");
+        return;
+    }
+    join->proposal.done = on_node_record_committed;
+    join->proposal.context = join;
+    rp_node_propose(node, &join->proposal, rp_buffer_view(&node->command));
+}
+
+/* Arc changes the membership before it records a node, and such changes commit in order. So a removal that began before
+ * a join never erases the new record. */
+void node_join_resume_waiting(struct rp_node *node)
+{
+    struct node_membership *membership = node->membership;
+    while (membership->waiting_joins != NULL &&
+           (membership->removal_count == 0 || node->traits->join_order == RP_JOIN_AT_ONCE)) {
+        struct node_join *join = membership->waiting_joins;
+        membership->waiting_joins = join->next;
+        propose_record(join);
+    }
+}
+
 /* The record is proposed before the membership changes. Then the node table has the new raft id, and the former id,
  * which belonged to a wiped disk, is removed from consensus first. */
 static void record_and_admit_joiner(struct node_inbound *inbound,
@@ -224,16 +252,17 @@ static void record_and_admit_joiner(struct node_inbound *inbound,
                             !rp_release_manages_votes(node->traits);
     rp_arena_init(&join->texts, node->ports.alloc);
     node_consensus_call_init(&join->call, node, on_admitted, join);
-    int error = build_node_record_from_join(join, request, node_alias_settle(node, request, alias));
-    rp_buffer_reset(&node->command);
-    if (error != 0 || rp_command_encode_node(&node->command, RP_CMD_ADD_NODE, &join->record) != 0) {
+    if (build_node_record_from_join(join, request, node_alias_settle(node, request, alias)) != 0) {
         refuse_and_free_join(join, "out of memory");
         return;
     }
     node_inbound_attach(inbound, &SESSION, join);
-    join->proposal.done = on_node_record_committed;
-    join->proposal.context = join;
-    rp_node_propose(node, &join->proposal, rp_buffer_view(&node->command));
+    struct node_join **end = &node->membership->waiting_joins;
+    while (*end != NULL) {
+        end = &(*end)->next;
+    }
+    *end = join;
+    node_join_resume_waiting(node);
 }
 
 /* Redirects the joining node to the leader. A leader names itself, so that the next join can be signed for it. */

@@ -120,6 +120,15 @@ struct removal {
     uint8_t bytes[];
 };
 
+static void end_removal(struct removal *removal)
+{
+    struct rp_node *node = removal->node;
+    RP_ASSERT(node->membership->removal_count > 0);
+    node->membership->removal_count -= 1;
+    rp_release(node->ports.alloc, removal);
+    node_join_resume_waiting(node);
+}
+
 static void on_unrecorded(struct rp_node_proposal *proposal, int error)
 {
     (void)error; /* logged in the reference, and no more */
@@ -128,7 +137,7 @@ static void on_unrecorded(struct rp_node_proposal *proposal, int error)
     if (!node->is_dead) {
         (void)rp_peers_remove(node->peers, removal->id);
     }
-    rp_release(node->ports.alloc, removal);
+    end_removal(removal);
 }
 
 static void on_expelled(void *owner, int error)
@@ -138,7 +147,7 @@ static void on_expelled(void *owner, int error)
     struct rp_node *node = removal->node;
     rp_buffer_reset(&node->command);
     if (node->is_dead || rp_command_encode_remove_node(&node->command, removal->id) != 0) {
-        rp_release(node->ports.alloc, removal);
+        end_removal(removal);
         return;
     }
     removal->proposal.done = on_unrecorded;
@@ -154,6 +163,7 @@ static void begin_removal(struct rp_node *node, struct rp_view id, uint64_t raft
         return;
     }
     removal->node = node;
+    node->membership->removal_count += 1;
     uint8_t *at = removal->bytes;
     removal->id = rp_view_place(&at, id);
     node_consensus_call_init(&removal->call, node, on_expelled, removal);

@@ -86,7 +86,10 @@ struct node_membership {
     uint64_t held_raft_id; /* our raft id, once it is recorded under our name; else 0 */
     bool is_name_held; /* we still owned our name at the last check; reset by a new node record */
     /* node_leave.c */
-    size_t leave_count; /* leave notices in transit */
+    size_t leave_count;   /* leave notices in transit */
+    size_t removal_count; /* removals that this node has begun as the leader, and not finished */
+    /* node_admit.c */
+    struct node_join *waiting_joins; /* owned; these joins wait for the removals, oldest first */
 };
 
 /* Proposes the command that is encoded in node->command. */
@@ -94,6 +97,8 @@ void node_membership_propose(struct rp_node *node, struct membership_proposal *p
 
 /* node_admit.c */
 void node_join_handle_request(struct node_inbound *inbound, const struct rp_message *message);
+/* Continues the joins that wait for removals, if no removal is left. */
+void node_join_resume_waiting(struct rp_node *node);
 
 /* node_capability.c */
 void node_capability_start(struct rp_node *node);
