@@ -8,9 +8,10 @@
 #define RP_ARC_SHUTDOWN_TIMEOUT_NS (30 * RP_NS_PER_S)
 
 struct rp_stop_budget {
-    rp_time_ns delay_ns; /* the node keeps working this long after SIGTERM */
-    rp_time_ns flush_ns; /* the time limit of the last flush */
-    rp_time_ns total_ns; /* no further step begins this long after SIGTERM */
+    rp_time_ns delay_ns;   /* the node keeps working this long after SIGTERM */
+    rp_time_ns flush_ns;   /* the time limit of the last flush */
+    rp_time_ns deletes_ns; /* the time limit of the pending local deletions; 0 if there is none */
+    rp_time_ns total_ns;   /* no further step begins this long after SIGTERM */
 };
 
 /* `timeout_ns` is the configured `server.shutdown_timeout`, or 0 if it is not set. */

@@ -289,6 +289,14 @@ static bool is_consensus_over(const struct rp_node *node)
     return is_call_done(node) && !node->stop->is_deadlocked;
 }
 
+static void drain_deletes(struct rp_node *node)
+{
+    if (node->stop->budget.deletes_ns != 0) {
+        node_arm_after(node, &node->stop->timer, node->stop->budget.deletes_ns);
+    }
+    node_delete_stop(node);
+}
+
 /* A body that is on its way goes on until the process ends; nobody waits for it. */
 static void stop_listening(struct rp_node *node)
 {
@@ -312,7 +320,7 @@ static bool are_flushes_over(const struct rp_node *node)
     {await_copies, are_copies_made}, {stop_compaction, node_compact_is_stopped},                   \
         {transfer_leadership, is_transfer_over}, {say_goodbye, node_leave_is_sent},                \
         {end_loops, node_pull_is_idle}, {end_consensus, is_consensus_over},                        \
-        {node_delete_stop, node_delete_is_idle},                                                   \
+        {drain_deletes, node_delete_is_idle},                                                      \
     {                                                                                              \
         stop_listening, are_flushes_over                                                           \
     }
