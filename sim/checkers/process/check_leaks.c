@@ -65,13 +65,14 @@ static size_t max_heartbeats_in_flight(const struct check_pod *pod)
 }
 
 /* Connections that a healed fault has left without a request may outlast quiescence. every-wait-bounded judges those. */
-static void check_connections(struct check_pod *pod)
+static void check_connections(struct check_pod *pod, size_t serve_count)
 {
     const struct connection_samples *connections = pod->process_state[CHECK_LEAKS];
     sample_connections(pod, NULL);
     /* A node has one forwarding connection of its own, and perhaps one to a former leader until its idle timeout. A
      * current or former leader may also have one from each other member. All other connections are transient. */
     size_t bound = 2 + max_heartbeats_in_flight(pod) + check_message_census(pod).awaiting_count;
+    bound += serve_count; /* Peers that never get an intact copy may fetch without a pause. */
     for (const struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
         bound += pod->process.was_leader && other != pod && sim_pod_is_up(other->pod);
     }
@@ -139,7 +140,7 @@ static void on_idle(struct check_pod *pod, struct check_idle *idle)
         return;
     }
     check_reached(pod, SIM_PROP_NO_LEAKS);
-    check_connections(pod);
+    check_connections(pod, inspection->serve_count);
     if (inspection->serve_count == 0) {
         check_message_idle(pod);
     }
