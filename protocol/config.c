@@ -471,6 +471,8 @@ static int set_default(struct rp_config *config, const struct row *row, char not
     int error = set_row_text(config, row, rp_view_text(row->key.default_text), note);
     if (row->offset == AT(shutdown_timeout_ns)) {
         config->given_shutdown_timeout_ns = 0;
+    } else if (row->offset == AT(role)) {
+        config->is_role_given = false;
     }
     return error;
 }
@@ -634,6 +636,8 @@ static int set_row_text(struct rp_config *config, const struct row *row, struct 
     int error = replace_text(config, row, text);
     if (error != 0) {
         note_write(note, rp_view_text(row->key.name), ": out of memory");
+    } else if (row->offset == AT(role)) {
+        config->is_role_given = true;
     }
     return error;
 }

@@ -54,6 +54,7 @@ struct rp_config {
     bool is_wal_enabled, is_auth_enabled;
     rp_time_ns ingest_fence_after_ns; /* 0: derived from the health checks */
     rp_time_ns write_forward_timeout_ns;
+    bool is_role_given; /* the key is set; otherwise a simulation chooses the role */
     rp_time_ns given_shutdown_timeout_ns; /* 0 unless the key is set, since Arc's default differs */
     char *wal_ack_mode;
     char *wal_sync_mode;

@@ -178,7 +178,7 @@ void sim_pod_set_release(struct sim_pod *pod, enum rp_release release, rp_versio
     sim_world_note_macs(pod->world, pod);
 }
 
-/* A pod may be told a wrong cluster or role: what the scenario sets for `key`, or else `placed`. */
+/* Returns what the scenario sets for `key`, which may be wrong for this pod, or else `placed`. */
 static const char *told(const char *key, const char *set, const char *placed)
 {
     size_t row = 0;
@@ -204,7 +204,7 @@ void sim_pod_place_config(struct sim_pod *pod)
         const char *value;
     } texts[] = {
         {&config->node_id, pod->id},
-        {&config->role, told("role", config->role, pod->role)},
+        {&config->role, config->is_role_given ? config->role : pod->role},
         {&config->cluster_name, sim_pod_cluster_name(pod)},
         {&config->seeds, seeds},
         {&config->advertise_addr, address},

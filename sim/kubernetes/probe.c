@@ -182,11 +182,15 @@ static void record_probe_failure(struct kube_pod *pod, enum sim_probe_kind kind)
     }
 }
 
-/* A writer with a fence goes by its own manifest, so it stays the primary while there is no leader. */
+/* A writer with a fence goes by its own manifest, so it stays the primary while there is no leader. The role
+ * `standalone` needs no election. */
 static bool takes_writes_as_primary(struct sim_pod *node)
 {
     if (!sim_pod_ingest_rules(node)->fences_writes) {
         return sim_world_primary_writer(sim_pod_world(node)) == node;
+    }
+    if (strcmp(node->config.role, "standalone") == 0) {
+        return passes_ready_probe(node);
     }
     const struct rp_manifest *manifest = sim_pod_manifest(node);
     const struct rp_node_record *primary =

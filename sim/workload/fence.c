@@ -14,7 +14,7 @@
 struct sim_fence {
     /* The settings are copies, because the pod's configuration may already be that of its next process. */
     rp_time_ns silence_max_ns, heartbeat_timeout_ns, forward_timeout_ns;
-    bool needs_contact;
+    bool needs_contact, is_standalone;
 
     rp_time_ns led_ns;    /* when the process was last seen leading, or RP_TIME_NEVER */
     rp_time_ns steady_ns; /* since when contact has been steady, or RP_TIME_NEVER */
@@ -56,8 +56,8 @@ static size_t count_other_writers(const struct sim_pod *pod)
     size_t count = 0;
     for (size_t index = 0; manifest != NULL && index < pod->world->pod_count; index += 1) {
         const struct sim_pod *other = pod->world->pods[index];
-        count += other != pod && is_writer(other) &&
-                 rp_manifest_node(manifest, sim_pod_goes_by(other)) != NULL;
+        const struct rp_node_record *record = rp_manifest_node(manifest, sim_pod_goes_by(other));
+        count += other != pod && record != NULL && rp_view_is(record->role, "writer");
     }
     return count;
 }
@@ -133,7 +133,7 @@ static void tick(void *context, uint64_t life)
         pod->is_fenced = false;
         return;
     }
-    if (!pod->is_frozen) {
+    if (!pod->is_frozen && !pod->fence->is_standalone) {
         pod->is_fenced = is_writer(pod) && (check_contact(pod) || names_other_primary(pod));
         const enum sim_write_fate fate = sim_fence_route(pod, 0).fate;
         if (fate != pod->fence->sampled_fate) {
@@ -176,6 +176,7 @@ void sim_fence_attach(struct sim_pod *pod)
         .heartbeat_timeout_ns = config->raft_heartbeat_timeout_ns,
         .forward_timeout_ns = config->write_forward_timeout_ns,
         .needs_contact = config->is_failover_enabled,
+        .is_standalone = strcmp(config->role, "standalone") == 0,
         .led_ns = RP_TIME_NEVER,
         .steady_ns = RP_TIME_NEVER,
     };
@@ -240,6 +241,9 @@ static bool is_sent_in_time(const struct sim_pod *pod, const struct sim_pod *wri
 struct sim_write_route sim_fence_route(struct sim_pod *pod, uint64_t size_bytes)
 {
     RP_ASSERT(sim_pod_ingest_rules(pod)->fences_writes && pod->fence != NULL);
+    if (pod->fence->is_standalone) {
+        return (struct sim_write_route){SIM_WRITE_ACCEPTED, pod};
+    }
     struct sim_pod *writer = !is_writer(pod) || (names_other_primary(pod) && may_forward(pod))
                                  ? forward_target(pod)
                                  : NULL;

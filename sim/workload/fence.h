@@ -1,6 +1,6 @@
 /* Models which pod takes a client's write in a version of Arc with `fences_writes` (Arc's ingest_fence.go, router.go).
  *
- *   write ---> writer whose fence is open ---> accepted
+ *   write ---> writer whose fence is open, or node with the role `standalone` ---> accepted
  *         ---> standby in contact with the leader, or reader ---> forwarded, once, to the primary
  *         ---> anything else ---> refused
  *

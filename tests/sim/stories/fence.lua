@@ -102,6 +102,23 @@ function cases.forward_hangs(c, clients, first, second)
     "the write waits for the primary until its timeout")
 end
 
+function cases.standalone_keeps_its_writes(c, clients, first, second)
+  second:restart{ config = { role = "standalone" } }
+  c:sleep(5)
+  c:check(count_accepted(c, clients) == 3, "all nodes take writes")
+  c:sleep(10)
+  c:check(#second:files() == 2, "the standalone node has made a file of its own")
+  c:check(second:ready("/ready/write"), "/ready/write")
+  c.net:isolate(second)
+  c:sleep(20)
+  c:check(count_accepted(c, clients) == 3, "it takes writes without a leader")
+  c.net:heal()
+  c:sleep(10)
+  first:kill()
+  check_time(c, "the failover", 24, 40, has_other_primary(c, first))
+  c:check(c:primary() ~= second, "it is not promoted")
+end
+
 return {
   name = "fence",
   params = { case = "standbys_forward", old = "none", silence = 7.5, acknowledged = 1 },

@@ -22,6 +22,7 @@ passes isolated_primary --config ingest_fence_after_ms=60000 --set silence=15
 passes no_failover --config failover_enabled=false
 passes primary_that_follows_stops --config failover_enabled=false
 passes cooldown
+passes standalone_keeps_its_writes
 passes forward_hangs
 passes forward_hangs --config write_forward_timeout_ms=2000 --set acknowledged=0
 
