@@ -307,7 +307,15 @@ static const struct rp_known_defect ARC_27_01_DEFECTS[] = {
     {"mac-binds-all", STAYS, "security/auth.go, computeFetchHMACRaw, and coordinator.go, handleLeaveNotify"},
     {"no-replay", STAYS, "coordinator.go, handleFetchFile"},
     {"freshness-window", STAYS, "security/auth.go, ValidateFetchHMAC"},
-    {"lists-members", STAYS, "coordinator.go, handleLeaveNotify and discoveryShouldRun"},
+    {"lists-members", "5.3, 13.3, 16: a leader that leaves is not removed; a node joins only once, even if a late leave "
+                      "notice or a pod of the same name displaces it; an older node is refused",
+     "coordinator.go, handleLeaveNotify and discoveryShouldRun; compaction_commit.go, compactionCommitJoinGate"},
+    {"stays-available", "5.3, 16: a displaced node receives no heartbeats", "coordinator.go, discoveryShouldRun"},
+    {"consensus-safe", "15.6: a node keeps its vote on an empty or restored volume, so committed entries can be lost",
+     "hashicorp/raft 1.7.3, requestPreVote and requestVote"},
+    {"manifest-agreement", "12.2: an older node that is still a member skips staged merges; 15.6: the indexes of lost "
+                           "entries are used again", "raft/fsm.go, Apply; hashicorp/raft 1.7.3, requestVote"},
+    {"apply-deterministic", "15.6: the indexes of lost entries are used again", "hashicorp/raft 1.7.3, requestVote"},
     {"reconcile-conservative", STAYS, "internal/reconciliation/sweep_manifest.go, sweepOrphanManifest"},
     {"crash-durable", FIXED, "every file and its folder are synced (internal/storage/local_durable.go, syncDir)"},
     {"keeps-majority", STAYS, "coordinator.go, Stop"},
@@ -331,8 +339,10 @@ static const struct rp_known_defect ARC_27_01_DEFECTS[] = {
     {"query-complete", "10.1, 7.3: catch-up also ends without a current manifest, and trusts files that were damaged "
                        "in place", "coordinator.go, runCatchUpOnce; stale_local.go, observeListed"},
     {"converges", "7.3: a file that was damaged in place counts as present; 5.1: an empty file is never served; 15.4: "
-                  "an old and a new voter may elect nobody",
-     "stale_local.go, observeListed; coordinator.go, handleFetchFile; hashicorp/raft 1.7.3, preElectSelf"},
+                  "an old and a new voter may elect nobody; 5.3, 16: a displaced node, or a refused older "
+                  "one, has no leader",
+     "stale_local.go, observeListed; coordinator.go, handleFetchFile; hashicorp/raft 1.7.3, preElectSelf; "
+     "coordinator.go, discoveryShouldRun"},
     {"stays-complete", "7.3: a file that was damaged in place counts as present", "stale_local.go, observeListed"},
     {"refuses-alone", "2: a writer without a leader refuses clients only with failover and three voters, and still "
                       "stores files", "ingest_fence.go, evaluate"},
