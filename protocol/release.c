@@ -301,7 +301,11 @@ static const struct rp_known_defect ARC_27_01_DEFECTS[] = {
                         "manifest does", "compaction_staged.go, StagedCompactionMode"},
     {"serve-manifest-only", STAYS, "coordinator.go, handleFetchFile, reads the manifest only before the transfer"},
     {"exact-stream", STAYS, "coordinator.go, handleFetchFile, copies the file to its end"},
-    {"cancel-stops-work", STAYS, "internal/storage/local.go, ReadToAt and WriteReader, ignore their context"},
+    {"cancel-stops-work", "5.1, 13.4: a cancellation does not end a transfer to a peer, and pulls continue during a stop "
+                          "until the last flush is registered",
+     "internal/storage/local.go, ReadToAt, ignores its context; coordinator.go, Stop"},
+    {"transfer-budget", "7.4: after wrong checksums from all peers, the file is downloaded once more than needed",
+     "filereplication/puller.go, markStaleKept and takeStaleKept"},
     {"no-leaks", STAYS, "coordinator.go, Stop, does not wait for handleFetchFile"},
     {"manifest-clean", STAYS, "raft/fsm.go, applyRegisterFileStruct"},
     {"mac-binds-all", STAYS, "security/auth.go, computeFetchHMACRaw, and coordinator.go, handleLeaveNotify"},
@@ -327,23 +331,27 @@ static const struct rp_known_defect ARC_27_01_DEFECTS[] = {
      "registration_outbox.go, RegisterFile and NewRegistrationOutbox"},
     {"last-copy", STAYS, "registration_outbox.go, Stop; coordinator.go, Stop"},
     {"roles-hold", FIXED, "the origin must be the sender (forward_apply.go, manifestCommandSpeaksFor)"},
-    {"intact-bytes", "7.3: a file that was damaged in place after its checksum was recorded counts as present",
-     "stale_local.go, observeListed"},
+    {"intact-bytes", "7.3: a file that was damaged in place after its checksum was recorded counts as present, and so "
+                     "does another version of the same size until the next refresh or rescan",
+     "stale_local.go, observeListed; filereplication/puller.go, processEntryOnce"},
     {"atomic-publish", "8: a download that fails leaves its partial file", "filereplication/puller.go, fetchFrom"},
     {"publish-current", STAYS, "filereplication/puller.go, processEntryOnce, reads the manifest after the rename"},
-    {"no-resurrection", "12.1: the sweep skips copies that were stale before the upgrade, and refuses to remove over "
-                        "half of a node's files", "stale_local.go, staleLocalPass"},
+    {"no-resurrection", "12.1: the sweep needs catch-up and a leader, skips copies that it never saw registered, and "
+                        "refuses to remove over half of a node's files", "stale_local.go, staleLocalPass"},
     {"callback-order", STAYS, "raft/fsm.go, Restore, announces only deletions"},
     {"outcome-accounting", "7.9: downloads that are queued at a stop are not counted",
      "filereplication/puller.go, Stop"},
-    {"query-complete", "10.1, 7.3: catch-up also ends without a current manifest, and trusts files that were damaged "
-                       "in place", "coordinator.go, runCatchUpOnce; stale_local.go, observeListed"},
-    {"converges", "7.3: a file that was damaged in place counts as present; 5.1: an empty file is never served; 15.4: "
-                  "an old and a new voter may elect nobody; 5.3, 16: a displaced node, or a refused older "
-                  "one, has no leader",
-     "stale_local.go, observeListed; coordinator.go, handleFetchFile; hashicorp/raft 1.7.3, preElectSelf; "
-     "coordinator.go, discoveryShouldRun"},
-    {"stays-complete", "7.3: a file that was damaged in place counts as present", "stale_local.go, observeListed"},
+    {"query-complete", "10.1, 7.3: catch-up also ends without a current manifest or during a stop, and trusts files "
+                       "that were damaged in place", "coordinator.go, runCatchUpOnce; stale_local.go, observeListed"},
+    {"converges", "7.3: a file that was damaged in place counts as present; 5.1: an empty file is never served; 7.6: "
+                  "a slow download resumes only at a rescan, and never beside an older copy; 10.4: without catch-up "
+                  "nothing is retried; 15.4: an old and a new voter may elect nobody; 5.3, 16: a displaced node, or "
+                  "a refused older one, has no leader",
+     "stale_local.go, observeListed; coordinator.go, handleFetchFile, startFilePullerLocked and discoveryShouldRun; "
+     "filereplication/puller.go, tryResumeFromPartial; hashicorp/raft 1.7.3, preElectSelf"},
+    {"stays-complete", "7.3: a file that was damaged in place counts as present; 5.1: an empty file is never served; "
+                       "10.4: without catch-up nothing is retried",
+     "stale_local.go, observeListed; coordinator.go, handleFetchFile and startFilePullerLocked"},
     {"refuses-alone", "2: a writer without a leader refuses clients only with failover and three voters, and still "
                       "stores files", "ingest_fence.go, evaluate"},
     {0},

@@ -562,11 +562,11 @@ enum rp_announce_result rp_puller_announce_suspect(struct rp_puller *puller,
 
 void rp_puller_deleted(struct rp_puller *puller, struct rp_view path, rp_time_ns now_ns)
 {
-    if (puller->traits->pull_membership != RP_PULL_MEMBERSHIP_HEARD) {
-        return;
+    const bool is_heard = puller->traits->pull_membership == RP_PULL_MEMBERSHIP_HEARD;
+    if (is_heard || puller->traits->dedup == RP_DEDUP_SUCCESSOR) {
+        (void)rp_demotions_forget(&puller->demotions, path);
     }
-    (void)rp_demotions_forget(&puller->demotions, path);
-    struct job *job = rp_table_get(&puller->in_flight, path);
+    struct job *job = is_heard ? rp_table_get(&puller->in_flight, path) : NULL;
     if (job == NULL) {
         return;
     }

@@ -537,7 +537,10 @@ void rp_puller_fetched(struct rp_puller *puller, uint32_t index, enum rp_pull_tr
     puller->counters.bad_offset_server += result == RP_TRY_BAD_OFFSET;
     puller->counters.bad_offset_backend += result == RP_TRY_BAD_OFFSET_BACKEND;
     if (result == RP_TRY_OK) {
-        (void)rp_demotions_forget(&puller->demotions, worker->job->entry->path);
+        /* Under RP_DEDUP_SUCCESSOR a doubt outlives the pull, so the next check downloads the file once more. */
+        if (puller->traits->dedup != RP_DEDUP_SUCCESSOR) {
+            (void)rp_demotions_forget(&puller->demotions, worker->job->entry->path);
+        }
         end_worker(puller, worker, RP_PULL_PULLED, now_ns);
         return;
     }

@@ -564,6 +564,30 @@ TEST(old_copy_is_doubted_once, .end = 2)
     teardown();
 }
 
+/* In Arc 27.01 the doubt ends with the deletion of the path, but not with a successful pull. */
+TEST(doubt_ends_with_a_deletion_only, .end = 2)
+{
+    setup(RP_RELEASE_ARC_27_01, (struct rp_puller_settings){.worker_count = 1, .attempt_max = 1});
+    struct rp_file_entry entry = make_entry("db/a", "h", 1);
+    bench.results = "c";
+    rp_puller_start(bench.puller, 0);
+    announce(&entry);
+    drain();
+    bench.results = "o";
+    if (_i == 0) {
+        rp_puller_deleted(bench.puller, entry.path, 0);
+    } else {
+        announce(&entry);
+        drain();
+    }
+    bench.is_present = true;
+    bench.log[0] = '\0';
+    announce(&entry);
+    drain();
+    ck_assert_str_eq(bench.log, _i == 0 ? ".=present " : ".a+=pulled ");
+    teardown();
+}
+
 /* More such paths than are remembered: the first ones are forgotten. */
 TEST(doubts_are_limited)
 {
