@@ -174,7 +174,12 @@ static int init_part(struct rp_node *node, void *state)
     node->file_facts[NODE_FILE_STANDS_IN] = substitutes_for_merged_file;
     node->file_facts[NODE_FILE_IS_UNCERTAIN] = may_manifest_be_stale;
     rp_buffer_init(&node->part_name, node->ports.alloc, RP_FRAME_LENGTH_MAX);
-    int error = rp_readiness_new(node->traits, node->ports.alloc, &node->readiness);
+    /* node_staged.c uses the name without a check, so making it must not need memory. */
+    int error = rp_release_can_stage(node->traits)
+                    ? rp_buffer_reserve(&node->part_name, 2 * (size_t)RP_PATH_BYTES_MAX)
+                    : 0;
+    error =
+        error != 0 ? error : rp_readiness_new(node->traits, node->ports.alloc, &node->readiness);
     return error != 0 ? error : rp_presence_new(node->traits, node->ports.alloc, &node->presence);
 }
 
