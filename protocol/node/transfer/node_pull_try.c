@@ -334,7 +334,10 @@ static bool may_fetch(const struct node_worker *worker)
 static void start_transfer(struct node_worker *worker)
 {
     int error = worker->sink.open_error;
-    if (worker->is_cancelled) {
+    /* The models of releases before 27.01 report a dial even after a kill, and their fingerprints include it. */
+    const bool is_killed =
+        worker->node->is_dead && worker->node->traits->resume == RP_RESUME_PART_AT_ONCE;
+    if (worker->is_cancelled || is_killed) {
         fail(worker, RP_TRY_CANCELLED);
     } else if (error == RP_ERR_UNSUPPORTED && worker->byte_offset > 0) {
         fail(worker, RP_TRY_BAD_OFFSET_BACKEND);
