@@ -401,14 +401,15 @@ static bool must_wait(const struct rp_node *node, const struct rp_flush_request 
  * a repeated request, because both would write the same note and staging object. */
 static bool collides(const struct rp_node *node, const struct rp_flush_request *request)
 {
+    const bool knows_merges = rp_manifest_knows_merges(node->manifest);
     const struct node_flush *flush = node->flushes->first;
     while (flush != NULL &&
            !(rp_view_equal(flush->request->path, request->path) &&
-             (flush->is_unregistered ||
+             ((flush->is_unregistered && knows_merges) ||
               memcmp(flush->request->sha256, request->sha256, RP_SHA256_HEX) == 0))) {
         flush = flush->next;
     }
-    return flush != NULL && rp_manifest_knows_merges(node->manifest);
+    return flush != NULL && (knows_merges || node->flushes->outbox != NULL);
 }
 
 static struct rp_view join(uint8_t **at, struct rp_view first, struct rp_view second)
