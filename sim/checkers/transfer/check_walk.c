@@ -4,6 +4,7 @@
  * to its end, whatever becomes of the version. A version that is registered meanwhile has to be announced by the log
  * or by the walk. */
 #include "protocol/limits.h"
+#include "protocol/manifest/manifest_staging.h"
 #include "sim/checkers/common/checker.h"
 
 /* The marks of a path. */
@@ -79,11 +80,23 @@ static void on_begin(struct check_pod *pod, const struct rp_observation *seen)
 
 /* ---- Meanwhile -------------------------------------------------------------------------------- */
 
-/* The output of a merge that comes into force is no new version. */
+static bool has_staged_copy(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct rp_buffer name;
+    rp_buffer_init(&name, pod->checks->alloc, RP_FRAME_LENGTH_MAX);
+    const bool has_copy = rp_release_can_stage(check_traits(pod)) &&
+                          rp_staged_name(&name, seen->path, seen->sha256) == 0 &&
+                          check_stored(pod, rp_buffer_view(&name)) != NULL;
+    rp_buffer_clear(&name);
+    return has_copy;
+}
+
+/* The output of a merge that comes into force is not a new version. A staged copy was verified when it was fetched, and
+ * is renamed without a pull. */
 static void on_registered(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct walk *walk = pod->process_state[CHECK_WALK];
-    if (is_under_way(pod) && seen->value2 == 0) {
+    if (is_under_way(pod) && seen->value2 == 0 && !has_staged_copy(pod, seen)) {
         uint8_t marks = check_marks_get(pod, &walk->owed, seen->path);
         check_marks_set(pod, &walk->owed, seen->path, marks | VERSION_IS_OWED);
     }
