@@ -141,6 +141,23 @@ static rp_time_ns longest_wait_ns(const struct sim_run *run)
                                         : REST_BOUND_NS;
 }
 
+/* Returns the longest time between two rescans of the nodes that keep a journal of their copies, or 0. Arc 26.09 rescans
+ * at the same interval, but a longer wait would change its fingerprints. */
+static rp_time_ns longest_rescan_interval_ns(const struct sim_run *run)
+{
+    rp_time_ns longest_ns = 0;
+    for (size_t index = 0; index < run->pod_count; index += 1) {
+        const struct sim_pod *pod = run->pods[index];
+        const rp_time_ns interval_ns = pod->config.replication_reconciliation_interval_ns;
+        if (sim_pod_is_up(pod) &&
+            rp_release_traits(pod->life_release)->copy_journal != RP_COPY_JOURNAL_NONE &&
+            interval_ns > longest_ns) {
+            longest_ns = interval_ns;
+        }
+    }
+    return longest_ns;
+}
+
 static struct rest begin_rest(struct sim_run *run)
 {
     rp_time_ns t_conv_ns = 0, health_ns = 0;
@@ -153,6 +170,9 @@ static struct rest begin_rest(struct sim_run *run)
     run->result.t_conv_s = (double)t_conv_ns / 1e9;
     /* While faults last, rescans come ever more rarely: one may be due only after so long. */
     rp_time_ns bound_ns = t_conv_ns + RP_RESCAN_MAX_NS - RP_RESCAN_FIRST_NS;
+    /* With short fetch timeouts, that ends before Arc's next rescan. */
+    const rp_time_ns rescanned_ns = longest_rescan_interval_ns(run) + RP_RESCAN_FIRST_NS;
+    bound_ns = bound_ns > rescanned_ns ? bound_ns : rescanned_ns;
     const rp_time_ns longest_ns = longest_wait_ns(run);
     return (struct rest){
         .needed_ns = health_ns,
