@@ -536,11 +536,13 @@ void rp_puller_fetched(struct rp_puller *puller, uint32_t index, enum rp_pull_tr
         result == RP_TRY_CHECKSUM_MISMATCH && !worker->is_starting_over;
     puller->counters.bad_offset_server += result == RP_TRY_BAD_OFFSET;
     puller->counters.bad_offset_backend += result == RP_TRY_BAD_OFFSET_BACKEND;
+    /* Under RP_DEDUP_SUCCESSOR a doubt outlives the pull, so the next check downloads the file once more. */
+    if (result == RP_TRY_OK && puller->traits->dedup == RP_DEDUP_SUCCESSOR) {
+        end_worker(puller, worker, RP_PULL_PULLED, now_ns);
+        return;
+    }
     if (result == RP_TRY_OK) {
-        /* Under RP_DEDUP_SUCCESSOR a doubt outlives the pull, so the next check downloads the file once more. */
-        if (puller->traits->dedup != RP_DEDUP_SUCCESSOR) {
-            (void)rp_demotions_forget(&puller->demotions, worker->job->entry->path);
-        }
+        (void)rp_demotions_forget(&puller->demotions, worker->job->entry->path);
         end_worker(puller, worker, RP_PULL_PULLED, now_ns);
         return;
     }
