@@ -691,12 +691,13 @@ bool node_walk_is_done(const struct rp_node *node)
 bool node_walk_is_idle(const struct rp_node *node)
 {
     return node_walk_is_done(node) &&
-           (!node->catchup->is_rescanning || node->catchup->is_passing_over);
+           (!node->catchup->is_rescanning || node_rescan_is_passing_over(node));
 }
 
 bool node_rescan_is_passing_over(const struct rp_node *node)
 {
-    return node->catchup->is_passing_over;
+    return node->catchup->is_passing_over ||
+           (node->catchup->is_rescanning && node->traits->copy_journal != RP_COPY_JOURNAL_NONE);
 }
 
 static void clear_part(struct rp_node *node)

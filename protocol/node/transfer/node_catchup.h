@@ -14,7 +14,8 @@ void node_walk_stop(struct rp_node *node);
 bool node_walk_is_wanted(const struct rp_node *node); /* enabled by the configuration */
 bool node_walk_is_done(const struct rp_node *node);   /* first pass done; rescans may follow */
 bool node_walk_is_idle(const struct rp_node *node);
-/* Passing over unchanged files is periodic work, which node_walk_is_idle ignores. */
+/* Passing over unchanged files is periodic work, which node_walk_is_idle ignores. So is every rescan of a node with a
+ * journal of its copies; its pulls count separately. */
 bool node_rescan_is_passing_over(const struct rp_node *node);
 /* Reports an applied log entry to catch-up. Called while that entry is being applied. */
 void node_walk_applied(struct rp_node *node, uint64_t index, struct rp_view command);
