@@ -408,6 +408,10 @@ static void check_health(struct check_pod *pod, const struct check_pull *pull,
         return;
     }
     const struct rp_file_entry *entry = check_entry(pod, seen->path);
+    /* Arc goes on pulling a replaced version, whose origin the manifest no longer has. */
+    if (entry != NULL && entry->lsn != pull->lsn && check_traits(pod)->dedup != RP_DEDUP_VERSION) {
+        return;
+    }
     if (entry != NULL && !rp_view_equal(entry->origin_node_id, seen->peer_id)) {
         check_violate(pod, SIM_PROP_RETRY_BUDGET, "dial/unhealthy",
                       "%.*s is asked for %.*s but is neither its origin nor healthy",
