@@ -301,8 +301,8 @@ static const struct rp_known_defect ARC_27_01_DEFECTS[] = {
                         "manifest does", "compaction_staged.go, StagedCompactionMode"},
     {"serve-manifest-only", STAYS, "coordinator.go, handleFetchFile, reads the manifest only before the transfer"},
     {"exact-stream", STAYS, "coordinator.go, handleFetchFile, copies the file to its end"},
-    {"cancel-stops-work", "5.1, 13.4: a cancellation does not end a transfer to a peer, and pulls continue during a stop "
-                          "until the last flush is registered",
+    {"cancel-stops-work", "5.1, 13.4: a cancellation does not end a transfer to a peer, and pulls continue during a "
+                          "stop until the last flush is registered",
      "internal/storage/local.go, ReadToAt, ignores its context; coordinator.go, Stop"},
     {"transfer-budget", "7.4: after wrong checksums from all peers, the file is downloaded once more than needed",
      "filereplication/puller.go, markStaleKept and takeStaleKept"},

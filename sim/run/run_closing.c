@@ -141,8 +141,8 @@ static rp_time_ns longest_wait_ns(const struct sim_run *run)
                                         : REST_BOUND_NS;
 }
 
-/* Returns the longest time between two rescans of the nodes that keep a journal of their copies, or 0. Arc 26.09 rescans
- * at the same interval, but a longer wait would change its fingerprints. */
+/* Returns the longest time between two rescans of the nodes that keep a journal of their copies, or 0. Arc 26.09
+ * rescans at the same interval, but a longer wait would change its fingerprints. */
 static rp_time_ns longest_rescan_interval_ns(const struct sim_run *run)
 {
     rp_time_ns longest_ns = 0;
