@@ -16,6 +16,7 @@ struct flush {
     int64_t stamp_unix_ns; /* of its file; 0 if there is none, or it is not judged */
     uint64_t answer_count; /* proposals that a leader had accepted from its maker by then */
     bool is_registered;    /* somebody has seen it */
+    bool was_listed;       /* its maker's manifest had these bytes at the time of the flush */
     bool is_left;          /* the registrar of the process that flushed it has finished with it */
     bool is_destroyed;     /* the scenario has damaged, removed or overwritten its file */
     bool is_waived;        /* its maker was killed, its file was taken away, or it came too late */
@@ -113,6 +114,12 @@ static struct flush *own_flush(struct check_pod *pod, struct rp_view path)
 
 /* ---- What happens to them ----------------------------------------------------------------------- */
 
+static bool is_listed(const struct flush *flush)
+{
+    const struct rp_file_entry *entry = check_entry(flush->by, flush->path);
+    return entry != NULL && is_version(flush, entry->sha256);
+}
+
 /* A newer flush of a path takes the place of an older one, as it does in the registrar. */
 static void on_flush_queued(struct check_pod *pod, const struct rp_observation *seen)
 {
@@ -132,6 +139,7 @@ static void on_flush_queued(struct check_pod *pod, const struct rp_observation *
     flush->is_registered = flush->is_left = flush->is_destroyed = flush->is_waived = false;
     memcpy(flush->sha256, seen->sha256.bytes, RP_SHA256_HEX);
     const struct sim_version *version = CHECK_VERSION(pod, seen->path, seen->sha256);
+    flush->was_listed = is_listed(flush);
     flush->former_lsn = version != NULL ? version->lsn : 0;
     bool is_judged = is_recoverable(flush) && version != NULL && version->repeat_count == 0 &&
                      version->flushed_ns >= sim_pod_life_began(pod->pod);
@@ -223,8 +231,7 @@ static void on_register_done(struct check_pod *pod, const struct rp_observation 
     if (flush != NULL && is_version(flush, seen->sha256)) {
         flush->is_left = true;
         /* An outbox does not register a version again that the manifest lists. */
-        const struct rp_file_entry *listed = check_entry(pod, seen->path);
-        if (is_journaled(flush) && listed != NULL && is_version(flush, listed->sha256)) {
+        if (is_journaled(flush) && (flush->was_listed || is_listed(flush))) {
             flush->is_registered = true;
         }
         flush->is_waived = flush->is_waived || is_gone(pod, seen) || is_overtaken(pod, seen);
@@ -362,14 +369,6 @@ static void on_disk_restored(struct check_pod *pod)
 /* The writer cannot reach the leader, or an orderly stop left it to the next life, which has not begun. */
 static bool is_put_off(const struct flush *flush)
 {
-    struct rp_node *node = sim_pod_node(flush->by->pod);
-    if (is_journaled(flush) && !flush->is_left && node != NULL) {
-        struct rp_node_inspection inspection;
-        rp_node_inspect(node, &inspection);
-        if (!inspection.has_leader) {
-            return true; /* The outbox keeps trying, and `converges` reports the missing leader. */
-        }
-    }
     return sim_world_is_outside(flush->by->checks->world, flush->by->pod) ||
            (is_recoverable(flush) && !sim_pod_is_up(flush->by->pod));
 }

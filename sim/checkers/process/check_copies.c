@@ -1,6 +1,7 @@
 /* Checks last-copy: committed rows stay on at least one disk. Also checks registers-all for the files that a stop
  * leaves unregistered. */
 #include "protocol/limits.h"
+#include "protocol/manifest/manifest_staging.h"
 #include "sim/checkers/files/files.h"
 #include "sim/checkers/log/log.h"
 #include "sim/cluster/recover.h"
@@ -51,11 +52,28 @@ static bool counts_as_copy(const struct check_pod *pod, const struct sim_version
              is_rewritten(pod, version));
 }
 
+/* The committed output of a merge keeps its staged name until the node has renamed it. */
+static bool disk_has_staged_copy(struct check_pod *pod, const struct sim_version *version)
+{
+    if (!rp_release_can_stage(check_traits(pod)) || !sim_version_is_merge(version) ||
+        !version->was_registered) {
+        return false;
+    }
+    struct rp_buffer name;
+    rp_buffer_init(&name, pod->checks->alloc, RP_FRAME_LENGTH_MAX);
+    const bool is_stored = rp_staged_name(&name, version->path, version->sha256) == 0 &&
+                           sim_store_verify(sim_pod_store(pod->pod), rp_buffer_view(&name),
+                                            version->key, version->length_bytes);
+    rp_buffer_clear(&name);
+    return is_stored;
+}
+
 static bool disk_has_rows(struct check_pod *pod, const struct sim_rows *rows)
 {
     size_t row = 0;
-    while (row < rows->holder_count && !(disk_has_version(pod, rows->holders[row]) &&
-                                         counts_as_copy(pod, rows->holders[row]))) {
+    while (
+        row < rows->holder_count && !disk_has_staged_copy(pod, rows->holders[row]) &&
+        !(disk_has_version(pod, rows->holders[row]) && counts_as_copy(pod, rows->holders[row]))) {
         row += 1;
     }
     return row < rows->holder_count;
