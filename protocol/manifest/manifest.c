@@ -203,9 +203,14 @@ uint64_t rp_manifest_deletion(const struct rp_manifest *manifest, struct rp_view
     return deletion == NULL ? 0 : deletion->lsn;
 }
 
+bool rp_manifest_checks_rewrites(const struct rp_manifest *manifest)
+{
+    return rp_merge_is_known(manifest->traits) || manifest->state->is_staging;
+}
+
 bool rp_manifest_is_overtaken(const struct rp_manifest *manifest, const struct rp_file_record *file)
 {
-    return rp_merge_is_known(manifest->traits) &&
+    return rp_manifest_checks_rewrites(manifest) &&
            rp_state_is_overtaken(manifest->state, file->path, &file->lineage);
 }
 

@@ -85,6 +85,8 @@ uint64_t rp_manifest_forgotten_index(const struct rp_manifest *manifest);
 
 /* Merges (manifest_merge.h, trait merges). Without them queries read whatever lies on the disk. */
 bool rp_manifest_knows_merges(const struct rp_manifest *manifest);
+/* Returns true if stale rewrites are refused. Arc 27.01 does so once staged compaction is enabled. */
+bool rp_manifest_checks_rewrites(const struct rp_manifest *manifest);
 /* Does this registered file wait for the files that it is to
  * replace? All others are in force. */
 bool rp_manifest_is_waiting(const struct rp_manifest *manifest, struct rp_view path);

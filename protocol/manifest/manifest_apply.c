@@ -118,7 +118,7 @@ static int apply_register(struct manifest_change *change,
     const struct rp_file_entry *entry = operation->entry;
     /* The former state, or an earlier operation of the command, keeps this entry alive. */
     const struct rp_file_entry *before = rp_tree_find(change->next->files, entry->path);
-    if (rp_merge_is_known(change->traits) &&
+    if ((rp_merge_is_known(change->traits) || change->next->is_staging) &&
         rp_state_is_overtaken(change->next, entry->path, &operation->lineage)) {
         return RP_ERR_OVERTAKEN;
     }

@@ -1,5 +1,6 @@
 #include "protocol/base/list.h"
 #include "protocol/manifest/command_decode.h"
+#include "protocol/manifest/manifest_staging.h"
 #include "protocol/node/files/node_files.h"
 #include "protocol/node/files/node_presence.h"
 #include "protocol/node/flush/node_flush_internal.h"
@@ -301,12 +302,27 @@ static bool reserve_registration(struct node_flush *flush)
     return flush->reservation != NULL;
 }
 
+/* Returns true if a pull has brought a newer version while this rewrite was being stored. Arc 27.01 drops the rewrite,
+ * and keeps that version. */
+static bool would_overwrite_newer(const struct node_flush *flush)
+{
+    const struct rp_node *node = flush->node;
+    const struct rp_file_record record = record_of(flush);
+    const struct rp_file_entry *entry = rp_manifest_file(node->manifest, record.path);
+    return node->flushes->outbox != NULL && entry != NULL &&
+           rp_manifest_is_overtaken(node->manifest, &record) && node_file_is_here(node, entry);
+}
+
 static void write_more(struct node_flush *flush)
 {
     struct rp_node *node = flush->node;
     struct rp_flush_request *request = flush->request;
     if (flush->offset_bytes == request->size_bytes && !reserve_registration(flush)) {
         give_up(flush, RP_ERR_NOMEM);
+        return;
+    }
+    if (flush->offset_bytes == request->size_bytes && would_overwrite_newer(flush)) {
+        give_up(flush, RP_ERR_OVERTAKEN);
         return;
     }
     if (flush->chunk.length_bytes == 0) {
@@ -363,6 +379,8 @@ int node_flush_check(struct rp_node *node, struct rp_flush_request *request)
         (node->traits->store_names == RP_STORE_NAMES_CHECKED &&
          rp_path_storable(request->path) != RP_PATH_OK) ||
         (node->traits->admission == RP_ADMIT_STRICT && !rp_utf8_is_valid(request->path)) ||
+        (rp_release_can_stage(node->traits) &&
+         rp_view_starts_with(request->path, rp_view_text(RP_STAGED_PREFIX))) ||
         request->size_bytes > INT64_MAX) {
         return RP_ERR_INVALID;
     }
@@ -377,7 +395,9 @@ int node_flush_check(struct rp_node *node, struct rp_flush_request *request)
 static bool must_wait(const struct rp_node *node, const struct rp_flush_request *request)
 {
     if (!rp_manifest_knows_merges(node->manifest)) {
-        return false;
+        /* Arc 27.01 gives a rewrite a new path, so it cannot overwrite a version that it has not read. */
+        return request->is_update && node->flushes->outbox != NULL &&
+               node_flush_is_path_busy(node, request->path);
     }
     for (const struct node_flush *flush = node->flushes->first; flush != NULL;
          flush = flush->next) {
@@ -444,7 +464,7 @@ static struct node_flush *new_flush(struct rp_node *node, struct rp_flush_reques
 {
     const struct rp_file_record *parent = NULL;
     struct rp_view read = rp_view_make(NULL, 0);
-    if (request->is_update && rp_manifest_knows_merges(node->manifest)) {
+    if (request->is_update && rp_manifest_checks_rewrites(node->manifest)) {
         const struct rp_file_entry *entry = rp_manifest_file(node->manifest, request->path);
         parent = node_registrar_pending(node, request->path);
         read = request->read_sha256.length_bytes != 0 || entry == NULL ? request->read_sha256

@@ -44,6 +44,8 @@ bool node_registrar_has_room(const struct rp_node *node, size_t coming_count);
  * rp_registrar_step. */
 RP_MUST_USE int node_registrar_queue(struct rp_node *node, const struct rp_file_record *record,
                                      bool is_update, struct rp_registrar_reservation *reservation);
+/* Discards a stale rewrite or a repeated request. Its registration must no longer be pending. */
+void node_registrar_discard(struct rp_node *node, const struct rp_file_record *record);
 /* Queues a file that an earlier process left on the disk. Errors: RP_ERR_NOMEM, RP_ERR_STOPPED. */
 RP_MUST_USE int node_registrar_queue_recovered(struct rp_node *node,
                                                const struct rp_file_record *record,

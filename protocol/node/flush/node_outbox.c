@@ -5,7 +5,10 @@
  *   each attempt: take a batch -> stat old files -> barrier -> propose -> stat again -> delete vanished files -> settle
  *
  * The first stat and the barrier are skipped if all files are fresh. The manifest is consulted only before them, and it
- * does not remember deletions. So a retry can register a file again that was deleted meanwhile, as it does in Arc. */
+ * does not remember deletions. So a retry can register a file again that was deleted meanwhile, as it does in Arc.
+ *
+ * Arc's rewrites take a new path and bypass the outbox. Here they keep their path and use the outbox, each in a batch
+ * of its own, because the manifest refuses the whole batch of a stale rewrite. */
 #include "protocol/base/list.h"
 #include "protocol/node/flush/node_flush_internal.h"
 #include "protocol/node/propose/node_barrier.h"
@@ -33,6 +36,8 @@ static const struct rp_json_field FIELDS[] = {
     {RP_JSON_FIELD(struct record, file.database, "database", RP_JSON_TEXT)},
     {RP_JSON_FIELD(struct record, file.measurement, "measurement", RP_JSON_TEXT)},
     {RP_JSON_FIELD(struct record, file.partition_time, "partition_time", RP_JSON_TIME)},
+    {RP_JSON_FIELD(struct record, file.lineage.hashes, "rewrites", RP_JSON_TEXT),
+     .omit_zero = true},
 };
 static const struct rp_json_shape SHAPE = RP_JSON_SHAPE(struct record, FIELDS);
 
@@ -44,7 +49,8 @@ enum stage {
     SENDABLE,   /* it may be proposed */
     SENT,       /* its batch is being proposed, or is committed */
     VANISHED,   /* its file was gone after the commit */
-    REGISTERED, /* it is settled, as are entries in the next stage */
+    REGISTERED, /* it is settled, as are entries in the next stages */
+    STALE,      /* it is a rewrite whose base was replaced or deleted */
     GONE        /* its file is missing, or has another size */
 };
 
@@ -130,7 +136,8 @@ static int add_entry(struct node_outbox *outbox, const struct rp_file_record *fi
     const struct rp_alloc *alloc = outbox->node->ports.alloc;
     struct entry *entry = rp_allocate_zeroed(
         alloc, sizeof *entry + file->path.length_bytes + file->sha256.length_bytes +
-                   file->database.length_bytes + file->measurement.length_bytes);
+                   file->database.length_bytes + file->measurement.length_bytes +
+                   file->lineage.hashes.length_bytes);
     if (entry == NULL) {
         return RP_ERR_NOMEM;
     }
@@ -139,6 +146,7 @@ static int add_entry(struct node_outbox *outbox, const struct rp_file_record *fi
     entry->file.sha256 = rp_view_place(&at, file->sha256);
     entry->file.database = rp_view_place(&at, file->database);
     entry->file.measurement = rp_view_place(&at, file->measurement);
+    entry->file.lineage.hashes = rp_view_place(&at, file->lineage.hashes);
     entry->file.size_bytes = file->size_bytes;
     entry->file.partition_time = file->partition_time;
     entry->file.origin_node_id = node_id(outbox->node);
@@ -323,11 +331,12 @@ void node_outbox_stop(struct rp_node *node)
 
 static void settle(struct node_outbox *outbox, struct entry *entry)
 {
-    const bool is_gone = entry->stage == GONE;
-    NODE_SEE(outbox->node, .kind = RP_SEE_REGISTER_DONE, .error = is_gone ? RP_ERR_NOT_FOUND : 0,
-             .path = entry->file.path, .sha256 = entry->file.sha256,
-             .size_bytes = entry->file.size_bytes,
-             .value = is_gone ? RP_REGISTER_REFUSED : RP_REGISTER_DONE);
+    const int error = entry->stage == GONE    ? RP_ERR_NOT_FOUND
+                      : entry->stage == STALE ? RP_ERR_OVERTAKEN
+                                              : 0;
+    NODE_SEE(outbox->node, .kind = RP_SEE_REGISTER_DONE, .error = error, .path = entry->file.path,
+             .sha256 = entry->file.sha256, .size_bytes = entry->file.size_bytes,
+             .value = error != 0 ? RP_REGISTER_REFUSED : RP_REGISTER_DONE);
     if (entry->is_replaced) {
         /* The journal's record for this path is that of the later entry. */
     } else if (rp_table_count(&outbox->by_path) == 1) {
@@ -335,6 +344,11 @@ static void settle(struct node_outbox *outbox, struct entry *entry)
     } else {
         append_record(outbox, &(struct rp_file_record){.path = entry->file.path});
         sync_journal(outbox);
+    }
+    if (entry->stage == STALE && !entry->is_replaced) {
+        (void)rp_table_remove(&outbox->by_path, entry->file.path); /* Pulls skip pending paths. */
+        entry->is_replaced = true;
+        node_registrar_discard(outbox->node, &entry->file);
     }
     free_entry(outbox, entry);
 }
@@ -430,6 +444,13 @@ static void on_batch_proposed(struct rp_node_proposal *proposal, int error)
     }
 }
 
+/* Arc compares only the path with the manifest, because it never reuses one. Scenarios do, so the hash counts too. */
+static bool is_listed(const struct rp_node *node, const struct entry *entry)
+{
+    const struct rp_file_entry *listed = rp_manifest_file(node->manifest, entry->file.path);
+    return listed != NULL && rp_view_equal(listed->sha256, entry->file.sha256);
+}
+
 static void send_batch(struct node_outbox *outbox)
 {
     struct rp_node *node = outbox->node;
@@ -438,6 +459,8 @@ static void send_batch(struct node_outbox *outbox)
     for (struct entry *entry = outbox->first; entry != NULL; entry = next_in_batch(outbox, entry)) {
         if (entry->is_checked && outbox->barrier_error != 0) {
             entry->stage = DEFERRED;
+        } else if (entry->is_checked && rp_manifest_is_overtaken(node->manifest, &entry->file)) {
+            entry->stage = is_listed(node, entry) ? REGISTERED : STALE;
         }
         if (entry->stage != SENDABLE || batch_bytes >= BATCH_BYTES_MAX) {
             continue;
@@ -470,7 +493,11 @@ static void send_after_barrier(struct node_outbox *outbox)
     pass_barrier(outbox, send_batch);
 }
 
-/* Arc compares only the path with the manifest, because it never reuses one. Scenarios do, so the hash counts too. */
+static bool is_rewrite(const struct entry *entry)
+{
+    return entry->file.lineage.hashes.length_bytes != 0;
+}
+
 static void attempt(struct node_outbox *outbox)
 {
     struct rp_node *node = outbox->node;
@@ -484,10 +511,12 @@ static void attempt(struct node_outbox *outbox)
             free_entry(outbox, entry);
             continue;
         }
-        const struct rp_file_entry *listed = rp_manifest_file(node->manifest, entry->file.path);
-        const bool is_listed = listed != NULL && rp_view_equal(listed->sha256, entry->file.sha256);
-        entry->is_checked = !is_listed && node_now(node) >= entry->fresh_until_ns;
-        entry->stage = is_listed ? REGISTERED : entry->is_checked ? UNCHECKED : SENDABLE;
+        if (count > 0 && (is_rewrite(entry) || is_rewrite(outbox->first))) {
+            break;
+        }
+        const bool is_done = is_listed(node, entry);
+        entry->is_checked = !is_done && node_now(node) >= entry->fresh_until_ns;
+        entry->stage = is_done ? REGISTERED : entry->is_checked ? UNCHECKED : SENDABLE;
         outbox->batch_last = entry;
         count += 1;
     }

@@ -170,10 +170,10 @@ static void propose_registration(struct rp_node *node, const struct rp_registrar
     }
 }
 
-/* Discards a file whose registration was refused. The manifest's version is pulled over it. If there is none, the file
- * is removed, unless a forced new cluster has never known the path: then the file is the only copy of its rows. A
- * request that has taken effect shows that the path was known, even if its deletion is forgotten. */
-static void discard_refused_version(struct rp_node *node, const struct rp_file_record *record)
+/* The manifest's version is pulled over the file. If there is none, the file is removed, unless a forced new cluster
+ * has never known the path: then the file is the only copy of its rows. A request that has taken effect shows that the
+ * path was known, even if its deletion is forgotten. */
+void node_registrar_discard(struct rp_node *node, const struct rp_file_record *record)
 {
     const struct rp_file_entry *entry = rp_manifest_file(node->manifest, record->path);
     node_log(node, RP_LOG_WARN,
@@ -200,7 +200,7 @@ static void handle_registration_result(struct rp_node *node,
              .size_bytes = action->record->size_bytes, .lsn = action->known_index,
              .value = (uint64_t)action->outcome);
     if (action->error == RP_ERR_OVERTAKEN && action->outcome == RP_REGISTER_REFUSED) {
-        discard_refused_version(node, action->record);
+        node_registrar_discard(node, action->record);
     } else if (action->error == RP_ERR_FORGOTTEN) {
         node_log(node, RP_LOG_WARN,
                  "a flush of an earlier process is dropped: the manifest no longer records "

@@ -281,6 +281,11 @@ static bool apply_registration(struct model *model, struct rp_view bytes)
     }
     if (!model->rules.has_merges) {
         payload.replaces = 0;
+    }
+    /* The model does not know whether staging is enabled, so it only allows the refusal of a stale rewrite. The property
+     * merge-is-current demands it. */
+    if (!model->rules.has_merges &&
+        !(model->rules.has_staging && model->command.is_refused_by_node)) {
         payload.file.record.lineage = (struct rp_lineage){0};
     }
     const struct sim_path *path = sim_paths_get(model->paths, payload.file.record.path);

@@ -67,6 +67,17 @@ static const struct story_row rows[] = {
     {"rewritten", "release=arc", "scenario-check", true},
     {"rewritten", "release=arc-26.09", "scenario-check", false},
     {"rewritten", "release=current", "scenario-check", false},
+    /* behaviour.md 1.9: with staged compaction, the manifest refuses a stale rewrite. */
+    {"outbox", "case=stale_rewrite_is_refused", "merge-is-current", false},
+    {"outbox", "case=stale_rewrite_is_refused", "scenario-check", false},
+    {"outbox", "case=journal_keeps_base_of_rewrite", "scenario-check", false},
+    {"outbox", "case=slow_rewrite_keeps_newer_version", "scenario-check", false},
+    {"outbox", "case=rewrite_awaits_registration", "scenario-check", false},
+    {"outbox", "case=listed_file_counts_as_registered", "registers-all", false},
+    /* behaviour.md 12.2: staged copies have reserved names, and count as copies after the commit. */
+    {"staged_compaction", "case=staged_name_is_reserved", "scenario-check", false},
+    {"staged_compaction", "case=staged_copy_has_the_rows", "rows-stay", true},
+    {"staged_compaction", "case=staged_copy_has_the_rows", "last-copy", false},
     /* behaviour.md 15.2: more than five nodes vote. */
     {"seven_writers", "release=arc", "scenario-check", false},
     {"seven_writers", "release=arc-26.09", "scenario-check", false},

@@ -108,6 +108,74 @@ function cases.leader_checks_origin(c, writer)
   expect_registered(c, 0)
 end
 
+--- Rewrites two files in isolation, and flushes a third. Meanwhile the leader deletes the first and rewrites the
+--- second.
+---@param c replisim.Cluster
+---@param writer replisim.Node
+---@param is_killed boolean
+local function rewrite_too_late(c, writer, is_killed)
+  local leader = c:node("writer-1")
+  local paths = leader:flush{ files = 2 }
+  c:settle("1m")
+  c.net:isolate(writer)
+  for _, path in ipairs(paths) do writer:rewrite(path) end
+  writer:flush{ files = 1 }
+  leader:propose{ type = "DeleteFile", path = paths[1] }
+  leader:rewrite(paths[2])
+  local sha256 = leader:sha256(paths[2])
+  c:sleep("5s")
+  if is_killed then
+    writer:kill{ host = false }
+    writer:start{}
+  end
+  expect_registered(c, 2)
+  c:check(not writer:has(paths[1]), "the rewrite of the deleted file is still on the disk")
+  c:check(writer:sha256(paths[2]) == sha256, "the writer lacks the leader's rewrite")
+end
+
+function cases.stale_rewrite_is_refused(c, writer) rewrite_too_late(c, writer, false) end
+
+function cases.journal_keeps_base_of_rewrite(c, writer) rewrite_too_late(c, writer, true) end
+
+function cases.slow_rewrite_keeps_newer_version(c, writer)
+  local leader = c:node("writer-1")
+  local path = leader:flush{ bytes = "1KiB" }[1]
+  c:settle("1m")
+  writer:disk{ slow = "20ms" }
+  c:go(function() writer:rewrite(path, { bytes = "20MiB" }) end)
+  leader:rewrite(path)
+  local sha256 = leader:sha256(path)
+  c:wait(function() return writer:sha256(path) == sha256 end, "5s", "the newer version arrives")
+  c:every("10ms", function()
+    c:check(writer:sha256(path) == sha256, "the stale rewrite has replaced the newer version")
+  end)
+  c:sleep("10s")
+end
+
+function cases.rewrite_awaits_registration(c, writer)
+  local path = writer:flush{ files = 1 }[1]
+  c:settle("1m")
+  c.net:link(writer, "writer-1", { latency = "50ms" })
+  for _ = 1, 3 do writer:rewrite(path) end
+  local sha256 = writer:sha256(path)
+  expect_registered(c, 1)
+  c:check(c:manifest()[1].sha256 == sha256, "the last rewrite is not registered")
+end
+
+-- The repeated file needs no registration. It is deleted while the rest of its batch is being proposed.
+function cases.listed_file_counts_as_registered(c, writer)
+  local request = { path = "db/cpu/2026/01/01/00/a.parquet", request_id = 1, bytes = 1000 }
+  writer:flush(request)
+  c:settle("1m")
+  c.net:link(writer, "writer-1", { latency = "50ms" })
+  writer:flush{ files = 1, bytes = 100 }
+  writer:flush(request)
+  writer:flush{ files = 1, bytes = 100 }
+  c:wait(function() return #c:manifest() == 2 end, "5s", "the first batch is committed")
+  c:node("writer-1"):propose{ type = "DeleteFile", path = request.path }
+  expect_registered(c, 2)
+end
+
 return {
   name = "outbox",
   about = "A writer of arc-27.01 registers exactly the files in its journal that are still on its disk.",

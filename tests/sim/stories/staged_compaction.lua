@@ -78,15 +78,33 @@ function cases.single_node(c)
   check_file_counts(c, 1)
 end
 
+function cases.staged_name_is_reserved(c)
+  c:node("writer-1"):flush{ path = "_compaction_staged/db/cpu/a.parquet" }
+  check_file_counts(c, 3)
+end
+
+-- The rename fails, so only the staged copy has the rows once the inputs are removed. Queries miss them meanwhile.
+function cases.staged_copy_has_the_rows(c)
+  local writer = c:node("writer-1")
+  c:go(function() c:compact{ inputs = 3 } end)
+  c:wait_event("file-registered", { node = writer })
+  writer:disk{ write_error = 1 }
+  c:sleep("2s")
+  writer:disk{}
+  check_file_counts(c, 1)
+end
+
 return {
   name = "staged-compaction",
   about = "A staged output replaces its inputs once another node has it, and queries read each row once.",
   params = { case = "slow_reader_keeps_inputs" },
   cluster = function(params)
-    return { writers = 1, readers = params.case == "single_node" and 0 or 2, release = "arc-27.01" }
+    local is_alone = params.case == "single_node" or params.case == "staged_copy_has_the_rows"
+    return { writers = 1, readers = is_alone and 0 or 2, release = "arc-27.01" }
   end,
   closing = "short",
   expect = function(params)
+    if params.case == "staged_copy_has_the_rows" then return { violates = "rows-stay" } end
     return params.case == "snapshot_keeps_output" and { accept = { "arc-27.01" } } or {}
   end,
   run = function(c)
