@@ -292,13 +292,14 @@ static const struct rp_ingest_rules ARC_26_09_INGEST[] = {
 
 static const struct rp_known_defect ARC_27_01_DEFECTS[] = {
     {"rows-stay", "12.2: a merge is committed once one other node has its output, and the other nodes remove the "
-                  "sources within 6 s, even without it",
-     "compaction_staged.go, stagedMinHolders and waitStagedAdoption"},
+                  "sources within 6 s, even without it; queries read a source beside the output after a restart, or if "
+                  "the entry of either changes",
+     "compaction_staged.go, stagedMinHolders and waitStagedAdoption; open_compactions.go, localDeleteExcludable"},
     {"merge-is-current", "1.9, 12.2: until staged compaction is enabled, nothing that a merge or rewrite has read is "
-                         "compared with what it replaces; the model never compares it for a rewrite",
-     "raft/compaction_commit.go, manifestCASRefusalsLocked"},
+                         "compared with what it replaces", "raft/compaction_commit.go, manifestCASRefusalsLocked"},
     {"no-wrong-delete", "12.2: until staged compaction is enabled, a compactor removes what it has merged before the "
-                        "manifest does", "compaction_staged.go, StagedCompactionMode"},
+                        "manifest does; 12.1: a removal in progress ignores a new registration of its path",
+     "compaction_staged.go, StagedCompactionMode; coordinator.go, unlinkOne"},
     {"serve-manifest-only", STAYS, "coordinator.go, handleFetchFile, reads the manifest only before the transfer"},
     {"exact-stream", STAYS, "coordinator.go, handleFetchFile, copies the file to its end"},
     {"cancel-stops-work", "5.1, 13.4: a cancellation does not end a transfer to a peer, and pulls continue during a "
@@ -320,16 +321,24 @@ static const struct rp_known_defect ARC_27_01_DEFECTS[] = {
     {"manifest-agreement", "12.2: an older node that is still a member skips staged merges; 15.6: the indexes of lost "
                            "entries are used again", "raft/fsm.go, Apply; hashicorp/raft 1.7.3, requestVote"},
     {"apply-deterministic", "15.6: the indexes of lost entries are used again", "hashicorp/raft 1.7.3, requestVote"},
-    {"reconcile-conservative", STAYS, "internal/reconciliation/sweep_manifest.go, sweepOrphanManifest"},
+    {"reconcile-conservative", "12.3: an entry is deleted without a grace period when only its origin lacks the file; "
+                               "a request overrides the dry run; ages follow the wall clock; a run continues after an "
+                               "incomplete listing or a postponed manifest sweep",
+     "internal/reconciliation/sweep_manifest.go, sweepOrphanManifest; reconciler.go, Reconcile; diff.go, computeDiff"},
     {"crash-durable", FIXED, "every file and its folder are synced (internal/storage/local_durable.go, syncDir)"},
     {"keeps-majority", STAYS, "coordinator.go, Stop"},
     {"stops-in-time", "13.4: a stop may flush for half of shutdown_timeout, and delete files for 10 s",
      "cmd/arc/main.go, SetCloseBudget; coordinator.go, stopDeleteWorkers"},
     {"no-vain-election", FIXED, "a voter asks for pre-votes before each election (hashicorp/raft 1.7.3, runCandidate)"},
-    {"registers-all", FIXED, "a journal retries the registration (registration_outbox.go, run)"},
-    {"nothing-forgotten", "2: only files in the journal are registered, and a crash can lose its newest records",
-     "registration_outbox.go, RegisterFile and NewRegistrationOutbox"},
-    {"last-copy", STAYS, "registration_outbox.go, Stop; coordinator.go, Stop"},
+    {"registers-all", "2, 5.3: a writer that was removed, or shares its name, cannot register the files in its journal",
+     "registration_outbox.go, run; coordinator.go, handleLeaveNotify and discoveryShouldRun"},
+    {"nothing-forgotten", "2: only files in the journal are registered, and a crash can lose its newest records; 12.1: "
+                          "the removal of a deleted file also removes an unregistered file of the same path",
+     "registration_outbox.go, RegisterFile and NewRegistrationOutbox; coordinator.go, unlinkOne"},
+    {"last-copy", "13.4: a stop does not wait until others have its files; 12.3: reconciliation deletes files that "
+                  "only other nodes have; 7.8, 12.1: a late download or removal destroys a newer file of its path",
+     "coordinator.go, Stop and unlinkOne; internal/reconciliation/sweep_manifest.go, sweepOrphanManifest; "
+     "filereplication/puller.go, processEntryOnce"},
     {"roles-hold", FIXED, "the origin must be the sender (forward_apply.go, manifestCommandSpeaksFor)"},
     {"intact-bytes", "7.3: a file that was damaged in place after its checksum was recorded counts as present, and so "
                      "does another version of the same size until the next refresh or rescan",
