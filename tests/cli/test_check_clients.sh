@@ -354,6 +354,11 @@ others='--at-most incomplete=1h --at-most lost=9'
     failures no_writer/in
     has out.txt no-primary-handover
 
+    title="pods with the role standalone have no primary"
+    workload in writer 3 WAL_ENABLED=true | sed '/ARC_CLUSTER_ROLE/s/writer/standalone/' >in.yaml
+    check 0 node-loss --no-fixes $others
+    has out/node-loss.lua 'role = "standalone"'
+
     title="an older version has neither a limit on no_writer nor /ready/read" version=26.09.4
     workload in writer 3 WAL_ENABLED=true CLUSTER_FAILOVER_ENABLED=false | sed 's,/ready,/ready/read,' >in.yaml
     check 1 node-loss --no-fixes $others

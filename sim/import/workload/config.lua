@@ -327,6 +327,8 @@ function config.read(workload, pod, spec, place)
   setup.role = configured_role(setup)
   versions.check(setup)
   checks.run(setup)
+  local role = failover.role_setting(setup)
+  if role then store(setup, role) end
   judge_ignored(setup)
   return setup
 end
