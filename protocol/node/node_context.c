@@ -224,3 +224,8 @@ bool rp_node_is_ready(const struct rp_node *node)
     }
     return node->phase == NODE_RUNNING && rp_readiness_is_ready(node->readiness);
 }
+
+bool rp_node_is_delaying_stop(const struct rp_node *node)
+{
+    return node->has_delayed_stop && !node->is_stopping;
+}

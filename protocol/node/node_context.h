@@ -55,9 +55,10 @@ struct rp_node {
     const struct rp_observer *observer;
     struct rp_entry_pool *pool;
     enum node_phase phase;
-    bool is_dead;      /* being freed: no port is called any more */
-    bool is_stopping;  /* rp_node_stop was called on a running node */
-    bool is_accepting; /* new connections; new flushes likewise */
+    bool is_dead;          /* being freed: no port is called any more */
+    bool is_stopping;      /* rp_node_stop was called on a running node */
+    bool has_delayed_stop; /* the node kept working after SIGTERM; is_stopping follows */
+    bool is_accepting;     /* new connections; new flushes likewise */
     bool is_flush_open;
     bool are_callbacks_attached; /* of files: pulls and local deletions hear of the log */
 

@@ -89,7 +89,7 @@ has checked/index.html "$notice" "the page of a check"
 has checked/check.json "$record" "the result of a check"
 has check.xml "$notice" "the JUnit file of a check"
 run check old.yaml --only upgrade "$@" --to old.yaml --to-release 27.01.1
-begins_with_notice "an upgrade that keeps the images"
+has out.txt "$notice" "an upgrade that keeps the images"
 has out.txt 'one-way' "an upgrade that keeps the images"
 run check old.yaml --only upgrade "$@" --to - --to-release 27.01.1 <old.yaml
 expect 2 'must then be files' "the same from standard input"

@@ -20,7 +20,7 @@ return function(t, rule)
       { "deployment", { strategy = rolling{ maxUnavailable = 0, maxSurge = "0%" } }, "cannot be 0 when maxSurge is 0" },
       { "statefulset", { livenessProbe = { successThreshold = 2 } }, "only a readiness probe may have more than 1" },
       { "statefulset", { readinessProbe = { periodSeconds = 0 } }, "readinessProbe.periodSeconds: must be at least a second" },
-      { "statefulset", { startupProbe = { path = "/up" } }, "the choices are /healthz, /readyz, /health, /ready and" },
+      { "statefulset", { startupProbe = { path = "/up" } }, "the choices are /healthz, /readyz, /health, /ready," },
       { "statefulset", { podDisruptionBudget = { { minAvailable = 1 }, {} } }, "podDisruptionBudget[2]: needs exactly one" },
       { "statefulset", { podDisruptionBudget = { { minAvailable = 1 }, minAvailable = 1 } }, "expected a list" },
       { "statefulset", { podDisruptionBudget = { minAvailable = 1, maxUnavailable = 1 } }, "exactly one of minAvailable and maxUnavailable" },

@@ -223,7 +223,7 @@ static const struct {
     {"storage = { backend = 's3' }", "storage.backend=s3"},
     {"server.shutdown_timeout = 40", "shutdown_timeout=40"},
     {"server.port = 8000", ""},
-    {"cluster.failover_enabled = true", ""},
+    {"cluster.failover_enabled = true", "failover_enabled=true"},
     {"reconciliation.grace_window_hours = 1",
      "=|reconciliation.grace_window_hours: Arc has no such key, and ignores it"},
     {"cluster.sedes = 'a'", "=|cluster.sedes: unknown key (did you mean 'seeds'?); Arc ignores it"},

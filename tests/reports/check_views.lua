@@ -15,6 +15,7 @@ end
 --- Returns a document with one operation, and a finding with one symptom for each of `findings`.
 local function new_check(findings, changes)
   local operation = { name = "op", title = "op", verdict = "pass", runs = 1, symptoms = {},
+    locked_out_runs = 0,
     violations = {}, lost_files = 0, lost_buffers = 0, unregistered_files = 0, incomplete_s = 0,
     no_reader_s = 30, no_writer_s = 0, no_leader_s = 0 }
   for index, finding in ipairs(findings) do
@@ -30,6 +31,7 @@ local function new_check(findings, changes)
       texts = { disk = "1MB/s", network = "1Gbps" } },
     limits_s = { no_reader = 5 }, operations = { operation }, findings = findings, not_judged = {},
     warnings = {}, assumed = {}, ignored = {}, workloads = {}, folder = "out", command = "check",
+    previews = {},
   }, changes)
 end
 

@@ -427,16 +427,12 @@ int rp_node_stop(struct rp_node *node, void (*done)(void *context), void *contex
     stop->context = context;
     stop->began_ns = node_now(node);
     if (node->phase == NODE_RUNNING && stop->budget.delay_ns != 0) {
+        node->has_delayed_stop = true;
         node_arm_after(node, &stop->delay_timer, stop->budget.delay_ns);
     } else {
         begin_stop(node);
     }
     return 0;
-}
-
-bool rp_node_is_delaying_stop(const struct rp_node *node)
-{
-    return rp_timer_is_armed(&node->stop->delay_timer);
 }
 
 /* ---- Making and freeing -------------------------------------------------------------------- */

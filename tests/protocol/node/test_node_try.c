@@ -123,12 +123,12 @@ TEST(attempts_are_used_up_exactly, .end = test_release_count())
 /* Nobody to ask: no fetch, and the outcome of the release (TestPullerPeerLookupFailure). */
 TEST(no_peers_ends_as_the_release_says, .end = test_release_count())
 {
-    bool is_current = test_release_at(_i) == RP_RELEASE_CURRENT;
+    const bool is_failure = test_release_at(_i) >= RP_RELEASE_ARC_27_01;
     begin(test_release_at(_i), 3, NULL, 0);
     play(30 * RP_NS_PER_S);
     const struct rp_pull_counters *counters = pull_bench_counters(&bench);
     ck_assert_uint_eq(counters->peer_lookup_failure, 3);
-    ck_assert_uint_eq(counters->failed, is_current ? 1 : 0);
+    ck_assert_uint_eq(counters->failed, is_failure ? 1 : 0);
     ck_assert_uint_eq(counters->pulled, 0);
     ck_assert_uint_eq(node_puller(bench.node)->busy_count, 0);
     pull_bench_end(&bench);
