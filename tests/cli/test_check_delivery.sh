@@ -84,6 +84,9 @@ source|s,^---,&\n# Source: db/templates/all.yaml,|"${RELEASE:?}" "${CHART:?}" --
 label|s,^metadata: {,&labels: {app.kubernetes.io/managed-by: Helm\, app.kubernetes.io/instance: a}\, ,|a "${CHART:?}" --namespace "${NAMESPACE:?}"
 annotation|s,^metadata: {,&annotations: {meta.helm.sh/release-name: b\, meta.helm.sh/release-namespace: c}\, ,|b "${CHART:?}" --namespace c
 END
+# With --to, the installed chart and its values would not make the upgrade that was simulated.
+check source --data 20MiB --to source.yaml --only upgrade
+holds source 'all(each.endswith(""" --values "${VALUES:?}\"""") for each in fix["apply"]) and fix["apply"]'
 # One release gets one post-renderer, even if only some of its objects name it.
 sed 's/^metadata: {name: arc-reader/metadata: {labels: {app.kubernetes.io\/instance: a}, name: arc-reader/
     s,^---,&\n# Source: db/templates/all.yaml,; s/ready, port: 8000/ready, port: 8001/' missing.yaml >partly.yaml

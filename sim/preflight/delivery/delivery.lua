@@ -174,14 +174,16 @@ local function add_post_renderers(context, differences, is_held, files)
         :format(object_words(value, found.release.namespace)) or nil)
     end
     local name = ("post-renderer%s.sh"):format(groups[2] and "-" .. (release.name or index) or "")
-    local upgrade = ('sh %s helm upgrade %s "${CHART:?}"%s --reuse-values'):format(
-      path_of(context, name), release.name or '"${RELEASE:?}"', namespace_option(release.namespace))
+    local upgrade = ('sh %s helm upgrade %s "${CHART:?}"%s %s'):format(
+      path_of(context, name), release.name or '"${RELEASE:?}"', namespace_option(release.namespace),
+      context.target and '--values "${VALUES:?}"' or "--reuse-values")
     commands[#commands + 1] = (held[1] and "HOLD_PODS=1 " or "") .. upgrade
     for _, found in ipairs(group) do found.apply, found.resume = commands, upgrade end
     files[#files + 1] = { name = name, text = kustomize.post_renderer(patches, held) }
     paths[index] = (context.out or ".") .. "/" .. name
   end
-  return paths[1] and { files = paths, text = wording.post_renderer(paths) }
+  return paths[1]
+    and { files = paths, text = wording.post_renderer(paths, context.target ~= nil) }
 end
 
 --- Returns the commands that give the held StatefulSets their own update strategy again.

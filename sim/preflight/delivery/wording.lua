@@ -21,11 +21,13 @@ function wording.manual(found)
 end
 
 ---@param paths string[]
+---@param is_upgrade boolean the fixes are for the manifests of --to, and were simulated together with that change
 ---@return string
-function wording.post_renderer(paths)
+function wording.post_renderer(paths, is_upgrade)
   return ("Helm manages these objects. Commit %s next to the chart, and run every helm upgrade \z
-    through it, until the chart has the fixes. Set CHART to the chart that is installed.")
-    :format(table.concat(paths, " and "))
+    through it, until the chart has the fixes. %s"):format(table.concat(paths, " and "),
+    is_upgrade and "The commands perform the whole upgrade, so set CHART and VALUES to the chart \z
+      and the values file of the new manifests." or "Set CHART to the chart that is installed.")
 end
 
 --- Returns the caution of a fix that restarts pods, or nil if that is safe.

@@ -66,10 +66,14 @@ local function reduce(experiment, runs, kept)
   return kept
 end
 
+--- Returns the rows that can cause the kind of symptom that the experiment is about.
+local function filter_likely(experiment, rows)
+  return list.filter(rows, function(row) return row.explains:find(experiment.kind, 1, true) end)
+end
+
 --- Returns a set of the rows that ends the symptom, from which none can be left out.
 local function find_smallest(experiment, runs, rows)
-  local likely = list.filter(rows,
-    function(row) return row.explains:find(experiment.kind, 1, true) end)
+  local likely = filter_likely(experiment, rows)
   for _, row in ipairs(likely) do
     if is_ended(experiment, runs, { row }) then return { row } end
   end
@@ -95,7 +99,10 @@ end
 
 local function name_in(experiment, runs, rows)
   local failures, mean = Experiment.summarize(runs.sizes)
-  experiment.defects = failures[1] and find_smallest(experiment, runs, rows) or {}
+  local smallest = failures[1] and find_smallest(experiment, runs, rows) or {}
+  -- Beside a defect that can cause the symptom, one that cannot has only shifted the timing of the runs.
+  local likely = filter_likely(experiment, smallest)
+  experiment.defects = likely[1] and likely or smallest
   experiment.counts = { runs = #runs.sizes, failures = failures, is_table = runs.file_count ~= nil,
     repeated = #Experiment.witnesses(runs.sizes) }
   experiment.is_unexplained = not experiment.defects[1] and #failures > 1

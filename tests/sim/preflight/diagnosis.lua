@@ -21,7 +21,7 @@ local function luck(...)
   return (hash >> 40) / 2 ^ 24
 end
 
--- The remedies are "a" to "c" by ascending size and the tuning "t", and the defects are "x" to "z". `run` gets the set of
+-- The remedies are "a" to "c" by ascending size and the tuning "t", and the defects are "w" to "z". `run` gets the set of
 -- the remedies that are applied and of the defects that are removed, and returns the symptoms as {seconds, files}.
 -- `expected` has one entry for each finding: its part, symptoms, fix and defects.
 local CASES = {
@@ -49,6 +49,8 @@ local CASES = {
     run = function(has) return { lost = not has.y and { files = 1 } } end },
   { name = "two defects are named", expected = "release one/lost <x z>",
     run = function(has) return { lost = not (has.x and has.z) and { files = 1 } } end },
+  { name = "a defect that only shifts the timing is not named", expected = "release one/lost <x>",
+    run = function(has) return { lost = not (has.x and has.w) and { files = 1 } } end },
   { name = "what nothing explains is not judged", expected = "release one/stuck",
     unjudged = "cause/one/stuck", run = function() return { stuck = {} } end },
   { name = "a loss that nothing explains stays undecided", expected = "undecided one/lost",
@@ -149,8 +151,9 @@ local function install(case)
     return new_candidate(base.context, steps)
   end)
   rawset(releases, "defects", function()
-    return list.map({ "x", "y", "z" },
-      function(name) return { name = name, text = name, explains = ANY } end)
+    return list.map({ "w", "x", "y", "z" }, function(name)
+      return { name = name, text = name, explains = name == "w" and "visible" or ANY }
+    end)
   end)
   rawset(scenario, "write", function(_, operation, draft, file_count)
     return ("%d %s %s"):format(file_count, operation.name, table.concat(draft.cluster_keys, " "))
