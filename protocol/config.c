@@ -199,8 +199,11 @@ static const struct row ROWS[] = {
              "synced, in every sync mode; with queued at once"),
     ROW_BOOL("failover_enabled", is_failover_enabled, "false",
              "whether the leader replaces a primary writer that has failed"),
-    ROW_S("failover_cooldown", failover_cooldown_ns, "60",
-          "time after a failover in which its leader begins no other"),
+    {{"failover_cooldown", RP_CONFIG_INTEGER, "s", "60", "0: 60; below 0: off",
+      "time after a failover in which its leader begins no other"},
+     .type = FIELD_DURATION,
+     .offset = AT(failover_cooldown_ns),
+     .unit_ns = RP_NS_PER_S},
     {{"ingest_fence_after_ms", RP_CONFIG_INTEGER, "ms", "0", "<= 0: derived from the health checks",
       "time without contact to the leader after which a writer refuses writes"},
      .type = FIELD_DURATION_OFF,
@@ -483,7 +486,9 @@ static int set_duration(struct rp_config *config, const struct row *row, int64_t
     if (row->type == FIELD_UNUSED) {
         return 0;
     }
-    if (duration_ns < 0 || (duration_ns == 0 && row->type != FIELD_DURATION_OFF)) {
+    if (duration_ns < 0 && row->offset == AT(failover_cooldown_ns)) {
+        duration_ns = 0;
+    } else if (duration_ns < 0 || (duration_ns == 0 && row->type != FIELD_DURATION_OFF)) {
         return set_default(config, row, note);
     }
     rp_time_ns *field = field_of(config, row);

@@ -63,6 +63,10 @@ void rp_node_guard_joins(struct rp_node *node);
  * simulation needs this to set up a cluster that has long been running. */
 void rp_node_set_staging_delay(struct rp_node *node, rp_time_ns delay_ns);
 
+/* Returns true if the node has passed a barrier that began in this round. Otherwise it begins one, unless one is under
+ * way. Rounds count from 1; Arc's ingest fence begins a new round when it loses contact with the leader. */
+bool rp_node_pass_barrier(struct rp_node *node, uint64_t round);
+
 /* For a host that knows when it will end the process: in place of `shutdown_timeout`, before the stop. */
 void rp_node_limit_handover(struct rp_node *node, rp_time_ns limit_ns);
 /* Ordered stop: hands over what only this node holds, at most for `shutdown_timeout`, and ends within

@@ -19,8 +19,7 @@ struct sim_fence {
     rp_time_ns led_ns;    /* when the process was last seen leading, or RP_TIME_NEVER */
     rp_time_ns steady_ns; /* since when contact has been steady, or RP_TIME_NEVER */
     bool has_lost_contact;
-    uint64_t
-        barrier_index; /* what it must apply before it trusts its manifest again; 0 if unknown */
+    uint64_t loss_count; /* Each loss of contact needs a barrier of its own. */
     enum sim_write_fate sampled_fate;
 };
 
@@ -78,19 +77,6 @@ static struct rp_bridge_contact contact_of(const struct sim_pod *pod)
     return contact;
 }
 
-/* The barrier begins once the pod reaches a leader, and ends when the pod has applied what that leader had. */
-static bool has_passed_barrier(struct sim_pod *pod)
-{
-    struct sim_fence *fence = pod->fence;
-    const struct sim_pod *leader = sim_world_leader(pod->world);
-    if (fence->barrier_index == 0 && leader != NULL && !leader->is_frozen &&
-        (leader == pod || !is_cut_off(pod, leader))) {
-        fence->barrier_index = sim_pod_consensus_status(leader).applied_index;
-    }
-    return fence->barrier_index != 0 &&
-           sim_pod_consensus_status(pod).applied_index >= fence->barrier_index;
-}
-
 /* Returns true if the writer must refuse writes for lack of contact. As in Arc, `has_lost_contact` keeps its value
  * while the rule does not apply, and then still keeps a standby from forwarding. */
 static bool check_contact(struct sim_pod *pod)
@@ -106,7 +92,7 @@ static bool check_contact(struct sim_pod *pod)
         return false;
     }
     if (contact.silence_ns > fence->silence_max_ns) {
-        fence->barrier_index = 0;
+        fence->loss_count += !fence->has_lost_contact;
         fence->has_lost_contact = true;
         fence->steady_ns = RP_TIME_NEVER;
     } else if (fence->has_lost_contact) {
@@ -116,7 +102,8 @@ static bool check_contact(struct sim_pod *pod)
         } else if (fence->steady_ns == RP_TIME_NEVER) {
             fence->steady_ns = now_ns;
         }
-        fence->has_lost_contact = !has_passed_barrier(pod) || fence->steady_ns == RP_TIME_NEVER ||
+        fence->has_lost_contact = !rp_node_pass_barrier(pod->node, fence->loss_count) ||
+                                  fence->steady_ns == RP_TIME_NEVER ||
                                   now_ns - fence->steady_ns < STEADY_NS;
     }
     return fence->has_lost_contact;

@@ -11,8 +11,8 @@
  * Only c:clients pass through the fence. A direct flush stands for rows that a writer has already accepted, and Arc
  * flushes those on a standby too.
  *
- * Not modelled: the log entry of the barrier, the latency of a forwarded write, a write that is stored although its
- * forward timed out, and one that hangs on a kept connection to a host that has lost power. */
+ * Not modelled: the latency of a forwarded write, a write that is stored although its forward timed out, and one that
+ * hangs on a kept connection to a host that has lost power. */
 #ifndef REPLISIM_SIM_WORKLOAD_FENCE_H
 #define REPLISIM_SIM_WORKLOAD_FENCE_H
 

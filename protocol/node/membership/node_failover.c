@@ -11,6 +11,7 @@
 
 #define CHECK_INTERVAL_NS (5 * RP_NS_PER_S)
 #define FAILED_CHECKS_MAX 3u
+#define FENCE_BARRIER_NS  (15 * RP_NS_PER_S)
 /* A failover ends this long after its command has been applied. */
 #define PROPAGATION_NS (500 * RP_NS_PER_MS)
 
@@ -115,6 +116,28 @@ void node_failover_start(struct rp_node *node)
 void node_failover_peer_failed(struct rp_node *node, const struct rp_peer *peer)
 {
     const struct rp_node_record *primary = rp_manifest_primary_writer(node->manifest);
-    node->membership->failover.failed_check_count +=
-        primary != NULL && rp_view_equal(primary->id, peer->id);
+    node->membership->failover.failed_check_count += primary != NULL &&
+                                                     rp_view_equal(primary->id, peer->id) &&
+                                                     node_consensus_status(node).is_leader;
+}
+
+void node_failover_barrier_ended(void *owner, int error)
+{
+    struct node_failover *failover = owner;
+    failover->passed_round = error == 0 ? failover->barrier_round : 0;
+    failover->barrier_round = 0;
+}
+
+bool rp_node_pass_barrier(struct rp_node *node, uint64_t round)
+{
+    RP_ASSERT(round != 0);
+    struct node_failover *failover = &node->membership->failover;
+    const rp_time_ns timeout_ns = rp_config_barrier_timeout(&node->config, node->traits);
+    if (failover->passed_round != round && failover->barrier_round == 0 &&
+        node->phase == NODE_RUNNING) {
+        failover->barrier_round = round;
+        node_barrier_begin(&failover->barrier,
+                           timeout_ns < FENCE_BARRIER_NS ? timeout_ns : FENCE_BARRIER_NS);
+    }
+    return failover->passed_round == round;
 }

@@ -313,6 +313,7 @@ void node_health_stop(struct rp_node *node)
 {
     node_disarm(node, &node->membership->health_timer);
     node_disarm(node, &node->membership->failover.timer);
+    node_barrier_cancel(&node->membership->failover.barrier);
 }
 
 /* ---- Received --------------------------------------------------------------------------------- */

@@ -205,6 +205,8 @@ static int init_part(struct rp_node *node, void *state)
     node_call_init(&membership->probe_call, node, node);
     rp_buffer_init(&membership->asked_address, alloc, RP_FRAME_LENGTH_MAX);
     rp_buffer_init(&membership->asked_id, alloc, RP_FRAME_LENGTH_MAX);
+    node_barrier_init(&membership->failover.barrier, node, node_failover_barrier_ended,
+                      &membership->failover);
     rp_role_watch_init(&membership->role_watch, RP_ROLE_WARN_INTERVAL_NS);
     return rp_peers_new(node_id(node), alloc, &events, &node->peers);
 }
@@ -213,6 +215,7 @@ static void clear_part(struct rp_node *node)
 {
     rp_peers_free(node->peers);
     node_note_clear(&node->membership->probe);
+    node_barrier_clear(&node->membership->failover.barrier);
     rp_buffer_clear(&node->membership->asked_address);
     rp_buffer_clear(&node->membership->asked_id);
 }

@@ -9,6 +9,7 @@
 #include "protocol/node/membership/node_membership.h"
 #include "protocol/node/node_context.h"
 #include "protocol/node/node_inbound.h"
+#include "protocol/node/propose/node_barrier.h"
 
 /* A command that this node proposes. Its success is seen in the manifest, not reported. One command at a time. */
 struct membership_proposal {
@@ -24,6 +25,8 @@ struct node_failover {
     bool is_replacing; /* the proposal replaces a primary that has failed */
     uint32_t failed_check_count;
     rp_time_ns cooldown_end_ns;
+    struct node_barrier barrier;
+    uint64_t barrier_round, passed_round; /* see rp_node_pass_barrier; 0 means none */
 };
 
 struct node_membership {
@@ -108,6 +111,7 @@ const char *node_capability_refusal(const struct rp_node *node,
 
 /* node_failover.c */
 void node_failover_start(struct rp_node *node);
+void node_failover_barrier_ended(void *owner, int error);
 /* Reports that a peer has become unhealthy. For the primary writer this counts as a failed check. */
 void node_failover_peer_failed(struct rp_node *node, const struct rp_peer *peer);
 

@@ -89,7 +89,30 @@ function cases.cooldown(c, _, first, second, third)
   first:start()
   c:sleep(6)
   second:kill()
-  check_time(c, "the second failover", 54, 60, has_other_primary(c, second))
+  check_time(c, "the second failover", c.params.rest, c.params.rest + 6, has_other_primary(c, second))
+end
+
+-- Consensus goes on over its old connections, but the leader refuses commands that are signed with a wrong clock.
+function cases.barrier_is_refused(c, _, first, second)
+  c:transfer_leader(second)
+  c:sleep(2)
+  c.net:isolate(first)
+  check_time(c, "the fence closes", 0, 4, function() return not first:ready("/ready/write") end)
+  first:clock{ skew = "1h" }
+  c.net:heal()
+  c:sleep(12)
+  c:check(not first:ready("/ready/write"), "the fence stays closed without a barrier")
+  first:clock{ skew = 0 }
+  check_time(c, "the fence opens", 0, 1, function() return first:ready("/ready/write") end)
+end
+
+-- A follower finds the primary unhealthy just before it is elected, and must still make three checks of its own.
+function cases.follower_does_not_count(c, _, first, second, third)
+  c:transfer_leader(third)
+  first:kill()
+  check_time(c, "the failure", 0, 30, function() return second:members()[first.id] ~= "healthy" end)
+  c:transfer_leader(second)
+  check_time(c, "the failover", 10, 15.5, has_other_primary(c, first))
 end
 
 function cases.forward_hangs(c, clients, first, second)
@@ -121,7 +144,7 @@ end
 
 return {
   name = "fence",
-  params = { case = "standbys_forward", old = "none", silence = 7.5, acknowledged = 1 },
+  params = { case = "standbys_forward", old = "none", silence = 7.5, acknowledged = 1, rest = 54 },
   cluster = function(params)
     return { writers = 3, readers = 0, release = "arc-27.01",
       releases = params.old ~= "none" and { [params.old] = "arc-26.09" } or nil }
