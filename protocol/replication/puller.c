@@ -431,6 +431,7 @@ static enum rp_announce_result replace(struct rp_puller *puller, struct job *job
                           now_ns); /* The older version is obsolete all the same. */
         return drop(puller, now_ns);
     }
+    fresh->hashes_copy = latest->hashes_copy && !is_suspect;
     struct worker *worker = worker_of(puller, job);
     if (worker == NULL) {
         int error = rp_table_put(&puller->in_flight, entry->path, fresh, NULL);
@@ -557,7 +558,12 @@ enum rp_announce_result rp_puller_announce_suspect(struct rp_puller *puller,
                                                    rp_time_ns now_ns)
 {
     RP_ASSERT(puller->traits->dedup == RP_DEDUP_SUCCESSOR);
-    return announce(puller, entry, source, true, now_ns);
+    const enum rp_announce_result result = announce(puller, entry, source, true, now_ns);
+    struct job *job = rp_table_get(&puller->in_flight, entry->path);
+    if (job != NULL && (source == RP_ANNOUNCE_WALK || source == RP_ANNOUNCE_RESCAN)) {
+        (job->successor != NULL ? job->successor : job)->hashes_copy = true;
+    }
+    return result;
 }
 
 void rp_puller_deleted(struct rp_puller *puller, struct rp_view path, rp_time_ns now_ns)

@@ -78,7 +78,8 @@ enum rp_announce_result rp_puller_announce(struct rp_puller *puller,
                                            const struct rp_file_entry *entry,
                                            enum rp_announce_source source, rp_time_ns now_ns);
 
-/* Like rp_puller_announce, for a file whose local copy must not be judged by its size alone (RP_DEDUP_SUCCESSOR). */
+/* Like rp_puller_announce, for a file whose local copy must not be judged by its size alone (RP_DEDUP_SUCCESSOR).
+ * A walk or a rescan has the copy hashed. Any other source forces a download. */
 enum rp_announce_result rp_puller_announce_suspect(struct rp_puller *puller,
                                                    const struct rp_file_entry *entry,
                                                    enum rp_announce_source source,
@@ -137,6 +138,7 @@ struct rp_pull_action {
     const struct rp_file_entry *entry; /* borrowed until the next rp_puller_next */
     uint32_t attempt;                  /* 1.. ; DO_END: attempts begun, 0 for none */
     bool is_suspect;                   /* DO_CHECK: see rp_puller_announce_suspect */
+    bool is_forced;                    /* DO_CHECK: the suspect copy counts as absent */
     /* DO_FETCH: */
     struct rp_pull_candidate candidate; /* borrowed until this worker's answer */
     enum rp_resume resume; /* behaviour.md 7.6: with what this try may go on; NEVER: begin at 0 */

@@ -22,6 +22,7 @@ struct job {
     bool has_sunk;     /* bytes of it may wait at its worker */
     rp_time_ns due_ns; /* of the next attempt, in a pause or behind a backlog */
     enum rp_pull_outcome outcome;
+    bool hashes_copy; /* a walk has found the copy suspect */
 };
 
 struct job_list {

@@ -320,6 +320,7 @@ static void give_state(struct rp_puller *puller, struct worker *worker,
     worker->has_action = false;
     action->kind = KINDS[worker->state];
     action->is_suspect = worker->job->is_suspect;
+    action->is_forced = worker->job->is_suspect && !worker->job->hashes_copy;
     if (worker->state == WORKER_FETCHING) {
         action->candidate = worker->candidates[worker->candidate_index];
         action->resume = resume_of(puller, worker);

@@ -27,6 +27,7 @@ struct node_check {
     bool is_part;    /* the part file is looked at */
     bool is_again;   /* hashes the file even if it was hashed before */
     bool is_suspect; /* see node_check_suspect */
+    bool is_forced;  /* valid if `is_suspect` */
     bool is_waiting; /* until it is known what an earlier life has checked */
     bool was_held;   /* the file counted as present when the check began */
     bool is_overdue; /* the call in flight has passed its deadline */
@@ -44,8 +45,10 @@ void node_check_init(struct node_check *check, struct rp_node *node,
 void node_check_begin(struct node_check *check, const struct rp_file_entry *entry);
 /* For the scrub: hashes the file even if it was hashed before. */
 void node_check_again(struct node_check *check, const struct rp_file_entry *entry);
-/* Judges a copy of the right size by the journal (node_copies.h), and hashes it if the journal lacks its checksum. */
-void node_check_suspect(struct node_check *check, const struct rp_file_entry *entry);
+/* Judges a copy of the right size by the journal (node_copies.h), and hashes it if the journal lacks its checksum.
+ * If `is_forced`, any copy counts as absent. */
+void node_check_suspect(struct node_check *check, const struct rp_file_entry *entry,
+                        bool is_forced);
 /* Returns true after `done` if a suspect copy exists but could not be hashed. */
 static inline bool node_check_is_unreadable(const struct node_check *check)
 {

@@ -58,7 +58,7 @@ static void begin_check(struct node_worker *worker, const struct rp_pull_action 
     worker->state = NODE_WORKER_CHECKING;
     worker->entry = rp_file_entry_retain(action->entry);
     if (action->is_suspect) {
-        node_check_suspect(&worker->check, worker->entry);
+        node_check_suspect(&worker->check, worker->entry, action->is_forced);
     } else {
         node_check_begin(&worker->check, worker->entry);
     }
