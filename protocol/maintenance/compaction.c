@@ -14,6 +14,7 @@ enum step {
     STEP_ASK,       /* whether another node has an output */
     STEP_REPLACE,   /* the sources that have not named their output yet */
     STEP_TAKE_BACK, /* the outputs that wait */
+    STEP_POLL,      /* a barrier and a check of the output, before each step of a staged job */
     STEP_STAGED,    /* a command of a staged job */
     STEP_DONE,
     STEP_GIVE_UP
@@ -39,7 +40,8 @@ struct job {
     bool is_to_go;    /* it has a ticket, and was not handed out yet */
     struct plan plan; /* the last one that was begun */
     rp_time_ns rest_until_ns;
-    rp_time_ns staged_ns; /* for rp_staged_next_step */
+    rp_time_ns staged_ns;       /* for rp_staged_next_step */
+    bool is_polled, has_output; /* the result of STEP_POLL */
     size_t source_removed_count;
     size_t held_count; /* outputs that another node has, the first ones */
     rp_time_ns asked_first_ns, ask_again_ns;
@@ -224,10 +226,14 @@ static struct plan plan_merge(const struct rp_compaction_watcher *compaction, co
 static struct plan plan_staged(const struct rp_compaction_watcher *compaction, struct job *job,
                                bool is_current)
 {
+    if (!job->is_polled) {
+        const bool waits = (job->is_found && !is_current) || compaction->asked_ticket != 0;
+        return (struct plan){.step = waits ? STEP_NONE : STEP_POLL};
+    }
+    job->is_polled = false;
     const enum rp_staged_step step =
-        job->is_found && !is_current ? RP_STAGED_WAIT
-                                     : rp_staged_next_step(&job->completion, compaction->manifest,
-                                                           compaction->now_ns, &job->staged_ns);
+        rp_staged_next_step(&job->completion, compaction->manifest, job->has_output,
+                            compaction->now_ns, &job->staged_ns);
     return (struct plan){.staged = step,
                          .step = step == RP_STAGED_WAIT        ? STEP_NONE
                                  : step == RP_STAGED_COMMITTED ? STEP_DONE
@@ -551,7 +557,7 @@ static bool next_step(struct rp_compaction_watcher *compaction,
                       struct rp_compaction_action *action_out)
 {
     for (struct job *job = compaction->jobs; job != NULL; job = job->next) {
-        bool is_question = job->plan.step == STEP_ASK;
+        bool is_question = job->plan.step == STEP_ASK || job->plan.step == STEP_POLL;
         if (!job->is_to_go || (is_question && compaction->asked_ticket != 0)) {
             continue;
         }
@@ -560,7 +566,9 @@ static bool next_step(struct rp_compaction_watcher *compaction,
         action_out->job_id = job->completion.job_id;
         if (is_question) {
             compaction->asked_ticket = job->ticket;
-            action_out->kind = RP_COMPACTION_DO_ASK;
+            action_out->kind =
+                job->plan.step == STEP_ASK ? RP_COMPACTION_DO_ASK : RP_COMPACTION_DO_POLL;
+            action_out->output = job->completion.outputs;
             action_out->path = job->completion.outputs[job->held_count].path;
             return true;
         }
@@ -647,6 +655,22 @@ void rp_compaction_answered(struct rp_compaction_watcher *compaction, uint64_t t
     job->is_registered = job->is_registered || (error == 0 && job->plan.has_registers);
     if (error == 0 && job->plan.has_deletes) {
         job->progress = RP_COMPACTION_DONE;
+    }
+}
+
+void rp_compaction_polled(struct rp_compaction_watcher *compaction, int error, bool has_output,
+                          rp_time_ns now_ns)
+{
+    struct job *job = find_proposed(compaction, compaction->asked_ticket);
+    compaction->asked_ticket = 0;
+    compaction->now_ns = now_ns;
+    if (job != NULL) {
+        job->ticket = 0;
+        job->has_output = has_output;
+        job->is_polled = error == 0;
+        if (job->is_polled) {
+            look_at(compaction, job, true);
+        }
     }
 }
 

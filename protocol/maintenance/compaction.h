@@ -33,6 +33,7 @@ struct rp_compaction_watcher;
 enum rp_compaction_action_kind {
     RP_COMPACTION_DO_PROPOSE, /* ticket, command: answer with rp_compaction_answered */
     RP_COMPACTION_DO_ASK, /* path: does another node have it? One at a time: rp_compaction_told */
+    RP_COMPACTION_DO_POLL, /* output: pass a barrier, and check its staged file. One at a time: rp_compaction_polled */
     RP_COMPACTION_DO_REMOVE_OUTPUT, /* job_id, path, sha256: an output that nobody will register, and what is staged of it */
     RP_COMPACTION_DO_REMOVE_SOURCE, /* path: an input of an earlier process's staged job, unless it is registered */
     RP_COMPACTION_DO_REMOVE /* job_id: its completion file; rp_compaction_removed follows */
@@ -42,6 +43,7 @@ struct rp_compaction_action {
     uint64_t ticket;
     struct rp_view command; /* all views: borrowed until the next call of the machine */
     struct rp_view job_id, path, sha256;
+    const struct rp_file_record *output;
 };
 
 /* `node_id` is copied: the origin of every output. Errors: RP_ERR_NOMEM, RP_ERR_UNSUPPORTED (the
@@ -70,6 +72,9 @@ void rp_compaction_answered(struct rp_compaction_watcher *compaction, uint64_t t
 /* `is_held`: another node has the output, or there is none that could. If not, it is asked again, ever
  * less often. */
 void rp_compaction_told(struct rp_compaction_watcher *compaction, bool is_held, rp_time_ns now_ns);
+/* Answers RP_COMPACTION_DO_POLL. `error` is that of the barrier. */
+void rp_compaction_polled(struct rp_compaction_watcher *compaction, int error, bool has_output,
+                          rp_time_ns now_ns);
 /* Call before rp_compaction_told. Returns true if all nodes have answered for minutes that they lack the output: they may
  * have room for it only in place of its sources. */
 bool rp_compaction_is_unwanted(struct rp_compaction_watcher *compaction, bool is_lacked_by_all,

@@ -26,8 +26,8 @@ static bool can_commit(const struct rp_completion *job, const struct rp_manifest
 }
 
 enum rp_staged_step rp_staged_next_step(const struct rp_completion *job,
-                                        const struct rp_manifest *manifest, rp_time_ns now_ns,
-                                        rp_time_ns *staged_ns)
+                                        const struct rp_manifest *manifest, bool has_output,
+                                        rp_time_ns now_ns, rp_time_ns *staged_ns)
 {
     const struct rp_file_record *output = job->outputs;
     if (has_version(manifest, output->path, output->sha256)) {
@@ -36,11 +36,12 @@ enum rp_staged_step rp_staged_next_step(const struct rp_completion *job,
     const struct rp_file_entry *staged =
         rp_manifest_staged_for(manifest, output->path, output->sha256);
     if (staged == NULL) {
-        return *staged_ns == 0 && can_commit(job, manifest) ? RP_STAGED_STAGE : RP_STAGED_DROPPED;
+        return *staged_ns == 0 && has_output && can_commit(job, manifest) ? RP_STAGED_STAGE
+                                                                          : RP_STAGED_DROPPED;
     }
     *staged_ns = *staged_ns == 0 ? now_ns : *staged_ns;
     if (staged->tier.length_bytes != 0) {
-        return can_commit(job, manifest) ? RP_STAGED_COMMIT : RP_STAGED_ABORT;
+        return has_output && can_commit(job, manifest) ? RP_STAGED_COMMIT : RP_STAGED_ABORT;
     }
     const uint64_t wait_s = HOLDER_WAIT_S + (uint64_t)output->size_bytes / HOLDER_BYTES_PER_S;
     return (now_ns - *staged_ns) / RP_NS_PER_S > wait_s ? RP_STAGED_ABORT : RP_STAGED_WAIT;
@@ -50,13 +51,13 @@ int rp_staged_encode(struct rp_buffer *out, enum rp_staged_step step, struct rp_
                      const struct rp_manifest *manifest)
 {
     RP_ASSERT(step == RP_STAGED_STAGE || step == RP_STAGED_ABORT);
-    const size_t own_count = rp_manifest_node(manifest, output.origin_node_id) != NULL;
     struct rp_buffer name;
     rp_buffer_init(&name, out->alloc, RP_FRAME_LENGTH_MAX);
     int error = rp_staged_name(&name, output.path, output.sha256);
     output.path = rp_buffer_view(&name);
-    output.tier =
-        rp_manifest_node_count(manifest) > own_count ? rp_view_text("") : output.origin_node_id;
+    output.tier = rp_manifest_has_other_replica(manifest, output.origin_node_id)
+                      ? rp_view_text("")
+                      : output.origin_node_id;
     if (error == 0) {
         error = rp_command_encode_register(
             out, step == RP_STAGED_STAGE ? RP_CMD_STAGE_OUTPUT : RP_CMD_ABORT_OUTPUT, &output);

@@ -222,5 +222,6 @@ bool rp_node_record_equal(const struct rp_node_record *left, const struct rp_nod
     return left->core_count == right->core_count && left->raft_id == right->raft_id &&
            left->joined_unix_s == right->joined_unix_s &&
            left->is_bound_fetch == right->is_bound_fetch && left->index == right->index &&
-           left->born_index == right->born_index && left->can_stage == right->can_stage;
+           left->born_index == right->born_index && left->can_stage == right->can_stage &&
+           left->is_replica == right->is_replica;
 }

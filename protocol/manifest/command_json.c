@@ -78,6 +78,7 @@ static const struct rp_json_field NODE_FIELDS[] = {
     {RP_JSON_FIELD(struct rp_node_record, is_bound_fetch, "bound_fetch", RP_JSON_BOOL),
      .omit_zero = true},
     {RP_JSON_FIELD(struct rp_node_record, can_stage, "can_stage", RP_JSON_BOOL), .omit_zero = true},
+    {RP_JSON_FIELD(struct rp_node_record, is_replica, "replica", RP_JSON_BOOL), .omit_zero = true},
 };
 const struct rp_json_shape RP_NODE_SHAPE = RP_JSON_SHAPE(struct rp_node_record, NODE_FIELDS);
 

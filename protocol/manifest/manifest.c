@@ -487,6 +487,17 @@ const struct rp_file_entry *rp_manifest_staged_for(const struct rp_manifest *man
     return rp_staging_find(manifest->state, path, sha256);
 }
 
+bool rp_manifest_has_other_replica(const struct rp_manifest *manifest, struct rp_view node_id)
+{
+    for (size_t row = 0; row < rp_manifest_node_count(manifest); row += 1) {
+        const struct rp_node_record *record = manifest->state->nodes->records[row];
+        if (record->is_replica && !rp_view_equal(record->id, node_id)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool rp_manifest_can_all_stage(const struct rp_manifest *manifest)
 {
     size_t row = 0;

@@ -321,7 +321,9 @@ static int apply_add_or_update_node(struct manifest_change *change,
     struct rp_node_record kept = *record;
     kept.born_index = is_same_member ? before->born_index : record->born_index;
     kept.can_stage = record->can_stage && rp_release_can_stage(change->traits);
-    return is_same_member || kept.can_stage != record->can_stage
+    kept.is_replica = record->is_replica && kept.can_stage;
+    return is_same_member || kept.can_stage != record->can_stage ||
+                   kept.is_replica != record->is_replica
                ? store_copy_of_record(change, &kept)
                : store_node_record(change, record->id, record);
 }

@@ -24,6 +24,7 @@
 #define IS_STAGING     0x40 /* a flag in the version byte */
 #define NODE_IS_BOUND  1
 #define NODE_CAN_STAGE 2
+#define NODE_REPLICA   4
 #define HEADER_BYTES   4 /* magic and version */
 #define TRAILER_BYTES  16
 #define NOT_SAID       UINT64_MAX
@@ -105,7 +106,8 @@ static void put_node(struct writer *writer, const struct rp_node_record *record)
     put_text(writer, record->raft_address);
     put_signed(writer, record->joined_unix_s);
     put_number(writer, (record->is_bound_fetch ? NODE_IS_BOUND : 0u) |
-                           (record->can_stage ? NODE_CAN_STAGE : 0u));
+                           (record->can_stage ? NODE_CAN_STAGE : 0u) |
+                           (record->is_replica ? NODE_REPLICA : 0u));
     put_number(writer, record->index);
     put_number(writer, record->born_index);
 }
@@ -388,6 +390,7 @@ static int take_node(struct reader *reader, struct restored *restored)
     const uint64_t flags = take_number(reader);
     record.is_bound_fetch = (flags & NODE_IS_BOUND) != 0;
     record.can_stage = (flags & NODE_CAN_STAGE) != 0 && rp_release_can_stage(restored->traits);
+    record.is_replica = (flags & NODE_REPLICA) != 0 && record.can_stage;
     record.index = take_number(reader);
     record.born_index = take_number(reader);
     return reader->error != 0 ? reader->error : add_node(restored, &record);
@@ -547,7 +550,7 @@ static int read_node(struct restored *restored, struct rp_arena *arena, struct r
         return error;
     }
     record.id = key;
-    record.can_stage = false;
+    record.can_stage = record.is_replica = false;
     record.index = restored->index;
     record.born_index = restored->index;
     return add_node(restored, &record);

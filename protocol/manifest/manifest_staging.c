@@ -39,18 +39,67 @@ const struct rp_file_entry *rp_staging_find(const struct rp_state *state, struct
     return NULL;
 }
 
-static int put_with_holder(struct rp_state *state, const struct rp_file_entry *staged,
-                           struct rp_view holder)
+struct rp_view rp_staged_holder(const struct rp_file_entry *staged, size_t index)
 {
+    const struct rp_view list = staged->tier;
+    for (size_t start = 0, end = 0; start < list.length_bytes; end += 1) {
+        if (end == list.length_bytes || list.bytes[end] == '\n') {
+            if (index-- == 0) {
+                return rp_view_make(list.bytes + start, end - start);
+            }
+            start = end + 1;
+        }
+    }
+    return rp_view_make(NULL, 0);
+}
+
+/* Returns the index that the node has among the holders, or would have. */
+static size_t holder_index(const struct rp_file_entry *staged, struct rp_view node_id)
+{
+    size_t index = 0;
+    while (rp_staged_holder(staged, index).length_bytes != 0 &&
+           rp_view_compare(rp_staged_holder(staged, index), node_id) < 0) {
+        index += 1;
+    }
+    return index;
+}
+
+bool rp_staged_is_held_by(const struct rp_file_entry *staged, struct rp_view node_id)
+{
+    return rp_view_equal(rp_staged_holder(staged, holder_index(staged, node_id)), node_id);
+}
+
+static int append_line(struct rp_buffer *list, struct rp_view text)
+{
+    const int error = rp_buffer_append(list, text);
+    return error != 0 || text.length_bytes == 0 ? error : rp_buffer_append_text(list, "\n");
+}
+
+/* Stores the entry with the node added to its holders, or removed from them. */
+static int put_holder(struct rp_state *state, const struct rp_file_entry *staged,
+                      struct rp_view node_id, bool is_holder)
+{
+    struct rp_buffer list;
+    rp_buffer_init(&list, state->alloc, RP_FRAME_LENGTH_MAX);
+    const size_t place = is_holder ? holder_index(staged, node_id) : SIZE_MAX;
+    struct rp_view other;
+    size_t index = 0;
+    int error = 0;
+    do {
+        other = rp_staged_holder(staged, index);
+        error = index++ == place ? append_line(&list, node_id) : 0;
+        error = error != 0 || rp_view_equal(other, node_id) ? error : append_line(&list, other);
+    } while (error == 0 && other.length_bytes != 0);
     struct rp_file_record record = rp_file_entry_record(staged);
     const struct rp_file_entry *entry = NULL;
-    record.tier = holder;
-    int error = rp_file_entry_new(state->alloc, &record, staged->lsn, &entry);
+    record.tier = rp_buffer_view(&list);
+    error = error != 0 ? error : rp_file_entry_new(state->alloc, &record, staged->lsn, &entry);
     if (error == 0) {
         error =
             rp_tree_put(&(struct rp_tree){state->alloc, RP_TREE_BY_PATH}, &state->staged, entry);
     }
     rp_file_entry_release(entry);
+    rp_buffer_clear(&list);
     return error;
 }
 
@@ -67,7 +116,7 @@ static int stage(struct rp_state *state, const struct rp_file_entry *entry)
     }
     return rp_tree_find(state->staged, entry->path) != NULL
                ? 0
-               : put_with_holder(state, entry, entry->tier);
+               : put_holder(state, entry, entry->tier, true);
 }
 
 static int commit(struct rp_state *state, const struct rp_command *command)
@@ -108,7 +157,7 @@ int rp_staging_apply(struct rp_state *state, const struct rp_command *command)
     }
     return staged == NULL || rp_state_node(state, only->entry->tier) == NULL
                ? RP_ERR_NOT_FOUND
-               : put_with_holder(state, staged, only->entry->tier);
+               : put_holder(state, staged, only->entry->tier, true);
 }
 
 int rp_staging_remove_node(struct rp_state *state, struct rp_view node_id)
@@ -118,8 +167,8 @@ int rp_staging_remove_node(struct rp_state *state, struct rp_view node_id)
         const struct rp_file_entry *staged = rp_tree_at(state->staged, index - 1);
         if (rp_view_equal(staged->origin_node_id, node_id)) {
             error = drop(state, staged);
-        } else if (rp_view_equal(staged->tier, node_id)) {
-            error = put_with_holder(state, staged, rp_view_text(""));
+        } else if (rp_staged_is_held_by(staged, node_id)) {
+            error = put_holder(state, staged, node_id, false);
         }
     }
     return error;

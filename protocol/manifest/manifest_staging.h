@@ -3,9 +3,9 @@
  *     STAGE_OUTPUT --> staged --HOLD_OUTPUT--> held --COMMIT_OUTPUT--> registered, and its inputs deleted
  *                        '------ABORT_OUTPUT, or the removal of its compactor------> forgotten
  *
- * A staged output is an entry in a table of its own, under its staged name. Its `tier` names a node that holds a copy,
- * and is empty until there is one. If the cluster has no other node, it names the compactor. The commit carries the
- * output and the inputs as a batch. */
+ * A staged output is an entry in a table of its own, under its staged name. Its `tier` lists the nodes that hold a
+ * copy, one on each line, in the order of their ids. If no other node replicates files, it names the compactor. The
+ * commit carries the output and the inputs as a batch. */
 #ifndef REPLISIM_PROTOCOL_MANIFEST_MANIFEST_STAGING_H
 #define REPLISIM_PROTOCOL_MANIFEST_MANIFEST_STAGING_H
 
@@ -20,6 +20,10 @@ RP_MUST_USE int rp_staged_name(struct rp_buffer *name_out, struct rp_view path,
 /* Returns the path and the hash in a staged name. Both are empty for any other name. */
 struct rp_file_record rp_staged_output(struct rp_view name);
 
+/* Returns the id of a holder, or an empty view if `index` is beyond the last. It is borrowed from the entry. */
+struct rp_view rp_staged_holder(const struct rp_file_entry *staged, size_t index);
+bool rp_staged_is_held_by(const struct rp_file_entry *staged, struct rp_view node_id);
+
 /* These functions return a staged entry or NULL. It is borrowed until the manifest changes. */
 const struct rp_file_entry *rp_manifest_staged(const struct rp_manifest *manifest,
                                                struct rp_view name);
@@ -27,6 +31,8 @@ const struct rp_file_entry *rp_manifest_next_staged(const struct rp_manifest *ma
                                                     struct rp_view cursor);
 const struct rp_file_entry *rp_manifest_staged_for(const struct rp_manifest *manifest,
                                                    struct rp_view path, struct rp_view sha256);
+
+bool rp_manifest_has_other_replica(const struct rp_manifest *manifest, struct rp_view node_id);
 
 /* The remaining functions are for manifest_apply.c and manifest.c. */
 struct rp_state;

@@ -44,6 +44,8 @@ struct rp_join_request {
     bool is_bound_fetch;       /* ours, key "bound_fetch": this node signs and wants second MACs */
     struct rp_view bound_hmac; /* ours, key "bound_hmac": kind RP_AUTH_BOUND_JOIN */
     bool can_stage; /* ours, key "can_stage": stands for Arc's capability of staged compaction */
+    bool
+        is_replica; /* ours, key "replica": stands for Arc's capability of holding staged outputs */
 };
 
 struct rp_node_info {

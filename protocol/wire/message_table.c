@@ -30,6 +30,8 @@ static const struct rp_json_field JOIN_REQUEST_FIELDS[] = {
      .needs = RP_HAS_JOIN_BINDING},
     {BOOL(struct rp_join_request, can_stage, "can_stage"), .omit_zero = true,
      .needs = RP_HAS_CAPABILITIES},
+    {BOOL(struct rp_join_request, is_replica, "replica"), .omit_zero = true,
+     .needs = RP_HAS_CAPABILITIES},
 };
 
 static const struct rp_json_field NODE_INFO_FIELDS[] = {

@@ -3,8 +3,8 @@
 return {
   name = "steps-merge",
   about = "A compactor merges two files, and all nodes replace them with the output. No query misses rows or reads them twice.",
-  breaks = { ["arc.."] = "rows-stay" },
-  source = "Stays in 27.01: the commit waits for one holder only (compaction_staged.go, stagedMinHolders).",
+  breaks = { ["arc..arc-26.09"] = "rows-stay" },
+  source = "Fixed in 27.01 if the output arrives within 5 s (compaction_staged.go, waitStagedAdoption).",
   cluster = { writers = 1, readers = 1, compactors = 1, files = { count = 2, bytes = "4KiB" } },
 
   run = function(c)

@@ -52,6 +52,7 @@ last-flush-not-registered 26.09.2 scenario-check
 unregistered-after-restart 26.09.4 nothing-forgotten
 last-flush-stays-behind 26.09.4 last-copy
 compaction-not-atomic 26.09.4 rows-stay
+compaction-not-atomic arc-27.01 rows-stay
 ready-before-catch-up 26.09.4 scenario-check
 no-primary-handover 27.01.1 scenario-check
 no-leadership-transfer 26.09.4 liveness

@@ -167,7 +167,9 @@ add_test(NAME sim.inheritance COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_inheri
     ${CMAKE_SOURCE_DIR} $<TARGET_FILE:replisim_heir>)
 set_tests_properties(sim.inheritance PROPERTIES LABELS slow TIMEOUT 300)
 
-foreach(case slow_reader_keeps_inputs input_deleted no_holder compactor_killed snapshot_keeps_output single_node)
+foreach(case slow_reader_keeps_inputs input_deleted no_holder compactor_killed snapshot_keeps_output single_node
+        failed_fetch_keeps_inputs holder_1_lost holder_2_lost compactor_gone barrier_at_each_poll output_removed
+        without_replication)
     add_test(NAME sim.staged_compaction.${case}
         COMMAND replisim run ${CMAKE_CURRENT_SOURCE_DIR}/stories/staged_compaction.lua --set case=${case})
     set_tests_properties(sim.staged_compaction.${case} PROPERTIES LABELS sim)

@@ -307,6 +307,15 @@ static void on_proposed(struct rp_node_proposal *request, int error)
     }
 }
 
+void node_compact_polled(struct rp_node *node, int error, bool has_output)
+{
+    node->compaction->proposal_count -= 1;
+    if (!node_is_ended(node) && !node->compaction->is_cancelled) {
+        rp_compaction_polled(node->compaction->watcher, error, has_output, node_now(node));
+        go_on_looking(node->compaction, false);
+    }
+}
+
 static void propose(struct node_compaction *compaction, const struct rp_compaction_action *action)
 {
     struct rp_node *node = compaction->node;
@@ -492,6 +501,10 @@ static void pump(struct node_compaction *compaction)
         switch (action.kind) {
         case RP_COMPACTION_DO_PROPOSE: propose(compaction, &action); break;
         case RP_COMPACTION_DO_ASK: ask(compaction, &action); break;
+        case RP_COMPACTION_DO_POLL:
+            compaction->proposal_count += 1;
+            node_staged_poll(compaction->node, action.output);
+            break;
         case RP_COMPACTION_DO_REMOVE_OUTPUT: remove_output(compaction, &action); break;
         case RP_COMPACTION_DO_REMOVE_SOURCE:
             node_staged_remove_input(compaction->node, action.path);
@@ -547,8 +560,6 @@ static void look(struct node_compaction *compaction)
     const struct rp_node *node = compaction->node;
     bool is_current = node_is_manifest_current(node) &&
                       !node->file_facts[NODE_FILE_IS_UNLISTED](node, rp_view_make(NULL, 0));
-    is_current =
-        is_current && (!rp_release_can_stage(node->traits) || node_staged_has_barrier(node));
     if (is_current && !compaction->is_stopping) {
         take_back_abandoned(compaction);
     }

@@ -50,8 +50,9 @@ bool node_staged_is_idle(const struct rp_node *node);
 void node_staged_found(struct rp_node *node, struct rp_view name, uint64_t size_bytes);
 /* Removes the copy of an input, unless the manifest or a flush has the path. */
 void node_staged_remove_input(struct rp_node *node, struct rp_view path);
-/* Returns true if this process has caught up with a leader, so that the manifest shows what became of a job. */
-bool node_staged_has_barrier(const struct rp_node *node);
+/* Passes a barrier and checks the size of the output's staged file. An event then calls node_compact_polled. */
+void node_staged_poll(struct rp_node *node, const struct rp_file_record *output);
+void node_compact_polled(struct rp_node *node, int error, bool has_output);
 /* Called for each registration. Returns true if a staged copy will be renamed, so that the file needs no pull. */
 bool node_staged_adopts(struct rp_node *node, const struct rp_file_entry *entry);
 /* Called for each deletion. Returns true if it is passed to node_delete_take later, because the output is on its way. */

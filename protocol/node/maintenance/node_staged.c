@@ -1,14 +1,14 @@
 /* Local copies of staged compaction outputs (manifest_staging.h; Arc's compaction_staged.go and open_compactions.go).
  *
- * Every node fetches a staged output beside its pulls, keeps it under the staged name, which queries do not read, and
- * reports that it holds it. At the commit it renames the copy, and queries skip the inputs from then on. The commit waits
- * for one holder only. A node that is still fetching keeps the inputs for 5 s, and any other node deletes them like all
- * files, so its queries miss their rows until it has pulled the output.
+ * Every node with replication fetches a staged output, apart from its pulls. It keeps the copy under the staged name,
+ * which queries do not read, and reports that it holds it. At the commit it renames the copy, and queries skip the
+ * inputs from then on. The commit waits for one holder only. A node that has begun a fetch, even one that failed, keeps
+ * the inputs for up to 5 s. Any other node deletes them at once. Queries then miss their rows until the output is pulled.
  *
  * A failed fetch is repeated every 30 s, and when another output is staged. The leader's first fetch usually fails,
  * because it applies the command before the compactor does.
  *
- * Not modelled: a staged copy is not hashed again before it is staged or reported. */
+ * Not modelled: Arc hashes a staged copy again before it reports it, so here a damaged copy can count as a holder. */
 #include "protocol/base/bytes.h"
 #include "protocol/base/list.h"
 #include "protocol/manifest/manifest_staging.h"
@@ -16,6 +16,7 @@
 #include "protocol/node/files/node_staging.h"
 #include "protocol/node/maintenance/node_maintenance.h"
 #include "protocol/node/node_context.h"
+#include "protocol/node/propose/node_barrier.h"
 #include "protocol/node/transfer/node_fetch.h"
 #include "protocol/node/transfer/node_pull.h"
 #include "protocol/wire/path.h"
@@ -23,9 +24,10 @@
 #define RESCAN_NS        (30 * RP_NS_PER_S)
 #define FETCH_TIMEOUT_NS (1800 * RP_NS_PER_S)
 /* Stands for Go's TCP keep-alive, which the simulated network lacks. */
-#define SILENCE_NS     (150 * RP_NS_PER_S)
-#define INPUT_WAIT_NS  (5 * RP_NS_PER_S)
-#define ORIGIN_GONE_NS (600 * RP_NS_PER_S)
+#define SILENCE_NS      (150 * RP_NS_PER_S)
+#define INPUT_WAIT_NS   (5 * RP_NS_PER_S)
+#define ORIGIN_CHECK_NS (60 * RP_NS_PER_S)
+#define ORIGIN_GONE_NS  (600 * RP_NS_PER_S)
 
 /* An input of a commit that this process has applied. */
 struct input {
@@ -37,9 +39,13 @@ struct copy {
     const struct rp_file_entry *entry;  /* owned reference; its path is the staged name */
     const struct rp_file_entry *output; /* owned reference; NULL until the commit */
     bool is_stored, is_busy;
-    bool replaces_pull;  /* the registration was not announced to the puller */
-    bool is_from_holder; /* the compactor was asked in vain */
-    rp_time_ns retry_ns, origin_seen_ns, heard_ns;
+    bool replaces_pull;   /* the registration was not announced to the puller */
+    bool has_folder;      /* Arc creates the job's folder when a fetch begins */
+    size_t failure_count; /* of this round, which asks the compactor and then each holder */
+    rp_time_ns retry_ns, heard_ns;
+    rp_time_ns sweep_ns; /* when the folder of a committed job is removed, if it has no copy */
+    rp_time_ns check_ns,
+        gone_ns; /* the next check of the compactor's health, and the first that failed or 0 */
     struct node_fetch fetch;
     struct node_sink sink;
     struct node_call call;
@@ -55,13 +61,16 @@ struct node_staged {
     struct rp_table inputs;  /* path -> owned struct input */
     struct rp_timer timer;
     rp_time_ns began_ns;
-    struct node_call list_call;
+    struct node_call list_call, poll_call;
+    struct node_barrier barrier;
+    struct rp_buffer polled_name;
+    int64_t polled_size_bytes; /* -1 if the name could not be made */
     bool is_listed, is_stopping, is_cancelled;
 };
 
-static rp_time_ns next_rescan(const struct rp_node *node)
+static rp_time_ns next_tick(const struct rp_node *node, rp_time_ns interval_ns)
 {
-    return node_now(node) + RESCAN_NS - (node_now(node) - node->staged->began_ns) % RESCAN_NS;
+    return node_now(node) + interval_ns - (node_now(node) - node->staged->began_ns) % interval_ns;
 }
 
 static void look_soon(struct rp_node *node)
@@ -108,7 +117,7 @@ bool node_staged_keeps_input(struct rp_node *node, const struct rp_file_entry *e
     void *unused = input;
     rp_ignore(rp_table_put(&node->staged->inputs, entry->path, input, &unused));
     free_input(node, unused);
-    if ((!copy->is_stored && !copy->is_busy) || node->staged->is_stopping ||
+    if (!copy->has_folder || node->staged->is_stopping ||
         rp_buffer_append(&copy->waiting, rp_view_make((const void *)&entry, sizeof(void *))) != 0) {
         return false;
     }
@@ -156,12 +165,13 @@ static void end_fetch(void *owner, int error)
     struct rp_node *node = copy->node;
     (void)node_sink_drop(&copy->sink, NULL); /* This only closes the part file. */
     copy->is_stored = error == 0;
-    copy->is_from_holder = error != 0 && !copy->is_from_holder;
+    const bool has_holder = rp_staged_holder(copy->entry, copy->failure_count).length_bytes != 0;
+    copy->failure_count = error != 0 && has_holder ? copy->failure_count + 1 : 0;
     if (error == 0 || node->is_dead || node->staged->is_cancelled) {
         on_part_removed(copy, 0);
         return;
     }
-    copy->retry_ns = copy->is_from_holder ? 0 : next_rescan(node);
+    copy->retry_ns = has_holder ? 0 : next_tick(node, RESCAN_NS);
     node_file_remove(&copy->call, on_part_removed, node_part_file_name(node, copy->entry->path),
                      NULL);
 }
@@ -216,12 +226,10 @@ static void on_sink_open(void *owner, int error)
     struct copy *copy = owner;
     struct rp_node *node = copy->node;
     const bool is_wanted = !node_is_ended(node) && !node->staged->is_cancelled;
-    const struct rp_file_entry *staged =
-        is_wanted ? rp_manifest_staged(node->manifest, copy->entry->path) : NULL;
-    const struct rp_peer *peer =
-        staged == NULL ? NULL
-                       : rp_peers_get(node->peers,
-                                      copy->is_from_holder ? staged->tier : staged->origin_node_id);
+    const struct rp_view peer_id = copy->failure_count == 0
+                                       ? copy->entry->origin_node_id
+                                       : rp_staged_holder(copy->entry, copy->failure_count - 1);
+    const struct rp_peer *peer = is_wanted ? rp_peers_get(node->peers, peer_id) : NULL;
     struct rp_fetch_request request = {.hash = copy->hash,
                                        .path = copy->entry->path,
                                        .sha256 = copy->entry->sha256,
@@ -233,6 +241,7 @@ static void on_sink_open(void *owner, int error)
         return;
     }
     copy->heard_ns = node_now(node);
+    copy->has_folder = true;
     node_fetch_begin(&copy->fetch, peer->address);
 }
 
@@ -269,7 +278,7 @@ static struct copy *ensure_copy(struct rp_node *node, const struct rp_file_entry
     }
     copy->node = node;
     copy->entry = rp_file_entry_retain(entry);
-    copy->origin_seen_ns = node_now(node);
+    copy->check_ns = next_tick(node, ORIGIN_CHECK_NS);
     node_fetch_init(&copy->fetch, node, &OWNER, copy);
     node_sink_init(&copy->sink, node, copy);
     node_call_init(&copy->call, node, copy);
@@ -309,6 +318,7 @@ void node_staged_found(struct rp_node *node, struct rp_view name, uint64_t size_
     rp_file_entry_release(entry);
     if (copy != NULL) {
         copy->is_stored |= !is_part;
+        copy->has_folder = true;
         look_soon(node);
     }
 }
@@ -359,7 +369,7 @@ static void propose(struct copy *copy, enum rp_command_type type)
     struct rp_node *node = copy->node;
     struct rp_file_record record = rp_file_entry_record(copy->entry);
     record.tier = node_id(node);
-    copy->retry_ns = next_rescan(node);
+    copy->retry_ns = next_tick(node, RESCAN_NS);
     rp_buffer_reset(&node->command);
     struct rp_node_proposal *proposal =
         rp_command_encode_register(&node->command, type, &record) != 0
@@ -371,7 +381,8 @@ static void propose(struct copy *copy, enum rp_command_type type)
     }
 }
 
-bool node_staged_has_barrier(const struct rp_node *node)
+/* Returns true if this process has caught up with a leader, so that the manifest shows what became of a job. */
+static bool has_barrier(const struct rp_node *node)
 {
     const struct rp_consensus_status status = node_consensus_status(node);
     return rp_readiness_has_barrier(node->readiness) ||
@@ -382,30 +393,48 @@ bool node_staged_has_barrier(const struct rp_node *node)
 static bool is_without_own_job(const struct copy *copy)
 {
     const struct rp_node *node = copy->node;
-    return node_staged_has_barrier(node) &&
+    return has_barrier(node) &&
            !node->file_facts[NODE_FILE_IS_OUTPUT](node, rp_staged_output(copy->entry->path).path);
 }
 
-/* A compactor aborts the outputs whose job it has lost, and the leader those of a compactor that is gone. */
+/* The leader aborts the output of a compactor that is gone. Arc does so at the tenth or the eleventh check after the
+ * first that failed, depending on the jitter of its ticker. The model takes the eleventh. */
+static void check_origin(struct copy *copy)
+{
+    struct rp_node *node = copy->node;
+    const struct rp_file_entry *staged = rp_manifest_staged(node->manifest, copy->entry->path);
+    copy->check_ns = next_tick(node, ORIGIN_CHECK_NS);
+    if (staged == NULL || !node_consensus_status(node).is_leader) {
+        return;
+    }
+    const struct rp_peer *origin = rp_peers_get(node->peers, staged->origin_node_id);
+    if (origin != NULL && (origin->is_self || origin->state == RP_PEER_HEALTHY)) {
+        copy->gone_ns = 0;
+    } else if (copy->gone_ns == 0) {
+        copy->gone_ns = copy->check_ns;
+    } else if (copy->check_ns - copy->gone_ns > ORIGIN_GONE_NS) {
+        propose(copy, RP_CMD_ABORT_OUTPUT);
+    }
+}
+
+/* A compactor aborts the outputs whose job it has lost. */
 static void look_at_staged(struct copy *copy, const struct rp_file_entry *staged)
 {
     struct rp_node *node = copy->node;
-    const bool is_own = rp_view_equal(staged->origin_node_id, node_id(node));
-    const struct rp_peer *origin = rp_peers_get(node->peers, staged->origin_node_id);
-    if (!node_consensus_status(node).is_leader ||
-        (origin != NULL && origin->state == RP_PEER_HEALTHY)) {
-        copy->origin_seen_ns = node_now(node);
-    }
     if (node_now(node) < copy->retry_ns) {
         return;
     }
-    if (is_own ? is_without_own_job(copy)
-               : node_now(node) - copy->origin_seen_ns >= ORIGIN_GONE_NS) {
-        propose(copy, RP_CMD_ABORT_OUTPUT);
-    } else if (!is_own && !copy->is_stored) {
-        begin_fetch(copy, staged);
-    } else if (!is_own && staged->tier.length_bytes == 0) {
-        propose(copy, RP_CMD_HOLD_OUTPUT);
+    if (rp_view_equal(staged->origin_node_id, node_id(node))) {
+        if (is_without_own_job(copy)) {
+            propose(copy, RP_CMD_ABORT_OUTPUT);
+        }
+    } else if (node->config.is_replication_enabled &&
+               !rp_staged_is_held_by(staged, node_id(node))) {
+        if (copy->is_stored) {
+            propose(copy, RP_CMD_HOLD_OUTPUT);
+        } else {
+            begin_fetch(copy, staged);
+        }
     }
 }
 
@@ -421,7 +450,7 @@ static void look_at(struct copy *copy)
         copy->output = rp_file_entry_retain(output);
         copy->is_busy = true;
         NODE_STORE(file_rename, &copy->call, on_renamed, copy->entry->path, output->path);
-    } else if (!copy->is_stored || is_without_own_job(copy)) {
+    } else if (copy->is_stored ? is_without_own_job(copy) : node_now(node) >= copy->sweep_ns) {
         copy->is_busy = true;
         node_file_remove(&copy->call, on_removed,
                          copy->is_stored ? copy->entry->path
@@ -449,19 +478,55 @@ static void on_timer(void *context)
     struct rp_node *node = context;
     struct node_staged *staged = node->staged;
     if (!staged->is_listed || staged->copies != NULL) {
-        node_arm_at(node, &staged->timer, next_rescan(node));
+        node_arm_at(node, &staged->timer, next_tick(node, RESCAN_NS));
     }
     if (!staged->is_listed && !staged->list_call.is_in_flight) {
         NODE_STORE(list, &staged->list_call, on_listed, rp_view_text(RP_STAGED_PREFIX),
                    rp_view_make(NULL, 0), node->traits->limits.page_size);
     }
     for (struct copy *copy = staged->copies; staged->is_listed && copy != NULL; copy = copy->next) {
+        if (node_now(node) >= copy->check_ns) {
+            check_origin(copy);
+        }
         if (!copy->is_busy) {
             look_at(copy);
         } else if (copy->fetch.client != NULL && node_now(node) - copy->heard_ns >= SILENCE_NS) {
             break_fetch(copy);
         }
     }
+}
+
+/* ---- The compactor's polls --------------------------------------------------------------------- */
+
+static void on_poll_stat(void *owner, int error)
+{
+    struct rp_node *node = owner;
+    const struct rp_store_stat *stat = &node->staged->poll_call.request.stat;
+    node_compact_polled(node, error == RP_ERR_CANCELLED ? error : 0,
+                        error == 0 && stat->is_present &&
+                            (int64_t)stat->size_bytes == node->staged->polled_size_bytes);
+}
+
+static void on_barrier(void *owner, int error)
+{
+    struct rp_node *node = owner;
+    struct node_staged *staged = node->staged;
+    if (error != 0 || staged->polled_size_bytes < 0) {
+        node_compact_polled(node, error != 0 ? error : RP_ERR_NOMEM, false);
+    } else {
+        NODE_STORE(stat, &staged->poll_call, on_poll_stat, rp_buffer_view(&staged->polled_name));
+    }
+}
+
+void node_staged_poll(struct rp_node *node, const struct rp_file_record *output)
+{
+    struct node_staged *staged = node->staged;
+    if (staged->is_cancelled) {
+        return;
+    }
+    const int error = rp_staged_name(&staged->polled_name, output->path, output->sha256);
+    staged->polled_size_bytes = error == 0 ? output->size_bytes : -1;
+    node_barrier_begin(&staged->barrier, rp_config_barrier_timeout(&node->config, node->traits));
 }
 
 /* ---- Calls from other parts ------------------------------------------------------------------- */
@@ -474,6 +539,7 @@ bool node_staged_adopts(struct rp_node *node, const struct rp_file_entry *entry)
         if (copy->output == NULL && find_output(copy) == entry) {
             copy->output = rp_file_entry_retain(entry);
             staged->committing = copy;
+            copy->sweep_ns = copy->has_folder ? next_tick(node, RESCAN_NS) : 0;
             copy->replaces_pull = copy->is_stored;
             return copy->replaces_pull;
         }
@@ -516,6 +582,7 @@ void node_staged_cancel(struct rp_node *node)
     node->staged->is_cancelled = true;
     node_staged_stop(node);
     node_disarm(node, &node->staged->timer);
+    node_barrier_cancel(&node->staged->barrier);
     for (struct copy *copy = node->staged->copies; copy != NULL; copy = copy->next) {
         if (copy->fetch.client != NULL) {
             break_fetch(copy);
@@ -538,6 +605,9 @@ static int init_part(struct rp_node *node, void *state)
     rp_table_init(&node->staged->inputs, node->ports.alloc);
     node_timer_init(&node->staged->timer, on_timer, node);
     node_call_init(&node->staged->list_call, node, node);
+    node_call_init(&node->staged->poll_call, node, node);
+    node_barrier_init(&node->staged->barrier, node, on_barrier, node);
+    rp_buffer_init(&node->staged->polled_name, node->ports.alloc, RP_FRAME_LENGTH_MAX);
     return 0;
 }
 
@@ -551,6 +621,8 @@ static void clear_part(struct rp_node *node)
         free_input(node, input);
     }
     rp_table_clear(&node->staged->inputs);
+    node_barrier_clear(&node->staged->barrier);
+    rp_buffer_clear(&node->staged->polled_name);
 }
 
 const struct node_part NODE_STAGED_PART = {sizeof(struct node_staged), init_part, clear_part};

@@ -245,6 +245,7 @@ static void record_and_admit_joiner(struct node_inbound *inbound,
     join->node = node;
     join->inbound = inbound;
     join->record.can_stage = request->can_stage;
+    join->record.is_replica = request->is_replica;
     node->membership->older_join_count += !request->can_stage;
     /* wire.md 5.6: only replisim sends a raft id. A joiner without one would never vote, so it stays out of
      * consensus. */

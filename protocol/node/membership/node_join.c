@@ -25,6 +25,7 @@ static struct rp_node_record own_record(const struct rp_node *node)
         .joined_unix_s = node_wall_s(node),
         .is_bound_fetch = node->traits->fetch_binding == RP_FETCH_BINDING_ADDRESSEE,
         .can_stage = rp_release_can_stage(node->traits),
+        .is_replica = rp_release_can_stage(node->traits) && node->config.is_replication_enabled,
     };
 }
 
@@ -171,8 +172,10 @@ static bool has_moved(const struct rp_node *node)
 static bool is_outdated(const struct rp_node *node)
 {
     const struct rp_node_record *own = rp_manifest_node(node->manifest, node_id(node));
-    return own != NULL && (!rp_view_is(own->address, node->config.advertise_addr) ||
-                           own->can_stage != rp_release_can_stage(node->traits));
+    return own != NULL &&
+           (!rp_view_is(own->address, node->config.advertise_addr) ||
+            own->can_stage != rp_release_can_stage(node->traits) ||
+            own->is_replica != (own->can_stage && node->config.is_replication_enabled));
 }
 
 /* behaviour.md 13.3: do the others list this node, as far as its release looks? If not, a leader proposes its
@@ -467,6 +470,7 @@ static int encode_request(struct rp_node *node, struct rp_view *frame_out)
         .raft_id = own.raft_id,
         .is_bound_fetch = own.is_bound_fetch,
         .can_stage = own.can_stage,
+        .is_replica = own.is_replica,
     };
     int error = node_sign(node, RP_AUTH_JOIN, &message, nonce, &request->auth_timestamp, mac);
     if (error != 0) {

@@ -4,6 +4,9 @@
 ---@type table<string, fun(c: replisim.Cluster)>
 local cases = {}
 
+-- In these cases a node without the output misses rows after the commit.
+local MISS_ROWS = { snapshot_keeps_output = true, failed_fetch_keeps_inputs = true, without_replication = true }
+
 ---@param c replisim.Cluster
 ---@param count integer
 local function check_file_counts(c, count)
@@ -73,6 +76,81 @@ function cases.snapshot_keeps_output(c)
   c:node("reader-2"):disk{}
 end
 
+function cases.failed_fetch_keeps_inputs(c)
+  local reader = c:node("reader-2")
+  local input = c:manifest()[1].path
+  reader:disk{ free = "50KiB" }
+  c:compact{ inputs = 3 }
+  c:sleep("2s")
+  c:check(reader:has(input), "the reader has not waited for the output")
+  c:sleep("4s")
+  c:check(not reader:has(input), "the reader waits for more than 5 s")
+  reader:disk{}
+end
+
+--- Kills the compactor when both readers have fetched its output, and before the commit. The writer has no room for it.
+---@param c replisim.Cluster
+local function strand_output(c)
+  c:node("writer-1"):disk{ free = "50KiB" }
+  slow_down(c, "reader-1", "reader-2")
+  c:go(function() c:compact{ inputs = 3, timeout = "1m" } end)
+  repeat local _, name = c:wait_event("serve-begin", { node = "compactor-1" })
+  until assert(name):find("^_compaction_staged")
+  c.net:partition("compactor-1", "writer-1")
+  c:sleep("10s")
+  c:node("compactor-1"):kill{ host = false }
+  c.net:heal()
+end
+
+for lost, left in pairs{ ["reader-1"] = "reader-2", ["reader-2"] = "reader-1" } do
+  cases["holder_" .. lost:sub(-1) .. "_lost"] = function(c)
+    strand_output(c)
+    c:node(lost):kill{ host = false }
+    c:check(c:wait_event("serve-begin", { node = left, timeout = "2m" }) ~= nil, left .. " is not asked")
+    c:node("writer-1"):disk{}
+    c:node(lost):start()
+    c:node("compactor-1"):start()
+  end
+end
+
+-- Only a staged output is fetched again every 30 s.
+function cases.compactor_gone(c)
+  strand_output(c)
+  local began = c:now()
+  local last = began
+  while c:wait_event("serve-begin", { node = "reader-1", timeout = "1m" }) do last = c:now() end
+  c:check(last - began > 630 and last - began < 750, "the output is staged for " .. last - began .. " s")
+  c:node("writer-1"):disk{}
+  c:node("compactor-1"):start()
+end
+
+function cases.barrier_at_each_poll(c)
+  for _, node in ipairs(c:readers()) do node:disk{ free = "50KiB" } end
+  begin_slow_merge(c)
+  c:check(c:wait_event("command-proposed", { node = "writer-1", count = 5, timeout = "6s" }) ~= nil,
+    "the compactor passes no barriers")
+  for _, node in ipairs(c:readers()) do node:disk{} end
+  check_file_counts(c, 1)
+end
+
+function cases.output_removed(c)
+  slow_down(c, "reader-1", "reader-2")
+  c:go(function() c:compact{ inputs = 3 } end)
+  local _, name = c:wait_event("serve-begin", { node = "writer-1" })
+  c:sleep("500ms")
+  c:node("writer-1"):remove(assert(name))
+  check_file_counts(c, 3)
+end
+
+function cases.without_replication(c)
+  for _, node in ipairs(c:readers()) do
+    node:restart{ config = { replication_enabled = false } }
+    node:disk{ free = "50KiB" }
+  end
+  c:sleep("10s")
+  c:check(c:compact{ inputs = 3, timeout = "5s" } ~= nil, "the merge waits for a holder")
+end
+
 function cases.single_node(c)
   c:check(c:compact{ inputs = 3, timeout = "5s" } ~= nil, "the merge waits for a holder")
   check_file_counts(c, 1)
@@ -100,12 +178,14 @@ return {
   params = { case = "slow_reader_keeps_inputs" },
   cluster = function(params)
     local is_alone = params.case == "single_node" or params.case == "staged_copy_has_the_rows"
-    return { writers = 1, readers = is_alone and 0 or 2, release = "arc-27.01" }
+    local has_compactor = params.case:find("^holder_") or params.case == "compactor_gone"
+    return { writers = 1, readers = is_alone and 0 or 2, compactors = has_compactor and 1 or 0,
+      release = "arc-27.01" }
   end,
   closing = "short",
   expect = function(params)
     if params.case == "staged_copy_has_the_rows" then return { violates = "rows-stay" } end
-    return params.case == "snapshot_keeps_output" and { accept = { "arc-27.01" } } or {}
+    return MISS_ROWS[params.case] and { accept = { "arc-27.01" } } or {}
   end,
   run = function(c)
     c:flush{ files = 3, bytes = "100KiB" }
