@@ -1,4 +1,7 @@
-/* How Arc divides the time of a graceful stop (behaviour.md 13.4). */
+/* How Arc divides the time of a graceful stop (behaviour.md 13.4).
+ *
+ * Not modelled: Arc 27.01 waits for HTTP requests during the first 40 % of the timeout, and for a running compaction
+ * until 20 % remain. It also stops compaction before the pause. A busy node therefore stops later than in the model. */
 #ifndef REPLISIM_PROTOCOL_STOP_BUDGET_H
 #define REPLISIM_PROTOCOL_STOP_BUDGET_H
 

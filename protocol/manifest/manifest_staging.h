@@ -5,7 +5,10 @@
  *
  * A staged output is an entry in a table of its own, under its staged name. Its `tier` lists the nodes that hold a
  * copy, one on each line, in the order of their ids. If no other node replicates files, it names the compactor. The
- * commit carries the output and the inputs as a batch. */
+ * commit carries the output and the inputs as a batch.
+ *
+ * Not modelled: Arc refuses to stage a job whose inputs have changed, or belong to another staged job. Here only the
+ * compactor and the commit check them, so such an output can be fetched in vain. */
 #ifndef REPLISIM_PROTOCOL_MANIFEST_MANIFEST_STAGING_H
 #define REPLISIM_PROTOCOL_MANIFEST_MANIFEST_STAGING_H
 

@@ -425,6 +425,7 @@ void rp_puller_settled(struct rp_puller *puller, uint32_t index, enum rp_pull_ou
     }
 }
 
+/* Not modelled: Arc 27.01 starts this timeout after it has hashed a partial file, so a resumed fetch has longer. */
 static void try_candidate(struct rp_puller *puller, struct worker *worker, rp_time_ns now_ns)
 {
     enter(puller, worker, WORKER_FETCHING, rp_time_add(now_ns, try_timeout(puller)));

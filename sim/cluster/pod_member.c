@@ -2,7 +2,10 @@
  * as datagrams. A new connection needs a name that resolves and, in Arc, a handshake within a time limit
  * (behaviour.md 15.1, 15.4).
  *
- * Packet loss and low bandwidth do not slow the handshake down. Two pods with one node id remain two members. */
+ * Packet loss and low bandwidth do not slow the handshake down. Two pods with one node id remain two members.
+ *
+ * Not modelled: a successful handshake delays Arc's first request by its round trips, so distant members elect later.
+ * Arc keeps an idle connection, whereas the model repeats the handshake after 10 s, and so fails more often. */
 #include "protocol/limits.h"
 #include "sim/cluster/world_internal.h"
 #include "sim/consensus/raft_wire.h"

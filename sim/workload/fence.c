@@ -8,6 +8,7 @@
 #define STEADY_NS       (2 * RP_NS_PER_S)
 #define SILENCE_MIN_NS  (3 * RP_NS_PER_S)
 #define DIAL_TIMEOUT_NS (5 * RP_NS_PER_S)
+#define POOL_IDLE_NS    (90 * RP_NS_PER_S)
 #define VOTER_COUNT_MIN 3u
 
 /* The state of one process. Times are by the pod's clock. */
@@ -21,6 +22,9 @@ struct sim_fence {
     bool has_lost_contact;
     uint64_t loss_count; /* Each loss of contact needs a barrier of its own. */
     enum sim_write_fate sampled_fate;
+    const struct sim_pod *pooled; /* the writer to which an idle connection leads, or NULL */
+    uint64_t pooled_life;
+    rp_time_ns pooled_ns; /* when that connection was last used */
 };
 
 static bool is_writer(const struct sim_pod *pod)
@@ -210,11 +214,16 @@ enum sim_write_fate sim_fence_forward(const struct sim_pod *pod, const struct si
     return is_listening && !writer->is_fenced ? SIM_WRITE_ACCEPTED : SIM_WRITE_REFUSED;
 }
 
-/* The kernel of a paused writer still accepts connections. */
+/* The kernel of a paused writer still accepts connections. The idle connection needs no dial, and takes one write. */
 rp_time_ns sim_fence_forward_timeout(const struct sim_pod *pod, const struct sim_pod *writer)
 {
-    const rp_time_ns timeout_ns = pod->fence->forward_timeout_ns;
-    return is_cut_off(pod, writer) && timeout_ns > DIAL_TIMEOUT_NS ? DIAL_TIMEOUT_NS : timeout_ns;
+    struct sim_fence *fence = pod->fence;
+    const rp_time_ns timeout_ns = fence->forward_timeout_ns;
+    const bool is_pooled = fence->pooled == writer && fence->pooled_life == writer->life &&
+                           sim_clock_now(pod->clock) - fence->pooled_ns < POOL_IDLE_NS;
+    fence->pooled = NULL;
+    return !is_pooled && is_cut_off(pod, writer) && timeout_ns > DIAL_TIMEOUT_NS ? DIAL_TIMEOUT_NS
+                                                                                 : timeout_ns;
 }
 
 static bool is_sent_in_time(const struct sim_pod *pod, const struct sim_pod *writer,
@@ -238,8 +247,13 @@ struct sim_write_route sim_fence_route(struct sim_pod *pod, uint64_t size_bytes)
         const bool accepts = is_writer(pod) && !pod->is_fenced;
         return (struct sim_write_route){accepts ? SIM_WRITE_ACCEPTED : SIM_WRITE_REFUSED, pod};
     }
-    return (struct sim_write_route){is_sent_in_time(pod, writer, size_bytes)
-                                        ? sim_fence_forward(pod, writer)
-                                        : SIM_WRITE_REFUSED,
-                                    writer};
+    const enum sim_write_fate fate = is_sent_in_time(pod, writer, size_bytes)
+                                         ? sim_fence_forward(pod, writer)
+                                         : SIM_WRITE_REFUSED;
+    if (fate == SIM_WRITE_ACCEPTED && size_bytes != 0) {
+        pod->fence->pooled = writer;
+        pod->fence->pooled_life = writer->life;
+        pod->fence->pooled_ns = sim_clock_now(pod->clock);
+    }
+    return (struct sim_write_route){fate, writer};
 }

@@ -33,11 +33,12 @@ struct sim_write_route {
 /* Starts the fence of the pod's process, if its version has one. Call it once for each process. */
 void sim_fence_attach(struct sim_pod *pod);
 
-/* Returns what becomes of a write that this pod receives now. The pod's version must have a fence. */
+/* Returns what becomes of a write that this pod receives now. The pod's version must have a fence. A size of 0
+ * only asks, and leaves no idle connection. */
 struct sim_write_route sim_fence_route(struct sim_pod *pod, uint64_t size_bytes);
 /* Returns what becomes of a write that `pod` forwards to `writer` now. The writer may have any version. */
 enum sim_write_fate sim_fence_forward(const struct sim_pod *pod, const struct sim_pod *writer);
-/* Returns how long the pod's process lets a forwarded write hang. */
+/* Returns how long the pod's process lets a forwarded write hang. Call it once for each such write. */
 rp_time_ns sim_fence_forward_timeout(const struct sim_pod *pod, const struct sim_pod *writer);
 
 #endif

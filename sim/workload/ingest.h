@@ -9,7 +9,8 @@
  *
  * Not modelled: the time and space that the WAL takes, its settings other than `enabled`, `sync_mode` and `ack_mode`, a
  * WAL in a volume snapshot, the rows that a crash between a flush and its checkpoint doubles, writes that span partition
- * hours, and compaction's removal of duplicate rows. */
+ * hours, and compaction's removal of duplicate rows. The WAL's delay is missing too, which favours Arc 27.01: there a
+ * stalled disk delays `durable` writes and fails them after 30 s, and a kill or a full queue loses `queued` ones. */
 #ifndef REPLISIM_SIM_WORKLOAD_INGEST_H
 #define REPLISIM_SIM_WORKLOAD_INGEST_H
 

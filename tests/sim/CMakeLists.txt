@@ -179,7 +179,7 @@ foreach(case refuses_older survives_restarts all_roll_back leader_first leader_l
         COMMAND replisim run ${CMAKE_CURRENT_SOURCE_DIR}/stories/staging_switch.lua --set case=${case})
     set_tests_properties(sim.staging_switch.${case} PROPERTIES LABELS sim)
 endforeach()
-foreach(case stop_keeps_journal written_back_before_power_loss wal_syncs_journal missing_file_is_dropped
+foreach(case barrier_too_short stop_keeps_journal written_back_before_power_loss wal_syncs_journal missing_file_is_dropped
         vanished_file_is_deleted settled_file_stays_deleted roll_back_ignores_journal upgrade_ignores_older_files
         leader_checks_origin kill_before_append)
     add_test(NAME sim.outbox.${case}

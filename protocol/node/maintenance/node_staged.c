@@ -8,7 +8,9 @@
  * A failed fetch is repeated every 30 s, and when another output is staged. The leader's first fetch usually fails,
  * because it applies the command before the compactor does.
  *
- * Not modelled: Arc hashes a staged copy again before it reports it, so here a damaged copy can count as a holder. */
+ * Not modelled: Arc hashes a staged copy again before it reports it, so here a damaged copy can count as a holder.
+ * Two omissions make the model worse than Arc. Arc passes a barrier before it removes a copy that no job needs, whereas
+ * the model trusts the local commit index. Arc's reconciliation spares an output whose copy awaits its rename. */
 #include "protocol/base/bytes.h"
 #include "protocol/base/list.h"
 #include "protocol/manifest/manifest_staging.h"
@@ -526,7 +528,7 @@ void node_staged_poll(struct rp_node *node, const struct rp_file_record *output)
     }
     const int error = rp_staged_name(&staged->polled_name, output->path, output->sha256);
     staged->polled_size_bytes = error == 0 ? output->size_bytes : -1;
-    node_barrier_begin(&staged->barrier, rp_config_barrier_timeout(&node->config, node->traits));
+    node_barrier_begin(&staged->barrier, RP_TIME_NEVER);
 }
 
 /* ---- Calls from other parts ------------------------------------------------------------------- */

@@ -132,12 +132,10 @@ bool rp_node_pass_barrier(struct rp_node *node, uint64_t round)
 {
     RP_ASSERT(round != 0);
     struct node_failover *failover = &node->membership->failover;
-    const rp_time_ns timeout_ns = rp_config_barrier_timeout(&node->config, node->traits);
     if (failover->passed_round != round && failover->barrier_round == 0 &&
         node->phase == NODE_RUNNING) {
         failover->barrier_round = round;
-        node_barrier_begin(&failover->barrier,
-                           timeout_ns < FENCE_BARRIER_NS ? timeout_ns : FENCE_BARRIER_NS);
+        node_barrier_begin(&failover->barrier, FENCE_BARRIER_NS);
     }
     return failover->passed_round == round;
 }

@@ -49,7 +49,8 @@ void node_barrier_begin(struct node_barrier *barrier, rp_time_ns timeout_ns)
     node_barrier_cancel(barrier);
     barrier->is_sent = false;
     barrier->error = RP_ERR_TIMEOUT;
-    node_arm_after(node, &barrier->end_timer, timeout_ns);
+    const rp_time_ns limit_ns = rp_config_barrier_timeout(&node->config, node->traits);
+    node_arm_after(node, &barrier->end_timer, timeout_ns < limit_ns ? timeout_ns : limit_ns);
     if (rp_command_encode_barrier(&barrier->command, rp_view_make(token, sizeof token),
                                   node_id(node)) != 0) {
         end_at_once(barrier, RP_ERR_NOMEM);

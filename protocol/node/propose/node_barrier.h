@@ -22,7 +22,8 @@ void node_barrier_init(struct node_barrier *barrier, struct rp_node *node, node_
                        void *owner);
 void node_barrier_clear(struct node_barrier *barrier);
 /* Begins a barrier in place of any earlier one. `done` is called from an event, with 0, RP_ERR_TIMEOUT, RP_ERR_NOMEM or
- * the leader's refusal. Leaders before Arc 26.09.2 refuse every barrier. */
+ * the leader's refusal. Leaders before Arc 26.09.2 refuse every barrier. No barrier waits longer than
+ * replication_catchup_barrier_timeout_ms. */
 void node_barrier_begin(struct node_barrier *barrier, rp_time_ns timeout_ns);
 /* Ends the barrier, if there is one, without calling `done`. */
 void node_barrier_cancel(struct node_barrier *barrier);

@@ -2,7 +2,11 @@
  * the manifest has not listed for ten minutes. A pass runs every five minutes, so a copy goes 15 to 20 minutes after
  * the start of a node that missed its deletion.
  *
- * Arc passes a barrier before every pass. The model does so only if a recorded copy is unlisted. */
+ * Arc passes a barrier before every pass. The model does so only if a recorded copy is unlisted, so a node
+ * that lags can begin one pass later.
+ *
+ * Not modelled: Arc also keeps the inputs of a staged job, and a file whose rewrite has not arrived, so it can keep a
+ * deleted file for longer. */
 #ifndef REPLISIM_PROTOCOL_NODE_TRANSFER_NODE_SWEEP_H
 #define REPLISIM_PROTOCOL_NODE_TRANSFER_NODE_SWEEP_H
 

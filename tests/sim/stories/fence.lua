@@ -125,6 +125,16 @@ function cases.forward_hangs(c, clients, first, second)
     "the write waits for the primary until its timeout")
 end
 
+-- Both standbys have a connection to the primary, so their writes outlast the time limit for a new one.
+function cases.forward_uses_idle_connection(c, clients, first, second, third)
+  c:transfer_leader(second)
+  c:check(count_accepted(c, clients) == 3, "all writers take writes")
+  c.net:partition(first, { second, third }, { for_ = "6s" })
+  c:check(count_accepted(c, clients) == 1, "the forwarded writes hang")
+  c:sleep(7)
+  c:check(clients:status().acknowledged == 6, "the writes wait for the link")
+end
+
 function cases.standalone_keeps_its_writes(c, clients, first, second)
   second:restart{ config = { role = "standalone" } }
   c:sleep(5)

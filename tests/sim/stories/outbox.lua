@@ -26,6 +26,14 @@ local function expect_registered(c, count)
   c:check(#c:manifest() == count, ("%d files are registered, not %d"):format(#c:manifest(), count))
 end
 
+function cases.barrier_too_short(c, writer)
+  flush_in_isolation(c, writer)
+  writer:restart{ config = { replication_catchup_barrier_timeout_ms = 1 } }
+  expect_registered(c, 0)
+  writer:restart{ config = { replication_catchup_barrier_timeout_ms = 30000 } }
+  expect_registered(c, 2)
+end
+
 function cases.stop_keeps_journal(c, writer)
   flush_in_isolation(c, writer)
   writer:stop{ grace = "1m" }
