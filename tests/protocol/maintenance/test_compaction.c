@@ -177,6 +177,7 @@ static void carry_out(const struct rp_compaction_action *action, int error)
 {
     uint64_t ticket = action->ticket;
     switch (action->kind) {
+    case RP_COMPACTION_DO_POLL:
     case RP_COMPACTION_DO_REMOVE_SOURCE: ck_abort_msg("no job of these tests is staged");
     case RP_COMPACTION_DO_PROPOSE:
         tell_batch(action->command);
