@@ -8,7 +8,10 @@
  * does not remember deletions. So a retry can register a file again that was deleted meanwhile, as it does in Arc.
  *
  * Arc's rewrites take a new path and bypass the outbox. Here they keep their path and use the outbox, each in a batch
- * of its own, because the manifest refuses the whole batch of a stale rewrite. */
+ * of its own, because the manifest refuses the whole batch of a stale rewrite.
+ *
+ * Not modelled: Arc does not send a deleted file again while a staged job has it as an input. Arc does not sync the
+ * journal if an attempt outlasts the stop, so there a power loss after such a stop can lose entries. */
 #include "protocol/base/list.h"
 #include "protocol/node/flush/node_flush_internal.h"
 #include "protocol/node/propose/node_barrier.h"
