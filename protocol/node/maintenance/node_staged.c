@@ -3,7 +3,7 @@
  * Every node with replication fetches a staged output, apart from its pulls. It keeps the copy under the staged name,
  * which queries do not read, and reports that it holds it. At the commit it renames the copy, and queries skip the
  * inputs from then on. The commit waits for one holder only. A node that has begun a fetch, even one that failed, keeps
- * the inputs for up to 5 s. Any other node deletes them at once. Queries then miss their rows until the output is pulled.
+ * the inputs for up to 5 s. Any other node deletes them at once. Queries miss their rows until it has the output.
  *
  * A failed fetch is repeated every 30 s, and when another output is staged. The leader's first fetch usually fails,
  * because it applies the command before the compactor does.

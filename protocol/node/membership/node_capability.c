@@ -9,8 +9,8 @@
  * - A refused node is not removed. If it is still a member of consensus, it applies the commands that it knows.
  *
  * Not modelled: Arc also waits for members of consensus that have no record. It adds a member before the record, whereas
- * node_admit.c adds the record first. Arc also refuses the switch if an older node has joined since it was proposed. In both
- * cases the model shuts out an older node that Arc would wait for. */
+ * node_admit.c adds the record first. Arc also refuses the switch if an older node has joined since it was proposed.
+ * In both cases the model shuts out an older node that Arc would wait for. */
 #include "protocol/node/membership/node_membership_internal.h"
 
 #define ENABLE_INTERVAL_NS (10 * RP_NS_PER_S)

@@ -162,6 +162,7 @@ function cases.staged_name_is_reserved(c)
 end
 
 -- The rename fails, so only the staged copy has the rows once the inputs are removed. Queries miss them meanwhile.
+-- With Raft, the fault would delay the next barrier, after which the rename is repeated.
 function cases.staged_copy_has_the_rows(c)
   local writer = c:node("writer-1")
   c:go(function() c:compact{ inputs = 3 } end)
@@ -180,7 +181,7 @@ return {
     local is_alone = params.case == "single_node" or params.case == "staged_copy_has_the_rows"
     local has_compactor = params.case:find("^holder_") or params.case == "compactor_gone"
     return { writers = 1, readers = is_alone and 0 or 2, compactors = has_compactor and 1 or 0,
-      release = "arc-27.01" }
+      consensus = params.case == "staged_copy_has_the_rows" and "ideal" or nil, release = "arc-27.01" }
   end,
   closing = "short",
   expect = function(params)
