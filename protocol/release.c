@@ -305,8 +305,9 @@ static const struct rp_known_defect ARC_27_01_DEFECTS[] = {
     {"cancel-stops-work", "5.1, 13.4: a cancellation does not end a transfer to a peer, and pulls continue during a "
                           "stop until the last flush is registered",
      "internal/storage/local.go, ReadToAt, ignores its context; coordinator.go, Stop"},
-    {"transfer-budget", "7.4: after wrong checksums from all peers, the file is downloaded once more than needed",
-     "filereplication/puller.go, markStaleKept and takeStaleKept"},
+    {"transfer-budget", "7.4: after wrong checksums from all peers, or a replayed change of its content, an intact "
+                        "file is downloaded again",
+     "filereplication/puller.go, markStaleKept, takeStaleKept and enqueueRefresh"},
     {"no-leaks", STAYS, "coordinator.go, Stop, does not wait for handleFetchFile"},
     {"manifest-clean", STAYS, "raft/fsm.go, applyRegisterFileStruct"},
     {"mac-binds-all", STAYS, "security/auth.go, computeFetchHMACRaw, and coordinator.go, handleLeaveNotify"},
