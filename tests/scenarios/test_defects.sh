@@ -52,7 +52,7 @@ last-flush-not-registered 26.09.2 scenario-check
 unregistered-after-restart 26.09.4 nothing-forgotten
 last-flush-stays-behind 26.09.4 last-copy
 compaction-not-atomic 26.09.4 rows-stay
-compaction-not-atomic arc-27.01 rows-stay
+compaction-not-atomic 27.01.1 rows-stay
 ready-before-catch-up 26.09.4 scenario-check
 no-primary-handover 27.01.1 scenario-check
 no-leadership-transfer 26.09.4 liveness
@@ -73,7 +73,7 @@ pre-vote-unanswered 27.01.1 liveness
 empty-volume-votes 26.09.4 consensus-safe
 file-not-in-journal 27.01.1 nothing-forgotten
 END
-cut -d ' ' -f 1 rows.txt | cmp -s - names.txt || fail "the rows are not those of: $(cat names.txt)"
+cut -d ' ' -f 1 rows.txt | uniq | cmp -s - names.txt || fail "the rows are not those of: $(cat names.txt)"
 
 all=$(sed 's/.*/"&",/' names.txt | tr -d '\n')
 while read -r name version property; do
