@@ -158,6 +158,7 @@ static int declare(struct script *script, const struct script_options *options,
     outcome->scenario = declaration.head.name;
     outcome->params_json = declaration.head.params_json;
     free(declaration.head.about);
+    free(declaration.head.source);
     outcome->expect = declaration.expect;
     if (options->is_no_loss) {
         sim_expect_limit(&outcome->expect, &(struct sim_limit){SIM_MEASURE_LOST, 0, "0"});

@@ -91,7 +91,8 @@ has check.xml "$notice" "the JUnit file of a check"
 run check old.yaml --only upgrade "$@" --to old.yaml --to-release 27.01.1
 has out.txt "$notice" "an upgrade that keeps the images"
 has out.txt 'one-way' "an upgrade that keeps the images"
-run check old.yaml --only upgrade "$@" --to - --to-release 27.01.1 <old.yaml
+cp old.yaml same.yaml
+run check old.yaml --only upgrade "$@" --to - --to-release 27.01.1 <same.yaml
 expect 2 'must then be files' "the same from standard input"
 sed 's/arc:26\.09\.4/arc:latest/' old.yaml >latest.yaml
 run check old.yaml --only upgrade "$@" --to latest.yaml --to-release 27.01.1 --markdown

@@ -7,7 +7,6 @@ local list = require "sim.base.lua.list"
 local native = require "sim.preflight.model.native"
 local operations = require "sim.preflight.runs.operations"
 local patch = require "sim.preflight.model.patch"
-local releases = require "sim.base.lua.releases"
 local rollout = require "sim.preflight.runs.rollout"
 local scenario = require "sim.preflight.runs.scenario"
 local steps = require "sim.import.manifest.steps"
@@ -18,7 +17,6 @@ local order = {}
 ---@field verdict "safe"|"needs_order"|"unsafe"|"unknown"
 ---@field restarted preflight.Workload[] of the fixed model, writers last
 ---@field held preflight.Workload[] the StatefulSets among them whose pods the user is to replace one at a time
----@field hashes? boolean new pods hash all their files, and a query gate stays closed until they have
 ---@field pauses_writes? boolean
 ---@field harm? preflight.Symptom the gravest failure of a normal rollout that is special to these manifests
 ---@field remaining? preflight.Symptom likewise for the most careful order, if that is unsafe too
@@ -34,7 +32,6 @@ local IMMUTABLE_FIELDS =
   { "serviceName", "selector", "podManagementPolicy", "volumeClaimTemplates" }
 
 local PAUSE_WRITES = "op.clients:stop()\nc:sleep(60)\n"
-local IS_ANSWERING = ' and (node.role == "compactor" or not node:query().gated)'
 local REPLACE_PODS = [[
 for _, name in ipairs(%s) do
   for ordinal = 0, sets[name]:status().replicas - 1 do
@@ -44,7 +41,7 @@ for _, name in ipairs(%s) do
     local function is_replaced()
       local node = sets[name]:pod(ordinal)
       return node and sets[name]:status().updatedReplicas > ordinal and node:pod().ready
-        and node:holds_all()%s
+        and node:holds_all()
     end
     repeat c:sleep(5) until is_replaced() or c:now() > deadline
     c:wait(is_replaced, 0, "a new pod of " .. name .. " does not get all files")
@@ -70,12 +67,6 @@ local function starts_empty(old, new)
   return not (old.volume.kind:find("Claim") or old.volume.kind == "hostPath")
     or old.volume.kind ~= new.volume.kind or old.volume.name ~= new.volume.name
     or old.volume.directory ~= new.volume.directory
-end
-
---- Returns true if the first start with the fixed manifests hashes all files, because the release changes.
-local function hashes_files(context, fixed)
-  return releases.by_name[fixed.release].hashes_unknown_copies
-    and not releases.by_name[context.model.release].hashes_unknown_copies
 end
 
 --- Returns the fixed model without the changes that the operation "upgrade" refuses. The user recreates the controller
@@ -120,8 +111,7 @@ local function plan_rollout(context, fixed, held, pauses_writes)
     local load = context.load
     draft.steps = (pauses_writes and PAUSE_WRITES or "") .. draft.steps .. "\n"
       .. REPLACE_PODS:format(steps.list(names),
-        4 * load.data_bytes // math.min(load.disk_bytes_per_s, load.network_bytes_per_s),
-        hashes_files(context, fixed) and IS_ANSWERING or "")
+        4 * load.data_bytes // math.min(load.disk_bytes_per_s, load.network_bytes_per_s))
   end
   operation.opening = not names[1] and "In a normal rollout of the fixes"
     or "With one pod at a time" .. (pauses_writes and " and no writes" or "")
@@ -175,10 +165,10 @@ local function run_control(context, fixed, file_count)
   return operation.draft and run(context, operation, file_count) or {}
 end
 
-local function count_files(context, restarted, hashes)
+local function count_files(context, restarted)
   local load, count = context.load, FILES_MIN
   for _, workload in ipairs(restarted) do
-    if hashes or starts_empty(old_workload(context, workload), workload) then
+    if starts_empty(old_workload(context, workload), workload) then
       local bytes_per_s = math.min(load.disk_bytes_per_s, load.network_bytes_per_s)
       count = math.max(count, REFILL_S * bytes_per_s // load.file_bytes)
     end
@@ -200,8 +190,7 @@ function order.find(context, fixed, known)
   if not restarted[1] then return nil end
   list.sort_by(restarted, function(workload) return workload.role == "writer" and 1 or 0 end)
   local found = { verdict = "unknown", restarted = restarted, held = {}, seed_count = SEED_COUNT,
-    hashes = hashes_files(context, fixed) }
-  found.file_count = count_files(context, restarted, found.hashes)
+    file_count = count_files(context, restarted) }
   local function try(held, pauses_writes)
     local planned, operation = plan_rollout(context, fixed, held, pauses_writes)
     if not planned then return nil, operation end

@@ -23,7 +23,8 @@
 #define SEED_COUNT_MAX 200
 #define ITEM_COUNT_MAX 400
 
-#define INGEST "Ingest is not the protocol under test; sim.clients.random tries it."
+#define PREVIEW "Only a preview uses it, so it is drawn only with --set release."
+#define INGEST  "Ingest is not the protocol under test; sim.clients.random tries it."
 
 /* The calls, faults and keys that the generator does not draw. Keys that no scenario may set need no row. */
 static const struct {
@@ -44,6 +45,14 @@ static const struct {
     {"wal.enabled", INGEST},
     {"wal.sync_mode", INGEST},
     {"auth.enabled", INGEST},
+    {"wal.ack_mode", INGEST},
+    {"ingest_fence_after_ms", INGEST},
+    {"write_forward_timeout_ms", INGEST},
+    {"raft_pre_vote", PREVIEW},
+    {"stale_local_sweep", PREVIEW},
+    {"stale_local_sweep_max_fraction", PREVIEW},
+    {"failover_enabled", PREVIEW},
+    {"failover_cooldown", PREVIEW},
     {"coordinator_addr", "Simulated pods have fixed ports."},
     {"raft_bind_addr", "Simulated pods have fixed ports."},
     {"raft_data_dir", "A simulated volume has no folders."},
