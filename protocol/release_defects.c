@@ -267,7 +267,7 @@ static const struct rp_defect DEFECTS[] = {
      "reference-cut-off-voter-returns", "no_leader", .fix_traits = use_pre_vote},
     {"pre-vote-unanswered",
      "a voter cannot be elected with the vote of an older release, so one old and one new voter may elect nobody",
-     "reference-pre-vote-unanswered", "no_leader no_writer stuck", .fix_traits = ask_older_voters},
+     "reference-pre-vote-unanswered", "no_leader stuck", .fix_traits = ask_older_voters},
     {"empty-volume-votes",
      "a voter that returns on an empty volume votes at once, and can elect a leader that lacks registered files",
      "reference-empty-volume-votes", "lost unregistered stuck no_leader", .fix_traits = identify_voters_by_log},

@@ -123,7 +123,8 @@ function answer.brief_finding(finding, number)
   local text = finding.part == "release" and names[1] and table.concat(names, ", ")
     or finding.fix and not finding.is_accepted and finding.fix.text
     or finding.kind == "cannot_start" and finding.cause
-    and (finding.workload and finding.workload .. ": " or "") .. first_sentence(finding.cause.text)
+    and (finding.operation == "upgrade" and "With --to, " or "")
+      .. (finding.workload and finding.workload .. ": " or "") .. first_sentence(finding.cause.text)
     or first_sentence(finding.sentence)
   return ("%d. %s"):format(number, text)
 end

@@ -70,7 +70,8 @@ function upgrade.one_way(check)
   if summary.release_change ~= "one_way" then return nil end
   local stop, switch = summary.last_stop, summary.switch
   return ("Do not count on a roll-back to %s once the last old pod stops%s. From then on, the \z
-    cluster can lock old pods out for good%s. Take a backup first."):format(check.release_title,
+    cluster can lock old pods out for good%s. Take a backup first."):format(
+    summary.old_release_title,
     stop and (" (%s, %d s into the rollout)"):format(stop.last_pod, stop.last_stop_s // 1) or "",
     switch and (", and did so %d s into the rollout"):format(switch.staging_s // 1)
       or summary.late_switch and ", and did so when the new pods restarted" or "")
@@ -121,7 +122,7 @@ local function describe_pause(check)
   local pause, operation = check.upgrade.pause, find_operation(check, "upgrade-pause")
   if not pause or pause.paused_runs < operation.runs then return nil end
   local runs = counted(operation.runs, "run")
-  return ("To keep the way back open, set spec.updateStrategy.rollingUpdate.partition to 1 in the \z
+  return ("To postpone the switch, set spec.updateStrategy.rollingUpdate.partition to 1 in the \z
     new StatefulSet %s, which keeps one old pod. Do not let that pod be deleted or evicted: %s")
     :format(pause.workload, operation.locked_out_runs > 0
       and ("after the other pods had restarted too, that locked it out in %d of %s.")
@@ -135,8 +136,16 @@ end
 function upgrade.summary(check)
   local plain = find_operation(check, "upgrade")
   if not plain or plain.verdict == "error" or plain.locked_out_runs > 0 then return nil end
-  return ("%s Users notice %s."):format(describe_duration(check.upgrade, plain),
-    describe_effects(plain))
+  local summary = check.upgrade
+  local texts = { describe_duration(summary, plain),
+    ("Users notice %s."):format(describe_effects(plain)) }
+  texts[#texts + 1] = summary.hashing_s and ("Each new pod first hashes all its files, which \z
+    takes %s with this --data and --disk."):format(seconds(summary.hashing_s))
+  texts[#texts + 1] = summary.held_back[1] and ("The simulation also replaces the pods that a \z
+    partition or OnDelete holds back in %s."):format(table.concat(summary.held_back, ", "))
+  texts[#texts + 1] = summary.is_partial and "Some pods keep an older release. Upgrading them \z
+    will be one-way, so check that step too." or nil
+  return table.concat(texts, " ")
 end
 
 --- Returns the rows of the section about a one-way upgrade. There are none for any other.

@@ -6,6 +6,7 @@ local native = require "sim.preflight.model.native"
 local patch = require "sim.preflight.model.patch"
 local release_change = require "sim.preflight.runs.release_change"
 local releases = require "sim.base.lua.releases"
+local scenario = require "sim.preflight.runs.scenario"
 local steps = require "sim.import.manifest.steps"
 
 local upgrade = {}
@@ -106,6 +107,13 @@ local function list_cautions(context)
   return codes
 end
 
+--- Returns the workloads whose release has staged compaction, and those whose release lacks it.
+local function split_by_staging(model)
+  local function stages(workload) return releases.by_name[workload.release].stages_compaction end
+  return list.filter(model.workloads, stages),
+    list.filter(model.workloads, function(workload) return not stages(workload) end)
+end
+
 --- Returns the member `upgrade` of `check --json`, or nil without --to. It rests on the runs at full size.
 ---@param context preflight.Context
 ---@param outcomes preflight.Outcome[]
@@ -117,7 +125,16 @@ function upgrade.summarize(context, outcomes)
   local staged, late = runs_with(plain, "staging_s"), find_outcome(outcomes, "rollback-late")
   local restarts = list.filter(late and runs_with(late, "staging_s") or {},
     function(run) return run.staging_s > (run.soaked_s or math.huge) end)
+  local _, old = split_by_staging(context.model)
+  local upgraded, remaining = split_by_staging(context.target)
+  local load = context.load
   return {
+    old_release_title = change == "one_way" and (old[1] or context.model).release_title or nil,
+    is_partial = upgraded[1] ~= nil and remaining[1] ~= nil and change ~= "locked_out",
+    hashing_s = scenario.starts_hashing(context) and load.data_bytes / load.disk_bytes_per_s or nil,
+    held_back = list.map(context.target.workloads, function(workload)
+      return (workload.is_on_delete or workload.partition > 0) and workload.name
+    end),
     release_change = change, rolled_out_runs = #rolled_out,
     rollout_s = rolled_out[1] and rolled_out[#rolled_out].rolled_out_s,
     whole_s = not patch.find(plain.symptoms, "kind", "stuck") and plain.takes_s or nil,

@@ -62,7 +62,7 @@ expect 1 "" "the scenario of the roll-back"
 # shellcheck disable=SC2086 # a list of options
 check 0 old-single.yaml --to new-single.yaml --only upgrade $lenient --markdown
 has text.txt '**One-way:**' '**Preview:**' 'Not simulated'
-lacks text.txt 'To keep the way back open' # No run has tested that.
+lacks text.txt 'To postpone the switch' # No run has tested that.
 
 # ---- Under an old leader, the switch waits for the next restart; an old pod keeps it off until it leaves ----
 
@@ -95,15 +95,30 @@ lacks text.txt 'Arc 26.09.4 or Arc 27.01.1'
 
 # Nor the reverse: only the new release hashes all files, which takes a minute on this disk.
 data=600MiB
-check 1 old-single.yaml --to new-single.yaml --only upgrade --disk 10MB/s --file-size 2MiB
+for name in old new; do sed 's/replicas: [0-9]*/replicas: 1/' $name.yaml >$name-alone.yaml; done
+check 1 old-alone.yaml --to new-alone.yaml --only upgrade --disk 10MB/s --file-size 2MiB --at-most no_reader=0s
 holds 'upgrade["whole_s"] > upgrade["rollout_s"] + 30'
-has text.txt 'has caught up only after' 'first-start-hashes-all (Arc 27.01.1)' '--set release=arc-27.01'
-
-# A query gate is the remedy for missing files, but stays closed during the hashing, so its rollout needs that data.
-for name in old new; do sed '/QUERY_GATE/d' $name-single.yaml >$name-ungated.yaml; done
-check 1 old-ungated.yaml --to new-ungated.yaml --only upgrade --disk 10MB/s --file-size 2MiB
-has text.txt 'and 300 files' 'Also wait until it answers queries'
+has text.txt 'has caught up only after' 'first-start-hashes-all (Arc 27.01.1)' '--set release=arc-27.01' \
+    'hashes all its files, which takes 6'
+# The manifests can keep the query gates of two readers from closing together. No command patches the old pods.
+check 1 old-single.yaml --to new-single.yaml --only upgrade --disk 10MB/s --file-size 2MiB
+has text.txt 'Set minReadySeconds: 108 in arc-reader' 'Add them there instead of patching the live cluster'
+lacks text.txt 'kubectl patch'
+# The experiments keep the two releases apart if only --to-release names the new one.
+check 1 old-single.yaml --to old-single.yaml --to-release 27.01.1 --only upgrade --disk 10MB/s --file-size 2MiB
+has text.txt 'Set minReadySeconds: 108 in arc-reader'
 data=100MiB
+
+# ---- An upgrade in two steps ----
+
+sed '0,/:27\.01\.1/s//:26.09.4/' new.yaml >half.yaml
+# shellcheck disable=SC2086 # a list of options
+check 0 old.yaml --to half.yaml --only upgrade $lenient
+has text.txt 'Upgrading them will be one-way'
+sed 's/^  replicas: 3/&\n  updateStrategy: {rollingUpdate: {partition: 1}}/' new.yaml >held.yaml
+# shellcheck disable=SC2086
+check 0 half.yaml --to held.yaml --only upgrade $lenient
+has text.txt 'a roll-back to Arc 26.09.4 once' 'a partition or OnDelete holds back in arc-writer'
 
 # ---- Without a change of the release, and with an older baseline ----
 

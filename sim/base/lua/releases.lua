@@ -87,6 +87,15 @@ function releases.previews(...)
   return previews
 end
 
+--- Returns true if a node hashes all its files when it changes from one release to the other.
+---@param old string
+---@param new string
+---@return boolean
+function releases.starts_hashing(old, new)
+  return releases.by_name[new].hashes_unknown_copies
+    and not releases.by_name[old].hashes_unknown_copies
+end
+
 --- Formats a set of releases, as in "phase2, arc and later Arc models". A release that only inherits changes no text.
 ---@param rows { release: string }[]
 ---@return string

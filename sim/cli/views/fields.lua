@@ -213,8 +213,9 @@ placement: `nodes` are `{name, zone, pods}`, with several pods only if they are 
 warnings, assumed, ignored: notes from reading the manifests; a warning for each `small.error`
 try_fixes: the command that prints the manifests with all patches
 rollout: if the fixes restart pods: `{verdict, text, evidence, reproduce, steps}`. `verdict` is
-  `safe`, `needs_order`, `unsafe` or `unknown`; each step is `{text, commands}`
-upgrade: with `--to`: `{release_change, rollout_s, rolled_out_runs, whole_s}` and the next three
+  `safe`, `needs_order`, `unsafe` or `unknown`, as always with `--to`; each step is
+  `{text, commands}`
+upgrade: with `--to`: `{release_change, rollout_s, rolled_out_runs, whole_s}` and the next four
   rows, from the runs at full size. `release_change` is `none`, `reversible`, `one_way`, or
   `locked_out` for a downgrade that the cluster refuses. Kubernetes completes the slowest rollout
   after `rollout_s`, and all pods have caught up after `whole_s`
@@ -222,6 +223,9 @@ last_stop, switch, late_switch: the run of `upgrade` that stopped its last old p
   turned staged compaction on first; the run of `rollback-late` that did so when pods restarted.
   Each is `{seed, last_pod, last_stop_s, last_start_s, staging_s}`, in seconds since the manifests
   were applied. `switch_runs` and `late_switch_runs` count such runs
+old_release_title, is_partial, hashing_s, held_back: the release that a one-way upgrade locks out;
+  whether some pods keep such a release; the time in which a new pod hashes its files; the
+  workloads with a partition or OnDelete, whose pods were replaced nevertheless
 pause: `{workload, paused_runs}`: the runs in which one old pod kept staged compaction off
 cautions: what Arc's release notes add: `failed_flush`, `wal_stream`, `pre_vote`, `release_notes`
 post_renderer: if Helm manages a changed object: `{text, files}`

@@ -218,7 +218,8 @@ local function describe_commands(context, fix, differences, plan, is_held, prepa
     for _, command in ipairs(found.release and found.apply and preparing or {}) do
       add_unique(commands, command)
     end
-    for _, command in ipairs(found.apply or { has_command(found, is_held)
+    -- With --to, a patch of the live object would fix the old manifests, which is not what was simulated.
+    for _, command in ipairs(found.apply or { not context.target and has_command(found, is_held)
       and kubectl_command(context, found, is_held[key]) or nil }) do
       add_unique(commands, command)
     end
@@ -258,13 +259,15 @@ function delivery.prepare(context, findings)
   end
   if not fixes[1] then return {} end
 
-  local plan, is_held = order.find(context, fixed, known_failures(findings)), {}
+  local plan = not context.target and order.find(context, fixed, known_failures(findings)) or nil
+  local is_held = {}
   for _, workload in ipairs(plan and plan.held or {}) do
     is_held[difference.key(fixed.objects[workload.object].value)] = true
   end
   local files = list.map(patches, function(file) return { name = file.name, text = file.text } end)
   files[#files + 1] = patches[1] and { name = kustomize.NAME, text = kustomize.script(patches) }
   context.delivery = { has_patches = patches[1] ~= nil,
+    rollout = context.target and wording.UPGRADE_ROLLOUT,
     post_renderer = add_post_renderers(context, differences, is_held, files) }
   local commands = {}
   for _, fix in ipairs(fixes) do

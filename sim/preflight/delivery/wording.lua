@@ -58,12 +58,17 @@ local function list_steps(plan, actions)
   add(actions.has_manual, "Make the changes that have no patch.")
   add(plan.held[1], ("Delete one pod at a time, from ordinal 0 upwards, in this order: %s. After \z
     each, wait until the new pod is ready and has all files. Being ready does not show that, so \z
-    compare its data directory with that of another pod.%s"):format(names(plan.held),
-    plan.hashes and " Also wait until it answers queries, since it first hashes all files." or ""))
+    compare its data directory with that of another pod."):format(names(plan.held)))
   add(actions.resume[1], "Restore the update strategy.", actions.resume)
   add(plan.pauses_writes, "Resume the writes.")
   return steps
 end
+
+--- The member `rollout` of a report with --to. The experiments have simulated the fixes as a part of the upgrade.
+wording.UPGRADE_ROLLOUT = { verdict = "unknown", steps = {},
+  text = "The fixes are for the new manifests, and were tested as a part of the upgrade. Add them \z
+    there instead of patching the live cluster.",
+  evidence = "Then check the upgrade again, which simulates their rollout at full size." }
 
 --- Returns the member `rollout` of the report.
 ---@param plan preflight.Order
@@ -81,7 +86,6 @@ function wording.rollout(plan, actions)
     and (" %s Any later restart can do that too."):format(plan.usual.sentence) or ""
   rollout.evidence = ("The rollout was simulated with %s and %s."):format(
     words.counted(plan.seed_count, "seed"), words.counted(plan.file_count, "file"))
-    .. (plan.hashes and " With more data, the first start hashes files for longer." or "")
   if plan.verdict == "safe" then
     rollout.text = restart .. (plan.usual and ", which needs no special order." .. usual
       or ". That rollout passed in the simulation.")

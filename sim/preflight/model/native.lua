@@ -81,6 +81,7 @@ local releases = require "sim.base.lua.releases"
 ---@field container_index integer its index in `containers`, from 1
 ---@field image string
 ---@field release string
+---@field release_title string such as "Arc 26.09.4"
 ---@field exact_release string for scenarios: a version of Arc if its rules of ingest differ from those of `release`
 ---@field write_routes? preflight.Route[] if no workload has any, all writers get writes
 ---@field query_routes? preflight.Route[] likewise for queries
@@ -169,6 +170,7 @@ function native.complete_model(document)
   model.pod_count = model.counts.writers + model.counts.readers + model.counts.compactors
   for _, workload in ipairs(model.workloads) do
     local title = release_title(workload)
+    workload.release_title = title
     if not titles[title] then titles[title], titles[#titles + 1] = true, title end
     model.is_arc = model.is_arc or workload.release ~= "current"
   end

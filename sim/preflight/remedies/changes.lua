@@ -104,6 +104,7 @@ tuning(3, "pull-workers", "incomplete", settings.tune("REPLICATION_PULL_WORKERS"
   "Pods of @ download too few files in parallel (%d)."))
 tuning(3, "longer-grace-period", "lost unregistered no_leader", pods.grace(45))
 tuning(3, "pre-stop", "lost unregistered", pods.pre_stop)
+row(3, "await-hashing", "no_reader", pods.await_hashing)
 tuning(3, "min-ready", "lost unregistered no_reader no_writer no_leader", pods.min_ready,
   { operations = ROLLOUTS })
 row(4, "pod-management", "unregistered stuck no_reader no_leader", controllers.parallel)
@@ -134,6 +135,7 @@ changes.SETTINGS = {
   ["node-pin"] = "choice of Nodes", ["zone-pin"] = "choice of zones",
   ["pre-stop"] = "preStop", ["pod-management"] = "podManagementPolicy",
   ["min-ready"] = "minReadySeconds", ["stateful-set"] = "the kind of controller",
+  ["await-hashing"] = "minReadySeconds",
   ["readers"] = "number of readers", ["voters"] = "number of voters",
   ["writers"] = "number of writers", ["pre-vote"] = "pre-vote", ["no-pre-vote"] = "pre-vote",
   ["write-ahead-log"] = "write-ahead log", ["shutdown-timeout"] = "server.shutdown_timeout",

@@ -117,14 +117,36 @@ function pods.pre_stop(site)
       { terminationGracePeriodSeconds = grace_s(site) + 15 }) }
 end
 
-function pods.min_ready(site)
-  if site.workload.replicas < 2 or (site.spec.minReadySeconds or 0) >= MIN_READY_S then return end
+local function propose_min_ready(site, seconds, cause)
+  if site.workload.replicas < 2 or (site.spec.minReadySeconds or 0) >= seconds then return end
   -- The deadline must exceed minReadySeconds.
   local deadline_s = site.workload.kind == "Deployment"
-    and MIN_READY_S + (site.spec.progressDeadlineSeconds or 600) or nil
-  return { cause = "A rollout of @ replaces the next pod before the previous one has caught up.",
-    at = "spec.minReadySeconds", text = ("Set minReadySeconds: %d in @."):format(MIN_READY_S),
-    spec = { minReadySeconds = MIN_READY_S, progressDeadlineSeconds = deadline_s } }
+    and seconds + (site.spec.progressDeadlineSeconds or 600) or nil
+  return { cause = cause, at = "spec.minReadySeconds",
+    text = ("Set minReadySeconds: %d in @."):format(seconds),
+    spec = { minReadySeconds = seconds, progressDeadlineSeconds = deadline_s } }
+end
+
+function pods.min_ready(site)
+  return propose_min_ready(site, MIN_READY_S,
+    "A rollout of @ replaces the next pod before the previous one has caught up.")
+end
+
+--- The query gate stays closed while a new pod hashes its files, but /ready does not wait for that. The pod shares its
+--- disk with the ingest, so it gets a quarter more than the time for reading its data.
+function pods.await_hashing(site)
+  local _, old = patch.find((site.old_model or {}).workloads, "name", site.workload.name)
+  if not (old and releases.starts_hashing(old.release, site.workload.release)
+    and edit.is_on(site, "QUERY_GATE_ON_CATCHUP")) then
+    return nil
+  end
+  local proposal = propose_min_ready(site,
+    5 * site.load.data_bytes // (4 * site.load.disk_bytes_per_s) + MIN_READY_S,
+    "New pods of @ refuse queries until they have hashed their files, but the rollout goes on.")
+  if proposal then
+    proposal.caution = "The time follows from --data and --disk. Lower it again after the upgrade."
+  end
+  return proposal
 end
 
 return pods

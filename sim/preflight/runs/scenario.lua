@@ -81,6 +81,20 @@ local function setup_text(model, draft)
   return table.concat(lines, "\n")
 end
 
+--- Returns true if the pods of some workload hash all their files in the change to the manifests of --to.
+---@param context preflight.Context
+---@return boolean
+function scenario.starts_hashing(context)
+  for _, new in ipairs((context.target or {}).workloads or {}) do
+    for _, old in ipairs(context.model.workloads) do
+      if old.name == new.name and releases.starts_hashing(old.release, new.release) then
+        return true
+      end
+    end
+  end
+  return false
+end
+
 --- Returns the longest time that the replacement of one pod may take.
 ---@param context preflight.Context
 ---@param is_upgrade? boolean the pod may start with the release of --to for the first time
@@ -89,11 +103,10 @@ function scenario.replacement_s(context, is_upgrade)
   local longest_s = 0
   -- A node that verifies its files reads them at each start, on a disk that it may share with the ingest.
   local verify_s = 2 * context.load.data_bytes // context.load.disk_bytes_per_s
+  local hashes_once = is_upgrade and scenario.starts_hashing(context)
   for _, model in ipairs({ context.model, context.target }) do
     for _, workload in ipairs(model.workloads) do
       local facts = releases.by_name[workload.release]
-      local hashes_once = is_upgrade and facts.hashes_unknown_copies
-        and not releases.by_name[context.model.release].hashes_unknown_copies
       local start_s = (facts.verifies_files or hashes_once) and verify_s or 0
       longest_s = math.max(longest_s, workload.replacement_s + start_s)
     end
