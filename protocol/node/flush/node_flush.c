@@ -464,8 +464,11 @@ static struct node_flush *new_flush(struct rp_node *node, struct rp_flush_reques
 {
     const struct rp_file_record *parent = NULL;
     struct rp_view read = rp_view_make(NULL, 0);
-    if (request->is_update && rp_manifest_checks_rewrites(node->manifest)) {
-        const struct rp_file_entry *entry = rp_manifest_file(node->manifest, request->path);
+    const struct rp_file_entry *entry =
+        request->is_update ? rp_manifest_file(node->manifest, request->path) : NULL;
+    /* If the base is not listed, Arc 27.01 catches up before it decides whether to compare it. */
+    const bool may_be_behind = entry == NULL && node->flushes->outbox != NULL;
+    if (request->is_update && (rp_manifest_checks_rewrites(node->manifest) || may_be_behind)) {
         parent = node_registrar_pending(node, request->path);
         read = request->read_sha256.length_bytes != 0 || entry == NULL ? request->read_sha256
                                                                        : entry->sha256;

@@ -145,6 +145,20 @@ function cases.stale_rewrite_is_refused(c, writer) rewrite_too_late(c, writer, f
 
 function cases.journal_keeps_base_of_rewrite(c, writer) rewrite_too_late(c, writer, true) end
 
+-- The restarted writer has not replayed its log, so its manifest shows neither the file nor staged compaction.
+function cases.rewrite_before_log_replay(c, writer)
+  local leader = c:node("writer-1")
+  local path = leader:flush{ files = 1 }[1]
+  c:settle("1m")
+  c.net:isolate(writer)
+  writer:kill{ host = false }
+  writer:start{}
+  c:sleep("2s")
+  writer:rewrite(path)
+  leader:propose{ type = "DeleteFile", path = path }
+  expect_registered(c, 0)
+end
+
 function cases.slow_rewrite_keeps_newer_version(c, writer)
   local leader = c:node("writer-1")
   local path = leader:flush{ bytes = "1KiB" }[1]
