@@ -127,18 +127,47 @@ struct setup {
     rp_time_ns fill_ns; /* and then, until they have what the cluster begins with */
 };
 
-/* Runs a rehearsal in steps of a second, until the cluster is up and, if there is a `fill`, has its files. Returns false if
- * that does not happen. */
-static bool rehearse_until_done(struct sim_run *run, struct sim_world *world,
-                                const struct sim_fill *fill, char note_out[160])
+/* Runs one second of a rehearsal. Returns false if its time is over. */
+static bool step_rehearsal(const struct sim_run *run, struct sim_world *world)
 {
-    while (sim_run_now(world->run) < SETUP_MAX_NS && !run->is_interrupted) {
-        (void)sim_run_for(world->run, RP_NS_PER_S);
-        if (fill == NULL ? sim_world_has_come_up(world, note_out) : sim_fill_is_over(fill, true)) {
+    if (sim_run_now(world->run) >= SETUP_MAX_NS || run->is_interrupted) {
+        return false;
+    }
+    (void)sim_run_for(world->run, RP_NS_PER_S);
+    return true;
+}
+
+static bool rehearse_start(const struct sim_run *run, struct sim_world *world, char note_out[160])
+{
+    while (step_rehearsal(run, world)) {
+        if (sim_world_has_come_up(world, note_out)) {
             return true;
         }
     }
     return false;
+}
+
+/* Returns the time at which all nodes have the files and are idle. Periodic rescans can keep them busy for ever, and
+ * then the time at which they had the files counts. Returns RP_TIME_NEVER if they do not get the files. */
+static rp_time_ns rehearse_fill(const struct sim_run *run, struct sim_world *world,
+                                const struct sim_fill *fill)
+{
+    rp_time_ns complete_ns = RP_TIME_NEVER;
+    while (step_rehearsal(run, world)) {
+        if (sim_fill_is_over(fill, true)) {
+            return sim_run_now(world->run);
+        }
+        if (complete_ns == RP_TIME_NEVER && sim_fill_is_over(fill, false)) {
+            complete_ns = sim_run_now(world->run);
+        }
+    }
+    return complete_ns;
+}
+
+static int report_missing_files(char note_out[160])
+{
+    (void)snprintf(note_out, 160, "cluster.files: not every node had them when set-up ended");
+    return RP_ERR_TIMEOUT;
 }
 
 /* Lets the cluster of `run` come up in a run of its own, and lengthens the set-up accordingly. The files are added at the
@@ -152,18 +181,20 @@ static int rehearse(struct sim_run *run, struct setup *length, char note_out[160
     int error = sim_world_make_nodes(world, note_out);
     if (error == 0) {
         sim_world_boot_all(world);
-        error = rehearse_until_done(run, world, NULL, note_out) ? 0 : RP_ERR_TIMEOUT;
+        error = rehearse_start(run, world, note_out) ? 0 : RP_ERR_TIMEOUT;
     }
     const rp_time_ns up_ns = sim_run_now(world->run) + SETUP_SPARE_NS;
     length->up_ns = up_ns > length->up_ns ? up_ns : length->up_ns;
     if (error == 0 && world->spec.cluster.file_count > 0) {
         (void)run_until(world->run, length->up_ns);
         error = sim_fill_begin(world, &fill, note_out);
-        if (error == 0 && !rehearse_until_done(run, world, fill, note_out)) {
-            error = RP_ERR_TIMEOUT;
+        const rp_time_ns end_ns = error == 0 ? rehearse_fill(run, world, fill) : RP_TIME_NEVER;
+        if (end_ns != RP_TIME_NEVER) {
+            const rp_time_ns fill_ns = end_ns - length->up_ns;
+            length->fill_ns = fill_ns + fill_ns / 4 + SETUP_SPARE_NS;
+        } else if (error == 0) {
+            error = report_missing_files(note_out);
         }
-        const rp_time_ns fill_ns = sim_run_now(world->run) - length->up_ns;
-        length->fill_ns = fill_ns + fill_ns / 4 + SETUP_SPARE_NS;
     }
     run->rehearsal = NULL;
     sim_world_free(world);
@@ -180,11 +211,7 @@ static int fill(struct sim_run *run, char note_out[160])
     if (!run_until(run, run->zero_ns)) {
         return RP_ERR_CANCELLED;
     }
-    if (!sim_fill_is_over(fill, false)) {
-        (void)snprintf(note_out, 160, "cluster.files: not every node had them when set-up ended");
-        return RP_ERR_TIMEOUT;
-    }
-    return 0;
+    return sim_fill_is_over(fill, false) ? 0 : report_missing_files(note_out);
 }
 
 /* Clocks are set so that they show the same at time 0 of every run. So its length has to be known before
