@@ -328,11 +328,14 @@ static const struct rp_known_defect ARC_27_01_DEFECTS[] = {
      "internal/reconciliation/sweep_manifest.go, sweepOrphanManifest; reconciler.go, Reconcile; diff.go, computeDiff"},
     {"crash-durable", FIXED, "every file and its folder are synced (internal/storage/local_durable.go, syncDir)"},
     {"keeps-majority", STAYS, "coordinator.go, Stop"},
-    {"stops-in-time", "13.4: a stop may flush for half of shutdown_timeout, and delete files for 10 s",
-     "cmd/arc/main.go, SetCloseBudget; coordinator.go, stopDeleteWorkers"},
+    {"stops-in-time", "13.4: a stop may flush for half of shutdown_timeout, wait 10 s for a leader to commit a merge, "
+                      "and delete files for 10 s",
+     "cmd/arc/main.go, SetCloseBudget; internal/compaction/watcher.go, loop; watcher_staged.go, applyStaged; "
+     "coordinator.go, stopDeleteWorkers"},
     {"no-vain-election", FIXED, "a voter asks for pre-votes before each election (hashicorp/raft 1.7.3, runCandidate)"},
-    {"registers-all", "2, 5.3: a writer that was removed, or shares its name, cannot register the files in its journal",
-     "registration_outbox.go, run; coordinator.go, handleLeaveNotify and discoveryShouldRun"},
+    {"registers-all", "2, 5.3: a writer cannot register the files in its journal if it was removed, shares its name or "
+                      "has no leader, or if no barrier passes within replication_catchup_barrier_timeout_ms",
+     "registration_outbox.go, run; coordinator.go, handleLeaveNotify, discoveryShouldRun and SyncManifest"},
     {"nothing-forgotten", "2: only files in the journal are registered, and a crash can lose its newest records; 12.1: "
                           "the removal of a deleted file also removes an unregistered file of the same path",
      "registration_outbox.go, RegisterFile and NewRegistrationOutbox; coordinator.go, unlinkOne"},
@@ -356,9 +359,10 @@ static const struct rp_known_defect ARC_27_01_DEFECTS[] = {
     {"converges", "7.3: a file that was damaged in place counts as present; 5.1: an empty file is never served; 7.6: "
                   "a slow download resumes only at a rescan, and never beside an older copy; 10.4: without catch-up "
                   "nothing is retried; 15.4: an old and a new voter may elect nobody; 5.3, 16: a displaced node, or "
-                  "a refused older one, has no leader",
-     "stale_local.go, observeListed; coordinator.go, handleFetchFile, startFilePullerLocked and discoveryShouldRun; "
-     "filereplication/puller.go, tryResumeFromPartial; hashicorp/raft 1.7.3, preElectSelf"},
+                  "a refused older one, has no leader; 2, 12.2: registrations and merges repeat a barrier whose "
+                  "timeout is too short",
+     "stale_local.go, observeListed; coordinator.go, handleFetchFile, startFilePullerLocked, discoveryShouldRun and "
+     "SyncManifest; filereplication/puller.go, tryResumeFromPartial; hashicorp/raft 1.7.3, preElectSelf"},
     {"stays-complete", "7.3: a file that was damaged in place counts as present; 5.1: an empty file is never served; "
                        "10.4: without catch-up nothing is retried",
      "stale_local.go, observeListed; coordinator.go, handleFetchFile and startFilePullerLocked"},
