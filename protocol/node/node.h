@@ -242,6 +242,7 @@ struct rp_node_inspection {
     bool is_rescan_due;           /* one comes in any case, and finds what nobody told the node */
     size_t connection_count;      /* both directions */
     size_t serve_count;           /* fetches that it answers, each with a limit */
+    size_t forwarded_count;       /* commands that it is committing for other nodes */
     size_t request_count;         /* store and consensus calls in flight */
     size_t kept_count;            /* beginnings of missing files, staged for their next pull */
     size_t peer_count;

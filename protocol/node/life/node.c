@@ -386,6 +386,7 @@ void rp_node_inspect(struct rp_node *node, struct rp_node_inspection *inspection
     inspection_out->is_rescan_due = rp_puller_is_rescan_due(node_puller(node));
     inspection_out->connection_count = node->links.count;
     inspection_out->serve_count = node_serve_count(node);
+    inspection_out->forwarded_count = node_forwarded_count(node);
     inspection_out->request_count = node->call_count;
     inspection_out->kept_count = node_partial_count(node);
     inspection_out->peer_count = rp_peers_count(node->peers);

@@ -39,6 +39,8 @@ static void on_forwarded_done(void *owner, int error)
 {
     struct forwarded_call *call = owner;
     struct rp_node *node = call->node;
+    RP_ASSERT(node->proposals->forwarded_count > 0);
+    node->proposals->forwarded_count -= 1;
     node_disarm(node, &call->timer);
     answer_session(call, error);
     rp_release(node->ports.alloc, call);
@@ -70,7 +72,13 @@ static int begin_call(struct node_forwarded *session, uint64_t ticket, struct rp
     }
     node_arm_after(node, &call->timer, RP_PROPOSE_TIMEOUT_NS);
     session->call = call;
+    node->proposals->forwarded_count += 1;
     return 0;
+}
+
+size_t node_forwarded_count(const struct rp_node *node)
+{
+    return node->proposals->forwarded_count;
 }
 
 static void propose_for(struct node_forwarded *session, uint64_t ticket, struct rp_view command)

@@ -17,6 +17,8 @@ void node_commits_leader_changed(struct rp_node *node);
 
 /* Marks forwarding connections from earlier leader terms as outdated (forward_server.h). Safe inside event handlers. */
 void node_forwarded_leader_changed(struct rp_node *node);
+/* Returns the number of commands that this node is committing for other nodes. */
+size_t node_forwarded_count(const struct rp_node *node);
 /* Serves a connection that forwards commands, and closes it when done. `rest` holds the bytes after the first frame. */
 void node_forwarded_begin(struct node_inbound *inbound, struct rp_view payload,
                           struct rp_view rest);

@@ -7,6 +7,7 @@
 #include "protocol/registration/forward_client.h"
 
 struct node_proposals {
+    size_t forwarded_count; /* commits in progress for other nodes */
     /* node_propose.c */
     struct node_pending_proposal *pending; /* owned, newest first */
     /* The search for concluded proposals starts here, because no newer one is concluded. NULL if none is. */

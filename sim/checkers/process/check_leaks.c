@@ -147,8 +147,8 @@ static void on_idle(struct check_pod *pod, struct check_idle *idle)
     check_leaked_staging_files(pod, "rest/staging",
                                kept_count < idle->missing_count ? kept_count : idle->missing_count);
     check_staging_hidden(pod);
-    /* An idle node may be serving its peers, with one store call for each fetch. */
-    if (inspection->request_count > inspection->serve_count) {
+    /* An idle node may be serving its peers, with one call for each fetch or forwarded command. */
+    if (inspection->request_count > inspection->serve_count + inspection->forwarded_count) {
         check_violate(pod, SIM_PROP_NO_LEAKS, "rest/requests",
                       "%zu requests are in flight on an idle node", inspection->request_count);
     }

@@ -71,6 +71,8 @@ static const struct story_row rows[] = {
     {"outbox", "case=stale_rewrite_is_refused", "merge-is-current", false},
     {"outbox", "case=stale_rewrite_is_refused", "scenario-check", false},
     {"outbox", "case=journal_keeps_base_of_rewrite", "scenario-check", false},
+    {"outbox", "case=rewrite_before_log_replay", "merge-is-current", false},
+    {"outbox", "case=rewrite_before_log_replay", "scenario-check", false},
     {"outbox", "case=slow_rewrite_keeps_newer_version", "scenario-check", false},
     {"outbox", "case=rewrite_awaits_registration", "scenario-check", false},
     {"outbox", "case=listed_file_counts_as_registered", "registers-all", false},
@@ -78,6 +80,11 @@ static const struct story_row rows[] = {
     {"staged_compaction", "case=staged_name_is_reserved", "scenario-check", false},
     {"staged_compaction", "case=staged_copy_has_the_rows", "rows-stay", true},
     {"staged_compaction", "case=staged_copy_has_the_rows", "last-copy", false},
+    /* behaviour.md 2: a barrier that always times out prevents registration, but leaks nothing on the leader. */
+    {"endless_barriers", "release=arc-27.01", "registers-all", true},
+    {"endless_barriers", "release=arc-27.01", "no-leaks", false},
+    /* Set-up ends although periodic rescans never pause. */
+    {"endless_rescans", "release=arc-27.01", "scenario-check", false},
     /* behaviour.md 15.2: more than five nodes vote. */
     {"seven_writers", "release=arc", "scenario-check", false},
     {"seven_writers", "release=arc-26.09", "scenario-check", false},
