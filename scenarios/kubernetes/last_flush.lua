@@ -7,6 +7,7 @@
 --
 -- Verdicts, with seeds 1 to 20:
 --   current    passes
+--   arc-27.01  violates scenario-check; may violate last-copy: writes are refused while the primary is replaced
 --   arc-26.09  violates last-copy, scenario-check; may violate registers-all: readers miss the last files for minutes
 --   arc        violates registers-all, nothing-forgotten: the last files are never registered
 --   phase3     violates registers-all, nothing-forgotten: likewise
