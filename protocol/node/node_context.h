@@ -101,6 +101,8 @@ struct rp_node {
     void (*pull_again)(struct rp_node *node, const struct rp_file_entry *entry);
     /* Pulls: the local copy may be of an earlier version of this entry (RP_DEDUP_SUCCESSOR only). */
     void (*refresh)(struct rp_node *node, const struct rp_file_entry *entry);
+    /* Like `refresh`, for a path that was deleted and is listed again. The copy is kept if its hash is right. */
+    void (*verify_relisted)(struct rp_node *node, const struct rp_file_entry *entry);
     /* Pulls the manifest's version, unless it is here, is being pulled, or a flush is about to replace it. */
     void (*pull_if_missing)(struct rp_node *node, struct rp_view path);
     /* Pulls: ends the pull of a stand-in whose copy is about to be removed. */

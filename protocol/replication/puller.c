@@ -73,12 +73,13 @@ void rp_puller_list_remove(struct job *job)
 /* ---- Jobs ------------------------------------------------------------------------------------- */
 
 static struct job *job_new(struct rp_puller *puller, const struct rp_file_entry *entry,
-                           bool is_suspect)
+                           enum rp_announce_source source, bool is_suspect)
 {
     struct job *job = rp_allocate_zeroed(puller->alloc, sizeof *job);
     if (job != NULL) {
         job->entry = rp_file_entry_retain(entry);
         job->worker = RP_PULL_NO_WORKER;
+        job->source = source;
         job->is_suspect = is_suspect;
     }
     return job;
@@ -421,17 +422,18 @@ static void take_place(struct rp_puller *puller, struct job *old, struct job *fr
 }
 
 static enum rp_announce_result replace(struct rp_puller *puller, struct job *job,
-                                       const struct rp_file_entry *entry, bool is_suspect,
+                                       const struct rp_file_entry *entry,
+                                       enum rp_announce_source source, bool is_suspect,
                                        rp_time_ns now_ns)
 {
     const struct job *latest = job->successor != NULL ? job->successor : job;
-    struct job *fresh = job_new(puller, entry, is_suspect || latest->is_suspect);
+    struct job *fresh = job_new(puller, entry, source, is_suspect || latest->is_suspect);
     if (fresh == NULL) {
         rp_puller_deleted(puller, entry->path,
                           now_ns); /* The older version is obsolete all the same. */
         return drop(puller, now_ns);
     }
-    fresh->hashes_copy = latest->hashes_copy && !is_suspect;
+    fresh->suspicion = is_suspect ? RP_SUSPECT_REPLACE : latest->suspicion;
     struct worker *worker = worker_of(puller, job);
     if (worker == NULL) {
         int error = rp_table_put(&puller->in_flight, entry->path, fresh, NULL);
@@ -464,7 +466,8 @@ static bool make_room(struct rp_puller *puller, rp_time_ns now_ns)
 }
 
 static enum rp_announce_result enqueue(struct rp_puller *puller, const struct rp_file_entry *entry,
-                                       bool is_suspect, rp_time_ns now_ns)
+                                       enum rp_announce_source source, bool is_suspect,
+                                       rp_time_ns now_ns)
 {
     const bool has_backlog = now_ns < puller->backlog.end_ns;
     const size_t depth =
@@ -473,7 +476,7 @@ static enum rp_announce_result enqueue(struct rp_puller *puller, const struct rp
         puller->has_refused = true;
         return drop(puller, now_ns);
     }
-    struct job *job = job_new(puller, entry, is_suspect);
+    struct job *job = job_new(puller, entry, source, is_suspect);
     if (job == NULL) {
         return drop(puller, now_ns);
     }
@@ -534,12 +537,12 @@ static enum rp_announce_result announce(struct rp_puller *puller, const struct r
                           ? NULL
                           : rp_table_get(&puller->in_flight, entry->path);
     if (job == NULL) {
-        return enqueue(puller, entry, is_suspect, now_ns);
+        return enqueue(puller, entry, source, is_suspect, now_ns);
     }
     if (puller->traits->dedup == RP_DEDUP_SUCCESSOR
             ? is_successor(job, entry, is_suspect)
             : rp_puller_is_versioned(puller) && !is_served(puller, job, entry)) {
-        return replace(puller, job, entry, is_suspect, now_ns);
+        return replace(puller, job, entry, source, is_suspect, now_ns);
     }
     puller->counters.skipped_dup += 1;
     return RP_ANNOUNCE_DUPLICATE;
@@ -552,6 +555,15 @@ enum rp_announce_result rp_puller_announce(struct rp_puller *puller,
     return announce(puller, entry, source, false, now_ns);
 }
 
+static void set_suspicion(struct rp_puller *puller, struct rp_view path,
+                          enum rp_suspicion suspicion)
+{
+    struct job *job = rp_table_get(&puller->in_flight, path);
+    if (job != NULL) {
+        (job->successor != NULL ? job->successor : job)->suspicion = suspicion;
+    }
+}
+
 enum rp_announce_result rp_puller_announce_suspect(struct rp_puller *puller,
                                                    const struct rp_file_entry *entry,
                                                    enum rp_announce_source source,
@@ -559,11 +571,15 @@ enum rp_announce_result rp_puller_announce_suspect(struct rp_puller *puller,
 {
     RP_ASSERT(puller->traits->dedup == RP_DEDUP_SUCCESSOR);
     const enum rp_announce_result result = announce(puller, entry, source, true, now_ns);
-    struct job *job = rp_table_get(&puller->in_flight, entry->path);
-    if (job != NULL && (source == RP_ANNOUNCE_WALK || source == RP_ANNOUNCE_RESCAN)) {
-        (job->successor != NULL ? job->successor : job)->hashes_copy = true;
+    if (source == RP_ANNOUNCE_WALK || source == RP_ANNOUNCE_RESCAN) {
+        set_suspicion(puller, entry->path, RP_SUSPECT_LOOK_UP);
     }
     return result;
+}
+
+void rp_puller_verify_first(struct rp_puller *puller, struct rp_view path)
+{
+    set_suspicion(puller, path, RP_SUSPECT_VERIFY);
 }
 
 void rp_puller_deleted(struct rp_puller *puller, struct rp_view path, rp_time_ns now_ns)

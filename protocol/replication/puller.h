@@ -78,12 +78,21 @@ enum rp_announce_result rp_puller_announce(struct rp_puller *puller,
                                            const struct rp_file_entry *entry,
                                            enum rp_announce_source source, rp_time_ns now_ns);
 
+/* How a suspect copy of the right size is judged. */
+enum rp_suspicion {
+    RP_SUSPECT_REPLACE, /* It counts as absent. */
+    RP_SUSPECT_LOOK_UP, /* The journal decides, or else a hash. An unreadable copy fails the pull. */
+    RP_SUSPECT_VERIFY   /* It is hashed. An unreadable copy counts as absent. */
+};
+
 /* Like rp_puller_announce, for a file whose local copy must not be judged by its size alone (RP_DEDUP_SUCCESSOR).
  * A walk or a rescan has the copy hashed. Any other source forces a download. */
 enum rp_announce_result rp_puller_announce_suspect(struct rp_puller *puller,
                                                    const struct rp_file_entry *entry,
                                                    enum rp_announce_source source,
                                                    rp_time_ns now_ns);
+/* Makes the latest pull of this path, which was just announced as suspect, verify the copy before it downloads. */
+void rp_puller_verify_first(struct rp_puller *puller, struct rp_view path);
 
 /* Instead of an announcement, when the version is known to be here: counted as a duplicate. */
 void rp_puller_skip(struct rp_puller *puller);
@@ -138,7 +147,8 @@ struct rp_pull_action {
     const struct rp_file_entry *entry; /* borrowed until the next rp_puller_next */
     uint32_t attempt;                  /* 1.. ; DO_END: attempts begun, 0 for none */
     bool is_suspect;                   /* DO_CHECK: see rp_puller_announce_suspect */
-    bool is_forced;                    /* DO_CHECK: the suspect copy counts as absent */
+    enum rp_suspicion suspicion;       /* DO_CHECK: valid if `is_suspect` */
+    enum rp_announce_source source;    /* DO_CHECK, DO_END */
     /* DO_FETCH: */
     struct rp_pull_candidate candidate; /* borrowed until this worker's answer */
     enum rp_resume resume; /* behaviour.md 7.6: with what this try may go on; NEVER: begin at 0 */

@@ -22,7 +22,8 @@ struct job {
     bool has_sunk;     /* bytes of it may wait at its worker */
     rp_time_ns due_ns; /* of the next attempt, in a pause or behind a backlog */
     enum rp_pull_outcome outcome;
-    bool hashes_copy; /* a walk has found the copy suspect */
+    enum rp_announce_source source;
+    enum rp_suspicion suspicion; /* valid if `is_suspect` */
 };
 
 struct job_list {

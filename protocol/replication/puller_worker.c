@@ -286,6 +286,7 @@ static void give_end(struct rp_puller *puller, struct rp_pull_action *action)
     action->entry = puller->lent = rp_file_entry_retain(job->entry);
     action->attempt = job->attempt;
     action->outcome = job->outcome;
+    action->source = job->source;
     rp_puller_job_free(puller, job);
 }
 
@@ -320,7 +321,8 @@ static void give_state(struct rp_puller *puller, struct worker *worker,
     worker->has_action = false;
     action->kind = KINDS[worker->state];
     action->is_suspect = worker->job->is_suspect;
-    action->is_forced = worker->job->is_suspect && !worker->job->hashes_copy;
+    action->suspicion = worker->job->suspicion;
+    action->source = worker->job->source;
     if (worker->state == WORKER_FETCHING) {
         action->candidate = worker->candidates[worker->candidate_index];
         action->resume = resume_of(puller, worker);

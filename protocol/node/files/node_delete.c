@@ -436,7 +436,7 @@ static void remove_next(struct delete_worker *worker)
     struct node_deletes *deletes = node->deletes;
     while (is_listed(node) && worker->batch != NULL &&
            rp_manifest_file(node->manifest, worker->batch->entry->path) != NULL) {
-        node->refresh(node, rp_manifest_file(node->manifest, worker->batch->entry->path));
+        node->verify_relisted(node, rp_manifest_file(node->manifest, worker->batch->entry->path));
         drop_first(node, &worker->batch);
     }
     struct queued_delete *item = deletes->queue;

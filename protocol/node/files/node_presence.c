@@ -432,8 +432,11 @@ static void on_stated(void *owner, int error)
         verdict = RP_PRESENCE_PRESENT;
     }
     if (verdict == RP_PRESENCE_PRESENT && check->is_suspect) {
-        const enum node_copy_verdict known =
-            check->is_forced ? NODE_COPY_STALE : node_copies_observe(check->node, check->entry);
+        const enum node_copy_verdict known = check->suspicion == RP_SUSPECT_REPLACE
+                                                 ? NODE_COPY_STALE
+                                             : check->suspicion == RP_SUSPECT_VERIFY
+                                                 ? NODE_COPY_UNKNOWN
+                                                 : node_copies_observe(check->node, check->entry);
         verdict = known == NODE_COPY_UNKNOWN ? RP_PRESENCE_HASH_NEEDED
                   : known == NODE_COPY_STALE ? RP_PRESENCE_ABSENT
                                              : verdict;
@@ -494,9 +497,10 @@ void node_check_again(struct node_check *check, const struct rp_file_entry *entr
     begin(check, entry, true, false);
 }
 
-void node_check_suspect(struct node_check *check, const struct rp_file_entry *entry, bool is_forced)
+void node_check_suspect(struct node_check *check, const struct rp_file_entry *entry,
+                        enum rp_suspicion suspicion)
 {
-    check->is_forced = is_forced;
+    check->suspicion = suspicion;
     begin(check, entry, false, true);
 }
 

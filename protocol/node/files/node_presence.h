@@ -6,6 +6,7 @@
 #include "protocol/manifest/command.h"
 #include "protocol/node/node_call.h"
 #include "protocol/ports.h"
+#include "protocol/replication/puller.h"
 
 /* How far the check of all files has got that each start makes. */
 extern const struct node_part NODE_PROGRESS_PART;
@@ -24,13 +25,13 @@ struct node_check {
     struct rp_store_stat stat;         /* of any version; valid after `done`, too */
     rp_store_handle reader;
     uint64_t offset_bytes;
-    bool is_part;    /* the part file is looked at */
-    bool is_again;   /* hashes the file even if it was hashed before */
-    bool is_suspect; /* see node_check_suspect */
-    bool is_forced;  /* valid if `is_suspect` */
-    bool is_waiting; /* until it is known what an earlier life has checked */
-    bool was_held;   /* the file counted as present when the check began */
-    bool is_overdue; /* the call in flight has passed its deadline */
+    bool is_part;                /* the part file is looked at */
+    bool is_again;               /* hashes the file even if it was hashed before */
+    bool is_suspect;             /* see node_check_suspect */
+    enum rp_suspicion suspicion; /* valid if `is_suspect` */
+    bool is_waiting;             /* until it is known what an earlier life has checked */
+    bool was_held;               /* the file counted as present when the check began */
+    bool is_overdue;             /* the call in flight has passed its deadline */
     bool is_cancelled;
     bool has_wrong_size; /* and the file is not known to be another version */
     bool has_failed;     /* the store failed, so nothing is known */
@@ -45,14 +46,14 @@ void node_check_init(struct node_check *check, struct rp_node *node,
 void node_check_begin(struct node_check *check, const struct rp_file_entry *entry);
 /* For the scrub: hashes the file even if it was hashed before. */
 void node_check_again(struct node_check *check, const struct rp_file_entry *entry);
-/* Judges a copy of the right size by the journal (node_copies.h), and hashes it if the journal lacks its checksum.
- * If `is_forced`, any copy counts as absent. */
+/* Does not trust a copy of the right size, and judges it as `suspicion` says. The journal is in node_copies.h. */
 void node_check_suspect(struct node_check *check, const struct rp_file_entry *entry,
-                        bool is_forced);
-/* Returns true after `done` if a suspect copy exists but could not be hashed. */
+                        enum rp_suspicion suspicion);
+/* Returns true after `done` if a copy that a walk suspects exists but could not be hashed. */
 static inline bool node_check_is_unreadable(const struct node_check *check)
 {
-    return check->is_suspect && check->has_failed && check->stat.is_present;
+    return check->is_suspect && check->suspicion == RP_SUSPECT_LOOK_UP && check->has_failed &&
+           check->stat.is_present;
 }
 /* `done` comes soon, with false. */
 void node_check_cancel(struct node_check *check);

@@ -32,24 +32,35 @@ static bool is_unusable(const struct rp_node *node, const struct rp_file_entry *
            rp_path_storable(entry->path) != RP_PATH_OK;
 }
 
-/* RP_DEDUP_SUCCESSOR: if the manifest has a newer version than this one, announces it and returns true. */
-static bool turn_to_newer(struct rp_node *node, const struct rp_file_entry *entry)
+/* RP_DEDUP_SUCCESSOR: if the manifest has a newer version than this one, returns true. The newer version inherits
+ * the source: a pull that the log has caused skips the node's own files, and a download is forced only after a walk
+ * or if the copy is suspect. */
+static bool turn_to_newer(struct rp_node *node, const struct rp_pull_action *action,
+                          bool is_suspect)
 {
+    const struct rp_file_entry *entry = action->entry;
     const struct rp_file_entry *listed = node->traits->dedup == RP_DEDUP_SUCCESSOR
                                              ? rp_manifest_file(node->manifest, entry->path)
                                              : NULL;
     if (listed == NULL || listed->lsn < entry->lsn || rp_file_entry_same_content(listed, entry)) {
         return false;
     }
-    node_pull_announce(node, listed, RP_ANNOUNCE_SCRUB);
+    const bool is_walk = action->source == RP_ANNOUNCE_WALK;
+    const bool is_skipped = !is_walk && action->source != RP_ANNOUNCE_RESCAN &&
+                            rp_view_equal(listed->origin_node_id, node_id(node));
+    const bool is_forced = (is_suspect || is_walk) && !is_skipped;
+    node_pull_announce(node, listed, is_forced ? RP_ANNOUNCE_SCRUB : RP_ANNOUNCE_APPLIED);
+    if (is_forced && action->kind == RP_PULL_DO_CHECK && action->suspicion != RP_SUSPECT_REPLACE) {
+        rp_puller_verify_first(node->pulls->puller, listed->path);
+    }
     return true;
 }
 
 static void begin_check(struct node_worker *worker, const struct rp_pull_action *action)
 {
     struct rp_node *node = worker->node;
-    bool is_obsolete =
-        node_try_is_unlisted(node, action->entry) || turn_to_newer(node, action->entry);
+    bool is_obsolete = node_try_is_unlisted(node, action->entry) ||
+                       turn_to_newer(node, action, action->is_suspect);
     if (is_obsolete || is_unusable(node, action->entry)) {
         rp_puller_settled(node->pulls->puller, worker->index,
                           is_obsolete ? RP_PULL_OBSOLETE : RP_PULL_FAILED, node_now(node));
@@ -58,7 +69,7 @@ static void begin_check(struct node_worker *worker, const struct rp_pull_action 
     worker->state = NODE_WORKER_CHECKING;
     worker->entry = rp_file_entry_retain(action->entry);
     if (action->is_suspect) {
-        node_check_suspect(&worker->check, worker->entry, action->is_forced);
+        node_check_suspect(&worker->check, worker->entry, action->suspicion);
     } else {
         node_check_begin(&worker->check, worker->entry);
     }
@@ -363,7 +374,7 @@ static void end_pull(struct rp_node *node, struct node_worker *worker,
     node_see_entry(node, RP_SEE_PULL_END, entry, (uint64_t)action->outcome, action->attempt, 0);
     bool is_replaced = action->outcome == RP_PULL_OBSOLETE && is_pulled(node, entry->path);
     if (action->outcome == RP_PULL_PULLED || action->outcome == RP_PULL_FAILED) {
-        (void)turn_to_newer(node, entry);
+        (void)turn_to_newer(node, action, true);
     }
     /* A successor inherits the duty to open the query gate. */
     if (node->traits->dedup != RP_DEDUP_SUCCESSOR || !is_pulled(node, entry->path)) {
@@ -530,12 +541,25 @@ static void pull_again(struct rp_node *node, const struct rp_file_entry *entry)
     node_kick(node);
 }
 
+static bool may_refresh(const struct rp_node *node, const struct rp_file_entry *entry)
+{
+    return node->traits->dedup == RP_DEDUP_SUCCESSOR && !node->is_stopping &&
+           !rp_view_equal(entry->origin_node_id, node_id(node));
+}
+
 /* Pulls a path whose content has changed in the manifest, even if the local copy has the new size. */
 static void refresh(struct rp_node *node, const struct rp_file_entry *entry)
 {
-    if (node->traits->dedup == RP_DEDUP_SUCCESSOR && !node->is_stopping &&
-        !rp_view_equal(entry->origin_node_id, node_id(node))) {
+    if (may_refresh(node, entry)) {
         pull_again(node, entry);
+    }
+}
+
+static void verify_relisted(struct rp_node *node, const struct rp_file_entry *entry)
+{
+    if (may_refresh(node, entry)) {
+        pull_again(node, entry);
+        rp_puller_verify_first(node->pulls->puller, entry->path);
     }
 }
 
@@ -619,6 +643,7 @@ static int init_part(struct rp_node *node, void *state)
     node->file_facts[NODE_FILE_IS_ARRIVING] = is_arriving;
     node->pull_again = pull_again;
     node->refresh = refresh;
+    node->verify_relisted = verify_relisted;
     node->pull_if_missing = pull_if_missing;
     node->drop_pull = drop_pull;
     node->drop_partials = node_partial_make_room;

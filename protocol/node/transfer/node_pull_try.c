@@ -199,6 +199,16 @@ bool node_try_is_unlisted(const struct rp_node *node, const struct rp_file_entry
            rp_manifest_file(node->manifest, entry->path) == NULL;
 }
 
+/* The download has succeeded, so a time-out during the removal must not send the pull to another peer. The models of
+ * releases before 27.01 let it, and their fingerprints include that. */
+static void on_unlisted_removed(void *owner, int error)
+{
+    struct node_worker *worker = owner;
+    worker->is_cancelled =
+        worker->is_cancelled && worker->node->traits->dedup != RP_DEDUP_SUCCESSOR;
+    on_removed(worker, error);
+}
+
 static void on_published(void *owner, int error)
 {
     struct node_worker *worker = owner;
@@ -213,7 +223,7 @@ static void on_published(void *owner, int error)
     worker->is_cancelled = false; /* too late: the file is published */
     if (node_try_is_unlisted(node, worker->entry) && !node->is_dead) {
         worker->verdict = RP_TRY_OBSOLETE;
-        node_file_remove(&worker->call, on_removed, worker->entry->path, "deleted");
+        node_file_remove(&worker->call, on_unlisted_removed, worker->entry->path, "deleted");
     } else {
         answer(worker, RP_TRY_OK);
     }
