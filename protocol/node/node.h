@@ -262,6 +262,7 @@ struct rp_node_tally {
     size_t request_count;    /* store and consensus calls in flight */
     size_t kept_count;       /* partial downloads, of RP_KEPT_COUNT_MAX */
     size_t freeing_count;    /* partial downloads that are being removed */
+    bool is_fetching_staged; /* a staged output of a merge is being downloaded or moved */
 };
 /* False: a standalone node keeps none. */
 bool rp_node_tally(const struct rp_node *node, struct rp_node_tally *tally_out);

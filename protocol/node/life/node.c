@@ -407,6 +407,7 @@ bool rp_node_tally(const struct rp_node *node, struct rp_node_tally *tally_out)
         .request_count = node->call_count,
         .kept_count = node_partial_count(node),
         .freeing_count = node->freeing_count,
+        .is_fetching_staged = !node_staged_is_idle(node),
     };
     return true;
 }

@@ -33,13 +33,15 @@ static void check_connection_counts(struct check_pod *pod, const struct rp_node_
         pod->process.is_stopped ? census.exchange_count + census.silent_count : SIZE_MAX);
 }
 
-/* Between store calls, a file is open only for a transfer, for a pull, or as a kept partial download. */
+/* Between store calls, a file is open only for a transfer, for a pull, for the download of a staged output, or as a
+ * kept partial download. */
 static void check_open_file_counts(struct check_pod *pod, const struct rp_node_tally *tally)
 {
     const struct sim_store *store = sim_pod_store(pod->pod);
     check_count_in_range(pod, "count/freeing", "partial files being removed", tally->freeing_count,
                          0, tally->request_count);
-    if (tally->request_count == 0 && tally->serve_count == 0 && pod->process.active_count == 0) {
+    if (tally->request_count == 0 && tally->serve_count == 0 && pod->process.active_count == 0 &&
+        !tally->is_fetching_staged) {
         size_t open_count = sim_store_handle_count(store);
         check_count_in_range(pod, "count/files", "open files", tally->kept_count, open_count,
                              open_count);
