@@ -55,7 +55,7 @@ local function make_orphan(c, state, node, path)
     end
   elseif (choice == 3 or choice == 4) and c:delete(path).status == "ok" then
     c:sleep("1s")
-    unless_refused({ "no space left" }, node.put, node, path, 100)
+    unless_refused({ "no space left", "cannot store a file of this name" }, node.put, node, path, 100)
   elseif choice == 5 then
     path = c.rng:pick{ HOUR, "stray/" } .. "orphan-" .. c.rng:int(1, 1000000) .. ".parquet"
     unless_refused({ "no space left" }, node.put, node, path, 100)

@@ -499,7 +499,9 @@ static int node_put(lua_State *lua)
     struct rp_view path = script_take_path(lua, 2, "n:put");
     struct sim_range size = script_take_body_range(lua, 3, "n:put: bytes");
     int error = sim_pod_put(script_self(lua), path, script_draw(lua, 3, size, false));
-    return error == 0 ? 0 : luaL_error(lua, "n:put: %s", rp_strerror(error));
+    const char *cause =
+        error == RP_ERR_INVALID ? ": the disk cannot store a file of this name" : "";
+    return error == 0 ? 0 : luaL_error(lua, "n:put: %s%s", rp_strerror(error), cause);
 }
 
 static const struct script_option event_options[] = {
