@@ -305,9 +305,10 @@ static const struct rp_known_defect ARC_27_01_DEFECTS[] = {
     {"cancel-stops-work", "5.1, 13.4: a cancellation does not end a transfer to a peer, and pulls continue during a "
                           "stop until the last flush is registered",
      "internal/storage/local.go, ReadToAt, ignores its context; coordinator.go, Stop"},
-    {"transfer-budget", "7.4: after wrong checksums from all peers, or a replayed change of its content, an intact "
-                        "file is downloaded again",
-     "filereplication/puller.go, markStaleKept, takeStaleKept and enqueueRefresh"},
+    {"transfer-budget", "7.4: an intact file is downloaded again after wrong checksums from all peers, when a start "
+                        "replays a change of its content, and when a newer version overtakes a download",
+     "filereplication/puller.go, markStaleKept, EnqueueContentChanged and processEntryOnce; coordinator.go, "
+     "startFilePullerLocked"},
     {"no-leaks", STAYS, "coordinator.go, Stop, does not wait for handleFetchFile"},
     {"manifest-clean", STAYS, "raft/fsm.go, applyRegisterFileStruct"},
     {"mac-binds-all", STAYS, "security/auth.go, computeFetchHMACRaw, and coordinator.go, handleLeaveNotify"},
@@ -326,7 +327,11 @@ static const struct rp_known_defect ARC_27_01_DEFECTS[] = {
                                "a request overrides the dry run; ages follow the wall clock; a run continues after an "
                                "incomplete listing or a postponed manifest sweep",
      "internal/reconciliation/sweep_manifest.go, sweepOrphanManifest; reconciler.go, Reconcile; diff.go, computeDiff"},
-    {"crash-durable", FIXED, "every file and its folder are synced (internal/storage/local_durable.go, syncDir)"},
+    {"crash-durable", "7.2: files are synced, but if a node's own file is damaged or lost while the node is down, and "
+                      "catch-up does not list it yet, only a later rescan can notice",
+     "coordinator.go, runCatchUpOnce; filereplication/puller.go, enqueueRequest"},
+    {"becomes-ready", "5.3, 10.2: a displaced node has no leader, so it never learns that a file which it failed to "
+                      "download was deleted", "coordinator.go, discoveryShouldRun; filereplication/puller.go, FullyCaughtUp"},
     {"keeps-majority", STAYS, "coordinator.go, Stop"},
     {"stops-in-time", "13.4: a stop may flush for half of shutdown_timeout, wait 10 s for a leader to commit a merge, "
                       "and delete files for 10 s",

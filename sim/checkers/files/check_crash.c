@@ -38,11 +38,13 @@ static void on_published(struct check_pod *pod, struct rp_view path, struct rp_v
 static void check_synced(struct check_pod *pod, struct rp_view path)
 {
     struct syncs *syncs = pod->process_state[CHECK_CRASH];
+    const enum rp_release release = sim_pod_release(pod->pod);
     const uint8_t count = check_marks_get(pod, &syncs->untold, path);
     check_reached(pod, SIM_PROP_CRASH_DURABLE);
     if (count > 0) {
         check_marks_set(pod, &syncs->untold, path, (uint8_t)(count - 1));
-    } else if (rp_release_defect(sim_pod_release(pod->pod), "crash-durable") == NULL) {
+    } else if (rp_release_traits(release)->file_sync == RP_FILES_SYNCED ||
+               rp_release_defect(release, "crash-durable") == NULL) {
         check_violate(pod, SIM_PROP_CRASH_DURABLE, "published/not-durable",
                       "%.*s is reported as stored but would not survive a power loss",
                       CHECK_TEXT(path));
