@@ -192,8 +192,9 @@ foreach(case replayed_rows_are_registered interrupted_flush_is_repeated reader_g
     set_tests_properties(sim.outbox.${case} PROPERTIES LABELS sim)
 endforeach()
 
-replisim_assign_shares()
 # The open connections violate no-leaks in Arc, so the scenario accepts that property.
 add_test(NAME sim.stop_during_a_staged_download
     COMMAND replisim run ${CMAKE_CURRENT_SOURCE_DIR}/stories/stop_during_a_staged_download.lua --json)
 set_tests_properties(sim.stop_during_a_staged_download PROPERTIES LABELS sim FAIL_REGULAR_EXPRESSION "count/files")
+
+replisim_assign_shares()
