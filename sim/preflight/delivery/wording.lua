@@ -68,7 +68,7 @@ end
 wording.UPGRADE_ROLLOUT = { verdict = "unknown", steps = {},
   text = "The fixes are for the new manifests, and were tested as a part of the upgrade. Add them \z
     there instead of patching the live cluster.",
-  evidence = "Then check the upgrade again, which simulates their rollout at full size." }
+  evidence = "To simulate their rollout at full size, check the upgrade to the fixed manifests." }
 
 --- Returns the member `rollout` of the report.
 ---@param plan preflight.Order

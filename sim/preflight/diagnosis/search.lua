@@ -279,6 +279,23 @@ local function weigh(state, kept, harm, goals)
   return false
 end
 
+--- Widens the pool by remedies that prevent the harm, as a volume claim keeps a query gate from closing for a whole
+--- refill. Returns the new pool, its smallest subset and the goals. Returns nil if the harm stays, or if the wider pool
+--- no longer removes a symptom that `kept` removes.
+local function guard_against(state, harm, pool, kept, goals)
+  local wider = union(pool, state.known)
+  if is_smaller(state, harm, kept, wider) ~= "yes" then return nil end
+  local needs = list.map(goals, function(goal) return goal.needs end)
+  local guarded = { table.unpack(goals) }
+  guarded[#guarded + 1] = harm
+  local smallest, is_undone = minimize_and_confirm(state, wider, guarded), false
+  for index, goal in ipairs(goals) do
+    is_undone = is_undone or needs[index][1] ~= nil and not goal.needs[1]
+  end
+  if not is_undone then return wider, smallest, guarded end
+  for index, goal in ipairs(goals) do goal.needs = needs[index] end
+end
+
 --- Returns the smallest set of remedies for the experiments, or nil after it has rejected a remedy.
 local function choose_once(state, experiments)
   local pool = test_tuning(state, experiments, test_known(state, experiments))
@@ -290,11 +307,13 @@ local function choose_once(state, experiments)
   while true do
     local harm = find_harm(state, kept)[1]
     if not harm then return kept end
-    -- Another remedy may prevent the harm, as a volume claim keeps a query gate from closing for a whole refill.
-    local key, wider = Experiment.key(harm.symptoms[1]), union(pool, state.known)
-    if not is_guarded[key] and is_smaller(state, harm, kept, wider) == "yes" then
-      goals[#goals + 1], is_guarded[key], pool = harm, true, wider
-      kept = minimize_and_confirm(state, pool, goals)
+    local key = Experiment.key(harm.symptoms[1])
+    local wider, smallest, guarded
+    if not is_guarded[key] then
+      wider, smallest, guarded = guard_against(state, harm, pool, kept, goals)
+    end
+    if wider then
+      pool, kept, goals, is_guarded[key] = wider, smallest, guarded, true
     elseif not weigh(state, kept, harm, goals) then
       return nil
     end

@@ -82,6 +82,8 @@ row(2, "grace-period", "lost unregistered stuck incomplete no_leader", pods.enou
 row(2, "probe-patience", "stuck no_reader no_writer no_leader", pods.probe_patience)
 row(2, "failover", "no_writer", settings.switch_on("FAILOVER_ENABLED",
   "Failover is off in @, so all writes are refused until a failed primary writer returns."))
+-- This precedes the query gate, so it is tried only if the user's manifests have one.
+row(2, "await-hashing", "no_reader", pods.await_hashing)
 row(2, "query-gate", "incomplete", settings.query_gate)
 row(2, "max-staleness", "incomplete", settings.max_staleness)
 tuning(2, "shorter-max-staleness", "incomplete", settings.shorter_max_staleness)
@@ -104,7 +106,6 @@ tuning(3, "pull-workers", "incomplete", settings.tune("REPLICATION_PULL_WORKERS"
   "Pods of @ download too few files in parallel (%d)."))
 tuning(3, "longer-grace-period", "lost unregistered no_leader", pods.grace(45))
 tuning(3, "pre-stop", "lost unregistered", pods.pre_stop)
-row(3, "await-hashing", "no_reader", pods.await_hashing)
 tuning(3, "min-ready", "lost unregistered no_reader no_writer no_leader", pods.min_ready,
   { operations = ROLLOUTS })
 row(4, "pod-management", "unregistered stuck no_reader no_leader", controllers.parallel)

@@ -1,5 +1,6 @@
 -- Reads a workload, and builds the patches that remedies propose for it.
 local patch = require "sim.preflight.model.patch"
+local releases = require "sim.base.lua.releases"
 
 local edit = {}
 
@@ -107,6 +108,16 @@ function edit.problem_at(site, pattern)
       return problem, problem.field:match(pattern)
     end
   end
+end
+
+--- Returns the seconds in which a new pod has hashed its files, or nil unless the change to --to makes it do so. The
+--- pod shares its disk with the ingest, so it gets a quarter more than the time for reading its data.
+---@param site preflight.Site
+---@return integer?
+function edit.hashing_s(site)
+  local _, old = patch.find((site.old_model or {}).workloads, "name", site.workload.name)
+  return old and releases.starts_hashing(old.release, site.workload.release)
+    and 5 * site.load.data_bytes // (4 * site.load.disk_bytes_per_s) or nil
 end
 
 return edit

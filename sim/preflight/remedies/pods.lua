@@ -132,16 +132,11 @@ function pods.min_ready(site)
     "A rollout of @ replaces the next pod before the previous one has caught up.")
 end
 
---- The query gate stays closed while a new pod hashes its files, but /ready does not wait for that. The pod shares its
---- disk with the ingest, so it gets a quarter more than the time for reading its data.
+--- The query gate stays closed while a new pod hashes its files, but /ready does not wait for that.
 function pods.await_hashing(site)
-  local _, old = patch.find((site.old_model or {}).workloads, "name", site.workload.name)
-  if not (old and releases.starts_hashing(old.release, site.workload.release)
-    and edit.is_on(site, "QUERY_GATE_ON_CATCHUP")) then
-    return nil
-  end
-  local proposal = propose_min_ready(site,
-    5 * site.load.data_bytes // (4 * site.load.disk_bytes_per_s) + MIN_READY_S,
+  local hashing_s = edit.hashing_s(site)
+  if not (hashing_s and edit.is_on(site, "QUERY_GATE_ON_CATCHUP")) then return end
+  local proposal = propose_min_ready(site, hashing_s + MIN_READY_S,
     "New pods of @ refuse queries until they have hashed their files, but the rollout goes on.")
   if proposal then
     proposal.caution = "The time follows from --data and --disk. Lower it again after the upgrade."

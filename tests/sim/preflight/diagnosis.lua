@@ -92,6 +92,11 @@ local CASES = {
       return { incomplete = not has.a and { seconds = 60, files = 1 },
         no_reader = has.a and not has.c and { seconds = 60 } }
     end },
+  { name = "a remedy for the harm must not undo the fix", expected = "manifests one/lost [a]",
+    run = function(has)
+      return { lost = (not has.a or has.g) and { files = 1 },
+        no_reader = has.a and not has.g and { seconds = 60 } }
+    end, guard = "g" },
   { name = "a lesser harm is accepted", expected = "manifests one/lost [a]",
     run = function(has)
       return { lost = not has.a and { files = 1 }, no_reader = has.a and { seconds = 60 } }
@@ -143,6 +148,8 @@ local function install(case)
   for index, name in ipairs { "a", "t", "b", "c" } do
     changes[index] = { name = name, size = 1, helps = ANY, is_tuning = name == "t", propose = error }
   end
+  changes[#changes + 1] =
+    case.guard and { name = case.guard, size = 1, helps = "no_reader", propose = error }
   rawset(candidate, "new", function(context) return new_candidate(context, {}) end)
   rawset(candidate, "with", function(base, change)
     local steps = { table.unpack(base.steps) }
