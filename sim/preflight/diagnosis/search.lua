@@ -313,7 +313,7 @@ local function choose_once(state, experiments)
       wider, smallest, guarded = guard_against(state, harm, pool, kept, goals)
     end
     if wider then
-      pool, kept, goals, is_guarded[key] = wider, smallest, guarded, true
+      pool, kept, goals, is_guarded[key] = wider, smallest, assert(guarded), true
     elseif not weigh(state, kept, harm, goals) then
       return nil
     end
