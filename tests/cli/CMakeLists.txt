@@ -10,7 +10,7 @@ endforeach()
 # scripts and docs around the program.
 set_tests_properties(cli.check_fixes cli.shrink cli.sweep cli.explore cli.explain cli.loss cli.report cli.check_operations
     cli.check_output cli.check_placement cli.check_delivery cli.check_services cli.check_sizes cli.check_upgrade
-    cli.each_step cli.explain_necessary cli.shrink_cluster
+    cli.each_step cli.explain_necessary cli.shrink_cluster cli.check_fields cli.import_setup
     cli.action cli.install cli.recipes cli.ci cli.deploy cli.api_page cli.docs_commands cli.complete cli.describe cli.config cli.lag cli.matrix
     PROPERTIES LABELS slow)
 # These tests start real nodes or fuzzers, and mostly wait for real time to pass.
@@ -29,9 +29,9 @@ set_tests_properties(cli.bad_input cli.check_admission cli.check_baseline cli.ch
 set_tests_properties(cli.run PROPERTIES COST 1000)
 set_property(TEST cli.arc_mock cli.bundled cli.explain_necessary cli.install cli.lag cli.live_scenarios cli.recipes
     cli.check_placement cli.check_delivery cli.check_services cli.check_sizes cli.shrink cli.shrink_cluster cli.stuck cli.traces
-    cli.check_upgrade APPEND PROPERTY LABELS nightly)
+    cli.check_upgrade cli.check_fields cli.check_fixes cli.import_setup APPEND PROPERTY LABELS nightly)
 # This test is quick, but takes over a minute under the sanitizers. The label keeps it out of their shares.
-set_property(TEST cli.import_setup cli.check_fields APPEND PROPERTY LABELS nightly)
+set_property(TEST cli.check_problems APPEND PROPERTY LABELS nightly)
 set_tests_properties(cli.editor_types PROPERTIES LABELS lint)
 add_test(NAME cli.docs_commands_all COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_docs_commands.sh $<TARGET_FILE:replisim>
     ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR} all)
