@@ -90,7 +90,11 @@ seeds_test(scenarios.rotation.stop_together.forty_seeds scenarios/rotation/stop_
 # Check what the scenarios claim about Arc's releases. Under sanitizers, sim.releases covers them instead.
 add_test(NAME scenarios.matrix COMMAND replisim matrix scenarios --jobs 2
     WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-set_tests_properties(scenarios.matrix PROPERTIES LABELS slow TIMEOUT 600)
+set_tests_properties(scenarios.matrix PROPERTIES LABELS "slow;nightly" TIMEOUT 600)
+# A submission reproduces only the defects of the folder reference/.
+add_test(NAME scenarios.matrix_reference COMMAND replisim matrix scenarios/reference --jobs 2
+    WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
+set_tests_properties(scenarios.matrix_reference PROPERTIES LABELS slow TIMEOUT 600)
 
 # The header of a Kubernetes scenario states the expected verdict of each release.
 foreach(scenario IN LISTS found)
