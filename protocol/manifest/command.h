@@ -140,7 +140,7 @@ struct rp_node_record {
     bool is_bound_fetch;
     /* The node advertised staged compaction. Releases without it drop this field, so the digest omits it. */
     bool can_stage;
-    bool is_replica; /* It also fetches staged outputs. This field is dropped like `can_stage`. */
+    bool is_replica; /* The node fetches staged outputs. This field is dropped like `can_stage`. */
     /* Set at apply. */
     uint64_t index;      /* of the command that made this record */
     uint64_t born_index; /* at which this raft id was first recorded for this node */

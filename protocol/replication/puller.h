@@ -80,7 +80,7 @@ enum rp_announce_result rp_puller_announce(struct rp_puller *puller,
 
 /* How a suspect copy of the right size is judged. */
 enum rp_suspicion {
-    RP_SUSPECT_REPLACE, /* It counts as absent. */
+    RP_SUSPECT_REPLACE, /* The copy counts as absent. */
     RP_SUSPECT_LOOK_UP, /* The journal decides, or else a hash. An unreadable copy fails the pull. */
     RP_SUSPECT_VERIFY   /* It is hashed. An unreadable copy counts as absent. */
 };

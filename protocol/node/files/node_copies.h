@@ -12,7 +12,7 @@
 #include "protocol/node/node_context.h"
 
 enum node_copy_verdict {
-    NODE_COPY_TRUSTED, /* it has the entry's checksum, or there is no copy of that size */
+    NODE_COPY_TRUSTED, /* the copy has the entry's checksum, or no copy has that size */
     NODE_COPY_UNKNOWN,
     NODE_COPY_STALE /* it is known to have another checksum */
 };

@@ -29,7 +29,7 @@ struct node_check {
     bool is_again;               /* hashes the file even if it was hashed before */
     bool is_suspect;             /* see node_check_suspect */
     enum rp_suspicion suspicion; /* valid if `is_suspect` */
-    bool is_waiting;             /* until it is known what an earlier life has checked */
+    bool is_waiting;             /* until it is known what an earlier process has checked */
     bool was_held;               /* the file counted as present when the check began */
     bool is_overdue;             /* the call in flight has passed its deadline */
     bool is_cancelled;

@@ -253,7 +253,7 @@ static void begin_fetch(struct copy *copy, const struct rp_file_entry *staged)
         return;
     }
     (void)rp_file_entry_retain(staged);
-    rp_file_entry_release(copy->entry); /* It may describe a part file. */
+    rp_file_entry_release(copy->entry); /* The entry may describe a part file. */
     copy->entry = staged;
     copy->is_busy = true;
     copy->sink.hash = copy->hash;
