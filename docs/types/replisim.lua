@@ -442,6 +442,8 @@
 ---@field metric fun(self: replisim.Cluster, name: string, value: number)
 --- Begins a period with lag statistics of its own.
 ---@field window fun(self: replisim.Cluster, name: string)
+--- Counts the copies that running nodes are missing, and the files that wait for their commit.
+---@field backlog fun(self: replisim.Cluster): { copies: integer, bytes: integer, uncommitted: integer, recovering: boolean }
 --- Labels this moment in the timeline of the pods.
 ---@field step fun(self: replisim.Cluster, text: string, node?: replisim.NodeOrId)
 --- Returns a node. In a drill, no id means the local node.

@@ -57,6 +57,15 @@ local TOTALS = record { count = NUMBER, arrived = OPTIONAL_NUMBER, after_story =
   unbounded = NUMBER, cut_short = NUMBER, p50 = number(math.huge), p99 = number(math.huge),
   max = number(math.huge) }
 
+local RESOURCE = record { kind = text("?"), name = text("?"), size = NUMBER, busy = NUMBER }
+
+--- These functions read the members `load` and `recovery` (load.lua).
+result.load = list(record { window = TEXT, backlog = text("unknown"), files_per_s = NUMBER,
+  bytes_per_s = NUMBER, carried = number(1), node = OPTIONAL_TEXT, limit = optional(RESOURCE),
+  hardware = optional(RESOURCE), resources = list(RESOURCE) })
+result.recovery = optional(record { node = text("?"), bytes = NUMBER, seconds = OPTIONAL_NUMBER,
+  load_ended_s = OPTIONAL_NUMBER })
+
 --- Reads the totals of a delay. `count` becomes the number of samples behind the quantiles, as in older results.
 local function totals(value)
   local read = TOTALS(value)
@@ -99,6 +108,7 @@ function result.read(document, stages)
       down = NUMBER, max = NUMBER, max_at = OPTIONAL_NUMBER }),
     transfers = list(record { server = TEXT, puller = TEXT, files = NUMBER, bytes = NUMBER,
       wasted_bytes = NUMBER, refused = NUMBER, broken = NUMBER, retries = NUMBER }),
+    load = result.load, recovery = result.recovery,
     slow_copies = list(record(slow_copy)), not_judged = list(TEXT),
     live = record { driver = OPTIONAL_TEXT,
       compared = list(record { what = TEXT, simulated = TEXT, live = TEXT,

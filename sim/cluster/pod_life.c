@@ -247,6 +247,14 @@ static void note_raft(void *context, enum sim_raft_note note, const uint64_t det
     }
 }
 
+static void on_log_occupied(void *context, rp_time_ns work_ns)
+{
+    struct sim_pod *pod = context;
+    if (pod == pod->world->sampled_leader) {
+        sim_meter_add_work(sim_pod_meter(pod, &pod->log_meter, SIM_METER_LOG), work_ns);
+    }
+}
+
 static int make_raft(struct sim_pod *pod)
 {
     struct sim_world *world = pod->world;
@@ -272,6 +280,7 @@ static int make_raft(struct sim_pod *pod)
         .founders = world->founders,
         .founder_count = pod->is_bootstrap ? world->founder_count : 0,
         .log = pod->ports.log,
+        .log_occupied = on_log_occupied,
         .transport = {pod, sim_pod_send_message},
         .shortcut = sim_pod_raft_shortcut(pod),
         .note = note_raft,
@@ -356,6 +365,7 @@ static int make_ports(struct sim_pod *pod)
     pod->ports.alloc = &world->alloc;
     pod->ports.clock = *sim_clock_attach(pod->clock, &gate, pod->number);
     sim_store_set_names(pod->store, sim_world_traits(pod->world, pod->release));
+    sim_store_set_meter(pod->store, sim_pod_meter(pod, &pod->disk_meter, SIM_METER_DISK));
     pod->ports.store = *sim_store_attach(pod->store, &gate, &pod->ports.clock);
     pod->ports.copies = sim_store_copies_port(pod->store);
     pod->ports.unchanged =
@@ -452,6 +462,7 @@ static void end_life(struct sim_pod *pod, bool is_kill, bool is_host)
     cancel_event(pod, &pod->stopped_event);
     world->check->life_ends(pod->checked, is_kill);
     sim_lag_life_ends(world->run->copies, pod->number, sim_world_true_now(world));
+    sim_usage_life_ends(world->run->usage, pod->number);
     sim_pod_keep_counters(pod);
     pod->report = NULL;
     if (world->run->live != NULL) {

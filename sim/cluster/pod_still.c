@@ -58,6 +58,7 @@ void sim_pod_hashed(void *context, size_t length_bytes)
                                               SIM_EVENT_POD, on_hashed, pod, pod->number);
     }
     pod->hashed_at_ns += cost_ns;
+    sim_meter_add_work(sim_pod_meter(pod, &pod->hash_meter, SIM_METER_HASH), cost_ns);
 }
 
 rp_time_ns sim_pod_free_at(void *context)

@@ -24,6 +24,7 @@ struct sim_version {
     uint64_t forgotten_index, unused_until_index;
     uint64_t listed_lsn;      /* of the entry that this manifest had for the path, or 0 */
     bool was_registered;      /* the version was registered at some time */
+    bool is_offered;          /* its flush counts as load (sim/lag/usage.h) */
     bool has_others;          /* a different version was also flushed under this path */
     struct sim_copies copies; /* how the last copy was lost; the counts are unused */
     /* Set if this version's registration was rolled back (history.h) while it was current, and it was not registered

@@ -178,7 +178,8 @@ static void owe_copies(struct sim_truth *truth, struct file_record *record,
 {
     struct sim_lag_copies *copies = truth->world->run->copies;
     const rp_time_ns commit_ns = record->file.commit_ns;
-    record->committed = sim_lag_commits(copies, record->file.path, index, commit_ns);
+    record->committed =
+        sim_lag_commits(copies, record->file.path, record->file.size_bytes, index, commit_ns);
     for (size_t place = 0; place < truth->world->pod_count; place += 1) {
         const struct sim_pod *pod = truth->world->pods[place];
         sim_lag_lapses(copies, record->file.path, pod->number, SIM_LAG_SUPERSEDED, commit_ns);
@@ -204,6 +205,9 @@ static void register_at(struct sim_truth *truth, const struct rp_observation *se
         return;
     }
     truth->gone_count -= is_gone(record);
+    if (version != NULL && version->is_offered && !version->was_registered) {
+        sim_usage_committed(truth->world->run->usage);
+    }
     if (version != NULL) {
         version->undoing.cause = SIM_LOSS_NONE;
         version->was_registered = true;
@@ -601,9 +605,25 @@ void sim_truth_pod_added(struct sim_truth *truth, struct sim_pod *pod)
     }
 }
 
+/* Returns how many registrations a node proposes concurrently. */
+static uint32_t registration_count_max(const struct rp_traits *traits)
+{
+    const uint32_t batch_count = 512; /* about as many as fit into a batch of the journal */
+    return traits->registration == RP_REGISTER_UNTIL_SEEN
+               ? (uint32_t)traits->limits.registrar_window
+           : traits->registration == RP_REGISTER_FROM_JOURNAL ? batch_count
+                                                              : 1;
+}
+
 void sim_truth_life_begins(struct sim_truth *truth, struct sim_pod *pod)
 {
+    const struct rp_traits *traits = sim_world_traits(truth->world, pod->release);
+    const uint32_t worker_count = pod->config.replication_pull_workers;
     size_t cursor = 0;
+    sim_usage_life_begins(truth->world->run->usage, pod->number,
+                          (struct sim_usage_node){sim_pod_label(pod),
+                                                  worker_count > 0 ? worker_count : 1,
+                                                  registration_count_max(traits)});
     if (!sim_lag_life_begins(truth->world->run->copies, pod->number, sim_pod_label(pod),
                              rp_view_text(pod->own_label), sim_world_true_now(truth->world))) {
         return;

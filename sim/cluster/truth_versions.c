@@ -107,6 +107,9 @@ int sim_truth_flushed(struct sim_truth *truth, const struct sim_flushed *flushed
     struct sim_version *version = truth_version_find(truth, flushed->path, flushed->sha256);
     if (version == NULL) {
         version = add_version(truth, flushed);
+        version->is_offered =
+            flushed->source_count == 0 &&
+            sim_usage_flush_begins(truth->world->run->usage, flushed->length_bytes);
     } else { /* Some pod has flushed the same bytes under this path before. */
         version->repeat_count += 1;
         if (version->key != flushed->key) {

@@ -96,6 +96,7 @@ void sim_world_see(struct sim_world *world, struct sim_pod *pod,
     sim_history_see(pod, &seen);
     sim_truth_observe(world->truth, pod, &seen);
     sim_lag_sees(run->copies, pod->number, labelled, now_ns);
+    sim_usage_sees(run->usage, pod->number, &seen);
     count_bytes(world, &seen);
     sim_transfers_see(run->transfers, pod->number, label, labelled);
     sim_reach_observe(&run->result.reach, &seen);
@@ -659,6 +660,12 @@ void sim_world_window(struct sim_world *world, const char *name)
     rp_time_ns now_ns = sim_event_queue_now(world->queue);
     sim_trace_mark(world->run->trace, now_ns, "window", rp_view_text(""), rp_view_text(name));
     sim_lag_window_begins(world->run->copies, name, now_ns);
+    sim_usage_window_begins(world->run->usage, name);
+}
+
+struct sim_usage_backlog sim_world_backlog(const struct sim_world *world)
+{
+    return sim_usage_backlog(world->run->usage);
 }
 
 static size_t find_name(char *const *names, size_t count, const char *name)

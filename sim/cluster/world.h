@@ -15,6 +15,7 @@
 #include "sim/engine/event_queue.h"
 #include "sim/engine/rng.h"
 #include "sim/engine/trace.h"
+#include "sim/lag/usage.h"
 #include "sim/result/failure.h"
 #include "sim/result/property.h"
 
@@ -272,6 +273,8 @@ void sim_world_stale_names(struct sim_world *world, rp_time_ns stale_ns, bool is
 void sim_world_metric(struct sim_world *world, const char *name, double value);
 /* Lag of what follows is told apart, until the next window. The name is copied. */
 void sim_world_window(struct sim_world *world, const char *name);
+/* Returns the backlog of all clusters of the run. */
+struct sim_usage_backlog sim_world_backlog(const struct sim_world *world);
 void sim_world_reached(struct sim_world *world, const char *name);
 /* It was asked for and was not so; once reached, that is forgotten. */
 void sim_world_missed(struct sim_world *world, const char *name);

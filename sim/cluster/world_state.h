@@ -27,6 +27,7 @@
 #include "sim/lag/faults.h"
 #include "sim/lag/staleness.h"
 #include "sim/lag/transfers.h"
+#include "sim/lag/usage.h"
 #include "sim/net/dns.h"
 #include "sim/net/net.h"
 #include "sim/result/result.h"
@@ -192,6 +193,8 @@ struct sim_pod {
         struct rp_entry_pool *pool;         /* owned, or NULL */
     } memory_fault;
 
+    struct sim_meter *disk_meter, *hash_meter, *log_meter; /* borrowed; NULL until they are used */
+
     /* The pull counters, summed over the pod's earlier processes. */
     uint64_t counters[RP_PULL_COUNTER_COUNT];
     uint64_t missing_count; /* registered files that it lacks (truth.c) */
@@ -243,6 +246,8 @@ struct sim_run {
     struct sim_staleness *staleness;
     struct sim_transfers *transfers;
     struct sim_faults *faults;
+    struct sim_meters meters;
+    struct sim_usage *usage;
 
     struct sim_world **worlds; /* owned; the first is the scenario's own cluster */
     size_t world_max, world_count;
@@ -410,6 +415,16 @@ RP_MUST_USE int sim_world_new_pod(struct sim_world *world, const struct sim_add_
                                   struct sim_pod **pod_out);
 void sim_pod_set_http_closed(struct sim_pod *pod, bool is_closed);
 void sim_pod_heal(struct sim_pod *pod); /* ends all faults of this pod */
+
+/* Returns the pod's meter in `*slot`, which is created at the first call. */
+static inline struct sim_meter *sim_pod_meter(const struct sim_pod *pod, struct sim_meter **slot,
+                                              enum sim_meter_kind kind)
+{
+    if (*slot == NULL) {
+        *slot = sim_meters_add(&pod->world->run->meters, kind, sim_pod_label(pod), 0);
+    }
+    return *slot;
+}
 
 /* ---- Coarse pieces (pod_coarse.c) ------------------------------------------------------------- */
 

@@ -181,6 +181,8 @@ struct sim_consensus_raft_params {
     void (*note)(void *context, enum sim_raft_note note, const uint64_t detail[4]);
     /* As rp_bridge_world has it, with `note_context`. May be NULL. */
     void (*failed)(void *context, const char *reason);
+    /* Reports that a write will occupy the log for this long, with `note_context`. May be NULL. */
+    void (*log_occupied)(void *context, rp_time_ns work_ns);
     void *note_context;
 };
 

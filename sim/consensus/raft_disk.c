@@ -116,6 +116,9 @@ static void schedule_op_completion(struct raft_disk *disk, struct raft_disk_op *
         op->due_ns += draw_fsync_duration(disk, now_ns, start_ns);
     }
     disk->busy_until_ns = op->due_ns;
+    if (disk->params->log_occupied != NULL) {
+        disk->params->log_occupied(disk->params->note_context, op->due_ns - start_ns);
+    }
     enqueue_op(&disk->taken, op);
     if (!rp_timer_is_armed(&disk->timer)) {
         arm_disk_timer(disk, &disk->timer, disk->taken.first->due_ns);

@@ -40,6 +40,9 @@ static void deactivate_flow(struct sim_flow *flow)
     struct sim_line *line = flow->line;
     RP_QUEUE_REMOVE(line->first, line->last, flow);
     line->flow_count -= 1;
+    if (line->flow_count == 0) {
+        sim_meter_set(line->meter, 0);
+    }
 }
 
 /* Starts transmitting the flow's first queued transfer. */
@@ -54,6 +57,9 @@ static void activate_flow(struct sim_flow *flow)
     }
     RP_QUEUE_INSERT(line->first, line->last, before, flow);
     line->flow_count += 1;
+    if (line->flow_count == 1) {
+        sim_meter_set(line->meter, 1);
+    }
 }
 
 static void on_transfer_complete(void *context, uint64_t argument);
@@ -170,5 +176,8 @@ void sim_line_set_rate(struct sim_line *line, uint64_t bytes_per_s)
         flow->end_ns = line->served_ns + sim_line_transfer_ns(bytes_left(flow), bytes_per_s);
     }
     line->bytes_per_s = bytes_per_s;
+    if (line->meter != NULL && bytes_per_s != 0) {
+        line->meter->size = bytes_per_s;
+    }
     schedule_next_completion(line);
 }

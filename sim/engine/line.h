@@ -9,7 +9,7 @@
 #ifndef REPLISIM_SIM_ENGINE_LINE_H
 #define REPLISIM_SIM_ENGINE_LINE_H
 
-#include "sim/engine/event_queue.h"
+#include "sim/engine/meter.h"
 
 /* A load: bytes in transit on a shared link. The caller owns the memory. */
 struct sim_load {
@@ -40,7 +40,8 @@ struct sim_line {
     struct sim_flow *first, *last;
     sim_event event; /* fires when the earliest transfer is complete */
     rp_time_ns event_ns;
-    struct sim_step step; /* replaces the event if that transfer is coarse */
+    struct sim_step step;    /* replaces the event if that transfer is coarse */
+    struct sim_meter *meter; /* borrowed, or NULL; it is 1 while the link transmits */
 };
 
 rp_time_ns sim_line_transfer_ns(uint64_t size_bytes, uint64_t bytes_per_s);

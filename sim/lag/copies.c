@@ -33,6 +33,11 @@ void sim_lag_copies_free(struct sim_lag_copies *copies)
     rp_release(alloc, copies);
 }
 
+void sim_lag_report_to(struct sim_lag_copies *copies, struct sim_usage *usage)
+{
+    copies->usage = usage;
+}
+
 void sim_lag_omit_stages(struct sim_lag_copies *copies)
 {
     copies->omits_stages = true;
@@ -72,6 +77,7 @@ static struct lag_node *get_or_create_node(struct sim_lag_copies *copies, uint64
     struct lag_node *node = sim_dense_get(&copies->nodes, number);
     if (node == NULL) {
         node = sim_arena_allocate(&copies->arena, sizeof *node);
+        node->number = number;
         sim_dense_put(copies->alloc, &copies->nodes, number, node);
     }
     return node;
@@ -305,6 +311,21 @@ static void keep_unfinished(struct sim_lag_copies *copies, struct lag_node *node
     }
 }
 
+static struct sim_usage_copy describe_for_usage(const struct lag_node *node,
+                                                const struct lag_pending_copy *open)
+{
+    return (struct sim_usage_copy){node->number, open->version->size_bytes,
+                                   open->kind != SIM_LAG_ORDINARY};
+}
+
+static void report_end(const struct sim_lag_copies *copies, const struct lag_node *node,
+                       const struct lag_pending_copy *open, bool has_arrived)
+{
+    if (copies->usage != NULL) {
+        sim_usage_copy_ends(copies->usage, describe_for_usage(node, open), has_arrived);
+    }
+}
+
 /* Appends the record of a copy that has no lag, and returns it. The pointer is valid until the next call. */
 static struct lag_ended_copy *end_copy(struct sim_lag_copies *copies, const struct lag_node *node,
                                        const struct lag_pending_copy *open, enum sim_lag_end end)
@@ -343,6 +364,7 @@ size_t sim_lag_arrives(struct sim_lag_copies *copies, struct rp_view path, uint6
     struct lag_pending_copy *open =
         sim_dense_take(&node->open, sim_paths_get(copies->paths, path)->number);
     if (open != NULL) {
+        report_end(copies, node, open, true);
         measure_copy(copies, node, open,
                      now_ns > copies->over_ns ? SIM_LAG_AFTER_STORY : SIM_LAG_ARRIVED, now_ns);
         rp_release(copies->alloc, open);
@@ -403,6 +425,7 @@ void sim_lag_lapses(struct sim_lag_copies *copies, struct rp_view path, uint64_t
     struct lag_pending_copy *open =
         sim_dense_take(&node->open, sim_paths_get(copies->paths, path)->number);
     if (open != NULL) {
+        report_end(copies, node, open, false);
         keep_unfinished(copies, node, open, now_ns);
         (void)end_copy(copies, node, open, end);
         rp_release(copies->alloc, open);
@@ -417,6 +440,7 @@ void sim_lag_retires(struct sim_lag_copies *copies, uint64_t number)
     RP_ASSERT(!node->is_up);
     node->is_retired = true;
     for (struct lag_pending_copy *open; (open = sim_dense_next(&node->open, &cursor)) != NULL;) {
+        report_end(copies, node, open, false);
         if (open->from_ns < node->changed_ns) {
             keep_unfinished(copies, node, open, node->changed_ns);
             (void)end_copy(copies, node, open, SIM_LAG_RETIRED);
@@ -428,12 +452,13 @@ void sim_lag_retires(struct sim_lag_copies *copies, uint64_t number)
 /* ---- Files ------------------------------------------------------------------------------------ */
 
 const struct sim_lag_version *sim_lag_commits(struct sim_lag_copies *copies, struct rp_view path,
-                                              uint64_t index, rp_time_ns now_ns)
+                                              int64_t size_bytes, uint64_t index, rp_time_ns now_ns)
 {
     struct sim_lag_version *version = sim_arena_allocate(&copies->arena, sizeof *version);
     *version = (struct sim_lag_version){
         .path = sim_paths_get(copies->paths, path),
         .commit_ns = now_ns,
+        .size_bytes = size_bytes > 0 ? (uint64_t)size_bytes : 0,
         .number = copies->version_count++,
         .index = index,
     };
@@ -457,6 +482,9 @@ static void start_tracking_copy(struct sim_lag_copies *copies,
                        RP_TIME_NEVER, 0, 0},
     };
     sim_dense_put(copies->alloc, &node->open, version->path->number, open);
+    if (copies->usage != NULL) {
+        sim_usage_copy_begins(copies->usage, describe_for_usage(node, open));
+    }
 }
 
 /* Skips a node that has never started: sim_lag_lacks begins to track its missing files at its first start. */

@@ -11,12 +11,15 @@
 #include "protocol/observe.h"
 #include "sim/engine/paths.h"
 #include "sim/lag/lag.h"
+#include "sim/lag/usage.h"
 
 struct sim_lag_copies;
 
 struct sim_lag_copies *sim_lag_copies_new(const struct rp_alloc *alloc, struct sim_paths *paths);
 void sim_lag_copies_free(struct sim_lag_copies *copies);
 
+/* Reports the beginning and end of each copy to `usage`, which is borrowed. */
+void sim_lag_report_to(struct sim_lag_copies *copies, struct sim_usage *usage);
 /* Declares that the nodes report no protocol events, so that lag cannot be divided into stages. */
 void sim_lag_omit_stages(struct sim_lag_copies *copies);
 
@@ -37,7 +40,8 @@ void sim_lag_retires(struct sim_lag_copies *copies, uint64_t number);
 /* ---- Files. Records that the log entry at `index` committed a new version. */
 struct sim_lag_version;
 const struct sim_lag_version *sim_lag_commits(struct sim_lag_copies *copies, struct rp_view path,
-                                              uint64_t index, rp_time_ns now_ns);
+                                              int64_t size_bytes, uint64_t index,
+                                              rp_time_ns now_ns);
 /* Starts measuring the lag of a file version on a node. Call it at the commit, for each node but the writer. */
 void sim_lag_owes(struct sim_lag_copies *copies, const struct sim_lag_version *version,
                   uint64_t number, rp_time_ns now_ns);

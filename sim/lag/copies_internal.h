@@ -8,6 +8,7 @@
 struct sim_lag_version {
     const struct sim_path *path; /* borrowed */
     rp_time_ns commit_ns;
+    uint64_t size_bytes;
     uint64_t number; /* order of commit, from 0 */
     uint64_t index;  /* Raft log index of the entry that registered the file */
 };
@@ -56,7 +57,8 @@ struct lag_ended_copy {
 
 struct lag_node {
     struct rp_view label; /* the node's name in results; borrowed; empty until its first start */
-    size_t scope_bytes;   /* length of the "cluster/" prefix in `label` */
+    uint64_t number;
+    size_t scope_bytes; /* length of the "cluster/" prefix in `label` */
     rp_time_ns first_start_ns;
     bool is_up, is_retired;
     bool has_lost;         /* the node lost files while it was down */
@@ -83,6 +85,7 @@ struct sim_lag_copies {
     bool omits_stages;            /* see sim_lag_omit_stages */
     const struct rp_alloc *alloc; /* borrowed */
     struct sim_paths *paths;      /* borrowed */
+    struct sim_usage *usage;      /* borrowed, or NULL */
     struct rp_arena arena;        /* owns the nodes, versions and names */
     bool is_begun, is_closed;
     rp_time_ns zero_ns,

@@ -241,6 +241,8 @@ rp_time_ns net_passage(struct sim_net *net, struct net_link *link, size_t wire_b
         arrive_ns =
             net_later(from->egress_free_ns, net_later(to->ingress_free_ns, now_ns) + wire_ns);
         to->ingress_free_ns = arrive_ns;
+        sim_meter_add_work(from->out_meter, wire_ns);
+        sim_meter_add_work(to->in_meter, wire_ns);
     }
     return arrive_ns - now_ns + net_latency(net, link);
 }

@@ -33,6 +33,7 @@
 #include "sim/engine/coarse.h"
 #include "sim/engine/event_queue.h"
 #include "sim/engine/gate.h"
+#include "sim/engine/meter.h"
 #include "sim/engine/rng.h"
 #include "sim/engine/trace.h"
 #include "sim/net/dns.h"
@@ -56,6 +57,7 @@ struct sim_net_spec {
     struct sim_dns *dns;
     struct sim_reach *reach;
     struct sim_coarse_list *coarse; /* may be NULL; faults interrupt these pieces */
+    struct sim_meters *meters;      /* may be NULL */
     uint64_t seed;
     struct sim_range latency_ns;
     uint64_t bandwidth_bytes_per_s; /* of a site, each direction; 0: no time */
@@ -153,8 +155,11 @@ struct sim_link_faults {
     FAULT_LINK_TABLE(SIM_LINK_MEMBER)
 #undef SIM_LINK_MEMBER
 };
-/* Returns a bandwidth limit that several directed links can share. The network owns it. */
-struct sim_line *sim_net_new_pipe(struct sim_net *net, uint64_t bytes_per_s);
+/* Returns a bandwidth limit that several directed links can share. The network owns it. The sites only give it its
+ * name in results. */
+struct sim_line *sim_net_new_pipe(struct sim_net *net, uint64_t bytes_per_s,
+                                  const sim_site *sources, size_t source_count,
+                                  const sim_site *targets, size_t target_count);
 void sim_net_set_link(struct sim_net *net, sim_site from, sim_site to,
                       const struct sim_link_faults *faults);
 const struct sim_link_faults *sim_net_link(struct sim_net *net, sim_site from, sim_site to);

@@ -94,6 +94,7 @@ struct net_site {
     struct net_link **pages; /* by the site that they lead to; NULL until needed */
     size_t page_count;
     struct sim_line *out, *in;                  /* NULL unless the network `is_shared` */
+    struct sim_meter *out_meter, *in_meter;     /* borrowed, or NULL */
     rp_time_ns egress_free_ns, ingress_free_ns; /* for what does not use them */
     uint32_t isolated_count;
     enum sim_net_inbound inbound;

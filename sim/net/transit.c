@@ -1,5 +1,8 @@
 /* Sends stream chunks, datagrams and coarse pieces over links with shared bandwidth (line.h). */
+#include <stdlib.h>
+
 #include "protocol/base/panic.h"
+#include "sim/base/builder.h"
 #include "sim/base/memory.h"
 #include "sim/net/net_internal.h"
 
@@ -10,11 +13,12 @@
  * short time-out could end every download before its first chunk. */
 #define CROWDED_FLOW_COUNT 8
 
-static struct sim_line *shared_link_new(struct sim_net *net, uint64_t bytes_per_s, uint64_t number)
+static struct sim_line *shared_link_new(struct sim_net *net, uint64_t bytes_per_s, uint64_t number,
+                                        struct sim_meter *meter)
 {
     struct sim_line *line = sim_allocate(&net->memory.alloc, sizeof *line);
-    *line =
-        (struct sim_line){.queue = net->spec.queue, .number = number, .bytes_per_s = bytes_per_s};
+    *line = (struct sim_line){
+        .queue = net->spec.queue, .number = number, .bytes_per_s = bytes_per_s, .meter = meter};
     return line;
 }
 
@@ -23,21 +27,57 @@ void net_site_make_lines(struct sim_net *net, struct net_site *site, uint64_t nu
     const uint64_t bytes_per_s = net->spec.bandwidth_bytes_per_s;
     const uint64_t shared_number =
         UINT64_C(1) << 63 | number << 1; /* distinct from every link's number */
+    site->out_meter = sim_meters_add(net->spec.meters, SIM_METER_LINK_OUT, site->id, bytes_per_s);
+    site->in_meter = sim_meters_add(net->spec.meters, SIM_METER_LINK_IN, site->id, bytes_per_s);
     if (net->is_shared) {
-        site->out = shared_link_new(net, bytes_per_s, shared_number);
-        site->in = shared_link_new(net, bytes_per_s, shared_number | 1);
+        site->out = shared_link_new(net, bytes_per_s, shared_number, site->out_meter);
+        site->in = shared_link_new(net, bytes_per_s, shared_number | 1, site->in_meter);
     }
 }
 
-struct sim_line *sim_net_new_pipe(struct sim_net *net, uint64_t bytes_per_s)
+static struct sim_line *pipe_new(struct sim_net *net, uint64_t bytes_per_s,
+                                 enum sim_meter_kind kind, struct rp_view name)
 {
     const uint64_t first_number = UINT64_C(1) << 62; /* distinct from those of links and sites */
     RP_ASSERT(bytes_per_s > 0);
     if (net->drain == NULL) {
-        net->drain = shared_link_new(net, 0, first_number);
+        net->drain = shared_link_new(net, 0, first_number, NULL);
     }
     net->pipe_count += 1;
-    return shared_link_new(net, bytes_per_s, first_number + net->pipe_count);
+    return shared_link_new(net, bytes_per_s, first_number + net->pipe_count,
+                           sim_meters_add(net->spec.meters, kind, name, bytes_per_s));
+}
+
+/* Names a list of sites by its first one. */
+static void name_sites(const struct sim_net *net, const sim_site *sites, size_t count,
+                       struct sim_builder *name)
+{
+    const struct rp_view id = count == 0 ? rp_view_text("") : net->sites[sites[0]].id;
+    sim_builder_format(name, "%.*s", (int)id.length_bytes, (const char *)id.bytes);
+    if (count > 1) {
+        sim_builder_format(name, " (+%zu)", count - 1);
+    }
+}
+
+/* Returns "a (+2) to b". The caller frees the text. */
+static char *name_route(const struct sim_net *net, const sim_site *sources, size_t source_count,
+                        const sim_site *targets, size_t target_count)
+{
+    struct sim_builder name = {0};
+    name_sites(net, sources, source_count, &name);
+    sim_builder_format(&name, " to ");
+    name_sites(net, targets, target_count, &name);
+    return name.bytes;
+}
+
+struct sim_line *sim_net_new_pipe(struct sim_net *net, uint64_t bytes_per_s,
+                                  const sim_site *sources, size_t source_count,
+                                  const sim_site *targets, size_t target_count)
+{
+    char *name = name_route(net, sources, source_count, targets, target_count);
+    struct sim_line *pipe = pipe_new(net, bytes_per_s, SIM_METER_SHARED_LINK, rp_view_text(name));
+    free(name);
+    return pipe;
 }
 
 void sim_net_set_zone(struct sim_net *net, sim_site site, struct rp_view name, uint64_t bytes_per_s)
@@ -51,8 +91,8 @@ void sim_net_set_zone(struct sim_net *net, sim_site site, struct rp_view name, u
         zone = sim_allocate(&net->memory.alloc, sizeof *zone + name.length_bytes);
         uint8_t *text = zone->text;
         zone->name = rp_view_place(&text, name);
-        zone->out = sim_net_new_pipe(net, bytes_per_s);
-        zone->in = sim_net_new_pipe(net, bytes_per_s);
+        zone->out = pipe_new(net, bytes_per_s, SIM_METER_ZONE_OUT, name);
+        zone->in = pipe_new(net, bytes_per_s, SIM_METER_ZONE_IN, name);
         zone->next = net->zones;
         net->zones = zone;
     }
@@ -94,8 +134,11 @@ void net_link_set_faults(struct sim_net *net, struct net_link *link,
     if (link->trouble->line != NULL && link->trouble->line->bytes_per_s != bytes_per_s) {
         sim_line_set_rate(link->trouble->line, bytes_per_s);
     } else if (link->trouble->line == NULL && bytes_per_s != 0) {
-        link->trouble->line =
-            shared_link_new(net, bytes_per_s, (uint64_t)link->from << 32 | link->to);
+        char *name = name_route(net, &link->from, 1, &link->to, 1);
+        link->trouble->line = shared_link_new(
+            net, bytes_per_s, (uint64_t)link->from << 32 | link->to,
+            sim_meters_add(net->spec.meters, SIM_METER_LINK, rp_view_text(name), bytes_per_s));
+        free(name);
     }
 }
 

@@ -294,6 +294,8 @@ json_t *sim_result_members(const struct sim_result *result)
         {"service", json_incref(result->service)},
         {"writes", json_pack("O?", result->writes)},
         {"availability", json_pack("O?", result->availability)},
+        {"load", json_pack("O?", result->load)},
+        {"recovery", json_pack("O?", result->recovery)},
         {"live", json_incref(result->live)},
         {"t_conv_s", sim_json_real(result->t_conv_s)},
         {"decisions", make_decisions(result)},

@@ -150,6 +150,7 @@ struct sim_result {
     struct json_t *steps; /* the calls of c:step, which become `service.steps`; NULL without any */
     /* These members of result.json are NULL in a live run. */
     struct json_t *writes, *availability; /* see sim/cluster/ledger.h and sim/run */
+    struct json_t *load, *recovery;       /* see sim/lag/usage.h */
     struct json_t *live; /* the member `live` of result.json; NULL in a simulated run */
     double
         t_conv_s; /* bound of `converges` (sim/checkers/common/converge.h); 0: closing not reached */

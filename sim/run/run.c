@@ -15,6 +15,7 @@ void sim_run_measure(struct sim_run *run, rp_time_ns now_ns)
 {
     const struct sim_world *world = run->worlds[0];
     sim_ledger_advance(run->ledger, now_ns);
+    sim_usage_advance(run->usage);
     if (world->service != NULL) {
         sim_service_advance(world->service, now_ns);
     }
@@ -153,6 +154,8 @@ static void clear_result(struct sim_result *result)
     json_decref(result->steps);
     json_decref(result->writes);
     json_decref(result->availability);
+    json_decref(result->load);
+    json_decref(result->recovery);
     json_decref(result->live);
     json_decref(result->no_leader);
 }
@@ -182,6 +185,8 @@ static void run_free(struct sim_run *run)
     sim_staleness_free(run->staleness);
     sim_transfers_free(run->transfers);
     sim_faults_free(run->faults);
+    sim_usage_free(run->usage);
+    sim_meters_clear(&run->meters);
     sim_paths_clear(&run->paths);
     sim_bodies_free(run->bodies);
     sim_trace_free(run->trace);
@@ -210,6 +215,9 @@ static void make_parts(struct sim_run *run, const struct sim_world_spec *spec)
     sim_paths_init(&run->paths, alloc);
     run->ledger = sim_ledger_new(run);
     run->copies = sim_lag_copies_new(alloc, &run->paths);
+    sim_meters_init(&run->meters, alloc, run->queue);
+    run->usage = sim_usage_new(alloc, &run->meters);
+    sim_lag_report_to(run->copies, run->usage);
     run->staleness = sim_staleness_new(alloc);
     run->transfers = sim_transfers_new(alloc, &run->paths);
     run->faults = sim_faults_new(alloc);
@@ -226,6 +234,7 @@ static void make_net_and_disks(struct sim_run *run, const struct sim_world_spec 
         .dns = run->dns,
         .reach = &run->result.reach,
         .coarse = &run->coarse,
+        .meters = &run->meters,
         .seed = spec->seed,
         .latency_ns = spec->network.latency_ns,
         .bandwidth_bytes_per_s = spec->network.bandwidth_bytes_per_s,

@@ -45,5 +45,6 @@ RP_MUST_USE int sim_world_write_visible_csv(struct sim_world *world, FILE *file)
 RP_MUST_USE int sim_world_write_staleness_csv(struct sim_world *world, FILE *file);
 RP_MUST_USE int sim_world_write_lanes_csv(struct sim_world *world, FILE *file);
 RP_MUST_USE int sim_world_write_faults_csv(struct sim_world *world, FILE *file);
+RP_MUST_USE int sim_world_write_usage_csv(struct sim_world *world, FILE *file);
 
 #endif

@@ -42,6 +42,11 @@ int sim_world_write_lag_csv(struct sim_world *world, FILE *file)
     return sim_lag_write_csv(world->run->copies, file);
 }
 
+int sim_world_write_usage_csv(struct sim_world *world, FILE *file)
+{
+    return sim_usage_write_csv(world->run->usage, file);
+}
+
 void sim_run_sum_up(struct sim_run *run)
 {
     struct sim_result *result = &run->result;

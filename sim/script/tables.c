@@ -1,5 +1,5 @@
 /* The module "replisim.tables": a copy of the program's tables, from which a scenario can draw calls, faults, keys and
- * limits without naming them (docs/scenario-api.md). It holds only data. */
+ * limits without naming them (docs/scenario-api.md). Apart from `parse`, it holds only data. */
 #include "fault/catalog.h"
 #include "protocol/base/quantity.h"
 #include "protocol/release_description.h"
@@ -89,6 +89,25 @@ static int release_document(lua_State *lua)
     return 0;
 }
 
+/* parse(kind, value, name) returns a quantity as a number of bytes, seconds, or bytes or events a second. */
+static int parse_quantity(lua_State *lua)
+{
+    enum { SIZE, DURATION, RATE, FREQUENCY };
+    static const char *const kinds[] = {"size", "duration", "rate", "frequency", NULL};
+    const size_t kind = script_take_word(lua, 1, "parse: kind", kinds);
+    const char *what = luaL_optstring(lua, 3, "parse: value");
+    if (kind == RATE) {
+        lua_pushnumber(lua, (double)script_take_rate(lua, 2, what));
+    } else if (kind == FREQUENCY) {
+        lua_pushnumber(lua, 1e9 / (double)script_take_frequency(lua, 2, what));
+    } else {
+        const struct sim_range range = kind == SIZE ? script_take_size_range(lua, 2, what)
+                                                    : script_take_duration_range(lua, 2, what);
+        lua_pushnumber(lua, ((double)range.low + (double)range.high) / (kind == SIZE ? 2 : 2e9));
+    }
+    return 1;
+}
+
 int script_push_tables(lua_State *lua)
 {
     /* Lua owns the document, since the sandbox may run out of memory while it is copied. */
@@ -108,5 +127,7 @@ int script_push_tables(lua_State *lua)
     RP_LIMIT_TABLE(APPEND_LIMIT)
     json_object_set_new(tables, "limits", limits);
     sim_lua_push_json(lua, tables);
+    lua_pushcfunction(lua, parse_quantity);
+    lua_setfield(lua, -2, "parse");
     return 1;
 }

@@ -231,6 +231,11 @@ void store_hide(struct sim_store *store, struct store_record *record, struct rp_
 
 /* ---- Lives ------------------------------------------------------------------------------------- */
 
+void sim_store_set_meter(struct sim_store *store, struct sim_meter *meter)
+{
+    store->meter = meter;
+}
+
 const struct rp_store_port *sim_store_attach(struct sim_store *store, const struct sim_gate *gate,
                                              const struct rp_clock_port *clock)
 {

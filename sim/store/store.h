@@ -23,6 +23,7 @@
 #include "sim/engine/coarse.h"
 #include "sim/engine/event_queue.h"
 #include "sim/engine/gate.h"
+#include "sim/engine/meter.h"
 #include "sim/engine/rng.h"
 #include "sim/result/reach.h"
 #include "sim/store/body.h"
@@ -103,6 +104,8 @@ uint64_t sim_store_capacity(const struct sim_store *store);
  * stamps of files and is borrowed (NULL: stamps are true virtual time). */
 const struct rp_store_port *sim_store_attach(struct sim_store *store, const struct sim_gate *gate,
                                              const struct rp_clock_port *clock);
+/* Records the use of the disk in this meter from now on. */
+void sim_store_set_meter(struct sim_store *store, struct sim_meter *meter);
 /* The journal of local copies is part of the volume. A kill loses the records of the last second. */
 struct rp_copies_port sim_store_copies_port(struct sim_store *store);
 /* Names on the disk are from now on those of this release (trait `store_names`); at first, exact.

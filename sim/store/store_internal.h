@@ -106,6 +106,7 @@ struct sim_store {
     uint64_t used_bytes;
     size_t plain_count;
     rp_time_ns busy_until_ns, last_finish_ns, longest_call_ns;
+    struct sim_meter *meter;       /* borrowed, or NULL */
     bool is_instant;               /* its calls have no latency */
     struct fault_disk_spec faults; /* those of calls are in `fault` */
     rp_time_ns held_up_until_ns;   /* 0: it never was slow or stuck */

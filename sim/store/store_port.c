@@ -188,6 +188,7 @@ static rp_time_ns durable_at(const struct store_op *op, rp_time_ns finish_ns)
 rp_time_ns store_occupy(struct sim_store *store, rp_time_ns now_ns, rp_time_ns work_ns)
 {
     store->busy_until_ns = later(store->busy_until_ns, now_ns) + work_ns;
+    sim_meter_add_work(store->meter, work_ns);
     const rp_time_ns latency_ns = sim_rng_range(&store->rng, store->spec.latency_ns);
     store->last_finish_ns =
         later(store->last_finish_ns, store->busy_until_ns + (store->is_instant ? 0 : latency_ns));

@@ -92,6 +92,7 @@ static void start_next(struct open_loop *load)
 
 static void destroy(struct open_loop *load)
 {
+    sim_usage_files_withdrawn(load->world->run->usage, load->due_count - load->done_count);
     rp_arena_clear(&load->arena);
     sim_world_let_go(load->world, load);
 }
@@ -163,6 +164,7 @@ static struct due_file *add_due_file(struct open_loop *load)
 {
     struct due_file *file = sim_arena_allocate(&load->arena, sizeof *file);
     *file = (struct due_file){.load = load, .index = load->due_count++};
+    sim_usage_file_due(load->world->run->usage);
     *load->due_end = file;
     load->due_end = &file->next_due;
     return file;

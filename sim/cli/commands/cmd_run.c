@@ -185,6 +185,7 @@ static bool write_result_files(const struct atomic_folder *folder, const struct 
         {"staleness.csv", sim_world_write_staleness_csv},
         {"lanes.csv", sim_world_write_lanes_csv},
         {"faults.csv", sim_world_write_faults_csv},
+        {"usage.csv", sim_world_write_usage_csv},
     };
     for (size_t i = 0; i < sizeof files / sizeof files[0]; i++) {
         FILE *file = fopen(cli_keep(sim_format("%s/%s", folder->temporary, files[i].name)), "w");

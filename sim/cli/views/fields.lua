@@ -70,6 +70,20 @@ writes: numbers of writes: `{acknowledged, refused, unanswered, lost, unflushed,
 availability: the outages `no_reader` and `no_writer` as in `service`, also without controllers;
   `primaries`; and `no_leader_since_s` if there was no leader at the end. null in live runs
 primaries: `{from_s, to_s, node}` for each primary writer; in a gap there was none
+load: for each of `windows`, `{window, files, from_s, to_s, files_per_s, bytes_per_s}` of the files
+  that were offered, and the next three rows. null in live runs
+load.backlog: `steady`, `growing` at the end of the load, or `unknown` if that had fewer than 20
+  files or 20 s. With `unknown` the next two rows are absent
+carried, load.node: the share of the load with which the cluster kept up; the node that fell behind
+  fastest, or null if the files waited for their commit
+load.limit, hardware, resources: the full resource behind a growing backlog, or null; the busiest
+  link, disk or hashing; the five busiest resources. Each is `{kind, name, size, busy}`, for the
+  second half of the load. `kind` is `link-out` or `link-in` of a node, `link`, `shared-link`,
+  `zone-out`, `zone-in`, `disk`, `hash`, `workers`, `registrar` or `log`. `size` is the bytes a
+  second of a link, or a number of workers
+recovery: the longest time from the loss or addition of a node's files until the backlog was back at
+  its earlier level: `{node, bytes, from_s, seconds, load_ended_s}`, or null. `seconds` is null if
+  it never was. `load_ended_s` is set if the load ended first, that long after `from_s`
 refill_seconds: like `lag_seconds`, for the copies that replaced lost ones
 lag_seconds: all copies: `{count, unbounded, p50, p90, p99, max}` and a count for each `end`.
   `unbounded` equals `missing`
@@ -136,6 +150,9 @@ buffered, uncommitted: the stages of a write that precede those of a copy: it wa
 staleness.csv: `node`, `time_s`, `staleness_s`: the corners of each node's curve
 lanes.csv: each node's `state` over time: `down`, `not-ready`, `ready`, or `behind` (ready, but
   missing a file for more than a second)
+usage.csv: `measure`, `kind`, `name`, and the mean `value` from `from_s` to `to_s`. The measures are
+  `needed` and `copied` (bytes a second), `backlog` (bytes that running nodes are missing),
+  `backlog_copies`, `uncommitted` (files), and `busy` (0 to 1) for the 40 busiest resources
 faults.csv: `fault`, `node`, `detail`, `from_s`, `to_s`. Slow and lossy links are not listed
 ]] },
   { "Trace lines", [[

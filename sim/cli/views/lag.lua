@@ -4,7 +4,8 @@ local delays = require "reports.run.delays"
 local format = require "sim.base.lua.format"
 local lag_sections = require "reports.run.lag_sections"
 local list = require "sim.base.lua.list"
-local read_result = require "reports.run.result".read
+local load = require "reports.run.load"
+local results = require "reports.run.result"
 local terminal = require "sim.cli.views.terminal"
 local lag = {}
 
@@ -93,10 +94,20 @@ local function print_primaries(out, primaries)
     rest > 0 and ", and " .. terminal.count(rest, "more change") or "")
 end
 
+--- Prints whether the cluster kept up with its load.
+---@param out terminal.Output
+---@param result run.Result
+function lag.load(out, result)
+  for _, line in ipairs(load.lines(results.load(result.load), results.recovery(result.recovery))) do
+    out.raw("  %s %s", out.paint(line.is_bad and "red" or "plain", ("%-12s"):format(line.label)),
+      terminal.escape(line.text))
+  end
+end
+
 ---@param out terminal.Output
 ---@param result run.Result
 function lag.of_run(out, result)
-  local read = read_result(result, {})
+  local read = results.read(result, {})
   if result.visible_seconds then print_visible(out, result) end
   print_lag(out, result)
   local stale = lag_sections.stale_nodes(read)

@@ -23,6 +23,7 @@ local function print_run_header(out, result)
     out.paint(VERDICT_COLOURS[result.verdict] or "red", result.verdict:upper()),
     out.paint("bold", result.scenario or ""), result.seed)
   verdict.remarks(out, result)
+  lag.load(out, result)
   local config, params = remarks.settings(result.config), remarks.settings(result.params)
   if config then out.line("  config       %s", config) end
   out.line("  scenario     %s", result.path)

@@ -12,6 +12,7 @@ local scenarios = {}
 ---@field is_terminal boolean
 
 local BUNDLED_FOLDERS = {
+  capacity = "how much load a cluster sustains, for sweep --vary",
   catchup = "a new or restarted node fetches the files that it is missing",
   clock = "clock skew, drift and jumps",
   compaction = "merging files while they are replicated",

@@ -370,7 +370,8 @@ static void on_registered(struct sim_replay *replay, const struct replay_node *r
     file->is_registered = true;
     file->current = version;
     file->commit_ns = replay->now_ns;
-    file->committed = sim_lag_commits(replay->copies, file->path, seen->value, replay->now_ns);
+    file->committed =
+        sim_lag_commits(replay->copies, file->path, seen->size_bytes, seen->value, replay->now_ns);
     for (struct replay_node *node; (node = next_node_in_cluster(replay, file, &cursor)) != NULL;) {
         bool is_origin = rp_view_equal(node->id, seen->peer_id);
         sim_lag_lapses(replay->copies, file->path, node->number, SIM_LAG_SUPERSEDED,

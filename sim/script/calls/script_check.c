@@ -106,6 +106,25 @@ static int call_window(lua_State *lua)
     return 0;
 }
 
+static int call_backlog(lua_State *lua)
+{
+    const struct sim_usage_backlog backlog = sim_world_backlog(script_of(lua)->world);
+    const struct {
+        const char *key;
+        uint64_t count;
+    } counts[] = {{"copies", backlog.copy_count},
+                  {"bytes", backlog.size_bytes},
+                  {"uncommitted", backlog.uncommitted_count}};
+    lua_createtable(lua, 0, 4);
+    for (size_t row = 0; row < sizeof counts / sizeof counts[0]; row += 1) {
+        lua_pushinteger(lua, (lua_Integer)counts[row].count);
+        lua_setfield(lua, -2, counts[row].key);
+    }
+    lua_pushboolean(lua, backlog.is_recovering);
+    lua_setfield(lua, -2, "recovering");
+    return 1;
+}
+
 static int call_step(lua_State *lua)
 {
     const char *text = script_take_text(lua, 2, "c:step: text");
@@ -143,6 +162,13 @@ const struct script_call script_check_calls[] = {
                 SCRIPT_PARAMETERS({"name", SCRIPT_NAME}),
                 .details = "It lasts until the next one (`replisim report --window NAME`). A run "
                            "has at most 100."),
+    SCRIPT_CALL(
+        "c:backlog", call_backlog, LOOK, READS,
+        "Counts the copies that running nodes are missing, and the files that wait for their "
+        "commit.",
+        .result = "{ copies: integer, bytes: integer, uncommitted: integer, recovering: boolean }",
+        .details = "`recovering` is true from the start of a node that is new or has lost "
+                   "files, until the backlog is back at its earlier level."),
     SCRIPT_CALL("c:step", call_step, LOOK, READS, "Labels this moment in the timeline of the pods.",
                 SCRIPT_PARAMETERS({"text", SCRIPT_TEXT}, {"node?", SCRIPT_NODE}),
                 .details = "The name of the node's pod follows the text. The result keeps the "

@@ -175,7 +175,8 @@ static const struct script_option link_options[] = {
 static void share_one_way(lua_State *lua, struct sides sides, struct link_change change)
 {
     change.is_oneway = true;
-    change.faults.pipe = sim_net_new_pipe(net_of(lua), change.shared_bytes_per_s);
+    change.faults.pipe = sim_net_new_pipe(net_of(lua), change.shared_bytes_per_s, sides.left,
+                                          sides.left_count, sides.right, sides.right_count);
     (void)each_link(lua, sides, &change, change_link);
 }
 

@@ -121,7 +121,7 @@ struct sim_range script_take_interval(lua_State *lua, int index, const char *wha
     return every_ns;
 }
 
-static struct sim_range take_size_range(lua_State *lua, int index, const char *what)
+struct sim_range script_take_size_range(lua_State *lua, int index, const char *what)
 {
     return take_range(lua, index, what, SCRIPT_RANGE_SIZE,
                       RP_QUANTITY_SIZE_FORMS ", or a range such as \"1KiB..1MiB\"");
@@ -129,7 +129,7 @@ static struct sim_range take_size_range(lua_State *lua, int index, const char *w
 
 struct sim_range script_take_body_range(lua_State *lua, int index, const char *what)
 {
-    struct sim_range range = take_size_range(lua, index, what);
+    struct sim_range range = script_take_size_range(lua, index, what);
     if (range.high > SCRIPT_BODY_BYTES_MAX) {
         luaL_error(lua, "%s: more than 1 TiB in one file", what);
     }
@@ -177,7 +177,7 @@ int64_t script_draw_signed_duration(lua_State *lua, int index, const char *what)
 
 uint64_t script_draw_size(lua_State *lua, int index, const char *what)
 {
-    return script_draw(lua, index, take_size_range(lua, index, what), false);
+    return script_draw(lua, index, script_take_size_range(lua, index, what), false);
 }
 
 static uint64_t check_max(lua_State *lua, const char *what, uint64_t count, uint64_t max)

@@ -29,6 +29,7 @@ uint64_t script_draw_duration(lua_State *lua, int index, const char *what);
 struct sim_range script_take_duration_range(lua_State *lua, int index, const char *what);
 /* A duration or a range of them that is not always zero. */
 struct sim_range script_take_interval(lua_State *lua, int index, const char *what);
+struct sim_range script_take_size_range(lua_State *lua, int index, const char *what);
 /* Of a file that a node makes: with a bound, since its bytes are really hashed. */
 struct sim_range script_take_body_range(lua_State *lua, int index, const char *what);
 uint64_t script_take_rate(lua_State *lua, int index, const char *what);

@@ -97,7 +97,7 @@ static void commit_file(struct lag_fixture *record, const char *path, double at_
 {
     struct rp_view name = rp_view_text(path);
     record->index += 1;
-    record->version = sim_lag_commits(record->copies, name, record->index, seconds_to_ns(at_s));
+    record->version = sim_lag_commits(record->copies, name, 0, record->index, seconds_to_ns(at_s));
     for (uint64_t node = READER; node <= LATER; node += 1) {
         sim_lag_lapses(record->copies, name, node, SIM_LAG_SUPERSEDED, seconds_to_ns(at_s));
         sim_lag_owes(record->copies, record->version, node, seconds_to_ns(at_s));

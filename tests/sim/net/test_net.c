@@ -701,7 +701,7 @@ TEST(leaving_a_pipe_keeps_the_order, .end = 3)
     struct world world;
     struct mail mail = {0};
     world_make(&world);
-    struct sim_link_faults faults = {.pipe = sim_net_new_pipe(world.net, 10)};
+    struct sim_link_faults faults = {.pipe = sim_net_new_pipe(world.net, 10, NULL, 0, NULL, 0)};
     sim_net_set_link(world.net, world.left_site, world.right_site, &faults);
     ck_assert_uint_eq(sim_net_bandwidth(world.net, world.left_site, world.right_site), 10);
     sim_endpoint_datagrams(world.right.endpoint, &mail, on_mail);
@@ -710,7 +710,7 @@ TEST(leaving_a_pipe_keeps_the_order, .end = 3)
             sim_net_heal(world.net);
         }
         if (number == 10 && _i != 1) {
-            faults.pipe = sim_net_new_pipe(world.net, 10000);
+            faults.pipe = sim_net_new_pipe(world.net, 10000, NULL, 0, NULL, 0);
             sim_net_set_link(world.net, world.left_site, world.right_site, &faults);
         }
         send_letter(&world, number);

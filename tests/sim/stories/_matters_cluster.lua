@@ -145,6 +145,12 @@ local function checks(row)
     if with then c:step("kill", set:pod(0)) end
   end, { elsewhere = true })
   row("c:window", 1, 0, function(c, with) if with then c:window("update") end end, { elsewhere = true })
+  row("c:backlog", 0, 1, function(c, with)
+    if with then c.net:isolate("reader-1") end
+    c:flush{}
+    c:sleep("1s")
+    return c:backlog().copies
+  end)
   row("c:metric", 1, 0, function(c, with) if with then c:metric("backlog", 7) end end, { elsewhere = true })
 end
 

@@ -1,0 +1,149 @@
+-- Puts a constant load on a cluster, to find how much it sustains and what limits it. Vary any parameter:
+--
+--   replisim sweep capacity --set readers=5 --set zones=2 --vary rate=30/min,60/min,120/min --db capacity.db
+--   replisim report capacity.db --out capacity
+--
+-- The primary writer flushes files of `file_size` at `rate`, however far the cluster is behind. The load lasts for
+-- `duration`, and for at least 120 files. `link` is the bandwidth of each node, and `zone_link` that of each zone to the
+-- others. Nodes take turns among the zones, beginning with the writers.
+--
+-- With `refill`, every node holds that much data at the start. After the window "steady" the last reader loses its
+-- volume, and the load goes on until the cluster has recovered, or for `patience`.
+local parse = require("replisim.tables").parse
+
+local FILE_COUNT_MIN = 120 -- With fewer, a backlog that grows by 2 % of the load is lost in the noise.
+local DRAIN_PATIENCE_S = 120
+-- These parameters are checked before the run, so that an error names the parameter.
+local QUANTITIES = {
+  { "frequency", "rate" }, { "duration", "duration" }, { "duration", "patience" },
+  { "rate", "link" }, { "rate", "zone_link" }, { "rate", "disk_write" }, { "rate", "disk_read" },
+  { "duration", "latency" }, { "duration", "zone_latency" }, { "duration", "disk_sync" },
+}
+
+local flush_count = 0 -- the calls of c:flush that have not returned
+
+---@param params table
+---@param name string
+---@param least integer
+---@return integer
+local function whole(params, name, least)
+  local count = math.tointeger(params[name])
+  return count and count >= least and count
+    or error(("%s: must be a whole number of %d or more"):format(name, least), 0)
+end
+
+--- Returns the zone of each node, by its id.
+---@param params table
+---@return table<string, string>
+local function place_nodes(params)
+  local zones, count, zone_count = {}, 0, whole(params, "zones", 1)
+  for _, role in ipairs { "writer", "reader" } do
+    for number = 1, whole(params, role .. "s", 1) do
+      zones[role .. "-" .. number], count = "zone-" .. count % zone_count + 1, count + 1
+    end
+  end
+  if zone_count > count then error(("zones: there are only %d nodes"):format(count), 0) end
+  return zones
+end
+
+---@param c replisim.Cluster
+local function connect_zones(c)
+  local zones, nodes = place_nodes(c.params), c:nodes{}
+  for index, node in ipairs(nodes) do
+    for other = index + 1, #nodes do
+      if zones[node.id] ~= zones[nodes[other].id] then
+        c.net:link(node, nodes[other], { latency = c.params.zone_latency })
+      end
+    end
+  end
+end
+
+--- Starts to flush files, and returns when the next one is due. It does not wait until they are stored.
+---@param c replisim.Cluster
+---@param count integer
+local function offer_files(c, count)
+  local params = c.params
+  flush_count = flush_count + 1
+  c:go(function()
+    c:flush{ files = count, bytes = params.file_size, rate = params.rate,
+      arrivals = params.arrivals }
+    flush_count = flush_count - 1
+  end)
+  c:sleep(count / parse("frequency", params.rate, "rate"))
+end
+
+--- Replaces the last reader by an empty one, and keeps up the load. It gives up if the backlog does not shrink.
+---@param c replisim.Cluster
+---@param count integer the files of one round
+local function lose_a_pod(c, count)
+  local deadline = c:now() + parse("duration", c.params.patience, "patience")
+  c:window("refill")
+  c:node("reader-" .. whole(c.params, "readers", 1)):replace{ identity = "stable", grace = 0 }
+  local before = math.huge
+  repeat
+    offer_files(c, count)
+    local backlog = c:backlog()
+    local is_shrinking = backlog.copies < before
+    before = backlog.copies
+  until not backlog.recovering or not is_shrinking or c:now() >= deadline
+end
+
+--- Waits while the backlog shrinks. Files that a release of Arc has dropped never arrive, and count as missing.
+---@param c replisim.Cluster
+local function drain(c)
+  local last, changed_s = nil, c:now()
+  local patience_s = math.max(DRAIN_PATIENCE_S, c:now())
+  repeat
+    c:sleep("1s")
+    local backlog = c:backlog()
+    local left = backlog.copies + backlog.uncommitted + flush_count
+    if left ~= last then last, changed_s = left, c:now() end
+  until left == 0 or c:now() > changed_s + patience_s
+end
+
+---@type replisim.Scenario
+return {
+  name = "capacity",
+  about = "A cluster of any shape takes a constant load, to find the rate that it sustains and \z
+    the resource that limits it.",
+  params = {
+    release = "current", writers = 1, readers = 3, zones = 1,
+    rate = "20/min", file_size = "30MiB", arrivals = "even", duration = "1m",
+    link = "10Gbit/s", latency = "200us..500us", zone_link = "1Gbit/s", zone_latency = "1ms",
+    disk_write = "250MiB/s", disk_read = "500MiB/s", disk_sync = "1ms",
+    refill = "0", patience = "1h",
+  },
+  cluster = function(params)
+    for _, quantity in ipairs(QUANTITIES) do parse(quantity[1], params[quantity[2]], quantity[2]) end
+    local zones = place_nodes(params)
+    local file_bytes = math.max(parse("size", params.file_size, "file_size"), 1)
+    local stored = math.ceil(parse("size", params.refill, "refill") / file_bytes)
+    return {
+      release = params.release, writers = params.writers, readers = params.readers,
+      zones = params.zones ~= 1 and zones or nil,
+      files = stored > 0 and { count = stored, bytes = params.file_size } or nil,
+    }
+  end,
+  network = function(params)
+    return { bandwidth = params.link, latency = params.latency,
+      zone_bandwidth = params.zones ~= 1 and params.zone_link or nil }
+  end,
+  storage = function(params)
+    return { write = params.disk_write, read = params.disk_read, sync = params.disk_sync,
+      capacity = "1000TiB" }
+  end,
+  limit = "30d",
+  closing = "short",
+  expect = { accept = { "phase2.." } },
+
+  run = function(c)
+    local params = c.params
+    local count = math.max(FILE_COUNT_MIN, math.ceil(
+      parse("duration", params.duration, "duration") * parse("frequency", params.rate, "rate")))
+    connect_zones(c)
+    c:window("steady")
+    offer_files(c, count)
+    if parse("size", params.refill, "refill") > 0 then lose_a_pod(c, count // 2) end
+    drain(c)
+  end,
+}
