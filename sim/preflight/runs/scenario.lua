@@ -10,20 +10,34 @@ scenario.MERGE_INPUTS = 4
 
 local TEMPLATE = [[
 -- Written by `replisim check`. docs/scenario-api.md describes the operations.
+--
+-- `--set KEY=VALUE` and `replisim sweep --vary KEY=A,B,C` change the load and the hardware:
+--   every      the time between two new files, as in --vary every=10s,5s,1s
+--   bytes      the size of a new file, such as 64MiB
+--   pieces     the number of writes in which the clients send a file
+--   data       the data that the pods begin with, such as 500GiB, in files of `file_size`
+--   disk       the throughput of a volume, such as 250MB/s
+--   network    the bandwidth of a pod, such as 10Gbit/s
+--   merge      the number of files that a compactor merges
+--   patience   the time without progress after which a wait fails
+-- `patience` and `expect` were computed for the defaults, and do not follow other values.
 $PREAMBLE
 
 return {
   name = "$NAME",
   about = $ABOUT,
-  -- Clients write `bytes` in `every` seconds, as `pieces` writes. A merge has `merge` inputs.
-  params = { every = $EVERY, bytes = $BYTES, pieces = $PIECES,
-    merge = $MERGE, patience = $PATIENCE },
+  params = { every = $EVERY, bytes = $BYTES, pieces = $PIECES, merge = $MERGE, patience = $PATIENCE,
+    data = $DATA, file_size = $FILESIZE, disk = $DISK, network = $NETWORK },
   cluster = {
     $CLUSTER
+    files = function(p)
+      return { count = math.floor(p.data / p.file_size + 0.5), bytes = p.file_size }
+    end,
   },
   -- Volumes are unlimited, since `replisim check` compares their sizes with the data itself.
-  storage = { read = $DISK, write = $DISK, capacity = "1000TiB" },
-  network = { bandwidth = $NETWORK }, closing = "short", limit = "30d", shortcuts = $SHORTCUTS,
+  storage = function(p) return { read = p.disk, write = p.disk, capacity = "1000TiB" } end,
+  network = function(p) return { bandwidth = p.network } end,
+  closing = "short", limit = "30d", shortcuts = $SHORTCUTS,
   expect = { properties = "report", lag_tolerance = $TOLERANCE,
     at_most = { $LIMITS } },
   run = function(c)
@@ -172,8 +186,8 @@ function scenario.write(context, operation, draft, file_count)
     CLUSTER = fill {
       ("writers = %d, readers = %d, compactors = %d")
         :format(counts.writers, counts.readers, counts.compactors),
-      ("files = { count = %d, bytes = %d }"):format(file_count or load.file_count, load.file_bytes),
       table.unpack(draft.cluster_keys or model.cluster_keys) },
+    DATA = (file_count or load.file_count) * load.file_bytes, FILESIZE = load.file_bytes,
     DISK = load.disk_bytes_per_s, NETWORK = load.network_bytes_per_s,
     TOLERANCE = tolerance_s, FINISH = draft.is_trial and "-- The cluster need not recover."
       or ("op:finish(%d)"):format(2 * tolerance_s + math.ceil(2 * load.ingest_every_s)),
