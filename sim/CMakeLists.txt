@@ -15,7 +15,7 @@ replisim_library(replisim_process FOLDERS base/process DEPENDS replisim_base)
 replisim_library(replisim_shrink FOLDERS search/shrink search/explain
     DEPENDS replisim_script replisim_process replisim_lua replisim_reports)
 replisim_library(replisim_sweep FOLDERS search/sweep search/sweep/load search/sweep/summary
-    DEPENDS replisim_live replisim_reports replisim_lua
+    DEPENDS replisim_live replisim_lag_reports replisim_lua
     PRIVATE PkgConfig::SQLITE3)
 replisim_library(replisim_search FOLDERS search DEPENDS replisim_sweep replisim_lag_reports replisim_lua)
 replisim_library(replisim_preflight FOLDERS preflight DEPENDS replisim_sweep replisim_import replisim_lua)

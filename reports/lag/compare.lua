@@ -6,6 +6,7 @@ local read = require "reports.lag.read"
 local settings = require "reports.lag.settings"
 local statistics = require "reports.lag.statistics"
 local summary = require "reports.lag.summary"
+local words = require "reports.lag.words"
 
 local compare = {}
 
@@ -62,34 +63,46 @@ local function distance(old, new)
   return sum
 end
 
+--- Returns whether the groups agree in each key that both sides have varied with --vary. "1Ki" equals "1024".
+local function is_same_combination(old, new, keys)
+  for _, name in ipairs(keys) do
+    local value = settings.value(new, name)
+    local is_equal = old.typed[name] == new.typed[name]
+      or value and value == settings.value(old, name)
+    if not is_equal then return false end
+  end
+  return true
+end
+
 --- Returns the old group of the same scenario whose settings are most similar, if there is one.
-local function find_partner(candidates, new)
+local function find_partner(candidates, new, shared_keys)
   local best, rival, least = nil, nil, math.huge
   for _, old in ipairs(candidates) do
     local is_only = #candidates == 1 and (old.is_traced or new.is_traced)
-    local here = (is_only or is_same_scenario(old, new)) and distance(old, new)
+    local here = (is_only or is_same_scenario(old, new))
+      and is_same_combination(old, new, shared_keys) and distance(old, new)
     if here and here <= least then rival, best, least = here == least and best, old, here end
   end
   if best and rival then
     native.refuse(('%s can be compared with several of the results of --against, such as those \z
-      with "%s" and with "%s"; name one of them'):format(new.scenario, rival.value or rival.params,
-      best.value or best.params))
+      with "%s" and with "%s"; name one of them'):format(new.scenario,
+      rival.value or words.combination(rival.varied, rival.params),
+      best.value or words.combination(best.varied, best.params)))
   end
   return best
 end
 
 ---- One change
 
---- Returns the old and the new values of the runs that share a seed, in the same order.
-local function paired_values(old, new, figure)
-  local before, now = {}, {}
-  for _, run in ipairs(new.runs) do
-    local partner = old.by_seed[run.seed]
-    if partner and partner.values[figure] and run.values[figure] then
-      before[#before + 1], now[#now + 1] = partner.values[figure], run.values[figure]
-    end
+--- Returns the old and the new runs that have the metric. Unless they are unpaired, their seeds are the same.
+local function compared_runs(old, new, figure, is_unpaired)
+  local function runs_of(group, other)
+    return list.filter(group.runs, function(run)
+      local partner = is_unpaired and run or other.by_seed[run.seed]
+      return partner and partner.values[figure] and run.values[figure]
+    end)
   end
-  return before, now
+  return runs_of(old, new), runs_of(new, old)
 end
 
 --- Missing copies and lost files are counted exactly, since any increase is a regression.
@@ -98,6 +111,7 @@ local function compare_counts(change, before, now)
   for index = 1, #now do old, new = old + before[index], new + now[index] end
   change.before, change.now = { old, NAN, NAN }, { new, NAN, NAN }
   change.change, change.probability = { new - old, new - old, new - old }, 0.0
+  change.pooled_before, change.pooled_now, change.is_exact = old, new, true
 end
 
 --- Ratios are compared as differences of logarithms.
@@ -126,10 +140,8 @@ end
 
 --- Returns a change without its verdict, which needs the p-values of all changes.
 local function measure_change(old, new, gate, is_unpaired)
-  local before, now = paired_values(old, new, gate.figure)
-  if is_unpaired then
-    before, now = summary.values(old.runs, gate.figure), summary.values(new.runs, gate.figure)
-  end
+  local old_runs, new_runs = compared_runs(old, new, gate.figure, is_unpaired)
+  local before, now = summary.values(old_runs, gate.figure), summary.values(new_runs, gate.figure)
   local unknown = { NAN, NAN, NAN }
   local change = { scenario = new.name, figure = gate.figure, gate = gate, probability = 1.0,
     pairs = math.min(#before, #now), before = unknown, now = unknown, change = unknown }
@@ -138,13 +150,18 @@ local function measure_change(old, new, gate, is_unpaired)
     compare_counts(change, before, now)
   else
     compare_medians(change, before, now, is_unpaired)
+    change.pooled_before = summary.pooled(old_runs, gate.figure)
+    change.pooled_now = summary.pooled(new_runs, gate.figure)
+    change.least_probability = statistics.least_probability(#before, #now, is_unpaired)
   end
   return change
 end
 
---- Returns the least number of pairs that can reach a corrected p-value of 5 %.
-local function pairs_for_significance(test_count)
-  return math.max(statistics.SEEDS_MIN, math.ceil(1 + math.log(20 * test_count, 2)))
+--- Returns the least number of seeds that can reach a corrected p-value of 5 %. Exact counts are no tests.
+local function seeds_for_significance(changes, is_unpaired)
+  local tests = #list.filter(changes, function(change) return not change.is_exact end)
+  return math.max(is_unpaired and statistics.UNPAIRED_SEEDS_MIN or statistics.SEEDS_MIN,
+    math.ceil(1 + math.log(20 * math.max(tests, 1), 2)))
 end
 
 --- Estimates how many seeds would narrow the interval until it lies on one side of the limit, if the median stays where
@@ -158,6 +175,20 @@ local function seeds_needed(change, limit, least)
 end
 
 local AMOUNT_VERDICTS = { slower = "more", faster = "less" }
+
+--- Adds the change of the pooled values, and notes if it alone would lead to another verdict than the runs do.
+local function set_pooled_change(change)
+  local gate, before, now = change.gate, change.pooled_before, change.pooled_now
+  if not before then return end
+  local limit, shift = gate.amount, statistics.subtract(now, before)
+  change.pooled_change = shift
+  if gate.factor > 0 then
+    change.pooled_change = now == before and 1.0 or now / before
+    limit, shift = math.log(gate.factor), math.log(change.pooled_change)
+  end
+  change.is_split = change.outcome ~= "cannot tell"
+    and change.outcome ~= (shift > limit and "slower" or shift < -limit and "faster" or "same")
+end
 
 local function set_verdict(change, least)
   local gate, low, high = change.gate, change.change[2], change.change[3]
@@ -186,7 +217,11 @@ end
 
 --- Explains why no two runs could be compared.
 local function why_incomparable(old, new, matches, figure)
-  if #matches == 0 then
+  if #matches == 0 and is_same_scenario(old.groups[1], new.groups[1]) then
+    return ("the two sides have no value of --vary in common: %s here, and %s in --against; sweep \z
+      both with the same values")
+      :format(words.combination(new.groups[1].varied), words.combination(old.groups[1].varied))
+  elseif #matches == 0 then
     return ("the two sides have no scenario in common: %s here, and %s in --against; sweep %s \z
       for both"):format(new.groups[1].scenario, old.groups[1].scenario, new.groups[1].path)
   end
@@ -246,19 +281,29 @@ local function mean_wall_time_s(runs)
   return sum_s / #runs
 end
 
---- Corrects the p-values and sets the verdicts. Returns the least number of seeds with which a change in time or bytes
---- can fail a gate, or nil if some scenario has that many.
-local function judge(changes, is_gated)
-  local probabilities = list.map(changes, function(change) return change.probability end)
-  local least, has_enough = pairs_for_significance(#changes), false
-  statistics.holm(probabilities)
+--- Corrects the p-values and sets the verdicts. Returns the gates that have too few runs to fail, whatever their
+--- values, and the number of seeds that would suffice. Holm's correction is monotone, so none of those has failed.
+local function judge(changes, is_gated, is_unpaired)
+  local function corrected(key)
+    local probabilities =
+      list.map(changes, function(change) return change[key] or change.probability end)
+    statistics.holm(probabilities)
+    return probabilities
+  end
+  local probabilities = corrected("probability")
+  local least_probabilities = corrected("least_probability")
+  local least, weak = seeds_for_significance(changes, is_unpaired), {}
   for index, change in ipairs(changes) do
     change.probability = probabilities[index]
     set_verdict(change, least)
+    set_pooled_change(change)
     change.closed = is_gated and change.outcome == "slower"
-    has_enough = has_enough or change.gate.unit ~= "count" and change.pairs >= least
+    if is_gated and change.pairs > 0 and least_probabilities[index] >= 0.05 then
+      assert(not change.closed)
+      weak[#weak + 1] = { scenario = change.scenario, figure = change.figure }
+    end
   end
-  return is_gated and not has_enough and least or nil
+  return weak, least
 end
 
 --- Without gates, compares p50 and p99 of each delay that both sides have with a limit of 5 %, and fails nothing. With
@@ -272,8 +317,11 @@ end
 ---@return table comparison other facts; wall-clock times are not judged, since they depend on the host
 function compare.results(old, new, gates, is_unpaired)
   is_unpaired = is_unpaired or old.is_traced or new.is_traced
+  local shared_keys =
+    list.filter(new.varied, function(name) return new.is_swept[name] and old.is_swept[name] end)
   local matches = list.map(new.groups, function(group)
-    local partner = find_partner(old.groups, group)
+    local partner = find_partner(old.groups, group, shared_keys)
+    group.baseline = partner
     return partner and { old = partner, new = group }
   end)
   local used = with_gates_on_missing(#gates > 0 and gates or DEFAULT_GATES)
@@ -291,8 +339,9 @@ function compare.results(old, new, gates, is_unpaired)
     end
   end
   if not has_pairs then native.refuse(why_incomparable(old, new, matches, used[1].figure)) end
+  local weak_gates, seeds_required = judge(changes, #gates > 0, is_unpaired)
   return changes, all_differences(matches), {
-    seeds_required = judge(changes, #gates > 0),
+    weak_gates = weak_gates, seeds_required = seeds_required,
     is_unpaired = is_unpaired, is_unfinished = old.is_unfinished,
     only_new = #new.groups - #matches,
     only_old = #old.groups - #list.group(matches, function(match) return match.old end),

@@ -2,6 +2,7 @@
 -- never, and an unknown bound is empty.
 local clients = require "reports.run.clients"
 local document = require "reports.lag.document"
+local words = require "reports.lag.words"
 
 local csv = {}
 
@@ -13,12 +14,6 @@ end
 
 local function format_number(value)
   return value and ("%.9g"):format(value) or ""
-end
-
-local function parameters(report, scenario)
-  if not scenario.value then return scenario.params end
-  return ("%.60s=%.60s%s%s"):format(report.by, scenario.value, scenario.params == "" and "" or " ",
-    scenario.params:sub(1, 100))
 end
 
 local function add_visible(add, report, scenario)
@@ -33,7 +28,8 @@ local function add_visible(add, report, scenario)
 end
 
 local function add_scenario(lines, report, scenario)
-  local name, settings = escape_field(scenario.scenario), escape_field(parameters(report, scenario))
+  local name = escape_field(scenario.scenario)
+  local settings = escape_field(words.combination(scenario.varied, scenario.params))
   local function add(node, statistic, value, low, high)
     if not value then return end
     lines[#lines + 1] = ("%s,%s,%s,%s,%s,%s,%d,%s\n"):format(name, escape_field(node), statistic,

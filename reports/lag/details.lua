@@ -312,10 +312,8 @@ function details.read(runs, request, depth)
   local visible = {}
   read_if_present("visible", read_visible)
   for id, run in next, runs do visible[id] = run.visible end
-  if request.window or depth >= details.SUMMARY then
-    read_if_present("lag_part", read_parts)
-    read_if_present("visible_part", read_parts, visible)
-  end
+  read_if_present("lag_part", read_parts)
+  read_if_present("visible_part", read_parts, visible)
   if not request.window then read_service(runs) end
   read_if_present("presence", read_presence)
   if depth >= details.SUMMARY then

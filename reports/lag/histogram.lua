@@ -8,6 +8,7 @@ local histogram = {}
 ---@class lag.Histogram
 ---@field counts table<integer, integer> the copies that arrived, by bucket
 ---@field missing number the copies that never arrived, whose lag is infinite
+---@field max number? the greatest lag, which a bucket's bound may exceed
 
 local NAN = statistics.NAN
 
@@ -44,28 +45,43 @@ end
 ---@return number? nil if there are no copies
 function histogram.quantile(lags, share)
   local copies = arrived_by(lags.counts, math.huge) + lags.missing
-  return copies > 0 and (lag_of_rank(lags.counts, share * copies)) or nil
+  if copies <= 0 then return nil end
+  return math.min(lag_of_rank(lags.counts, share * copies), lags.max or math.huge)
 end
 
 ---@class lag.Pool The histograms of all runs of a group.
----@field runs { counts: table<integer, integer>, size: number }[] the runs that have copies
+---@field runs { counts: table<integer, integer>, size: number }[] the runs that have copies, if they are kept
+---@field run_count integer
 ---@field counts table<integer, integer>
 ---@field size number all copies, including missing ones
+
+---@return lag.Pool
+function histogram.new_pool()
+  return { runs = {}, run_count = 0, counts = {}, size = 0 }
+end
+
+--- Adds a run without keeping it, and returns the number of its copies.
+---@param pool lag.Pool
+---@param counts table<integer, integer>
+---@param missing number
+---@return number
+function histogram.add(pool, counts, missing)
+  local size = missing
+  for bucket, count in next, counts do
+    pool.counts[bucket], size = (pool.counts[bucket] or 0) + count, size + count
+  end
+  if size > 0 then pool.run_count, pool.size = pool.run_count + 1, pool.size + size end
+  return size
+end
 
 ---@param runs lag.Run[]
 ---@param missing string the metric that counts the samples that never ended
 ---@return lag.Pool
 function histogram.pool(runs, missing)
-  local pool = { runs = {}, counts = {}, size = 0 }
+  local pool = histogram.new_pool()
   for _, run in ipairs(runs) do
-    local size = run.lags and run.values[missing] or 0
-    for bucket, count in next, run.lags and run.lags.counts or {} do
-      pool.counts[bucket], size = (pool.counts[bucket] or 0) + count, size + count
-    end
-    if size > 0 then
-      table.insert(pool.runs, { counts = run.lags.counts, size = size })
-      pool.size = pool.size + size
-    end
+    local size = run.lags and histogram.add(pool, run.lags.counts, run.values[missing] or 0) or 0
+    if size > 0 then table.insert(pool.runs, { counts = run.lags.counts, size = size }) end
   end
   return pool
 end
@@ -82,17 +98,28 @@ local function margin_of_error(pool, bucket, share)
   return statistics.student_t(n - 1) * math.sqrt(variance) / pool.size
 end
 
---- Returns a quantile over all copies of all runs. Its confidence interval allows for correlation within a run.
----@param pool lag.Pool
----@param share number
----@return lag.Estimate
-function histogram.pooled_quantile(pool, share)
+--- The confidence interval allows for correlation within a run.
+local function estimate_quantile(pool, share)
   local lag_s, bucket = lag_of_rank(pool.counts, share * pool.size)
   if #pool.runs < statistics.SEEDS_MIN then return { lag_s, NAN, NAN } end
   local margin = margin_of_error(pool, bucket, share)
   local low_s = lag_of_rank(pool.counts, math.max(0, share - margin) * pool.size)
   local high_s = lag_of_rank(pool.counts, (share + margin) * pool.size)
   return { lag_s, low_s, share + margin < 1 and high_s or NAN }
+end
+
+--- Returns a quantile over all copies of all runs, which is the one that sweeps, reports and comparisons print. That of
+--- a single run is exact. For results without histograms, the median run stands in. The maximum has no interval.
+---@param pool lag.Pool
+---@param share number 1 for the maximum
+---@param values number[] the same quantile of each run
+---@param max_s number? the greatest lag of these runs
+---@return lag.Estimate
+function histogram.pooled_quantile(pool, share, values, max_s)
+  if share == 1 then return { max_s or NAN, NAN, NAN } end
+  if pool.run_count < 2 then return statistics.median(values) end
+  return list.map(estimate_quantile(pool, share),
+    function(lag_s) return max_s and lag_s > max_s and max_s or lag_s end)
 end
 
 --- Returns the percentage of copies that arrived within each bucket's bound, as rows { bound, 5th percentile over the

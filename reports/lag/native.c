@@ -151,6 +151,16 @@ static int rows(lua_State *lua)
 
 /* ---- Values ------------------------------------------------------------------------------------ */
 
+void many_add_to_bucket(lua_State *lua, int table, double bound_s, uint64_t count)
+{
+    const lua_Integer bucket = (lua_Integer)sim_lag_nearest_merged_bucket(bound_s);
+    (void)lua_geti(lua, table, bucket);
+    const uint64_t sum = (uint64_t)lua_tointeger(lua, -1) + count;
+    lua_pushinteger(lua, (lua_Integer)sum);
+    lua_seti(lua, table, bucket);
+    lua_pop(lua, 1);
+}
+
 /* Stops at the first text that is not a pair of numbers. */
 static int add_buckets(lua_State *lua)
 {
@@ -162,14 +172,9 @@ static int add_buckets(lua_State *lua)
         if (end == at + 1 || *end != ',') {
             break;
         }
-        const lua_Integer bucket = (lua_Integer)sim_lag_nearest_merged_bucket(bound_s);
         const uint64_t count = strtoull(end + 1, &end, 10);
         for (int table = 2; count > 0 && table <= last; table++) {
-            (void)lua_geti(lua, table, bucket);
-            const uint64_t sum = (uint64_t)lua_tointeger(lua, -1) + count;
-            lua_pushinteger(lua, (lua_Integer)sum);
-            lua_seti(lua, table, bucket);
-            lua_pop(lua, 1);
+            many_add_to_bucket(lua, table, bound_s, count);
         }
         at = end;
     }

@@ -1,6 +1,7 @@
 -- A report over many runs as OpenMetrics text. The names resemble those of exporters, so that one dashboard can show
 -- simulated and real clusters.
 local document = require "reports.lag.document"
+local words = require "reports.lag.words"
 
 local openmetrics = {}
 
@@ -10,7 +11,8 @@ end
 
 local function format_labels(report, scenario, node)
   local labels = { label("scenario", scenario.scenario), node and label("node", node) }
-  if scenario.params ~= "" then labels[#labels + 1] = label("parameters", scenario.params) end
+  local params = words.combination(scenario.varied, scenario.params, report.by)
+  if params ~= "" then labels[#labels + 1] = label("parameters", params) end
   if scenario.value then
     labels[#labels + 1] = label("by", report.by) .. "," .. label("value", scenario.value)
   end

@@ -17,8 +17,14 @@ local read = {}
 ---@field visible lag.Run? the same members for the time until writes were visible, if the run measured it
 ---@field [string] any
 
+---@class lag.Varied
+---@field name string
+---@field value string as it was typed after --vary
+---@field is_unset boolean? The group comes from a sweep that did not set the key, and `value` is "not set".
+
 ---@class lag.Group The runs of one scenario file with equal parameters.
----@field params string "files=10 release=arc", without the parameter of --by
+---@field varied lag.Varied[] one for each of the results' `varied`
+---@field params string "files=10 release=arc", without the varied keys
 ---@field value string? the value of the parameter that --by names
 ---@field settings lag.Setting[] those of the first run
 ---@field runs lag.Run[] sorted by seed
@@ -26,7 +32,9 @@ local read = {}
 ---@field [string] any
 
 ---@class lag.Results
----@field groups lag.Group[] sorted by path, parameters and value
+---@field groups lag.Group[] sorted by path and parameters, and then in the order in which the values were typed
+---@field varied string[] the keys of --vary in the order of the options, and then that of --by
+---@field is_swept table<string, true> the keys of --vary
 ---@field runs lag.Run[] in the order of reading
 ---@field is_unfinished boolean Some runs come from a sweep that has not ended.
 ---@field is_traced boolean Some runs come from traces, and have names instead of seeds.
@@ -34,19 +42,24 @@ local read = {}
 
 local printable = native.printable
 
-local DIGESTS = [[
-  SELECT sweep.id, json_extract(value, '$.path'), json_extract(value, '$.digest')
-  FROM sweep, json_each(sweep.scenarios) WHERE sweep.id IN (SELECT sweep FROM run)]]
+-- With --vary, `path` is the key of the runs, and `file` and `sets` are its parts.
+local PLANNED = [[
+  SELECT sweep.id, json_extract(planned.value, '$.path'), json_extract(planned.value, '$.digest'),
+    json_extract(planned.value, '$.file'), planned.key, own.value
+  FROM sweep, json_each(sweep.scenarios) AS planned
+  LEFT JOIN json_each(planned.value, '$.sets') AS own
+  WHERE sweep.id IN (SELECT sweep FROM run) ORDER BY sweep.id, planned.key, own.key]]
 
--- Selects the first run of each scenario in each sweep. The parameters exclude options that do not affect results, and
--- the parameter of --by. `--by label` groups sweeps by their label, or else by version, and orders them by commit time.
+-- Selects the options of a sweep that affect results.
+local SETS = [[
+  SELECT value FROM sweep, json_each(sweep.params) WHERE sweep.id = ?1
+    AND value NOT LIKE '--memory %' AND value NOT LIKE '--without %' AND value <> '--no-loss'
+    AND value NOT LIKE '--at-most %']]
+
+-- Selects the first run of each scenario in each sweep. `--by label` groups sweeps by their label, or else by version,
+-- and orders them by commit time.
 local GROUPS = [[
   SELECT sweep.id, run.path, run.id, run.scenario, sweep.program,
-    (SELECT group_concat(value, ' ') FROM (SELECT value FROM json_each(sweep.params)
-      WHERE value NOT LIKE '--memory %' AND value NOT LIKE '--without %' AND value <> '--no-loss'
-      AND value NOT LIKE '--at-most %'
-      AND (?1 IS NULL OR substr(value, 1, instr(value, '=') - 1) NOT IN (?1, '--config ' || ?1))
-      ORDER BY value)),
     CASE ?1 WHEN 'label' THEN coalesce($label, nullif(sweep.program, '')) END,
     CASE ?1 WHEN 'label' THEN $commit_time END
   FROM (SELECT coalesce(min(id) FILTER (WHERE end IN ('pass', 'fail')), min(id)) AS id FROM run
@@ -69,22 +82,55 @@ local function with_optional_columns(sql, table_name)
   end))
 end
 
---- Adds the groups of the current database. Returns them by sweep and path, and the first of them.
-local function read_groups(results, by)
-  local digests, groups, first = {}, {}, nil
-  for sweep, path, digest in native.rows("its", DIGESTS) do
-    digests[sweep .. " " .. path] = digest
+--- Returns the key and the value of "KEY=VALUE" or "--config KEY=VALUE". Any other option has the key "".
+local function split_set(set)
+  local name, value = set:gsub("^%-%-config ", ""):match("^([^=]*)=(.*)")
+  return name or "", value
+end
+
+--- Returns the scenarios that the sweeps of the current database planned, by sweep and path. Notes the varied keys.
+local function read_plans(results)
+  local plans = {}
+  for sweep, path, digest, file, place, set in native.rows("ittsis", PLANNED) do
+    local plan = plans[sweep .. " " .. path] or { digest = digest, file = file, place = place }
+    plans[sweep .. " " .. path], plan[#plan + 1] = plan, printable(set)
+    local name = set and split_set(printable(set) --[[@as string]])
+    if name and not results.is_swept[name] then
+      results.is_swept[name], results.varied[#results.varied + 1] = true, name
+    end
   end
-  for sweep, path, run_id, scenario, program, params, label, commit_time in
-    native.rows("itttttss", with_optional_columns(GROUPS, "sweep"), by) do
+  return plans
+end
+
+--- Gives a group its sorted `sets`, without that of --by, and the last value of each key as `typed`.
+local function read_sets(group, sweep, plan, by)
+  local sets = {}
+  for set in native.rows("t", SETS, sweep) do sets[#sets + 1] = printable(set) end
+  group.sets, group.typed = {}, {}
+  for _, set in ipairs(table.move(plan, 1, #plan, #sets + 1, sets)) do
+    local name, value = split_set(set)
+    group.typed[name], group.sets[#group.sets + 1] = value, name ~= by and set or nil
+  end
+  table.sort(group.sets)
+end
+
+--- Adds the groups of the current database. Returns them by sweep and path, and the first of them. It does not matter
+--- whether --set or --vary gave a value.
+local function read_groups(results, by)
+  local plans, groups, first = read_plans(results), {}, nil
+  for sweep, path, run_id, scenario, program, label, commit_time in
+    native.rows("ittttss", with_optional_columns(GROUPS, "sweep"), by) do
+    local plan = plans[sweep .. " " .. path] or {}
+    local file = plan.file or path
     local group = details.new_group {
-      path = printable(path), scenario = printable(scenario), program = printable(program),
-      params = printable(params), commit_time = printable(commit_time), is_traced = false,
-      settings = settings.read(run_id, path, digests[sweep .. " " .. path]),
-      runs = {}, by_seed = {}, notes = {},
+      path = printable(file), scenario = printable(scenario), program = printable(program),
+      commit_time = printable(commit_time), is_traced = false, place = plan[1] and plan.place,
+      settings = settings.read(run_id, file, plan.digest), runs = {}, by_seed = {}, notes = {},
     }
-    group.value = printable(label) or by and settings.value(group, by)
-    local key = table.concat({ group.path, group.params, group.value }, "\n")
+    read_sets(group, sweep, plan, by)
+    group.value = printable(label) or results.is_swept[by] and group.typed[by]
+      or by and settings.value(group, by)
+    local key = table.concat({ group.path, table.concat(group.sets, " "), group.value }, "\n")
     if not results.by_key[key] then
       results.by_key[key] = group
       table.insert(results.groups, group)
@@ -216,24 +262,55 @@ local function check_window(results, window)
     or "the scenarios name no windows (c:window)"))
 end
 
+--- Divides the sets of each group into `varied` and `params`.
+local function separate_varied(results, by)
+  if by and not results.is_swept[by] then table.insert(results.varied, by) end
+  for _, group in ipairs(results.groups) do
+    group.params = table.concat(
+      list.filter(group.sets, function(set) return not results.is_swept[split_set(set)] end), " ")
+    group.varied = list.map(results.varied, function(name)
+      local value = name == by and group.value or group.typed[name]
+      return { name = name, value = value or "not set", is_unset = not value or nil }
+    end)
+  end
+end
+
+--- Sorts the groups. Values keep the order of --vary if all sweeps of a scenario agree on it, and are sorted otherwise.
+local function sort_groups(results)
+  local function swept_key(group)
+    return table.concat(list.map(group.varied, function(varied)
+      return results.is_swept[varied.name] and details.natural_key(varied.value)
+    end), "\1")
+  end
+  local key_at, is_mixed = {}, {}
+  for _, group in ipairs(results.groups) do
+    local at = ("%s\n%s"):format(group.path, group.place)
+    key_at[at] = key_at[at] or swept_key(group)
+    is_mixed[group.path] = is_mixed[group.path] or not group.place or key_at[at] ~= swept_key(group)
+  end
+  list.sort_by(results.groups, function(group)
+    return table.concat({ group.path, details.natural_key(group.params),
+      is_mixed[group.path] and swept_key(group) or ("%20d"):format(group.place),
+      group.commit_time or "", details.natural_key(group.value or "") }, "\1")
+  end)
+end
+
 --- Reads all databases. A run that several hold counts once, and their order does not matter.
 ---@param paths string[]
 ---@param request lag.Request
 ---@param depth lag.Depth
 ---@return lag.Results
 function read.results(paths, request, depth)
-  local results =
-    { groups = {}, by_key = {}, runs = {}, windows = {}, is_unfinished = false, is_traced = false }
+  local results = { groups = {}, by_key = {}, runs = {}, windows = {}, varied = {}, is_swept = {},
+    is_unfinished = false, is_traced = false }
   for _, path in ipairs(paths) do read_database(results, path, request, depth) end
   if #results.runs == 0 then
     native.refuse(paths[1] .. ": no run has finished with a result yet")
   end
   if request.by then check_by(results, request.by) end
   if request.window then check_window(results, request.window) end
-  list.sort_by(results.groups, function(group)
-    return table.concat({ group.path, details.natural_key(group.params), group.commit_time or "",
-      details.natural_key(group.value or "") }, "\1")
-  end)
+  separate_varied(results, request.by)
+  sort_groups(results)
   for _, group in ipairs(results.groups) do
     table.sort(group.runs, function(a, b) return math.ult(a.seed, b.seed) end)
     details.sort(group)

@@ -7,6 +7,7 @@ local native = require "reports.lag.native"
 local read = require "reports.lag.read"
 local statistics = require "reports.lag.statistics"
 local summary = require "reports.lag.summary"
+local words = require "reports.lag.words"
 
 local report = {}
 
@@ -43,16 +44,19 @@ local function base_name(group, namesakes)
   return group.scenario:sub(1, 120) .. mark .. path
 end
 
---- Names the groups. Those that share a scenario file are told apart by their parameters.
-local function name_groups(groups, by)
+--- Names the groups. Those that share a scenario file are told apart by their parameters. With --vary, a
+--- name always has the values, and omits other parameters if all groups share them.
+local function name_groups(results)
+  local groups, is_swept = results.groups, next(results.is_swept) ~= nil
   for _, namesakes in ipairs(list.group(groups, function(group) return group.scenario end)) do
     for _, group in ipairs(namesakes) do group.base_name = base_name(group, namesakes) end
   end
   for _, of_file in ipairs(list.group(groups, function(group) return group.path end)) do
+    local has_params = not is_swept or list.group(of_file, function(of) return of.params end)[2]
     for _, group in ipairs(of_file) do
-      local value = group.value and (" %.60s=%.60s"):format(by, group.value) or ""
-      local params = group.params ~= "" and " " .. group.params or ""
-      group.name = (group.base_name .. (#of_file > 1 and value .. params or "")):sub(1, 255)
+      local suffix = (is_swept or of_file[2])
+        and words.combination(group.varied, has_params and group.params or nil) or ""
+      group.name = (group.base_name .. (suffix == "" and "" or " " .. suffix)):sub(1, 255)
     end
   end
 end
@@ -66,7 +70,7 @@ local PUBLIC = {
   ["scenarios[]"] = "scenario path params value seeds without_result copies missing lag \z
     median_run stages worst nodes slow_copies transfers run_range notes troubles releases \z
     warnings visible no_reader no_writer refill_p99 refill_max lost_writes incomplete \z
-    unregistered",
+    unregistered varied",
   visible = "seeds samples missing p50 p90 p99 max stages worst",
   no_reader = OUTAGE, no_writer = OUTAGE, incomplete = OUTAGE, unregistered = OUTAGE,
   lag = "p50 p90 p99 max",
@@ -82,7 +86,7 @@ local PUBLIC = {
   troubles = "lost? failed? without_result?",
   without_result = TROUBLE, failed = TROUBLE, lost = TROUBLE,
   ["changes[]"] = "scenario figure before now change change_is pairs verdict closed probability \z
-    seeds_needed",
+    seeds_needed pooled_before pooled_now",
   ["differences[]"] = "name before now",
   ["limits[]"] = "scenario figure at_most worst seed repeat exceeded",
 }
@@ -95,10 +99,20 @@ local function rename_visible(visible)
   return renamed
 end
 
+--- Returns the varied values as a JSON object, as `sweep --json` has them.
+local function varied_object(varied)
+  local object, keys = {}, {}
+  for index, key in ipairs(varied) do
+    keys[index], object[key.name] = key.name, not key.is_unset and key.value or nil
+  end
+  return setmetatable(object, keys)
+end
+
 --- Copies the public part of a value. Infinity and NaN become null when the host converts it.
 local function public(value, name)
   -- An argument or a truncated name may be invalid UTF-8.
   if type(value) == "string" and not utf8.len(value) then return native.printable(value) end
+  if name == "varied" then return varied_object(value) end
   if type(value) ~= "table" or getmetatable(value) and not PUBLIC[name] then return value end
   if not PUBLIC[name] or value[1] then
     return list.map(value, function(item) return public(item, name .. "[]") end)
@@ -118,7 +132,7 @@ end
 function report.make(request)
   local shows_all = request.has_pages or request.form == "json"
   local results = read.results(request.paths, request, shows_all and details.ALL or details.SUMMARY)
-  name_groups(results.groups, request.by)
+  name_groups(results)
   local made = {
     version = 1, window = request.window, by = request.by, fresh_s = request.fresh_s,
     stages = native.stages, ends = native.ends, seeds_min = statistics.SEEDS_MIN,

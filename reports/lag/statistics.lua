@@ -11,8 +11,8 @@ local statistics = {}
 local NAN = 0 / 0
 statistics.NAN = NAN
 
---- A 95 % confidence interval needs at least this many values.
-statistics.SEEDS_MIN = 6
+--- A 95 % confidence interval needs at least this many values, and that of an unpaired difference as many on each side.
+statistics.SEEDS_MIN, statistics.UNPAIRED_SEEDS_MIN = 6, 7
 
 --- With more values than this, a sum of ranks is close enough to a normal distribution.
 local EXACT_MAX = 60
@@ -139,6 +139,19 @@ function statistics.mann_whitney(old, new)
   end
   local variance = #old * #new / (count * (count - 1)) * squares
   return variance > 0 and normal_p_value(sum / math.sqrt(variance)) or 1.0
+end
+
+--- Returns a lower bound on the p-value of any samples of these sizes, or 1 if they give no confidence interval.
+---@param old_count integer
+---@param new_count integer
+---@param is_unpaired boolean selects statistics.mann_whitney instead of statistics.wilcoxon
+---@return number
+function statistics.least_probability(old_count, new_count, is_unpaired)
+  local count = math.min(old_count, new_count)
+  if count < (is_unpaired and statistics.UNPAIRED_SEEDS_MIN or statistics.SEEDS_MIN) then
+    return 1.0
+  end
+  return is_unpaired and normal_p_value(math.sqrt(old_count + new_count)) or 2.0 ^ (1 - count)
 end
 
 --- Corrects p-values for multiple comparisons by Holm's method. Equal p-values stay equal.

@@ -20,6 +20,26 @@ function summary.values(runs, figure)
   return list.map(runs, function(run) return run.values[figure] end)
 end
 
+--- Returns a metric as the report on these runs prints it: a delay over all its samples, and others by their median.
+---@param runs lag.Run[]
+---@param figure string
+---@return number
+function summary.pooled(runs, figure)
+  local values = summary.values(runs, figure)
+  for _, delay in ipairs { details.LAG, details.VISIBLE } do
+    for _, quantile in ipairs(delay.quantiles) do
+      if quantile.figure == figure then
+        local samples = delay == details.LAG and runs
+          or list.map(runs, function(run) return run.visible end)
+        local maxima = statistics.sorted(summary.values(runs, delay.key .. ".max"))
+        return histogram.pooled_quantile(histogram.pool(samples, delay.missing), quantile.share,
+          values, maxima[#maxima])[1]
+      end
+    end
+  end
+  return statistics.median(values)[1]
+end
+
 ---@param runs lag.Run[]
 ---@return remarks.Remarks
 function summary.remarks(runs)
@@ -51,10 +71,8 @@ local function describe_worst_run(group, runs)
   return described
 end
 
---- Adds the median run, the range of the runs, and the lag over all copies. Without histograms, the median run stands
---- in for the latter. The maximum has no interval.
+--- Adds the median run, the range of the runs, and the lag over all copies.
 local function add_lags(scenario, delay, runs, pool)
-  local max_s = scenario.worst.max or NAN
   scenario.median_run, scenario.run_range, scenario.lag = {}, {}, {}
   scenario.is_distributed = #pool.runs > 1
   for _, quantile in ipairs(delay.quantiles) do
@@ -62,11 +80,8 @@ local function add_lags(scenario, delay, runs, pool)
     local median = statistics.median(values)
     scenario.median_run[quantile.figure] = median
     scenario.run_range[quantile.figure] = { median[1], values[1] or NAN, values[#values] or NAN }
-    -- The bound of a bucket may exceed the greatest lag.
-    scenario.lag[quantile.key] = quantile.key == "max" and { max_s, NAN, NAN }
-      or scenario.is_distributed and list.map(histogram.pooled_quantile(pool, quantile.share),
-        function(lag_s) return lag_s > max_s and max_s or lag_s end)
-      or median
+    scenario.lag[quantile.key] =
+      histogram.pooled_quantile(pool, quantile.share, values, scenario.worst.max)
   end
 end
 
@@ -182,11 +197,8 @@ function summary.of(group, request)
   scenario.behind_runs = count_runs(runs, "is_behind")
   scenario.refill_p99 = histogram.quantile(group.refills, 0.99)
   scenario.refill_max, scenario.node_kind = group.refills.max, settings.value(group, "nodes")
-  if scenario.refill_p99 and scenario.refill_max then -- The bound of a bucket may be greater.
-    scenario.refill_p99 = math.min(scenario.refill_p99, scenario.refill_max)
-  end
-  for _, key in ipairs { "scenario", "name", "base_name", "path", "params", "value", "program",
-    "is_traced", "notes", "transfers", "slow_copies" } do
+  for _, key in ipairs { "scenario", "name", "base_name", "path", "params", "value", "varied",
+    "program", "is_traced", "notes", "transfers", "slow_copies" } do
     scenario[key] = group[key]
   end
   add_troubles(scenario, group)

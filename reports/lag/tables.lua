@@ -107,32 +107,35 @@ local BY_VALUES_MAX = 23
 ---@param report lag.Report
 ---@return { heading: string, grid: grid.Grid }[]
 function tables.by(report)
-  local parts, scenarios, index = {}, report.scenarios, 1
+  local function others(scenario)
+    return words.combination(scenario.varied, scenario.params, report.by)
+  end
+  local parts, scenarios = {}, report.by and report.scenarios or {}
   local rows = words.clients(scenarios) and client_rows(scenarios) or {}
   table.move(BY_ROWS, 1, #BY_ROWS, #rows + 1, rows)
-  while report.by and scenarios[index] do
-    local first, columns = scenarios[index], { left(report.by, function(row) return row[1] end) }
-    repeat
-      local scenario = scenarios[index]
-      table.insert(columns,
-        right(scenario.value or "not set", function(row) return row[2](scenario) end))
-      index = index + 1
-      local other = scenarios[index] or {}
-    until other.path ~= first.path or other.params ~= first.params or #columns > BY_VALUES_MAX
-    for _, column in ipairs(columns) do column.is_name = true end
-    local heading = first.base_name .. (first.params == "" and "" or " " .. first.params)
-    parts[#parts + 1] =
-      { heading = heading:sub(1, 255), grid = grid.new(first.scenario, rows, columns) }
+  for _, alike in ipairs(list.group(scenarios,
+    function(scenario) return scenario.path .. "\n" .. others(scenario) end)) do
+    for from = 1, #alike, BY_VALUES_MAX do
+      local first, columns = alike[from], { left(report.by, function(row) return row[1] end) }
+      for index = from, math.min(from + BY_VALUES_MAX - 1, #alike) do
+        table.insert(columns,
+          right(alike[index].value or "not set", function(row) return row[2](alike[index]) end))
+      end
+      for _, column in ipairs(columns) do column.is_name = true end
+      local heading = first.base_name .. (others(first) == "" and "" or " " .. others(first))
+      parts[#parts + 1] =
+        { heading = heading:sub(1, 255), grid = grid.new(first.scenario, rows, columns) }
+    end
   end
   return parts
 end
 
---- Returns a table that compares real and simulated runs, each by their median and their range over all runs.
+--- Returns a table that compares real and simulated runs, by their quantiles and the range of those of single runs.
 ---@param report lag.Report
 ---@return grid.Grid
 function tables.side_by_side(report)
-  local function median_cell_getter(key)
-    return function(scenario) return seconds(scenario.run_range[key][1]) end
+  local function quantile_cell_getter(key)
+    return function(scenario) return seconds(scenario.lag[key][1]) end
   end
   local function range_cell_getter(key)
     return function(scenario)
@@ -142,8 +145,8 @@ function tables.side_by_side(report)
   end
   return grid.new("Side by side", report.scenarios, {
     left("name", member("name", name)),
-    right("p50", median_cell_getter("lag.p50")),
-    right("p99", median_cell_getter("lag.p99")),
+    right("p50", quantile_cell_getter("p50")),
+    right("p99", quantile_cell_getter("p99")),
     right("range of p50", range_cell_getter("lag.p50")),
     right("range of p99", range_cell_getter("lag.p99")),
     right("runs", member("seeds", words.count)),
@@ -156,6 +159,7 @@ local TONES = { slower = "bad", faster = "good", ["cannot tell"] = "warn" }
 local function verdict_cell(change)
   local remark = change.closed and ": gate failed" or ""
   if change.seeds_needed > 0 then remark = ("; try %d seeds"):format(change.seeds_needed) end
+  if change.is_split then remark = " in a typical run" .. remark end
   return { text = change.verdict .. remark, tone = TONES[change.outcome] }
 end
 
@@ -168,9 +172,10 @@ function tables.changes(report)
     left("scenario", member("scenario", name)),
     left("metric", member("figure", tostring)),
     left("verdict", verdict_cell),
-    right("before", function(change) return words.value(change.before[1], change.gate.unit) end),
-    right("now", function(change) return words.value(change.now[1], change.gate.unit) end),
-    right("change", words.change),
+    right("before", function(row) return words.value(row.pooled_before, row.gate.unit) end),
+    right("now", function(row) return words.value(row.pooled_now, row.gate.unit) end),
+    right("change", words.pooled_change),
+    right("per run", function(row) return row.is_exact and "" or words.change(row) end),
     right("limit", member("gate", words.gate)),
     right(is_unpaired and "seeds" or "pairs", member("pairs", words.count)),
   })

@@ -56,6 +56,19 @@ function words.estimate(estimate)
   return low == high and value or ("%s (%s..%s)"):format(value, low, high)
 end
 
+--- Returns the varied keys with their values, and then any other parameters: "rate=20/min readers=4 release=arc".
+---@param varied lag.Varied[]
+---@param params string?
+---@param except string? a varied key that is omitted
+---@return string
+function words.combination(varied, params, except)
+  local parts = list.map(varied, function(key)
+    return not key.is_unset and key.name ~= except and key.name .. "=" .. key.value
+  end)
+  parts[#parts + 1] = params ~= "" and params or nil
+  return table.concat(parts, " ")
+end
+
 --- Returns "seed 3" for the worst run of a scenario, or the name of the folder that holds its traces.
 ---@param scenario lag.Scenario
 ---@return string
@@ -102,7 +115,14 @@ local function one_change(value, gate)
   return (percent < 9.95 and "%s%.1f %%" or "%s%.0f %%"):format(value < 1 and "-" or "+", percent)
 end
 
---- Formats the change of a metric: "+18 % to +22 %" or "+200 ms".
+--- Formats the change from `before` to `now`, as the table of changes prints these: "+20 %" or "+200 ms".
+---@param change table a member of `changes`
+---@return string
+function words.pooled_change(change)
+  return change.pooled_change and one_change(change.pooled_change, change.gate) or ""
+end
+
+--- Formats the change in a typical run, on which the verdict rests: "+18 % to +22 %" or "+200 ms".
 ---@param change table a member of `changes`
 ---@return string
 function words.change(change)
@@ -110,6 +130,17 @@ function words.change(change)
   if not value then return "not known" end
   low, high = one_change(low or value, change.gate), one_change(high or value, change.gate)
   return low == high and low or low .. " to " .. high
+end
+
+--- Warns of the gates that cannot fail, of which there is at least one.
+---@param comparison table
+---@return string
+function words.weak_gates(comparison)
+  local weak = comparison.weak_gates
+  return ("there are too few seeds for the gate on %s of %s%s to fail; run at least %d seeds")
+    :format(weak[1].figure, weak[1].scenario,
+      weak[2] and (", and for %s,"):format(words.counted(#weak - 1, "other gate")) or "",
+      comparison.seeds_required)
 end
 
 local CHANGES = { slower = "slower", faster = "faster", ["cannot tell"] = "inconclusive",
@@ -164,9 +195,9 @@ function words.wall_time(comparison)
     words.seconds(comparison.wall_now_s), words.seconds(comparison.wall_before_s))
 end
 
---- A comparison's quantiles differ from those of a scenario's summary, which are over all copies.
-words.COMPARED_VALUES = "Each time in this table is the median of the runs. The change is \z
-  computed from the individual runs, as a 95 % confidence interval."
+words.COMPARED_VALUES = 'Lag and visible are over all copies of the compared runs; other times \z
+  are those of the median run. The verdict follows "per run", the 95 % confidence interval of \z
+  the change in a typical run.'
 
 --- Returns "2 of 5 limits exceeded", or nil if there are no limits.
 ---@param report lag.Report

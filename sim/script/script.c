@@ -54,11 +54,6 @@ json_t *script_arguments(const struct script_options *options)
     for (size_t index = 0; index < options->set_count; index += 1) {
         add_set(arguments, options->sets[index]);
     }
-    if (options->fault_at != NULL) {
-        char *set = sim_format("fault_at=%s", options->fault_at);
-        add_set(arguments, set);
-        free(set);
-    }
     for (size_t index = 0; index < options->without_count; index += 1) {
         sim_arguments_add(arguments, "--without", sim_property_name(options->withouts[index]));
     }
@@ -121,7 +116,6 @@ static struct script *new_run(const struct script_options *options, FILE *log, F
 {
     struct script *script = script_new(options->path, options->seed, log);
     script->text = options->text;
-    script->fault_at = options->fault_at;
     script->live = options->live;
     script->steps = options->lists_steps ? json_array() : NULL;
     script->push_tables = script_push_tables;

@@ -28,7 +28,6 @@ struct script_options {
     size_t without_count;
     bool is_no_loss;            /* as if the file said expect = { lost = 0 } */
     const char *decisions_path; /* of --decisions, for the line that repeats the run; NULL: none */
-    const char *fault_at;       /* like the set "fault_at=VALUE", or NULL */
     const char *driver;         /* the value of --live, or NULL; see sim/live/run/run.h */
     bool is_compared;           /* --compare */
     const struct script_live *live; /* or NULL */

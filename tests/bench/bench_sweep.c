@@ -138,7 +138,7 @@ static struct times swept(const struct sweep_source *source, uint32_t jobs)
 {
     char note[SWEEP_NOTE_BYTES], folder[] = "bench-sweep-XXXXXX", file[64];
     struct sweep_db *db = NULL;
-    struct sweep_scenario scenario = {source->path, "rolling", 1};
+    struct sweep_scenario scenario = {source->path, "rolling", 1, NULL};
     struct sweep_plan plan = {&scenario, 1, 1, RUNS, .shard_count = 1};
     struct sweep_identity identity = {"bench", "[]", "[]", 1, RUNS, 0, 1, NULL, NULL};
     static const struct sweep_clockwork clockwork = {wall_now, no_begin, no_watch, never, never};

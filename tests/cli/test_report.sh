@@ -85,10 +85,10 @@ fi
 run report a.db --against a.db --gate lag.p99=5%
 expect 0 '' "against itself"
 says '^Replication lag: 2 metrics unchanged$' "against itself"
-says 'is the median of the runs' "the two kinds of quantiles"
+says 'over all copies of the compared runs' "the two kinds of quantiles"
 run sweep one.lua --seeds 1..2 --db few.db
 run report few.db --against few.db --gate lag.p99=5%
-expect 0 'only missing copies can fail a gate; run at least 7' "too few seeds for a gate"
+expect 0 'too few seeds for the gate on lag.p99 of one to fail; run at least 6' "too few seeds for a gate"
 run report b.db --against a.db --gate lag.p99=5%
 expect 2 'no seed in common.*--unpaired' "other seeds"
 run report b.db --against a.db --unpaired --gate lag.p99=5%
@@ -96,6 +96,8 @@ expect 0 '' "other seeds on purpose"
 ! grep -q 'slower' out.txt || fail "other seeds are slower: $(cat out.txt)"
 cp a.db slow.db
 sqlite3 slow.db 'UPDATE run SET lag_p99 = lag_p99 * 1.2; UPDATE lag SET p99 = p99 * 1.2'
+sqlite3 slow.db "UPDATE run SET lag_max = lag_max * 1.2; UPDATE lag_part SET buckets = (SELECT json_group_array(
+    json_array(json_extract(value, '\$[0]') * 1.2, json_extract(value, '\$[1]'))) FROM json_each(buckets))"
 run report slow.db --against a.db --gate lag.p99=5%
 expect 1 '' "20 % slower"
 says '^one +lag.p99 +slower: gate failed .* \+20 % ' "20 % slower; the verdict is also seen on a narrow screen"

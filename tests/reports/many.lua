@@ -45,14 +45,15 @@ end
 
 -- Returns the results of one scenario. Unless `lag_s` is given, lags are log-normal like those of real runs.
 local function results(count, first_seed, draws, lag_s)
-  local group = { path = "a.lua", scenario = "a", params = "", settings = {}, runs = {}, by_seed = {} }
+  local group = { path = "a.lua", scenario = "a", params = "", varied = {}, settings = {},
+    runs = {}, by_seed = {} }
   local normal = normal_draws(draws)
   for seed = first_seed, first_seed + count - 1 do
     group.by_seed[seed] = { seed = seed, wall_s = 0, copies = 1 }
     set_lags(group.by_seed[seed], lag_s or math.exp(normal()))
     table.insert(group.runs, group.by_seed[seed])
   end
-  return { groups = { group }, runs = group.runs }
+  return { groups = { group }, runs = group.runs, varied = {} }
 end
 
 -- Multiplies the lags of each run by its own random factor, and adds a constant.

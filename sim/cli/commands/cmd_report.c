@@ -205,13 +205,10 @@ static int write_report(const json_t *outcome, const char *form)
 {
     json_t *document = json_object_get(outcome, "document");
     const json_t *shown = json_object_get(outcome, "json");
-    const size_t needed =
-        sim_json_get_count(json_object_get(document, "comparison"), "seeds_required");
-    if (needed > 0) {
-        cli_refuse(
-            "warning: there are too few seeds to detect a slowdown, so only missing copies can "
-            "fail a gate; run at least %zu seeds",
-            needed);
+    json_t *comparison = json_object_get(document, "comparison");
+    if (json_array_size(json_object_get(comparison, "weak_gates")) > 0) {
+        cli_refuse("warning: %s", cli_keep(sim_lua_text("reports.lag.words", "weak_gates",
+                                                        json_incref(comparison))));
     }
     if (shown != NULL) {
         (void)json_dumpf(shown, stdout, JSON_COMPACT | JSON_REAL_PRECISION(12));

@@ -7,28 +7,32 @@
 #include <sys/stat.h>
 
 #include "protocol/base/quantity.h"
+#include "sim/base/arguments.h"
 #include "sim/base/csv.h"
 #include "sim/base/json_value.h"
 #include "sim/cli/commands/commands.h"
+#include "sim/cli/common/vary.h"
 #include "sim/cli/common/version.h"
 #include "sim/cli/views/sweep_view.h"
 #include "sim/cluster/world.h"
 #include "sim/search/sweep/summary/summary.h"
 
 #define SEED_LAST_DEFAULT  100
+#define SEED_LAST_VARIED   10
 #define SEED_LAST_EXPLORED 1000000
 #define TIMEOUT_DEFAULT_S  600
 #define MEMORY_MIB_MIN     64
 
 static struct {
     struct path_list files;
-    /* One item for each scenario. */
+    json_t *combinations; /* see vary.h */
+    /* One item for each scenario and combination. */
     SIM_ARRAY(struct sweep_source) sources;
     SIM_ARRAY(struct sweep_scenario) scenarios;
     struct sweep_plan plan;
     struct sweep_drive_spec spec;
     struct cli_sets sets;
-    struct cli_words weights;
+    struct cli_words weights, varied;
     struct cli_properties withouts;
     const char *db_path, *junit_path, *curve_path, *label;
     const char *fault_duration; /* --fault-for, as it was typed */
@@ -139,6 +143,9 @@ static bool check_options(void)
     if (given.spec.script.driver != NULL && (given.is_each_step || given.spec.memory_bytes > 0)) {
         return cli_refuse("--live cannot be combined with --each-step or --memory");
     }
+    if (given.varied.count > 0 && (given.is_each_step || given.is_explored)) {
+        return cli_refuse("--vary cannot be combined with --each-step or --explore");
+    }
     if (given.is_each_step) {
         return check_each_step();
     }
@@ -172,26 +179,57 @@ static bool is_repeated_file(const char *path)
     return false;
 }
 
-/* A scenario that is wrong is reported now, and the result is false. Its runs are errors, and the others run. */
-static bool add_scenario(const char *path)
+/* Returns false after printing an error if the scenario is not valid with the sets of a combination. */
+static bool check_scenario(const struct sweep_source *source, const json_t *own)
 {
-    struct script_options options = cli_script_options(&given.sets, path, given.plan.seed_first);
-    struct script_about about;
+    char error[SCRIPT_TEXT_MAX];
     struct sim_world_spec spec;
-    struct sweep_source *source = SIM_APPEND(given.sources);
-    sweep_source_read(path, source);
+    struct script_options options =
+        cli_script_options(&given.sets, source->path, given.plan.seed_first);
+    const char **sets = sim_calloc(options.set_count + SWEEP_VARIED_MAX, sizeof *sets);
     options.text = source->text;
-    const bool is_read = script_read_about(path, &about) == 0;
-    *SIM_APPEND(given.scenarios) = (struct sweep_scenario){
-        source->path, sim_copy_text(is_read && about.name != NULL ? about.name : path),
-        .weight = 1};
-    const bool is_valid = is_read && script_read_spec(&options, &spec, about.error) == 0;
+    sweep_add_sets(&options, own, sets);
+    const bool is_valid = script_read_spec(&options, &spec, error) == 0;
+    free(sets);
     if (is_valid) {
         sim_world_spec_clear(&spec);
-    } else {
+        return true;
+    }
+    if (own != NULL) {
+        cli_refuse("--vary: cannot run %.300s", cli_keep(sweep_key(source->path, own)));
+    }
+    cli_error("%s", error);
+    return false;
+}
+
+/* A scenario that is wrong is reported now, and the result is false. Its runs are errors, and the others run. */
+static bool add_scenario(const char *path, json_t *sets)
+{
+    struct script_about about;
+    struct sweep_source *source = SIM_APPEND(given.sources);
+    sweep_source_read(path, source);
+    const bool is_read = script_read_about(path, &about) == 0;
+    *SIM_APPEND(given.scenarios) = (struct sweep_scenario){
+        sweep_key(path, sets), sim_copy_text(is_read && about.name != NULL ? about.name : path),
+        .weight = 1, .sets = sets};
+    if (!is_read) {
         cli_error("%s", about.error);
     }
     script_about_clear(&about);
+    return is_read && check_scenario(source, sets);
+}
+
+/* Adds a scenario for each combination of --vary. Returns false at the first that is wrong. */
+static bool add_file(const char *path)
+{
+    bool is_valid = true;
+    for (size_t i = 0; is_valid && i < json_array_size(given.combinations); i++) {
+        json_t *sets = json_array_get(given.combinations, i);
+        cli_watch_alarm(given.spec.timeout_s);
+        cli_watch_script(path);
+        is_valid = add_scenario(path, json_is_array(sets) ? sets : NULL);
+        cli_watch_end();
+    }
     return is_valid;
 }
 
@@ -199,18 +237,23 @@ static bool read_scenarios(void)
 {
     bool has_valid = false;
     for (size_t i = 0; i < given.files.count; i++) {
-        cli_watch_alarm(given.spec.timeout_s);
-        cli_watch_script(given.files.items[i]);
-        has_valid |= !is_repeated_file(given.files.items[i]) && add_scenario(given.files.items[i]);
-        cli_watch_end();
+        if (is_repeated_file(given.files.items[i])) {
+            continue;
+        }
+        if (add_file(given.files.items[i])) {
+            has_valid = true;
+        } else if (given.varied.count > 0) {
+            return false;
+        }
     }
     const struct sweep_scenario *scenarios = given.plan.scenarios = given.scenarios.items;
+    const size_t step = json_array_size(given.combinations);
     given.plan.scenario_count = given.scenarios.count;
-    for (size_t i = 0; has_valid && i < given.scenarios.count; i++) {
-        for (size_t k = 0; k < i; k++) {
+    for (size_t i = 0; has_valid && i < given.scenarios.count; i += step) {
+        for (size_t k = 0; k < i; k += step) {
             if (strcmp(scenarios[i].name, scenarios[k].name) == 0) {
                 return cli_refuse("two scenarios are named %s: %s and %s", scenarios[i].name,
-                                  scenarios[k].path, scenarios[i].path);
+                                  given.sources.items[k].path, given.sources.items[i].path);
             }
         }
     }
@@ -221,6 +264,7 @@ static bool apply_weight(const char *pair)
 {
     size_t length = strcspn(pair, "=");
     uint64_t weight = 0;
+    bool is_found = false;
     if (!cli_parse_u64(pair + length + 1, &weight) || weight > SWEEP_WEIGHT_MAX) {
         return cli_refuse("--weight %s: not a whole number from 0 to %u", pair, SWEEP_WEIGHT_MAX);
     }
@@ -228,10 +272,10 @@ static bool apply_weight(const char *pair)
         struct sweep_scenario *scenario = &given.scenarios.items[i];
         if (rp_view_is(rp_view_make(pair, length), scenario->name)) {
             scenario->weight = (uint32_t)weight;
-            return true;
+            is_found = true;
         }
     }
-    return cli_refuse("--weight %s: no scenario of that name is in this sweep", pair);
+    return is_found || cli_refuse("--weight %s: no scenario of that name is in this sweep", pair);
 }
 
 static bool make_plan(void)
@@ -259,10 +303,13 @@ static const char *scenarios_json(void)
     json_t *list = json_array();
     for (size_t i = 0; i < given.scenarios.count; i++) {
         const struct sweep_scenario *scenario = &given.scenarios.items[i];
+        const struct sweep_source *source = &given.sources.items[i];
         json_array_append_new(
-            list, json_pack("{so so ss si}", "path", sim_json_text(scenario->path), "name",
-                            sim_json_text(scenario->name), "digest", given.sources.items[i].digest,
-                            "weight", (int)scenario->weight));
+            list, json_pack("{so so ss si so* sO*}", "path", sim_json_text(scenario->path), "name",
+                            sim_json_text(scenario->name), "digest", source->digest, "weight",
+                            (int)scenario->weight, "file",
+                            scenario->sets != NULL ? sim_json_text(source->path) : NULL, "sets",
+                            scenario->sets));
     }
     return dump_and_release(list);
 }
@@ -328,6 +375,21 @@ static void draw_curve(const struct sweep_run *run)
     fprintf(file, ",%" PRIu64 "\n", run->seed);
 }
 
+/* With --vary, the result gains the member `varied`. */
+static void print_json_line(const struct sweep_run *run)
+{
+    size_t index = 0;
+    if (given.varied.count == 0 || !sweep_plan_has(&given.plan, run->path, run->seed, &index)) {
+        printf("%s\n", run->line);
+        return;
+    }
+    json_t *varied = sweep_varied_json(&given.scenarios.items[index]);
+    char *text = json_dumps(varied, JSON_COMPACT | JSON_ENSURE_ASCII);
+    printf("{\"varied\":%s,%s\n", text, run->line + 1);
+    free(text);
+    json_decref(varied);
+}
+
 static void ran(void *context, const struct sweep_run *run)
 {
     (void)context;
@@ -336,7 +398,7 @@ static void ran(void *context, const struct sweep_run *run)
     }
     if (given.is_json) {
         cli_progress_clear(&given.progress);
-        printf("%s\n", run->line);
+        print_json_line(run);
         /* Whoever reads along gets it now, and a kill loses none that is in the database. */
         (void)fflush(stdout);
     }
@@ -448,15 +510,32 @@ static json_t *add_outcome(json_t *object, const struct sweep_state *state, int 
     return sim_json_set(object, members);
 }
 
+/* Returns the command that reports on the database, or NULL without one. */
+static json_t *report_command(void)
+{
+    const char *path = given.db_path;
+    if (path == NULL) {
+        return NULL;
+    }
+    path = cli_keep(sim_format("%s%s", path[0] == '-' ? "./" : "", path));
+    const size_t stem_bytes = strlen(path) - (cli_has_ending(path, ".db") ? strlen(".db") : 0);
+    json_t *arguments = sim_arguments_new("report", path);
+    sim_arguments_add(arguments, "--out",
+                      cli_keep(sim_format("%.*s-report", (int)stem_bytes, path)));
+    json_t *line = json_string_nocheck(cli_keep(sim_arguments_line(arguments)));
+    json_decref(arguments);
+    return line;
+}
+
 static void print_summary(json_t *summary, const struct sweep_state *state, int verdict, int code)
 {
     json_t *document = add_outcome(json_object_get(summary, "document"), state, verdict);
     json_t *line = add_outcome(json_object_get(summary, "line"), state, code);
     json_object_update_new(document,
-                           json_pack("{ss sb sb sb sb}", "program", cli_version(), "is_quiet",
+                           json_pack("{ss sb sb sb sb so*}", "program", cli_version(), "is_quiet",
                                      given.is_quiet, "is_reach_listed", given.is_reach_demanded,
                                      "is_explored", given.is_explored, "is_seed_alone",
-                                     given.is_seed_alone));
+                                     given.is_seed_alone, "report_command", report_command()));
     if (!given.is_json) {
         cli_view(stdout, "sweep.summary", json_incref(document));
     } else if (cli_print_json(json_incref(line), JSON_COMPACT | JSON_ENSURE_ASCII |
@@ -540,11 +619,17 @@ static int sweep_command(void)
     if (given.is_explored && !given.has_seeds) {
         given.plan.seed_last = SEED_LAST_EXPLORED;
     }
+    if (given.varied.count > 0 && !given.has_seeds) {
+        given.plan.seed_last = SEED_LAST_VARIED;
+    }
     if ((given.is_each_step || given.spec.script.driver != NULL) && !given.has_seeds) {
         given.plan.seed_last = given.plan.seed_first;
     }
+    if (take_environment() && check_options()) {
+        given.combinations = cli_vary_combine(&given.varied, &given.files, &given.sets);
+    }
     bool is_ready =
-        take_environment() && check_options() &&
+        given.combinations != NULL &&
         cli_sets_resolve(&given.sets, (const char *const *)given.files.items, given.files.count) &&
         read_scenarios() && make_plan();
     complete_spec(&given.spec);
@@ -558,15 +643,19 @@ static int sweep_command(void)
 static const struct cli_option option_rows[] = {
     CLI_HEADING("what to run:"),
     {"--seeds", "A..B", .flag = &given.has_seeds, .take = take_seeds,
-     .help =
-         "runs every seed from A to B, up to 2^64-1; default 1..100, or 1 with --live. `--seeds "
-         "10` runs only seed 10. All scenarios run with one seed before the next seed starts"},
+     .help = "runs every seed from A to B, up to 2^64-1; default 1..100, or 1..10 with --vary, or "
+             "1 with --live. `--seeds "
+             "10` runs only seed 10. All scenarios run with one seed before the next seed starts"},
     {"--set", "KEY=VALUE", .parameters = &given.sets,
      .help = "sets a parameter of every scenario, or all keys of a TOML file, as in `replisim "
              "run`; repeatable"},
     {"--config", "KEY=VALUE", .config = &given.sets,
      .help = "sets a configuration key on every node, or the keys of an arc.toml, as in `replisim "
              "run`; repeatable"},
+    {"--vary", "KEY=A,B,C", .list = &given.varied,
+     .help = "runs each value with the same seeds. KEY is a key of --set, or else of --config, "
+             "and overrides their files. Give it twice for a grid of at most 100 combinations. "
+             "With --db, `replisim report` compares them"},
     {"--weight", "NAME=W", .list = &given.weights, .take = take_weight,
      .help = "runs the scenario NAME with W times as many seeds; 0 skips it"},
     {"--shard", "I/N", .flag = &given.is_sharded, .take = take_shard,
@@ -611,7 +700,8 @@ static const struct cli_option option_rows[] = {
              "parameters, seeds and shard must be the same"},
     {"--force", .flag = &given.is_forced, .help = "resumes even if they differ"},
     {"--junit", "FILE", .file = &given.junit_path,
-     .help = "writes a JUnit report with one test case for each scenario"},
+     .help =
+         "writes a JUnit report with one test case for each scenario and combination of --vary"},
     {"--json", .flag = &given.is_json,
      .help = "prints a JSON object for each run, then one with \"summary\": true"},
     {"--no-verdict", .flag = &given.is_unjudged,
@@ -649,6 +739,8 @@ const struct cli_command cli_sweep_command = {
         "examples:\n"
         "  replisim sweep scenarios --seeds 1..20\n"
         "  replisim sweep scenarios/steps/rotation.lua --each-step\n"
+        "  replisim sweep scenarios/rotation/rolling.lua --vary cluster.readers=2,4,8 --db "
+        "readers.db\n"
         "  replisim sweep scenarios/nemesis --seeds 1..1000000 --budget 1h --db results.db\n"
         "  replisim sweep scenarios/nemesis --seeds 1..1000000 --db results.db --resume\n",
     .take_word = take_path,

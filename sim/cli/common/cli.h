@@ -74,6 +74,9 @@ bool cli_take_set(const char *value, struct cli_sets *sets);
 bool cli_take_config(const char *value, struct cli_sets *sets);
 /* Takes the value of --at-most, which reaches the run as a set. */
 bool cli_take_limit(const char *value, struct cli_sets *sets);
+/* Records that `--vary KEY` will add one of `values`, an array of sets, to each run. These override the files of --set
+ * and --config. Returns false after printing an error if another option names the key. */
+bool cli_sets_vary(struct cli_sets *sets, const char *key, const json_t *values);
 /* Call once, after the options are read and before the list is used. If a scenario runs an Arc release, the keys of
  * `--config FILE` get the values that Arc reads, with a warning where those differ. Returns false after printing an
  * error. */

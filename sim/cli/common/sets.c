@@ -1,5 +1,6 @@
 /* Reads --set, --config and --at-most into the list of settings that a run takes. */
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
@@ -26,13 +27,15 @@ struct cli_set {
     const char *refusal;  /* why replisim's own implementation does not take the value */
     const char *file_path, *file_text; /* set in one more entry for each --config file */
     bool is_from_file, is_warning_for_all;
+    bool is_typed;         /* The option itself has the key and the value. */
+    bool is_varied;        /* The setting is one value of --vary, and is not in the list. */
     bool is_fatal_for_arc; /* `warning` is an error if an Arc release runs */
 };
 
 static void append_setting(struct cli_sets *sets, struct cli_set set)
 {
     *SIM_APPEND_IN(sim_libc_alloc(), sets->entries, sets->entry_count, sets->entry_capacity) = set;
-    if (set.text != NULL) {
+    if (set.text != NULL && !set.is_varied) {
         *SIM_APPEND_IN(sim_libc_alloc(), sets->list, sets->count, sets->capacity) = set.text;
     }
 }
@@ -87,7 +90,7 @@ bool cli_take_set(const char *value, struct cli_sets *sets)
 {
     struct sim_text text;
     if (cli_is_pair(value)) {
-        append_setting(sets, (struct cli_set){.text = value});
+        append_setting(sets, (struct cli_set){.text = value, .is_typed = true});
         return true;
     }
     if (!read_file("--set", value, "release=arc", &text)) {
@@ -214,7 +217,7 @@ static bool parse_config_assignment(const char *value, struct cli_sets *sets)
         return cli_refuse("%s", error);
     }
     warn_about_time_zone(strchr(value, '=') + 1);
-    append_setting(sets, (struct cli_set){.text = text});
+    append_setting(sets, (struct cli_set){.text = text, .is_typed = true});
     return true;
 }
 
@@ -273,39 +276,58 @@ static void read_gaps(const struct cli_sets *sets, struct cli_config_gaps *gaps)
     }
 }
 
-/* Summarizes the scenarios, and warns where one differs from the files. Ignores a scenario that cannot be read; its run
- * reports the error. */
-static struct scenario_summary summarize_scenarios(struct cli_sets *sets, const char *const *paths,
-                                                   size_t path_count)
+static void survey_scenario(const struct script_options *options, struct cli_config_gaps *gaps,
+                            struct scenario_summary *survey)
+{
+    char error[SCRIPT_TEXT_MAX];
+    struct sim_world_spec spec;
+    if (script_read_spec(options, &spec, error) != 0) {
+        return;
+    }
+    *(spec.cluster.release == RP_RELEASE_CURRENT ? &survey->has_current : &survey->has_arc) = true;
+    for (size_t row = 0; row < spec.cluster.exception_count; row++) {
+        const struct sim_node_spec *node = &spec.cluster.exceptions[row];
+        survey->has_arc |= node->has_release && node->release != RP_RELEASE_CURRENT;
+    }
+    survey->scenario_count += 1;
+    for (size_t key = 0; key < rp_config_key_count(); key++) {
+        survey->env_counts[key] += spec.cluster.is_env_key[key];
+    }
+    cli_config_gaps_compare(gaps, &spec.cluster);
+    sim_world_spec_clear(&spec);
+}
+
+/* Summarizes the scenarios with each value of --vary, and warns where one differs from the files. Ignores a scenario that
+ * cannot be read; its run reports the error. */
+static struct scenario_summary summarize_scenarios(const struct cli_sets *sets,
+                                                   const char *const *paths, size_t path_count)
 {
     struct scenario_summary survey = {.has_arc = false};
-    struct script_options options = {.sets = sets->list, .seed = 1};
+    const char **list = sim_calloc(sets->entry_count, sizeof *list);
+    struct script_options options = {.sets = list, .seed = 1};
     struct cli_config_gaps gaps = {.path = NULL};
+    bool has_varied = false;
     read_gaps(sets, &gaps);
     for (size_t i = 0; i < sets->entry_count; i++) {
-        if (!sets->entries[i].is_from_file) {
-            sets->list[options.set_count++] = sets->entries[i].text;
+        has_varied |= sets->entries[i].is_varied;
+        if (!sets->entries[i].is_from_file && !sets->entries[i].is_varied) {
+            list[options.set_count++] = sets->entries[i].text;
         }
     }
+    options.set_count += has_varied;
     for (size_t i = 0; i < path_count; i++) {
-        char error[SCRIPT_TEXT_MAX];
-        struct sim_world_spec spec;
         options.path = paths[i];
-        if (script_read_spec(&options, &spec, error) == 0) {
-            *(spec.cluster.release == RP_RELEASE_CURRENT ? &survey.has_current : &survey.has_arc) =
-                true;
-            for (size_t row = 0; row < spec.cluster.exception_count; row++) {
-                const struct sim_node_spec *node = &spec.cluster.exceptions[row];
-                survey.has_arc |= node->has_release && node->release != RP_RELEASE_CURRENT;
+        for (size_t k = 0; k < sets->entry_count; k++) {
+            if (sets->entries[k].is_varied) {
+                list[options.set_count - 1] = sets->entries[k].text;
+                survey_scenario(&options, &gaps, &survey);
             }
-            survey.scenario_count += 1;
-            for (size_t key = 0; key < rp_config_key_count(); key++) {
-                survey.env_counts[key] += spec.cluster.is_env_key[key];
-            }
-            cli_config_gaps_compare(&gaps, &spec.cluster);
-            sim_world_spec_clear(&spec);
+        }
+        if (!has_varied) {
+            survey_scenario(&options, &gaps, &survey);
         }
     }
+    free(list);
     return survey;
 }
 
@@ -347,7 +369,7 @@ bool cli_sets_resolve(struct cli_sets *sets, const char *const *paths, size_t pa
                               "it in cluster.env; run them separately",
                               set->text);
         }
-        if (override_count > 0) {
+        if (override_count > 0 || set->is_varied) {
             continue;
         }
         if (set->refusal != NULL && survey.has_current && !survey.has_arc) {
@@ -361,6 +383,38 @@ bool cli_sets_resolve(struct cli_sets *sets, const char *const *paths, size_t pa
         if (text != NULL) {
             *SIM_APPEND_IN(sim_libc_alloc(), sets->list, sets->count, sets->capacity) = text;
         }
+    }
+    return true;
+}
+
+/* ---- --vary ------------------------------------------------------------------------------------ */
+
+static bool has_same_key(const struct cli_set *left, const struct cli_set *right)
+{
+    const size_t key = config_key_index(right);
+    return key < rp_config_key_count()
+               ? config_key_index(left) == key
+               : left->text != NULL &&
+                     strncmp(left->text, right->text, strcspn(right->text, "=") + 1) == 0;
+}
+
+bool cli_sets_vary(struct cli_sets *sets, const char *key, const json_t *values)
+{
+    const struct cli_set first = {.text = json_string_value(json_array_get(values, 0))};
+    const size_t count = sets->entry_count;
+    sets->count = sets->entry_count = 0;
+    for (size_t i = 0; i < count; i++) {
+        const struct cli_set set = sets->entries[i];
+        if (!has_same_key(&set, &first)) {
+            append_setting(sets, set);
+        } else if (set.is_typed || set.is_varied) {
+            return cli_refuse("--vary %s: the key is also given with %s; remove one of them", key,
+                              set.is_varied ? "the other --vary" : "--set or --config");
+        }
+    }
+    for (size_t i = 0; i < json_array_size(values); i++) {
+        const char *text = cli_keep(sim_copy_text(json_string_value(json_array_get(values, i))));
+        append_setting(sets, (struct cli_set){.text = text, .is_varied = true});
     }
     return true;
 }

@@ -168,7 +168,8 @@ code, error, argument, value, value2, words, text: details; a `text` above 512 b
   `length` and `digest`
 ]] },
   { "Database tables", [[
-run: one run, by `path` and `seed`. `end` is `pass` (exit code 0), `fail` (1), `error` (2), or (3)
+run: one run, by `path` and `seed`. With --vary, `path` ends with the run's `--set` and `--config`.
+  `end` is `pass` (exit code 0), `fail` (1), `error` (2), or (3)
   `broken` (an internal error), `crash`, `timeout`, `memory`, `sanitizer`, `lost` (no result) or
   `inconclusive`. `error_kind` is the first line of `error` without numbers
 violation, lag, counter, metric, stage, transfer, slow_copy, lag_part: as in result.json
@@ -184,7 +185,8 @@ failure, failure_group, lag_by_node: views that summarize
   { "report --json", [[
 scenarios: for each, `{scenario, path, params, value, seeds, without_result, copies, missing,
   stages, nodes, slow_copies, transfers, releases, warnings, notes, refill_p99, refill_max,
-  lost_writes}` and the next six rows
+  lost_writes}` and the next seven rows
+scenarios.varied: the value of each key of `--vary` and `--by`, which `params` omits
 scenarios.visible: `{seeds, samples, missing, p50, p90, p99, max, stages, worst}`, with quantiles as
   in `lag`; null if no run recorded it
 scenarios.no_reader, scenarios.no_writer, scenarios.incomplete, scenarios.unregistered: `{runs, max,
@@ -195,7 +197,9 @@ run_range: `[median, least, greatest]` of single runs
 worst: `{seed, repeat}` of the run with the slowest copy
 troubles: `{runs, files, seed, repeat}` for `lost`, `failed` and `without_result`
 changes: `{scenario, figure, before, now, change, change_is, pairs, verdict, closed, probability,
-  seeds_needed}`; `change_is` is `factor` or `difference`
+  seeds_needed}`; `change_is` is `factor` or `difference`. `before` and `now` are medians of runs
+pooled_before, pooled_now: the values of a change that the report prints: lag and visible over all
+  copies of the compared runs
 differences: `{name, before, now}` for what the two sides ran with
 limits: `{scenario, figure, at_most, worst, seed, repeat, exceeded}` for each `--at-most`
 ]] },
@@ -205,7 +209,11 @@ reason, releases, warnings: of the worst run; of all runs; up to 100 `{text, fir
 groups: one for each cause of failure: `{end, property, rank, place, message, runs, first,
   scenarios, path, scenario, seed, repeat, node, pod, detail, time_s, final_checks}`
 visible, lag, refill: by scenario: `{scenario, path, runs, p50, p99, max, missing, worst}`;
-  quantiles are those of the median run
+  quantiles are those of the median run. `pooled_p50` and `pooled_p99` are over all copies
+overloaded: the scenarios whose backlog kept growing in `runs` of `all_runs`: `{scenario, path,
+  runs, all_runs, limit, limit_runs}`. `limit` is the resource that was most often full, or null
+varied: with --vary, each key's value as it was typed: in each run, and in each object that has a
+  `scenario`
 unregistered: the scenarios with such files: `{scenario, path, runs, max, worst}`
 incomplete, no_reader, no_writer: the scenarios with this outage: `{scenario, path, runs, max,
   worst}`

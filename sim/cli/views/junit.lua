@@ -91,8 +91,8 @@ local function describe_times(rows)
   local function seconds(value) return format.seconds(value or math.huge) end
   local lines = terminal.map({ "visible", "refill" }, function(key)
     local row = rows[key]
-    return row and ("\n%s p50 %s, p99 %s, max %s (seed %s)"):format(key, seconds(row.p50),
-      seconds(row.p99), seconds(row.max), row.worst_seed)
+    return row and ("\n%s p50 %s, p99 %s, max %s (seed %s)"):format(key, seconds(row.pooled_p50),
+      seconds(row.pooled_p99), seconds(row.max), row.worst_seed)
   end)
   for _, kind in ipairs(clients.PROBLEMS) do
     local row = rows[kind.key]

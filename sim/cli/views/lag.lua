@@ -1,16 +1,14 @@
--- Delays and outages in the summaries of a run and of a sweep. A delay of nil is infinite.
+-- Delays and outages in the summary of a run. A delay of nil is infinite.
 local clients = require "reports.run.clients"
 local delays = require "reports.run.delays"
 local format = require "sim.base.lua.format"
 local lag_sections = require "reports.run.lag_sections"
-local list = require "sim.base.lua.list"
 local load = require "reports.run.load"
 local results = require "reports.run.result"
 local terminal = require "sim.cli.views.terminal"
 local lag = {}
 
-local SCENARIOS_SHOWN, PRIMARIES_SHOWN = 6, 4
-local REFILLS = { key = "refill", label = "refill", text = "nodes refilled lost copies" }
+local PRIMARIES_SHOWN = 4
 
 local function unusual_ends(delay)
   return {
@@ -117,51 +115,6 @@ function lag.of_run(out, result)
       terminal.escape(problem.text))
   end
   if read.availability then print_primaries(out, read.availability.primaries) end
-end
-
-local function seconds(value) return format.seconds(value or math.huge) end
-
---- Sorts rows of scenarios, slowest first. Ties keep their order.
----@param rows table[]
----@return table[]
-local function slowest_first(rows)
-  return list.sort_by(rows, function(row) return -(row.max or math.huge) end)
-end
-
-local function print_slowest_scenarios(out, delay, rows, has_one_seed)
-  if #rows == 0 then return end
-  local shown, rest = terminal.head(slowest_first(rows), SCENARIOS_SHOWN)
-  local width = 24
-  for _, row in ipairs(shown) do width = math.max(width, math.min(#row.scenario, 60)) end
-  out.raw("  %-12s by scenario (p50 and p99: median of the runs; max: slowest %s)%s:", delay.key,
-    delay.sample, rest > 0 and ", slowest first" or "")
-  for _, row in ipairs(shown) do
-    out.raw("    %-" .. width .. "s p50 %s, p99 %s, max %s%s%s", row.scenario,
-      seconds(row.p50), seconds(row.p99), seconds(row.max),
-      has_one_seed and "" or (" (seed %s)"):format(row.worst_seed),
-      row.missing > 0 and ", " .. out.paint("red", row.missing .. " missing") or "")
-  end
-end
-
---- Prints in how many runs something happened, and names the run in which it lasted longest.
-local function print_longest(out, kind, rows)
-  if #rows == 0 then return end
-  local runs, worst = 0, slowest_first(rows)[1]
-  for _, row in ipairs(rows) do runs = runs + row.runs end
-  out.line("  %-12s %s in %s, %s (%s, seed %s)", kind.label, kind.text,
-    terminal.count(runs, "run"),
-    worst.max and clients.extent(kind, worst.max) or "and some never arrived", worst.scenario,
-    worst.worst_seed)
-end
-
----@param out terminal.Output
----@param sweep sweep.Summary
-function lag.of_sweep(out, sweep)
-  local has_one_seed = sweep.each_step ~= nil
-  print_slowest_scenarios(out, delays.visible, sweep.visible, has_one_seed)
-  print_slowest_scenarios(out, delays.lag, sweep.lag, has_one_seed)
-  print_longest(out, REFILLS, sweep.refill)
-  for _, kind in ipairs(clients.PROBLEMS) do print_longest(out, kind, sweep[kind.key]) end
 end
 
 return lag

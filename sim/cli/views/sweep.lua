@@ -3,8 +3,8 @@ local clients = require "reports.run.clients"
 local coverage = require "sim.cli.views.coverage"
 local each_step = require "sim.cli.views.each_step"
 local format = require "sim.base.lua.format"
-local lag = require "sim.cli.views.lag"
 local terminal = require "sim.cli.views.terminal"
+local times = require "sim.cli.views.sweep_times"
 local verdict = require "sim.cli.views.verdict"
 local violations = require "reports.run.violations"
 local count, head, map = terminal.count, terminal.head, terminal.map
@@ -50,7 +50,12 @@ local function print_sweep_header(out, sweep)
   if sweep.is_seed_alone and not sweep.each_step and first ~= 0 and first ~= 1 then
     seeds = ("%s only (for seeds 1 to %s: --seeds 1..%s)"):format(seeds, first, first)
   end
-  out.raw("%s  %s, %s%s", coloured_verdict(out, sweep), count(sweep.scenarios, "scenario"), seeds,
+  local subject = count(sweep.scenarios, "scenario")
+  if sweep.varied then
+    subject = ("%s with %d %s of %s"):format(sweep.only_name or subject, sweep.combinations,
+      sweep.varied[2] and "combinations" or "values", table.concat(sweep.varied, " and "))
+  end
+  out.raw("%s  %s, %s%s", coloured_verdict(out, sweep), terminal.escape(subject), seeds,
     sweep.shard[2] > 1 and (", shard %d/%d"):format(table.unpack(sweep.shard)) or "")
 end
 
@@ -65,7 +70,8 @@ local function print_runs(out, sweep)
   end
   out.raw("  runs         %s", table.concat(ends, ", "))
   if sweep.wrong_scenarios > 0 then
-    out.raw("  errors       in %s, named below%s", count(sweep.wrong_scenarios, "scenario"),
+    out.raw("  errors       in %s, named below%s",
+      count(sweep.wrong_scenarios, sweep.varied and "combination" or "scenario"),
       passed > 0 and passed == sweep.runs - sweep.ends.error and "; all other runs passed" or "")
   end
   if sweep.vacuous > 0 then
@@ -129,7 +135,7 @@ local function print_losses(out, sweep)
   for _, loss in ipairs(shown) do
     local runs = ("%s %s%s"):format(count(loss.runs, "run, seed", "runs, seeds"),
       table.concat(loss.seeds, ", "), loss.runs > #loss.seeds and ", ..." or "")
-    out.raw("    %s: %d %s in %s", loss.scenario, loss.files,
+    out.line("    %s: %d %s in %s", loss.scenario, loss.files,
       clients.lost_noun(loss.files, loss.writes),
       sweep.each_step and count(loss.runs, "run") or runs)
     out.line("      %s", loss.example)
@@ -168,6 +174,16 @@ local function print_unseen_states(out, states)
   if rest > 0 then out.raw("    and %d more; --json lists all", rest) end
 end
 
+local function print_next_command(out, sweep)
+  if not sweep.report_command then
+    out.raw("\nnext: add --db FILE to this sweep, so that `replisim report` can compare the values")
+  elseif sweep.shard[2] > 1 then
+    out.raw("\nnext: combine the shards with `replisim merge`, and run `replisim report` on that")
+  elseif sweep.ends.pass + sweep.ends.fail > 0 then
+    out.raw("\nnext: %s", terminal.escape(sweep.report_command))
+  end
+end
+
 ---@param out terminal.Output
 ---@param sweep sweep.Summary
 ---@param group_limit? integer how many causes of failures are printed
@@ -180,9 +196,10 @@ function view.summary(out, sweep, group_limit)
   if not sweep.is_quiet then
     print_runs(out, sweep)
     print_times(out, sweep)
-    lag.of_sweep(out, sweep)
+    times.delays(out, sweep)
     if sweep.is_explored then coverage.explored(out, sweep) end
   end
+  times.overload(out, sweep)
   if sweep.is_reach_listed then coverage.reach(out, sweep) end
   print_losses(out, sweep)
   local groups, rest = head(view.groups_by_rank(sweep), group_limit or GROUPS_SHOWN)
@@ -192,6 +209,7 @@ function view.summary(out, sweep, group_limit)
   if not (sweep.is_explored or sweep.each_step) then print_not_reached(out, sweep) end
   if not sweep.is_quiet then print_unseen_states(out, sweep.never_reached_states) end
   if sweep.each_step then each_step(out, sweep) end
+  if sweep.varied and not sweep.is_quiet then print_next_command(out, sweep) end
 end
 
 return view

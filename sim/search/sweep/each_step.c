@@ -1,3 +1,5 @@
+#include <stdlib.h>
+
 #include "sim/base/json_value.h"
 #include "sim/nemesis/node_fault.h"
 #include "sim/search/sweep/runner.h"
@@ -37,17 +39,20 @@ int sweep_each_step_plan(struct sweep_drive_spec spec, const char *duration,
     }
     *wall_s_out = state.elapsed_s;
     plan->step_count = listing.end == SWEEP_END_PASS ? json_array_size(listing.steps) : 0;
-    plan->fault_keys = json_array();
+    plan->faults = json_array();
     for (size_t kind = 0; kind < SIM_NODE_FAULT_COUNT; kind += 1) {
         for (size_t step = 0; step < plan->step_count; step += 1) {
             const char *name = json_string_value(json_array_get(listing.steps, step));
-            json_array_append_new(plan->fault_keys,
-                                  json_sprintf("%s" SWEEP_FAULT_INFIX "%s:%s:%s", scenario->path,
-                                               sim_node_fault_names[kind], name, duration));
+            json_t *sets =
+                json_pack("[o]", json_sprintf("fault_at=%s:%s:%s", sim_node_fault_names[kind], name,
+                                              duration));
+            char *key = sweep_key(scenario->path, sets);
+            json_array_append_new(plan->faults, json_pack("[oo]", json_string_nocheck(key), sets));
+            free(key);
         }
     }
     json_decref(listing.steps);
-    scenario->weight = 1 + (uint32_t)json_array_size(plan->fault_keys);
+    scenario->weight = 1 + (uint32_t)json_array_size(plan->faults);
     if (plan->step_count > 0 || listing.end == SWEEP_END_FAIL) {
         return 0;
     }

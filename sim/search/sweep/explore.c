@@ -103,7 +103,7 @@ bool sweep_explore_next(struct sweep_explore *explore,
             if (sweep_plan_has(explore->plan, path, seed, NULL) &&
                 (is_done == NULL || !is_done(context, path, seed))) {
                 scenario->is_started = true;
-                *item_out = (struct sweep_item){index, seed, path};
+                *item_out = (struct sweep_item){index, seed, path, NULL};
                 return true;
             }
         }

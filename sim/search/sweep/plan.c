@@ -5,7 +5,40 @@
 #include <string.h>
 
 #include "sim/base/failure.h"
+#include "sim/base/json_value.h"
 #include "sim/base/memory.h"
+#include "sim/script/sandbox/constants.h"
+
+/* ---- Sets ---------------------------------------------------------------------------------------- */
+
+/* Returns KEY=VALUE, without the prefix of a configuration key. */
+static const char *pair_of(const char *set)
+{
+    const size_t length = strlen(SCRIPT_SET_CONFIG);
+    return strncmp(set, SCRIPT_SET_CONFIG, length) == 0 ? set + length : set;
+}
+
+char *sweep_key(const char *path, const json_t *sets)
+{
+    struct sim_builder key = {0};
+    sim_builder_text(&key, path);
+    for (size_t index = 0; index < json_array_size(sets); index++) {
+        const char *set = json_string_value(json_array_get(sets, index));
+        sim_builder_format(&key, " %s%s", pair_of(set) == set ? "--set " : "", set);
+    }
+    return sim_builder_take(&key);
+}
+
+json_t *sweep_varied_json(const struct sweep_scenario *scenario)
+{
+    json_t *varied = scenario->sets != NULL ? json_object() : NULL;
+    for (size_t index = 0; index < json_array_size(scenario->sets); index++) {
+        const char *pair = pair_of(json_string_value(json_array_get(scenario->sets, index)));
+        const size_t length = strcspn(pair, "=");
+        json_object_setn_new(varied, pair, length, sim_json_text(pair + length + 1));
+    }
+    return varied;
+}
 
 /* ---- Rounds and slots ---------------------------------------------------------------------------- */
 
@@ -31,7 +64,7 @@ static uint64_t slot_count(const struct sweep_plan *plan)
 static uint64_t seed_of(const struct sweep_plan *plan, size_t scenario, uint64_t round,
                         uint64_t turn)
 {
-    turn = plan->fault_keys == NULL ? turn : 0;
+    turn = plan->faults == NULL ? turn : 0;
     return plan->seed_first + round * plan->scenarios[scenario].weight + turn;
 }
 
@@ -66,10 +99,12 @@ static struct sweep_item item_at(const struct sweep_plan *plan, uint64_t round, 
         slot -= plan->scenarios[scenario].weight;
         scenario += 1;
     }
-    const char *key =
-        slot == 0 ? NULL : json_string_value(json_array_get(plan->fault_keys, slot - 1));
+    const struct sweep_scenario *planned = &plan->scenarios[scenario];
+    const json_t *fault = slot == 0 ? NULL : json_array_get(plan->faults, slot - 1);
     return (struct sweep_item){scenario, seed_of(plan, scenario, round, slot),
-                               key != NULL ? key : plan->scenarios[scenario].path};
+                               fault != NULL ? json_string_value(json_array_get(fault, 0))
+                                             : planned->path,
+                               fault != NULL ? json_array_get(fault, 1) : planned->sets};
 }
 
 bool sweep_plan_next(const struct sweep_plan *plan, struct sweep_cursor *cursor,
@@ -95,7 +130,7 @@ bool sweep_plan_has(const struct sweep_plan *plan, const char *path, uint64_t se
 {
     size_t ignored;
     scenario_out = scenario_out != NULL ? scenario_out : &ignored;
-    for (uint64_t slot = 0; plan->fault_keys != NULL && slot < plan->scenarios[0].weight; slot++) {
+    for (uint64_t slot = 0; plan->faults != NULL && slot < plan->scenarios[0].weight; slot++) {
         if (strcmp(item_at(plan, 0, slot).key, path) == 0) {
             *scenario_out = 0;
             return seed == plan->seed_first && steps_to_shard(plan, slot, 0) == 0;

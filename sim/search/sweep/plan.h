@@ -11,6 +11,9 @@
  * and each comes to every scenario. Runs are computed one after another, never listed: a range of 2^64
  * seeds takes no more memory than one of ten.
  *
+ * A run may have sets of its own, which follow those of the sweep. The database knows it by a *key*, which is the path
+ * and those sets. With --vary, the plan lists each scenario once for each combination of values.
+ *
  * The plan of --each-step has one scenario and one round. All slots have the same seed, and each but the first a fault. */
 #ifndef REPLISIM_SIM_SEARCH_SWEEP_PLAN_H
 #define REPLISIM_SIM_SEARCH_SWEEP_PLAN_H
@@ -22,14 +25,19 @@
 
 #define SWEEP_WEIGHT_MAX 1000u
 #define SWEEP_SHARD_MAX  100000u
-/* The database knows a run with a fault by its path, this text, and the fault. */
-#define SWEEP_FAULT_INFIX " --set fault_at="
+#define SWEEP_VARIED_MAX 2 /* the most sets that a run has of its own */
 
 struct sweep_scenario {
-    const char *path; /* borrowed */
+    const char *path; /* borrowed; the key, which is the path if there are no sets */
     const char *name; /* borrowed; of a file that cannot be read, its path */
     uint32_t weight;  /* 0: left out */
+    json_t *sets;     /* borrowed; an array with one set for each --vary, or NULL */
 };
+
+/* Returns a key, such as "a.lua --set files=4 --config zone=b", which the caller frees. `sets` may be NULL. */
+char *sweep_key(const char *path, const json_t *sets);
+/* Returns an object with the value of each varied key as it was typed, or NULL without --vary. */
+json_t *sweep_varied_json(const struct sweep_scenario *scenario);
 
 struct sweep_plan {
     const struct sweep_scenario *scenarios; /* borrowed */
@@ -37,7 +45,7 @@ struct sweep_plan {
     /* Of a scenario with weight 1. One with weight w runs w times as many, from the first on. */
     uint64_t seed_first, seed_last;
     uint32_t shard_index, shard_count;
-    json_t *fault_keys; /* with --each-step, the keys of the runs with a fault; else NULL */
+    json_t *faults; /* with --each-step, [key, sets] for each run with a fault; else NULL */
     size_t step_count;
 };
 
@@ -50,7 +58,8 @@ uint64_t sweep_plan_count(const struct sweep_plan *plan);
 struct sweep_item {
     size_t scenario; /* index */
     uint64_t seed;
-    const char *key; /* the run's `path` in the database */
+    const char *key;    /* the run's `path` in the database */
+    const json_t *sets; /* the run's own, or NULL */
 };
 
 /* A place between two runs. Zeroed: before the first. */

@@ -13,6 +13,7 @@ struct drive {
     const struct sweep_drive_spec *spec; /* borrowed */
     struct process_pool *pool;           /* owned */
     struct sweep_task *tasks;            /* owned; one for each worker, all zero while it is free */
+    const char **sets;                   /* owned; holds the list of sets of each task */
     struct sweep_seen seen;              /* states of this sitting's runs */
     struct sweep_cursor cursor;
     bool has_next; /* `next` is a run that is to be started */
@@ -43,6 +44,23 @@ static void find_next(struct drive *drive)
     }
 }
 
+static size_t sets_per_task(const struct sweep_drive_spec *spec)
+{
+    return spec->script.set_count + SWEEP_VARIED_MAX;
+}
+
+void sweep_add_sets(struct script_options *options, const json_t *own, const char **room)
+{
+    RP_ASSERT(json_array_size(own) <= SWEEP_VARIED_MAX);
+    for (size_t index = 0; index < options->set_count; index++) {
+        room[index] = options->sets[index];
+    }
+    for (size_t index = 0; index < json_array_size(own); index++) {
+        room[options->set_count++] = json_string_value(json_array_get(own, index));
+    }
+    options->sets = room;
+}
+
 static void start_next(struct drive *drive)
 {
     const struct sweep_drive_spec *spec = drive->spec;
@@ -55,17 +73,16 @@ static void start_next(struct drive *drive)
     *task = (struct sweep_task){
         .script = spec->script,
         .scenario = spec->plan->scenarios[item.scenario].name,
+        .key = item.key,
         .timeout_s = spec->timeout_s,
         .memory_bytes = spec->memory_bytes,
         .seen = &drive->seen,
     };
-    task->script.path = spec->plan->scenarios[item.scenario].path;
+    task->script.path = spec->sources[item.scenario].path;
     task->script.text = spec->sources[item.scenario].text;
     task->script.seed = item.seed;
-    if (item.key != task->script.path) {
-        task->key = item.key;
-        task->script.fault_at = item.key + strlen(task->script.path) + strlen(SWEEP_FAULT_INFIX);
-    }
+    sweep_add_sets(&task->script, item.sets,
+                   drive->sets + (size_t)(task - drive->tasks) * sets_per_task(spec));
     drive->has_next = false;
     if (process_pool_start(drive->pool, task, drive->note) != 0) {
         drive->state.stop = SWEEP_STOP_BROKEN;
@@ -158,6 +175,7 @@ struct sweep_state sweep_drive(const struct sweep_drive_spec *spec, char note_ou
     const double began_s = spec->clockwork->now();
     drive.state.planned = spec->explore != NULL ? UINT64_MAX : sweep_plan_count(spec->plan);
     drive.tasks = sim_calloc(spec->jobs, sizeof *drive.tasks);
+    drive.sets = sim_calloc(spec->jobs * sets_per_task(spec), sizeof *drive.sets);
     drive.pool = process_pool_new(&pool);
     if (spec->explore != NULL && spec->is_resumed &&
         sweep_db_each(spec->db, remember, &drive, note_out) != SWEEP_OK) {
@@ -167,6 +185,7 @@ struct sweep_state sweep_drive(const struct sweep_drive_spec *spec, char note_ou
     drive.state.elapsed_s = spec->clockwork->now() - began_s;
     process_pool_free(drive.pool);
     free(drive.tasks);
+    free(drive.sets);
     sweep_seen_clear(&drive.seen);
     return drive.state;
 }

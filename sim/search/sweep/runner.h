@@ -45,6 +45,9 @@ struct sweep_drive_spec {
     void (*tick)(const struct sweep_state *state);           /* ten times a second or so */
 };
 
+/* Appends a run's own sets to those of `options`. The new list is `room`, which must hold SWEEP_VARIED_MAX more. */
+void sweep_add_sets(struct script_options *options, const json_t *own, const char **room);
+
 /* A worker that is on its way when the sitting is stopped is killed: its run was not reached. After
  * SWEEP_STOP_BROKEN the note tells why, and what was gathered until then is kept. */
 struct sweep_state sweep_drive(const struct sweep_drive_spec *spec,

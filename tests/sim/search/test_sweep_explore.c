@@ -7,7 +7,7 @@
 #include "tests/lib/test.h"
 
 static const struct sweep_scenario SCENARIOS[] = {
-    {"dull.lua", "dull", 1}, {"rich.lua", "rich", 1}, {"off.lua", "off", 0}};
+    {"dull.lua", "dull", 1, NULL}, {"rich.lua", "rich", 1, NULL}, {"off.lua", "off", 0, NULL}};
 
 static struct sweep_plan make_plan(uint64_t seed_last)
 {

@@ -9,9 +9,11 @@
 /* ---- Fixture ------------------------------------------------------------------------------------ */
 
 static const struct sweep_scenario three[] = {
-    {"a.lua", "a", 1}, {"b.lua", "b", 2}, {"c.lua", "c", 1}};
-static const struct sweep_scenario even[] = {
-    {"a.lua", "a", 1}, {"b.lua", "b", 1}, {"c.lua", "c", 1}, {"d.lua", "d", 1}};
+    {"a.lua", "a", 1, NULL}, {"b.lua", "b", 2, NULL}, {"c.lua", "c", 1, NULL}};
+static const struct sweep_scenario even[] = {{"a.lua", "a", 1, NULL},
+                                             {"b.lua", "b", 1, NULL},
+                                             {"c.lua", "c", 1, NULL},
+                                             {"d.lua", "d", 1, NULL}};
 
 static struct sweep_plan plan_of(const struct sweep_scenario *scenarios, size_t count,
                                  uint64_t first, uint64_t last)
@@ -52,7 +54,7 @@ TEST(all_scenarios_run_with_a_seed_before_the_next)
 /* A weight of 0 leaves a scenario out, and the rest has no gap where it was. */
 TEST(weight_zero_leaves_a_scenario_out)
 {
-    struct sweep_scenario rows[] = {{"a.lua", "a", 0}, {"b.lua", "b", 1}};
+    struct sweep_scenario rows[] = {{"a.lua", "a", 0, NULL}, {"b.lua", "b", 1, NULL}};
     char text[4096];
     struct sweep_plan plan = plan_of(rows, 2, 1, 2);
     write_runs(&plan, text);

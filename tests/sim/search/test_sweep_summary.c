@@ -40,11 +40,11 @@ static void store_with(const char *name, uint64_t seed, const char *key, const c
 /* Returns a member of the summary of the scenarios a to e, and closes the database. */
 static json_t *summarize(const char *key, uint64_t seed_first, uint64_t seed_last)
 {
-    static const struct sweep_scenario scenarios[] = {{"scenarios/a.lua", "a", 1},
-                                                      {"scenarios/b.lua", "b", 1},
-                                                      {"scenarios/c.lua", "c", 1},
-                                                      {"scenarios/d.lua", "d", 1},
-                                                      {"scenarios/e.lua", "e", 1}};
+    static const struct sweep_scenario scenarios[] = {{"scenarios/a.lua", "a", 1, NULL},
+                                                      {"scenarios/b.lua", "b", 1, NULL},
+                                                      {"scenarios/c.lua", "c", 1, NULL},
+                                                      {"scenarios/d.lua", "d", 1, NULL},
+                                                      {"scenarios/e.lua", "e", 1, NULL}};
     static const struct sweep_source sources[ROWS(scenarios)];
     const struct sweep_plan plan = {.scenarios = scenarios,
                                     .scenario_count = ROWS(scenarios),

@@ -21,7 +21,7 @@ end
 --- time is not compared, because it varies. In a tie, the earlier run stays.
 local function count_run(by_key, path, run, cause, is_first)
   local key = table.concat({ run["end"], cause.property, cause.place, cause.message,
-    cause.is_own_check and run.scenario or "" }, "\0")
+    cause.is_own_check and run.base_name or "" }, "\0")
   local group = by_key[key] or { runs = 0, first = 0, scenarios = {} }
   by_key[key], group.scenarios[run.scenario] = group, true
   group.runs, group.first = group.runs + 1, group.first + (is_first and 1 or 0)

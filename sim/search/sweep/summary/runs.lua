@@ -1,4 +1,6 @@
 -- Describes one run of a sweep. A stored result is untrusted: the members that summary.c copies may hold anything.
+local load = require "reports.run.load"
+
 local runs = {}
 
 ---@class summary.Violation one that fails its run
@@ -64,6 +66,17 @@ function runs.times(run)
   local times = {}
   for name, read in next, TIMES do times[name] = read(table_or_empty(run[name])) end
   return times
+end
+
+--- Returns nil unless the backlog was still growing when the load ended. `limit` names the full resource, if any.
+---@param run summary.Run
+---@return { limit: string|false }?
+function runs.overload(run)
+  local whole = table_or_empty(run.load)
+  if whole.backlog ~= "growing" then return nil end
+  local limit = table_or_empty(whole.limit)
+  return { limit = type(limit.kind) == "string" and load.resource(
+    { kind = limit.kind, name = text_or_empty(limit.name), size = real(limit.size) }) }
 end
 
 --- Returns how much the run lost, and its first lost file. Returns nil if it lost nothing.

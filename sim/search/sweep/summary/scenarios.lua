@@ -1,6 +1,8 @@
 -- Adds up the runs of one scenario of a sweep: its delays, outages, losses, c:sometimes conditions and JUnit test case.
+local histogram = require "reports.lag.histogram"
 local list = require "sim.base.lua.list"
 local runs = require "sim.search.sweep.summary.runs"
+local statistics = require "reports.lag.statistics"
 
 local scenarios = {}
 
@@ -10,14 +12,18 @@ local LOSS_SEEDS_MAX = 8
 
 ---@alias summary.Scenario table
 
----@param planned { name: string, path: string, written_names: string[] }
+--- With --vary, `name` includes the values, and `base_name` is that of the scenario file.
+---@param planned { name: string, path: string, written_names: string[], varied: table<string, string>? }
 ---@return summary.Scenario
 function scenarios.new(planned)
+  local name = planned.name
+  for key, value in pairs(planned.varied or {}) do name = ("%s %s=%s"):format(name, key, value) end
   return {
-    name = planned.name, path = planned.path, written_names = planned.written_names,
-    is_reached = {}, name_count = 0, times = {}, lost_bytes = 0,
+    name = name, base_name = planned.name, varied = planned.varied, path = planned.path,
+    written_names = planned.written_names,
+    is_reached = {}, name_count = 0, times = {}, lost_bytes = 0, overloads = {},
     case = {
-      scenario = planned.name, path = planned.path, runs = 0, passed = 0, errors = 0, seconds = 0,
+      scenario = name, path = planned.path, runs = 0, passed = 0, errors = 0, seconds = 0,
       lost_runs = 0, lost_files = 0, lost_writes = 0, failures = {}, losses = {},
     },
   }
@@ -33,12 +39,18 @@ local function add_names(scenario, names, is_reached)
   end
 end
 
+--- Only runs with a verdict are pooled, as in `replisim report`.
 local function add_time(times, name, run, time)
-  local sum = times[name] or { p50s = {}, p99s = {}, missing = 0 }
+  local sum = times[name] or { p50s = {}, p99s = {}, missing = 0, pool = histogram.new_pool() }
   table.insert(sum.p50s, time.p50)
   table.insert(sum.p99s, time.p99)
   times[name], sum.missing = sum, sum.missing + time.missing
   if not sum.slowest or time.max > sum.max then sum.slowest, sum.max = run, time.max end
+  local counts = run[name .. "_counts"]
+  if counts and (run["end"] == "pass" or run["end"] == "fail") then
+    histogram.add(sum.pool, counts, time.missing)
+    sum.pooled, sum.pooled_max = time, statistics.greater(sum.pooled_max, time.max)
+  end
 end
 
 local function add_loss(scenario, run, loss)
@@ -76,18 +88,22 @@ function scenarios.add(scenario, run)
   add_names(scenario, run.reached, true)
   add_names(scenario, run.missed, false)
   for name, time in next, runs.times(run) do add_time(scenario.times, name, run, time) end
+  scenario.overloads[#scenario.overloads + 1] = runs.overload(run)
   if loss then add_loss(scenario, run, loss) end
   if run["end"] == "pass" then case.passed = case.passed + 1 else add_failure(case, run) end
 end
 
---- Returns the median, as `replisim report` computes it.
-local function median(values)
-  table.sort(values)
-  return (values[(#values + 1) // 2] + values[#values // 2 + 1]) / 2
+local function pooled_quantile(name, sum, key, share)
+  local pool = sum.pool
+  if name == "refill" and pool.run_count == 1 then -- A report knows refills only from their histograms.
+    return histogram.quantile(
+      { counts = pool.counts, missing = sum.pooled.missing, max = sum.pooled_max }, share)
+  end
+  local values = pool.run_count == 1 and { sum.pooled[key] } or sum[key .. "s"]
+  return histogram.pooled_quantile(pool, share, values, sum.pooled_max)[1]
 end
 
---- Returns a row for each delay and outage that some run had, by name. Each run is one sample, rather than each file
---- copy, because the copies of one run share its faults.
+--- Returns a row for each delay and outage that some run had, by name. `p50` and `p99` are those of the median run.
 ---@param scenario summary.Scenario
 ---@return table<string, table>
 function scenarios.time_rows(scenario)
@@ -95,11 +111,25 @@ function scenarios.time_rows(scenario)
   for name, sum in next, scenario.times do
     rows[name] = {
       scenario = sum.slowest.scenario, path = scenario.path, runs = #sum.p50s,
-      p50 = median(sum.p50s), p99 = median(sum.p99s), max = sum.max, missing = sum.missing,
+      p50 = statistics.median(sum.p50s)[1], p99 = statistics.median(sum.p99s)[1], max = sum.max,
+      pooled_p50 = pooled_quantile(name, sum, "p50", 0.5),
+      pooled_p99 = pooled_quantile(name, sum, "p99", 0.99), missing = sum.missing,
       worst = sum.slowest["repeat"], worst_seed = sum.slowest.seed,
     }
   end
   return rows
+end
+
+--- Returns how many runs were overloaded, with the limit that most of them name. Returns nil if none was.
+---@param scenario summary.Scenario
+---@return table?
+function scenarios.overload_row(scenario)
+  local by_limit = list.group(scenario.overloads, function(overload) return overload.limit end)
+  local most = list.sort_by(by_limit, function(alike) return -#alike end)[1]
+  return scenario.overloads[1] and {
+    scenario = scenario.case.scenario, path = scenario.path, runs = #scenario.overloads,
+    all_runs = scenario.case.runs, limit = most and most[1].limit, limit_runs = most and #most or 0,
+  }
 end
 
 ---@param scenario summary.Scenario

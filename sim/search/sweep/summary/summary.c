@@ -2,10 +2,13 @@
 
 #include <lua.h>
 #include <stdlib.h>
+#include <string.h>
 
+#include "reports/lag/native.h"
 #include "reports/run/remarks.h"
 #include "sim/base/arguments.h"
 #include "sim/base/json_value.h"
+#include "sim/base/lag_format.h"
 #include "sim/base/lua/host.h"
 #include "sim/base/memory.h"
 #include "sim/result/expect.h"
@@ -105,10 +108,34 @@ static json_t *run_json(const struct sweep_run *run)
         {"no_reader", json_incref(json_object_get(availability, "no_reader"))},
         {"no_writer", json_incref(json_object_get(availability, "no_writer"))},
         {"lost_writes", json_incref(json_object_get(json_object_get(result, "writes"), "lost"))},
+        {"load", json_incref(json_array_get(json_object_get(result, "load"), 0))},
         {"lost", json_incref(json_object_get(result, "lost"))},
         {0},
     };
     return sim_json_set(json_object(), members);
+}
+
+/* Sets the member `name` of the table on top of the stack to the histogram of the whole run, as counts by merged bucket.
+ * Older results have none. */
+static void set_histogram(lua_State *lua, const char *name, const json_t *parts, bool is_refill)
+{
+    if (!json_is_array(parts)) {
+        return;
+    }
+    lua_newtable(lua);
+    for (size_t index = 0; index < json_array_size(parts); index++) {
+        const json_t *part = json_array_get(parts, index);
+        const bool is_wanted = sim_json_get_text(part, "window")[0] == '\0' &&
+                               is_refill == (strcmp(sim_json_get_text(part, "kind"),
+                                                    sim_lag_kind_keys[SIM_LAG_REFILL]) == 0);
+        const json_t *buckets = is_wanted ? json_object_get(part, "buckets") : NULL;
+        for (size_t at = 0; at < json_array_size(buckets); at++) {
+            const json_t *pair = json_array_get(buckets, at);
+            many_add_to_bucket(lua, lua_gettop(lua), json_number_value(json_array_get(pair, 0)),
+                               (uint64_t)json_integer_value(json_array_get(pair, 1)));
+        }
+    }
+    lua_setfield(lua, -2, name);
 }
 
 static bool add_run(void *context, const struct sweep_run *run)
@@ -127,6 +154,11 @@ static bool add_run(void *context, const struct sweep_run *run)
     lua_pushvalue(summary->lua, 1);
     lua_pushinteger(summary->lua, (lua_Integer)index + 1);
     push_and_release(summary->lua, run_json(run));
+    const json_t *parts = json_object_get(run->result, "lag_parts");
+    set_histogram(summary->lua, "lag_counts", parts, false);
+    set_histogram(summary->lua, "refill_counts", parts, true);
+    set_histogram(summary->lua, "visible_counts", json_object_get(run->result, "visible_parts"),
+                  false);
     lua_call(summary->lua, 3, 0);
     return true;
 }
@@ -141,14 +173,16 @@ static json_t *plan_json(const struct sweep_plan *plan, const struct sweep_sourc
         for (size_t name = 0; name < sources[index].names.count; name++) {
             json_array_append_new(names, sim_json_text(sources[index].names.items[name]));
         }
+        const char *path = scenario->sets != NULL ? sources[index].path : scenario->path;
         json_array_append_new(scenarios,
-                              json_pack("{so so so}", "name", sim_json_text(scenario->name), "path",
-                                        sim_json_text(scenario->path), "written_names", names));
+                              json_pack("{so so so so*}", "name", sim_json_text(scenario->name),
+                                        "path", sim_json_text(path), "written_names", names,
+                                        "varied", sweep_varied_json(scenario)));
     }
     for (enum sweep_end end = 0; end < SWEEP_END_COUNT; end++) {
         json_object_set_new(ends, sweep_end_name(end), json_integer(0));
     }
-    json_t *each_step = plan->fault_keys == NULL
+    json_t *each_step = plan->faults == NULL
                             ? NULL
                             : json_pack("{so so}", "steps", sim_json_count(plan->step_count),
                                         "runs", sim_json_count(plan->scenarios[0].weight));
@@ -204,6 +238,7 @@ static void summarize(lua_State *lua, void *context)
 {
     struct summary *summary = context;
     summary->lua = lua;
+    lua_settop(lua, 0);
     sim_lua_push_function(lua, MODULE, "new");
     push_and_release(lua, plan_json(summary->plan, summary->sources));
     lua_call(lua, 1, 1);
@@ -223,7 +258,7 @@ json_t *sweep_summarize(const struct sweep_plan *plan, const struct sweep_source
     struct sim_builder error = {0};
     summary.note = note_out;
     summary.scenarios = sim_calloc(plan->scenario_count, sizeof *summary.scenarios);
-    if (sim_lua_run(summarize, &summary, &error) != 0) {
+    if (many_run_lua(NULL, summarize, &summary, &error) != REPORT_OK) {
         rp_panic(__FILE__, __LINE__, error.bytes);
     }
     for (size_t index = 0; index < plan->scenario_count; index++) {

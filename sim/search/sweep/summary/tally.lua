@@ -1,5 +1,6 @@
 -- Adds up the runs of a sweep, which summary.c reads from the database in the order of their paths and seeds.
 local groups = require "sim.search.sweep.summary.groups"
+local json = require "sim.base.lua.json"
 local list = require "sim.base.lua.list"
 local runs = require "sim.search.sweep.summary.runs"
 local scenarios = require "sim.search.sweep.summary.scenarios"
@@ -16,7 +17,9 @@ local tally = {}
 ---@field junit table the document for junit.sweep in sim/cli/views/junit.lua, without `stop`
 ---@field exit_code integer that of the worst run, or 3 if no run has finished
 
-local DELAY = { "scenario", "path", "runs", "p50", "p99", "max", "missing", "worst" }
+local DELAY = {
+  "scenario", "path", "runs", "p50", "p99", "max", "missing", "worst", "pooled_p50", "pooled_p99",
+}
 local OUTAGE = { "scenario", "path", "runs", "max", "worst" }
 
 --- These are the members of the JSON line, in order, and those of the objects in it.
@@ -24,7 +27,8 @@ local LINE = {
   "summary", "runs", "ends", "seeds", "shard", "scenarios", "vacuous", "events", "bytes_replicated",
   "virtual_seconds", "lag", "lost", "groups", "not_reached", "never_reached_states", "reach",
   "under_floor", "novelty", "each_step", "releases", "previews", "warnings", "reason",
-  "visible", "refill", "no_reader", "no_writer", "incomplete", "unregistered",
+  "visible", "refill", "no_reader", "no_writer", "incomplete", "unregistered", "overloaded",
+  overloaded = { "scenario", "path", "runs", "all_runs", "limit", "limit_runs" },
   visible = DELAY, lag = DELAY, refill = DELAY, no_reader = OUTAGE, no_writer = OUTAGE,
   incomplete = OUTAGE, unregistered = OUTAGE,
   lost = {
@@ -40,18 +44,25 @@ local LINE = {
   each_step = { "is_proven", "steps", "runs", "violating_runs", "tolerating_runs" },
 }
 
---- Returns a JSON object, or a list of them, with the members that `shape` names.
+--- Returns a JSON object, or a list of them, with the members that `shape` names. An object about a combination of
+--- --vary gets the plain name of its scenario, and the member `varied`.
 ---@param value table
 ---@param shape table
+---@param combinations table<string, summary.Scenario> by name
 ---@return table
-local function project(value, shape)
+local function project(value, shape, combinations)
   if value[1] or not next(value) then
-    return list.map(value, function(item) return project(item, shape) end)
+    return list.map(value, function(item) return project(item, shape, combinations) end)
   end
-  local object, keys = {}, {}
+  local object, keys, combination = {}, {}, combinations[value.scenario]
   for _, key in ipairs(shape) do
-    object[key] = shape[key] and value[key] and project(value[key], shape[key]) or value[key]
+    object[key] = shape[key] and value[key] and project(value[key], shape[key], combinations)
+      or value[key]
     if value[key] or key ~= "each_step" then keys[#keys + 1] = key end
+  end
+  if combination then
+    object.scenario, object.varied = combination.base_name, combination.varied
+    keys[#keys + 1] = "varied"
   end
   return setmetatable(object, keys)
 end
@@ -59,13 +70,19 @@ end
 ---@param plan summary.Plan
 ---@return summary.Tally
 function tally.new(plan)
+  local all, combinations = list.map(plan.scenarios, scenarios.new), {}
+  for _, scenario in ipairs(all) do combinations[scenario.name] = scenario.varied and scenario end
+  local varied = all[1].varied and { table.unpack(json.keys(all[1].varied)) }
+  local file_count = #list.group(all, function(scenario) return scenario.path end)
   return {
-    scenarios = list.map(plan.scenarios, scenarios.new),
-    started = {}, -- the scenarios that have runs, in the order of their paths
+    scenarios = all, combinations = combinations,
+    started = {}, -- the scenarios that have runs, in the order of their paths, or of the values of --vary
     groups = {}, exit_code = 0, violating_runs = 0, tolerating_runs = 0,
     document = {
       summary = true, runs = 0, ends = plan.ends, seeds = plan.seeds, shard = plan.shard,
-      scenarios = #plan.scenarios, vacuous = 0, events = 0, bytes_replicated = 0,
+      varied = varied, combinations = #all // file_count,
+      only_name = file_count == 1 and all[1].base_name or nil,
+      scenarios = file_count, vacuous = 0, events = 0, bytes_replicated = 0,
       virtual_seconds = 0.0, each_step = plan.each_step,
     },
   }
@@ -84,6 +101,7 @@ end
 ---@param run summary.Run
 function tally.add(sum, index, run)
   local document, scenario, ending = sum.document, sum.scenarios[index], run["end"]
+  run.base_name, run.scenario = run.scenario, scenario.varied and scenario.name or run.scenario
   document.runs, document.ends[ending] = document.runs + 1, document.ends[ending] + 1
   document.vacuous = document.vacuous + (run.is_vacuous and 1 or 0)
   document.events = document.events + run.events
@@ -137,11 +155,15 @@ end
 ---@return summary.Result
 function tally.finish(sum, totals)
   local document, remarks = sum.document, totals.remarks
+  if document.varied then
+    sum.started = list.filter(sum.scenarios, function(scenario) return scenario.case.runs > 0 end)
+  end
   for _, scenario in ipairs(sum.started) do scenario.case.times = scenarios.time_rows(scenario) end
   for _, name in ipairs { "visible", "lag", "refill", "no_reader", "no_writer", "incomplete",
     "unregistered" } do
     document[name] = list.map(sum.started, function(scenario) return scenario.case.times[name] end)
   end
+  document.overloaded = list.map(sum.started, scenarios.overload_row)
   document.lost = sum_losses(list.map(sum.started, scenarios.loss_row))
   document.groups = groups.sorted(sum.groups)
   document.not_reached = list.map(totals.missing, function(range)
@@ -164,7 +186,7 @@ function tally.finish(sum, totals)
   document.each_step = document.each_step and judge_each_step(sum, document.each_step)
   document.remarks, document.releases, document.previews, document.warnings =
     remarks, remarks.releases, remarks.previews, remarks.warnings
-  local line = project(document, LINE)
+  local line = project(document, LINE, sum.combinations)
   for _, range in ipairs(line.not_reached) do -- A count beyond 2^63-1 is a string until here.
     if type(range.runs) == "string" then range.runs = math.maxinteger end
   end

@@ -1,0 +1,88 @@
+#!/bin/sh
+# A sweep, a report and a comparison print the same percentiles, and a gate's warning agrees with its verdict.
+set -u
+. "$(dirname "$0")/lib.sh"
+. "$sources/tests/cli/lib_text.sh"
+
+# The seed decides how many files a run has and how large they are, so pooled percentiles are not those of the median run.
+cat >one.lua <<'EOF'
+return {
+  name = "one", params = { scale = 1, odd_scale = 1, fails = 0 },
+  cluster = { writers = 1, readers = 2 }, closing = "short", storage = { write = "1MiB/s" },
+  run = function(c)
+    local p = c.params
+    local scale = p.scale * (c.seed == 6 and p.odd_scale or 1)
+    c:flush{ files = c.seed == 6 and 55 or 2, bytes = 100000 * scale + 20000 * c.seed, rate = "1/s" }
+    c:settle("10m")
+    assert(c.seed ~= p.fails)
+  end,
+}
+EOF
+sed 's/"one"/"two"/' one.lua >two.lua
+
+sweep() { run sweep --jobs 1 "$@"; }
+same() { if [ -z "$1" ] || [ "$1" != "$2" ]; then fail "$3: '$1' and '$2'"; fi; }
+number='[0-9.]+ m?s'
+# percentiles: prints the p50 and p99 of visible and lag, from a sweep or a report.
+percentiles() { sed -E 's/ \([^)]*\)//g' out.txt | sed -En "s/.* p50 ($number), p99 ($number), max.*/\\1;\\2/p" | tr '\n' ';'; }
+compared()
+{
+    for metric in visible.p50 visible.p99 lag.p50 lag.p99; do
+        sed -En "s/^one.* $metric +[^0-9]*(try [0-9]+ seeds +)?($number) +($number) .*/\\$1/p" out.txt
+    done | tr '\n' ';'
+}
+
+for options in '--seeds 1..7' '--seeds 6' '--seeds 4..7 --set fails=7'; do
+    rm -f a.db
+    # shellcheck disable=SC2086
+    sweep one.lua $options --db a.db --junit a.xml
+    swept=$(percentiles)
+    run report a.db
+    same "$swept" "$(percentiles)" "$options: the sweep and the report"
+    run report a.db --against a.db
+    same "$swept" "$(compared 2)" "$options: the sweep and the comparison's before"
+    same "$swept" "$(compared 3)" "$options: the sweep and the comparison's now"
+    has a.xml "$(echo "$swept" | awk -F';' '{ print "visible p50 " $1 ", p99 " $2 }')"
+done
+
+# One seed dominates the copies, and changes unlike the others.
+sweep one.lua --seeds 1..10 --db old.db
+sweep one.lua --seeds 1..10 --set odd_scale=3 --db odd.db
+run report odd.db --against old.db --gate lag.p50=5%
+expect 0 '' "one slow seed"
+grep -Eq 'lag.p50 +same in a typical run .* \+[0-9]+ % +0 % ' out.txt || fail "one slow seed: $(cat out.txt)"
+
+# ---- Gates ----
+sweep one.lua two.lua --seeds 1..7 --set scale=3 --db slow.db
+sweep two.lua --seeds 1..7 --db two.db
+# keep SOURCE TARGET CONDITION: copies a database, with the runs that meet the condition.
+keep() { cp "$1" "$2" && sqlite3 "$2" "DELETE FROM run WHERE NOT ($3)"; }
+# gate CODE WARNING CONDITION OPTION...: compares those runs of slow.db. An empty WARNING means that there is none.
+gate()
+{
+    wanted=$1 warning=$2
+    keep slow.db new.db "$3"
+    title="$*"
+    shift 3
+    run report new.db --against old.db --against two.db "$@"
+    expect "$wanted" "$warning" "$title"
+    [ -n "$warning" ] || lacks err.txt warning
+}
+one="scenario = 'one'"
+gate 1 '' "$one AND seed <= 6" --gate lag.p99=5%
+gate 0 'too few seeds for the gate on lag.p99 of one to fail; run at least 6 seeds' "$one AND seed <= 5" --gate lag.p99=5%
+has out.txt 'try 6 seeds'
+gate 0 'and for 1 other gate, to fail; run at least 7' "$one AND seed <= 6" --gate lag.p99=5% --gate lag.p50=5%
+gate 1 '' "$one" --gate lag.p99=5% --gate lag.p50=5%
+# Once one test is significant, Holm's method asks less of the other.
+gate 1 '' "$one OR seed <= 6" --gate lag.p99=5%
+gate 1 'gate on lag.p99 of two to fail' "$one OR seed <= 3" --gate lag.p99=5%
+grep -q '^two.*gate failed' out.txt && fail "the gate of the warning failed: $(cat out.txt)"
+gate 0 '' "$one" --gate lost=0
+gate 0 'too few.*run at least 7' "$one AND seed <= 6" --gate lag.p99=5% --unpaired
+gate 1 '' "$one" --gate lag.p99=5% --unpaired
+# Equal runs are the same, but their gate is still too weak.
+keep old.db few.db 'seed <= 2'
+run report few.db --against few.db --gate lag.p99=5%
+expect 0 'too few seeds for the gate' "equal runs"
+finish
