@@ -17,7 +17,7 @@ has exact/pod-crash.lua 'shortcuts = false'
 run "$@" --out quick
 expect 1 '' "the default"
 has out.txt 'which the table shows, and 10 with only 64 files' 'at full size, '
-has quick/pod-crash.lua 'shortcuts = true' 'count = 4096,'
+has quick/pod-crash.lua 'shortcuts = true' 'data = 8589934592, file_size = 2097152,'
 
 run "$@" --jobs 1 --out quick --json
 python3 - "$program" <<'END' || fail "the two checks disagree"

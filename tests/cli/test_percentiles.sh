@@ -1,8 +1,10 @@
 #!/bin/sh
 # A sweep, a report and a comparison print the same percentiles, and a gate's warning agrees with its verdict.
 set -u
-. "$(dirname "$0")/lib.sh"
-. "$sources/tests/cli/lib_text.sh"
+# shellcheck source=tests/cli/lib.sh
+. "$2/tests/cli/lib.sh"
+# shellcheck source=tests/cli/lib_text.sh
+. "$2/tests/cli/lib_text.sh"
 
 # The seed decides how many files a run has and how large they are, so pooled percentiles are not those of the median run.
 cat >one.lua <<'EOF'

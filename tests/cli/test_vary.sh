@@ -1,8 +1,10 @@
 #!/bin/sh
 # `replisim sweep --vary`, and the reports on its databases.
 set -u
-. "$(dirname "$0")/lib.sh"
-. "$sources/tests/cli/lib_text.sh"
+# shellcheck source=tests/cli/lib.sh
+. "$2/tests/cli/lib.sh"
+# shellcheck source=tests/cli/lib_text.sh
+. "$2/tests/cli/lib_text.sh"
 
 # The parameter `zone` has the name of a configuration key.
 cat >tiny.lua <<'EOF'
