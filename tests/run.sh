@@ -58,6 +58,7 @@ case $only in
 *lint*)
     setup_conda_tool "$root/build/tools" lua-language-server lua-language-server=3.17
     setup_conda_tool "$root/build/actionlint" actionlint actionlint=1.7
+    setup_conda_tool "$root/build/deno" deno deno=2.8
     ;;
 long)
     setup_conda_tool "$root/build/kubectl" kubectl kubernetes-client=1.34

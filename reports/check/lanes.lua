@@ -9,7 +9,7 @@ local PODS_MAX, TICKS_MAX = 24, 5
 local STEP_GAP = 0.08 -- Steps within this share of the run get one label, so that labels do not overlap.
 local STEPS_S = { 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600 }
 
--- The colours are those of Okabe and Ito. States also differ in pattern or height, so they can be read without colour.
+-- States have the colours of a run's timeline. They also differ in pattern or height, so colour is not needed.
 local STATES = {
   { "answering", "ready" },
   { "missing", "answers with rows missing" },
@@ -35,12 +35,14 @@ lanes.STYLE = [[
   border-left: 1px solid var(--axis); }
 .legend { display: flex; flex-wrap: wrap; gap: .2rem 1.1rem; font-size: .85rem; }
 .legend i { display: inline-block; width: 26px; height: 14px; margin: 0 .4rem -2px 0; }
-i.answering, i.leads { background: #56b4e9; }
-i.leads { clip-path: inset(28% 0); }
-i.missing { background: repeating-linear-gradient(135deg, #d55e00 0 5px, #6b2f00 5px 7px); }
-i.doubled { background: repeating-linear-gradient(45deg, #cc79a7 0 5px, #66294b 5px 7px); }
-i.refusing { background: repeating-linear-gradient(0deg, #f0e442 0 4px, #8a8100 4px 5px); }
-i.unready { background: #9aa3ad; clip-path: inset(20% 0); }
+i.answering { background: var(--band); }
+i.leads { background: var(--band); clip-path: inset(28% 0); }
+i.missing { background:
+  repeating-linear-gradient(135deg, var(--incomplete) 0 7px, var(--ink) 7px 8px); }
+i.doubled { background:
+  repeating-linear-gradient(45deg, var(--incomplete) 0 5px, var(--ink) 5px 7px); }
+i.refusing { background: repeating-linear-gradient(135deg, var(--band) 0 4px, var(--ink) 4px 6px); }
+i.unready { background: var(--neutral); clip-path: inset(20% 0); }
 i.down { background: var(--ink); clip-path: inset(44% 0); }
 i.leaderless { background: var(--ink); }
 .lane .missing, .lane .doubled, .lane .leaderless { min-width: 3px; z-index: 1; }

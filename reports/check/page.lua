@@ -16,7 +16,7 @@ h4 { margin: 1.25rem 0 0; } h4 .soft { font-weight: 400; font-size: .85rem; }
 .parts { display: flex; flex-wrap: wrap; gap: 0 1rem; } .parts section { flex: 1 1 17rem; }
 .parts .failing:first-child { flex-basis: 100%; }
 .parts section { border-top: 4px solid var(--axis); } .parts p { margin: .3rem 0; }
-.parts .failing { border-top-color: var(--bad); } .parts .clear { border-top-color: #1f7a4d; }
+.parts .failing { border-top-color: var(--bad); } .parts .clear { border-top-color: var(--good); }
 .parts a { color: inherit; text-decoration-color: var(--axis); }
 .parts h2 { font-size: 1rem; margin-bottom: .4rem; } ul { margin: 0; padding-left: 1.2rem; }
 section.one-way { border-left: 6px solid var(--bad); } .one-way p { margin: 0; }
@@ -29,7 +29,7 @@ td { min-width: 5rem; } td:nth-child(3) { white-space: nowrap; }
   /* Each operation becomes a block, so that no failing cell is scrolled out of sight. */
   thead { display: none; } tbody th, tbody td { border: 0; padding: 0; }
   tbody tr { display: grid; grid-template-columns: 9rem 1fr 1fr; gap: 0 .5rem; padding: .5rem 0; }
-  tr + tr { border-top: 1px solid var(--line); } tbody th { grid-column: span 2; font-weight: 600; }
+  tr + tr { border-top: 1px solid var(--grid); } tbody th { grid-column: span 2; font-weight: 600; }
   td:nth-child(4) { grid-column: span 2; }
   td::before { display: block; color: var(--soft); font-size: .8rem; }
 }

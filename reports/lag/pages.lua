@@ -7,7 +7,7 @@ local html = require "reports.run.html"
 local list = require "sim.base.lua.list"
 local plots = require "reports.lag.plots"
 local remarks = require "reports.run.remarks"
-local run_plots = require "reports.run.plots"
+local reruns = require "reports.lag.reruns"
 local tables = require "reports.lag.tables"
 local words = require "reports.lag.words"
 
@@ -87,21 +87,20 @@ local function write_worst_run(page, report, scenario, output)
     end
     page:put("</p>\n")
   end
-  page:paragraph("soft", scenario.rerun_note)
-  if scenario.rerun_folder then
-    gnuplot.put_figure(page, output, scenario.rerun_folder .. "/staleness",
-      run_plots.STALENESS_DESCRIPTION)
-  end
+  report.warning = reruns.put(page, scenario, output) or report.warning
   if scenario.seeds > 1 or not scenario.is_traced then
     page:put("<p>%s:</p>\n<pre>%s</pre>\n",
       scenario.is_traced and "Report on it alone" or "Reproduce it",
       scenario.worst["repeat"] or "(not known)")
   end
+  if scenario.baseline and scenario.baseline.worst then
+    page:put("<p>Reproduce the baseline's run:</p>\n<pre>%s</pre>\n",
+      scenario.baseline.worst["repeat"])
+  end
 end
 
 local DETAILS = {
-  { make = tables.stages, about = 'Shares of the total lag of each node. Shorter restarts \z
-    reduce "node down", and more workers reduce "queued".' },
+  { make = tables.stages, about = "Shares of the total lag of each node." },
   { make = tables.nodes, about = "Times spent in a state are the mean of all runs." },
   { make = tables.transfers, about = "Sums over all runs, the largest first." },
   { make = tables.slow_copies, about = "Over all runs." },
@@ -167,12 +166,32 @@ local function write_comparison(page, report)
   page:paragraph("soft", words.unmatched(report.comparison))
 end
 
-local function write_overview(page, report)
-  if report.comparison then write_comparison(page, report) end
+--- Draws both sides of the scenario that matters most: one that got slower, or else the slowest.
+local function write_both_sides(page, report, output)
+  local slower, chosen = document.changes(report, { "slower" })[1], nil
+  for _, scenario in ipairs(report.ranked) do
+    if scenario.baseline and (not chosen or slower and scenario.name == slower.scenario) then
+      chosen = scenario
+    end
+  end
+  if not chosen then return end
+  if #report.scenarios > 1 then
+    page:put('<h2>Before and now: <a href="%s">%s</a></h2>\n', chosen.page, chosen.name)
+    page:paragraph("soft", "The page of each scenario draws both of its sides.")
+    write_answers(page, report, { chosen }, output, "-" .. chosen.index)
+  end
+  write_worst_run(page, report, chosen, output)
+end
+
+local function write_overview(page, report, output)
+  if report.comparison then
+    write_comparison(page, report)
+    write_both_sides(page, report, output)
+  end
   if report.is_side_by_side then
     page:put("<h2>Side by side</h2>\n")
     grid.put(page, tables.side_by_side(report))
-    page:paragraph("soft", "The median run, and the range of all runs.")
+    page:paragraph("soft", "Percentiles over all copies, and their range over the runs.")
   end
   for _, by in ipairs(tables.by(report)) do
     page:put("<h2>%s by %s</h2>\n", by.heading, report.by)
@@ -203,13 +222,13 @@ local function index_page(report, output)
   if is_single_run(report) then
     write_scenario_details(page, report, report.scenarios[1], output)
   else
-    write_overview(page, report)
+    write_overview(page, report, output)
   end
   return page
 end
 
 --- Writes all files. Returns a warning if gnuplot is missing or failed.
----@param source table the document of report.lua, in which scenarios may have `rerun_folder` and `rerun_note`
+---@param source table the document of report.lua, with the members that sim/search/rerun.h describes
 ---@param output report.Output
 ---@return string?
 function pages.write(source, output)
@@ -218,7 +237,7 @@ function pages.write(source, output)
     output.write(name, page:document(template, "Replication lag: " .. subject))
   end
   local script = plots.script(report, output)
-  local warning = script:run()
+  report.warning = script:run()
   write_page("index.html", index_page(report, output),
     is_single_run(report) and report.scenarios[1].name or "many runs")
   for _, scenario in ipairs(report.scenarios) do
@@ -226,7 +245,7 @@ function pages.write(source, output)
   end
   output.write("report.csv", csv.text(report))
   for _, name in ipairs(script.files) do output.remove(name) end -- The pages embed these plots.
-  return warning
+  return report.warning
 end
 
 return pages

@@ -1,4 +1,5 @@
 -- Computes the document of a report over many runs (document.lua), and its public form for `report --json`.
+local baseline = require "reports.lag.baseline"
 local compare = require "reports.lag.compare"
 local details = require "reports.lag.details"
 local document = require "reports.lag.document"
@@ -141,9 +142,14 @@ function report.make(request)
     changes = {}, differences = {}, limits = {},
   }
   if #request.against > 0 then
-    local old = read.results(request.against, request, details.METRICS)
+    local old = read.results(request.against, request,
+      request.has_pages and details.SUMMARY or details.METRICS)
     made.changes, made.differences, made.comparison =
       compare.results(old, results, request.gates, request.is_unpaired)
+    for index, group in ipairs(request.has_pages and results.groups or {}) do
+      made.scenarios[index].baseline =
+        group.baseline and baseline.of(group.baseline, made.scenarios[index])
+    end
   end
   local has_failed = #list.map(made.changes, function(change) return change.closed end) > 0
   for _, limit in ipairs(request.limits) do

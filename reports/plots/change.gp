@@ -24,6 +24,6 @@ do for [i = 1:row_count] {
     at_y = font + (i - 0.5 - (is_narrow ? 0.25 : 0)) * (bottom - font) / row_count
     set label i short(row_names[i], is_narrow ? 40 : 34) at screen x(is_narrow ? left : 0.5 * font), y(at_y) left textcolor rgb ink
 }
-plot $limits using 1:($3 + 0.5):1:2:($3):($3 + 1) with boxxyerror fillstyle solid 0.16 noborder linecolor rgb '#5f6c7b', \
+plot $limits using 1:($3 + 0.5):1:2:($3):($3 + 1) with boxxyerror fillstyle solid 1 noborder linecolor rgb grid, \
      $changes using 2:($1 + sink):3:4:5 with xerrorbars pointtype 7 pointsize 0.7 linewidth 2.5 linecolor rgb variable
 unset label

@@ -17,14 +17,14 @@ set logscale x
 eval 'set xtics ('.time_tics.')'
 if (unbounded_count > 0) {
     set label 4 sprintf('%d of %d %s', unbounded_count, sample_count, never) \
-        at screen x(right), y(font) right textcolor rgb '#c8372d'
+        at screen x(right), y(font) right textcolor rgb bad
 }
 low = 10**floor(log10(fastest))
 high = 10**ceil(log10(slowest) + 0.05)
 set xrange [low:high]
 if (node_count > 1) {
-    plot for [i = 1:node_count] $nodes index i-1 using 1:2 with steps linewidth 1.5 dashtype dash[node_colours[i]] linecolor rgb shade[node_colours[i]] title short(node_names[i], is_narrow ? 12 : 24), \
+    plot for [i = 1:node_count] $nodes index i-1 using 1:2 with steps linewidth 1.5 dashtype node_dash[i] linecolor rgb node_colour[i] title short(node_name[i], is_narrow ? 12 : 24), \
          $all using 1:2 with steps linewidth 3 linecolor rgb ink title 'all nodes'
 } else {
-    plot $all using 1:2 with steps linewidth 2.5 linecolor rgb shade[1] notitle
+    plot $all using 1:2 with steps linewidth 2.5 linecolor rgb ink notitle
 }

@@ -1,9 +1,5 @@
-# Shared by all plots. Whoever loads this has set `width`, `height` and `font` in pixels, and `is_narrow`.
-# reports/page.html.in knows the colours of ground, texts and lines, and has others for dark screens.
-ink = '#14181d'
-soft = '#4a545e'
-axis = '#8a94a0'
-grid = '#e3e7eb'
+# Shared by all plots. Whoever loads this has set `width`, `height` and `font` in pixels, `is_narrow`, the colours of
+# reports/run/palette.lua, and the arrays `shade` and `dash` for series that are not nodes.
 set border 3 linecolor rgb axis linewidth 1
 set tics nomirror out scale 0.6 textcolor rgb soft
 set grid xtics ytics linecolor rgb grid linetype 1 linewidth 1
@@ -11,9 +7,11 @@ set xlabel textcolor rgb soft
 set ylabel textcolor rgb soft
 set title textcolor rgb ink
 set key textcolor rgb soft samplen 3 spacing 1.1
-# Curves differ in colour and in dashes. A node has the same ones in all plots.
-array shade[8] = ['#0b6fa4', '#c05f00', '#2a8f5b', '#8a4fa3', '#b03a5b', '#5f6c7b', '#7a6a00', '#2b8a8f']
-array dash[8] = [1, 2, 4, 5, 3, 1, 2, 4]
+# gnuplot's own dashes have such wide gaps that a curve looks faint.
+set dashtype 2 (8, 4)
+set dashtype 3 (3, 3)
+set dashtype 4 (14, 3, 3, 3)
+set dashtype 5 (20, 5)
 time_tics = '"1 us" 1e-6, "10 us" 1e-5, "100 us" 1e-4, "1 ms" 1e-3, "10 ms" 1e-2, "100 ms" 0.1, "1 s" 1, "10 s" 10, "100 s" 100, "17 min" 1e3, "3 h" 1e4, "28 h" 1e5'
 # Places from the left and from the top.
 x(pixels) = pixels / width

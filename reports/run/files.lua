@@ -2,7 +2,7 @@
 -- or an error with the row's number.
 local delays = require "reports.run.delays"
 local lag = require "reports.run.lag"
-local staleness = require "reports.run.staleness"
+local timeline = require "reports.run.timeline"
 
 local files = {}
 
@@ -12,10 +12,17 @@ local files = {}
 ---@field arguments table? see sim/base/arguments.h
 ---@field remarks remarks.Remarks
 ---@field stages table<string, run.Stage[]> by delay
----@field faults { kind: string, node: string, detail: string, from_s: number, to_s: number }[]
----@field staleness staleness.Plot?
+---@field faults run.Fault[]
+---@field timeline timeline.Timeline?
 ---@field visible run.Samples
 ---@field lag run.Samples
+
+---@alias run.Fault { kind: string, node: string, detail: string, from_s: number, to_s: number }
+
+---@class run.History The files that describe a run over time.
+---@field nodes { name: string, points: timeline.Points, spans: timeline.Span[] }[] with their staleness and states
+---@field faults run.Fault[]
+---@field usage { measure: string, kind: string, name: string, points: timeline.Points }[]
 
 ---@alias run.Stage { key: string, label: string, description: string }
 
@@ -28,13 +35,13 @@ local files = {}
 ---@field distribution run.Distribution?
 
 local COLUMNS_MAX, MISSING_ROWS_MAX = 32, 200
-local TEXT_COLUMNS =
-  { node = true, path = true, ["end"] = true, state = true, fault = true, detail = true }
+local TEXT_COLUMNS = { node = true, path = true, ["end"] = true, state = true, fault = true,
+  detail = true, kind = true, measure = true, name = true }
 
 --- Calls `take` with each row, as a table by column name that is reused. `take` returns false if the row is malformed.
 --- Only lag.csv must exist, because older results lack the other files.
-local function read_rows(output, name, required_columns, take)
-  local path = output.folder .. "/" .. name
+local function read_rows(output, folder, name, required_columns, take)
+  local path = folder .. "/" .. name
   local text, problem, exists = output.read(path)
   if not text then return (exists or name == "lag.csv") and output.refuse(problem) end
   local header, is_number, fields, row, row_number = {}, {}, {}, {}, 1
@@ -58,7 +65,7 @@ local function read_rows(output, name, required_columns, take)
   end
 end
 
-local function is_amount(value) return type(value) == "number" and value >= 0 end
+local function is_amount(value) return type(value) == "number" and value >= 0 and value < 1e19 end
 
 local function is_interval(row)
   return is_amount(row.from_s) and is_amount(row.to_s) and row.from_s <= row.to_s
@@ -74,7 +81,8 @@ local function read_samples(run, delay, output)
   local samples = { stages = stages, count = 0, missing_count = 0, missing = {} }
   local copies = { nodes = {}, counts = {}, arrived_on = {}, lags_s = {}, stages_s = {} }
   for index in ipairs(stages) do copies.stages_s[index] = {} end
-  read_rows(output, delay.key .. ".csv", { "node", "path", start, duration }, function(row)
+  local columns = { "node", "path", start, duration }
+  read_rows(output, output.folder, delay.key .. ".csv", columns, function(row)
     if type(row[start]) ~= "number" then return false end
     if is_amount(row[duration]) then
       local copy = #copies.lags_s + 1
@@ -95,47 +103,75 @@ local function read_samples(run, delay, output)
     samples.count = samples.count + 1
     return true
   end)
-  local coloured = run.staleness and run.staleness.coloured
-    or #copies.nodes <= staleness.CURVES_MAX and copies.nodes or {}
-  samples.groups, samples.distribution = lag.condense(copies, samples.count, coloured)
+  local shown = run.timeline and run.timeline.stalest
+    or #copies.nodes <= timeline.STALEST_MAX and copies.nodes or {}
+  samples.groups, samples.distribution = lag.condense(copies, samples.count, shown)
   return samples
 end
 
---- Adds the faults and the staleness of the nodes to the run.
----@param run run.Run
----@param output report.Output
-function files.read_staleness(run, output)
-  local curves, curves_by_node, periods = {}, {}, {}
-  read_rows(output, "staleness.csv", { "node", "time_s", "staleness_s" }, function(row)
-    local curve = curves_by_node[row.node]
-    if not curve then
-      curve = { node = row.node, times_s = {}, values_s = {} }
-      curves[#curves + 1], curves_by_node[row.node] = curve, curve
+local function add_point(points, time_s, value)
+  local count = #points
+  points[count + 1], points[count + 2] = time_s, value
+end
+
+local function read_nodes(output, folder)
+  local nodes, by_name = {}, {}
+  local function node_named(name)
+    if not by_name[name] then
+      by_name[name] = { name = name, points = {}, spans = {} }
+      nodes[#nodes + 1] = by_name[name]
     end
-    table.insert(curve.times_s, row.time_s)
-    table.insert(curve.values_s, row.staleness_s)
+    return by_name[name]
+  end
+  read_rows(output, folder, "lanes.csv", { "node", "from_s", "to_s", "state" }, function(row)
+    local text = timeline.STATE_TEXTS[row.state]
+    table.insert(node_named(row.node).spans,
+      { kind = row.state, text = text, from_s = row.from_s, to_s = row.to_s })
+    return text and is_interval(row)
+  end)
+  read_rows(output, folder, "staleness.csv", { "node", "time_s", "staleness_s" }, function(row)
+    add_point(node_named(row.node).points, row.time_s, row.staleness_s)
     return is_amount(row.time_s) and is_amount(row.staleness_s)
   end)
-  read_rows(output, "lanes.csv", { "node", "from_s", "to_s", "state" }, function(row)
-    local state = staleness.STATES[row.state]
-    table.insert(periods,
-      { node = row.node, state = state, from_s = row.from_s, to_s = row.to_s })
-    return state and is_interval(row)
+  return nodes
+end
+
+--- Reads each series as a step function.
+local function read_usage(output, folder)
+  local usage, columns = {}, { "measure", "kind", "name", "from_s", "to_s", "value" }
+  read_rows(output, folder, "usage.csv", columns, function(row)
+    local series = usage[#usage] or {}
+    if series.measure ~= row.measure or series.kind ~= row.kind or series.name ~= row.name then
+      series = { measure = row.measure, kind = row.kind, name = row.name, points = {} }
+      usage[#usage + 1] = series
+    end
+    add_point(series.points, row.from_s, row.value)
+    add_point(series.points, row.to_s, row.value)
+    return is_interval(row) and is_amount(row.value)
   end)
-  run.faults = {}
-  read_rows(output, "faults.csv", { "fault", "node", "detail", "from_s", "to_s" }, function(row)
-    table.insert(run.faults, { kind = row.fault, node = row.node, detail = row.detail,
+  return usage
+end
+
+---@param output report.Output
+---@param folder string the folder of a run
+---@return run.History
+function files.read_history(output, folder)
+  local faults, columns = {}, { "fault", "node", "detail", "from_s", "to_s" }
+  read_rows(output, folder, "faults.csv", columns, function(row)
+    table.insert(faults, { kind = row.fault, node = row.node, detail = row.detail,
       from_s = row.from_s, to_s = row.to_s })
     return is_interval(row)
   end)
-  run.staleness = staleness.condense(periods, curves, run.faults)
+  return { nodes = read_nodes(output, folder), faults = faults, usage = read_usage(output, folder) }
 end
 
 --- Adds the contents of all CSV files to the run, condensed to what fits into plots.
 ---@param run run.Run
+---@param result table as result.read returns it
 ---@param output report.Output
-function files.read(run, output)
-  files.read_staleness(run, output)
+function files.read(run, result, output)
+  local history = files.read_history(output, output.folder)
+  run.faults, run.timeline = history.faults, timeline.condense(history, result)
   run.lag = read_samples(run, delays.lag, output)
   run.visible = read_samples(run, delays.visible, output)
 end

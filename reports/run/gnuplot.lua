@@ -1,5 +1,7 @@
 -- Builds scripts for gnuplot, runs them, and puts the plots into pages. The plots themselves are in reports/plots.
+local list = require "sim.base.lua.list"
 local markup = require "sim.base.lua.markup"
+local palette = require "reports.run.palette"
 
 local gnuplot = {}
 
@@ -10,6 +12,7 @@ local gnuplot = {}
 ---@field split_record function see csv.h
 ---@field refuse fun(message: string) ends the report because of an unreadable or malformed input
 ---@field template fun(): string returns page.html.in
+---@field script fun(): string, string returns timeline.js, and its SHA-256 in Base64
 ---@field write fun(name: string, text: string) writes a file of `folder`
 ---@field remove fun(name: string) removes a file of `folder`, if it exists
 ---@field gnuplot fun(script: string): integer runs gnuplot in `folder`, and returns its exit code or -1
@@ -26,6 +29,9 @@ Script.__index = Script
 function gnuplot.script(output)
   local script = setmetatable({ output = output, lines = {}, files = {} }, Script)
   script:line("set encoding utf8\nhere = '%s'", (output.plots_folder:gsub("'", "''")))
+  for name, colour in pairs(palette.light) do script:line("%s = '%s'", name, colour) end
+  script:array("shade", palette.SERIES)
+  script:array("dash", palette.DASHES)
   return script
 end
 
@@ -41,6 +47,36 @@ end
 ---@param ... string|number
 function Script:line(template, ...)
   self.lines[#self.lines + 1] = template:format(...)
+end
+
+--- Shortens a text in the middle, since names differ at their end as often as at their beginning.
+---@param text string
+---@param letters_max integer
+---@return string
+function gnuplot.shorten(text, letters_max)
+  if #text <= letters_max then return text end
+  return text:sub(1, (letters_max - 2) // 2) .. ".." .. text:sub(-((letters_max - 1) // 2))
+end
+
+--- Defines an array. gnuplot has no empty arrays, so an empty list defines nothing.
+---@param name string
+---@param values (string|number)[]
+function Script:array(name, values)
+  if #values == 0 then return end
+  self:line("array %s[%d] = [%s]", name, #values, table.concat(list.map(values, function(value)
+    return type(value) == "string" and gnuplot.quote(value) or ("%.9g"):format(value)
+  end), ", "))
+end
+
+--- Defines NAME_count, and an array NAME_KEY for each of the keys of some rows.
+---@param name string
+---@param rows table[]
+---@param keys string[]
+function Script:columns(name, rows, keys)
+  self:line("%s_count = %d", name, #rows)
+  for _, key in ipairs(keys) do
+    self:array(name .. "_" .. key, list.map(rows, function(row) return row[key] end))
+  end
 end
 
 --- Sets the words with which the following plots label a delay.
@@ -72,8 +108,8 @@ gnuplot.PNG = { ending = ".png", terminal = "pngcairo font 'sans,16' linewidth 1
 ---@param lane_height? number
 function Script:draw(kind, name, variant, height, lane_height)
   self.files[#self.files + 1] = name .. variant.ending
-  self:line("set terminal %s size %d,%.0f noenhanced background '#ffffff'", variant.terminal,
-    variant.width, height)
+  self:line("set terminal %s size %d,%.0f noenhanced background '%s'", variant.terminal,
+    variant.width, height, palette.light.card)
   self:line("set output '%s%s'", name, variant.ending)
   self:line("width = %d.0\nheight = %.0f.0", variant.width, height)
   if lane_height then self:line("lane_height = %.2f", lane_height) end
@@ -95,13 +131,24 @@ function Script:run()
   return ("gnuplot failed (exit code %d): the report has no plots"):format(code)
 end
 
--- These SVG parts are removed, because they are useless or conflict when one page embeds several SVG files.
-local DROPPED = { "<defs>.-</defs>", "<title>.-</title>", "<desc>.-</desc>", ' id=".-"' }
+-- These rules adapt gnuplot's SVG to a page that embeds several, where ids would conflict.
+local REWRITES = {
+  { "<defs>.-</defs>", "" }, { "<title>.-</title>", "" }, { "<desc>.-</desc>", "" },
+  -- In a multiplot, the letter numbers the plot. timeline.js relies on these classes.
+  { ' id="gnuplot_plot_%d+a"', ' class="ticks"' }, { ' id="gnuplot_plot_%d+%l"', ' class="data"' },
+  { ' id=".-"', "" }, { "<g [^>]*>%s*</g>%s*", "" },
+  -- The symbols of points were among the definitions, so each point becomes a dot.
+  { "<use xlink:href='#gpPt%d+' (transform='.-') color=", "<circle r='1' stroke='none' %1 fill=" },
+  -- palette.css finds colours by their hexadecimal value.
+  { "['\"]rgb%( *(%d+), *(%d+), *(%d+)%)['\"]", function(red, green, blue)
+    return ('"#%02x%02x%02x"'):format(tonumber(red), tonumber(green), tonumber(blue))
+  end },
+}
 
 local function put_svg(page, text, class, description)
   local body = text and text:match("<svg(.*)")
   if not body then return end
-  for _, part in ipairs(DROPPED) do body = body:gsub(part, "") end
+  for _, rule in ipairs(REWRITES) do body = body:gsub(rule[1], rule[2]) end
   page:put('<svg class="%s" role="img" aria-label="%s"%s', class, description, markup.raw(body))
 end
 
@@ -110,10 +157,15 @@ end
 ---@param output report.Output
 ---@param path string the plot's path without its ending
 ---@param description string for screen readers
-function gnuplot.put_figure(page, output, path, description)
+---@param timeline? string the data of timeline.js, which makes the figure interactive
+function gnuplot.put_figure(page, output, path, description, timeline)
   local wide = output.read(path .. gnuplot.WIDE.ending)
   if not wide then return end
-  page:put("<figure>\n")
+  page:put(timeline and '<figure data-timeline="%s">\n' or "<figure>\n", timeline)
+  if timeline and not page.script then
+    local text, hash = output.script()
+    page.script = { text = text, hash = hash }
+  end
   put_svg(page, wide, "plot", description)
   put_svg(page, output.read(path .. gnuplot.NARROW.ending), "plot plot-narrow", description)
   page:put("</figure>\n")

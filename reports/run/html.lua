@@ -1,6 +1,7 @@
--- Builds an HTML page as one file, without scripts or external resources. Every string that goes into it is escaped.
+-- Builds an HTML page as one file, without external resources. Every string that goes into it is escaped.
 local list = require "sim.base.lua.list"
 local markup = require "sim.base.lua.markup"
+local palette = require "reports.run.palette"
 local remarks = require "reports.run.remarks"
 
 local html = {}
@@ -14,6 +15,7 @@ local html = {}
 
 ---@class html.Page
 ---@field parts string[]
+---@field script { text: string, hash: string }? the only script that the page may run
 local Page = {}
 Page.__index = Page
 
@@ -170,7 +172,12 @@ end
 ---@param title string
 ---@return string
 function Page:document(template, title)
-  return (template:gsub("@(%u+)@", { TITLE = markup.escape(title), BODY = self:text() }))
+  local script = self.script
+  return (template:gsub("@(%u+)@", {
+    TITLE = markup.escape(title), COLOURS = palette.css(), BODY = self:text(),
+    SCRIPT = script and "<script>" .. script.text .. "</script>" or "",
+    SCRIPTHASH = script and ("; script-src 'sha256-%s'"):format(script.hash) or "",
+  }))
 end
 
 return html

@@ -10,9 +10,9 @@ local lag = {}
 
 ---@alias run.Group { name: string, slowest_s: number, shares: number[] } `shares` is by stage.
 ---@alias run.Curve number[][] A point is { lag, percent arrived }.
----@alias run.Distribution { all: run.Curve, nodes: { node: string, colour: integer, points: run.Curve }[] }
+---@alias run.Distribution { all: run.Curve, nodes: { node: string, points: run.Curve }[] }
 
-local POINTS_MAX = 2000 -- Curves are thinned to about this many points.
+local POINTS_MAX = 1000 -- Curves are thinned to about this many points.
 
 -- Typical and slow copies wait for different things. With few copies, an earlier group is the last.
 local GROUPS = {
@@ -65,9 +65,9 @@ end
 --- Returns the copies that arrived in groups from fast to slow, and their distribution if there are any.
 ---@param copies run.Copies
 ---@param needed_count integer the number of copies, including missing ones
----@param coloured string[] the nodes that get a curve; the index selects the colour
+---@param shown string[] the nodes that get a curve
 ---@return run.Group[], run.Distribution?
-function lag.condense(copies, needed_count, coloured)
+function lag.condense(copies, needed_count, shown)
   local lags_s, fastest_first, curves = copies.lags_s, {}, {}
   if #lags_s == 0 then return {}, nil end
   for copy = 1, #lags_s do fastest_first[copy] = copy end
@@ -75,8 +75,8 @@ function lag.condense(copies, needed_count, coloured)
     local a_s, b_s = lags_s[a], lags_s[b]
     return a_s < b_s or a_s == b_s and a < b
   end)
-  for colour, node in ipairs(coloured) do
-    curves[#curves + 1] = copies.counts[node] and { node = node, colour = colour,
+  for _, node in ipairs(shown) do
+    curves[#curves + 1] = copies.counts[node] and { node = node,
       points = make_curve(copies, fastest_first, copies.counts[node], node) }
   end
   return make_groups(copies, fastest_first),

@@ -4,7 +4,6 @@ local delays = require "reports.run.delays"
 local format = require "sim.base.lua.format"
 local gnuplot = require "reports.run.gnuplot"
 local list = require "sim.base.lua.list"
-local plots = require "reports.run.plots"
 local violations = require "reports.run.violations"
 
 local lag_sections = {}
@@ -61,7 +60,7 @@ function lag_sections.put_answer(page, result)
   end
 end
 
-local function put_node_staleness_section(page, result, output)
+local function put_node_staleness_section(page, result)
   local nodes = {}
   for index, node in ipairs(result.staleness) do
     node.value.name, node.value.index = node.name, index
@@ -74,9 +73,6 @@ local function put_node_staleness_section(page, result, output)
     return a.index < b.index
   end)
   page:put("<h2>Which nodes were behind?</h2>\n")
-  page:paragraph("soft",
-    "Staleness is the age of the oldest committed file that a node is missing.")
-  gnuplot.put_figure(page, output, output.folder .. "/staleness", plots.STALENESS_DESCRIPTION)
   page:section(nodes, {
     label = "How far each node was behind",
     rows_max = 20, more = "The first %d of %d nodes; result.json has all.",
@@ -230,7 +226,7 @@ end
 ---@param result table as result.read returns it
 ---@param output report.Output
 function lag_sections.put(page, run, result, output)
-  put_node_staleness_section(page, result, output)
+  put_node_staleness_section(page, result)
   put_faults(page, run.faults, result.pods)
   put_lag_stages_section(page, run.lag, output)
   put_lag_distribution(page, run.lag, result, output)

@@ -10,6 +10,7 @@ local list = require "sim.base.lua.list"
 local plots = require "reports.run.plots"
 local read_result = require "reports.run.result".read
 local remarks = require "reports.run.remarks"
+local timeline_plot = require "reports.run.timeline_plot"
 local violations = require "reports.run.violations"
 
 local run_page = {}
@@ -156,9 +157,9 @@ end
 ---@param output report.Output
 ---@return string?
 function run_page.write(run, output)
-  files.read(run, output)
   local page, result = html.page(), read_result(run.result, run.stages.lag)
-  local warning = plots.draw(run, result.pods, output)
+  files.read(run, result, output)
+  local figure, warning = plots.draw(run, result.pods, output)
   put_header(page, run, result)
   put_lost_files(page, result.lost, result.writes.lost, run.arguments)
   if #result.violations > 0 then put_violations(page, result) end
@@ -167,6 +168,11 @@ function run_page.write(run, output)
   put_key_numbers(page, result)
   put_comparison(page, result.live.compared)
   if warning then page:put("<section>%s</section>\n", warning) end
+  if figure and not warning then
+    page:put("<h2>The run over time</h2>\n")
+    timeline_plot.put(page, output, figure)
+    page:paragraph("soft", figure.about)
+  end
   client_sections.put(page, run, result, output)
   lag_sections.put(page, run, result, output)
   page:put("<h2>Reproduce this run</h2>\n<pre>%s</pre>\n", result["repeat"])

@@ -3,6 +3,8 @@
 
 #include <errno.h>
 #include <lauxlib.h>
+#include <openssl/evp.h>
+#include <openssl/sha.h>
 #include <stdlib.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -68,14 +70,35 @@ static int read_file(lua_State *lua)
     return 1;
 }
 
+/* Pushes the text of a file that is installed next to the folder of the plots. */
+static void push_installed_file(lua_State *lua, const char *name)
+{
+    lua_pushfstring(lua, "%s/../%s", render_context_of(lua)->plots_folder, name);
+    if (read_file(lua) != 1) {
+        lua_pop(lua, 1);
+        (void)raise_read_error(lua);
+    }
+}
+
 static int read_template(lua_State *lua)
 {
-    lua_pushfstring(lua, "%s/../page.html.in", render_context_of(lua)->plots_folder);
-    if (read_file(lua) == 1) {
-        return 1;
+    push_installed_file(lua, "page.html.in");
+    return 1;
+}
+
+/* Returns timeline.js, and the hash by which a Content-Security-Policy allows it. */
+static int read_script(lua_State *lua)
+{
+    unsigned char digest[SHA256_DIGEST_LENGTH], base64[2 * SHA256_DIGEST_LENGTH];
+    size_t length_bytes = 0;
+    push_installed_file(lua, "timeline.js");
+    const char *text = lua_tolstring(lua, -1, &length_bytes);
+    if (SHA256((const unsigned char *)text, length_bytes, digest) == NULL) {
+        return luaL_error(lua, "timeline.js could not be hashed");
     }
-    lua_pop(lua, 1);
-    return raise_read_error(lua);
+    (void)EVP_EncodeBlock(base64, digest, sizeof digest);
+    lua_pushstring(lua, (const char *)base64);
+    return 2;
 }
 
 static int write_file(lua_State *lua)
@@ -121,6 +144,7 @@ static void call_report_function(lua_State *lua, void *context)
 {
     static const luaL_Reg functions[] = {{"read", read_file},
                                          {"template", read_template},
+                                         {"script", read_script},
                                          {"write", write_file},
                                          {"remove", remove_file},
                                          {"gnuplot", run_gnuplot},

@@ -8,7 +8,8 @@
 #include "reports/run/report.h"
 
 /* Calls `function` of `module`, which writes into `folder`, and releases `document`. `plots_folder` holds the *.gp
- * files, and its parent holds page.html.in. On success `note_out` is the warning that the function returned, or "".
+ * files, and its parent holds page.html.in and timeline.js. On success `note_out` is the warning that the function
+ * returned, or "".
  * Errors: REPORT_ERR_READ, REPORT_ERR_WRITE. `note_out` names the file and the cause. */
 __attribute__((warn_unused_result)) int report_render(const char *module, const char *function,
                                                       json_t *document, const char *folder,

@@ -18,26 +18,14 @@ static json_t *make_document(const struct report_run *run)
     return document;
 }
 
-static int render(const char *module, const char *function, const char *folder,
-                  const char *plots_folder, char note_out[REPORT_NOTE_BYTES])
+int report_run_write(const char *folder, const char *plots_folder, char note_out[REPORT_NOTE_BYTES])
 {
     struct report_run run;
     int status = report_read(folder, &run, note_out);
     if (status == REPORT_OK) {
-        status =
-            report_render(module, function, make_document(&run), folder, plots_folder, note_out);
+        status = report_render("reports.run.page", "write", make_document(&run), folder,
+                               plots_folder, note_out);
     }
     report_read_clear(&run);
     return status;
-}
-
-int report_run_write(const char *folder, const char *plots_folder, char note_out[REPORT_NOTE_BYTES])
-{
-    return render("reports.run.page", "write", folder, plots_folder, note_out);
-}
-
-int report_run_draw_staleness(const char *folder, const char *plots_folder,
-                              char note_out[REPORT_NOTE_BYTES])
-{
-    return render("reports.run.plots", "draw_staleness", folder, plots_folder, note_out);
 }

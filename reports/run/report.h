@@ -18,13 +18,9 @@ enum report_error {
  *
  * Without gnuplot, or when it fails, the page is written without plots and 0 is returned; `note_out`
  * then says so in one line, else it is "". `plots_folder` holds the *.gp files, and the folder
- * above it page.html.in.
+ * above it page.html.in and timeline.js.
  * Errors: REPORT_ERR_READ, REPORT_ERR_WRITE; `note_out` names the file and why. */
 __attribute__((warn_unused_result)) int
 report_run_write(const char *folder, const char *plots_folder, char note_out[REPORT_NOTE_BYTES]);
-/* Works like report_run_write, but writes only staleness.svg and staleness-narrow.svg, for use in another page. */
-__attribute__((warn_unused_result)) int report_run_draw_staleness(const char *folder,
-                                                                  const char *plots_folder,
-                                                                  char note_out[REPORT_NOTE_BYTES]);
 
 #endif

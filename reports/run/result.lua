@@ -51,6 +51,7 @@ local NUMBER, TEXT, OPTIONAL_NUMBER, OPTIONAL_TEXT = number(0), text(""), number
 local PARTS = list(record { window = text("?"), node = text("?"), kind = TEXT, arrived = NUMBER,
   after_story = NUMBER, missing = NUMBER, p50 = OPTIONAL_NUMBER, p99 = OPTIONAL_NUMBER,
   max = OPTIONAL_NUMBER })
+local TERMS = list(record { node = text("?"), from_s = NUMBER, to_s = NUMBER })
 local OUTAGE =
   record { seconds = NUMBER, longest_s = NUMBER, first_s = NUMBER, at_end = boolean(false) }
 local TOTALS = record { count = NUMBER, arrived = OPTIONAL_NUMBER, after_story = NUMBER,
@@ -103,7 +104,7 @@ function result.read(document, stages)
     writes = record { acknowledged = NUMBER, refused = NUMBER, unanswered = NUMBER, lost = NUMBER,
       unflushed = NUMBER },
     availability = optional(record { no_reader = OUTAGE, no_writer = OUTAGE,
-      primaries = list(record { node = text("?"), from_s = NUMBER, to_s = NUMBER }) }),
+      primaries = TERMS, leaders = TERMS }),
     staleness = map(record { behind = NUMBER, ready_max = OPTIONAL_NUMBER, not_ready = NUMBER,
       down = NUMBER, max = NUMBER, max_at = OPTIONAL_NUMBER }),
     transfers = list(record { server = TEXT, puller = TEXT, files = NUMBER, bytes = NUMBER,

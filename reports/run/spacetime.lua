@@ -2,8 +2,11 @@
 --
 -- Each item has a row of its own, or shares one if the labels leave room, so distances are not to scale. Times are at
 -- the left, and a long quiet interval is marked with its length.
+local gnuplot = require "reports.run.gnuplot"
 local html = require "reports.run.html"
+local list = require "sim.base.lua.list"
 local markup = require "sim.base.lua.markup"
+local palette = require "reports.run.palette"
 
 local spacetime = {}
 
@@ -27,36 +30,36 @@ local STEP_HEIGHT = 9 -- space above a row without a label
 local BAND_LETTERS_MAX = 56 -- A longer fault label wraps onto further rows.
 
 local BANDS = {
-  { kind = "down", colour = "#8a939c", legend = "process is down" },
-  { kind = "cut", colour = "#d9730d", legend = "network fault" },
-  { kind = "disk", colour = "#8e4ec6", legend = "disk fault" },
-  { kind = "clock", colour = "#0b7285", legend = "clock skew" },
-  { kind = "paused", colour = "#3e63dd", legend = "process is paused" },
-  { kind = "hostile", colour = "#ad1457", legend = "sends forged data" },
+  { kind = "down", legend = "process is down" },
+  { kind = "cut", legend = "network fault" },
+  { kind = "disk", legend = "disk fault" },
+  { kind = "clock", legend = "clock skew" },
+  { kind = "paused", legend = "process is paused" },
+  { kind = "hostile", legend = "sends forged data" },
 }
-local COLOURS = {}
-for _, band in ipairs(BANDS) do COLOURS[band.kind] = band.colour end
+local COLOURS = palette.light
 
--- Inside a page the diagram takes the colours of the page.
+--- All faults have one colour. The label of a band says which one it is.
+local function band_colour(kind)
+  return kind == "down" and COLOURS.neutral or COLOURS.fault
+end
+
 local STYLE = markup.raw('<style>\z
   .st text{font:12px system-ui,"Segoe UI",Roboto,"DejaVu Sans",sans-serif;\z
-  fill:var(--ink,#14181d);paint-order:stroke;stroke:var(--card,#fff);stroke-width:4px;\z
-  stroke-linejoin:round}\z
+  fill:var(--ink);paint-order:stroke;stroke:var(--card);stroke-width:4px;stroke-linejoin:round}\z
   .st .name{font-weight:600;text-anchor:middle}\z
-  .st .time{fill:var(--soft,#5b6570);text-anchor:end;font-variant-numeric:tabular-nums}\z
-  .st .quiet{fill:var(--soft,#5b6570);font-style:italic}\z
-  .st .fault{fill:var(--warn,#9a4a00)}.st .violated{fill:var(--bad,#b3261e);font-weight:600}\z
-  .st .life{stroke:var(--axis,#aeb6be);stroke-width:1.5}\z
-  .st .sent{stroke:var(--ink,#14181d);stroke-width:1.4}\z
-  .st .lost{stroke:var(--bad,#b3261e);stroke-width:1.4;stroke-dasharray:5 3}\z
-  .st .cross{stroke:var(--bad,#b3261e);stroke-width:2.4}\z
-  .st [fill="#14181d"]{fill:var(--ink,#14181d)}.st [fill="#b3261e"]{fill:var(--bad,#b3261e)}\z
-  .st [stroke="#b3261e"]{stroke:var(--bad,#b3261e)}\z
-  .st [fill="#eef1f4"]{fill:var(--line,#eef1f4)}</style>\n\z
+  .st .time{fill:var(--soft);text-anchor:end;font-variant-numeric:tabular-nums}\z
+  .st .quiet{fill:var(--soft);font-style:italic}\z
+  .st .fault{font-style:italic}.st .violated{fill:var(--bad);font-weight:600}\z
+  .st .life{stroke:var(--axis);stroke-width:1.5}\z
+  .st .sent{stroke:var(--ink);stroke-width:1.4}\z
+  .st .lost{stroke:var(--ink);stroke-width:1.4;stroke-dasharray:5 3}\z
+  .st .cross{stroke:var(--ink);stroke-width:2.4}\z
+  .st marker{fill:var(--ink)}.st .violation{fill:var(--bad);stroke:var(--bad)}</style>\n\z
   <defs><marker id="st-head" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="7" markerHeight="7" \z
-  orient="auto-start-reverse"><path d="M0 0 8 4 0 8z" fill="#14181d"/></marker></defs>\n')
+  orient="auto-start-reverse"><path d="M0 0 8 4 0 8z"/></marker></defs>\n')
 local ARROW_HEAD = markup.raw(' marker-end="url(#st-head)"')
-local VIOLATION_DOT = '<circle cx="%.1f" cy="%.1f" r="7" fill="#b3261e"/>\n'
+local VIOLATION_DOT = '<circle cx="%.1f" cy="%.1f" r="7" class="violation"/>\n'
 
 --- Breaks text into lines, between words where possible.
 local function wrap_text(text, letters_max)
@@ -194,8 +197,8 @@ local function draw_quiet_intervals(svg, layout)
       local y = row.y - QUIET_HEIGHT / 2 - 2
       local length = row.gap_s < 1 and ("%.0f ms"):format(row.gap_s * 1000)
         or ("%.1f s"):format(row.gap_s)
-      svg:put('<rect x="0" y="%.1f" width="%.1f" height="16" fill="#eef1f4"/>\n', y - 8,
-        layout.width)
+      svg:put('<rect x="0" y="%.1f" width="%.1f" height="16" fill="%s"/>\n', y - 8,
+        layout.width, COLOURS.grid)
       svg:put('<text class="quiet" x="8" y="%.1f">%s later</text>\n', y + 4, length)
     end
   end
@@ -206,8 +209,10 @@ local function draw_columns(svg, layout, columns)
     local x = column_x(layout, column)
     svg:put('<line class="life" x1="%.1f" x2="%.1f" y1="%.1f" y2="%.1f"/>\n', x, x,
       HEAD_HEIGHT - 8, layout.bottom)
+    local short = gnuplot.shorten(name, math.floor(layout.column_width / LETTER_WIDTH))
     for _, y in ipairs({ HEAD_HEIGHT - 18, layout.bottom + 18 }) do
-      svg:put('<text class="name" x="%.1f" y="%.1f">%s</text>\n', x, y, name)
+      svg:put('<text class="name" x="%.1f" y="%.1f">%s%s</text>\n', x, y, short,
+        short == name and "" or html.fragment("<title>%s</title>", name))
     end
   end
 end
@@ -226,7 +231,7 @@ local function draw_bands(svg, layout, bands)
     local top, bottom = layout.y.begin[band], layout.y.finish[band] or layout.bottom
     svg:put('<rect x="%.1f" y="%.1f" width="%.1f" height="%.1f" rx="3" fill="%s" \z
       fill-opacity="0.45"/>\n', column_x(layout, band.column) + lane * LANE_WIDTH - LANE_WIDTH, top,
-      2 * LANE_WIDTH, math.max(bottom - top, 4), COLOURS[band.kind])
+      2 * LANE_WIDTH, math.max(bottom - top, 4), band_colour(band.kind))
   end
 end
 
@@ -244,7 +249,7 @@ end
 
 local function draw_violation(svg, layout, diagram)
   local y = layout.y.violation[diagram]
-  svg:put('<line x1="%.1f" x2="%.1f" y1="%.1f" y2="%.1f" stroke="#b3261e" stroke-width="2"/>\n',
+  svg:put('<line x1="%.1f" x2="%.1f" y1="%.1f" y2="%.1f" class="violation" stroke-width="2"/>\n',
     AXIS_WIDTH - 6, layout.width - MARGIN, y, y)
   if diagram.violated_column then
     svg:put(VIOLATION_DOT, column_x(layout, diagram.violated_column), y)
@@ -270,7 +275,7 @@ end
 local function draw_point_and_label(svg, layout, row)
   if row.kind == "point" then
     svg:put('<circle cx="%.1f" cy="%.1f" r="3.5" fill="%s"/>\n', column_x(layout, row.column),
-      row.y, row.item.is_fault and "#d9730d" or "#14181d")
+      row.y, row.item.is_fault and COLOURS.fault or COLOURS.ink)
   end
   if row.label == "" then return end
   svg:put('<text class="%s" x="%.1f" y="%.1f"%s>%s</text>\n',
@@ -300,12 +305,12 @@ local function draw_legend(svg, diagram, y)
   end
   svg:put(VIOLATION_DOT, x + 16, y)
   draw_legend_caption("violation")
-  for _, band in ipairs(BANDS) do
-    if is_used[band.kind] then
-      svg:put('<rect x="%.1f" y="%.1f" width="14" height="14" rx="3" fill="%s" \z
-        fill-opacity="0.45"/>\n', x + 10, y - 7, band.colour)
-      draw_legend_caption(band.legend)
-    end
+  local used = list.filter(BANDS, function(band) return is_used[band.kind] end)
+  for _, bands in ipairs(list.group(used, function(band) return band_colour(band.kind) end)) do
+    svg:put('<rect x="%.1f" y="%.1f" width="14" height="14" rx="3" fill="%s" \z
+      fill-opacity="0.45"/>\n', x + 10, y - 7, band_colour(bands[1].kind))
+    draw_legend_caption(#bands > 2 and "fault"
+      or table.concat(list.map(bands, function(band) return band.legend end), " or "))
   end
 end
 

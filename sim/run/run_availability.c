@@ -1,12 +1,13 @@
-/* Measures when the scenario's cluster took no writes or answered no queries, and which node was its primary writer:
- * the member `availability` of a result. It needs no Kubernetes controllers, and samples as sim/cluster/service.h does. */
+/* Measures when the scenario's cluster took no writes or answered no queries, and which nodes were its leader and
+ * its primary writer: the member `availability` of a result. It needs no Kubernetes controllers, and samples as
+ * sim/cluster/service.h does. */
 #include "sim/lag/timeline.h"
 #include "sim/run/run_internal.h"
 
 struct sim_availability {
     struct sim_world *world;
     struct sim_outage no_reader, no_writer;
-    struct sim_lane primaries, no_writer_periods;
+    struct sim_lane leaders, primaries, no_writer_periods;
     rp_time_ns leaderless_ns; /* since when there has been no leader, or RP_TIME_NEVER */
 };
 
@@ -38,6 +39,14 @@ static bool has_accepting_writer(struct sim_world *world, rp_time_ns true_ns)
     return false;
 }
 
+/* Records which node has a role from now on. `holder` is NULL if none has. */
+static void record_holder(struct sim_lane *lane, const struct sim_pod *holder, rp_time_ns now_ns)
+{
+    const char *name = sim_service_pod_name(holder);
+    name = name == NULL && holder != NULL ? holder->label : name;
+    sim_lane_extend(lane, (struct sim_span){now_ns, name, name == NULL});
+}
+
 static void sample(struct sim_availability *availability, rp_time_ns true_ns)
 {
     struct sim_world *world = availability->world;
@@ -52,10 +61,8 @@ static void sample(struct sim_availability *availability, rp_time_ns true_ns)
     } else if (availability->leaderless_ns == RP_TIME_NEVER) {
         availability->leaderless_ns = now_ns;
     }
-    const struct sim_pod *primary = sim_world_elected_writer(world);
-    const char *name = sim_service_pod_name(primary);
-    name = name == NULL && primary != NULL ? primary->label : name;
-    sim_lane_extend(&availability->primaries, (struct sim_span){now_ns, name, name == NULL});
+    record_holder(&availability->leaders, world->sampled_leader, now_ns);
+    record_holder(&availability->primaries, sim_world_elected_writer(world), now_ns);
 }
 
 void sim_availability_advance(struct sim_availability *availability, rp_time_ns now_ns)
@@ -101,5 +108,7 @@ void sim_availability_end(struct sim_world *world)
                         availability->leaderless_ns == RP_TIME_NEVER
                             ? json_null()
                             : json_real((double)availability->leaderless_ns / 1e9));
+    json_object_set_new(result->availability, "leaders",
+                        sim_lane_json(&availability->leaders, "node", end_ns));
     world->availability = NULL;
 }

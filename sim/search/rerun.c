@@ -16,7 +16,7 @@
 #include "sim/search/sweep/load/load.h"
 
 struct rerun_job {
-    json_t *scenario;  /* borrowed */
+    json_t *scenario;  /* borrowed: a scenario or its baseline; NULL if it has no baseline */
     json_t *arguments; /* owned; NULL if the results have no command */
     char folder[256];
 };
@@ -24,13 +24,6 @@ struct rerun_job {
 static const char *worst_run_text(const struct rerun_job *job, const char *key)
 {
     return report_text(json_object_get(job->scenario, "worst"), key, NULL);
-}
-
-/* Takes ownership of `note`. */
-static void set_note(const struct rerun_job *job, char *note)
-{
-    json_object_set_new(job->scenario, "rerun_note", json_string_nocheck(note));
-    free(note);
 }
 
 /* ---- What may be run --------------------------------------------------------------------------- */
@@ -68,10 +61,12 @@ static bool is_report_command(const json_t *arguments)
            json_array_size(json_object_get(arguments, "options")) == 0;
 }
 
-/* Records why the job yields no plots. Returns false. */
+/* Records why the job yields no files. Returns false. */
 static bool give_up(const struct rerun_job *job, const char *subject, const char *reason)
 {
-    set_note(job, sim_format("No plots: %.150s%s", subject, reason));
+    char *problem = sim_format("%.150s%s", subject, reason);
+    json_object_set_new(job->scenario, "rerun_problem", json_string_nocheck(problem));
+    free(problem);
     return false;
 }
 
@@ -87,14 +82,6 @@ static bool can_rerun_job(const struct rerun_job *job)
 
 /* ---- Running ----------------------------------------------------------------------------------- */
 
-static int plot_staleness_from_traces(const char *traces, const char *plots, const char *folder)
-{
-    char note[REPORT_NOTE_BYTES];
-    const bool is_drawn = mkdir(folder, 0777) == 0 && sweep_traces_write(traces, folder) &&
-                          report_run_draw_staleness(folder, plots, note) == REPORT_OK;
-    return is_drawn ? SCRIPT_END_PASS : SCRIPT_END_BROKEN;
-}
-
 /* Runs `replisim run ... --quiet --out FOLDER` in a worker process. */
 static int rerun_in_worker(void *context, void *pointer, int result_file)
 {
@@ -103,7 +90,9 @@ static int rerun_in_worker(void *context, void *pointer, int result_file)
     const char *path = report_text(job->arguments, "path", "");
     (void)result_file;
     if (is_report_command(job->arguments)) {
-        return plot_staleness_from_traces(path, reruns->plots, job->folder);
+        const bool is_written =
+            mkdir(job->folder, 0777) == 0 && sweep_traces_write(path, job->folder);
+        return is_written ? SCRIPT_END_PASS : SCRIPT_END_BROKEN;
     }
     sim_arguments_add(job->arguments, "--quiet", NULL);
     sim_arguments_add(job->arguments, "--out", job->folder);
@@ -121,6 +110,17 @@ static int rerun_in_worker(void *context, void *pointer, int result_file)
     return reruns->run((int)words.count - 1, words.items); /* argv is freed by the worker's exit. */
 }
 
+/* Returns the members of a result that its timeline shows. */
+static json_t *select_events(const json_t *result)
+{
+    static const char *const keys[] = {"violations", "lost", "availability", "service"};
+    json_t *events = json_object();
+    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
+        (void)json_object_set(events, keys[i], json_object_get(result, keys[i]));
+    }
+    return events;
+}
+
 /* Compares the rerun's fingerprint with the original's: another build or a changed scenario may run differently. */
 static bool check_rerun_fingerprint(void *context, const struct process_ended *ended)
 {
@@ -133,11 +133,10 @@ static bool check_rerun_fingerprint(void *context, const struct process_ended *e
         give_up(job, "the run", " could not be reproduced.");
     } else {
         json_object_set_new(job->scenario, "rerun_folder", json_string_nocheck(job->folder));
-        if (strcmp(report_text(run.root, "fingerprint", ""), worst_run_text(job, "fingerprint")) !=
-            0) {
-            set_note(job, sim_format("The plots show a different run than the tables: replisim or "
-                                     "the scenario has changed since the results were written."));
-        }
+        json_object_set_new(job->scenario, "rerun_result", select_events(run.root));
+        json_object_set_new(job->scenario, "is_rerun_exact",
+                            json_boolean(strcmp(report_text(run.root, "fingerprint", ""),
+                                                worst_run_text(job, "fingerprint")) == 0));
     }
     report_read_clear(&run);
     return true;
@@ -178,10 +177,11 @@ bool search_reruns_run(struct search_reruns *reruns, json_t *scenarios,
     if (!process_temporary_folder(reruns->folder)) {
         return sim_fail(error_out, "%s: %s", reruns->folder, strerror(errno));
     }
-    const size_t count = json_array_size(scenarios);
+    const size_t count = 2 * json_array_size(scenarios);
     struct rerun_job *jobs = sim_calloc(count, sizeof *jobs);
     for (size_t i = 0; i < count; i++) {
-        jobs[i].scenario = json_array_get(scenarios, i);
+        json_t *scenario = json_array_get(scenarios, i / 2);
+        jobs[i].scenario = i % 2 == 0 ? scenario : json_object_get(scenario, "baseline");
         jobs[i].arguments = sim_arguments_parse(worst_run_text(&jobs[i], "repeat"));
         snprintf(jobs[i].folder, sizeof jobs[i].folder, "%s/%zu", reruns->folder, i + 1);
     }

@@ -1,4 +1,4 @@
-/* Runs each scenario's worst run again to plot its staleness. Databases keep no curves, but runs are deterministic. */
+/* Runs each scenario's worst run again to plot its timeline. Databases keep no curves, but runs are deterministic. */
 #ifndef REPLISIM_SIM_SEARCH_RERUN_H
 #define REPLISIM_SIM_SEARCH_RERUN_H
 
@@ -8,7 +8,6 @@
 
 struct search_reruns {
     /* The caller sets these members, and zeroes the others. */
-    const char *plots; /* the folder of the gnuplot scripts */
     uint32_t jobs;
     double (*now)(void);               /* seconds of a monotonic clock */
     int (*run)(int argc, char **argv); /* Executes `replisim run`, and returns its exit code. */
@@ -17,8 +16,10 @@ struct search_reruns {
     char folder[200];
 };
 
-/* Reruns the worst run of each of a report's `scenarios`, and sets two members there: `rerun_folder` if it has plots,
- * and `rerun_note` if it could not be reproduced exactly. Returns false if the temporary folder cannot be created. */
+/* Reruns the member `worst` of each of a report's `scenarios`, and of its `baseline` if it has one. Sets these members
+ * next to `worst`: `rerun_problem` if the run is not possible, and otherwise `rerun_folder` with its result files,
+ * `rerun_result` with a part of its result.json, and `is_rerun_exact` if the fingerprint is the original's.
+ * Returns false if the temporary folder cannot be created. */
 bool search_reruns_run(struct search_reruns *reruns, json_t *scenarios,
                        struct sim_builder *error_out);
 

@@ -1,17 +1,21 @@
 // Looks at the pages in all frames of test_browser.sh, and writes down what a reader would stumble over.
 "use strict";
 
+/** @type {string[]} */
 const found = [];
 
+/** @param {Element} element */
 function isShown(element) {
     const box = element.getBoundingClientRect();
     return box.width > 0 && box.height > 0;
 }
 
+/** @param {HTMLIFrameElement} frame @param {string} what @param {Element} element */
 function say(frame, what, element) {
     found.push(frame.title + ": " + what + ": " + element.textContent.trim().slice(0, 60));
 }
 
+/** @param {HTMLIFrameElement} frame @param {Document} page */
 function lookAtPlots(frame, page) {
     for (const plot of page.querySelectorAll("svg.plot")) {
         const whole = plot.getBoundingClientRect();
@@ -31,24 +35,28 @@ function lookAtPlots(frame, page) {
     }
 }
 
+/** @param {string} colour */
 function numbersOf(colour) {
     return (colour.match(/[\d.]+/g) || []).map(Number);
 }
 
+/** @param {string} colour */
 function brightness(colour) {
     const parts = numbersOf(colour).slice(0, 3).map((part) => part / 255)
         .map((part) => part <= 0.03928 ? part / 12.92 : ((part + 0.055) / 1.055) ** 2.4);
     return 0.2126 * parts[0] + 0.7152 * parts[1] + 0.0722 * parts[2];
 }
 
+/** @param {Window} view @param {Element} element @returns {string} */
 function groundOf(view, element) {
     const colour = view.getComputedStyle(element).backgroundColor;
     return numbersOf(colour)[3] === 0 && element.parentElement ? groundOf(view, element.parentElement) : colour;
 }
 
 // Texts within bars stand on the colour of the bar, which is not looked for.
+/** @param {HTMLIFrameElement} frame @param {Document} page */
 function lookAtColours(frame, page) {
-    const view = frame.contentWindow;
+    const view = /** @type {Window} */ (frame.contentWindow);
     for (const element of page.querySelectorAll("h1, h2, p, dt, dd, th, td, code, pre, span, svg.plot text")) {
         const style = view.getComputedStyle(element);
         const text = brightness(element.localName === "text" ? style.fill : style.color);
@@ -60,8 +68,9 @@ function lookAtColours(frame, page) {
     }
 }
 
+/** @param {HTMLIFrameElement} frame */
 function look(frame) {
-    const page = frame.contentDocument;
+    const page = /** @type {Document} */ (frame.contentDocument);
     if (page.documentElement.scrollWidth > page.documentElement.clientWidth) {
         found.push(frame.title + ": the page is wider than its window");
     }
@@ -76,8 +85,8 @@ function look(frame) {
     }
     for (const part of page.querySelectorAll("*")) {
         const canScroll = part.scrollWidth > part.clientWidth + 1 && part.clientWidth > 0 &&
-            frame.contentWindow.getComputedStyle(part).overflowX === "auto";
-        if (canScroll && part.tabIndex < 0) {
+            getComputedStyle(part).overflowX === "auto";
+        if (canScroll && /** @type {HTMLElement} */ (part).tabIndex < 0) {
             say(frame, "cannot be scrolled by keyboard", part);
         }
     }
@@ -88,14 +97,14 @@ function look(frame) {
     }
     if (frame.clientWidth >= 1000) {
         for (const news of page.querySelectorAll(".scroll .bad")) {
-            const scroll = news.closest(".scroll");
+            const scroll = /** @type {Element} */ (news.closest(".scroll"));
             if (news.getBoundingClientRect().right > scroll.getBoundingClientRect().right + 1) {
                 say(frame, "bad news out of sight", news);
             }
         }
     }
     for (const head of page.querySelectorAll(".scroll th")) {
-        const edge = head.closest(".scroll").getBoundingClientRect().right;
+        const edge = /** @type {Element} */ (head.closest(".scroll")).getBoundingClientRect().right;
         if (head.textContent === "what happened" && head.getBoundingClientRect().left > edge - 90) {
             say(frame, "out of sight", head);
         }
@@ -104,8 +113,9 @@ function look(frame) {
     lookAtColours(frame, page);
 }
 
-window.addEventListener("load", () => {
+addEventListener("load", () => {
     const frames = [...document.querySelectorAll("iframe")];
     frames.forEach(look);
-    document.getElementById("found").textContent = [...found, frames.length + " pages", ""].join("\n");
+    const output = /** @type {Element} */ (document.getElementById("found"));
+    output.textContent = [...found, frames.length + " pages", ""].join("\n");
 });

@@ -55,10 +55,10 @@ static void set_up(void)
 
 static void tear_down(void)
 {
-    static const char *const names[] = {"result.json",      "lag.csv",          "staleness.csv",
-                                        "lanes.csv",        "faults.csv",       "staleness.svg",
-                                        "staleness.png",    "stages.svg",       "stages.png",
-                                        "distribution.svg", "distribution.png", "index.html"};
+    static const char *const names[] = {
+        "result.json",      "lag.csv",       "staleness.csv", "lanes.csv",  "faults.csv",
+        "staleness.svg",    "staleness.png", "stages.svg",    "stages.png", "distribution.svg",
+        "distribution.png", "index.html",    "usage.csv"};
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
         char path[128];
         snprintf(path, sizeof path, "%s/%s", folder, names[i]);
@@ -292,10 +292,10 @@ TEST(stalest_nodes_are_drawn, .end = 3)
 static const struct {
     const char *faults, *shown;
 } fault_rows[] = {
-    {"disk,node-1,,1,2\ndisk,node-1,,3,4\n", "bar: disk of node-1;"},
-    {"disk,node-1,,1,2\nclock,node-2,,1,2\ndisk,node-2,,3,4\n", "bar: disk, clock;"},
-    {"partition,,a|b,1,2\n", "bar: partition;"},
-    {"disk,a-node-whose-name-needs-more-room,,1,2\n", "bar: a fault;"},
+    {"disk,node-1,,1,2\ndisk,node-1,,3,4\n", ">disk of node-1<"},
+    {"disk,node-1,,1,2\nclock,node-2,+5s,1,2\n", "&quot;clock of node-2: +5s&quot;"},
+    {"partition,,a|b,1,2\n", ">partition<"},
+    {"disk,a-node-whose-name-needs-more-room,,1,2\n", ">disk of a-node-..needs-more-room<"},
 };
 
 TEST(bar_names_the_faults, .end = ROWS(fault_rows))
@@ -346,7 +346,7 @@ TEST(members_of_the_wrong_type_read_as_defaults)
 }
 
 /* What a plot says of a node, it says in one colour. */
-TEST(node_has_one_colour)
+TEST(node_has_one_colour, .end = 2)
 {
     static const char colour[] = "<path stroke='rgb(";
     char note[REPORT_NOTE_BYTES], path[128];
@@ -356,7 +356,7 @@ TEST(node_has_one_colour)
     }
     write_text("result.json", "{}");
     write_text("lag.csv", "node,path,committed_s,lag_s\nnode-1,p,0,0.5\nnode-2,p,0,8\n");
-    write_nodes(2); /* node-2 is the stalest */
+    write_nodes(2 + _i); /* The last node is the stalest. */
     ck_assert_int_eq(report_run_write(folder, PLOTS, note), 0);
     snprintf(path, sizeof path, "%s/distribution.svg", folder);
     char *plot = report_read_text(path, &length, note);
@@ -364,7 +364,7 @@ TEST(node_has_one_colour)
     ck_assert_ptr_nonnull(name);
     const char *stroke = strstr(name, colour);
     ck_assert_ptr_nonnull(stroke);
-    ck_assert_msg(strncmp(stroke + strlen(colour), " 11, 111, 164)", 14) == 0, "%.40s", stroke);
+    ck_assert_msg(strncmp(stroke + strlen(colour), "163, 112,  92)", 14) == 0, "%.40s", stroke);
     free(plot);
 }
 
@@ -407,7 +407,6 @@ TEST(labels_fit_at_the_right_edge)
     ck_assert_str_eq(note, "");
     check_labels_fit("distribution");
     check_labels_fit("staleness");
-    check_labels_fit("stages");
 }
 
 /* Who lost files reads of that first: which, when, where and why. */
@@ -548,6 +547,8 @@ static const struct {
     {"lanes.csv", "node,from_s,to_s,state\na,1,2,asleep\n", "lanes.csv: row 2"},
     {"lanes.csv", "node,from_s,to_s,state\na,2,1,ready\n", "lanes.csv: row 2"},
     {"faults.csv", "fault,node,detail,from_s,to_s\ndisk,a,,2,\n", "faults.csv: row 2"},
+    {"usage.csv", "measure,kind,name,from_s,to_s,value\nneeded,,,0,1,x\n", "usage.csv: row 2"},
+    {"usage.csv", "measure,kind,name,from_s,to_s,value\ncopied,,,0,1,1e308\n", "usage.csv: row 2"},
 };
 
 TEST(malformed_staleness_is_named, .end = ROWS(bad_staleness_rows))

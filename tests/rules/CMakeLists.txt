@@ -1,5 +1,5 @@
 set(lint ${CMAKE_CURRENT_SOURCE_DIR}/lint.sh)
-foreach(what list c shell python lua lua_types)
+foreach(what list c shell python javascript lua lua_types)
     add_test(NAME lint.${what} COMMAND sh ${lint} ${what} ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR})
     set_tests_properties(lint.${what} PROPERTIES LABELS lint SKIP_RETURN_CODE 77 TIMEOUT 600)
 endforeach()

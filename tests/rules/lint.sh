@@ -1,11 +1,12 @@
 #!/bin/sh
-# Lints C, C++, shell, Python and Lua, except those from before lint began (unlinted.txt).
+# Lints C, C++, shell, Python, JavaScript and Lua, except those from before lint began (unlinted.txt).
 #
-# usage: lint.sh list|c|shell|python|lua|lua_types ROOT [BUILD]
+# usage: lint.sh list|c|shell|python|javascript|lua|lua_types ROOT [BUILD]
 #   list   unlinted.txt names files that exist, and the files of its beginning only
 #   c      clang-tidy with ROOT/.clang-tidy; BUILD holds compile_commands.json
 #   shell  shellcheck
 #   python pyflakes, and mypy for types
+#   javascript  deno lint, and deno check for the types in JSDoc comments
 #   lua    luacheck with ROOT/.luacheckrc
 #   lua_types  lua-language-server with ROOT/.luarc.json: the annotations of the program's own modules
 # With LINT_SINCE=COMMIT, only the files that changed since that commit are linted, and those that include them.
@@ -123,6 +124,16 @@ python)
     # Libraries need not be installed, and some have no types.
     xargs mypy --strict --ignore-missing-imports --cache-dir=/dev/null <"$work/scripts" || exit 1
     ;;
+javascript)
+    need deno
+    affected '\.js$' >"$work/scripts"
+    [ -s "$work/scripts" ] || exit 0
+    export DENO_DIR="$work/cache" DENO_NO_UPDATE_CHECK=1 NO_COLOR=1
+    echo '{ "compilerOptions": { "checkJs": true, "strict": true, "lib": ["es2022", "dom", "dom.iterable"] },
+        "lock": false }' >"$work/deno.json"
+    xargs deno lint --no-config <"$work/scripts" || exit 1
+    xargs deno check --config "$work/deno.json" <"$work/scripts" || exit 1
+    ;;
 lua)
     need luacheck
     affected '\.lua$' >"$work/scripts"
@@ -141,7 +152,7 @@ lua_types)
     }
     ;;
 *)
-    sed -n '2,12s/^# \{0,1\}//p' "$0" >&2
+    sed -n '2,13s/^# \{0,1\}//p' "$0" >&2
     exit 2
     ;;
 esac

@@ -95,6 +95,13 @@ if command -v lua-language-server >/dev/null; then
     expect 1 'param-type-mismatch' lua_types "a wrong type in Lua"
 fi
 
+if command -v deno >/dev/null; then
+    echo 'let unused = 1;' >reports/planted.js
+    expect 1 'no-unused-vars' javascript "an unused variable in JavaScript"
+    echo 'document.title = 1;' >reports/planted.js
+    expect 1 'not assignable' javascript "a wrong type in JavaScript"
+fi
+
 # With LINT_SINCE, a change reaches the users of a header, also through a header that is not linted, and no other file.
 printf '#include "sim/engine/clock.h"\n%s\n' 'int twice(int a) { return a - a; }' >sim/includes.c
 echo '#include "sim/planted.h"' >sim/engine/clock.h # listed in unlinted.txt

@@ -173,13 +173,13 @@ static bool write_pages(json_t *document, const char *plots)
 /* Writes the report's pages and plots to the --out folder. Returns false after printing an error. */
 static bool write_report_folder(json_t *document)
 {
-    struct search_reruns reruns = {cli_data_path("reports/plots"), cli_default_jobs(64),
-                                   .now = cli_watch_now, .run = cli_run_for_staleness};
+    struct search_reruns reruns = {cli_default_jobs(64), .now = cli_watch_now,
+                                   .run = cli_run_without_page};
     struct sim_builder error = {0};
     if (!search_reruns_run(&reruns, json_object_get(document, "scenarios"), &error)) {
         return cli_refuse_with(&error);
     }
-    const bool is_written = write_pages(document, reruns.plots);
+    const bool is_written = write_pages(document, cli_data_path("reports/plots"));
     if (is_written && given.form == NULL) {
         printf("\nreport: %s/index.html\n", given.out);
     }
@@ -282,7 +282,8 @@ static const struct cli_option option_rows[] = {
          "results:\n"},
     {"--out", "DIR", .alias = "-o", .folder = &given.out,
      .help = "writes DIR/index.html with plots and tables; it works offline. The plots rerun the "
-             "worst run of each scenario, so use the folder in which the sweep ran"},
+             "worst run of each scenario, and with --against the baseline's run with that seed, so "
+             "use the folder in which the sweep ran"},
     CLI_HEADING("formats that replace the summary on standard output:"),
     {"--markdown", .take = parse_output_format_option,
      .help = "Markdown that fits into a GitHub comment"},

@@ -28,8 +28,8 @@ static struct {
     enum sim_trace_format trace_format;
     double timeout_s; /* 0: none */
     bool is_json, is_quiet, is_determinism_checked, are_hashes_checked;
-    int (*write_report)(const char *folder, const char *plots_folder, char *note_out);
-} given = {.script = {.seed = 1}, .write_report = report_run_write};
+    bool is_page_skipped;
+} given = {.script = {.seed = 1}};
 
 /* One run of the script, and the sink of its trace. */
 struct run {
@@ -231,10 +231,10 @@ static bool write_folder(const struct run *run, bool *has_page_out)
         atomic_folder_drop(&folder);
         return false;
     }
-    if (!has_result) {
+    if (!has_result || given.is_page_skipped) {
         return cli_folder_commit(&folder);
     }
-    int error = given.write_report(folder.temporary, cli_data_path("reports/plots"), note);
+    int error = report_run_write(folder.temporary, cli_data_path("reports/plots"), note);
     *has_page_out = error == 0;
     if (error == REPORT_ERR_READ) {
         cli_error("warning: %s: no index.html: %s; the share folder of the installation is needed",
@@ -535,8 +535,8 @@ const struct cli_command cli_run_command = {
     .run = run_command,
 };
 
-int cli_run_for_staleness(int argc, char **argv)
+int cli_run_without_page(int argc, char **argv)
 {
-    given.write_report = report_run_draw_staleness;
+    given.is_page_skipped = true;
     return cli_execute(cli_command_find("run"), argc, argv);
 }

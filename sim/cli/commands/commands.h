@@ -9,8 +9,8 @@ extern const struct cli_command *const cli_commands[];
 /* Returns NULL for an unknown name. */
 const struct cli_command *cli_command_find(const char *name);
 
-/* Executes `replisim run`, with --out writing the staleness plot instead of the page. Returns the exit code. */
-int cli_run_for_staleness(int argc, char **argv);
+/* Executes `replisim run`, with --out writing only the result files. Returns the exit code. */
+int cli_run_without_page(int argc, char **argv);
 
 /* Returns a new document with the tables, other than that of the calls, that sim/cli/views/reference.lua renders.
  * Each table is an array of rows that have at least `name` and `about`. */

@@ -4,7 +4,7 @@ return {
   { "Output files", [[
 index.html: a page that opens offline, from `--out DIR` of `run`, `report`, `explain` and `check`
 visible.svg, visible-stages.svg, staleness, stages, distribution, .svg, .png: the plots of
-  `run --out DIR`, which need gnuplot
+  `run --out DIR`, which need gnuplot. `staleness` is the whole timeline of the run
 NODE.log: the last MiB of a real node's output, from `run --live DRIVER --out DIR`
 FILE.jsonl, FILE.json: a trace of `run --trace FILE`, with one event on each line, or for Perfetto
 FILE.db: the SQLite database of `sweep --db FILE`
@@ -68,7 +68,8 @@ writes: numbers of writes: `{acknowledged, refused, unanswered, lost, unflushed,
   writes when the scenario ended. `lost` writes never reached a file, and
   `unflushed` ones were in a buffer or write-ahead log at the end. null in live runs
 availability: the outages `no_reader` and `no_writer` as in `service`, also without controllers;
-  `primaries`; and `no_leader_since_s` if there was no leader at the end. null in live runs
+  `primaries`; `leaders`; and `no_leader_since_s` if there was no leader at the end. null in live
+  runs
 primaries: `{from_s, to_s, node}` for each primary writer; in a gap there was none
 load: for each of `windows`, `{window, files, from_s, to_s, files_per_s, bytes_per_s}` of the files
   that were offered, and the next three rows. null in live runs
@@ -127,7 +128,7 @@ pods: `{name, controller, role, node, incomplete_s, missing, doubled, lane}`; `m
   `doubled` are `{seconds, files_max}`. With `c:clients`, `queried` says whether they query the pod
 lane: up to 200 of `{from_s, to_s, state}`. The states are `answering`, `down`, `unready`,
   `refusing` (by the query gate), `doubled` and `missing`; merged entries get the later state
-leaders: up to 200 of `{from_s, to_s, pod}`
+leaders: up to 200 of `{from_s, to_s, pod}`; in `availability`, with `node` in place of `pod`
 steps: `{at_s, text, pod}` for each call of `c:step`, if there is any
 unregistered, avoidable_loss: `{count, pod, path}` of acknowledged files that were never registered;
   of lost files that had time to be copied. If some are buffers, also `{buffers, writes}`

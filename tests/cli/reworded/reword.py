@@ -35,6 +35,7 @@ EXCEPTIONS = [
     ("sim/search/shrink/lua_tree.lua", ""),  # Lua operators
     ("sim/search/sweep/db_", r"^(stretch|server), |\+ \?"),  # parts of SQL statements
     ("reports/lag/plots.lua", ""), ("reports/run/plots.lua", ""), ("reports/run/gnuplot.lua", ""),  # gnuplot commands
+    ("reports/run/timeline_plot.lua", "EOD| = %"),
 ]
 
 LUA_TOKEN = re.compile(

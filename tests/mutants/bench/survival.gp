@@ -5,6 +5,9 @@ height = 380
 font = 13
 set terminal svg size width, height font 'sans-serif,'.font background 'white'
 set output ARG3
+ink = 'black'
+soft = axis = 'gray30'
+grid = 'gray90'
 load ARG1
 set logscale x
 set autoscale xfix
@@ -14,5 +17,5 @@ set format y '%.0f %%'
 set xlabel 'processor time for each defect (logarithmic)'
 set ylabel 'defects not yet found'
 set key top right
-plot for [i = 1:words(ARG4)] ARG2 index i - 1 with steps linewidth 2 linecolor rgb shade[i] dashtype dash[i] \
+plot for [i = 1:words(ARG4)] ARG2 index i - 1 with steps linewidth 2 linetype i dashtype i \
     title word(ARG4, i)

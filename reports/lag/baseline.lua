@@ -1,0 +1,29 @@
+-- What the pages of a comparison draw of the results of --against.
+local histogram = require "reports.lag.histogram"
+local list = require "sim.base.lua.list"
+local read = require "reports.lag.read"
+
+local baseline = {}
+
+local function describe_delay(runs, delay)
+  return { band = histogram.band(histogram.pool(runs, delay.missing)), seeds = #runs }
+end
+
+--- Returns the member `baseline` of a scenario. It is shaped like a scenario, so that its `worst` can be rerun, but
+--- that run is the one with the seed of the scenario's worst run.
+---@param old lag.Group
+---@param scenario table as summary.of returns it
+---@return table
+function baseline.of(old, scenario)
+  local described = describe_delay(old.runs, old.delay)
+  described.visible =
+    describe_delay(list.map(old.runs, function(run) return run.visible end), old.visible.delay)
+  for _, run in ipairs(not (old.is_traced or scenario.is_traced) and old.runs or {}) do
+    if read.shown_seed(run.seed) == scenario.worst.seed then
+      described.worst = { ["repeat"] = run["repeat"], fingerprint = run.fingerprint }
+    end
+  end
+  return described
+end
+
+return baseline

@@ -1,0 +1,69 @@
+#!/bin/sh
+# Checks what the timelines of a run and of a comparison show, and that all colours come from the palette.
+# usage: test_pages.sh PROGRAM SOURCES
+set -eu
+# shellcheck source=tests/cli/lib.sh
+. "$2/tests/cli/lib.sh"
+
+palette=$sources/reports/run/palette.lua
+if grep -rEn '#[0-9a-fA-F]{3}([0-9a-fA-F]{3})?\b|0x[0-9a-fA-F]{6}\b|rgba?\([0-9 ]' "$sources/reports" | grep -v "^$palette:"; then
+    fail "these colours are not in the palette"
+fi
+command -v gnuplot >/dev/null 2>&1 || { finish && exit 0; }
+
+# has FILE PATTERN...
+has()
+{
+    file=$1
+    shift
+    for pattern; do
+        grep -Eq -- "$pattern" "$file" || fail "$file lacks $pattern"
+    done
+}
+
+# The run has no controllers or clients. Its leader changes, and the last file is lost.
+cat >story.lua <<'LUA'
+return { name = "story", closing = "short", params = { down = "10s" },
+  cluster = { writers = 3, readers = 1, release = "arc" },
+  run = function(c)
+    c:flush{ files = 2 }
+    c:sleep("1s")
+    c:flush{ files = 1 }
+    c:node("writer-1"):kill{}
+    c:sleep(c.params.down)
+    c:node("writer-1"):start()
+    c:sleep("20s")
+  end }
+LUA
+run run story.lua --out run
+has run/result.json '"leaders":\[\{[^}]*"node":"writer-1"\},\{[^}]*"node":"writer-[23]"\}'
+has run/staleness.svg '>Throughput \(' '>Backlog \(' '% busy\)<' '>Staleness \(' '>leader<' '>primary<' '>violations<' \
+    '>Shaded: the final checks, not to scale.<' '>[a-z-]+ \+[0-9]<' '>lost files<'
+has run/index.html "script-src 'sha256-[A-Za-z0-9+/]{43}='\">"
+
+run sweep story.lua --seeds 1 --db old.db
+run sweep story.lua --seeds 1 --set down=40s --db new.db
+run report new.db --against old.db --out both
+for page in both/index.html both/scenario-story.html; do
+    has "$page" '<text>before<' '<text>now<' '>Before: seed 1<' '>Now: seed 1<'
+    [ "$(grep -o '{&quot;shown&quot;:[0-9.]*' "$page" | uniq -c | awk '{ print $1 }')" = 2 ] || fail "$page: the axes differ"
+    ! grep -q 'more workers' "$page" || fail "$page gives advice that follows from nothing"
+done
+
+# gnuplot has colours of its own, which it uses for whatever a script leaves open.
+grep -ohE '(fill|stroke) ?= ?"#[0-9a-f]{6}"' run/index.html both/index.html | grep -o '#[0-9a-f]*' | sort -u >colours.txt
+grep -oE 'rgb\([0-9, ]*\)' "$sources/docs/staleness.svg" | tr -c '0-9\n' ' ' |
+    awk '{ printf "#%02x%02x%02x\n", $1, $2, $3 }' | sort -u >>colours.txt
+while read -r colour; do
+    grep -q "{ \"$colour\"" "$palette" || fail "$colour is drawn, and is not in the palette"
+done <colours.txt
+
+# A baseline that ran differently is not drawn as if it were the same run.
+sqlite3 old.db "UPDATE run SET fingerprint = 'other'"
+run report new.db --against old.db --out changed
+has changed/index.html '<text>before<' 'No timeline of the baseline: this replisim does not reproduce' '>Now: seed 1<'
+! grep -q '>Before: seed' changed/index.html || fail "another run is drawn as the baseline's"
+sqlite3 old.db 'UPDATE run SET seed = 2'
+run report new.db --against old.db --unpaired --out unpaired
+has unpaired/index.html 'No timeline of the baseline: it has no run with this seed'
+finish
