@@ -349,6 +349,18 @@ function compare.results(old, new, gates, is_unpaired)
   }
 end
 
+--- Compares each of some groups with the one that looks best, against a limit of 5 %.
+---@param best lag.Group
+---@param others lag.Group[]
+---@param figure string a delay
+---@return table[] changes one for each of the others
+function compare.with_best(best, others, figure)
+  local gate = { figure = figure, unit = "seconds", factor = 1.05, amount = 0 }
+  local changes = list.map(others, function(other) return measure_change(best, other, gate) end)
+  judge(changes, false, false)
+  return changes
+end
+
 --- Returns whether a metric is a quantile of a delay that the run measured, but of which it has no samples.
 local function has_no_samples(run, figure)
   local samples = is_visible(figure) and run.visible or figure:find("^lag%.") and run

@@ -4,6 +4,7 @@
 -- A run and its group hold the samples of lag. Their members `visible` hold those of the other delay in the same shape.
 local histogram = require "reports.lag.histogram"
 local list = require "sim.base.lua.list"
+local loads = require "reports.lag.loads"
 local native = require "reports.lag.native"
 local settings = require "reports.lag.settings"
 local statistics = require "reports.lag.statistics"
@@ -322,6 +323,7 @@ function details.read(runs, request, depth)
     read_if_present("writes", read_lost_writes)
     read_legacy_lags(runs, request)
     read_remarks(runs)
+    loads.read(runs, request)
   end
   if depth >= details.ALL then
     read_if_present("transfer", read_transfers)

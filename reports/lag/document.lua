@@ -28,6 +28,7 @@ local document = {}
 ---@field scenarios lag.Scenario[]
 ---@field ranked lag.Scenario[] those that replicated anything, by most missing copies and then by greatest lag
 ---@field ranked_visible lag.Scenario[] their members `visible`, ranked likewise
+---@field studies lag.Study[]
 ---@field totals lag.Totals
 ---@field [string] any
 
@@ -104,6 +105,15 @@ function document.load(report)
     has_traces = has_traces or scenario.is_traced
   end
   assign_page_file_names(scenarios)
+  local studied_count = 0
+  for _, study in ipairs(report.studies) do
+    for _, point in ipairs(study.points) do
+      point.scenario, studied_count = scenarios[point.index], studied_count + 1
+      point.scenario.is_studied = true
+    end
+  end
+  -- Sums over different loads mean nothing, so the studies replace them.
+  report.is_study = studied_count == #scenarios and not report.comparison and not report.by
   report.totals = #scenarios == 1 and scenarios[1] or sum_scenario_totals(scenarios)
   report.ranked = rank_scenarios_worst_first(scenarios)
   report.ranked_visible =

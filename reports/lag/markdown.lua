@@ -3,6 +3,7 @@ local document = require "reports.lag.document"
 local grid = require "reports.lag.grid"
 local remarks = require "reports.run.remarks"
 local tables = require "reports.lag.tables"
+local varied_words = require "reports.lag.varied_words"
 local words = require "reports.lag.words"
 
 local markdown = {}
@@ -11,6 +12,7 @@ local CHARACTERS_MAX = 65536 -- GitHub's limit for a comment
 local COMMAND_MAX = 4000 -- A longer command is omitted from the pull request comment.
 local INLINE_MAX = 1000 -- the limit for a command or a reason inside a sentence
 local WARNINGS_MAX = 6000 -- character limit for the warnings above the verdict, and separately for those below
+local CONCLUSIONS_MAX = 12000 -- characters for the conclusions of studies
 local HEADINGS_MAX = 4000 -- characters reserved for the text between tables
 
 local function add_warnings(paragraphs, report, is_first)
@@ -29,6 +31,21 @@ local function inline(text, suffix)
   return text and #text <= INLINE_MAX and grid.code(text) .. suffix or ""
 end
 
+local function add_conclusions(paragraphs, report)
+  local used = 0
+  for _, study in ipairs(report.studies) do
+    for _, sentences in ipairs(varied_words.conclusions(study, grid.code)) do
+      local text = (report.studies[2] and grid.code(study.scenario) .. ": " or "")
+        .. table.concat(sentences, " ")
+      used = used + #text
+      if used > CONCLUSIONS_MAX then
+        return table.insert(paragraphs, "`replisim report` shows further conclusions.")
+      end
+      table.insert(paragraphs, text)
+    end
+  end
+end
+
 --- Returns everything that precedes the tables.
 local function render_summary(report)
   local paragraphs, answer = {}, words.answer(report, report.totals)
@@ -42,6 +59,8 @@ local function render_summary(report)
     add("Violated: %s.", failure.violated)
   end
   add("**%s**", words.limits(report))
+  add("**Overloaded.** %s", varied_words.overload(report, report.scenarios, grid.code))
+  add_conclusions(paragraphs, report)
   if report.comparison then
     add("**Replication lag: %s**", words.verdicts(report))
     add("What differs: %s", grid.code(words.differences(report)))
@@ -49,7 +68,7 @@ local function render_summary(report)
     add("After the change: %s", words.clients(report.scenarios))
     add("After the change: %s", answer)
     add("%s", words.COMPARED_VALUES)
-  else
+  elseif not report.is_study then
     add("**What clients saw.** %s", words.clients(report.scenarios))
     add("**Replication lag.** %s", answer)
   end
@@ -63,8 +82,12 @@ local function choose_tables(report)
   if #report.exceeded > 0 then parts[1] = { grid = tables.exceeded_limits(report) } end
   if report.comparison then parts[#parts + 1] = { grid = tables.changes(report) } end
   if report.is_side_by_side then parts[#parts + 1] = { grid = tables.side_by_side(report) } end
+  for _, study in ipairs(report.by and {} or report.studies) do
+    parts[#parts + 1] =
+      { heading = varied_words.title(study), grid = varied_words.table(study, false) }
+  end
   for _, by in ipairs(tables.by(report)) do parts[#parts + 1] = by end
-  if report.by then return parts end
+  if report.by or report.is_study then return parts end
   if words.clients(report.scenarios) then
     parts[#parts + 1] = { grid = tables.clients(report, false) }
   end

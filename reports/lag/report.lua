@@ -8,6 +8,7 @@ local native = require "reports.lag.native"
 local read = require "reports.lag.read"
 local statistics = require "reports.lag.statistics"
 local summary = require "reports.lag.summary"
+local varied = require "reports.lag.varied"
 local words = require "reports.lag.words"
 
 local report = {}
@@ -63,15 +64,24 @@ local function name_groups(results)
 end
 
 local TROUBLE, OUTAGE = "runs files seed repeat", "runs max seed repeat"
+local RESOURCE = "kind name size busy"
 
 --- The members that --json shows (docs/results.md), by the key of an object, or of a list of objects if it ends in [].
 --- A member with a question mark is omitted if it is nil.
 local PUBLIC = {
-  report = "version window by scenarios changes differences limits releases previews warnings",
+  report = "version window by scenarios changes differences limits releases previews warnings \z
+    studies",
   ["scenarios[]"] = "scenario path params value seeds without_result copies missing lag \z
     median_run stages worst nodes slow_copies transfers run_range notes troubles releases \z
     warnings visible no_reader no_writer refill_p99 refill_max lost_writes incomplete \z
-    unregistered varied",
+    unregistered varied load recovery",
+  load = "backlog runs growing_runs files_per_s bytes_per_s capacity limit busiest",
+  limit = RESOURCE, busiest = RESOURCE,
+  recovery = "seconds runs unfinished_runs unfinished_s",
+  ["studies[]"] = "scenario params keys capacities choices",
+  ["capacities[]"] = "with sustained exceeded unjudged files_per_s bytes_per_s estimate limit",
+  ["choices[]"] = "key with figure verdict value is_overloaded excluded others",
+  ["others[]"] = "value outcome factor seeds_needed",
   visible = "seeds samples missing p50 p90 p99 max stages worst",
   no_reader = OUTAGE, no_writer = OUTAGE, incomplete = OUTAGE, unregistered = OUTAGE,
   lag = "p50 p90 p99 max",
@@ -101,9 +111,9 @@ local function rename_visible(visible)
 end
 
 --- Returns the varied values as a JSON object, as `sweep --json` has them.
-local function varied_object(varied)
+local function varied_object(settings)
   local object, keys = {}, {}
-  for index, key in ipairs(varied) do
+  for index, key in ipairs(settings) do
     keys[index], object[key.name] = key.name, not key.is_unset and key.value or nil
   end
   return setmetatable(object, keys)
@@ -141,6 +151,7 @@ function report.make(request)
     scenarios = list.map(results.groups, function(group) return summary.of(group, request) end),
     changes = {}, differences = {}, limits = {},
   }
+  made.studies = varied.studies(results, made.scenarios)
   if #request.against > 0 then
     local old = read.results(request.against, request,
       request.has_pages and details.SUMMARY or details.METRICS)

@@ -3,6 +3,7 @@ local clients = require "reports.run.clients"
 local details = require "reports.lag.details"
 local histogram = require "reports.lag.histogram"
 local list = require "sim.base.lua.list"
+local loads = require "reports.lag.loads"
 local native = require "reports.lag.native"
 local read = require "reports.lag.read"
 local settings = require "reports.lag.settings"
@@ -193,6 +194,7 @@ function summary.of(group, request)
   end
   setmetatable(scenario.median_run, native.measures)
   scenario.remarks, scenario.config = summary.remarks(runs), configuration(group)
+  scenario.load, scenario.recovery = loads.summarize(runs), loads.summarize_recovery(runs)
   scenario.watched_runs = count_runs(runs, "is_watched")
   scenario.behind_runs = count_runs(runs, "is_behind")
   scenario.refill_p99 = histogram.quantile(group.refills, 0.99)

@@ -6,6 +6,7 @@ local grid = require "reports.lag.grid"
 local list = require "sim.base.lua.list"
 local remarks = require "reports.run.remarks"
 local tables = require "reports.lag.tables"
+local varied_words = require "reports.lag.varied_words"
 local words = require "reports.lag.words"
 
 local terminal = {}
@@ -147,6 +148,20 @@ local function print_changes(screen, report)
   if unmatched then screen.line("%s", unmatched) end
 end
 
+local function print_studies(screen, report)
+  local overload = varied_words.overload(report, report.scenarios, tostring)
+  if overload then screen.line("%s %s", screen.paint("bad", "Overloaded."), overload) end
+  for _, study in ipairs(report.studies) do
+    for _, sentences in ipairs(varied_words.conclusions(study, tostring)) do
+      screen.line("%s%s", report.studies[2] and study.scenario .. ": " or "",
+        table.concat(sentences, "\n  "))
+    end
+    screen.line("\n%s%s", varied_words.title(study), study.params == "" and "" or ", " .. study.params)
+    screen.grid(varied_words.table(study, false))
+    screen.line("%s", varied_words.note(report, study) or "")
+  end
+end
+
 ---@param source table the document of report.lua, with `colours`
 ---@return string
 function terminal.render(source)
@@ -155,10 +170,13 @@ function terminal.render(source)
   print_warnings(screen, report, true)
   print_failures_and_limits(screen, report)
   if report.comparison then print_changes(screen, report) end
+  print_studies(screen, report)
   local prefix = report.comparison and "After the change: " or ""
   local seen = words.clients(report.scenarios)
-  if seen then screen.line("%s%s", prefix, seen) end
-  screen.line("%s%s", prefix, words.answer(report, report.totals))
+  if not report.is_study then
+    if seen then screen.line("%s%s", prefix, seen) end
+    screen.line("%s%s", prefix, words.answer(report, report.totals))
+  end
   print_warnings(screen, report, false)
   screen.line("release  %s", remarks.release(report.remarks))
   if report.is_side_by_side then
@@ -170,7 +188,7 @@ function terminal.render(source)
     screen.grid(by.grid)
   end
   local is_long = #report.scenarios > DESCRIBED_MAX
-  if is_long and not report.by then
+  if is_long and not report.by and not report.is_study then
     if seen then
       screen.line("")
       screen.grid(tables.clients(report, false))
@@ -178,7 +196,8 @@ function terminal.render(source)
     screen.line("")
     screen.grid(tables.scenarios(report, false))
   end
-  local described = (is_long or report.by) and { report.ranked[1] } or document.by_rank(report)
+  local described = (is_long or report.by or report.is_study) and { report.ranked[1] }
+    or document.by_rank(report)
   for _, scenario in ipairs(described) do print_scenario(screen, report, scenario) end
   return table.concat(screen.lines, "\n") .. "\n"
 end

@@ -11,6 +11,7 @@ local load = {}
 
 ---@class load.Window A member of `load` (docs/fields.md).
 ---@field window string
+---@field files number
 ---@field backlog "steady"|"growing"|"unknown"
 ---@field files_per_s number?
 ---@field bytes_per_s number?
@@ -70,15 +71,23 @@ end
 
 --- Returns the name of a resource with its size, as in "the link out of zone-1 (1 Gbit/s)".
 ---@param resource load.Resource
+---@param quote? fun(text: string): string marks the part that may come from a user
 ---@return string
-function load.resource(resource)
-  local name, size = "the " .. load.resource_name(resource), resource.size or 0
+function load.resource(resource, quote)
+  local name, size = "the " .. (quote or tostring)(load.resource_name(resource)), resource.size or 0
   if size > 0 and (KINDS[resource.kind] or {}).is_link then
     local is_gigabit = size >= 999.5e6 / 8
     return ("%s (%s %sbit/s)"):format(name, digits(size * 8 / (is_gigabit and 1e9 or 1e6)),
       is_gigabit and "G" or "M")
   end
   return size > 0 and resource.kind == "workers" and ("%s (%.0f)"):format(name, size) or name
+end
+
+--- Returns whether a resource was never idle. A steady backlog then proves little, since writes may have been refused.
+---@param resource load.Resource
+---@return boolean
+function load.is_full(resource)
+  return resource.busy >= 0.995
 end
 
 ---@param share number
@@ -98,16 +107,18 @@ end
 --- Returns what would raise a limit. More workers are advised only as far as the hardware has room for their work.
 ---@param limit load.Resource
 ---@param hardware load.Resource? the busiest link or disk
+---@param quote? fun(text: string): string
 ---@return string?
-function load.advice(limit, hardware)
+function load.advice(limit, hardware, quote)
   if limit.kind ~= "workers" then return (KINDS[limit.kind] or {}).advice end
   if not hardware or hardware.busy <= 0 then return "Raise replication_pull_workers." end
   if hardware.busy > 0.8 then
     return ("More workers would add at most %s, because %s is %s busy."):format(
-      load.percent(1 / hardware.busy - 1), load.resource(hardware), load.percent(hardware.busy))
+      load.percent(1 / hardware.busy - 1), load.resource(hardware, quote),
+      load.percent(hardware.busy))
   end
   return ("Raise replication_pull_workers. The next limit is %s, at %s times this throughput.")
-    :format(load.resource(hardware), digits(1 / hardware.busy))
+    :format(load.resource(hardware, quote), digits(1 / hardware.busy))
 end
 
 --- Names the limit behind a growing backlog.
@@ -117,13 +128,6 @@ function load.limit(window)
   if window.limit then return load.resource(window.limit) end
   return "no resource was full; " .. (window.node
     and "look for faults or retries on " .. window.node or "files waited for their commit")
-end
-
----@param recovery load.Recovery
----@return string
-function load.recovery_time(recovery)
-  if recovery.load_ended_s then return "over " .. format.seconds(recovery.load_ended_s) end
-  return format.seconds(recovery.seconds or math.huge)
 end
 
 local function describe_window(window, lines)
@@ -138,12 +142,14 @@ local function describe_window(window, lines)
     add("limit", load.limit(window))
     add("advice", window.limit and load.advice(window.limit, window.hardware))
   elseif window.resources[1] then
-    add("load", ("%s%s, sustained; the busiest resource was %s, at %s"):format(rate, subject,
+    add("load", ("%s%s, %s; the busiest resource was %s, at %s"):format(rate, subject,
+      load.is_full(window.resources[1]) and "without any room" or "sustained",
       load.resource(window.resources[1]), load.percent(window.resources[1].busy)))
   end
 end
 
 ---@param recovery load.Recovery
+---@return string
 local function describe_recovery(recovery)
   local time = recovery.load_ended_s
     and "was not over when the load ended, after " .. format.seconds(recovery.load_ended_s)
@@ -152,31 +158,33 @@ local function describe_recovery(recovery)
     :format(recovery.node, format.bytes(recovery.bytes), time)
 end
 
---- Returns the window that describes a constant load: the one named, else "steady", else the whole scenario.
+--- Returns the window by which a run is judged: "steady" if there is one, and else the whole scenario. A backlog that
+--- grows only after that window is overload too, unless a recovery explains it.
 ---@param windows load.Window[]
----@param name string?
+---@param has_recovery boolean
 ---@return load.Window?
-function load.choose(windows, name)
+function load.choose(windows, has_recovery)
+  local whole = windows[1]
   for _, window in ipairs(windows) do
-    if window.window == (name or "steady") then return window end
+    -- If "steady" has all files, the whole scenario says the same without naming a window.
+    if window.window == "steady" and window.files ~= whole.files then
+      return (has_recovery or whole.backlog ~= "growing") and window or whole
+    end
   end
-  return not name and windows[1] or nil
+  return whole
 end
 
---- Returns what the summary and the page of a run say. A backlog that grows at the end is always named.
+--- Returns what the summary and the page of a run say.
 ---@param windows load.Window[]
 ---@param recovery load.Recovery?
 ---@return { label: string, text: string, is_bad: boolean? }[]
 function load.lines(windows, recovery)
-  local lines, whole, steady = {}, windows[1], load.choose(windows)
-  if not steady then return lines end
-  -- Name a window only if the verdict or the load is not that of the whole scenario.
-  local is_whole = #windows == 2 and whole.backlog == steady.backlog
-    or steady.backlog ~= "growing" and whole.backlog == "growing"
-  local window = is_whole and whole or steady
-  describe_window(window, lines)
-  if recovery and window.backlog ~= "unknown" then
-    lines[#lines + 1] = { label = "recovery", text = describe_recovery(recovery) }
+  local lines, window = {}, load.choose(windows, recovery ~= nil)
+  if window and window.backlog ~= "unknown" then
+    describe_window(window, lines)
+    -- An overloaded cluster has no normal backlog to return to.
+    lines[#lines + 1] = window.backlog == "steady" and recovery
+      and { label = "recovery", text = describe_recovery(recovery) } or nil
   end
   return lines
 end

@@ -4,7 +4,7 @@
 --   replisim report capacity.db --out capacity
 --
 -- The primary writer flushes files of `file_size` at `rate`, however far the cluster is behind. The load lasts for
--- `duration`, and for at least 120 files. `link` is the bandwidth of each node, and `zone_link` that of each zone to the
+-- `duration`, and for at least 25 s and 120 files. `link` is the bandwidth of each node, and `zone_link` that of each zone to the
 -- others. Nodes take turns among the zones, beginning with the writers.
 --
 -- With `refill`, every node holds that much data at the start. After the window "steady" the last reader loses its
@@ -12,6 +12,7 @@
 local parse = require("replisim.tables").parse
 
 local FILE_COUNT_MIN = 120 -- With fewer, a backlog that grows by 2 % of the load is lost in the noise.
+local DURATION_MIN_S = 25 -- A run does not judge a load of less than 20 s.
 local DRAIN_PATIENCE_S = 120
 -- These parameters are checked before the run, so that an error names the parameter.
 local QUANTITIES = {
@@ -138,8 +139,9 @@ return {
 
   run = function(c)
     local params = c.params
-    local count = math.max(FILE_COUNT_MIN, math.ceil(
-      parse("duration", params.duration, "duration") * parse("frequency", params.rate, "rate")))
+    local duration_s = math.max(parse("duration", params.duration, "duration"), DURATION_MIN_S)
+    local count = math.max(math.ceil(duration_s * parse("frequency", params.rate, "rate")),
+      FILE_COUNT_MIN)
     connect_zones(c)
     c:window("steady")
     offer_files(c, count)

@@ -202,6 +202,20 @@ changes: `{scenario, figure, before, now, change, change_is, pairs, verdict, clo
 pooled_before, pooled_now: the values of a change that the report prints: lag and visible over all
   copies of the compared runs
 differences: `{name, before, now}` for what the two sides ran with
+scenarios.load: `{backlog, runs, growing_runs, files_per_s, bytes_per_s, capacity, limit, busiest}`,
+  or null. `backlog` is `sustained`, `full` (steady, but without room), `unclear` (growing in at
+  most half of the runs), `overloaded` or `unknown`. `capacity` is the estimated multiple of this
+  load that the cluster carries
+scenarios.recovery: `{seconds, runs, unfinished_runs, unfinished_s}`: the median of the runs that
+  recovered under load, as in `lag`; how many did not, and the least time for which they had load
+studies: with `--vary` or `--by`, for each scenario: `{scenario, params, keys, capacities, choices}`
+capacities: along the key that changes the load, `with` each value of the other: the highest
+  `sustained` value, the first `exceeded` one, the `limit`, and an estimate of the highest load as
+  `files_per_s`, `bytes_per_s` and a value of the key (`estimate`). The load of `unjudged` values
+  was too short
+choices: along any other `key`: the `value` with the lowest `figure`, and the `verdict` on it:
+  `best`, `same` or `cannot tell`. `others` are `{value, outcome, factor, seeds_needed}`, and
+  `excluded` values had failed runs or lost files
 limits: `{scenario, figure, at_most, worst, seed, repeat, exceeded}` for each `--at-most`
 ]] },
   { "sweep --json", [[

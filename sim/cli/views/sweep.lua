@@ -193,13 +193,13 @@ function view.summary(out, sweep, group_limit)
   end
   if not sweep.is_quiet then print_sweep_header(out, sweep) end
   if not sweep.is_quiet or sweep.reason or #sweep.warnings > 0 then verdict.remarks(out, sweep) end
+  times.overload(out, sweep)
   if not sweep.is_quiet then
     print_runs(out, sweep)
     print_times(out, sweep)
     times.delays(out, sweep)
     if sweep.is_explored then coverage.explored(out, sweep) end
   end
-  times.overload(out, sweep)
   if sweep.is_reach_listed then coverage.reach(out, sweep) end
   print_losses(out, sweep)
   local groups, rest = head(view.groups_by_rank(sweep), group_limit or GROUPS_SHOWN)

@@ -1,5 +1,6 @@
 -- Describes one run of a sweep. A stored result is untrusted: the members that summary.c copies may hold anything.
 local load = require "reports.run.load"
+local result = require "reports.run.result"
 
 local runs = {}
 
@@ -72,11 +73,9 @@ end
 ---@param run summary.Run
 ---@return { limit: string|false }?
 function runs.overload(run)
-  local whole = table_or_empty(run.load)
-  if whole.backlog ~= "growing" then return nil end
-  local limit = table_or_empty(whole.limit)
-  return { limit = type(limit.kind) == "string" and load.resource(
-    { kind = limit.kind, name = text_or_empty(limit.name), size = real(limit.size) }) }
+  local window = load.choose(result.load(run.load), result.recovery(run.recovery) ~= nil)
+  if not window or window.backlog ~= "growing" then return nil end
+  return { limit = window.limit ~= nil and load.resource(window.limit) }
 end
 
 --- Returns how much the run lost, and its first lost file. Returns nil if it lost nothing.

@@ -108,7 +108,8 @@ static json_t *run_json(const struct sweep_run *run)
         {"no_reader", json_incref(json_object_get(availability, "no_reader"))},
         {"no_writer", json_incref(json_object_get(availability, "no_writer"))},
         {"lost_writes", json_incref(json_object_get(json_object_get(result, "writes"), "lost"))},
-        {"load", json_incref(json_array_get(json_object_get(result, "load"), 0))},
+        {"load", json_incref(json_object_get(result, "load"))},
+        {"recovery", json_incref(json_object_get(result, "recovery"))},
         {"lost", json_incref(json_object_get(result, "lost"))},
         {0},
     };

@@ -1,0 +1,151 @@
+-- Reads what runs recorded about their load (reports/run/load.lua), and summarizes it over the runs of a group.
+local list = require "sim.base.lua.list"
+local load = require "reports.run.load"
+local native = require "reports.lag.native"
+local statistics = require "reports.lag.statistics"
+
+local loads = {}
+
+---@class lag.Load The load of a group. Numbers are medians over its runs.
+---@field backlog "sustained"|"full"|"unclear"|"overloaded"|"unknown" "full" is steady, but without any room
+---@field window string
+---@field runs integer the runs whose load was long enough to judge
+---@field growing_runs integer
+---@field files_per_s number
+---@field bytes_per_s number
+---@field capacity number? the multiple of this load that the cluster can carry, if that can be estimated
+---@field limit load.Resource? the resource that was full in most overloaded runs
+---@field busiest load.Resource?
+---@field hardware load.Resource?
+
+---@class lag.Recovery
+---@field seconds lag.Estimate of the runs that recovered under load
+---@field runs integer
+---@field unfinished_runs integer
+---@field unfinished_s number? the shortest time for which one of these had load
+
+-- Below this share, a throughput says little about the capacity, because the flushes crowd out the copies.
+local CARRIED_MIN = 0.5
+
+-- The conditions with instr() spare most other runs the parsing of their JSON.
+local WINDOWS = [[
+  SELECT run, json_extract(value, '$.window'), json_extract(value, '$.backlog'),
+    json_extract(value, '$.files'), json_extract(value, '$.files_per_s'),
+    json_extract(value, '$.bytes_per_s'), json_extract(value, '$.carried')
+  FROM document, json_each(result, '$.load')
+  WHERE instr(result, '"files_per_s"') AND type = 'object' ORDER BY run, key]]
+local MEMBERS =
+  { ["$.limit"] = "limit", ["$.hardware"] = "hardware", ["$.resources[0]"] = "busiest" }
+local RESOURCES = [[
+  SELECT run, json_extract(value, '$.window'), member, json_extract(value, member || '.kind'),
+    json_extract(value, member || '.name'), json_extract(value, member || '.size'),
+    json_extract(value, member || '.busy')
+  FROM document CROSS JOIN json_each(result, '$.load') CROSS JOIN
+    (SELECT '$.limit' AS member UNION ALL SELECT '$.hardware' UNION ALL SELECT '$.resources[0]')
+  WHERE instr(result, '"carried"') AND type = 'object']]
+local RECOVERIES = [[
+  SELECT run, json_extract(result, '$.recovery.seconds'),
+    json_extract(result, '$.recovery.load_ended_s')
+  FROM document WHERE instr(result, '"load_ended_s"')]]
+
+local function resource(kind, name, size, busy)
+  return kind and name and busy
+    and { kind = native.printable(kind), name = native.printable(name), busy = busy,
+      size = math.tointeger(size or 0) } or nil
+end
+
+--- Returns the windows of each run, by id.
+local function read_windows(runs)
+  local windows = {}
+  for id, name, backlog, files, files_per_s, bytes_per_s, carried in native.rows("ittnnnn", WINDOWS) do
+    if runs[id] then
+      windows[id] = windows[id] or {}
+      windows[id][name] = { window = name, backlog = backlog, files = files,
+        files_per_s = files_per_s, bytes_per_s = bytes_per_s, carried = carried or 1 }
+      table.insert(windows[id], windows[id][name])
+    end
+  end
+  for id, name, member, kind, owner, size, busy in native.rows("ittssnn", RESOURCES) do
+    local window = windows[id] and windows[id][name]
+    if window then window[MEMBERS[member]] = resource(kind, owner, size, busy) end
+  end
+  return windows
+end
+
+--- Sets the members `load` and `recovery` of some runs of the current database.
+---@param runs table<integer, lag.Run> by id
+---@param request lag.Request
+function loads.read(runs, request)
+  if not native.has_column("document", "run") then return end
+  for id, seconds, load_ended_s in native.rows("inn", RECOVERIES) do
+    if runs[id] then runs[id].recovery = { seconds = seconds, load_ended_s = load_ended_s } end
+  end
+  for id, found in next, read_windows(runs) do
+    local window = found[request.window]
+    if not request.window then window = load.choose(found, runs[id].recovery ~= nil) end
+    runs[id].load = window and window.files_per_s and window.bytes_per_s and window
+  end
+end
+
+local function median(items, key)
+  return statistics.median(list.map(items, function(item) return item[key] end))[1]
+end
+
+--- Returns the resource that most windows have under this key, with its median use. Equal resources of different nodes
+--- count together, since chance decides which of them is busiest.
+local function usual_resource(windows, key)
+  local found = list.map(windows, function(window) return window[key] end)
+  local kinds = list.group(found, function(each) return each.kind end)
+  local most = list.sort_by(kinds, function(kind) return -#kind end)[1]
+  return most and resource(most[1].kind, most[1].name, most[1].size, median(most, "busy"))
+end
+
+local function judge(summary, run_count)
+  if summary.growing_runs > 0 then
+    return 2 * summary.growing_runs > summary.runs and "overloaded" or "unclear"
+  end
+  if summary.runs < run_count then return "unknown" end
+  return summary.busiest and load.is_full(summary.busiest) and "full" or "sustained"
+end
+
+--- Returns nil if no run had a load.
+---@param runs lag.Run[]
+---@return lag.Load?
+function loads.summarize(runs)
+  local windows = list.map(runs, function(run) return run.load end)
+  if #windows == 0 then return nil end
+  local judged = list.map(windows, function(each) return each.backlog ~= "unknown" and each end)
+  local growing = list.map(windows, function(each) return each.backlog == "growing" and each end)
+  local summary = {
+    window = windows[1].window, runs = #judged, growing_runs = #growing, limit = usual_resource(growing, "limit"),
+    files_per_s = median(windows, "files_per_s"), bytes_per_s = median(windows, "bytes_per_s"),
+    busiest = usual_resource(judged, "busiest"), hardware = usual_resource(judged, "hardware"),
+  }
+  summary.backlog = judge(summary, #runs)
+  if summary.backlog == "overloaded" then
+    local carried = median(growing, "carried")
+    local is_steady = summary.limit and (carried >= CARRIED_MIN or summary.limit.kind ~= "disk")
+    summary.capacity = is_steady and carried > 0 and carried or nil
+  elseif summary.busiest and summary.busiest.busy > 0 then
+    summary.capacity = 1 / summary.busiest.busy
+  end
+  return summary
+end
+
+--- Returns nil if no node lost its files.
+---@param runs lag.Run[]
+---@return lag.Recovery?
+function loads.summarize_recovery(runs)
+  local all = list.map(runs, function(run) return run.recovery end)
+  if #all == 0 then return nil end
+  local finished = list.map(runs, function(run)
+    -- An overloaded cluster has no normal backlog to return to.
+    local is_overloaded = run.load and run.load.backlog == "growing"
+    return run.recovery and not (is_overloaded or run.recovery.load_ended_s) and run.recovery.seconds
+  end)
+  local ended = statistics.sorted(list.map(all, function(each) return each.load_ended_s end))
+  return { seconds = statistics.median(finished), runs = #all, unfinished_runs = #all - #finished,
+    unfinished_s = ended[1] }
+end
+
+return loads

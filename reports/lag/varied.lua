@@ -1,0 +1,246 @@
+-- Draws the conclusions from runs that differ in the values of one or two keys. Where a key changes the load, they are
+-- the highest load that is sustained and its limit. For any other key, they say which value is best.
+local compare = require "reports.lag.compare"
+local list = require "sim.base.lua.list"
+
+local varied = {}
+
+---@class lag.Point One combination of values.
+---@field index integer of its member of `scenarios`
+---@field values string[] one for each key
+---@field group lag.Group? only until the conclusions are drawn
+---@field scenario lag.Scenario? likewise, and again after document.load
+
+---@class lag.Capacity The conclusion from the points along the key of the load.
+---@field with string? the value of the other key
+---@field sustained string? the highest value up to which all are sustained
+---@field exceeded string? the next value, which is not
+---@field exceeded_as string? the `backlog` of that value
+---@field unjudged string[] values whose load was too short
+---@field files_per_s number? the estimate of the highest load
+---@field bytes_per_s number?
+---@field estimate string? that load as a value of the key, if the key is proportional to the load
+---@field limit load.Resource? the resource that was full, or without `exceeded` the busiest one
+---@field hardware load.Resource?
+
+---@class lag.Choice The conclusion from the points along another key.
+---@field key string
+---@field with string? the value of the other key
+---@field figure string the metric
+---@field verdict "best"|"same"|"cannot tell"
+---@field value string the value with the lowest metric
+---@field is_overloaded boolean even that value is
+---@field excluded string[] values that are ignored, because only they had failed runs or lost files
+---@field others { value: string, outcome: string, factor: number?, seeds_needed: integer }[] compared with `value`
+
+---@class lag.Study The combinations of one scenario.
+---@field scenario string
+---@field params string
+---@field keys string[]
+---@field load_key integer? the position in `keys` of the one that changes the load
+---@field points lag.Point[]
+---@field capacities lag.Capacity[]
+---@field choices lag.Choice[]
+
+--- Returns the lists of points along a key, in each of which the other key has one value.
+---@param points lag.Point[]
+---@param key integer
+---@return lag.Point[][]
+function varied.series(points, key)
+  return list.group(points, function(point) return point.values[3 - key] or "" end)
+end
+
+---- The load
+
+local function split_value(value)
+  local number, unit = value:match("^(%d*%.?%d+)(.*)$")
+  return tonumber(number or ""), unit
+end
+
+local function load_of(point, measure)
+  local load = point.scenario.load
+  return load and load[measure]
+end
+
+--- Returns the power of the value with which a measure of the load grows between two points, or nil if that is unknown.
+local function elasticity(first, last, key, measure)
+  local from, unit = split_value(first.values[key])
+  local to, last_unit = split_value(last.values[key])
+  if not from or not to or unit ~= last_unit or from == to or from * to == 0 then return nil end
+  return math.log(load_of(last, measure) / load_of(first, measure)) / math.log(to / from)
+end
+
+--- A key changes the load if the load follows its value. A faster disk also raises a load that waits for each flush,
+--- but by much less.
+local function changes_load(points, key, measure)
+  local series = list.map(varied.series(points, key)[1],
+    function(point) return (load_of(point, measure) or 0) > 0 and point end)
+  if #series < 2 then return false end
+  list.sort_by(series, function(point) return load_of(point, measure) end)
+  local power = elasticity(series[1], series[#series], key, measure)
+  if power then return math.abs(power) >= 0.5 end
+  return split_value(series[1].values[key]) ~= nil
+    and load_of(series[#series], measure) > 1.1 * load_of(series[1], measure)
+end
+
+local function find_load_key(points, key_count)
+  for _, measure in ipairs { "files_per_s", "bytes_per_s" } do
+    for key = 1, key_count do
+      if changes_load(points, key, measure) then return key end
+    end
+  end
+end
+
+--- Returns the load in a form that grows with both the number and the size of the files.
+---@param load lag.Load
+---@return number
+function varied.weight(load)
+  return load.bytes_per_s + load.files_per_s
+end
+
+--- Returns the weight of the highest load. The use of a link or a disk is proportional to the load, so the last
+--- sustained point predicts it. That of workers is not, so the throughput under overload is the better guide.
+local function estimate_weight(below, above)
+  local function predict(load) return load and load.capacity and varied.weight(load) * load.capacity end
+  local low, high = below and varied.weight(below) or 0, above and varied.weight(above) or math.huge
+  local from_below, from_above = predict(below), predict(above)
+  local kind = above and above.limit and above.limit.kind
+  local prefers_above = kind == "workers" or kind == "registrar" or kind == "log"
+    or (from_below or math.huge) > high or above and above.backlog == "full"
+  local weight = prefers_above and from_above or from_below or from_above
+  if not weight or above and above.backlog ~= "overloaded" and weight > 1.1 * high then return nil end
+  return math.max(low, math.min(weight, high))
+end
+
+local function add_estimate(capacity, series, key, below, above)
+  local weight = estimate_weight(below and below.scenario.load, above and above.scenario.load)
+  if not weight then return end
+  local nearest, first, last = below or above, series[1], series[#series]
+  local load = nearest.scenario.load
+  local factor = weight / varied.weight(load)
+  local is_by_count = load_of(last, "files_per_s") ~= load_of(first, "files_per_s")
+  capacity.files_per_s = load.files_per_s * (is_by_count and factor or 1)
+  capacity.bytes_per_s = load.bytes_per_s * factor
+  local power = load.bytes_per_s > 0 and elasticity(first, last, key, "bytes_per_s")
+  if power and math.abs(math.abs(power) - 1) < 0.1 then
+    local number, unit = split_value(nearest.values[key])
+    local value = number * factor ^ (power > 0 and 1 or -1)
+    capacity.estimate = (value >= 999.5 and "%.0f%s" or "%.3g%s"):format(value, unit)
+  end
+end
+
+---@return lag.Capacity?
+local function find_capacity(points, key)
+  local series = list.map(points, function(point)
+    return point.scenario.load and point.scenario.load.backlog ~= "unknown" and point
+  end)
+  if #series == 0 then return nil end
+  list.sort_by(series, function(point) return varied.weight(point.scenario.load) end)
+  local count = 0
+  while series[count + 1] and series[count + 1].scenario.load.backlog == "sustained" do
+    count = count + 1
+  end
+  local below, above = series[count], series[count + 1]
+  local load = (above or below).scenario.load
+  local capacity = {
+    with = series[1].values[3 - key], sustained = below and below.values[key],
+    exceeded = above and above.values[key], exceeded_as = above and load.backlog,
+    unjudged = list.map(points, function(point)
+      return (load_of(point, "backlog") or "unknown") == "unknown" and point.values[key]
+    end),
+    limit = load.limit or load.growing_runs == 0 and load.busiest or nil, hardware = load.hardware,
+  }
+  add_estimate(capacity, series, key, below, above)
+  return capacity
+end
+
+---- The best value
+
+local function is_sound(point)
+  return next(point.scenario.troubles) == nil
+end
+
+--- Returns the metric and its value for each point: the time until writes are visible, which includes the wait for the
+--- commit, or else the lag. Returns nil if some point has no samples of either.
+local function choose_figure(points)
+  for _, delay in ipairs { "visible", "lag" } do
+    local values = list.map(points, function(point)
+      local samples = point.scenario
+      if delay == "visible" then samples = samples.visible end
+      return samples and samples.copies > 0 and samples.lag.p99[1]
+    end)
+    if #values == #points then return delay .. ".p99", values end
+  end
+end
+
+---@return lag.Choice?
+local function find_best(all, key, name)
+  local points = list.map(all, function(point) return is_sound(point) and point end)
+  points = #points > 0 and points or all
+  local figure, values = choose_figure(points)
+  if not figure or #all < 2 then return nil end
+  local at = 1
+  for index, value in ipairs(values) do at = value < values[at] and index or at end
+  local best = points[at]
+  local others = list.map(points, function(point) return point ~= best and point end)
+  local changes =
+    compare.with_best(best.group, list.map(others, function(point) return point.group end), figure)
+  local choice = {
+    key = name, with = best.values[3 - key], figure = figure, value = best.values[key],
+    verdict = "best", is_overloaded = load_of(best, "backlog") == "overloaded", others = {},
+    excluded = list.map(all, function(point)
+      return #points < #all and not is_sound(point) and point.values[key]
+    end),
+  }
+  for index, change in ipairs(changes) do
+    -- The pooled percentile and the single runs may disagree.
+    local outcome = (change.outcome == "faster" or change.is_split) and "cannot tell" or change.outcome
+    choice.others[index] = { value = others[index].values[key], outcome = outcome,
+      factor = values[at] > 0 and values[index < at and index or index + 1] / values[at] or nil,
+      seeds_needed = change.seeds_needed }
+    if outcome ~= "slower" and choice.verdict ~= "cannot tell" then choice.verdict = outcome end
+  end
+  return choice
+end
+
+---- Studies
+
+---@return lag.Study
+local function new_study(points, keys)
+  local first = points[1].scenario
+  local study = { scenario = first.base_name, params = first.params, keys = keys, points = points,
+    load_key = find_load_key(points, #keys), capacities = {}, choices = {} }
+  for key, name in ipairs(keys) do
+    for _, series in ipairs(varied.series(points, key)) do
+      if key == study.load_key then
+        study.capacities[#study.capacities + 1] = find_capacity(series, key)
+      else
+        study.choices[#study.choices + 1] = find_best(series, key, name)
+      end
+    end
+  end
+  for _, point in ipairs(points) do point.group, point.scenario = nil, nil end
+  return study
+end
+
+--- Returns a study for each scenario that ran with several values.
+---@param results lag.Results
+---@param scenarios lag.Scenario[] the summaries of its groups
+---@return lag.Study[]
+function varied.studies(results, scenarios)
+  local keys, points = results.varied, {}
+  for index, group in ipairs(#keys <= 2 and keys[1] ~= "label" and results.groups or {}) do
+    local values = list.map(group.varied, function(key) return not key.is_unset and key.value end)
+    if keys[1] and #values == #keys and #group.runs > 0 then
+      table.insert(points,
+        { index = index, values = values, group = group, scenario = scenarios[index] })
+    end
+  end
+  local of_scenarios =
+    list.group(points, function(point) return point.group.path .. "\n" .. point.group.params end)
+  return list.map(of_scenarios, function(found)
+    return #found > 1 and new_study(found, table.move(keys, 1, #keys, 1, {}))
+  end)
+end
+
+return varied

@@ -1,0 +1,262 @@
+-- Puts overload and the conclusions of varied.lua into sentences and a table.
+local clients = require "reports.run.clients"
+local format = require "sim.base.lua.format"
+local grid = require "reports.lag.grid"
+local list = require "sim.base.lua.list"
+local load = require "reports.run.load"
+local words = require "reports.lag.words"
+
+local varied_words = {}
+
+---@alias lag.Quote fun(text: string): string marks a text that comes from a user
+
+local function setting(key, value, quote) return quote(key .. "=" .. value) end
+
+local function advice(limit, hardware, quote)
+  return limit and load.advice(limit, hardware, quote)
+end
+
+--- Returns a paragraph for the overloaded scenarios that belong to no study, or nil if there are none.
+---@param report lag.Report
+---@param scenarios lag.Scenario[]
+---@param quote lag.Quote
+---@return string?
+function varied_words.overload(report, scenarios, quote)
+  local found = list.map(scenarios, function(scenario)
+    local is_studied = scenario.is_studied and #scenarios == #report.scenarios
+    return not is_studied and scenario.load and scenario.load.growing_runs > 0 and scenario
+  end)
+  if #found == 0 then return nil end
+  local first = found[1].load
+  local parts = { ("The backlog%s was still growing when the load of %s ended, in %d of %s."):format(
+    #scenarios > 1 and " of " .. quote(found[1].name) or "",
+    load.rate(first.files_per_s, first.bytes_per_s), first.growing_runs,
+    words.counted(found[1].seeds, "run")) }
+  parts[2] = first.limit and ("The limit is %s."):format(load.resource(first.limit, quote))
+    or "No resource was full, so look for faults or retries."
+  parts[3] = advice(first.limit, first.hardware, quote)
+  if #found > 1 then
+    parts[#parts + 1] = ("It also grew in %s."):format(words.counted(#found - 1, "other scenario"))
+  end
+  return table.concat(parts, " ")
+end
+
+local TOO_SHORT = "a load needs 20 files and 20 s."
+local EXCEEDED = { overloaded = "overloads it", unclear = "overloads it in some runs",
+  full = "leaves no room" }
+
+local function describe_bounds(key, capacity, quote)
+  local exceeded = capacity.exceeded
+    and ("%s %s"):format(setting(key, capacity.exceeded, quote), EXCEEDED[capacity.exceeded_as])
+  if not capacity.sustained then return "The cluster sustains none of the loads: even " .. exceeded end
+  if not exceeded then
+    return "The cluster sustains " .. setting(key, capacity.sustained, quote)
+      .. ", the highest load that was judged"
+  end
+  return ("The cluster sustains %s, but %s"):format(setting(key, capacity.sustained, quote), exceeded)
+end
+
+---@param study lag.Study
+---@param capacity lag.Capacity
+---@param quote lag.Quote
+---@return string[]
+local function describe_capacity(study, capacity, quote)
+  local key, parts = study.keys[study.load_key], {}
+  parts[1] = describe_bounds(key, capacity, quote) .. "."
+  local rate = capacity.files_per_s and load.rate(capacity.files_per_s, capacity.bytes_per_s)
+  local resource = capacity.limit and load.resource(capacity.limit, quote)
+  if not capacity.exceeded then
+    parts[2] = resource and rate and ("The busiest resource is %s, at %s, which would be full at \z
+      about %s."):format(resource, load.percent(capacity.limit.busy), rate)
+  elseif resource then
+    parts[2] = ("The limit is %s%s."):format(resource, rate and ", at about " .. rate or "")
+    parts[3] = advice(capacity.limit, capacity.hardware, quote)
+  else
+    parts[2] = "No resource was full, so look for faults or retries."
+  end
+  if capacity.estimate and not (capacity.sustained and capacity.exceeded) then
+    parts[#parts + 1] =
+      ("To confirm that, try values around %s."):format(setting(key, capacity.estimate, quote))
+  elseif not capacity.sustained then
+    parts[#parts + 1] = "Try lower loads."
+  end
+  parts[#parts + 1] = capacity.unjudged[1] and ("%s is not judged, because %s")
+    :format(setting(key, table.concat(capacity.unjudged, ","), quote), TOO_SHORT)
+  return parts
+end
+
+local function list_values(values, quote)
+  return table.concat(list.map(values, quote), ", ")
+end
+
+local function with_outcome(choice, outcome, show)
+  return list.map(choice.others, function(other) return other.outcome == outcome and show(other) end)
+end
+
+---@param choice lag.Choice
+---@param quote lag.Quote
+---@return string[]
+local function describe_choice(choice, quote)
+  local metric, best = choice.figure:gsub("%.", " "), setting(choice.key, choice.value, quote)
+  local function value(other) return other.value end
+  local same, unclear = with_outcome(choice, "same", value), with_outcome(choice, "cannot tell", value)
+  local slower = with_outcome(choice, "slower", function(other)
+    local factor = other.factor or math.huge
+    return ("%s with %s"):format(factor == math.huge and "higher"
+      or factor >= 2 and ("%.3g times as high"):format(factor)
+      or load.percent(factor - 1) .. " higher", quote(other.value))
+  end)
+  local seeds = math.max(0, table.unpack(with_outcome(choice, "cannot tell",
+    function(other) return other.seeds_needed end)))
+  local parts = { choice.verdict == "best" and ("%s is best."):format(best)
+    or choice.verdict == "same" and ("%s is as good as %s: %s differs by less than 5 %%.")
+      :format(best, list_values(same, quote), metric)
+    or ("These runs cannot tell whether %s is better than %s%s."):format(best,
+      list_values(unclear, quote), seeds > 0 and ("; try %d seeds"):format(seeds) or "") }
+  parts[2] = slower[1] and ("%s is %s."):format(metric:gsub("^%l", string.upper),
+    table.concat(slower, ", and "))
+  parts[#parts + 1] = choice.excluded[1] and ("Runs failed or lost files with %s.")
+    :format(list_values(choice.excluded, quote))
+  parts[#parts + 1] = choice.is_overloaded and "The cluster is overloaded even with that value." or nil
+  return parts
+end
+
+--- Returns the conclusions of a study, each as a list of sentences. One that holds for several values of the other key
+--- is stated once.
+---@param study lag.Study
+---@param quote lag.Quote
+---@return string[][]
+function varied_words.conclusions(study, quote)
+  local found = list.map(study.capacities, function(capacity)
+    return { key = study.keys[3 - study.load_key], with = capacity.with,
+      sentences = describe_capacity(study, capacity, quote) }
+  end)
+  if study.load_key and #found == 0 then
+    found[1] = { sentences = { "No value is judged for overload, because " .. TOO_SHORT } }
+  end
+  for _, choice in ipairs(study.choices) do
+    found[#found + 1] = { key = study.keys[study.keys[1] == choice.key and 2 or 1],
+      with = choice.with, sentences = describe_choice(choice, quote) }
+  end
+  return list.map(list.group(found, function(each) return table.concat(each.sentences) end),
+    function(alike)
+      local values, first = list.map(alike, function(each) return each.with end), alike[1]
+      if values[1] then
+        first.sentences[1] = ("With %s: %s")
+          :format(setting(first.key, table.concat(values, ","), quote), first.sentences[1])
+      end
+      return first.sentences
+    end)
+end
+
+--- Returns what the reader of a study's table must know, or nil.
+---@param report lag.Report
+---@param study lag.Study
+---@return string?
+function varied_words.note(report, study)
+  local first = study.points[1].scenario
+  return first.recovery and first.load and first.load.window == "steady" and not report.window
+    and "The delays include those during the recovery; --window steady omits them." or nil
+end
+
+---@param study lag.Study
+---@return string
+function varied_words.title(study)
+  return ("%s by %s"):format(study.scenario, table.concat(study.keys, " and "))
+end
+
+---- The table
+
+local function bad_if(is_bad, text) return { text = text, tone = is_bad and "bad" or nil } end
+
+local function backlog_cell(scenario)
+  local summary = scenario.load
+  if summary.backlog == "sustained" then return { text = "sustained", tone = "good" } end
+  if summary.growing_runs == 0 then
+    return { text = summary.backlog == "full" and "no room" or "not judged", tone = "warn" }
+  end
+  return bad_if(true, summary.growing_runs == scenario.seeds and "growing"
+    or ("growing in %d of %d"):format(summary.growing_runs, scenario.seeds))
+end
+
+local function busiest(scenario)
+  return scenario.load and (scenario.load.limit or scenario.load.busiest)
+end
+
+local function recovery_cell(scenario)
+  local recovery = scenario.recovery
+  if recovery.unfinished_runs == 0 then return words.estimate(recovery.seconds) end
+  local text = recovery.unfinished_s and "over " .. format.seconds(recovery.unfinished_s) or "never"
+  if scenario.load and scenario.load.backlog == "overloaded" then text = "never" end
+  return bad_if(true, recovery.unfinished_runs == recovery.runs and text
+    or ("%s in %d of %d"):format(text, recovery.unfinished_runs, recovery.runs))
+end
+
+local function failures_cell(scenario)
+  local parts = list.map({ { scenario.lost_files, "lost" }, { scenario.missing, "missing" },
+    { scenario.missing == 0 and scenario.visible and scenario.visible.missing or 0, "never visible" },
+    { scenario.failed_runs + scenario.without_result, "failed" } },
+    function(row) return row[1] > 0 and words.count(row[1]) .. " " .. row[2] end)
+  return parts[1] and bad_if(true, table.concat(parts, ", "))
+end
+
+local function quantile_cell(samples, key)
+  return samples and samples.copies > 0
+    and bad_if(samples.lag[key][1] == math.huge, words.estimate(samples.lag[key]))
+end
+
+--- Returns the longest outage of some kind in any run, if there was one.
+local function outage_column(kind)
+  return { kind.label, function(row)
+    local found = row[kind.key]
+    return found and found.max > 0
+      and bad_if(true, (kind.is_count and words.count or words.seconds)(found.max))
+  end }
+end
+
+--- Each column is omitted if no point has a cell for it.
+local COLUMNS = {
+  { "failures", failures_cell, is_text = true },
+  { "backlog", function(row) return row.load and backlog_cell(row) end, is_text = true },
+  { "load", function(row) return row.load and format.bytes(row.load.bytes_per_s) .. "/s" end },
+  { "visible p50", function(row) return quantile_cell(row.visible, "p50") end },
+  { "visible p99", function(row) return quantile_cell(row.visible, "p99") end },
+  { "lag p99", function(row) return quantile_cell(row, "p99") end },
+  { "recovery", function(row) return row.recovery and recovery_cell(row) end },
+}
+for _, kind in ipairs(clients.PROBLEMS) do table.insert(COLUMNS, outage_column(kind)) end
+table.insert(COLUMNS,
+  { "busy", function(row) return busiest(row) and load.percent(busiest(row).busy) end })
+table.insert(COLUMNS, { "busiest resource", is_text = true, function(row)
+  return busiest(row) and { text = load.resource_name(busiest(row)), is_name = true }
+end })
+
+local CAPACITY = { "capacity", function(row)
+  return row.load and row.load.capacity
+    and format.bytes(row.load.bytes_per_s * row.load.capacity) .. "/s"
+end }
+
+--- Returns a table with a row for each combination of values.
+---@param study lag.Study
+---@param has_pages boolean links each row to its page
+---@return grid.Grid
+function varied_words.table(study, has_pages)
+  local columns, measures = {}, table.move(COLUMNS, 1, #COLUMNS, 1, {})
+  for at, key in ipairs(study.keys) do
+    columns[at] = { text = key, is_name = true, is_number = false, cell_of = function(point)
+      return { text = point.values[at], is_name = true,
+        link = has_pages and at == 1 and point.scenario.page or nil }
+    end }
+  end
+  if not study.load_key then table.insert(measures, 4, CAPACITY) end
+  for _, measure in ipairs(measures) do
+    local function cell_of(point) return measure[2](point.scenario) end
+    if list.map(study.points, cell_of)[1] then
+      table.insert(columns, { text = measure[1], is_number = not measure.is_text,
+        cell_of = function(point) return cell_of(point) or "" end })
+    end
+  end
+  return grid.new(varied_words.title(study), study.points, columns)
+end
+
+return varied_words

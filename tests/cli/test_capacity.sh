@@ -1,0 +1,124 @@
+#!/bin/sh
+# A run names overload and its limit, and nothing else as overload. A report over varied values draws the conclusions.
+# usage: test_capacity.sh PROGRAM SOURCES
+set -eu
+. "$2/tests/cli/lib.sh"
+
+says()
+{
+    grep -Eq -- "$1" out.txt || fail "$2: no '$1' in: $(cut -c1-200 out.txt | head -n 12)"
+}
+
+omits()
+{
+    ! grep -Eq -- "$1" out.txt || fail "$2: $(grep -E -- "$1" out.txt)"
+}
+
+# Two files of 1 MiB a second need 16.8 Mbit/s for each reader.
+cat >load.lua <<'LUA'
+return { name = "load", closing = "short", params = { case = "", rate = "2/s", files = 60, link = "10Mbit/s" },
+  cluster = { readers = 2 }, expect = { properties = "report" },
+  run = function(c)
+    local p, reader = c.params, c:node("reader-1")
+    if p.case == "link" then c.net:link("all", reader, { bandwidth = p.link }) end
+    if p.case == "shared" then
+      c.net:link("writer-1", c:add{ role = "reader", id = "r`<b>" }, { shared_bandwidth = p.link })
+    end
+    if p.case == "stopped" then reader:stop() end
+    if p.case == "restart" then c:at("18s", function() reader:restart{ down = "6s" } end) end
+    if p.case == "isolated" then c:at("10s", function() c.net:isolate(reader) end) end
+    if p.case == "ramp" then
+      c.net:link("all", reader, { bandwidth = "20Mbit/s" })
+      c:window("steady")
+      c:flush{ files = 60, bytes = "1MiB", rate = "2/s" }
+      c:window("peak")
+    end
+    c:flush{ files = p.files, bytes = "1MiB", rate = p.rate }
+    c.net:heal()
+    c:sleep("5s")
+  end }
+LUA
+
+run run load.lua --set case=link --out link
+expect 0 '' "overload does not change the verdict"
+[ "$(sed -n 3p out.txt | cut -c1-12)" = "  overloaded" ] || fail "overload does not follow the verdict: $(head -n 4 out.txt)"
+says 'the cluster carried (5[89]|6[01]) % of 120 files/min' "10 of 16.8 Mbit/s"
+says 'limit +the link from writer-1 to reader-1 \(10 Mbit/s\)' "a slow link"
+says 'More workers do not help' "a slow link"
+grep -q 'backlog was still growing' link/index.html || fail "the page does not name the overload"
+# The means of usage.csv add up to the bytes of 60 files on two readers.
+for measure in needed copied; do
+    mib=$(awk -F, -v m=$measure '$1 == m { sum += ($5 - $4) * $6 } END { printf "%.0f", sum / 1048576 }' link/usage.csv)
+    [ "$mib" -eq 120 ] || fail "usage.csv: $mib MiB were $measure"
+done
+
+run run load.lua --set case=link --set link=17.5Mbit/s
+says 'sustained; the busiest resource was the link from writer-1 to reader-1 .*, at 9[56] %' "just below the limit"
+run run load.lua --set case=link --set link=16Mbit/s
+says overloaded "just above the limit"
+run run load.lua --set case=isolated
+says 'limit +no resource was full; look for faults or retries on reader-1' "a partition"
+omits advice "a partition"
+for case in stopped restart; do
+    run run load.lua --set case=$case
+    says 'load +120 files/min .*sustained' "a node that is $case"
+done
+run run load.lua --set case=link --set rate=100/s
+omits 'overloaded|sustained' "a burst"
+run run load.lua --set case=ramp --set rate=4/s --set files=120
+says overloaded "overload after the window steady"
+run run load.lua --set storage.hash=1MiB/s --set cluster.readers=1
+says 'limit +the hashing on writer-1' "slow hashing"
+run run capacity --set file_size=1KiB --set rate=60/s --set storage.latency=30ms --set duration=25s --set readers=1 \
+    --config replication_pull_workers=64
+says "limit +the (registrations of writer-1 in the leader's log|log of the leader writer-1)" "a slow log"
+
+small="--set cluster.voters=1 --set readers=1 --set link=20Mbit/s --set file_size=1250kB"
+# shellcheck disable=SC2086 # The variable holds several options.
+run sweep capacity $small --set refill=10MB --seeds 1..2 --vary rate=1/s,1.6/s,3/s --db rates.db
+says 'rate=3/s +2 of 2 seeds; the limit is the (outgoing|incoming) link' "the summary of a sweep"
+run report rates.db --out rates
+says '^The cluster sustains rate=1.6/s, but rate=3/s overloads it' "the highest rate"
+says 'at about 1(19|20) files/min' "the estimate"
+says '^3/s +growing .* never ' "no recovery under overload"
+grep -q '<h1>.*capacity by rate</h1>' rates/index.html || fail "the title: $(grep '<h1>' rates/index.html)"
+! grep -q 'class="verdict pass"' rates/index.html || fail "the page says PASS"
+run report rates.db --json
+# The reader loses 128 files. The link carries two a second, of which the load takes one, or 1.6.
+python3 - <<'PYTHON' || fail "the times to recover"
+import json
+times = [row["recovery"]["seconds"][0] for row in json.load(open("out.txt"))["scenarios"]]
+assert abs(times[0] / 128 - 1) < 0.05 and abs(times[1] / 320 - 1) < 0.05 and times[2] is None, times
+PYTHON
+
+run sweep load.lua --set case=shared --seeds 1 --vary rate=3/s,2/s --db over.db -q
+run report over.db --markdown
+says 'sustains none of the loads: even `rate=2/s` overloads it' "values in any order"
+says '`` shared link from writer-1 to r`<b> ``' "a name in Markdown"
+run sweep load.lua --set case=link --set link=1Gbit/s --seeds 1 --vary rate=1/s,2/s,50/s --db under.db -q
+run report under.db
+says 'sustains rate=2/s, the highest load that was judged' "no overload"
+says 'To confirm that, try values around rate=1[0-9][0-9]/s' "no overload"
+says 'rate=50/s is not judged' "a short load"
+run sweep load.lua --set case=link --seeds 1 --db plain.db -q
+run report plain.db --out plain
+says '^Overloaded\. .* The limit is the link from writer-1' "a report without --vary"
+grep -q 'class="verdict [a-z]*">overloaded' plain/index.html || fail "the verdict: $(grep '<h1>' plain/index.html)"
+
+far="--set zones=2 --set readers=1 --set zone_latency=50ms --set file_size=64KiB --set rate=8/s --set duration=25s"
+# shellcheck disable=SC2086
+run sweep capacity $far --seeds 1..7 --vary replication_pull_workers=1,4,8 --db workers.db -q
+run report workers.db
+says '^replication_pull_workers=[48] is as good as [48]' "enough workers"
+says 'times as high with 1\.' "too few workers"
+# shellcheck disable=SC2086
+run sweep capacity $far --seeds 1..2 --vary replication_pull_workers=1,4 --db few.db -q
+run report few.db
+says '^These runs cannot tell whether replication_pull_workers=4 is better than 1; try 6 seeds' "two seeds"
+# shellcheck disable=SC2086
+run run capacity $far --config replication_pull_workers=1
+says 'advice +Raise replication_pull_workers' "too few workers"
+
+run run capacity --set rate=fast
+expect 2 "rate: 'fast' is not a frequency" "a wrong parameter"
+finish
