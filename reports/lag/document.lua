@@ -169,4 +169,19 @@ function document.changes(report, outcomes)
   return changes
 end
 
+--- Returns the lists of a study's points along a key, in each of which the other key has one value.
+---@param points lag.Point[]
+---@param key integer
+---@return lag.Point[][]
+function document.series(points, key)
+  return list.group(points, function(point) return point.values[3 - key] or "" end)
+end
+
+--- Returns the load in a form that grows with both the number and the size of the files.
+---@param load lag.Load|lag.Capacity
+---@return number
+function document.weight(load)
+  return load.bytes_per_s + load.files_per_s
+end
+
 return document

@@ -110,6 +110,8 @@ local function html_number(text)
   return value and html.fragment('%s<span class="gap"> </span>%s', value, interval) or text
 end
 
+local WHOLE_BYTES_MAX = 12 -- A text such as "40/min" does not wrap after its slash.
+
 --- Adds the table to an HTML page.
 ---@param page html.Page
 ---@param source grid.Grid
@@ -119,7 +121,8 @@ function grid.put(page, source)
     local kind = column.is_number and "number" or at == 1 and "name" or "text"
     columns[at] = { column.text, kind, function(row)
       local cell = row[at]
-      local content = column.is_number and html_number(cell.text) or html.path(cell.text)
+      local content = column.is_number and html_number(cell.text)
+        or #cell.text > WHOLE_BYTES_MAX and html.path(cell.text) or cell.text
       if cell.tone then
         content = html.fragment('<span class="%s">%s</span>', cell.tone, content)
       end

@@ -57,7 +57,8 @@ end
 --- Returns the windows of each run, by id.
 local function read_windows(runs)
   local windows = {}
-  for id, name, backlog, files, files_per_s, bytes_per_s, carried in native.rows("ittnnnn", WINDOWS) do
+  for id, name, backlog, files, files_per_s, bytes_per_s, carried in
+    native.rows("ittnnnn", WINDOWS) do
     if runs[id] then
       windows[id] = windows[id] or {}
       windows[id][name] = { window = name, backlog = backlog, files = files,
@@ -117,7 +118,8 @@ function loads.summarize(runs)
   local judged = list.map(windows, function(each) return each.backlog ~= "unknown" and each end)
   local growing = list.map(windows, function(each) return each.backlog == "growing" and each end)
   local summary = {
-    window = windows[1].window, runs = #judged, growing_runs = #growing, limit = usual_resource(growing, "limit"),
+    window = windows[1].window, runs = #judged, growing_runs = #growing,
+    limit = usual_resource(growing, "limit"),
     files_per_s = median(windows, "files_per_s"), bytes_per_s = median(windows, "bytes_per_s"),
     busiest = usual_resource(judged, "busiest"), hardware = usual_resource(judged, "hardware"),
   }
@@ -141,7 +143,8 @@ function loads.summarize_recovery(runs)
   local finished = list.map(runs, function(run)
     -- An overloaded cluster has no normal backlog to return to.
     local is_overloaded = run.load and run.load.backlog == "growing"
-    return run.recovery and not (is_overloaded or run.recovery.load_ended_s) and run.recovery.seconds
+    return run.recovery and not (is_overloaded or run.recovery.load_ended_s)
+      and run.recovery.seconds
   end)
   local ended = statistics.sorted(list.map(all, function(each) return each.load_ended_s end))
   return { seconds = statistics.median(finished), runs = #all, unfinished_runs = #all - #finished,

@@ -9,6 +9,8 @@ local plots = require "reports.lag.plots"
 local remarks = require "reports.run.remarks"
 local reruns = require "reports.lag.reruns"
 local tables = require "reports.lag.tables"
+local varied_page = require "reports.lag.varied_page"
+local varied_words = require "reports.lag.varied_words"
 local words = require "reports.lag.words"
 
 local pages = {}
@@ -24,16 +26,38 @@ local function common_text(scenarios, text_of)
   return #groups > 1 and "depends on the scenario" or text_of(scenarios[1])
 end
 
+local function without_varied(config, varied)
+  local rest = {}
+  for key, value in pairs(config) do rest[key] = value end
+  for _, setting in ipairs(varied) do rest[setting.name] = nil end
+  return next(rest) and rest
+end
+
 local function write_header(page, report, scenarios, collected)
   local verdict, reason = words.verdict(report, scenarios)
   local title = #scenarios > 1 and #scenarios .. " scenarios" or scenarios[1].name
   local failures = words.failures(scenarios)
+  local overload = varied_words.overload(report, scenarios, tostring)
+  if #scenarios > 1 and report.is_study then
+    title = report.studies[2] and words.counted(#report.studies, "scenario") .. " by "
+      .. table.concat(report.studies[1].keys, " and ") or varied_words.title(report.studies[1])
+  end
+  -- PASS would suggest that the cluster kept up with every load.
+  if verdict == "pass" and (overload or #scenarios > 1 and report.studies[1]) then
+    verdict, reason = overload and "overloaded" or "measured", overload or nil
+  elseif overload then
+    reason = reason .. " " .. overload
+  end
   page:header({ verdict = verdict, title = title, reason = reason, remarks = collected }, {
     { "violated", list.map(failures, function(failure) return failure.violated end) },
     { "configuration", { common_text(scenarios, function(scenario)
       local is_known = next(scenario.config) or
         scenario.remarks.releases[1] and not scenario.is_traced
-      return remarks.configuration(is_known and scenario.config or nil)[2][1]
+      local config = scenario.config
+      if #scenarios > 1 and report.is_study then
+        config = without_varied(config, scenario.varied)
+      end
+      return remarks.configuration(is_known and config or nil)[2][1]
     end) } },
     { "parameters", { common_text(scenarios,
       function(scenario) return scenario.params:gsub("%-%-config %S+ ?", ""):match(".+") end) } },
@@ -214,10 +238,12 @@ local function index_page(report, output)
   write_header(page, report, report.scenarios, report.remarks)
   gnuplot.put_figure(page, output, output.folder .. "/change",
     "Ratio of new to old with its confidence interval. The table below has the numbers.")
-  write_answers(page, report, report.scenarios, output, "")
+  varied_page.put(page, report, output)
+  if not report.is_study then write_answers(page, report, report.scenarios, output, "") end
   write_failures(page, report.scenarios)
   page:paragraph(#report.exceeded > 0 and "bad" or nil, words.limits(report))
   if #report.exceeded > 0 then grid.put(page, tables.exceeded_limits(report)) end
+  if report.is_study then return page end
   write_worst_scenarios(page, report)
   if is_single_run(report) then
     write_scenario_details(page, report, report.scenarios[1], output)
@@ -237,9 +263,11 @@ function pages.write(source, output)
     output.write(name, page:document(template, "Replication lag: " .. subject))
   end
   local script = plots.script(report, output)
+  varied_page.draw(script, report)
   report.warning = script:run()
   write_page("index.html", index_page(report, output),
-    is_single_run(report) and report.scenarios[1].name or "many runs")
+    is_single_run(report) and report.scenarios[1].name
+    or report.is_study and varied_words.title(report.studies[1]) or "many runs")
   for _, scenario in ipairs(report.scenarios) do
     write_page(scenario.page, scenario_page(report, scenario, output), scenario.name)
   end

@@ -156,7 +156,8 @@ local function print_studies(screen, report)
       screen.line("%s%s", report.studies[2] and study.scenario .. ": " or "",
         table.concat(sentences, "\n  "))
     end
-    screen.line("\n%s%s", varied_words.title(study), study.params == "" and "" or ", " .. study.params)
+    screen.line("\n%s%s", varied_words.title(study),
+      study.params == "" and "" or ", " .. study.params)
     screen.grid(varied_words.table(study, false))
     screen.line("%s", varied_words.note(report, study) or "")
   end

@@ -1,6 +1,7 @@
 -- Draws the conclusions from runs that differ in the values of one or two keys. Where a key changes the load, they are
 -- the highest load that is sustained and its limit. For any other key, they say which value is best.
 local compare = require "reports.lag.compare"
+local document = require "reports.lag.document"
 local list = require "sim.base.lua.list"
 
 local varied = {}
@@ -42,14 +43,6 @@ local varied = {}
 ---@field capacities lag.Capacity[]
 ---@field choices lag.Choice[]
 
---- Returns the lists of points along a key, in each of which the other key has one value.
----@param points lag.Point[]
----@param key integer
----@return lag.Point[][]
-function varied.series(points, key)
-  return list.group(points, function(point) return point.values[3 - key] or "" end)
-end
-
 ---- The load
 
 local function split_value(value)
@@ -73,7 +66,7 @@ end
 --- A key changes the load if the load follows its value. A faster disk also raises a load that waits for each flush,
 --- but by much less.
 local function changes_load(points, key, measure)
-  local series = list.map(varied.series(points, key)[1],
+  local series = list.map(document.series(points, key)[1],
     function(point) return (load_of(point, measure) or 0) > 0 and point end)
   if #series < 2 then return false end
   list.sort_by(series, function(point) return load_of(point, measure) end)
@@ -91,24 +84,22 @@ local function find_load_key(points, key_count)
   end
 end
 
---- Returns the load in a form that grows with both the number and the size of the files.
----@param load lag.Load
----@return number
-function varied.weight(load)
-  return load.bytes_per_s + load.files_per_s
-end
-
 --- Returns the weight of the highest load. The use of a link or a disk is proportional to the load, so the last
 --- sustained point predicts it. That of workers is not, so the throughput under overload is the better guide.
 local function estimate_weight(below, above)
-  local function predict(load) return load and load.capacity and varied.weight(load) * load.capacity end
-  local low, high = below and varied.weight(below) or 0, above and varied.weight(above) or math.huge
+  local function predict(load)
+    return load and load.capacity and document.weight(load) * load.capacity
+  end
+  local low = below and document.weight(below) or 0
+  local high = above and document.weight(above) or math.huge
   local from_below, from_above = predict(below), predict(above)
   local kind = above and above.limit and above.limit.kind
   local prefers_above = kind == "workers" or kind == "registrar" or kind == "log"
     or (from_below or math.huge) > high or above and above.backlog == "full"
   local weight = prefers_above and from_above or from_below or from_above
-  if not weight or above and above.backlog ~= "overloaded" and weight > 1.1 * high then return nil end
+  if not weight or above and above.backlog ~= "overloaded" and weight > 1.1 * high then
+    return nil
+  end
   return math.max(low, math.min(weight, high))
 end
 
@@ -117,7 +108,7 @@ local function add_estimate(capacity, series, key, below, above)
   if not weight then return end
   local nearest, first, last = below or above, series[1], series[#series]
   local load = nearest.scenario.load
-  local factor = weight / varied.weight(load)
+  local factor = weight / document.weight(load)
   local is_by_count = load_of(last, "files_per_s") ~= load_of(first, "files_per_s")
   capacity.files_per_s = load.files_per_s * (is_by_count and factor or 1)
   capacity.bytes_per_s = load.bytes_per_s * factor
@@ -135,7 +126,7 @@ local function find_capacity(points, key)
     return point.scenario.load and point.scenario.load.backlog ~= "unknown" and point
   end)
   if #series == 0 then return nil end
-  list.sort_by(series, function(point) return varied.weight(point.scenario.load) end)
+  list.sort_by(series, function(point) return document.weight(point.scenario.load) end)
   local count = 0
   while series[count + 1] and series[count + 1].scenario.load.backlog == "sustained" do
     count = count + 1
@@ -194,7 +185,8 @@ local function find_best(all, key, name)
   }
   for index, change in ipairs(changes) do
     -- The pooled percentile and the single runs may disagree.
-    local outcome = (change.outcome == "faster" or change.is_split) and "cannot tell" or change.outcome
+    local outcome = (change.outcome == "faster" or change.is_split) and "cannot tell"
+      or change.outcome
     choice.others[index] = { value = others[index].values[key], outcome = outcome,
       factor = values[at] > 0 and values[index < at and index or index + 1] / values[at] or nil,
       seeds_needed = change.seeds_needed }
@@ -211,7 +203,7 @@ local function new_study(points, keys)
   local study = { scenario = first.base_name, params = first.params, keys = keys, points = points,
     load_key = find_load_key(points, #keys), capacities = {}, choices = {} }
   for key, name in ipairs(keys) do
-    for _, series in ipairs(varied.series(points, key)) do
+    for _, series in ipairs(document.series(points, key)) do
       if key == study.load_key then
         study.capacities[#study.capacities + 1] = find_capacity(series, key)
       else

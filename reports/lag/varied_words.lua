@@ -28,7 +28,8 @@ function varied_words.overload(report, scenarios, quote)
   end)
   if #found == 0 then return nil end
   local first = found[1].load
-  local parts = { ("The backlog%s was still growing when the load of %s ended, in %d of %s."):format(
+  local template = "The backlog%s was still growing when the load of %s ended, in %d of %s."
+  local parts = { template:format(
     #scenarios > 1 and " of " .. quote(found[1].name) or "",
     load.rate(first.files_per_s, first.bytes_per_s), first.growing_runs,
     words.counted(found[1].seeds, "run")) }
@@ -48,12 +49,15 @@ local EXCEEDED = { overloaded = "overloads it", unclear = "overloads it in some 
 local function describe_bounds(key, capacity, quote)
   local exceeded = capacity.exceeded
     and ("%s %s"):format(setting(key, capacity.exceeded, quote), EXCEEDED[capacity.exceeded_as])
-  if not capacity.sustained then return "The cluster sustains none of the loads: even " .. exceeded end
+  if not capacity.sustained then
+    return "The cluster sustains none of the loads: even " .. exceeded
+  end
   if not exceeded then
     return "The cluster sustains " .. setting(key, capacity.sustained, quote)
       .. ", the highest load that was judged"
   end
-  return ("The cluster sustains %s, but %s"):format(setting(key, capacity.sustained, quote), exceeded)
+  return ("The cluster sustains %s, but %s")
+    :format(setting(key, capacity.sustained, quote), exceeded)
 end
 
 ---@param study lag.Study
@@ -90,7 +94,8 @@ local function list_values(values, quote)
 end
 
 local function with_outcome(choice, outcome, show)
-  return list.map(choice.others, function(other) return other.outcome == outcome and show(other) end)
+  return list.map(choice.others,
+    function(other) return other.outcome == outcome and show(other) end)
 end
 
 ---@param choice lag.Choice
@@ -99,7 +104,8 @@ end
 local function describe_choice(choice, quote)
   local metric, best = choice.figure:gsub("%.", " "), setting(choice.key, choice.value, quote)
   local function value(other) return other.value end
-  local same, unclear = with_outcome(choice, "same", value), with_outcome(choice, "cannot tell", value)
+  local same = with_outcome(choice, "same", value)
+  local unclear = with_outcome(choice, "cannot tell", value)
   local slower = with_outcome(choice, "slower", function(other)
     local factor = other.factor or math.huge
     return ("%s with %s"):format(factor == math.huge and "higher"
@@ -109,15 +115,16 @@ local function describe_choice(choice, quote)
   local seeds = math.max(0, table.unpack(with_outcome(choice, "cannot tell",
     function(other) return other.seeds_needed end)))
   local parts = { choice.verdict == "best" and ("%s is best."):format(best)
-    or choice.verdict == "same" and ("%s is as good as %s: %s differs by less than 5 %%.")
-      :format(best, list_values(same, quote), metric)
+    or choice.verdict == "same" and ("%s is as good as %s."):format(best, list_values(same, quote))
     or ("These runs cannot tell whether %s is better than %s%s."):format(best,
       list_values(unclear, quote), seeds > 0 and ("; try %d seeds"):format(seeds) or "") }
-  parts[2] = slower[1] and ("%s is %s."):format(metric:gsub("^%l", string.upper),
-    table.concat(slower, ", and "))
+  if same[1] then table.insert(slower, 1, "within 5 % with " .. list_values(same, quote)) end
+  parts[2] = slower[1] and ("Compared with %s, %s is %s.")
+    :format(quote(choice.value), metric, table.concat(slower, ", and "))
   parts[#parts + 1] = choice.excluded[1] and ("Runs failed or lost files with %s.")
     :format(list_values(choice.excluded, quote))
-  parts[#parts + 1] = choice.is_overloaded and "The cluster is overloaded even with that value." or nil
+  parts[#parts + 1] =
+    choice.is_overloaded and "The cluster is overloaded even with that value." or nil
   return parts
 end
 
@@ -156,7 +163,7 @@ end
 function varied_words.note(report, study)
   local first = study.points[1].scenario
   return first.recovery and first.load and first.load.window == "steady" and not report.window
-    and "The delays include those during the recovery; --window steady omits them." or nil
+    and "The delays include those during the recovery. To omit them, use --window steady." or nil
 end
 
 ---@param study lag.Study
@@ -194,7 +201,8 @@ end
 
 local function failures_cell(scenario)
   local parts = list.map({ { scenario.lost_files, "lost" }, { scenario.missing, "missing" },
-    { scenario.missing == 0 and scenario.visible and scenario.visible.missing or 0, "never visible" },
+    { scenario.missing == 0 and scenario.visible and scenario.visible.missing or 0,
+      "never visible" },
     { scenario.failed_runs + scenario.without_result, "failed" } },
     function(row) return row[1] > 0 and words.count(row[1]) .. " " .. row[2] end)
   return parts[1] and bad_if(true, table.concat(parts, ", "))

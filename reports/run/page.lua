@@ -7,6 +7,7 @@ local format = require "sim.base.lua.format"
 local html = require "reports.run.html"
 local lag_sections = require "reports.run.lag_sections"
 local list = require "sim.base.lua.list"
+local load = require "reports.run.load"
 local plots = require "reports.run.plots"
 local read_result = require "reports.run.result".read
 local remarks = require "reports.run.remarks"
@@ -19,8 +20,12 @@ local function put_header(page, run, result)
   local is_complete = #result.without + #result.not_judged == 0
   local held = #result.violations + result.lost.count == 0
     and (is_complete and "Every property held." or "The properties that were checked held.")
+  local lines = load.lines(result.load, result.recovery)
+  local is_overloaded = result.verdict == "pass" and lines[1] and lines[1].is_bad
+  if is_overloaded and held then held = "The cluster did not keep up with its load. " .. held end
   page:header({
-    verdict = result.verdict or "error", title = result.scenario or "(no name)",
+    verdict = is_overloaded and "overloaded" or result.verdict or "error",
+    title = result.scenario or "(no name)",
     reason = result.reason or result.verdict == "pass" and held or nil, remarks = run.remarks,
   }, {
     remarks.configuration(run.result.config),
@@ -29,6 +34,9 @@ local function put_header(page, run, result)
       result.live.driver and "real processes, driver " .. result.live.driver or "simulated") } },
   })
   page:paragraph("bad", result.error)
+  if lines[1] then
+    page:rows(list.map(lines, function(line) return { line.label, { line.text } } end))
+  end
 end
 
 --- Adds the `replisim explain` command line that shows why a file was lost.

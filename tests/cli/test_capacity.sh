@@ -78,6 +78,7 @@ small="--set cluster.voters=1 --set readers=1 --set link=20Mbit/s --set file_siz
 run sweep capacity $small --set refill=10MB --seeds 1..2 --vary rate=1/s,1.6/s,3/s --db rates.db
 says 'rate=3/s +2 of 2 seeds; the limit is the (outgoing|incoming) link' "the summary of a sweep"
 run report rates.db --out rates
+[ "$(grep -c '<figure' rates/index.html)" -eq 3 ] || fail "the plots of delay, use and recovery: $(cat err.txt)"
 says '^The cluster sustains rate=1.6/s, but rate=3/s overloads it' "the highest rate"
 says 'at about 1(19|20) files/min' "the estimate"
 says '^3/s +growing .* never ' "no recovery under overload"

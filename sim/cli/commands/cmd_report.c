@@ -308,7 +308,10 @@ const struct cli_command cli_report_command = {
         "readers or writers were unavailable. It then says whether a ready node was ever behind, "
         "how long replication took, and why. In \"p99 9.1 s (8.8..9.5)\", 99 % of all copies "
         "arrived within 9.1 s, and the range is the 95 % confidence interval. A copy that never "
-        "arrived has infinite lag.\n",
+        "arrived has infinite lag.\n\n"
+        "For a sweep with --vary, it says which load is sustained, which resource limits it, and "
+        "how long a recovery takes. For a key that does not change the load, it says which value "
+        "is best, or that the runs cannot tell.\n",
     .options = option_rows,
     .epilogue = "exit codes:\n"
                 "  0  success\n"
@@ -318,6 +321,8 @@ const struct cli_command cli_report_command = {
                 "examples:\n"
                 "  replisim sweep scenarios/rotation/rolling.lua --seeds 1..50 --db new.db\n"
                 "  replisim report new.db\n"
+                "  replisim sweep capacity --vary rate=60/min,120/min,240/min --db rates.db\n"
+                "  replisim report rates.db --out out/rates\n"
                 "  replisim report w1.db w2.db --by replication_pull_workers --out out/workers\n"
                 "  replisim report new.db --against old.db --gate lag.p99=5% --markdown\n"
                 "  replisim report new.db --at-most stale.max=10s --at-most missing=0\n"
