@@ -23,7 +23,7 @@ local NO_MESSAGE = {
 
 ---@class peer.Client
 ---@field sender string its own node id
----@field peer_id string the node's id; "" until a heartbeat is answered
+---@field peer_id string the node's id, from --node-id or a heartbeat. While it is "", fetches have no second MAC.
 ---@field member integer see native.dial
 ---@field release string
 ---@field encoding? string the release whose keys it sends, if not `release`
@@ -38,7 +38,7 @@ Client.__index = Client
 function client.new(sender, member)
   return setmetatable({
     sender = sender or "replisim-conform", member = member or 1, release = native.release,
-    peer_id = "", input = "",
+    peer_id = native.options.node_id or "", input = "",
   }, Client)
 end
 
@@ -66,6 +66,21 @@ local CODES_OF_TEXTS = {
 function client.refusal(answer)
   if answer.type ~= "FetchFileAck" then return nil end
   return answer.code ~= "" and answer.code or CODES_OF_TEXTS[answer.error] or ""
+end
+
+--- Returns true if the node has closed the connection, or has sent the refusal that may precede that (wire.md 1.2).
+---@param answer peer.Message
+---@return boolean
+function client.is_rejection(answer)
+  return answer.type == "closed" or answer.type == "FetchFileAck" and answer.status ~= "ok"
+end
+
+--- Returns true if the answer says that the node lacks the file, so the fetch was authenticated (wire.md 7.3).
+---@param answer peer.Message
+---@return boolean
+function client.is_absent(answer)
+  local code = client.refusal(answer)
+  return code == "manifest" or code == "not_found"
 end
 
 --- Returns a text of the node as printable ASCII of limited length.

@@ -1,5 +1,6 @@
 /* Gives Lua the messages of the peer channel, as tables with the keys of wire.md 3. */
 #include <stdlib.h>
+#include <strings.h>
 
 #include "protocol/manifest/command.h"
 #include "protocol/wire/message_table.h"
@@ -137,6 +138,11 @@ static int authenticate(lua_State *lua)
                     cluster.length_bytes > 0 ? cluster : spec->cluster);
     sim_request_authenticate(&builder, (enum sim_request_flaw)flaw, &request);
     sim_signer_clear(&signer);
+    /* wire.md 8.7: a second MAC needs the node's id, and a client that is not a member may omit it. */
+    if (request.type == RP_MSG_FETCH_FILE && builder.addressee.length_bytes == 0 &&
+        flaw != SIM_FLAW_FOR_ANOTHER) {
+        request.as.fetch_file.bound_hmac = rp_view_text("");
+    }
     return push_message(lua, &request);
 }
 
@@ -211,6 +217,69 @@ static int decode(lua_State *lua)
     return error == 0 ? 1 : 0;
 }
 
+/* wire.md 4: the limits of an ordinary message. */
+#define ORDINARY_DEPTH_MAX        32
+#define ORDINARY_STRING_BYTES_MAX 4096
+#define ORDINARY_INTEGER_MAX      ((INT64_C(1) << 53) - 1)
+
+static bool is_within_limits(json_t *value, int depth)
+{
+    const char *key = NULL;
+    size_t index = 0;
+    json_t *member = NULL;
+    bool is_within = depth <= ORDINARY_DEPTH_MAX &&
+                     json_string_length(value) <= ORDINARY_STRING_BYTES_MAX &&
+                     json_integer_value(value) <= ORDINARY_INTEGER_MAX &&
+                     json_integer_value(value) >= -ORDINARY_INTEGER_MAX;
+    json_array_foreach(value, index, member)
+    {
+        is_within = is_within && is_within_limits(member, depth + 1);
+    }
+    json_object_foreach(value, key, member)
+    {
+        is_within = is_within && strlen(key) <= ORDINARY_STRING_BYTES_MAX &&
+                    is_within_limits(member, depth + 1);
+    }
+    return is_within;
+}
+
+/* Go also folds U+017F and U+212A to `s` and `k`. */
+static bool is_ordinary_member(lua_State *lua, const struct rp_message_kind *kind, const char *key,
+                               const json_t *value)
+{
+    bool is_ordinary = strstr(key, "\u017f") == NULL && strstr(key, "\u212a") == NULL;
+    for (size_t row = 0; row < kind->shape.field_count; row++) {
+        const char *known = push_key(lua, &kind->shape.fields[row]);
+        if (strcasecmp(key, known) == 0 && (strcmp(key, known) != 0 || json_is_null(value))) {
+            is_ordinary = false;
+        }
+        lua_pop(lua, 1);
+    }
+    return is_ordinary;
+}
+
+/* Our decoder refuses mistyped values. Jansson refuses invalid UTF-8, NUL and duplicate keys. */
+static int is_ordinary_frame(lua_State *lua)
+{
+    const struct rp_view frame = peer_check_view(lua, 1);
+    lua_settop(lua, 1);
+    json_t *message = decode(lua) == 0
+                          ? NULL
+                          : json_loadb((const char *)frame.bytes + 1, frame.length_bytes - 1,
+                                       JSON_REJECT_DUPLICATES, NULL);
+    const char *key = NULL;
+    json_t *value = NULL;
+    bool is_ordinary = json_is_object(message) && is_within_limits(message, 1);
+    json_object_foreach(message, key, value)
+    {
+        is_ordinary = is_ordinary &&
+                      is_ordinary_member(lua, rp_message_kind_find(frame.bytes[0]), key, value);
+    }
+    json_decref(message);
+    lua_pushboolean(lua, is_ordinary);
+    return 1;
+}
+
 static int encode_probe(lua_State *lua)
 {
     const int64_t step = luaL_checkinteger(lua, 1), now_unix_s = luaL_checkinteger(lua, 2);
@@ -240,5 +309,6 @@ static int judge_probe(lua_State *lua)
 const luaL_Reg PEER_MESSAGE_FUNCTIONS[] = {
     {"describe_type", describe_type}, {"harmless_request", harmless_request},
     {"authenticate", authenticate}, {"encode", encode}, {"encode_batch", encode_batch},
-    {"decode", decode}, {"encode_probe", encode_probe}, {"judge_probe", judge_probe}, {NULL, NULL}};
+    {"decode", decode}, {"encode_probe", encode_probe}, {"judge_probe", judge_probe},
+    {"is_ordinary", is_ordinary_frame}, {NULL, NULL}};
 /* clang-format on */

@@ -46,7 +46,8 @@ struct served_node {
 /* The node is the only member whose name is known, and its record says whether it signs second MACs. */
 static bool is_bound_sender(void *context, struct rp_view node_id)
 {
-    return rp_view_equal(node_id, ((const struct served_node *)context)->node_id);
+    return node_id.length_bytes > 0 &&
+           rp_view_equal(node_id, ((const struct served_node *)context)->node_id);
 }
 
 static bool remember_nonce(void *context, struct rp_view node_id, struct rp_view nonce,

@@ -6,6 +6,7 @@
 ---@field members string[] the numeric address of the node, and then --voters
 ---@field has_no_vote boolean --voters none
 ---@field listen? string
+---@field node_id? string
 ---@field file { path: string?, sha256: string?, size_bytes: integer? }
 ---@field [string] any the options of one command
 
@@ -56,6 +57,7 @@
 ---@field encode fun(message: peer.Message, release: string?): string? nil if it is too long, or the release lacks it
 ---@field encode_batch fun(files: peer.Probe[], origin: string, unix_s: integer): string deletes the withdrawn files
 ---@field decode fun(frame: string, release: string?, nonce: string?, unix_s: integer?): peer.Message?
+---@field is_ordinary fun(frame: string): boolean whether every server must accept its JSON (wire.md 4)
 ---@field encode_probe fun(step: integer, unix_s: integer): string, string returns the frame and its nonce
 ---@field judge_probe fun(step: integer, answer: peer.Message?, is_closed: boolean): string see protocol/wire/probe.h
 ---

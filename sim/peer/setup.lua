@@ -35,8 +35,8 @@ end
 local function diagnose(node)
   local options, heartbeat = native.options, node:greet()
   local code
-  if not heartbeat.frame_bytes or options.file.path then
-    -- A member that ignores heartbeats may still serve files. A second MAC would need its id.
+  if heartbeat.type ~= "HeartbeatAck" or options.file.path then
+    -- Heartbeats are optional (wire.md 2.1). A second MAC would need the node's id.
     local answer = node:ask({ "fetch", "sign without the second MAC" })
     if not answer.frame_bytes and not heartbeat.frame_bytes then return "mute" end
     code = client.refusal(answer)
@@ -46,10 +46,15 @@ local function diagnose(node)
     native.warn(("%s answers like a node of release %s, not %s; you probably need --release %s")
       :format(options.peer, other, native.release, other))
   end
-  if heartbeat.type == "closed" and code == "auth" then
+  if client.is_rejection(heartbeat) and code == "auth" then
     if other then return "invalid" end
     native.warn(options.peer .. " refuses every signed request: check the secret, --cluster, "
       .. "--release and the clocks of both hosts")
+    return "invalid"
+  elseif options.node_id and heartbeat.type == "HeartbeatAck"
+    and heartbeat.node_id ~= options.node_id then
+    native.warn(("--node-id %s: the node's id is %s")
+      :format(options.node_id, client.printable(heartbeat.node_id)))
     return "invalid"
   elseif options.file.path and (code == "manifest" or code == "not_found") then
     native.warn(("--file %s: the node has no such file; give the first column that `replisim "

@@ -132,6 +132,7 @@ static json_t *command_line(const char *last[][2], size_t last_count)
         {"--cluster", cli_peer.cluster},
         {"--release",
          cli_peer.release == RP_RELEASE_CURRENT ? NULL : rp_release_name(cli_peer.release)},
+        {"--node-id", cli_peer.node_id},
         {"--listen", cli_peer.listen},
         {"--voters", cli_peer.voters},
         {"--file", cli_peer.file},

@@ -246,6 +246,9 @@ json_t *cli_peer_call(const char *module, const char *function, json_t *options,
                   json_string_nocheck(cli_peer.listen), "file", "path",
                   json_string_nocheck(cli_peer.file), "sha256", cli_peer.sha256, "size_bytes",
                   cli_peer.size != NULL ? sim_json_count(opened.size_bytes) : NULL));
+    if (cli_peer.node_id != NULL) {
+        json_object_set_new(options, "node_id", json_string_nocheck(cli_peer.node_id));
+    }
     json_t *result = peer_run(&spec, module, function, options, &error);
     json_decref(options);
     if (result == NULL) {

@@ -7,7 +7,7 @@
 
 struct cli_peer_options {
     const char *address; /* as the user gave it; the command sets it */
-    const char *secret_file, *listen, *voters;
+    const char *secret_file, *listen, *voters, *node_id;
     struct live_settings settings;
     struct real_tls_files tls_files; /* NULL for a file that was not given */
     bool is_own, is_tls;
@@ -29,6 +29,9 @@ bool cli_peer_take_size(const char *value);
     {"--release", "NAME", .release = &cli_peer.release, \
      .help = "the release that the node runs (`replisim list releases`), which must not be a " \
              "preview; default: current"}, \
+    {"--node-id", "ID", .text = &cli_peer.node_id, \
+     .help = "the id of a node that does not answer heartbeats; without it, its fetches get no " \
+             "valid second MAC"}, \
     {"--listen", "HOST:PORT", .text = &cli_peer.listen, \
      .help = "joins the cluster with this address, and tests how the node fetches; port 0 " \
              "selects a free port"}, \
