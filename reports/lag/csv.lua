@@ -52,6 +52,12 @@ local function add_scenario(lines, report, scenario)
   for _, kind in ipairs(clients.PROBLEMS) do
     add("", kind.key .. ".max", scenario[kind.key] and scenario[kind.key].max)
   end
+  for _, key in ipairs(scenario.load and { "growing_runs", "files_per_s", "bytes_per_s" } or {}) do
+    add("", "load." .. key, scenario.load[key])
+  end
+  if scenario.recovery and scenario.recovery.unfinished_runs == 0 then
+    add("", "recovery", table.unpack(scenario.recovery.seconds))
+  end
   if scenario.visible then add_visible(add, report, scenario) end
   for _, node in ipairs(scenario.nodes) do
     add(node.node, "lag.max", node.max)

@@ -181,7 +181,7 @@ end
 ---@param load lag.Load|lag.Capacity
 ---@return number
 function document.weight(load)
-  return load.bytes_per_s + load.files_per_s
+  return load.bytes_per_s + (load.files_per_s or 0)
 end
 
 return document

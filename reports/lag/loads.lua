@@ -9,7 +9,7 @@ local loads = {}
 ---@class lag.Load The load of a group. Numbers are medians over its runs.
 ---@field backlog "sustained"|"full"|"unclear"|"overloaded"|"unknown" "full" is steady, but without any room
 ---@field window string
----@field runs integer the runs whose load was long enough to judge
+---@field runs integer the runs that could be judged
 ---@field growing_runs integer
 ---@field files_per_s number
 ---@field bytes_per_s number
@@ -17,6 +17,8 @@ local loads = {}
 ---@field limit load.Resource? the resource that was full in most overloaded runs
 ---@field busiest load.Resource?
 ---@field hardware load.Resource?
+---@field next load.Resource? the busiest disk if `hardware` is a link, or the reverse
+---@field wasted number
 
 ---@class lag.Recovery
 ---@field seconds lag.Estimate of the runs that recovered under load
@@ -31,17 +33,19 @@ local CARRIED_MIN = 0.5
 local WINDOWS = [[
   SELECT run, json_extract(value, '$.window'), json_extract(value, '$.backlog'),
     json_extract(value, '$.files'), json_extract(value, '$.files_per_s'),
-    json_extract(value, '$.bytes_per_s'), json_extract(value, '$.carried')
+    json_extract(value, '$.bytes_per_s'), json_extract(value, '$.carried'),
+    json_extract(value, '$.wasted')
   FROM document, json_each(result, '$.load')
   WHERE instr(result, '"files_per_s"') AND type = 'object' ORDER BY run, key]]
-local MEMBERS =
-  { ["$.limit"] = "limit", ["$.hardware"] = "hardware", ["$.resources[0]"] = "busiest" }
+local MEMBERS = { ["$.limit"] = "limit", ["$.hardware"] = "hardware", ["$.next"] = "next",
+  ["$.resources[0]"] = "busiest" }
 local RESOURCES = [[
   SELECT run, json_extract(value, '$.window'), member, json_extract(value, member || '.kind'),
     json_extract(value, member || '.name'), json_extract(value, member || '.size'),
     json_extract(value, member || '.busy')
   FROM document CROSS JOIN json_each(result, '$.load') CROSS JOIN
-    (SELECT '$.limit' AS member UNION ALL SELECT '$.hardware' UNION ALL SELECT '$.resources[0]')
+    (SELECT '$.limit' AS member UNION ALL SELECT '$.hardware' UNION ALL SELECT '$.next'
+      UNION ALL SELECT '$.resources[0]')
   WHERE instr(result, '"carried"') AND type = 'object']]
 local RECOVERIES = [[
   SELECT run, json_extract(result, '$.recovery.seconds'),
@@ -57,12 +61,13 @@ end
 --- Returns the windows of each run, by id.
 local function read_windows(runs)
   local windows = {}
-  for id, name, backlog, files, files_per_s, bytes_per_s, carried in
-    native.rows("ittnnnn", WINDOWS) do
+  for id, name, backlog, files, files_per_s, bytes_per_s, carried, wasted in
+    native.rows("ittnnnnn", WINDOWS) do
     if runs[id] then
       windows[id] = windows[id] or {}
       windows[id][name] = { window = name, backlog = backlog, files = files,
-        files_per_s = files_per_s, bytes_per_s = bytes_per_s, carried = carried or 1 }
+        files_per_s = files_per_s, bytes_per_s = bytes_per_s, carried = carried or 1,
+        wasted = wasted or 0 }
       table.insert(windows[id], windows[id][name])
     end
   end
@@ -105,7 +110,8 @@ local function judge(summary, run_count)
   if summary.growing_runs > 0 then
     return 2 * summary.growing_runs > summary.runs and "overloaded" or "unclear"
   end
-  if summary.runs < run_count then return "unknown" end
+  -- Irregular arrivals can make a single run look unsettled.
+  if 2 * summary.runs <= run_count then return "unknown" end
   return summary.busiest and load.is_full(summary.busiest) and "full" or "sustained"
 end
 
@@ -115,21 +121,26 @@ end
 function loads.summarize(runs)
   local windows = list.map(runs, function(run) return run.load end)
   if #windows == 0 then return nil end
-  local judged = list.map(windows, function(each) return each.backlog ~= "unknown" and each end)
+  local judged = list.filter(windows,
+    function(each) return each.backlog == "steady" or each.backlog == "growing" end)
   local growing = list.map(windows, function(each) return each.backlog == "growing" and each end)
   local summary = {
     window = windows[1].window, runs = #judged, growing_runs = #growing,
     limit = usual_resource(growing, "limit"),
     files_per_s = median(windows, "files_per_s"), bytes_per_s = median(windows, "bytes_per_s"),
-    busiest = usual_resource(judged, "busiest"), hardware = usual_resource(judged, "hardware"),
+    busiest = usual_resource(windows, "busiest"), hardware = usual_resource(judged, "hardware"),
+    next = usual_resource(judged, "next"), wasted = median(windows, "wasted"),
   }
   summary.backlog = judge(summary, #runs)
   if summary.backlog == "overloaded" then
     local carried = median(growing, "carried")
     local is_steady = summary.limit and (carried >= CARRIED_MIN or summary.limit.kind ~= "disk")
     summary.capacity = is_steady and carried > 0 and carried or nil
-  elseif summary.busiest and summary.busiest.busy > 0 then
-    summary.capacity = 1 / summary.busiest.busy
+  elseif summary.backlog ~= "unknown" then
+    summary.capacity = statistics.median(list.map(judged, function(each)
+      return each.busiest and each.busiest.busy > 0 and each.carried / each.busiest.busy
+    end))[1]
+    summary.capacity = summary.capacity > 0 and summary.capacity or nil
   end
   return summary
 end

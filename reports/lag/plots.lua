@@ -47,14 +47,15 @@ local function clip(factor)
 end
 
 --- Plots how each metric changed, as a ratio of new to old. Absolute differences are skipped: they need another axis.
+--- With too few seeds, a change has no interval.
 local function add_change_plot(script, report)
   local drawn, widest = {}, 1.25
   local changes = document.changes(report, { "slower", "faster", "same", "cannot tell" })
   for _, change in ipairs(changes) do
     local value, low, high = table.unpack(change.change)
-    if change.gate.factor > 0 and value and low and #drawn < CHANGES_MAX then
+    if change.gate.factor > 0 and value and #drawn < CHANGES_MAX then
       drawn[#drawn + 1] = change
-      widest = math.max(widest, clip(high), 1 / clip(low))
+      widest = math.max(widest, clip(high or value), 1 / clip(low or value))
     end
   end
   if #drawn == 0 then return end
@@ -63,8 +64,8 @@ local function add_change_plot(script, report)
   script:line("$changes << EOD")
   for row, change in ipairs(drawn) do
     local value, low, high = table.unpack(change.change)
-    script:line("%d %.6g %.6g %.6g %d", row - 1, clip(value), clip(low), clip(high),
-      tonumber(palette.light[COLOURS[change.outcome]]:sub(2), 16))
+    script:line("%d %.6g %.6g %.6g %d", row - 1, clip(value), clip(low or value),
+      clip(high or value), tonumber(palette.light[COLOURS[change.outcome]]:sub(2), 16))
   end
   script:line("EOD\n$limits << EOD")
   for row, change in ipairs(drawn) do

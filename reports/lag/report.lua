@@ -80,7 +80,7 @@ local PUBLIC = {
   recovery = "seconds runs unfinished_runs unfinished_s",
   ["studies[]"] = "scenario params keys capacities choices",
   ["capacities[]"] = "with sustained exceeded unjudged files_per_s bytes_per_s estimate limit",
-  ["choices[]"] = "key with figure verdict value is_overloaded excluded others",
+  ["choices[]"] = "key with figure verdict value overloaded excluded others",
   ["others[]"] = "value outcome factor seeds_needed",
   visible = "seeds samples missing p50 p90 p99 max stages worst",
   no_reader = OUTAGE, no_writer = OUTAGE, incomplete = OUTAGE, unregistered = OUTAGE,

@@ -17,12 +17,14 @@ local varied = {}
 ---@field sustained string? the highest value up to which all are sustained
 ---@field exceeded string? the next value, which is not
 ---@field exceeded_as string? the `backlog` of that value
----@field unjudged string[] values whose load was too short
----@field files_per_s number? the estimate of the highest load
----@field bytes_per_s number?
+---@field unjudged string[] values whose load was too short, or unsettled
+---@field bytes_per_s number? the estimate of the highest load
+---@field files_per_s number? the same, unless the key changes the size of the files
 ---@field estimate string? that load as a value of the key, if the key is proportional to the load
 ---@field limit load.Resource? the resource that was full, or without `exceeded` the busiest one
 ---@field hardware load.Resource?
+---@field next load.Resource? one that is nearly as busy as the limit
+---@field wasted number
 
 ---@class lag.Choice The conclusion from the points along another key.
 ---@field key string
@@ -30,7 +32,7 @@ local varied = {}
 ---@field figure string the metric
 ---@field verdict "best"|"same"|"cannot tell"
 ---@field value string the value with the lowest metric
----@field is_overloaded boolean even that value is
+---@field overloaded string[] the values with which the cluster is overloaded
 ---@field excluded string[] values that are ignored, because only they had failed runs or lost files
 ---@field others { value: string, outcome: string, factor: number?, seeds_needed: integer }[] compared with `value`
 
@@ -42,6 +44,8 @@ local varied = {}
 ---@field points lag.Point[]
 ---@field capacities lag.Capacity[]
 ---@field choices lag.Choice[]
+
+local NEAR_SHARE = 0.8 -- A resource that is this busy, relative to the limit, is named too.
 
 ---- The load
 
@@ -84,8 +88,9 @@ local function find_load_key(points, key_count)
   end
 end
 
---- Returns the weight of the highest load. The use of a link or a disk is proportional to the load, so the last
---- sustained point predicts it. That of workers is not, so the throughput under overload is the better guide.
+--- Returns the weight of the highest load, and whether it follows from the last sustained point. That point predicts it
+--- if the limit is a link or a disk, whose use is proportional to the load. For workers, the throughput under overload
+--- is the better guide.
 local function estimate_weight(below, above)
   local function predict(load)
     return load and load.capacity and document.weight(load) * load.capacity
@@ -100,17 +105,27 @@ local function estimate_weight(below, above)
   if not weight or above and above.backlog ~= "overloaded" and weight > 1.1 * high then
     return nil
   end
-  return math.max(low, math.min(weight, high))
+  return math.max(low, math.min(weight, high)), weight == from_below
 end
 
 local function add_estimate(capacity, series, key, below, above)
-  local weight = estimate_weight(below and below.scenario.load, above and above.scenario.load)
+  local weight, is_from_below =
+    estimate_weight(below and below.scenario.load, above and above.scenario.load)
   if not weight then return end
+  -- Under overload several resources fill up. The one that does so first is busiest at the last sustained point.
+  local hardware, next = load_of(below or above, "hardware"), load_of(below or above, "next")
+  if is_from_below and hardware and hardware.busy >= below.scenario.load.busiest.busy then
+    capacity.limit = capacity.limit and hardware
+    capacity.next = next and next.busy >= NEAR_SHARE * hardware.busy and next or nil
+  end
   local nearest, first, last = below or above, series[1], series[#series]
   local load = nearest.scenario.load
   local factor = weight / document.weight(load)
-  local is_by_count = load_of(last, "files_per_s") ~= load_of(first, "files_per_s")
-  capacity.files_per_s = load.files_per_s * (is_by_count and factor or 1)
+  local function file_bytes(point)
+    return load_of(point, "bytes_per_s") / load_of(point, "files_per_s")
+  end
+  local is_by_count = math.abs(file_bytes(last) - file_bytes(first)) <= 0.2 * file_bytes(first)
+  capacity.files_per_s = is_by_count and load.files_per_s * factor or nil
   capacity.bytes_per_s = load.bytes_per_s * factor
   local power = load.bytes_per_s > 0 and elasticity(first, last, key, "bytes_per_s")
   if power and math.abs(math.abs(power) - 1) < 0.1 then
@@ -139,9 +154,11 @@ local function find_capacity(points, key)
     unjudged = list.map(points, function(point)
       return (load_of(point, "backlog") or "unknown") == "unknown" and point.values[key]
     end),
-    limit = load.limit or load.growing_runs == 0 and load.busiest or nil, hardware = load.hardware,
+    limit = load.limit or load.growing_runs == 0 and load.busiest or nil,
+    hardware = load.hardware, wasted = load.wasted,
   }
-  add_estimate(capacity, series, key, below, above)
+  -- What left the lower loads unsettled also distorts the throughput of the overloaded ones.
+  if below or not capacity.unjudged[1] then add_estimate(capacity, series, key, below, above) end
   return capacity
 end
 
@@ -178,7 +195,10 @@ local function find_best(all, key, name)
     compare.with_best(best.group, list.map(others, function(point) return point.group end), figure)
   local choice = {
     key = name, with = best.values[3 - key], figure = figure, value = best.values[key],
-    verdict = "best", is_overloaded = load_of(best, "backlog") == "overloaded", others = {},
+    verdict = "best", others = {},
+    overloaded = list.map(all, function(point)
+      return load_of(point, "backlog") == "overloaded" and point.values[key]
+    end),
     excluded = list.map(all, function(point)
       return #points < #all and not is_sound(point) and point.values[key]
     end),
@@ -187,6 +207,11 @@ local function find_best(all, key, name)
     -- The pooled percentile and the single runs may disagree.
     local outcome = (change.outcome == "faster" or change.is_split) and "cannot tell"
       or change.outcome
+    -- Overload in every run against none needs no statistics.
+    if load_of(best, "backlog") == "sustained"
+      and load_of(others[index], "growing_runs") == others[index].scenario.seeds then
+      outcome = "slower"
+    end
     choice.others[index] = { value = others[index].values[key], outcome = outcome,
       factor = values[at] > 0 and values[index < at and index or index + 1] / values[at] or nil,
       seeds_needed = change.seeds_needed }

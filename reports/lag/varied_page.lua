@@ -122,7 +122,7 @@ local function draw_study(script, study, index)
   local key = study.load_key or 1
   local tics, place = place_values(study, key)
   local capacity = #study.keys == 1 and study.capacities[1]
-  local limit_at = place and capacity and capacity.files_per_s and capacity.sustained
+  local limit_at = place and capacity and capacity.bytes_per_s and capacity.sustained
     and capacity.exceeded and place(document.weight(capacity))
   for _, measure in ipairs(MEASURES) do
     local curves = curves_of(study, key, tics, measure)

@@ -12,10 +12,6 @@ local varied_words = {}
 
 local function setting(key, value, quote) return quote(key .. "=" .. value) end
 
-local function advice(limit, hardware, quote)
-  return limit and load.advice(limit, hardware, quote)
-end
-
 --- Returns a paragraph for the overloaded scenarios that belong to no study, or nil if there are none.
 ---@param report lag.Report
 ---@param scenarios lag.Scenario[]
@@ -35,14 +31,15 @@ function varied_words.overload(report, scenarios, quote)
     words.counted(found[1].seeds, "run")) }
   parts[2] = first.limit and ("The limit is %s."):format(load.resource(first.limit, quote))
     or "No resource was full, so look for faults or retries."
-  parts[3] = advice(first.limit, first.hardware, quote)
+  parts[3] = load.advice(first, quote)
   if #found > 1 then
     parts[#parts + 1] = ("It also grew in %s."):format(words.counted(#found - 1, "other scenario"))
   end
   return table.concat(parts, " ")
 end
 
-local TOO_SHORT = "a load needs 20 files and 20 s."
+local TOO_SHORT = "that needs 20 files and 20 s of load, without a node that is down or \z
+  catching up at its end."
 local EXCEEDED = { overloaded = "overloads it", unclear = "overloads it in some runs",
   full = "leaves no room" }
 
@@ -68,13 +65,16 @@ local function describe_capacity(study, capacity, quote)
   local key, parts = study.keys[study.load_key], {}
   parts[1] = describe_bounds(key, capacity, quote) .. "."
   local rate = capacity.files_per_s and load.rate(capacity.files_per_s, capacity.bytes_per_s)
+    or capacity.bytes_per_s and format.bytes(capacity.bytes_per_s) .. "/s"
   local resource = capacity.limit and load.resource(capacity.limit, quote)
   if not capacity.exceeded then
     parts[2] = resource and rate and ("The busiest resource is %s, at %s, which would be full at \z
       about %s."):format(resource, load.percent(capacity.limit.busy), rate)
   elseif resource then
     parts[2] = ("The limit is %s%s."):format(resource, rate and ", at about " .. rate or "")
-    parts[3] = advice(capacity.limit, capacity.hardware, quote)
+    parts[3] = load.advice(capacity, quote)
+    parts[#parts + 1] = capacity.next
+      and ("The next limit is close: %s."):format(load.resource(capacity.next, quote))
   else
     parts[2] = "No resource was full, so look for faults or retries."
   end
@@ -123,8 +123,8 @@ local function describe_choice(choice, quote)
     :format(quote(choice.value), metric, table.concat(slower, ", and "))
   parts[#parts + 1] = choice.excluded[1] and ("Runs failed or lost files with %s.")
     :format(list_values(choice.excluded, quote))
-  parts[#parts + 1] =
-    choice.is_overloaded and "The cluster is overloaded even with that value." or nil
+  parts[#parts + 1] = choice.overloaded[1] and ("The cluster is overloaded with %s.")
+    :format(setting(choice.key, table.concat(choice.overloaded, ","), quote))
   return parts
 end
 

@@ -12,13 +12,14 @@ local load = {}
 ---@class load.Window A member of `load` (docs/fields.md).
 ---@field window string
 ---@field files number
----@field backlog "steady"|"growing"|"unknown"
+---@field backlog "steady"|"growing"|"unsettled"|"unknown"
 ---@field files_per_s number?
 ---@field bytes_per_s number?
 ---@field carried number?
 ---@field node string?
 ---@field limit load.Resource?
 ---@field hardware load.Resource?
+---@field wasted number?
 ---@field resources load.Resource[]
 
 ---@class load.Recovery
@@ -104,21 +105,21 @@ function load.rate(files_per_s, bytes_per_s)
   return ("%s files/min (%s/s)"):format(digits(60 * files_per_s), format.bytes(bytes_per_s))
 end
 
---- Returns what would raise a limit. More workers are advised only as far as the hardware has room for their work.
----@param limit load.Resource
----@param hardware load.Resource? the busiest link or disk
+--- Returns what would raise a limit, or nil if nothing follows from the measurements.
+---@param found { limit: load.Resource?, hardware: load.Resource?, wasted: number? }
 ---@param quote? fun(text: string): string
 ---@return string?
-function load.advice(limit, hardware, quote)
-  if limit.kind ~= "workers" then return (KINDS[limit.kind] or {}).advice end
-  if not hardware or hardware.busy <= 0 then return "Raise replication_pull_workers." end
-  if hardware.busy > 0.8 then
-    return ("More workers would add at most %s, because %s is %s busy."):format(
-      load.percent(1 / hardware.busy - 1), load.resource(hardware, quote),
-      load.percent(hardware.busy))
+function load.advice(found, quote)
+  local limit, hardware = found.limit, found.hardware
+  if not limit then return nil end
+  if (found.wasted or 0) >= 0.1 then
+    return ("%s of the received bytes were discarded. If fetches time out, use fewer workers or \z
+      raise replication_fetch_timeout_ms."):format(load.percent(found.wasted))
   end
-  return ("Raise replication_pull_workers. The next limit is %s, at %s times this throughput.")
-    :format(load.resource(hardware, quote), digits(1 / hardware.busy))
+  if limit.kind ~= "workers" then return (KINDS[limit.kind] or {}).advice end
+  return "Raise replication_pull_workers." .. (hardware and hardware.busy >= 0.01
+    and (" That helps only until %s is full, which is %s busy.")
+      :format(load.resource(hardware, quote), load.percent(hardware.busy)) or "")
 end
 
 --- Names the limit behind a growing backlog.
@@ -137,10 +138,13 @@ local function describe_window(window, lines)
     lines[#lines + 1] = text and { label = label, text = text, is_bad = is_bad }
   end
   if window.backlog == "growing" then
-    add("overloaded", ("the backlog was still growing when the load ended%s; the cluster carried \z
-      %s of %s"):format(subject, load.percent(window.carried or 0), rate), true)
+    add(window.limit and "overloaded" or "behind", ("the backlog was still growing when the load \z
+      ended%s; the cluster carried %s of %s")
+      :format(subject, load.percent(window.carried or 0), rate), true)
     add("limit", load.limit(window))
-    add("advice", window.limit and load.advice(window.limit, window.hardware))
+    add("advice", load.advice(window))
+  elseif window.backlog == "unsettled" then
+    add("load", ("%s%s; not judged, because a node was down or catching up"):format(rate, subject))
   elseif window.resources[1] then
     add("load", ("%s%s, %s; the busiest resource was %s, at %s"):format(rate, subject,
       load.is_full(window.resources[1]) and "without any room" or "sustained",
@@ -183,7 +187,7 @@ function load.lines(windows, recovery)
   if window and window.backlog ~= "unknown" then
     describe_window(window, lines)
     -- An overloaded cluster has no normal backlog to return to.
-    lines[#lines + 1] = window.backlog == "steady" and recovery
+    lines[#lines + 1] = window.backlog ~= "growing" and recovery
       and { label = "recovery", text = describe_recovery(recovery) } or nil
   end
   return lines

@@ -24,7 +24,7 @@ local function put_header(page, run, result)
   local is_overloaded = result.verdict == "pass" and lines[1] and lines[1].is_bad
   if is_overloaded and held then held = "The cluster did not keep up with its load. " .. held end
   page:header({
-    verdict = is_overloaded and "overloaded" or result.verdict or "error",
+    verdict = is_overloaded and lines[1].label or result.verdict or "error",
     title = result.scenario or "(no name)",
     reason = result.reason or result.verdict == "pass" and held or nil, remarks = run.remarks,
   }, {

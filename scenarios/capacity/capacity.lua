@@ -4,8 +4,8 @@
 --   replisim report capacity.db --out capacity
 --
 -- The primary writer flushes files of `file_size` at `rate`, however far the cluster is behind. The load lasts for
--- `duration`, and for at least 25 s and 120 files. `link` is the bandwidth of each node, and `zone_link` that of each zone to the
--- others. Nodes take turns among the zones, beginning with the writers.
+-- `duration`, and for at least 25 s and 120 files, or 600 with Poisson arrivals. `link` is the bandwidth of each node,
+-- and `zone_link` that of each zone to the others. Nodes take turns among the zones, beginning with the writers.
 --
 -- With `refill`, every node holds that much data at the start. After the window "steady" the last reader loses its
 -- volume, and the load goes on until the cluster has recovered, or for `patience`.
@@ -141,7 +141,7 @@ return {
     local params = c.params
     local duration_s = math.max(parse("duration", params.duration, "duration"), DURATION_MIN_S)
     local count = math.max(math.ceil(duration_s * parse("frequency", params.rate, "rate")),
-      FILE_COUNT_MIN)
+      FILE_COUNT_MIN * (params.arrivals == "poisson" and 5 or 1))
     connect_zones(c)
     c:window("steady")
     offer_files(c, count)

@@ -44,6 +44,8 @@ struct sim_flushed {
     size_t source_count;
 };
 RP_MUST_USE int sim_truth_flushed(struct sim_truth *truth, const struct sim_flushed *flushed);
+/* Records that a node has reported the failure of a flush to its client. */
+void sim_truth_flush_failed(struct sim_truth *truth, struct rp_view path, struct rp_view sha256);
 /* Records a file that the scenario has put on a disk. It counts as a flush once a node queues its registration. */
 void sim_truth_put(struct sim_truth *truth, struct rp_view path, sim_body_key key,
                    uint64_t length_bytes);

@@ -122,6 +122,15 @@ int sim_truth_flushed(struct sim_truth *truth, const struct sim_flushed *flushed
     return 0;
 }
 
+void sim_truth_flush_failed(struct sim_truth *truth, struct rp_view path, struct rp_view sha256)
+{
+    struct sim_version *version = truth_version_find(truth, path, sha256);
+    if (version != NULL && version->is_offered && !version->was_registered) {
+        version->is_offered = false;
+        sim_usage_flush_failed(truth->world->run->usage);
+    }
+}
+
 static struct put_file *latest_put(const struct sim_truth *truth, struct rp_view path)
 {
     return sim_dense_get(&truth->puts, sim_paths_get(truth->paths, path)->number);

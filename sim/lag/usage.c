@@ -27,6 +27,8 @@ struct sim_usage *sim_usage_new(const struct rp_alloc *alloc, struct sim_meters 
     usage->backlog_bytes = add_amount(usage, rp_view_text("backlog"));
     usage->backlog_copies = add_amount(usage, rp_view_text("backlog_copies"));
     usage->uncommitted = add_amount(usage, rp_view_text("uncommitted"));
+    usage->offered = add_amount(usage, rp_view_text("offered"));
+    usage->running = add_amount(usage, rp_view_text("running"));
     return usage;
 }
 
@@ -223,6 +225,7 @@ static void offer_file(struct sim_usage *usage)
         window->last_ns = now_ns(usage);
         window->file_count += 1;
     }
+    sim_meter_count(usage->offered, 1);
     usage->backlog.uncommitted_count += 1;
     backlog_changed(usage);
 }
@@ -261,6 +264,12 @@ bool sim_usage_flush_begins(struct sim_usage *usage, uint64_t size_bytes)
     return true;
 }
 
+void sim_usage_flush_failed(struct sim_usage *usage)
+{
+    RP_ASSERT(usage->backlog.uncommitted_count > usage->due_count);
+    usage->due_count += 1;
+}
+
 void sim_usage_committed(struct sim_usage *usage)
 {
     RP_ASSERT(usage->backlog.uncommitted_count > usage->due_count);
@@ -295,6 +304,7 @@ void sim_usage_life_begins(struct sim_usage *usage, uint64_t number, struct sim_
     }
     RP_ASSERT(!node->is_up);
     node->is_up = true;
+    sim_meter_set(usage->running, usage->running->level + 1);
     node->started_ns = now_ns(usage);
     node->process = process;
     node->workers->size = process.worker_count;
@@ -311,6 +321,7 @@ void sim_usage_life_ends(struct sim_usage *usage, uint64_t number)
         return;
     }
     node->is_up = false;
+    sim_meter_set(usage->running, usage->running->level - 1);
     node->stopped_ns = now_ns(usage);
     node->pulls.count = node->registration_count = 0;
     tasks_changed(node);

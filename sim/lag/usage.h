@@ -41,6 +41,8 @@ void sim_usage_file_due(struct sim_usage *usage);
 void sim_usage_files_withdrawn(struct sim_usage *usage, uint64_t count);
 /* Records that a flush begins. If this returns true, call sim_usage_committed at the file's first commit. */
 bool sim_usage_flush_begins(struct sim_usage *usage, uint64_t size_bytes);
+/* Records that such a flush has failed instead. Its file is due again. */
+void sim_usage_flush_failed(struct sim_usage *usage);
 void sim_usage_committed(struct sim_usage *usage);
 
 /* ---- Copies (copies.h). A refill is a copy of an older file, on a node that is new or has lost it. */

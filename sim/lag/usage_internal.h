@@ -56,6 +56,7 @@ struct sim_usage {
     size_t sample_count;
     SIM_ARRAY(struct usage_window) windows; /* the first is the whole scenario */
     struct sim_meter *needed, *copied, *backlog_bytes, *backlog_copies, *uncommitted;
+    struct sim_meter *offered, *running; /* files, and the number of nodes that are up */
     struct sim_usage_backlog backlog;
     uint64_t due_count; /* due files whose flush has not begun */
     uint64_t refill_count;

@@ -12,6 +12,7 @@
 #define FILE_COUNT_MIN   20
 #define SAMPLE_COUNT_MIN 8
 
+#define NEVER_IDLE_SHARE          0.99
 #define FULL_SHARE                0.95
 #define LISTED_RESOURCE_COUNT_MAX 5
 #define CSV_RESOURCE_COUNT_MAX    40
@@ -109,16 +110,41 @@ static const struct use *find_use(const struct use *uses, enum sim_meter_kind fi
     return uses->meter != NULL && uses->busy >= busy_min ? uses : NULL;
 }
 
-/* Workers also count as busy while they wait for a full link or disk, so hardware takes precedence. The log batches its
- * writes, so it can always be busy and still have room. It is the limit only if nothing else holds up the commits. */
+/* Workers also count as busy while they wait for a link or disk, so hardware that is never idle takes precedence. The log
+ * batches its writes, so it can always be busy and still have room. It is the limit only if nothing else is. */
 static const struct use *find_limit(const struct use *uses, bool is_at_commit)
 {
-    const struct use *limit = find_use(uses, SIM_METER_LINK_OUT, SIM_METER_HASH, FULL_SHARE);
-    const enum sim_meter_kind kind = is_at_commit ? SIM_METER_REGISTRAR : SIM_METER_WORKERS;
-    limit = limit != NULL ? limit : find_use(uses, kind, kind, FULL_SHARE);
-    return limit != NULL || !is_at_commit
-               ? limit
-               : find_use(uses, SIM_METER_LOG, SIM_METER_LOG, FULL_SHARE);
+    const enum sim_meter_kind workers = is_at_commit ? SIM_METER_REGISTRAR : SIM_METER_WORKERS;
+    const struct use *candidates[] = {
+        find_use(uses, SIM_METER_LINK_OUT, SIM_METER_HASH, NEVER_IDLE_SHARE),
+        find_use(uses, workers, workers, FULL_SHARE),
+        find_use(uses, SIM_METER_LINK_OUT, SIM_METER_HASH, FULL_SHARE),
+        is_at_commit ? find_use(uses, SIM_METER_LOG, SIM_METER_LOG, FULL_SHARE) : NULL,
+    };
+    size_t index = 0;
+    while (candidates[index] == NULL && index + 1 < sizeof candidates / sizeof candidates[0]) {
+        index += 1;
+    }
+    return candidates[index];
+}
+
+/* Adds the busiest resources, the busiest hardware, and that of the other sort: a disk after a link, or the reverse. */
+static void add_resources(const struct use *uses, json_t *object)
+{
+    json_t *resources = json_array();
+    for (const struct use *use = uses; use->meter != NULL; use += 1) {
+        /* A batching log would look like the next limit at any load. */
+        if (use->meter->kind != SIM_METER_LOG &&
+            json_array_size(resources) < LISTED_RESOURCE_COUNT_MAX) {
+            json_array_append_new(resources, use_json(use));
+        }
+    }
+    const struct use *hardware = find_use(uses, SIM_METER_LINK_OUT, SIM_METER_HASH, 0);
+    const struct use *link = find_use(uses, SIM_METER_LINK_OUT, SIM_METER_ZONE_IN, 0);
+    const struct use *disk = find_use(uses, SIM_METER_DISK, SIM_METER_HASH, 0);
+    json_object_update_new(object, json_pack("{so so so}", "hardware", use_json(hardware), "next",
+                                             use_json(hardware == link ? disk : link), "resources",
+                                             resources));
 }
 
 /* ---- Growth ----------------------------------------------------------------------------------- */
@@ -137,15 +163,16 @@ static double rise(const struct sim_usage *usage, const struct sim_meter *meter,
            mean(usage, meter, (struct period){half.from_ns, middle_ns});
 }
 
-/* Returns the growth of the node that falls behind fastest. */
-static struct growth find_slowest_node(const struct sim_usage *usage, struct period half,
-                                       double file_bytes)
+/* Returns the growth of the node that falls behind fastest. With a `sign` of -1, returns by how much the backlog of a
+ * node shrinks fastest. */
+static struct growth find_fastest_change(const struct sim_usage *usage, struct period half,
+                                         double file_bytes, double sign)
 {
     const double quarter_s = lag_seconds(half.to_ns - half.from_ns) / 2;
     struct growth worst = {0};
     size_t cursor = 0;
     for (const struct usage_node *node; (node = sim_dense_next(&usage->nodes, &cursor)) != NULL;) {
-        const double rise_bytes = rise(usage, node->deficit, half);
+        const double rise_bytes = sign * rise(usage, node->deficit, half);
         const double due_bytes = mean(usage, node->due, half) * quarter_s;
         if (due_bytes > 0 && rise_bytes / due_bytes > worst.share) {
             worst = (struct growth){node, rise_bytes / (file_bytes + 1), rise_bytes / due_bytes};
@@ -154,11 +181,30 @@ static struct growth find_slowest_node(const struct sim_usage *usage, struct per
     return worst;
 }
 
-/* Behind a full resource, a small rise is overload. Otherwise it must exceed the noise of irregular arrivals. */
-static bool is_growing(struct growth growth, const struct use *limit)
+/* Behind a full resource, a small change is overload. Otherwise it must exceed the noise of irregular arrivals. */
+static bool is_significant(struct growth growth, const struct use *limit)
 {
     return limit != NULL ? growth.file_count >= 0.5 && growth.share >= 0.01
                          : growth.file_count >= 3 && growth.share >= 0.2;
+}
+
+/* A node that is down takes no copies, and one that catches up takes them from its peers. Either relieves the writer,
+ * so a backlog that does not grow meanwhile proves nothing. */
+static bool is_unsettled(const struct sim_usage *usage, struct period load, struct period half,
+                         double file_bytes)
+{
+    const struct period start = {load.from_ns, load.from_ns + (load.to_ns - load.from_ns) / 16};
+    return mean(usage, usage->running, half) < mean(usage, usage->running, start) - 0.1 ||
+           is_significant(find_fastest_change(usage, half, file_bytes, -1), NULL);
+}
+
+/* Returns the rate of the second half as a multiple of the whole load's. Regular arrivals give exactly 1. */
+static double relative_rate(const struct sim_usage *usage, struct period half, double files_per_s)
+{
+    const double rate = mean(usage, usage->offered, half);
+    return fabs(rate - files_per_s) * lag_seconds(half.to_ns - half.from_ns) > 2
+               ? rate / files_per_s
+               : 1;
 }
 
 static void judge(const struct sim_usage *usage, struct period load, double files_per_s,
@@ -168,33 +214,25 @@ static void judge(const struct sim_usage *usage, struct period load, double file
     const double rise_files = rise(usage, usage->uncommitted, half);
     const struct growth commits = {
         NULL, rise_files, rise_files / (files_per_s * lag_seconds(half.to_ns - half.from_ns) / 2)};
-    const struct growth copies = find_slowest_node(usage, half, file_bytes);
+    const struct growth copies = find_fastest_change(usage, half, file_bytes, 1);
     struct use *uses = list_uses(usage, half);
-    const bool is_at_commit = is_growing(commits, find_limit(uses, true));
-    const bool is_at_copy = is_growing(copies, find_limit(uses, false));
-    const bool is_overloaded = is_at_commit || is_at_copy;
+    const bool is_at_commit = is_significant(commits, find_limit(uses, true));
+    const bool is_at_copy = is_significant(copies, find_limit(uses, false));
     const double carried = (is_at_commit ? fmax(1 - commits.share, 0) : 1) *
                            (is_at_copy ? fmax(1 - copies.share, 0) : 1);
     const struct use *limit = is_at_copy ? find_limit(uses, false) : NULL;
     limit = limit == NULL && is_at_commit ? find_limit(uses, true) : limit;
-    json_t *resources = json_array();
-    for (const struct use *use = uses; use->meter != NULL; use += 1) {
-        /* A batching log would look like the next limit at any load. */
-        if (use->meter->kind != SIM_METER_LOG &&
-            json_array_size(resources) < LISTED_RESOURCE_COUNT_MAX) {
-            json_array_append_new(resources, use_json(use));
-        }
-    }
+    const char *backlog = is_at_commit || is_at_copy                    ? "growing"
+                          : is_unsettled(usage, load, half, file_bytes) ? "unsettled"
+                                                                        : "steady";
     const struct sim_json_member members[] = {
-        {"backlog", json_string(is_overloaded ? "growing" : "steady")},
-        {"carried", json_real(carried)},
+        {"backlog", json_string(backlog)},
+        {"carried", json_real(carried * relative_rate(usage, half, files_per_s))},
         {"node", is_at_copy ? lag_view_json(copies.node->due->name) : json_null()},
         {"limit", use_json(limit)},
-        {"hardware", use_json(find_use(uses, SIM_METER_LINK_OUT, SIM_METER_HASH, 0))},
-        {"resources", resources},
         {0},
     };
-    sim_json_set(object, members);
+    add_resources(uses, sim_json_set(object, members));
     free(uses);
 }
 

@@ -1,5 +1,6 @@
 #include <stdlib.h>
 
+#include "sim/base/json_value.h"
 #include "sim/base/memory.h"
 #include "sim/run/run_internal.h"
 
@@ -26,11 +27,27 @@ static struct rp_view *list_pod_labels(const struct sim_run *run)
     return names;
 }
 
+/* Adds to each member of `load` the share of the run's received bytes that were discarded. */
+static void note_waste(const struct sim_result *result)
+{
+    double bytes = 0, wasted_bytes = 0;
+    for (size_t row = 0; row < json_array_size(result->lag.transfers); row += 1) {
+        const json_t *transfer = json_array_get(result->lag.transfers, row);
+        bytes += (double)sim_json_get_count(transfer, "bytes");
+        wasted_bytes += (double)sim_json_get_count(transfer, "wasted_bytes");
+    }
+    for (size_t row = 0; row < json_array_size(result->load); row += 1) {
+        json_object_set_new(json_array_get(result->load, row), "wasted",
+                            json_real(bytes > 0 ? wasted_bytes / bytes : 0));
+    }
+}
+
 void sim_run_note_staleness(struct sim_run *run)
 {
     struct rp_view *names = list_pod_labels(run);
     sim_staleness_report(run->staleness, names, &run->result.lag);
     sim_transfers_report(run->transfers, &run->result.lag);
+    note_waste(&run->result);
     free(names);
 }
 

@@ -144,6 +144,8 @@ static void on_flushed(struct rp_flush_request *request, int error)
     flush->is_busy = false;
     if (error != 0) {
         flush->world->check->flush_refused(flush->pod->checked, error);
+        sim_truth_flush_failed(flush->world->truth, request->path,
+                               rp_view_make(request->sha256, RP_SHA256_HEX));
     }
     if (error == RP_ERR_FULL && flush->is_asking) {
         flush->is_refused = true;

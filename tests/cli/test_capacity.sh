@@ -27,6 +27,10 @@ return { name = "load", closing = "short", params = { case = "", rate = "2/s", f
     if p.case == "stopped" then reader:stop() end
     if p.case == "restart" then c:at("18s", function() reader:restart{ down = "6s" } end) end
     if p.case == "isolated" then c:at("10s", function() c.net:isolate(reader) end) end
+    if p.case == "retried" then
+      c:at("20s", function() c:node("writer-1"):disk{ full = true } end)
+      c:at("22s", function() c:node("writer-1"):disk{} end)
+    end
     if p.case == "ramp" then
       c.net:link("all", reader, { bandwidth = "20Mbit/s" })
       c:window("steady")
@@ -58,10 +62,12 @@ run run load.lua --set case=link --set link=16Mbit/s
 says overloaded "just above the limit"
 run run load.lua --set case=isolated
 says 'limit +no resource was full; look for faults or retries on reader-1' "a partition"
-omits advice "a partition"
-for case in stopped restart; do
+omits 'advice|overloaded' "a partition"
+run run load.lua --set case=restart
+says 'not judged, because a node was down or catching up' "a restart in the second half"
+for case in stopped retried; do
     run run load.lua --set case=$case
-    says 'load +120 files/min .*sustained' "a node that is $case"
+    says 'load +1(19|2[0-9]) files/min .*sustained' "the case $case"
 done
 run run load.lua --set case=link --set rate=100/s
 omits 'overloaded|sustained' "a burst"
@@ -115,10 +121,18 @@ says 'times as high with 1\.' "too few workers"
 # shellcheck disable=SC2086
 run sweep capacity $far --seeds 1..2 --vary replication_pull_workers=1,4 --db few.db -q
 run report few.db
-says '^These runs cannot tell whether replication_pull_workers=4 is better than 1; try 6 seeds' "two seeds"
+says '^replication_pull_workers=4 is best' "overload in every run"
+says 'overloaded with replication_pull_workers=1\.' "overload in every run"
+run sweep load.lua --set case=link --seeds 1..2 --vary link=50Mbit/s,100Mbit/s --db close.db -q
+run report close.db
+says '^These runs cannot tell whether link=100Mbit/s is better than 50Mbit/s; try 6 seeds' "two seeds"
 # shellcheck disable=SC2086
 run run capacity $far --config replication_pull_workers=1
 says 'advice +Raise replication_pull_workers' "too few workers"
+
+run run capacity --set file_size=100MiB --set link=100Mbit/s --set rate=3/min --set release=arc-26.09 \
+    --config replication_fetch_timeout_ms=30000
+says 'advice +[0-9]+ % of the received bytes were discarded' "fetches that time out"
 
 run run capacity --set rate=fast
 expect 2 "rate: 'fast' is not a frequency" "a wrong parameter"

@@ -73,12 +73,14 @@ availability: the outages `no_reader` and `no_writer` as in `service`, also with
 primaries: `{from_s, to_s, node}` for each primary writer; in a gap there was none
 load: for each of `windows`, `{window, files, from_s, to_s, files_per_s, bytes_per_s}` of the files
   that were offered, and the next three rows. null in live runs
-load.backlog: `steady`, `growing` at the end of the load, or `unknown` if that had fewer than 20
-  files or 20 s. With `unknown` the next two rows are absent
-carried, load.node: the share of the load with which the cluster kept up; the node that fell behind
-  fastest, or null if the files waited for their commit
-load.limit, hardware, resources: the full resource behind a growing backlog, or null; the busiest
-  link, disk or hashing; the five busiest resources. Each is `{kind, name, size, busy}`, for the
+load.backlog, wasted: `steady`; `growing` at the end of the load; `unsettled` if a node was down or
+  catching up; or `unknown` if the load had fewer than 20 files or 20 s, and then the next two rows
+  are absent. `wasted` is the share of the run's received bytes that were discarded
+carried, load.node: the throughput in the second half, as a share of the load; the node that fell
+  behind fastest, or null if the files waited for their commit
+load.limit, hardware, next, resources: the full resource behind a growing backlog, or null; the
+  busiest link, disk or hashing; the busiest disk if that is a link, or the reverse;
+  the five busiest resources. Each is `{kind, name, size, busy}`, for the
   second half of the load. `kind` is `link-out` or `link-in` of a node, `link`, `shared-link`,
   `zone-out`, `zone-in`, `disk`, `hash`, `workers`, `registrar` or `log`. `size` is the bytes a
   second of a link, or a number of workers
@@ -211,11 +213,11 @@ scenarios.recovery: `{seconds, runs, unfinished_runs, unfinished_s}`: the median
 studies: with `--vary` or `--by`, for each scenario: `{scenario, params, keys, capacities, choices}`
 capacities: along the key that changes the load, `with` each value of the other: the highest
   `sustained` value, the first `exceeded` one, the `limit`, and an estimate of the highest load as
-  `files_per_s`, `bytes_per_s` and a value of the key (`estimate`). The load of `unjudged` values
-  was too short
+  `files_per_s`, `bytes_per_s` and a value of the key (`estimate`). `unjudged` values had too short
+  a load, or were unsettled
 choices: along any other `key`: the `value` with the lowest `figure`, and the `verdict` on it:
-  `best`, `same` or `cannot tell`. `others` are `{value, outcome, factor, seeds_needed}`, and
-  `excluded` values had failed runs or lost files
+  `best`, `same` or `cannot tell`. `others` are `{value, outcome, factor, seeds_needed}`.
+  `excluded` values had failed runs or lost files, and `overloaded` ones a growing backlog
 limits: `{scenario, figure, at_most, worst, seed, repeat, exceeded}` for each `--at-most`
 ]] },
   { "sweep --json", [[
