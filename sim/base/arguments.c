@@ -3,8 +3,8 @@
 #include <stdlib.h>
 
 #include "protocol/base/panic.h"
-#include "sim/base/builder.h"
 #include "sim/base/json_value.h"
+#include "sim/base/memory.h"
 
 #define PROGRAM "replisim "
 
@@ -15,21 +15,29 @@ static const char *required_string_member(const json_t *object, const char *key)
     return text;
 }
 
-/* Appends `prefix` and the quoted word to the member `text`. Quotes split "##[" and precede "::", because the
- * escapes that keep these out of a CI log would change the word. */
-static void append_shell_quoted_word(json_t *arguments, const char *prefix, const char *word)
+/* Quotes split "##[" and precede "::", because the escapes that keep these out of a CI log would change the word. */
+void sim_shell_quote(struct sim_builder *text, struct rp_view word)
 {
     static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
                                 "_-+=./:,@%";
-    const bool is_plain = word[0] != '\0' && word[0] != ':' && word[strspn(word, plain)] == '\0';
+    char *copy = sim_copy_view(word);
+    const bool is_plain = copy[0] != '\0' && copy[0] != ':' && copy[strspn(copy, plain)] == '\0';
     const char *quote = is_plain ? "" : "'";
-    struct sim_builder text = {0};
-    sim_builder_format(&text, "%s%s%s", required_string_member(arguments, "text"), prefix, quote);
-    for (; *word != '\0'; word++) {
-        sim_builder_append(&text, *word == '\'' ? rp_view_text("'\\''") : rp_view_make(word, 1));
-        sim_builder_text(&text, strncmp(word, "##[", 3) == 0 ? "''" : "");
+    sim_builder_text(text, quote);
+    for (const char *at = copy; *at != '\0'; at++) {
+        sim_builder_append(text, *at == '\'' ? rp_view_text("'\\''") : rp_view_make(at, 1));
+        sim_builder_text(text, strncmp(at, "##[", 3) == 0 ? "''" : "");
     }
-    sim_builder_text(&text, quote);
+    sim_builder_text(text, quote);
+    free(copy);
+}
+
+/* Appends `prefix` and the quoted word to the member `text`. */
+static void append_shell_quoted_word(json_t *arguments, const char *prefix, const char *word)
+{
+    struct sim_builder text = {0};
+    sim_builder_format(&text, "%s%s", required_string_member(arguments, "text"), prefix);
+    sim_shell_quote(&text, rp_view_text(word));
     json_object_set_new(arguments, "text", json_string_nocheck(text.bytes));
     sim_builder_clear(&text);
 }

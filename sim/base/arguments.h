@@ -10,6 +10,11 @@
 
 #include <jansson.h>
 
+#include "sim/base/builder.h"
+
+/* Appends a word, quoted for a POSIX shell if it needs that. */
+void sim_shell_quote(struct sim_builder *text, struct rp_view word);
+
 json_t *sim_arguments_new(const char *command, const char *path);
 /* Appends an option. `value` is NULL for an option that takes none. */
 void sim_arguments_add(json_t *arguments, const char *option, const char *value);

@@ -219,8 +219,9 @@ static void call_function(lua_State *lua, void *context)
         {"dial", dial}, {"send", send_bytes}, {"receive", receive_bytes}, {"hang_up", hang_up},
         {"stream", new_stream}, {"draw", draw}, {"nonce", draw_nonce}, {NULL, NULL}};
     /* clang-format on */
-    const luaL_Reg *const tables[] = {FUNCTIONS, PEER_MESSAGE_FUNCTIONS, PEER_MODEL_FUNCTIONS,
-                                      PEER_LOOP_FUNCTIONS, NULL};
+    const luaL_Reg *const tables[] = {
+        FUNCTIONS,           PEER_MESSAGE_FUNCTIONS, PEER_MODEL_FUNCTIONS,
+        PEER_LOOP_FUNCTIONS, PEER_PROCESS_FUNCTIONS, NULL};
     struct call *call = context;
     luaL_getsubtable(lua, LUA_REGISTRYINDEX, LUA_LOADED_TABLE);
     sim_lua_push_json(lua, call->constants);

@@ -8,7 +8,8 @@
  *     setup.lua     detects wrong options        probe.lua       one file, from its registration to its verdict
  *                                                serving.lua     one answer, and the model that judges it
  *   for both                                     answer.lua      builds answers from steps
- *     steps.lua     parses steps                 events.lua      connections and timers */
+ *     steps.lua     parses steps                 events.lua      connections and timers
+ *     process.lua   starts the node */
 #ifndef REPLISIM_SIM_PEER_HOST_H
 #define REPLISIM_SIM_PEER_HOST_H
 
@@ -44,6 +45,7 @@ struct peer_spec {
     struct rp_view secret, cluster;     /* Lua never sees the secret */
     const struct real_tls_context *tls; /* for the listener; NULL for plain TCP */
     const char *tls_host;               /* the node's certificate must be for this host */
+    struct peer_process *process;       /* NULL without --pid or a command */
 
     /* Prints an error or a notice at once, since leaving the cluster may delay the result by seconds. */
     bool (*warn)(const char *format, ...) __attribute__((format(printf, 1, 2)));

@@ -6,6 +6,8 @@
 ---@field members string[] the numeric address of the node, and then --voters
 ---@field has_no_vote boolean --voters none
 ---@field listen? string
+---@field has_command boolean the node is started from `-- COMMAND`
+---@field start_timeout_s number
 ---@field node_id? string
 ---@field file { path: string?, sha256: string?, size_bytes: integer? }
 ---@field [string] any the options of one command
@@ -13,6 +15,12 @@
 ---@alias peer.Message table<string, any> the name of the `type`, and each key of wire.md 3 except lists
 ---@alias peer.File { path: string?, sha256: string?, size_bytes: integer }
 ---@alias peer.Status "ok"|"invalid"|"incomplete"|"interrupted" how a command ended, apart from its findings
+
+---@class peer.Usage the sums over a process and its descendants
+---@field descriptors integer
+---@field threads integer
+---@field memory_bytes integer private memory that is resident or swapped
+---@field committed_bytes integer private memory that is writable, even if it was never touched
 
 ---@class peer.Signing
 ---@field nonce string
@@ -69,6 +77,14 @@
 ---@field serve fun(fetch: peer.Message, file: peer.File, id: string, unix_s: integer, is_replay: any): string, boolean
 ---@field new_fetch fun(file: peer.File|peer.Probe, request: table<string, string>): userdata
 ---@field step_fetch fun(fetch: userdata, event: string, bytes: string?): string, string?, integer, boolean
+---
+--- process.c. The exit and the output belong to the process that was started last, so read them before a restart.
+---@field restart_peer fun(): boolean false without a command, or after printing an error; see process.start
+---@field start_peer fun(): string? returns why it failed
+---@field stop_peer fun()
+---@field peer_exit fun(wait_ms: integer?): string? such as "exited with code 1"; by default it waits 100 ms for that
+---@field peer_output fun(): string? at most 40 lines and 4 KiB, printable and without the secret
+---@field peer_usage fun(): peer.Usage? nil if there is no process to watch
 ---
 --- loop.c. An event is a kind, a connection, and the bytes received or whether a dial was refused.
 ---@field listen fun(address: string): integer? returns the port, or nil after printing an error

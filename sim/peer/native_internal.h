@@ -16,7 +16,8 @@ struct peer_host {
     uint8_t piece[65536];
 };
 
-extern const luaL_Reg PEER_MESSAGE_FUNCTIONS[], PEER_MODEL_FUNCTIONS[], PEER_LOOP_FUNCTIONS[];
+extern const luaL_Reg PEER_MESSAGE_FUNCTIONS[], PEER_MODEL_FUNCTIONS[], PEER_LOOP_FUNCTIONS[],
+    PEER_PROCESS_FUNCTIONS[];
 
 /* Returns true once a signal has asked the listener to stop. */
 bool peer_loop_is_interrupted(struct peer_loop *loop);

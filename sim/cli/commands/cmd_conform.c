@@ -50,7 +50,7 @@ static int conform_command(void)
         code = code == CLI_EXIT_PASS ? print_report(json_object_get(result, "report")) : code;
         json_decref(result);
     }
-    return code;
+    return cli_peer_close(code);
 }
 
 static bool take_address(const char *word)
@@ -74,7 +74,7 @@ static const struct cli_option option_rows[] = {
 const struct cli_command cli_conform_command = {
     .name = "conform",
     .summary = "checks whether a running node follows the protocol",
-    .usage = "HOST:PORT --secret-file FILE --cluster NAME [OPTION...]\n"
+    .usage = "HOST:PORT --secret-file FILE --cluster NAME [OPTION...] [-- COMMAND...]\n"
              "HOST:PORT --listen HOST:PORT --secret-file FILE [OPTION...]",
     .prose =
         "Checks whether a running node of any implementation follows the protocol of the peer "
@@ -86,7 +86,7 @@ const struct cli_command cli_conform_command = {
         "  skipped  the item was not run, for the reason printed below it\n\n"
         "With --listen it checks how the node fetches. It joins the cluster, registers files, and "
         "gives valid and invalid answers when the node fetches them. The node must lead a cluster "
-        "that holds no important files.\n\n"
+        "that holds no important files.\n\n" CLI_PEER_COMMAND_HELP
         "In Arc before 26.09.2, every member is a voter, but this command never votes. So it joins "
         "only if the nodes listed in --voters are a majority without it: all of 2 or 3 nodes must "
         "be up, 3 of 4, or 4 of 5.\n\n"
@@ -103,6 +103,7 @@ const struct cli_command cli_conform_command = {
         "  3  the node cannot be reached, its cluster has no leader, or replisim itself failed\n"
         "  130  --listen was interrupted, and has left the cluster\n",
     .take_word = take_address,
+    .claim_trailing = cli_peer_claim_command,
     .complete = cli_complete_files,
     .run = conform_command,
 };

@@ -158,9 +158,11 @@ static json_t *command_line(const char *last[][2], size_t last_count)
     for (size_t row = 0; row < last_count; row++) {
         sim_arguments_add(arguments, last[row][0], last[row][1]);
     }
-    json_t *line = sim_json_text(cli_keep(sim_arguments_line(arguments)));
+    struct sim_builder line = {0};
+    sim_builder_text(&line, cli_keep(sim_arguments_line(arguments)));
+    cli_peer_append_command(&line);
     json_decref(arguments);
-    return line;
+    return sim_json_text(cli_keep(sim_builder_take(&line)));
 }
 
 /* Fails before a long run rather than after it. Returns false after printing an error. */
@@ -281,7 +283,7 @@ static int fuzz_peer(void)
         code = fuzz_and_report(json_object_get(finding, "steps"));
     }
     json_decref(finding);
-    return code;
+    return cli_peer_close(code);
 }
 
 /* ---- The command ----------------------------------------------------------------------------- */
@@ -408,7 +410,7 @@ const struct cli_command cli_fuzz_command = {
     .group = "Test an implementation of the protocol",
     .summary = "feeds random input to one part of the protocol, or to a running node",
     .usage = "TARGET [OPTION...]\n"
-             "--peer HOST:PORT --secret-file FILE [OPTION...]\n"
+             "--peer HOST:PORT --secret-file FILE [OPTION...] [-- COMMAND...]\n"
              "--list",
     .prose =
         "Feeds random input to one part of the protocol (a target), and reports crashes, failed "
@@ -422,7 +424,8 @@ const struct cli_command cli_fuzz_command = {
         "With --peer it tests a running node of any implementation (docs/fuzzing.md). With "
         "--listen it tests how that node fetches; it then joins the cluster and registers files, "
         "as `replisim conform --listen` does.\n\n"
-        "  replisim fuzz --peer 127.0.0.1:9101 --secret-file secret.txt --file PATH\n\n"
+        "  replisim fuzz --peer 127.0.0.1:9101 --secret-file secret.txt --file "
+        "PATH\n\n" CLI_PEER_COMMAND_HELP
         "A finding is confirmed, and reduced to a small file for --replay. It has one of these "
         "kinds:\n"
         "  died  the node refuses connections. The case is confirmed and reduced only if a "
@@ -446,6 +449,7 @@ const struct cli_command cli_fuzz_command = {
         "  replisim fuzz --list\n"
         "  replisim fuzz fetch_client --time 600\n",
     .take_word = take_target,
+    .claim_trailing = cli_peer_claim_command,
     .complete_first = complete_targets,
     .parse = parse_arguments,
     .run = fuzz_command,

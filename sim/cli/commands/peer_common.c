@@ -5,14 +5,18 @@
 #include <string.h>
 
 #include "protocol/base/error.h"
+#include "sim/base/arguments.h"
 #include "sim/base/json_value.h"
+#include "sim/base/printable.h"
+#include "sim/peer/process.h"
 
-struct cli_peer_options cli_peer = {.release = RP_RELEASE_CURRENT};
+struct cli_peer_options cli_peer = {.release = RP_RELEASE_CURRENT, .start_timeout_s = 60};
 
 /* What cli_peer_open has set up. The first member is the node under test, and the others are --voters. */
 static struct {
     struct peer_spec spec;
     struct peer_target node;
+    struct peer_process process;
     SIM_ARRAY(struct peer_port) ports;
     json_t *addresses;
     uint64_t size_bytes;
@@ -31,6 +35,14 @@ bool cli_peer_take_size(const char *value)
     return cli_take_number("--size", value, 0, INT64_MAX, &opened.size_bytes);
 }
 
+bool cli_peer_claim_command(const char *word)
+{
+    if (cli_peer.address != NULL) {
+        *SIM_APPEND(cli_peer.command) = word;
+    }
+    return cli_peer.address != NULL;
+}
+
 /* Returns false after printing an error, as do the functions below. */
 static bool check_options(void)
 {
@@ -41,6 +53,9 @@ static bool check_options(void)
     }
     if (cli_peer.file == NULL && (cli_peer.sha256 != NULL || cli_peer.size != NULL)) {
         return cli_refuse("--sha256 and --size need --file");
+    }
+    if (cli_peer.pid != 0 && (cli_peer.command.count > 0 || cli_peer.listen != NULL)) {
+        return cli_refuse("--pid cannot be used with --listen, or with a command to start");
     }
     if (cli_peer.listen == NULL) {
         return cli_peer.voters == NULL || cli_refuse("--voters needs --listen");
@@ -137,6 +152,84 @@ static bool add_voters(void)
     return true;
 }
 
+/* ---- The node's process ------------------------------------------------------------------------ */
+
+/* Returns an exit code. */
+static int start_node(void)
+{
+    opened.process.watched_id = (pid_t)cli_peer.pid;
+    opened.spec.process = cli_peer.pid != 0 || cli_peer.command.count > 0 ? &opened.process : NULL;
+    if (cli_peer.command.count == 0) {
+        return CLI_EXIT_PASS;
+    }
+    *SIM_APPEND(cli_peer.command) = NULL;
+    opened.process.command = cli_peer.command.items;
+    json_t *result = cli_peer_call("process", "start", json_object(), NULL);
+    const int code = cli_peer_exit_code(result);
+    json_decref(result);
+    return code;
+}
+
+int cli_peer_close(int code)
+{
+    if (opened.process.command != NULL && (code == CLI_EXIT_WRONG || code == CLI_EXIT_BROKEN)) {
+        json_t *last = cli_peer_call("process", "describe", json_object(), NULL);
+        const char *ending = sim_json_get_text(last, "exit");
+        const char *output = sim_json_get_text(last, "output");
+        if (ending[0] != '\0' || output[0] != '\0') {
+            cli_refuse("the command %s%s", ending[0] != '\0' ? ending : "was still running",
+                       output[0] != '\0' ? "; its last output:" : "");
+        }
+        if (output[0] != '\0') {
+            sim_lines_write("  ", output, stderr);
+        }
+        json_decref(last);
+    }
+    peer_process_stop(&opened.process);
+    return code;
+}
+
+static void append_secret_expression(struct sim_builder *line)
+{
+    if (cli_peer.secret_file == NULL) {
+        sim_builder_text(line, "\"${ARC_CLUSTER_SHARED_SECRET}\"");
+        return;
+    }
+    sim_builder_text(line, "\"$(head -n 1 <");
+    sim_shell_quote(line, rp_view_text(cli_peer.secret_file));
+    sim_builder_text(line, ")\"");
+}
+
+/* A script for `sh -c` may have several lines, so control characters are written as $'\012'. */
+static void append_command_word(struct sim_builder *line, const char *word)
+{
+    const struct rp_view secret = opened.spec.secret;
+    sim_builder_text(line, word[0] == '\0' ? " ''" : " ");
+    while (*word != '\0') {
+        const char *next_secret = strstr(word, (const char *)secret.bytes), *end = word;
+        while ((unsigned char)*end >= ' ' && end != next_secret) {
+            end += 1;
+        }
+        if (end > word) {
+            sim_shell_quote(line, rp_view_make(word, (size_t)(end - word)));
+        } else if (end == next_secret) {
+            append_secret_expression(line);
+            end += secret.length_bytes;
+        } else {
+            sim_builder_format(line, "$'\\%03o'", (unsigned)*end++);
+        }
+        word = end;
+    }
+}
+
+void cli_peer_append_command(struct sim_builder *line)
+{
+    sim_builder_text(line, opened.process.command != NULL ? " --" : "");
+    for (const char *const *word = opened.process.command; word != NULL && *word != NULL; word++) {
+        append_command_word(line, *word);
+    }
+}
+
 /* ---- The first connections --------------------------------------------------------------------- */
 
 static const char *client_certificate_advice(void)
@@ -225,7 +318,8 @@ int cli_peer_open(void)
     opened.spec.tls_host = opened.node.host;
     opened.addresses = json_array();
     *SIM_APPEND(opened.ports) = peer_target_port(&opened.node);
-    return add_voters() ? reach_node() : CLI_EXIT_WRONG;
+    const int code = add_voters() ? start_node() : CLI_EXIT_WRONG;
+    return code == CLI_EXIT_PASS ? reach_node() : code;
 }
 
 /* ---- Lua --------------------------------------------------------------------------------------- */
@@ -249,6 +343,8 @@ json_t *cli_peer_call(const char *module, const char *function, json_t *options,
     if (cli_peer.node_id != NULL) {
         json_object_set_new(options, "node_id", json_string_nocheck(cli_peer.node_id));
     }
+    json_object_update_new(options, json_pack("{sb sf}", "has_command", cli_peer.command.count > 0,
+                                              "start_timeout_s", cli_peer.start_timeout_s));
     json_t *result = peer_run(&spec, module, function, options, &error);
     json_decref(options);
     if (result == NULL) {

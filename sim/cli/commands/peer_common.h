@@ -14,11 +14,16 @@ struct cli_peer_options {
     enum rp_release release;
     const char *file, *sha256, *size; /* NULL if not given */
     const char *cluster;              /* cli_peer_open sets it, unless the name is the default */
+    struct cli_words command;         /* the words after `--` */
+    double start_timeout_s;
+    uint32_t pid; /* 0 if not given */
 };
 extern struct cli_peer_options cli_peer;
 
 bool cli_peer_take_sha256(const char *value);
 bool cli_peer_take_size(const char *value);
+/* Takes a word after `--` for the command that starts the node, unless the address is still missing. */
+bool cli_peer_claim_command(const char *word);
 
 /* clang-format off */
 #define CLI_PEER_OPTIONS \
@@ -53,13 +58,26 @@ bool cli_peer_take_size(const char *value);
     {"--tls-key", "FILE", .file = &cli_peer.tls_files.key_file, \
      .help = "a certificate and its key, in PEM, for a node that requires client certificates " \
              "and for the address of --listen"}, \
+    {"--start-timeout", "S", .seconds = &cli_peer.start_timeout_s, \
+     .help = "waits this long for COMMAND to listen; default 60"}, \
     {"--i-own-this-peer", .flag = &cli_peer.is_own, \
      .help = "allows addresses other than loopback; use it only for your own nodes"}
 /* clang-format on */
 
-/* Checks the options, reads the secret and the certificates, and connects to the node. Detects mistakes that would
- * make a correct node look broken. Returns CLI_EXIT_PASS, or another exit code after printing an error. */
+#define CLI_PEER_COMMAND_HELP                                                                      \
+    "With `-- COMMAND`, replisim starts the node itself, without a shell, and waits until it "     \
+    "serves. It restarts the node after a crash or hang, shows its last output, and always ends "  \
+    "it and its child processes. COMMAND must stay in the foreground.\n\n"
+
+/* Checks the options, reads the secret and the certificates, starts the command, and connects to the node. Detects
+ * mistakes that would make a correct node look broken. Returns CLI_EXIT_PASS, or another exit code after printing an
+ * error. */
 int cli_peer_open(void);
+/* Ends the command, and prints its last output if `code` means that there is no verdict. Returns `code`. */
+int cli_peer_close(int code);
+
+/* Appends `-- COMMAND` to a command line, if one was given. The secret becomes an expression that reads it. */
+void cli_peer_append_command(struct sim_builder *line);
 
 /* Calls a function of a Lua module as peer_run does, with the common options added to `options`, which it releases.
  * Without cli_peer_open the function must not use the network. A Lua error is a bug, and ends the program. */

@@ -262,6 +262,10 @@ bool cli_parse(const struct cli_command *command, int argc, char **argv)
     bool is_valid = true, has_options_ended = false;
     while (is_valid && parser.next < parser.end) {
         const char *argument = *parser.next++;
+        if (has_options_ended && command->claim_trailing != NULL &&
+            command->claim_trailing(argument)) {
+            continue;
+        }
         if (has_options_ended || argument[0] != '-' || argument[1] == '\0') {
             is_valid = parse_word(command, argument);
         } else if (strcmp(argument, "--") == 0) {

@@ -73,6 +73,8 @@ struct cli_command {
     /* Positional arguments go to `words` or to `take_word`. With neither, they are an error. */
     struct cli_words *words;
     bool (*take_word)(const char *word); /* Returns false after printing an error. */
+    /* If set, this function gets each argument after `--` first. It returns false for a positional argument. */
+    bool (*claim_trailing)(const char *word);
     /* If set, prints shell completions for the first positional argument. */
     void (*complete_first)(void);
     void (*complete)(void);

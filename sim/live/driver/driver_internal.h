@@ -6,7 +6,7 @@
 #include <lauxlib.h>
 
 #include "sim/live/driver/driver.h"
-#include "sim/live/driver/supervisor_internal.h"
+#include "sim/base/process/supervisor.h"
 
 /* Between calls, the Lua stack holds only these tables. */
 enum { RUNTIME_INDEX = 1, LOADED_INDEX };

@@ -6,8 +6,8 @@
  *
  * Guard and supervisors are forks in sessions of their own, so signals to the terminal's or a sweep worker's process
  * group do not reach them. A supervisor adopts orphans, so a program cannot escape by becoming a daemon. */
-#ifndef REPLISIM_SIM_LIVE_DRIVER_SUPERVISOR_INTERNAL_H
-#define REPLISIM_SIM_LIVE_DRIVER_SUPERVISOR_INTERNAL_H
+#ifndef REPLISIM_SIM_BASE_PROCESS_SUPERVISOR_H
+#define REPLISIM_SIM_BASE_PROCESS_SUPERVISOR_H
 
 #include "sim/base/builder.h"
 #include "sim/base/process/spawn.h"
@@ -29,7 +29,7 @@ struct supervisor {
     int socket;    /* becomes readable when the program and its descendants have ended */
 };
 
-/* Starts a program, whose output and errors go to `spec.output`. Returns false with errno set. */
+/* Starts a program, whose output and errors go to `spec.output`. `guard` may be NULL. Returns false with errno set. */
 bool supervisor_start(struct supervisor *supervisor_out, const struct folder_guard *guard,
                       struct process_spec spec);
 /* Sends SIGSTOP to the program and its descendants, and returns when all threads of the program have stopped. */

@@ -1,5 +1,5 @@
 #define _GNU_SOURCE /* needed for closefrom */
-#include "sim/live/driver/supervisor_internal.h"
+#include "sim/base/process/supervisor.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -215,7 +215,8 @@ bool supervisor_start(struct supervisor *supervisor_out, const struct folder_gua
     if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) {
         return false;
     }
-    const pid_t id = fork_helper("live-supervisor", (int[]){ends[1], guard->pipe, spec.output});
+    const int guard_pipe = guard != NULL ? guard->pipe : spec.output;
+    const pid_t id = fork_helper("live-supervisor", (int[]){ends[1], guard_pipe, spec.output});
     if (id == 0) {
         supervise(spec);
     }
