@@ -34,6 +34,7 @@ local function without_varied(config, varied)
 end
 
 local function write_header(page, report, scenarios, collected)
+  ---@type string, string?
   local verdict, reason = words.verdict(report, scenarios)
   local title = #scenarios > 1 and #scenarios .. " scenarios" or scenarios[1].name
   local failures = words.failures(scenarios)

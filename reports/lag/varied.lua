@@ -135,6 +135,8 @@ local function add_estimate(capacity, series, key, below, above)
   end
 end
 
+---@param points lag.Point[]
+---@param key integer
 ---@return lag.Capacity?
 local function find_capacity(points, key)
   local series = list.map(points, function(point)
@@ -181,6 +183,9 @@ local function choose_figure(points)
   end
 end
 
+---@param all lag.Point[]
+---@param key integer
+---@param name string
 ---@return lag.Choice?
 local function find_best(all, key, name)
   local points = list.map(all, function(point) return is_sound(point) and point end)
@@ -222,6 +227,8 @@ end
 
 ---- Studies
 
+---@param points lag.Point[]
+---@param keys string[]
 ---@return lag.Study
 local function new_study(points, keys)
   local first = points[1].scenario

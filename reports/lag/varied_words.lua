@@ -161,7 +161,7 @@ end
 ---@param study lag.Study
 ---@return string?
 function varied_words.note(report, study)
-  local first = study.points[1].scenario
+  local first = assert(study.points[1].scenario)
   return first.recovery and first.load and first.load.window == "steady" and not report.window
     and "The delays include those during the recovery. To omit them, use --window steady." or nil
 end
