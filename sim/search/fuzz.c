@@ -50,6 +50,19 @@ static void parse_number_after_label(const char *line, const char *label,
     }
 }
 
+/* Counts a line such as "COVERED_FUNC: hits: 5 edges: 2/11 refuse protocol/replication/fetch_server.c:252". */
+static void count_function(struct fuzz_run *run, const char *line)
+{
+    for (size_t i = 0; i < run->modules.count; i++) {
+        const char *at = strstr(line, run->modules.items[i]);
+        if (at != NULL && strspn(at + strlen(run->modules.items[i]), ":/") > 0) {
+            run->functions_total += 1;
+            run->functions += line[0] == 'C';
+            return;
+        }
+    }
+}
+
 static void parse_libfuzzer_line(struct fuzz_run *run, const char *line)
 {
     static const char *const causes[] = {
@@ -63,6 +76,10 @@ static void parse_libfuzzer_line(struct fuzz_run *run, const char *line)
         parse_number_after_label(line, "corp: ", &run->inputs);
         parse_number_after_label(line, "exec/s: ", &run->per_second);
     }
+    if (strstr(line, "COVERED_FUNC: ") != NULL) {
+        count_function(run, line);
+    }
+    parse_number_after_label(line, "PC tables (", &run->edges_total);
     parse_number_after_label(line, "stat::number_of_executed_units:", &run->executions);
     parse_number_after_label(line, "stat::average_exec_per_sec:", &run->per_second);
     /* The first error is the cause, and later ones are its consequences. */
@@ -75,7 +92,6 @@ static void parse_libfuzzer_line(struct fuzz_run *run, const char *line)
     if (path != NULL) {
         (void)snprintf(run->written, sizeof run->written, "%.511s", path + sizeof written - 1);
     }
-    run->on_progress(run);
 }
 
 /* ---- Child processes ------------------------------------------------------------------------- */
@@ -117,6 +133,9 @@ static void read_output(struct fuzz_run *run, struct child_process *child, int o
     size_t length = 0;
     for (bool is_open = true; is_open;) {
         forward_interrupt(child);
+        if (child->on_line != NULL) {
+            run->on_progress(run);
+        }
         if (poll(&(struct pollfd){.fd = output, .events = POLLIN}, 1, POLL_MS) <= 0) {
             continue;
         }
@@ -222,9 +241,11 @@ static enum fuzz_result build_fuzz_target(struct fuzz_run *run)
             run->data, file);
         return FUZZ_NOT_BUILT;
     }
-    const enum fuzz_result result = is_installed(run, "clang") && is_installed(run, "cmake")
-                                        ? run_build_command(run, configure, "cmake --preset fuzz")
-                                        : FUZZ_NOT_BUILT;
+    if (!is_installed(run, "clang") || !is_installed(run, "cmake")) {
+        return FUZZ_NOT_BUILT;
+    }
+    run->on_build(run);
+    const enum fuzz_result result = run_build_command(run, configure, "cmake --preset fuzz");
     return result == FUZZ_DONE ? run_build_command(run, compile, "the build") : result;
 }
 
@@ -284,6 +305,20 @@ enum fuzz_result fuzz_prepare(struct fuzz_run *run, const char *installed, const
     return FUZZ_NOT_BUILT;
 }
 
+static void read_modules(struct fuzz_run *run)
+{
+    FILE *file = fopen(FORMAT(run, "%s/tests/fuzz/modules.txt", run->data), "re");
+    if (file == NULL) {
+        return;
+    }
+    for (char line[256], target[32], path[200]; fgets(line, sizeof line, file) != NULL;) {
+        if (sscanf(line, "%31s %199s", target, path) == 2 && strcmp(target, run->target) == 0) {
+            *SIM_APPEND(run->modules) = sim_copy_text(path);
+        }
+    }
+    (void)fclose(file);
+}
+
 enum fuzz_result fuzz_run(struct fuzz_run *run)
 {
     const char *seconds =
@@ -292,7 +327,7 @@ enum fuzz_result fuzz_run(struct fuzz_run *run)
     const char *dictionary = FORMAT(run, "%s/tests/fuzz/%s.dict", run->data, run->target);
     const char *seeds = FORMAT(run, "%s/tests/fuzz/corpus/%s", run->data, run->target);
     /* An input that needs more time or memory than this is a finding. */
-    const char *arguments[11] = {run->binary,
+    const char *arguments[12] = {run->binary,
                                  seconds,
                                  prefix,
                                  "-print_final_stats=1",
@@ -300,6 +335,10 @@ enum fuzz_result fuzz_run(struct fuzz_run *run)
                                  "-malloc_limit_mb=1024",
                                  "-rss_limit_mb=2048"};
     size_t count = 7;
+    read_modules(run);
+    if (run->modules.count > 0) {
+        arguments[count++] = "-print_coverage=1";
+    }
     if (access(dictionary, R_OK) == 0) {
         arguments[count++] = FORMAT(run, "-dict=%s", dictionary);
     }

@@ -17,7 +17,8 @@ struct fuzz_run {
     /* The caller sets these members. */
     const char *target;
     double seconds;
-    void (*on_progress)(const struct fuzz_run *run);
+    void (*on_build)(const struct fuzz_run *run);    /* called before the build */
+    void (*on_progress)(const struct fuzz_run *run); /* called several times a second */
 
     /* fuzz_prepare sets these paths. The fuzzer adds new inputs to the folder `corpus`. */
     const char *binary, *corpus;
@@ -26,6 +27,11 @@ struct fuzz_run {
 
     /* Statistics and findings, parsed from libFuzzer's output. */
     unsigned long long executions, per_second, edges, features, inputs;
+    unsigned long long edges_total;
+    /* The sources that the target is meant to cover (tests/fuzz/modules.txt), and their functions. These counts stay 0
+     * without debug information or llvm-symbolizer. */
+    struct path_list modules; /* the caller clears it */
+    unsigned long long functions, functions_total;
     char cause[512];   /* empty if nothing was found */
     char written[512]; /* the file with the failing input */
 

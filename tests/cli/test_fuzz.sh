@@ -41,8 +41,8 @@ cat >mini/CMakeLists.txt <<'CMAKE'
 cmake_minimum_required(VERSION 3.25)
 project(mini LANGUAGES C)
 add_executable(fuzz_frame tests/fuzz/fuzz_frame.c)
-target_compile_options(fuzz_frame PRIVATE -fsanitize=fuzzer)
-target_link_options(fuzz_frame PRIVATE -fsanitize=fuzzer)
+target_compile_options(fuzz_frame PRIVATE -g -fsanitize=fuzzer)
+target_link_options(fuzz_frame PRIVATE -fsanitize=fuzzer,address)
 set_target_properties(fuzz_frame PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests/fuzz)
 CMAKE
 cat >mini/tests/fuzz/fuzz_frame.c <<'C'
@@ -61,28 +61,36 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 C
 echo '#include <stdint.h>
 int LLVMFuzzerTestOneInput(const uint8_t *data, unsigned long size) { return data == 0 && size; }' >probe.c
-if ! command -v clang >/dev/null || ! clang -fsanitize=fuzzer -o probe probe.c 2>/dev/null; then
+if ! command -v clang >/dev/null || ! clang -fsanitize=fuzzer,address -o probe probe.c 2>/dev/null; then
     echo "clang with libFuzzer is not installed: the runs are left out"
     finish
     exit 0
 fi
 
-run fuzz frame --source mini --time 60 --corpus kept/frame
-expect 1 '' 'a finding'
+mv mini 'a b'
+run fuzz frame --source 'a b' --time 60 --corpus kept/frame
+expect 1 'building the target frame' 'a finding'
 grep -q '^findings    1: .*not an x' out.txt || fail "a finding: $(cat out.txt err.txt)"
 [ -d kept/frame ] || fail "a finding: no corpus"
 written=$(sed -n 's/^written to  //p' out.txt)
 [ -f "$written" ] || fail "a finding: not written: $(cat out.txt)"
 repeat=$(sed -n 's/^repeat      //p' out.txt)
-if $repeat >again.txt 2>&1; then
+if sh -c "$repeat" >again.txt 2>&1; then
     fail "a finding: does not repeat: $repeat"
 fi
 grep -q 'not an x' again.txt || fail "a finding: repeats as another"
 
+mv 'a b' mini
 cp mini/build/fuzz/tests/fuzz/fuzz_frame finds
+rm -r mini/build
 sed -i "s/'x'/300/" mini/tests/fuzz/fuzz_frame.c
-run fuzz frame --source mini --time 1
-expect 0 '' 'nothing found'
+echo 'int never_called(void) { return 1; }' >>mini/tests/fuzz/fuzz_frame.c
+printf 'frame tests/fuzz/fuzz_frame.c\npath tests\n' >mini/tests/fuzz/modules.txt
+run fuzz frame --source mini --time 2
+expect 0 '^[12] of 2 s: at least [0-9]+ executions' 'nothing found'
+grep -q '[0-9]% of all [1-9][0-9]* edges' out.txt || fail "no share of edges: $(cat out.txt)"
+! command -v llvm-symbolizer >/dev/null || grep -q ' 50% of the 2 functions in tests/fuzz/fuzz_frame.c$' out.txt ||
+    fail "no share of functions: $(cat out.txt)"
 grep -q '^executions  [1-9][0-9]* in .* a second' out.txt || fail "nothing found: $(cat out.txt)"
 grep -q '^findings    none' out.txt || fail "nothing found: $(cat out.txt)"
 

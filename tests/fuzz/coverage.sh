@@ -34,27 +34,7 @@ command -v clang >/dev/null 2>&1 || { echo "error: clang is not installed" >&2; 
 # What each target is for: files and folders.
 modules()
 {
-    case $1 in
-    api) echo sim/script ;;
-    auth) echo protocol/wire/auth.c protocol/wire/nonce_cache.c ;;
-    cluster) echo protocol/node protocol/raft protocol/registration protocol/replication ;;
-    command) echo protocol/manifest/command.c protocol/manifest/command_decode.c protocol/manifest/command_json.c \
-        protocol/manifest/manifest.c protocol/manifest/manifest_state.c protocol/manifest/manifest_tree.c \
-        protocol/manifest/entry_pool.c ;;
-    config) echo protocol/config_file.c ;;
-    http) echo protocol/uv/control/http.c ;;
-    fetch_client) echo protocol/replication/fetch_client.c ;;
-    fetch_server) echo protocol/replication/fetch_server.c ;;
-    forward) echo protocol/registration/forward_client.c protocol/registration/forward_server.c ;;
-    frame) echo protocol/wire/frame.c ;;
-    json) echo protocol/wire/json_scan.c protocol/wire/json_read.c protocol/wire/json_write.c \
-        protocol/wire/base64.c protocol/wire/json_time.c ;;
-    message) echo protocol/wire/message.c protocol/wire/message_table.c protocol/wire/json_read.c \
-        protocol/wire/json_write.c ;;
-    path) echo protocol/wire/path.c protocol/wire/path_stored.c ;;
-    raft_message) echo protocol/raft/message.c ;;
-    snapshot) echo protocol/manifest/manifest_snapshot.c protocol/manifest/manifest.c ;;
-    esac
+    sed -n "s/^$1 //p" "$root/tests/fuzz/modules.txt" | tr '\n' ' '
 }
 
 # print_rows TARGET: one for each module and one for all, from the summary on standard input. Only the ends of the

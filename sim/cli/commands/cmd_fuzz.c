@@ -2,7 +2,6 @@
  * With --peer, it fuzzes a running node (sim/peer/fuzz), and writes each finding to a file. */
 #include <inttypes.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "protocol/base/nearest.h"
 #include "sim/base/arguments.h"
@@ -23,11 +22,43 @@ static struct {
 
 static double began_s;
 
+static void print_building(const struct fuzz_run *run)
+{
+    cli_refuse("building the target %s in %s/build/fuzz; the first build takes a minute or two",
+               run->target, run->data);
+}
+
+/* A log gets a line after a second, every 10 s in the first minute, and then every minute. libFuzzer reports its count
+ * of executions less often than that. */
 static void print_progress(const struct fuzz_run *run)
 {
-    if (isatty(STDERR_FILENO)) {
-        fprintf(stderr, "\r%llu executions in %.0f s, %llu edges\x1b[K", run->executions,
-                cli_watch_now() - began_s, run->edges);
+    static uint64_t due_s = 1;
+    const uint64_t elapsed_s = (uint64_t)(cli_watch_now() - began_s);
+    const uint64_t interval_s = cli_has_terminal() ? 1 : elapsed_s < 60 ? 10 : 60;
+    if (elapsed_s >= due_s && (double)elapsed_s <= run->seconds) {
+        due_s = (elapsed_s / interval_s + 1) * interval_s;
+        fprintf(stderr, "%" PRIu64 " of %.0f s: at least %llu executions, %llu edges%s", elapsed_s,
+                run->seconds, run->executions, run->edges, cli_has_terminal() ? "\x1b[K\r" : "\n");
+    }
+}
+
+/* No input takes the edges of failed assertions and sanitizer checks, so the share of functions says more. */
+static void print_coverage(const struct fuzz_run *run)
+{
+    printf("coverage    %llu edges, %llu features\n", run->edges, run->features);
+    if (run->functions_total > 0) {
+        printf("            %llu%% of the %llu functions in",
+               100 * run->functions / run->functions_total, run->functions_total);
+        for (size_t i = 0; i < run->modules.count; i++) {
+            printf("%s %s", i > 0 ? "," : "", run->modules.items[i]);
+        }
+        printf("\n");
+    }
+    if (run->edges_total > 0) {
+        printf(
+            "            %llu%% of all %llu edges, which include failed assertions and code that "
+            "the target never calls\n",
+            100 * run->edges / run->edges_total, run->edges_total);
     }
 }
 
@@ -36,7 +67,7 @@ static void print_outcome(const struct fuzz_run *run)
     printf("target      %s\n", run->target);
     printf("executions  %llu in %.0f s, %llu a second\n", run->executions,
            cli_watch_now() - began_s, run->per_second);
-    printf("coverage    %llu edges, %llu features\n", run->edges, run->features);
+    print_coverage(run);
     printf("corpus      %llu inputs; new ones are kept in %s\n", run->inputs, run->corpus);
     if (run->cause[0] == '\0') {
         printf("findings    none\n");
@@ -46,7 +77,11 @@ static void print_outcome(const struct fuzz_run *run)
            run->cause);
     if (run->written[0] != '\0') {
         printf("written to  %s\n", run->written);
-        printf("repeat      %s %s\n", run->binary, run->written);
+        struct sim_builder line = {0};
+        sim_shell_quote(&line, rp_view_text(run->binary));
+        sim_builder_text(&line, " ");
+        sim_shell_quote(&line, rp_view_text(run->written));
+        cli_line(stdout, "repeat      %s", cli_keep(sim_builder_take(&line)));
     }
 }
 
@@ -68,7 +103,7 @@ static int fuzz(struct fuzz_run *run)
 {
     began_s = cli_watch_now();
     enum fuzz_result result = fuzz_run(run);
-    fputs(isatty(STDERR_FILENO) ? "\r\x1b[K" : "", stderr);
+    fputs(cli_has_terminal() ? "\x1b[K" : "", stderr);
     if (result != FUZZ_NOT_RUN) {
         print_outcome(run);
     }
@@ -139,6 +174,8 @@ static json_t *command_line(const char *last[][2], size_t last_count)
         {"--sha256", cli_peer.sha256},
         {"--size", cli_peer.size},
         {"--unregistered", given.unregistered},
+        {"--pid", cli_peer.pid != 0 ? cli_keep(sim_format("%" PRIu32, cli_peer.pid)) : NULL},
+        {"--start-timeout", cli_peer.start_timeout},
         {"--tls-ca", cli_peer.tls_files.ca_file},
         {"--tls-cert", cli_peer.tls_files.cert_file},
         {"--tls-key", cli_peer.tls_files.key_file},
@@ -346,6 +383,7 @@ static int fuzz_command(void)
 {
     struct fuzz_run run = {.target = given.target,
                            .seconds = given.seconds > 0 ? given.seconds : DEFAULT_SECONDS,
+                           .on_build = print_building,
                            .on_progress = print_progress};
     if (!cli_check_wire(cli_peer.release)) {
         return CLI_EXIT_WRONG;
@@ -375,6 +413,7 @@ static int fuzz_command(void)
         fuzz_prepare(&run, installed, cli_data_path("."), given.source, given.corpus);
     const int code = result == FUZZ_DONE ? fuzz(&run) : exit_code(&run, result);
     path_list_clear(&run.texts);
+    path_list_clear(&run.modules);
     return code;
 }
 
@@ -390,6 +429,9 @@ static const struct cli_option option_rows[] = {
      .help = "lists the steps that the file of a finding may contain"},
     {"--peer", "HOST:PORT", .text = &cli_peer.address, .help = "the node's peer address"},
     CLI_PEER_OPTIONS,
+    {"--pid", "PID", .count = &cli_peer.pid, .min = 1, .max = INT32_MAX,
+     .help = "watches this local process and its children for leaks of descriptors, threads and "
+             "memory; COMMAND is watched without it. Confirming a leak takes about 15 s"},
     {"--unregistered", "PATH", .text = &given.unregistered,
      .help = "a file in the node's storage that is not in the manifest, and that "
              "the node must therefore refuse"},

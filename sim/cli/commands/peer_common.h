@@ -15,6 +15,7 @@ struct cli_peer_options {
     const char *file, *sha256, *size; /* NULL if not given */
     const char *cluster;              /* cli_peer_open sets it, unless the name is the default */
     struct cli_words command;         /* the words after `--` */
+    const char *start_timeout;        /* NULL if not given */
     double start_timeout_s;
     uint32_t pid; /* 0 if not given */
 };
@@ -58,7 +59,8 @@ bool cli_peer_claim_command(const char *word);
     {"--tls-key", "FILE", .file = &cli_peer.tls_files.key_file, \
      .help = "a certificate and its key, in PEM, for a node that requires client certificates " \
              "and for the address of --listen"}, \
-    {"--start-timeout", "S", .seconds = &cli_peer.start_timeout_s, \
+    {"--start-timeout", "S", .text = &cli_peer.start_timeout, \
+     .seconds = &cli_peer.start_timeout_s, \
      .help = "waits this long for COMMAND to listen; default 60"}, \
     {"--i-own-this-peer", .flag = &cli_peer.is_own, \
      .help = "allows addresses other than loopback; use it only for your own nodes"}
