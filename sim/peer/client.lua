@@ -95,6 +95,9 @@ end
 ---@return string
 function client.describe(answer)
   if NO_MESSAGE[answer.type] then return NO_MESSAGE[answer.type] end
+  if answer.type == "FetchFileAck" and answer.status == "ok" then
+    return "the node served the file"
+  end
   local code = client.printable(answer.code or "", 79)
   local text = client.printable(answer.error or "", 79)
   return "the node answered with " .. answer.type

@@ -26,6 +26,7 @@ for name, row in pairs({
   leak = { "6.4", UNAVAILABLE, "The node leaks resources." },
   ["valid-refused"] = { "5.4", UNAVAILABLE, "The node refuses a valid message." },
   ["frame-length"] = { "1.1", UNAVAILABLE, "The node reads a frame of an invalid length." },
+  ["invalid-request"] = { "8", UNAVAILABLE, "The node sends a fetch that its peers must refuse." },
   ["time-limit"] = { "6.1", UNAVAILABLE, "The node does not keep a time limit." },
 
   forgery = { "8.1", SECURITY, "The node serves a request without a correct MAC." },

@@ -15,6 +15,7 @@ set_tests_properties(cli.check_fixes cli.shrink cli.sweep cli.explore cli.explai
     PROPERTIES LABELS slow)
 # These tests start real nodes or fuzzers, and mostly wait for real time to pass.
 set_tests_properties(cli.arc_mock cli.calibrate cli.conform cli.conform_listen cli.conform_tls cli.fuzz cli.fuzz_listen
+    cli.conform_optional
     cli.node cli.node_drill cli.node_force cli.node_operations cli.node_stale cli.node_trace cli.node_unwritable
     cli.stored_nodes cli.stuck cli.traces
     PROPERTIES LABELS heavy)
@@ -27,7 +28,7 @@ set_tests_properties(cli.bad_input cli.check_admission cli.check_baseline cli.ch
     PROPERTIES LABELS input)
 # An example in the help is a live run of a minute, so this test starts first.
 set_tests_properties(cli.run PROPERTIES COST 1000)
-set_property(TEST cli.arc_mock cli.bundled cli.explain_necessary cli.install cli.lag cli.live_scenarios cli.recipes
+set_property(TEST cli.conform_optional cli.arc_mock cli.bundled cli.explain_necessary cli.install cli.lag cli.live_scenarios cli.recipes
     cli.check_placement cli.check_delivery cli.check_services cli.check_sizes cli.shrink cli.shrink_cluster cli.stuck cli.traces
     cli.check_upgrade cli.check_fields cli.check_fixes cli.import_setup APPEND PROPERTY LABELS nightly)
 # This test is quick, but takes over a minute under the sanitizers. The label keeps it out of their shares.

@@ -5,4 +5,5 @@
 . "$(dirname "$0")/items.sh"
 begin --role writer
 give "$control" "$sources/tests/data/parquet/plain.parquet"
-judge --file "$file" --sha256 "$sha256" --size "$size"
+echo unlisted >node/files/unlisted.parquet
+judge --unregistered unlisted.parquet --file "$file" --sha256 "$sha256" --size "$size"

@@ -35,7 +35,7 @@ begin()
 judge()
 {
     # shellcheck disable=SC2086 # an option or none
-    run conform "$peers" $quick "$@"
+    run conform "$peers" --strict $quick "$@"
     # shellcheck disable=SC2046 # a list of words
     failed=$(in_order $(sed -n 's/^ *[0-9]*  failed  *\([a-z-]*\) .*/\1/p' out.txt))
     [ "$failed" = "$wanted" ] || fail "these items fail: $failed

@@ -21,6 +21,7 @@ add_test(NAME sim.coarse_storm COMMAND replisim sweep ${CMAKE_SOURCE_DIR}/scenar
     --seeds 1..3 --jobs 1 --set bytes=1MiB..6MiB --set flush_every=3s)
 set_tests_properties(sim.coarse_storm PROPERTIES LABELS sim TIMEOUT 300)
 replisim_add_test(sim.conform SOURCES peer/test_conform.c LINK replisim_peer LABELS unit)
+replisim_add_test(sim.wire_page SOURCES peer/test_wire_page.c LINK replisim_peer LABELS unit)
 replisim_add_test(sim.fuzz_server SOURCES peer/test_fuzz_server.c LINK replisim_peer LABELS unit)
 replisim_add_test(sim.consensus SOURCES consensus/test_consensus.c consensus/consensus_harness.c LINK replisim_sim LABELS sim)
 replisim_add_test(sim.consensus_storm SOURCES consensus/test_consensus_storm.c consensus/consensus_harness.c LINK replisim_sim LABELS sim)

@@ -3,9 +3,30 @@
 #include "sim/cli/commands/peer_common.h"
 
 static struct {
-    const char *junit;
-    bool is_json, is_list, is_quick;
+    const char *junit, *unregistered, *baseline;
+    bool is_json, is_list, is_quick, is_strict;
+    json_t *known_ids; /* of --baseline */
 } given;
+
+static bool take_baseline(const char *path)
+{
+    json_error_t error;
+    json_t *report = json_load_file(path, 0, &error);
+    if (report == NULL) {
+        return error.line < 0 ? cli_refuse("--baseline: %s", error.text)
+                              : cli_refuse("%s:%d: %s", path, error.line, error.text);
+    }
+    const json_t *items = json_object_get(report, "items");
+    const size_t count = json_array_size(items);
+    json_decref(given.known_ids);
+    given.known_ids = json_array();
+    for (size_t index = 0; index < count; index++) {
+        json_array_append_new(given.known_ids,
+                              json_string(sim_json_get_text(json_array_get(items, index), "id")));
+    }
+    json_decref(report);
+    return count > 0 || cli_refuse("%s: not the output of `replisim conform --json`", path);
+}
 
 static void print_item(json_t *item)
 {
@@ -16,7 +37,10 @@ static void print_item(json_t *item)
 static json_t *call_catalogue(const char *function)
 {
     return cli_peer_call(cli_peer.listen != NULL ? "conform.puller" : "conform.server", function,
-                         json_pack("{sb}", "is_quick", given.is_quick),
+                         json_pack("{sb sb so* sO*}", "is_quick", given.is_quick, "is_strict",
+                                   given.is_strict, "unregistered",
+                                   json_string_nocheck(given.unregistered), "baseline",
+                                   given.known_ids),
                          given.is_json ? NULL : print_item);
 }
 
@@ -43,6 +67,15 @@ static int conform_command(void)
         cli_view(stdout, "conform.catalogue", call_catalogue("list"));
         return CLI_EXIT_PASS;
     }
+    if (given.unregistered != NULL && cli_peer.listen != NULL) {
+        cli_refuse("--unregistered cannot be used with --listen");
+        return CLI_EXIT_WRONG;
+    }
+    if (given.unregistered != NULL && cli_peer.file != NULL &&
+        strcmp(given.unregistered, cli_peer.file) == 0) {
+        cli_refuse("--file and --unregistered name the same file");
+        return CLI_EXIT_WRONG;
+    }
     int code = cli_peer_open();
     if (code == CLI_EXIT_PASS) {
         json_t *result = call_catalogue("run");
@@ -62,6 +95,12 @@ static bool take_address(const char *word)
 
 static const struct cli_option option_rows[] = {
     CLI_PEER_OPTIONS,
+    {"--unregistered", "PATH", .text = &given.unregistered,
+     .help = "a file in the node's storage that is not in its manifest, and must not be served"},
+    {"--strict", .flag = &given.is_strict,
+     .help = "also fails on differences, and on optional messages that the node does not answer"},
+    {"--baseline", "FILE", .file = &given.baseline, .take = take_baseline,
+     .help = "accepts the failures in an earlier `--json` output, if they break the same rule"},
     {"--quick", .flag = &given.is_quick,
      .help = "skips the items that wait for a timeout (11 s; with --listen 65 s)"},
     {"--junit", "FILE", .file = &given.junit, .help = "also writes the results as JUnit XML"},
@@ -79,10 +118,14 @@ const struct cli_command cli_conform_command = {
     .prose =
         "Checks whether a running node of any implementation follows the protocol of the peer "
         "channel (docs/wire.md). It sends valid and invalid requests, and changes nothing in the "
-        "cluster. Each check (item) gets one verdict:\n"
+        "cluster. Only fetches are required; the last line lists the messages that the node does "
+        "not answer. Each check (item) gets one verdict:\n"
         "  held  the node follows the rule\n"
-        "  failed  the node breaks the rule\n"
+        "  failed  the node breaks a rule, whose rank and section are printed below it\n"
+        "  differs  the node is unlike replisim in a way that is allowed; each difference is "
+        "listed once\n"
         "  weak  the node breaks the rule as its release is known to; this is not a failure\n"
+        "  known  the item fails as it does in --baseline; this is not a failure\n"
         "  skipped  the item was not run, for the reason printed below it\n\n"
         "With --listen it checks how the node fetches. It joins the cluster, registers files, and "
         "gives valid and invalid answers when the node fetches them. The node must lead a cluster "

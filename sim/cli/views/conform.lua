@@ -3,7 +3,10 @@ local conform = {}
 
 ---@alias conform.Report table the output of `conform --json`
 
-local COLOURS = { held = "green", failed = "red", weak = "yellow", skipped = "dim" }
+local COLOURS = {
+  held = "green", failed = "red", weak = "yellow", differs = "yellow", known = "yellow",
+  skipped = "dim",
+}
 
 local function format_item_claim(item)
   return ("%-16s  %s (wire.md %s)"):format(item.name, item.claim, item.section)
@@ -26,15 +29,22 @@ end
 function conform.item(out, item)
   out.raw("%3d  %s  %s", item.number,
     out.paint(COLOURS[item.verdict], ("%-7s"):format(item.verdict)), format_item_claim(item))
-  if item.note ~= "" then out.raw("%32s%s", "", item.note) end
+  local rule = item.rank and ("%s (wire.md %s): "):format(item.rank, item.broken_section) or ""
+  if item.note ~= "" then out.raw("%32s%s%s", "", rule, item.note) end
 end
 
 ---@param out terminal.Output
 ---@param report conform.Report
 function conform.totals(out, report)
-  out.raw("\n%d held, %d failed, %d known weaknesses of %s, %d skipped",
-    report.held, report.failed, report.weak, report.release, report.skipped)
-  if report.items[1].verdict == "failed" then
+  local line = ("%d held, %d failed, %d differ, %d known weaknesses of %s, %d skipped"):format(
+    report.held, report.failed, report.differs, report.weak, report.release, report.skipped)
+  if report.known > 0 then line = ("%s, %d in the baseline"):format(line, report.known) end
+  if #report.skipped_messages > 0 then
+    line = line .. "; not answered, so not tested: " .. table.concat(report.skipped_messages, ", ")
+  end
+  out.raw("\n%s", line)
+  if report.needs_node_id then out.raw("Valid second MACs were not tested: give --node-id.") end
+  if report.items[1].rank then
     out.raw("The first item failed: check the secret, --cluster, --release and the clocks.")
   end
 end

@@ -160,6 +160,8 @@ end
 local CONFORM_OUTCOMES = {
   held = "", failed = '<failure type="conform" message="%s"/>', skipped = '<skipped message="%s"/>',
   weak = "<system-out>known weakness: %s</system-out>",
+  known = "<system-out>in the baseline: %s</system-out>",
+  differs = "<system-out>allowed difference: %s</system-out>",
 }
 
 --- Prints a run of the conformance suite, with one test case for each item.

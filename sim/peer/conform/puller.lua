@@ -38,10 +38,10 @@ local ITEMS = {
     steps = { "extra_bytes 8" } },
   { "json-unknown-key", "4.1", "an unknown key is ignored",
     steps = { 'ack {"unheard_of":{"a":[1,null]},' .. OK .. "}" } },
-  { "json-key-case", "4.1", "keys are case-insensitive",
+  { "json-key-case", "4.1", "keys are case-insensitive", may_differ = true,
     steps = { 'ack {"STATUS":"ok",' .. answer.FIELDS .. "}" } },
   { "json-syntax", "4.1", "an answer with a syntax error in its last byte is refused",
-    steps = ack_only("ack {" .. OK .. "}x") },
+    may_differ = true, steps = ack_only("ack {" .. OK .. "}x") },
   { "frame-garbage", "1.2", "bytes that are not a frame are refused",
     steps = ack_only("preface HTTP/1.1 400 Bad Request%0D%0A%0D%0A", NO_FRAME) },
   { "frame-too-long", "1.1", "a length above 1,048,576 is refused at once",
@@ -89,11 +89,21 @@ local ITEMS = {
 -- A known weakness shows as one of these faults.
 local WEAK_FAULTS = { offset_kept = true, no_hang_up = true, not_asked_again = true }
 
+-- Any other fault means that the node refuses a valid answer.
+local RULES_OF_FAULTS = {
+  wrong_bytes = "unverified-file", accepted = "unverified-file", no_hang_up = "time-limit",
+  offset_beyond = "resume-offset", offset_kept = "resume-offset", died = "crash",
+  unresponsive = "hang", not_served = "hang", not_asked = "hang", not_asked_again = "hang",
+}
+
 local function judge_file(item, file)
   if item.needs_resume and file.asked_count > 1 and not file.has_resumed then
     return "skipped", "the node fetches the whole file again, which is allowed"
   end
   if not file.fault then return "held", "" end
+  if item.may_differ and file.fault ~= "wrong_bytes" and file.fault ~= "died" then
+    return "differs", probe.FAULTS[file.fault][3]
+  end
   return WEAK_FAULTS[file.fault] and "weak" or "failed", probe.FAULTS[file.fault][3]
 end
 
@@ -126,7 +136,7 @@ local function run_files(member, record, needs_time)
     for number, file in next, running do
       if file.is_judged then
         local verdict, note = judge_file(ITEMS[number], file)
-        record(number, verdict, note, native.now_ns() - began_ns)
+        record(number, verdict, note, native.now_ns() - began_ns, RULES_OF_FAULTS[file.fault])
         running[number] = nil
       end
     end
@@ -140,7 +150,7 @@ local function judge_requests(member, record)
     if item.problem and not next(member.nonces) then
       record(number, "skipped", "the node sent no fetch")
     elseif item.problem then
-      record(number, problem and "weak" or "held", problem)
+      record(number, problem and "weak" or "held", problem, nil, "invalid-request")
     end
   end
 end

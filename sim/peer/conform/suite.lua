@@ -1,5 +1,6 @@
 -- The results of a conformance suite, which is a catalogue of checks (items) of what a node must do by wire.md.
 local native = require("sim.peer.native")
+local rules = require("sim.peer.rules")
 local suite = {}
 
 ---@class conform.Item
@@ -12,8 +13,10 @@ local suite = {}
 
 suite.QUICK = "skipped because of --quick"
 
-local RESULT_KEYS = { "number", "name", "section", "claim", "verdict", "note", "seconds" }
-local REPORT_KEYS = { "peer", "release", "items", "held", "failed", "weak", "skipped" }
+local RESULT_KEYS = { "number", "name", "section", "claim", "verdict", "note", "seconds",
+  "id", "rank", "broken_section" }
+local REPORT_KEYS = { "peer", "release", "items", "held", "failed", "weak", "skipped", "differs",
+  "known", "skipped_messages", "needs_node_id" }
 
 local function describe(items, number)
   local item = items[number]
@@ -35,25 +38,47 @@ function suite.list(items)
   return rows
 end
 
---- Returns the output of `conform --json`, and a function that records the first verdict of an item in it. The verdict
---- "weak" becomes "failed" unless the release has that weakness. Results are printed in the order of the catalogue.
+local function is_in_baseline(id)
+  for _, known in ipairs(native.options.baseline or {}) do
+    if known == id then return true end
+  end
+  return false
+end
+
+-- Completes a result. "weak" is a failure unless the release has that weakness. "unanswered" means that the node lacks
+-- an optional message. That and "differs" are failures only with --strict, and have no rank.
+local function judge(result, weak, rule_name)
+  local verdict = result.verdict
+  if verdict == "weak" and native.traits[weak[1]] then
+    result.note = weak[2]
+  elseif verdict == "weak" or verdict == "failed" then
+    local rule = rules.BY_NAME[rule_name]
+    result.id, result.rank = result.name .. "/" .. rule_name, rule.rank
+    result.broken_section = rule.section
+  elseif native.options.is_strict and (verdict == "differs" or verdict == "unanswered") then
+    result.id = result.name .. "/" .. verdict
+  elseif verdict == "unanswered" then
+    result.verdict = "skipped"
+  end
+  if result.id then result.verdict = is_in_baseline(result.id) and "known" or "failed" end
+end
+
+--- Returns the output of `conform --json`, and a function that records the first verdict of an item in it. Its `rule`
+--- is a name of rules.lua, by default "valid-refused". Results are printed in the order of the catalogue.
 ---@param items conform.Item[]
 ---@return table
----@return fun(number: integer, verdict: string, note: string?, took_ns: integer?)
+---@return fun(number: integer, verdict: string, note: string?, took_ns: integer?, rule: string?)
 function suite.begin(items)
   local results, report = {}, {
     peer = native.options.peer, release = native.release, items = {},
-    held = 0, failed = 0, weak = 0, skipped = 0,
+    held = 0, failed = 0, weak = 0, skipped = 0, differs = 0, known = 0, skipped_messages = {},
   }
-  return setmetatable(report, REPORT_KEYS), function(number, verdict, note, took_ns)
+  return setmetatable(report, REPORT_KEYS), function(number, verdict, note, took_ns, rule)
     if results[number] then return end
-    local weak = items[number].weak or {}
     local result = setmetatable(describe(items, number), RESULT_KEYS)
-    if verdict == "weak" then
-      if native.traits[weak[1]] then note = weak[2] else verdict = "failed" end
-    end
     result.verdict, result.note, result.seconds = verdict, note or "", (took_ns or 0) / 1e9
-    results[number], report[verdict] = result, report[verdict] + 1
+    judge(result, items[number].weak or {}, rule or "valid-refused")
+    results[number], report[result.verdict] = result, report[result.verdict] + 1
     while results[#report.items + 1] do
       table.insert(report.items, results[#report.items + 1])
       native.progress(report.items[#report.items])
