@@ -73,7 +73,8 @@ static const struct peer_port *check_port(lua_State *lua)
 static int dial(lua_State *lua)
 {
     const struct peer_port *port = check_port(lua);
-    const int connection = port->dial(port->state), reason = errno;
+    const int connection = (lua_toboolean(lua, 2) ? port->dial_narrow : port->dial)(port->state);
+    const int reason = errno;
     if (connection >= 0) {
         return peer_push_integer(lua, (uint64_t)connection);
     }

@@ -36,6 +36,7 @@ struct peer_port {
     rp_time_ns (*now_ns)(void *state);
     int64_t (*wall_unix_s)(void *state);
     struct rp_random_port random;
+    int (*dial_narrow)(void *state); /* like `dial`, with small buffers */
 };
 
 /* All pointers are borrowed. */

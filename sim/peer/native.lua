@@ -43,14 +43,14 @@
 ---@field FIRST_FRAME_TIMEOUT_NS integer
 ---@field NO_FILE string a path that no file has
 ---
---- host.c. `member` is an index of options.members.
+--- host.c. `member` is an index of options.members. A dial fails as "refused", "broken" or "unreachable".
 ---@field now_ns fun(): integer
 ---@field wall_unix_s fun(): integer
 ---@field pause fun(span_ns: integer)
 ---@field is_interrupted fun(): boolean
 ---@field warn fun(text: string) prints an error or a notice
 ---@field progress fun(progress: table)
----@field dial fun(member: integer): integer?, string, string or nil, "refused"|"broken"|"unreachable" and the reason
+---@field dial fun(member: integer, is_narrow: boolean?): integer?, string, string or nil, the failure and its reason
 ---@field send fun(member: integer, connection: integer, bytes: string) ignores a failure
 ---@field receive fun(member: integer, connection: integer, timeout_ns: integer): string?, string? or "closed"|"silent"
 ---@field hang_up fun(member: integer, connection: integer)

@@ -196,10 +196,8 @@ static void hang_up(void *state, int connection)
     (void)close(connection);
 }
 
-static int dial(void *state)
+static int begin_session(struct peer_target *peer, int connection)
 {
-    struct peer_target *peer = state;
-    int connection = sim_tcp_connect(peer->addresses, DIAL_TIMEOUT_S, NULL);
     if (connection < 0 || peer->tls == NULL) {
         return connection;
     }
@@ -215,6 +213,18 @@ static int dial(void *state)
     hang_up(peer, connection);
     errno = EPROTO;
     return -1;
+}
+
+static int dial(void *state)
+{
+    struct peer_target *peer = state;
+    return begin_session(peer, sim_tcp_connect(peer->addresses, DIAL_TIMEOUT_S, NULL));
+}
+
+static int dial_narrow(void *state)
+{
+    struct peer_target *peer = state;
+    return begin_session(peer, sim_tcp_connect_narrow(peer->addresses, DIAL_TIMEOUT_S));
 }
 
 static bool send_all(void *state, int connection, struct rp_view bytes)
@@ -282,5 +292,6 @@ struct peer_port peer_target_port(struct peer_target *peer)
         .now_ns = now_ns,
         .wall_unix_s = wall_unix_s,
         .random = real_random_port(),
+        .dial_narrow = dial_narrow,
     };
 }

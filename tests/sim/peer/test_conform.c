@@ -105,7 +105,8 @@ static char *fail_item(struct slow_peer *peer, const char *name, double seconds_
                                    advance_virtual_time,
                                    now_ns,
                                    wall_unix_s,
-                                   {NULL, fill_fixed_random_bytes}};
+                                   {NULL, fill_fixed_random_bytes},
+                                   dial};
     const struct peer_spec spec = {.ports = &port,
                                    .release = RP_RELEASE_CURRENT,
                                    .secret = rp_view_text("secret"),
