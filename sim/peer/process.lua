@@ -1,7 +1,7 @@
 -- Starts the node under test from `-- COMMAND`, and waits until it can serve.
 local client = require("sim.peer.client")
 local native = require("sim.peer.native")
-local process = {}
+local process = { is_lost = false } -- A restart has failed.
 
 local POLL_NS = client.SECOND // 100
 -- A node that listens may still have to elect a leader, or to load its manifest.
@@ -14,12 +14,18 @@ local function is_listening()
   return connection ~= nil or failure == "broken" -- A failed TLS handshake is explained later.
 end
 
--- A refusal as not authentic is final too, since waiting does not correct a secret.
-local function can_serve()
-  local node, has_file = client.new(), options.file.path and not native.traits.dies_of_early_fetch
+local function fetch(has_file)
+  local node = client.new()
   local answer = node:ask({ "fetch", "sign without the second MAC",
     not has_file and client.ABSENT or nil })
   node:close()
+  return answer
+end
+
+-- A refusal as not authentic is final too, since waiting does not correct a secret.
+local function can_serve()
+  local has_file = options.file.path and not native.traits.dies_of_early_fetch
+  local answer = fetch(has_file)
   local code = client.refusal(answer)
   if has_file then return answer.status == "ok" or code == "auth" end
   return code ~= nil and code ~= "raft"
@@ -77,6 +83,17 @@ end
 function process.describe()
   return setmetatable({ exit = native.peer_exit(), output = native.peer_output() },
     { "exit", "output" })
+end
+
+--- Restarts a command that has died or hangs, and returns its description from before. Otherwise returns nil.
+---@return { exit: string?, output: string? }?
+function process.recover()
+  if not options.has_command or process.is_lost or fetch(false).type == "FetchFileAck" then
+    return nil
+  end
+  local last = process.describe()
+  process.is_lost = not process.restart()
+  return last
 end
 
 return process
