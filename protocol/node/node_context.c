@@ -106,6 +106,7 @@ bool node_authenticate(struct rp_node *node, const struct rp_auth_tuple *tuple, 
         .kind = is_authentic ? RP_SEE_REQUEST_ACCEPTED : RP_SEE_REQUEST_REFUSED,
         .code = rp_view_text(auth_kind_name(tuple->kind)),
         .peer_id = tuple->node_id,
+        .nonce = tuple->nonce,
     };
     if (is_authentic) {
         seen.sha256 = tuple->nonce;

@@ -169,8 +169,9 @@ void sim_trace_event(struct sim_trace *trace, rp_time_ns now_ns, enum sim_event_
     trace->count += 1;
 }
 
-void sim_trace_observation(struct sim_trace *trace, rp_time_ns now_ns, struct rp_view node_id,
-                           const struct rp_observation *observation)
+static inline void gather_observation(struct sim_trace *trace, rp_time_ns now_ns,
+                                      struct rp_view node_id,
+                                      const struct rp_observation *observation)
 {
     uint8_t *at = reserve(trace, HEAD_BYTES + 8 * NUMBER_COUNT);
     at = put_head(at, 0, RECORD_OBSERVATION, (unsigned)observation->kind, now_ns, 0);
@@ -185,12 +186,20 @@ void sim_trace_observation(struct sim_trace *trace, rp_time_ns now_ns, struct rp
     gather_text(trace, observation->peer_id);
     gather_text(trace, observation->peer_address);
     gather_text(trace, observation->code);
+}
+
+void sim_trace_observation(struct sim_trace *trace, rp_time_ns now_ns, struct rp_view node_id,
+                           const struct rp_observation *observation)
+{
     if (trace->listener_count > 0) {
         trace->observation_record.node_id = node_id;
         trace->observation_record.observation = *observation;
         tell(trace, &trace->observation_record, now_ns);
     }
-    trace->count += 1;
+    if (observation->kind < RP_OBSERVATION_INFORMATIVE_FIRST) {
+        gather_observation(trace, now_ns, node_id, observation);
+        trace->count += 1;
+    }
 }
 
 static void tell_note(struct sim_trace *trace, const char *what, struct rp_view bytes,

@@ -456,7 +456,9 @@ static void see_note(struct sim_novelty *novelty, const struct sim_trace_record 
 static void on_record(void *context, const struct sim_trace_record *record)
 {
     struct sim_novelty *novelty = context;
-    if (record->sort == SIM_TRACE_EVENT) {
+    if (record->sort == SIM_TRACE_EVENT ||
+        (record->sort == SIM_TRACE_OBSERVATION &&
+         record->observation.kind >= RP_OBSERVATION_INFORMATIVE_FIRST)) {
         return;
     }
     if (record->time_ns >= novelty->next_end_ns) {

@@ -114,7 +114,7 @@ static void see_judged(struct rp_node *node, const struct rp_forward_server_acti
     NODE_SEE(node, .kind = is_authentic ? RP_SEE_REQUEST_ACCEPTED : RP_SEE_REQUEST_REFUSED,
              .code = rp_view_text("forward"),
              .value = is_authentic ? (uint64_t)action->timestamp : (uint64_t)action->verdict,
-             .peer_id = action->sender,
+             .peer_id = action->sender, .nonce = action->nonce,
              .sha256 = is_authentic ? action->nonce : rp_view_make(NULL, 0));
 }
 

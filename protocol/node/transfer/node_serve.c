@@ -154,6 +154,7 @@ static void see_refused(struct node_serve *serve, const struct rp_serve_action *
                         const struct rp_fetch_file *request)
 {
     NODE_SEE(serve->node, .kind = RP_SEE_REQUEST_REFUSED, .code = rp_view_text("fetch"),
+             .nonce = request == NULL ? rp_view_make(NULL, 0) : request->nonce,
              .value = (uint64_t)action->refusal, .value2 = serve->number,
              .peer_id = request == NULL ? rp_view_make(NULL, 0) : request->node_id,
              .error = action->refusal == RP_SERVE_REFUSED_EXPIRED ? RP_ERR_TIME : 0,

@@ -6,6 +6,7 @@
 
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
+#include "protocol/observe.h"
 #include "sim/base/json_value.h"
 #include "sim/base/lua/modules_internal.h"
 #include "sim/base/memory.h"
@@ -146,6 +147,25 @@ void sim_lua_push_json(lua_State *lua, json_t *value)
     case JSON_TRUE: lua_pushboolean(lua, true); break;
     case JSON_FALSE:
     case JSON_NULL: lua_pushboolean(lua, false); break;
+    }
+}
+
+void sim_lua_push_observation(lua_State *lua, const struct rp_observation *observation)
+{
+    struct rp_field_value values[RP_OBSERVATION_FIELD_MAX];
+    const size_t count = rp_observation_values(observation, values);
+    lua_createtable(lua, 0, (int)count + 1);
+    lua_pushstring(lua, rp_observation_name(observation->kind));
+    lua_setfield(lua, -2, "kind");
+    for (const struct rp_field_value *value = values; value < values + count; value++) {
+        if (value->text.length_bytes > 0) {
+            lua_pushlstring(lua, (const char *)value->text.bytes, value->text.length_bytes);
+        } else if (value->field->type == RP_FIELD_FLAG) {
+            lua_pushboolean(lua, value->number != 0);
+        } else {
+            lua_pushinteger(lua, (lua_Integer)value->number);
+        }
+        lua_setfield(lua, -2, value->field->name);
     }
 }
 

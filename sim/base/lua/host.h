@@ -13,6 +13,7 @@
 #include "sim/base/builder.h"
 
 struct lua_State;
+struct rp_observation;
 
 /* Calls `function` of `module` with the document, and appends the string that it returns to `text_out`.
  * Errors: RP_ERR_INVALID if the function raised an error; its message is appended instead. */
@@ -33,6 +34,8 @@ void sim_lua_load_module(struct lua_State *lua, const char *name);
 /* These functions may raise a Lua error, so call them only from the `body` of sim_lua_run. */
 void sim_lua_push_function(struct lua_State *lua, const char *module, const char *function);
 void sim_lua_push_json(struct lua_State *lua, json_t *value);
+/* Pushes a table with `kind`, which is the name of the observation, and the fields of rp_observation_values. */
+void sim_lua_push_observation(struct lua_State *lua, const struct rp_observation *observation);
 /* Pops a value and returns it as JSON, which the caller owns. A table without a metatable becomes an array if it is
  * empty or a sequence. Any other becomes an object in the order of `pairs`. Strings may hold any bytes. */
 json_t *sim_lua_to_json(struct lua_State *lua);
