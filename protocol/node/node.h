@@ -241,6 +241,7 @@ struct rp_node_inspection {
     bool is_missing_any;          /* a rescan is pending because something is missing */
     bool is_rescan_due;           /* one comes in any case, and finds what nobody told the node */
     size_t connection_count;      /* both directions */
+    size_t busy_worker_count;     /* pulls that have a worker */
     size_t serve_count;           /* fetches that it answers, each with a limit */
     size_t forwarded_count;       /* commands that it is committing for other nodes */
     size_t request_count;         /* store and consensus calls in flight */
@@ -251,6 +252,19 @@ struct rp_node_inspection {
 void rp_node_inspect(struct rp_node *node, struct rp_node_inspection *inspection_out);
 /* `is_idle` alone: cheap enough to be asked at every instant. */
 bool rp_node_is_idle(const struct rp_node *node);
+/* Calls `add` with the constant name of each kind of pending work. The first is `pending_work` of the inspection. */
+void rp_node_list_work(const struct rp_node *node, void (*add)(void *context, const char *name),
+                       void *context);
+/* Returns why the node is not ready, a constant text, or NULL if it is ready. */
+const char *rp_node_unready_reason(const struct rp_node *node);
+
+struct rp_file_belief {
+    const struct rp_file_entry
+        *entry;      /* borrowed from the node's manifest; NULL if that lacks the path */
+    bool is_present; /* the node has recorded that its disk holds this version */
+    struct rp_pull_progress pull;
+};
+struct rp_file_belief rp_node_file_belief(const struct rp_node *node, struct rp_view path);
 
 /* The counts by which a node admits work and waits for its end. */
 struct rp_node_tally {

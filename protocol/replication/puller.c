@@ -646,3 +646,32 @@ bool rp_puller_is_rescan_due(const struct rp_puller *puller)
 {
     return puller->is_rescanning || puller->rescan_deadline_ns != RP_TIME_NEVER;
 }
+
+struct rp_pull_progress rp_puller_progress(const struct rp_puller *puller, struct rp_view path)
+{
+    static const char *const STEPS[] = {[WORKER_CHECKING] = "checking",
+                                        [WORKER_RESOLVING] = "resolving",
+                                        [WORKER_FETCHING] = "fetching",
+                                        [WORKER_BACKOFF] = "backoff"};
+    for (uint32_t index = 0; index < puller->busy_end; index += 1) {
+        const struct worker *worker = &puller->workers[index];
+        if (worker->job != NULL && rp_view_equal(worker->job->entry->path, path)) {
+            struct rp_pull_progress progress = {.step = STEPS[worker->state],
+                                                .attempt = worker->job->attempt};
+            if (worker->state == WORKER_FETCHING) {
+                progress.peer_id = worker->candidates[worker->candidate_index].node_id;
+            }
+            return progress;
+        }
+    }
+    const struct job_list *const lists[] = {&puller->queue, &puller->pausing, &puller->paused};
+    for (size_t row = 0; row < sizeof lists / sizeof lists[0]; row += 1) {
+        for (const struct job *job = lists[row]->first; job != NULL; job = job->next) {
+            if (rp_view_equal(job->entry->path, path)) {
+                return (struct rp_pull_progress){.step = job->attempt == 0 ? "queued" : "backoff",
+                                                 .attempt = job->attempt};
+            }
+        }
+    }
+    return (struct rp_pull_progress){.step = NULL};
+}

@@ -274,6 +274,14 @@ uint32_t rp_puller_worker_count(const struct rp_puller *puller);
 uint32_t rp_puller_idle_count(const struct rp_puller *puller); /* workers without a job */
 /* Queued or with a worker. */
 bool rp_puller_is_in_flight(const struct rp_puller *puller, struct rp_view path);
+struct rp_pull_progress {
+    const char
+        *step; /* "queued", "checking", "resolving", "fetching" or "backoff"; NULL without a pull */
+    uint32_t attempt;
+    struct rp_view peer_id; /* while fetching; borrowed until the puller changes */
+};
+/* Returns how far the pull of a path has come. The cost grows with the queue. */
+struct rp_pull_progress rp_puller_progress(const struct rp_puller *puller, struct rp_view path);
 /* Something failed or was dropped since the last rescan that found nothing missing. */
 bool rp_puller_is_missing_any(const struct rp_puller *puller);
 /* A rescan is under way, or has its time. */

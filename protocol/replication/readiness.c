@@ -533,6 +533,22 @@ bool rp_readiness_is_degraded(const struct rp_readiness *readiness)
 
 /* ---- Status ----------------------------------------------------------------------------------- */
 
+const char *rp_readiness_unready_reason(const struct rp_readiness *readiness)
+{
+    if (rp_readiness_has_caught_up(readiness)) {
+        return readiness->is_held ? "its data folder is being checked"
+                                  : rp_readiness_staleness(readiness);
+    }
+    return !readiness->is_started                             ? "it is starting"
+           : readiness->is_stopped                            ? "it is stopping"
+           : is_careful(readiness) && !readiness->has_barrier ? "it has not passed its read barrier"
+           : !readiness->is_walk_complete ? "it has not completed its walk through the manifest"
+           : readiness->tagged_count > 0  ? "it is still checking or pulling files of its catch-up"
+           : readiness->failed_count > 0  ? "pulls of its catch-up have failed"
+           : !is_settled(readiness)       ? "pulls of its catch-up were dropped"
+                                          : "it has not been made a voter yet";
+}
+
 struct rp_catchup_counters *rp_readiness_catchup(struct rp_readiness *readiness)
 {
     return &readiness->catchup;

@@ -114,6 +114,8 @@ const char *rp_readiness_staleness(const struct rp_readiness *readiness);
 /* The node is ready, or stale. */
 bool rp_readiness_has_caught_up(const struct rp_readiness *readiness);
 bool rp_readiness_is_ready(const struct rp_readiness *readiness);
+/* Returns the first condition that a node which is not ready fails, as a constant text. */
+const char *rp_readiness_unready_reason(const struct rp_readiness *readiness);
 /* Keeps a node without catch-up unready while its data folder is checked (behaviour.md 17.3). Call it after
  * rp_readiness_start. It has no effect on other nodes, because their barrier needs an accepted folder. */
 void rp_readiness_set_held(struct rp_readiness *readiness, bool is_held);

@@ -277,6 +277,8 @@ struct sim_run {
     bool is_consensus_trusting; /* see sim_world_trust_consensus */
     struct sim_result result;
     struct sim_run_watch watch;
+    const rp_time_ns *state_times_ns; /* borrowed: the remaining times of sim/run/state.h */
+    size_t state_time_count;
     struct sim_protocol_watch protocol_watch;
     uint64_t flush_number;      /* the sequence number used in the names of flushed files */
     uint64_t flush_count;       /* flush workloads started so far */

@@ -297,6 +297,7 @@ json_t *sim_result_members(const struct sim_result *result)
         {"load", json_pack("O?", result->load)},
         {"recovery", json_pack("O?", result->recovery)},
         {"live", json_incref(result->live)},
+        {"states", json_incref(result->states)},
         {"t_conv_s", sim_json_real(result->t_conv_s)},
         {"decisions", make_decisions(result)},
         {"vacuous", json_boolean(result->is_vacuous)},

@@ -151,6 +151,7 @@ struct sim_result {
     /* These members of result.json are NULL in a live run. */
     struct json_t *writes, *availability; /* see sim/cluster/ledger.h and sim/run */
     struct json_t *load, *recovery;       /* see sim/lag/usage.h */
+    struct json_t *states;                /* see sim/run/state.h; NULL without `run --at` */
     struct json_t *live; /* the member `live` of result.json; NULL in a simulated run */
     double
         t_conv_s; /* bound of `converges` (sim/checkers/common/converge.h); 0: closing not reached */

@@ -157,6 +157,7 @@ static void clear_result(struct sim_result *result)
     json_decref(result->load);
     json_decref(result->recovery);
     json_decref(result->live);
+    json_decref(result->states);
     json_decref(result->no_leader);
 }
 

@@ -28,6 +28,9 @@ bool sim_run_for(struct sim_run *run, rp_time_ns duration_ns);
 /* Starts to poll the simulated nodes for the outside judge, as a driver polls real ones (sim/cluster/report.h). */
 void sim_run_begin_polling(struct sim_run *run);
 
+/* Records the state for the next time of sim_world_describe_at, or that the run has ended before that time. */
+void sim_run_describe_next(struct sim_run *run);
+
 /* Runs the final checks that follow the scenario. */
 void sim_run_close(struct sim_run *run);
 

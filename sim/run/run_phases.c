@@ -35,11 +35,22 @@ static bool step(struct sim_run *run)
     return true;
 }
 
+static bool is_state_due_by(const struct sim_run *run, rp_time_ns until_ns)
+{
+    return run->state_time_count > 0 && run->phase != SIM_PHASE_SETUP &&
+           run->zero_ns + *run->state_times_ns <= until_ns;
+}
+
 /* Returns true if the next event is due by `until_ns`. A live run first waits for that event, or for that time. */
 static bool has_event_by(struct sim_run *run, rp_time_ns until_ns)
 {
     if (run->live != NULL) {
         run->live->wait(run->worlds[0], until_ns);
+    }
+    /* A state is recorded between two events. An event of its own would change the fingerprint. */
+    while (is_state_due_by(run, until_ns) && !run->is_interrupted &&
+           !sim_event_queue_is_due_by(run->queue, run->zero_ns + *run->state_times_ns)) {
+        sim_run_describe_next(run);
     }
     return !run->is_interrupted && sim_event_queue_is_due_by(run->queue, until_ns);
 }
@@ -390,6 +401,10 @@ static void run_story(struct sim_run *run)
             break;
         }
     }
+    while (
+        is_state_due_by(run, sim_run_now(run))) { /* The final checks would end the faults first. */
+        sim_run_describe_next(run);
+    }
     if (!run->is_story_done && !run->is_interrupted) {
         char seconds[24];
         (void)snprintf(seconds, sizeof seconds, "%llu",
@@ -423,6 +438,9 @@ static void finish(struct sim_run *run)
 {
     struct sim_result *result = &run->result;
     run->phase = SIM_PHASE_OVER;
+    while (run->state_time_count > 0) {
+        sim_run_describe_next(run);
+    }
     sim_run_note_lost(run);
     result->writes = run->live == NULL ? sim_ledger_writes_json(run->ledger) : NULL;
     sim_run_note_staleness(run);

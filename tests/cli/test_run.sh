@@ -84,7 +84,7 @@ grep -q 'scenario-check' out.txt || fail "violation is not shown: $(cat out.txt)
 grep -q 'one is not two' out-failing/index.html || fail "violation is not in the report"
 
 # It ends with the line that repeats it, and below that with the commands that lead to the cause.
-tail -n 3 out.txt >last.txt
+tail -n 4 out.txt | grep -v '^  state: replisim run failing.lua --seed 1 --at [0-9.]*s$' >last.txt
 printf '  reproduce: replisim run failing.lua --seed 1\n  explain: replisim explain failing.lua --seed 1\n' >there.txt
 printf '  shrink: replisim shrink failing.lua --seed 1 --out small.lua\n' >>there.txt
 cmp -s last.txt there.txt || fail "the end of a failing run: $(cat last.txt)"

@@ -320,27 +320,59 @@ int rp_node_start(struct rp_node *node)
 
 /* ---- Inspection ------------------------------------------------------------------------------------ */
 
-/* Names a part of the node that has work to do, or returns NULL. Periodic work does not count. */
+/* X(condition, name): the work that keeps a node busy. Periodic work does not count. */
+#define PENDING_WORK_TABLE(X)                                                                      \
+    X(!node_pull_is_idle(node), "a download")                                                      \
+    X(!node_walk_is_idle(node), "catch-up or a rescan")                                            \
+    X(!node_lost_is_idle(node), "a search for lost files")                                         \
+    X(!node_flush_is_idle(node), "a flush or its registration")                                    \
+    X(!node_propose_is_idle(node), "a proposal")                                                   \
+    X(!node_delete_is_idle(node), "a deletion")                                                    \
+    X(!node_sweep_is_idle(node), "a sweep of missed deletions")                                    \
+    X(!node_leftovers_is_idle(node), "a search for copies of deleted files")                       \
+    X(node_scrub_is_requested(node), "a requested scrub")                                          \
+    X(!node_vouch_is_idle(node), "a verification for a peer")                                      \
+    X(!node_compact_is_idle(node), "a merge")                                                      \
+    X(node_reconcile_is_requested(node), "a requested reconciliation")                             \
+    X(rp_timer_is_armed(&node->work_timer), "deferred work")                                       \
+    X(!node_membership_is_idle(node), "a change of membership")                                    \
+    X(rp_readiness_asks_for_vote(node->readiness), "waiting for a vote")                           \
+    X(!node_progress_is_idle(node), "saving its startup progress")                                 \
+    X(rp_timer_is_armed(&node->repair_timer), "a retry after running out of memory")
+
 static const char *pending_work(const struct rp_node *node)
 {
-    return !node_pull_is_idle(node)                      ? "a download"
-           : !node_walk_is_idle(node)                    ? "catch-up or a rescan"
-           : !node_lost_is_idle(node)                    ? "a search for lost files"
-           : !node_flush_is_idle(node)                   ? "a flush or its registration"
-           : !node_propose_is_idle(node)                 ? "a proposal"
-           : !node_delete_is_idle(node)                  ? "a deletion"
-           : !node_sweep_is_idle(node)                   ? "a sweep of missed deletions"
-           : !node_leftovers_is_idle(node)               ? "a search for copies of deleted files"
-           : node_scrub_is_requested(node)               ? "a requested scrub"
-           : !node_vouch_is_idle(node)                   ? "a verification for a peer"
-           : !node_compact_is_idle(node)                 ? "a merge"
-           : node_reconcile_is_requested(node)           ? "a requested reconciliation"
-           : rp_timer_is_armed(&node->work_timer)        ? "deferred work"
-           : !node_membership_is_idle(node)              ? "a change of membership"
-           : rp_readiness_asks_for_vote(node->readiness) ? "waiting for a vote"
-           : !node_progress_is_idle(node)                ? "saving its startup progress"
-           : rp_timer_is_armed(&node->repair_timer)      ? "a retry after running out of memory"
-                                                         : NULL;
+#define FIRST_WORK(condition, name) (condition) ? (name):
+    return PENDING_WORK_TABLE(FIRST_WORK) NULL;
+}
+
+void rp_node_list_work(const struct rp_node *node, void (*add)(void *context, const char *name),
+                       void *context)
+{
+#define ADD_WORK(condition, name)                                                                  \
+    if (node->manifest != NULL && (condition)) {                                                   \
+        add(context, name);                                                                        \
+    }
+    PENDING_WORK_TABLE(ADD_WORK)
+}
+
+const char *rp_node_unready_reason(const struct rp_node *node)
+{
+    return rp_node_is_ready(node)        ? NULL
+           : node->phase == NODE_RUNNING ? rp_readiness_unready_reason(node->readiness)
+           : node->phase == NODE_NEW     ? "it is starting"
+                                         : "it is stopping";
+}
+
+struct rp_file_belief rp_node_file_belief(const struct rp_node *node, struct rp_view path)
+{
+    struct rp_file_belief belief = {0};
+    if (node->manifest != NULL) {
+        belief.entry = rp_manifest_file(node->manifest, path);
+        belief.is_present = belief.entry != NULL && rp_presence_holds(node->presence, belief.entry);
+        belief.pull = rp_puller_progress(node_puller(node), path);
+    }
+    return belief;
 }
 
 bool rp_node_is_idle(const struct rp_node *node)
@@ -391,6 +423,8 @@ void rp_node_inspect(struct rp_node *node, struct rp_node_inspection *inspection
     inspection_out->kept_count = node_partial_count(node);
     inspection_out->peer_count = rp_peers_count(node->peers);
     inspection_out->nonce_count = rp_nonce_cache_count(node->nonces);
+    inspection_out->busy_worker_count =
+        rp_puller_worker_count(node_puller(node)) - rp_puller_idle_count(node_puller(node));
 }
 
 bool rp_node_tally(const struct rp_node *node, struct rp_node_tally *tally_out)

@@ -16,6 +16,11 @@ function format.seconds(s)
   return ("%.0f days %.0f h"):format(s // 86400, s % 86400 // 3600)
 end
 
+--- Returns a number of seconds to the nanosecond, without trailing zeros: "12" or "0.25".
+---@param s number
+---@return string
+function format.exact_seconds(s) return (("%.9f"):format(s):gsub("%.?0*$", "")) end
+
 --- Returns a duration with the precision of speech: "0.4 s", "38 s", "12 min" or "3.5 h".
 ---@param s number seconds, not negative
 ---@return string

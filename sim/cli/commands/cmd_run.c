@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "protocol/base/error.h"
+#include "protocol/base/quantity.h"
 #include "reports/run/report.h"
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/views/summary.h"
@@ -12,6 +13,7 @@
 #include "sim/nemesis/nemesis.h"
 #include "sim/result/result.h"
 #include "sim/run/run.h"
+#include "sim/run/state.h"
 #include "sim/script/script.h"
 #include "sim/search/decision_file.h"
 #include "sim/search/first_difference.h"
@@ -29,6 +31,10 @@ static struct {
     double timeout_s; /* 0: none */
     bool is_json, is_quiet, is_determinism_checked, are_hashes_checked;
     bool is_page_skipped;
+    struct {
+        rp_time_ns *items;
+        size_t count, capacity;
+    } times_ns; /* of --at, in ascending order */
 } given = {.script = {.seed = 1}};
 
 /* One run of the script, and the sink of its trace. */
@@ -54,6 +60,22 @@ static bool take_trace(const char *value)
                       value);
 }
 
+static bool take_time(const char *value)
+{
+    int64_t time_ns = 0;
+    if (rp_quantity_duration(rp_view_text(value), RP_NS_PER_S, &time_ns) != 0 || time_ns < 0) {
+        return cli_refuse("--at %s: expected a virtual time from 0 on, such as 12.5s or 1m30s",
+                          value);
+    }
+    *SIM_APPEND(given.times_ns) = 0;
+    size_t index = given.times_ns.count - 1;
+    for (; index > 0 && given.times_ns.items[index - 1] > (rp_time_ns)time_ns; index -= 1) {
+        given.times_ns.items[index] = given.times_ns.items[index - 1];
+    }
+    given.times_ns.items[index] = (rp_time_ns)time_ns;
+    return true;
+}
+
 static bool take_scenario(const char *word)
 {
     if (given.script.path != NULL && strchr(word, '=') != NULL) {
@@ -73,6 +95,7 @@ static void world_begins(void *context, struct sim_world *world)
 {
     struct run *run = context;
     sim_world_hash_check(world)->is_on = given.are_hashes_checked;
+    sim_world_describe_at(world, given.times_ns.items, given.times_ns.count);
     if (run->sink != NULL) {
         sim_trace_sink(sim_world_trace(world), run->sink, given.trace_format);
     }
@@ -283,6 +306,9 @@ static void print_outcome(struct run *run, const char *out)
                                             run->is_repeated, &run->hashes};
         cli_summary_print(outcome->result, &summary);
     }
+    if (!given.is_json && outcome->result != NULL && outcome->result->states != NULL) {
+        cli_view(stdout, "states.all", json_incref(outcome->result->states));
+    }
 }
 
 /* The program has failed, as `outcome->error` says, whatever held until then. */
@@ -431,6 +457,10 @@ static int run_command(void)
         return cli_error("--check-determinism cannot be combined with --live: real processes are "
                          "not deterministic");
     }
+    if (given.script.driver != NULL && given.times_ns.count > 0) {
+        return cli_error("--at cannot be combined with --live: real processes do not report their "
+                         "internal state");
+    }
     struct atomic_file trace = {.file = NULL};
     struct run run = {.sink = NULL};
     struct sim_builder error = {0};
@@ -498,6 +528,10 @@ static const struct cli_option option_rows[] = {
     {"--out", "DIR", .alias = "-o", .folder = &given.out,
      .help = "writes result.json, CSV files and a report, DIR/index.html"},
     {"--json", .flag = &given.is_json, .help = "prints the result as JSON instead of the summary"},
+    {"--at", "TIME", .take = take_time,
+     .help = "prints what each node believes and holds at that virtual time, such as 12.5s: role, "
+             "leader, votes, log position, readiness, queues, missing files and pending work; "
+             "repeatable. The time may be in the final checks. The run stays the same"},
     {"--trace", "FILE", .file = &given.trace, .take = take_trace,
      .help = "records all events. FILE.json opens in ui.perfetto.dev, and FILE.jsonl has one event "
              "per line"},

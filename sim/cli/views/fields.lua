@@ -47,6 +47,23 @@ violations.no_leader: `{voters, available, permanent, why, text}`, if no leader 
   when the wait timed out
 violations.notes: the end of a wait's `detail`, about the leader, full volumes and refused peers
 violations.measure: the measure that exceeded its limit
+states: with `run --at`, `{time_s, phase, nodes}` for each time. `phase` is `scenario`,
+  `final_checks`, or `over` if the run had ended at `end_s`. The next rows describe each of `nodes`
+states.node, states.role, states.process: the node, with its `release`, `cluster` and `pod`; its
+  role; `up`, `booting`, `paused`, `stopping`, `down`, or `gone` if another node has replaced it
+states.ready, unready_reason, joined: whether the node is ready; why not; whether it has joined
+leads, states.leader, term, voter, voters, primary, compactor, unhealthy_peers: what a running node
+  believes about the cluster. `leader`, `primary` and `compactor` are absent if it knows none
+stored_index, applied_index, manifest_files: the last log entry on its disk; the last one that it
+  has applied; the number of files in its manifest
+missing_count, states.missing: committed files that its disk lacks; the first five, as `{path,
+  copies, belief, pull, attempt, peer}`. `copies` are on nodes that are `up`, or `down`, or there
+  are `none`. The node believes that the version is `unlisted`, `missing` or `present`. Its `pull`
+  is `queued`, `checking`, `resolving`, `fetching` or in `backoff`
+pulls_active, pulls_queued, registrations, serves: pulls that have a worker; that await their first
+  attempt; own files that are not registered yet; files that it is sending
+work, rescan_due, waiting_output: the kinds of its pending work; whether it will look for missing
+  files again; the first merge output that waits to replace its sources
 reached, missed: conditions of `c:sometimes` that were met; that were not
 reach: counts of `{checked, faults, states, acks_sent, acks_received}`
 without, not_judged: properties skipped by `--without`; those that a live run cannot check

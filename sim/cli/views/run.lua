@@ -168,6 +168,16 @@ local function print_next_commands(out, result)
   end
 end
 
+--- Prints the command that shows the nodes at the gravest violation that fails the run.
+local function print_state_command(out, result)
+  local gravest = map(violations.by_rank(result.violations), function(violation)
+    return not (violation.tolerated or violation.is_expected) and violation
+  end)[1]
+  if result.live or result.states or not gravest then return end
+  out.line("  state: replisim run %s --at %ss", result.arguments.text,
+    format.exact_seconds(gravest.time_s))
+end
+
 ---@param out terminal.Output
 ---@param result run.Result
 function run.summary(out, result)
@@ -189,7 +199,9 @@ function run.summary(out, result)
   if result.report then out.line("  report: %s/index.html", result.report) end
   out.raw("  version: %s", result.program)
   out.line("  reproduce: replisim run %s", result.arguments.text)
-  if result.verdict == "fail" then print_next_commands(out, result) end
+  if result.verdict ~= "fail" then return end
+  print_state_command(out, result)
+  print_next_commands(out, result)
 end
 
 --- Prints only warnings, violations and lost files: `run --quiet`.
