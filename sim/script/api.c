@@ -225,6 +225,7 @@ static json_t *options_json(const struct script_option *option, unsigned variant
 
 json_t *script_api_json(void)
 {
+    static const char *const effects[] = {"begins", "ends", "sets", "lasts"};
     json_t *calls = json_array();
     const struct script_call *call = NULL;
     for (size_t index = 0; (call = script_call_at(index)) != NULL; index += 1) {
@@ -236,13 +237,14 @@ json_t *script_api_json(void)
                                             annotations[call->parameters[row].type]));
         }
         json_array_append_new(
-            calls,
-            json_pack("{ss ss ss ss ss* so so sb sb ss* sb}", "object", script_call_variable(call),
-                      "method", script_call_method(call), "kind", script_call_text(call->kind),
-                      "summary", call->summary, "details", call->details, "parameters", parameters,
-                      "options", options_json(call->options, call->variant), "needs_options",
-                      call->needs_options, "accepts_false", call->accepts_false, "result",
-                      call->result, "works_in_drills", call->works_in_drills));
+            calls, json_pack("{ss ss ss ss ss* so so sb sb ss* sb ss*}", "object",
+                             script_call_variable(call), "method", script_call_method(call), "kind",
+                             script_call_text(call->kind), "summary", call->summary, "details",
+                             call->details, "parameters", parameters, "options",
+                             options_json(call->options, call->variant), "needs_options",
+                             call->needs_options, "accepts_false", call->accepts_false, "result",
+                             call->result, "works_in_drills", call->works_in_drills, "effect",
+                             call->kind == SCRIPT_CALL_FAULT ? effects[call->effect] : NULL));
     }
     return json_pack("{so so}", "calls", calls, "scenario",
                      options_json(script_scenario_options, 0));

@@ -20,6 +20,7 @@ local calls = {}
 ---@field object string
 ---@field method string
 ---@field kind string
+---@field effect? "begins"|"ends"|"sets"|"lasts" of a fault
 ---@field summary string
 ---@field details string?
 ---@field parameters { name: string, type: string }[]

@@ -495,6 +495,7 @@ const struct script_call script_attacker_calls[] = {
     SCRIPT_CALL("a:replay", attacker_replay, FAULT, SLEEPS, "Sends a captured message again.",
                 SCRIPT_PARAMETERS({"capture", SCRIPT_CAPTURE}), .options = replay_options,
                 .result = REPLY),
-    SCRIPT_CALL("a:stop", attacker_stop, FAULT, CHANGES, "Ends floods, tampering and drops."),
+    SCRIPT_CALL("a:stop", attacker_stop, FAULT, CHANGES, "Ends floods, tampering and drops.",
+                .effect = SCRIPT_ENDS),
     {0},
 };

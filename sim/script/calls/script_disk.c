@@ -196,20 +196,21 @@ static int node_corrupt_snapshot(lua_State *lua)
 
 const struct script_call script_disk_calls[] = {
     SCRIPT_CALL("n:disk", node_disk, FAULT, CHANGES,
-                "Sets disk faults. An empty table ends all of them.", .options = disk_options,
-                .works_in_drills = true,
+                "Sets disk faults. An empty table ends all of them.", .effect = SCRIPT_SETS,
+                .options = disk_options, .works_in_drills = true,
                 .details = "Faults add up, and false ends one. They belong to the volume, so a "
                            "kept volume takes them to the next pod. Delays and write errors also "
                            "affect the consensus log; `torn` and `lie_about_sync` do not."),
     SCRIPT_CALL(
         "n:memory", node_memory, FAULT, CHANGES,
-        "Makes the node's allocations fail. An empty table ends that.", .options = memory_options,
+        "Makes the node's allocations fail. An empty table ends that.", .effect = SCRIPT_SETS,
+        .options = memory_options,
         .details =
             "The fault survives restarts. Applying the log can fail only in a process that starts "
             "after the first call. Allocations of libraft, the ports and start-up never fail."),
     SCRIPT_CALL(
         "n:resize", node_resize, FAULT, CHANGES, "Changes the size of the volume.",
-        SCRIPT_PARAMETERS({"size", SCRIPT_SIZE}),
+        .effect = SCRIPT_LASTS, SCRIPT_PARAMETERS({"size", SCRIPT_SIZE}),
         .details =
             "The change is permanent. A volume that becomes too small is full, and loses nothing."),
     SCRIPT_CALL("n:scrub", node_scrub, FAULT, CHANGES, "Makes the node verify all its files."),
@@ -219,17 +220,17 @@ const struct script_call script_disk_calls[] = {
                 .details = "On a running node it holds what a power loss would leave, including "
                            "the consensus log."),
     SCRIPT_CALL("n:restore_volume", node_restore_volume, FAULT, UNGUARDED,
-                "Restores a snapshot while the node is down.",
+                "Restores a snapshot while the node is down.", .effect = SCRIPT_LASTS,
                 SCRIPT_PARAMETERS({"name", SCRIPT_TEXT}), .options = restore_options,
                 .details =
                     "If all volumes are restored before the next election, newer files are `lost`. "
                     "If only a majority is, force a new cluster, or `consensus-safe` is violated."),
-    SCRIPT_CALL("n:corrupt_snapshot", node_corrupt_snapshot, FAULT, CHANGES,
-                "Damages the stored snapshot of the manifest; false repairs it.",
-                .options = corrupt_snapshot_options, .accepts_false = true, .result = "boolean?",
-                .details =
-                    "It returns whether there is one (see `c:snapshot`). After `flip`, `truncate` "
-                    "or `unfinished` (truncated with a valid checksum), `current` exits at each "
-                    "start. It skips the invalid entries of the other kinds."),
+    SCRIPT_CALL(
+        "n:corrupt_snapshot", node_corrupt_snapshot, FAULT, CHANGES,
+        "Damages the stored snapshot of the manifest; false repairs it.", .effect = SCRIPT_LASTS,
+        .options = corrupt_snapshot_options, .accepts_false = true, .result = "boolean?",
+        .details = "It returns whether there is one (see `c:snapshot`). After `flip`, `truncate` "
+                   "or `unfinished` (truncated with a valid checksum), `current` exits at each "
+                   "start. It skips the invalid entries of the other kinds."),
     {0},
 };

@@ -139,8 +139,8 @@ static int node_hostile(lua_State *lua)
 
 const struct script_call script_hostile_calls[] = {
     SCRIPT_CALL("n:hostile", node_hostile, FAULT, CHANGES,
-                "Makes the node answer fetches wrongly; nil ends that.", .options = hostile_options,
-                .works_in_drills = true,
+                "Makes the node answer fetches wrongly; nil ends that.", .effect = SCRIPT_SETS,
+                .options = hostile_options, .works_in_drills = true,
                 .details =
                     "The fault survives restarts, and the checks do not count the node as a holder "
                     "of its files. [faults.md](faults.md#hostile-members) explains the kinds."),

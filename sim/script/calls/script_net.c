@@ -311,10 +311,11 @@ const struct script_call script_net_calls[] = {
                            "Keep-alive probes are not simulated, so this is the worst case: a real "
                            "node probes after 5 s. Consensus redials after 10.25 s, or 0.25 s "
                            "after a reset, and closes connections that are idle for 60 s."),
-    SCRIPT_CALL("net:heal", net_heal, FAULT, CHANGES, "Ends all network faults."),
+    SCRIPT_CALL("net:heal", net_heal, FAULT, CHANGES, "Ends all network faults.",
+                .effect = SCRIPT_ENDS),
     SCRIPT_CALL("net:link", net_link, FAULT, CHANGES,
-                "Replaces the properties of the links between a and b.", SIDES,
-                .options = link_options, .needs_options = true,
+                "Replaces the properties of the links between a and b.", .effect = SCRIPT_SETS,
+                SIDES, .options = link_options, .needs_options = true,
                 .details = "`latency`, `loss` and `bandwidth` default to those of `network`. The "
                            "bandwidth of each node still applies. A pair leaves its "
                            "`shared_bandwidth` when a later call or a random fault replaces its "
@@ -322,22 +323,24 @@ const struct script_call script_net_calls[] = {
                            "\"all\" on both sides, all traffic shares one limit."),
     SCRIPT_CALL(
         "net:late", net_late, FAULT, CHANGES, "Delays all data and closes between a and b.",
+        .effect = SCRIPT_SETS,
         SCRIPT_PARAMETERS({"a", SCRIPT_NODES}, {"b", SCRIPT_NODES}, {"delay", SCRIPT_DURATION})),
     SCRIPT_CALL("net:segment", net_segment, FAULT, CHANGES,
-                "Splits or joins the bytes between a and b.", SIDES, .options = segment_options,
-                .needs_options = true),
+                "Splits or joins the bytes between a and b.", .effect = SCRIPT_SETS, SIDES,
+                .options = segment_options, .needs_options = true),
     SCRIPT_CALL("net:refuse", net_set_inbound, FAULT, CHANGES,
-                "Refuses new connections to nodes; false ends that.", .argument = SIM_NET_REFUSES,
+                "Refuses new connections to nodes; false ends that.", .effect = SCRIPT_SETS,
+                .argument = SIM_NET_REFUSES,
                 SCRIPT_PARAMETERS({"nodes", SCRIPT_NODES}, {"on?", SCRIPT_FLAG})),
     SCRIPT_CALL("net:blackhole", net_set_inbound, FAULT, CHANGES,
                 "Leaves new connections to nodes unanswered; false ends that.",
-                .argument = SIM_NET_BLACKHOLE,
+                .effect = SCRIPT_SETS, .argument = SIM_NET_BLACKHOLE,
                 SCRIPT_PARAMETERS({"nodes", SCRIPT_NODES}, {"on?", SCRIPT_FLAG})),
     SCRIPT_CALL("net:reuse_handles", net_reuse_handles, FAULT, CHANGES,
-                "Gives each new connection the lowest free handle.",
+                "Gives each new connection the lowest free handle.", .effect = SCRIPT_SETS,
                 SCRIPT_PARAMETERS({"on", SCRIPT_FLAG})),
     SCRIPT_CALL("net:stale_dns", net_stale_dns, FAULT, CHANGES,
-                "Keeps the old addresses of replaced pods in DNS.",
+                "Keeps the old addresses of replaced pods in DNS.", .effect = SCRIPT_SETS,
                 SCRIPT_PARAMETERS({"duration", SCRIPT_DURATION}), .options = stale_dns_options),
     {0},
 };

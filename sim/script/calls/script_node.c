@@ -536,7 +536,8 @@ const struct script_call script_node_calls[] = {
     SCRIPT_CALL("n:kill", node_kill, FAULT, CHANGES,
                 "Cuts the power of the host, or kills the process.", .options = kill_options),
     SCRIPT_CALL(
-        "n:start", node_start, FAULT, CHANGES, "Starts the process.", .options = start_options,
+        "n:start", node_start, FAULT, CHANGES, "Starts the process.", .effect = SCRIPT_ENDS,
+        .options = start_options,
         .details =
             "The call returns immediately. A release or configuration applies from this start on."),
     SCRIPT_CALL("n:restart", node_restart, FAULT, SLEEPS,
@@ -554,8 +555,8 @@ const struct script_call script_node_calls[] = {
                            "`grace` (half of less than 10 s) on handing files over, unless "
                            "`shutdown_timeout` is set or the node has a controller."),
     SCRIPT_CALL("n:clock", node_clock, FAULT, CHANGES,
-                "Skews the wall clock. An empty table corrects it.", .options = clock_options,
-                .needs_options = true, .works_in_drills = true,
+                "Skews the wall clock. An empty table corrects it.", .effect = SCRIPT_LASTS,
+                .options = clock_options, .needs_options = true, .works_in_drills = true,
                 .details = "Skews may be negative. For the final checks, all clocks are set to the "
                            "one furthest ahead."),
     SCRIPT_CALL("n:ready", node_ready, LOOK, UNGUARDED,

@@ -130,7 +130,7 @@ const struct script_call script_machine_calls[] = {
     SCRIPT_CALL("m:cordon", call_cordon, FAULT, CHANGES, "Keeps new pods away.", .argument = true,
                 .options = no_options),
     SCRIPT_CALL("m:uncordon", call_cordon, FAULT, CHANGES, "Admits new pods again.",
-                .options = no_options),
+                .effect = SCRIPT_ENDS, .options = no_options),
     SCRIPT_CALL("m:drain", call_drain, FAULT, CHANGES, "Cordons the machine and evicts its pods.",
                 .options = script_waiting_options, .result = "boolean?, string?",
                 .details = "It respects disruption budgets, and returns true when the pods are "
@@ -143,7 +143,7 @@ const struct script_call script_machine_calls[] = {
                 .argument = SIM_MACHINE_DISCONNECTED, .options = outage_options,
                 .variant = DISCONNECTS),
     SCRIPT_CALL("m:recover", call_set_fault, FAULT, CHANGES, "Restores power and connections.",
-                .argument = SIM_MACHINE_SOUND, .options = no_options),
+                .effect = SCRIPT_ENDS, .argument = SIM_MACHINE_SOUND, .options = no_options),
     SCRIPT_CALL("m:destroy", call_set_fault, FAULT, CHANGES,
                 "Removes the machine and its local volumes.", .argument = SIM_MACHINE_DESTROYED,
                 .options = no_options),

@@ -106,6 +106,14 @@ enum script_call_kind {
     SCRIPT_CALL_UNKNOWN
 };
 
+/* The effect of a fault call tells `shrink` whether a scenario is milder without that call. */
+enum script_effect {
+    SCRIPT_BEGINS, /* The call begins a fault. */
+    SCRIPT_ENDS,   /* The call ends one. */
+    SCRIPT_SETS, /* The call ends one if its last argument is empty, false or 0, and else begins one. */
+    SCRIPT_LASTS /* The call makes a change that only a further change undoes. */
+};
+
 /* A guard is a check made before a call's C function runs. SCRIPT_CHANGES and SCRIPT_SLEEPS imply SCRIPT_READS. */
 enum script_guard {
     SCRIPT_UNGUARDED, /* No check; the function validates its Lua `self` itself. */
@@ -120,6 +128,7 @@ struct script_call {
     const char *name; /* "n:stop": the prefix of an object (handles.h), a colon and the method */
     int (*function)(struct lua_State *lua);
     enum script_call_kind kind;
+    enum script_effect effect;
     enum script_guard guard;
     const char *summary;
     const char
