@@ -123,6 +123,7 @@ enum rp_observation_kind { RP_OBSERVATION_TABLE(RP_OBSERVATION_ENUM) RP_OBSERVAT
 /* The kinds from this one on only inform readers. They are not in fingerprints, and not counted as events. */
 #define RP_OBSERVATION_INFORMATIVE_FIRST (RP_SEE_JOIN_REFUSED + 1)
 
+struct rp_decision;
 struct rp_join_request;
 struct rp_reconcile_report;
 
@@ -149,6 +150,7 @@ struct rp_observation {
 struct rp_observer {
     void *context;
     void (*see)(void *context, const struct rp_observation *observation);
+    void (*decided)(void *context, const struct rp_decision *decision); /* may be NULL */
 };
 
 /* The name used in traces; never NULL. */

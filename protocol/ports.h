@@ -341,6 +341,8 @@ struct rp_consensus_status {
     uint64_t unstored_index; /* the first log entry that is not on the disk yet; 0: none */
 };
 
+struct rp_observer;
+
 /* Given to the port by the node when it is born. */
 struct rp_consensus_events {
     void *context;
@@ -367,6 +369,7 @@ struct rp_consensus_events {
     /* Shows a command of the stored log at the start, committed or not. This and `hold` may be NULL. */
     void (*preview)(void *context, uint64_t index, struct rp_view command);
     enum rp_hold (*hold)(void *context);
+    const struct rp_observer *observer; /* borrowed; receives decisions about votes; may be NULL */
 };
 
 struct rp_consensus_port {

@@ -4,6 +4,7 @@
 #ifndef REPLISIM_PROTOCOL_NODE_NODE_CONTEXT_H
 #define REPLISIM_PROTOCOL_NODE_NODE_CONTEXT_H
 
+#include "protocol/decision.h"
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "protocol/base/table.h"
@@ -210,6 +211,10 @@ static inline void node_see(struct rp_node *node, const struct rp_observation *o
 
 void node_see_entry(struct rp_node *node, enum rp_observation_kind kind,
                     const struct rp_file_entry *entry, uint64_t value, uint64_t value2, int error);
+
+#define rp_node_propose(node, proposal, bytes)                                                     \
+    (RP_DECIDE((node)->observer, .text = "proposes $command", .command = (bytes)),                 \
+     rp_node_propose(node, proposal, bytes))
 
 void node_log(struct rp_node *node, enum rp_log_level level, const char *text);
 

@@ -156,19 +156,19 @@ bool members_add(struct rp_members *members, uint64_t raft_id, struct rp_view ad
     return changed(members, status, raft_id, false);
 }
 
-bool members_assign(struct rp_members *members, uint64_t raft_id, int role)
+bool(members_assign)(struct rp_members *members, uint64_t raft_id, int role)
 {
     int status = raft_assign(members->raft, &members->change, raft_id, role, on_changed);
     return changed(members, status, raft_id, role == RAFT_VOTER);
 }
 
-bool members_grant_vote(struct rp_members *members, uint64_t raft_id)
+bool(members_grant_vote)(struct rp_members *members, uint64_t raft_id)
 {
     int status = rp_guards_grant_vote(members->raft, &members->change, raft_id, on_changed);
     return changed(members, status, raft_id, true);
 }
 
-bool members_remove(struct rp_members *members, uint64_t raft_id)
+bool(members_remove)(struct rp_members *members, uint64_t raft_id)
 {
     int status = raft_remove(members->raft, &members->change, raft_id, on_changed);
     return changed(members, status, raft_id, false);

@@ -2,6 +2,7 @@
 #ifndef REPLISIM_PROTOCOL_RAFT_VOTERS_INTERNAL_H
 #define REPLISIM_PROTOCOL_RAFT_VOTERS_INTERNAL_H
 
+#include "protocol/decision.h"
 #include "protocol/raft/bridge_internal.h"
 #include "protocol/raft/contacts.h"
 
@@ -73,10 +74,22 @@ bool members_is_reachable(const struct rp_members *members, uint64_t raft_id);
 rp_time_ns members_silence_of(const struct rp_members *members, uint64_t raft_id);
 /* One change is begun; on_changed ends it. False: the library does not take it. */
 bool members_assign(struct rp_members *members, uint64_t raft_id, int role);
+#define members_assign(members, id, role)                                                          \
+    (RP_DECIDE((members)->bridge->events.observer, .raft_id = (id),                                \
+               .text = (role) == RAFT_VOTER ? "makes $peer a voter" : "makes $peer a standby"),    \
+     members_assign(members, id, role))
 bool members_remove(struct rp_members *members, uint64_t raft_id);
+#define members_remove(members, id)                                                                \
+    (RP_DECIDE((members)->bridge->events.observer, .text = "removes $peer from consensus",         \
+               .raft_id = (id)),                                                                   \
+     members_remove(members, id))
 bool members_add(struct rp_members *members, uint64_t raft_id, struct rp_view address);
 /* As members_assign with RAFT_VOTER, without waiting until the member has caught up. */
 bool members_grant_vote(struct rp_members *members, uint64_t raft_id);
+#define members_grant_vote(members, id)                                                            \
+    (RP_DECIDE((members)->bridge->events.observer, .text = "makes $peer a voter at once",          \
+               .raft_id = (id)),                                                                   \
+     members_grant_vote(members, id))
 /* As members_remove, unless it votes and its vote is needed, or it is no member. */
 bool members_remove_if_allowed(struct rp_members *members, uint64_t raft_id);
 /* The node waits for its admission. */
@@ -97,6 +110,10 @@ bool members_is_reliable(const struct rp_members *members, uint64_t raft_id);
 /* Makes a voter a standby, if a majority is reachable with and without it and the set of voters may shrink. Returns
  * true if a change is under way. */
 bool members_demote(struct rp_members *members, uint64_t raft_id);
+#define members_demote(members, id)                                                                \
+    (RP_DECIDE((members)->bridge->events.observer, .text = "wants to take the vote of $peer",      \
+               .raft_id = (id)),                                                                   \
+     members_demote(members, id))
 /* May this voter stop voting: a majority is reachable now and without it? */
 bool members_may_lose(const struct rp_members *members, uint64_t raft_id);
 /* At most one change; only while none is on its way. */
@@ -118,6 +135,10 @@ bool members_is_due_back(const struct rp_members *members, uint64_t raft_id);
 /* What our own stop needs next, and its end. */
 void members_pursue_leave(struct rp_members *members);
 void members_leave_end(struct rp_members *members, int error);
+#define members_leave_end(members, failure)                                                        \
+    (RP_DECIDE((members)->bridge->events.observer,                                                 \
+               .text = "stops waiting for permission to leave", .error = (failure)),               \
+     members_leave_end(members, failure))
 /* Tells a new leader, which may have missed it, that this member has left. */
 void members_repeat_leave(struct rp_members *members);
 /* The leader's answers. True: a change is under way. */
@@ -129,5 +150,8 @@ void members_pursue_transfer(struct rp_members *members);
 void members_transfer_end(struct rp_members *members, int error);
 /* To a voter that stays. False: there is none, or the library does not take it. */
 bool members_hand_on(struct rp_members *members);
+#define members_hand_on(members)                                                                   \
+    (RP_DECIDE((members)->bridge->events.observer, .text = "wants to hand over its leadership"),   \
+     members_hand_on(members))
 
 #endif

@@ -115,7 +115,7 @@ static bool is_waiting_useless(const struct rp_members *members)
            do_all_stop(members, began_ns > 2 * timeout_ns ? began_ns - 2 * timeout_ns : 0);
 }
 
-void members_leave_end(struct rp_members *members, int error)
+void(members_leave_end)(struct rp_members *members, int error)
 {
     struct rp_consensus_request *request = members->leave_request;
     members->leave_request = NULL;
@@ -241,8 +241,12 @@ bool members_give_leave(struct rp_members *members)
         if (may_go(members, contact->raft_id)) {
             contact->asked_ns = RP_TIME_NEVER;
             contact->departed_ns = members_now(members);
+            RP_DECIDE(members->bridge->events.observer, .text = "lets $peer leave",
+                      .raft_id = contact->raft_id);
             send_kind(members, contact->raft_id, RP_AUX_LEAVE_GIVEN);
         } else {
+            RP_DECIDE(members->bridge->events.observer, .text = "still needs the vote of $peer",
+                      .raft_id = contact->raft_id);
             waiting = contact->raft_id;
         }
     }

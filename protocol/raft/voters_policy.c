@@ -231,7 +231,7 @@ static bool may_shrink(const struct rp_members *members)
             (voters > SAFE_VOTER_COUNT || first_standby(members, false, &first) != 0));
 }
 
-bool members_demote(struct rp_members *members, uint64_t raft_id)
+bool(members_demote)(struct rp_members *members, uint64_t raft_id)
 {
     return may_shrink(members) && members_may_lose(members, raft_id) &&
            members_assign(members, raft_id, RAFT_STANDBY);

@@ -65,6 +65,10 @@ static bool ask_heir(struct rp_members *members, uint64_t heir)
     }
     return true;
 }
+#define ask_heir(members, heir)                                                                    \
+    (RP_DECIDE((members)->bridge->events.observer, .text = "chooses $peer to lead",                \
+               .raft_id = (heir)),                                                                 \
+     ask_heir(members, heir))
 
 /* Committed: the heir has it too, or will in a moment; else whoever asked asks again. */
 static void on_level(struct raft_barrier *barrier, int status)
@@ -114,7 +118,7 @@ void members_go_on_handing(struct rp_members *members)
     }
 }
 
-bool members_hand_on(struct rp_members *members)
+bool(members_hand_on)(struct rp_members *members)
 {
     uint64_t heir = heir_of(members);
     return heir != 0 && begin_transfer(members, heir);

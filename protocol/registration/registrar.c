@@ -66,6 +66,7 @@ struct list {
 struct rp_registrar {
     const struct rp_traits *traits;
     const struct rp_alloc *alloc;
+    const struct rp_observer *observer; /* borrowed; may be NULL */
     struct list lists[STATE_COUNT];
     struct rp_multimap by_path; /* the items that are not finished */
     struct rp_buffer command;
@@ -203,6 +204,11 @@ int rp_registrar_new(const struct rp_traits *traits, const struct rp_alloc *allo
     return 0;
 }
 
+void rp_registrar_observe(struct rp_registrar *registrar, const struct rp_observer *observer)
+{
+    registrar->observer = observer;
+}
+
 void rp_registrar_free(struct rp_registrar *registrar)
 {
     if (registrar == NULL) {
@@ -239,6 +245,10 @@ static void finish(struct rp_registrar *registrar, struct item *item,
     rp_multimap_remove(&registrar->by_path, &item->by_path);
     move_item(registrar, item, FINISHED);
 }
+#define finish(registrar, item, ...)                                                               \
+    (RP_DECIDE((registrar)->observer, .explains = RP_SEE_REGISTER_DONE,                            \
+               .path = (item)->file.path),                                                         \
+     finish(registrar, item, __VA_ARGS__))
 
 static void refuse(struct rp_registrar *registrar, struct item *item, int error)
 {
@@ -275,6 +285,10 @@ static void fail_try(struct rp_registrar *registrar, struct item *item, int erro
         }
     }
 }
+#define fail_try(registrar, item, failure)                                                         \
+    (RP_DECIDE((registrar)->observer, .text = "fails to register $file",                           \
+               .path = (item)->file.path, .error = (failure)),                                     \
+     fail_try(registrar, item, failure))
 
 static bool is_final_refusal(int error)
 {

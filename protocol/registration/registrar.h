@@ -20,6 +20,7 @@
 #ifndef REPLISIM_PROTOCOL_REGISTRATION_REGISTRAR_H
 #define REPLISIM_PROTOCOL_REGISTRATION_REGISTRAR_H
 
+#include "protocol/decision.h"
 #include "protocol/manifest/command.h"
 #include "protocol/manifest/manifest.h"
 #include "protocol/release.h"
@@ -110,6 +111,8 @@ RP_MUST_USE int rp_registrar_new(const struct rp_traits *traits, const struct rp
                                  struct rp_registrar **registrar_out);
 /* Frees what is left without actions. */
 void rp_registrar_free(struct rp_registrar *registrar);
+/* Reports decisions to the observer, which is borrowed. */
+void rp_registrar_observe(struct rp_registrar *registrar, const struct rp_observer *observer);
 
 /* Copies the record of a file that is about to be stored, so that its EV_FLUSHED needs neither memory nor room in the
  * queue. That event supplies the creation time. Returns NULL if memory is short. */

@@ -130,6 +130,10 @@ static void finish(struct rp_fetch_client *client, enum rp_fetch_class class, in
     action->error = error;
     action->sunk_bytes = client->sunk_bytes;
 }
+#define finish(client, ...)                                                                        \
+    (RP_DECIDE((client)->request.observer, .explains = RP_SEE_FETCH_END,                           \
+               .path = (client)->request.path),                                                    \
+     finish(client, __VA_ARGS__))
 
 /* ---- Release differences ---------------------------------------------------------------------- */
 

@@ -26,6 +26,7 @@
 #ifndef REPLISIM_PROTOCOL_REPLICATION_FETCH_CLIENT_H
 #define REPLISIM_PROTOCOL_REPLICATION_FETCH_CLIENT_H
 
+#include "protocol/decision.h"
 #include "protocol/base/chunk.h"
 #include "protocol/base/types.h"
 #include "protocol/limits.h"
@@ -146,8 +147,9 @@ struct rp_fetch_request {
      * that prefix, and says so; at 0 it has not. */
     int64_t byte_offset;
     bool is_prefix_hashed;
-    bool is_prefix_whole;        /* the whole file is staged, so no peer is asked */
-    rp_time_ns fetch_timeout_ns; /* of the whole operation, from START */
+    bool is_prefix_whole;               /* the whole file is staged, so no peer is asked */
+    rp_time_ns fetch_timeout_ns;        /* of the whole operation, from START */
+    const struct rp_observer *observer; /* borrowed; may be NULL */
 };
 
 struct rp_fetch_client;

@@ -122,6 +122,9 @@ void rp_puller_end_job(struct rp_puller *puller, struct job *job, enum rp_pull_o
     count_outcome(puller, outcome, now_ns);
     rp_puller_list_append(&puller->ended, job);
 }
+#define rp_puller_end_job(puller, job, ...)                                                        \
+    (RP_DECIDE((puller)->observer, .explains = RP_SEE_PULL_END, .path = (job)->entry->path),       \
+     rp_puller_end_job(puller, job, __VA_ARGS__))
 
 void rp_puller_forget_in_flight(struct rp_puller *puller, struct job *job)
 {
@@ -154,7 +157,7 @@ void rp_puller_note_missing(struct rp_puller *puller, rp_time_ns now_ns)
     }
 }
 
-void rp_puller_begin_rescan(struct rp_puller *puller)
+void(rp_puller_begin_rescan)(struct rp_puller *puller)
 {
     puller->rescan_deadline_ns = RP_TIME_NEVER;
     puller->is_rescanning = true;
@@ -275,6 +278,7 @@ int rp_puller_new(const struct rp_puller_settings *settings, const struct rp_all
     memcpy(puller + 1, settings->self_id.bytes, id_length);
     puller->self_id = rp_view_make(puller + 1, id_length);
     puller->traits = settings->traits;
+    puller->observer = settings->observer;
     puller->worker_count = settings->worker_count;
     puller->queue_max = settings->queue_max;
     puller->attempt_max = settings->attempt_max;

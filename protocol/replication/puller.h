@@ -22,6 +22,7 @@
 #ifndef REPLISIM_PROTOCOL_REPLICATION_PULLER_H
 #define REPLISIM_PROTOCOL_REPLICATION_PULLER_H
 
+#include "protocol/decision.h"
 #include "protocol/base/types.h"
 #include "protocol/limits.h"
 #include "protocol/manifest/command.h"
@@ -35,6 +36,7 @@ struct rp_puller_settings {
     uint32_t worker_count, queue_max, attempt_max; /* at least 1 */
     rp_time_ns fetch_timeout_ns;                   /* one try at one peer, publishing included */
     rp_time_ns rescan_period_ns;                   /* RP_RESCAN_INTERVAL only */
+    const struct rp_observer *observer;            /* borrowed; may be NULL */
 };
 
 /* Errors: RP_ERR_NOMEM, RP_ERR_INVALID (no self id). Not started: announcements are queued already,

@@ -63,7 +63,8 @@ struct worker {
 struct rp_puller {
     const struct rp_alloc *alloc; /* borrowed */
     const struct rp_traits *traits;
-    struct rp_view self_id; /* owned bytes */
+    const struct rp_observer *observer; /* borrowed; may be NULL */
+    struct rp_view self_id;             /* owned bytes */
     uint32_t worker_count, attempt_max;
     size_t queue_max;
     rp_time_ns fetch_timeout_ns;
@@ -103,6 +104,8 @@ void rp_puller_end_job(struct rp_puller *puller, struct job *job, enum rp_pull_o
                        rp_time_ns now_ns);
 void rp_puller_forget_in_flight(struct rp_puller *puller, struct job *job);
 void rp_puller_begin_rescan(struct rp_puller *puller);
+#define rp_puller_begin_rescan(puller)                                                             \
+    (RP_DECIDE((puller)->observer, .text = "begins a rescan"), rp_puller_begin_rescan(puller))
 /* After jobs left the queue: files that it refused may have room now. */
 void rp_puller_note_room(struct rp_puller *puller, rp_time_ns now_ns);
 
@@ -116,5 +119,10 @@ void rp_puller_employ(struct rp_puller *puller, rp_time_ns now_ns);
 /* The job ends as soon as what is under way can be cancelled. */
 void rp_puller_abandon(struct rp_puller *puller, struct worker *worker, enum abandonment why,
                        rp_time_ns now_ns);
+#define rp_puller_abandon(puller, worker, why, now_ns)                                             \
+    (RP_DECIDE((puller)->observer, .path = (worker)->job->entry->path,                             \
+               .text = (why) == ABANDON_TIMEOUT ? "times out pulling $file"                        \
+                                                : "cancels its pull of $file"),                    \
+     rp_puller_abandon(puller, worker, why, now_ns))
 
 #endif

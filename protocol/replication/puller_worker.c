@@ -202,6 +202,10 @@ static void end_worker(struct rp_puller *puller, struct worker *worker,
     rp_puller_end_job(puller, job, outcome, now_ns);
     rp_puller_employ(puller, now_ns);
 }
+#define end_worker(puller, worker, ...)                                                            \
+    (RP_DECIDE((puller)->observer, .explains = RP_SEE_PULL_END,                                    \
+               .path = (worker)->job->entry->path),                                                \
+     end_worker(puller, worker, __VA_ARGS__))
 
 /* behaviour.md 7.3: first * 2^(attempt - 1), capped. */
 static rp_time_ns backoff(uint32_t attempt)
@@ -244,6 +248,10 @@ static void fail_attempt(struct rp_puller *puller, struct worker *worker, rp_tim
         back_off(puller, worker, now_ns);
     }
 }
+#define fail_attempt(puller, worker, ...)                                                          \
+    (RP_DECIDE((puller)->observer, .text = "fails attempt $number at $file",                       \
+               .path = (worker)->job->entry->path, .number = (worker)->job->attempt),              \
+     fail_attempt(puller, worker, __VA_ARGS__))
 
 static bool end_if_abandoned(struct rp_puller *puller, struct worker *worker, rp_time_ns now_ns)
 {
@@ -256,8 +264,8 @@ static bool end_if_abandoned(struct rp_puller *puller, struct worker *worker, rp
 }
 
 /* Asks the node to give up, or ends the job at once where nothing is out. */
-void rp_puller_abandon(struct rp_puller *puller, struct worker *worker, enum abandonment why,
-                       rp_time_ns now_ns)
+void(rp_puller_abandon)(struct rp_puller *puller, struct worker *worker, enum abandonment why,
+                        rp_time_ns now_ns)
 {
     if (worker->abandonment < why) {
         worker->abandonment = why;
@@ -432,6 +440,9 @@ static void try_candidate(struct rp_puller *puller, struct worker *worker, rp_ti
 {
     enter(puller, worker, WORKER_FETCHING, rp_time_add(now_ns, try_timeout(puller)));
 }
+#define try_candidate(puller, worker, ...)                                                         \
+    (RP_DECIDE((puller)->observer, .explains = RP_SEE_DIAL, .path = (worker)->job->entry->path),   \
+     try_candidate(puller, worker, __VA_ARGS__))
 
 static void found_no_peers(struct rp_puller *puller, struct worker *worker, rp_time_ns now_ns)
 {

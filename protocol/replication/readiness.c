@@ -20,7 +20,8 @@ struct mark {
 struct rp_readiness {
     const struct rp_alloc *alloc; /* borrowed */
     const struct rp_traits *traits;
-    struct rp_table marks; /* path -> owned mark */
+    const struct rp_observer *observer; /* borrowed; may be NULL */
+    struct rp_table marks;              /* path -> owned mark */
     uint64_t tagged_count, failed_count, dropped_count;
     uint64_t overdue_count, sought_count, away_count;
     rp_time_ns current_ns;
@@ -48,6 +49,11 @@ int rp_readiness_new(const struct rp_traits *traits, const struct rp_alloc *allo
     rp_table_init(&readiness->marks, alloc);
     *readiness_out = readiness;
     return 0;
+}
+
+void rp_readiness_observe(struct rp_readiness *readiness, const struct rp_observer *observer)
+{
+    readiness->observer = observer;
 }
 
 void rp_readiness_free(struct rp_readiness *readiness)
@@ -204,6 +210,12 @@ static void set_tagged(struct rp_readiness *readiness, struct mark *mark, bool v
 {
     set(&mark->is_tagged, &readiness->tagged_count, value);
 }
+#define set_tagged(readiness, mark, value)                                                         \
+    (RP_DECIDE_IF((readiness)->observer, (mark)->is_tagged != (value),                             \
+                  .path = rp_view_make((mark)->path, (mark)->path_length_bytes),                   \
+                  .text = (value) ? "must have $file before it is ready"                           \
+                                  : "no longer awaits the pull of $file for its readiness"),       \
+     set_tagged(readiness, mark, value))
 
 static void untrack(struct rp_readiness *readiness, struct mark *mark)
 {
@@ -220,6 +232,12 @@ static void clear_trouble(struct rp_readiness *readiness, struct mark *mark)
     set(&mark->has_failed, &readiness->failed_count, false);
     set(&mark->was_dropped, &readiness->dropped_count, false);
 }
+#define clear_trouble(readiness, mark)                                                             \
+    (RP_DECIDE_IF((readiness)->observer,                                                           \
+                  (mark)->has_failed || (mark)->was_dropped || (mark)->is_overdue,                 \
+                  .path = rp_view_make((mark)->path, (mark)->path_length_bytes),                   \
+                  .text = "no longer counts $file as failed or overdue"),                          \
+     clear_trouble(readiness, mark))
 
 void rp_readiness_tag(struct rp_readiness *readiness, struct rp_view path)
 {
@@ -350,6 +368,10 @@ static struct mark *track(struct rp_readiness *readiness, struct rp_view path, r
     }
     return mark;
 }
+#define track(readiness, tracked, since_ns)                                                        \
+    (RP_DECIDE((readiness)->observer, .text = "counts $file towards max_staleness",                \
+               .path = (tracked)),                                                                 \
+     track(readiness, tracked, since_ns))
 
 void rp_readiness_track(struct rp_readiness *readiness, struct rp_view path)
 {

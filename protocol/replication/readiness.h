@@ -28,6 +28,8 @@ struct rp_readiness;
 RP_MUST_USE int rp_readiness_new(const struct rp_traits *traits, const struct rp_alloc *alloc,
                                  struct rp_readiness **readiness_out);
 void rp_readiness_free(struct rp_readiness *readiness);
+/* Reports decisions to the observer, which is borrowed. */
+void rp_readiness_observe(struct rp_readiness *readiness, const struct rp_observer *observer);
 
 /* `has_puller` false: replication is off, always ready while running. */
 void rp_readiness_start(struct rp_readiness *readiness, bool has_puller);

@@ -589,7 +589,7 @@ static int open_node(struct host *host)
                   rp_view_text(host->config.node_id));
     host->refusals =
         (struct real_failure_log){.clock = host->node_ports.clock, .log = host->node_ports.log};
-    host->observer = (struct rp_observer){host, dispatch_observation};
+    host->observer = (struct rp_observer){.context = host, .see = dispatch_observation};
     const struct rp_node_options options = {.config = &host->config,
                                             .ports = &host->node_ports,
                                             .observer = &host->observer,

@@ -157,10 +157,12 @@ static void observe(struct check_pod *pod, const struct rp_observation *seen)
     }
     pod->process.observed[seen->kind].count += 1;
     pod->process.observed[seen->kind].at_ns = check_now(pod->checks);
+    pod->checks->handled = seen;
     for (check_observe_fn *const *handler = pod->checks->observers[seen->kind]; *handler != NULL;
          handler += 1) {
         (*handler)(pod, seen);
     }
+    pod->checks->handled = NULL;
 }
 
 static void visible(struct check_pod *pod, struct rp_view path, struct rp_view sha256,
@@ -201,7 +203,9 @@ static void disk_restored(struct check_pod *pod)
 static void command(struct check_pod *pod, uint64_t index, uint64_t term, struct rp_view bytes)
 {
     if (!sim_pod_is_foreign(pod->pod)) {
+        pod->checks->handled = &(struct rp_observation){RP_SEE_APPLIED, .value = index};
         check_raise_command(pod, index, term, bytes);
+        pod->checks->handled = NULL;
     }
 }
 
@@ -270,7 +274,7 @@ static void sim_checks_memory(struct sim_checks *checks, uint64_t block_count)
                        "%llu memory blocks are still allocated after all nodes have exited",
                        (unsigned long long)block_count);
         sim_world_violate(checks->world, sim_property_name(SIM_PROP_NO_LEAKS), NULL, "end/memory",
-                          detail);
+                          detail, NULL);
     }
 }
 

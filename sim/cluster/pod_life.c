@@ -155,7 +155,7 @@ static void report_mixed_hash(void *context)
 {
     struct sim_pod *pod = context;
     sim_world_violate(pod->world, sim_property_name(SIM_PROP_STAGING_DISCIPLINE), pod,
-                      "hash/other-file", "one hash is computed over the data of two files");
+                      "hash/other-file", "one hash is computed over the data of two files", NULL);
 }
 
 static void write_log(void *state, enum rp_log_level level, struct rp_view text)
@@ -203,6 +203,18 @@ static void on_consensus_failed(void *context, const char *reason)
         pod->crash_event =
             schedule(pod, 0, pod->memory_fault.chance != 0 ? on_crashed : end_failed);
     }
+}
+
+void sim_world_watch_reasons(struct sim_world *world, struct sim_reason_watch watch)
+{
+    world->run->reason_watch = watch;
+}
+
+static void on_decided(void *context, const struct rp_decision *decision)
+{
+    struct sim_pod *pod = context;
+    const struct sim_reason_watch *watch = &pod->world->run->reason_watch;
+    watch->decided(watch->context, pod, decision);
 }
 
 static void observe(void *context, const struct rp_observation *observation)
@@ -590,7 +602,8 @@ static void boot(void *context, uint64_t argument)
     pod->frozen_ns = 0;
     pod->is_deaf = false;
     pod->state = SIM_POD_BOOTING;
-    pod->observer = (struct rp_observer){pod, observe};
+    pod->observer = (struct rp_observer){
+        pod, observe, world->run->reason_watch.decided != NULL ? on_decided : NULL};
     sim_pod_prepare_member(pod);
     char note[160] = "";
     sim_pod_place_config(pod);

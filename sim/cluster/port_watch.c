@@ -4,6 +4,7 @@
  *   node <--- port watch ---> whatever decorates or implements the ports
  *
  * It lies next to the node, so it sees what the node itself does, not what faults make of it. */
+#include "protocol/decision.h"
 #include "protocol/raft/bridge.h"
 #include "sim/cluster/world_internal.h"
 
@@ -220,6 +221,8 @@ static void on_ended(void *context, rp_conn conn, int error)
 static int on_apply(void *context, uint64_t index, uint64_t term, struct rp_view command)
 {
     struct sim_port_watch *watch = context;
+    RP_DECIDE(watch->node_log.observer, .explains = RP_SEE_APPLIED, .number = index,
+              .command = command);
     watch->check->command(watch->pod, index, term, command);
     sim_truth_command(watch->truth, command);
     int error = watch->node_log.apply(watch->node_log.context, index, term, command);
@@ -306,8 +309,8 @@ void sim_pod_watch_node(struct sim_pod *pod)
     const struct rp_net_events net = {watch,       on_accepted, on_connected,
                                       on_received, on_writable, on_ended};
     const struct rp_consensus_events log = {
-        watch,       on_apply,        on_restore,        on_snapshot, on_leader_changed,
-        on_describe, on_vote_settled, on_expects_member, on_preview,  on_hold};
+        watch,           on_apply,          on_restore, on_snapshot, on_leader_changed, on_describe,
+        on_vote_settled, on_expects_member, on_preview, on_hold,     &pod->observer};
     watch->node_events = *rp_node_net_events(pod->node);
     watch->node_log = *rp_node_consensus_events(pod->node);
     sim_endpoint_events(pod->endpoint, fault_hostile_events(pod->hostile, &net));

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "sim/base/json_value.h"
 #include "sim/base/builder.h"
 #include "sim/base/memory.h"
 #include "sim/cluster/history.h"
@@ -546,7 +547,8 @@ struct violation_words {
     const struct sim_pod *pod; /* or NULL */
     enum rp_release release;
     struct sim_unmet unmet[SIM_UNMET_COUNT];
-    json_t *fields; /* or NULL */
+    json_t *fields;                      /* or NULL */
+    const struct sim_mentions *mentions; /* or NULL */
 };
 
 static bool is_repeat(const struct sim_violation *known, const struct violation_words *words)
@@ -562,6 +564,36 @@ static bool is_repeat(const struct sim_violation *known, const struct violation_
            strcmp(known->place, words->place) == 0 && known->has_release == (words->pod != NULL) &&
            known->release == words->release && rp_view_is(words->node_id, known->node) &&
            (!is_check || json_equal(known->fields, words->fields));
+}
+
+static void add_subject(struct sim_world *world, struct sim_subjects *subjects, struct rp_view name)
+{
+    const struct sim_pod *pod = sim_world_pod(world, name);
+    if (pod != NULL) {
+        sim_subjects_add(subjects->nodes, sim_pod_label(pod));
+    } else if (rp_table_get(&world->run->paths.table, name) != NULL) {
+        sim_subjects_add(subjects->files, name);
+    }
+}
+
+static void find_subjects(struct sim_world *world, const struct violation_words *words,
+                          struct sim_subjects *subjects)
+{
+    if (words->pod != NULL) {
+        sim_subjects_add(subjects->nodes, words->node_id);
+    }
+    for (size_t row = 0; words->mentions != NULL && row < words->mentions->count; row += 1) {
+        add_subject(world, subjects, words->mentions->texts[row]);
+    }
+    subjects->log_index = words->mentions != NULL ? words->mentions->log_index : 0;
+    /* A scenario can name subjects only in its own words. */
+    const bool is_wait = json_object_get(words->fields, "wait") != NULL;
+    const char *at = sim_json_get_text(words->fields, is_wait ? "awaited" : "message");
+    while (*at != '\0') {
+        const size_t word_bytes = strcspn(at, " ,:;()\"");
+        add_subject(world, subjects, rp_view_make(at, word_bytes));
+        at += word_bytes + (at[word_bytes] != '\0');
+    }
 }
 
 static void add_violation(struct sim_world *world, const struct violation_words *words)
@@ -592,6 +624,7 @@ static void add_violation(struct sim_world *world, const struct violation_words 
         .is_in_final_checks = run->phase >= SIM_PHASE_CLOSING,
     };
     memcpy(violation->unmet, words->unmet, sizeof words->unmet);
+    find_subjects(world, words, &violation->subjects);
     sim_trace_note(world->trace, "violation", words->property, strlen(words->property));
     if (run->watch.violated != NULL) {
         run->watch.violated(run->watch.context, world, violation);
@@ -622,19 +655,20 @@ void sim_world_fail_unmet(struct sim_world *world, const char *place, json_t *fi
 }
 
 void sim_world_violate_as(struct sim_world *world, const char *property, struct sim_pod *pod,
-                          enum rp_release release, const char *place, const char *detail)
+                          enum rp_release release, const char *place, const char *detail,
+                          const struct sim_mentions *mentions)
 {
     const struct rp_view node_id =
         pod != NULL ? sim_pod_label(pod) : rp_view_text(sim_world_prefix(world));
     add_violation(world, &(struct violation_words){property, place, detail, node_id, pod,
-                                                   .release = release});
+                                                   .release = release, .mentions = mentions});
 }
 
 void sim_world_violate(struct sim_world *world, const char *property, struct sim_pod *pod,
-                       const char *place, const char *detail)
+                       const char *place, const char *detail, const struct sim_mentions *mentions)
 {
     enum rp_release release = pod == NULL ? RP_RELEASE_CURRENT : pod->life_release;
-    sim_world_violate_as(world, property, pod, release, place, detail);
+    sim_world_violate_as(world, property, pod, release, place, detail, mentions);
 }
 
 void sim_world_metric(struct sim_world *world, const char *name, double value)

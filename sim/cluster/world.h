@@ -146,17 +146,28 @@ struct sim_run_watch {
     void (*lives)(void *context, const struct sim_world *world);
 };
 
+struct rp_decision;
+/* Receives the decisions of all nodes (protocol/decision.h), and the log entries that they apply. */
+struct sim_reason_watch {
+    void *context;
+    void (*decided)(void *context, struct sim_pod *pod, const struct rp_decision *decision);
+};
+/* Only processes that start after this call are watched. */
+void sim_world_watch_reasons(struct sim_world *world, struct sim_reason_watch watch);
+
 /* Records a violation of `scenario-check`, and takes its fields (sim/result/failure.h). The run continues. */
 void sim_world_fail_check(struct sim_world *world, const char *place, json_t *fields);
 
+struct sim_mentions;
 /* A checker's verdict on a node (NULL: on the cluster). `place`: what kind of node, in what
  * state; nothing that a seed changes. Texts are copied; repeats of one (property, node, place) are counted
- * but kept once. */
+ * but kept once. `mentions` has candidates for the subjects, and may be NULL. */
 void sim_world_violate(struct sim_world *world, const char *property, struct sim_pod *pod,
-                       const char *place, const char *detail);
+                       const char *place, const char *detail, const struct sim_mentions *mentions);
 /* The same of a former life of the pod, which ran as that release. */
 void sim_world_violate_as(struct sim_world *world, const char *property, struct sim_pod *pod,
-                          enum rp_release release, const char *place, const char *detail);
+                          enum rp_release release, const char *place, const char *detail,
+                          const struct sim_mentions *mentions);
 /* Returns the result of the run, borrowed from the world. */
 struct sim_result *sim_world_result(struct sim_world *world);
 /* Appends the nodes that are known so far to be cut off from this cluster. */

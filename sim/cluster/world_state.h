@@ -280,6 +280,7 @@ struct sim_run {
     const rp_time_ns *state_times_ns; /* borrowed: the remaining times of sim/run/state.h */
     size_t state_time_count;
     struct sim_protocol_watch protocol_watch;
+    struct sim_reason_watch reason_watch;
     uint64_t flush_number;      /* the sequence number used in the names of flushed files */
     uint64_t flush_count;       /* flush workloads started so far */
     uint64_t compaction_number; /* the sequence number used in the names of compacted files */

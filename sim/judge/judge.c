@@ -6,6 +6,7 @@
 
 #include "sim/engine/paths.h"
 #include "sim/judge/state.h"
+#include "sim/result/subjects.h"
 
 /* ---- Properties ------------------------------------------------------------------------------- */
 
@@ -88,7 +89,8 @@ static const char *state_of(const struct judge_pod *pod)
     return pod->process.is_ready ? "ready" : "starting";
 }
 
-static void violate(const struct judge_suspicion *finding, const char *detail)
+static void violate(const struct judge_suspicion *finding, const char *detail,
+                    const struct sim_mentions *mentions)
 {
     struct judge *judge = finding->pod->judge;
     const struct rp_view role = sim_pod_role(finding->pod->pod);
@@ -102,7 +104,7 @@ static void violate(const struct judge_suspicion *finding, const char *detail)
                        finding->state != NULL ? finding->state : state_of(finding->pod),
                        finding->what);
         sim_world_violate_as(judge->world, sim_property_name(finding->property), finding->pod->pod,
-                             finding->release, place, detail);
+                             finding->release, place, detail, mentions);
     }
 }
 
@@ -116,9 +118,13 @@ void judge_check(struct judge_pod *pod, enum sim_property property, bool holds, 
         va_start(arguments, format);
         (void)vsnprintf(detail, sizeof detail, format, arguments);
         va_end(arguments);
+        struct sim_mentions mentions = {0};
+        va_start(arguments, format);
+        sim_mentions_add_arguments(&mentions, format, arguments);
+        va_end(arguments);
         violate(&(struct judge_suspicion){property, what, .pod = pod,
                                           .release = sim_pod_release(pod->pod)},
-                detail);
+                detail, &mentions);
     }
 }
 
@@ -126,7 +132,7 @@ void judge_violate_as(const struct judge_suspicion *finding)
 {
     char detail[512];
     (void)snprintf(detail, sizeof detail, "%.*s %s", CHECK_TEXT(finding->path), finding->predicate);
-    violate(finding, detail);
+    violate(finding, detail, &(struct sim_mentions){.texts = {finding->path}, .count = 1});
 }
 
 /* ---- Suspicions ------------------------------------------------------------------------------- */

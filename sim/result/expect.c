@@ -143,10 +143,11 @@ static bool is_tolerated(const struct sim_expect *expect, const struct sim_resul
 }
 
 /* Something that the scenario expects is not so. */
-static void add_judgement(struct sim_result *result, const char *place, const char *node,
-                          double time_s, const char *detail)
+static struct sim_violation *add_judgement(struct sim_result *result, const char *place,
+                                           const char *node, double time_s, const char *detail)
 {
-    *sim_result_add_violation(result) = (struct sim_violation){
+    struct sim_violation *violation = sim_result_add_violation(result);
+    *violation = (struct sim_violation){
         .property = sim_copy_text("scenario-check"),
         .node = sim_copy_text(node),
         .place = sim_copy_text(place),
@@ -154,6 +155,8 @@ static void add_judgement(struct sim_result *result, const char *place, const ch
         .time_ns = time_s > 0 ? (uint64_t)(time_s * 1e9 + 0.5) : 0,
         .is_in_final_checks = time_s > result->virtual_seconds,
     };
+    sim_subjects_add(violation->subjects.nodes, rp_view_text(node));
+    return violation;
 }
 
 #define UNSEEN_PLACE "expect/not-seen"
@@ -205,7 +208,9 @@ static void add_loss(struct sim_result *result, uint64_t lost_max)
     char *detail = sim_format("%s%s is lost: %s (%" PRIu64 " %s lost, %s allowed)",
                               is_buffer ? "the write buffer of " : "", first->path, first->reason,
                               result->lost_count, noun, allowed);
-    add_judgement(result, place, first->node, first->time_s, detail);
+    struct sim_violation *violation =
+        add_judgement(result, place, first->node, first->time_s, detail);
+    sim_subjects_add(violation->subjects.files, rp_view_text(is_buffer ? "" : first->path));
     free(detail);
 }
 

@@ -78,6 +78,8 @@ static json_t *make_violations(const struct sim_result *result)
             sim_json_text(violation->detail), "tolerated", (int)violation->is_tolerated, "rank",
             sim_rank_name(rank), "final_checks", (int)violation->is_in_final_checks, "pod",
             sim_json_text(violation->pod));
+        json_object_set_new(row, "subjects",
+                            sim_subjects_json(&violation->subjects, sim_json_text));
         json_object_update(row, violation->fields);
         if (sim_limit_at(violation->place) != NULL) {
             json_object_set_new(row, "measure", json_string(sim_limit_at(violation->place)));

@@ -10,6 +10,7 @@
 #include "sim/lag/visible.h"
 #include "sim/result/decision.h"
 #include "sim/result/reach.h"
+#include "sim/result/subjects.h"
 #include "sim/result/warning.h"
 
 struct sim_world;
@@ -37,6 +38,7 @@ struct sim_violation {
     char *place; /* checker, role and protocol state; no ids, times or seeds */
     char *detail;
     struct json_t *fields; /* owned; see sim/result/failure.h. NULL for other violations. */
+    struct sim_subjects subjects;
     bool has_release;
     enum rp_release release; /* as which the node lived then; mixed clusters change it */
     bool is_of_closing;      /* by a life that the closing's own restart began */

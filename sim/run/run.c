@@ -101,6 +101,7 @@ static void clear_result(struct sim_result *result)
         free(result->violations[row].place);
         free(result->violations[row].detail);
         json_decref(result->violations[row].fields);
+        sim_subjects_clear(&result->violations[row].subjects);
     }
     for (size_t row = 0; row < result->reached_count; row += 1) {
         free(result->reached[row]);

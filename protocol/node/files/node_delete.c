@@ -184,6 +184,10 @@ static bool stand_in(struct node_delete *deletion, struct rp_view path)
     deletion->node->deletes->standing_count += 1;
     return true;
 }
+#define stand_in(deletion, merged)                                                                 \
+    (RP_DECIDE((deletion)->node->observer, .text = "keeps $file until it has $successor",          \
+               .path = (deletion)->entry->path, .successor = (merged)),                            \
+     stand_in(deletion, merged))
 
 static void release_group(struct rp_node *node, struct rp_view path, rp_time_ns delay_ns)
 {
@@ -194,6 +198,10 @@ static void release_group(struct rp_node *node, struct rp_view path, rp_time_ns 
         node_arm_after(node, &deletion->timer, delay_ns);
     }
 }
+#define release_group(node, merged, delay_ns)                                                      \
+    (RP_DECIDE_IF((node)->observer, rp_table_get(&(node)->deletes->stand_ins, merged) != NULL,     \
+                  .text = "stops keeping the sources of $file", .path = (merged)),                 \
+     release_group(node, merged, delay_ns))
 
 /* A file that is a stand-in itself takes the place of its own sources, which wait for the same merged file. */
 void node_delete_arrived(struct rp_node *node, struct rp_view path)
@@ -530,7 +538,7 @@ static void drop_queue(struct rp_node *node)
 
 /* ---- For the other parts ----------------------------------------------------------------------- */
 
-void node_delete_take(struct rp_node *node, const struct rp_file_entry *entry)
+void(node_delete_take)(struct rp_node *node, const struct rp_file_entry *entry)
 {
     if (node->deletes->is_closed) {
         return;

@@ -64,6 +64,8 @@ enum node_file_answer node_file_ask(const struct rp_node *node, enum node_file_u
 {
     for (size_t row = 0; row < sizeof RULES / sizeof RULES[0]; row += 1) {
         if (RULES[row].use == use && node->file_facts[RULES[row].fact](node, path)) {
+            RP_DECIDE(node->observer, .text = "must leave $file alone, by RULES[$number]",
+                      .path = path, .number = row);
             return RULES[row].answer;
         }
     }
@@ -137,8 +139,8 @@ void node_see_entry(struct rp_node *node, enum rp_observation_kind kind,
              .size_bytes = entry->size_bytes, .lsn = entry->lsn, .value = value, .value2 = value2);
 }
 
-void node_file_remove(struct node_call *call, node_done_fn *done, struct rp_view path,
-                      const char *why)
+void(node_file_remove)(struct node_call *call, node_done_fn *done, struct rp_view path,
+                       const char *why)
 {
     struct rp_node *node = call->node;
     if (why != NULL) {

@@ -54,6 +54,9 @@ const struct rp_file_entry *node_file_next_stand_in(const struct rp_node *node,
 /* Removes a file, and reports the reason `why` (a string constant) to observers unless it is NULL. */
 void node_file_remove(struct node_call *call, node_done_fn *done, struct rp_view path,
                       const char *why);
+#define node_file_remove(call, done, removed, why)                                                 \
+    (RP_DECIDE((call)->node->observer, .explains = RP_SEE_REMOVED, .path = (removed)),             \
+     node_file_remove(call, done, removed, why))
 
 /* Handles a failed store call: if space ran out, removes partial downloads. Those of running pulls go only if
  * that frees `needed_bytes`. Returns true if a retry is worthwhile once they are gone; node_flush_room_made then
@@ -74,6 +77,9 @@ extern const struct node_part NODE_FILES_PART;
 extern const struct node_part NODE_DELETE_PART;
 /* Handles the deletion of a file from the manifest. Called from within apply. */
 void node_delete_take(struct rp_node *node, const struct rp_file_entry *entry);
+#define node_delete_take(node, entry)                                                              \
+    (RP_DECIDE((node)->observer, .text = "schedules the removal of $file", .path = (entry)->path), \
+     node_delete_take(node, entry))
 /* Handles a new manifest entry in place of `replaced`, which may be NULL. Called from within apply. */
 void node_delete_registered(struct rp_node *node, const struct rp_file_entry *entry,
                             const struct rp_file_entry *replaced);

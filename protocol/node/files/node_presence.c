@@ -280,6 +280,10 @@ static void conclude(struct node_check *check, enum rp_presence_verdict verdict)
     node_disarm(check->node, &check->timer);
     check->done(check->owner, is_present);
 }
+#define conclude(check, verdict)                                                                   \
+    (RP_DECIDE((check)->node->observer, .path = (check)->entry->path,                              \
+               .explains = (verdict) == RP_PRESENCE_PRESENT ? RP_SEE_PRESENT : RP_SEE_ABSENT),     \
+     conclude(check, verdict))
 
 static bool is_over(struct node_check *check, int error)
 {

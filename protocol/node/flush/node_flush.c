@@ -170,6 +170,10 @@ static void give_up(struct node_flush *flush, int error)
     }
     NODE_STORE(stage_discard, &flush->call, on_discarded, writer);
 }
+#define give_up(flush, failure)                                                                    \
+    (RP_DECIDE((flush)->node->observer, .text = "fails to flush $file",                            \
+               .path = (flush)->request->path, .error = (failure)),                                \
+     give_up(flush, failure))
 
 static void on_noted(void *owner, int error)
 {

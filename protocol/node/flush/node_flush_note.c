@@ -168,6 +168,8 @@ void node_flush_note_mark_obsolete(struct rp_node *node, const struct rp_file_re
         rp_flush_note_name(record, name);
         struct tracked_flush_note *noted = find_note_by_name(notes, name);
         if (noted != NULL) {
+            RP_DECIDE(node->observer, .text = "drops the flush note of $file",
+                      .path = record->path);
             noted->is_over = true;
             remove_next_obsolete_note(notes);
         }
@@ -222,6 +224,8 @@ static int queue_file_for_registration(struct node_flush_notes *notes)
     record.origin_node_id = node_id(notes->node);
     record.tier = rp_view_text("hot");
     record.created_at = rp_wall_time_of(notes->check.stat.mtime_unix_ns);
+    RP_DECIDE(notes->node->observer, .text = "recovers $file from its flush note",
+              .path = record.path);
     int error = node_registrar_queue_recovered(notes->node, &record, left->known_index);
     if (error != 0 && error != RP_ERR_NOMEM) {
         node_log(notes->node, RP_LOG_WARN,

@@ -102,6 +102,9 @@ static void finish_recovery(struct node_recovery *recovery)
     }
     schedule_listing_if_due(recovery);
 }
+#define finish_recovery(recovery)                                                                  \
+    (RP_DECIDE((recovery)->node->observer, .text = "finishes its search for unregistered files"),  \
+     finish_recovery(recovery))
 
 /* Retries soon from the same position, after a disk error or while the registrar's queue is full. */
 static void schedule_retry(struct node_recovery *recovery)
@@ -383,6 +386,10 @@ static int add_unregistered_file(struct node_recovery *recovery,
     }
     return error;
 }
+#define add_unregistered_file(recovery, item)                                                      \
+    (RP_DECIDE((recovery)->node->observer, .text = "finds $file unregistered on its disk",         \
+               .path = (item)->path),                                                              \
+     add_unregistered_file(recovery, item))
 
 static int collect_unregistered_files(struct node_recovery *recovery,
                                       const struct rp_store_request *page)

@@ -346,5 +346,8 @@ int node_registrar_init(struct rp_node *node)
 {
     node_timer_init(&node->flushes->registrar_timer, on_timer, node);
     int error = rp_registrar_new(node->traits, node->ports.alloc, &node->flushes->registrar);
+    if (error == 0) {
+        rp_registrar_observe(node->flushes->registrar, node->observer);
+    }
     return error != 0 ? error : node_outbox_init(node);
 }

@@ -250,6 +250,7 @@ static int start_consensus(struct rp_node *node)
 static void start_pulling(struct rp_node *node)
 {
     NODE_SEE(node, .kind = RP_SEE_STARTED);
+    rp_readiness_observe(node->readiness, node->observer);
     if (node->config.is_replication_enabled) {
         rp_puller_start(node_puller(node), node_now(node));
     }

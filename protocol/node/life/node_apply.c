@@ -289,6 +289,7 @@ static int init_part(struct rp_node *node, void *state)
         .preview = node_folder_preview,
         .hold = node_folder_hold,
         .expects_member = on_expects_member,
+        .observer = node->observer,
     };
     struct rp_manifest_events events = {
         .context = node,

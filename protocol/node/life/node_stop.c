@@ -360,6 +360,10 @@ static void next_step(struct rp_node *node)
     node->stop->step += 1;
     begin_step(node);
 }
+#define next_step(node)                                                                            \
+    (RP_DECIDE((node)->observer, .text = "ends step $number of its shutdown",                      \
+               .number = (node)->stop->step + 1),                                                  \
+     next_step(node))
 
 static void advance(struct rp_node *node)
 {

@@ -84,6 +84,11 @@ static void finish(struct node_job *job, int error)
     free_job(job);
     request->done(request, error);
 }
+#define finish(job, failure)                                                                       \
+    (RP_DECIDE_IF((job)->compaction->node->observer, !(job)->compaction->node->is_dead,            \
+                  .text = "ends the merge into $file", .path = (job)->request->path,               \
+                  .error = (failure)),                                                             \
+     finish(job, failure))
 
 static void tell_progress(struct node_compaction *compaction)
 {
@@ -348,6 +353,8 @@ static void on_told(void *owner, enum node_ask_answer answer)
         if (is_overdue && !is_held) {
             rp_compaction_output_lost(compaction->watcher);
         }
+        RP_DECIDE(node->observer, .text = is_held ? "takes its merge output as copied"
+                                                  : "finds no copy of its merge output");
         rp_compaction_told(compaction->watcher, is_held, node_now(node));
         go_on_looking(compaction, is_held);
     }
@@ -744,6 +751,8 @@ static int note_sources(struct rp_node *node, struct node_job *job)
     int error = job->sources == NULL ? RP_ERR_NOMEM : 0;
     for (size_t i = 0; error == 0 && i < request->source_count; i += 1) {
         const struct rp_file_entry *entry = rp_manifest_file(node->manifest, request->sources[i]);
+        RP_DECIDE(node->observer, .text = "reads $file to merge it into $successor",
+                  .path = request->sources[i], .successor = request->path);
         job->sources[i] = (struct rp_completion_source){.path = request->sources[i]};
         if (has_hashes && entry != NULL) {
             error = rp_arena_copy(&job->arena, entry->sha256, &job->sources[i].sha256);

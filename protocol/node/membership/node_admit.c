@@ -47,6 +47,9 @@ static void send_join_refusal(struct node_inbound *inbound, struct rp_view nonce
     message.as.join_response.error = text;
     send_signed_join_answer(inbound, nonce, &message);
 }
+#define send_join_refusal(inbound, nonce, why)                                                     \
+    (RP_DECIDE((inbound)->node->observer, .text = "refuses a join: $reason", .reason = (why)),     \
+     send_join_refusal(inbound, nonce, why))
 
 static void refuse_and_free_join(struct node_join *join, const char *refusal)
 {

@@ -65,6 +65,10 @@ static void mark_file_handed_over(struct node_handover *handover, struct local_f
     handover->unsafe_count -= !file->is_safe;
     file->is_safe = true;
 }
+#define mark_file_handed_over(handover, local)                                                     \
+    (RP_DECIDE_IF((handover)->node->observer, !(local)->is_safe,                                   \
+                  .text = "counts $file as handed over", .path = (local)->entry->path),            \
+     mark_file_handed_over(handover, local))
 
 static void free_file_list(struct node_handover *handover)
 {

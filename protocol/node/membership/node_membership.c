@@ -50,12 +50,12 @@ static void on_proposed(struct rp_node_proposal *proposal, int error)
     }
 }
 
-void node_membership_propose(struct rp_node *node, struct membership_proposal *proposal)
+void(node_membership_propose)(struct rp_node *node, struct membership_proposal *proposal)
 {
     proposal->is_pending = true;
     proposal->proposal.done = on_proposed;
     proposal->proposal.context = node;
-    rp_node_propose(node, &proposal->proposal, rp_buffer_view(&node->command));
+    (rp_node_propose)(node, &proposal->proposal, rp_buffer_view(&node->command));
 }
 
 /* ---- Roles ------------------------------------------------------------------------------------- */

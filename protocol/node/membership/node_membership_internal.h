@@ -97,6 +97,10 @@ struct node_membership {
 
 /* Proposes the command that is encoded in node->command. */
 void node_membership_propose(struct rp_node *node, struct membership_proposal *proposal);
+#define node_membership_propose(node, proposal)                                                    \
+    (RP_DECIDE((node)->observer, .text = "proposes $command",                                      \
+               .command = rp_buffer_view(&(node)->command)),                                       \
+     node_membership_propose(node, proposal))
 
 /* node_admit.c */
 void node_join_handle_request(struct node_inbound *inbound, const struct rp_message *message);

@@ -449,8 +449,8 @@ static void forward(struct rp_node *node, struct node_pending_proposal *pending,
     run_forward(node);
 }
 
-void rp_node_propose(struct rp_node *node, struct rp_node_proposal *proposal,
-                     struct rp_view command)
+void(rp_node_propose)(struct rp_node *node, struct rp_node_proposal *proposal,
+                      struct rp_view command)
 {
     struct node_proposals *proposals = node->proposals;
     bool is_accepted =

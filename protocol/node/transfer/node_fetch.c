@@ -115,6 +115,7 @@ int node_fetch_prepare(struct node_fetch *fetch, struct rp_fetch_request *reques
     node_nonce(node, fetch->nonce);
     request->traits = node->traits;
     request->auth = node->auth;
+    request->observer = node->observer;
     request->node_id = node_id(node);
     request->cluster = node->cluster;
     request->nonce = rp_view_make(fetch->nonce, RP_NONCE_HEX);

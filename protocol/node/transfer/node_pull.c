@@ -480,8 +480,8 @@ enum rp_announce_result node_pull_offer(struct rp_node *node, const struct rp_fi
     return result;
 }
 
-void node_pull_announce(struct rp_node *node, const struct rp_file_entry *entry,
-                        enum rp_announce_source source)
+void(node_pull_announce)(struct rp_node *node, const struct rp_file_entry *entry,
+                         enum rp_announce_source source)
 {
     if (!node->config.is_replication_enabled) {
         return;
@@ -598,7 +598,7 @@ void node_pull_undone(struct rp_node *node, struct rp_view path)
     rp_puller_deleted(node->pulls->puller, path, node_now(node));
 }
 
-void node_pull_hope(struct rp_node *node)
+void(node_pull_hope)(struct rp_node *node)
 {
     rp_puller_hasten_rescan(node->pulls->puller, node_now(node));
     node_kick(node);
@@ -632,6 +632,7 @@ static int init_part(struct rp_node *node, void *state)
     const struct rp_alloc *alloc = node->ports.alloc;
     struct rp_puller_settings settings = {
         .traits = node->traits,
+        .observer = node->observer,
         .self_id = node_id(node),
         .worker_count = node->config.replication_pull_workers,
         .queue_max = node->config.replication_queue_size,

@@ -17,6 +17,9 @@ struct rp_puller *node_puller(const struct rp_node *node);
 /* Tells the puller about a file that this node should have. May be called while a log entry is being applied. */
 void node_pull_announce(struct rp_node *node, const struct rp_file_entry *entry,
                         enum rp_announce_source source);
+#define node_pull_announce(node, entry, source)                                                    \
+    (RP_DECIDE((node)->observer, .explains = RP_SEE_ANNOUNCED, .path = (entry)->path),             \
+     node_pull_announce(node, entry, source))
 /* Hashes again a local copy that was considered intact, and pulls it if it is damaged. Returns false if there is no
  * such copy, or the release does not verify copies. */
 bool node_pull_recheck(struct rp_node *node, const struct rp_file_entry *entry);
@@ -37,6 +40,10 @@ void node_pull_undone(struct rp_node *node, struct rp_view path);
 void node_pull_peer_ended(struct rp_node *node, struct rp_view peer_id);
 /* Looks for missing files at once, because a peer has joined or become healthy. */
 void node_pull_hope(struct rp_node *node);
+#define node_pull_hope(node)                                                                       \
+    (RP_DECIDE_IF((node)->observer, rp_puller_is_missing_any(node_puller(node)),                   \
+                  .text = "asks for an early rescan"),                                             \
+     node_pull_hope(node))
 /* Pauses the eviction of merge sources for a while, because a stopping peer is handing its files over to this node
  * (behaviour.md 12.1). */
 void node_room_hold(struct rp_node *node);

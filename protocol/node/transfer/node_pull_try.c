@@ -173,6 +173,12 @@ static void fail(struct node_worker *worker, enum rp_pull_try verdict)
     worker->verdict = verdict;
     end_try(worker);
 }
+#define fail(worker, verdict)                                                                      \
+    (RP_DECIDE((worker)->node->observer, .path = (worker)->entry->path,                            \
+               .text = (verdict) == RP_TRY_OBSOLETE    ? "drops its download of $file as obsolete" \
+                       : (verdict) == RP_TRY_CANCELLED ? "drops its cancelled download of $file"   \
+                                                       : "fails to get $file from this peer"),     \
+     fail(worker, verdict))
 
 void node_try_yield(struct node_worker *worker)
 {

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "sim/checkers/common/room.h"
+#include "sim/result/subjects.h"
 
 /* ---- Verdicts --------------------------------------------------------------------------------- */
 
@@ -49,6 +50,14 @@ report(struct check_pod *pod, const enum rp_release *release, enum sim_property 
     }
     char detail[512];
     char place[128];
+    struct sim_mentions mentions = {0};
+    va_list copy;
+    va_copy(copy, arguments);
+    sim_mentions_add_arguments(&mentions, format, copy);
+    va_end(copy);
+    if (pod->checks->handled != NULL) {
+        sim_mentions_add_observation(&mentions, pod->checks->handled);
+    }
     (void)vsnprintf(detail, sizeof detail, format, arguments);
     if (property == SIM_PROP_CONVERGES || property == SIM_PROP_STAYS_COMPLETE) {
         sim_pod_explain_disk_shortage(pod->pod, detail, sizeof detail);
@@ -59,10 +68,11 @@ report(struct check_pod *pod, const enum rp_release *release, enum sim_property 
     (void)snprintf(place, sizeof place, "%.*s/%s/%s", CHECK_TEXT(role),
                    process_state_name(&pod->process), what);
     if (release == NULL) {
-        sim_world_violate(pod->checks->world, sim_property_name(property), pod->pod, place, detail);
+        sim_world_violate(pod->checks->world, sim_property_name(property), pod->pod, place, detail,
+                          &mentions);
     } else {
         sim_world_violate_as(pod->checks->world, sim_property_name(property), pod->pod, *release,
-                             place, detail);
+                             place, detail, &mentions);
     }
 }
 

@@ -328,8 +328,9 @@ struct sim_checks {
     struct check_pod *pods, **pods_end; /* in the order of creation */
     struct sim_dense pod_by_number;
     bool is_disabled[SIM_PROPERTY_COUNT];
-    bool has_hostile;  /* some cluster member is or was hostile */
-    uint32_t releases; /* a bit for each release that has run */
+    const struct rp_observation *handled; /* what the checkers are handling now, or NULL */
+    bool has_hostile;                     /* some cluster member is or was hostile */
+    uint32_t releases;                    /* a bit for each release that has run */
     /* The handlers of each observation and event, in the order of CHECKERS. NULL ends each list. */
     check_observe_fn *observers[RP_OBSERVATION_KIND_COUNT][CHECKER_COUNT + 1];
     struct {

@@ -110,7 +110,7 @@ void golden_node_open(struct golden_node *golden, const struct golden_node_spec 
 {
     memset(golden, 0, sizeof *golden);
     golden->wall_unix_s = spec->wall_unix_s;
-    golden->observer = (struct rp_observer){golden, record_fetch_refusal};
+    golden->observer = (struct rp_observer){.context = golden, .see = record_fetch_refusal};
     (void)signal(SIGPIPE, SIG_IGN);
     ck_assert_int_eq(uv_loop_init(&golden->loop), 0);
     open_ports(golden, spec);

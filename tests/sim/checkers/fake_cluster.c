@@ -137,8 +137,9 @@ bool sim_world_is_outside(struct sim_world *world, const struct sim_pod *pod)
 }
 
 void sim_world_violate(struct sim_world *world, const char *property, struct sim_pod *pod,
-                       const char *place, const char *detail)
+                       const char *place, const char *detail, const struct sim_mentions *mentions)
 {
+    (void)mentions;
     ck_assert_uint_lt(world->seen_count, FAKE_SEEN_MAX);
     ck_assert_uint_gt(strlen(detail), 0);
     struct fake_violation *seen = &world->seen[world->seen_count];
@@ -149,10 +150,11 @@ void sim_world_violate(struct sim_world *world, const char *property, struct sim
 }
 
 void sim_world_violate_as(struct sim_world *world, const char *property, struct sim_pod *pod,
-                          enum rp_release release, const char *place, const char *detail)
+                          enum rp_release release, const char *place, const char *detail,
+                          const struct sim_mentions *mentions)
 {
     (void)release;
-    sim_world_violate(world, property, pod, place, detail);
+    sim_world_violate(world, property, pod, place, detail, mentions);
 }
 
 size_t fake_violations(const struct sim_world *world, enum sim_property property)
