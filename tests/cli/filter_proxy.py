@@ -3,8 +3,9 @@
 usage: filter_proxy.py PORT TYPE,... [OLD NEW]
 
 The proxy closes on requests of the listed types. In answers it replaces OLD with NEW, which has the same length. It
-prints "port NUMBER" when it listens.
+listens on $PROXY_PORT or a free port, and prints "port NUMBER". It exits on a request of the type $FATAL_TYPE.
 """
+import os
 import select
 import socket
 import socketserver
@@ -26,6 +27,9 @@ class Relay(socketserver.BaseRequestHandler):
                     self.request.sendall(piece.replace(OLD, NEW))
                 else:
                     head = (head + piece)[:5]
+                    if head[4:].hex() == os.environ.get("FATAL_TYPE"):
+                        print("fatal type", flush=True)
+                        os._exit(7)
                     if len(head) == 5 and head[4] in DROPPED:
                         return
                     node.sendall(piece)
@@ -35,11 +39,12 @@ class Relay(socketserver.BaseRequestHandler):
 
 class Server(socketserver.ThreadingTCPServer):
     request_queue_size = 128
+    allow_reuse_address = True
 
     def handle_error(self, request: object, client_address: object) -> None:
         """Either side may reset its connection."""
 
 
-with Server(("127.0.0.1", 0), Relay) as server:
+with Server(("127.0.0.1", int(os.environ.get("PROXY_PORT", 0))), Relay) as server:
     print("port", server.server_address[1], flush=True)
     server.serve_forever()

@@ -83,10 +83,12 @@ fi
 # ---- Items fail against the faulty node ----
 grep -q '^exit code 1$' false.txt || fail "a node that fetches wrongly: $(cat false.txt)"
 has false held fetch
-for item in answer-more json-key-case json-syntax frame-garbage frame-too-long frame-type ack-size ack-negative \
+for item in answer-more frame-garbage frame-too-long frame-type ack-size ack-negative \
     ack-hash body-hash body-short body-reset request-mac request-nonce request-binding; do
     has false failed "$item"
 done
+has false differs json-key-case # wire.md 4 allows both
+has false differs json-syntax
 grep -q 'the node keeps wrong bytes, and serves them to others' false.txt || fail "wrong bytes: $(cat false.txt)"
 
 # ---- Usage errors ----

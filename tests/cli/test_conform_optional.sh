@@ -68,6 +68,15 @@ proxy 20
 conform 1
 says 'failed +fetch-body '
 
+# ---- A crash fails its own item, and the others test the restarted command ----
+kill "$!"
+stop "$!"
+conform 1 -- env "PROXY_PORT=${proxy#*:}" FATAL_TYPE=7f python3 "$sources/tests/cli/filter_proxy.py" "${peers#*:}" ''
+says 'failed +frame-type '
+says 'unavailable \(wire.md 6.3\): the node ended: .*7'
+says '^ +fatal type$'
+says ' 1 failed, '
+
 # ---- Usage errors ----
 run conform "$peers" --node-id other
 expect 2 "--node-id other: the node's id is node" "a wrong id"

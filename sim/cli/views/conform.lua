@@ -30,7 +30,7 @@ function conform.item(out, item)
   out.raw("%3d  %s  %s", item.number,
     out.paint(COLOURS[item.verdict], ("%-7s"):format(item.verdict)), format_item_claim(item))
   local rule = item.rank and ("%s (wire.md %s): "):format(item.rank, item.broken_section) or ""
-  if item.note ~= "" then out.raw("%32s%s%s", "", rule, item.note) end
+  for line in (rule .. item.note):gmatch("[^\n]+") do out.line("%32s%s", "", line) end
 end
 
 ---@param out terminal.Output

@@ -5,6 +5,7 @@
 local abilities = require("sim.peer.abilities")
 local client = require("sim.peer.client")
 local native = require("sim.peer.native")
+local process = require("sim.peer.process")
 local request = require("sim.peer.request")
 local suite = require("sim.peer.conform.suite")
 local server = {}
@@ -501,8 +502,15 @@ function server.run()
     assert(has_held or result.verdict, raised)
     node:close()
     for _, other in ipairs(crowd) do other:close() end
-    record(number, result.verdict, result.note, native.now_ns() - began_ns,
-      result.rule or RULES_OF_SECTIONS[item[2]])
+    local took_ns = native.now_ns() - began_ns
+    -- A node without fetches would look like one that hangs.
+    local last = (found.fetch or native.peer_exit()) and process.recover()
+    if last then
+      result = { verdict = "failed", rule = last.exit and "crash" or "hang",
+        note = (last.exit and "the node ended: " .. last.exit or "the node no longer answers")
+          .. (last.output and "\n" .. last.output or "") }
+    end
+    record(number, result.verdict, result.note, took_ns, result.rule or RULES_OF_SECTIONS[item[2]])
   end
   return { status = "ok", report = report }
 end
