@@ -231,7 +231,7 @@ end
 ---@param keys string[]
 ---@return lag.Study
 local function new_study(points, keys)
-  local first = points[1].scenario
+  local first = assert(points[1].scenario)
   local study = { scenario = first.base_name, params = first.params, keys = keys, points = points,
     load_key = find_load_key(points, #keys), capacities = {}, choices = {} }
   for key, name in ipairs(keys) do

@@ -100,7 +100,9 @@ PYTHON
 
 run sweep load.lua --set case=shared --seeds 1 --vary rate=3/s,2/s --db over.db -q
 run report over.db --markdown
+# shellcheck disable=SC2016 # The backticks are Markdown.
 says 'sustains none of the loads: even `rate=2/s` overloads it' "values in any order"
+# shellcheck disable=SC2016
 says '`` shared link from writer-1 to r`<b> ``' "a name in Markdown"
 run sweep load.lua --set case=link --set link=1Gbit/s --seeds 1 --vary rate=1/s,2/s,50/s --db under.db -q
 run report under.db
