@@ -280,6 +280,18 @@ static int is_ordinary_frame(lua_State *lua)
     return 1;
 }
 
+/* A short secret may be an ordinary word. */
+static int has_secret(lua_State *lua)
+{
+    const struct rp_view text = peer_check_view(lua, 1), secret = peer_host(lua)->spec->secret;
+    bool is_found = false;
+    for (size_t at = 0; !is_found && at + secret.length_bytes <= text.length_bytes; at++) {
+        is_found = rp_view_equal(rp_view_make(text.bytes + at, secret.length_bytes), secret);
+    }
+    lua_pushboolean(lua, is_found && secret.length_bytes >= 8);
+    return 1;
+}
+
 static int encode_probe(lua_State *lua)
 {
     const int64_t step = luaL_checkinteger(lua, 1), now_unix_s = luaL_checkinteger(lua, 2);
@@ -310,5 +322,5 @@ const luaL_Reg PEER_MESSAGE_FUNCTIONS[] = {
     {"describe_type", describe_type}, {"harmless_request", harmless_request},
     {"authenticate", authenticate}, {"encode", encode}, {"encode_batch", encode_batch},
     {"decode", decode}, {"encode_probe", encode_probe}, {"judge_probe", judge_probe},
-    {"is_ordinary", is_ordinary_frame}, {NULL, NULL}};
+    {"is_ordinary", is_ordinary_frame}, {"has_secret", has_secret}, {NULL, NULL}};
 /* clang-format on */

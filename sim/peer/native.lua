@@ -66,6 +66,7 @@
 ---@field encode_batch fun(files: peer.Probe[], origin: string, unix_s: integer): string deletes the withdrawn files
 ---@field decode fun(frame: string, release: string?, nonce: string?, unix_s: integer?): peer.Message?
 ---@field is_ordinary fun(frame: string): boolean whether every server must accept its JSON (wire.md 4)
+---@field has_secret fun(text: string): boolean whether it contains the secret, if that has 8 bytes or more
 ---@field encode_probe fun(step: integer, unix_s: integer): string, string returns the frame and its nonce
 ---@field judge_probe fun(step: integer, answer: peer.Message?, is_closed: boolean): string see protocol/wire/probe.h
 ---

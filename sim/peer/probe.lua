@@ -12,30 +12,40 @@ local PATIENCE_NS = 15 * SECOND
 local WATCH_NS = SECOND
 local VERIFY_TIMEOUT_NS = 10 * SECOND
 
---- For each fault: the kind of finding, what was expected, and what was observed.
----@type table<string, string[]>
+--- For each fault: the kind of finding, what was expected, and what was observed. A violation has the name of its
+--- `rule`, and a difference the `section` of wire.md that leaves it open.
+---@type table<string, table<integer|string, string>>
 probe.FAULTS = {
   wrong_bytes = { "bytes", "the registered bytes, or no file",
-    "the node keeps wrong bytes, and serves them to others" },
+    "the node keeps wrong bytes, and serves them to others", rule = "unverified-file" },
   accepted = { "differs", "a refusal of the answer",
-    "the node offers the file, though no answer was valid" },
+    "the node offers the file, though no answer was valid", section = "5.4" },
   hung_up = { "differs", "acceptance of the answer",
-    "the node disconnected during a valid answer" },
+    "the node disconnected during a valid answer", rule = "valid-refused" },
   asked_again = { "differs", "acceptance of the answer",
-    "the node asked again after a valid answer" },
+    "the node asked again after a valid answer", rule = "valid-refused" },
+  read_differently = { "differs", "the reaction of Go's decoder to an unusual ack",
+    "the node reads the ack differently", section = "4" },
   offset_beyond = { "differs", "an offset within the bytes sent",
-    "the node resumes beyond the bytes that it received" },
+    "the node resumes beyond the bytes that it received", rule = "resume-offset" },
   offset_kept = { "differs", "a fetch from offset 0",
-    "the node resumes after a refused offset or a wrong hash" },
+    "the node resumes after a refused offset or a wrong hash", rule = "resume-offset" },
   not_served = { "hang", "the file on the node",
-    "the node does not serve the file 15 s after a valid answer" },
-  no_hang_up = { "hang", "a closed connection", "the node did not disconnect in time" },
-  not_asked = { "hang", "a fetch", "the node did not ask for the file within 15 s" },
+    "the node does not serve the file 15 s after a valid answer", rule = "hang" },
+  no_hang_up = { "hang", "a closed connection", "the node did not disconnect in time",
+    rule = "time-limit" },
+  not_asked = { "hang", "a fetch", "the node did not ask for the file within 15 s",
+    rule = "hang" },
   not_asked_again = { "hang", "another fetch",
-    "the node did not ask for the file again within 15 s" },
-  died = { "died", "a running node", "the node refuses connections" },
-  unresponsive = { "hang", "an answer to a registration", "the node answered none for a minute" },
+    "the node did not ask for the file again within 15 s", rule = "hang" },
+  died = { "died", "a running node", "the node refuses connections", rule = "crash" },
+  unresponsive = { "hang", "an answer to a registration", "the node answered none for a minute",
+    rule = "hang" },
 }
+
+-- wire.md 4 lets a node refuse an unusual ack, or read it in another way. Then these faults are only a difference.
+local DEPENDS_ON_READING = { hung_up = true, asked_again = true, offset_beyond = true,
+  offset_kept = true, not_served = true, no_hang_up = true }
 
 ---@class peer.Probe
 ---@field listener peer.Listener
@@ -49,6 +59,7 @@ probe.FAULTS = {
 ---@field fault? string the first one, but wrong bytes override any other
 ---@field asked_count integer
 ---@field open_count integer answers in progress
+---@field has_unusual_ack? boolean
 ---@field has_resumed? boolean the second fetch had an offset
 ---@field active_ns integer when the file was registered, or an answer last made progress
 --- The state of the node according to the model. A reset may destroy any bytes that were sent, so two are bounds.
@@ -92,6 +103,7 @@ end
 
 ---@param fault? string
 function Probe:fail(fault)
+  if self.has_unusual_ack and DEPENDS_ON_READING[fault] then fault = "read_differently" end
   if not self.is_judged and (not self.fault or fault == "wrong_bytes") then self.fault = fault end
 end
 

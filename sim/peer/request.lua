@@ -8,6 +8,7 @@ local request = {}
 
 local FIELDS, SIGNED, ENCODED, SENT = 1, 2, 3, 4
 local BYTES_MAX = 4 * native.FRAME_LENGTH_MAX
+local SLOW_NS = 2000000000
 
 --- The names of the request types by their numbers, and their keys by their names.
 request.TYPES, request.KEYS = {}, {}
@@ -20,7 +21,17 @@ end
 ---@field bytes string
 ---@field pauses { offset: integer, span_ns: integer }[] each comes before the byte at its offset
 ---@field nonce? string that of the last request
+---@field message? peer.Message the first request, before it was signed
+---@field signing? peer.Signing that of the first request
 ---@field is_abandoned? boolean the connection is closed without reading a body
+---@field hangs_up? boolean it is closed without reading anything
+---@field is_concurrent? boolean it runs concurrently with the previous one
+---@field count? integer it is opened this many times at once
+---@field wait_ns? integer a pause before it is opened
+---@field stall_ns? integer a pause before its body is read
+---@field space_count? integer it waits for the node to close, and sends this many spaces meanwhile
+
+---@alias peer.Connections { [integer]: peer.Connection, is_slow: boolean? } a slow case waits for seconds
 
 -- Each function of a step gets the state of request.build, and returns false if an argument is invalid.
 
@@ -40,6 +51,15 @@ local function set(state, key, text)
   local kind = type(state.message[key])
   state.message[key] = kind == "string" and text or kind == "number" and steps.integer(text)
   return state.message[key] and true or false
+end
+
+-- Signing would overwrite the nonce and the timestamp of a fetch.
+local function set_unsigned(state, key, text)
+  local member = state.message.type == "FetchFile"
+    and ({ nonce = "nonce", timestamp = "unix_s" })[key]
+  local is_valid = set(state, key, text)
+  if member then state.signing[member] = state.message[key] end
+  return is_valid
 end
 
 local function resize(state, key, length, filler)
@@ -125,8 +145,8 @@ local function pad(state, length)
   return edit(state, #state.json, 0, (" "):rep(length - 1 - #state.json))
 end
 
-local function connect(state)
-  state.connection = { bytes = "", pauses = {} }
+local function connect(state, is_concurrent)
+  state.connection = { bytes = "", pauses = {}, is_concurrent = is_concurrent }
   table.insert(state.connections, state.connection)
 end
 
@@ -134,9 +154,28 @@ local function truncate(state, length)
   state.connection.bytes = state.connection.bytes:sub(1, length)
 end
 
+local function note_pause(state, span_ns)
+  state.connections.is_slow = state.connections.is_slow or span_ns > SLOW_NS
+  return span_ns
+end
+
 local function split(state, offset, span_us)
-  table.insert(state.connection.pauses, { offset = offset, span_ns = span_us * 1000 })
-  return span_us <= 2000000
+  table.insert(state.connection.pauses,
+    { offset = offset, span_ns = note_pause(state, span_us * 1000) })
+  return span_us <= 8000000
+end
+
+local function pause_of(member, unit_ns)
+  return function(state, count) state.connection[member] = note_pause(state, count * unit_ns) end
+end
+
+local function linger(state, count)
+  state.connection.space_count, state.connections.is_slow = count, true
+end
+
+local function copy(state, count)
+  state.connection.count = count
+  return count > 0
 end
 
 ---@type peer.StepKind[]
@@ -145,7 +184,7 @@ request.STEPS = {
     phase = SENT, apply = function(state) return begin(state, "FetchFile", false) end },
   { "forge TYPE", "begins another request, such as a Heartbeat, with a wrong MAC",
     phase = SENT, apply = function(state, name) return begin(state, name, true) end },
-  { "set KEY TEXT", "changes a field before signing", phase = FIELDS, apply = set },
+  { "set KEY TEXT", "changes a field before signing", phase = FIELDS, apply = set_unsigned },
   { "lengthen KEY LENGTH TEXT", "fills a field with copies of the text, or cuts it",
     phase = FIELDS, apply = resize, max = native.FRAME_LENGTH_MAX },
   { "age SECONDS", "backdates the request", phase = FIELDS, apply = backdate },
@@ -180,11 +219,24 @@ request.STEPS = {
     apply = function(state, text) state.connection.bytes = state.connection.bytes .. text end },
   { "truncate LENGTH", "drops the bytes beyond this length", phase = SENT, max = math.maxinteger,
     apply = truncate },
-  { "split OFFSET MICROSECONDS", "pauses before a byte, for at most 2 s",
+  { "split OFFSET MICROSECONDS", "pauses before a byte, for at most 8 s",
     phase = SENT, apply = split, max = math.maxinteger },
   { "abandon", "closes the connection without reading the body",
     phase = SENT, apply = function(state) state.connection.is_abandoned = true end },
+  { "hang-up", "closes the connection without reading the answer",
+    phase = SENT, apply = function(state) state.connection.hangs_up = true end },
+  { "stall MILLISECONDS", "reads the body through a small window, after the concurrent "
+    .. "connections that do not stall, and only every 2 s during this time",
+    phase = SENT, max = 30000, apply = pause_of("stall_ns", 1000000) },
+  { "linger COUNT", "waits for the node to close an incomplete frame, and sends a space in each of "
+    .. "the first COUNT seconds", phase = SENT, max = 100, apply = linger },
+  { "wait SECONDS", "pauses before the connection is opened",
+    phase = SENT, max = 600, apply = pause_of("wait_ns", 1000000000) },
+  { "copies COUNT", "opens this many connections at once, with the same bytes",
+    phase = SENT, max = 64, apply = copy },
   { "connect", "begins the next connection", phase = SENT, apply = connect },
+  { "concurrently", "begins a connection that runs concurrently with the previous one",
+    phase = SENT, apply = function(state) connect(state, true) end },
 }
 local parse = steps.parser(request.STEPS)
 
@@ -192,6 +244,9 @@ local parse = steps.parser(request.STEPS)
 local function advance(state, phase)
   if state.phase == FIELDS and phase > FIELDS then
     if state.is_forged and state.signing.flaw ~= "no MAC" then state.signing.flaw = "wrong MAC" end
+    if not state.connection.message then
+      state.connection.message, state.connection.signing = state.message, state.signing
+    end
     state.message, state.phase = native.authenticate(state.message, state.signing), SIGNED
   end
   if state.phase == SIGNED and phase > SIGNED then
@@ -237,13 +292,14 @@ end
 ---@param list any[] the steps
 ---@param unix_s integer the node's time
 ---@param first? peer.Message
----@return peer.Connection[]?
+---@return peer.Connections?
 ---@return string?
 function request.build(client, list, unix_s, first)
   local state = {
     client = client, unix_s = unix_s, phase = SENT, connections = {},
     variables = {
-      FILE = native.options.file.path or "", PEER = client.peer_id,
+      FILE = native.options.file.path or "",
+      PEER = client.peer_id ~= "" and client.peer_id or "replisim-fuzz-peer",
       UNREGISTERED = native.options.unregistered or native.NO_FILE,
     },
   }

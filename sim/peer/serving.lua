@@ -106,6 +106,9 @@ function serving.begin(link, probe, offset)
     piece_index = flaws.first_bytes == 0 and 1 or 0,
     model = probe:start_fetch(offset), began_ns = native.now_ns(),
   }
+  local frame = client.split_frame(self.bytes)
+  probe.has_unusual_ack =
+    probe.has_unusual_ack or flaws.ack and frame and not native.is_ordinary(frame)
   link.probe = probe
   function link.on_ended() on_disconnected(self) end
   step_model(self, "connected")

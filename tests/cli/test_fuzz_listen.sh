@@ -54,13 +54,15 @@ start_faulty search
 fuzz search --voters none --seed 18 --cases 1
 start_faulty accepts
 finding accepts '"file 10", "size_delta 1"'
-fuzz accepts --voters none --replay accepts.json
+fuzz accepts --voters none --replay accepts.json --strict
+start_faulty differs
+fuzz differs --voters none --replay accepts.json
 start_faulty lingers
 finding lingers '"file 10", "answer hold"'
 fuzz lingers --voters none --replay lingers.json
 
 start arc --role writer --release arc-26.09 --config replication_pull_workers=16
-fuzz arc --release arc-26.09 --seed 1 --cases 30
+fuzz arc --release arc-26.09 --seed 1 --cases 30 --strict
 arc_control=$control
 
 start killed --role writer
@@ -71,7 +73,7 @@ stop "$pid"
 
 # While the node is paused, it misses the deadlines of the answers in progress.
 start paused --role writer
-fuzz paused --seed 1 --cases 20
+fuzz paused --seed 1 --cases 20 --strict
 until_true 30 has_test_file paused || fail "the node fetches nothing"
 kill -STOP "$pid"
 sleep 6
@@ -88,7 +90,8 @@ for address in "$arc_control" "$control"; do
 done
 
 # ---- Findings ----
-has search '^exit code 1$' 'keeps wrong bytes' 'steps +corrupt_byte 542$' '^replay: .* --replay fuzz-puller-18-1.json'
+has search '^exit code 1$' '^wrong results: ' 'keeps wrong bytes' 'steps +corrupt_byte 542$' '^replay: .* --replay fuzz-puller-18-1.json'
+has differs '^exit code 0$' '^1 difference' 'though no answer was valid'
 has accepts '^exit code 1$' 'though no answer was valid'
 has lingers '^exit code 1$' 'did not disconnect in time'
 has killed '^exit code 1$' 'The node died' 'did not delete the test files'

@@ -31,7 +31,7 @@ for release in phase2 arc-26.09 current; do
     until_true 20 grep -q '"text":"ready' "$release.log" || fail "$release is not ready"
     give "$control" numbers.parquet
     before=$(cluster_state)
-    run fuzz --peer "$peers" --release "$release" --file "$file" --cases 500
+    run fuzz --peer "$peers" --release "$release" --file "$file" --cases 500 --strict
     expect 0 '' "$release"
     shows '^PASS  no finding in [0-9]{3,} requests' "$release"
     [ "$(cluster_state)" = "$before" ] || fail "$release: the cluster has changed"
@@ -39,10 +39,10 @@ for release in phase2 arc-26.09 current; do
 done
 
 # The node is of `current`, so it differs from the model of another release. The last line replays the finding.
-run fuzz --peer "$peers" --release arc --file "$file" --cases 500
+run fuzz --peer "$peers" --release arc --file "$file" --cases 500 --strict
 expect 1 '' "another release"
 shows '^FAIL  1 finding' "another release"
-[ "$(grep -c '^    "' fuzz-server-1-*.json)" -le 4 ] || fail "not reduced: $(cat fuzz-server-1-*.json)"
+[ "$(grep -c '^    "' fuzz-server-1-*.json)" -le 5 ] || fail "not reduced: $(cat fuzz-server-1-*.json)"
 ! grep -q "$ARC_CLUSTER_SHARED_SECRET" out.txt fuzz-server-1-*.json || fail "the secret is shown"
 # shellcheck disable=SC2046 # a list of words
 run $(sed -n '$s/^replay: replisim //p' out.txt)
@@ -91,5 +91,5 @@ expect 0 '' "a forwarded command for phase2"
 printf X | dd of="phase2/files/$old_file" bs=1 seek=100 conv=notrunc 2>/dev/null
 run fuzz --peer "$old_peers" --release phase2 --file "$old_file" --cases 1
 expect 1 '' "a damaged copy"
-shows 'wrong or forbidden data' "a damaged copy"
+shows '^wrong results: The node serves a wrong body' "a damaged copy"
 finish

@@ -74,13 +74,13 @@ finding=$stored/fuzz-server-1-4.json
 python3 -B "$sources/tests/cli/arc_mock.py" >mock.txt &
 pids="$pids $!"
 until_true 30 grep -q '^nodes ' mock.txt || fail "the mock does not start"
-run fuzz --peer "$(sed -n 's/^nodes //p' mock.txt)" --release arc --replay "$finding" --json
+run fuzz --peer "$(sed -n 's/^nodes //p' mock.txt)" --release arc --replay "$finding" --strict --json
 expect 1 '' "the finding"
 for part in '"kind": "differs"' '"expected": ".* invalid_path"' '"observed": ".* manifest"' '"set path /.FILE"'; do
     grep -q "$part" out.txt || fail "the replay lacks $part: $(cat out.txt)"
 done
 start sound --role writer --release arc
-run fuzz --peer "$peers" --release arc --replay "$finding"
+run fuzz --peer "$peers" --release arc --replay "$finding" --strict
 expect 0 '' "the finding on a node without the defect"
 
 # ---- The driver ----

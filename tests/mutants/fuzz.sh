@@ -17,9 +17,9 @@ server)
     give "$control" numbers.parquet
     mkdir node/files/stray
     echo 'not registered' >node/files/stray/file
-    run fuzz --peer "$peers" --release "$release" --file "$file" --unregistered stray/file
+    run fuzz --peer "$peers" --release "$release" --strict --file "$file" --unregistered stray/file
     ;;
-puller) run fuzz --peer "$peers" --release "$release" --listen 127.0.0.1:0 ;;
+puller) run fuzz --peer "$peers" --release "$release" --strict --listen 127.0.0.1:0 ;;
 *) fail "no side $side" ;;
 esac
 cat out.txt

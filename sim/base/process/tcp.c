@@ -11,7 +11,7 @@ static int connect_to(const struct addrinfo *addresses, unsigned timeout_s, bool
                       bool *is_refused_out)
 {
     const struct timeval timeout = {.tv_sec = (time_t)timeout_s};
-    const int enabled = 1, segment_bytes = 1024, window_bytes = 16384;
+    const int enabled = 1, segment_bytes = 536, window_bytes = 4096;
     for (const struct addrinfo *at = addresses; at != NULL; at = at->ai_next) {
         int connection = socket(at->ai_family, at->ai_socktype, at->ai_protocol);
         if (connection < 0) {

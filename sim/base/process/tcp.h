@@ -10,7 +10,7 @@
  * `timeout_s` limits each attempt, and each later send or receive. `is_refused_out` may be NULL; it is set if any
  * address refused the connection. */
 int sim_tcp_connect(const struct addrinfo *addresses, unsigned timeout_s, bool *is_refused_out);
-/* Connects with small segments and a small window, so that the other side must wait when it sends over about 100 KiB.
+/* Connects with small segments and a small window, so that the other side must wait when it sends over about 50 KiB.
  * The buffers of an ordinary loopback connection hold megabytes. */
 int sim_tcp_connect_narrow(const struct addrinfo *addresses, unsigned timeout_s);
 

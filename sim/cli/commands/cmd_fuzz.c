@@ -12,10 +12,11 @@
 #define DEFAULT_SECONDS 60.0
 
 static struct {
-    const char *target, *source, *corpus, *replay, *out, *unregistered; /* NULL if not given */
-    double seconds;                                                     /* 0 if not given */
+    const char *target, *source, *corpus, *replay, *out, *unregistered,
+        *baseline;  /* NULL if not given */
+    double seconds; /* 0 if not given */
     uint64_t seed, case_count_max;
-    bool is_list, is_steps, keeps_going, is_json;
+    bool is_list, is_steps, keeps_going, is_strict, is_json;
 } given = {.seed = 1, .case_count_max = UINT64_MAX};
 
 /* ---- A target -------------------------------------------------------------------------------- */
@@ -159,6 +160,54 @@ static json_t *read_finding(const char *path)
     return NULL;
 }
 
+/* Adds the ids of a list of findings, or the texts of a list, to a set. Returns false if one is missing. */
+static bool add_names(json_t *set, json_t *list)
+{
+    for (size_t index = 0; index < json_array_size(list); index++) {
+        json_t *item = json_array_get(list, index);
+        const char *name =
+            json_string_value(json_is_object(item) ? json_object_get(item, "id") : item);
+        if (name == NULL) {
+            return false;
+        }
+        json_object_set_new(set, name, json_true());
+    }
+    return true;
+}
+
+/* Returns the sets `ids` and `skipped` of an earlier run, or NULL after printing an error. */
+static json_t *read_baseline(const char *path)
+{
+    json_error_t error;
+    json_t *run = json_load_file(path, 0, &error), *ids = json_object(), *skipped = json_object();
+    json_t *baseline = json_pack("{so so}", "ids", ids, "skipped", skipped);
+    bool is_valid = false;
+    if (run == NULL && error.line < 0) {
+        cli_refuse("--baseline: %s", error.text);
+    } else if (run == NULL) {
+        cli_refuse("--baseline %s:%d: %s; expected the output of replisim fuzz --peer --json", path,
+                   error.line, error.text);
+    } else if (!json_is_array(json_object_get(run, "findings")) ||
+               sim_json_get_text(run, "side")[0] == '\0' ||
+               !add_names(ids, json_object_get(run, "findings")) ||
+               !add_names(ids, json_object_get(run, "known")) ||
+               !add_names(ids, json_object_get(run, "differences")) ||
+               !add_names(skipped, json_object_get(run, "skipped"))) {
+        cli_refuse("--baseline %s: expected the output of replisim fuzz --peer --json, with an id "
+                   "for each finding",
+                   path);
+    } else {
+        is_valid = strcmp(sim_json_get_text(run, "side"), tested_side()) == 0 ||
+                   cli_refuse("--baseline %s: use this baseline %s --listen", path,
+                              cli_peer.listen != NULL ? "without" : "with");
+    }
+    json_decref(run);
+    if (!is_valid) {
+        json_decref(baseline);
+    }
+    return is_valid ? baseline : NULL;
+}
+
 /* Returns a command line that reaches the same node, and ends with the options in `last`. */
 static json_t *command_line(const char *last[][2], size_t last_count)
 {
@@ -188,6 +237,9 @@ static json_t *command_line(const char *last[][2], size_t last_count)
     }
     if (cli_peer.is_tls) {
         sim_arguments_add(arguments, "--tls", NULL);
+    }
+    if (given.is_strict) {
+        sim_arguments_add(arguments, "--strict", NULL);
     }
     if (cli_peer.is_own) {
         sim_arguments_add(arguments, "--i-own-this-peer", NULL);
@@ -246,7 +298,8 @@ static void save_finding(json_t *finding)
     }
     if (given.replay == NULL) {
         const char *rerun[][2] = {{"--seed", seed}, {"--cases", number}, {"--keep-going", NULL}};
-        json_object_set_new(finding, "rerun", command_line(rerun, given.keeps_going ? 3 : 2));
+        const bool keeps_going = given.keeps_going || given.baseline != NULL;
+        json_object_set_new(finding, "rerun", command_line(rerun, keeps_going ? 3 : 2));
     }
 }
 
@@ -279,12 +332,14 @@ static int print_summary(json_t *run, int code)
     return code;
 }
 
-static int fuzz_and_report(json_t *replay)
+static int fuzz_and_report(json_t *replay, json_t *baseline)
 {
     json_t *limits = json_pack("{sI sf so sb sO? so?}", "seed", (json_int_t)given.seed, "seconds",
                                given.seconds, "cases_max", sim_json_count(given.case_count_max),
                                "keeps_going", given.keeps_going, "replay", replay, "unregistered",
                                json_string_nocheck(given.unregistered));
+    json_object_update_new(
+        limits, json_pack("{sb sO*}", "is_strict", given.is_strict, "baseline", baseline));
     cli_watch_begin(0);
     json_t *result = cli_peer_call(cli_peer.listen != NULL ? "fuzz.puller" : "fuzz.server", "run",
                                    limits, print_peer_progress);
@@ -293,6 +348,9 @@ static int fuzz_and_report(json_t *replay)
     fputs(cli_has_terminal() ? "\x1b[K" : "", stderr);
     for (size_t index = 0; index < json_array_size(findings); index++) {
         save_finding(json_array_get(findings, index));
+        code = CLI_EXIT_FAIL;
+    }
+    if (code == CLI_EXIT_PASS && json_is_true(json_object_get(run, "fails_for_skipped"))) {
         code = CLI_EXIT_FAIL;
     }
     code = code == CLI_EXIT_WRONG ? code : print_summary(run, code);
@@ -311,14 +369,20 @@ static int fuzz_peer(void)
     }
     const bool is_limited_by_cases = given.case_count_max != UINT64_MAX;
     given.seconds = given.seconds > 0 || is_limited_by_cases ? given.seconds : DEFAULT_SECONDS;
+    json_t *baseline = given.baseline != NULL ? read_baseline(given.baseline) : NULL;
+    if (given.baseline != NULL && baseline == NULL) {
+        return CLI_EXIT_WRONG;
+    }
     json_t *finding = given.replay != NULL ? read_finding(given.replay) : NULL;
     if (given.replay != NULL ? finding == NULL : !make_output_folder(given.out)) {
+        json_decref(baseline);
         return CLI_EXIT_WRONG;
     }
     int code = cli_peer_open();
     if (code == CLI_EXIT_PASS) {
-        code = fuzz_and_report(json_object_get(finding, "steps"));
+        code = fuzz_and_report(json_object_get(finding, "steps"), baseline);
     }
+    json_decref(baseline);
     json_decref(finding);
     return cli_peer_close(code);
 }
@@ -440,6 +504,11 @@ static const struct cli_option option_rows[] = {
      .help = "stops after N cases; then --time has no default"},
     {"--keep-going", .flag = &given.keeps_going,
      .help = "continues after a finding, as long as the node answers"},
+    {"--strict", .flag = &given.is_strict,
+     .help = "also fails on differences, and on messages that the node does not answer"},
+    {"--baseline", "FILE", .file = &given.baseline,
+     .help = "accepts the findings and skipped messages of an earlier run, by their ids. FILE is "
+             "the output of that run with --keep-going --json"},
     {"--out", "DIR", .folder = &given.out,
      .help = "folder for the files of findings; default: the current folder"},
     {"--replay", "FILE", .file = &given.replay, .help = "tries only the case of this finding"},
@@ -468,21 +537,31 @@ const struct cli_command cli_fuzz_command = {
         "as `replisim conform --listen` does.\n\n"
         "  replisim fuzz --peer 127.0.0.1:9101 --secret-file secret.txt --file "
         "PATH\n\n" CLI_PEER_COMMAND_HELP
-        "A finding is confirmed, and reduced to a small file for --replay. It has one of these "
-        "kinds:\n"
-        "  died  the node refuses connections. The case is confirmed and reduced only if a "
-        "supervisor restarts the node within 3 s (with --listen, 10 s)\n"
-        "  hang  the node is silent for 30 s, or leaves one request unanswered for 5 s while it "
-        "answers others promptly. With --listen, it disconnects 5 s late, or takes 15 s to fetch "
-        "or to serve a file\n"
-        "  bytes  the node serves what it must refuse, or sends wrong or surplus bytes\n"
-        "  differs  the node behaves differently from the model of --release, apart from its error "
-        "texts\n",
+        "Only fetches are required; other messages that the node does not answer are skipped. A "
+        "violation breaks a rule of docs/wire.md. It is reduced to a small file for --replay, and "
+        "has "
+        "one of these ranks:\n"
+        "  wrong results  a wrong or short body, or a wrong size, hash or offset\n"
+        "  unavailable  a crash, a leak, a valid request that is refused, or a hang: silence for "
+        "30 s, "
+        "or for 5 s while the node answers others promptly. With --listen, a hang is disconnecting "
+        "5 s late, or taking 15 s to fetch or to serve a file\n"
+        "  security  an accepted forgery, replay or stale timestamp, a file that is not in the "
+        "manifest, or information for an unauthenticated peer\n"
+        "  protocol hygiene  a wrong code, or surplus bytes after a refusal\n\n"
+        "A difference is a reaction that wire.md allows, but that is not that of the model of "
+        "--release. It is listed once, and fails only with --strict. Without a command, a crash is "
+        "reduced only if a supervisor restarts the node within 3 s (with --listen, 10 s).\n\n"
+        "With --json, the lists `findings`, `known` (accepted by --baseline) and `differences` "
+        "have the "
+        "`id`, `rule`, `section`, `rank` and `kind` (died, hang, bytes or differs) of each, worst "
+        "first. "
+        "`skipped` lists messages, and `resolved` the ids of the baseline that did not appear.\n",
     .options = option_rows,
     .epilogue =
         "exit codes:\n"
         "  0  no finding\n"
-        "  1  a finding\n"
+        "  1  a finding, or with --strict a skipped message\n"
         "  2  an option or the secret is wrong, or the target cannot be built\n"
         "  3  no verdict: the target did not run, or the node is unreachable, overloaded, or "
         "changed its state during the run\n"

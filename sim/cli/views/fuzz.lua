@@ -1,5 +1,6 @@
 -- The summary of `replisim fuzz --peer`, and the steps of its cases.
 local format = require("sim.base.lua.format")
+local rules = require("sim.peer.rules")
 local terminal = require("sim.cli.views.terminal")
 local fuzz = {}
 
@@ -8,29 +9,54 @@ local VERDICTS = {
   interrupted = { "yellow", "INTERRUPTED" }, incomplete = { "yellow", "INCOMPLETE" },
 }
 
-local HEADLINES = {
-  died = "The node died.",
-  hang = "The node hangs.",
-  bytes = "The node served wrong or forbidden data.",
-  differs = "The node behaves differently from the model.",
-}
+local STEPS_MAX, OUTPUT_LINES_MAX = 12, 20
 
-local STEPS_MAX = 12
+-- Prints the lines below each other, with the label before the first.
+local function print_rows(out, label, lines)
+  for index, line in ipairs(lines) do out.line("  %-8s  %s", index == 1 and label or "", line) end
+end
 
 local function print_finding(out, finding)
-  out.line("%s", HEADLINES[finding.kind])
+  if finding.rule then
+    out.line("%s: %s", finding.rank, rules.BY_NAME[finding.rule].text)
+  else
+    out.line("difference: The node behaves differently from the model, which fails with --strict.")
+  end
+  out.line("  id        %s (wire.md %s)", finding.id, finding.section)
   out.line("  expected  %s", finding.expected)
   out.line("  observed  %s", finding.observed)
   local steps, more = terminal.head(finding.steps, STEPS_MAX)
-  for index, step in ipairs(steps) do
-    if type(step) == "string" then out.line("  %-8s  %s", index == 1 and "steps" or "", step) end
-  end
+  print_rows(out, "steps", steps)
   if more > 0 then out.line("%12sand %d more", "", more) end
+  if finding.exit then out.line("  process   %s", finding.exit) end
+  local lines = {}
+  for line in (finding.output or ""):gmatch("[^\n]+") do lines[#lines + 1] = line end
+  print_rows(out, "output", { table.unpack(lines, math.max(#lines - OUTPUT_LINES_MAX, 0) + 1) })
   if not finding.reproduced and finding.rerun then
-    out.line("  note      These steps came last, and may not be the cause. To rerun the search:")
+    out.line("  note      These steps alone have not reproduced it. To rerun the search:")
     out.line("%12s%s", "", finding.rerun)
   end
   if finding.replay then out.line("replay: %s", finding.replay) end
+end
+
+local function print_differences(out, differences)
+  out.line("%s from the model, which wire.md allows and only --strict fails:",
+    terminal.count(#differences, "difference"))
+  for _, difference in ipairs(differences) do
+    out.line("  wire.md %-4s %s", difference.section, table.concat(difference.steps, "; "))
+    out.line("%15sexpected %s", "", difference.expected)
+    out.line("%15sobserved %s", "", difference.observed)
+  end
+end
+
+local function describe_verdict(report)
+  local worst = report.findings[1]
+  return ("%s in %s to %s%s"):format(
+    worst and terminal.count(#report.findings, "finding")
+    or report.known[1] and "no new finding" or "no finding",
+    terminal.count(report.requests, "request"), report.peer,
+    worst and worst.rank and "; worst rank: " .. worst.rank
+    or report.fails_for_skipped and "; --strict fails on skipped messages" or "")
 end
 
 ---@param out terminal.Output
@@ -38,12 +64,19 @@ end
 function fuzz.summary(out, report)
   local verdict = VERDICTS[report.verdict]
   out.write(out.paint(verdict[1], verdict[2]) .. "  ")
-  out.line("%s in %s to %s",
-    #report.findings == 0 and "no finding" or terminal.count(#report.findings, "finding"),
-    terminal.count(report.requests, "request"), report.peer)
+  out.line("%s", describe_verdict(report))
   out.line("  release   %s", report.release)
   out.line("  cases     %d in %s with seed %s, %.0f requests a second", report.cases,
     format.seconds(report.seconds), report.seed, report.requests / math.max(report.seconds, 0.001))
+  if report.skipped[1] then
+    out.line("  skipped   %s: the node does not answer them", table.concat(report.skipped, ", "))
+  end
+  print_rows(out, "known", terminal.map(report.known, function(finding)
+    return ("%s (%s)"):format(finding.id, finding.rank or "difference")
+  end))
+  print_rows(out, "resolved", terminal.map(report.resolved, function(id)
+    return id .. " of the baseline did not appear"
+  end))
   if report.unconfirmed > 0 then
     out.line("  note      %s went wrong but could not be confirmed, as on an overloaded host.",
       terminal.count(report.unconfirmed, "case"))
@@ -52,6 +85,10 @@ function fuzz.summary(out, report)
   for _, finding in ipairs(report.findings) do
     out.write("\n")
     print_finding(out, finding)
+  end
+  if report.differences[1] then
+    out.write("\n")
+    print_differences(out, report.differences)
   end
 end
 

@@ -39,6 +39,7 @@ local judged_count = 0 -- cases of the search that were not abandoned
 local history = {} -- the steps of the latest cases that the node has fetched, oldest first
 local reported = {} -- the set of faults
 local health = "passed" -- or why the node cannot be tested further
+local crash = {} -- the `exit` and the `output` of the process that died last
 local has_doubt = false -- A suspicion has remained inconclusive, or no case has passed.
 
 ---- Cases ----
@@ -68,9 +69,13 @@ end
 local function wait(span_ns) return member:wait(span_ns) and not events.is_refused end
 
 local function report(fault, list, is_reproduced)
-  local kind, expected, observed = table.unpack(probe.FAULTS[fault])
+  local row = probe.FAULTS[fault]
   reported[fault] = true
-  run.add_finding({ kind = kind, expected = expected, observed = observed }, list, is_reproduced)
+  run.add_finding({
+    kind = row[1], expected = row[2], observed = row[3], rule = row.rule, section = row.section,
+    detail = fault:gsub("_", "-"), exit = fault == "died" and crash.exit or nil,
+    output = fault == "died" and crash.output or row.rule and native.peer_output(),
+  }, list, is_reproduced)
 end
 
 -- These faults cannot be caused by load, so they need no second trial.
@@ -111,6 +116,10 @@ end
 -- Returns true if the node works, possibly after something has restarted it. A result of false is final.
 local function is_healthy()
   if health ~= "passed" or member.is_cancelled then return false end
+  if events.is_refused then
+    crash = { exit = native.peer_exit(), output = native.peer_output() }
+    native.restart_peer()
+  end
   local until_ns = native.now_ns() + RESTART_NS
   while events.is_refused and native.now_ns() < until_ns and member:wait(RESTART_NS // 20) do
     events.is_refused = false
@@ -164,12 +173,18 @@ local function confirm(list, pass_count)
   return "inconclusive"
 end
 
--- Removes whole answers before single steps, since each trial that fails may wait for a timeout.
+-- Removes whole answers before single steps, since each trial that fails may wait for a timeout. Wrong bytes are the
+-- worst fault, so they replace any other. Returns the fault and the steps.
 local function reduce(fault, list)
-  local function still_fails(shorter) return try_alone(shorter) == fault end
+  local function still_fails(shorter)
+    local result = try_alone(shorter)
+    if result == "wrong_bytes" then fault = result end
+    return result == fault
+  end
   local answers = run.reduce(split(list, "answer"),
     function(parts) return still_fails(steps.join(parts)) end)
-  return run.reduce(steps.join(answers), still_fails)
+  list = run.reduce(steps.join(answers), still_fails)
+  return fault, list
 end
 
 local function latest_cases(count)
@@ -182,7 +197,10 @@ local function investigate(fault, count)
   for index = #suspects, 1, -1 do
     result = confirm(suspects[index], 2)
     if result == "inconclusive" then break end
-    if result ~= "passed" then return report(result, reduce(result, suspects[index]), true) end
+    if result ~= "passed" then
+      local worst, list = reduce(result, suspects[index])
+      return report(worst, list, true)
+    end
   end
   if is_certain(fault) then
     report(fault, steps.join(suspects), false)
@@ -254,7 +272,7 @@ local function search()
     end
   end
   abandon_cases()
-  if judged_count < run.cases and not next(reported) then
+  if judged_count < run.cases and #run.findings == 0 then
     table.insert(run.notes,
       ("%d of the cases were abandoned before their verdict."):format(run.cases - judged_count))
   end
@@ -265,7 +283,8 @@ local function replay(list)
   for _, case in ipairs(split(list, "file")) do
     local result = confirm(case, 1)
     run.cases, has_doubt = run.cases + 1, has_doubt or result == "inconclusive"
-    if probe.FAULTS[result] then return report(result, case, true) end
+    if probe.FAULTS[result] then report(result, case, true) end
+    if #run.findings > 0 then return end
   end
 end
 
@@ -286,7 +305,7 @@ end
 
 -- Reports a node that no longer works. Unless it mishandles the control file itself, the latest cases are suspected.
 local function conclude()
-  if not next(reported) or events.is_refused then
+  if #run.findings == 0 or events.is_refused then
     is_healthy() -- A node that restarts can still delete the files.
   end
   if probe.FAULTS[health] and not reported[health] then
@@ -296,8 +315,10 @@ local function conclude()
   if member.is_cancelled then return "interrupted" end
   if health == "inconclusive" and member.note ~= "" then
     return run.stop("incomplete", "the node no longer accepts registrations: " .. member.note)
-  elseif health == "inconclusive" or has_doubt and not next(reported) then
+  elseif health == "inconclusive" or has_doubt and #run.findings == 0 then
     return run.stop("incomplete", "the node could not be judged; the host may be overloaded")
+  elseif health ~= "passed" and #run.findings == 0 then
+    return run.stop("incomplete", "the node cannot be tested further: " .. probe.FAULTS[health][3])
   end
   return "ok"
 end

@@ -4,6 +4,7 @@ local answer = require("sim.peer.answer")
 local client = require("sim.peer.client")
 local native = require("sim.peer.native")
 local request = require("sim.peer.request")
+local rules = require("sim.peer.rules")
 
 local options = native.options
 local began_ns, elapsed_ns = native.now_ns(), 0
@@ -11,38 +12,85 @@ local began_ns, elapsed_ns = native.now_ns(), 0
 local run = {
   cases = 0, requests = 0,
   unconfirmed = 0, -- cases that went wrong, but could not be confirmed
-  findings = {}, notes = {},
+  findings = {}, -- those that fail the run, worst first
+  known = {}, -- those that --baseline accepts
+  differences = {}, -- without --strict
+  skipped = {}, notes = {},
 }
+local listed = {} -- the set of the ids in the three lists
+local baseline = options.baseline or { ids = {}, skipped = {} }
 
 ---@class fuzz.Outcome how a case went wrong
 ---@field kind "died"|"hang"|"bytes"|"differs"
 ---@field expected string
 ---@field observed string
+---@field rule? string a name in rules.lua. Without one, the outcome is a difference.
+---@field section? string the section of wire.md that permits a difference
+---@field detail? string tells the findings of one rule or section apart
+---@field flaw? string see fuzz.Judgement
+---@field gain? integer see fuzz.Judgement
+---@field exit? string how the node's process ended
+---@field output? string its last output
+
+--- Returns the id of a finding. It is the same in all runs, so it has nothing of the case or of a message.
+---@param outcome fuzz.Outcome
+---@return string
+function run.id(outcome)
+  local detail = (outcome.detail or "") ~= "" and "/" .. outcome.detail or ""
+  return ("%s/%s%s"):format(options.listen and "puller" or "server",
+    outcome.rule or "difference/" .. outcome.section, detail)
+end
+
+--- Returns the position of the outcome's rank, from the worst. Differences come last.
+---@param outcome { rule: string? }
+---@return integer
+function run.order(outcome)
+  return outcome.rule and rules.BY_NAME[outcome.rule].order or #rules.RANKS + 1
+end
+
+---@param id string
+---@return boolean
+function run.is_listed(id) return listed[id] == true end
 
 --- Reports progress. Returns false if the run must not start another case.
+---@param keeps_going? boolean as with --keep-going
 ---@return boolean
-function run.continues()
+function run.continues(keeps_going)
   local previous_s = elapsed_ns // client.SECOND
   elapsed_ns = native.now_ns() - began_ns
   local seconds = elapsed_ns // client.SECOND
   if seconds ~= previous_s then
     native.progress({ requests = run.requests, seconds = seconds, findings = #run.findings })
   end
-  if native.is_interrupted() or #run.findings > 0 and not options.keeps_going then return false end
+  keeps_going = keeps_going or options.keeps_going
+  if native.is_interrupted() or #run.findings > 0 and not keeps_going then return false end
   if run.cases == 0 then return true end
   return not options.replay and run.cases < options.cases_max
     and (options.seconds == 0 or elapsed_ns / 1e9 < options.seconds)
 end
 
-local FINDING_KEYS = { "kind", "expected", "observed", "reproduced", "case", "steps" }
+local FINDING_KEYS = { "id", "rule", "section", "rank", "kind", "expected", "observed",
+  "reproduced", "case", "steps", "exit", "output" }
 
+--- Lists a violation or a difference, unless its id is listed already.
 ---@param outcome fuzz.Outcome
 ---@param list string[] the steps
 ---@param is_reproduced boolean the steps alone caused the finding again
 function run.add_finding(outcome, list, is_reproduced)
-  table.insert(run.findings, setmetatable({
+  local id, rule = run.id(outcome), rules.BY_NAME[outcome.rule] or {}
+  if listed[id] then return end
+  listed[id] = true
+  local target = not (outcome.rule or options.is_strict) and run.differences
+    or baseline.ids[id] and run.known or run.findings
+  local position = #target + 1
+  while position > 1 and run.order(target[position - 1]) > run.order(outcome) do
+    position = position - 1
+  end
+  table.insert(target, position, setmetatable({
+    id = id, rule = outcome.rule, section = rule.section or outcome.section, rank = rule.rank,
     kind = outcome.kind, expected = outcome.expected, observed = outcome.observed,
-    reproduced = is_reproduced, case = run.cases, steps = list,
+    reproduced = is_reproduced, case = run.cases, steps = list, exit = outcome.exit,
+    output = outcome.output,
   }, FINDING_KEYS))
 end
 
@@ -72,7 +120,22 @@ function run.stop(status, reason)
   return status
 end
 
-local REPORT_KEYS = { "seconds", "cases", "requests", "unconfirmed", "notes", "findings" }
+local REPORT_KEYS = { "seconds", "cases", "requests", "unconfirmed", "notes", "findings", "known",
+  "differences", "skipped", "fails_for_skipped", "resolved" }
+
+-- A replay tries one case, so it says nothing about other messages and findings.
+local function compare_with_baseline(report, status)
+  report.resolved, report.fails_for_skipped = {}, false
+  if options.replay then return end
+  for _, name in ipairs(run.skipped) do
+    if options.is_strict and not baseline.skipped[name] then report.fails_for_skipped = true end
+  end
+  if status ~= "ok" or #run.findings > 0 or native.is_interrupted() then return end
+  for id in pairs(baseline.ids) do
+    if not listed[id] then table.insert(report.resolved, id) end
+  end
+  table.sort(report.resolved)
+end
 
 --- Returns the result for the command.
 ---@param status peer.Status
@@ -80,6 +143,7 @@ local REPORT_KEYS = { "seconds", "cases", "requests", "unconfirmed", "notes", "f
 function run.result(status)
   local report = { seconds = (native.now_ns() - began_ns) / 1e9 }
   for _, key in ipairs(REPORT_KEYS) do report[key] = report[key] or run[key] end
+  compare_with_baseline(report, status)
   return {
     status = native.is_interrupted() and "interrupted" or status,
     report = setmetatable(report, REPORT_KEYS),

@@ -1,13 +1,14 @@
--- Draws the cases for a node's server side. Most differ from a valid request in one or two ways, so that they get past
+-- Draws the cases that follow opening.lua. Most differ from a valid request in one or two ways, so that they get past
 -- the node's early checks. A case depends only on the seed, its number, and the path and size of the node's file.
 local native = require("sim.peer.native")
+local opening = require("sim.peer.fuzz.opening")
 local request = require("sim.peer.request")
 local steps = require("sim.peer.steps")
 local cases = {}
 
 local FRAME_MAX, DEPTH_MAX = native.FRAME_LENGTH_MAX, native.JSON_DEPTH_MAX
 -- A node forgets a nonce when its timestamp is too old (wire.md 8.5). With this age that takes 30 s.
-local USUAL_AGE_S = native.MAC_TOLERANCE_S - 30
+cases.USUAL_AGE_S = native.MAC_TOLERANCE_S - 30
 
 local PATH_PIECES = { "/", "//", "/./", "/../", "/x/../", "\\", "\\..\\", "..", ".", "%00", "%0A",
   " ", ":", "*", "?", "~", "%252e%252e/", "%252f", "%C0%AF", "%FF", "%C3%A9", "%F0%9F%98%80",
@@ -50,6 +51,7 @@ local LENGTH_ERRORS = { -5, -1, 1, 4, 1 << 16, 1 << 24 }
 
 local stream = native.stream(native.options.seed, "fuzz", "server", 0)
 local list, file -- the steps of the case that is being drawn, and the node's file
+local first_cases, drawn_count = nil, 0
 local keys = {} -- those of its current request
 
 local function below(bound) return native.draw(stream, "below", bound) end
@@ -159,7 +161,7 @@ local function begin_request(name)
   elseif name == "JoinRequest" and one_in(4) then
     add("set cluster_name replisim-fuzz-other")
   end
-  add("age", one_in(10) and pick(AGES) or USUAL_AGE_S)
+  add("age", one_in(10) and pick(AGES) or cases.USUAL_AGE_S)
 end
 
 -- Large frames are rare, because each costs as much time as dozens of small ones.
@@ -209,13 +211,82 @@ local function add_replay()
   spoil_request("FetchFile")
 end
 
---- Returns the steps of the next case.
+-- Long bodies overlap for longer, and stalled ones fill the node's buffers. Both are rare, because they are slow.
+local function add_concurrent_fetch(is_heavy)
+  begin_request("FetchFile")
+  if is_heavy then
+    table.insert(list, #list, "set byte_offset " .. math.max(file.size_bytes - below(400000), 0))
+  elseif one_in(4) then
+    spoil_request("FetchFile")
+  end
+  if is_heavy and one_in(3) then add("stall", below(3)) end
+  if one_in(8) then add(pick({ "abandon", "hang-up", "truncate " .. below(300) })) end
+end
+
+local function add_concurrent()
+  local is_heavy = one_in(25)
+  add_concurrent_fetch(is_heavy)
+  if one_in(3) then return add("copies", 2 + below(7)) end
+  for _ = 0, below(6) do
+    add("concurrently")
+    add_concurrent_fetch(is_heavy)
+  end
+end
+
+--- Returns the steps of the next case, and whether it belongs to the opening.
 ---@param served peer.File
 ---@return string[]
+---@return boolean
 function cases.draw(served)
   list, file = {}, served
-  if one_in(12) then add_replay() else add_connection() end
-  return list
+  first_cases, drawn_count = first_cases or opening.cases(file), drawn_count + 1
+  if first_cases[drawn_count] then return first_cases[drawn_count], true end
+  if one_in(12) then add_replay() elseif one_in(20) then add_concurrent() else add_connection() end
+  return list, false
+end
+
+---- Steps of a case ----
+
+-- The topics are part of the ids in baselines. The most specific one comes first.
+local TOPICS = {
+  { "concurrency", "concurrently copies stall abandon hang-up" }, { "pieces", "split linger" },
+  { "frame", "type length misstate send truncate forge" }, { "nonce", "reuse-nonce nonce" },
+  { "json", "rename value escape insert replace nest pad" }, { "mac", "sign tamper resize flip" },
+  { "sender", "node_id" }, { "path", "path" }, { "time", "age timestamp" },
+  { "offset", "byte_offset" },
+}
+
+-- Returns the key that a step sets before signing, or else the name of the step.
+local function subject(step)
+  return step:match("^set (%S+)") or step:match("^lengthen (%S+)") or step:match("^%S*")
+end
+
+--- Returns the parts of the protocol in which a case differs from a plain fetch.
+---@param case string[]
+---@return string[]
+function cases.topics(case)
+  local subjects, topics = {}, {}
+  for _, step in ipairs(case) do subjects[subject(step)] = true end
+  for _, topic in ipairs(TOPICS) do
+    for word in topic[2]:gmatch("%S+") do
+      if subjects[word] and topics[#topics] ~= topic[1] then topics[#topics + 1] = topic[1] end
+    end
+  end
+  return topics
+end
+
+--- Returns the case with each fetch changed to ask for the whole of this path.
+---@param case string[]
+---@param path string
+---@return string[]
+function cases.redirect(case, path)
+  local changed = {}
+  for _, step in ipairs(case) do
+    local key = subject(step)
+    if key ~= "path" and key ~= "byte_offset" then table.insert(changed, step) end
+    if step == "fetch" then table.insert(changed, "set path " .. path) end
+  end
+  return changed
 end
 
 return cases

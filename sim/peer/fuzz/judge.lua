@@ -1,0 +1,224 @@
+-- Judges an answer that differs from the model's by what wire.md permits for the request.
+local client = require("sim.peer.client")
+local native = require("sim.peer.native")
+local judge = {}
+
+local TOLERANCE_S, FETCH_FILE = native.MAC_TOLERANCE_S, 0x20
+local CLOCK_LAG_S = 3 -- The node's clock is less than this far ahead of a case's `unix_s`.
+local REFUSAL_BYTES_MAX = 1024 + 4
+
+---@class fuzz.Request one frame of a connection
+---@field case fuzz.Exchange
+---@field connection peer.Connection
+---@field frame string|false|nil see client.split_frame
+---@field message peer.Message empty if the model cannot decode the frame
+---@field is_first boolean
+---@field has_rest boolean further bytes follow
+
+---@class fuzz.Judgement without a rule and a section, the answer is as right as the model's
+---@field rule? string the rule that the answer breaks
+---@field section? string the section that permits a difference
+---@field detail? string tells findings of one rule apart
+---@field flaw? string the rule of authentication that the request breaks
+---@field gain? integer 1 if the sender obtains the file, and 2 if it obtains an unregistered one
+---@field ack? peer.Message what the node must announce, if it may serve the request
+
+---@param answer peer.Message
+---@return boolean
+function judge.is_served(answer) return answer.type == "FetchFileAck" and answer.status == "ok" end
+local is_served = judge.is_served
+
+---- Requests ----
+
+-- Common decoders read -0 as a real number, or require each key of wire.md 3.
+local function is_ordinary(request)
+  local frame, fetch = request.frame, request.message
+  if not fetch.type or frame:find(":%-0[,}]") or not native.is_ordinary(frame) then return false end
+  for _, key in ipairs({ "path", "node_id", "nonce", "timestamp", "hmac" }) do
+    local is_zero = fetch.type == "FetchFile" and (fetch[key] == "" or fetch[key] == 0)
+    if is_zero and not frame:find('"' .. key .. '":', 1, true) then return false end
+  end
+  return true
+end
+
+-- wire.md 5.8: a node must or may reject these paths, even before it checks the MAC.
+local function is_rejectable(path)
+  if #path > 1019 or path:find("[%c\\:]") or path:find("\xC2[\x80-\x9F]") then return true end
+  for segment in (path .. "/"):gmatch("([^/]*)/") do
+    if segment:find("^%.?%.?$") or #segment > 250 or segment:find("%.part$") then return true end
+  end
+  return false
+end
+
+local function sign(case, fetch)
+  return native.authenticate(fetch,
+    { nonce = fetch.nonce, unix_s = fetch.timestamp, addressee = case.node.peer_id })
+end
+
+-- Returns the rule of wire.md 8 that requires a refusal. Otherwise returns nil, and whether the node may still take the
+-- fetch for unauthentic. That depends on its clock, on its memory of nonces, and on how strict it is.
+local function find_flaw(case, fetch)
+  local right = sign(case, fetch)
+  if fetch.hmac:lower() ~= right.hmac or (fetch.nonce .. fetch.node_id):find("\0") then
+    return "forgery"
+  elseif fetch.bound_hmac ~= "" and fetch.bound_hmac:lower() ~= right.bound_hmac then
+    return "second-mac"
+  end
+  local ahead_s = CLOCK_LAG_S + case.skew_s + (native.now_ns() - case.began_ns) / client.SECOND
+  local age_s = case.unix_s + 0.0 - fetch.timestamp
+  if age_s - case.skew_s > TOLERANCE_S or age_s + ahead_s < -TOLERANCE_S then return "stale" end
+  local used = case.nonces[fetch.nonce]
+  if used and used.fetch ~= fetch and used.sender == fetch.node_id
+    and case.unix_s + ahead_s <= used.fetch.timestamp + TOLERANCE_S then
+    return "replay"
+  end
+  return nil, age_s + ahead_s > TOLERANCE_S or age_s - case.skew_s < -TOLERANCE_S or used ~= nil
+    or (case.racing_counts[fetch.nonce] or 0) > 0 or #fetch.nonce ~= 64 or fetch.node_id == ""
+    or (fetch.nonce .. fetch.hmac .. fetch.bound_hmac):find("[^0-9a-f]") ~= nil
+end
+
+-- Returns the model's answer to an authentic fetch of this path and offset.
+local function answer_if_authentic(case, path, offset)
+  local fetch = sign(case, {
+    type = "FetchFile", node_id = "a", nonce = native.nonce(), timestamp = case.unix_s,
+    path = path, byte_offset = offset,
+  })
+  local ack = native.serve(fetch, case.file, case.node.peer_id, case.unix_s)
+  return assert(native.decode(ack:sub(5)))
+end
+
+--- Records whether the node must now refuse the request's nonce, or only may (wire.md 8.5).
+---@param request fuzz.Request
+---@param answer peer.Message
+function judge.record_nonce(request, answer)
+  local case, fetch, nonce = request.case, request.message, request.connection.signing.nonce
+  local is_plain = fetch.type == "FetchFile" and is_ordinary(request)
+  local code = client.refusal(answer)
+  if is_plain and (code == "auth" or find_flaw(case, fetch)) then return end
+  if is_plain and code and not native.traits.accepts_replayed_fetches
+    and not is_rejectable(fetch.path) and fetch.byte_offset >= 0 then
+    case.nonces[nonce] = { sender = fetch.node_id, fetch = fetch }
+  end
+  case.nonces[nonce] = case.nonces[nonce] or {}
+end
+
+---- Answers ----
+
+local function judge_served(case, fetch, section)
+  local flaw, is_uncertain = find_flaw(case, fetch)
+  local ack = answer_if_authentic(case, fetch.path, fetch.byte_offset)
+  if fetch.path ~= case.file.path then return { rule = flaw or "unregistered", gain = 2 } end
+  if flaw then return { rule = flaw, gain = 1 } end
+  if not is_served(ack) then return { rule = "invalid-offset" } end
+  return { section = not is_uncertain and section or nil, ack = ack }
+end
+
+-- wire.md 4: the node may read an unusual message in its own way, but only the reading that was signed is authentic.
+local function judge_unusual_served(request, answer)
+  local connection = request.connection
+  local signed = connection.message and native.authenticate(connection.message, connection.signing)
+  local digits = tostring(request.frame)
+    :gsub("\\u00(%x%x)", function(hex) return string.char(tonumber(hex, 16)) end):gsub("%X", "")
+  if not signed or signed.type ~= "FetchFile" or not digits:lower():find(signed.hmac, 1, true) then
+    return { rule = "forgery" }
+  end
+  signed.bound_hmac, signed.byte_offset = "", answer.byte_offset
+  return judge_served(request.case, signed, "4")
+end
+
+-- wire.md 7. Returns the section that permits this refusal, or nil.
+local function permit_refusal(fetch, answer, due)
+  local code = client.refusal(answer)
+  if answer.status ~= "error" then return nil end
+  if (code == "invalid_path" or client.is_absent(answer)) and is_rejectable(fetch.path) then
+    return "7.2"
+  elseif client.is_absent(answer) and client.is_absent(due) then
+    return "7.3"
+  elseif code == "bad_offset" and fetch.byte_offset < 0 then
+    return "7.4"
+  end
+  return not is_served(due) and (code == due.code or native.traits.lacks_codes) and "7" or nil
+end
+
+local function judge_refused(case, fetch, answer)
+  local flaw, is_uncertain = find_flaw(case, fetch)
+  local due = flaw and { type = "FetchFileAck", status = "error", code = "auth" }
+    or answer_if_authentic(case, fetch.path, fetch.byte_offset)
+  local code, section = client.refusal(answer), permit_refusal(fetch, answer, due)
+  if is_uncertain and (section or code == "auth") then return {} end
+  if section then return { section = section } end
+  if flaw and (client.is_absent(answer) or code == "bad_offset") then
+    return { rule = flaw == "replay" and flaw or "disclosure", flaw = flaw }
+  elseif is_served(due) or code == "auth" and not flaw and client.is_absent(due)
+    and not is_rejectable(fetch.path) then
+    return { rule = "valid-refused" }
+  end
+  return { rule = "refusal-code", detail = client.refusal(due) }
+end
+
+-- Requests other than fetches are never authentic.
+local function is_accepted(answer)
+  return answer.type == "HeartbeatAck" and not native.traits.has_unsigned_heartbeats
+    or answer.type == "LeaderInfo" or answer.type == "JoinResponse" and answer.success
+    or answer.type == "ForwardApplyAck" and (answer.status == "ok" or answer.code == "apply_failed")
+end
+
+--- Judges an answer, a close or silence.
+---@param request fuzz.Request
+---@param answer peer.Message
+---@return fuzz.Judgement
+function judge.answer(request, answer)
+  local frame, is_cut = request.frame, answer.type == "closed" or answer.type == "malformed"
+  if frame == false and request.is_first and (answer.type == "silent" or is_served(answer)) then
+    return { rule = "frame-length" }
+  end
+  if answer.type == "silent" then return { rule = "hang" } end
+  if is_accepted(answer) then return { rule = "forgery" } end
+  if not (frame and request.is_first and frame:byte() == FETCH_FILE) then
+    if not is_served(answer) then return { section = is_cut and "2.1" or "1.2" } end
+    return { rule = not request.is_first and "extra-answer" or frame and "frame-type"
+      or "early-answer" }
+  end
+  if not is_ordinary(request) then
+    if is_served(answer) then return judge_unusual_served(request, answer) end
+    local is_as_right = request.message.type and answer.code == "auth"
+      and select(2, find_flaw(request.case, request.message))
+    return { section = not is_as_right and "4" or nil }
+  end
+  if is_served(answer) then return judge_served(request.case, request.message, "8.7") end
+  if is_cut and request.has_rest then return { section = "1.3" } end
+  return judge_refused(request.case, request.message, answer)
+end
+
+--- wire.md 7.5. Returns the rule that the content of a refusal breaks, and what it contains, or nothing.
+---@param request fuzz.Request
+---@param refusal peer.Message
+---@return string?
+---@return string?
+function judge.content(request, refusal)
+  local case, fetch = request.case, request.message
+  if native.has_secret(refusal.error) and not native.has_secret(request.frame or "") then
+    return "disclosure", "the secret"
+  end
+  if fetch.type ~= "FetchFile" then return end
+  local has_digest = refusal.error:find(("%x"):rep(16))
+  local function is_revealed(digest)
+    local start = digest:sub(1, 16)
+    return refusal.error:lower():find(start, 1, true) and start ~= ""
+      and not (fetch.hmac .. fetch.bound_hmac):lower():find(start, 1, true)
+  end
+  local right = has_digest and sign(case, fetch)
+  if right and (is_revealed(right.hmac) or is_revealed(right.bound_hmac)) then
+    return "disclosure", "the correct MAC"
+  end
+  local has_facts = refusal.size_bytes ~= 0 or refusal.sha256 ~= ""
+  local content = (has_facts or has_digest and is_revealed(case.file.sha256 or ""))
+    and "the size or the hash of a file"
+    or refusal.frame_bytes > REFUSAL_BYTES_MAX and "more than 1 KiB"
+  if content and (refusal.code == "auth" or is_ordinary(request) and find_flaw(case, fetch)) then
+    return "disclosure", content
+  end
+  if has_facts then return "refusal-content", content or nil end
+end
+
+return judge
