@@ -35,7 +35,7 @@ is_unnecessary()
 
 name="the only cause"
 explain '' 'c.net:refuse("writer-1") starve()'
-grep -A2 '^necessary faults (1 of 2):' out.txt | grep -q 'without it: the run passes' || fail "$name: $(cat out.txt)"
+grep -A2 '^necessary faults (1 of 1):' out.txt | grep -q 'without it: the run passes' || fail "$name: $(cat out.txt)"
 ! grep -q 'majority of voters' out.txt || fail "$name: the majority was never lost: $(cat out.txt)"
 
 name="two faults that each suffice"

@@ -41,7 +41,7 @@ LUA
 run shrink planted.lua --set release=arc --set files=2 --out small.lua -j 1 --json
 expect 0 '' "a planted failure"
 grep -q '"property":"converges"' out.txt || fail "another property: $(cat out.txt)"
-grep -q '"decisions":14,"kept":1,' out.txt || fail "trouble that is kept: $(cat out.txt)"
+grep -q '"decisions":13,"kept":1,' out.txt || fail "trouble that is kept: $(cat out.txt)"
 run run small.lua --json
 expect 1 '' "the small scenario"
 grep -q '"property":"converges"' out.txt || fail "the small scenario fails otherwise"
@@ -50,8 +50,8 @@ if grep -Eq 'require|params|pause|for i' small.lua; then
 fi
 run shrink planted.lua --set release=arc --set files=2 -j 3 -q
 expect 0 '' "to standard output"
-tail -n +6 small.lua >one.lua
-tail -n +6 out.txt >both.lua
+tail -n +7 small.lua >one.lua
+tail -n +7 out.txt >both.lua
 cmp -s one.lua both.lua || fail "jobs change the result: $(diff one.lua both.lua)"
 
 # Load that the failure needs is a loop, and the file of one of its flushes is still told by it. The first sentences
@@ -164,7 +164,7 @@ expect 0 '' "the small one of two checks without its fault"
 # The one fault that matters is named, and what comes of leaving it out.
 run explain planted.lua --set release=arc --set files=2 -q
 expect 0 '' "an explanation"
-grep -q '^necessary faults (1 of 14):' out.txt || fail "no necessary faults: $(cat out.txt)"
+grep -q '^necessary faults (1 of 13):' out.txt || fail "no necessary faults: $(cat out.txt)"
 grep -A1 'c.net:refuse("writer-1")' out.txt | grep -q 'without it: the run passes' || fail "not left out: $(cat out.txt)"
 grep -q '^the rule: converges' out.txt || fail "no rule"
 grep -q '^reproduce: replisim run planted.lua --seed 1 --set release=arc --set files=2' out.txt || fail "no repeat line"

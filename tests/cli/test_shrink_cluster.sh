@@ -24,7 +24,7 @@ lacks()
     ! grep -Eq -- "$1" small.txt || fail "$name: $1 is left: $(cat small.txt)"
 }
 
-# Arc gives up on a file whose origin refuses connections. That takes two nodes of that release.
+# Arc gives up on a file whose origin refuses connections. A third node keeps the majority.
 cat >drawn.lua <<'LUA'
 return { name = "drawn", closing = "short",
   draw = function(_, rng) return { readers = rng:int(3, 4), workers = rng:int(5, 9) } end,
@@ -46,7 +46,8 @@ LUA
 shrink drawn --property converges
 has 'readers = 0'
 has 'release = "arc", writers = 2 }'
-lacks 'draw =|tls|zones|config|network|storage|statefulset|writer-2|c:warn'
+has 'c.net:heal()'
+lacks 'draw =|tls|zones|config|network|storage|statefulset|c:warn'
 
 # A setting that the failure needs keeps its value, and so does the limit that was exceeded.
 cat >settings.lua <<'LUA'
@@ -81,5 +82,65 @@ return { name = "wait", closing = "short", cluster = { readers = 1 },
 LUA
 shrink wait --tries 1
 has 'c:controller("set"):wait("5s")'
+
+# The limit is exceeded by any release, but the scenario is about Arc.
+cat >release.lua <<'LUA'
+return { name = "release", closing = "short", cluster = { readers = 1, release = "arc" },
+  expect = { at_most = { bytes = "1B" }, accept = { "arc" } }, run = function(c) c:flush{ bytes = 9 } c:sleep("1s") end }
+LUA
+shrink release
+has 'release = "arc"'
+has 'accept = { "arc" }'
+
+# Either fault fails the check. In the original run the reader never learns of the file, so its disk plays no part.
+cat >mechanism.lua <<'LUA'
+return { name = "mechanism", closing = "short", cluster = { readers = 2 },
+  run = function(c)
+    c:node("reader-1"):disk{ full = true }
+    c.net:isolate("reader-1", { for_ = "5s" })
+    local path = c:flush{ bytes = 9 }[1]
+    c:sleep("1s")
+    c:check(c:node("reader-1"):has(path), "reader-1 lacks " .. path)
+  end }
+LUA
+shrink mechanism
+has ':isolate('
+lacks ':disk'
+grep -q '^-- verified: .*; not verified: that it passes without the defect' small.lua || fail "the header: $(cat small.lua)"
+
+# The other program is run without a shell. This one passes only scenarios that pause a node.
+cat >pause.lua <<'LUA'
+return { name = "pause", closing = "short", cluster = { readers = 1 }, expect = { at_most = { bytes = "1B" } },
+  run = function(c) c:node("reader-1"):pause("1ms") c:node("reader-1"):scrub() c:flush{ bytes = 9 } c:sleep("1s") end }
+LUA
+cat >'good; one' <<'SH'
+#!/bin/sh
+for file; do :; done
+grep -q ':pause(' "$file"
+SH
+chmod +x 'good; one'
+shrink pause --passes-with './good; one'
+has ':pause('
+lacks ':scrub'
+grep -q '^-- verified: .*, and passes with \./good; one$' small.lua || fail "the header: $(cat small.lua)"
+run shrink pause.lua --passes-with "$program"
+expect 2 'the original run must pass with this program, but it exits with code 1$' "a program with the same failure"
+run shrink pause.lua --passes-with ./absent
+expect 2 'but it cannot be started$' "a program that does not exist"
+
+# A search without time still writes a scenario that fails, and says that it was cut short.
+shrink pause --budget 1ms
+grep -q '^-- faults left: 2 of 2; the search was stopped early' small.lua || fail "the header: $(cat small.lua)"
+run run small.lua -q
+expect 1 '' "the result of a search without time"
+
+# A script's own check needs its source, in which a module that is built into the program stays a `require`.
+cat >module.lua <<'LUA'
+local draw = require "sim.nemesis.draw"
+return { name = "module", closing = "short", cluster = { readers = 0 },
+  run = function(c) c:check(draw.any(c.rng, {}), "nothing was drawn") end }
+LUA
+shrink module --tries 1
+has 'require "sim.nemesis.draw"'
 
 finish

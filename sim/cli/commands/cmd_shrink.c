@@ -32,6 +32,8 @@ static struct {
     CLI_HEADING("the search:"), \
     {"--property", "NAME", .take = take_property, .complete = cli_complete_properties, \
      .help = "selects the first violation of this property; default: the first of the run"}, \
+    {"--passes-with", "PROGRAM", .file = &given.request.passes_with, \
+     .help = "accepts only scenarios that pass with this replisim, which lacks the defect"}, \
     {"--jobs", "N", .alias = "-j", .count = &given.request.jobs, .min = 1, \
      .max = SHRINK_JOBS_MAX, \
      .help = "runs N simulations in parallel, with the same result; default: the number of CPUs"}, \
@@ -236,15 +238,17 @@ const struct cli_command cli_shrink_command = {
     .prose =
         "Reduces a failing run to a minimal, self-contained scenario, which you can read or keep "
         "as a test. It reruns the scenario, typically 150 times, with fewer faults, nodes, files "
-        "and settings and with shorter times, as long as the same property fails at the same "
-        "place. Ctrl-C stops the search and writes the smallest scenario so far.\n\n"
-        "Timeouts, intervals, capacities and `expect` are never lowered, because that could make "
-        "correct code fail. A scenario that flushes files with `from` must stay next to that "
-        "folder.\n",
+        "and settings. A smaller run must violate the same property at the same place and in the "
+        "same way, and show no other failure that the original did not have. Ctrl-C and --budget "
+        "stop the search, and write the smallest scenario so far.\n\n"
+        "The scenario never becomes harsher: the end of a fault, a wait, a timeout or a release is "
+        "removed only if the events of the run stay the same. The result can still fail for "
+        "another reason, which --passes-with rules out. A scenario that flushes files with `from` "
+        "must stay next to that folder, and cannot use that option.\n",
     .options = shrink_options,
     .epilogue = "exit codes:\n"
                 "  0  the scenario was written\n"
-                "  2  the run passes, or invalid option or scenario\n"
+                "  2  the run passes, or fails with PROGRAM too; or invalid option or scenario\n"
                 "  3  replisim itself failed\n"
                 "  130  interrupted\n\n"
                 "example:\n"

@@ -312,7 +312,13 @@ static void on_decided(void *context, struct sim_world *world, const struct sim_
 {
     static const char opening[] = "function() ";
     struct script *script = context;
-    char *lua = decision->is_applied ? sim_decision_lua(decision) : NULL;
+    /* A call adds `cluster.restart` to the time that a node is down, and a decision does not. */
+    struct sim_decision as_call = *decision;
+    if ((decision->kind == SIM_TROUBLE_STOP || decision->kind == SIM_TROUBLE_ROTATE) &&
+        decision->duration_ns >= script->restart_ns) {
+        as_call.duration_ns -= script->restart_ns;
+    }
+    char *lua = decision->is_applied ? sim_decision_lua(&as_call) : NULL;
     const char *body = lua == NULL ? NULL : strstr(lua, opening);
     if (body != NULL) {
         const bool is_own = world == script->world;

@@ -2,7 +2,8 @@
 --
 -- A scenario's check can also fail because the shrinker removed a step that the check needs. It then fails even without
 -- faults, or on a correct implementation. Control runs test these cases: each control run of a shrunk candidate must
--- end no worse than the same control run of the original scenario (trials.lua).
+-- end no worse than the same control run of the original scenario (trials.lua). A violation by one of Arc's
+-- releases is controlled by `current` too.
 local edit = require "sim.search.shrink.edit"
 local list = require "sim.base.lua.list"
 local lua_tree = require "sim.search.shrink.lua_tree"

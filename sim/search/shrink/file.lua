@@ -3,14 +3,24 @@ local recording = require "sim.search.shrink.recording"
 
 local file = {}
 
-local COMMENT_BYTES_MAX = 400
+local MESSAGE_BYTES_MAX = 400
 local WARNINGS_MAX = 32 -- as many as a run keeps
 local RUN = "\n  run = function(c)"
 
 local function format_comment_line(template, ...)
-  local text = template:format(...)
-  local shown = text:sub(1, COMMENT_BYTES_MAX):gsub("%c", " ")
-  return "-- " .. shown .. (#text > #shown and "...\n" or "\n")
+  return "-- " .. template:format(...):gsub("%c", " ") .. "\n"
+end
+
+local function shorten(text)
+  return #text > MESSAGE_BYTES_MAX and text:sub(1, MESSAGE_BYTES_MAX) .. "..." or text
+end
+
+local function describe_verification(small)
+  local likeness = small.failure.is_crash and "it crashes with the same signal as the original"
+    or "it fails like the original"
+  return ("verified: %s%s"):format(likeness, small.passes_with
+    and ", and passes with " .. small.passes_with
+    or "; not verified: that it passes without the defect (see --passes-with)")
 end
 
 --- Restores the calls of c:warn, which the search removes because no failure depends on them. They go to the top of
@@ -54,10 +64,11 @@ function file.text(small)
   return table.concat {
     failure.is_crash and format_comment_line("The program crashes: %s", last.error)
       or format_comment_line("%s is violated at %s", failure.property, failure.place),
-    last.detail ~= "" and format_comment_line("%s%s", node, small.message) or "",
+    last.detail ~= "" and format_comment_line("%s%s", node, shorten(small.message)) or "",
     format_comment_line("shrunk from: replisim run %s", small.arguments.text),
     format_comment_line("faults left: %d of %d%s", small.kept_count, small.fault_count,
       small.is_cut_short and caveat or ""),
+    format_comment_line("%s", describe_verification(small)),
     format_comment_line("reproduce: replisim run %s", small.own_arguments.text),
     restore_warn_calls(small),
   }
@@ -74,9 +85,10 @@ function file.summary(small)
     runs = small.run_count, wall_seconds = small.wall_s, cut_short = small.is_cut_short,
     out = small.out, ["repeat"] = "replisim run " .. small.own_arguments.text,
     releases = remarks.releases, previews = remarks.previews, warnings = remarks.warnings,
+    passes_with = small.passes_with,
   }, {
     "property", "place", "crash", "decisions", "kept", "trials", "runs", "wall_seconds",
-    "cut_short", "out", "repeat", "releases", "previews", "warnings",
+    "cut_short", "out", "repeat", "releases", "previews", "warnings", "passes_with",
   })
 end
 

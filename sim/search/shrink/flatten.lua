@@ -6,7 +6,6 @@ local native = require "sim.search.shrink.native"
 local retell = require "sim.search.shrink.retell"
 
 local MODULES_MAX = 64
-local IS_BUNDLED = { ["replisim.tables"] = true, ["replisim.operations"] = true }
 local DRAW_AND_RUN = "draw = scenario.draw, run = scenario.run"
 local BLANK = "[ \t\n]"
 
@@ -31,12 +30,12 @@ local function inline(path, folder, modules)
   for _, node in ipairs(tree.nodes) do
     local first, last
     if node.kind == "string" then first, last = find_require_call_span(tree.text, node) end
-    if first and not IS_BUNDLED[lua_tree.source(tree, node):sub(2, -2)] then
-      local name = lua_tree.source(tree, node):sub(2, -2)
+    local name = first and lua_tree.source(tree, node):sub(2, -2)
+    local file = name and folder .. name:gsub("%.", "/") .. ".lua"
+    if file and native.read_source(file) then -- Any other module is built into the program.
       local reference = ('helpers["%s"]'):format(name)
       if not modules.seen[name] then
         modules.seen[name], modules.count = true, modules.count + 1
-        local file = folder .. name:gsub("%.", "/") .. ".lua"
         local source = modules.count <= MODULES_MAX and inline(file, folder, modules)
         if not source then return nil end
         modules[#modules + 1] = ("%s = (function()\n%s\nend)()\n\n"):format(reference, source)

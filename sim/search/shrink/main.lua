@@ -47,6 +47,11 @@ function main.run(request)
   local obstacle = find_obstacle(small, small.first)
   if obstacle then return { error = obstacle, exit_code = EXIT_WRONG } end
   aim(trials, small, native.now() - began_s)
+  local ending = small.passes_with and trials:run_other_program()
+  if ending then
+    return { exit_code = EXIT_WRONG, error = ("--passes-with %s: the original run must pass with \z
+      this program, but %s"):format(small.passes_with, ending) }
+  end
   local problem = search.run(small, trials)
   small.try_count, small.run_count = trials.try_count, trials.run_count
   small.wall_s = native.now() - began_s

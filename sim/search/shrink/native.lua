@@ -18,6 +18,9 @@
 ---@field record_count integer the number of events
 ---@field control_count integer the controls that ran too
 ---@field config? table the member of result.json
+---@field course? integer a hash of the kinds, nodes and errors of all protocol events, in their order
+---@field symptoms table<string, boolean> all that went wrong (report.lua)
+---@field is_of_arc? boolean the failure is a violation by a node of one of Arc's releases
 ---@field has_target boolean
 ---@field failure? shrink.Failure
 ---@field time_s number
@@ -37,6 +40,7 @@
 ---@field seed string
 ---@field arguments {text: string} the arguments that reproduce the original run (sim/base/arguments.h)
 ---@field property? string the value of --property
+---@field passes_with? string the value of --passes-with
 ---@field is_faults_only boolean
 ---@field is_no_loss boolean
 ---@field timeout_s number see struct shrink_request, as for the next two
@@ -71,6 +75,8 @@
 ---@field run_pool fun(pool: shrink.Pool, count: integer, timeout_s: number): boolean returns false if it was stopped
 ---@field simulate fun(job: shrink.Job): shrink.Facts
 ---@field witness fun(witness: table, property: string, place: string, time_s: number, job: shrink.Job): shrink.Facts
+---@field run_other_program fun(text: string?): string? see shrink_run_other_program in trial.h
+---@field tables fun(): table the module "replisim.tables"
 ---@field open_record fun(): string? records runs from now on, or returns an error
 ---@field close_record fun(): string
 ---@field hash fun(text: string): integer

@@ -1,4 +1,6 @@
 -- Reads the record of a run. sim/script/record/script_record.h defines its lines.
+local units = require "sim.search.shrink.units"
+
 local recording = {}
 
 ---@class shrink.Call a call of the scenario API, or a decision of c:nemesis
@@ -11,6 +13,7 @@ local recording = {}
 ---@field variable? string the name under which later calls refer to its result
 ---@field file_index? integer the index of its files in the table `f`
 ---@field has_raised? boolean
+---@field is_change? boolean it makes a lasting change (effects.lua)
 ---@field previous? shrink.Call the call before it in the same coroutine
 ---@field next? shrink.Call
 
@@ -30,7 +33,7 @@ local recording = {}
 ---@field calls shrink.Call[] in the order in which they began
 ---@field files shrink.File[]
 ---@field warnings string[] the calls of c:warn
----@field fault_count integer
+---@field fault_count integer the calls that began a fault, including those within decisions
 ---@field end_ns? integer when the `run` function returned
 ---@field violations shrink.Violation[]
 
@@ -120,7 +123,12 @@ function recording.read(text)
   end
   for _, call in ipairs(record.calls) do
     local is_fault = call.kind == "decision" or call.kind == "fault" and not call.has_raised
-    if is_fault then record.fault_count = record.fault_count + 1 end
+    for _, node in ipairs(is_fault and units.analyze(call.source).nodes or {}) do
+      if node.call_kind == "fault" then
+        record.fault_count = record.fault_count + (node.has_fault and 1 or 0)
+        call.is_change = call.is_change or node.has_change
+      end
+    end
   end
   return record
 end

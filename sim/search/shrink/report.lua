@@ -9,7 +9,7 @@ function report.incomplete(message, signal)
   return {
     is_complete = false, has_target = false, error = message, time_s = 0.0, node = "", pod = "",
     detail = "", message = "", lost_count = 0, lost_s = 0.0, lost = "",
-    at_most = "", virtual_s = 0.0, record_count = 0, control_count = 0,
+    symptoms = {}, at_most = "", virtual_s = 0.0, record_count = 0, control_count = 0,
     remarks = { runs = 0, releases = {}, warnings = {} },
     failure = signal and {
       is_crash = true, signal = signal, property = "", place = "", check = "", file = "",
@@ -60,12 +60,24 @@ local function find_target_loss(run, losses, target)
   return false
 end
 
+--- Returns the set of all that went wrong: the mechanism of the chosen violation, lost files, and the violated
+--- properties. Violations by Arc's releases are omitted, because a smaller run often meets another of their defects.
+local function find_symptoms(result, chosen)
+  local symptoms = { ["lost files"] = result.lost_count > 0 or nil }
+  for _, mark in ipairs(chosen and chosen.mechanism or {}) do symptoms[mark] = true end
+  for _, other in ipairs(result.violations) do
+    if not other.is_of_arc then symptoms[other.property .. " violated " .. other.check] = true end
+  end
+  return symptoms
+end
+
 ---@param facts shrink.Facts
 ---@param wanted { target: shrink.Failure?, property: string?, prefers_loss: boolean? }
 ---@return shrink.Report
 function report.of_facts(facts, wanted)
   local run, result = report.incomplete(facts.error), facts.result
   run.is_complete, run.ending, run.record_count = true, facts.ending, facts.record_count
+  run.course = facts.course
   if not result then return run end
   run.no_leader, run.virtual_s = result.no_leader, result.virtual_s
   run.remarks, run.config, run.lost_count = result.remarks, result.config, result.lost_count
@@ -75,10 +87,11 @@ function report.of_facts(facts, wanted)
   if first then describe_failure(run, result, first) end
   for _, violation in ipairs(result.violations) do
     if violation.is_target and not run.has_target then
-      run.has_target = true
+      run.has_target, first = true, violation
       describe_violation(run, violation)
     end
   end
+  run.symptoms, run.is_of_arc = find_symptoms(result, first), first and first.is_of_arc
   if wanted.target and wanted.target.file ~= "" then
     run.has_target = find_target_loss(run, result.losses, wanted.target)
   end
@@ -92,6 +105,18 @@ end
 function report.is_alike(run, target)
   if not target.is_crash then return run.has_target end
   return run.failure ~= nil and run.failure.is_crash and run.failure.signal == target.signal
+end
+
+--- Returns whether the run also fails by the same mechanism: all that went wrong in it went wrong in the original.
+---@param run shrink.Report
+---@param target shrink.Failure
+---@param original shrink.Report
+---@return boolean
+function report.is_same_bug(run, target, original)
+  for symptom in pairs(run.symptoms) do
+    if not original.symptoms[symptom] then return false end
+  end
+  return report.is_alike(run, target)
 end
 
 return report

@@ -2,19 +2,23 @@
 local edit = require "sim.search.shrink.edit"
 local fold = require "sim.search.shrink.fold"
 local guards = require "sim.search.shrink.guards"
+local list = require "sim.base.lua.list"
 local lua_tree = require "sim.search.shrink.lua_tree"
 
 local retell = {}
 
 ---@class shrink.RetellOptions
 ---@field is_absolute? boolean schedules every call at its time, instead of waiting for the calls before it
+---@field is_exact? boolean writes a restart by c:nemesis as the replacement that it is, which is harder to read
 ---@field keeps_ranges? boolean draws from ranges again
----@field cut_ns? integer omits all calls from this time on
+---@field cut_ns? integer omits all calls from this time on, but completes the procedures that are under way
 ---@field has_violation? boolean the run went on to the violation, even if a call never returned
 
 local SECTIONS = {
   "name", "about", "params", "cluster", "network", "storage", "closing", "limit", "shortcuts",
 }
+local AS_REPLACEMENT =
+  ':replace{ identity = "stable", volume = "keep", address = "keep", start_delay ='
 local CHILD_DELAY_NS = 10 -- A coroutine starts this long after the call that started it.
 
 --- Returns the fields of the new scenario's `expect` table. That scenario must fail, so it drops the original's
@@ -117,37 +121,64 @@ function Writer:scheduled_block(call)
   self:line("    end)")
 end
 
---- Writes the faults that c:nemesis chose, and the calls that ran concurrently with the `run` function.
-function Writer:concurrent_calls(calls)
+function Writer:sleep(indent, duration_ns)
+  if duration_ns > 0 then self:line("%sc:sleep(%s)", indent, edit.duration(duration_ns)) end
+end
+
+--- Writes the calls of one coroutine with sleeps between them. Returns when the last one ends, and whether it does.
+function Writer:sequence(calls, indent, now_ns)
   for _, call in ipairs(calls) do
-    local is_concurrent = call.task ~= 0 or self.options.is_absolute
+    local start_ns = math.max(self:start_ns(call), now_ns)
+    self:sleep(indent, start_ns - now_ns)
+    self:line("%s%s", indent, self:statement(call))
+    now_ns = start_ns + (call.end_ns or call.begin_ns) - call.begin_ns
+  end
+  return now_ns, #calls == 0 or calls[#calls].end_ns ~= nil
+end
+
+local function calls_of_task(calls, task)
+  return list.filter(calls, function(call) return call.task == task end)
+end
+
+--- Writes the faults that c:nemesis chose, and the calls that ran concurrently with the `run` function. A coroutine
+--- that makes a lasting change becomes one block, which is a procedure (units.lua).
+function Writer:concurrent_calls(calls)
+  local is_written = {}
+  for _, call in ipairs(calls) do
     if call.kind == "decision" then
       local body = assert(call.source:match("function%(%) (.*) end%)$"), "a decision is a c:at")
+      if self.options.is_exact then body = body:gsub(":restart{ down =", AS_REPLACEMENT) end
       self:line("    c:at(%s, function() %s end)", edit.seconds(call.begin_ns),
         guards.wrap(self:with_references(body, call.begin_ns)))
-    elseif is_concurrent and not self:are_adjacent(call.previous, call) then
+    elseif call.task ~= 0 and self.has_change[call.task] then
+      if not is_written[call.task] then
+        self:line("    c:at(%s, function()", edit.seconds(self:start_ns(call)))
+        self:sequence(calls_of_task(calls, call.task), "      ", self:start_ns(call))
+        self:line("    end)")
+      end
+      is_written[call.task] = true
+    elseif (call.task ~= 0 or self.options.is_absolute)
+      and not self:are_adjacent(call.previous, call) then
       self:scheduled_block(call)
     end
   end
 end
 
-function Writer:sleep(duration_ns)
-  if duration_ns > 0 then self:line("    c:sleep(%s)", edit.duration(duration_ns)) end
-end
-
---- Writes the calls of the `run` function with sleeps between them, then a last sleep until just after `end_ns`.
-function Writer:sequential_calls(calls, end_ns)
-  local now_ns, has_returned = 0, true
+--- Returns the coroutines that make a lasting change, and the first time from `cut_ns` on that interrupts none of them.
+local function find_procedures(calls, cut_ns)
+  local has_change, end_ns = {}, {}
   for _, call in ipairs(calls) do
-    if call.task == 0 and not self.options.is_absolute then
-      local start_ns = math.max(self:start_ns(call), now_ns)
-      self:sleep(start_ns - now_ns)
-      self:line("    %s", self:statement(call))
-      has_returned = call.end_ns ~= nil
-      now_ns = start_ns + (call.end_ns or call.begin_ns) - call.begin_ns
+    if call.kind == "fault" then
+      has_change[call.task] = has_change[call.task] or call.is_change
+      end_ns[call.task] = call.end_ns or call.begin_ns
     end
   end
-  if has_returned or self.options.has_violation then self:sleep(end_ns + 1 - now_ns) end
+  for _, call in ipairs(calls) do
+    if call.kind == "fault" and has_change[call.task] and call.begin_ns < cut_ns then
+      cut_ns = math.max(cut_ns, end_ns[call.task] + 1)
+    end
+  end
+  return has_change, cut_ns
 end
 
 local function new_scenario_writer(record, options)
@@ -161,8 +192,9 @@ local function new_scenario_writer(record, options)
       task_at[time_ns] = (task_at[time_ns] == nil or task_at[time_ns] == call.task) and call.task
     end
   end
+  local has_change, cut_ns = find_procedures(record.calls, options.cut_ns or math.maxinteger)
   return setmetatable({
-    options = options, cut_ns = options.cut_ns or math.maxinteger, lines = {},
+    options = options, cut_ns = cut_ns, has_change = has_change, lines = {},
     files_by_literal = files_by_literal, task_at = task_at,
   }, Writer)
 end
@@ -183,7 +215,11 @@ function retell.scenario(record, options)
   writer:concurrent_calls(calls)
   local last_call = record.calls[#record.calls] -- If no end was recorded, the run crashed in this call.
   local end_ns = record.end_ns or last_call and last_call.begin_ns or 0
-  writer:sequential_calls(calls, math.min(end_ns, writer.cut_ns))
+  local own_calls = options.is_absolute and {} or calls_of_task(calls, 0)
+  local now_ns, has_returned = writer:sequence(own_calls, "    ", 0)
+  if has_returned or options.has_violation then
+    writer:sleep("    ", math.min(end_ns, writer.cut_ns) + 1 - now_ns)
+  end
   writer:line("  end,\n}")
   return table.concat(writer.lines)
 end

@@ -1,14 +1,16 @@
 -- Searches for the smallest scenario that fails like the original. trials.lua runs the candidates.
 --
 -- The search starts from the recorded run, rewritten call by call. If that does not fail in the same way, for example
--- because the failure is a check of the script, it starts from the flattened source. It then removes faults, other
--- statements, table fields and nodes, and weakens numbers, until nothing changes.
+-- because the failure is a check of the script, it starts from the flattened source. It then removes statements,
+-- table fields and nodes, and reduces amounts, until nothing changes. No step makes the scenario harsher (units.lua).
+local control = require "sim.search.shrink.control"
 local edit = require "sim.search.shrink.edit"
 local flatten = require "sim.search.shrink.flatten"
 local fold = require "sim.search.shrink.fold"
 local guards = require "sim.search.shrink.guards"
 local list = require "sim.base.lua.list"
 local lua_tree = require "sim.search.shrink.lua_tree"
+local native = require "sim.search.shrink.native"
 local nodes = require "sim.search.shrink.nodes"
 local recording = require "sim.search.shrink.recording"
 local reduce = require "sim.search.shrink.reduce"
@@ -43,8 +45,9 @@ end
 
 --- Removes as many of the units as possible, and returns the indexes of those that remain. With `by_name` all units of
 --- one name go together, such as all queries or all `bytes` options. `is_thorough` also tries pairs (reduce.lua).
+--- `keeps_events` removes only what has no effect on the events of the run.
 ---@param removable shrink.Unit[]
----@param how? {by_name?: boolean, is_thorough?: boolean}
+---@param how? {by_name?: boolean, is_thorough?: boolean, keeps_events?: boolean}
 ---@return integer[]
 function Search:remove(removable, how)
   how = how or {}
@@ -63,8 +66,9 @@ function Search:remove(removable, how)
     end
     return edit.apply(text, edits)
   end
+  local course = how.keeps_events and self.trials.known[native.hash(text)] or nil
   local kept = reduce(groups, function(parts)
-    return self.trials:first_failing(list.map(parts, keeping))
+    return self.trials:first_failing(list.map(parts, keeping), course)
   end, function() return self.trials:is_over() end, not how.is_thorough)
   if #kept < #groups then self:keep(keeping(kept)) end
   return kept
@@ -95,23 +99,38 @@ function Search:try_closing(text)
   return self:try { edit.apply(tree.text, edits) }
 end
 
-function Search:remove_parts(how)
+--- Removes the milder units at each depth, and then those others that have no effect.
+function Search:remove_units(find_units, how)
+  for depth = 0, DEPTH_MAX - 1 do
+    if self.trials:is_over() then return end
+    self:remove(list.filter(find_units(self.tree, depth), function(unit)
+      return unit.is_milder
+    end), how)
+    self:remove(list.filter(find_units(self.tree, depth), function(unit)
+      return not unit.is_milder
+    end), { by_name = how and how.by_name, keeps_events = true })
+  end
+end
+
+function Search:remove_calls(how)
   self.trials:show("removing calls")
-  for depth = 0, DEPTH_MAX - 1 do self:remove(units.statements(self.tree, depth), how) end
+  self:remove_units(units.statements, how)
   self:try { fold.sleeps(self.tree) }
-  self.trials:show("removing settings")
-  for depth = 0, DEPTH_MAX - 1 do self:remove(units.fields(self.tree, depth), how) end
+end
+
+function Search:remove_settings()
   self.trials:show("removing nodes")
   repeat until self.trials:is_over() or not self:try(nodes.fewer(self.tree))
+  self.trials:show("removing settings")
+  self:remove_units(units.fields, { by_name = true })
+  self:remove_units(units.fields)
 end
 
 function Search:weaken_values()
   self.trials:show("removing guards")
   if not self:try { guards.unwrap(self.tree) } then self:weaken_each(weaken.guard) end
-  self.trials:show("trying earlier times")
-  self:try(weaken.all_times(self.tree))
-  self:weaken_each(weaken.gap)
   self.trials:show("trying smaller numbers")
+  self:try(weaken.all_times(self.tree))
   self:weaken_each(weaken.literal)
 end
 
@@ -124,23 +143,22 @@ function Search:repeat_pass(pass)
   end
 end
 
-function Search:minimize()
+function Search:minimize(closing)
   -- Coarse steps come first, because they make all later runs cheaper.
   self:try_closing('\n  closing = "short",')
-  self:remove_faults { by_name = true }
-  self:remove_parts { by_name = true }
+  self:remove_calls { by_name = true }
   self:repeat_pass(function()
     self:repeat_pass(function()
-      self:remove_faults()
-      self:remove_parts()
+      self:remove_calls()
+      self:remove_settings()
     end)
     self:weaken_values()
   end)
   -- The full final checks restart nodes, which can trigger the failure in place of an injected fault.
-  self:try_closing("")
+  if closing ~= '"short"' then self:try_closing("") end
   local before = self.tree.text
   self:remove_faults { is_thorough = true }
-  if self.tree.text ~= before then self:remove_parts() end
+  if self.tree.text ~= before then self:remove_calls() end
 end
 
 --- Removes faults only, and returns a shrink.Replay. The calls that are scheduled after the violation go first, so that
@@ -190,7 +208,8 @@ end
 local function initial_candidates(request, record)
   local violation, candidates = recording.find_violation(record, request.failure), {}
   local is_early = violation and violation.time_ns < (record.end_ns or math.maxinteger)
-  for _, options in ipairs { {}, { is_absolute = true }, { keeps_ranges = true } } do
+  local styles = { {}, { is_exact = true }, { is_absolute = true }, { keeps_ranges = true } }
+  for _, options in ipairs(styles) do
     options.has_violation = violation ~= nil
     local whole = retell.scenario(record, options)
     if violation and is_early and not request.is_faults_only then
@@ -210,9 +229,7 @@ end
 local function equivalent_final_texts(tree)
   local live = fold.drop_dead_calls(tree)
   local bare = guards.unwrap(units.analyze(live))
-  return {
-    fold.loops(tidy(bare, true)), fold.loops(tidy(bare, false)), fold.loops(live), tree.text,
-  }
+  return { fold.loops(tidy(bare, true)), fold.loops(tidy(bare, false)), fold.loops(live) }
 end
 
 --- Runs the search, and stores its result in the request. Returns an error, or nil.
@@ -226,32 +243,37 @@ function search.run(request, trials)
   trials.fault_count = record.fault_count
   trials:show("rewriting the run as a list of calls")
   local starts = initial_candidates(request, record)
+  trials.stage = "start"
   if not (state:try(starts) or trials:accept_any_file() and state:try(starts)) then
     return "found no self-contained scenario that fails in the same way"
+      .. (trials.rejected_count > 0 and " and passes with " .. request.passes_with or "")
   end
+  trials:show("searching for the cause of the failure")
   if request.failure.check ~= "" then -- The scenario's own check can fail for unrelated reasons too.
-    trials:show("searching for the cause of the failure")
-    trials:add_controls(state.tree.text)
+    trials:add_controls(state.tree.text, { control.as_current, control.without_faults })
+  elseif request.first.is_of_arc and not request.is_faults_only then
+    trials:add_controls(state.tree.text, { control.as_current })
   end
+  trials.stage = "search"
   local violation = recording.find_violation(record, request.failure)
   if request.is_faults_only then
     local violation_ns = violation and violation.time_ns or math.maxinteger
     request.replay = state:find_sufficient_faults(violation_ns)
   else
-    state:minimize()
+    state:minimize(record.sections.closing)
   end
   request.fault_count, request.is_cut_short = record.fault_count, trials:is_over()
   trials:show("running the result")
-  local forms = request.is_faults_only and { state.tree.text } or equivalent_final_texts(state.tree)
-  for _, text in ipairs(forms) do
-    local last, last_record = trials:record(text, true) -- The result is worthless without this run.
-    if report.is_alike(last, request.failure) and (last.ending or "fail") == "fail" then
-      request.text, request.last, request.message = text, last, last.message
-      request.kept_count = recording.read(last_record).fault_count
-      return nil
-    end
+  trials.stage = "result" -- The result is worthless without these runs.
+  local forms = request.is_faults_only and {} or equivalent_final_texts(state.tree)
+  local tries, text = trials.try_count, forms[trials:first_failing(forms)] or state.tree.text
+  local last, last_record = trials:record(text, true)
+  if not report.is_alike(last, request.failure) or (last.ending or "fail") ~= "fail" then
+    return "the minimal scenario does not fail when it is rerun"
   end
-  return "the minimal scenario does not fail when it is rerun"
+  request.text, request.last, request.message = text, last, last.message
+  request.kept_count, trials.try_count = recording.read(last_record).fault_count, tries
+  return nil
 end
 
 return search

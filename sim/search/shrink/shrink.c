@@ -1,10 +1,13 @@
 /* Calls the Lua modules of the search, and provides the functions that native.lua declares. */
+#define _DEFAULT_SOURCE /* for MAP_ANONYMOUS */
 #include "sim/search/shrink/shrink.h"
 
 #include <errno.h>
 #include <inttypes.h>
 #include <signal.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 
 #include "protocol/base/quantity.h"
 #include "protocol/base/table.h"
@@ -12,6 +15,7 @@
 #include "sim/base/json_value.h"
 #include "sim/base/lua/host.h"
 #include "sim/base/process/pool.h"
+#include "sim/base/process/temporary.h"
 #include "sim/base/text.h"
 #include "sim/script/api.h"
 #include "sim/script/script.h"
@@ -111,6 +115,7 @@ static bool ask(lua_State *lua, const char *name, const void *job)
 /* The worker has a copy of the Lua state. An error must not unwind into the code of its parent. */
 static int work(void *lua, void *job, int result_file)
 {
+    shrink_system_of(lua)->course = &shrink_system_of(lua)->courses[*(lua_Integer *)job];
     push_method(lua, "work", job);
     if (lua_pcall(lua, 1, 1, 0) != LUA_OK) {
         rp_panic(__FILE__, __LINE__, lua_tostring(lua, -1));
@@ -130,7 +135,8 @@ static bool on_ended(void *lua, const struct process_ended *ended)
                                               : "the program exited");
     lua_pushinteger(lua, ended->signal);
     lua_pushboolean(lua, is_killed);
-    lua_call(lua, 5, 0);
+    lua_pushinteger(lua, (lua_Integer)shrink_system_of(lua)->courses[*(lua_Integer *)ended->job]);
+    lua_call(lua, 6, 0);
     return true;
 }
 
@@ -149,6 +155,11 @@ static int run_pool(lua_State *lua)
                                            .ended = on_ended,
                                            .context = lua};
     lua_Integer *jobs = lua_newuserdatauv(lua, (size_t)count * sizeof *jobs, 0), next = 0;
+    const size_t courses_bytes = ((size_t)count + 1) * sizeof(uint64_t);
+    void *courses =
+        mmap(NULL, courses_bytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    sim_must_succeed(courses == MAP_FAILED ? RP_ERR_NOMEM : 0);
+    shrink_system_of(lua)->courses = courses;
     struct process_pool *pool = process_pool_new(&spec);
     char note[PROCESS_NOTE_BYTES] = "";
     for (;;) {
@@ -168,6 +179,7 @@ static int run_pool(lua_State *lua)
     }
     lua_pushboolean(lua, process_pool_running(pool) == 0);
     process_pool_free(pool);
+    (void)munmap(courses, courses_bytes);
     return 1;
 }
 
@@ -176,6 +188,14 @@ static int run_pool(lua_State *lua)
 static int simulate(lua_State *lua)
 {
     shrink_simulate(lua, NULL);
+    return 1;
+}
+
+static int run_other_program(lua_State *lua)
+{
+    char *ending = shrink_run_other_program(shrink_system_of(lua), lua_tostring(lua, 1));
+    lua_pushstring(lua, ending);
+    free(ending);
     return 1;
 }
 
@@ -244,6 +264,8 @@ void shrink_open_native(lua_State *lua, struct shrink_system *system)
         {"read_source", read_source},
         {"run_pool", run_pool},
         {"simulate", simulate},
+        {"run_other_program", run_other_program},
+        {"tables", script_push_tables},
         {"witness", system->witness},
         {"open_record", open_record},
         {"close_record", close_record},
@@ -305,13 +327,21 @@ json_t *shrink_arguments(const struct shrink_request *request, const char *small
 json_t *shrink_make_small(const struct shrink_request *request)
 {
     json_t *document = json_pack(
-        "{so so so ss? sb sb sf sf so}", "path", json_string_nocheck(request->path), "seed",
+        "{so so so ss? sb sb sf sf so so?}", "path", json_string_nocheck(request->path), "seed",
         json_sprintf("%" PRIu64, request->seed), "arguments", shrink_arguments(request, NULL),
         "property", request->property, "is_faults_only", request->is_faults_only, "is_no_loss",
         request->is_no_loss, "timeout_s", request->timeout_s, "budget_s", request->budget_s,
-        "tries_max", sim_json_count(request->tries_max));
-    json_t *small = shrink_call((struct shrink_system){.request = request},
-                                "sim.search.shrink.main", "run", document);
+        "tries_max", sim_json_count(request->tries_max), "passes_with",
+        json_string_nocheck(request->passes_with));
+    char *folder = sim_format("%s/replisim-other-XXXXXX", process_temporary_root());
+    const bool has_folder = request->passes_with != NULL && process_temporary_folder(folder);
+    json_t *small = shrink_call(
+        (struct shrink_system){.request = request, .folder = has_folder ? folder : NULL},
+        "sim.search.shrink.main", "run", document);
+    if (has_folder) {
+        process_temporary_remove(folder);
+    }
+    free(folder);
     json_decref(document);
     return small;
 }

@@ -23,7 +23,8 @@ struct shrink_request {
     const char *property; /* whose first violation it is about; NULL: the first of the run */
     const char *const *sets;
     size_t set_count;
-    bool is_no_loss; /* as `run --no-loss` */
+    bool is_no_loss;         /* as `run --no-loss` */
+    const char *passes_with; /* a program on which every accepted scenario must pass, or NULL */
     unsigned jobs;
     double timeout_s; /* a run; 0: from how long the first one took */
     double budget_s;  /* for all; 0: none */

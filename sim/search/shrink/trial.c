@@ -13,6 +13,7 @@
 #include "sim/result/failure.h"
 #include "sim/run/run.h"
 #include "sim/script/script.h"
+#include "sim/search/shrink/mechanism.h"
 
 /* Returns the cause of a scenario's own failure without its numbers, which shrinking changes. The caller frees it. */
 static char *check_of(const json_t *fields)
@@ -47,6 +48,7 @@ struct watched {
     bool is_cut; /* The run ends when it fails as the target. */
     struct sim_world *world;
     uint64_t record_count, record_max;
+    struct shrink_mechanisms mechanisms;
     const struct shrink_observer *observer; /* may be NULL */
 };
 
@@ -67,6 +69,7 @@ static void on_record(void *context, const struct sim_trace_record *record)
 {
     struct watched *watched = context;
     watched->record_count += record->sort == SIM_TRACE_EVENT;
+    shrink_mechanisms_see(&watched->mechanisms, watched->world, record);
     if (watched->record_max != 0 && watched->record_count > watched->record_max) {
         sim_world_interrupt(watched->world);
     }
@@ -89,32 +92,34 @@ static void world_begins(void *context, struct sim_world *world)
 
 /* ---- Facts ------------------------------------------------------------------------------------ */
 
-static json_t *violation_json(const struct sim_violation *violation, const json_t *target)
+static json_t *violation_json(const struct sim_violation *violation, const struct watched *watched)
 {
     const char *place = violation->place, *detail = violation->detail;
     const json_t *fields = violation->fields;
     const bool has_position = json_object_get(fields, "file") != NULL;
     char *check = check_of(fields);
     json_t *facts = json_pack(
-        "{ss ss so sb ss? sb sf so so? so so sb}", "property", violation->property, "place", place,
-        "check", json_string_nocheck(check), "is_loss", sim_is_loss(place), "limit",
+        "{ss ss so sb ss? sb sf so so? so so sb sb sO?}", "property", violation->property, "place",
+        place, "check", json_string_nocheck(check), "is_loss", sim_is_loss(place), "limit",
         sim_limit_at(place), "is_target",
-        shrink_is_target(target, violation->property, place, fields), "time_s",
+        shrink_is_target(watched->target, violation->property, place, fields), "time_s",
         (double)violation->time_ns / 1e9, "node", json_string_nocheck(violation->node), "pod",
         json_string_nocheck(violation->pod), "detail", sim_json_text(detail), "message",
         sim_json_text(has_position ? sim_json_get_text(fields, "message") : detail), "final_checks",
-        violation->is_in_final_checks);
+        violation->is_in_final_checks, "is_of_arc",
+        violation->has_release && violation->release != RP_RELEASE_CURRENT, "mechanism",
+        shrink_mechanism_of(&watched->mechanisms, violation));
     free(check);
     return facts;
 }
 
-static json_t *result_json(const struct script_outcome *outcome, const json_t *target)
+static json_t *result_json(const struct script_outcome *outcome, const struct watched *watched)
 {
     const struct sim_result *result = outcome->result;
     json_t *violations = json_array(), *losses = json_array(), *limits = json_object();
     for (size_t row = 0; row < result->violation_count; row += 1) {
         if (!result->violations[row].is_tolerated) {
-            json_array_append_new(violations, violation_json(&result->violations[row], target));
+            json_array_append_new(violations, violation_json(&result->violations[row], watched));
         }
     }
     for (size_t row = 0; row < result->lost_listed_count; row += 1) {
@@ -168,9 +173,11 @@ void shrink_simulate(lua_State *lua, const struct shrink_observer *observer)
     const struct shrink_system *system = shrink_system_of(lua);
     json_t *job = sim_lua_to_json(lua);
     struct script_outcome outcome;
+    RP_ASSERT(system->course != NULL); /* Only workers simulate. */
     struct watched watched = {.target = json_object_get(job, "target"),
                               .is_cut = json_is_true(json_object_get(job, "is_cut")),
                               .record_max = sim_json_get_count(job, "record_max"),
+                              .mechanisms = {.course = system->course},
                               .observer = observer};
     run_text(system->request,
              (struct script_options){.text = json_string_value(json_object_get(job, "text")),
@@ -178,10 +185,12 @@ void shrink_simulate(lua_State *lua, const struct shrink_observer *observer)
                                      .watch_context = &watched,
                                      .world_begins = world_begins},
              &outcome);
-    json_t *facts = json_pack(
-        "{ss so so so?}", "ending", ends[outcome.end], "error", json_string_nocheck(outcome.error),
-        "record_count", sim_json_count(watched.record_count), "result",
-        outcome.result != NULL ? result_json(&outcome, watched.target) : NULL);
+    json_t *facts =
+        json_pack("{ss so sI so so?}", "ending", ends[outcome.end], "error",
+                  json_string_nocheck(outcome.error), "course", (json_int_t)*system->course,
+                  "record_count", sim_json_count(watched.record_count), "result",
+                  outcome.result != NULL ? result_json(&outcome, &watched) : NULL);
+    shrink_mechanisms_clear(&watched.mechanisms);
     if (observer != NULL) {
         observer->end(observer->context);
     }

@@ -19,6 +19,10 @@ struct shrink_system {
     const struct shrink_request *request;
     FILE *record;          /* owned; may be NULL (sim/script/record/script_record.h) */
     lua_CFunction witness; /* may be NULL */
+    uint64_t *
+        courses; /* a `course` (native.lua) for each job of the pool, in shared memory that survives a crash */
+    uint64_t *course; /* in a worker, its own element; else NULL */
+    char *folder;     /* holds the scenario that the program of --passes-with runs, or NULL */
 };
 
 static inline struct shrink_system *shrink_system_of(lua_State *lua)
@@ -28,6 +32,10 @@ static inline struct shrink_system *shrink_system_of(lua_State *lua)
 
 /* Replaces the shrink.Job on top of the stack with its shrink.Facts. `observer` may be NULL. */
 void shrink_simulate(lua_State *lua, const struct shrink_observer *observer);
+
+/* Runs the program of --passes-with on a text, or on the original if that is NULL. Returns NULL if the run passes, and
+ * else a clause that says how it ended, which the caller frees. */
+char *shrink_run_other_program(const struct shrink_system *system, const char *text);
 
 /* Returns true if a violation with these members is the target, a shrink.Failure or NULL. */
 bool shrink_is_target(const json_t *target, const char *property, const char *place,

@@ -1,6 +1,5 @@
 -- Finds out whether texts still fail as the first run did. Each run has its own process, so that a crash is an answer
 -- too, and several run in parallel. The order in which they end does not change what is found.
-local control = require "sim.search.shrink.control"
 local native = require "sim.search.shrink.native"
 local report = require "sim.search.shrink.report"
 local serial = require "sim.search.shrink.serial"
@@ -17,7 +16,9 @@ local BAD, OTHER, PASSING = 1, 2, 3
 ---@field timeout_s number a run that takes more real time does not fail alike
 ---@field deadline_s number
 ---@field controls { make: (fun(text: string): string), text: string, least: integer }[] see control.lua
----@field known table<integer, boolean> whether the text with this hash fails alike
+---@field known table<integer, integer|false> by the hash of a text, the `course` of its run if that has the same bug
+---@field rejected_count integer the texts that have the same bug, but do not pass with the other program
+---@field stage "start"|"search"|"result" The deadline ends only the search, and an interrupt also ends the start.
 ---@field phase string
 ---@field fault_count integer in the smallest scenario so far
 ---@field run_s number real seconds that the first run took up to its failure
@@ -35,11 +36,13 @@ function Trials.new(request)
     timeout_s = request.timeout_s > 0 and request.timeout_s or TIMEOUT_DEFAULT_S,
     deadline_s = request.budget_s > 0 and native.now() + request.budget_s or math.huge,
     phase = "", fault_count = 0, run_s = 0, shown_s = 0, try_count = 0, run_count = 0,
+    rejected_count = 0, stage = "search",
   }, Trials)
 end
 
 local function is_stopped(self)
-  return native.is_interrupted() or native.now() > self.deadline_s
+  if self.stage == "result" then return false end
+  return native.is_interrupted() or self.stage == "search" and native.now() > self.deadline_s
 end
 
 --- Returns true after an interrupt, or when time or tries have run out.
@@ -63,7 +66,7 @@ end
 ---@return shrink.Report
 function Trials:simulate(text, is_cut, simulate)
   local facts = (simulate or native.simulate) {
-    text = text, target = self.target, is_cut = is_cut, record_max = is_cut and self.record_max,
+    text = text, target = self.target, is_cut = is_cut, record_max = self.record_max,
     is_followed = #self.controls > 0,
   }
   return report.of_facts(facts, {
@@ -75,9 +78,10 @@ end
 --- Calls `pool.run` in worker processes, and passes each report to `pool.take`. Returns false if it was stopped.
 local function run_pool(self, pool, count)
   function pool.work(index) return serial.encode(pool.run(index)) end
-  function pool.ended(index, output, message, signal, is_killed)
-    local crash_signal = not is_killed and signal or nil
-    pool.take(index, serial.decode(output) or report.incomplete(message, crash_signal))
+  function pool.ended(index, output, message, signal, is_killed, course)
+    local run = serial.decode(output) or report.incomplete(message, not is_killed and signal or nil)
+    run.course = run.course or course
+    pool.take(index, run)
   end
   return native.run_pool(pool, count, math.max(self.timeout_s, 1))
 end
@@ -114,8 +118,9 @@ end
 
 --- Runs the controls of the text, and requires from now on those that do not fail as it does.
 ---@param text string
-function Trials:add_controls(text)
-  for _, make in ipairs { control.as_current, control.without_faults } do
+---@param makers (fun(text: string): string)[] functions of control.lua
+function Trials:add_controls(text, makers)
+  for _, make in ipairs(makers) do
     local other, least = make(text), BAD
     if other ~= text then
       self.run_count = self.run_count + 1
@@ -127,9 +132,16 @@ function Trials:add_controls(text)
   end
 end
 
+local function has_same_bug(self, run)
+  return report.is_same_bug(run, self.target, self.request.first)
+end
+
 --- A text fails alike only if each of its controls ends as well as that of the first text. Known texts need no run.
+--- For `shrink` the text runs to its end, since whatever goes wrong after the violation may not be due to the bug.
 local function simulate_with_controls(self, text)
-  local run = self:simulate(text, true)
+  local is_cut = self.request.is_faults_only
+  local run = self:simulate(text, is_cut)
+  run.has_target = has_same_bug(self, run) and (is_cut or run.ending == "fail")
   for _, required in ipairs(self.controls) do
     local other = run.has_target and required.make(text) or text
     if other == text then
@@ -142,34 +154,57 @@ local function simulate_with_controls(self, text)
   return run
 end
 
---- Returns the index of the first text that fails like the original.
----@param texts string[]
----@return integer?
-function Trials:first_failing(texts)
+--- Runs the program of --passes-with on a text, or without one on the original. Returns nil if it passes, and else how
+--- it ended.
+---@param text? string
+---@return string?
+function Trials:run_other_program(text)
+  self.run_count = self.run_count + 1
+  return self:run(function() return { error = native.run_other_program(text) } end,
+    self.stage == "result").error
+end
+
+--- Like Trials:first_failing, but ignores --passes-with. Returns an index past the end if there is no such text.
+local function first_with_same_bug(self, texts, course)
   local pool, first, hash = {}, #texts + 1, native.hash
+  local function note(index)
+    local known = self.known[hash(texts[index])]
+    if known and known == (course or known) then first = math.min(first, index) end
+    return known ~= nil
+  end
   function pool.run(index) return simulate_with_controls(self, texts[index]) end
   function pool.is_dropped(index) return index > first end
   function pool.is_needed(index)
-    if index > first then return false end
-    local is_alike = self.known[hash(texts[index])]
-    if is_alike then first = index end
-    if is_alike == nil then self.run_count = self.run_count + 1 end
-    return is_alike == nil
+    if index > first or note(index) then return false end
+    self.run_count = self.run_count + 1
+    return true
   end
   function pool.take(index, run)
-    local key, is_alike = hash(texts[index]), report.is_alike(run, self.target)
-    self.known[key] = self.known[key] or is_alike
+    local key = hash(texts[index])
+    self.known[key] = self.known[key] or has_same_bug(self, run) and run.course
     self.run_count = self.run_count + run.control_count
-    if is_alike then first = math.min(first, index) end
+    note(index)
   end
   function pool.is_stopped()
     if native.now() - self.shown_s > 0.5 then self:show() end
     return is_stopped(self)
   end
-  local is_complete = run_pool(self, pool, #texts)
+  return run_pool(self, pool, #texts) and first or nil
+end
+
+--- Returns the index of the first text that has the original's bug, and passes with the program of --passes-with.
+---@param texts string[]
+---@param course? integer accepts only a run that has the same events as the one with this `course`
+---@return integer?
+function Trials:first_failing(texts, course)
+  local first = first_with_same_bug(self, texts, course)
+  while self.request.passes_with and texts[first] and self:run_other_program(texts[first]) do
+    self.known[native.hash(texts[first])], self.rejected_count = false, self.rejected_count + 1
+    first = first_with_same_bug(self, texts, course)
+  end
   -- Tries are counted as if they ran in sequence, so that --tries stops at the same place with any number of jobs.
-  self.try_count = self.try_count + math.min(first, #texts)
-  return is_complete and texts[first] and first or nil
+  self.try_count = self.try_count + math.min(first or #texts, #texts)
+  return texts[first] and first or nil
 end
 
 --- Lets the loss of any file count as the failure. Returns true if only one file counted until now.

@@ -1,7 +1,12 @@
 -- Decides which parts of a scenario the shrinker may remove or change.
 --
--- The scenario's own checks are never edited ("frozen"), because a changed check could fail for any reason.
+-- A unit is "milder" if the scenario cannot be harsher without it. Other units, such as the end of a fault, a wait or a
+-- timeout, may go only if the events of the run stay the same (search.lua).
+--
+-- Checks and `expect` are never edited ("frozen"), because they could then fail for any reason. A "procedure" is a
+-- concurrent function that makes a lasting change. It is removed only as a whole, because its steps undo each other.
 local edit = require "sim.search.shrink.edit"
+local effects = require "sim.search.shrink.effects"
 local lua_tree = require "sim.search.shrink.lua_tree"
 local native = require "sim.search.shrink.native"
 
@@ -11,44 +16,56 @@ local units = {}
 ---@field call_kind? string the kind of a call in the scenario API
 ---@field method? string the name of the subtree's last call that acts on the cluster
 ---@field acts? boolean the subtree has a call that does more than read state
----@field has_fault? boolean the subtree injects a fault
+---@field has_fault? boolean the subtree begins a fault
+---@field first_fault? "begins"|"ends" the effect of the subtree's first fault call
+---@field has_change? boolean the subtree makes a lasting change, outside of procedures
+---@field is_procedure? boolean the call starts a procedure
+---@field is_concurrent? boolean the node lies within a concurrent function
+---@field is_in_procedure? boolean
+---@field is_pause? boolean the subtree sleeps or waits, and the following statement is delayed by that
 ---@field has_work? boolean the subtree has a call that works, waits or checks
----@field has_check? boolean the subtree has a check
 ---@field returns_value? boolean the subtree returns something
----@field is_frozen? boolean the node lies within a check, or within a function that only computes a value
----@field is_setting? boolean the node lies within one of SETTINGS
+---@field is_frozen? boolean the node lies within a check or `expect`, or within a function that only computes a value
 ---@field statement_depth integer the number of statements around the node
 ---@field table_depth integer the number of tables around the node
 
 ---@class shrink.Unit: shrink.Edit
 ---@field node shrink.Node the statement or field that the edit removes
+---@field is_milder? boolean
 
-local SUBTREE_FLAGS = { "acts", "has_fault", "has_work", "has_check", "returns_value" }
-local REQUIRED_FIELDS = { name = true, about = true, run = true, closing = true }
+local SUBTREE_FLAGS = { "acts", "has_fault", "has_work", "has_change", "is_pause", "returns_value" }
+local REQUIRED_FIELDS = { name = true, about = true, run = true, closing = true, expect = true }
 -- Without these fields the cluster would have the default number of nodes, which may be larger. nodes.lua lowers them.
 local CLUSTER_SIZE_FIELDS = { cluster = true, writers = true, readers = true }
--- These fields and calls are removed but not lowered. A lower value is harsher, and could fail a correct program too.
-local SETTINGS = {
-  expect = true, limit = true, bandwidth = true,
-  storage = true, capacity = true, capacities = true, sizeLimit = true, resize = true,
-}
--- These words mark the options and configuration keys that are timeouts or intervals.
-local TIMER_WORDS = { "timeout", "deadline", "interval", "_seconds", "staleness" }
 
-local function summarize_subtree(node)
+local function summarize_call(tree, node)
+  local kind = native.call_kind(node.name)
+  node.call_kind = kind
+  if kind ~= "look" and kind ~= "time" then node.method = node.name end
+  node.acts = node.acts or kind ~= "look" and kind ~= "unknown"
+  if kind == "fault" or kind == "random" then
+    local begins, lasts = effects.of_call(tree, node)
+    node.has_fault, node.has_change = begins, lasts
+    node.first_fault = begins and "begins" or "ends"
+  end
+  local is_wait = kind == "wait" and node.name ~= "wait_event" -- wait_event times a fault.
+  node.has_work = node.has_work or kind == "work" or is_wait or kind == "judge"
+  node.is_pause = kind == "wait" or node.name == "wait" or node.name == "sleep"
+  if kind == "time" and node.has_change then
+    node.is_procedure, node.has_change, node.has_fault, node.has_work = true, nil, true, nil
+  end
+end
+
+local function summarize_subtree(tree, node)
   if node.kind == "call" then
-    local kind = native.call_kind(node.name)
-    node.call_kind = kind
-    if kind ~= "look" and kind ~= "time" then node.method = node.name end
-    node.acts = node.acts or kind ~= "look" and kind ~= "unknown"
-    node.has_fault = node.has_fault or kind == "fault" or kind == "random"
-    local is_wait = kind == "wait" and node.name ~= "wait_event" -- wait_event times a fault.
-    node.has_work = node.has_work or kind == "work" or is_wait or kind == "judge"
-    node.has_check = node.has_check or kind == "judge"
+    summarize_call(tree, node)
   elseif node.statement == "return" and node.last - node.first >= #"return ;" then
     node.returns_value = true
   end
-  if node.parent then node.parent.method = node.parent.method or node.method end
+  if node.parent then
+    node.parent.method = node.parent.method or node.method
+    node.parent.first_fault = node.first_fault or node.parent.first_fault
+  end
   for _, flag in ipairs(SUBTREE_FLAGS) do
     if node[flag] and node.parent then node.parent[flag] = true end
   end
@@ -57,7 +74,9 @@ end
 local function inherit_parent_attributes(node, parent)
   local is_predicate = parent.kind == "function" and parent.returns_value and not parent.acts
   node.is_frozen = parent.is_frozen or parent.call_kind == "judge" or is_predicate
-  node.is_setting = parent.is_setting or SETTINGS[parent.name]
+    or parent.kind == "field" and parent.name == "expect"
+  node.is_concurrent = parent.is_concurrent or parent.call_kind == "time"
+  node.is_in_procedure = parent.is_in_procedure or parent.is_procedure
   node.statement_depth = (parent.statement_depth or 0) + (parent.kind == "statement" and 1 or 0)
   node.table_depth = (parent.table_depth or 0) + (parent.kind == "table" and 1 or 0)
 end
@@ -68,30 +87,23 @@ end
 ---@return shrink.Tree
 function units.analyze(text)
   local tree = lua_tree.parse(text) or { text = text, nodes = {} }
-  for index = #tree.nodes, 1, -1 do summarize_subtree(tree.nodes[index]) end
+  for index = #tree.nodes, 1, -1 do summarize_subtree(tree, tree.nodes[index]) end
   for _, node in ipairs(tree.nodes) do inherit_parent_attributes(node, node.parent or {}) end
   return tree
 end
 
---- Returns whether the shrinker may reduce a literal. Timeouts and intervals are excluded: a shorter timeout fails any
---- wait, and a shorter interval means more work. If the scenario has its own checks, only literals in calls that do
---- more than read state, in loops and in `return` statements may be reduced.
+--- Returns whether the shrinker may reduce a literal: load, the duration of a fault, a sleep before the end of a fault,
+--- or the repetitions of a loop that begins faults or works.
 ---@param tree shrink.Tree
 ---@param literal shrink.Node
 ---@return boolean
 function units.is_amount(tree, literal)
   local owner = assert(literal.parent)
-  local is_key = tree.text:find("^%] =", literal.last + 1) -- as in `f[3] = c:flush()`
-  if literal.is_frozen or literal.is_setting or is_key then return false end
-  if owner.call_kind == "wait" or owner.name == "every" then return false end
-  local key = owner.kind == "field" and tree.text:sub(owner.first, literal.first - 1):lower() or ""
-  for _, word in ipairs(TIMER_WORDS) do
-    if key:find(word, 1, true) then return false end
-  end
-  if not tree.nodes[1].has_check then return true end
-  while owner.kind ~= "call" and owner.kind ~= "statement" do owner = assert(owner.parent) end
-  if owner.kind == "call" then return owner.call_kind ~= "look" and owner.call_kind ~= "unknown" end
-  return owner.statement == "loop" or owner.statement == "return"
+  if literal.is_frozen or literal.is_in_procedure then return false end
+  if owner.statement == "loop" then return owner.first_fault ~= "ends" and not owner.has_change end
+  if owner.name ~= "sleep" then return effects.is_amount(tree, literal) end
+  local following = tree.nodes[owner.parent.after] or {}
+  return following.parent == owner.parent.parent and following.first_fault == "ends"
 end
 
 --- Returns the time in nanoseconds if the node is a number and the first argument of c:at.
@@ -119,11 +131,12 @@ local function is_needed_declaration(tree, node)
   return false
 end
 
---- Returns the outermost syntax nodes that `is_unit` accepts, except those inside the scenario's checks (`is_frozen`).
+--- Returns the outermost syntax nodes that `is_unit` accepts, except frozen ones and the steps of procedures.
 local function find_removable_units(tree, is_unit)
   local found, node = {}, tree.nodes[1]
   while node do
-    if not node.is_frozen and node.statement ~= "return" and is_unit(node) then
+    local is_step = node.is_in_procedure and node.kind == "statement"
+    if not (node.is_frozen or is_step or node.statement == "return") and is_unit(node) then
       found[#found + 1] = edit.removal(tree.text, node.first, node.last)
       found[#found].node = node
       node = tree.nodes[node.after]
@@ -134,13 +147,14 @@ local function find_removable_units(tree, is_unit)
   return found
 end
 
---- Returns the statements that inject faults and do nothing else. If a statement keeps the result of its fault, only
+--- Returns the statements that begin faults and do nothing else. If a statement keeps the result of its fault, only
 --- the call is removed: `local n = c:node(id):replace{}` becomes `local n = c:node(id)`, and the scenario runs on.
 ---@param tree shrink.Tree
 ---@return shrink.Unit[]
 function units.faults(tree)
   local faults = find_removable_units(tree, function(node)
     return node.kind == "statement" and node.has_fault and not node.has_work
+      and node.first_fault == "begins"
   end)
   for _, fault in ipairs(faults) do
     local statement, call = fault.node, fault.node[#fault.node]
@@ -161,27 +175,55 @@ local function is_whole_body(node)
   return #node.parent == 1 and outer and outer.statement == "call"
 end
 
+--- Returns the statements that the scenario cannot be harsher without.
+local function find_milder_statements(tree)
+  local is_milder, last_wait, first_act, first_change = {}, {}, math.huge, math.huge
+  for _, node in ipairs(tree.nodes) do
+    if node.kind == "call" and node.acts and not node.is_pause then
+      first_act = math.min(first_act, node.first)
+      first_change = math.min(first_change, node.has_change and node.first or math.huge)
+    elseif node.kind == "statement" and node.is_pause and node.statement == "call"
+      and not node.first_fault and (not node.method or node.method == "wait"
+        or native.call_kind(node.method) == "wait") then
+      -- A pause may go if there is nothing yet, or nothing new, to wait for.
+      local source = node.method and lua_tree.source(tree, node)
+      is_milder[node] = node.first < first_act or source and source == last_wait[node.parent]
+      last_wait[node.parent] = source or last_wait[node.parent]
+    elseif node.kind == "statement" then
+      is_milder[node] = node.acts and node.first_fault ~= "ends"
+        and not (node.has_change and first_change < node.first) -- It may undo the earlier change.
+      last_wait[node.parent] = nil
+    end
+  end
+  return is_milder
+end
+
 ---@param tree shrink.Tree
 ---@param depth integer the number of statements around those to return
 ---@return shrink.Unit[]
 function units.statements(tree, depth)
-  return find_removable_units(tree, function(node)
-    return node.kind == "statement" and node.statement_depth == depth
+  local is_milder = find_milder_statements(tree)
+  local found = find_removable_units(tree, function(node)
+    -- An end that does nothing in this run may still be needed by a program without the defect.
+    local is_end = node.first_fault == "ends" and node.is_concurrent and node.parent.has_fault
+    return node.kind == "statement" and node.statement_depth == depth and not is_end
       and not is_needed_declaration(tree, node) and not is_whole_body(node)
   end)
+  for _, unit in ipairs(found) do unit.is_milder = is_milder[unit.node] end
+  return found
 end
 
 ---@param tree shrink.Tree
 ---@param depth integer 0 for the fields of the outermost tables
 ---@return shrink.Unit[]
 function units.fields(tree, depth)
-  return find_removable_units(tree, function(node)
+  local found = find_removable_units(tree, function(node)
     return node.kind == "field" and node.table_depth == depth + 1
       and not (node.parent == tree.returned and REQUIRED_FIELDS[node.name])
       and not CLUSTER_SIZE_FIELDS[node.name]
-      -- Without `expect.judge`, a known defect of Arc could take the place of the failure.
-      and not lua_tree.source(tree, node):find("%f[%w_]judge =")
   end)
+  for _, unit in ipairs(found) do unit.is_milder = effects.has_milder_default(tree, unit.node) end
+  return found
 end
 
 return units

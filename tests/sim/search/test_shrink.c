@@ -179,7 +179,7 @@ struct unit_row {
 };
 
 static const struct unit_row units[] = {
-    {"faults alone", "n:kill() c:flush() c.net:heal()", "faults", 0, "c:flush()"},
+    {"faults alone", "n:kill() c:flush() c.net:heal()", "faults", 0, "c:flush() c.net:heal()"},
     {"a fault with its end", "c:at(1, function() n:kill() c:sleep(1) n:start() end)\nc:flush()",
      "faults", 0, "c:flush()"},
     {"a fault among work", "if a then c:flush() n:kill() end", "faults", 0,
@@ -221,6 +221,73 @@ TEST(what_may_go_goes_without_a_trace, .end = ROWS(units))
     free(without);
 }
 
+/* All units that are milder are removed. */
+static const struct unit_row milder[] = {
+    {"ends of faults",
+     "n:kill() n:start() n:disk{ slow = 1 } n:disk{ slow = false } n:disk{} c.net:refuse(n) "
+     "c.net:refuse(n, false) c.net:late(a, b, 1) c.net:late(a, b, 0) c.net:heal() m:recover()",
+     "statements", 0,
+     "n:start() n:disk{ slow = false } n:disk{} c.net:refuse(n, false) c.net:late(a, b, 0) "
+     "c.net:heal() m:recover()"},
+    {"an attacker's stop", "local a = c:attacker{} a:stop() n:stop()", "statements", 0, "a:stop()"},
+    {"a block that begins with an end", "c:at(1, function() n:start() m:kill() end)", "statements",
+     0, "c:at(1, function() n:start() m:kill() end)"},
+    {"waits", "c:sleep(1) c:flush() c:settle() c:sleep(2) c:settle() n:kill() c:wait(f)",
+     "statements", 0, "c:settle() c:sleep(2) c:wait(f)"},
+    {"a change that undoes another", "n:restart{ config = bad } n:restart{ config = good }",
+     "statements", 0, "n:restart{ config = good }"},
+    {"a procedure", "c:go(function() c:add() n:resize(1) n:resize(9) end)", "statements", 0, ""},
+    {"its steps", "c:go(function() m:kill() n:start{ force_new_cluster = 2 } end)", "statements", 1,
+     "c:go(function() m:kill() n:start{ force_new_cluster = 2 } end)"},
+    {"options of faults",
+     "n:kill{ host = false } n:replace{ volume = 'keep', grace = 60 } a:drop{ p = 0.3, for_ = 1 } "
+     "n:disk{ read_error = 0.3 }",
+     "fields", 0,
+     "n:kill{ host = false } n:replace{ volume = 'keep', grace = 60 } a:drop{ p = 0.3, for_ = 1 } "
+     "n:disk{ }"},
+    {"load", "c:flush{ files = 3, bytes = 100 } c:flush{ bytes = '1MiB' }", "fields", 0,
+     "c:flush{ bytes = 100 } c:flush{ }"},
+    {"slow hardware",
+     "return { network = { latency = '5ms', bandwidth = '1MB/s' }, storage = { sync = 1 } }",
+     "fields", 1, "return { network = { }, storage = { } }"},
+    {"fast hardware",
+     "return { network = { latency = '1us', bandwidth = '99GB/s' }, storage = { capacity = '9TiB' "
+     "} }",
+     "fields", 1,
+     "return { network = { latency = '1us', bandwidth = '99GB/s' }, storage = { capacity = '9TiB' "
+     "} }"},
+    {"releases and voters", "return { cluster = { release = 'arc', voters = 7 } }", "fields", 1,
+     "return { cluster = { release = 'arc', voters = 7 } }"},
+    {"keys and limits",
+     "return { cluster = { config = { ['reconciliation.batch_size'] = 2, "
+     "replication_retry_max_attempts = 8 }, limits = { page_size = 2 } } }",
+     "fields", 2,
+     "return { cluster = { config = { replication_retry_max_attempts = 8 }, limits = { } } }"},
+};
+
+TEST(nothing_is_milder_whose_absence_can_be_harsher, .end = ROWS(milder))
+{
+    const struct unit_row *row = &milder[_i];
+    char *without =
+        shrink_evaluate(row->text,
+                        "return edit.apply(text, require('sim.base.lua.list').filter("
+                        "units.%s(tree, %zu), function(unit) return unit.is_milder end))",
+                        row->unit, row->depth);
+    ck_assert_msg(strcmp(without, row->without) == 0, "%s: %s", row->name, without);
+    free(without);
+}
+
+/* A cut at the violation would leave the node misconfigured for the final checks. */
+TEST(a_cut_completes_a_procedure)
+{
+    shrink_expect("C\t1\t10\t1\tfault\tn:resize(1)\nE\t1\t10\t\nC\t2\t30\t1\tfault\tn:resize(9)\n"
+                  "E\t2\t30\t\nC\t3\t50\t2\tfault\tn:kill()\nT\t90\n",
+                  "local small = retell.scenario(recording.read(text), { cut_ns = 20 }) "
+                  "return table.concat({ small:match('resize%((%d).*resize%((%d)') }) "
+                  ".. #units.faults(units.analyze(small))",
+                  "191");
+}
+
 struct current_row {
     const char *name, *text, *as_current;
 };
@@ -253,30 +320,33 @@ struct weaker_row {
 };
 
 static const struct weaker_row weaker[] = {
-    {"a long time", "c:sleep(\"3m\")", 0, "c:sleep(\"1s\")", "c:sleep(\"120s\")"},
-    {"an odd time", "c:sleep(\"1004ms\")", 0, "c:sleep(\"1ms\")", "c:sleep(\"1100ms\")"},
-    {"a size", "f{ bytes = \"64KiB\" }", 0, "f{ bytes = \"1B\" }", "f{ bytes = \"10000B\" }"},
-    {"a count", "f{ files = 7 }", 0, "f{ files = 1 }", "f{ files = 6 }"},
-    {"one", "f{ files = 1 }", 0, NULL, NULL},
-    {"a moment", "c:at(4.617, f)", 0, "c:at(4, f)", "c:at(4.7, f)"},
-    {"a fraction", "f{ for_ = 12.3456 }", 0, "f{ for_ = 1 }", "f{ for_ = 12.3 }"},
-    {"an amount behind settings", "f[2] = f{ a_timeout = 9, storage = '1GiB', files = 3 }", 0,
-     "f[2] = f{ a_timeout = 9, storage = '1GiB', files = 1 }",
-     "f[2] = f{ a_timeout = 9, storage = '1GiB', files = 2 }"},
-    {"a word", "f{ kind = \"reset\" }", 0, NULL, NULL},
-    {"a range", "f{ for_ = \"1s..9s\" }", 0, "f{ for_ = \"1s\" }", "f{ for_ = \"9s\" }"},
-    {"an amount behind the times of waits",
-     "c:settle(60) c:wait(f, 60) s:rollout{ timeout = 60 } c:rotate{ ready_timeout = 60 } "
-     "s:scale(3)",
-     0,
-     "c:settle(60) c:wait(f, 60) s:rollout{ timeout = 60 } c:rotate{ ready_timeout = 60 } "
-     "s:scale(1)",
-     "c:settle(60) c:wait(f, 60) s:rollout{ timeout = 60 } c:rotate{ ready_timeout = 60 } "
-     "s:scale(2)"},
+    {"a long fault", "n:pause(\"3m\")", 0, "n:pause(\"1s\")", "n:pause(\"120s\")"},
+    {"a size", "c:flush{ bytes = \"64KiB\" }", 0, "c:flush{ bytes = \"1B\" }",
+     "c:flush{ bytes = \"10000B\" }"},
+    {"a count", "c:flush{ files = 7 }", 0, "c:flush{ files = 1 }", "c:flush{ files = 6 }"},
+    {"one", "c:flush{ files = 1 }", 0, NULL, NULL},
+    {"a fraction", "f{ for_ = 12.3456 }", 0, "f{ for_ = 1 }", "f{ for_ = 10 }"},
+    {"a range", "f{ for_ = \"1s..9s\" }", 0, "f{ for_ = \"1s\" }", "f{ for_ = \"1s\" }"},
+    {"a sleep before the end of a fault", "c:sleep(9) n:kill() c:sleep(3) n:start() c:sleep(9)", 0,
+     "c:sleep(9) n:kill() c:sleep(1) n:start() c:sleep(9)",
+     "c:sleep(9) n:kill() c:sleep(2) n:start() c:sleep(9)"},
     {"an amount among judgements", "c:check(n > 3, \"m\") f{ files = 7 } n:flush{ files = 7 }", 0,
      "c:check(n > 3, \"m\") f{ files = 7 } n:flush{ files = 1 }",
      "c:check(n > 3, \"m\") f{ files = 7 } n:flush{ files = 6 }"},
 };
+
+/* A lower value of any of these numbers would be harsher, or would mean something else. */
+TEST(other_numbers_are_never_lowered)
+{
+    shrink_expect(
+        "c:settle(60) c:wait(f, 60) c:sleep(9) c:at(4.617, f) s:scale(3) n:resize('1GiB') "
+        "n:stop{ grace = 30 } n:disk{ free = 4096 } c.net:link(a, b, { bandwidth = 9000 }) "
+        "c:rotate{ ready_timeout = 60 } c:flush{ request_id = 3, every = '5s' } "
+        "c:statefulset{ replicas = 3, readinessProbe = { failureThreshold = 5 } } "
+        "return { cluster = { voters = 5, config = { replication_retry_max_attempts = 8 }, "
+        "limits = { page_size = 9 } }, expect = { lost = 3 }, storage = { write = 9000 } }",
+        "return weaken.literal(tree, 1)", "nil");
+}
 
 TEST(weaker_values_come_boldest_first, .end = ROWS(weaker))
 {
@@ -290,13 +360,6 @@ TEST(weaker_values_come_boldest_first, .end = ROWS(weaker))
     free(first);
     free(last);
     shrink_expect(row->text, "return weaken.literal(tree, 10)", "nil");
-}
-
-/* What comes later comes as much earlier, whatever the order of the lines. */
-TEST(later_moments_follow_an_earlier_one)
-{
-    shrink_expect("c:at(30, f) c:at(10, g) c:at(31.5, h)", "return weaken.gap(tree, 2)[2]",
-                  "c:at(11, f) c:at(10, g) c:at(12.5, h)");
 }
 
 TEST(a_guard_goes_and_leaves_what_it_guarded)
@@ -329,8 +392,23 @@ TEST(removing_a_node_renumbers_the_later_ones)
 {
     shrink_expect(
         "return { cluster = { readers = 2 }, f('reader-2', 'reader-2#2', 'other/reader-2') }",
-        "return nodes.fewer(tree)[4]",
+        "return table.concat(nodes.fewer(tree), '|')",
         "return { cluster = { readers = 1 }, f('reader-1', 'reader-1#2', 'other/reader-2') }");
+}
+
+/* The remaining node must not inherit the release of the removed one. */
+TEST(a_removed_node_takes_its_settings_along)
+{
+    shrink_expect(
+        "return { cluster = { readers = 2, releases = { ['reader-1'] = 'arc' } }, f('reader-2') }",
+        "return nodes.fewer(tree)[1]",
+        "return { cluster = { readers = 1, releases = { } }, f('reader-1') }");
+}
+
+TEST(the_nodes_with_faults_stay_a_minority)
+{
+    shrink_expect("c:node('writer-1'):kill() return { cluster = { readers = 9 } }",
+                  "return nodes.fewer(tree)[1]:match('readers = %d')", "readers = 2");
 }
 
 TEST(a_node_that_a_check_names_keeps_its_number)
@@ -344,8 +422,8 @@ TEST(extreme_numbers_raise_no_error)
 {
     shrink_expect(
         "    local f = {}\nc:at(1e999, g) c:at(9e9, g) x(f[99999999999999999999], f[1e3])\n"
-        "x(0xffffffffffffffff, 1e300, '16000PiB', '-5s')",
-        "for number = 1, 8 do weaken.literal(tree, number) weaken.gap(tree, number) end "
+        "c:flush{ files = 0xffffffffffffffff, bytes = '16000PiB' } n:pause(1e300) n:pause('-5s')",
+        "for number = 1, 8 do weaken.literal(tree, number) end weaken.all_times(tree) "
         "return #fold.loops(text) > 0",
         "true");
 }
