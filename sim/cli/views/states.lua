@@ -5,7 +5,7 @@ local state = require "sim.run.state"
 local terminal = require "sim.cli.views.terminal"
 local states = {}
 
-local ROWS_SHOWN, DETAILS_SHOWN, NAMES_SHOWN, FILES_SHOWN = 16, 7, 5, 3
+local ROWS_SHOWN, DETAILS_SHOWN, NAMES_SHOWN, VOTERS_SHOWN, FILES_SHOWN = 16, 7, 5, 7, 3
 local HEADINGS = { "node", "role", "process", "ready", "leader", "term", "votes", "applied/log",
   "files", "missing", "pulls+queued", "unregistered" }
 
@@ -64,10 +64,10 @@ local function print_table(out, groups)
   end
 end
 
-local function voters_of(node)
+local function voters_of(node, limit)
   if not node.voters then return nil end
   table.sort(node.voters)
-  return node.voters[1] and table.concat(node.voters, ", ") or "none"
+  return node.voters[1] and names(node.voters, limit or #node.voters) or "none"
 end
 
 local BELIEFS = {
@@ -84,11 +84,11 @@ local function print_beliefs(out, nodes)
     local label, value_of = table.unpack(belief)
     local variants, rest = list.head(list.group(running, value_of), NAMES_SHOWN)
     if #variants == 1 then
-      out.line("  %s: %s", label, value_of(variants[1][1]))
+      out.line("  %s: %s", label, value_of(variants[1][1], VOTERS_SHOWN))
     elseif #variants > 1 then
       out.raw("  %s: %s", label, out.paint("red", "the nodes DISAGREE"))
       for _, group in ipairs(variants) do
-        out.line("    %s, according to %s", value_of(group[1]), node_names(group))
+        out.line("    %s, according to %s", value_of(group[1], VOTERS_SHOWN), node_names(group))
       end
       if rest > 0 then out.raw("    and %s", terminal.count(rest, "more variant")) end
     end
