@@ -276,6 +276,8 @@ end
 -- Older versions of replisim stored no reason for a failure, so the run's first violation stands in for it.
 local REMARKS = [[
   SELECT id, releases, warnings, warnings_first,
+    CASE WHEN warnings != '[]' THEN (SELECT json_extract(result, '$.warning_parts') FROM document
+      WHERE document.run = run.id) END,
     CASE end WHEN 'fail' THEN coalesce(reason, (SELECT property || ': ' || detail FROM violation
       WHERE violation.run = run.id AND NOT tolerated ORDER BY violation.number)) END,
     CASE end WHEN 'fail' THEN (SELECT group_concat(DISTINCT json_extract(value, '$.property') || '='
@@ -288,13 +290,13 @@ local NO_REMARKS =
 
 --- A run of an older version is assumed to have the release of its group.
 local function read_remarks(runs)
-  for id, releases, warnings, first, reason, violated in
-    rows("ississ", REMARKS:format(native.has_column("remark", "run") and "remark" or NO_REMARKS)) do
+  local sql = REMARKS:format(native.has_column("remark", "run") and "remark" or NO_REMARKS)
+  for id, releases, warnings, first, parts, reason, violated in rows("ississs", sql) do
     local run = runs[id]
     if run then
       run.reason, run.violated = printable(reason), printable(violated)
       run.remarks = { scenario = run.group.scenario, release = settings.value(run.group, "release"),
-        releases = releases, warnings = warnings, first = first }
+        releases = releases, warnings = warnings, first = first, parts = parts }
     end
   end
 end

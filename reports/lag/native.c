@@ -227,9 +227,10 @@ static int collect_remarks(lua_State *lua)
         (void)lua_getfield(lua, 2, "first");
         const json_int_t first_count = lua_tointeger(lua, -1);
         json_t *result = json_pack(
-            "{so* ss* so* sI}", "releases", json_loads(push_member(lua, "releases"), 0, NULL),
+            "{so* ss* so* sI so*}", "releases", json_loads(push_member(lua, "releases"), 0, NULL),
             "release", push_member(lua, "release"), "warnings",
-            json_loads(push_member(lua, "warnings"), 0, NULL), "warnings_first", first_count);
+            json_loads(push_member(lua, "warnings"), 0, NULL), "warnings_first", first_count,
+            "warning_parts", json_loads(push_member(lua, "parts"), 0, NULL));
         report_remarks_add(&remarks, push_member(lua, "scenario"), result);
         json_decref(result);
         lua_settop(lua, 1);

@@ -42,7 +42,8 @@ function native.rows(types, sql, parameter) end
 function native.add_buckets(text, ...) end
 
 --- Collects the releases and warnings of runs (reports/run/remarks.h).
----@param runs { scenario: string, release: string?, releases: string?, warnings: string?, first: integer }[]
+---@param runs { scenario: string, release: string?, releases: string?, warnings: string?, first: integer,
+---  parts: string? }[]
 ---@return remarks.Remarks
 function native.remarks(runs) end
 

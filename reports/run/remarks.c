@@ -3,10 +3,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/builder.h"
+#include "sim/base/json_value.h"
 #include "sim/base/memory.h"
 #include "sim/base/release_facts.h"
 
 #define WARNINGS_MAX      100
+#define NAMES_SHOWN       3
 #define RELEASES_MAX      16
 #define RELEASE_BYTES_MAX 31
 
@@ -38,28 +41,74 @@ static void add_release(json_t *releases, const char *name)
     (void)json_array_append_new(releases, added);
 }
 
-/* Warnings with `is_first` precede the others, and displace the last of them from a full list. */
-static void add_warning(struct report_remarks *remarks, const char *scenario, const char *text,
-                        bool is_first)
+/* Returns the text of a warning without its name, as [before, after]. A warning without a name is all `before`. */
+static json_t *make_frame(const char *text, const json_t *parts)
 {
-    json_t *added = json_pack("{so sb si so?}", "text", without_control_chars(text), "first",
-                              is_first, "runs", 1, "scenario", without_control_chars(scenario));
-    const size_t end = is_first ? remarks->first_count : json_array_size(remarks->warnings);
-    for (size_t i = is_first ? 0 : remarks->first_count; i < end; i++) {
-        json_t *known = json_array_get(remarks->warnings, i);
-        if (json_equal(json_object_get(known, "text"), json_object_get(added, "text"))) {
-            json_t *runs = json_object_get(known, "runs");
-            (void)json_integer_set(runs, json_integer_value(runs) + 1);
-            if (!json_equal(json_object_get(known, "scenario"),
-                            json_object_get(added, "scenario"))) {
-                (void)json_object_set_new(known, "scenario", json_null());
-            }
-            json_decref(added);
-            return;
+    const char *before = json_string_value(json_array_get(parts, 0));
+    const char *after = json_string_value(json_array_get(parts, 2));
+    return before != NULL && after != NULL && json_is_string(json_array_get(parts, 1))
+               ? json_pack("[oo]", without_control_chars(before), without_control_chars(after))
+               : json_pack("[o]", without_control_chars(text));
+}
+
+/* Adds a name to a warning, and writes its text anew, as in "the volume of a, b, c or 2 others has no room". */
+static void add_name(json_t *warning, const char *name)
+{
+    json_t *names = json_object_get(warning, "names"), *clean = without_control_chars(name), *value;
+    const json_t *frame = json_object_get(warning, "frame");
+    json_object_set_new(names, json_string_value(clean), json_true());
+    json_decref(clean);
+    const size_t count = json_object_size(names);
+    size_t index = 0;
+    struct sim_builder text = {0};
+    sim_builder_text(&text, json_string_value(json_array_get(frame, 0)));
+    json_object_foreach(names, name, value)
+    {
+        sim_builder_text(&text, index == 0                                   ? ""
+                                : index == NAMES_SHOWN || index + 1 == count ? " or "
+                                                                             : ", ");
+        if (index++ == NAMES_SHOWN && count > index) {
+            sim_builder_format(&text, "%zu others", count - NAMES_SHOWN);
+            break;
         }
+        sim_builder_text(&text, name);
     }
-    (void)json_array_insert_new(remarks->warnings, end, added);
-    remarks->first_count += is_first && end < WARNINGS_MAX;
+    sim_builder_text(&text, json_string_value(json_array_get(frame, 1)));
+    json_object_set_new(warning, "text", json_string(text.bytes));
+    sim_builder_clear(&text);
+}
+
+/* Warnings with `is_first` precede the others, and displace the last of them from a full list. `parts` may be NULL. */
+static void add_warning(struct report_remarks *remarks, const char *scenario, const char *text,
+                        const json_t *parts, bool is_first)
+{
+    json_t *added = json_pack("{so sb si so? so s{}}", "text", without_control_chars(text), "first",
+                              is_first, "runs", 0, "scenario", without_control_chars(scenario),
+                              "frame", make_frame(text, parts), "names");
+    const json_t *frame = json_object_get(added, "frame");
+    const size_t end = is_first ? remarks->first_count : json_array_size(remarks->warnings);
+    size_t index = is_first ? 0 : remarks->first_count;
+    while (index < end &&
+           !json_equal(json_object_get(json_array_get(remarks->warnings, index), "frame"), frame)) {
+        index++;
+    }
+    if (index == end) {
+        (void)json_array_insert(remarks->warnings, end, added);
+        remarks->first_count += is_first && end < WARNINGS_MAX;
+    }
+    json_t *known = json_array_get(remarks->warnings, index),
+           *runs = json_object_get(known, "runs");
+    if (sim_json_get_count(known, "last_run") != remarks->run_count) {
+        (void)json_integer_set(runs, json_integer_value(runs) + 1);
+        (void)json_object_set_new(known, "last_run", sim_json_count(remarks->run_count));
+    }
+    if (!json_equal(json_object_get(known, "scenario"), json_object_get(added, "scenario"))) {
+        (void)json_object_set_new(known, "scenario", json_null());
+    }
+    if (json_array_size(frame) == 2) {
+        add_name(known, json_string_value(json_array_get(parts, 1)));
+    }
+    json_decref(added);
     remarks->has_dropped_warnings |= json_array_remove(remarks->warnings, WARNINGS_MAX) == 0;
 }
 
@@ -82,7 +131,9 @@ void report_remarks_add(struct report_remarks *remarks, const char *scenario, co
     for (size_t i = 0; i < json_array_size(warnings); i++) {
         const char *text = json_string_value(json_array_get(warnings, i));
         if (text != NULL) {
-            add_warning(remarks, scenario, text, (double)i < first_count);
+            add_warning(remarks, scenario, text,
+                        json_object_get(json_object_get(result, "warning_parts"), text),
+                        (double)i < first_count);
         }
     }
 }
@@ -109,9 +160,15 @@ static json_t *list_previews(const json_t *names)
 json_t *report_remarks_document(const struct report_remarks *remarks)
 {
     const bool is_empty = remarks->run_count == 0;
+    json_t *warnings = is_empty ? json_array() : json_deep_copy(remarks->warnings);
+    for (size_t i = 0; i < json_array_size(warnings); i++) { /* Only add_warning needs these. */
+        (void)json_object_del(json_array_get(warnings, i), "frame");
+        (void)json_object_del(json_array_get(warnings, i), "names");
+        (void)json_object_del(json_array_get(warnings, i), "last_run");
+    }
     return json_pack("{sI so sb so so}", "runs", (json_int_t)remarks->run_count, "previews",
                      list_previews(remarks->releases), "has_dropped_warnings",
                      remarks->has_dropped_warnings, "releases",
                      is_empty ? json_array() : json_deep_copy(remarks->releases), "warnings",
-                     is_empty ? json_array() : json_deep_copy(remarks->warnings));
+                     warnings);
 }

@@ -13,8 +13,9 @@ struct report_remarks {
     bool has_dropped_warnings;
 };
 
-/* Adds one run from the keys `releases`, `release`, `warnings` and `warnings_first` of its result, any of which may be
- * absent or malformed. Texts are copied, and made safe to print.  */
+/* Adds one run from the keys `releases`, `release`, `warnings`, `warnings_first` and `warning_parts` of its result, any
+ * of which may be absent or malformed. Texts are copied, and made safe to print. Warnings that differ only in a name
+ * become one. */
 void report_remarks_add(struct report_remarks *remarks, const char *scenario, const json_t *result);
 void report_remarks_clear(struct report_remarks *remarks);
 

@@ -691,10 +691,10 @@ void sim_pod_exited(struct sim_pod *pod, const char *error)
         return;
     }
     note_failure(pod, error != NULL ? error : "the process exited with code 0");
-    char warning[512];
-    (void)snprintf(warning, sizeof warning, "The process of %.64s failed: %s", pod->label,
-                   pod->boot_note);
-    sim_world_warn(pod->world, warning);
+    char cause[512];
+    (void)snprintf(cause, sizeof cause, " failed: %s", pod->boot_note);
+    sim_warnings_add_named(&pod->world->run->result.warnings, "The process of ", pod->label, cause,
+                           false);
     pod->crash_event = schedule(pod, 0, sim_pod_is_ready(pod) ? on_crashed : end_failed);
 }
 

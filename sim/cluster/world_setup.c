@@ -222,11 +222,10 @@ bool sim_world_check_leader(struct sim_world *world, char note_out[160])
         return false;
     }
     if (leader != wanted) {
-        sim_world_warn(world,
-                       sim_world_format(world,
-                                        "cluster.leader: %.80s lost the leadership during set-up, "
-                                        "so the scenario begins with another leader.",
-                                        wanted->label));
+        sim_warnings_add_named(
+            &world->run->result.warnings, "cluster.leader: ", wanted->label,
+            " lost the leadership during set-up, so the scenario begins with another leader.",
+            false);
     }
     return true;
 }

@@ -121,7 +121,8 @@ local function list_kinds(self, names)
     else
       local reason = has_controllers and "works only without Kubernetes controllers"
         or "needs a Kubernetes controller before that call"
-      self.native.warn(("c:nemesis left out the action '%s', which %s."):format(name, reason))
+      self.native.warn("c:nemesis left out the action ", "'" .. name .. "'",
+        ", which " .. reason .. ".")
     end
   end
   return draw.some(self.rng, kinds, fits)

@@ -180,8 +180,8 @@ const char *sim_verdict_name(enum sim_verdict verdict);
 /* Escapes what the texts of an ended run took from its scenario and paths (sim/base/printable.h); once, before
  * anybody shows them. Decisions keep their paths, by which they are repeated. */
 void sim_result_make_printable(struct sim_result *result);
-/* Returns an object with the keys `releases`, `previews`, `warnings` and `warnings_first` of result.json. The caller
- * releases it. */
+/* Returns an object with the keys `releases`, `previews`, `warnings`, `warnings_first` and `warning_parts` of
+ * result.json. The caller releases it. */
 struct json_t *sim_result_remarks(const struct sim_result *result);
 /* Returns the members of result.json that follow `fingerprint`. The caller releases the object. */
 struct json_t *sim_result_members(const struct sim_result *result);

@@ -1,9 +1,11 @@
 #include "sim/result/warning.h"
 
+#include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/builder.h"
 #include "sim/base/printable.h"
 
 /* Line breaks become spaces, so that a long string in a scenario reads as one sentence. */
@@ -70,8 +72,29 @@ void sim_warnings_add(struct sim_warnings *warnings, const char *text, bool is_f
     }
 }
 
+void sim_warnings_add_named(struct sim_warnings *warnings, const char *before, const char *name,
+                            const char *after, bool is_first)
+{
+    char *text = sim_format("%s%s%s", before, name, after), *line = copy_as_single_line(text);
+    sim_warnings_add(warnings, text, is_first);
+    if (find_warning_index(warnings, line) < warnings->count) {
+        const char *const parts[] = {before, name, after};
+        json_t *list = json_array();
+        for (size_t index = 0; index < sizeof parts / sizeof parts[0]; index += 1) {
+            char *part = copy_as_single_line(parts[index]);
+            json_array_append_new(list, json_string(part));
+            free(part);
+        }
+        warnings->parts = warnings->parts != NULL ? warnings->parts : json_object();
+        json_object_set_new(warnings->parts, line, list);
+    }
+    free(line);
+    free(text);
+}
+
 void sim_warnings_clear(struct sim_warnings *warnings)
 {
+    json_decref(warnings->parts);
     for (size_t index = 0; index < warnings->count; index += 1) {
         free(warnings->texts[index]);
     }

@@ -14,11 +14,16 @@ struct sim_warnings {
     char *texts[SIM_WARNING_COUNT_MAX + 1]; /* owned; printable, one line each */
     size_t count;
     size_t first_count; /* how many leading warnings are printed before the rest of the verdict */
+    struct json_t
+        *parts; /* owned; [before, name, after] by the text of each named warning, or NULL */
 };
 
 /* Adds a copy of the text, truncated to SIM_WARNING_BYTES_MAX, unless it is a duplicate. If the list is full, a warning
  * with `is_first` replaces the last warning, and an extra entry says that warnings were dropped. */
 void sim_warnings_add(struct sim_warnings *warnings, const char *text, bool is_first);
+/* Adds a warning that consists of three parts. Summaries fold the warnings that differ only in `name`. */
+void sim_warnings_add_named(struct sim_warnings *warnings, const char *before, const char *name,
+                            const char *after, bool is_first);
 void sim_warnings_clear(struct sim_warnings *warnings);
 
 #endif

@@ -109,12 +109,10 @@ static void warn_if_stranded_on_volume(struct sim_world *world, const struct sim
         const struct sim_pod *pod = world->pods[index];
         if (!sim_pod_is_ready(pod) && (sim_pod_has_double(pod) || sim_pod_is_foreign(pod)) &&
             sim_pod_stores(pod, version)) {
-            char *text =
-                sim_format("Files that were confirmed and never registered are stranded on the "
-                           "volume of %s, which cannot rejoin the cluster with its data folder.",
-                           pod->label);
-            sim_warnings_add(&world->run->result.warnings, text, true);
-            free(text);
+            sim_warnings_add_named(
+                &world->run->result.warnings,
+                "Files that were confirmed and never registered are stranded on the volume of ",
+                pod->label, ", which cannot rejoin the cluster with its data folder.", true);
         }
     }
 }

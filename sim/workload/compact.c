@@ -300,12 +300,11 @@ static void on_compacted(struct rp_compact_request *request, int error)
     struct sim_compaction *compaction = request->context;
     compaction->is_busy = false;
     if (error == RP_ERR_NO_SPACE) {
-        char text[256];
-        (void)snprintf(text, sizeof text,
-                       "A merge failed because the volume of %.60s has no room for both the output "
-                       "and its sources. Enlarge the volume, or merge fewer files at a time.",
-                       compaction->pod->id);
-        sim_world_warn(compaction->world, text);
+        sim_warnings_add_named(&compaction->world->run->result.warnings,
+                               "A merge failed because the volume of ", compaction->pod->id,
+                               " has no room for both the output and its sources. Enlarge the "
+                               "volume, or merge fewer files at a time.",
+                               false);
     }
     end_compaction(compaction, error);
 }

@@ -28,6 +28,8 @@ previews: `{release, version, commit, text}` for each release whose model follow
   development branch. `text` is also a warning. The JSON of `sweep`, `report`, `matrix`, `shrink`,
   `explain` and `check` has this member too
 warnings, warnings_first: sentences; how many of them precede `reason` in a verdict
+warning_parts: `[before, name, after]` by the text of each warning that contains a name. Summaries
+  fold the warnings that differ only in the name
 repeat, arguments: the command that reproduces the run; its `{command, path, options, text}`
 fingerprint: a hash of all events, equal for the same program, scenario, parameters and seed
 virtual_seconds, wall_seconds: virtual time of `run`; real time, the only value that varies

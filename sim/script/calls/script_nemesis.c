@@ -97,7 +97,8 @@ static int native_controllers(lua_State *lua)
 
 static int native_warn(lua_State *lua)
 {
-    sim_world_warn(script_world(lua), luaL_checkstring(lua, 1));
+    sim_warnings_add_named(&sim_world_result(script_world(lua))->warnings, luaL_checkstring(lua, 1),
+                           luaL_checkstring(lua, 2), luaL_checkstring(lua, 3), false);
     return 0;
 }
 

@@ -104,12 +104,14 @@ bool script_steps_report_unused(const struct script *script, char *error_out, si
                            fault->place, fault->node);
             return false;
         }
-        char *warning = sim_format(
-            "%sA fault of c:fault_at was not injected: %s did not report the event '%s' in time.",
-            fault->place, fault->node,
+        char *before = sim_format("%sA fault of c:fault_at was not injected: ", fault->place);
+        char *after = sim_format(
+            " did not report the event '%s' in time.",
             each->event == SCRIPT_EVENT_ANY ? "any" : sim_protocol_event_name(each->event));
-        sim_world_warn(script->world, warning);
-        free(warning);
+        sim_warnings_add_named(&sim_world_result(script->world)->warnings, before, fault->node,
+                               after, false);
+        free(before);
+        free(after);
     }
     return true;
 }
