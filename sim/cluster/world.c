@@ -602,6 +602,11 @@ static void add_violation(struct sim_world *world, const struct violation_words 
     if (sim_bodies_are_abandoned(run->bodies)) {
         return; /* A hash that was cut short may be the cause. */
     }
+    enum sim_property property;
+    if (sim_property_parse(rp_view_text(words->property), &property) &&
+        run->result.is_without[property]) {
+        return;
+    }
     for (size_t row = 0; row < run->result.violation_count; row += 1) {
         if (is_repeat(&run->result.violations[row], words)) {
             return;

@@ -71,6 +71,12 @@ void sim_world_fail_liveness(struct sim_world *world, const char *place, json_t 
     append_cut_offs(world->run, notes, sizeof notes);
     sim_failure_set(fields, "notes", notes);
     sim_failure_summarize(fields);
+    if (world->run->result.is_without[SIM_PROP_LIVENESS]) {
+        sim_warnings_add_named(&world->run->result.warnings,
+                               "Because of --without liveness, the run does not fail on this, "
+                               "although it may have cut the scenario short: ",
+                               sim_json_get_text(fields, "message"), ".", true);
+    }
     sim_recover_note(world);
     sim_world_fail_unmet(world, place, fields, unmet);
 }

@@ -108,7 +108,9 @@ local function print_coverage(out, result)
   print_list("  seen         c:sometimes: %s",
     map(result.reached, function(name) return not name:find("^action ") and name end))
   print_list("  never seen   c:sometimes: %s", result.missed)
-  print_list("  not checked  %s (--without)", result.without)
+  print_list("  not checked  %s (--without)", map(result.without, function(name)
+    return name == "scenario-check" and name .. ", except `expect` and limits" or name
+  end))
   if result.random_faults then
     local total, kinds = 0, {}
     for kind, number in pairs(result.random_faults) do
