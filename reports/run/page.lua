@@ -34,6 +34,10 @@ local function put_header(page, run, result)
       result.live.driver and "real processes, driver " .. result.live.driver or "simulated") } },
   })
   page:paragraph("bad", result.error)
+  if result.verdict == "error" then
+    page:paragraph("bad", "This run is partial, and has no verdict. The page shows only what \z
+      happened until the error.")
+  end
   if lines[1] then
     page:rows(list.map(lines, function(line) return { line.label, { line.text } } end))
   end
@@ -73,6 +77,11 @@ local function put_lost_files(page, lost, lost_writes, arguments)
   })
 end
 
+--- Returns true if a violation has the rank "data lost", although no file has vanished from all disks.
+local function is_loss_on_disk(result)
+  return result.lost.count <= 0 and #list.filter(result.violations, violations.is_data_loss) > 0
+end
+
 local function put_key_numbers(page, result)
   local lag, figures = result.lag_seconds, {}
   local function add(label, value, is_bad)
@@ -81,11 +90,14 @@ local function put_key_numbers(page, result)
   local function add_count(label, count, is_bad)
     add(label, ("%.0f"):format(count), is_bad and count > 0)
   end
-  add_count(clients.lost_noun(2, result.writes.lost) .. " lost", result.lost.count, true)
+  local has_loss = result.lost.count > 0 or is_loss_on_disk(result)
+  if not is_loss_on_disk(result) then
+    add_count(clients.lost_noun(2, result.writes.lost) .. " lost", result.lost.count, true)
+  end
   if result.service.unregistered.count > 0 then
     add_count("files never registered", result.service.unregistered.count, true)
   end
-  if lag.unbounded > 0 or result.lost.count <= 0 then -- Lag ignores lost files, so a 0 would mislead.
+  if lag.unbounded > 0 or not has_loss then -- Lag ignores lost files, so a 0 would mislead.
     add_count("copies never arrived", lag.unbounded, true)
   end
   add("median lag", lag_sections.quantile(lag, "p50"))
@@ -116,6 +128,9 @@ local function put_violations(page, result)
     end
     page:paragraph("soft", rest > 0 and rest .. " more causes are in result.json." or nil)
   end
+  page:paragraph("soft", is_loss_on_disk(result) and '"Data lost" is the rank of a violated \z
+    property. No accepted file has vanished from all disks, but the cluster may never serve some \z
+    of them.' or nil)
   page:put("</section>\n")
 end
 

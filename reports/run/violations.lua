@@ -28,6 +28,10 @@ function violations.by_rank(items)
   return sorted
 end
 
+---@param item { rank: string? }
+---@return boolean
+function violations.is_data_loss(item) return RANKS[item.rank] == 1 end
+
 --- Returns "last-copy (data lost)". The rank of a scenario's own check is a guess, so it is not shown.
 ---@param item { property: string, rank: string? }
 ---@return string

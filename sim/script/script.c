@@ -89,6 +89,10 @@ static void world_schedule(void *script, rp_time_ns at_ns, sim_event_fn run, voi
 static void world_end(void *context, const char *error)
 {
     struct script *script = context;
+    if (error != NULL) { /* Readers of the trace must not take it for a complete run. */
+        sim_trace_mark(sim_world_trace(script->world), sim_world_true_now(script->world), "error",
+                       rp_view_text(""), rp_view_text(error));
+    }
     script->has_late_error = error != NULL && script->is_fault_injected;
     if (error != NULL && !script->has_late_error) {
         sim_world_story_error(script->world, error);

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Whatever is wrong with a command or a scenario: exit code 2, one message that names the place, and
-# no output file. usage: test_bad_input.sh PROGRAM SOURCES BUILD
+# no output file unless the run has begun. usage: test_bad_input.sh PROGRAM SOURCES BUILD
 set -eu
 . "$2/tests/cli/lib.sh"
 
@@ -17,8 +17,16 @@ bad()
     expect 2 "$2" "$1"
     [ "$(wc -l <err.txt)" -eq 1 ] || fail "$1: more than one line: $(cat err.txt)"
     for left in "out-$1"* "trace-$1"*; do
-        [ ! -e "$left" ] || fail "$1: left $left behind"
+        [ ! -e "$left" ] || [ "$left" = "${3:-}" ] || [ "$left" = "${4:-}" ] || fail "$1: left $left behind"
     done
+}
+
+# bad_run NAME PATTERN: likewise, but the run has begun, so its result and trace are kept and record the error.
+bad_run()
+{
+    bad "$1" "$2" "out-$1" "trace-$1.jsonl"
+    grep -q '"verdict":"error"' "out-$1/result.json" || fail "$1: the result does not record the error"
+    grep -q '"mark":"error"' "trace-$1.jsonl" || fail "$1: the trace does not record the error"
 }
 
 scenario syntax <<'LUA'
@@ -87,7 +95,7 @@ LUA
 bad os_at_load '^os_at_load\.lua:1: '
 [ ! -e stolen.txt ] || fail "os_at_load: ran a command"
 
-# These fail while the story runs, and leave as little behind.
+# These fail while the scenario runs.
 
 scenario loop <<'LUA'
 return { name = "loop", about = "x", cluster = { writers = 1, readers = 1 }, run = function(c)
@@ -96,7 +104,7 @@ return { name = "loop", about = "x", cluster = { writers = 1, readers = 1 }, run
   end
 end }
 LUA
-bad loop '^loop\.lua:[23]: .*without sleeping'
+bad_run loop '^loop\.lua:[23]: .*without sleeping'
 
 scenario bomb <<'LUA'
 return { name = "bomb", about = "x", cluster = { writers = 1, readers = 1 }, run = function(c)
@@ -104,7 +112,7 @@ return { name = "bomb", about = "x", cluster = { writers = 1, readers = 1 }, run
   for i = 1, 1 << 40 do all[i] = ("x"):rep(1 << 20) .. i end
 end }
 LUA
-bad bomb '^bomb\.lua:3: '
+bad_run bomb '^bomb\.lua:3: '
 
 scenario hoard <<'LUA'
 return { name = "hoard", about = "x", cluster = { writers = 1, readers = 1 }, run = function(c)
@@ -115,21 +123,21 @@ return { name = "hoard", about = "x", cluster = { writers = 1, readers = 1 }, ru
   end
 end }
 LUA
-bad hoard '^hoard\.lua:[35]: .*memory'
+bad_run hoard '^hoard\.lua:[35]: .*memory'
 
 scenario io <<'LUA'
 return { name = "io", about = "x", cluster = { writers = 1, readers = 1 }, run = function(c)
   io.open("stolen.txt", "w")
 end }
 LUA
-bad io "^io\.lua:2: .*'io'"
+bad_run io "^io\.lua:2: .*'io'"
 
 scenario os <<'LUA'
 return { name = "os", about = "x", cluster = { writers = 1, readers = 1 }, run = function(c)
   os.execute("touch stolen.txt")
 end }
 LUA
-bad os "^os\.lua:2: .*'os'"
+bad_run os "^os\.lua:2: .*'os'"
 [ ! -e stolen.txt ] || fail "a story wrote a file"
 
 # A bad value in the middle of the story.
@@ -139,7 +147,7 @@ return { name = "late-literal", about = "x", cluster = { writers = 1, readers = 
   c:settle("1 fortnight")
 end }
 LUA
-bad late_literal '^late_literal\.lua:3: .*fortnight'
+bad_run late_literal '^late_literal\.lua:3: .*fortnight'
 
 scenario binary <<'LUA'
 LuaS
@@ -178,7 +186,7 @@ return { name = "unknown-node", about = "x", cluster = { writers = 1, readers = 
   c:node("reader-99"):kill{}
 end }
 LUA
-bad unknown_node '^unknown_node\.lua:2: '
+bad_run unknown_node '^unknown_node\.lua:2: '
 
 # The command itself.
 scenario good <<'LUA'

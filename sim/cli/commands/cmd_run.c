@@ -248,7 +248,7 @@ static bool write_folder(const struct run *run, bool *has_page_out)
     if (!cli_folder_open(&folder, given.out)) {
         return false;
     }
-    const bool has_result = run->outcome.is_run && run->outcome.end != SCRIPT_END_ERROR;
+    const bool has_result = run->outcome.is_run;
     if ((has_result && !write_result_files(&folder, run)) ||
         !write_logs(&folder, run->outcome.logs)) {
         atomic_folder_drop(&folder);
@@ -296,6 +296,11 @@ static void print_outcome(struct run *run, const char *out)
     bool is_wrong = outcome->end == SCRIPT_END_ERROR;
     if (is_wrong || outcome->end == SCRIPT_END_BROKEN) {
         cli_scenario_error(given.script.path, outcome->error);
+    }
+    if (is_wrong && outcome->result != NULL) { /* A call that returned nil may be the cause. */
+        for (size_t index = 0; index < outcome->result->warnings.count; index++) {
+            cli_error("warning: %s", outcome->result->warnings.texts[index]);
+        }
     }
     if (given.is_json) {
         if (print_json(outcome) != 0) {
@@ -364,9 +369,8 @@ static int leave_interrupted(const struct run *run, struct atomic_file *trace)
 static int write_and_print(struct run *run, struct atomic_file *trace, int code)
 {
     bool is_written = true, has_page = false;
-    /* A wrong scenario leaves nothing that could be taken for a result, but the logs of real processes explain errors. */
-    if (run->outcome.logs != NULL ||
-        (run->outcome.is_run && run->outcome.end != SCRIPT_END_ERROR)) {
+    /* The logs of real processes also explain why a run never began. */
+    if (run->outcome.logs != NULL || run->outcome.is_run) {
         is_written = write_trace(run, trace);
         is_written = (given.out == NULL || write_folder(run, &has_page)) && is_written;
     }

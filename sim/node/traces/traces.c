@@ -366,6 +366,9 @@ static void read_simulated_run(struct trace_reader *reader, struct trace_file *f
     reader->done_bytes = file->size_bytes; /* Simulated runs need no first pass. */
     while (read_line(reader, file, &entry)) {
         now_ns = entry.time_ns > now_ns ? entry.time_ns : now_ns;
+        if (!entry.is_observation && rp_view_is(entry.mark, "error")) {
+            trace_file_fail(file, "the trace is partial, because its run ended with an error");
+        }
         sim_replay_process_entry(replay, &entry, now_ns);
     }
     reader->cut_lines = file->truncated_count;
