@@ -442,7 +442,7 @@
 ---@field metric fun(self: replisim.Cluster, name: string, value: number)
 --- Begins a period with lag statistics of its own.
 ---@field window fun(self: replisim.Cluster, name: string)
---- Counts the copies that running nodes are missing, and the files that wait for their commit.
+--- Counts missing copies on running nodes, and files not yet committed.
 ---@field backlog fun(self: replisim.Cluster): { copies: integer, bytes: integer, uncommitted: integer, recovering: boolean }
 --- Labels this moment in the timeline of the pods.
 ---@field step fun(self: replisim.Cluster, text: string, node?: replisim.NodeOrId)
@@ -469,7 +469,7 @@
 --- Counts the memory blocks of all nodes.
 ---@field allocations fun(self: replisim.Cluster): integer
 --- Replaces pods, a few at a time.
----@field rotate fun(self: replisim.Cluster, options?: replisim.Cluster.rotate)
+---@field rotate fun(self: replisim.Cluster, options?: replisim.Cluster.rotate): true, string
 --- Stores new files on the primary writer.
 ---@field flush fun(self: replisim.Cluster, options?: replisim.Cluster.flush): string[], string
 --- Starts clients that write and query until the scenario ends.
@@ -501,7 +501,7 @@
 --- Returns a controller by its name.
 ---@field controller fun(self: replisim.Cluster, name: string): replisim.Controller
 --- Returns a machine by its name, or that of a node.
----@field machine fun(self: replisim.Cluster, name_or_node: replisim.NodeOrId): replisim.Machine
+---@field machine fun(self: replisim.Cluster, name_or_node: replisim.NodeOrId): replisim.Machine, string
 
 ---@class (exact) replisim.Node.stop
 ---@field grace? replisim.Duration # time until SIGKILL
@@ -627,13 +627,13 @@
 --- Cuts the power of the host, or kills the process.
 ---@field kill fun(self: replisim.Node, options?: replisim.Node.kill)
 --- Starts the process.
----@field start fun(self: replisim.Node, options?: replisim.Node.start)
+---@field start fun(self: replisim.Node, options?: replisim.Node.start): true, string
 --- Stops the process, and waits until it runs again.
----@field restart fun(self: replisim.Node, options?: replisim.Node.restart)
+---@field restart fun(self: replisim.Node, options?: replisim.Node.restart): true, string
 --- Freezes the process.
 ---@field pause fun(self: replisim.Node, duration: replisim.Duration)
 --- Replaces the pod, and returns its successor.
----@field replace fun(self: replisim.Node, options?: replisim.Node.replace): replisim.Node
+---@field replace fun(self: replisim.Node, options?: replisim.Node.replace): replisim.Node, string
 --- Skews the wall clock. An empty table corrects it.
 ---@field clock fun(self: replisim.Node, options: replisim.Node.clock)
 --- Returns whether a probe of the node would succeed.
@@ -653,21 +653,21 @@
 --- Returns the state of each member that the node lists.
 ---@field members fun(self: replisim.Node): table<string, string>
 --- Damages a file on the disk.
----@field corrupt fun(self: replisim.Node, path: string, options?: replisim.Node.corrupt)
+---@field corrupt fun(self: replisim.Node, path: string, options?: replisim.Node.corrupt): true, string
 --- Removes a file from the disk.
----@field remove fun(self: replisim.Node, path: string)
+---@field remove fun(self: replisim.Node, path: string): true, string
 --- Puts an unregistered file on the disk.
----@field put fun(self: replisim.Node, path: string, bytes: replisim.Size)
+---@field put fun(self: replisim.Node, path: string, bytes: replisim.Size): true, string
 --- Stops the process at one of its events.
----@field stop_at fun(self: replisim.Node, options: replisim.Node.stop_at)
+---@field stop_at fun(self: replisim.Node, options: replisim.Node.stop_at): true, string
 --- Kills the process at one of its events.
----@field kill_at fun(self: replisim.Node, options: replisim.Node.kill_at)
+---@field kill_at fun(self: replisim.Node, options: replisim.Node.kill_at): true, string
 --- Stores new files and returns their paths.
 ---@field flush fun(self: replisim.Node, options?: replisim.Node.flush): string[], string
 --- Proposes any command, as a member could.
 ---@field propose fun(self: replisim.Node, command: table): { status: string, code: string, error: string }
 --- Gives a registered file new content.
----@field rewrite fun(self: replisim.Node, path: string, options?: replisim.Node.rewrite)
+---@field rewrite fun(self: replisim.Node, path: string, options?: replisim.Node.rewrite): true, string
 --- Reports what a query on the node would see.
 ---@field query fun(self: replisim.Node, options?: replisim.Node.query): { gated: boolean, complete: boolean, missing: integer, duplicated: integer }
 --- Sets disk faults. An empty table ends all of them.
@@ -679,19 +679,19 @@
 --- Makes the node verify all its files.
 ---@field scrub fun(self: replisim.Node)
 --- Takes a snapshot of the volume, and returns its name.
----@field snapshot_volume fun(self: replisim.Node, name?: string): string
+---@field snapshot_volume fun(self: replisim.Node, name?: string): string, string
 --- Restores a snapshot while the node is down.
----@field restore_volume fun(self: replisim.Node, name: string, options?: replisim.Node.restore_volume)
+---@field restore_volume fun(self: replisim.Node, name: string, options?: replisim.Node.restore_volume): true, string
 --- Damages the stored snapshot of the manifest; false repairs it.
----@field corrupt_snapshot fun(self: replisim.Node, options?: replisim.Node.corrupt_snapshot|false): boolean
+---@field corrupt_snapshot fun(self: replisim.Node, options?: replisim.Node.corrupt_snapshot|false): boolean, string
 --- Makes the node answer fetches wrongly; nil ends that.
 ---@field hostile fun(self: replisim.Node, options?: replisim.Node.hostile)
 --- Returns the status of the node's pod.
 ---@field pod fun(self: replisim.Node): { name: string, state: string, machine: string, ready: boolean, restarts: integer }
 --- Deletes the pod, as kubectl does.
----@field delete_pod fun(self: replisim.Node, options?: replisim.Node.delete_pod)
+---@field delete_pod fun(self: replisim.Node, options?: replisim.Node.delete_pod): true, string
 --- Makes the kubelet evict the pod.
----@field evict fun(self: replisim.Node, options?: replisim.Node.evict)
+---@field evict fun(self: replisim.Node, options?: replisim.Node.evict): true, string
 
 ---@class (exact) replisim.Net.partition
 ---@field oneway? boolean # only from a to b

@@ -110,6 +110,7 @@ static void on_leader(struct sim_pod *pod, const struct rp_observation *seen)
         }
     }
     pod->is_restored = pod->is_restored && seen->value == 0;
+    pod->has_led = pod->has_led || seen->value2 != 0;
 }
 
 /* Makes the node's manifest the new ground truth if `index` belongs to a newly forced cluster. The manifest is

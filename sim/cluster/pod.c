@@ -388,12 +388,18 @@ static int write_back(struct sim_pod *pod, struct rp_view path, bool is_damage, 
 
 int sim_pod_remove(struct sim_pod *pod, struct rp_view path)
 {
+    if (sim_store_content(current_store(pod), path) == NULL) {
+        return RP_ERR_NOT_FOUND;
+    }
     sim_pod_record_fault(pod, "remove", SIM_FAULT_REMOVE, path);
     return damaged(pod, write_back(pod, path, false, sim_store_remove(current_store(pod), path)));
 }
 
 int sim_pod_corrupt(struct sim_pod *pod, struct rp_view path, enum sim_store_damage kind)
 {
+    if (sim_store_content(current_store(pod), path) == NULL) {
+        return RP_ERR_NOT_FOUND;
+    }
     sim_pod_record_fault(pod, "corrupt", SIM_FAULT_CORRUPT, path);
     const int error = sim_store_damage(current_store(pod), path, kind);
     return damaged(pod, write_back(pod, path, true, error));

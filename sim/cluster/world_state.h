@@ -87,6 +87,7 @@ struct sim_pod {
     enum sim_pod_state state;
     bool has_twin; /* another pod has or had the same node id */
     bool is_gone, is_bootstrap;
+    bool has_led;        /* one of its processes has been the leader */
     bool is_in_service;  /* the pod's supervisor routes queries to it */
     bool is_draining;    /* the process is terminating, and was in service when that began */
     bool is_http_closed; /* the process answers neither clients nor probes; only with c:clients */

@@ -97,6 +97,7 @@ static int dispatch_method_call(lua_State *lua)
     if (script_of(lua)->live != NULL) {
         prepare_live_call(lua, binding->call);
     }
+    script_of(lua)->fault_call_count += binding->call->kind == SCRIPT_CALL_FAULT;
     return binding->function(lua);
 }
 

@@ -207,6 +207,10 @@ function calls.markdown(out, document)
 may be omitted or nil. The word in parentheses after a signature tells `replisim shrink` what the
 call does. Calls marked "drill" also work on [real nodes](node.md#run-a-drill).
 
+A call that a fault prevents, such as `n:remove` of a file that has not arrived, returns nil and the
+reason, and the run warns of it. A flush returns an empty list in place of nil. Use `assert` to make
+that an error. Before the first fault, and inside `pcall` or `xpcall`, the call raises an error.
+
 ## Scenario
 ]])
   local seen = {}

@@ -36,7 +36,7 @@ local REPLACE_PODS = [[
 for _, name in ipairs(%s) do
   for ordinal = 0, sets[name]:status().replicas - 1 do
     local old = sets[name]:pod(ordinal)
-    if old then old:delete_pod() end
+    if old then assert(old:delete_pod()) end
     local deadline = c:now() + c.params.patience + %d
     local function is_replaced()
       local node = sets[name]:pod(ordinal)

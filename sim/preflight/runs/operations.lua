@@ -201,7 +201,7 @@ end
 
 local DELETE_ALL = [[
 c:step("delete all pods")
-for _, node in ipairs(c:nodes{ up = true }) do node:delete_pod() end]]
+for _, node in ipairs(c:nodes{ up = true }) do assert(node:delete_pod()) end]]
 
 local function draft_delete_all() return { steps = DELETE_ALL } end
 

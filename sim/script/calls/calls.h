@@ -4,6 +4,7 @@
 
 #include "fault/disk.h"
 #include "fault/hostile.h"
+#include "sim/script/scheduler/script_prevented.h"
 #include "sim/script/scheduler/script_story.h"
 
 extern const struct script_call script_check_calls[], script_clients_calls[],
@@ -42,10 +43,12 @@ bool script_awaits_registration(lua_State *lua, struct rp_view path, lua_KContex
  * scenario's `run` function itself waits for five minutes, the property `liveness` is violated with `reason`. */
 int script_wait_for_process(lua_State *lua, const char *reason, lua_KContext since,
                             lua_KFunction again);
-/* Raises an error if the node is a reader whose files the leader would not register. */
-void script_check_writes(lua_State *lua, struct sim_pod *pod);
-/* Returns the receiver's pod, or raises an error if a pod with another name has replaced it. */
-struct sim_pod *script_present_self(lua_State *lua);
+/* Returns 0, or the result of script_prevented if the node is a reader whose files the leader would not register. */
+int script_refuse_reader(lua_State *lua, struct sim_pod *pod);
+/* Returns true if a flush, a merge or n:put has made a file with this path in the pod's cluster. */
+bool script_has_made(struct sim_pod *pod, struct rp_view path);
+/* Returns the result of script_prevented for a receiver that a pod with another name has replaced. */
+int script_refuse_gone_self(lua_State *lua);
 /* Pushes the bytes of the command that the table at `fields` describes. Missing fields get the values that `pod`
  * would use. Errors begin with `call`. */
 void script_push_command(lua_State *lua, struct sim_pod *pod, int fields, const char *call);

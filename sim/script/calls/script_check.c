@@ -164,8 +164,7 @@ const struct script_call script_check_calls[] = {
                            "has at most 100."),
     SCRIPT_CALL(
         "c:backlog", call_backlog, LOOK, READS,
-        "Counts the copies that running nodes are missing, and the files that wait for their "
-        "commit.",
+        "Counts missing copies on running nodes, and files not yet committed.",
         .result = "{ copies: integer, bytes: integer, uncommitted: integer, recovering: boolean }",
         .details = "`recovering` is true from the start of a node that is new or has lost "
                    "files, until the backlog is back at its earlier level."),

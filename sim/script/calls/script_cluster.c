@@ -287,8 +287,9 @@ static int call_rotate(lua_State *lua)
     spec.pods = script_take_nodes(lua, -1, "c:rotate: nodes", false, &spec.pod_count);
     for (size_t index = 0; index < spec.pod_count; index += 1) {
         if (sim_pod_is_gone(spec.pods[index])) {
-            luaL_error(lua, "c:rotate: nodes: %s was replaced by a pod with another name",
-                       script_push_label(lua, spec.pods[index]));
+            const char *subject =
+                lua_pushfstring(lua, "nodes: %s", script_push_label(lua, spec.pods[index]));
+            return script_prevented_by_replacement(lua, spec.pods[index], subject);
         }
     }
     script_read_table(&options);
@@ -299,9 +300,12 @@ static int call_rotate(lua_State *lua)
         return luaL_error(lua, "c:rotate: more than %d nodes, including the new identities",
                           (int)SCRIPT_NODE_COUNT_MAX);
     }
+    for (size_t index = 0; index < spec.pod_count && spec.each.is_new_identity; index += 1) {
+        script_note_replacement(lua, spec.pods[index]);
+    }
     struct sim_rotation *rotation = sim_rotation_new(script_world(lua), &spec, &script->draw_rng);
     const struct script_goal goal = {"rotate", rotation_holds, .context = rotation};
-    return script_await(lua, goal, RP_TIME_NEVER, 0, NULL);
+    return script_await(lua, goal, RP_TIME_NEVER, 0, script_resume_succeeded);
 }
 
 const struct script_call script_cluster_calls[] = {
@@ -341,7 +345,7 @@ const struct script_call script_cluster_calls[] = {
                 "Counts the memory blocks of all nodes.", .result = "integer",
                 .details = "Those of consensus and shared manifest entries do not count."),
     SCRIPT_CALL("c:rotate", call_rotate, FAULT, SLEEPS, "Replaces pods, a few at a time.",
-                .options = rotate_options,
+                .options = rotate_options, .result = SCRIPT_SUCCESS,
                 .details = "Pods that are down come first. The call returns when the last pod is "
                            "ready. Other options are those of `n:replace`."),
     {0},

@@ -67,7 +67,8 @@ static int compact(lua_State *lua, int status, lua_KContext since)
         return script_wait_for_process(lua, note, since, compact);
     }
     if (error != 0) {
-        return luaL_error(lua, "c:compact: %s", note);
+        const size_t flushed_count = sim_truth_version_count(sim_world_truth(script_world(lua)));
+        return script_prevented(lua, flushed_count < options.input_count, "%s", note);
     }
     script_spend(lua, options.input_count);
     return script_yield(lua, 0, NULL);
@@ -80,11 +81,22 @@ static int call_compact(lua_State *lua)
 
 /* ---- n:rewrite ------------------------------------------------------------------------------------ */
 
+/* Returns true if the new content was stored, and otherwise nil and the reason. */
+static int list_rewritten(lua_State *lua)
+{
+    const int error = *(const int *)lua_touserdata(lua, 1);
+    if (error == 0) {
+        return script_succeeded(lua);
+    }
+    lua_pushnil(lua);
+    lua_pushstring(lua, rp_strerror(error));
+    return 2;
+}
+
 static void rewrite_done(void *context, int error, const struct sim_flush_result *result)
 {
-    (void)error;
-    (void)result;
-    script_task_complete(context, NULL, NULL);
+    error = error == 0 && result->path_count == 0 ? RP_ERR_STOPPED : error;
+    script_task_complete(context, list_rewritten, &error);
 }
 
 /* Where the committed manifest has it, for its size and measurement. */
@@ -111,7 +123,7 @@ static int rewrite(lua_State *lua, int status, lua_KContext since)
     char note[160] = "";
     (void)status;
     if (sim_pod_is_gone(pod)) {
-        return luaL_error(lua, "n:rewrite: the node was replaced by a pod with another name");
+        return script_prevented_by_replacement(lua, pod, "the node");
     }
     if (!sim_pod_is_up(pod)) {
         return script_wait_for_process(lua, "the node is down", since, rewrite);
@@ -130,9 +142,13 @@ static int rewrite(lua_State *lua, int status, lua_KContext since)
         return script_sleep(lua, SCRIPT_REGISTERED_POLL_NS, since, rewrite);
     }
     if (entry == NULL || entry->size_bytes < 0) {
-        return luaL_error(lua, "n:rewrite: no such file in the manifest: %s", lua_tostring(lua, 2));
+        return script_prevented(lua, !script_has_made(pod, path),
+                                "no such file in the manifest: %s", lua_tostring(lua, 2));
     }
-    script_check_writes(lua, pod);
+    const int result_count = script_refuse_reader(lua, pod);
+    if (result_count != 0) {
+        return result_count;
+    }
     spec.size_bytes.low = spec.size_bytes.high = (uint64_t)entry->size_bytes;
     script_read_options(lua, &spec);
     spec.database = script_push_view(lua, entry->database);
@@ -187,6 +203,7 @@ const struct script_call script_compact_calls[] = {
                            "and the reason, and the merge may still complete."),
     SCRIPT_CALL("n:rewrite", node_rewrite, WORK, SLEEPS, "Gives a registered file new content.",
                 SCRIPT_PARAMETERS({"path", SCRIPT_PATH}), .options = rewrite_options,
+                .result = SCRIPT_SUCCESS,
                 .details = "`current` drops the rewrite if the version on the node's disk is "
                            "replaced, merged or deleted first."),
     SCRIPT_CALL("n:query", node_query, LOOK, UNGUARDED,

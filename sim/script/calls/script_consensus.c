@@ -140,7 +140,7 @@ static int call_request(lua_State *lua)
         return 1;
     }
     if (error != 0 && error != RP_ERR_NO_LEADER) { /* an election is decided within seconds */
-        return luaL_error(lua, "%s: %s", call->name, refusal_text(error));
+        return script_prevented(lua, false, "%s", refusal_text(error));
     }
     point.was_admitted = error == 0;
     point.asked_ns = script_now(lua);

@@ -103,7 +103,10 @@ static struct rp_view take_name(lua_State *lua, int index, const char *call)
 static int node_snapshot_volume(lua_State *lua)
 {
     static const char call[] = "n:snapshot_volume";
-    struct sim_pod *pod = script_present_self(lua);
+    struct sim_pod *pod = script_self(lua);
+    if (sim_pod_is_gone(pod)) {
+        return script_refuse_gone_self(lua);
+    }
     lua_settop(lua, 2);
     if (lua_isnil(lua, 2)) {
         lua_pushfstring(lua, "%s@%I", script_push_label(lua, pod),
@@ -142,7 +145,10 @@ static int node_restore_volume(lua_State *lua)
     source = source != NULL ? source : script_take_node(lua, 1, call);
     script_check_receiver(lua);
     script_check_change(lua);
-    struct sim_pod *pod = script_present_self(lua);
+    struct sim_pod *pod = script_self(lua);
+    if (sim_pod_is_gone(pod)) {
+        return script_refuse_gone_self(lua);
+    }
     int error = sim_pod_restore_volume(pod, source, take_name(lua, 2, call));
     if (error == RP_ERR_UNSUPPORTED) {
         return luaL_error(lua, "%s: from: ideal consensus keeps no log on a volume", call);
@@ -152,10 +158,11 @@ static int node_restore_volume(lua_State *lua)
                           script_push_label(lua, source), lua_tostring(lua, 2));
     }
     if (error == RP_ERR_BUSY) {
-        return luaL_error(lua, "%s: %s is running and using its volume: n:stop or n:kill it first",
-                          call, script_push_label(lua, pod));
+        return script_prevented(lua, script_controls_alone(pod),
+                                "%s is running and using its volume: n:stop or n:kill it first",
+                                script_push_label(lua, pod));
     }
-    return error == 0 ? 0 : luaL_error(lua, "%s: %s", call, rp_strerror(error));
+    return error == 0 ? script_succeeded(lua) : luaL_error(lua, "%s: %s", call, rp_strerror(error));
 }
 
 /* ---- Snapshots of the manifest ---- */
@@ -179,7 +186,10 @@ static const struct script_option corrupt_snapshot_options[] = {
 
 static int node_corrupt_snapshot(lua_State *lua)
 {
-    struct sim_pod *pod = script_present_self(lua);
+    struct sim_pod *pod = script_self(lua);
+    if (sim_pod_is_gone(pod)) {
+        return script_refuse_gone_self(lua);
+    }
     struct snapshot_damage damage = {FAULT_SNAPSHOT_FLIP, false};
     if (script_is_false(lua, 2)) {
         sim_pod_mend_snapshot(pod);
@@ -216,19 +226,20 @@ const struct script_call script_disk_calls[] = {
     SCRIPT_CALL("n:scrub", node_scrub, FAULT, CHANGES, "Makes the node verify all its files."),
     SCRIPT_CALL("n:snapshot_volume", node_snapshot_volume, FAULT, CHANGES,
                 "Takes a snapshot of the volume, and returns its name.",
-                SCRIPT_PARAMETERS({"name?", SCRIPT_TEXT}), .result = "string",
+                SCRIPT_PARAMETERS({"name?", SCRIPT_TEXT}), .result = "string?, string?",
                 .details = "On a running node it holds what a power loss would leave, including "
                            "the consensus log."),
     SCRIPT_CALL("n:restore_volume", node_restore_volume, FAULT, UNGUARDED,
                 "Restores a snapshot while the node is down.", .effect = SCRIPT_LASTS,
                 SCRIPT_PARAMETERS({"name", SCRIPT_TEXT}), .options = restore_options,
+                .result = SCRIPT_SUCCESS,
                 .details =
                     "If all volumes are restored before the next election, newer files are `lost`. "
                     "If only a majority is, force a new cluster, or `consensus-safe` is violated."),
     SCRIPT_CALL(
         "n:corrupt_snapshot", node_corrupt_snapshot, FAULT, CHANGES,
         "Damages the stored snapshot of the manifest; false repairs it.", .effect = SCRIPT_LASTS,
-        .options = corrupt_snapshot_options, .accepts_false = true, .result = "boolean?",
+        .options = corrupt_snapshot_options, .accepts_false = true, .result = "boolean?, string?",
         .details = "It returns whether there is one (see `c:snapshot`). After `flip`, `truncate` "
                    "or `unfinished` (truncated with a valid checksum), `current` exits at each "
                    "start. It skips the invalid entries of the other kinds."),

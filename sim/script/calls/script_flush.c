@@ -8,6 +8,7 @@
 
 #include "protocol/node/node.h"
 #include "sim/cluster/report.h"
+#include "sim/cluster/world_state.h"
 #include "sim/script/calls/calls.h"
 #include "sim/workload/open_loop.h"
 
@@ -234,15 +235,23 @@ static int flush_on(lua_State *lua, struct sim_pod *pod, bool is_any_writer)
     return script_yield(lua, 0, NULL);
 }
 
-static bool has_writer(struct sim_world *world)
+static bool has_writer(struct sim_world *world, bool may_be_gone)
 {
     for (size_t index = 0; index < sim_world_pod_count(world); index += 1) {
         const struct sim_pod *pod = sim_world_pod_at(world, index);
-        if (!sim_pod_is_gone(pod) && rp_view_is(sim_pod_role(pod), "writer")) {
+        if ((may_be_gone || !sim_pod_is_gone(pod)) && rp_view_is(sim_pod_role(pod), "writer")) {
             return true;
         }
     }
     return false;
+}
+
+/* Replaces the nil of script_prevented, because a flush always returns a list. */
+static int with_empty_list(lua_State *lua, int result_count)
+{
+    lua_newtable(lua);
+    lua_replace(lua, -1 - result_count);
+    return result_count;
 }
 
 static int flush_on_primary(lua_State *lua, int status, lua_KContext since)
@@ -252,8 +261,9 @@ static int flush_on_primary(lua_State *lua, int status, lua_KContext since)
     if (pod != NULL) {
         return flush_on(lua, pod, true);
     }
-    if (!has_writer(script_world(lua))) {
-        return luaL_error(lua, "c:flush: the cluster has no writer");
+    if (!has_writer(script_world(lua), false)) {
+        const bool is_mistake = !has_writer(script_world(lua), true);
+        return with_empty_list(lua, script_prevented(lua, is_mistake, "the cluster has no writer"));
     }
     return script_wait_for_process(lua, "no writer is up", since, flush_on_primary);
 }
@@ -265,14 +275,15 @@ static int cluster_flush(lua_State *lua)
     return flush_on_primary(lua, LUA_OK, 0);
 }
 
-void script_check_writes(lua_State *lua, struct sim_pod *pod)
+int script_refuse_reader(lua_State *lua, struct sim_pod *pod)
 {
-    const struct script_call *call = script_running_call(lua);
-    if (rp_view_is(sim_pod_role(pod), "reader") && sim_world_leader(sim_pod_world(pod)) != pod) {
-        luaL_error(lua,
-                   "%s: %s is a reader, whose files the leader does not register; %s on a writer",
-                   call->name, script_push_label(lua, pod), script_call_method(call));
+    if (!rp_view_is(sim_pod_role(pod), "reader") || sim_world_leader(sim_pod_world(pod)) == pod) {
+        return 0;
     }
+    return script_prevented(
+        lua, !pod->has_led,
+        "%s is a reader, whose files the leader does not register; %s on a writer",
+        script_push_label(lua, pod), script_call_method(script_running_call(lua)));
 }
 
 /* A real process is taken to accept files for as long as it says that it is ready. */
@@ -292,13 +303,13 @@ static int flush_on_self(lua_State *lua, int status, lua_KContext since)
         return 1;
     }
     if (sim_pod_is_gone(pod)) {
-        return luaL_error(lua, "n:flush: the node was replaced by a pod with another name");
+        return with_empty_list(lua, script_prevented_by_replacement(lua, pod, "the node"));
     }
     if (!sim_pod_is_up(pod) || (sim_pod_state(pod) == SIM_POD_STOPPING && !is_delaying_stop(pod))) {
         return script_wait_for_process(lua, "the node is down", since, flush_on_self);
     }
-    script_check_writes(lua, pod);
-    return flush_on(lua, pod, false);
+    const int result_count = script_refuse_reader(lua, pod);
+    return result_count != 0 ? with_empty_list(lua, result_count) : flush_on(lua, pod, false);
 }
 
 static int node_flush(lua_State *lua)

@@ -6,16 +6,19 @@
 #include "sim/cluster/history.h"
 #include "sim/cluster/live_port.h"
 #include "sim/cluster/report.h"
+#include "sim/cluster/truth.h"
 #include "sim/kubernetes/kubernetes.h"
 #include "sim/script/calls/calls.h"
 
-struct sim_pod *script_present_self(lua_State *lua)
+int script_refuse_gone_self(lua_State *lua)
 {
-    if (sim_pod_is_gone(script_self(lua))) {
-        luaL_error(lua, "%s: this node was replaced by a pod with another name",
-                   script_call_name(lua));
-    }
-    return script_self(lua);
+    return script_prevented_by_replacement(lua, script_self(lua), "this node");
+}
+
+bool script_has_made(struct sim_pod *pod, struct rp_view path)
+{
+    const struct sim_truth *truth = sim_world_truth(sim_pod_world(pod));
+    return sim_truth_was_flushed(truth, path) || sim_truth_was_put(truth, path);
 }
 
 /* ---- Life -------------------------------------------------------------------------------------- */
@@ -81,7 +84,6 @@ static void read_next_config(const struct script_value *value)
                        script_take_scratch_config(value->lua, value->what));
 }
 
-/* The release that was just set decides whether a new cluster can be forced. */
 static void read_force(const struct script_value *value)
 {
     lua_State *lua = value->lua;
@@ -93,10 +95,6 @@ static void read_force(const struct script_value *value)
     if (!is_next && (generation < RP_GENERATION_FIRST_FORCED || generation > RP_GENERATION_MAX)) {
         luaL_error(lua, "%s must be true, or a generation from %d to %d", value->what,
                    (int)RP_GENERATION_FIRST_FORCED, (int)RP_GENERATION_MAX);
-    }
-    const char *obstacle = sim_history_force_obstacle(script_self(lua));
-    if (obstacle != NULL) {
-        luaL_error(lua, "%s: %s", value->what, obstacle);
     }
     *(uint32_t *)value->target = is_next ? SIM_GENERATION_NEXT : (uint32_t)generation;
 }
@@ -116,19 +114,38 @@ static const struct script_option start_options[] = {
     {0},
 };
 
+/* Reads the options of a start. Returns 0, or the result of script_prevented. */
+static int prepare_start(lua_State *lua, struct sim_pod *pod, struct restart *options)
+{
+    if (sim_pod_is_gone(pod)) {
+        return script_refuse_gone_self(lua);
+    }
+    script_read_options(lua, options); /* The release decides whether a cluster can be forced. */
+    const char *obstacle = options->generation != 0 ? sim_history_force_obstacle(pod) : NULL;
+    struct sim_pod_log log;
+    const bool has_lost_log = sim_pod_log(pod, &log) && log.last_index == 0;
+    return obstacle == NULL ? 0
+                            : script_prevented(lua, !has_lost_log || script_controls_alone(pod),
+                                               "force_new_cluster: %s", obstacle);
+}
+
 static int node_start(lua_State *lua)
 {
-    struct sim_pod *pod = script_present_self(lua);
+    struct sim_pod *pod = script_self(lua);
     struct restart options = {.generation = 0};
-    script_read_options(lua, &options);
+    const int result_count = prepare_start(lua, pod, &options);
+    if (result_count != 0) {
+        return result_count;
+    }
     if (options.generation != 0 && sim_pod_is_up(pod)) {
-        return luaL_error(lua, "n:start: force_new_cluster: the node is up: use n:restart");
+        return script_prevented(lua, script_controls_alone(pod),
+                                "force_new_cluster: the node is up: use n:restart");
     }
     if (!lua_isnil(lua, 2)) {
         sim_history_force(pod, options.generation);
     }
     sim_pod_start(pod);
-    return 0;
+    return script_succeeded(lua);
 }
 
 /* Looked at after the events of this instant: the boot is one of them, unless a kubelet holds it back. */
@@ -143,7 +160,7 @@ static int restart_up(lua_State *lua, int status, lua_KContext context)
     const struct script_goal goal = {"restart", has_begun, .context = script_self(lua)};
     (void)status;
     sim_pod_start(script_self(lua));
-    return script_await(lua, goal, RP_TIME_NEVER, context, NULL);
+    return script_await(lua, goal, RP_TIME_NEVER, context, script_resume_succeeded);
 }
 
 static int restart_down(lua_State *lua, int status, lua_KContext down_ns)
@@ -154,9 +171,12 @@ static int restart_down(lua_State *lua, int status, lua_KContext down_ns)
 
 static int node_restart(lua_State *lua)
 {
-    struct sim_pod *pod = script_present_self(lua);
+    struct sim_pod *pod = script_self(lua);
     struct restart options = {5 * RP_NS_PER_S, SCRIPT_GRACE_NS, 0};
-    script_read_options(lua, &options); /* before it stops: a wrong option leaves it running */
+    const int result_count = prepare_start(lua, pod, &options);
+    if (result_count != 0) {
+        return result_count;
+    }
     sim_history_force(pod, options.generation);
     struct sim_wait wait = script_task_wait(lua);
     sim_pod_stop(pod, options.grace_ns, &wait);
@@ -205,7 +225,10 @@ static const struct script_option replace_options[] = {
 
 static int node_replace(lua_State *lua)
 {
-    struct sim_pod *pod = script_present_self(lua), *successor = NULL;
+    struct sim_pod *pod = script_self(lua), *successor = NULL;
+    if (sim_pod_is_gone(pod)) {
+        return script_refuse_gone_self(lua);
+    }
     struct sim_replace_spec spec = {
         .is_new_identity = true, .is_volume_lost = true, .grace_ns = SCRIPT_GRACE_NS};
     const struct script_table options = script_open_options(lua, &spec);
@@ -218,6 +241,9 @@ static int node_replace(lua_State *lua)
         return luaL_error(lua, "n:replace: %s",
                           error == RP_ERR_FULL ? "the run has reached its limit of nodes"
                                                : rp_strerror(error));
+    }
+    if (spec.is_new_identity) {
+        script_note_replacement(lua, pod);
     }
     script_push_node(lua, successor);
     return 1;
@@ -475,23 +501,26 @@ static const struct script_option corrupt_options[] = {
     {0},
 };
 
+static int refuse_absent_file(lua_State *lua, struct rp_view path)
+{
+    return script_prevented(lua, !script_has_made(script_self(lua), path),
+                            "no such file on its disk: %s", lua_tostring(lua, 2));
+}
+
 static int node_corrupt(lua_State *lua)
 {
     struct rp_view path = script_take_path(lua, 2, "n:corrupt");
     enum sim_store_damage kind = SIM_STORE_FLIP;
     script_read_options(lua, &kind);
-    if (sim_pod_corrupt(script_self(lua), path, kind) != 0) {
-        return luaL_error(lua, "n:corrupt: no such file on its disk: %s", lua_tostring(lua, 2));
-    }
-    return 0;
+    const int error = sim_pod_corrupt(script_self(lua), path, kind);
+    return error == 0 ? script_succeeded(lua) : refuse_absent_file(lua, path);
 }
 
 static int node_remove(lua_State *lua)
 {
-    if (sim_pod_remove(script_self(lua), script_take_path(lua, 2, "n:remove")) != 0) {
-        return luaL_error(lua, "n:remove: no such file on its disk: %s", lua_tostring(lua, 2));
-    }
-    return 0;
+    const struct rp_view path = script_take_path(lua, 2, "n:remove");
+    const int error = sim_pod_remove(script_self(lua), path);
+    return error == 0 ? script_succeeded(lua) : refuse_absent_file(lua, path);
 }
 
 static int node_put(lua_State *lua)
@@ -501,7 +530,9 @@ static int node_put(lua_State *lua)
     int error = sim_pod_put(script_self(lua), path, script_draw(lua, 3, size, false));
     const char *cause =
         error == RP_ERR_INVALID ? ": the disk cannot store a file of this name" : "";
-    return error == 0 ? 0 : luaL_error(lua, "n:put: %s%s", rp_strerror(error), cause);
+    return error == 0
+               ? script_succeeded(lua)
+               : script_prevented(lua, error == RP_ERR_INVALID, "%s%s", rp_strerror(error), cause);
 }
 
 static const struct script_option event_options[] = {
@@ -518,12 +549,12 @@ static int node_end_at(lua_State *lua)
     script_read_options(lua, &event);
     uint64_t over = sim_pod_node(pod) == NULL ? 0 : sim_pod_event_count(pod);
     if (event <= over) { /* it would never come */
-        return luaL_error(lua,
-                          "%s: event %I has passed: the node has had %I events since its start",
-                          script_call_name(lua), (lua_Integer)event, (lua_Integer)over);
+        return script_prevented(lua, script_controls_alone(pod),
+                                "event %I has passed: the node has had %I events since its start",
+                                (lua_Integer)event, (lua_Integer)over);
     }
     sim_pod_at_event(pod, event, script_running_call(lua)->argument != 0);
-    return 0;
+    return script_succeeded(lua);
 }
 
 const struct script_call script_node_calls[] = {
@@ -537,12 +568,12 @@ const struct script_call script_node_calls[] = {
                 "Cuts the power of the host, or kills the process.", .options = kill_options),
     SCRIPT_CALL(
         "n:start", node_start, FAULT, CHANGES, "Starts the process.", .effect = SCRIPT_ENDS,
-        .options = start_options,
+        .options = start_options, .result = SCRIPT_SUCCESS,
         .details =
             "The call returns immediately. A release or configuration applies from this start on."),
     SCRIPT_CALL("n:restart", node_restart, FAULT, SLEEPS,
                 "Stops the process, and waits until it runs again.", .options = start_options,
-                .variant = STOPS_FIRST),
+                .result = SCRIPT_SUCCESS, .variant = STOPS_FIRST),
     SCRIPT_CALL(
         "n:pause", node_pause, FAULT, CHANGES, "Freezes the process.",
         SCRIPT_PARAMETERS({"duration", SCRIPT_DURATION}),
@@ -550,7 +581,7 @@ const struct script_call script_node_calls[] = {
             "The call returns immediately. Flushes and proposals wait until the process resumes."),
     SCRIPT_CALL("n:replace", node_replace, FAULT, CHANGES,
                 "Replaces the pod, and returns its successor.", .options = replace_options,
-                .result = "replisim.Node",
+                .result = "replisim.Node?, string?",
                 .details = "The call returns immediately. `current` may spend all but 5 s of "
                            "`grace` (half of less than 10 s) on handing files over, unless "
                            "`shutdown_timeout` is set or the node has a controller."),
@@ -582,16 +613,19 @@ const struct script_call script_node_calls[] = {
         .details = "It is \"healthy\", \"unhealthy\", \"dead\", \"joining\" or \"leaving\"."),
     SCRIPT_CALL("n:corrupt", node_corrupt, FAULT, CHANGES, "Damages a file on the disk.",
                 SCRIPT_PARAMETERS({"path", SCRIPT_PATH}), .options = corrupt_options,
+                .result = SCRIPT_SUCCESS,
                 .details =
                     "The node notices at its next start or scrub, in `n:query` or in `c:settle`. "
                     "`current` also learns of it from a peer that fetches the file."),
     SCRIPT_CALL("n:remove", node_remove, FAULT, CHANGES, "Removes a file from the disk.",
-                SCRIPT_PARAMETERS({"path", SCRIPT_PATH})),
+                .result = SCRIPT_SUCCESS, SCRIPT_PARAMETERS({"path", SCRIPT_PATH})),
     SCRIPT_CALL("n:put", node_put, WORK, CHANGES, "Puts an unregistered file on the disk.",
+                .result = SCRIPT_SUCCESS,
                 SCRIPT_PARAMETERS({"path", SCRIPT_PATH}, {"bytes", SCRIPT_FILE_SIZE})),
     SCRIPT_CALL("n:stop_at", node_end_at, FAULT, CHANGES, "Stops the process at one of its events.",
-                .options = event_options, .needs_options = true),
+                .options = event_options, .result = SCRIPT_SUCCESS, .needs_options = true),
     SCRIPT_CALL("n:kill_at", node_end_at, FAULT, CHANGES, "Kills the process at one of its events.",
-                .argument = true, .options = event_options, .needs_options = true),
+                .argument = true, .options = event_options, .result = SCRIPT_SUCCESS,
+                .needs_options = true),
     {0},
 };

@@ -31,7 +31,8 @@ extern const struct script_option script_controller_options[], script_waiting_op
 void script_read_controller_spec(lua_State *lua, struct script_kubernetes_options *options);
 /* Reads `wait` and `timeout`. */
 void script_read_wait_options(lua_State *lua, struct script_kubernetes_options *options);
-/* Returns the Kubernetes Node of a node's pod, or raises an error if there is no pod or it is not scheduled. */
-struct sim_machine *script_require_pod_host(lua_State *lua, struct sim_pod *node);
+/* Finds the Kubernetes Node of a node's pod. Returns 0, or the result of script_prevented if there is no pod or it is
+ * not scheduled. */
+int script_find_pod_host(lua_State *lua, struct sim_pod *node, struct sim_machine **machine_out);
 
 #endif

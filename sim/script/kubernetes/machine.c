@@ -1,35 +1,40 @@
 /* Machines, the Nodes of Kubernetes, as objects of a scenario (docs/scenario-api.md, Kubernetes). */
 #include "sim/script/kubernetes/calls.h"
 
-static struct sim_machine *require_k8s_node_by_name(lua_State *lua, const char *name)
+static int refuse_unknown_machine(lua_State *lua, struct sim_kubernetes *kube, const char *name)
 {
-    struct sim_kubernetes *kube = sim_kubernetes_get_or_create(script_world(lua));
-    struct sim_machine *machine = sim_machine_find(kube, name);
-    if (machine != NULL) {
-        return machine;
-    }
-    struct sim_pod *node = sim_world_named(script_world(lua), rp_view_text(name));
-    node = node != NULL ? node : sim_kube_node_by_pod_name(script_world(lua), rp_view_text(name));
-    if (node != NULL) {
-        return script_require_pod_host(lua, node);
-    }
     struct rp_nearest nearest;
     rp_nearest_init(&nearest, name);
-    while ((machine = sim_machine_next(kube, machine)) != NULL) {
+    for (struct sim_machine *machine = NULL; (machine = sim_machine_next(kube, machine)) != NULL;) {
         rp_nearest_try(&nearest, sim_machine_name(machine));
     }
     const char *meant = script_nearest_text(lua, &nearest);
-    luaL_error(lua, "c:machine: unknown machine '%s'%s", name,
-               meant[0] != '\0' ? meant : "; the field 'machines' of a controller names them");
-    return NULL;
+    return luaL_error(lua, "c:machine: unknown machine '%s'%s", name,
+                      meant[0] != '\0' ? meant
+                                       : "; the field 'machines' of a controller names them");
 }
 
 static int call_machine(lua_State *lua)
 {
-    struct sim_machine *machine =
-        lua_type(lua, 2) == LUA_TSTRING
-            ? require_k8s_node_by_name(lua, script_take_text(lua, 2, "c:machine"))
-            : script_require_pod_host(lua, script_take_node(lua, 2, "c:machine"));
+    struct sim_world *world = script_world(lua);
+    struct sim_machine *machine = NULL;
+    struct sim_pod *node = NULL;
+    if (lua_type(lua, 2) == LUA_TSTRING) {
+        const char *name = script_take_text(lua, 2, "c:machine");
+        struct sim_kubernetes *kube = sim_kubernetes_get_or_create(world);
+        machine = sim_machine_find(kube, name);
+        node = sim_world_named(world, rp_view_text(name));
+        node = node != NULL ? node : sim_kube_node_by_pod_name(world, rp_view_text(name));
+        if (machine == NULL && node == NULL) {
+            return refuse_unknown_machine(lua, kube, name);
+        }
+    } else {
+        node = script_take_node(lua, 2, "c:machine");
+    }
+    const int result_count = machine == NULL ? script_find_pod_host(lua, node, &machine) : 0;
+    if (result_count != 0) {
+        return result_count;
+    }
     script_push_cached_object(
         lua, (struct script_handle){SCRIPT_OBJECT_MACHINE, sim_machine_world(machine), machine});
     return 1;
@@ -124,9 +129,9 @@ static int call_set_fault(lua_State *lua)
 static const struct script_option no_options[] = {{0}};
 
 const struct script_call script_machine_calls[] = {
-    SCRIPT_CALL("c:machine", call_machine, LOOK, READS,
-                "Returns a machine by its name, or that of a node.",
-                SCRIPT_PARAMETERS({"name_or_node", SCRIPT_NODE}), .result = "replisim.Machine"),
+    SCRIPT_CALL(
+        "c:machine", call_machine, LOOK, READS, "Returns a machine by its name, or that of a node.",
+        SCRIPT_PARAMETERS({"name_or_node", SCRIPT_NODE}), .result = "replisim.Machine?, string?"),
     SCRIPT_CALL("m:cordon", call_cordon, FAULT, CHANGES, "Keeps new pods away.", .argument = true,
                 .options = no_options),
     SCRIPT_CALL("m:uncordon", call_cordon, FAULT, CHANGES, "Admits new pods again.",

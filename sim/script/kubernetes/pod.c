@@ -1,28 +1,29 @@
 /* The Lua methods of a node object that act on its Kubernetes pod (docs/scenario-api.md, Kubernetes). */
 #include "sim/script/kubernetes/calls.h"
+#include "sim/script/scheduler/script_prevented.h"
 
 /* The default of the kubelet's --eviction-pressure-transition-period. */
 #define PRESSURE_NS (300 * RP_NS_PER_S)
 
-static struct sim_kube_pod_status require_pod_status(lua_State *lua, struct sim_pod *node)
+static int refuse_without_pod(lua_State *lua, struct sim_pod *node)
 {
-    struct sim_kube_pod_status status = {.name = NULL};
-    if (!sim_kube_pod_status(node, &status)) {
-        luaL_error(lua, "%s: %s %s", script_call_name(lua), script_push_label(lua, node),
-                   sim_kube_node_has_controller(node) || sim_pod_is_gone(node)
-                       ? "has no pod at this moment"
-                       : "has no controller; c:statefulset or c:deployment adopts it");
-    }
-    return status;
+    const bool is_adopted = sim_kube_node_has_controller(node) || sim_pod_is_gone(node);
+    return script_prevented(lua, !is_adopted, "%s %s", script_push_label(lua, node),
+                            is_adopted
+                                ? "has no pod at this moment"
+                                : "has no controller; c:statefulset or c:deployment adopts it");
 }
 
-struct sim_machine *script_require_pod_host(lua_State *lua, struct sim_pod *node)
+int script_find_pod_host(lua_State *lua, struct sim_pod *node, struct sim_machine **machine_out)
 {
-    struct sim_kube_pod_status status = require_pod_status(lua, node);
-    if (status.machine == NULL) {
-        luaL_error(lua, "%s: pod %s is not scheduled yet", script_call_name(lua), status.name);
+    struct sim_kube_pod_status status;
+    if (!sim_kube_pod_status(node, &status)) {
+        return refuse_without_pod(lua, node);
     }
-    return status.machine;
+    *machine_out = status.machine;
+    return status.machine != NULL
+               ? 0
+               : script_prevented(lua, false, "pod %s is not scheduled yet", status.name);
 }
 
 static int node_pod(lua_State *lua)
@@ -60,9 +61,12 @@ static int node_delete_pod(lua_State *lua)
     struct pod_removal removal = {.grace_ns = RP_TIME_NEVER};
     script_spend(lua, SCRIPT_KUBERNETES_WORK);
     script_read_options(lua, &removal);
-    (void)require_pod_status(lua, script_self(lua));
+    struct sim_kube_pod_status status;
+    if (!sim_kube_pod_status(script_self(lua), &status)) {
+        return refuse_without_pod(lua, script_self(lua));
+    }
     sim_kube_pod_delete(script_self(lua), removal.is_forced ? 0 : removal.grace_ns);
-    return 0;
+    return script_succeeded(lua);
 }
 
 static const char *const reasons[] = {"DiskPressure", "MemoryPressure", NULL};
@@ -80,23 +84,30 @@ static int node_evict(lua_State *lua)
     struct pod_removal removal = {.pressure_ns = PRESSURE_NS};
     script_spend(lua, SCRIPT_KUBERNETES_WORK);
     script_read_options(lua, &removal);
-    if (!sim_machine_has_power(script_require_pod_host(lua, node))) {
-        return luaL_error(lua, "n:evict: its machine has no power, so its kubelet cannot evict it");
+    struct sim_machine *machine = NULL;
+    const int result_count = script_find_pod_host(lua, node, &machine);
+    if (result_count != 0) {
+        return result_count;
+    }
+    if (!sim_machine_has_power(machine)) {
+        return script_prevented(lua, false,
+                                "its machine has no power, so its kubelet cannot evict it");
     }
     sim_kube_pod_evict(node, reasons[removal.reason], removal.grace_ns, removal.pressure_ns);
-    return 0;
+    return script_succeeded(lua);
 }
 
 const struct script_call script_pod_calls[] = {
     SCRIPT_CALL("n:pod", node_pod, LOOK, READS, "Returns the status of the node's pod.",
                 .result = "{ name: string, state: string, machine: string?, ready: boolean, "
                           "restarts: integer }?"),
-    SCRIPT_CALL("n:delete_pod", node_delete_pod, FAULT, CHANGES,
-                "Deletes the pod, as kubectl does.", .options = delete_pod_options,
-                .details =
-                    "With `force` or a `grace` of 0 the name is free immediately, so a StatefulSet "
-                    "starts a twin of a pod that still runs on a disconnected machine."),
+    SCRIPT_CALL(
+        "n:delete_pod", node_delete_pod, FAULT, CHANGES, "Deletes the pod, as kubectl does.",
+        .options = delete_pod_options, .result = SCRIPT_SUCCESS,
+        .details = "With `force` or a `grace` of 0 the name is free immediately, so a StatefulSet "
+                   "starts a twin of a pod that still runs on a disconnected machine."),
     SCRIPT_CALL("n:evict", node_evict, FAULT, CHANGES, "Makes the kubelet evict the pod.",
-                .options = evict_options, .details = "It ignores the disruption budget."),
+                .options = evict_options, .result = SCRIPT_SUCCESS,
+                .details = "It ignores the disruption budget."),
     {0},
 };

@@ -221,7 +221,7 @@ function Operation:delete_pods(set, replicas)
   for ordinal = replicas - 1, 0, -1 do
     await(self, unready_pod)
     self.c:step("delete", set:pod(ordinal))
-    set:pod(ordinal):delete_pod()
+    assert(set:pod(ordinal):delete_pod())
   end
 end
 
@@ -292,7 +292,7 @@ end
 ---@param node table
 ---@param down_s number
 function Operation:lose_node(node, down_s)
-  local machine = self.c:machine(node)
+  local machine = assert(self.c:machine(node))
   power_off_and_wait(self.c, node:pod().machine, down_s)
   for _, set in pairs(self.sets) do set:patch{ machines = { "new-node" } } end
   machine:destroy()
@@ -318,7 +318,7 @@ function Operation:restart_after_loss(set)
   self:recover()
   if not has_lost_file(self.c) then return end
   self.c:step("delete", set:pods()[1])
-  set:pods()[1]:delete_pod()
+  assert(set:pods()[1]:delete_pod())
 end
 
 -- ---- Changes of the release ---------------------------------------------------------------------
@@ -398,7 +398,7 @@ function Operation:restart_pods()
     for _, node in ipairs(set:pods()) do
       if stages_compaction(node) and node ~= self.c:leader() then
         self.c:step("delete", node)
-        node:delete_pod()
+        assert(node:delete_pod())
         await_pods(self)
       end
     end
@@ -414,7 +414,7 @@ function Operation:test_pause(set)
   c:metric("paused_at", c:now())
   for round = 1, PAUSE_ROUNDS do
     c:step("delete", set:pod(0))
-    set:pod(0):delete_pod()
+    assert(set:pod(0):delete_pod())
     self:soak()
     if round < PAUSE_ROUNDS and not self.is_staged then self:restart_pods() end
   end

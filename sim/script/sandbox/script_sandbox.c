@@ -294,6 +294,20 @@ static int protected_call_handled(lua_State *lua)
     return finish_protected(lua, status, 2);
 }
 
+bool script_is_protected(lua_State *lua)
+{
+    lua_Debug frame;
+    bool is_protected = false;
+    for (int level = 1; !is_protected && lua_getstack(lua, level, &frame) != 0; level += 1) {
+        script_spend(lua, (uint64_t)level); /* lua_getstack walks this many frames. */
+        (void)lua_getinfo(lua, "f", &frame);
+        const lua_CFunction function = lua_tocfunction(lua, -1);
+        is_protected = function == protected_call || function == protected_call_handled;
+        lua_pop(lua, 1);
+    }
+    return is_protected;
+}
+
 /* ---- Loading --------------------------------------------------------------------------------- */
 
 char *script_resolve(const struct script *script, const char *name)

@@ -40,10 +40,11 @@ struct script {
     struct sim_builder json; /* owned here, so that a Lua error cannot leak it */
     FILE *log;               /* borrowed; NULL: none */
     uint64_t seed;
-    uint64_t file_count;   /* files asked of flushes so far */
-    bool has_slow_load;    /* the run has warned that a flush fell short of its rate */
-    rp_time_ns restart_ns; /* what a process takes to end, and its successor to start */
-    rp_time_ns redial_ns;  /* sim_net_set_redial */
+    uint64_t fault_call_count; /* calls of the kind SCRIPT_CALL_FAULT so far */
+    uint64_t file_count;       /* files asked of flushes so far */
+    bool has_slow_load;        /* the run has warned that a flush fell short of its rate */
+    rp_time_ns restart_ns;     /* what a process takes to end, and its successor to start */
+    rp_time_ns redial_ns;      /* sim_net_set_redial */
     struct sim_rng math_rng, story_rng, draw_rng; /* math.random, c.rng, ranges */
     struct sim_rng setup_rng;                     /* for the scenario's `draw` function */
     lua_CFunction push_tables;  /* makes the module SCRIPT_TABLES_MODULE; NULL: there is none */
@@ -89,6 +90,8 @@ bool script_pcall(struct script *script, int argument_count, int result_count);
 /* Calls `function` in the same way, with `data` as a light userdata. */
 bool script_pcall_with(struct script *script, lua_CFunction function, const void *data,
                        int result_count);
+/* Returns true if the running function is inside a pcall or xpcall of the scenario. */
+bool script_is_protected(lua_State *lua);
 /* Makes `script->error` of the error value on top of `thread`, whose stack still shows where. */
 void script_take_error(struct script *script, lua_State *thread, int status);
 /* Copies an error message, with unprintable bytes escaped. */
