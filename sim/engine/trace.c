@@ -33,9 +33,10 @@ struct sim_trace {
     size_t listener_count;
     struct sim_trace_listener mark_listener;
     rp_time_ns zero_ns;
-    rp_time_ns heard_ns;         /* of the latest record, while anybody listens */
-    FILE *sink;                  /* borrowed; NULL if no text is written */
-    struct trace_chrome *chrome; /* owned; NULL if the sink gets lines */
+    rp_time_ns heard_ns;             /* of the latest record, while anybody listens */
+    FILE *sink;                      /* borrowed; NULL if no text is written */
+    struct trace_chrome *chrome;     /* owned; NULL if the sink gets lines */
+    struct sim_trace_filter *filter; /* borrowed; may be NULL */
     struct sim_builder line;
     /* The listeners' records are reused, since clearing one would cost more than most listeners do. */
     struct sim_trace_record event_record, observation_record, note_record;
@@ -301,23 +302,38 @@ void sim_trace_unlisten(struct sim_trace *trace, const void *context)
     trace->listener_count = kept_count;
 }
 
-static void write_record(void *context, const struct sim_trace_record *record)
+static void write_line(struct sim_trace *trace, const struct sim_trace_record *record)
 {
-    struct sim_trace *trace = context;
-    if (trace->chrome != NULL) {
-        trace_chrome_record(trace->chrome, record);
-        return;
-    }
     sim_trace_line_set(&trace->line, record);
     sim_builder_text(&trace->line, "\n");
     (void)fwrite(trace->line.bytes, 1, trace->line.length_bytes, trace->sink);
 }
 
-void sim_trace_sink(struct sim_trace *trace, FILE *file, enum sim_trace_format format)
+static void write_record(void *context, const struct sim_trace_record *record)
+{
+    struct sim_trace *trace = context;
+    if (trace->chrome != NULL) {
+        trace_chrome_record(trace->chrome, record);
+    } else if (trace->filter == NULL ||
+               (sim_trace_filter_choose(trace->filter, record) == SIM_TRACE_SELECTED &&
+                sim_trace_filter_period(trace->filter, record) == SIM_TRACE_WITHIN)) {
+        write_line(trace, record);
+    }
+}
+
+void sim_trace_sink(struct sim_trace *trace, FILE *file, enum sim_trace_format format,
+                    struct sim_trace_filter *filter)
 {
     RP_ASSERT(trace->sink == NULL);
     trace->sink = file;
-    trace->chrome = format == SIM_TRACE_CHROME ? trace_chrome_new(file) : NULL;
+    trace->filter = filter;
+    trace->chrome = format == SIM_TRACE_CHROME ? trace_chrome_new(file, filter) : NULL;
+    if (format == SIM_TRACE_LINES && filter != NULL) {
+        write_line(trace,
+                   &(struct sim_trace_record){.sort = SIM_TRACE_MARK,
+                                              .name = SIM_TRACE_LIMITED_MARK,
+                                              .data = sim_builder_view(&filter->description)});
+    }
     sim_trace_listen(trace, &(struct sim_trace_listener){trace, write_record});
 }
 

@@ -12,6 +12,7 @@
 
 struct sim_trace;
 struct sim_fault_record;
+struct sim_trace_filter;
 
 struct sim_fingerprint {
     uint64_t low, high;
@@ -86,9 +87,11 @@ void sim_trace_line_set(struct sim_builder *line, const struct sim_trace_record 
 
 /* Writes every record from now on, as text: Chrome trace JSON that Perfetto opens (trace_chrome.c
  * tells what is in it), or one JSON object a line. The file is the caller's; sim_trace_sink_end completes
- * the text, and what is open then is closed, so that an interrupted run leaves a whole one too. */
+ * the text, and what is open then is closed, so that an interrupted run leaves a whole one too. `filter` is
+ * borrowed until then; NULL selects every record. */
 enum sim_trace_format { SIM_TRACE_CHROME, SIM_TRACE_LINES };
-void sim_trace_sink(struct sim_trace *trace, FILE *file, enum sim_trace_format format);
+void sim_trace_sink(struct sim_trace *trace, FILE *file, enum sim_trace_format format,
+                    struct sim_trace_filter *filter);
 RP_MUST_USE int sim_trace_sink_end(struct sim_trace *trace); /* RP_ERR_IO: the file is short */
 
 #endif

@@ -6,12 +6,18 @@
  * the order in which they are first seen. Slices of a track nest, and each that is begun is ended: by
  * what ends it, by the end of the node's life, or by the end of the trace.
  *
+ * With a filter, the tracks still follow all records of the selected nodes, so that slices end at the true
+ * time. A slice is shown if the record that begins it is selected, and is cut to the time range.
+ *
+ * A flow event binds to the slice that encloses it, so an observation with an arrow is a slice of length zero. Do not
+ * write complete events ("X"): with one in the file, Perfetto sorts every "E" before the "B" of the same time.
+ *
  * Left out: events of the queue and notes other than those of lives and violations. The .jsonl has them. */
 #include <inttypes.h>
 #include <stdlib.h>
 
-#include "protocol/replication/fetch_client.h"
 #include "protocol/replication/puller.h"
+#include "sim/base/arena.h"
 #include "sim/base/memory.h"
 #include "sim/engine/trace_internal.h"
 
@@ -25,11 +31,12 @@ static const char *const TRACK_NAMES[TRACK_COUNT] = {NULL,   "life", "role", "jo
                                                      "walk", "gate", "seen", "faults"};
 
 /* The levels at which slices nest. Pulls and processes are outermost; most tracks have no other level. */
-enum { OUTER = 1, ATTEMPT = 2, STOPPING = 2, STEP = 3 };
+enum { OUTER = 1, ATTEMPT = 2, STOPPING = 2, STEP = 3, DEPTH_MAX = 3 };
 
 struct track {
     size_t process, number;
-    unsigned depth;          /* the number of open slices */
+    unsigned depth;            /* the number of open slices */
+    char names[DEPTH_MAX][24]; /* of the open slices; empty if the filter hides the slice */
     struct sim_builder path; /* the latest file of a worker; its bytes are NULL before the first */
 };
 
@@ -41,22 +48,50 @@ struct lane {
     uint64_t queued_count;
 };
 
+/* The arrows from a signed request to the node that accepts or refuses it, and back to the answer. */
+struct flow {
+    uint64_t id;     /* 0 once the flow has ended */
+    bool has_answer; /* Observations identify the answers to fetches and joins only. */
+};
+
 struct trace_chrome {
     FILE *file;                   /* borrowed */
     SIM_ARRAY(struct lane) lanes; /* the first is the world's */
     rp_time_ns now_ns, zero_ns;
-    rp_time_ns next_second_ns; /* when the open slice of the track "scenario time" ends */
-    struct sim_builder line;   /* the latest event */
-    struct sim_builder args;   /* the arguments of the next event, each after a comma */
+    rp_time_ns next_second_ns;       /* when the open slice of the track "scenario time" ends */
+    struct sim_builder line;         /* the latest event */
+    struct sim_builder args;         /* the arguments of the next event, each after a comma */
+    struct sim_trace_filter *filter; /* borrowed; may be NULL */
+    enum sim_trace_period period;
+    bool is_selected;      /* The filter selects the current record, apart from its time. */
+    struct rp_arena arena; /* of the flows and their keys */
+    struct rp_table by_nonce, by_answer; /* of struct flow; see answer_key */
+    struct sim_builder key;
+    uint64_t flow_count, flow_id; /* `flow_id` is that of the next flow event */
 };
 
 /* ---- Events of the format ---------------------------------------------------------------------- */
+
+/* The caller of an "E" knows whether its slice is hidden. Counters would be wrong without some of their changes. */
+static bool is_written(const struct trace_chrome *chrome, char phase)
+{
+    const struct sim_trace_filter *filter = chrome->filter;
+    if (filter == NULL || phase == 'M') {
+        return true;
+    }
+    return chrome->period == SIM_TRACE_WITHIN && (chrome->is_selected || phase == 'E') &&
+           (phase != 'C' || (filter->path == NULL && !filter->has_kinds));
+}
 
 /* Writes an event. Its arguments are the time, those collected in `args`, and the members of `seen`, if any. */
 static void write_event(struct trace_chrome *chrome, const struct track *track, char phase,
                         const char *name, const struct rp_observation *seen)
 {
     struct sim_builder *line = &chrome->line;
+    if (!is_written(chrome, phase)) {
+        chrome->args.length_bytes = 0;
+        return;
+    }
     const char *separator = line->length_bytes == 0 ? "" : ",";
     line->length_bytes = 0;
     sim_builder_format(line, "%s\n{\"ph\":\"%c\"", separator, phase);
@@ -67,6 +102,10 @@ static void write_event(struct trace_chrome *chrome, const struct track *track, 
     trace_put_count(line, "tid", track->number);
     if (phase == 'i') {
         sim_builder_text(line, track->process == 1 ? ",\"s\":\"g\"" : ",\"s\":\"t\"");
+    } else if (phase == 's' || phase == 't' || phase == 'f') {
+        trace_put_count(line, "id", chrome->flow_id);
+        sim_builder_text(line,
+                         phase == 'f' ? ",\"cat\":\"peer\",\"bp\":\"e\"" : ",\"cat\":\"peer\"");
     }
     sim_builder_text(line, ",\"args\":{");
     const size_t args_at = line->length_bytes;
@@ -76,7 +115,7 @@ static void write_event(struct trace_chrome *chrome, const struct track *track, 
     sim_builder_append(line, rp_view_make(chrome->args.bytes, chrome->args.length_bytes));
     chrome->args.length_bytes = 0;
     if (seen != NULL) {
-        trace_put_observation(line, seen);
+        trace_put_fields(line, seen, false);
     }
     sim_builder_text(line, "}}");
     if (line->bytes[args_at] == ',') {
@@ -92,15 +131,21 @@ static void name_track(struct trace_chrome *chrome, const struct track *track, s
                 NULL);
 }
 
-/* Ends the slices at `level` and within it. The one at `level` gets the outcome and `seen`. */
-static void end_with(struct trace_chrome *chrome, struct track *track, unsigned level,
+/* Ends the slices at `level` and within it. The one at `level` gets the outcome and `seen`. Returns false if that one
+ * is hidden or not open. */
+static bool end_with(struct trace_chrome *chrome, struct track *track, unsigned level,
                      const char *outcome, const struct rp_observation *seen)
 {
+    bool is_shown = false;
     for (; track->depth >= level; track->depth -= 1) {
         const bool is_last = track->depth == level;
-        trace_put_member(&chrome->args, "outcome", rp_view_text(is_last ? outcome : ""));
-        write_event(chrome, track, 'E', "", is_last ? seen : NULL);
+        is_shown = track->names[track->depth - 1][0] != '\0';
+        if (is_shown) {
+            trace_put_member(&chrome->args, "outcome", rp_view_text(is_last ? outcome : ""));
+            write_event(chrome, track, 'E', "", is_last ? seen : NULL);
+        }
     }
+    return is_shown;
 }
 
 static void end_all(struct trace_chrome *chrome, struct track *track)
@@ -114,6 +159,9 @@ static void begin(struct trace_chrome *chrome, struct track *track, unsigned lev
 {
     end_with(chrome, track, level, "", NULL);
     write_event(chrome, track, 'B', name, seen);
+    RP_ASSERT(track->depth < DEPTH_MAX);
+    (void)snprintf(track->names[track->depth], sizeof track->names[0], "%s",
+                   chrome->is_selected ? name : "");
     track->depth += 1;
 }
 
@@ -208,8 +256,7 @@ static void pull_ends(struct trace_chrome *chrome, struct lane *lane,
     if (seen->kind == RP_SEE_PULL_PAUSED) {
         lane->queued_count += 1;
     } else {
-        outcome =
-            seen->value < RP_PULL_OUTCOME_COUNT ? rp_pull_outcome_name((unsigned)seen->value) : "";
+        outcome = ""; /* The observation has its own. */
         lane->queued_count -= worker == NULL && lane->queued_count > 0;
     }
     if (worker != NULL) {
@@ -230,14 +277,57 @@ static bool pull_goes_on(struct trace_chrome *chrome, struct lane *lane,
     case RP_SEE_ATTEMPT_BEGIN: begin(chrome, worker, ATTEMPT, "attempt", seen); return true;
     case RP_SEE_DIAL: begin(chrome, worker, STEP, "fetch", seen); return true;
     case RP_SEE_PUBLISH_BEGIN: begin(chrome, worker, STEP, "publish", seen); return true;
-    case RP_SEE_FETCH_END:
-        end_with(chrome, worker, STEP, rp_fetch_outcome_name((unsigned)seen->value), seen);
-        return true;
+    case RP_SEE_FETCH_END: return end_with(chrome, worker, STEP, "", seen);
     case RP_SEE_PUBLISHED:
-        end_with(chrome, worker, STEP, seen->error == 0 ? "ok" : "error", seen);
-        return true;
+        return end_with(chrome, worker, STEP, seen->error == 0 ? "ok" : "error", seen);
     default: return false;
     }
+}
+
+/* ---- Arrows ------------------------------------------------------------------------------------ */
+
+/* A node awaits at most one answer for each path, and one to a join, which has no path. */
+static struct rp_view answer_key(struct trace_chrome *chrome, const struct track *track,
+                                 struct rp_view path)
+{
+    sim_builder_truncate(&chrome->key, 0);
+    sim_builder_format(&chrome->key, "%zu ", track->process);
+    sim_builder_append(&chrome->key, path);
+    return sim_builder_view(&chrome->key);
+}
+
+/* Returns the phase of the observation's flow event and sets `flow_id`, or returns 0. A leave notice has no flow,
+ * because one signature goes to all peers. */
+static char advance_flow(struct trace_chrome *chrome, const struct track *track,
+                         const struct rp_observation *seen)
+{
+    struct flow *flow = NULL;
+    char phase = 'f';
+    if (seen->kind == RP_SEE_SIGNED && is_written(chrome, 's') &&
+        !rp_view_is(seen->code, "leave")) {
+        flow = sim_arena_allocate(&chrome->arena, sizeof *flow);
+        *flow = (struct flow){++chrome->flow_count,
+                              rp_view_is(seen->code, "fetch") || rp_view_is(seen->code, "join")};
+        sim_table_put(&chrome->by_nonce, sim_arena_copy(&chrome->arena, seen->sha256), flow);
+        if (flow->has_answer) {
+            sim_table_put(&chrome->by_answer,
+                          sim_arena_copy(&chrome->arena, answer_key(chrome, track, seen->path)),
+                          flow);
+        }
+        phase = 's';
+    } else if (seen->kind == RP_SEE_REQUEST_ACCEPTED || seen->kind == RP_SEE_REQUEST_REFUSED) {
+        flow = rp_table_get(&chrome->by_nonce,
+                            seen->kind == RP_SEE_REQUEST_ACCEPTED ? seen->sha256 : seen->nonce);
+        phase = flow != NULL && flow->has_answer ? 't' : 'f';
+    } else if (seen->kind == RP_SEE_ACK || (seen->kind == RP_SEE_JOIN_END && seen->error == 0)) {
+        flow = rp_table_get(&chrome->by_answer, answer_key(chrome, track, seen->path));
+    }
+    if (flow == NULL || flow->id == 0) {
+        return 0;
+    }
+    chrome->flow_id = flow->id;
+    flow->id = phase == 'f' ? 0 : flow->id;
+    return phase;
 }
 
 /* ---- Records ----------------------------------------------------------------------------------- */
@@ -273,7 +363,7 @@ static bool node_slice(struct trace_chrome *chrome, struct lane *lane,
     case RP_SEE_READY:
         end_all(chrome, &tracks[GATE]);
         if (seen->value != 0) {
-            begin(chrome, &tracks[GATE], OUTER, "ready", NULL);
+            begin(chrome, &tracks[GATE], OUTER, "ready", seen);
         }
         return seen->value != 0;
     case RP_SEE_STOP_BEGIN:
@@ -303,9 +393,17 @@ static void observation(struct trace_chrome *chrome, const struct sim_trace_reco
     struct lane *lane = lane_of(chrome, record->node_id);
     const struct rp_observation *seen = &record->observation;
     const bool is_world = lane == chrome->lanes.items;
-    if (is_world || !node_slice(chrome, lane, seen)) {
-        write_event(chrome, &lane->tracks[is_world ? FAULTS : SEEN], 'i',
-                    rp_observation_name(seen->kind), seen);
+    if (!is_world && node_slice(chrome, lane, seen)) {
+        return;
+    }
+    struct track *track = &lane->tracks[is_world ? FAULTS : SEEN];
+    const char phase = advance_flow(chrome, track, seen);
+    if (phase == 0) {
+        write_event(chrome, track, 'i', rp_observation_name(seen->kind), seen);
+    } else {
+        begin(chrome, track, OUTER, rp_observation_name(seen->kind), seen);
+        write_event(chrome, track, phase, "request", NULL);
+        end_all(chrome, track);
     }
 }
 
@@ -357,11 +455,58 @@ static void advance_story_time(struct trace_chrome *chrome, rp_time_ns time_ns)
     begin(chrome, track, OUTER, name, NULL);
 }
 
+/* Writes the beginning or the end of each open slice that is not hidden. */
+static void cut_slices(struct trace_chrome *chrome, char phase)
+{
+    for (size_t index = 0; index < chrome->lanes.count; index += 1) {
+        const struct lane *lane = &chrome->lanes.items[index];
+        for (size_t number = 0; number < TRACK_COUNT + lane->workers.count; number += 1) {
+            const struct track *track = number < TRACK_COUNT
+                                            ? &lane->tracks[number]
+                                            : &lane->workers.items[number - TRACK_COUNT];
+            for (unsigned depth = 0; depth < track->depth; depth += 1) {
+                if (track->names[depth][0] != '\0') {
+                    write_event(chrome, track, phase, phase == 'B' ? track->names[depth] : "",
+                                NULL);
+                }
+            }
+        }
+    }
+}
+
+/* Enters and leaves the filter's time range, as far as the record has passed its bounds. */
+static void advance_period(struct trace_chrome *chrome, const struct sim_trace_record *record)
+{
+    const enum sim_trace_period period = sim_trace_filter_period(chrome->filter, record);
+    if (chrome->period == SIM_TRACE_BEFORE && period != SIM_TRACE_BEFORE) {
+        advance_story_time(chrome, record->zero_ns + chrome->filter->from_ns);
+        chrome->now_ns = record->zero_ns + chrome->filter->from_ns;
+        chrome->period = SIM_TRACE_WITHIN;
+        cut_slices(chrome, 'B');
+    }
+    if (chrome->period == SIM_TRACE_WITHIN && period == SIM_TRACE_AFTER) {
+        advance_story_time(chrome, record->zero_ns + chrome->filter->to_ns);
+        chrome->now_ns = record->zero_ns + chrome->filter->to_ns;
+        cut_slices(chrome, 'E');
+        chrome->period = SIM_TRACE_AFTER;
+    }
+}
+
 void trace_chrome_record(struct trace_chrome *chrome, const struct sim_trace_record *record)
 {
+    enum sim_trace_choice choice = SIM_TRACE_SELECTED;
     chrome->zero_ns = record->zero_ns;
+    chrome->is_selected = true;
+    if (chrome->filter != NULL) {
+        choice = sim_trace_filter_choose(chrome->filter, record);
+        advance_period(chrome, record);
+    }
     advance_story_time(chrome, record->time_ns);
     chrome->now_ns = record->time_ns;
+    chrome->is_selected = choice == SIM_TRACE_SELECTED;
+    if (choice == SIM_TRACE_OTHER_NODE || chrome->period == SIM_TRACE_AFTER) {
+        return;
+    }
     switch (record->sort) {
     case SIM_TRACE_EVENT: break;
     case SIM_TRACE_OBSERVATION: observation(chrome, record); break;
@@ -370,11 +515,23 @@ void trace_chrome_record(struct trace_chrome *chrome, const struct sim_trace_rec
     }
 }
 
-struct trace_chrome *trace_chrome_new(FILE *file)
+struct trace_chrome *trace_chrome_new(FILE *file, struct sim_trace_filter *filter)
 {
     struct trace_chrome *chrome = sim_calloc(1, sizeof *chrome);
     chrome->file = file;
-    (void)fputs("{\"displayTimeUnit\":\"ms\",\"traceEvents\":[", file);
+    chrome->filter = filter;
+    chrome->period = filter != NULL && filter->has_from ? SIM_TRACE_BEFORE : SIM_TRACE_WITHIN;
+    chrome->is_selected = true;
+    rp_arena_init(&chrome->arena, sim_libc_alloc());
+    rp_table_init(&chrome->by_nonce, sim_libc_alloc());
+    rp_table_init(&chrome->by_answer, sim_libc_alloc());
+    (void)fputs("{\"displayTimeUnit\":\"ms\",", file);
+    if (filter != NULL) {
+        trace_put_member(&chrome->key, SIM_TRACE_LIMITED_MARK,
+                         sim_builder_view(&filter->description));
+        (void)fprintf(file, "\"otherData\":{%s},", chrome->key.bytes + 1);
+    }
+    (void)fputs("\"traceEvents\":[", file);
     struct lane *world = add_lane(chrome, rp_view_text("world"));
     name_track(chrome, &world->tracks[LIFE], rp_view_text("phase"));
     name_track(chrome, &world->tracks[FAULTS], rp_view_text("faults"));
@@ -406,5 +563,9 @@ void trace_chrome_free(struct trace_chrome *chrome)
     free(chrome->lanes.items);
     sim_builder_clear(&chrome->line);
     sim_builder_clear(&chrome->args);
+    sim_builder_clear(&chrome->key);
+    rp_table_clear(&chrome->by_nonce);
+    rp_table_clear(&chrome->by_answer);
+    rp_arena_clear(&chrome->arena);
     free(chrome);
 }

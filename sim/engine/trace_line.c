@@ -97,7 +97,31 @@ void trace_put_count(struct sim_builder *line, const char *name, uint64_t number
     put_number(line, number);
 }
 
-void trace_put_observation(struct sim_builder *line, const struct rp_observation *observation)
+void trace_put_fields(struct sim_builder *line, const struct rp_observation *observation,
+                      bool is_line)
+{
+    struct rp_field_value values[RP_OBSERVATION_FIELD_MAX];
+    const size_t count = rp_observation_values(observation, values);
+    for (const struct rp_field_value *value = values; value < values + count; value += 1) {
+        const enum rp_field_type type = value->field->type;
+        const char *name = is_line && type == RP_FIELD_ERROR ? "error_name" : value->field->name;
+        if (is_line && value->field->is_common) {
+            continue;
+        }
+        if (value->text.length_bytes > 0) {
+            trace_put_member(line, name, value->text);
+        } else if (type == RP_FIELD_FLAG) {
+            put_key(line, name);
+            sim_builder_text(line, value->number != 0 ? "true" : "false");
+        } else if (type == RP_FIELD_SIGNED || type == RP_FIELD_ERROR) {
+            put_signed(line, name, (int64_t)value->number);
+        } else {
+            trace_put_count(line, name, value->number);
+        }
+    }
+}
+
+static void put_observation(struct sim_builder *line, const struct rp_observation *observation)
 {
     trace_put_member(line, "path", observation->path);
     trace_put_member(line, "sha256", observation->sha256);
@@ -149,7 +173,6 @@ static void put_note(struct sim_builder *line, const struct sim_trace_record *re
     }
 }
 
-/* These keys follow `time_s`, where `diff` stops comparing, because older traces lack them. */
 static void put_fault(struct sim_builder *line, const struct sim_fault_record *fault)
 {
     if (fault->id != 0) {
@@ -184,12 +207,15 @@ void sim_trace_line_set(struct sim_builder *line, const struct sim_trace_record 
     trace_put_member(line, "node", record->node_id);
     switch (record->sort) {
     case SIM_TRACE_EVENT: trace_put_count(line, "argument", record->argument); break;
-    case SIM_TRACE_OBSERVATION: trace_put_observation(line, &record->observation); break;
+    case SIM_TRACE_OBSERVATION: put_observation(line, &record->observation); break;
     case SIM_TRACE_NOTE: put_note(line, record); break;
     case SIM_TRACE_MARK: trace_put_member(line, "text", record->data); break;
     }
     trace_put_story_time(line, record->time_ns, record->zero_ns);
-    if (record->fault != NULL) {
+    /* These keys follow `time_s`, where `diff` stops comparing, because older traces lack them. */
+    if (record->sort == SIM_TRACE_OBSERVATION) {
+        trace_put_fields(line, &record->observation, true);
+    } else if (record->fault != NULL) {
         put_fault(line, record->fault);
     }
     sim_builder_text(line, "}");

@@ -13,7 +13,7 @@
 #include "sim/base/memory.h"
 #include "sim/base/process/spawn.h"
 #include "sim/base/process/temporary.h"
-#include "sim/engine/trace.h"
+#include "sim/engine/trace_filter.h"
 #include "sim/run/run.h"
 #include "sim/script/script.h"
 
@@ -70,12 +70,14 @@ void search_parting_free(struct search_parting *parting)
 FILE *search_trace_open(const char *path, struct sim_builder *error_out)
 {
     FILE *file = fopen(path, "r");
-    int first = file == NULL ? EOF : fgetc(file);
-    if (file == NULL || ferror(file)) {
+    char first[64] = "";
+    if (file == NULL || (fgets(first, sizeof first, file) == NULL && ferror(file))) {
         sim_fail(error_out, "%s: cannot be read: %s", path, strerror(errno));
-    } else if (first != '{') {
+    } else if (first[0] != '{') {
         sim_fail(error_out, "%s: not a trace; replisim run FILE.lua --trace %s writes one", path,
                  path);
+    } else if (strstr(first, ",\"mark\":\"" SIM_TRACE_LIMITED_MARK "\",") != NULL) {
+        sim_fail(error_out, "%s: " SIM_TRACE_LIMITED_ERROR, path);
     } else {
         rewind(file);
         return file;
@@ -174,9 +176,24 @@ static bool is_event(const char *line)
 /* Older traces have neither the mark `release`, nor `time_s` and the keys that follow it. These are ignored. */
 #define STORY_TIME_KEY ",\"time_s\":"
 
+/* Observations that are not in fingerprints are ignored too, since each version may add some. */
+static bool is_informative(const char *line)
+{
+    const char *comma = strchr(line, ',');
+    const char *name = comma != NULL && strncmp(comma, ",\"name\":\"", 9) == 0 ? comma + 9 : "";
+    const struct rp_view view = rp_view_make(name, strcspn(name, "\""));
+    bool is_found = false;
+    for (unsigned kind = RP_OBSERVATION_INFORMATIVE_FIRST; kind < RP_OBSERVATION_KIND_COUNT;
+         kind++) {
+        is_found = is_found || rp_view_is(view, rp_observation_name(kind));
+    }
+    return is_found;
+}
+
 static bool is_compared(const char *line, bool is_events_only)
 {
-    return is_event(line) || (!is_events_only && strstr(line, ",\"mark\":\"release\",") == NULL);
+    return is_event(line) ? !is_informative(line)
+                          : !is_events_only && strstr(line, ",\"mark\":\"release\",") == NULL;
 }
 
 static size_t compared_length(const char *line)

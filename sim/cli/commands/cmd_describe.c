@@ -286,7 +286,7 @@ const struct cli_command cli_describe_command = {
     .usage = "NAME\n"
              "converges FILE.lua [--set KEY=VALUE]...",
     .prose = "Explains a property, fault, configuration key, release or version of Arc, ack code, "
-             "protocol event, "
+             "protocol event, observation in a trace, "
              "scenario,\n"
              "command, call (c:settle), option (grace), metric (lag.p99) or result field (lost). "
              "Other names:\n\n"

@@ -114,6 +114,7 @@ static const struct {
     {"releases", NULL},
     {"codes", NULL},
     {"events", NULL},
+    {"observations", NULL},
     {"fields", "reference.fields"},
 };
 
@@ -194,6 +195,7 @@ static const struct cli_option option_rows[] = {
     {"releases", .help = "the releases that a node can run as"},
     {"codes", .help = "the error codes of a refused fetch"},
     {"events", .help = "the protocol events that a scenario can wait for"},
+    {"observations", .help = "the kinds of events that nodes report in traces"},
     {"fields", .help = "the fields of results, traces and databases"},
     {"calls", .help = "the calls that a scenario can make"},
     {.prose = "\n"

@@ -7,6 +7,7 @@
 #include "protocol/base/quantity.h"
 #include "reports/run/report.h"
 #include "sim/cli/commands/commands.h"
+#include "sim/cli/commands/trace_limits.h"
 #include "sim/cli/views/summary.h"
 #include "sim/engine/trace.h"
 #include "sim/live/run/run.h"
@@ -97,7 +98,7 @@ static void world_begins(void *context, struct sim_world *world)
     sim_world_hash_check(world)->is_on = given.are_hashes_checked;
     sim_world_describe_at(world, given.times_ns.items, given.times_ns.count);
     if (run->sink != NULL) {
-        sim_trace_sink(sim_world_trace(world), run->sink, given.trace_format);
+        sim_trace_sink(sim_world_trace(world), run->sink, given.trace_format, cli_trace_filter());
     }
     if (given.script.decisions_path != NULL) {
         sim_nemesis_replay(world, given.decisions.rows, given.decisions.count);
@@ -354,7 +355,7 @@ static bool write_trace(const struct run *run, struct atomic_file *trace)
         cli_error("%s: cannot be written: %s", given.trace, strerror(run->sink_errno));
         return false;
     }
-    return trace->file == NULL || cli_file_commit(trace);
+    return trace->file == NULL || (cli_file_commit(trace) && cli_trace_limits_check());
 }
 
 /* What it did until then is what one wants to see. */
@@ -465,6 +466,9 @@ static int run_command(void)
         return cli_error("--at cannot be combined with --live: real processes do not report their "
                          "internal state");
     }
+    if (given.trace == NULL && cli_trace_filter() != NULL) {
+        return cli_error("%s: needs --trace FILE", cli_trace_filter()->description.bytes);
+    }
     struct atomic_file trace = {.file = NULL};
     struct run run = {.sink = NULL};
     struct sim_builder error = {0};
@@ -539,6 +543,19 @@ static const struct cli_option option_rows[] = {
     {"--trace", "FILE", .file = &given.trace, .take = take_trace,
      .help = "records all events. FILE.json opens in ui.perfetto.dev, and FILE.jsonl has one event "
              "per line"},
+    {"--trace-nodes", "NAME,...", .take = cli_take_trace_nodes,
+     .suggestions = "writer-1 writer-2 writer-3 reader-1 reader-2 compactor-1",
+     .help = "limits the trace to these nodes; repeatable. An event must meet all limits, but "
+             "faults, violations and the starts and ends of processes stay in for any path and "
+             "kind. `report` and `diff` refuse a limited trace"},
+    {"--trace-path", "TEXT", .take = cli_take_trace_path,
+     .help = "limits the trace to the files whose path contains TEXT"},
+    {"--trace-kinds", "KIND,...", .take = cli_take_trace_kinds,
+     .complete = cli_complete_observations,
+     .help = "limits the trace to these kinds of `replisim list observations`; repeatable"},
+    {"--trace-time", "FROM..TO", .take = cli_take_trace_time,
+     .help = "limits the trace to this range of virtual time, such as 5s..1m30s; either end may be "
+             "omitted"},
     {"-q", .alias = "--quiet", .flag = &given.is_quiet,
      .help = "prints only warnings, violations and lost files"},
     {0},
@@ -556,17 +573,19 @@ const struct cli_command cli_run_command = {
              "among the bundled ones (`replisim list scenarios`). A path such as x.lua, ./x or /x "
              "always means your own file, never a bundled one.\n",
     .options = option_rows,
-    .epilogue = "exit codes:\n"
-                "  0  all properties held\n"
-                "  1  a property was violated, or a limit exceeded\n"
-                "  2  invalid option or scenario\n"
-                "  3  replisim itself failed (crash, timeout, nondeterminism, wrong hash), or a "
-                "live run was inconclusive\n"
-                "  130  interrupted\n\n"
-                "examples:\n"
-                "  replisim run scenarios/rotation/pod_rotation.lua --seed 42 --set files=100\n"
-                "  replisim run scenarios/rotation/pod_rotation.lua --out out/rotation\n"
-                "  replisim run pod-rotation --live replisim --compare\n",
+    .epilogue =
+        "exit codes:\n"
+        "  0  all properties held\n"
+        "  1  a property was violated, or a limit exceeded\n"
+        "  2  invalid option or scenario\n"
+        "  3  replisim itself failed (crash, timeout, nondeterminism, wrong hash), or a "
+        "live run was inconclusive\n"
+        "  130  interrupted\n\n"
+        "examples:\n"
+        "  replisim run scenarios/rotation/pod_rotation.lua --seed 42 --set files=100\n"
+        "  replisim run scenarios/rotation/pod_rotation.lua --out out/rotation\n"
+        "  replisim run pod-rotation --trace t.json --trace-nodes reader-1 --trace-time 5s..8s\n"
+        "  replisim run pod-rotation --live replisim --compare\n",
     .take_word = take_scenario,
     .complete = cli_complete_scenarios,
     .is_simulation = true,

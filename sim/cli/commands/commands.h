@@ -17,7 +17,7 @@ int cli_run_without_page(int argc, char **argv);
 json_t *cli_tables_json(void);
 /* The tables whose names `describe` suggests and the shell completes. */
 #define CLI_DESCRIBED_TABLES                                                                       \
-    "properties", "releases", "config", "measures", "faults", "codes", "groups"
+    "properties", "releases", "config", "measures", "faults", "codes", "groups", "observations"
 
 void cli_print_overview(FILE *file);
 void cli_print_help(const struct cli_command *command);
@@ -32,6 +32,7 @@ void cli_complete_folders(void);
 void cli_complete_lua_files(void);
 void cli_complete_scenarios(void);
 void cli_complete_releases(void);
+void cli_complete_observations(void);
 void cli_complete_properties(void);
 void cli_complete_limits(void);
 void cli_complete_described(void);

@@ -61,6 +61,11 @@ void cli_complete_releases(void)
     print_topic_candidates("", "releases", "");
 }
 
+void cli_complete_observations(void)
+{
+    print_topic_candidates("", "observations", "");
+}
+
 void cli_complete_properties(void)
 {
     for (enum sim_property property = 0; property < SIM_PROPERTY_COUNT; property++) {

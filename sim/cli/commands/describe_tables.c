@@ -160,6 +160,19 @@ static void add_faults(json_t *tables)
     }
 }
 
+static void add_observations(json_t *tables)
+{
+    for (enum rp_observation_kind kind = 0; kind < RP_OBSERVATION_KIND_COUNT; kind++) {
+        const struct rp_observation_description *row = rp_observation_describe(kind);
+        json_t *fields = json_array();
+        for (const struct rp_observation_field *field = row->fields; field->name != NULL; field++) {
+            json_array_append_new(fields, json_pack("{ss ss* ss*}", "name", field->name, "values",
+                                                    field->values, "request", field->request));
+        }
+        add_row(tables, "observations", row->name, row->about, json_pack("{so}", "fields", fields));
+    }
+}
+
 json_t *cli_tables_json(void)
 {
     static const char *const limits[] = {
@@ -167,6 +180,7 @@ json_t *cli_tables_json(void)
     json_t *tables = json_object();
     add_properties(tables);
     add_faults(tables);
+    add_observations(tables);
     for (size_t index = 0; index < rp_config_key_count(); index++) {
         add_config_key(tables, index);
     }

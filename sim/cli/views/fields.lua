@@ -180,15 +180,18 @@ faults.csv: `fault`, `node`, `detail`, `from_s`, `to_s`. Slow and lossy links ar
 ]] },
   { "Trace lines", [[
 time_s, time_ns, number: virtual time since `run` began; since the set-up began; line number
-name: a simulator event, or an observation of a node (protocol/observe.h)
+name: a simulator event, or an observation of a node (`replisim list observations`), whose named
+  fields end the line. Empty texts are omitted
 note: instead of `name`: other input of the fingerprint
 mark: instead of `name`, and not in the fingerprint: a fault (`kill`, `partition-over`), `decision`,
-  `release`, `phase`, `window`, `kubernetes`, `serving`, `replaced`, `rest` or `gone-CAUSE`
+  `release`, `phase`, `window`, `kubernetes`, `serving`, `replaced`, `rest` or `gone-CAUSE`;
+  `limited` begins a trace that lacks events, and its `text` has the options
 fault_id, settings: the number that a fault's beginning and end share; its `key` and `value` pairs
 node, peer, address, path, sha256, size_bytes, lsn: the nodes and the file version concerned
 stamp_unix_ns: when the origin made the registration, by its own clock
 code, error, argument, value, value2, words, text: details; a `text` above 512 bytes is cut, and has
   `length` and `digest`
+error_name: the name of `error`, such as `TIMEOUT`; the trace for Perfetto has it in `error`
 ]] },
   { "Database tables", [[
 run: one run, by `path` and `seed`. With --vary, `path` ends with the run's `--set` and `--config`.

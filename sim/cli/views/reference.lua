@@ -104,6 +104,16 @@ local function group_members(group, tables)
   end)
 end
 
+--- Returns the fields of a kind of observation, with their enumerated values.
+---@param row { fields: { name: string, values: string?, request: string? }[] }
+---@return string
+local function observation_fields(row)
+  return #row.fields == 0 and "none" or table.concat(map(row.fields, function(field)
+    return code(field.name) .. (field.request and " of a " .. field.request or "") ..
+      (field.values and " (" .. field.values:gsub(" ", ", ") .. ")" or "")
+  end), ", ")
+end
+
 -- Each function returns the entry of a row of the table with its name.
 local ENTRIES = {
   config = config_entry, releases = release_entry, measures = measure_entry,
@@ -131,6 +141,12 @@ local ENTRIES = {
   nemesis = function(row)
     return { name = row.name, kind = "random fault", text = sentence(row.about),
       facts = { { "example", ('c:nemesis{ faults = { "%s" } }'):format(row.name) } } }
+  end,
+  observations = function(row)
+    return { name = row.name, kind = "observation in a trace",
+      text = ("%s.\nFields: %s."):format(row.about, observation_fields(row)),
+      facts = { { "record it",
+        "replisim run FILE.lua --trace t.jsonl --trace-kinds " .. row.name } } }
   end,
   events = function(row)
     return { name = row.name, kind = "protocol event", text = "Occurs when " .. row.about .. ".",
@@ -196,7 +212,7 @@ function reference.describe(out, tables)
   local name = tables.name:lower()
   local function add(more) table.move(more, 1, #more, #entries + 1, entries) end
   if #entries == 0 and tables.calls then
-    add(find_entries(tables, { "measures", "events", "nemesis" }))
+    add(find_entries(tables, { "measures", "events", "observations", "nemesis" }))
     add(calls.find(tables, name))
     add(find_fields(name, false))
   end
@@ -307,11 +323,16 @@ end
 
 --- Prints docs/fields.md.
 ---@param out terminal.Output
-function reference.fields(out)
+---@param tables table
+function reference.fields(out, tables)
   calls.begin_page(out, "fields", "Result fields", "[results.md](results.md) explains the files.\n")
   for _, section in ipairs(FIELDS) do
     out.raw("\n## %s\n\n| name | meaning |\n| --- | --- |", section[1])
     for _, row in ipairs(field_rows(section)) do out.raw("| %s | %s |", row.names, row.text) end
+  end
+  out.raw("\n## Observations\n\n| kind | meaning | fields |\n| --- | --- | --- |")
+  for _, row in ipairs(tables.observations) do
+    out.raw("| `%s` | %s | %s |", row.name, row.about, observation_fields(row))
   end
 end
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "sim/base/json_value.h"
+#include "sim/engine/trace_filter.h"
 #include "sim/node/traces/clocks.h"
 
 /* Real nodes write a trace line at least every 10 s. A node that writes none for this long is not running. */
@@ -87,7 +88,9 @@ static void identify_by_first_line(struct trace_reader *reader, struct trace_sou
     }
     source->first_ns = source->last_ns = entry.time_ns;
     reader->traces->is_simulated = entry.time_ns < WALL_NS_MIN && !is_process_start(&entry);
-    if (reader->traces->is_simulated && reader->source_count > 1) {
+    if (rp_view_is(entry.mark, SIM_TRACE_LIMITED_MARK)) {
+        trace_file_fail(&source->file, SIM_TRACE_LIMITED_ERROR);
+    } else if (reader->traces->is_simulated && reader->source_count > 1) {
         trace_file_fail(&source->file, "is the trace of a simulated run, which has all nodes in "
                                        "one file; give it as a separate argument");
     } else if (!reader->traces->is_simulated && entry.node.length_bytes == 0) {

@@ -111,7 +111,7 @@ TEST(lines_are_valid_json)
     char text[4000];
     test_alloc_init(&test);
     trace = sim_trace_new(&test.alloc);
-    sim_trace_sink(trace, file, SIM_TRACE_LINES);
+    sim_trace_sink(trace, file, SIM_TRACE_LINES, NULL);
     write_records(trace, 10);
     memset(text, '\x80', sizeof text);
     sim_trace_note(trace, "log", text, sizeof text);

@@ -1,6 +1,6 @@
 #include <jansson.h>
 
-#include "sim/engine/trace.h"
+#include "sim/engine/trace_filter.h"
 #include "sim/run/run.h"
 #include "sim/script/script.h"
 #include "tests/lib/test.h"
@@ -10,6 +10,7 @@
 
 #define TRACK_MAX 4096
 #define DEPTH_MAX 8
+#define FLOW_MAX  4096
 
 struct track {
     json_int_t process, thread;
@@ -19,7 +20,17 @@ struct track {
     const char *names[DEPTH_MAX];
 };
 
+struct flow {
+    bool has_begun, has_ended;
+    json_int_t first_process, last_process;
+    double time_us;
+};
+
 struct tracks {
+    struct flow flows[FLOW_MAX];
+    size_t arrows; /* between different nodes */
+    size_t acks, acks_from_peers, refusals_with_arrows, lives, fetch_ends;
+    double first_us, last_us;
     struct track all[TRACK_MAX];
     size_t count;
     size_t slices, instants, counters;
@@ -51,6 +62,11 @@ static bool is_slice_known(const char *name)
             return true;
         }
     }
+    for (unsigned kind = 0; kind < RP_OBSERVATION_KIND_COUNT; kind += 1) {
+        if (strcmp(rp_observation_name(kind), name) == 0) {
+            return true;
+        }
+    }
     return strcmp(name + strspn(name, "0123456789"), " s") == 0; /* the track "scenario time" */
 }
 
@@ -59,11 +75,39 @@ static void begin_slice(struct tracks *tracks, struct track *track, const char *
     ck_assert_msg(is_slice_known(name), "slice %s", name);
     ck_assert_uint_lt(track->depth, DEPTH_MAX);
     tracks->slices += 1;
+    tracks->lives += strcmp(name, "life") == 0;
     tracks->pulls += strcmp(name, "pull") == 0;
     tracks->fetches_in_attempts += strcmp(name, "fetch") == 0 && track->depth == 2 &&
                                    strcmp(track->names[1], "attempt") == 0 &&
                                    strcmp(track->names[0], "pull") == 0;
     track->names[track->depth++] = name;
+}
+
+/* The events of a flow share category, name and id. Each lies in a slice, to which an end binds only with "bp". A flow
+ * starts once, runs forward in time, and has nothing after its end. */
+static void check_flow(struct tracks *tracks, const struct track *track, const json_t *event,
+                       char phase)
+{
+    const size_t id = (size_t)json_number_value(json_object_get(event, "id"));
+    ck_assert(id > 0 && id < FLOW_MAX);
+    struct flow *flow = &tracks->flows[id];
+    ck_assert_pstr_eq(json_string_value(json_object_get(event, "cat")), "peer");
+    ck_assert_pstr_eq(json_string_value(json_object_get(event, "name")), "request");
+    ck_assert_pstr_eq(json_string_value(json_object_get(event, "bp")), phase == 'f' ? "e" : NULL);
+    ck_assert_uint_gt(track->depth, 0);
+    ck_assert(flow->has_begun == (phase != 's') && !flow->has_ended &&
+              track->time_us >= flow->time_us);
+    const char *slice = track->names[track->depth - 1];
+    ck_assert((strcmp(slice, "signed") == 0) == (phase == 's'));
+    flow->first_process = phase == 's' ? track->process : flow->first_process;
+    const bool is_arrow = phase != 's' && flow->last_process != track->process;
+    tracks->arrows += is_arrow;
+    tracks->refusals_with_arrows += is_arrow && strcmp(slice, "refused") == 0;
+    if (strcmp(slice, "ack") == 0) {
+        ck_assert(phase == 'f' && flow->first_process == track->process);
+        tracks->acks_from_peers += is_arrow;
+    }
+    *flow = (struct flow){true, phase == 'f', flow->first_process, track->process, track->time_us};
 }
 
 static void check_event(struct tracks *tracks, const json_t *event)
@@ -80,6 +124,10 @@ static void check_event(struct tracks *tracks, const json_t *event)
     }
     ck_assert_msg(time_us >= track->time_us, "%s at %f after %f", phase, time_us, track->time_us);
     track->time_us = time_us;
+    tracks->first_us = tracks->last_us == 0 ? time_us : tracks->first_us;
+    tracks->last_us = time_us > tracks->last_us ? time_us : tracks->last_us;
+    tracks->acks += name != NULL && strcmp(name, "ack") == 0;
+    tracks->fetch_ends += name != NULL && strcmp(name, "fetch-end") == 0;
     ck_assert(track->is_named || phase[0] == 'C');
     switch (phase[0]) {
     case 'B': begin_slice(tracks, track, name); break;
@@ -89,6 +137,9 @@ static void check_event(struct tracks *tracks, const json_t *event)
         break;
     case 'i': tracks->instants += 1; break;
     case 'C': tracks->counters += 1; break;
+    case 's':
+    case 't':
+    case 'f': check_flow(tracks, track, event, phase[0]); break;
     default: ck_abort_msg("phase %s", phase);
     }
 }
@@ -126,7 +177,7 @@ static void bench_begin(struct bench *bench)
     test_alloc_init(&bench->alloc);
     bench->file = tmpfile();
     bench->trace = sim_trace_new(&bench->alloc.alloc);
-    sim_trace_sink(bench->trace, bench->file, SIM_TRACE_CHROME);
+    sim_trace_sink(bench->trace, bench->file, SIM_TRACE_CHROME, NULL);
 }
 
 static void bench_end(struct bench *bench, struct tracks *tracks)
@@ -200,6 +251,26 @@ TEST(what_is_open_is_closed)
     ck_assert_uint_eq(tracks.pulls, 2);
 }
 
+/* A refusal names its request by the nonce. A replay that comes after the end of the flow gets no arrow. */
+TEST(an_arrow_leads_to_a_refusal_once)
+{
+    struct bench bench;
+    static struct tracks tracks;
+    const struct rp_view nonce = rp_view_text("n1"), code = rp_view_text("heartbeat");
+    bench_begin(&bench);
+    sim_trace_observation(
+        bench.trace, 1, rp_view_text("a"),
+        &(struct rp_observation){.kind = RP_SEE_SIGNED, .code = code, .sha256 = nonce});
+    for (rp_time_ns now_ns = 2; now_ns < 4; now_ns += 1) {
+        sim_trace_observation(
+            bench.trace, now_ns, rp_view_text("b"),
+            &(struct rp_observation){.kind = RP_SEE_REQUEST_REFUSED, .code = code, .nonce = nonce});
+    }
+    bench_end(&bench, &tracks);
+    ck_assert_uint_eq(tracks.refusals_with_arrows, 1);
+    ck_assert_uint_eq(tracks.instants, 1);
+}
+
 /* ---- Whole runs --------------------------------------------------------------------------------- */
 
 static const char STORY[] = "return { name = 'traced', about = 'A kill, a cut, files.',\n"
@@ -217,6 +288,7 @@ static const char STORY[] = "return { name = 'traced', about = 'A kill, a cut, f
 
 struct watched {
     FILE *file;
+    struct sim_trace_filter *filter;
     struct sim_world *world;
     uint64_t left_count; /* records until it is interrupted */
 };
@@ -235,7 +307,7 @@ static void run_begins(void *context, struct sim_world *world)
     struct watched *watched = context;
     const struct sim_trace_listener listener = {watched, count_down};
     watched->world = world;
-    sim_trace_sink(sim_world_trace(world), watched->file, SIM_TRACE_CHROME);
+    sim_trace_sink(sim_world_trace(world), watched->file, SIM_TRACE_CHROME, watched->filter);
     sim_trace_listen(sim_world_trace(world), &listener);
 }
 
@@ -245,9 +317,9 @@ static void run_ends(void *context, struct sim_world *world)
     ck_assert_int_eq(sim_trace_sink_end(sim_world_trace(world)), 0);
 }
 
-static void run_traced(struct tracks *tracks, uint64_t left_count)
+static void run_traced(struct tracks *tracks, uint64_t left_count, struct sim_trace_filter *filter)
 {
-    struct watched watched = {.file = tmpfile(), .left_count = left_count};
+    struct watched watched = {.file = tmpfile(), .filter = filter, .left_count = left_count};
     struct script_outcome outcome;
     const struct script_options options = {
         .path = "traced.lua",
@@ -268,7 +340,9 @@ static void run_traced(struct tracks *tracks, uint64_t left_count)
 TEST(a_whole_run_is_a_sound_trace)
 {
     static struct tracks tracks;
-    run_traced(&tracks, 0);
+    run_traced(&tracks, 0, NULL);
+    ck_assert_uint_ge(tracks.acks, 60);
+    ck_assert_uint_eq(tracks.acks_from_peers, tracks.acks);
     ck_assert_uint_ge(tracks.pulls, 60);
     ck_assert_uint_ge(tracks.fetches_in_attempts, 60);
     ck_assert_uint_ge(tracks.counters, 60);
@@ -278,5 +352,49 @@ TEST(a_whole_run_is_a_sound_trace)
 TEST(an_interrupted_run_is_a_sound_trace, .end = 6)
 {
     static struct tracks tracks;
-    run_traced(&tracks, 1 + (uint64_t)_i * 1777);
+    run_traced(&tracks, 1 + (uint64_t)_i * 1777, NULL);
+}
+
+static void run_limited(struct tracks *tracks, struct sim_trace_filter filter)
+{
+    sim_builder_text(&filter.description, "--trace-path \"");
+    run_traced(tracks, 0, &filter);
+    sim_builder_clear(&filter.description);
+    sim_builder_clear(&filter.known_nodes);
+}
+
+/* The range begins and ends amid requests. Each node's process began before it. */
+TEST(a_time_range_cuts_slices_and_flows, .end = 3)
+{
+    static struct tracks tracks;
+    const rp_time_ns from_ns = (rp_time_ns)_i * 1003 * RP_NS_PER_MS;
+    run_limited(&tracks, (struct sim_trace_filter){.has_from = true,
+                                                   .from_ns = from_ns,
+                                                   .has_to = true,
+                                                   .to_ns = from_ns + 5 * RP_NS_PER_S});
+    ck_assert_double_eq_tol(tracks.last_us - tracks.first_us, 5e6, 1);
+    ck_assert_uint_ge(tracks.lives, 4);
+    ck_assert_uint_gt(tracks.arrows, 0);
+}
+
+/* The end of a hidden slice is an instant, and an answer to a hidden request has no arrow. */
+TEST(selected_kinds_are_shown_without_their_beginnings)
+{
+    static struct tracks tracks;
+    run_limited(&tracks,
+                (struct sim_trace_filter){
+                    .has_kinds = true, .kinds = {[RP_SEE_FETCH_END] = true, [RP_SEE_ACK] = true}});
+    ck_assert_uint_ge(tracks.fetch_ends, 60);
+    ck_assert_uint_ge(tracks.acks, 60);
+    ck_assert_uint_eq(tracks.pulls + tracks.arrows + tracks.counters, 0);
+}
+
+TEST(one_node_keeps_its_pulls)
+{
+    static struct tracks tracks;
+    struct sim_trace_node node = {.name = "reader-2"};
+    run_limited(&tracks, (struct sim_trace_filter){.nodes = {&node, 1, 1}});
+    ck_assert(node.is_found);
+    ck_assert_uint_ge(tracks.fetches_in_attempts, 30);
+    ck_assert_uint_eq(tracks.arrows, 0);
 }
