@@ -78,11 +78,6 @@ static void discard(struct node_partial *partial)
     partial->node->freeing_count += 1;
     NODE_STORE(stage_discard, &partial->call, on_discarded, partial->writer);
 }
-#define discard(partial)                                                                           \
-    (RP_DECIDE_IF(                                                                                 \
-         (partial)->node->observer, (partial)->entry != NULL && !(partial)->node->is_dead,         \
-         .text = "discards its partial download of $file", .path = (partial)->entry->path),        \
-     discard(partial))
 
 void node_partial_forget(struct rp_node *node, const struct rp_file_entry *entry)
 {
