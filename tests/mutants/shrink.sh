@@ -1,6 +1,7 @@
 #!/bin/sh
 # Shrinks a generated failure of each of ten planted defects, and prints its seed, lines and CPU seconds. Each small
-# scenario must stand alone, have at most 30 lines, and take at most 120 s of CPU time to find.
+# scenario must stand alone, pass without the defect, have at most 30 lines of code, and take at most 120 s of CPU
+# time to find.
 # usage: shrink.sh SOURCES [ID...]
 set -eu
 sources=$1
@@ -41,13 +42,12 @@ for id in "$@"; do
     ("$planted" shrink "$generator" --seed "$seed" --jobs 1 -q >"$scratch/small.lua" && times >"$scratch/times.txt") ||
         { fail "seed $seed does not shrink"; continue; }
     cpu_s=$(awk -F '[ms ]+' 'NR == 2 { printf "%.1f", 60 * ($1 + $3) + $2 + $4 }' "$scratch/times.txt")
-    lines=$(wc -l <"$scratch/small.lua")
+    lines=$(grep -vc '^--' "$scratch/small.lua")
     echo "$id: seed $seed, $lines lines, $cpu_s s of CPU time"
     sed 's/^/    /' "$scratch/small.lua"
     [ "$lines" -le 30 ] || fail "more than 30 lines"
     [ "${cpu_s%.*}" -lt 120 ] || fail "more than 120 s of CPU time"
     ! grep -q 'helpers\[\|c:nemesis' "$scratch/small.lua" || fail "the generator's code is left"
-    # The search has only the planted program, so it may remove something that the sound one needs.
-    passes "$sound" "$scratch/small.lua" || echo "note: $id: the small scenario does not pass without the defect"
+    passes "$sound" "$scratch/small.lua" || fail "the small scenario does not pass without the defect"
 done
 [ "$failures" -eq 0 ]

@@ -66,7 +66,7 @@ function Search:remove(removable, how)
     end
     return edit.apply(text, edits)
   end
-  local course = how.keeps_events and self.trials.known[native.hash(text)] or nil
+  local course = how.keeps_events and assert(self.trials.known[native.hash(text)]) or nil
   local kept = reduce(groups, function(parts)
     return self.trials:first_failing(list.map(parts, keeping), course)
   end, function() return self.trials:is_over() end, not how.is_thorough)

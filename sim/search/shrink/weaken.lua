@@ -17,7 +17,7 @@ local DURATIONS_MS = {
   1, 10, 100, 1000, 2000, 5000, 10000, 20000, 30000, 60000, 120000, 300000, 600000, 1800000,
 }
 local COUNTS = { 1, 2, 3, 5, 10, 20, 50, 100, 1000, 10000, 100000, 1000000 }
-local ROUNDINGS_NS = { 100 * MS, MS }
+local ROUNDINGS_NS = { 100 * MS, MS, 1 }
 
 local function shorter_durations(duration_ns)
   return list.map(DURATIONS_MS, function(ms)
