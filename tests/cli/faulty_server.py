@@ -24,6 +24,7 @@ KEYS: dict[str, Any] = {"path": "", "node_id": "", "nonce": "", "timestamp": 0, 
 nonces: set[str] = set()
 lock, body_lock = threading.Lock(), threading.Lock()
 shared = os.open("store/db/a", os.O_RDONLY)
+leaked: list[object] = []
 
 
 def has(mistake: str) -> bool:
@@ -107,6 +108,22 @@ def send_body(link: socket.socket, offset: int) -> None:
         link.sendall(CONTENT[offset:])
 
 
+def leak(code: str, path: str) -> None:
+    if has("leaks-descriptor") and code == "bad_offset":
+        leaked.append(os.dup(shared))
+    if has("leaks-on-long-path") and len(path) > 200:
+        leaked.append(os.dup(shared))
+    if has("leaks-thread") and code == "manifest":
+        threading.Thread(target=threading.Event().wait, daemon=True).start()
+    if has("leaks-body") and not code:
+        leaked.append(bytearray(CONTENT))
+    # The remaining two are not mistakes, since they have a limit.
+    if has("closes-late") and code == "bad_offset":
+        threading.Timer(3, os.close, [os.dup(shared)]).start()
+    if has("caches-bodies") and not code and len(leaked) < 100:
+        leaked.append(bytearray(CONTENT))
+
+
 def serve(link: socket.socket) -> None:
     deadline = time.monotonic() + (3 if has("short-timeout") else 10)
     (length,) = struct.unpack(">I", receive(link, 4, deadline))
@@ -120,6 +137,7 @@ def serve(link: socket.socket) -> None:
     link.settimeout(10 if has("body-timeout") else 120)
     code, text = check(fetch)
     offset = fetch["byte_offset"]
+    leak(code, fetch["path"])
     if has("crash") and offset < 0:
         print("negative offset", flush=True)
         os._exit(7)

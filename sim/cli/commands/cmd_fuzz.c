@@ -122,12 +122,20 @@ static const char *tested_side(void)
     return cli_peer.listen != NULL ? "puller" : "server";
 }
 
+static bool is_leak(json_t *finding)
+{
+    return strcmp(sim_json_get_text(finding, "kind"), "leak") == 0;
+}
+
 /* Returns an option that was used to find the finding and is absent now, or NULL. Without it the steps would request
  * other paths, and the replay could pass although the defect remains. */
 static const char *missing_option(json_t *finding)
 {
     if (cli_peer.file == NULL && json_is_true(json_object_get(finding, "needs_file"))) {
         return "--file";
+    }
+    if (is_leak(finding) && cli_peer.pid == 0 && cli_peer.command.count == 0) {
+        return "--pid or `-- COMMAND`";
     }
     const bool is_needed = json_is_true(json_object_get(finding, "needs_unregistered"));
     return given.unregistered == NULL && is_needed ? "--unregistered" : NULL;
@@ -332,19 +340,26 @@ static int print_summary(json_t *run, int code)
     return code;
 }
 
-static int fuzz_and_report(json_t *replay, json_t *baseline)
+static int fuzz_and_report(json_t *finding, json_t *baseline)
 {
+    json_t *replay = json_object_get(finding, "steps");
     json_t *limits = json_pack("{sI sf so sb sO? so?}", "seed", (json_int_t)given.seed, "seconds",
                                given.seconds, "cases_max", sim_json_count(given.case_count_max),
                                "keeps_going", given.keeps_going, "replay", replay, "unregistered",
                                json_string_nocheck(given.unregistered));
-    json_object_update_new(
-        limits, json_pack("{sb sO*}", "is_strict", given.is_strict, "baseline", baseline));
+    json_object_update_new(limits,
+                           json_pack("{sb sO* sb so*}", "is_strict", given.is_strict, "baseline",
+                                     baseline, "replays_leak", is_leak(finding), "pid",
+                                     cli_peer.pid != 0 ? json_integer(cli_peer.pid) : NULL));
     cli_watch_begin(0);
     json_t *result = cli_peer_call(cli_peer.listen != NULL ? "fuzz.puller" : "fuzz.server", "run",
                                    limits, print_peer_progress);
     json_t *run = json_object_get(result, "report"), *findings = json_object_get(run, "findings");
     int code = cli_peer_exit_code(result);
+    if (cli_peer.listen != NULL) {
+        json_array_append_new(json_object_get(run, "notes"),
+                              json_string("Leaks were not watched: --listen cannot do that."));
+    }
     fputs(cli_has_terminal() ? "\x1b[K" : "", stderr);
     for (size_t index = 0; index < json_array_size(findings); index++) {
         save_finding(json_array_get(findings, index));
@@ -380,7 +395,7 @@ static int fuzz_peer(void)
     }
     int code = cli_peer_open();
     if (code == CLI_EXIT_PASS) {
-        code = fuzz_and_report(json_object_get(finding, "steps"), baseline);
+        code = fuzz_and_report(finding, baseline);
     }
     json_decref(baseline);
     json_decref(finding);
@@ -554,7 +569,8 @@ const struct cli_command cli_fuzz_command = {
         "reduced only if a supervisor restarts the node within 3 s (with --listen, 10 s).\n\n"
         "With --json, the lists `findings`, `known` (accepted by --baseline) and `differences` "
         "have the "
-        "`id`, `rule`, `section`, `rank` and `kind` (died, hang, bytes or differs) of each, worst "
+        "`id`, `rule`, `section`, `rank` and `kind` (died, hang, leak, bytes or differs) of each, "
+        "worst "
         "first. "
         "`skipped` lists messages, and `resolved` the ids of the baseline that did not appear.\n",
     .options = option_rows,

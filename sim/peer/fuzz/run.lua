@@ -11,6 +11,7 @@ local began_ns, elapsed_ns = native.now_ns(), 0
 
 local run = {
   cases = 0, requests = 0,
+  extra_ns = 0, -- the time of leak checks, which does not count towards --time
   unconfirmed = 0, -- cases that went wrong, but could not be confirmed
   findings = {}, -- those that fail the run, worst first
   known = {}, -- those that --baseline accepts
@@ -21,7 +22,7 @@ local listed = {} -- the set of the ids in the three lists
 local baseline = options.baseline or { ids = {}, skipped = {} }
 
 ---@class fuzz.Outcome how a case went wrong
----@field kind "died"|"hang"|"bytes"|"differs"
+---@field kind "died"|"hang"|"leak"|"bytes"|"differs"
 ---@field expected string
 ---@field observed string
 ---@field rule? string a name in rules.lua. Without one, the outcome is a difference.
@@ -66,7 +67,7 @@ function run.continues(keeps_going)
   if native.is_interrupted() or #run.findings > 0 and not keeps_going then return false end
   if run.cases == 0 then return true end
   return not options.replay and run.cases < options.cases_max
-    and (options.seconds == 0 or elapsed_ns / 1e9 < options.seconds)
+    and (options.seconds == 0 or (elapsed_ns - run.extra_ns) / 1e9 < options.seconds)
 end
 
 local FINDING_KEYS = { "id", "rule", "section", "rank", "kind", "expected", "observed",

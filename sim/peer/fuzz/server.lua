@@ -11,6 +11,7 @@ local background = require("sim.peer.fuzz.background")
 local cases = require("sim.peer.fuzz.server_cases")
 local client = require("sim.peer.client")
 local exchange = require("sim.peer.fuzz.exchange")
+local leaks = require("sim.peer.fuzz.leaks")
 local native = require("sim.peer.native")
 local opening = require("sim.peer.fuzz.opening")
 local request = require("sim.peer.request")
@@ -401,6 +402,20 @@ local function await_slow_cases(count)
   end
 end
 
+-- Returns false if the leak check cannot continue. The search reports any wrong answers.
+local function try_for_leaks(list)
+  local slow_count, kind = background.count(), try(list).kind
+  if kind == "died" or kind == "hang" or background.count() > slow_count then return false end
+  poll_slow_cases()
+  return not is_node_lost
+end
+
+local function report_leak(outcome, list)
+  if not outcome then return end
+  add_finding(outcome, list, true)
+  if run.continues() then native.restart_peer() end -- It would soon run out of the resource.
+end
+
 local function replay(list)
   local until_ns = native.now_ns() + (is_race(list) and RACE_NS or 0)
   run.cases = 1
@@ -423,6 +438,7 @@ local function search()
     list, is_opening = cases.draw(file)
     run.cases = run.cases + 1
     try_and_investigate(list)
+    if not is_node_lost then report_leak(leaks.observe(list)) end
   end
   if options.seconds >= SLOW_RUN_S then
     await_slow_cases(opening.SLOWEST_COUNT)
@@ -445,9 +461,12 @@ function server.run()
   if node.peer_id == "" and not native.traits.lacks_second_mac then
     table.insert(run.notes, "Correct second MACs were not tested: name the node with --node-id.")
   end
+  problem = not is_node_lost and leaks.begin(try_for_leaks, cancel_slow_cases) or nil
+  if problem then stop("invalid", problem) end
   if not is_node_lost and options.replay then replay(options.replay) end
   if not is_node_lost and not options.replay then search() end
   background.cancel()
+  if not is_node_lost and #run.findings == 0 then report_leak(leaks.finish()) end
   -- The last case may have killed the node.
   local control = not is_node_lost and #run.findings == 0 and try_control_twice()
   if control and control.is_wrong then investigate_outage(control) end
