@@ -22,13 +22,16 @@ end
 ---@param kinds peer.StepKind[]
 ---@return fun(step: any): peer.StepKind?, any
 function steps.parser(kinds)
-  local by_name = {}
-  for _, kind in ipairs(kinds) do by_name[kind[1]:match("%S+")] = kind end
+  local by_name, parameters = {}, {}
+  for _, kind in ipairs(kinds) do
+    by_name[kind[1]:match("%S+")], parameters[kind] = kind, {}
+    for parameter in kind[1]:gmatch(" (%S+)") do table.insert(parameters[kind], parameter) end
+  end
   return function(step)
     local name, rest = tostring(step):match("^([^ ]*) ?(.*)")
     local kind, arguments = by_name[name], {}
     if not kind then return nil, "unknown step" end
-    for parameter in kind[1]:gmatch(" (%S+)") do
+    for _, parameter in ipairs(parameters[kind]) do
       local value
       if TEXTS[parameter] and parameter ~= "KEY" then
         value, rest = rest, ""

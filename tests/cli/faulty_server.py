@@ -129,7 +129,7 @@ def serve(link: socket.socket) -> None:
     (length,) = struct.unpack(">I", receive(link, 4, deadline))
     if not 0 < length <= 1 << 20:
         return
-    frame = receive(link, length, deadline)
+    frame = receive(link, length, time.monotonic() + 10 if has("timeout-per-part") else deadline)
     message = json.loads(frame[1:].decode())
     fetch = {key: message.get(key, zero) for key, zero in KEYS.items()}
     if frame[0] != 0x20 or any(type(fetch[key]) is not type(zero) for key, zero in KEYS.items()):

@@ -19,6 +19,9 @@ expect 1 '' "skipped messages with --strict"
 cp out.txt skipped.json
 fuzz --cases 1 --strict --baseline skipped.json
 expect 0 '' "skipped messages of the baseline"
+# This server ignores a key in another case, which the model reads as the offset.
+replay '"fetch", "set byte_offset 5", "sign without the second MAC", "rename byte_offset BYTE_OFFSET"'
+expect 0 '' "another reading of an unusual message"
 replay '"fetch", "set path /a"' --strict
 expect 1 '' "a difference with --strict"
 shows 'id +server/difference/7.2/answered'

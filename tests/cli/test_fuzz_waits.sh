@@ -11,6 +11,7 @@ rows='none -
 one-thread blocked
 global-lock blocked
 timeout-per-read time-limit
+timeout-per-part time-limit
 short-timeout valid-refused/pieces
 body-timeout wrong-body
 forgets-nonces replay'

@@ -37,7 +37,8 @@ local is_served, surplus_patience_ns = judge.is_served, SURPLUS_PATIENCE_NS
 ---@field nonces table<string, { sender: string?, fetch: peer.Message? }> without a sender, it may be unused
 ---@field racing_counts table<string, integer> the concurrent requests with each nonce that are not judged yet
 ---@field busy_count integer the concurrent connections that stalled readers wait for
----@field is_single boolean the case has one connection
+---@field use_counts table<string, integer> all connections with each nonce
+---@field idle_ns integer the next concurrent read may block this long
 ---@field is_slow? boolean the case waits for seconds, and runs in the background
 ---@field has_progress? boolean
 ---@field links fuzz.Link[]
@@ -128,7 +129,8 @@ end
 
 local function has_surplus(link)
   local bytes, failure = link:receive(native.now_ns() + surplus_patience_ns)
-  surplus_patience_ns = failure == "silent" and OPEN_PATIENCE_NS or SURPLUS_PATIENCE_NS
+  surplus_patience_ns = failure == "silent" and OPEN_PATIENCE_NS
+    or math.min(surplus_patience_ns + MILLISECOND // 2, SURPLUS_PATIENCE_NS)
   link.input = bytes or ""
   return bytes ~= nil
 end
@@ -139,8 +141,7 @@ local function check_body(link, request, size_bytes, slow_until_ns)
   local may_be_cut, read_ns = request.has_rest, link.dialed_ns
   local content = request.case.file.content
   local until_ns, offset = native.now_ns() + client.BODY_PATIENCE_NS, #content - size_bytes
-  local surplus =
-    outcome("bytes", request.has_rest and "extra-answer" or "wrong-body", "surplus bytes")
+  local surplus_rule = request.has_rest and "extra-answer" or "wrong-body"
   while offset < #content do
     local bytes, failure = link:receive(native.now_ns() + client.PATIENCE_NS)
     local now_ns = native.now_ns()
@@ -153,7 +154,7 @@ local function check_body(link, request, size_bytes, slow_until_ns)
     end
     local right = content:sub(offset + 1, offset + #bytes)
     if bytes ~= right then
-      return bytes:sub(1, #right) == right and surplus
+      return bytes:sub(1, #right) == right and outcome("bytes", surplus_rule, "surplus bytes")
         or outcome("bytes", "wrong-body", "that answer, and a body with wrong content")
     end
     offset = offset + #bytes
@@ -161,7 +162,7 @@ local function check_body(link, request, size_bytes, slow_until_ns)
       links.pause(link, math.min(slow_until_ns - now_ns, SLOW_READ_NS))
     end
   end
-  return has_surplus(link) and surplus or nil
+  return has_surplus(link) and outcome("bytes", surplus_rule, "surplus bytes") or nil
 end
 
 local function check_served(link, request, answer, ack)
@@ -199,8 +200,9 @@ end
 -- An answer to an incomplete frame is early, but a close is not: the node may have seen the type (wire.md 1.2).
 -- Lingering counts rounds, not seconds, so that a pause of the node or of this host extends the limit.
 local function check_waiting(link, request)
-  local space_count = request.is_first and request.connection.space_count
-  for second = 1, space_count and LINGER_S or 0 do
+  local space_count, left_s = request.is_first and request.connection.space_count, LINGER_S
+  for _, pause in ipairs(request.connection.pauses) do left_s = left_s - pause.span_ns // SECOND end
+  for second = 1, space_count and math.max(left_s, 1) or 0 do
     if select(2, link:receive(native.now_ns() + SECOND)) ~= "silent" then return nil end
     if second <= space_count then native.send(link.member, link.connection, " ") end
   end
@@ -215,23 +217,31 @@ local function check_waiting(link, request)
   return outcome_of(judge.answer(request, answer), answer), describe(WAITING)
 end
 
+local function shares_nonce(self, connection)
+  return connection.signing and self.use_counts[connection.signing.nonce] > 1
+end
+
 -- Returns what is wrong or nil, what was expected, and whether the node reads another frame.
 local function check_request(link, request)
   local self, message, connection = request.case, request.message, request.connection
   local nonce = message.type == "ForwardApply" and message.nonce
     or message.type == "JoinRequest" and message.auth_nonce or nil
+  local is_shared = request.is_first and shares_nonce(self, connection)
+  -- The model runs while the node works, unless it depends on the answers of other connections.
+  local model = not is_shared and predict(self, request)
   local answer = connection.hangs_up and CLOSED or link:read_answer(nonce, self.unix_s)
-  local is_shared = request.is_first and connection.signing and not self.is_single
   if is_shared then
     self.racing_counts[connection.signing.nonce] = self.racing_counts[connection.signing.nonce] - 1
   end
   self.wait_ns = native.now_ns() - self.began_ns
-  local model = predict(self, request)
+  model = model or predict(self, request)
   local expected, ack, found = describe(model), model, nil
   local is_late = native.now_ns() - link.dialed_ns > native.FIRST_FRAME_TIMEOUT_NS - SECOND // 2
   local is_excused = connection.hangs_up or answer.type ~= "silent" and not is_served(answer)
     and (is_late or model == UNSPECIFIED)
-  if describe(answer) ~= expected and not is_excused then
+  local agrees = describe(answer) == expected
+    and (not is_served(answer) or answer.byte_offset == model.byte_offset)
+  if not agrees and not is_excused then
     local judgement = judge.answer(request, answer)
     found, ack = outcome_of(judgement, answer), judgement.ack
   elseif answer.has_wrong_mac then
@@ -288,7 +298,7 @@ end
 local function check_group(self, group)
   local tasks = {}
   for index, connection in ipairs(group) do
-    local nonce = not self.is_single and connection.signing and connection.signing.nonce
+    local nonce = shares_nonce(self, connection) and connection.signing.nonce
     local weight = connection.stall_ns and 0 or 1
     if nonce then self.racing_counts[nonce] = (self.racing_counts[nonce] or 0) + 1 end
     self.busy_count = self.busy_count + weight
@@ -308,8 +318,8 @@ end
 function exchange.new(peer, unix_s)
   return {
     node = peer.node, file = peer.file, found = peer.found, skew_s = peer.skew_s, unix_s = unix_s,
-    began_ns = native.now_ns(), nonces = {}, racing_counts = {}, links = {}, busy_count = 0,
-    wait_ns = 0, request_count = 0, nonce_lifetime_s = 0,
+    began_ns = native.now_ns(), nonces = {}, racing_counts = {}, use_counts = {}, links = {},
+    busy_count = 0, idle_ns = 0, wait_ns = 0, request_count = 0, nonce_lifetime_s = 0,
   } --[[@as fuzz.Exchange]]
 end
 
@@ -319,7 +329,12 @@ end
 function exchange.run(self, connections)
   local group = {}
   self.is_slow = connections.is_slow
-  self.is_single = #connections == 1 and not connections[1].count
+  for _, connection in ipairs(connections) do
+    local nonce = connection.signing and connection.signing.nonce
+    if nonce then
+      self.use_counts[nonce] = (self.use_counts[nonce] or 0) + (connection.count or 1)
+    end
+  end
   for index, connection in ipairs(connections) do
     for _ = 1, connection.count or 1 do group[#group + 1] = connection end
     if not (connections[index + 1] or {}).is_concurrent then

@@ -6,6 +6,7 @@ local judge = {}
 local TOLERANCE_S, FETCH_FILE = native.MAC_TOLERANCE_S, 0x20
 local CLOCK_LAG_S = 3 -- The node's clock is less than this far ahead of a case's `unix_s`.
 local REFUSAL_BYTES_MAX = 1024 + 4
+local DIGEST_START = ("%x"):rep(16)
 
 ---@class fuzz.Request one frame of a connection
 ---@field case fuzz.Exchange
@@ -190,6 +191,13 @@ function judge.answer(request, answer)
   return judge_refused(request.case, request.message, answer)
 end
 
+-- Returns true if the text has the start of a digest, and does not only quote the request.
+local function reveals(text, digest, fetch)
+  local start = digest:sub(1, 16)
+  return start ~= "" and text:lower():find(start, 1, true)
+    and not (fetch.hmac .. fetch.bound_hmac):lower():find(start, 1, true)
+end
+
 --- wire.md 7.5. Returns the rule that the content of a refusal breaks, and what it contains, or nothing.
 ---@param request fuzz.Request
 ---@param refusal peer.Message
@@ -201,18 +209,13 @@ function judge.content(request, refusal)
     return "disclosure", "the secret"
   end
   if fetch.type ~= "FetchFile" then return end
-  local has_digest = refusal.error:find(("%x"):rep(16))
-  local function is_revealed(digest)
-    local start = digest:sub(1, 16)
-    return refusal.error:lower():find(start, 1, true) and start ~= ""
-      and not (fetch.hmac .. fetch.bound_hmac):lower():find(start, 1, true)
-  end
-  local right = has_digest and sign(case, fetch)
-  if right and (is_revealed(right.hmac) or is_revealed(right.bound_hmac)) then
+  local text = refusal.error
+  local right = text:find(DIGEST_START) and sign(case, fetch)
+  if right and (reveals(text, right.hmac, fetch) or reveals(text, right.bound_hmac, fetch)) then
     return "disclosure", "the correct MAC"
   end
   local has_facts = refusal.size_bytes ~= 0 or refusal.sha256 ~= ""
-  local content = (has_facts or has_digest and is_revealed(case.file.sha256 or ""))
+  local content = (has_facts or right and reveals(text, case.file.sha256 or "", fetch))
     and "the size or the hash of a file"
     or refusal.frame_bytes > REFUSAL_BYTES_MAX and "more than 1 KiB"
   if content and (refusal.code == "auth" or is_ordinary(request) and find_flaw(case, fetch)) then

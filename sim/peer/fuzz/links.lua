@@ -4,21 +4,23 @@ local client = require("sim.peer.client")
 local native = require("sim.peer.native")
 local links = {}
 
-local IDLE_NS = client.SECOND // 5000
+local IDLE_NS = client.SECOND // 1000
 
 ---@class fuzz.Link: peer.Client
 ---@field case fuzz.Exchange
 ---@field is_concurrent boolean
 ---@field dialed_ns integer
 
--- Replaces Client:receive. It yields before each read, so that bodies are read alternately.
+-- Replaces Client:receive. It yields before each read, so that bodies are read alternately. After a round
+-- without progress, the first reader blocks for a moment.
 local function receive_in_turn(link, until_ns)
   local bytes, failure = link.input, nil
   link.input = ""
   while bytes == "" or failure == "silent" do
     coroutine.yield()
     local is_late = native.now_ns() >= until_ns
-    bytes, failure = native.receive(link.member, link.connection, 0)
+    bytes, failure = native.receive(link.member, link.connection, link.case.idle_ns)
+    link.case.idle_ns = 0
     link.case.has_progress = link.case.has_progress or failure ~= "silent"
     if is_late then break end
   end
@@ -83,8 +85,9 @@ function links.run(case, tasks)
     end
     if case.is_slow then
       coroutine.yield()
-    elseif is_running and not case.has_progress then
-      native.pause(IDLE_NS)
+    elseif is_running then
+      if case.idle_ns > 0 then native.pause(IDLE_NS // 5) end -- No connection is reading.
+      case.idle_ns = case.has_progress and 0 or IDLE_NS
     end
   until not is_running or case.rule or native.is_interrupted()
 end

@@ -122,8 +122,9 @@ local function add_concurrency()
   add("<long>@", { ("|concurrently|<medium>|concurrently|<long>"):rep(3) })
 end
 
---- The slow cases begin after this many cases, which show that their connections do not block the others.
-opening.IDLE_COUNT = 3
+--- The slow cases begin after this many cases, which show that their connections do not block the others, and that
+--- their requests are accepted.
+opening.IDLE_COUNT = 4
 --- This many slow cases take over a minute.
 opening.SLOWEST_COUNT = 2
 
@@ -136,6 +137,7 @@ function opening.cases(file)
   add("copies 30|concurrently|fetch|truncate 20|copies 30|concurrently|<short>")
   add("@concurrently|<medium>|split 0 20000",
     { "<long>|stall 0|", ("<long>|stall 0|abandon|concurrently|"):rep(19) .. "<long>|stall 0|" })
+  add("<short>|age -290")
   add_authentication(file.size_bytes)
   add_paths(file.path or native.NO_FILE)
   add_offsets(file.size_bytes)
@@ -152,7 +154,7 @@ end
 function opening.slow_cases(file)
   begin(file)
   add("@", { "linger 0", "fetch|truncate 6|linger 20", "<short>|split 20 7500000",
-    "<long>|stall 12000" })
+    "fetch|truncate 6|split 2 7000000|linger 0", "<long>|stall 12000" })
   add("<short>|connect|<short>|reuse-nonce|wait @", { 3, 14, 70 })
   add("<short>|age -290|connect|<short>|age -290|reuse-nonce|wait 310")
   return lines

@@ -6,6 +6,8 @@ local native = require("sim.peer.native")
 local request = require("sim.peer.request")
 local rules = require("sim.peer.rules")
 
+collectgarbage("generational") -- Nearly all objects die with their case.
+
 local options = native.options
 local began_ns, elapsed_ns = native.now_ns(), 0
 

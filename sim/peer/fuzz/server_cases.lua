@@ -154,7 +154,7 @@ local function begin_request(name)
   add(name == "FetchFile" and "fetch" or "forge " .. name)
   if name == "FetchFile" then
     if one_in(3) then add_path() end
-    if not one_in(8) then add("set byte_offset", draw_offset()) end
+    if not one_in(16) then add("set byte_offset", draw_offset()) end
     if one_in(10) then add("set node_id", pick(SENDERS)) end
   elseif name == "ForwardApply" and one_in(2) then
     add("set node_id $PEER") -- Then only the MAC is wrong.
@@ -169,15 +169,16 @@ local function spoil_request(name)
   if one_in(10) then add("sign", pick(SIGNINGS)) end
   if name == "FetchFile" and one_in(6) then add_tampering() end
   while one_in(3) do add_json_edit() end
-  if one_in(150) then add_large_frame() end
+  if one_in(300) then add_large_frame() end
   if one_in(16) then add_frame_edit() end
 end
 
+-- Long pauses are rare, because the opening and the slow cases have them.
 local function add_splits()
   local piece_bytes_max, offset = one_in(2) and 4 or 200, 0
   for _ = 0, below(4) do
     offset = offset + 1 + below(piece_bytes_max)
-    add("split", offset, one_in(2000) and 300000 or one_in(50) and 5000 or 100)
+    add("split", offset, one_in(100) and 5000 or 100)
   end
 end
 
@@ -224,7 +225,7 @@ local function add_concurrent_fetch(is_heavy)
 end
 
 local function add_concurrent()
-  local is_heavy = one_in(25)
+  local is_heavy = one_in(60)
   add_concurrent_fetch(is_heavy)
   if one_in(3) then return add("copies", 2 + below(7)) end
   for _ = 0, below(6) do
