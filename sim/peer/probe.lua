@@ -33,7 +33,7 @@ probe.FAULTS = {
   not_served = { "hang", "the file on the node",
     "the node does not serve the file 15 s after a valid answer", rule = "hang" },
   no_hang_up = { "hang", "a closed connection", "the node did not disconnect in time",
-    rule = "time-limit" },
+    rule = "time-limit", section = "6" },
   not_asked = { "hang", "a fetch", "the node did not ask for the file within 15 s",
     rule = "hang" },
   not_asked_again = { "hang", "another fetch",

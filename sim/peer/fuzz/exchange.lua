@@ -22,7 +22,7 @@ local is_served, surplus_patience_ns = judge.is_served, SURPLUS_PATIENCE_NS
 ---@class fuzz.Peer what is known about the node
 ---@field node peer.Client
 ---@field file { path: string?, sha256: string?, size_bytes: integer, content: string }
----@field found peer.Abilities
+---@field found table<string, any> see peer.Abilities
 ---@field skew_s integer its clock may be this far from the time of a case
 
 ---@class fuzz.Exchange: fuzz.Peer, fuzz.Outcome its phrases hold no offsets or sizes
@@ -316,11 +316,12 @@ end
 ---@param unix_s integer the node's time
 ---@return fuzz.Exchange
 function exchange.new(peer, unix_s)
-  return {
+  local self = {
     node = peer.node, file = peer.file, found = peer.found, skew_s = peer.skew_s, unix_s = unix_s,
     began_ns = native.now_ns(), nonces = {}, racing_counts = {}, use_counts = {}, links = {},
     busy_count = 0, idle_ns = 0, wait_ns = 0, request_count = 0, nonce_lifetime_s = 0,
-  } --[[@as fuzz.Exchange]]
+  }
+  return self --[[@as fuzz.Exchange]]
 end
 
 --- Sends the connections until one has a violation. A slow case yields while it waits, so it needs a coroutine.

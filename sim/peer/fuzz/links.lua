@@ -10,11 +10,12 @@ local IDLE_NS = client.SECOND // 1000
 ---@field case fuzz.Exchange
 ---@field is_concurrent boolean
 ---@field dialed_ns integer
+---@field is_waiting? boolean its frame is incomplete, so it stays open as long as the concurrent ones
 
 -- Replaces Client:receive. It yields before each read, so that bodies are read alternately. After a round
 -- without progress, the first reader blocks for a moment.
 local function receive_in_turn(link, until_ns)
-  local bytes, failure = link.input, nil
+  local bytes, failure = link.input, nil ---@type string?, string?
   link.input = ""
   while bytes == "" or failure == "silent" do
     coroutine.yield()
@@ -31,9 +32,12 @@ end
 ---@param link fuzz.Link
 ---@param span_ns integer
 function links.pause(link, span_ns)
-  if not link.is_concurrent then return native.pause(span_ns) end
-  local until_ns = native.now_ns() + span_ns
-  repeat coroutine.yield() until native.now_ns() >= until_ns
+  if link.is_concurrent then
+    local until_ns = native.now_ns() + span_ns
+    repeat coroutine.yield() until native.now_ns() >= until_ns
+  else
+    native.pause(span_ns)
+  end
 end
 
 --- Opens a connection and sends its bytes. Returns nil, the failure and its reason if the dial fails.
@@ -75,11 +79,12 @@ end
 ---@param case fuzz.Exchange
 ---@param tasks function[]
 function links.run(case, tasks)
-  for index, task in ipairs(tasks) do tasks[index] = coroutine.create(task) end
+  local threads = {}
+  for index, task in ipairs(tasks) do threads[index] = coroutine.create(task) end
   repeat
     local is_running = false
     case.has_progress = false
-    for _, task in ipairs(tasks --[=[@as thread[]]=]) do
+    for _, task in ipairs(threads) do
       if coroutine.status(task) ~= "dead" and not case.rule then assert(coroutine.resume(task)) end
       is_running = is_running or coroutine.status(task) ~= "dead"
     end

@@ -28,7 +28,7 @@ local baseline = options.baseline or { ids = {}, skipped = {} }
 ---@field expected string
 ---@field observed string
 ---@field rule? string a name in rules.lua. Without one, the outcome is a difference.
----@field section? string the section of wire.md that permits a difference
+---@field section? string the section of wire.md that permits a difference, or that overrides the rule's
 ---@field detail? string tells the findings of one rule or section apart
 ---@field flaw? string see fuzz.Judgement
 ---@field gain? integer see fuzz.Judgement
@@ -41,7 +41,7 @@ local baseline = options.baseline or { ids = {}, skipped = {} }
 function run.id(outcome)
   local detail = (outcome.detail or "") ~= "" and "/" .. outcome.detail or ""
   return ("%s/%s%s"):format(options.listen and "puller" or "server",
-    outcome.rule or "difference/" .. outcome.section, detail)
+    outcome.rule or ("difference/" .. outcome.section), detail)
 end
 
 --- Returns the position of the outcome's rank, from the worst. Differences come last.
@@ -90,7 +90,7 @@ function run.add_finding(outcome, list, is_reproduced)
     position = position - 1
   end
   table.insert(target, position, setmetatable({
-    id = id, rule = outcome.rule, section = rule.section or outcome.section, rank = rule.rank,
+    id = id, rule = outcome.rule, section = outcome.section or rule.section, rank = rule.rank,
     kind = outcome.kind, expected = outcome.expected, observed = outcome.observed,
     reproduced = is_reproduced, case = run.cases, steps = list, exit = outcome.exit,
     output = outcome.output,
