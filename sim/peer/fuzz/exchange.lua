@@ -40,6 +40,7 @@ local is_served, surplus_patience_ns = judge.is_served, SURPLUS_PATIENCE_NS
 ---@field use_counts table<string, integer> all connections with each nonce
 ---@field idle_ns integer the next concurrent read may block this long
 ---@field is_slow? boolean the case waits for seconds, and runs in the background
+---@field release_ns? integer when the requests with the same nonce are completed
 ---@field has_progress? boolean
 ---@field links fuzz.Link[]
 

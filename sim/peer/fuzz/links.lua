@@ -69,7 +69,9 @@ function links.open(case, connection, is_concurrent)
   -- Requests with the same nonce become complete at the same moment.
   if is_concurrent and (case.racing_counts[(connection.signing or {}).nonce] or 0) > 1 then
     send_until(#bytes - 1)
-    coroutine.yield()
+    -- Those with pauses get here at different times.
+    case.release_ns = case.release_ns or native.now_ns() + #connection.pauses * 2 * IDLE_NS
+    repeat coroutine.yield() until native.now_ns() >= case.release_ns
   end
   send_until(#bytes)
   return link

@@ -55,7 +55,9 @@ local function add_replays(size)
     "flip hmac 0", "sign for another node", "age 400", "set node_id replisim-fuzz-2" })
   add("<long>|stall 5|abandon|connect|<short>|reuse-nonce")
   add("<long>|stall 0|concurrently|<short>|reuse-nonce|split 0 20000")
-  add("<medium>|copies @", { 2, 4, 8, 8 })
+  -- The pause lets a slow node accept all the connections first.
+  add("<medium>|@", { "copies 2", "copies 8", "split 5 10000|copies 2", "split 5 10000|copies 8",
+    "split 5 30000|copies 16" })
 end
 
 local function add_paths(path)
