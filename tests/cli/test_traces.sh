@@ -15,12 +15,12 @@ says()
     grep -Eq -- "$1" out.txt || fail "$2: nothing like '$1' in: $(cat out.txt err.txt)"
 }
 
-# figures RESULTS: prints the report's lag metrics, except for lost files and exact downtime, which only a simulator
-# knows.
+# figures RESULTS: prints the report's lag metrics, except for lost files, load and exact downtime, which only a
+# simulator knows.
 figures()
 {
     "$program" report "$1" --csv | sed 1d | cut -d , -f 2-6 |
-        grep -Ev ',((run\.)?(lost|visible|no_reader|no_writer)[^,]*|down|not_ready),'
+        grep -Ev ',((run\.)?(lost|visible|no_reader|no_writer|load)[^,]*|recovery|down|not_ready),'
 }
 
 cat >one.lua <<'END_OF_LUA'
