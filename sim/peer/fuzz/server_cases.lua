@@ -7,8 +7,8 @@ local steps = require("sim.peer.steps")
 local cases = {}
 
 local FRAME_MAX, DEPTH_MAX = native.FRAME_LENGTH_MAX, native.JSON_DEPTH_MAX
--- A node forgets a nonce when its timestamp is too old (wire.md 8.5). With this age that takes 30 s.
-cases.USUAL_AGE_S = native.MAC_TOLERANCE_S - 30
+-- A node forgets a nonce when its timestamp is too old (wire.md 8.5). With this age that takes 25 s.
+cases.USUAL_AGE_S = native.MAC_TOLERANCE_S - 25
 
 local PATH_PIECES = { "/", "//", "/./", "/../", "/x/../", "\\", "\\..\\", "..", ".", "%00", "%0A",
   " ", ":", "*", "?", "~", "%252e%252e/", "%252f", "%C0%AF", "%FF", "%C3%A9", "%F0%9F%98%80",
@@ -199,7 +199,7 @@ local function add_connection()
     if one_in(4) then name = draw_type() end
   until not has_more
   if one_in(40) then add("truncate", below(one_in(2) and 8 or 400)) end
-  if one_in(10) then add_splits() end
+  if one_in(20) then add_splits() end
   if one_in(30) then add("abandon") end
 end
 
@@ -225,7 +225,7 @@ local function add_concurrent_fetch(is_heavy)
 end
 
 local function add_concurrent()
-  local is_heavy = one_in(60)
+  local is_heavy = one_in(120)
   add_concurrent_fetch(is_heavy)
   if one_in(3) then return add("copies", 2 + below(7)) end
   for _ = 0, below(6) do
@@ -242,7 +242,7 @@ function cases.draw(served)
   list, file = {}, served
   first_cases, drawn_count = first_cases or opening.cases(file), drawn_count + 1
   if first_cases[drawn_count] then return first_cases[drawn_count], true end
-  if one_in(12) then add_replay() elseif one_in(20) then add_concurrent() else add_connection() end
+  if one_in(12) then add_replay() elseif one_in(8) then add_concurrent() else add_connection() end
   return list, false
 end
 
