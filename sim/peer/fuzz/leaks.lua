@@ -9,7 +9,8 @@
 --   3. It then rises again, so the node does not reuse what it has kept.
 --
 -- Limits: a leak of less than 4 KiB a case is not told from the memory of nonces. The slow cases are not repeated, so a
--- leak at one of the node's time limits is not found.
+-- leak at one of the node's time limits is not found. A leak in a heap that grows in large steps, as Java's does, may
+-- be missed.
 local client = require("sim.peer.client")
 local native = require("sim.peer.native")
 local run = require("sim.peer.fuzz.run")
@@ -22,6 +23,7 @@ local SAMPLE_INTERVAL_NS = 50 * MILLISECOND
 local PAUSE_NS, FORWARD_PAUSE_NS = 12 * SECOND, 32 * SECOND -- wire.md 6
 local INVESTIGATION_NS, REDUCTION_NS = 90 * SECOND, 10 * SECOND
 local REST_FACTOR = 50 -- Sampling and false alarms each take at most about 1/50 of the time.
+local BATCH_COUNT_MAX = 32 -- limits the rise between two samples if a leak is faster than it seemed
 local SUSPECT_SAMPLES_MAX, REPEAT_COUNT, ROUND_COUNT, HIGH_EFFORT = 8, 8, 8, 5
 -- One case for each usual way in which a request ends. Repeated alone, each shows a leak more clearly than a mixture.
 local USUAL_CASES = {
@@ -39,6 +41,7 @@ local USUAL_CASES = {
 ---@field unit integer the smallest rise that a measurement trusts
 ---@field rate_min number the smallest rise for each case that counts as a leak
 ---@field target integer the rise that step 1 needs
+---@field kept number the share of that rise which step 2 needs; connections that close late may cause the rest
 ---@field span_ns integer a measurement repeats cases for at most this long
 ---@field quiet_ns integer the time that the node needs to release the resource; 0 if it may keep it
 ---@field [string] any
@@ -47,11 +50,11 @@ local USUAL_CASES = {
 ---@type fuzz.Resource[]
 local RESOURCES = {
   { key = "descriptors", name = "descriptors", alarm = 32, unit = 1, rate_min = 0.05,
-    target = 128, span_ns = 30 * MILLISECOND, quiet_ns = 100 * MILLISECOND },
+    target = 128, kept = 0.25, span_ns = 30 * MILLISECOND, quiet_ns = 100 * MILLISECOND },
   { key = "threads", name = "threads", alarm = 32, unit = 1, rate_min = 0.05,
-    target = 1400, span_ns = 30 * MILLISECOND, quiet_ns = 100 * MILLISECOND },
+    target = 1400, kept = 0.75, span_ns = 30 * MILLISECOND, quiet_ns = 100 * MILLISECOND },
   { key = "memory_bytes", name = "memory", alarm = 32 * MIB, unit = 4 * MIB, rate_min = 4096,
-    target = 192 * MIB, span_ns = 200 * MILLISECOND, quiet_ns = 0 },
+    target = 192 * MIB, kept = 0.75, span_ns = 200 * MILLISECOND, quiet_ns = 0 },
 }
 local MEMORY, MEMORY_TARGET_MAX = RESOURCES[3], 768 * MIB
 local NO_USAGE = { descriptors = 0, threads = 0, memory_bytes = 0, committed_bytes = 0 }
@@ -145,19 +148,20 @@ local function bisect(resource, all)
   return cases[1] and measure(resource, cases, HIGH_EFFORT) >= resource.rate_min and cases[1] or nil
 end
 
--- Raises the use by `amount`, in rounds that each may take three times the expected number of cases. Returns the rise
--- for each case, or nil if the use levels off.
+-- Raises the use by `amount`, in rounds. Returns the rise for each case, or nil if the use levels off. A heap that only
+-- expands has long plateaus, while one with a leak has short ones, in which it reuses its garbage.
 local function drive(resource, list, rate, amount)
   local before, count, step = usage()[resource.key], 0, amount / ROUND_COUNT
-  local level = before
+  local level, fastest = before, rate
   while level < before + amount do
-    local goal, count_max = level + step, count + 3 * step / rate
+    local goal, count_max = level + step, count * 3 / 2 + 3 * step / fastest
     repeat
       if count >= count_max or not can_continue() then return nil end
-      count = count + repeat_cases({ list }, step / rate / 4)
+      count = count + repeat_cases({ list }, math.min(step / fastest / 4, BATCH_COUNT_MAX))
       level = usage()[resource.key]
     until level >= goal
     rate = (level - before) / count
+    fastest = math.max(fastest, rate)
     if rate < resource.rate_min then return nil end
   end
   return rate
@@ -179,7 +183,7 @@ local function confirm(resource, list, rate)
   local base = before[resource.key]
   local pause_ns = table.concat(list):find("ForwardApply") and FORWARD_PAUSE_NS or PAUSE_NS
   deadline_ns = deadline_ns + pause_ns
-  local has_stayed = settle(resource, base + target / 8, pause_ns) >= base + target * 3 / 4
+  local has_stayed = settle(resource, base + target / 8, pause_ns) >= base + target * resource.kept
   return has_stayed and drive(resource, list, rate, target / 2) and rate or nil
 end
 
@@ -261,7 +265,9 @@ local function check(current, is_last)
       and has_risen(resource, current, amount) and stays_risen(resource, amount) then
       if resource ~= MEMORY then close_connections() end
       local cases, floor = {}, resource.base[resource.key] + 2 * resource.unit
-      for index, suspect in ipairs(resource.suspects) do cases[index] = suspect.cases end
+      if resource ~= MEMORY or has_risen(MEMORY, current, MEMORY.alarm) then -- Less is too noisy.
+        for index, suspect in ipairs(resource.suspects) do cases[index] = suspect.cases end
+      end
       local outcome, list
       if settle(resource, floor, resource.quiet_ns) > floor then
         outcome, list = investigate(resource, steps.join(cases))
