@@ -174,8 +174,8 @@ local function confirm(resource, list, rate)
   if resource == MEMORY then
     target = math.min(math.max(target, before.committed_bytes), MEMORY_TARGET_MAX)
   end
-  rate = rate >= resource.rate_min and drive(resource, list, rate, target)
-  if not rate
+  local driven = rate >= resource.rate_min and drive(resource, list, rate, target)
+  if not driven
     or resource == MEMORY and usage().committed_bytes < before.committed_bytes + target / 2 then
     return nil
   end
@@ -184,7 +184,8 @@ local function confirm(resource, list, rate)
   local pause_ns = table.concat(list):find("ForwardApply") and FORWARD_PAUSE_NS or PAUSE_NS
   deadline_ns = deadline_ns + pause_ns
   local has_stayed = settle(resource, base + target / 8, pause_ns) >= base + target * resource.kept
-  return has_stayed and drive(resource, list, rate, target / 2) and rate or nil
+  if not has_stayed or not drive(resource, list, driven, target / 2) then return nil end
+  return resource == MEMORY and driven or rate -- `driven` also counts connections that close late.
 end
 
 -- Returns the first of the usual cases that raises the use twice in a row, or nil.
