@@ -8,7 +8,7 @@ local background = {}
 
 local POLL_NS = 20000000
 
-local running, due_ns = {}, 0
+local running, failed, due_ns = {}, {}, 0
 
 ---@param list string[] the steps
 ---@param case fuzz.Exchange
@@ -18,10 +18,7 @@ function background.start(list, case, connections)
   running[#running + 1] = { steps = list, case = case, task = task }
 end
 
---- Lets each case continue. Returns the steps and the outcome of one that has ended in a violation.
---- Silence means nothing here, because the node's answer is not awaited.
----@return string[]?
----@return fuzz.Exchange?
+--- Lets each case continue. Silence means nothing here, because the node's answer is not awaited.
 function background.poll()
   if #running == 0 or native.now_ns() < due_ns then return end
   due_ns = native.now_ns() + POLL_NS
@@ -32,18 +29,22 @@ function background.poll()
     if coroutine.status(slow.task) == "dead" then
       local case = table.remove(running, index).case
       run.requests = run.requests + case.request_count
-      if case.rule and case.rule ~= "blocked" then return slow.steps, case end
+      if case.rule and case.rule ~= "blocked" then table.insert(failed, slow) end
     end
   end
 end
 
+--- Removes a case that has ended in a violation, and returns it.
+---@return { steps: string[], case: fuzz.Exchange }?
+function background.take() return table.remove(failed) end
+
 ---@return integer
-function background.count() return #running end
+function background.count() return #running + #failed end
 
 --- Closes the connections of all slow cases, without a verdict.
 function background.cancel()
   for _, slow in ipairs(running) do links.close(slow.case) end
-  running = {}
+  running, failed = {}, {}
 end
 
 return background

@@ -172,6 +172,7 @@ local function try(list)
   end
   if list ~= CONTROL then latest[1], latest[2] = latest[2], list end
   exchange.run(outcome, connections)
+  background.poll() -- It must keep time during a long reduction too.
   run.requests = run.requests + outcome.request_count
   -- The number of remembered nonces is their rate times their lifetime, so each one delays the next case in proportion.
   local now_ns = native.now_ns()
@@ -377,10 +378,10 @@ local function investigate(list, outcome)
 end
 
 -- A slow case is not repeated, because that would take as long again.
-local function poll_slow_cases()
-  local list, outcome = background.poll()
-  if not (list and outcome) or native.is_interrupted() then return end
-  local control = try_control()
+local function report_slow_case()
+  local slow = background.take()
+  if not slow or native.is_interrupted() then return end
+  local list, outcome, control = slow.steps, slow.case, try_control()
   if control.is_wrong then return investigate_outage(control) end
   if HAS_TOPIC[outcome.rule] then outcome.detail = cases.topics(list)[1] end
   if not outcome.is_unreachable then add_finding(outcome, list, options.replay ~= nil) end
@@ -390,7 +391,7 @@ local function try_and_investigate(list)
   if native.now_ns() - clock.read_ns > CLOCK_INTERVAL_NS then read_clock() end
   local outcome = try(list)
   if outcome.is_wrong then investigate(list, outcome) end
-  if not is_node_lost then poll_slow_cases() end
+  if not is_node_lost then report_slow_case() end
   return outcome
 end
 
@@ -406,7 +407,7 @@ end
 local function try_for_leaks(list)
   local slow_count, kind = background.count(), try(list).kind
   if kind == "died" or kind == "hang" or background.count() > slow_count then return false end
-  poll_slow_cases()
+  report_slow_case()
   return not is_node_lost
 end
 
