@@ -38,6 +38,7 @@ for name, row in pairs({
 
   ["refusal-code"] = { "7", HYGIENE, "The node refuses a fetch without the required code." },
   ["refusal-content"] = { "7.5", HYGIENE, "A refusal has a size, a hash or a body." },
+  ["offset-at-end"] = { "5.9", HYGIENE, "The node serves an empty body at the end of a file." },
   ["frame-type"] = { "2.1", HYGIENE, "The node serves a frame that is not a fetch." },
   ["early-answer"] = { "1.2", HYGIENE, "The node serves an incomplete frame." },
   ["extra-answer"] = { "1.3", HYGIENE, "The node answers bytes that follow the request." },

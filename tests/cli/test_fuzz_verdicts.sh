@@ -44,7 +44,7 @@ nonce-before-mac valid-refused/nonce unavailable
 narrow-window valid-refused/time unavailable
 single-read valid-refused/pieces unavailable
 whole-size wrong-ack wrong results
-offset-at-end invalid-offset wrong results
+offset-at-end offset-at-end protocol hygiene
 partial-write wrong-body wrong results
 wrong-code refusal-code/manifest protocol hygiene
 END
@@ -61,7 +61,7 @@ serve mac-prefix,no-manifest,offset-at-end
 fuzz --cases 150 --keep-going --json
 cp out.txt all.json
 [ "$(sed -n 's/^ *"id": "\(.*\)",/\1/p' all.json | head -n 3 | tr '\n' ' ')" = \
-    "server/invalid-offset server/forgery server/unregistered " ] || fail "order: $(cat all.json)"
+    "server/forgery server/unregistered server/offset-at-end " ] || fail "order: $(cat all.json)"
 fuzz --cases 150
 # shellcheck disable=SC2016 # a variable of steps
 shows 'id +server/forgery ' 'not in the manifest' '^ +set path \$UNREGISTERED'
@@ -70,7 +70,7 @@ shows 'id +server/forgery ' 'not in the manifest' '^ +set path \$UNREGISTERED'
 serve mac-prefix,no-manifest
 fuzz --cases 150 --seed 2 --baseline all.json
 expect 0 '' "known findings"
-shows '^PASS  no new finding' 'known +server/forgery' 'resolved +server/invalid-offset'
+shows '^PASS  no new finding' 'known +server/forgery' 'resolved +server/offset-at-end'
 serve mac-prefix,future
 fuzz --cases 150 --baseline all.json
 expect 1 '' "a new finding"

@@ -105,12 +105,15 @@ end
 
 ---- Answers ----
 
-local function judge_served(case, fetch, section)
+local function judge_served(case, fetch, answer, section)
   local flaw, is_uncertain = find_flaw(case, fetch)
   local ack = answer_if_authentic(case, fetch.path, fetch.byte_offset)
   if fetch.path ~= case.file.path then return { rule = flaw or "unregistered", gain = 2 } end
   if flaw then return { rule = flaw, gain = 1 } end
-  if not is_served(ack) then return { rule = "invalid-offset" } end
+  if not is_served(ack) then
+    local is_empty = fetch.byte_offset == case.file.size_bytes and answer.size_bytes == 0
+    return { rule = is_empty and "offset-at-end" or "invalid-offset" }
+  end
   return { section = not is_uncertain and section or nil, ack = ack }
 end
 
@@ -124,7 +127,7 @@ local function judge_unusual_served(request, answer)
     return { rule = "forgery" }
   end
   signed.bound_hmac, signed.byte_offset = "", answer.byte_offset
-  return judge_served(request.case, signed, "4")
+  return judge_served(request.case, signed, answer, "4")
 end
 
 -- wire.md 7. Returns the section that permits this refusal, or nil.
@@ -186,7 +189,7 @@ function judge.answer(request, answer)
       and select(2, find_flaw(request.case, request.message))
     return { section = not is_as_right and "4" or nil }
   end
-  if is_served(answer) then return judge_served(request.case, request.message, "8.7") end
+  if is_served(answer) then return judge_served(request.case, request.message, answer, "8.7") end
   if is_cut and request.has_rest then return { section = "1.3" } end
   return judge_refused(request.case, request.message, answer)
 end
