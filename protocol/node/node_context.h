@@ -213,7 +213,7 @@ void node_see_entry(struct rp_node *node, enum rp_observation_kind kind,
                     const struct rp_file_entry *entry, uint64_t value, uint64_t value2, int error);
 
 #define rp_node_propose(node, proposal, bytes)                                                     \
-    (RP_DECIDE((node)->observer, .text = "proposes $command", .command = (bytes)),                 \
+    (RP_DECIDE((node)->observer, .text = "proposes to $command", .command = (bytes)),              \
      rp_node_propose(node, proposal, bytes))
 
 void node_log(struct rp_node *node, enum rp_log_level level, const char *text);

@@ -4,6 +4,7 @@
 #define REPLISIM_PROTOCOL_REPLICATION_PULLER_INTERNAL_H
 
 #include "protocol/base/buffer.h"
+#include "protocol/base/error.h"
 #include "protocol/base/table.h"
 #include "protocol/replication/puller.h"
 #include "protocol/replication/puller_demotion.h"
@@ -121,8 +122,8 @@ void rp_puller_abandon(struct rp_puller *puller, struct worker *worker, enum aba
                        rp_time_ns now_ns);
 #define rp_puller_abandon(puller, worker, why, now_ns)                                             \
     (RP_DECIDE((puller)->observer, .path = (worker)->job->entry->path,                             \
-               .text = (why) == ABANDON_TIMEOUT ? "times out pulling $file"                        \
-                                                : "cancels its pull of $file"),                    \
+               .text = "abandons its pull of $file",                                               \
+               .error = (why) == ABANDON_TIMEOUT ? RP_ERR_TIMEOUT : RP_ERR_CANCELLED),             \
      rp_puller_abandon(puller, worker, why, now_ns))
 
 #endif

@@ -519,6 +519,9 @@ static void on_failed_try(struct rp_puller *puller, struct worker *worker, rp_ti
         fail_attempt(puller, worker, now_ns);
     }
 }
+#define on_failed_try(puller, worker, ...)                                                         \
+    (RP_DECIDE((puller)->observer, .explains = RP_SEE_DIAL, .path = (worker)->job->entry->path),   \
+     on_failed_try(puller, worker, __VA_ARGS__))
 
 static void on_mismatch(struct rp_puller *puller, struct worker *worker, rp_time_ns now_ns)
 {

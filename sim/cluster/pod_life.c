@@ -1,5 +1,6 @@
 #include <stdio.h>
 
+#include "protocol/decision.h"
 #include "protocol/raft/bridge.h"
 #include "sim/base/memory.h"
 #include "sim/cluster/history.h"
@@ -254,6 +255,8 @@ static void note_raft(void *context, enum sim_raft_note note, const uint64_t det
     if (note == SIM_RAFT_NOTE_TERM) {
         pod->term_began_ns = sim_world_true_now(pod->world);
     } else if (note == SIM_RAFT_NOTE_VOTE) {
+        RP_DECIDE_IF(&pod->observer, detail[1] != 0, .text = "votes for $peer in term $number",
+                     .raft_id = detail[1], .number = detail[0]);
         pod->world->check->voted(pod->checked, sim_raft_folder_raft_id(pod->folder), detail[0],
                                  detail[1]);
     }

@@ -233,6 +233,7 @@ static int on_apply(void *context, uint64_t index, uint64_t term, struct rp_view
 static int on_restore(void *context, struct rp_view snapshot)
 {
     struct sim_port_watch *watch = context;
+    RP_DECIDE(watch->node_log.observer, .explains = RP_SEE_RESTORED);
     return watch->node_log.restore(watch->node_log.context, snapshot);
 }
 

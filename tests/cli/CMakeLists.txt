@@ -10,7 +10,7 @@ endforeach()
 # scripts and docs around the program.
 set_tests_properties(cli.check_fixes cli.shrink cli.sweep cli.explore cli.explain cli.loss cli.report cli.check_operations
     cli.check_output cli.check_placement cli.check_delivery cli.check_services cli.check_sizes cli.check_upgrade
-    cli.each_step cli.explain_necessary cli.shrink_cluster cli.check_fields cli.import_setup
+    cli.each_step cli.explain_necessary cli.explain_story cli.shrink_cluster cli.check_fields cli.import_setup
     cli.action cli.install cli.recipes cli.ci cli.deploy cli.api_page cli.docs_commands cli.complete cli.describe cli.config cli.lag cli.matrix
     PROPERTIES LABELS slow)
 # These tests start real nodes or fuzzers, and mostly wait for real time to pass.

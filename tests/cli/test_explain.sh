@@ -33,11 +33,10 @@ grep -q '^page: cause/index.html$' out.txt || fail "the page is not named: $(cat
 grep -q '^next: replisim shrink deleted.lua --seed 1 --out small.lua$' out.txt || fail "no next command: $(cat out.txt)"
 
 # The file comes first, and heartbeats do not come at all.
-grep -q '^about the file, in that run:' out.txt || fail "nothing about the file: $(cat out.txt)"
-grep -Eq '^  [0-9.]+ s writer-1 learns that the file is deleted$' out.txt || fail "no deletion: $(cat out.txt)"
+grep -q '^what led to it in that run, without [1-9][0-9]* other events; .*the file is db/cpu/a<b>' out.txt || fail "nothing about the file: $(cat out.txt)"
+grep -Eq '^  [0-9.]+ s writer-1 learns that the file is deleted \[on_deleted node_apply.c\]' out.txt || fail "no deletion: $(cat out.txt)"
 grep -Eq '^  [0-9.]+ s reader-2 asks for the file -> writer-1 \(arrives at' out.txt || fail "no request: $(cat out.txt)"
-grep -Eq '^not shown: [1-9][0-9]* other events' out.txt || fail "no count of the rest: $(cat out.txt)"
-if grep -q 's [a-z0-9-]* heartbeat' out.txt; then
+if grep -q 'heartbeat' out.txt; then
     fail "heartbeats: $(cat out.txt)"
 fi
 
@@ -80,11 +79,11 @@ return { name = "restart", about = "A node restarts while a file is registered."
 LUA
 run explain restart.lua --out restart -q
 expect 0 '' "a restart"
-grep -Eq '^  0\.[0-9]+ s reader-1 reports ready$' out.txt || fail "the early readiness is not told: $(cat out.txt)"
+grep -Eq '^  0\.[0-9]+ s reader-1 .*reports ready \[is_rule_met readiness.c' out.txt || fail "the early readiness is not told: $(cat out.txt)"
 if grep -Eq '^  -[0-9.]+ s ' out.txt; then
     fail "events of the set-up: $(cat out.txt)"
 fi
-grep -q 'and 2 nodes that are not involved' restart/index.html || fail "no word of the node left out"
+grep -q 'and 1 node that is not involved' restart/index.html || fail "no word of the node left out"
 
 # A file is lost while the leader restarts. Its own events come first, whether the scenario's check names it or not,
 # and the diagram is about it.
@@ -106,9 +105,9 @@ LUA
 for names in true false; do
     run explain drain.lua --set names=$names --out drain -q
     expect 0 '' "a lost file"
-    sed -n '/^about the/,$p' out.txt | sed -n 2,6p >first.txt
-    for words in 'writer-2 wrote the file' 'writer-2 asks the leader to register -> writer-1.*(lost)' \
-        'writer-2 gives up registering the file'; do
+    sed -n '/^what led/,$p' out.txt | grep writer-2 | sed -n '2,$p' >first.txt
+    for words in 'writer-2 wrote the file' 'asks the leader to register the file -> writer-1 (lost)' \
+        'gives up registering the file'; do
         grep -q "$words" first.txt || fail "names=$names: not first: $words: $(cat out.txt)"
     done
     grep -q 'The file is <code>[^<]*writer-2-0000' drain/index.html || fail "names=$names: the diagram has no file"
@@ -124,7 +123,7 @@ if grep -q 'The file is' mended/index.html; then
     fail "the diagram is about a file that arrived: $(grep -o 'The file is [^.]*' mended/index.html)"
 fi
 
-# Several files are called by their names; "version 2" is said of one file.
+# The story follows one of the files that a wait lacks. "version 2" is said only of one file.
 cat >several.lua <<'LUA'
 return { name = "several", about = "x", cluster = { writers = 1, readers = 2 }, run = function(c)
   c:node("writer-1"):flush{ files = 3, bytes = "10MiB" }
@@ -135,7 +134,7 @@ end }
 LUA
 run explain several.lua -q
 expect 0 '' "three files on a disk that is down"
-grep -q 'gives up pulling writer-1-000002.parquet' out.txt || fail "files without their names: $(cat out.txt)"
+grep -q 'gives up pulling the file' out.txt || fail "no story of a missing file: $(cat out.txt)"
 ! grep -q 'version [0-9]' out.txt || fail "files are taken for versions: $(cat out.txt)"
 
 # A path with line breaks stays on the line of its event, and cannot pose as a heading.
@@ -148,7 +147,7 @@ end }
 LUA
 run explain breaks.lua -q
 expect 0 '' "a path with a line break"
-grep -Fq 'reader-1 has the file: db/cpu/a\x0a# b.parquet' out.txt || fail "the path is split: $(cat out.txt)"
+grep -Fq 'has a\x0a# b.parquet' out.txt || fail "the path is split: $(cat out.txt)"
 
 # Without a page, the suggested next command creates one.
 run explain deleted.lua -q

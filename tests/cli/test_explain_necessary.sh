@@ -28,7 +28,7 @@ LUA
 is_unnecessary()
 {
     grep -A1 -- "$1" out.txt | grep -q "without it: the run $2" || fail "$name: another outcome: $(cat out.txt)"
-    if sed -n '/^necessary faults/,/^$/p' out.txt | grep -q -- "$1"; then
+    if sed -n '/^necessary faults/,/^[^ ]/p' out.txt | grep -q -- "$1"; then
         fail "$name: listed as necessary: $(cat out.txt)"
     fi
 }

@@ -162,10 +162,10 @@ return { name = "copies", about = "All who have a file lose it, each in another 
 LUA
 run explain copies.lua --no-loss -q --out copies
 expect 0 '' "explain of a file with three copies"
-for words in 'writer-1 wrote the file' 'reader-1 has the file$' 'reader-2 has the file$' \
+for words in 'writer-1 wrote the file' 'reader-1 has the file \[' 'reader-2 has the file \[' \
     'reader-1 has the file deleted externally' 'reader-2 has the file corrupted' \
     'writer-1 loses the file with its volume'; do
-    has out.txt "^  [0-9.]+ s $words" "how each copy went"
+    has out.txt "^  [0-9.]+ s ${words%% *} (.*; (at [0-9.]+ s )?)?${words#* }" "how each copy went"
 done
 for words in 'log entr' 'to join' leader ready 'about the property'; do
     lacks out.txt "^(  [0-9.]+ s .*|)$words" "events of something else"

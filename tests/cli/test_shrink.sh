@@ -345,6 +345,7 @@ run run crash-small.lua
 run explain crash.lua -q
 expect 0 '' "a crash explained"
 grep -A1 ':pause' out.txt | grep -q 'without it: the run passes' || fail "the pause is not named: $(cat out.txt)"
+grep -q '^what led to it' out.txt || fail "a crash has no story: $(cat out.txt)"
 unset REPLISIM_PLANT
 program=$sound
 

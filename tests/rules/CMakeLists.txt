@@ -9,3 +9,5 @@ add_test(NAME lint.fires COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_lint.sh ${l
 set_tests_properties(lint.fires PROPERTIES LABELS "lint;nightly" SKIP_RETURN_CODE 77 TIMEOUT 600)
 add_test(NAME rules.tiers COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_tiers.sh ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR})
 set_tests_properties(rules.tiers PROPERTIES LABELS "unit;source" TIMEOUT 120)
+add_test(NAME rules.decisions COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/decisions.py ${CMAKE_SOURCE_DIR})
+set_tests_properties(rules.decisions PROPERTIES LABELS "unit;source")

@@ -59,13 +59,29 @@ static const struct {
     {NODE_USE_REGISTER, NODE_FILE_IS_FLUSHED, NODE_FILE_NEVER},
 };
 
+static const char *const FACTS[NODE_FILE_FACT_COUNT] = {
+    [NODE_FILE_IS_REGISTERED] = "it is in the manifest",
+    [NODE_FILE_IS_UNHEARD_OF] = "the manifest has never had it",
+    [NODE_FILE_STANDS_IN] = "it stands in for a missing merged file",
+    [NODE_FILE_IS_UNCERTAIN] = "the manifest may be outdated",
+    [NODE_FILE_IS_STORED] = "a flush is storing it",
+    [NODE_FILE_IS_FLUSHED] = "a flush of it is not registered yet",
+    [NODE_FILE_IS_NEWER] = "a newer flush of it is not registered yet",
+    [NODE_FILE_IS_UNLISTED] = "the flush notes are not read yet",
+    [NODE_FILE_IS_UNJUDGED] = "it may be an unregistered flush",
+    [NODE_FILE_IS_PULLED] = "it is being pulled",
+    [NODE_FILE_IS_ARRIVING] = "a download of it is being published",
+    [NODE_FILE_IS_OUTPUT] = "it is the output of a running merge",
+};
+
 enum node_file_answer node_file_ask(const struct rp_node *node, enum node_file_use use,
                                     struct rp_view path)
 {
     for (size_t row = 0; row < sizeof RULES / sizeof RULES[0]; row += 1) {
         if (RULES[row].use == use && node->file_facts[RULES[row].fact](node, path)) {
-            RP_DECIDE(node->observer, .text = "must leave $file alone, by RULES[$number]",
-                      .path = path, .number = row);
+            RP_DECIDE_IF(node->observer, path.length_bytes != 0,
+                         .text = "must leave $file alone, because $reason", .path = path,
+                         .reason = rp_view_text(FACTS[RULES[row].fact]));
             return RULES[row].answer;
         }
     }

@@ -55,7 +55,8 @@ const struct rp_file_entry *node_file_next_stand_in(const struct rp_node *node,
 void node_file_remove(struct node_call *call, node_done_fn *done, struct rp_view path,
                       const char *why);
 #define node_file_remove(call, done, removed, why)                                                 \
-    (RP_DECIDE((call)->node->observer, .explains = RP_SEE_REMOVED, .path = (removed)),             \
+    (RP_DECIDE_IF((call)->node->observer, (why) != NULL, .explains = RP_SEE_REMOVED,               \
+                  .path = (removed)),                                                              \
      node_file_remove(call, done, removed, why))
 
 /* Handles a failed store call: if space ran out, removes partial downloads. Those of running pulls go only if

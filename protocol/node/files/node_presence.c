@@ -281,8 +281,8 @@ static void conclude(struct node_check *check, enum rp_presence_verdict verdict)
     check->done(check->owner, is_present);
 }
 #define conclude(check, verdict)                                                                   \
-    (RP_DECIDE((check)->node->observer, .path = (check)->entry->path,                              \
-               .explains = (verdict) == RP_PRESENCE_PRESENT ? RP_SEE_PRESENT : RP_SEE_ABSENT),     \
+    (RP_DECIDE_IF((check)->node->observer, !(check)->is_cancelled, .path = (check)->entry->path,   \
+                  .explains = (verdict) == RP_PRESENCE_PRESENT ? RP_SEE_PRESENT : RP_SEE_ABSENT),  \
      conclude(check, verdict))
 
 static bool is_over(struct node_check *check, int error)

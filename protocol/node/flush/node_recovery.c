@@ -103,7 +103,8 @@ static void finish_recovery(struct node_recovery *recovery)
     schedule_listing_if_due(recovery);
 }
 #define finish_recovery(recovery)                                                                  \
-    (RP_DECIDE((recovery)->node->observer, .text = "finishes its search for unregistered files"),  \
+    (RP_DECIDE_IF((recovery)->node->observer, !(recovery)->node->is_dead,                          \
+                  .text = "finishes its search for unregistered files"),                           \
      finish_recovery(recovery))
 
 /* Retries soon from the same position, after a disk error or while the registrar's queue is full. */

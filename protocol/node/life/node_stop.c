@@ -339,6 +339,18 @@ static const struct step REGISTERS_LAST_FLUSH[] = {
 
 /* ---- One step after another --------------------------------------------------------------------- */
 
+/* Returns the name of the condition that ends the present step. */
+static const char *awaited_name(const struct node_stop *stop)
+{
+    const struct step *step = &stop->steps[stop->step];
+    return step->is_over == is_drained        ? "is_drained()"
+           : step->is_over == may_say_goodbye ? "may_say_goodbye()"
+           : step->is_over == may_end_service ? "may_end_service()"
+           : step->is_over == has_left        ? "has_left()"
+           : step->is_over == are_calls_over  ? "are_calls_over()"
+                                              : "the end of its work";
+}
+
 static bool is_last(const struct node_stop *stop)
 {
     return stop->step == stop->step_count;
@@ -361,8 +373,9 @@ static void next_step(struct rp_node *node)
     begin_step(node);
 }
 #define next_step(node)                                                                            \
-    (RP_DECIDE((node)->observer, .text = "ends step $number of its shutdown",                      \
-               .number = (node)->stop->step + 1),                                                  \
+    (RP_DECIDE_IF((node)->observer, !is_last((node)->stop),                                        \
+                  .text = "ends the step of its shutdown that awaits $reason",                     \
+                  .reason = rp_view_text(awaited_name((node)->stop))),                             \
      next_step(node))
 
 static void advance(struct rp_node *node)

@@ -98,7 +98,7 @@ struct node_membership {
 /* Proposes the command that is encoded in node->command. */
 void node_membership_propose(struct rp_node *node, struct membership_proposal *proposal);
 #define node_membership_propose(node, proposal)                                                    \
-    (RP_DECIDE((node)->observer, .text = "proposes $command",                                      \
+    (RP_DECIDE((node)->observer, .text = "proposes to $command",                                   \
                .command = rp_buffer_view(&(node)->command)),                                       \
      node_membership_propose(node, proposal))
 

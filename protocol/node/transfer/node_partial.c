@@ -83,6 +83,8 @@ void node_partial_forget(struct rp_node *node, const struct rp_file_entry *entry
 {
     struct node_partial **link = find(node, entry);
     if (*link != NULL) {
+        RP_DECIDE(node->observer, .text = "discards its partial download of $file",
+                  .path = entry->path);
         discard(unlink_partial(link));
     }
 }

@@ -297,7 +297,7 @@ void node_try_finished(struct node_worker *worker, enum rp_fetch_outcome outcome
     if (outcome == RP_FETCH_OK) {
         publish(worker);
     } else {
-        fail(worker, TRIES[outcome]);
+        (fail)(worker, TRIES[outcome]);
     }
 }
 

@@ -145,6 +145,7 @@ static void see(struct node_serve *serve, enum rp_observation_kind kind,
 static void see_accepted(struct node_serve *serve, const struct rp_fetch_file *request)
 {
     RP_ASSERT(request != NULL);
+    RP_DECIDE(serve->node->observer, .explains = RP_SEE_REQUEST_ACCEPTED, .number = serve->number);
     NODE_SEE(serve->node, .kind = RP_SEE_REQUEST_ACCEPTED, .code = rp_view_text("fetch"),
              .path = request->path, .peer_id = request->node_id, .sha256 = request->nonce,
              .value = (uint64_t)request->timestamp, .value2 = (uint64_t)request->byte_offset);

@@ -36,7 +36,8 @@ static struct {
      .help = "accepts only scenarios that pass with this replisim, which lacks the defect"}, \
     {"--jobs", "N", .alias = "-j", .count = &given.request.jobs, .min = 1, \
      .max = SHRINK_JOBS_MAX, \
-     .help = "runs N simulations in parallel, with the same result; default: the number of CPUs"}, \
+     .help = "runs N simulations in parallel, with the same result; default: the number of " \
+             "CPUs, and for `explain` at most 4"}, \
     {"--tries", "N", .number = &given.request.tries_max, .min = 1, \
      .help = "stops after N runs; default 3000"}, \
     {"--budget", "TIME", .seconds = &given.request.budget_s, \
@@ -262,6 +263,10 @@ const struct cli_command cli_shrink_command = {
 
 /* ---- explain ---------------------------------------------------------------------------------- */
 
+/* These keep `explain` within 30 s of CPU time. Further jobs would mostly run candidates that are not needed. */
+#define EXPLAIN_CPU_MAX_S 27
+#define EXPLAIN_JOBS_MAX  4
+
 static bool write_page(json_t *explanation, FILE *page)
 {
     char note[REPORT_NOTE_BYTES] = "";
@@ -319,6 +324,9 @@ static int explain_command(void)
     static const char plan[] = "Searching for the faults that cause the failure, by rerunning the "
                                "scenario without some of them.";
     given.request.is_faults_only = true;
+    given.request.cpu_max_s = given.request.budget_s > 0 ? 0 : EXPLAIN_CPU_MAX_S;
+    given.request.jobs =
+        given.request.jobs != 0 ? given.request.jobs : cli_default_jobs(EXPLAIN_JOBS_MAX);
     bool is_ready = prepare(plan) && (given.out == NULL || cli_folder_check(given.out));
     return is_ready ? search(explain) : CLI_EXIT_WRONG;
 }
@@ -337,10 +345,13 @@ const struct cli_command cli_explain_command = {
     .group = "Investigate a failure",
     .summary = "finds the faults that cause a failure, and shows the events before it",
     .usage = "FILE.lua --seed N [OPTION...]",
-    .prose = "Explains why a run fails. It reruns the scenario with fewer and fewer faults, "
-             "typically 20 times. Then it prints the faults that cause the failure, whether the "
-             "original run passes without each of them, what the nodes did before the failure, and "
-             "the violated property. Ctrl-C stops the search and prints the result so far.\n",
+    .prose = "Explains why a run fails, in 40 lines. It reruns the scenario with fewer and fewer "
+             "faults, typically 20 times, and prints those that cause the failure, and whether the "
+             "original run passes without each. Then it follows the file, the nodes and the log "
+             "entry of the violation up to the failure. Each step names the function of protocol/ "
+             "that decided it.\n\n"
+             "Without --budget, the search stops before it has taken 30 s of CPU time. Ctrl-C "
+             "stops it too, and prints the result so far.\n",
     .options = explain_options,
     .epilogue =
         "exit codes:\n"

@@ -3,11 +3,16 @@ local format = require "sim.base.lua.format"
 local html = require "reports.run.html"
 local markup = require "sim.base.lua.markup"
 local remarks = require "reports.run.remarks"
+local story = require "sim.search.explain.story"
 local terminal = require "sim.cli.views.terminal"
 local verdict = require "sim.cli.views.verdict"
 local violations = require "reports.run.violations"
 
 local explain = {}
+
+local LINES_MAX = 40 -- of all that the command prints
+local STORY_LINES_MIN = 8
+local FAULT_BYTES_MAX = 300
 
 ---@class explain.Document: explain.Explanation
 ---@field out? string the value of --out
@@ -26,15 +31,15 @@ end
 local function print_failure(out, failure, first)
   if failure.is_crash then
     out.raw("the program crashes: %s", first.error)
+    if first.last_words then out.line("  %s", first.last_words) end
   else
     out.raw("%s at %s", out.paint("red", failure.property), failure.place)
     out.line("  at %.3f s%s: %s", first.time_s, node_suffix(first), first.detail)
   end
   verdict.remarks(out, first)
   if first.lost_count > 0 and not failure.is_loss then
-    out.raw("\nthe run also lost %s, the first at %.3f s:",
-      terminal.count(first.lost_count, "file"), first.lost_s)
-    out.line("  %s", first.lost)
+    out.line("the run also lost %s, the first at %.3f s: %s",
+      terminal.count(first.lost_count, "file"), first.lost_s, first.lost)
   end
 end
 
@@ -42,67 +47,95 @@ local function reduced_fault_count(explanation)
   return #explanation.necessary + #explanation.contributing + explanation.untried_count
 end
 
-local function print_fault_list(out, heading, faults, fault_count)
-  if #faults > 0 then out.raw("\n%s (%d of %d):", heading, #faults, fault_count) end
+local function print_fault_list(out, heading, faults, explanation)
+  if #faults > 0 then out.raw("%s (%d of %d):", heading, #faults, explanation.fault_count) end
   for _, tried in ipairs(faults) do
-    out.line("  %s", tried.fault)
-    out.line("    without it: the run %s", tried.without)
+    local fault = #tried.fault > FAULT_BYTES_MAX and tried.fault:sub(1, FAULT_BYTES_MAX) .. " ..."
+      or tried.fault
+    if reduced_fault_count(explanation) > 2 then
+      out.line("  %s -- without it: the run %s", fault, tried.without)
+    else
+      out.line("  %s", fault)
+      out.line("    without it: the run %s", tried.without)
+    end
   end
 end
 
 local function print_faults(out, explanation)
   local untried_count, fault_count = explanation.untried_count, explanation.fault_count
-  if reduced_fault_count(explanation) == 0 then
-    out.raw("\nno fault was necessary: %s",
+  out.write("\n")
+  if reduced_fault_count(explanation) == 0 and explanation.text ~= "" then
+    out.raw("no fault was necessary: %s",
       fault_count == 0 and "there was none" or "it fails in the same way without any")
   end
-  print_fault_list(out, "necessary faults", explanation.necessary, fault_count)
+  print_fault_list(out, "necessary faults", explanation.necessary, explanation)
   print_fault_list(out, "contributing faults, whose removal alone does not make the run pass",
-    explanation.contributing, fault_count)
-  if untried_count > 0 then
-    out.raw("\nfaults that were not tested, and may be unnecessary: %d of %d",
+    explanation.contributing, explanation)
+  if explanation.text == "" then
+    out.raw("the faults were not tested, because %s", explanation.is_cut_short
+      and "there was no time" or "the run does not fail when it is rewritten as a list of calls")
+  elseif untried_count > 0 and not explanation.is_cut_short then
+    out.raw("the search left %d of %d faults, too many to list; most of them probably only affect \z
+      the timing", untried_count, fault_count)
+  elseif untried_count > 0 then
+    out.raw("faults that were not tested, and may be unnecessary: %d of %d",
       untried_count, fault_count)
+  end
+  if explanation.is_cut_short then
+    out.raw("the search was stopped early: fewer faults may be enough, and --budget 10m allows \z
+      more time")
   end
 end
 
-local function print_reduced_run(out, explanation)
+local function print_story(out, explanation, lines_max)
   local reduced, count = explanation.reduced, reduced_fault_count(explanation)
-  if reduced then
+  local told = explanation.story
+  local is_other_run = explanation.is_story_reduced and explanation.fault_count > 0
+  out.write("\n")
+  if reduced and is_other_run then
     local faults = count == 0 and "without faults" or count == 1 and "with only this fault"
       or "with only these faults"
-    out.write("\n")
     out.line("in a run %s it fails at %.3f s%s: %s", faults, reduced.time_s, node_suffix(reduced),
       reduced.message)
   end
-  for _, section in ipairs(explanation.sections) do
-    out.line("%s, in that run:", section.heading)
-    for _, line in ipairs(section.lines) do out.line("  %s", line) end
+  if not told then return end
+  local lines, omitted_count = story.lines(told, lines_max)
+  if #told.steps > 0 then
+    out.line("what led to it in %s run, without %d other events; [code in protocol/ that \z
+      decided]%s:", is_other_run and "that" or "the original", omitted_count,
+      told.path and "; the file is " .. told.path or "")
   end
-  if explanation.omitted_count > 0 then
-    out.raw("not shown: %d other events, such as heartbeats", explanation.omitted_count)
-  end
+  for _, line in ipairs(lines) do out.line("  %s", line) end
+  for _, line in ipairs(told.endings) do out.line("%s", line) end
 end
 
---- Prints the text that the terminal and the page share.
----@param out terminal.Output
----@param explanation explain.Document
-function explain.text(out, explanation)
+local function print_text(out, explanation, story_lines_max)
   local property, rule = explanation.failure.property, explanation.rule
   if explanation.majority_lost then
     out.line("the majority of voters was lost %s", explanation.majority_lost)
   end
   print_failure(out, explanation.failure, explanation.first)
-  print_faults(out, explanation)
-  print_reduced_run(out, explanation)
   if rule then
-    out.raw("\nthe rule: %s\n  %s\n  %s", property, rule.about, rule.judged)
-    out.raw("  docs/properties.md; replisim describe %s", property)
+    out.raw("the rule: %s: %s (replisim describe %s)", property, rule.about, property)
   end
-  if explanation.is_cut_short then
-    out.raw("\nthe search was stopped early: fewer faults may be enough")
-  end
+  print_faults(out, explanation)
+  print_story(out, explanation, story_lines_max)
   out.write("\n")
   out.line("reproduce: replisim run %s", explanation.arguments.text)
+end
+
+--- Prints all but the story, so that its lines can be counted.
+---@param out terminal.Output
+---@param explanation explain.Document
+function explain.frame(out, explanation) print_text(out, explanation, 0) end
+
+--- Prints the text that the terminal and the page share. The story gets the lines that the rest leaves.
+---@param out terminal.Output
+---@param explanation explain.Document
+function explain.text(out, explanation)
+  local frame = terminal.render { view = "explain.frame", document = explanation }
+  local other_count = select(2, frame:gsub("\n", "")) + (explanation.out and 2 or 1)
+  print_text(out, explanation, math.max(LINES_MAX - other_count, STORY_LINES_MIN))
 end
 
 --- Prints the text and suggests a command: first to write the page, then to shrink the scenario if it can shrink.

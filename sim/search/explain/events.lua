@@ -1,16 +1,31 @@
--- Keeps the latest events of a run. An earlier run of the same scenario has shown how it fails, so events can be sorted
--- by relevance as they occur: "file" if the failure names their file, "property" if they share a topic with the
--- property that failed (explain.c), "routine" if they occur in any run, and else "other".
-local evidence = require "sim.search.explain.evidence"
+-- Turns observations and decisions into events, and keeps the latest ones. The events of the violation's files, those
+-- of other files, those without a file, and routine ones have separate rings, so that none displaces another.
+local words = require "sim.search.explain.words"
 
 local events = {}
 
-local MERGE_WINDOW = 16 -- A new event is compared with this many recent events, to merge duplicates.
-local VERSIONS_MAX = 8
-local ORIGINS = { ["flush-queued"] = true, compaction = true, ["reconcile-delete"] = true }
+--- The topic of a decision about no file follows from the folder or the file that made it.
+local DECISION_TOPICS = { raft = "votes", membership = "members", life = "stop", propose = "start" }
+local GOOD_OUTCOMES = { queued = true, ok = true, pulled = true, present = true, done = true }
 
 ---@alias explain.Record table what explain.c passes on; it always has `time_s`
 ---@alias explain.Ring { capacity: integer, count: integer, [integer]: table } keeps the latest of `count` items
+
+---@class explain.Event something that a node did, or a message from `node` to `peer`. It has the fields of its record.
+---@field number number orders events by their end
+---@field order number orders them by their beginning
+---@field time_s number
+---@field node string
+---@field kind string that of an observation, or "decision", "raft", "copy-lost" or "fault"
+---@field topic explain.Topic
+---@field text string see explain.Words
+---@field where? string the code that decided it, as "FUNCTION FILE, ..."
+---@field path? string
+---@field peer? string
+---@field is_problem? boolean something failed, or was refused or lost
+---@field is_message? boolean
+---@field arrived_s? number
+---@field [string] any
 
 ---@param ring explain.Ring
 ---@param item table
@@ -18,122 +33,88 @@ function events.push(ring, item)
   ring[ring.count % ring.capacity + 1], ring.count = item, ring.count + 1
 end
 
---- Returns the `age`-th most recent item, or nil. The newest has age 1.
+--- Appends the items of a ring to a list, oldest first, and returns the list.
 ---@param ring explain.Ring
----@param age integer
----@return table?
-function events.at_age(ring, age)
-  if age > ring.count or age > ring.capacity then return nil end
-  return ring[(ring.count - age) % ring.capacity + 1]
-end
-
---- Returns the items of a ring, oldest first.
----@param ring explain.Ring
+---@param items table[]
 ---@return table[]
-function events.kept(ring)
-  local items = {}
-  for age = math.min(ring.count, ring.capacity), 1, -1 do
-    items[#items + 1] = events.at_age(ring, age)
+function events.kept(ring, items)
+  for count = math.max(ring.count - ring.capacity, 0), ring.count - 1 do
+    items[#items + 1] = ring[count % ring.capacity + 1]
   end
   return items
 end
 
---- Returns a new event with the time, node and path of a record.
----@param record explain.Record
----@param description string
----@return explain.Event
-function events.new(record, description)
-  return {
-    time_s = record.time_s, node = record.node, peer = "", path = record.path or "",
-    description = description, version = 0, is_message = false, is_lost = false,
-  }
-end
-
+---@param witness explain.Witness
 ---@param event explain.Event
----@return explain.Event
-function events.copy(event)
-  local copy = {}
-  for key, value in next, event do copy[key] = value end
-  return copy
-end
-
---- Refines the relevance that follows from the topics of an event.
----@param witness explain.Witness
----@param path string
----@param by_topic explain.Relevance
----@return explain.Relevance
-function events.relevance(witness, path, by_topic)
-  if by_topic == "routine" then return by_topic end
-  if evidence.mentions(witness.run.detail, path) then return "file" end
-  return witness.failure.is_loss and "routine" or by_topic
-end
-
---- Returns the number, from 1, of the version of the failure's file that has this hash, or 0 if the hash is empty.
----@param witness explain.Witness
----@param path string
----@param hash string
----@return integer
-function events.version(witness, path, hash)
-  witness.first_file = witness.first_file or path
-  witness.has_several_files = witness.has_several_files or witness.first_file ~= path
-  if hash == "" then return 0 end
-  if not witness.versions[hash] and witness.version_count < VERSIONS_MAX then
-    witness.version_count = witness.version_count + 1
-    witness.versions[hash] = witness.version_count
+function events.add(witness, event)
+  local command, rings = event.command, witness.rings
+  for index, operation in ipairs(command or {}) do
+    if index == 1 or witness.is_subject[operation.path] then event.path = operation.path end
   end
-  return witness.versions[hash] or VERSIONS_MAX + 1
-end
-
---- Returns an earlier, equal event to merge `event` into. Nothing else may have happened since then on the event's node
---- (for a message, its recipient). Requests are never merged, because each may get a different answer.
-local function find_repeated(ring, event)
-  local reached = event.is_message and event.peer or event.node
-  for age = 1, event.nonce and 0 or math.min(MERGE_WINDOW, ring.count) do
-    local before = assert(events.at_age(ring, age))
-    if before.description == event.description and before.node == event.node
-      and before.peer == event.peer and before.path == event.path
-      and before.is_message == event.is_message and before.is_lost == event.is_lost then
-      return before
-    end
-    if before.node == reached or before.peer == reached then return nil end
-  end
-end
-
---- Takes over the event, unless it follows an exceeded limit.
----@param witness explain.Witness
----@param relevance explain.Relevance
----@param event explain.Event
-function events.add(witness, relevance, event)
-  if witness.failure.limit and event.time_s > witness.run.time_s then return end
+  if command and not event.path then event.peer = event.peer or command.subject end
   witness.number = witness.number + 1
-  local repeated = find_repeated(witness.rings[relevance], event)
-  if repeated then
-    repeated.count, repeated.last_s = repeated.count + 1, event.time_s
-  else
-    event.number, event.count = witness.number, 1
-    events.push(witness.rings[relevance], event)
-  end
+  event.number, event.order = witness.number, event.order or witness.number
+  events.push(event.topic == "routine" and rings.routine or not event.path and rings.nodes
+    or witness.is_subject[event.path] and rings.subjects or rings.files, event)
 end
 
---- Adds an observation as an event on its node.
+--- Completes an observation to an event.
 ---@param witness explain.Witness
 ---@param seen explain.Record
-function events.add_observation(witness, seen)
-  local event, is_flush = events.new(seen, seen.description), seen.kind == "flush-queued"
-  local relevance = events.relevance(witness, seen.path, seen.relevance)
-  event.is_origin, event.is_failure = ORIGINS[seen.kind] or false, seen.is_failure
-  event.changes_copy = is_flush or seen.kind == "published" and not seen.has_error
-  event.is_arrival = seen.kind == "registered" or seen.kind == "published"
-  if relevance == "file" then event.version = events.version(witness, seen.path, seen.hash) end
-  if is_flush then -- A flush replaces the writer's "has the file" event of the same instant.
-    local ring = witness.rings[relevance]
-    local last = events.at_age(ring, 1) or {}
-    if last.time_s == seen.time_s and last.node == seen.node and last.path == seen.path then
-      ring.count = ring.count - 1
-    end
-    witness.last_flush = event
+---@return explain.Event
+function events.of_observation(witness, seen)
+  local row = words.KINDS[seen.kind]
+  local text, where = row[2], row[3]
+  seen.topic, seen.text = row[1], type(text) == "function" and text(seen) or text
+  seen.where = type(where) == "table" and (where[tostring(seen[row.by])] or where[""]) or where
+  seen.is_minor, seen.is_shared, seen.is_life = row.is_minor, row.is_shared, row.is_life
+  seen.is_problem = seen.error ~= nil or seen.is_damaged or seen.kind == "refused"
+    or seen.path and seen.outcome and not GOOD_OUTCOMES[seen.outcome]
+  if seen.kind == "refused" and seen.request == "fetch" then
+    seen.where = words.FETCH_REFUSALS[seen.reason] or seen.where
   end
-  events.add(witness, relevance, event)
+  if seen.kind == "leader" then seen.is_shared = seen.own_term ~= 0 end
+  if seen.kind == "heartbeat" and seen.error then seen.topic, seen.is_minor = "members", true end
+  if seen.request == "heartbeat" and not seen.error then seen.topic = "routine" end
+  if seen.path and witness.causes[seen.kind] then
+    local causes, key = witness.causes[seen.kind], seen.node .. " " .. seen.path
+    local cause = causes[key]
+    seen.where = cause and seen.where ~= "" and cause .. ", " .. seen.where or cause or seen.where
+    causes[key] = nil
+  end
+  if seen.where == "" then seen.where = nil end
+  return seen
+end
+
+--- A decision is an event, or the position of a later observation. Of nested calls, the outer two are kept.
+---@param witness explain.Witness
+---@param decision explain.Record
+function events.add_decision(witness, decision)
+  local folder, file = decision.file:match("([^/]*)/([^/]*)$")
+  decision.where = ("%s %s:%d"):format(decision["function"], file, decision.line)
+  if decision.explains == "applied" or decision.explains == "restored" then
+    decision.kind, decision.index = decision.explains, decision.command and decision.amount
+    witness.applying[decision.node] = events.of_observation(witness, decision)
+  elseif decision.explains == "accepted" then
+    witness.accepted_connection = decision.amount
+    return
+  elseif decision.explains then
+    local key, causes = decision.node .. " " .. (decision.path or ""), witness.causes
+    causes[decision.explains] = causes[decision.explains] or {}
+    local is_nested = witness.last_cause == key .. decision.explains .. witness.number
+    local outer = is_nested and causes[decision.explains][key] .. ", " or ""
+    if not outer:find(",.*,") then causes[decision.explains][key] = outer .. decision.where end
+    witness.last_cause = key .. decision.explains .. witness.number
+    return
+  else
+    if folder == "cluster" then folder, decision.where = "raft", words.RAFT_VOTER end
+    decision.kind, decision.is_problem = "decision", decision.error ~= nil
+    decision.topic = (decision.path or decision.command and decision.command[1]) and "files"
+      or DECISION_TOPICS[folder] or "files"
+    decision.is_shared = folder == "raft" or folder == "maintenance" or decision.command ~= nil
+    if decision.command then witness.proposing[decision.node] = decision.command end
+  end
+  events.add(witness, decision)
 end
 
 return events

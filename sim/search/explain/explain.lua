@@ -1,34 +1,37 @@
 -- Explains a failure. The search has found a few faults that suffice to cause it. This module repeats the whole run
--- without each of them, and records the events of the reduced run.
+-- without each of them, and tells the story of the reduced run, or else of the original one.
 local Trials = require "sim.search.shrink.trials"
 local edit = require "sim.search.shrink.edit"
-local evidence = require "sim.search.explain.evidence"
 local guards = require "sim.search.shrink.guards"
 local list = require "sim.base.lua.list"
 local native = require "sim.search.shrink.native"
 local picture = require "sim.search.explain.picture"
 local recording = require "sim.search.shrink.recording"
 local report = require "sim.search.shrink.report"
+local story = require "sim.search.explain.story"
 local units = require "sim.search.shrink.units"
 local witness = require "sim.search.explain.witness"
 
 local explain = {}
 
 local EXIT_BROKEN = 3
+local JSON_LINES_MAX = 40
+--- If the search leaves more faults, removing any of them merely changes the timing, so none is tested or listed.
+local FAULTS_MAX = 6
 
 ---@class explain.Tried
 ---@field fault string
 ---@field without string the outcome of the whole run without this fault
 
 ---@class explain.Explanation: shrink.Small
----@field rule? {about: string, judged: string} the property that failed
+---@field rule? {about: string} the property that failed
 ---@field necessary explain.Tried[] the faults without which the whole run passes
 ---@field contributing explain.Tried[] the other faults of the reduced run
 ---@field majority_lost? string when the majority of voters was lost, and why
----@field untried_count integer the faults that an interrupt left no time for
+---@field untried_count integer the faults that were too many to test, or that there was no time for
 ---@field reduced? shrink.Report the run with only the necessary and the contributing faults
----@field sections {heading: string, lines: string[]}[] the events of that run
----@field omitted_count integer the events of the reduced run that are not shown
+---@field story? explain.Story
+---@field is_story_reduced boolean the story is that of `reduced`, not of the original run
 ---@field picture string
 ---@field error? string why the events are missing
 ---@field exit_code? integer set if that is a bug in replisim
@@ -56,10 +59,10 @@ end
 local function rerun_without_each_fault(small, record, trials)
   local text, necessary, contributing = small.replay.text, {}, {}
   local faults = units.faults(units.analyze(text))
-  for _, index in ipairs(small.replay.kept) do
+  for _, index in ipairs(#small.replay.kept <= FAULTS_MAX and small.replay.kept or {}) do
+    if native.is_interrupted() or not trials:can_afford(1) then break end
     local fault = faults[index]
-    local run = not native.is_interrupted()
-      and trials:run(function() return trials:simulate(edit.apply(text, { fault })) end)
+    local run = trials:run(function() return trials:simulate(edit.apply(text, { fault })) end)
     if native.is_interrupted() then break end
     local one_line = text:sub(fault.node.first, fault.node.last):gsub("[ \t\n]+", " ")
     local without = describe_trial_outcome(small.failure, run)
@@ -97,10 +100,8 @@ end
 --- Omits the faults and events whose text is not UTF-8, which JSON cannot hold.
 local function explanation_to_json(explanation)
   local failure, first, reduced = explanation.failure, explanation.first, explanation.reduced
-  local lines = {}
-  for _, section in ipairs(explanation.sections) do
-    for _, line in ipairs(section.lines) do lines[#lines + 1] = utf8.len(line) and line end
-  end
+  local told = explanation.story or { steps = {}, endings = {}, event_count = 0 }
+  local lines, omitted_count = story.lines(told, JSON_LINES_MAX - #told.endings)
   return object {
     { "property", failure.property }, { "place", failure.place },
     { "node", first.node }, { "detail", first.detail }, { "time_s", first.time_s },
@@ -111,7 +112,9 @@ local function explanation_to_json(explanation)
     { "reduced", reduced and object {
       { "time_s", reduced.time_s }, { "node", reduced.node }, { "detail", reduced.detail },
     } },
-    { "last", lines }, { "left_out", explanation.omitted_count },
+    { "last", list.filter(lines, utf8.len) }, { "left_out", omitted_count },
+    { "last_of", explanation.is_story_reduced and "reduced" or "original" },
+    { "waiting", list.filter(told.endings, utf8.len) }, { "untested", explanation.untried_count },
     { "rule", explanation.rule and explanation.rule.about or "" },
     { "cut_short", explanation.is_cut_short },
     { "repeat", "replisim run " .. explanation.arguments.text },
@@ -121,21 +124,28 @@ local function explanation_to_json(explanation)
   }
 end
 
---- Runs the reduced scenario up to its failure. Returns the report, and the evidence or the recorder's Lua error. A run
---- that does not end by itself leaves neither.
-local function run_with_witness(small, trials)
-  local recorder, failure = witness.new(small), small.failure
+--- Repeats a run up to its failure. Returns the story, or else the report, which has the recorder's Lua error if there
+--- was one.
+local function run_with_witness(small, trials, is_reduced)
+  local failure, earlier = small.failure, is_reduced and small.last or small.first
+  local recorder = witness.new(failure, earlier)
+  recorder.is_reduced = is_reduced
+  local function simulate(job)
+    local time_s, course = earlier.time_s, 0
+    if failure.is_crash then time_s, course = math.huge, earlier.course end
+    return native.witness(recorder, failure.property, failure.place, time_s, course, job)
+  end
   local run = trials:run(function()
-    local run = trials:simulate(small.text, true, function(job)
-      local time_s = small.last.time_s
-      return native.witness(recorder, failure.property, failure.place, time_s, job)
-    end)
-    run.evidence, run.recorder_error = not recorder.error and recorder.evidence, recorder.error
+    local text = is_reduced and small.text or nil
+    local has_ended, run = pcall(trials.simulate, trials, text, true, simulate)
+    if not has_ended then -- A run that is about to crash leaves by an error.
+      assert(recorder.story or recorder.error, run)
+      run = report.incomplete("the run is about to crash")
+    end
+    run.story, run.recorder_error = not recorder.error and recorder.story or nil, recorder.error
     return run
   end)
-  local seen = run.evidence
-  run.evidence = nil
-  return run, seen, run.recorder_error
+  return run.story, run
 end
 
 --- Explains the failure of a shrunk scenario. Returns the explain.Explanation fields to set on the shrinker's result.
@@ -143,27 +153,28 @@ end
 ---@return table
 function explain.run(small)
   local trials = Trials.new(small)
-  local found = { sections = {}, omitted_count = 0, picture = "" }
-  local record = recording.read(small.record)
-  found.necessary, found.contributing = rerun_without_each_fault(small, record, trials)
-  found.untried_count = #small.replay.kept - #found.necessary - #found.contributing
-  found.majority_lost = describe_majority_loss(small, record)
-  local run, seen, recorder_error = run_with_witness(small, trials)
-  if recorder_error then
-    found.error = "internal error while recording the events before the failure: " .. recorder_error
+  local record, kept_count = recording.read(small.record), #small.replay.kept
+  local found = { picture = "", majority_lost = describe_majority_loss(small, record) }
+  found.reduced = small.text ~= "" and small.last.has_target and small.last or nil
+  -- A reduced run that fails on another node may have drifted to another cause.
+  found.is_story_reduced = found.reduced ~= nil and kept_count <= FAULTS_MAX
+    and small.last.node == small.first.node
+  local told, run = run_with_witness(small, trials, found.is_story_reduced)
+  if run.recorder_error then
+    found.error = "internal error while recording the events before the failure: "
+      .. run.recorder_error
     found.exit_code = EXIT_BROKEN
-  elseif not (seen or small.failure.is_crash or native.is_interrupted()) then
+  elseif told then
+    found.story = told
+    found.picture = picture(told, small.failure,
+      found.is_story_reduced and small.last or small.first)
+  elseif not (small.failure.is_crash or native.is_interrupted()) then
     found.error = "warning: the events before the failure could not be recorded: " .. run.error
   end
-  -- Recording stops at the loss, so files that are rescued later would count as lost. Use the full run's report.
-  if small.failure.is_loss then run = small.last end
-  found.reduced = run.has_target and run or nil
-  if seen then
-    evidence.prepare(seen, small)
-    found.sections, found.omitted_count = evidence.sections(seen)
-    found.picture = picture(seen, small.message)
-  end
+  found.necessary, found.contributing = rerun_without_each_fault(small, record, trials)
+  found.untried_count = kept_count - #found.necessary - #found.contributing
   found.is_cut_short = small.is_cut_short or native.is_interrupted()
+    or found.untried_count > 0 and kept_count <= FAULTS_MAX
   for key, value in pairs(found) do small[key] = value end
   found.json = explanation_to_json(small)
   return found

@@ -3,7 +3,17 @@ local events = require "sim.search.explain.events"
 
 local faults = {}
 
-local FAULTS_MAX = 512
+---@class explain.Fault one fault on one node
+---@field mark string see KINDS
+---@field kind string a kind of band in the diagram, or "instant"
+---@field node string
+---@field description string
+---@field begin_s number
+---@field end_s? number
+---@field is_link boolean
+---@field is_widespread? boolean many nodes' links degraded at once, so the fault singles out no node
+
+local FAULTS_MAX = 512 -- The oldest are forgotten.
 --- Maps the marks of sim/engine/fault_record.h to a description, and to a kind of band in the diagram.
 local KINDS = {
   isolate = { "cut off from all others", "cut" },
@@ -19,14 +29,14 @@ local KINDS = {
   corrupt = { "external corruption of", "instant" },
 }
 local LOSSES = {
-  volume = "loses the file with its volume", power = "loses the file, which was not synced",
-  damaged = "has the file corrupted", removed = "has the file deleted externally",
-  deleted = "deletes the file",
+  volume = "loses $file with its volume", power = "loses $file, which was not synced",
+  damaged = "has $file corrupted", removed = "has $file deleted externally",
 }
 
 --- The restarts of the final checks are not faults.
 local function begin_interval(witness, interval, description)
-  if #witness.faults == FAULTS_MAX or witness.is_in_final_checks then return end
+  if witness.is_in_final_checks then return end
+  if #witness.faults == FAULTS_MAX then table.remove(witness.faults, 1) end
   interval.description, interval.is_link = description:sub(1, 159), interval.mark == "link"
   table.insert(witness.faults, interval)
 end
@@ -89,12 +99,13 @@ function faults.add(witness, record)
       end
     end
   end
-  -- If the failure is a lost file, faults.copy_lost reports the instant faults that hit that file.
-  if not kind or kind[2] == "instant" and witness.failure.is_loss then return end
+  -- If the failure is about a file, faults.copy_lost reports the instant faults that hit it.
+  if not kind or kind[2] == "instant" and witness.files[1] then return end
   local node, time_s = record.node, record.time_s
   if record.is_end then
     end_intervals(witness, mark, node, time_s)
   elseif not (mark == "link" and merge_link(witness, record)) then
+    if mark == "disk" then end_intervals(witness, mark, node, time_s) end -- It has all settings.
     local interval = { mark = mark, kind = kind[2], node = node, begin_s = time_s }
     begin_interval(witness, interval, kind[1] .. describe_settings(record))
   end
@@ -112,16 +123,13 @@ function faults.process_changed(witness, note)
   end
 end
 
---- Adds an event when a disk loses its copy of the file whose loss is being explained.
+--- Adds an event when a fault takes a copy of a file from a disk.
 ---@param witness explain.Witness
 ---@param mark explain.Record its name is the cause, and its text the path
 function faults.copy_lost(witness, mark)
-  if witness.failure.is_loss and LOSSES[mark.name]
-    and events.relevance(witness, mark.text, "other") == "file" then
-    local event = events.new(mark, LOSSES[mark.name])
-    event.path, event.changes_copy = mark.text, true
-    events.add(witness, "file", event)
-  end
+  if not LOSSES[mark.name] then return end
+  mark.kind, mark.topic, mark.path, mark.text = "copy-lost", "files", mark.text, LOSSES[mark.name]
+  events.add(witness, mark)
 end
 
 return faults

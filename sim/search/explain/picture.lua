@@ -1,23 +1,19 @@
 -- Draws the space-time diagram of a failure: the events that matter, their nodes, and the latest faults.
-local evidence = require "sim.search.explain.evidence"
+local list = require "sim.base.lua.list"
 local markup = require "sim.base.lua.markup"
 local spacetime = require "reports.run.spacetime"
+local story = require "sim.search.explain.story"
 
-local FILE_EVENTS_MAX = 34
+local STEPS_MAX = 40
+local WIDESPREAD_NODES_MIN = 3
 local FAULTS_MAX = 14
 local COLUMNS_MAX = 40
 
---- Chooses the events to draw. The more of them concern the failure's file, the fewer others are drawn.
-local function choose_events_to_draw(seen)
-  local events, origin = evidence.choose(seen, "file", FILE_EVENTS_MAX), seen.events.file[1]
-  if #events == FILE_EVENTS_MAX and origin.number < events[1].number then events[1] = origin end
-  local function add(relevance, count_max)
-    table.move(evidence.choose(seen, relevance, count_max), 1, count_max, #events + 1, events)
+local function mark_widespread(faults)
+  local links = list.filter(faults, function(fault) return fault.is_link end)
+  for _, together in ipairs(list.group(links, function(fault) return fault.begin_s end)) do
+    for _, fault in ipairs(together) do fault.is_widespread = #together >= WIDESPREAD_NODES_MIN end
   end
-  add("property", #events > 16 and 8 or 24 - #events // 2)
-  if #events < 6 then add("other", 8) end
-  if #events == 0 then add("routine", 12) end
-  return events
 end
 
 --- Sorts writers first, and "reader-2" before "reader-10".
@@ -29,7 +25,7 @@ local function node_name_sorts_before(left, right)
 end
 
 --- Returns the column names, and a function from node to column. Nodes beyond COLUMNS_MAX share the last column.
-local function find_columns(seen, events)
+local function find_columns(seen, events, run)
   local names, column_of = {}, {}
   local function add(node)
     if column_of[node] or #names == COLUMNS_MAX then return end
@@ -37,27 +33,19 @@ local function find_columns(seen, events)
   end
   for _, event in ipairs(events) do
     add(event.node)
-    if event.peer ~= "" then add(event.peer) end
+    if event.peer then add(event.peer) end
   end
   for _, fault in ipairs(seen.faults) do
     if fault.node ~= "" and not fault.is_widespread then add(fault.node) end
   end
-  if seen.run.node ~= "" then add(seen.run.node) end
+  if run.node ~= "" then add(run.node) end
   table.sort(names, node_name_sorts_before)
   for column, name in ipairs(names) do column_of[name] = column end
   return names, function(node) return column_of[node] or COLUMNS_MAX end
 end
 
-local function add_event(diagram, column, seen, event)
-  local label = evidence.describe(seen, event)
-  if event.path ~= "" and event.path ~= seen.subject then
-    label = label .. ": " .. event.path:match("[^/]*$"):sub(1, 60)
-  end
-  if event.count > 1 then
-    label = ("%s (%d times until %.3f s)"):format(label, event.count, event.last_s)
-  end
-  label = label:sub(1, 159)
-  if event.is_message and event.peer ~= "" then
+local function add_event(diagram, column, event, label)
+  if event.peer then
     table.insert(diagram.arrows, {
       from = column(event.node), to = column(event.peer), label = label,
       sent_s = event.time_s, arrived_s = event.arrived_s,
@@ -91,14 +79,14 @@ local function add_faults(diagram, column, faults)
   end
 end
 
-local function violation_label(seen, message)
-  local first, last = message:find(seen.subject, 1, true)
-  if first and seen.subject ~= "" then
+local function violation_label(seen, failure, message)
+  local first, last = message:find(seen.path or "", 1, true)
+  if first and seen.path then
     message = message:sub(1, first - 1) .. "the file" .. message:sub(last + 1)
   end
   if #message > 400 then message = message:sub(1, 400) .. "..." end
-  if seen.failure.is_loss then return message end
-  local title = seen.failure.is_crash and "the program crashes" or seen.failure.property:sub(1, 40)
+  if failure.is_loss then return message end
+  local title = failure.is_crash and "the program crashes" or failure.property:sub(1, 40)
   return message == "" and title or title .. ": " .. message
 end
 
@@ -107,8 +95,7 @@ local function caption(seen, names, drawn_count)
   for _, name in ipairs(names) do
     if not name:find("^attacker%-") then hidden_count = hidden_count - 1 end
   end
-  local file = seen.subject == "" and ""
-    or markup.format("The file is <code>%s</code>. ", seen.subject)
+  local file = seen.path and markup.format("The file is <code>%s</code>. ", seen.path) or ""
   local nodes = hidden_count == 1 and ", and 1 node that is not involved"
     or hidden_count > 1 and (", and %d nodes that are not involved"):format(hidden_count) or ""
   return ('<p class="soft">%sTimes are virtual seconds; the distance between two rows is not to \z
@@ -117,19 +104,25 @@ local function caption(seen, names, drawn_count)
 end
 
 --- Returns the diagram and its caption as HTML, or "" if there is nothing to draw.
----@param seen explain.Evidence
----@param message string the message of the failure
+---@param seen explain.Story
+---@param failure shrink.Failure
+---@param run shrink.Report the run that the story is about
 ---@return string
-return function(seen, message)
-  local events = choose_events_to_draw(seen)
-  local names, column = find_columns(seen, events)
+return function(seen, failure, run)
+  local events, is_shown = list.filter(seen.steps, function(step)
+    return step.rank <= STEPS_MAX and not step.is_fault
+  end), {}
+  mark_widespread(seen.faults)
+  local names, column = find_columns(seen, events, run)
   if #names == 0 then return "" end
   local diagram = {
     columns = names, arrows = {}, points = {}, bands = {},
-    violation = violation_label(seen, message), violated_s = seen.run.time_s,
-    violated_column = seen.run.node ~= "" and column(seen.run.node) or nil,
+    violation = violation_label(seen, failure, run.message), violated_s = seen.time_s,
+    violated_column = run.node ~= "" and column(run.node) or nil,
   }
-  for _, event in ipairs(events) do add_event(diagram, column, seen, event) end
+  for _, event in ipairs(events) do
+    add_event(diagram, column, event, story.label(event, is_shown):sub(1, 159))
+  end
   add_faults(diagram, column, seen.faults)
   return spacetime.draw(diagram) .. caption(seen, names, #events)
 end

@@ -1,35 +1,43 @@
 -- Records what happens in a run before it fails. explain.c calls these functions in the process of the run, each with
--- the witness and an explain.Record. evidence.lua selects among the events afterwards.
+-- the witness and an explain.Record. story.lua selects among the events afterwards.
 local events = require "sim.search.explain.events"
-local evidence = require "sim.search.explain.evidence"
 local faults = require "sim.search.explain.faults"
 local messages = require "sim.search.explain.messages"
+local story = require "sim.search.explain.story"
 
 local on = {
   fault = faults.add, process_changed = faults.process_changed, copy_lost = faults.copy_lost,
-  raft_sent = messages.raft_sent, raft_ended = messages.raft_ended,
+  raft_sent = messages.raft_sent, raft_ended = messages.raft_ended, decision = events.add_decision,
 }
 
 ---@alias explain.Witness table
 
 local function ring(capacity) return { capacity = capacity, count = 0 } end
 
----@param small shrink.Small
+---@param failure shrink.Failure
+---@param run shrink.Report an earlier run of the same scenario, which has shown how it fails
 ---@return explain.Witness
-function on.new(small)
-  return {
-    failure = small.failure, run = small.last,
-    rings = { file = ring(1024), property = ring(8192), other = ring(1024), routine = ring(64) },
+function on.new(failure, run)
+  local files = run.subjects.files
+  local witness = {
+    failure = failure, run = run, files = files, is_subject = {},
+    rings = { subjects = ring(4096), nodes = ring(8192), files = ring(32768), routine = ring(256) },
     number = 0, -- Events are numbered in the order in which they end.
     frames = ring(256), -- the latest requests on the wire
-    pending = {}, faults = {}, last_flush = {}, versions = {}, version_count = 0,
+    pending = {}, faults = {}, causes = {}, states = {},
+    applying = {}, proposing = {}, proposals = {}, -- by node
+    clients = {}, -- by node and connection, the peer whose fetch it serves
   }
+  for _, path in ipairs(files) do witness.is_subject[path] = true end
+  return witness
 end
 
 ---@param witness explain.Witness
 ---@param seen explain.Record
 function on.observation(witness, seen)
-  (messages.OBSERVERS[seen.kind] or events.add_observation)(witness, seen)
+  local add = messages.OBSERVERS[seen.kind] or events.add
+  witness.last_seen = seen
+  add(witness, events.of_observation(witness, seen))
 end
 
 ---@param witness explain.Witness
@@ -44,35 +52,22 @@ function on.phase(witness, mark)
   witness.is_in_final_checks = witness.is_in_final_checks or mark.text == "closing"
 end
 
---- Even a routine event matters if the failing node handled the file at the moment of the failure.
+--- Sets `witness.story`.
 ---@param witness explain.Witness
-function on.failure_reached(witness)
-  local run = witness.run
-  for _, event in ipairs(events.kept(witness.rings.routine)) do
-    if event.time_s == run.time_s and event.node == run.node
-      and evidence.mentions(run.detail, event.path) then
-      events.add(witness, "file", events.copy(event))
-    end
-  end
-end
-
---- Sets `witness.evidence` to the explain.Evidence.
----@param witness explain.Witness
----@param last explain.Record the last simulator event
-function on.finish(witness, last)
-  messages.add_overdue(witness, last.time_s)
-  local seen = {
-    events = {}, event_count = 0, faults = witness.faults, node_count = last.node_count,
-    has_several_files = witness.has_several_files, version_count = witness.version_count,
-  }
-  for relevance, kept in pairs(witness.rings) do
-    seen.events[relevance], seen.event_count = events.kept(kept), seen.event_count + kept.count
-  end
+---@param last explain.Record the last simulator event, and the states of the nodes (sim/run/state.h)
+function on.failure_reached(witness, last)
+  messages.add_unanswered(witness, last.time_s)
   for _, fault in ipairs(witness.faults) do
     -- A partition that heals in the failing event is shown as active.
     if fault.healed_in == last.event_number then fault.end_s = nil end
   end
-  witness.evidence = seen
+  witness.states, witness.node_count, witness.last_s = last.states, last.node_count, last.time_s
+  if witness.failure.is_crash then -- The subjects of a crash are those of the last observation.
+    local seen = witness.last_seen
+    witness.files = { seen.path }
+    witness.run.time_s, witness.run.subjects.nodes = last.time_s, { seen.node }
+  end
+  witness.story = story.select(witness)
 end
 
 return on

@@ -44,6 +44,7 @@ function main.run(request)
   local trials = Trials.new(small)
   trials.prefers_loss = small.is_no_loss
   small.first, small.record = trials:record()
+  small.run_cpu_s = native.cpu_s()
   local obstacle = find_obstacle(small, small.first)
   if obstacle then return { error = obstacle, exit_code = EXIT_WRONG } end
   aim(trials, small, native.now() - began_s)
@@ -53,6 +54,10 @@ function main.run(request)
       this program, but %s"):format(small.passes_with, ending) }
   end
   local problem = search.run(small, trials)
+  if problem and small.is_faults_only then -- `explain` still has the original run.
+    small.text, small.last, small.replay = "", small.first, { text = "", kept = {} }
+    small.fault_count, small.is_cut_short, problem = trials.fault_count, trials:is_over(), nil
+  end
   small.try_count, small.run_count = trials.try_count, trials.run_count
   small.wall_s = native.now() - began_s
   return not problem and small or {

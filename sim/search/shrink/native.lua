@@ -25,6 +25,8 @@
 ---@field failure? shrink.Failure
 ---@field time_s number
 ---@field node string
+---@field subjects { files: string[], nodes: string[], log_entries: integer[] }
+---@field last_words? string the last line that a crashed run printed, such as a failed assertion
 ---@field detail string
 ---@field message string the detail without its position in the scenario file
 ---@field lost_count integer
@@ -45,6 +47,9 @@
 ---@field is_no_loss boolean
 ---@field timeout_s number see struct shrink_request, as for the next two
 ---@field budget_s number
+---@field cpu_max_s number
+---@field jobs integer
+---@field run_cpu_s? number the CPU time of the original run
 ---@field tries_max integer
 ---@field try_count integer
 ---@field run_count integer
@@ -74,13 +79,14 @@
 ---@class shrink.Native
 ---@field run_pool fun(pool: shrink.Pool, count: integer, timeout_s: number): boolean returns false if it was stopped
 ---@field simulate fun(job: shrink.Job): shrink.Facts
----@field witness fun(witness: table, property: string, place: string, time_s: number, job: shrink.Job): shrink.Facts
+---@field witness fun(witness: table, ...): shrink.Facts see run_with_witness in explain.c
 ---@field run_other_program fun(text: string?): string? see shrink_run_other_program in trial.h
 ---@field tables fun(): table the module "replisim.tables"
 ---@field open_record fun(): string? records runs from now on, or returns an error
 ---@field close_record fun(): string
 ---@field hash fun(text: string): integer
 ---@field now fun(): number
+---@field cpu_s fun(): number the CPU time of this process, and of the workers that have ended
 ---@field is_interrupted fun(): boolean
 ---@field show_progress fun(phase: string, fault_count: integer, run_count: integer, run_s: number)
 ---@field call_kind fun(method: string): "fault"|"work"|"wait"|"time"|"judge"|"look"|"random"|"unknown"

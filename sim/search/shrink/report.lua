@@ -10,6 +10,7 @@ function report.incomplete(message, signal)
     is_complete = false, has_target = false, error = message, time_s = 0.0, node = "", pod = "",
     detail = "", message = "", lost_count = 0, lost_s = 0.0, lost = "",
     symptoms = {}, at_most = "", virtual_s = 0.0, record_count = 0, control_count = 0,
+    subjects = { files = {}, nodes = {}, log_entries = {} },
     remarks = { runs = 0, releases = {}, warnings = {} },
     failure = signal and {
       is_crash = true, signal = signal, property = "", place = "", check = "", file = "",
@@ -20,7 +21,7 @@ end
 local function describe_violation(run, violation)
   run.time_s, run.node, run.pod = violation.time_s, violation.node, violation.pod or violation.node
   run.detail, run.message = violation.detail, violation.message
-  run.final_checks = violation.final_checks
+  run.final_checks, run.subjects = violation.final_checks, violation.subjects
 end
 
 --- Returns the first violation of the property, or of any. With `prefers_loss`, a lost file comes before all others.
@@ -53,6 +54,7 @@ local function find_target_loss(run, losses, target)
     if lost.path == target.file and lost.cause == cause then
       lost.detail, lost.final_checks = lost.path .. " is lost: " .. lost.reason, run.final_checks
       lost.message = lost.detail
+      lost.subjects = { files = { lost.path }, nodes = { lost.node }, log_entries = {} }
       if index > 1 then describe_violation(run, lost) end
       return true
     end

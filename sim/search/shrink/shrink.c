@@ -8,6 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/times.h>
+#include <unistd.h>
 
 #include "protocol/base/quantity.h"
 #include "protocol/base/table.h"
@@ -136,7 +138,8 @@ static bool on_ended(void *lua, const struct process_ended *ended)
     lua_pushinteger(lua, ended->signal);
     lua_pushboolean(lua, is_killed);
     lua_pushinteger(lua, (lua_Integer)shrink_system_of(lua)->courses[*(lua_Integer *)ended->job]);
-    lua_call(lua, 6, 0);
+    lua_pushstring(lua, ended->noise);
+    lua_call(lua, 7, 0);
     return true;
 }
 
@@ -235,6 +238,15 @@ static int now(lua_State *lua)
     return 1;
 }
 
+static int cpu_s(lua_State *lua)
+{
+    struct tms used;
+    (void)times(&used);
+    const clock_t ticks = used.tms_utime + used.tms_stime + used.tms_cutime + used.tms_cstime;
+    lua_pushnumber(lua, (double)ticks / (double)sysconf(_SC_CLK_TCK));
+    return 1;
+}
+
 static int is_interrupted(lua_State *lua)
 {
     lua_pushboolean(lua, request_of(lua)->is_interrupted());
@@ -271,6 +283,7 @@ void shrink_open_native(lua_State *lua, struct shrink_system *system)
         {"close_record", close_record},
         {"hash", hash},
         {"now", now},
+        {"cpu_s", cpu_s},
         {"is_interrupted", is_interrupted},
         {"show_progress", show_progress},
         {NULL, NULL},
@@ -333,6 +346,8 @@ json_t *shrink_make_small(const struct shrink_request *request)
         request->is_no_loss, "timeout_s", request->timeout_s, "budget_s", request->budget_s,
         "tries_max", sim_json_count(request->tries_max), "passes_with",
         json_string_nocheck(request->passes_with));
+    json_object_update_new(document, json_pack("{sf si}", "cpu_max_s", request->cpu_max_s, "jobs",
+                                               (int)request->jobs));
     char *folder = sim_format("%s/replisim-other-XXXXXX", process_temporary_root());
     const bool has_folder = request->passes_with != NULL && process_temporary_folder(folder);
     json_t *small = shrink_call(

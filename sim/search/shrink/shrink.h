@@ -28,6 +28,7 @@ struct shrink_request {
     unsigned jobs;
     double timeout_s; /* a run; 0: from how long the first one took */
     double budget_s;  /* for all; 0: none */
+    double cpu_max_s; /* for this process and its workers; 0: none */
     uint64_t tries_max;
     bool is_faults_only; /* leaves the rest as it is */
     double (*now)(void); /* seconds of a monotonic clock */

@@ -109,6 +109,8 @@ static json_t *violation_json(const struct sim_violation *violation, const struc
         violation->is_in_final_checks, "is_of_arc",
         violation->has_release && violation->release != RP_RELEASE_CURRENT, "mechanism",
         shrink_mechanism_of(&watched->mechanisms, violation));
+    json_object_set_new(facts, "subjects",
+                        sim_subjects_json(&violation->subjects, json_string_nocheck));
     free(check);
     return facts;
 }

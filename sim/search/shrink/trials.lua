@@ -40,8 +40,19 @@ function Trials.new(request)
   }, Trials)
 end
 
+--- Returns whether the limit on CPU time leaves room for this many more runs, which may be slower than the first.
+---@param run_count number
+---@return boolean
+function Trials:can_afford(run_count)
+  local request = self.request
+  return request.cpu_max_s <= 0
+    or native.cpu_s() + 1.5 * run_count * (request.run_cpu_s or 0) < request.cpu_max_s
+end
+
 local function is_stopped(self)
   if self.stage == "result" then return false end
+  -- The workers that are running, the result and its story are still to be paid for.
+  if not self:can_afford(self.request.jobs + 3) then return true end
   return native.is_interrupted() or self.stage == "search" and native.now() > self.deadline_s
 end
 
@@ -78,9 +89,10 @@ end
 --- Calls `pool.run` in worker processes, and passes each report to `pool.take`. Returns false if it was stopped.
 local function run_pool(self, pool, count)
   function pool.work(index) return serial.encode(pool.run(index)) end
-  function pool.ended(index, output, message, signal, is_killed, course)
+  function pool.ended(index, output, message, signal, is_killed, course, printed)
     local run = serial.decode(output) or report.incomplete(message, not is_killed and signal or nil)
     run.course = run.course or course
+    run.last_words = not run.is_complete and printed:match("([^\n]+)\n*$") or nil
     pool.take(index, run)
   end
   return native.run_pool(pool, count, math.max(self.timeout_s, 1))

@@ -32,6 +32,8 @@ EXCEPTIONS = [
     ("sim/import/workload/container.lua", "^Secret $"),  # a kind of Kubernetes object
     ("sim/preflight/delivery/kustomize.lua", ""),  # a shell script
     ("sim/import/read/yaml.c", " (TRUE|FALSE)$"), ("sim/preflight/model/patch.lua", " yes no "),  # YAML keywords
+    ("sim/search/explain/words.lua", ""),  # templates, functions of protocol/, and sets of topics
+    ("sim/search/explain/expected.lua", r"\.c$|^[a-z -]+$"), ("sim/search/explain/focus.lua", "^files start "),
     ("sim/search/shrink/lua_tree.lua", ""),  # Lua operators
     ("sim/search/sweep/db_", r"^(stretch|server), |\+ \?"),  # parts of SQL statements
     ("reports/lag/plots.lua", ""), ("reports/run/plots.lua", ""), ("reports/run/gnuplot.lua", ""),  # gnuplot commands
