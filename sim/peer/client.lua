@@ -27,6 +27,7 @@ local NO_MESSAGE = {
 ---@field member integer see native.dial
 ---@field release string
 ---@field encoding? string the release whose keys it sends, if not `release`
+---@field resets? boolean `close` resets the connection
 ---@field connection? integer
 ---@field input string bytes that were received but not read
 local Client = {}
@@ -105,7 +106,7 @@ function client.describe(answer)
 end
 
 function Client:close()
-  if self.connection then native.hang_up(self.member, self.connection) end
+  if self.connection then native.hang_up(self.member, self.connection, self.resets) end
   self.connection, self.input = nil, ""
 end
 

@@ -111,7 +111,11 @@ static int receive_bytes(lua_State *lua)
 static int hang_up(lua_State *lua)
 {
     const struct peer_port *port = check_port(lua);
-    port->hang_up(port->state, (int)luaL_checkinteger(lua, 2));
+    const int connection = (int)luaL_checkinteger(lua, 2);
+    if (lua_toboolean(lua, 3) && port->prepare_reset != NULL) {
+        port->prepare_reset(port->state, connection);
+    }
+    port->hang_up(port->state, connection);
     return 0;
 }
 

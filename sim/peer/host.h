@@ -37,6 +37,8 @@ struct peer_port {
     int64_t (*wall_unix_s)(void *state);
     struct rp_random_port random;
     int (*dial_narrow)(void *state); /* like `dial`, with small buffers */
+    /* Makes `hang_up` reset the connection. May be NULL. */
+    void (*prepare_reset)(void *state, int connection);
 };
 
 /* All pointers are borrowed. */

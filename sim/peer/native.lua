@@ -53,7 +53,7 @@
 ---@field dial fun(member: integer, is_narrow: boolean?): integer?, string, string or nil, the failure and its reason
 ---@field send fun(member: integer, connection: integer, bytes: string) ignores a failure
 ---@field receive fun(member: integer, connection: integer, timeout_ns: integer): string?, string? or "closed"|"silent"
----@field hang_up fun(member: integer, connection: integer)
+---@field hang_up fun(member: integer, connection: integer, is_reset: boolean?)
 ---@field stream fun(seed: integer, purpose: string, key: string, number: integer): userdata see sim/engine/rng.h
 ---@field draw fun(stream: userdata, what: string, argument: any?): any a number "below" a bound, or hostile content
 ---@field nonce fun(): string

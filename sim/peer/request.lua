@@ -25,6 +25,7 @@ end
 ---@field signing? peer.Signing that of the first request
 ---@field is_abandoned? boolean the connection is closed without reading a body
 ---@field hangs_up? boolean it is closed without reading anything
+---@field resets? boolean it ends with a reset
 ---@field is_concurrent? boolean it runs concurrently with the previous one
 ---@field count? integer it is opened this many times at once
 ---@field wait_ns? integer a pause before it is opened
@@ -225,6 +226,8 @@ request.STEPS = {
     phase = SENT, apply = function(state) state.connection.is_abandoned = true end },
   { "hang-up", "closes the connection without reading the answer",
     phase = SENT, apply = function(state) state.connection.hangs_up = true end },
+  { "reset", "like hang-up, but resets the connection", phase = SENT,
+    apply = function(state) state.connection.hangs_up, state.connection.resets = true, true end },
   { "stall MILLISECONDS", "reads the body through a small window, after the concurrent "
     .. "connections that do not stall, and only every 2 s during this time",
     phase = SENT, max = 30000, apply = pause_of("stall_ns", 1000000) },

@@ -196,6 +196,13 @@ static void hang_up(void *state, int connection)
     (void)close(connection);
 }
 
+static void prepare_reset(void *state, int connection)
+{
+    const struct linger at_once = {.l_onoff = 1, .l_linger = 0};
+    (void)state;
+    (void)setsockopt(connection, SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
+}
+
 static int begin_session(struct peer_target *peer, int connection)
 {
     if (connection < 0 || peer->tls == NULL) {
@@ -293,5 +300,6 @@ struct peer_port peer_target_port(struct peer_target *peer)
         .wall_unix_s = wall_unix_s,
         .random = real_random_port(),
         .dial_narrow = dial_narrow,
+        .prepare_reset = prepare_reset,
     };
 }

@@ -37,6 +37,8 @@ def receive(link: socket.socket, size: int, deadline: float) -> bytes:
         link.settimeout(10 if has("timeout-per-read") else max(deadline - time.monotonic(), 0.001))
         piece = link.recv(size - len(data))
         data += piece
+        if not piece and has("leaks-unfinished"):
+            leaked.append(data)
         if not piece or (has("single-read") and len(data) < size < 4096):
             raise EOFError
     return data
@@ -58,6 +60,8 @@ def is_new(nonce: str) -> bool:
         nonces.add(nonce)
         return was_new
     with lock:
+        if has("small-memory") and len(nonces) > 100:
+            return False
         if has("forgets-nonces") and len(nonces) > 100:
             nonces.clear()
         was_new = nonce not in nonces
@@ -153,6 +157,9 @@ def serve_and_close(link: socket.socket) -> None:
     with link:
         try:
             serve(link)
+        except ConnectionResetError:
+            if has("dies-of-reset"):
+                os._exit(8)
         except (OSError, EOFError, ValueError, AttributeError, RecursionError):
             pass
 

@@ -63,6 +63,13 @@ if command -v bash >/dev/null 2>&1; then
     shows '^FAIL' "output +key it's \[secret\]" 'negative offset'
 fi
 
+# ---- A reset is tried, and a node that begins to refuse valid fetches has a finding ----
+for mistakes in dies-of-reset:crash small-memory:valid-refused; do
+    fuzz --cases 600 -- python3 -B "$here/faulty_server.py" "${mistakes%:*}" "${address#*:}"
+    expect 1 '' "$mistakes"
+    shows "^  id +server/${mistakes#*:}"
+done
+
 # ---- Signals end the command too ----
 for signal in TERM KILL; do
     rm -f server.pid

@@ -282,6 +282,7 @@ local function check_connection(self, connection, is_concurrent)
   local link, failure, reason = links.open(self, connection, is_concurrent)
   local found, expected
   if link then
+    link.resets = connection.resets
     found, expected = check_frames(self, link, connection)
     if not link.is_waiting then link:close() end
   else

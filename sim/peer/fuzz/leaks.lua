@@ -31,7 +31,8 @@ local USUAL_CASES = {
   { "fetch", "set byte_offset " .. (1 << 30) }, { "fetch", "set byte_offset -1" },
   { "fetch", client.ABSENT }, { "fetch", "set path ../a" }, { "fetch", "flip hmac 0" },
   { "fetch", "age 400" }, { "fetch", "replace 0 x" }, { "fetch", "truncate 20" },
-  { "fetch", "type 127" }, { "fetch", "length 0" },
+  { "fetch", "type 127" }, { "fetch", "length 0" }, { "fetch", "truncate 20", "reset" },
+  { "fetch", "pad 262144", "truncate 200000" }, { "fetch", "pad 262144", client.ABSENT },
 }
 
 ---@class fuzz.Resource

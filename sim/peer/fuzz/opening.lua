@@ -119,6 +119,9 @@ end
 
 local function add_concurrency()
   add("fetch|@", { "hang-up", ABSENT .. "|hang-up", "abandon", "stall 20|abandon" })
+  add("fetch|truncate @|reset", { 0, 2, 100, FRAME_MAX })
+  -- A node that keeps unfinished frames grows enough from these to start the search for a leak.
+  add("fetch|pad 1000000|truncate 999000|copies 12")
   add("<long>|stall 20")
   add("<long>|stall 0|concurrently|<medium>|stall 0|abandon|concurrently|<short>")
   add("<long>@", { ("|concurrently|<medium>|concurrently|<long>"):rep(3) })

@@ -326,6 +326,8 @@ end
 local function explain_control(control)
   local code = control.code
   if control.is_unreachable then return "cannot connect to the node: " .. control.observed end
+  -- Nobody else changes the secret, the files or the clock of a node that this process has started.
+  if options.has_command then return nil end
   if code == "auth" then
     return "the node now refuses valid fetches as not authentic; its clock or secret has changed, "
       .. "or its nonce_memory_size is below 100000, or this is a bug"

@@ -222,6 +222,7 @@ local function add_concurrent_fetch(is_heavy)
   end
   if is_heavy and one_in(3) then add("stall", below(3)) end
   if one_in(8) then add(pick({ "abandon", "hang-up", "truncate " .. below(300) })) end
+  if one_in(30) then add("reset") end
 end
 
 local function add_concurrent()
@@ -250,7 +251,8 @@ end
 
 -- The topics are part of the ids in baselines. The most specific one comes first.
 local TOPICS = {
-  { "concurrency", "concurrently copies stall abandon hang-up" }, { "pieces", "split linger" },
+  { "concurrency", "concurrently copies stall abandon hang-up reset" },
+  { "pieces", "split linger" },
   { "frame", "type length misstate send truncate forge" }, { "nonce", "reuse-nonce nonce" },
   { "json", "rename value escape insert replace nest pad" }, { "mac", "sign tamper resize flip" },
   { "sender", "node_id" }, { "path", "path" }, { "time", "age timestamp" },

@@ -106,7 +106,8 @@ static char *fail_item(struct slow_peer *peer, const char *name, double seconds_
                                    now_ns,
                                    wall_unix_s,
                                    {NULL, fill_fixed_random_bytes},
-                                   dial};
+                                   dial,
+                                   NULL};
     const struct peer_spec spec = {.ports = &port,
                                    .release = RP_RELEASE_CURRENT,
                                    .secret = rp_view_text("secret"),

@@ -149,9 +149,10 @@ static bool __attribute__((format(printf, 1, 2))) keep_warning(const char *forma
 static json_t *fuzz_mock(struct mock *mock, enum rp_release release, const char *file,
                          bool is_incomplete)
 {
-    const struct peer_port port = {
-        mock,         dial,   hang_up,     take_request,       give_answer,
-        advance_time, now_ns, wall_unix_s, {NULL, fill_zeros}, dial};
+    const struct peer_port port = {mock,         dial,        hang_up,
+                                   take_request, give_answer, advance_time,
+                                   now_ns,       wall_unix_s, {NULL, fill_zeros},
+                                   dial,         NULL};
     const struct peer_spec spec = {.ports = &port,
                                    .release = release,
                                    .secret = rp_view_text("secret"),
