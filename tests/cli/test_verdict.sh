@@ -249,7 +249,7 @@ line check.jsonl 1 '^\{"time_ns":0,.*"time_s":-[1-9]' "the time of the set-up"
 run run check.lua --trace check.json
 has check.json '"name":"violation".*"time_s":2\.000000000' "a Chrome trace"
 has check.json '"ph":"B","name":"2 s"' "the track of story time"
-sed -e '/"mark":"release"/d' -e 's/,"time_s":[-.0-9]*//' check.jsonl >older.jsonl
+sed -e '/"mark":"release"/d' -e 's/,"time_s":.*/}/' check.jsonl >older.jsonl
 run diff check.lua --against older.jsonl
 expect 0 '' "a trace of an older program"
 sed 's/"note":"violation"/"note":"other"/' older.jsonl >other.jsonl

@@ -70,6 +70,7 @@ local function voters_of(node, limit)
   return node.voters[1] and names(node.voters, limit or #node.voters) or "none"
 end
 
+---@type { [1]: string, [2]: fun(node: table, limit: integer?): string? }[]
 local BELIEFS = {
   { "leader", function(node) return (node.leader or "none") .. " in term " .. node.term end },
   { "voters", voters_of },
@@ -81,7 +82,7 @@ local BELIEFS = {
 local function print_beliefs(out, nodes)
   local running = list.filter(nodes, function(node) return node.work end)
   for _, belief in ipairs(BELIEFS) do
-    local label, value_of = table.unpack(belief)
+    local label, value_of = belief[1], belief[2]
     local variants, rest = list.head(list.group(running, value_of), NAMES_SHOWN)
     if #variants == 1 then
       out.line("  %s: %s", label, value_of(variants[1][1], VOTERS_SHOWN))
