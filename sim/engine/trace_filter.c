@@ -54,9 +54,12 @@ enum sim_trace_choice sim_trace_filter_choose(struct sim_trace_filter *filter,
     } else if (record->sort == SIM_TRACE_EVENT || strcmp(record->name, "violation") != 0) {
         is_selected = filter->nodes.count == 0 && filter->path == NULL && !filter->has_kinds;
     }
-    return !is_node_selected(filter, node) ? SIM_TRACE_OTHER_NODE
-           : is_selected                   ? SIM_TRACE_SELECTED
-                                           : SIM_TRACE_OTHER_SUBJECT;
+    if (!is_node_selected(filter, node)) {
+        return SIM_TRACE_OTHER_NODE;
+    }
+    filter->is_event_found |= is_selected && record->sort == SIM_TRACE_OBSERVATION &&
+                              sim_trace_filter_period(filter, record) == SIM_TRACE_WITHIN;
+    return is_selected ? SIM_TRACE_SELECTED : SIM_TRACE_OTHER_SUBJECT;
 }
 
 enum sim_trace_period sim_trace_filter_period(const struct sim_trace_filter *filter,

@@ -23,6 +23,7 @@ struct sim_trace_filter {
     nodes;
     const char *path; /* borrowed; a part of the selected paths, or NULL */
     bool is_path_found;
+    bool is_event_found; /* Set by a protocol event that meets every limit. */
     bool has_kinds, kinds[RP_OBSERVATION_KIND_COUNT];
     bool has_from, has_to;
     rp_time_ns from_ns, to_ns;      /* inclusive, since the start of the scenario */

@@ -116,7 +116,7 @@ LUA
 cat >'good; one' <<'SH'
 #!/bin/sh
 for file; do :; done
-grep -q ':pause(' "$file"
+grep -q ':pause(' "$file" && echo '{"verdict":"pass"}'
 SH
 chmod +x 'good; one'
 shrink pause --passes-with './good; one'

@@ -290,6 +290,20 @@ static int print_json(struct script_outcome *outcome)
     return sim_result_write_json(&result, stdout);
 }
 
+/* A run that ends in an error of the scenario has no summary, which would list its violations. */
+static void print_earlier_violation(const struct sim_result *result)
+{
+    for (size_t row = 0; row < result->violation_count; row++) {
+        const struct sim_violation *violation = &result->violations[row];
+        if (!violation->is_tolerated) {
+            cli_error("before this error, %s was violated at %.3f s%s%s: %s", violation->property,
+                      (double)violation->time_ns / 1e9, violation->node[0] != '\0' ? " on " : "",
+                      violation->node, violation->detail);
+            return;
+        }
+    }
+}
+
 /* `out`: where the report lies; NULL: there is none. */
 static void print_outcome(struct run *run, const char *out)
 {
@@ -299,6 +313,7 @@ static void print_outcome(struct run *run, const char *out)
         cli_scenario_error(given.script.path, outcome->error);
     }
     if (is_wrong && outcome->result != NULL) { /* A call that returned nil may be the cause. */
+        print_earlier_violation(outcome->result);
         for (size_t index = 0; index < outcome->result->warnings.count; index++) {
             cli_error("warning: %s", outcome->result->warnings.texts[index]);
         }

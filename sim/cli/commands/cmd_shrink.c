@@ -5,6 +5,7 @@
 #include "reports/run/read.h"
 #include "sim/base/json_value.h"
 #include "sim/cli/commands/commands.h"
+#include "sim/cli/commands/import_common.h"
 #include "sim/search/explain/explain.h"
 
 #define TRIES_DEFAULT 3000
@@ -31,7 +32,8 @@ static struct {
      .help = "treats a lost file as a failure"}, \
     CLI_HEADING("the search:"), \
     {"--property", "NAME", .take = take_property, .complete = cli_complete_properties, \
-     .help = "selects the first violation of this property; default: the first of the run"}, \
+     .help = "selects the first violation of this property; default: the earliest violation " \
+             "or forbidden loss, and else an exceeded limit"}, \
     {"--passes-with", "PROGRAM", .file = &given.request.passes_with, \
      .help = "accepts only scenarios that pass with this replisim, which lacks the defect"}, \
     {"--jobs", "N", .alias = "-j", .count = &given.request.jobs, .min = 1, \
@@ -221,6 +223,10 @@ static int shrink_command(void)
         "Shrinking the failing run, by removing parts of it as long as it fails in the same way.";
     bool is_ready = prepare(plan) &&
                     (!given.is_json || given.out != NULL || cli_refuse("--json needs --out FILE"));
+    if (is_ready && cli_is_same_file(given.request.path, given.out)) {
+        is_ready =
+            cli_refuse("--out %s would overwrite the scenario; choose another name", given.out);
+    }
     return is_ready ? search(write_result) : CLI_EXIT_WRONG;
 }
 

@@ -111,6 +111,12 @@ bool cli_trace_limits_check(void)
                               filter.known_nodes.bytes != NULL ? filter.known_nodes.bytes : "");
         }
     }
-    return filter.path == NULL || filter.is_path_found ||
-           cli_refuse("--trace-path: the run had no file whose path contains \"%s\"", filter.path);
+    if (filter.path != NULL && !filter.is_path_found) {
+        return cli_refuse("--trace-path: the run had no file whose path contains \"%s\"",
+                          filter.path);
+    }
+    if (cli_trace_filter() != NULL && !filter.is_event_found) {
+        cli_error("warning: %s selects no protocol event of this run", filter.description.bytes);
+    }
+    return true;
 }

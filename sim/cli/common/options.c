@@ -210,6 +210,13 @@ static bool refuse_unknown(const struct cli_command *command, const char *argume
             rp_nearest_try(&nearest, long_name(row));
         }
     }
+    if (nearest.best != NULL && argument[1] == '-' && strstr(nearest.best, argument) == NULL) {
+        /* The two dashes that all options share must not make different words look similar. */
+        const char *best = nearest.best;
+        rp_nearest_init(&nearest, argument + 2);
+        rp_nearest_try(&nearest, best + 2);
+        nearest.best = nearest.best != NULL ? best : NULL;
+    }
     return nearest.best != NULL
                ? cli_refuse("unknown option %s; did you mean %s?", argument, nearest.best)
                : cli_refuse("unknown option %s; see replisim %s --help", argument, command->name);

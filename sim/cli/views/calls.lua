@@ -208,8 +208,9 @@ may be omitted or nil. The word in parentheses after a signature tells `replisim
 call does. Calls marked "drill" also work on [real nodes](node.md#run-a-drill).
 
 A call that a fault prevents, such as `n:remove` of a file that has not arrived, returns nil and the
-reason, and the run warns of it. A flush returns an empty list in place of nil. Use `assert` to make
-that an error. Before the first fault, and inside `pcall` or `xpcall`, the call raises an error.
+reason, and the run warns of it. Use `assert` to make that an error. Before the first fault, and
+inside `pcall` or `xpcall`, the call raises an error. A flush that fails returns a short or empty
+list, which is true in Lua, so test its length: `assert(#c:flush{ files = 3 } == 3)`.
 
 ## Scenario
 ]])

@@ -28,6 +28,13 @@ local function print_next_command(out, small, command, arguments, rest)
   out.line("next: replisim %s %s%s %s", command, arguments.text, property, rest)
 end
 
+local function print_other_properties(out, first)
+  if first.other_properties and first.other_properties[1] then
+    out.raw("also violated: %s; select one with --property",
+      table.concat(first.other_properties, ", "))
+  end
+end
+
 local function print_failure(out, failure, first)
   if failure.is_crash then
     out.raw("the program crashes: %s", first.error)
@@ -41,6 +48,7 @@ local function print_failure(out, failure, first)
     out.line("the run also lost %s, the first at %.3f s: %s",
       terminal.count(first.lost_count, "file"), first.lost_s, first.lost)
   end
+  print_other_properties(out, first)
 end
 
 local function reduced_fault_count(explanation)
@@ -82,8 +90,9 @@ local function print_faults(out, explanation)
       untried_count, fault_count)
   end
   if explanation.is_cut_short then
-    out.raw("the search was stopped early: fewer faults may be enough, and --budget 10m allows \z
-      more time")
+    out.raw("the search was stopped early: fewer faults may be enough, and %s",
+      explanation.try_count >= explanation.tries_max and "a higher --tries allows more runs"
+      or "--budget 10m allows more time")
   end
 end
 
@@ -148,7 +157,7 @@ function explain.summary(out, explanation)
     out.line("page: %s/index.html", explanation.out)
     local is_small = reduced_fault_count(explanation) == explanation.fault_count
     command = is_small and "run" or "shrink"
-    rest = is_small and "--trace run.json" or "--out small.lua"
+    rest = is_small and "--trace run.json" or "--out " .. verdict.shrunk_name(explanation.arguments)
   end
   print_next_command(out, explanation, command, explanation.arguments, rest)
 end
@@ -192,6 +201,7 @@ function explain.shrunk(out, small)
     out.raw("%s at %s", small.failure.property, small.failure.place)
   end
   verdict.remarks(out, small.first)
+  print_other_properties(out, small.first)
   out.raw("faults left: %d of %d, after %s and %d runs%s", small.kept_count, small.fault_count,
     format.seconds(small.wall_s), small.run_count,
     small.is_cut_short and "; the search was stopped early" or "")

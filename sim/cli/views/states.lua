@@ -72,11 +72,21 @@ end
 
 ---@type { [1]: string, [2]: fun(node: table, limit: integer?): string? }[]
 local BELIEFS = {
-  { "leader", function(node) return (node.leader or "none") .. " in term " .. node.term end },
+  { "leader", function(node)
+    return node.leader and node.leader .. " in term " .. node.term or "none"
+  end },
   { "voters", voters_of },
   { "primary writer", function(node) return node.primary or "none" end },
   { "compactor", function(node) return node.compactor or "none" end },
 }
+
+--- Returns the name of a cluster's only writer if that is up. It is the primary without being chosen.
+local function find_only_writer(nodes)
+  local writers = list.filter(nodes, function(node)
+    return node.role == "writer" and node.process ~= "gone"
+  end)
+  return #writers == 1 and writers[1].process == "up" and writers[1].node or nil
+end
 
 --- Prints each belief of the running nodes once, or its variants if they disagree.
 local function print_beliefs(out, nodes)
@@ -84,7 +94,10 @@ local function print_beliefs(out, nodes)
   for _, belief in ipairs(BELIEFS) do
     local label, value_of = belief[1], belief[2]
     local variants, rest = list.head(list.group(running, value_of), NAMES_SHOWN)
-    if #variants == 1 then
+    local only_writer = label == "primary writer" and find_only_writer(nodes)
+    if #variants == 1 and only_writer and not variants[1][1].primary then
+      out.line("  %s: %s, as the only writer", label, only_writer)
+    elseif #variants == 1 then
       out.line("  %s: %s", label, value_of(variants[1][1], VOTERS_SHOWN))
     elseif #variants > 1 then
       out.raw("  %s: %s", label, out.paint("red", "the nodes DISAGREE"))

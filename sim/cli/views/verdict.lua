@@ -32,6 +32,13 @@ local function options_if_reproducible(arguments)
     or nil
 end
 
+--- Returns a name for the output of `shrink` that is not the name of its input.
+---@param arguments { path: string? }
+---@return string
+function verdict.shrunk_name(arguments)
+  return ("/" .. (arguments.path or "")):find("/small%.lua$") and "smaller.lua" or "small.lua"
+end
+
 --- Prints the `explain` and `shrink` commands for a failed run. Without a property, they use the first violation.
 ---@param out terminal.Output
 ---@param failure { arguments: verdict.Arguments?, property: string? }
@@ -41,7 +48,8 @@ function verdict.next_commands(out, failure, indent)
   local text = failure.arguments.text
   if failure.property then text = text .. " --property " .. failure.property end
   out.line("%sexplain: replisim explain %s", indent or "  ", text)
-  out.line("%sshrink: replisim shrink %s --out small.lua", indent or "  ", text)
+  out.line("%sshrink: replisim shrink %s --out %s", indent or "  ", text,
+    verdict.shrunk_name(failure.arguments))
 end
 
 --- Prints the command that explains lost files, unless the loss already fails the run.

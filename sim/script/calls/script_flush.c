@@ -63,7 +63,22 @@ static void warn_if_slow(struct script *script, const struct sim_flush_result *r
     free(text);
 }
 
-/* An error of the disk shows as a shorter list: the scenario decides what that means. */
+/* Warns that the scenario's checks over the returned paths cover fewer files than it may assume. The text has no count,
+ * so that a sweep folds it. Load that runs concurrently with a nemesis is expected to be interrupted. */
+static void warn_of_short_list(const struct script_task *task, int error)
+{
+    struct sim_run *run = task->script->world->run;
+    if (task->thread == NULL || (!task->is_main && run->nemesis_count > 0)) {
+        return;
+    }
+    char place[128];
+    script_write_place(task->thread, place, sizeof place);
+    char *before = sim_format("%sa flush stored fewer files than it was asked to: ", place);
+    sim_warnings_add_named(&run->result.warnings, before, rp_strerror(error), ".", false);
+    free(before);
+}
+
+/* An error of the disk shows as a shorter list and a warning. */
 static void flush_done(void *context, int error, const struct sim_flush_result *result)
 {
     struct script_task *task = context;
@@ -71,6 +86,9 @@ static void flush_done(void *context, int error, const struct sim_flush_result *
     warn_if_slow(script, result);
     if (script_story_is_dropped(script)) {
         return;
+    }
+    if (error != 0) {
+        warn_of_short_list(task, error);
     }
     if (error == RP_ERR_INVALID) { /* odd names may be tried, and are easily a mistake */
         script_say(script, "flush: refused by the node: a path must be relative and canonical, and "
@@ -299,6 +317,7 @@ static int flush_on_self(lua_State *lua, int status, lua_KContext since)
     struct sim_pod *pod = script_self(lua);
     (void)status;
     if (sim_pod_is_gone(pod) && since != 0) { /* it died first, and nothing was stored */
+        warn_of_short_list(script_running_task(lua), RP_ERR_STOPPED);
         lua_newtable(lua);
         return 1;
     }
@@ -330,7 +349,8 @@ const struct script_call script_flush_calls[] = {
         .options = flush_options, .label = "flush", .result = "string[], string?",
         .details =
             "The call returns when the registrations are queued. The list has only the files that "
-            "were stored, and the second result says why a node refused. A reader can flush only "
+            "were stored, and the second result says why a node refused. The run warns of a short "
+            "list, except in a concurrent function under a nemesis. A reader can flush only "
             "while it leads.\nThe call waits five minutes for a node that is down, as `n:rewrite`, "
             "`c:delete` and `c:compact` do; in a concurrent function it waits until `run` returns. "
             "It ends at the first file that cannot be stored, unless `every` or `rate` is set. "

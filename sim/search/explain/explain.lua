@@ -50,7 +50,8 @@ local function describe_trial_outcome(target, run)
     return ("fails in another way: it loses %d file%s, but not this file in this way")
       :format(run.lost_count, run.lost_count == 1 and "" or "s")
   end
-  local message = failure.check ~= "" and ": " .. run.message or "" -- `place` alone does not identify a check.
+  local needs_message = failure.check ~= "" or failure.is_loss -- `place` alone does not identify these.
+  local message = needs_message and ": " .. run.message or ""
   return ("fails in another way: %s at %s%s"):format(failure.property, failure.place, message)
 end
 

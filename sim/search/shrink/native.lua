@@ -11,7 +11,7 @@
 ---@field is_loss? boolean
 ---@field limit? string the measure whose limit was exceeded
 
----@class shrink.Report how a run ended; it describes the target if the run has it, and else its first failure
+---@class shrink.Report how a run ended; it describes the target if the run has it, and else the nearest failure
 ---@field is_complete boolean the run ended by itself
 ---@field ending? "pass"|"fail"|"error"|"broken"|"inconclusive"
 ---@field virtual_s number
@@ -23,6 +23,7 @@
 ---@field is_of_arc? boolean the failure is a violation by a node of one of Arc's releases
 ---@field has_target boolean
 ---@field failure? shrink.Failure
+---@field other_properties? string[] the violated properties, except that of `failure`
 ---@field time_s number
 ---@field node string
 ---@field subjects { files: string[], nodes: string[], log_entries: integer[] }

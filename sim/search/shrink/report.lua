@@ -24,16 +24,40 @@ local function describe_violation(run, violation)
   run.final_checks, run.subjects = violation.final_checks, violation.subjects
 end
 
---- Returns the first violation of the property, or of any. With `prefers_loss`, a lost file comes before all others.
+--- Returns the first violation of the property, or of any. Losses are listed last, but count from when they happened.
+--- With `prefers_loss`, a lost file comes before all others.
 local function find_violation(violations, property, prefers_loss)
   local first
   for _, violation in ipairs(violations) do
     if not property or violation.property == property then
       if prefers_loss and violation.is_loss then return violation end
-      first = first or violation
+      local is_earlier = first and violation.is_loss and violation.time_s < first.time_s
+      if not first or is_earlier then first = violation end
     end
   end
   return first
+end
+
+--- Returns the violation that is most like the target: a loss for a loss, else one of its property, else the worst.
+local function find_nearest_violation(violations, target)
+  local function distance(violation)
+    if violation.is_loss then return target.is_loss and -3 or -1 end
+    return violation.property == target.property and -2 or violation.rank
+  end
+  local nearest
+  for _, violation in ipairs(violations) do
+    if not nearest or distance(violation) < distance(nearest) then nearest = violation end
+  end
+  return nearest
+end
+
+local function list_other_properties(violations, chosen)
+  local names, is_listed = {}, { [chosen.property] = true }
+  for _, violation in ipairs(violations) do
+    if not is_listed[violation.property] then names[#names + 1] = violation.property end
+    is_listed[violation.property] = true
+  end
+  return names
 end
 
 local function describe_failure(run, result, violation)
@@ -85,8 +109,12 @@ function report.of_facts(facts, wanted)
   run.remarks, run.config, run.lost_count = result.remarks, result.config, result.lost_count
   local lost = result.losses[1]
   if lost then run.lost_s, run.lost = lost.time_s, lost.path .. ": " .. lost.reason end
-  local first = find_violation(result.violations, wanted.property, wanted.prefers_loss)
-  if first then describe_failure(run, result, first) end
+  local first = wanted.target and find_nearest_violation(result.violations, wanted.target)
+    or find_violation(result.violations, wanted.property, wanted.prefers_loss)
+  if first then
+    describe_failure(run, result, first)
+    run.other_properties = list_other_properties(result.violations, first)
+  end
   for _, violation in ipairs(result.violations) do
     if violation.is_target and not run.has_target then
       run.has_target, first = true, violation

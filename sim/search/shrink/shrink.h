@@ -20,7 +20,7 @@ struct shrink_progress {
 struct shrink_request {
     const char *path; /* of the scenario: where its `from` and `require` look */
     uint64_t seed;
-    const char *property; /* whose first violation it is about; NULL: the first of the run */
+    const char *property; /* whose first violation it is about; NULL: the earliest of the run */
     const char *const *sets;
     size_t set_count;
     bool is_no_loss;         /* as `run --no-loss` */

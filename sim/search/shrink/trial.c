@@ -15,7 +15,29 @@
 #include "sim/script/script.h"
 #include "sim/search/shrink/mechanism.h"
 
-/* Returns the cause of a scenario's own failure without its numbers, which shrinking changes. The caller frees it. */
+/* Appends the words that name a node, such as "reader-2". Paths are skipped, because shrinking renumbers files. */
+static void append_node_names(struct sim_builder *check, const char *text)
+{
+    static const char letters[] =
+        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_/";
+    for (const char *word = text; *word != '\0';) {
+        const size_t length = strspn(word, letters);
+        size_t stem = length;
+        while (stem > 0 && isdigit((unsigned char)word[stem - 1])) {
+            stem -= 1;
+        }
+        const bool is_numbered = stem > 1 && stem < length && word[stem - 1] == '-';
+        const bool has_extension = word[length] == '.' && isalpha((unsigned char)word[length + 1]);
+        const bool is_path = has_extension || memchr(word, '/', length) != NULL;
+        if (is_numbered && isalpha((unsigned char)word[0]) && !is_path) {
+            sim_builder_format(check, " %.*s", (int)length, word);
+        }
+        word += length > 0 ? length : 1;
+    }
+}
+
+/* Returns the cause of a scenario's own failure without its numbers, which shrinking changes. It keeps the nodes that
+ * the scenario's own text names, since one line can check several nodes. The caller frees it. */
 static char *check_of(const json_t *fields)
 {
     char *cause = sim_failure_cause(fields);
@@ -26,6 +48,11 @@ static char *check_of(const json_t *fields)
         }
     }
     free(cause);
+    if (json_object_get(fields, "wait") == NULL) {
+        append_node_names(&check, sim_json_get_text(fields, "message"));
+    } else if (strcmp(sim_json_get_text(fields, "wait"), "condition") == 0) {
+        append_node_names(&check, sim_json_get_text(fields, "awaited"));
+    }
     sim_failure_append_failing(fields, &check);
     return sim_builder_take(&check);
 }
@@ -109,6 +136,8 @@ static json_t *violation_json(const struct sim_violation *violation, const struc
         violation->is_in_final_checks, "is_of_arc",
         violation->has_release && violation->release != RP_RELEASE_CURRENT, "mechanism",
         shrink_mechanism_of(&watched->mechanisms, violation));
+    json_object_set_new(facts, "rank",
+                        json_integer(sim_violation_rank(violation->property, place)));
     json_object_set_new(facts, "subjects",
                         sim_subjects_json(&violation->subjects, json_string_nocheck));
     free(check);

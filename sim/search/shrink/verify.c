@@ -21,6 +21,15 @@ static bool violation_matches_failure(json_t *violation, const json_t *failure)
                             sim_json_get_text(violation, "place"), violation);
 }
 
+/* Closes the output of `run --json`, and returns its result or NULL. The caller owns it. */
+static json_t *take_result(FILE *output)
+{
+    rewind(output);
+    json_t *result = json_loadf(output, JSON_DECODE_INT_AS_REAL | JSON_DISABLE_EOF_CHECK, NULL);
+    (void)fclose(output);
+    return result;
+}
+
 bool shrink_fails_alone(const char *path, uint64_t seed, const json_t *failure)
 {
     FILE *output = tmpfile();
@@ -34,15 +43,13 @@ bool shrink_fails_alone(const char *path, uint64_t seed, const json_t *failure)
                                                     .arguments = arguments,
                                                     .output = fileno(output),
                                                     .errors = PROCESS_DISCARD});
-    rewind(output);
-    json_t *result = json_loadf(output, JSON_DECODE_INT_AS_REAL | JSON_DISABLE_EOF_CHECK, NULL);
+    json_t *result = take_result(output);
     const json_t *violations = json_object_get(result, "violations");
     bool has_violation = false;
     for (size_t index = 0; index < json_array_size(violations); index += 1) {
         has_violation |= violation_matches_failure(json_array_get(violations, index), failure);
     }
     json_decref(result);
-    (void)fclose(output);
     const int crash_signal = (int)sim_json_get_count(failure, "signal");
     if (crash_signal != 0) {
         return WIFSIGNALED(status) && WTERMSIG(status) == crash_signal;
@@ -82,12 +89,18 @@ char *shrink_run_other_program(const struct shrink_system *system, const char *t
         free(path);
         return sim_copy_text("the scenario cannot be written to a temporary file");
     }
+    FILE *output = tmpfile();
+    if (output == NULL) {
+        free(path);
+        return sim_copy_text("its result cannot be written to a temporary file");
+    }
     json_t *given = shrink_arguments(system->request, path), *option = NULL;
     const json_t *options = json_object_get(given, "options");
-    const char **words = (const char **)sim_calloc(2 * json_array_size(options) + 5, sizeof *words);
+    const char **words = (const char **)sim_calloc(2 * json_array_size(options) + 6, sizeof *words);
     size_t count = 0, row = 0;
     words[count++] = system->request->passes_with;
     words[count++] = "run";
+    words[count++] = "--json";
     json_array_foreach(options, row, option)
     {
         for (size_t part = 0; part < json_array_size(option); part += 1) {
@@ -98,15 +111,21 @@ char *shrink_run_other_program(const struct shrink_system *system, const char *t
     words[count] = sim_json_get_text(given, "path");
     const int status = process_run(&(struct process_spec){.arguments = words,
                                                           .input = PROCESS_DISCARD,
-                                                          .output = PROCESS_DISCARD,
+                                                          .output = fileno(output),
                                                           .errors = PROCESS_DISCARD,
                                                           .dies_with_parent = true});
     free((void *)words);
     free(path);
     json_decref(given);
+    json_t *result = take_result(output);
+    const bool has_passed = strcmp(sim_json_get_text(result, "verdict"), "pass") == 0;
+    json_decref(result);
     if (status < 0 || (WIFEXITED(status) && WEXITSTATUS(status) >= PROCESS_EXIT_SETUP_FAILED &&
                        WEXITSTATUS(status) <= PROCESS_EXIT_EXEC_FAILED)) {
         return sim_copy_text("it cannot be started");
+    }
+    if (status == 0 && !has_passed) {
+        return sim_copy_text("`run --json` prints no result with the verdict \"pass\"");
     }
     return status == 0         ? NULL
            : WIFEXITED(status) ? sim_format("it exits with code %d", WEXITSTATUS(status))
