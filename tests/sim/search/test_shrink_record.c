@@ -230,7 +230,7 @@ static void ignore_progress(const struct shrink_progress *progress)
     (void)progress;
 }
 
-/* The recorder of `explain` searches the failure's detail for paths, so it raises a Lua error if there is none. */
+/* The recorder of `explain` follows the nodes of the failure, so it raises a Lua error if they are absent. */
 TEST(an_error_in_the_recorder_of_events_is_reported)
 {
     const struct shrink_request request = {.path = REPLISIM_SOURCE_DIR
@@ -244,7 +244,8 @@ TEST(an_error_in_the_recorder_of_events_is_reported)
                                            .is_interrupted = never,
                                            .on_progress = ignore_progress};
     json_t *small = shrink_make_small(&request);
-    ck_assert_int_eq(json_object_del(json_object_get(small, "last"), "detail"), 0);
+    json_t *subjects = json_object_get(json_object_get(small, "last"), "subjects");
+    ck_assert_int_eq(json_object_del(subjects, "nodes"), 0);
     explain_failure(&request, small);
     const char *error = sim_json_get_text(small, "error");
     ck_assert_msg(strstr(error, "internal error") != NULL && strstr(error, "a nil value") != NULL,

@@ -145,7 +145,7 @@ local function checks(row)
     if with then c:step("kill", set:pod(0)) end
   end, { elsewhere = true })
   row("c:window", 1, 0, function(c, with) if with then c:window("update") end end, { elsewhere = true })
-  row("c:backlog", 0, 1, function(c, with)
+  row("c:backlog", 1, 0, function(c, with)
     if with then c.net:isolate("reader-1") end
     c:flush{}
     c:sleep("1s")
