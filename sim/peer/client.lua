@@ -28,6 +28,7 @@ local NO_MESSAGE = {
 ---@field release string
 ---@field encoding? string the release whose keys it sends, if not `release`
 ---@field resets? boolean `close` resets the connection
+---@field on_answer? fun(sent: peer.Connection, answer: peer.Message) `exchange` calls it
 ---@field connection? integer
 ---@field input string bytes that were received but not read
 local Client = {}
@@ -84,12 +85,16 @@ function client.is_absent(answer)
   return code == "manifest" or code == "not_found"
 end
 
---- Returns a text of the node as printable ASCII of limited length.
+--- Returns a text of the node as printable ASCII of limited length, without the secret.
 ---@param text string
 ---@param length_max? integer
 ---@return string
 function client.printable(text, length_max)
-  return (text:sub(1, length_max or 255):gsub("[^ -~]", "?"))
+  return (native.redact(text:sub(1, 4096)):sub(1, length_max or 255):gsub("[^ -~]", "?"))
+end
+
+local function quote(text)
+  return (client.printable(text or "", 79):gsub(("%x"):rep(16) .. "+", "[digest]"))
 end
 
 ---@param answer peer.Message
@@ -99,8 +104,7 @@ function client.describe(answer)
   if answer.type == "FetchFileAck" and answer.status == "ok" then
     return "the node served the file"
   end
-  local code = client.printable(answer.code or "", 79)
-  local text = client.printable(answer.error or "", 79)
+  local code, text = quote(answer.code), quote(answer.error)
   return "the node answered with " .. answer.type
     .. (code ~= "" and " " .. code or "") .. (text ~= "" and ": " .. text or "")
 end
@@ -183,7 +187,9 @@ end
 ---@return peer.Message
 function Client:exchange(connection)
   if not self:send(connection) then return { type = "unreachable" } end
-  return self:read_answer(connection.nonce, native.wall_unix_s())
+  local answer = self:read_answer(connection.nonce, native.wall_unix_s())
+  if self.on_answer then self.on_answer(connection, answer) end
+  return answer
 end
 
 --- Builds one request as request.build does. Returns its answer, and the request for sending it again.

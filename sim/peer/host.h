@@ -9,7 +9,8 @@
  *                                                serving.lua     one answer, and the model that judges it
  *   for both                                     answer.lua      builds answers from steps
  *     steps.lua     parses steps                 events.lua      connections and timers
- *     process.lua   starts the node */
+ *     process.lua   starts the node
+ *     disclosure.lua finds secrets in refusals */
 #ifndef REPLISIM_SIM_PEER_HOST_H
 #define REPLISIM_SIM_PEER_HOST_H
 

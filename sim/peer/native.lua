@@ -7,6 +7,7 @@
 ---@field has_no_vote boolean --voters none
 ---@field listen? string
 ---@field has_command boolean the node is started from `-- COMMAND`
+---@field program? string the first word of that command
 ---@field start_timeout_s number
 ---@field node_id? string
 ---@field file { path: string?, sha256: string?, size_bytes: integer? }
@@ -85,6 +86,7 @@
 ---@field stop_peer fun()
 ---@field peer_exit fun(wait_ms: integer?): string? such as "exited with code 1"; by default it waits 100 ms for that
 ---@field peer_output fun(): string? at most 40 lines and 4 KiB, printable and without the secret
+---@field redact fun(text: string): string hides the secret, and each part of it that has 8 bytes
 ---@field peer_usage fun(): peer.Usage? nil if there is no process to watch
 ---
 --- loop.c. An event is a kind, a connection, and the bytes received or whether a dial was refused.

@@ -65,6 +65,15 @@ static void append_redacted(struct sim_builder *redacted, struct rp_view text, s
     }
 }
 
+static int redact(lua_State *lua)
+{
+    struct sim_builder redacted = {0};
+    append_redacted(&redacted, peer_check_view(lua, 1), 0, peer_host(lua)->spec->secret);
+    peer_push_view(lua, sim_builder_view(&redacted));
+    sim_builder_clear(&redacted);
+    return 1;
+}
+
 /* Returns the end of a text, without its final line end. */
 static struct rp_view last_lines(const char *text)
 {
@@ -262,5 +271,5 @@ static int get_usage(lua_State *lua)
 /* clang-format off */
 const luaL_Reg PEER_PROCESS_FUNCTIONS[] = {
     {"start_peer", start}, {"stop_peer", stop}, {"restart_peer", restart}, {"peer_exit", get_exit},
-    {"peer_output", get_output}, {"peer_usage", get_usage}, {NULL, NULL}};
+    {"peer_output", get_output}, {"peer_usage", get_usage}, {"redact", redact}, {NULL, NULL}};
 /* clang-format on */

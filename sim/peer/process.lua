@@ -6,6 +6,8 @@ local process = { is_lost = false } -- A restart has failed.
 local POLL_NS = client.SECOND // 100
 -- A node that listens may still have to elect a leader, or to load its manifest.
 local WARM_UP_NS = 10 * client.SECOND
+-- A server without heartbeats is not a member of a cluster, so it does not wait for files from other nodes.
+local LOAD_NS = 2 * client.SECOND
 local options = native.options
 
 local function is_listening()
@@ -31,6 +33,13 @@ local function can_serve()
   return code ~= nil and code ~= "raft"
 end
 
+local function lacks_file_permanently()
+  local node = client.new()
+  local is_member = node:greet().type == "HeartbeatAck"
+  node:close()
+  return not is_member and client.is_absent(fetch(true))
+end
+
 -- Returns false if the time is up, the process has exited, or the user has interrupted the wait.
 local function await(condition, span_ns)
   local until_ns = native.now_ns() + span_ns
@@ -49,23 +58,27 @@ local function launch()
       .. "command; stop it, or use another port"):format(options.peer)
   end
   local failure = native.start_peer()
-  if failure then return "incomplete", "the command cannot be started: " .. failure end
+  local program = client.printable(options.program)
+  if failure then return "incomplete", ("%s cannot be started: %s"):format(program, failure) end
   if await(is_listening, options.start_timeout_s * client.SECOND) then return "ok" end
   if native.is_interrupted() then return "interrupted" end
   if native.peer_exit(0) then
-    return "invalid", ("nothing listens on %s; the command must start the server, and stay in the "
-      .. "foreground"):format(options.peer)
+    return "invalid", ("%s did not start or has ended, and nothing listens on %s; the command must "
+      .. "start the server, and stay in the foreground"):format(program, options.peer)
   end
   return "incomplete", ("the command did not listen on %s within %g s; check its port, or raise "
     .. "--start-timeout"):format(options.peer, options.start_timeout_s)
 end
 
 --- Starts the command, after ending what is left of it. Prints an error unless the status is "ok".
+---@param is_restart? boolean
 ---@return { status: peer.Status }
-function process.start()
+function process.start(is_restart)
   local status, problem = launch()
   -- The tests report a node that never becomes able to serve, or that dies of a valid fetch.
-  if status == "ok" and not await(can_serve, WARM_UP_NS) and native.peer_exit(0) then
+  if status == "ok" and not await(can_serve, LOAD_NS)
+    and (is_restart or not lacks_file_permanently())
+    and not await(can_serve, WARM_UP_NS - LOAD_NS) and native.peer_exit(0) then
     status, problem = launch()
   end
   if problem then native.warn(problem) end
@@ -75,7 +88,7 @@ end
 --- Implements native.restart_peer.
 ---@return boolean
 function process.restart()
-  return options.has_command and process.start().status == "ok"
+  return options.has_command and process.start(true).status == "ok"
 end
 
 --- Returns how the command has ended, if it has, and its last output.

@@ -1,5 +1,5 @@
 -- Detects mistakes in the user's options, such as a wrong secret, that would make a correct node look broken. A node
--- with a bug must still be tested, so a run is refused only for answers that no single bug explains.
+-- with a bug must still be tested, so a run is refused only for answers that a wrong option explains best.
 local client = require("sim.peer.client")
 local native = require("sim.peer.native")
 local setup = {}
@@ -32,6 +32,18 @@ local function find_other_release(node)
   end
 end
 
+-- Returns true if the node refuses exactly the fetches that are addressed to it. A passing fault does not alternate.
+local function refuses_own_id(node)
+  for _ = 1, 2 do
+    local plain = node:ask({ "fetch", "sign without the second MAC" })
+    if plain.status ~= "ok" and not client.is_absent(plain)
+      or client.refusal((node:ask({ "fetch" }))) ~= "auth" then
+      return false
+    end
+  end
+  return true
+end
+
 local function diagnose(node)
   local options, heartbeat = native.options, node:greet()
   local code
@@ -42,6 +54,7 @@ local function diagnose(node)
     code = client.refusal(answer)
   end
   local other = heartbeat.type ~= "silent" and find_other_release(node)
+  node.release = native.release
   if other then
     native.warn(("%s answers like a node of release %s, not %s; you probably need --release %s")
       :format(options.peer, other, native.release, other))
@@ -56,9 +69,15 @@ local function diagnose(node)
     native.warn(("--node-id %s: the node's id is %s")
       :format(options.node_id, client.printable(heartbeat.node_id)))
     return "invalid"
+  elseif options.node_id and heartbeat.type ~= "HeartbeatAck" and refuses_own_id(node) then
+    native.warn(("--node-id %s: the node refuses fetches that are addressed to this id, and "
+      .. "accepts others; give its id, or correct its second MAC (wire.md 8.7)")
+      :format(options.node_id))
+    return "invalid"
   elseif options.file.path and (code == "manifest" or code == "not_found") then
-    native.warn(("--file %s: the node has no such file; give the first column that `replisim "
-      .. "flush` prints, or omit the option"):format(options.file.path))
+    native.warn(("--file %s: the node has no such file; give a path from its file manifest (for "
+      .. "`replisim node`, the first column that `replisim flush` prints), or omit the option")
+      :format(options.file.path))
     return "invalid"
   end
   return "ok"

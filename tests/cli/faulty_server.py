@@ -76,7 +76,10 @@ def authenticate(fetch: dict[str, Any]) -> str:
     second = mac("fetch", nonce, sender, "faulty", "arc-cluster", path, fetch["byte_offset"], stamp)
     if has("nonce-before-mac") and not is_new(nonce):
         return "replayed"
-    if fetch["hmac"] != right[:len(fetch["hmac"]) if has("mac-prefix") else 64] or "\0" in nonce + sender + path:
+    has_nul = "\0" in nonce + sender + path and not has("accepts-nul")
+    if fetch["hmac"] != right[:len(fetch["hmac"]) if has("mac-prefix") else 64] or has_nul:
+        if has("tells-secret"):
+            return "the key is " + SECRET.decode()
         return "expected " + right if has("tells-mac") else "wrong MAC"
     if fetch["bound_hmac"] not in ("", second) and not has("ignores-second-mac"):
         return "wrong second MAC"
@@ -93,6 +96,8 @@ def check(fetch: dict[str, Any]) -> tuple[str, str]:
         return "manifest", ""
     if text := authenticate(fetch):
         return "auth", text
+    if has("checks-paths") and {"", ".", ".."} & set(path.split("/")):
+        return "invalid_path", ""
     if not is_known:
         return "unknown" if has("wrong-code") and "." not in path else "manifest", ""
     return ("", "") if 0 <= fetch["byte_offset"] < len(CONTENT) + has("offset-at-end") else ("bad_offset", "")
@@ -103,6 +108,8 @@ def send_body(link: socket.socket, offset: int) -> None:
         os.lseek(shared, offset, os.SEEK_SET)
         while piece := os.read(shared, 65536):
             link.sendall(piece)
+    elif has("no-seek"):
+        link.sendall(CONTENT[:len(CONTENT) - offset])
     elif has("partial-write"):
         link.send(CONTENT[offset:])
     elif has("global-lock"):

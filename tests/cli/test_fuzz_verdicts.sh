@@ -33,13 +33,13 @@ while read -r mistake id rank; do
     expect 1 '' "$mistake"
     shows "^FAIL  1 finding .*; worst rank: $rank\$" "^  id +server/$id "
 done <<END
-ignores-second-mac second-mac security
-tells-mac disclosure security
-future stale security
-no-return stale security
-normalises unregistered security
-manifest-first disclosure security
-nonce-race replay security
+ignores-second-mac second-mac/altered security
+tells-mac disclosure/mac security
+future stale/future security
+no-return stale/past security
+normalises unregistered/invalid security
+manifest-first disclosure/existence security
+nonce-race replay/concurrent security
 nonce-before-mac valid-refused/nonce unavailable
 narrow-window valid-refused/time unavailable
 single-read valid-refused/pieces unavailable
@@ -60,11 +60,11 @@ expect 1 '' "the replay of a race"
 serve mac-prefix,no-manifest,offset-at-end
 fuzz --cases 150 --keep-going --json
 cp out.txt all.json
-[ "$(sed -n 's/^ *"id": "\(.*\)",/\1/p' all.json | head -n 3 | tr '\n' ' ')" = \
+[ "$(sed -n 's/^ *"id": "\(.*\)",/\1/p' all.json | cut -d/ -f1,2 | uniq | head -n 3 | tr '\n' ' ')" = \
     "server/forgery server/unregistered server/offset-at-end " ] || fail "order: $(cat all.json)"
 fuzz --cases 150
 # shellcheck disable=SC2016 # a variable of steps
-shows 'id +server/forgery ' 'not in the manifest' '^ +set path \$UNREGISTERED'
+shows 'id +server/forgery/empty ' 'not in the manifest' '^ +set path \$UNREGISTERED'
 
 # ---- A baseline accepts its findings only ----
 serve mac-prefix,no-manifest
@@ -74,7 +74,7 @@ shows '^PASS  no new finding' 'known +server/forgery' 'resolved +server/offset-a
 serve mac-prefix,future
 fuzz --cases 150 --baseline all.json
 expect 1 '' "a new finding"
-shows 'id +server/stale '
+shows 'id +server/stale/future '
 echo '{"side": "server", "findings": [{"kind": "bytes"}]}' >old.json
 fuzz --baseline old.json
 expect 2 'old.json: expected the output' "a baseline without ids"

@@ -134,6 +134,12 @@ static const char *missing_option(json_t *finding)
     if (cli_peer.file == NULL && json_is_true(json_object_get(finding, "needs_file"))) {
         return "--file";
     }
+    if (cli_peer.sha256 == NULL && json_is_true(json_object_get(finding, "needs_sha256"))) {
+        return "--sha256";
+    }
+    if (cli_peer.size == NULL && json_is_true(json_object_get(finding, "needs_size"))) {
+        return "--size";
+    }
     if (is_leak(finding) && cli_peer.pid == 0 && cli_peer.command.count == 0) {
         return "--pid or `-- COMMAND`";
     }
@@ -272,7 +278,7 @@ static bool make_output_folder(const char *folder)
             cli_refuse_with(&error));
 }
 
-static bool write_finding(const char *path, json_t *finding)
+static bool write_finding(const char *path, json_t *finding, json_t *needs)
 {
     struct atomic_file output;
     if (!cli_file_open(&output, path)) {
@@ -282,6 +288,7 @@ static bool write_finding(const char *path, json_t *finding)
         json_pack("{si ss ss sb sb}", "replisim_fuzz", FINDING_FORMAT, "side", tested_side(),
                   "release", rp_release_name(cli_peer.release), "needs_file", cli_peer.file != NULL,
                   "needs_unregistered", given.unregistered != NULL);
+    (void)json_object_update(document, needs);
     json_object_update(document, finding);
     (void)json_dumpf(document, output.file, JSON_INDENT(2));
     (void)fputc('\n', output.file);
@@ -289,8 +296,8 @@ static bool write_finding(const char *path, json_t *finding)
     return cli_file_commit(&output);
 }
 
-/* Writes a finding to its file, and adds the commands that reproduce it. */
-static void save_finding(json_t *finding)
+/* Writes a finding to its file, and adds the commands that reproduce it. `needs` may be NULL. */
+static void save_finding(json_t *finding, json_t *needs)
 {
     const char *seed = cli_keep(sim_format("%" PRIu64, given.seed));
     const char *number = cli_keep(sim_format("%" PRIu64, sim_json_get_count(finding, "case")));
@@ -299,7 +306,7 @@ static void save_finding(json_t *finding)
         path = cli_keep(sim_format("%s%sfuzz-%s-%s-%s.json", given.out ? given.out : "",
                                    given.out ? "/" : "", tested_side(), seed, number));
     }
-    if (given.replay != NULL || write_finding(path, finding)) {
+    if (given.replay != NULL || write_finding(path, finding, needs)) {
         const char *replay[][2] = {{"--replay", path}};
         json_object_set_new(finding, "file", sim_json_text(path));
         json_object_set_new(finding, "replay", command_line(replay, 1));
@@ -351,6 +358,7 @@ static int fuzz_and_report(json_t *finding, json_t *baseline)
                            json_pack("{sb sO* sb so*}", "is_strict", given.is_strict, "baseline",
                                      baseline, "replays_leak", is_leak(finding), "pid",
                                      cli_peer.pid != 0 ? json_integer(cli_peer.pid) : NULL));
+    json_object_update_new(limits, json_pack("{sO*}", "finding", finding));
     cli_watch_begin(0);
     json_t *result = cli_peer_call(cli_peer.listen != NULL ? "fuzz.puller" : "fuzz.server", "run",
                                    limits, print_peer_progress);
@@ -362,7 +370,7 @@ static int fuzz_and_report(json_t *finding, json_t *baseline)
     }
     fputs(cli_has_terminal() ? "\x1b[K" : "", stderr);
     for (size_t index = 0; index < json_array_size(findings); index++) {
-        save_finding(json_array_get(findings, index));
+        save_finding(json_array_get(findings, index), json_object_get(result, "needs"));
         code = CLI_EXIT_FAIL;
     }
     if (code == CLI_EXIT_PASS && json_is_true(json_object_get(run, "fails_for_skipped"))) {

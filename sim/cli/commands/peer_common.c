@@ -343,6 +343,9 @@ json_t *cli_peer_call(const char *module, const char *function, json_t *options,
     if (cli_peer.node_id != NULL) {
         json_object_set_new(options, "node_id", json_string_nocheck(cli_peer.node_id));
     }
+    if (cli_peer.command.count > 0) {
+        json_object_set_new(options, "program", json_string_nocheck(cli_peer.command.items[0]));
+    }
     json_object_update_new(options, json_pack("{sb sf}", "has_command", cli_peer.command.count > 0,
                                               "start_timeout_s", cli_peer.start_timeout_s));
     json_t *result = peer_run(&spec, module, function, options, &error);

@@ -45,7 +45,7 @@ bool cli_peer_claim_command(const char *word);
      .help = "with --listen: the peer addresses of all voters, even those that are down; or " \
              "`none` if the node gives a compactor no vote"}, \
     {"--file", "PATH", .text = &cli_peer.file, \
-     .help = "a file that the node serves: the first column that `replisim flush` prints. " \
+     .help = "the path of a file that the node serves, as in its file manifest. " \
              "Without one, bodies and offsets are not tested"}, \
     {"--sha256", "HEX", .text = &cli_peer.sha256, .take = cli_peer_take_sha256}, \
     {"--size", "BYTES", .text = &cli_peer.size, .take = cli_peer_take_size, \

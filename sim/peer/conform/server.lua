@@ -4,6 +4,7 @@
 -- MACs, and its joins go only to nodes that check MACs.
 local abilities = require("sim.peer.abilities")
 local client = require("sim.peer.client")
+local disclosure = require("sim.peer.disclosure")
 local native = require("sim.peer.native")
 local process = require("sim.peer.process")
 local request = require("sim.peer.request")
@@ -23,6 +24,14 @@ local CROWD_COUNT = 16 -- the requests that are sent at the same moment
 local node = client.new()
 local found ---@type peer.Abilities
 local differences, difference = {}, nil -- the notes of all items so far, and the first new one of this item
+local disclosed = nil -- what an answer to this item has revealed
+
+function node.on_answer(sent, answer)
+  if disclosed or not answer.error then return end
+  local frame = client.split_frame(sent.bytes)
+  disclosed = disclosure.find(answer.error .. " " .. (answer.code or ""), sent.bytes,
+    frame and native.decode(frame) or {}, node.peer_id)
+end
 
 -- A check returns if the item holds, and otherwise ends by raising its verdict. "weak" is the opposite of the right
 -- answer, which some releases are known to give. Any other misbehaviour fails in every release. `rule` names the
@@ -496,10 +505,13 @@ function server.run()
   report.needs_node_id = not found.peer_id and not native.traits.lacks_second_mac
   for number, item in ipairs(ITEMS) do
     local began_ns, crowd = native.now_ns(), {}
-    difference = nil
+    difference, disclosed = nil, nil
     local has_held, raised = pcall(run_item, item, crowd)
     local result = raised --[[@as any]] or { verdict = "held" }
     assert(has_held or result.verdict, raised)
+    if disclosed and result.verdict ~= "failed" and result.verdict ~= "weak" then
+      result = { verdict = "failed", rule = "disclosure", note = "a refusal reveals " .. disclosed }
+    end
     node:close()
     for _, other in ipairs(crowd) do other:close() end
     local took_ns = native.now_ns() - began_ns

@@ -34,7 +34,7 @@ local is_served, surplus_patience_ns = judge.is_served, SURPLUS_PATIENCE_NS
 ---@field nonce_lifetime_s integer the sum over the nonces that the node has to remember
 ---@field unix_s integer the node's time at `began_ns`
 ---@field began_ns integer
----@field nonces table<string, { sender: string?, fetch: peer.Message? }> without a sender, it may be unused
+---@field nonces table<string, { sender: string?, fetch: peer.Message?, topic: string? }> no sender: maybe unused
 ---@field racing_counts table<string, integer> the concurrent requests with each nonce that are not judged yet
 ---@field busy_count integer the concurrent connections that stalled readers wait for
 ---@field use_counts table<string, integer> all connections with each nonce
@@ -110,8 +110,8 @@ local function describe(answer)
   return PHRASES[answer.type] or answer.type
 end
 
-local function outcome(kind, rule, observed)
-  return { kind = kind, rule = rule, observed = observed }
+local function outcome(kind, rule, observed, detail)
+  return { kind = kind, rule = rule, observed = observed, detail = detail }
 end
 
 -- Converts a judgement. This function and the checks below return nil if nothing is wrong.
@@ -185,17 +185,16 @@ end
 -- A node that goes on after a refusal is judged by what it sends next.
 local function check_refusal(link, request, answer)
   if answer.type == "FetchFileAck" then
-    local rule, content = judge.content(request, answer)
-    if rule then return outcome("bytes", rule, "that answer with " .. content) end
+    local rule, content, topic = judge.content(request, answer)
+    if rule then return outcome("bytes", rule, "that answer with " .. content, topic) end
   end
   if request.connection.is_abandoned or not has_surplus(link) then return nil end
-  local rule = request.has_rest and "extra-answer" or "refusal-content"
-  if not request.has_rest then
-    local second = link:read_answer()
-    rule = second.frame_bytes and judge.answer(request, second).rule
-      or not second.frame_bytes and answer.code == "auth" and "disclosure" or rule
-  end
-  return outcome("bytes", rule, "surplus bytes")
+  if request.has_rest then return outcome("bytes", "extra-answer", "surplus bytes") end
+  local second = link:read_answer()
+  local found = second.frame_bytes and judge.answer(request, second)
+    or answer.code == "auth" and { rule = "disclosure", detail = "surplus" } or {}
+  return outcome("bytes", found.rule or "refusal-content", "surplus bytes",
+    found.rule and found.detail)
 end
 
 -- An answer to an incomplete frame is early, but a close is not: the node may have seen the type (wire.md 1.2).

@@ -1,12 +1,12 @@
 -- Judges an answer that differs from the model's by what wire.md permits for the request.
 local client = require("sim.peer.client")
+local disclosure = require("sim.peer.disclosure")
 local native = require("sim.peer.native")
 local judge = {}
 
 local TOLERANCE_S, FETCH_FILE = native.MAC_TOLERANCE_S, 0x20
 local CLOCK_LAG_S = 3 -- The node's clock is less than this far ahead of a case's `unix_s`.
 local REFUSAL_BYTES_MAX = 1024 + 4
-local DIGEST_START = ("%x"):rep(16)
 
 ---@class fuzz.Request one frame of a connection
 ---@field case fuzz.Exchange
@@ -19,7 +19,7 @@ local DIGEST_START = ("%x"):rep(16)
 ---@class fuzz.Judgement without a rule and a section, the answer is as right as the model's
 ---@field rule? string the rule that the answer breaks
 ---@field section? string the section that permits a difference
----@field detail? string tells findings of one rule apart
+---@field detail? string tells findings of one rule apart. It is part of the ids in baselines.
 ---@field flaw? string the rule of authentication that the request breaks
 ---@field gain? integer 1 if the sender obtains the file, and 2 if it obtains an unregistered one
 ---@field ack? peer.Message what the node must announce, if it may serve the request
@@ -42,11 +42,16 @@ local function is_ordinary(request)
   return true
 end
 
+-- wire.md 5.8: a node must reject these paths.
+local function is_invalid(path) return ("/" .. path .. "/"):find("/%.?%.?/") ~= nil end
+
 -- wire.md 5.8: a node must or may reject these paths, even before it checks the MAC.
 local function is_rejectable(path)
-  if #path > 1019 or path:find("[%c\\:]") or path:find("\xC2[\x80-\x9F]") then return true end
-  for segment in (path .. "/"):gmatch("([^/]*)/") do
-    if segment:find("^%.?%.?$") or #segment > 250 or segment:find("%.part$") then return true end
+  if is_invalid(path) or #path > 1019 or path:find("[%c\\:]") or path:find("\xC2[\x80-\x9F]") then
+    return true
+  end
+  for segment in path:gmatch("[^/]+") do
+    if #segment > 250 or segment:find("%.part$") then return true end
   end
   return false
 end
@@ -78,6 +83,26 @@ local function find_flaw(case, fetch)
     or (fetch.nonce .. fetch.hmac .. fetch.bound_hmac):find("[^0-9a-f]") ~= nil
 end
 
+local function topic_of_mac(given, right)
+  given = given:lower()
+  if given == "" then return "empty" end
+  if right:sub(1, #given) == given then return "short" end
+  if right ~= "" and given:sub(1, #right) == right then return "long" end
+  local is_near = given:sub(1, 16) == right:sub(1, 16) or given:sub(-16) == right:sub(-16)
+  return is_near and "altered" or "wrong"
+end
+
+-- Returns the way in which a fetch has a flaw of find_flaw. A baseline that accepts one way does not accept another.
+local function topic_of_flaw(case, fetch, flaw)
+  local right = sign(case, fetch)
+  if flaw == "forgery" then
+    return fetch.hmac:lower() == right.hmac and "nul" or topic_of_mac(fetch.hmac, right.hmac)
+  end
+  if flaw == "second-mac" then return topic_of_mac(fetch.bound_hmac, right.bound_hmac) end
+  if flaw == "stale" then return fetch.timestamp < case.unix_s and "past" or "future" end
+  return case.is_slow and "later" or case.nonces[fetch.nonce].topic
+end
+
 -- Returns the model's answer to an authentic fetch of this path and offset.
 local function answer_if_authentic(case, path, offset)
   local fetch = sign(case, {
@@ -98,7 +123,9 @@ function judge.record_nonce(request, answer)
   if is_plain and (code == "auth" or find_flaw(case, fetch)) then return end
   if is_plain and code and not native.traits.accepts_replayed_fetches
     and not is_rejectable(fetch.path) and fetch.byte_offset >= 0 then
-    case.nonces[nonce] = { sender = fetch.node_id, fetch = fetch }
+    case.nonces[nonce] = { sender = fetch.node_id, fetch = fetch,
+      topic = case.racing_counts[nonce] > 0 and "concurrent"
+        or is_served(answer) and "served" or "refused" }
   end
   case.nonces[nonce] = case.nonces[nonce] or {}
 end
@@ -108,8 +135,12 @@ end
 local function judge_served(case, fetch, answer, section)
   local flaw, is_uncertain = find_flaw(case, fetch)
   local ack = answer_if_authentic(case, fetch.path, fetch.byte_offset)
-  if fetch.path ~= case.file.path then return { rule = flaw or "unregistered", gain = 2 } end
-  if flaw then return { rule = flaw, gain = 1 } end
+  local gain = fetch.path == case.file.path and 1 or 2
+  if flaw then return { rule = flaw, detail = topic_of_flaw(case, fetch, flaw), gain = gain } end
+  if gain == 2 then
+    return { rule = "unregistered", gain = gain, detail = is_rejectable(fetch.path) and "invalid"
+      or fetch.path == native.options.unregistered and "stored" or "other" }
+  end
   if not is_served(ack) then
     local is_empty = fetch.byte_offset == case.file.size_bytes and answer.size_bytes == 0
     return { rule = is_empty and "offset-at-end" or "invalid-offset" }
@@ -124,7 +155,8 @@ local function judge_unusual_served(request, answer)
   local digits = tostring(request.frame)
     :gsub("\\u00(%x%x)", function(hex) return string.char(tonumber(hex, 16)) end):gsub("%X", "")
   if not signed or signed.type ~= "FetchFile" or not digits:lower():find(signed.hmac, 1, true) then
-    return { rule = "forgery" }
+    local given = request.message.hmac or request.frame:match('"hmac":"([^"]*)') or ""
+    return { rule = "forgery", detail = topic_of_mac(given, signed and signed.hmac or "") }
   end
   signed.bound_hmac, signed.byte_offset = "", answer.byte_offset
   return judge_served(request.case, signed, answer, "4")
@@ -150,15 +182,24 @@ local function judge_refused(case, fetch, answer)
     or answer_if_authentic(case, fetch.path, fetch.byte_offset)
   local code, section = client.refusal(answer), permit_refusal(fetch, answer, due)
   if is_uncertain and (section or code == "auth") then return {} end
-  if section then return { section = section } end
+  -- The code that wire.md 7 requires is not a difference, even if the model uses another that it permits.
+  local required = not flaw and is_invalid(fetch.path) and "invalid_path" or due.code
+  if section then return { section = (code == "" or code ~= required) and section or nil } end
   if flaw and (client.is_absent(answer) or code == "bad_offset") then
-    return { rule = flaw == "replay" and flaw or "disclosure", flaw = flaw }
+    local topic = topic_of_flaw(case, fetch, flaw)
+    if flaw == "replay" then return { rule = flaw, flaw = flaw, detail = topic } end
+    -- Without --file, this is the only sign that the node accepts the flaw.
+    return { rule = "disclosure", flaw = flaw,
+      detail = case.file.path and "existence" or flaw .. "-" .. topic }
   elseif is_served(due) or code == "auth" and not flaw and client.is_absent(due)
     and not is_rejectable(fetch.path) then
     return { rule = "valid-refused" }
   end
   return { rule = "refusal-code", detail = client.refusal(due) }
 end
+
+local TOPICS_OF_ANSWERS = { HeartbeatAck = "heartbeat", LeaderInfo = "join",
+  JoinResponse = "join", ForwardApplyAck = "forward" }
 
 -- Requests other than fetches are never authentic.
 local function is_accepted(answer)
@@ -177,7 +218,9 @@ function judge.answer(request, answer)
     return { rule = "frame-length" }
   end
   if answer.type == "silent" then return { rule = "hang" } end
-  if is_accepted(answer) then return { rule = "forgery" } end
+  if is_accepted(answer) then
+    return { rule = "forgery", detail = TOPICS_OF_ANSWERS[answer.type] }
+  end
   if not (frame and request.is_first and frame:byte() == FETCH_FILE) then
     if not is_served(answer) then return { section = is_cut and "2.1" or "1.2" } end
     return { rule = not request.is_first and "extra-answer" or frame and "frame-type"
@@ -185,8 +228,11 @@ function judge.answer(request, answer)
   end
   if not is_ordinary(request) then
     if is_served(answer) then return judge_unusual_served(request, answer) end
-    local is_as_right = request.message.type and answer.code == "auth"
-      and select(2, find_flaw(request.case, request.message))
+    local fetch = request.message
+    local is_as_right = fetch.type
+      and (answer.code == "auth" and select(2, find_flaw(request.case, fetch))
+      or answer.code == "invalid_path" and is_invalid(fetch.path)
+      and not find_flaw(request.case, fetch))
     return { section = not is_as_right and "4" or nil }
   end
   if is_served(answer) then return judge_served(request.case, request.message, answer, "8.7") end
@@ -194,35 +240,24 @@ function judge.answer(request, answer)
   return judge_refused(request.case, request.message, answer)
 end
 
--- Returns true if the text has the start of a digest, and does not only quote the request.
-local function reveals(text, digest, fetch)
-  local start = digest:sub(1, 16)
-  return start ~= "" and text:lower():find(start, 1, true)
-    and not (fetch.hmac .. fetch.bound_hmac):lower():find(start, 1, true)
-end
-
---- wire.md 7.5. Returns the rule that the content of a refusal breaks, and what it contains, or nothing.
+--- wire.md 7.5. Returns the rule that the content of a refusal breaks, what it contains and a topic, or nothing.
 ---@param request fuzz.Request
 ---@param refusal peer.Message
 ---@return string?
 ---@return string?
+---@return string?
 function judge.content(request, refusal)
   local case, fetch = request.case, request.message
-  if native.has_secret(refusal.error) and not native.has_secret(request.frame or "") then
-    return "disclosure", "the secret"
-  end
-  if fetch.type ~= "FetchFile" then return end
   local text = refusal.error
-  local right = text:find(DIGEST_START) and sign(case, fetch)
-  if right and (reveals(text, right.hmac, fetch) or reveals(text, right.bound_hmac, fetch)) then
-    return "disclosure", "the correct MAC"
-  end
+  local revealed, topic = disclosure.find(text, request.frame or "", fetch, case.node.peer_id)
+  if revealed then return "disclosure", revealed, topic end
+  if fetch.type ~= "FetchFile" then return end
   local has_facts = refusal.size_bytes ~= 0 or refusal.sha256 ~= ""
-  local content = (has_facts or right and reveals(text, case.file.sha256 or "", fetch))
-    and "the size or the hash of a file"
+  local reveals_file = has_facts or disclosure.has_digest(text, case.file.sha256 or "", fetch)
+  local content = reveals_file and "the size or the hash of a file"
     or refusal.frame_bytes > REFUSAL_BYTES_MAX and "more than 1 KiB"
   if content and (refusal.code == "auth" or is_ordinary(request) and find_flaw(case, fetch)) then
-    return "disclosure", content
+    return "disclosure", content, reveals_file and "metadata" or "length"
   end
   if has_facts then return "refusal-content", content or nil end
 end

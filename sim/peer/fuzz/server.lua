@@ -50,6 +50,7 @@ local latest = { {}, {} } -- the steps of the last two cases that were sent, apa
 local has_slow_cases, is_opening = false, false
 local sightings = {} -- how often each outcome was seen, or SIGHTINGS_MAX once it is listed
 local status, is_node_lost = "ok", false
+local needs = {} -- what a replay of the findings needs; it is saved with them
 
 local function stop(new_status, reason)
   status, is_node_lost = run.stop(new_status, reason), true
@@ -95,13 +96,20 @@ end
 -- Returns false if the body is not the announced one.
 local function read_file(ack)
   local pieces, given = {}, options.file
+  needs.file_size_bytes = ack.size_bytes
   if not node:read_body(ack.size_bytes, function(piece) pieces[#pieces + 1] = piece end) then
     return false
   end
   local content = table.concat(pieces)
   file.path, file.sha256, file.size_bytes, file.content = given.path, ack.sha256, #content, content
-  return native.hex(native.hash(content)) == ack.sha256 and #content == ack.size_bytes
-    and (given.sha256 or ack.sha256) == ack.sha256 and (given.size_bytes or #content) == #content
+  if native.hex(native.hash(content)) ~= ack.sha256 or #content ~= ack.size_bytes then
+    return false
+  end
+  needs.needs_sha256 = (given.sha256 or ack.sha256) ~= ack.sha256
+  needs.needs_size = (given.size_bytes or #content) ~= #content
+  -- Those options identify the file, and the size that a faulty node announces does not.
+  if needs.needs_sha256 or needs.needs_size then needs.file_size_bytes = 0 end
+  return not (needs.needs_sha256 or needs.needs_size)
 end
 
 -- Explains why the node cannot be tested, unless it has died of the first fetch. That is a finding.
@@ -428,6 +436,23 @@ local function replay(list)
   await_slow_cases(0)
 end
 
+-- A replay that passes proves nothing if its offsets now mean other places in the file, or if its body is shorter.
+local function check_replayed_file(finding)
+  local size_bytes = finding.file_size_bytes
+  if finding.needs_file ~= true then return end
+  if math.type(size_bytes) ~= "integer" then
+    return table.insert(run.notes, "This finding does not record its file, so a pass shows a fix "
+      .. "only with the same --file, --sha256 and --size.")
+  end
+  local has_offset = table.concat(options.replay, " "):find("byte_offset", 1, true)
+  if has_offset and file.size_bytes ~= size_bytes
+    or file.size_bytes < size_bytes and finding.rank ~= "security" then
+    stop("invalid", ("--file %s has %d bytes, but this finding needs a file of %s%d bytes; the "
+      .. "replay cannot show that it is fixed")
+      :format(file.path, file.size_bytes, has_offset and "" or "at least ", size_bytes))
+  end
+end
+
 -- A violation of protocol hygiene may be the mild effect of a worse mistake, so it does not end the opening.
 local function search()
   local list
@@ -451,7 +476,7 @@ local function search()
   end
 end
 
----@return { status: peer.Status, report: table }
+---@return { status: peer.Status, report: table, needs: table? }
 function server.run()
   learn()
   node.encoding = "current" -- A node must ignore the keys that it does not know.
@@ -476,8 +501,12 @@ function server.run()
   if is_node_lost and status == "ok" and #run.findings == 0 and not options.replay then
     stop("incomplete", "the node cannot be tested further after a finding of the baseline")
   end
+  if options.replay and not is_node_lost and #run.findings + #run.known == 0 then
+    check_replayed_file(options.finding)
+  end
   node:close()
-  return run.result(status)
+  local result = run.result(status)
+  return { status = result.status, report = result.report, needs = next(needs) and needs }
 end
 
 return server
