@@ -155,8 +155,14 @@ local function judge_unusual_served(request, answer)
   local digits = tostring(request.frame)
     :gsub("\\u00(%x%x)", function(hex) return string.char(tonumber(hex, 16)) end):gsub("%X", "")
   if not signed or signed.type ~= "FetchFile" or not digits:lower():find(signed.hmac, 1, true) then
-    local given = request.message.hmac or request.frame:match('"hmac":"([^"]*)') or ""
-    return { rule = "forgery", detail = topic_of_mac(given, signed and signed.hmac or "") }
+    -- Of duplicate keys, the node has most likely read the one that is easiest to accept.
+    local topic
+    for given in request.frame:gmatch('"hmac":"([^"]*)"') do
+      if given == "" or (topic or "wrong") == "wrong" then
+        topic = topic_of_mac(given, signed and signed.hmac or "")
+      end
+    end
+    return { rule = "forgery", detail = topic or "empty" }
   end
   signed.bound_hmac, signed.byte_offset = "", answer.byte_offset
   return judge_served(request.case, signed, answer, "4")

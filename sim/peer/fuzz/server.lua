@@ -296,7 +296,9 @@ local function reduce(suspicion, list)
   local until_ns = native.now_ns() + REDUCTION_NS
   local is_timed = suspicion.is_outage or suspicion.outcome.kind == "hang"
   suspicion.may_worsen = true
-  for _, path in ipairs(is_timed and {} or { "$FILE", options.unregistered and "$UNREGISTERED" }) do
+  -- A redirection drops the offset, so an unrelated finding would replace one that the offset causes.
+  local is_kept = is_timed or suspicion.outcome.rule == "offset-at-end"
+  for _, path in ipairs(is_kept and {} or { "$FILE", options.unregistered and "$UNREGISTERED" }) do
     local former, bolder = suspicion.outcome, cases.redirect(list, path)
     if fails_again(suspicion, bolder) and is_worse(suspicion.outcome, former) then list = bolder end
   end
@@ -502,7 +504,7 @@ function server.run()
     stop("incomplete", "the node cannot be tested further after a finding of the baseline")
   end
   if options.replay and not is_node_lost and #run.findings + #run.known == 0 then
-    check_replayed_file(options.finding)
+    check_replayed_file(options.finding or {})
   end
   node:close()
   local result = run.result(status)
