@@ -4,6 +4,9 @@
 
 static bool contains(struct rp_view text, struct rp_view part)
 {
+    if (part.length_bytes == 0) { /* An empty text may have no bytes to point into. */
+        return true;
+    }
     for (size_t at = 0; at + part.length_bytes <= text.length_bytes; at += 1) {
         if (rp_view_equal(rp_view_make(text.bytes + at, part.length_bytes), part)) {
             return true;

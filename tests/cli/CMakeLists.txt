@@ -12,6 +12,7 @@ set_tests_properties(cli.check_fixes cli.shrink cli.sweep cli.explore cli.explai
     cli.check_output cli.check_placement cli.check_delivery cli.check_services cli.check_sizes cli.check_upgrade
     cli.each_step cli.explain_necessary cli.explain_story cli.shrink_cluster cli.check_fields cli.import_setup
     cli.action cli.install cli.recipes cli.ci cli.deploy cli.api_page cli.docs_commands cli.complete cli.describe cli.config cli.lag cli.matrix
+    cli.capacity cli.capacity_limits cli.reworded
     PROPERTIES LABELS slow)
 # These tests start real nodes or fuzzers, and mostly wait for real time to pass.
 set_tests_properties(cli.arc_mock cli.calibrate cli.conform cli.conform_listen cli.conform_tls cli.fuzz cli.fuzz_listen
@@ -32,7 +33,8 @@ set_tests_properties(cli.bad_input cli.check_admission cli.check_baseline cli.ch
 set_tests_properties(cli.run PROPERTIES COST 1000)
 set_property(TEST cli.conform_optional cli.arc_mock cli.bundled cli.explain_necessary cli.install cli.lag cli.live_scenarios cli.recipes
     cli.check_placement cli.check_delivery cli.check_services cli.check_sizes cli.shrink cli.shrink_cluster cli.stuck cli.traces
-    cli.check_upgrade cli.check_fields cli.check_fixes cli.import_setup APPEND PROPERTY LABELS nightly)
+    cli.check_upgrade cli.check_fields cli.check_fixes cli.import_setup cli.capacity_limits cli.reworded
+    APPEND PROPERTY LABELS nightly)
 # This test is quick, but takes over a minute under the sanitizers. The label keeps it out of their shares.
 set_property(TEST cli.check_problems APPEND PROPERTY LABELS nightly)
 set_tests_properties(cli.editor_types PROPERTIES LABELS lint)

@@ -69,7 +69,7 @@ has differs/writer-1.log 'ready'
 ! grep -q 'replisim explain' differs.txt || fail "explain cannot repeat a live run"
 
 ! wait "$broken" || fail "a run with an error passes"
-[ ! -e broken/result.json ] || fail "a run with an error leaves a result"
+has broken/result.json '"verdict":"error"'
 has broken/writer-1.log 'ready'
 
 # A program that does not start leaves its output, and the next run may use the same folder.

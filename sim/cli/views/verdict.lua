@@ -33,7 +33,7 @@ local function options_if_reproducible(arguments)
 end
 
 --- Returns a name for the output of `shrink` that is not the name of its input.
----@param arguments { path: string? }
+---@param arguments table the member `arguments` of a result
 ---@return string
 function verdict.shrunk_name(arguments)
   return ("/" .. (arguments.path or "")):find("/small%.lua$") and "smaller.lua" or "small.lua"

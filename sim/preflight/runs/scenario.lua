@@ -10,17 +10,10 @@ scenario.MERGE_INPUTS = 4
 
 local TEMPLATE = [[
 -- Written by `replisim check`. docs/scenario-api.md describes the operations.
---
--- `--set KEY=VALUE` and `replisim sweep --vary KEY=A,B,C` change the load and the hardware:
---   every      the time between two new files, as in --vary every=10s,5s,1s
---   bytes      the size of a new file, such as 64MiB
---   pieces     the number of writes in which the clients send a file
---   data       the data that the pods begin with, such as 500GiB, in files of `file_size`
---   disk       the throughput of a volume, such as 250MB/s
---   network    the bandwidth of a pod, such as 10Gbit/s
---   merge      the number of files that a compactor merges
---   patience   the time without progress after which a wait fails
--- `patience` and `expect` were computed for the defaults, and do not follow other values.
+-- Change the parameters with --set, or with `replisim sweep --vary every=10s,5s,1s`. Clients write
+-- a file of `bytes` in `every` seconds, as `pieces` writes. Pods begin with `data` in files of
+-- `file_size`. `disk` and `network` are the rates of each pod. A merge has `merge` inputs, and a
+-- wait fails after `patience` without progress. That and `expect` do not follow other values.
 $PREAMBLE
 
 return {

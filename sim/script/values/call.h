@@ -127,9 +127,6 @@ enum script_guard {
 struct script_call {
     const char *name; /* "n:stop": the prefix of an object (handles.h), a colon and the method */
     int (*function)(struct lua_State *lua);
-    enum script_call_kind kind;
-    enum script_effect effect;
-    enum script_guard guard;
     const char *summary;
     const char
         *details; /* Markdown that follows the summary; a line for each paragraph or list item */
@@ -140,10 +137,13 @@ struct script_call {
     const struct script_option *options; /* the keys of a table that follows the parameters */
     const char *label;                   /* replaces `name` in errors about options */
     const char *result;                  /* the return type, for the Lua language server */
-    unsigned variant;                    /* bit flags that select which `options` apply */
-    int argument;                        /* distinguishes calls that share a function */
-    bool needs_options;                  /* The table may not be omitted. */
-    bool accepts_false;                  /* The function accepts false in place of the table. */
+    enum script_call_kind kind;
+    enum script_effect effect;
+    enum script_guard guard;
+    unsigned variant;   /* bit flags that select which `options` apply */
+    int argument;       /* distinguishes calls that share a function */
+    bool needs_options; /* The table may not be omitted. */
+    bool accepts_false; /* The function accepts false in place of the table. */
     bool works_in_drills;
 };
 

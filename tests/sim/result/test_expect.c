@@ -44,6 +44,7 @@ static void free_violations(struct sim_result *result)
         free(result->violations[index].node);
         free(result->violations[index].place);
         free(result->violations[index].detail);
+        sim_subjects_clear(&result->violations[index].subjects);
     }
     free(result->violations);
 }
