@@ -14,7 +14,7 @@ timeout-per-read time-limit
 timeout-per-part time-limit
 short-timeout valid-refused/pieces
 body-timeout wrong-body
-forgets-nonces replay'
+forgets-nonces replay/later'
 runs=
 while read -r mistake _; do
     serve "$mistake"

@@ -12,7 +12,8 @@ export LC_ALL
 # figures RESULTS: prints the metrics of their report, without names and the metrics that traces lack.
 figures()
 {
-    "$program" report "$1" --csv | sed 1d | cut -d , -f 2-6 | grep -Ev ',(run\.)?(lost|visible|no_reader|no_writer)[^,]*,'
+    "$program" report "$1" --csv | sed 1d | cut -d , -f 2-6 |
+        grep -Ev ',(run\.)?(lost|visible|no_reader|no_writer|load|recovery)[^,]*,'
 }
 
 # story NAME SCENARIO [OPTION...]: runs the scenario into the folder NAME and trace.jsonl, and checks that a report of

@@ -12,7 +12,6 @@ local scenarios = {}
 ---@field is_terminal boolean
 
 local BUNDLED_FOLDERS = {
-  capacity = "how much load a cluster sustains, for sweep --vary",
   catchup = "a new or restarted node fetches the files that it is missing",
   clock = "clock skew, drift and jumps",
   compaction = "merging files while they are replicated",
@@ -20,6 +19,7 @@ local BUNDLED_FOLDERS = {
   fetch = "file transfers: retries, resuming and choice of peers",
   incidents = "known failure patterns of replicated systems",
   kubernetes = "StatefulSets, Deployments, probes, drains and scaling",
+  load = "how much load a cluster sustains, for sweep --vary",
   mixed = "clusters of several releases, upgrades and downgrades",
   nemesis = "random faults, for sweeps over many seeds",
   ports = "cases that depend on real disks, sockets and clocks",
