@@ -26,17 +26,20 @@ set_tests_properties(cli.fuzz_command cli.fuzz_leaks cli.fuzz_verdicts cli.fuzz_
 # This test waits for two minutes, so it starts first.
 set_tests_properties(cli.live_scenarios PROPERTIES LABELS slow COST 1000 TIMEOUT 600)
 # These tests feed the program files and arguments, so every submission runs them under the sanitizers.
-set_tests_properties(cli.bad_input cli.check_admission cli.check_baseline cli.check_input cli.decisions cli.declare
-    cli.encodings cli.import_formats cli.import_k8s cli.options cli.stored cli.stored_check cli.values
+set_tests_properties(cli.bad_input cli.decisions cli.declare
+    cli.encodings cli.import_formats cli.import_k8s cli.options cli.stored cli.values
     PROPERTIES LABELS input)
+# Every submission runs these without the sanitizers. The second label keeps them out of the sanitizers' shares.
+set_property(TEST cli.check_admission cli.check_baseline cli.check_input cli.stored_check APPEND PROPERTY LABELS nightly)
 # An example in the help is a live run of a minute, so this test starts first.
 set_tests_properties(cli.run PROPERTIES COST 1000)
 set_property(TEST cli.conform_optional cli.arc_mock cli.bundled cli.explain_necessary cli.install cli.lag cli.live_scenarios cli.recipes
     cli.check_placement cli.check_delivery cli.check_services cli.check_sizes cli.shrink cli.shrink_cluster cli.stuck cli.traces
     cli.check_upgrade cli.check_fields cli.check_fixes cli.import_setup cli.capacity_limits cli.reworded
     APPEND PROPERTY LABELS nightly)
-# This test is quick, but takes over a minute under the sanitizers. The label keeps it out of their shares.
-set_property(TEST cli.check_problems APPEND PROPERTY LABELS nightly)
+# These tests take 20 to 50 s each, which a submission cannot afford.
+set_tests_properties(cli.check_problems cli.check_clients cli.check_output cli.describe cli.docs_commands
+    PROPERTIES LABELS "slow;nightly")
 set_tests_properties(cli.editor_types PROPERTIES LABELS lint)
 add_test(NAME cli.docs_commands_all COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_docs_commands.sh $<TARGET_FILE:replisim>
     ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR} all)

@@ -166,7 +166,7 @@ add_executable(replisim_heir ${CMAKE_CURRENT_BINARY_DIR}/heir_release.c $<TARGET
 target_link_libraries(replisim_heir PRIVATE $<TARGET_PROPERTY:replisim,LINK_LIBRARIES>)
 add_test(NAME sim.inheritance COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_inheritance.sh $<TARGET_FILE:replisim>
     ${CMAKE_SOURCE_DIR} $<TARGET_FILE:replisim_heir>)
-set_tests_properties(sim.inheritance PROPERTIES LABELS slow TIMEOUT 300)
+set_tests_properties(sim.inheritance PROPERTIES LABELS "slow;nightly" TIMEOUT 300)
 
 foreach(case slow_reader_keeps_inputs input_deleted no_holder compactor_killed snapshot_keeps_output single_node
         failed_fetch_keeps_inputs holder_1_lost holder_2_lost compactor_gone barrier_at_each_poll output_removed
