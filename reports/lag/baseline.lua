@@ -1,4 +1,4 @@
--- What the pages of a comparison draw of the results of --against.
+-- Selects the data from the results of --against that the pages of a comparison draw.
 local histogram = require "reports.lag.histogram"
 local list = require "sim.base.lua.list"
 local read = require "reports.lag.read"

@@ -98,7 +98,7 @@ end
 
 local function print_story(out, explanation, lines_max)
   local reduced, count = explanation.reduced, reduced_fault_count(explanation)
-  local told = explanation.story
+  local account = explanation.story
   local is_other_run = explanation.is_story_reduced and explanation.fault_count > 0
   out.write("\n")
   if reduced and is_other_run then
@@ -107,15 +107,15 @@ local function print_story(out, explanation, lines_max)
     out.line("in a run %s it fails at %.3f s%s: %s", faults, reduced.time_s, node_suffix(reduced),
       reduced.message)
   end
-  if not told then return end
-  local lines, omitted_count = story.lines(told, lines_max)
-  if #told.steps > 0 then
+  if not account then return end
+  local lines, omitted_count = story.lines(account, lines_max)
+  if #account.steps > 0 then
     out.line("what led to it in %s run, without %d other events; [code in protocol/ that \z
       decided]%s:", is_other_run and "that" or "the original", omitted_count,
-      told.path and "; the file is " .. told.path or "")
+      account.path and "; the file is " .. account.path or "")
   end
   for _, line in ipairs(lines) do out.line("  %s", line) end
-  for _, line in ipairs(told.endings) do out.line("%s", line) end
+  for _, line in ipairs(account.endings) do out.line("%s", line) end
 end
 
 local function print_text(out, explanation, story_lines_max)

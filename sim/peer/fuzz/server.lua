@@ -180,7 +180,7 @@ local function try(list)
   end
   if list ~= CONTROL then latest[1], latest[2] = latest[2], list end
   exchange.run(outcome, connections)
-  background.poll() -- It must keep time during a long reduction too.
+  background.poll() -- Slow cases must keep their schedule during a long reduction.
   run.requests = run.requests + outcome.request_count
   -- The number of remembered nonces is their rate times their lifetime, so each one delays the next case in proportion.
   local now_ns = native.now_ns()
@@ -369,7 +369,7 @@ end
 local function investigate(list, outcome)
   local has_failed = #run.findings > 0 and not options.keeps_going
   if is_minor(outcome) and (has_failed or is_explained(outcome, list)) then return end
-  if outcome.kind == "hang" then cancel_slow_cases() end -- They may be the cause.
+  if outcome.kind == "hang" then cancel_slow_cases() end -- Slow cases may cause a hang.
   local control = outcome.kind == "died" and outcome or try_control()
   if control.is_wrong then return investigate_outage(control) end
   if is_explained(outcome, list) then return end

@@ -101,8 +101,8 @@ end
 --- Omits the faults and events whose text is not UTF-8, which JSON cannot hold.
 local function explanation_to_json(explanation)
   local failure, first, reduced = explanation.failure, explanation.first, explanation.reduced
-  local told = explanation.story or { steps = {}, endings = {}, event_count = 0 }
-  local lines, omitted_count = story.lines(told, JSON_LINES_MAX - #told.endings)
+  local account = explanation.story or { steps = {}, endings = {}, event_count = 0 }
+  local lines, omitted_count = story.lines(account, JSON_LINES_MAX - #account.endings)
   return object {
     { "property", failure.property }, { "place", failure.place },
     { "node", first.node }, { "detail", first.detail }, { "time_s", first.time_s },
@@ -115,7 +115,8 @@ local function explanation_to_json(explanation)
     } },
     { "last", list.filter(lines, utf8.len) }, { "left_out", omitted_count },
     { "last_of", explanation.is_story_reduced and "reduced" or "original" },
-    { "waiting", list.filter(told.endings, utf8.len) }, { "untested", explanation.untried_count },
+    { "waiting", list.filter(account.endings, utf8.len) },
+    { "untested", explanation.untried_count },
     { "rule", explanation.rule and explanation.rule.about or "" },
     { "cut_short", explanation.is_cut_short },
     { "repeat", "replisim run " .. explanation.arguments.text },
@@ -160,14 +161,14 @@ function explain.run(small)
   -- A reduced run that fails on another node may have drifted to another cause.
   found.is_story_reduced = found.reduced ~= nil and kept_count <= FAULTS_MAX
     and small.last.node == small.first.node
-  local told, run = run_with_witness(small, trials, found.is_story_reduced)
+  local account, run = run_with_witness(small, trials, found.is_story_reduced)
   if run.recorder_error then
     found.error = "internal error while recording the events before the failure: "
       .. run.recorder_error
     found.exit_code = EXIT_BROKEN
-  elseif told then
-    found.story = told
-    found.picture = picture(told, small.failure,
+  elseif account then
+    found.story = account
+    found.picture = picture(account, small.failure,
       found.is_story_reduced and small.last or small.first)
   elseif not (small.failure.is_crash or native.is_interrupted()) then
     found.error = "warning: the events before the failure could not be recorded: " .. run.error

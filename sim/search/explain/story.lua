@@ -248,13 +248,13 @@ local function lay_out(steps, rank_max)
 end
 
 --- Returns the most important steps in at most `lines_max` lines, and the number of events that they omit.
----@param told explain.Story
+---@param account explain.Story
 ---@param lines_max integer
 ---@return string[], integer
-function story.lines(told, lines_max)
-  local count = #told.steps
-  while count > 0 and #lay_out(told.steps, count) > lines_max do count = count - 1 end
-  return lay_out(told.steps, count), math.max(told.event_count - count, 0)
+function story.lines(account, lines_max)
+  local count = #account.steps
+  while count > 0 and #lay_out(account.steps, count) > lines_max do count = count - 1 end
+  return lay_out(account.steps, count), math.max(account.event_count - count, 0)
 end
 
 return story
