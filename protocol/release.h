@@ -99,6 +99,10 @@ enum rp_candidates {
 };
 /* With ASKED_LAST, a pull prefers the peers that have answered recently, and dials each at its newest address. */
 enum rp_unresponsive_peers { RP_UNRESPONSIVE_ASKED_IN_TURN, RP_UNRESPONSIVE_ASKED_LAST };
+/* behaviour.md 9.1: whether the order of sources depends on how fast they have been, and how busy they are. */
+enum rp_source_choice { RP_SOURCE_ORIGIN_FIRST, RP_SOURCE_FASTEST_FIRST };
+/* behaviour.md 7.2 */
+enum rp_pull_queues { RP_PULL_QUEUE_SINGLE, RP_PULL_QUEUES_BY_SIZE };
 /* ASKS_THREE: up to three peers may send wrong bytes before the attempt ends. If in the last attempt all
  * peers did, an older copy under the name is doubted, once (behaviour.md 7.4). */
 enum rp_after_mismatch {
@@ -345,6 +349,8 @@ struct rp_traits {
     enum rp_publish_check publish_check;
     enum rp_candidates candidates;
     enum rp_unresponsive_peers unresponsive_peers;
+    enum rp_source_choice source_choice;
+    enum rp_pull_queues pull_queues;
     enum rp_after_mismatch after_mismatch;
     enum rp_mismatch_report mismatch_report;
     enum rp_presence_rule presence;
