@@ -79,7 +79,8 @@
 #define RP_PREFIX_HASH_TIMEOUT_NS (30 * RP_NS_PER_S)
 /* behaviour.md 10.4 */
 #define RP_RESCAN_FIRST_NS (60 * RP_NS_PER_S)
-#define RP_RESCAN_MAX_NS   (240 * RP_NS_PER_S)
+#define RP_RESCAN_GROWTH   4u
+#define RP_RESCAN_MAX_NS   (RP_RESCAN_GROWTH * RP_RESCAN_FIRST_NS)
 
 /* behaviour.md 7.3: names on the disk are compared with the manifest so often. Twice within the ten minutes
  * that are promised, so that a listing may fail once. */
@@ -120,10 +121,10 @@
 #define RP_COMPACTION_PATIENCE_NS (5 * RP_NS_PER_S)
 /* Whether another node has an output is asked again after that share of the time that it took so far. */
 #define RP_COMPACTION_ASK_SHARE 4
-/* An output that waits is given up when its compactor was not heard of for so long; somebody looks at
- * this interval. */
+/* A waiting output is given up when its compactor has been silent for this long. Nodes check that this many times
+ * within the limit. */
 #define RP_COMPACTION_ABANDONED_NS (600 * RP_NS_PER_S)
-#define RP_COMPACTION_SWEEP_NS     (60 * RP_NS_PER_S)
+#define RP_COMPACTION_SWEEP_COUNT  10u
 /* A completion file; and a batch, so that it fits a frame as base64 (wire.md 1). */
 #define RP_COMPLETION_BYTES_MAX         (8u << 20)
 #define RP_COMPLETION_OUTPUTS_MAX       1024u
@@ -162,7 +163,7 @@
  *
  * Recovery leaves one place of `registrar_queue` to new flushes, so it needs two. `deletion_memory` must also hold the
  * inputs of the largest merge, since it records which output replaces them (behaviour.md 1.8). */
-#define RP_LIMIT_TABLE(X)                                                                          \
+#define RP_SIZE_LIMIT_TABLE(X)                                                                     \
     X(deletion_memory, RP_DELETION_MEMORY_MAX, 8,                                                  \
       "deletions, former registrations and requests that the manifest remembers")                  \
     X(page_size, RP_WALK_PAGE_MAX, 1, "entries in one page of the manifest or of a listing")       \
@@ -178,6 +179,24 @@
     X(handover_files, RP_LACKING_MAX, 1, "files that one message of a hand-over names")            \
     X(crowded_nodes, RP_NODE_TABLE_CROWDED, 1,                                                     \
       "records from which the node table forgets absent nodes early")
+#define RP_TIME_LIMIT_TABLE(X)                                                                     \
+    X(freshness_s, RP_MAC_TOLERANCE_S, 3,                                                          \
+      "seconds by which a signed timestamp may differ from the clock")                             \
+    X(absent_peer_s, RP_ABSENT_NS / RP_NS_PER_S, 2,                                                \
+      "seconds for which a node waits for a silent peer that may have a file")                     \
+    X(abandoned_merge_s, RP_COMPACTION_ABANDONED_NS / RP_NS_PER_S, 2,                              \
+      "seconds after which the merge of a silent compactor is given up")                           \
+    X(second_copy_s, 180, 2,                                                                       \
+      "seconds for which a full node waits for a second copy of a merged file")                    \
+    X(rescan_s, RP_RESCAN_FIRST_NS / RP_NS_PER_S, 1,                                               \
+      "seconds until the first rescan; the back-off ends at four times that")                      \
+    X(names_s, RP_NAMES_INTERVAL_NS / RP_NS_PER_S, 1,                                              \
+      "seconds between comparisons of the disk's names with the manifest")                         \
+    X(node_memory_s, RP_NODE_MEMORY_NS / RP_NS_PER_S, 2,                                           \
+      "seconds after which the node table forgets an absent node")                                 \
+    X(crowded_memory_s, RP_NODE_MEMORY_CROWDED_NS / RP_NS_PER_S, 2,                                \
+      "seconds after which a crowded node table forgets an absent node")
+#define RP_LIMIT_TABLE(X) RP_SIZE_LIMIT_TABLE(X) RP_TIME_LIMIT_TABLE(X)
 
 #define RP_LIMIT_MEMBER(member, usual, min, about)  uint32_t member;
 #define RP_LIMIT_DEFAULT(member, usual, min, about) .member = (usual),

@@ -36,6 +36,14 @@
 ---@field partial_files? replisim.Count # partial downloads that are kept for a later attempt
 ---@field handover_files? replisim.Count # files that one message of a hand-over names
 ---@field crowded_nodes? replisim.Count # records from which the node table forgets absent nodes early
+---@field freshness_s? replisim.Count # seconds by which a signed timestamp may differ from the clock
+---@field absent_peer_s? replisim.Count # seconds for which a node waits for a silent peer that may have a file
+---@field abandoned_merge_s? replisim.Count # seconds after which the merge of a silent compactor is given up
+---@field second_copy_s? replisim.Count # seconds for which a full node waits for a second copy of a merged file
+---@field rescan_s? replisim.Count # seconds until the first rescan; the back-off ends at four times that
+---@field names_s? replisim.Count # seconds between comparisons of the disk's names with the manifest
+---@field node_memory_s? replisim.Count # seconds after which the node table forgets an absent node
+---@field crowded_memory_s? replisim.Count # seconds after which a crowded node table forgets an absent node
 
 ---@class (exact) replisim.Scenario.cluster
 ---@field name? string
@@ -214,6 +222,14 @@
 ---@field partial_files? replisim.Count # partial downloads that are kept for a later attempt
 ---@field handover_files? replisim.Count # files that one message of a hand-over names
 ---@field crowded_nodes? replisim.Count # records from which the node table forgets absent nodes early
+---@field freshness_s? replisim.Count # seconds by which a signed timestamp may differ from the clock
+---@field absent_peer_s? replisim.Count # seconds for which a node waits for a silent peer that may have a file
+---@field abandoned_merge_s? replisim.Count # seconds after which the merge of a silent compactor is given up
+---@field second_copy_s? replisim.Count # seconds for which a full node waits for a second copy of a merged file
+---@field rescan_s? replisim.Count # seconds until the first rescan; the back-off ends at four times that
+---@field names_s? replisim.Count # seconds between comparisons of the disk's names with the manifest
+---@field node_memory_s? replisim.Count # seconds after which the node table forgets an absent node
+---@field crowded_memory_s? replisim.Count # seconds after which a crowded node table forgets an absent node
 
 ---@class (exact) replisim.Cluster.cluster
 ---@field name? string

@@ -54,6 +54,7 @@ struct job {
 
 struct rp_compaction_watcher {
     size_t replace_count_max; /* files that one command replaces */
+    rp_time_ns absent_ns;     /* how long all nodes must lack an output */
     const struct rp_alloc *alloc;
     char *node_id;         /* owned */
     struct rp_view origin; /* that text, or a borrowed one */
@@ -258,6 +259,7 @@ int rp_compaction_new(const struct rp_traits *traits, const struct rp_alloc *all
     }
     rp_view_copy(id, node_id);
     compaction->replace_count_max = traits->limits.merge_batch;
+    compaction->absent_ns = traits->limits.absent_peer_s * RP_NS_PER_S;
     compaction->alloc = alloc;
     compaction->node_id = id;
     compaction->origin = rp_view_text(id);
@@ -681,7 +683,7 @@ bool rp_compaction_is_unwanted(struct rp_compaction_watcher *compaction, bool is
     if (job != NULL && (!is_lacked_by_all || job->lacked_ns == 0)) {
         job->lacked_ns = is_lacked_by_all ? now_ns : 0;
     }
-    return job != NULL && is_lacked_by_all && now_ns - job->lacked_ns >= RP_ABSENT_NS;
+    return job != NULL && is_lacked_by_all && now_ns - job->lacked_ns >= compaction->absent_ns;
 }
 
 void rp_compaction_output_lost(struct rp_compaction_watcher *compaction)

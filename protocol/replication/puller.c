@@ -214,14 +214,15 @@ void rp_puller_rescanned(struct rp_puller *puller, uint64_t missing_count, rp_ti
     if (missing_count == 0 && !puller->has_missed) {
         puller->is_missing_any = false;
         puller->is_rescan_wanted = false;
-        puller->rescan_interval_ns = RP_RESCAN_FIRST_NS;
+        puller->rescan_interval_ns = puller->traits->limits.rescan_s * RP_NS_PER_S;
         return;
     }
     puller->is_missing_any = true;
     if (puller->is_rescan_timed) {
         /* behaviour.md 10.4 */
         rp_time_ns doubled = puller->rescan_interval_ns * 2;
-        puller->rescan_interval_ns = doubled < RP_RESCAN_MAX_NS ? doubled : RP_RESCAN_MAX_NS;
+        rp_time_ns max_ns = RP_RESCAN_GROWTH * puller->traits->limits.rescan_s * RP_NS_PER_S;
+        puller->rescan_interval_ns = doubled < max_ns ? doubled : max_ns;
     }
     puller->is_rescan_timed = true;
     puller->rescan_deadline_ns = next_rescan_ns(puller, now_ns);
@@ -285,7 +286,7 @@ int rp_puller_new(const struct rp_puller_settings *settings, const struct rp_all
     puller->fetch_timeout_ns = settings->fetch_timeout_ns;
     puller->rescan_period_ns = settings->rescan_period_ns;
     puller->rescan_deadline_ns = puller->peer_started_ns = RP_TIME_NEVER;
-    puller->rescan_interval_ns = RP_RESCAN_FIRST_NS;
+    puller->rescan_interval_ns = puller->traits->limits.rescan_s * RP_NS_PER_S;
     puller->ready_first = puller->ready_last = RP_PULL_NO_WORKER;
     rp_table_init(&puller->in_flight, alloc);
     rp_demotions_init(&puller->demotions, alloc);

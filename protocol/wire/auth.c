@@ -490,6 +490,9 @@ static bool is_signed_by(const struct rp_auth *auth, const struct rp_auth_tuple 
 enum rp_auth_verdict rp_auth_check(const struct rp_auth *auth, const struct rp_auth_tuple *tuple,
                                    struct rp_view mac, int64_t now_unix_s, int64_t tolerance_s)
 {
+    if (auth->traits->limits.freshness_s < RP_MAC_TOLERANCE_S) {
+        tolerance_s = auth->traits->limits.freshness_s;
+    }
     if (!is_fresh(auth->traits, tuple->timestamp, now_unix_s, tolerance_s)) {
         return RP_AUTH_EXPIRED;
     }

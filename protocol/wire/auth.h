@@ -72,7 +72,7 @@ RP_MUST_USE int rp_auth_sign(const struct rp_auth *auth, const struct rp_auth_tu
                              char mac_hex_out[RP_SHA256_HEX]);
 
 /* Freshness first, then the MAC in constant time; `tolerance_s` is RP_MAC_TOLERANCE_S but in tests.
- * wire.md 8.2, 8.4 */
+ * A lowered limit `freshness_s` overrides it. wire.md 8.2, 8.4 */
 enum rp_auth_verdict rp_auth_check(const struct rp_auth *auth, const struct rp_auth_tuple *tuple,
                                    struct rp_view mac, int64_t now_unix_s, int64_t tolerance_s);
 

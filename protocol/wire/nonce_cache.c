@@ -270,7 +270,7 @@ static enum rp_nonce_verdict track_timestamp(struct rp_nonce_cache *cache, uint6
 {
     uint64_t expiry = ordered_second(timestamp);
     if (now_unix_s >= INT64_MIN + RP_MAC_TOLERANCE_S) {
-        forget_below(cache, ordered_second(now_unix_s - RP_MAC_TOLERANCE_S));
+        forget_below(cache, ordered_second(now_unix_s - cache->traits->limits.freshness_s));
     }
     if (find(cache, key) != NULL) {
         return RP_NONCE_REPLAY;

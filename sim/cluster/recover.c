@@ -298,7 +298,8 @@ enum sim_recover_file sim_recover_file(struct sim_world *world, const struct sim
 static bool has_same_clock(const struct sim_pod *left, const struct sim_pod *right)
 {
     int64_t apart_s = sim_pod_wall_s(left) - sim_pod_wall_s(right);
-    return apart_s < RP_MAC_TOLERANCE_S && apart_s > -RP_MAC_TOLERANCE_S;
+    int64_t tolerance_s = sim_world_traits(left->world, left->release)->limits.freshness_s;
+    return apart_s < tolerance_s && apart_s > -tolerance_s;
 }
 
 /* A process whose clock was set back refuses all requests until the time comes that it has seen before. */

@@ -164,14 +164,15 @@ static bool is_forwarded(const struct rp_observation *seen)
 static bool is_stale_by_clocks(const struct sim_pod *pod, const struct sim_pod *peer,
                                const struct rp_observation *seen)
 {
+    const int64_t tolerance_s = sim_world_traits(pod->world, pod->release)->limits.freshness_s;
     if (seen->error == RP_ERR_TIME) {
         int64_t signed_s = (int64_t)seen->lsn; /* any number that a stranger sends */
         int64_t peer_s = sim_clock_wall(peer->clock) / (int64_t)RP_NS_PER_S;
-        return signed_s >= peer_s - RP_MAC_TOLERANCE_S && signed_s <= peer_s + RP_MAC_TOLERANCE_S;
+        return signed_s >= peer_s - tolerance_s && signed_s <= peer_s + tolerance_s;
     }
     return is_forwarded(seen) && seen->value == RP_FORWARD_NOT_AUTHENTIC &&
            distance(sim_clock_off(pod->clock), sim_clock_off(peer->clock)) >
-               RP_MAC_TOLERANCE_S * (int64_t)RP_NS_PER_S;
+               tolerance_s * (int64_t)RP_NS_PER_S;
 }
 
 static void see_refused(struct sim_world *world, const struct sim_pod *pod,
@@ -257,9 +258,10 @@ static void list_pairs(struct sim_world *world, struct sim_cut_off_list *list)
         struct sim_pod **pods = world->run->pods;
         judge_odd(pair, pods[pair->key.numbers[COLON]], pods[pair->key.numbers[NUL]], core);
         *SIM_APPEND_IN(sim_libc_alloc(), list->rows, list->count, list->capacity) =
-            (struct sim_cut_off){side_of(world->run, pair, COLON), side_of(world->run, pair, NUL),
-                                 (enum sim_cut_off_cause)pair->key.cause,
-                                 .refused_count = pair->refused_count};
+            (struct sim_cut_off){
+                side_of(world->run, pair, COLON), side_of(world->run, pair, NUL),
+                (enum sim_cut_off_cause)pair->key.cause, .refused_count = pair->refused_count,
+                .tolerance_s = sim_world_traits(world, RP_RELEASE_CURRENT)->limits.freshness_s};
     }
     free(pairs);
 }

@@ -2,7 +2,6 @@
 
 #include <stdlib.h>
 
-#include "protocol/limits.h"
 #include "sim/base/json_value.h"
 #include "sim/base/lua/host.h"
 #include "sim/base/memory.h"
@@ -49,7 +48,7 @@ static json_t *make_cut_off(const struct sim_cut_off *pair)
         json_object_set_new(row, "clock_off_s",
                             json_pack("[oo]", sim_json_real(pair->colon.clock_off_s),
                                       sim_json_real(pair->nul.clock_off_s)));
-        json_object_set_new(row, "tolerance_s", json_integer(RP_MAC_TOLERANCE_S));
+        json_object_set_new(row, "tolerance_s", json_integer(pair->tolerance_s));
     }
     return row;
 }

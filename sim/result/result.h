@@ -87,7 +87,8 @@ struct sim_cut_off {
     struct sim_cut_off_side colon, nul; /* by the byte between signed fields (wire.md 8.1) */
     enum sim_cut_off_cause cause;
     uint64_t refused_count;
-    char note[160]; /* of a node alone: why, in words; "" else */
+    uint32_t tolerance_s; /* by which the clocks of a pair may differ */
+    char note[160];       /* of a node alone: why, in words; "" else */
 };
 
 /* What the run was not owed, because nothing could bring it back (sim/cluster/recover.h). */

@@ -124,8 +124,11 @@ int script_push_tables(lua_State *lua)
     json_object_set_new(tables, "release_facts", sim_release_facts());
     ADD_LIST(tables, "properties", SIM_PROPERTY_COUNT, json_string(sim_property_name(row)));
     json_t *limits = json_array();
-    RP_LIMIT_TABLE(APPEND_LIMIT)
+    RP_SIZE_LIMIT_TABLE(APPEND_LIMIT)
     json_object_set_new(tables, "limits", limits);
+    limits = json_array();
+    RP_TIME_LIMIT_TABLE(APPEND_LIMIT)
+    json_object_set_new(tables, "time_limits", limits);
     sim_lua_push_json(lua, tables);
     lua_pushcfunction(lua, parse_quantity);
     lua_setfield(lua, -2, "parse");

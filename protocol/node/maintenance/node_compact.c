@@ -368,7 +368,8 @@ static void ask(struct node_compaction *compaction, const struct rp_compaction_a
         rp_compaction_told(compaction->watcher, false, node_now(node));
     } else {
         rp_time_ns now_ns = node_now(compaction->node);
-        compaction->ask.heard_since_ns = now_ns > RP_ABSENT_NS ? now_ns - RP_ABSENT_NS : 0;
+        rp_time_ns absent_ns = node->traits->limits.absent_peer_s * RP_NS_PER_S;
+        compaction->ask.heard_since_ns = now_ns > absent_ns ? now_ns - absent_ns : 0;
         compaction->has_asked_output = node_file_is_here(node, entry);
         node_ask_begin(&compaction->ask, entry);
     }
@@ -530,7 +531,7 @@ static bool is_gone(const struct node_compaction *compaction, struct rp_view nod
     const struct rp_peer *peer = rp_peers_get(node->peers, node_id);
     rp_time_ns heard_ns = peer != NULL && peer->has_heartbeat ? peer->last_heartbeat_ns : 0;
     heard_ns = heard_ns > compaction->began_ns ? heard_ns : compaction->began_ns;
-    return node_now(node) - heard_ns >= RP_COMPACTION_ABANDONED_NS ||
+    return node_now(node) - heard_ns >= node->traits->limits.abandoned_merge_s * RP_NS_PER_S ||
            (peer != NULL && rp_view_is(peer->role, "reader"));
 }
 
@@ -608,7 +609,8 @@ static void arm_look(struct node_compaction *compaction)
     if (rp_compaction_job_count(compaction->watcher) > 0) {
         look_at(compaction, compaction->began_ns + next_ns);
     } else if (rp_manifest_next_waiting(node->manifest, rp_view_make(NULL, 0)) != NULL) {
-        look_at(compaction, node_now(node) + RP_COMPACTION_SWEEP_NS);
+        rp_time_ns abandoned_ns = node->traits->limits.abandoned_merge_s * RP_NS_PER_S;
+        look_at(compaction, node_now(node) + abandoned_ns / RP_COMPACTION_SWEEP_COUNT);
     }
 }
 

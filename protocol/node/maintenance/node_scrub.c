@@ -174,7 +174,8 @@ static void go_on_after(struct node_scrub *scrub, struct rp_view path, bool is_h
 {
     rp_buffer_reset(&scrub->names_cursor);
     if (path.length_bytes == 0 || rp_buffer_append(&scrub->names_cursor, path) != 0) {
-        node_arm_after(scrub->node, &scrub->names_timer, RP_NAMES_INTERVAL_NS);
+        node_arm_after(scrub->node, &scrub->names_timer,
+                       scrub->node->traits->limits.names_s * RP_NS_PER_S);
     } else if (is_held_up) {
         node_arm_after(scrub->node, &scrub->names_timer, RP_WALK_PAUSE_NS);
     } else {
@@ -248,7 +249,7 @@ void rp_node_missed(struct rp_node *node, struct rp_view path, struct rp_view sh
 void node_scrub_start(struct rp_node *node)
 {
     if (is_watching(node)) {
-        node_arm_after(node, &node->scrub->names_timer, RP_NAMES_INTERVAL_NS);
+        node_arm_after(node, &node->scrub->names_timer, node->traits->limits.names_s * RP_NS_PER_S);
     }
     if (is_reading(node)) {
         arm(node->scrub);

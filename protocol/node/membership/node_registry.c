@@ -227,7 +227,9 @@ static bool is_gone_for_long(const struct rp_node *node, const struct rp_peer *p
     if (!is_crowded && is_asked_for_files(node)) {
         return false;
     }
-    rp_time_ns patience_ns = is_crowded ? RP_NODE_MEMORY_CROWDED_NS : RP_NODE_MEMORY_NS;
+    const struct rp_limits *limits = &node->traits->limits;
+    rp_time_ns patience_ns =
+        (is_crowded ? limits->crowded_memory_s : limits->node_memory_s) * RP_NS_PER_S;
     return peer->failed_check_count * node->config.health_check_interval_ns >= patience_ns;
 }
 

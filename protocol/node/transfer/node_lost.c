@@ -158,8 +158,9 @@ void node_lost_run(struct rp_node *node)
         declare_files_lost(lost);
     } else if (lost->files != NULL) {
         /* For peers that this process has never reached, it is unknown how long they have been gone. */
-        bool is_old = now_ns - lost->began_ns >= RP_ABSENT_NS;
-        lost->ask.heard_since_ns = is_old ? now_ns - RP_ABSENT_NS : 0;
+        rp_time_ns absent_ns = node->traits->limits.absent_peer_s * RP_NS_PER_S;
+        bool is_old = now_ns - lost->began_ns >= absent_ns;
+        lost->ask.heard_since_ns = is_old ? now_ns - absent_ns : 0;
         node_ask_begin(&lost->ask, lost->files[lost->asked_count]);
     }
 }

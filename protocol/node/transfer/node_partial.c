@@ -223,9 +223,6 @@ void node_partial_leave(struct node_worker *worker)
 
 /* ---- Room for a file: free space is read, a peer's copy is verified, what the file replaces goes --- */
 
-/* A second copy may never appear, for example if the other nodes are down or too small. */
-#define SECOND_COPY_WAIT_NS (180 * RP_NS_PER_S)
-
 void node_room_hold(struct rp_node *node)
 {
     node->pulls->room_held_ns =
@@ -278,7 +275,9 @@ static void on_answered(void *owner, enum node_ask_answer answer)
     } else if (source != NULL && (step == 1 ? !is_found : step > 1 && is_found)) {
         ask_step(node, step + 1, source);
     } else {
-        if (is_found || node_delete_needed_for(node, entry->path, true) >= SECOND_COPY_WAIT_NS) {
+        /* A second copy may never appear, for example if the other nodes are down or too small. */
+        rp_time_ns wait_ns = node->traits->limits.second_copy_s * RP_NS_PER_S;
+        if (is_found || node_delete_needed_for(node, entry->path, true) >= wait_ns) {
             node_delete_evict(node, entry, pulls->room_copy_bytes > 0);
             node_pull_hope(node);
         }

@@ -211,6 +211,12 @@ const struct rp_traits *check_traits(const struct check_pod *pod)
     return sim_world_traits(pod->checks->world, sim_pod_release(pod->pod));
 }
 
+int64_t check_tolerance_s(const struct check_pod *pod)
+{
+    const uint32_t set_s = check_traits(pod)->limits.freshness_s;
+    return set_s < RP_MAC_TOLERANCE_S ? set_s : CHECK_TOLERANCE_S;
+}
+
 const struct rp_manifest *check_manifest_of(struct check_pod *pod)
 {
     const struct rp_node *node = sim_pod_node(pod->pod);

@@ -186,6 +186,8 @@ CHECKERS(CHECKER_DECLARE)
 
 /* wire.md 8.2: the tolerance for timestamps. It is deliberately not taken from the code under test. */
 #define CHECK_TOLERANCE_S 300
+/* Returns that tolerance, or the lower one that the scenario has set. */
+int64_t check_tolerance_s(const struct check_pod *pod);
 
 /* The content of an ack, as read from the connection. */
 enum check_ack_says {

@@ -4,7 +4,7 @@
 #include "sim/checkers/files/files.h"
 #include "sim/checkers/common/converge.h"
 
-/* Extra time, beyond RP_ABSENT_NS, that a node gets to ask its peers for lost files before it must be ready. */
+/* Extra time, beyond `absent_peer_s`, that a node gets to ask its peers for lost files before it must be ready. */
 #define SLACK_NS (60 * RP_NS_PER_S)
 
 /* What a node knows about a corrupt local file: nothing, that a peer reported it, that it has yet to verify the file, or
@@ -232,7 +232,8 @@ static bool has_all_existing_files(struct check_pod *pod, const struct check_idl
     }
     struct sim_converge converge;
     sim_world_converge(pod->checks->world, &converge);
-    return age_ns > RP_ABSENT_NS + SLACK_NS + pull_count * converge.backoffs_ns &&
+    const rp_time_ns absent_ns = check_traits(pod)->limits.absent_peer_s * RP_NS_PER_S;
+    return age_ns > absent_ns + SLACK_NS + pull_count * converge.backoffs_ns &&
            check_now(pod->checks) - state->published_ns > SLACK_NS &&
            check_traits(pod)->ready_rule == RP_READY_BARRIER_SETTLED;
 }

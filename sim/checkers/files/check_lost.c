@@ -35,7 +35,7 @@ static void on_given_up(struct check_pod *pod, const struct rp_observation *seen
             now_ns - (heard_ns > contact->since_ns ? heard_ns : contact->since_ns);
         if (peer->state == RP_PEER_DEAD &&
             (!peer->has_heartbeat || now_ns - heard_ns > ANSWER_NS) &&
-            waited_ns + RP_NS_PER_S < RP_ABSENT_NS) {
+            waited_ns + RP_NS_PER_S < check_traits(pod)->limits.absent_peer_s * RP_NS_PER_S) {
             check_violate(pod, SIM_PROP_QUERY_COMPLETE, "given-up/early",
                           "the node gives up on %.*s after waiting only %llu s for %.*s",
                           CHECK_TEXT(seen->path), CHECK_S(waited_ns), CHECK_TEXT(peer->id));

@@ -190,9 +190,10 @@ static bool has_exact_bytes(struct check_pod *pod, const struct rp_file_entry *e
 
 bool check_manifest_is_to_be_had(struct check_pod *pod, const struct rp_file_entry *entry)
 {
+    const rp_time_ns absent_ns = check_traits(pod)->limits.absent_peer_s * RP_NS_PER_S;
     for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
         bool is_awaited =
-            other->process.is_open || check_now(pod->checks) - other->ended_ns < RP_ABSENT_NS;
+            other->process.is_open || check_now(pod->checks) - other->ended_ns < absent_ns;
         if (other != pod && is_awaited && !sim_pod_is_gone(other->pod) &&
             !sim_pod_is_hostile(other->pod) && sim_world_can_talk(pod->pod, other->pod) &&
             !sim_world_is_cut(pod->checks->world, pod->pod, other->pod) &&

@@ -10,9 +10,9 @@
 #define IDLE_MAX_NS (20 * RP_NS_PER_S)
 /* Peers learn within this time that a process is stopping or has ended. */
 #define NOTICE_NS (10 * RP_NS_PER_S)
-/* A node waits three minutes for a second copy before it frees disk space. The checker demands less, because the
- * node's clock may run fast. */
-#define ROOM_WAIT_NS (150 * RP_NS_PER_S)
+/* A node waits for a second copy before it frees disk space. The checker demands only five sixths of that time,
+ * because the node's clock may run fast. */
+#define ROOM_WAIT_NS(pod) (check_traits(pod)->limits.second_copy_s * RP_NS_PER_S * 5 / 6)
 
 static bool disk_has_version(struct check_pod *pod, const struct sim_version *version)
 {
@@ -495,7 +495,7 @@ static void check_merge_source_removal(struct check_pod *pod, const struct sim_r
                       "the node removes %.*s although only stopping nodes have its rows",
                       CHECK_TEXT(path));
     } else if (holder_count == 1 && peer_count > 1 &&
-               check_now(pod->checks) < merged_ns + ROOM_WAIT_NS) {
+               check_now(pod->checks) < merged_ns + ROOM_WAIT_NS(pod)) {
         check_violate(pod, SIM_PROP_LAST_COPY, "room/alone",
                       "the node removes %.*s without waiting, although only one node has its rows",
                       CHECK_TEXT(path));

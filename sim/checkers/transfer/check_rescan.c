@@ -17,6 +17,11 @@ struct rescan_state {
     rp_time_ns heartbeat_true_ns;
 };
 
+static rp_time_ns backoff_max_ns(const struct check_pod *pod)
+{
+    return RP_RESCAN_GROWTH * check_traits(pod)->limits.rescan_s * RP_NS_PER_S;
+}
+
 static void expect_rescan(struct check_pod *pod, rp_time_ns delay_ns, const char *cause)
 {
     struct rescan_state *state = pod->process_state[CHECK_RESCAN];
@@ -29,7 +34,7 @@ static void expect_rescan(struct check_pod *pod, rp_time_ns delay_ns, const char
 static void on_announced(struct check_pod *pod, const struct rp_observation *seen)
 {
     if (seen->value == RP_ANNOUNCE_DROPPED && sim_pod_lacked_memory(pod->pod)) {
-        expect_rescan(pod, RP_RESCAN_MAX_NS, "the maximum backoff has expired");
+        expect_rescan(pod, backoff_max_ns(pod), "the maximum backoff has expired");
     } else if (seen->value == RP_ANNOUNCE_DROPPED) {
         expect_rescan(pod, 0, "its queue has room again");
     }
@@ -40,7 +45,7 @@ static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen
     struct rescan_state *state = pod->process_state[CHECK_RESCAN];
     state->pulled_ns = check_clock(pod);
     if (seen->value == RP_PULL_FAILED) {
-        expect_rescan(pod, RP_RESCAN_MAX_NS, "the maximum backoff has expired");
+        expect_rescan(pod, backoff_max_ns(pod), "the maximum backoff has expired");
     }
 }
 

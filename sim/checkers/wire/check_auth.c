@@ -94,7 +94,7 @@ static bool is_fresh(const struct check_pod *pod, struct rp_view stamp)
         }
         stamp_s = stamp_s * 10 + (stamp.bytes[at] - '0');
     }
-    return stamp_s >= wall_s - CHECK_TOLERANCE_S && stamp_s <= wall_s + CHECK_TOLERANCE_S;
+    return stamp_s >= wall_s - check_tolerance_s(pod) && stamp_s <= wall_s + check_tolerance_s(pod);
 }
 
 /* wire.md 8: it is signed for this node, fresh and new. */

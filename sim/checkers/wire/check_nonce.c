@@ -73,8 +73,9 @@ static void check_nonce_cache_size(struct check_pod *pod, const struct rp_node *
                                    int64_t wall_s)
 {
     struct nonce_cache_model *nonces = pod->process_state[CHECK_NONCE];
-    drop_timestamps_before(nonces, wall_s - CHECK_TOLERANCE_S - SWEEP_S);
-    uint64_t count_min = count_requests_since(nonces, nonces->latest_wall_s - CHECK_TOLERANCE_S);
+    drop_timestamps_before(nonces, wall_s - check_tolerance_s(pod) - SWEEP_S);
+    uint64_t count_min =
+        count_requests_since(nonces, nonces->latest_wall_s - check_tolerance_s(pod));
     uint64_t recent = count_requests_since(nonces, INT64_MIN);
     uint64_t count_limit =
         recent < pod->config->nonce_count_max ? recent : pod->config->nonce_count_max;
@@ -117,7 +118,7 @@ bool check_nonce_may_refuse(const struct check_pod *pod)
 {
     const struct nonce_cache_model *nonces = pod->process_state[CHECK_NONCE];
     return nonces->was_set_back ||
-           count_requests_since(nonces, nonces->latest_wall_s - CHECK_TOLERANCE_S - SWEEP_S) >=
+           count_requests_since(nonces, nonces->latest_wall_s - check_tolerance_s(pod) - SWEEP_S) >=
                pod->config->nonce_count_max;
 }
 

@@ -424,7 +424,8 @@ static void on_refused(struct check_pod *pod, const struct rp_observation *seen)
 {
     if (seen->error == RP_ERR_TIME) {
         uint64_t apart_s = seconds_apart(pod, (int64_t)seen->lsn);
-        check_require(pod, SIM_PROP_FRESHNESS_WINDOW, apart_s > CHECK_TOLERANCE_S, "refused",
+        check_require(pod, SIM_PROP_FRESHNESS_WINDOW, apart_s > (uint64_t)check_tolerance_s(pod),
+                      "refused",
                       "a %.*s request is refused as stale, but its timestamp is only %llu s off",
                       CHECK_TEXT(seen->code), (unsigned long long)apart_s);
     }
@@ -433,8 +434,8 @@ static void on_refused(struct check_pod *pod, const struct rp_observation *seen)
 static void on_accepted(struct check_pod *pod, const struct rp_observation *seen)
 {
     uint64_t apart_s = seconds_apart(pod, (int64_t)seen->value);
-    check_require(pod, SIM_PROP_FRESHNESS_WINDOW, apart_s <= CHECK_TOLERANCE_S, "accepted",
-                  "a %.*s request is accepted although its timestamp is %llu s off",
+    check_require(pod, SIM_PROP_FRESHNESS_WINDOW, apart_s <= (uint64_t)check_tolerance_s(pod),
+                  "accepted", "a %.*s request is accepted although its timestamp is %llu s off",
                   CHECK_TEXT(seen->code), (unsigned long long)apart_s);
     if (seen->sha256.length_bytes != 0) {
         check_binding(pod, seen);

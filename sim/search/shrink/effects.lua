@@ -45,6 +45,9 @@ local function find_row(rows, key)
   end
 end
 
+local GLOBAL_ROWS = { config = tables.config, limits = { table.unpack(tables.limits) } }
+table.move(tables.time_limits, 1, #tables.time_limits, #tables.limits + 1, GLOBAL_ROWS.limits)
+
 --- Returns the row of a field or nil, the rows of its table, and the name of the call or field that has this table.
 local function field_row(tree, field)
   local owner, rows = field.parent.parent, nil
@@ -56,7 +59,7 @@ local function field_row(tree, field)
     local row, _, section = field_row(tree, owner)
     -- Elsewhere, the cluster's value would apply in place of the default.
     local is_global = section == "cluster" and (owner.name == "config" or owner.name == "limits")
-    rows = is_global and tables[owner.name] or row and row.options
+    rows = is_global and GLOBAL_ROWS[owner.name] or row and row.options
   end
   local key = field.name or lua_tree.source(tree, field):match("^%[.(.-).%]")
   return find_row(rows, key), rows, owner.name
@@ -85,7 +88,7 @@ function effects.has_milder_default(tree, field)
   local written = lua_tree.source(tree, field):match("=%s*[\"']?([^\"',;]*)")
   local value = row and quantity(row, written)
   if not value then return false end
-  local is_limit = rows == tables.config or rows == tables.limits
+  local is_limit = rows == GLOBAL_ROWS.config or rows == GLOBAL_ROWS.limits
   local is_hardware = owner == "network" or owner == "storage"
   if not (is_limit or is_hardware or is_load(row, rows) or row.type == "replisim.Probability") then
     return false

@@ -6,8 +6,11 @@ return {
   expect = { lost = 0 },
   cluster = function(params)
     local limits = {}
-    for _, limit in ipairs(require("replisim.tables").limits) do
-      limits[limit.name] = (params.only == "all" or params.only == limit.name) and limit.min or nil
+    for _, list in ipairs{ "limits", "time_limits" } do
+      for _, limit in ipairs(require("replisim.tables")[list]) do
+        local is_lowered = params.only == "all" or params.only == limit.name
+        limits[limit.name] = is_lowered and limit.min or nil
+      end
     end
     return { writers = 2, compactors = 1, readers = 1, limits = limits }
   end,
