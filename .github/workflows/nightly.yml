@@ -95,10 +95,11 @@ jobs:
       - name: verdict
         env:
           SEEDS: ${{ needs.build.outputs.seeds }}
-        # With a budget of 0 nothing is run: the sweep tells what the joined database holds.
+        # With a budget of 0, the sweep only summarizes the merged database. A missing shard fails it.
         run: |
           replisim merge night.db shard-*.db
-          replisim sweep scenarios --seeds "$SEEDS" --resume --budget 0 --db night.db --junit junit.xml
+          replisim sweep scenarios --seeds "$SEEDS" --resume --budget 0 --require-shards \
+            --db night.db --junit junit.xml
       - uses: actions/upload-artifact@v7
         if: always()
         with:

@@ -30,7 +30,7 @@ spec:
           image: registry.example.com/replisim:latest
           securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
           command: ["sh", "-c"]
-          # With a budget of 0 nothing is run: the sweep tells what the joined database holds.
+          # With a budget of 0, the sweep only summarizes the merged database. A missing shard fails it.
           args:
             - |
               scenarios=/usr/share/replisim/scenarios
@@ -38,8 +38,8 @@ spec:
               cd "/results/$SWEEP" || exit 2
               rm -f all.db
               replisim merge all.db shard-*.db || exit
-              exec replisim sweep "$scenarios" --seeds "$SEEDS" --resume --budget 0 --db all.db \
-                --junit junit.xml
+              exec replisim sweep "$scenarios" --seeds "$SEEDS" --resume --budget 0 --require-shards \
+                --db all.db --junit junit.xml
           env:
             - {name: SWEEP, value: replisim-sweep}
             - {name: SEEDS, value: 1..8000}

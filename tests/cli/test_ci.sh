@@ -71,6 +71,19 @@ grep -v '^  took' out.txt | cmp -s - whole.txt || fail "shards here: another sum
 shards "over another file" 2
 grep -q 'exists already' err.txt || fail "over another file: $(cat err.txt)"
 
+# One shard reports success, but its database does not arrive.
+cat >losing.sh <<END
+#!/bin/sh
+case "\$*" in *"--shard 1/2"*) exit 0 ;; esac
+exec "$program" "\$@"
+END
+chmod +x losing.sh
+code=0
+REPLISIM=$scratch/losing.sh sh "$sources/docs/ci/parallel.sh" 2 lost.db "$scratch/$odd/scenarios/two.lua" \
+    -- --seeds 1..2 >out.txt 2>err.txt || code=$?
+[ "$code" -eq 3 ] || fail "a lost shard: exit code $code: $(cat out.txt err.txt)"
+grep -q 'not run: 1 shard is missing' out.txt || fail "a lost shard: $(cat out.txt)"
+
 # A stand-in for ssh, which runs the command in the home of that host. Hosts need not tell a login shell.
 if ! command -v rsync >/dev/null 2>&1; then
     echo "no rsync: hosts are left out"

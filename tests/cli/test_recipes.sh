@@ -49,6 +49,38 @@ verdict()
     esac || fail "$2: exit code $1: $(cat out.txt err.txt)"
 }
 
+# incomplete CODE NAME: checks the verdict of a sweep that lacks one shard.
+incomplete()
+{
+    { [ "$1" -eq 3 ] && grep -q '^INCOMPLETE  ' out.txt && grep -q 'not run: 1 shard is missing' out.txt; } ||
+        fail "$2: exit code $1: $(cat out.txt err.txt)"
+}
+
+# ---- The manual ----
+
+# manual EDIT: runs the commands of "Run in CI" on a small scenario, after changing them with a sed script.
+manual()
+{
+    rm -f shard-*.db all.db
+    sed -n '/^## Run in CI/,/^The first/{/^replisim /p;}' "$sources/docs/running.md" |
+        sed -e 's|pod-rotation|set/good|' -e 's|shard-0.db shard-1.db|shard-*.db|' -e "$1" >script.sh
+    code=0
+    sh script.sh >all.txt 2>err.txt || code=$?
+    sed '1,/^all.db: /d' all.txt >out.txt
+}
+manual ''
+verdict "$code" "good, the manual"
+manual '/--shard 1/d'
+incomplete "$code" "the manual without a shard"
+manual 's/--shard 1/--budget 0 &/'
+incomplete "$code" "the manual with a shard that never ran"
+manual 's/--shard 1/--budget 0.000001 &/'
+[ "$code" -eq 0 ] || fail "a shard that reached its budget: exit code $code: $(cat out.txt)"
+manual '/--shard 1/d;s/--require-shards//'
+[ "$code" -eq 0 ] || fail "--budget 0 alone: exit code $code"
+manual '/--shard 1/d;s/--budget 0//'
+verdict "$code" "good, the manual with the missing runs run at the end"
+
 # ---- GitHub ----
 
 script .github/workflows/nightly.yml seeds
@@ -70,6 +102,11 @@ for set in good failing wrong; do
     (cd github && SEEDS=1..3 "$shell" -e ../script.sh) >out.txt 2>err.txt || code=$?
     verdict "$code" "$set, a night at GitHub"
     [ -s github/junit.xml ] || fail "$set: no JUnit report"
+    if [ $set = good ]; then
+        code=0
+        (cd github && rm night.db shard-1.db && SEEDS=1..3 "$shell" -e ../script.sh) >out.txt 2>err.txt || code=$?
+        incomplete "$code" "a night at GitHub without a shard"
+    fi
     rm -r github
 
     script docs/ci/scenarios.yml sweep
@@ -126,6 +163,7 @@ case "$1 $2" in
     code=0 condition=Complete
     if [ -n "$REPLISIM_SHARDS" ]; then
         for JOB_COMPLETION_INDEX in $(seq 0 $((REPLISIM_SHARDS - 1))); do
+            [ "$JOB_COMPLETION_INDEX" != "${LOST_SHARD:-}" ] || continue
             export JOB_COMPLETION_INDEX
             sh -c "$(cat shard.sh)" >>"$job.log" 2>&1 || code=$?
         done
@@ -172,6 +210,13 @@ for set in good failing wrong; do
     done
 done
 
+# The job is complete, but the volume lacks the database of one shard.
+rm -r configmap
+mkdir configmap
+code=0
+LOST_SHARD=1 SEEDS=1..3 POLL_SECONDS=0 sh "$sources/docs/ci/kubernetes.sh" lost >out.txt 2>err.txt || code=$?
+incomplete "$code" "a sweep in Kubernetes without a shard"
+
 # The cluster stops answering.
 sed -i 's/^"get job")$/& exit 1/' bin/kubectl
 code=0
@@ -179,8 +224,6 @@ SEEDS=1..1 POLL_SECONDS=0 sh "$sources/docs/ci/kubernetes.sh" silent >out.txt 2>
 [ "$code" -eq 3 ] || fail "a cluster that does not answer: exit code $code"
 
 # With an empty ConfigMap, the image's scenarios run. Simulate two nights, the first of them in two attempts.
-rm -r configmap
-mkdir configmap
 script docs/ci/nightly.yaml
 container >night.sh
 mkdir results/replisim-nightly-0

@@ -52,7 +52,8 @@ const struct cli_command cli_merge_command = {
                 "  3  OUT.db could not be written\n\n"
                 "example, which also prints the summary and verdict of the whole sweep:\n"
                 "  replisim merge all.db shard-*.db\n"
-                "  replisim sweep scenarios --seeds 1..1000 --resume --budget 0 --db all.db\n",
+                "  replisim sweep scenarios --seeds 1..1000 --resume --budget 0 --require-shards "
+                "--db all.db\n",
     .words = &paths,
     .complete = cli_complete_files,
     .run = merge,

@@ -38,7 +38,7 @@ static struct {
     const char *fault_duration; /* --fault-for, as it was typed */
     bool is_each_step, is_explored, has_seeds, is_seed_alone;
     bool is_unjudged; /* --no-verdict */
-    bool is_forced, is_json, is_quiet, is_reach_demanded, is_sharded;
+    bool is_forced, is_json, is_quiet, is_reach_demanded, is_sharded, are_shards_required;
     struct atomic_file junit_file, curve_file;
     struct cli_progress progress;
     double began_s;
@@ -136,6 +136,9 @@ static bool check_options(void)
     }
     if (given.is_unjudged && given.db_path == NULL) {
         return cli_refuse("--no-verdict needs --db FILE; otherwise failures would go unnoticed");
+    }
+    if (given.are_shards_required && !given.spec.is_resumed) {
+        return cli_refuse("--require-shards needs --resume and the --db of `replisim merge`");
     }
     if (given.spec.script.is_compared && given.spec.script.driver == NULL) {
         return cli_refuse(CLI_COMPARE_NEEDS_LIVE);
@@ -558,14 +561,34 @@ static bool write_junit(json_t *document, enum sweep_stop stop)
     return cli_file_commit(&given.junit_file);
 }
 
+/* Records how this invocation ended, unless it only summarizes. Then counts the shards for --require-shards. */
+static bool account_for_shards(struct sweep_db *db, enum sweep_stop stop,
+                               uint64_t *missing_count_out, char note_out[SWEEP_NOTE_BYTES])
+{
+    const bool is_recorded = given.spec.budget_s > 0 && stop != SWEEP_STOP_BROKEN;
+    return (!is_recorded || sweep_db_set_stop(db, stop_names[stop], note_out) == SWEEP_OK) &&
+           (!given.are_shards_required ||
+            sweep_db_count_missing_shards(db, missing_count_out, note_out) == SWEEP_OK);
+}
+
 static int sum_up(struct sweep_db *db, const struct sweep_state *state)
 {
     char note[SWEEP_NOTE_BYTES];
     const enum sweep_stop stop = state->stop;
-    json_t *summary = sweep_summarize(&given.plan, given.sources.items, db, note);
+    uint64_t missing_count = 0;
+    json_t *summary = account_for_shards(db, stop, &missing_count, note)
+                          ? sweep_summarize(&given.plan, given.sources.items, db, note)
+                          : NULL;
     if (summary == NULL) {
         cli_refuse("%s", note);
         return CLI_EXIT_BROKEN;
+    }
+    if (missing_count > 0 && has_rows(summary, "not_reached")) {
+        json_object_set_new(json_object_get(summary, "document"), "missing_shards",
+                            sim_json_count(missing_count));
+        json_object_set_new(json_object_get(summary, "line"), "missing_shards",
+                            sim_json_count(missing_count));
+        json_object_set_new(summary, "exit_code", json_integer(CLI_EXIT_BROKEN));
     }
     const int verdict = judge(summary, stop);
     const bool is_complete = stop != SWEEP_STOP_INTERRUPTED && stop != SWEEP_STOP_BROKEN;
@@ -707,6 +730,9 @@ static const struct cli_option option_rows[] = {
     {"--no-verdict", .flag = &given.is_unjudged,
      .help = "exits with 0 even if runs fail; needs --db. Use it for shards that are judged after "
              "`replisim merge`"},
+    {"--require-shards", .flag = &given.are_shards_required,
+     .help = "exits with 3 if runs are missing because a shard of the merged --db is absent or was "
+             "interrupted. A shard that reached its own --budget counts as present"},
     {"--reach", .flag = &given.is_reach_demanded,
      .help = "also lists the checks, faults, states and ack codes that the runs reached too "
              "rarely, and exits with 1 if there are any. See `replisim describe reach-floors`"},
@@ -734,7 +760,8 @@ const struct cli_command cli_sweep_command = {
         "  0  every run passed\n"
         "  1  a property was violated\n"
         "  2  invalid option or scenario\n"
-        "  3  a run crashed, timed out or ran out of memory, or no run finished\n"
+        "  3  a run crashed, timed out or ran out of memory, or no run finished; a required\n"
+        "     shard is missing\n"
         "  130  interrupted\n\n"
         "examples:\n"
         "  replisim sweep scenarios --seeds 1..20\n"

@@ -16,6 +16,8 @@ warning: a caveat of the verdict, such as an assumption of the importer or the t
   does not change the exit code
 mixed: a parameter of nemesis/everything.lua: the share of the seeds in which some or all nodes run
   an Arc release. The folder mixed/ has scenarios with several releases
+tiny, short_limits: parameters of nemesis/everything.lua: the shares of the seeds that are small
+  runs with actions a few protocol steps apart, and that lower the time limits of minutes
 ]] },
   { "result.json", [[
 version, closing: 1; `full` or `short`
@@ -245,6 +247,8 @@ limits: `{scenario, figure, at_most, worst, seed, repeat, exceeded}` for each `-
 ]] },
   { "sweep --json", [[
 summary, runs, ends, exit_code, stop: true on the last line; totals; why the sweep ended
+leaderless: the runs that ended unable to elect a leader, so that only safety was required
+missing_shards: how many shards are absent or were interrupted, if that fails --require-shards
 reason, releases, warnings: of the worst run; of all runs; up to 100 `{text, first, runs, scenario}`
 groups: one for each cause of failure: `{end, property, rank, place, message, runs, first,
   scenarios, path, scenario, seed, repeat, node, pod, detail, time_s, final_checks}`

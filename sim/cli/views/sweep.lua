@@ -34,6 +34,9 @@ local function coloured_verdict(out, sweep)
   if sweep.stop == "interrupted" and sweep.ends.pass == sweep.runs then
     return out.paint("yellow", "INTERRUPTED")
   end
+  if sweep.missing_shards and sweep.ends.pass == sweep.runs then
+    return out.paint("red", "INCOMPLETE")
+  end
   -- A sweep that only summarizes a database lacks runs if, for example, a shard was lost.
   if (sweep.each_step or sweep.ran == 0) and code == EXIT_PASS and #sweep.not_reached > 0 then
     return out.paint("yellow", "INCOMPLETE")
@@ -77,6 +80,10 @@ local function print_runs(out, sweep)
   if sweep.vacuous > 0 then
     out.raw("  untested     %s with random faults: %s", count(sweep.vacuous, "run"),
       "no fault occurred, or no file was replicated")
+  end
+  if sweep.leaderless > 0 then
+    out.raw("  no leader    %s ended unable to elect one, so the final checks required only safety",
+      count(sweep.leaderless, "run"))
   end
 end
 
@@ -153,7 +160,9 @@ end
 --- come first.
 local function print_not_reached(out, sweep)
   if #sweep.not_reached == 0 then return end
-  out.raw("\n  %s%s", out.paint("yellow", "not run"), STOPS[sweep.stop] or "")
+  local why = sweep.missing_shards
+    and ": " .. count(sweep.missing_shards, "shard is", "shards are") .. " missing or interrupted"
+  out.raw("\n  %s%s", out.paint("yellow", "not run"), why or STOPS[sweep.stop] or "")
   local groups, rows = terminal.group(sweep.not_reached, seeds_of), 0
   for _, has_run in ipairs { false, true } do
     for _, ranges in ipairs(groups) do

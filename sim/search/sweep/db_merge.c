@@ -91,7 +91,7 @@ static const char *select_column(struct sweep_db *db, const char *table, const c
         return strcmp(column, "sweep") == 0 ? "sweep + ?1" : "run + ?2";
     }
     const bool is_added = strcmp(column, "label") == 0 || strcmp(column, "commit_time") == 0 ||
-                          strcmp(column, "lost_files") == 0;
+                          strcmp(column, "stop") == 0 || strcmp(column, "lost_files") == 0;
     return is_added && !sweep_db_has_column(db, "source", table, column) ? "NULL" : column;
 }
 
@@ -169,6 +169,19 @@ static bool join_shards(struct sweep_db *db)
             " HAVING count(DISTINCT program) = 1 AND count(DISTINCT scenarios) = 1"
             " AND count(DISTINCT params) = 1 AND count(DISTINCT seed_first) = 1"
             " AND count(DISTINCT seed_last) = 1 AND max(shards) > 1");
+}
+
+int sweep_db_count_missing_shards(struct sweep_db *db, uint64_t *count_out,
+                                  char note_out[SWEEP_NOTE_BYTES])
+{
+    sqlite3_int64 count = 0;
+    const bool is_read = sweep_db_ask(db,
+                                      "SELECT max(shards) - count(DISTINCT shard)"
+                                      " FILTER (WHERE stop <> 'interrupted') FROM sweep"
+                                      " WHERE shards = (SELECT max(shards) FROM sweep)",
+                                      &count);
+    *count_out = count > 0 ? (uint64_t)count : 0;
+    return sweep_db_outcome(db, is_read, note_out);
 }
 
 /* ---- The new file ------------------------------------------------------------------------------ */

@@ -12,7 +12,7 @@ static const char tables[] =
     " params TEXT NOT NULL, seed_first NOT NULL, seed_last NOT NULL,"
     " shard INTEGER NOT NULL, shards INTEGER NOT NULL,"
     " wall_seconds REAL NOT NULL DEFAULT 0, runs_per_second REAL NOT NULL DEFAULT 0,"
-    " complete INTEGER NOT NULL DEFAULT 0, label TEXT, commit_time TEXT);"
+    " complete INTEGER NOT NULL DEFAULT 0, label TEXT, commit_time TEXT, stop TEXT);"
     "CREATE TABLE run ("
     " id INTEGER PRIMARY KEY, sweep INTEGER NOT NULL REFERENCES sweep(id),"
     " path TEXT NOT NULL, scenario TEXT NOT NULL, seed NOT NULL, end TEXT NOT NULL,"
@@ -130,7 +130,9 @@ bool sweep_db_upgrade(struct sweep_db *db)
         (sweep_db_has_column(db, "main", "sweep", "label") ||
          sweep_db_exec(db, "ALTER TABLE sweep ADD COLUMN label TEXT")) &&
         (sweep_db_has_column(db, "main", "sweep", "commit_time") ||
-         sweep_db_exec(db, "ALTER TABLE sweep ADD COLUMN commit_time TEXT"));
+         sweep_db_exec(db, "ALTER TABLE sweep ADD COLUMN commit_time TEXT")) &&
+        (sweep_db_has_column(db, "main", "sweep", "stop") ||
+         sweep_db_exec(db, "ALTER TABLE sweep ADD COLUMN stop TEXT"));
     return sweep_db_end(db, is_upgraded);
 }
 

@@ -125,3 +125,10 @@ int sweep_db_finish(struct sweep_db *db, double wall_s, double runs_per_s, bool 
                        "ffii", wall_s, runs_per_s, (sqlite3_int64)is_complete, db->sweep);
     return sweep_db_outcome(db, sweep_db_write(db, row), note_out);
 }
+
+int sweep_db_set_stop(struct sweep_db *db, const char *stop, char note_out[SWEEP_NOTE_BYTES])
+{
+    sqlite3_stmt *row =
+        sweep_db_query(db, "UPDATE sweep SET stop = ? WHERE id = ?", "si", stop, db->sweep);
+    return sweep_db_outcome(db, sweep_db_write(db, row), note_out);
+}

@@ -72,6 +72,18 @@ static json_t *violations_json(const struct sweep_run *run)
     return list;
 }
 
+/* Returns true if a cluster of the run could not elect a leader, so that the final checks required only safety. */
+static bool is_leaderless(const json_t *result)
+{
+    const json_t *rows = json_object_get(result, "unrecoverable");
+    for (size_t index = 0; index < json_array_size(rows); index += 1) {
+        if (strcmp(sim_json_get_text(json_array_get(rows, index), "what"), "leader") == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Returns a summary.Run. It omits most of the result, which would be slow to convert for every run. */
 static json_t *run_json(const struct sweep_run *run)
 {
@@ -91,6 +103,7 @@ static json_t *run_json(const struct sweep_run *run)
         {"events", sim_json_count(sim_json_get_count(result, "events"))},
         {"bytes_replicated", sim_json_count(sim_json_get_count(result, "bytes_replicated"))},
         {"is_vacuous", json_boolean(json_is_true(json_object_get(result, "vacuous")))},
+        {"is_leaderless", json_boolean(is_leaderless(result))},
         {"has_violations", json_boolean(json_array_size(json_object_get(result, "violations")))},
         {"violations", violations_json(run)},
         {"error", json_string(error)},

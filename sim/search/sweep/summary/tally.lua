@@ -28,6 +28,7 @@ local LINE = {
   "virtual_seconds", "lag", "lost", "groups", "not_reached", "never_reached_states", "reach",
   "under_floor", "novelty", "each_step", "releases", "previews", "warnings", "reason",
   "visible", "refill", "no_reader", "no_writer", "incomplete", "unregistered", "overloaded",
+  "leaderless",
   overloaded = { "scenario", "path", "runs", "all_runs", "limit", "limit_runs" },
   visible = DELAY, lag = DELAY, refill = DELAY, no_reader = OUTAGE, no_writer = OUTAGE,
   incomplete = OUTAGE, unregistered = OUTAGE,
@@ -82,7 +83,7 @@ function tally.new(plan)
       summary = true, runs = 0, ends = plan.ends, seeds = plan.seeds, shard = plan.shard,
       varied = varied, combinations = #all // file_count,
       only_name = file_count == 1 and all[1].base_name or nil,
-      scenarios = file_count, vacuous = 0, events = 0, bytes_replicated = 0,
+      scenarios = file_count, vacuous = 0, leaderless = 0, events = 0, bytes_replicated = 0,
       virtual_seconds = 0.0, each_step = plan.each_step,
     },
   }
@@ -104,6 +105,7 @@ function tally.add(sum, index, run)
   run.base_name, run.scenario = run.scenario, scenario.varied and scenario.name or run.scenario
   document.runs, document.ends[ending] = document.runs + 1, document.ends[ending] + 1
   document.vacuous = document.vacuous + (run.is_vacuous and 1 or 0)
+  document.leaderless = document.leaderless + (run.is_leaderless and 1 or 0)
   document.events = document.events + run.events
   document.bytes_replicated = document.bytes_replicated + run.bytes_replicated
   document.virtual_seconds = document.virtual_seconds + run.virtual_s
