@@ -24,19 +24,29 @@ local function keep_applying(c, apply)
   c:every(4 * c.drawn.pace, apply_to_some)
 end
 
--- Makes some of the next disk calls or allocations of a node fail, right after its protocol events.
+--- Makes some of the next disk calls of a node fail, or with probability `memory_share` its allocations.
+---@param c replisim.Cluster
+---@param node replisim.Node
+---@param period_s number
+---@param memory_share number
+function background.fail_briefly(c, node, period_s, memory_share)
+  local rng = c.rng
+  if rng:chance(memory_share) then return node:memory{ fail = rng:pick{ 0.02, 0.1, 0.3 }, for_ = period_s / 10 } end
+  local faults = rng:chance(0.15) and { free = rng:int(1, 4096) } or draw_disk_errors(rng, { 0.3, 0.6, 1 })
+  node:disk(faults)
+  c:sleep(period_s)
+  for key in pairs(faults) do faults[key] = false end
+  for _, each in ipairs(c:nodes()) do each:disk(faults) end -- The volume may belong to a successor by now.
+end
+
+-- Makes calls of a node fail right after its protocol events.
 local function fail_after_events(c)
   local rng, events = c.rng, themes.draw_events(c, 0.3)
   local memory_share = rng:pick{ 0, 0.3, 1 }
   draw.at_events(c, events, 0.3 * c.drawn.pace * #events, function(node)
     local period_s = draw.magnitude(rng, 1, 500) / 1000
     if c:now() >= c.drawn.until_s or not node:up() then return end
-    if rng:chance(memory_share) then return node:memory{ fail = rng:pick{ 0.02, 0.1, 0.3 }, for_ = period_s / 10 } end
-    local faults = rng:chance(0.15) and { free = rng:int(1, 4096) } or draw_disk_errors(rng, { 0.3, 0.6, 1 })
-    node:disk(faults)
-    c:sleep(period_s)
-    for key in pairs(faults) do faults[key] = false end
-    for _, each in ipairs(c:nodes()) do each:disk(faults) end -- The volume may belong to a successor by now.
+    background.fail_briefly(c, node, period_s, memory_share)
   end)
 end
 

@@ -52,6 +52,10 @@ local function draw_config(rng, drawn)
   elseif rng:chance(0.35) then
     config.health_check_interval = 1 -- Peers are then declared dead within a short run.
   end
+  if drawn.is_tiny and rng:chance(0.9) then -- Raft's heartbeats would be most of the events.
+    local timeout_ms = rng:pick{ 1500, 3000 }
+    config.raft_election_timeout, config.raft_heartbeat_timeout = timeout_ms, timeout_ms
+  end
   if drawn.theme.is_huge then config.replication_fetch_timeout_ms, config.replication_serve_timeout_ms = nil, nil end
   return config
 end
@@ -62,6 +66,10 @@ local function draw_cluster(rng, drawn)
   cluster.writers = math.max(cluster.writers, drawn.theme.writers or 1)
   if drawn.pace > 4 or drawn.theme.is_huge then -- The cost of these runs grows fastest with the nodes.
     cluster.writers, cluster.readers = math.min(cluster.writers, 2), math.min(cluster.readers, 1)
+  end
+  if drawn.is_tiny then -- At most four nodes, and mostly three.
+    cluster.writers, cluster.compactors = math.min(cluster.writers, 2), math.min(cluster.compactors, 1)
+    cluster.readers = math.max(0, rng:pick{ 2, 3, 3, 3, 4 } - cluster.writers - cluster.compactors)
   end
   if cluster.writers + cluster.compactors == 1 then cluster.readers = math.max(cluster.readers, 1) end
   local ids = node_ids(cluster)
@@ -74,6 +82,7 @@ local function draw_cluster(rng, drawn)
   end
   if drawn.theme.is_large or rng:chance(0.15) then
     local count = drawn.theme.is_large and (rng:chance(0.08) and 1100 or rng:pick{ 10, 40, 40, 100 }) or rng:int(1, 20)
+    count = drawn.is_tiny and math.min(count, 8) or count
     cluster.files = { count = count, bytes = 100 }
     if count > 40 then drawn.storage.latency = nil end -- Set-up allows a fixed time for each file.
   end
@@ -103,23 +112,34 @@ local function draw_releases(rng, drawn, ids)
   drawn.expect.judge = "current"
 end
 
+-- Lowers most time limits of minutes to seconds, so that the faults of a short run outlast them.
+local function draw_time_limits(rng, limits)
+  for _, limit in ipairs(draw.some(rng, tables.time_limits, 0.7)) do
+    limits[limit.name] = limit.min - 1 + draw.magnitude(rng, 1, 15)
+  end
+end
+
 --- Draws the table that the scenario's sections and its `run` function receive.
----@param params { mixed: number, kubernetes: number }
+---@param params { mixed: number, kubernetes: number, tiny: number, short_limits: number }
 ---@param rng replisim.Rng
 function setup.draw(params, rng)
+  -- These two use another random stream, so that their shares do not change what the other seeds draw.
+  local is_tiny, has_short_limits = math.random() < params.tiny, math.random() < params.short_limits
+  local theme = themes.draw(rng, is_tiny)
+  has_short_limits = has_short_limits or is_tiny and theme.is_long and params.short_limits > 0
   -- A few runs are stretched, so that they reach the protocol's timers of one to ten minutes.
-  local theme = themes.draw(rng)
-  local pace = theme.is_long and 20 or rng:chance(0.03) and 16 or rng:pick{ 1, 1, 1, 1, 1, 1, 1, 2, 2, 4 }
+  local pace = is_tiny and 1 or theme.is_long and 20 or rng:chance(0.03) and 16 or rng:pick{ 1, 1, 1, 1, 1, 1, 1, 2, 2, 4 }
   -- A restart repairs much of what an earlier fault has done, so many short runs show more than a few long ones.
   local length_s = rng:int(8, 26)
   local drawn = {
+    is_tiny = is_tiny, has_short_limits = has_short_limits,
     theme = theme, pace = pace, warm_up_s = draw.seconds(rng, 0.5, 3), until_s = pace * length_s,
     every = ("%dms..%dms"):format(10 * pace, rng:pick{ 40, 100, 170 } * length_s * pace),
     heal = ("%dms..%dms"):format(50 * pace, rng:pick{ 1500, 6000, 6000, 20000 } * pace),
     calm_s = rng:chance(0.25) and 10 * pace or 0,
     max_down = rng:pick{ 1, 2, 2, 3, 9 }, is_recoverable = rng:chance(0.85), has_events = rng:chance(0.8),
     has_kubernetes = rng:chance(params.kubernetes), is_slow = rng:chance(theme.is_slow and 0.8 or 0.2),
-    operations = workload.draw_operations(rng, theme), closing = rng:chance(0.4) and "full" or "short",
+    operations = workload.draw_operations(rng, theme), closing = rng:chance(is_tiny and 0.15 or 0.4) and "full" or "short",
   }
   drawn.network = { latency = rng:pick{ "200us..2ms", "200us..2ms", "100us", "1ms..20ms" },
     bandwidth = drawn.is_slow and draw.magnitude(rng, 100000, 2000000) or nil,
@@ -134,6 +154,7 @@ function setup.draw(params, rng)
   local cluster, ids = draw_cluster(rng, drawn)
   drawn.cluster, drawn.expect = cluster, {}
   if rng:chance(params.mixed) and not theme.is_huge then draw_releases(rng, drawn, ids) end
+  if has_short_limits then draw_time_limits(rng, cluster.limits) end
   return drawn
 end
 

@@ -85,9 +85,10 @@ local HUGE = { operations = "delete query scrub", events = "download- serve-", i
 
 --- Draws a theme. An empty one leaves all features independent.
 ---@param rng replisim.Rng
+---@param is_tiny boolean
 ---@return everything.Theme
-function themes.draw(rng)
-  return rng:chance(0.015) and HUGE or rng:chance(0.7) and rng:pick(THEMES) or {}
+function themes.draw(rng, is_tiny)
+  return not is_tiny and rng:chance(0.015) and HUGE or rng:chance(0.7) and rng:pick(THEMES) or {}
 end
 
 --- Returns true for most of the names that one of the words begins, and false for all other names.

@@ -170,6 +170,19 @@ function workload.draw_operations(rng, theme)
   return enabled
 end
 
+--- Returns the enabled operations by name. Each takes the path to work on, or nil, and may wait.
+---@param c replisim.Cluster
+---@param sizes (integer|string)[] the sizes of new files
+---@return table<string, fun(path: string?)>
+function workload.bind(c, sizes)
+  local state = { paths = {}, sizes = sizes }
+  local bound = { flush = function() flush(c, state, {}) end }
+  for _, row in ipairs(OPERATIONS) do
+    if c.drawn.operations[row[1]] then bound[row[1]] = function(path) row[3](c, state, path) end end
+  end
+  return bound
+end
+
 --- Starts the workload, which ends at `c.drawn.until_s`, apart from one last round in the calm after the faults.
 ---@param c replisim.Cluster
 function workload.start(c)

@@ -1,11 +1,12 @@
 -- The seed draws everything: the cluster and its configuration (_setup.lua), the workload (_workload.lua), and through
 -- c:nemesis the faults, the attackers and the actions of operators. Each seed enables a few features, often those of
 -- one subsystem (_themes.lua), and injects faults densely: by the clock, at protocol events, and at a low rate throughout
--- (_background.lua). A run is short, so use many seeds:
+-- (_background.lua). A tiny run instead places a few actions within some protocol steps of each other (_tiny.lua). A run
+-- is short, so use many seeds:
 --
 --   replisim sweep scenarios/nemesis/everything.lua --seeds 1..20000
 local setup, themes, workload = require "_setup", require "_themes", require "_workload"
-local background = require "_background"
+local background, tiny = require "_background", require "_tiny"
 local actions, draw = require "sim.nemesis.actions", require "sim.nemesis.draw"
 
 local function section(name)
@@ -16,8 +17,9 @@ return {
   name = "nemesis-everything",
   about = "The random seed chooses the cluster, its configuration, the workload, operator actions, faults and attackers. All properties are checked.",
   -- `mixed` and `kubernetes` are the shares of the seeds with nodes of Arc's releases, and with controllers.
+  -- `tiny` and `short_limits` are the shares of the tiny runs, and of the runs whose time limits are seconds.
   -- `faults` replaces the swarm by a fixed list of kinds, as in --set faults=kill,twin.
-  params = { mixed = 0.125, kubernetes = 0.2, faults = "everything" },
+  params = { mixed = 0.125, kubernetes = 0.2, tiny = 0.6, short_limits = 0.2, faults = "everything" },
   limit = "3h",
   draw = setup.draw,
   cluster = section "cluster",
@@ -30,7 +32,7 @@ return {
     local drawn, faults = c.drawn, {}
     for kind in c.params.faults:gmatch("[^,]+") do faults[#faults + 1] = kind end
     local is_swarm = c.params.faults == "everything"
-    if is_swarm and (drawn.theme.faults or drawn.needs_upgrade) then
+    if is_swarm and (drawn.theme.faults or drawn.needs_upgrade or drawn.is_tiny) then
       faults, is_swarm = themes.draw_faults(c.rng, drawn.theme), false
       -- Until the upgrade no node runs `current`, so the run can show nothing.
       for _ = 1, drawn.needs_upgrade and #faults or 0 do faults[#faults + 1] = "upgrade" end
@@ -38,6 +40,7 @@ return {
     end
     for _, node in ipairs(next(drawn.disk) and c:nodes() or {}) do node:disk(drawn.disk) end
     setup.create_controllers(c)
+    if drawn.is_tiny then return tiny.run(c, faults) end
     workload.start(c)
     c:sleep(drawn.warm_up_s)
     if c.params.faults == "everything" then background.start(c) end

@@ -99,6 +99,15 @@ local function start_action(self, name, target)
   end)
 end
 
+--- Injects a fault or starts an action, on `target` if that is possible.
+local function perform(self, kind, target)
+  if actions.by_name[kind] then
+    start_action(self, kind, target)
+  else
+    self.native.inject(kind, target)
+  end
+end
+
 --- Appends all faults and actions to a list.
 local function append_all_kinds(kinds)
   table.move(tables.nemesis, 1, #tables.nemesis, #kinds + 1, kinds)
@@ -154,6 +163,19 @@ function driver.list_events(c)
   return c:protocol_events()
 end
 
+local latest ---@type nemesis.Context?
+
+--- Starts a nemesis without a schedule, and returns a function that injects one fault or action now.
+---@param c replisim.Cluster
+---@param options table the options `heal`, `max_down` and `recoverable` of c:nemesis
+---@return fun(kind: string, target: replisim.Node?)
+function driver.start_manual(c, options)
+  c:nemesis{ faults = { "everything" }, swarm = false, every = "24h", heal = options.heal,
+    max_down = options.max_down, recoverable = options.recoverable }
+  local self = assert(latest)
+  return function(kind, target) perform(self, kind, target) end
+end
+
 --- Starts the nemesis. script_nemesis.c has validated the options.
 ---@param c replisim.Cluster
 ---@param options table the options of c:nemesis
@@ -162,6 +184,7 @@ function driver.start(c, options, native)
   local rng = c.rng
   local self = setmetatable({ c = c, rng = rng, draw = draw, native = native, config = {},
     busy = {}, added = {}, forced_count = 0 }, Context)
+  latest = self
   local kinds, events = list_kinds(self, options.faults or tables.nemesis), options.events or {}
   if options.swarm ~= false then kinds = draw_swarm(c, kinds) end
 
@@ -172,12 +195,7 @@ function driver.start(c, options, native)
     local is_sticking = previous and rng:chance(stickiness) and self:exists(previous)
     target = target or is_sticking and previous or draw.any(rng, c:nodes{ up = true })
     previous = target
-    local kind = rng:pick(kinds)
-    if actions.by_name[kind] then
-      start_action(self, kind, target)
-    else
-      native.inject(kind, target)
-    end
+    perform(self, rng:pick(kinds), target)
   end
   local function milliseconds(seconds) return math.floor(seconds * 1000) end
   c:every(("%dms..%dms"):format(milliseconds(native.every_min_s), milliseconds(native.every_max_s)),
