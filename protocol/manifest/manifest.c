@@ -124,6 +124,11 @@ int rp_manifest_apply(struct rp_manifest *manifest, uint64_t index, uint64_t ter
 
 /* ---- Reads ----------------------------------------------------------------------------------- */
 
+const struct rp_state *rp_manifest_state(const struct rp_manifest *manifest)
+{
+    return manifest->state;
+}
+
 uint64_t rp_manifest_applied_index(const struct rp_manifest *manifest)
 {
     return manifest->applied_index;

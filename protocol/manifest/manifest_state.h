@@ -84,6 +84,9 @@ struct rp_digest rp_state_digest(const struct rp_state *state);
 /* In everything, what is remembered and both roles too. */
 bool rp_state_equal(const struct rp_state *left, const struct rp_state *right);
 
+/* Returns the manifest's state, which is borrowed until the next apply or restore. */
+const struct rp_state *rp_manifest_state(const struct rp_manifest *manifest);
+
 /* NULL: absent. */
 const struct rp_node_record *rp_state_node(const struct rp_state *state, struct rp_view id);
 

@@ -265,6 +265,8 @@ struct rp_file_belief {
     struct rp_pull_progress pull;
 };
 struct rp_file_belief rp_node_file_belief(const struct rp_node *node, struct rp_view path);
+/* Returns the version of the path that the node is registering, or NULL. It is borrowed until the next event. */
+const struct rp_file_record *rp_node_unregistered(const struct rp_node *node, struct rp_view path);
 
 /* The counts by which a node admits work and waits for its end. */
 struct rp_node_tally {

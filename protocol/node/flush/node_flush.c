@@ -16,7 +16,7 @@ struct node_flush {
     rp_store_handle writer;
     char stage_key[RP_SHA256_HEX + 1];
     uint64_t offset_bytes;
-    bool needs_note; /* node_flush_note.c */
+    bool needs_note, has_note; /* node_flush_note.c */
     struct node_note note;
     int error;            /* why it is being discarded */
     bool is_unregistered; /* the caller registers it */
@@ -187,7 +187,12 @@ static void on_noted(void *owner, int error)
     rp_flush_note_name(&record, name);
     node_flush_noted(flush->node, name);
     flush->needs_note = false;
-    store_body(flush);
+    flush->has_note = true;
+    if (flush->writer != 0) {
+        write_more(flush);
+    } else {
+        store_body(flush);
+    }
 }
 
 /* From within the flush call nothing may be told yet. */
@@ -206,7 +211,9 @@ static void write_note(struct node_flush *flush)
                                 rp_buffer_view(&json), on_noted);
     }
     rp_buffer_clear(&json);
-    if (error != 0) {
+    if (error != 0 && flush->writer != 0) {
+        give_up(flush, error);
+    } else if (error != 0) {
         finish(flush, error);
     }
 }
@@ -317,10 +324,28 @@ static bool would_overwrite_newer(const struct node_flush *flush)
            rp_manifest_is_overtaken(node->manifest, &record) && node_file_is_here(node, entry);
 }
 
+/* Returns true if a note has become necessary while the body was written. For example, a later and smaller flush of the
+ * same new name may have been renamed into place first, and this one is about to overwrite it. */
+static bool needs_late_note(const struct node_flush *flush)
+{
+    const struct rp_node *node = flush->node;
+    const struct rp_view path = flush->request->path;
+    const struct node_flush *renamed = find_flush(node->flushes->first, path);
+    while (renamed != NULL && renamed->reservation == NULL) {
+        renamed = find_flush(renamed->next, path);
+    }
+    return !flush->has_note && !flush->is_unregistered &&
+           node_flush_needs_note(node, flush->request, renamed != NULL);
+}
+
 static void write_more(struct node_flush *flush)
 {
     struct rp_node *node = flush->node;
     struct rp_flush_request *request = flush->request;
+    if (flush->offset_bytes == request->size_bytes && needs_late_note(flush)) {
+        write_note(flush);
+        return;
+    }
     if (flush->offset_bytes == request->size_bytes && !reserve_registration(flush)) {
         give_up(flush, RP_ERR_NOMEM);
         return;
@@ -507,7 +532,8 @@ static void begin_flush(struct rp_node *node, struct rp_flush_request *request,
         return;
     }
     flush->is_unregistered = is_unregistered;
-    flush->needs_note = !is_unregistered && node_flush_needs_note(node, request);
+    const bool follows_flush = find_flush(node->flushes->first, request->path) != NULL;
+    flush->needs_note = !is_unregistered && node_flush_needs_note(node, request, follows_flush);
     RP_LIST_ADD(node->flushes->first, flush);
     node_call_init(&flush->call, node, flush);
     node_note_init(&flush->note, node, 0, flush);

@@ -77,8 +77,10 @@ void node_flush_notes_stop(struct rp_node *node);
 bool node_flush_notes_are_idle(const struct rp_node *node);
 /* Returns true if this node registers files that an earlier process left. */
 bool node_flush_recovers_on_restart(const struct rp_node *node);
-/* Returns true if the next process could not recover this flush without a note, which is then written first. */
-bool node_flush_needs_note(const struct rp_node *node, const struct rp_flush_request *request);
+/* Returns true if the next process could not recover this flush without a note, which is then written first.
+ * `follows_flush` says that another flush is storing the path ahead of this one. */
+bool node_flush_needs_note(const struct rp_node *node, const struct rp_flush_request *request,
+                           bool follows_flush);
 /* Cancels the removal of this note, which is about to be written again. */
 void node_flush_note_keep(struct rp_node *node, const char name[RP_FLUSH_NOTE_NAME_BYTES]);
 void node_flush_noted(struct rp_node *node, const char name[RP_FLUSH_NOTE_NAME_BYTES]);

@@ -50,17 +50,19 @@ struct node_flush_notes {
 
 /* ---- Notes of this process ------------------------------------------------------------------------ */
 
-/* A note is needed if the path is or may be in the manifest already, because the path alone then does not show which
- * version is on the disk. It is also needed if the path does not name the file's database and measurement, if the
- * file came in a signed control request, or if it could be mistaken for a merge's output or a deleted file. */
-bool node_flush_needs_note(const struct rp_node *node, const struct rp_flush_request *request)
+/* A note is needed if another version of the path is or may come to be in the manifest, because the path alone then does
+ * not show which is on the disk. It is also needed if the path does not name the file's database and measurement, if
+ * the file came in a signed control request, or if it could be mistaken for a merge's output or a deleted file. */
+bool node_flush_needs_note(const struct rp_node *node, const struct rp_flush_request *request,
+                           bool follows_flush)
 {
     struct rp_partition partition;
     return node->traits->flush_recovery == RP_FLUSH_RECOVERY_FROM_DISK &&
            (request->request_id != 0 || !rp_readiness_has_barrier(node->readiness) ||
             !node_recovery_can_find_flushes(node) ||
             !node->file_facts[NODE_FILE_IS_UNHEARD_OF](node, request->path) ||
-            node->file_facts[NODE_FILE_IS_FLUSHED](node, request->path) ||
+            node_registrar_pending(node, request->path) != NULL || follows_flush ||
+            node->flushes->notes->is_unread ||
             node->file_facts[NODE_FILE_IS_OUTPUT](node, request->path) ||
             !rp_partition_parse_path(request->path, &partition) ||
             !rp_view_equal(partition.database, request->database) ||

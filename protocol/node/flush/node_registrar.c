@@ -57,6 +57,11 @@ const struct rp_file_record *node_registrar_pending(const struct rp_node *node, 
                                          : rp_registrar_pending(node->flushes->registrar, path);
 }
 
+const struct rp_file_record *rp_node_unregistered(const struct rp_node *node, struct rp_view path)
+{
+    return node->manifest == NULL ? NULL : node_registrar_pending(node, path);
+}
+
 bool node_registrar_has_room(const struct rp_node *node, size_t coming_count)
 {
     return !retries_until_in_manifest(node) ||
