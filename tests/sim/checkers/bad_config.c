@@ -253,6 +253,7 @@ static void no_rescan_after_lack_of_memory(struct sim_world *world)
 {
     story_become_ready(world, READER);
     lack_memory_briefly(world);
+    world->pods[READER].node.inspection.is_rescan_due = true;
     fake_see_file(world, READER, RP_SEE_ANNOUNCED, story_flushed(world, "db/cpu/a"),
                   RP_ANNOUNCE_DROPPED, 0);
     for (int count = 0; count < 5; count += 1) {
