@@ -11,6 +11,7 @@
 struct sim_checks; /* all checkers of one cluster */
 struct check_pod;  /* the checkers' state for one pod */
 struct sim_pod;
+struct sim_raft_promise;
 struct sim_report;
 struct sim_world;
 struct rp_manifest;
@@ -125,6 +126,9 @@ struct sim_check_port {
     void (*votes_forgotten)(struct check_pod *pod);
     /* The pod's raft identity has stored a vote on its disk. A vote of 0 means that it has not voted yet. */
     void (*voted)(struct check_pod *pod, uint64_t raft_id, uint64_t term, uint64_t vote);
+    /* The pod sends a Raft message. `stored` is what its log folder would have after a power loss. */
+    void (*promised)(struct check_pod *pod, const struct sim_raft_promise *promise,
+                     const struct sim_raft_promise *stored);
     /* The node is about to apply this command. */
     void (*command)(struct check_pod *pod, uint64_t index, uint64_t term, struct rp_view command);
     void (*consensus)(struct check_pod *pod, const struct sim_check_consensus *seen);

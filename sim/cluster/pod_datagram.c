@@ -65,6 +65,9 @@ void sim_pod_send_message(void *context, struct rp_view address, struct sim_raft
     if (pod->endpoint == NULL || address.length_bytes == 0) {
         return;
     }
+    const struct sim_raft_promise promise = sim_raft_message_promise(message),
+                                  stored = sim_raft_folder_promise(pod->folder);
+    pod->world->check->promised(pod->checked, &promise, &stored);
     struct rp_block *block = &block_new(pod->world, message, true, 0)->block;
     address = sim_pod_connected_address(pod, message, address);
     sim_net_datagram(pod->endpoint, address, rp_chunk_of(block), size_bytes);

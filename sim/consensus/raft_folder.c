@@ -111,6 +111,17 @@ uint64_t sim_raft_folder_synced_index(const struct sim_raft_folder *folder)
     return folder->synced_index;
 }
 
+/* The snapshot of a forced cluster makes its own term durable. */
+struct sim_raft_promise sim_raft_folder_promise(const struct sim_raft_folder *folder)
+{
+    const struct raft_stored_snapshot *snapshot = &folder->snapshot;
+    const bool is_forced = snapshot->term > folder->term;
+    return (struct sim_raft_promise){
+        .term = is_forced ? snapshot->term : folder->term,
+        .vote = is_forced ? 0 : folder->vote,
+        .index = snapshot->index > folder->synced_index ? snapshot->index : folder->synced_index};
+}
+
 const struct raft_shared_entry *raft_folder_get(const struct sim_raft_folder *folder,
                                                 uint64_t index)
 {

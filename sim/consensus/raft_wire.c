@@ -64,6 +64,27 @@ void sim_raft_message_set_data(struct sim_raft_message *message, struct rp_view 
     message->block = block;
 }
 
+/* A pre-vote and a refusal promise nothing. */
+struct sim_raft_promise sim_raft_message_promise(const struct sim_raft_message *message)
+{
+    const struct raft_message *body = &message->wire.body;
+    const enum rp_raft_kind kind = message->wire.kind;
+    const uint64_t term = sim_raft_message_term(message);
+    if (kind == RP_RAFT_VOTE && !body->request_vote.pre_vote) {
+        return (struct sim_raft_promise){.term = term, .vote = message->wire.source};
+    }
+    if (kind == RP_RAFT_VOTE_RESULT && body->request_vote_result.vote_granted &&
+        !body->request_vote_result.pre_vote) {
+        return (struct sim_raft_promise){.term = term, .vote = message->wire.target};
+    }
+    if (kind == RP_RAFT_APPEND_RESULT && body->append_entries_result.rejected == 0) {
+        return (struct sim_raft_promise){.term = term,
+                                         .index = body->append_entries_result.last_log_index};
+    }
+    return (struct sim_raft_promise){
+        .term = kind == RP_RAFT_APPEND || kind == RP_RAFT_SNAPSHOT ? term : 0};
+}
+
 /* ---- Forged ------------------------------------------------------------------------------------ */
 
 struct sim_raft_message *sim_raft_message_forge(const struct rp_alloc *alloc,

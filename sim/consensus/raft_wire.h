@@ -22,6 +22,9 @@ struct sim_raft_message {
     char texts[]; /* the sender's address, then the cluster's name; each ends with NUL */
 };
 
+/* Returns what the recipient of the message may rely on. */
+struct sim_raft_promise sim_raft_message_promise(const struct sim_raft_message *message);
+
 /* A well-formed message that no member made: zeroes, but for the term 1 and, of a vote, the candidate
  * or the grant. */
 struct sim_raft_message *sim_raft_message_forge(const struct rp_alloc *alloc,

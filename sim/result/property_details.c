@@ -31,7 +31,9 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "`deletion_memory` deletions, it ignores what depends on remembered deletions. Of two "
         "nodes that differ, the older release is blamed, or else the later node.",
     [SIM_PROP_APPLY_DETERMINISTIC] =
-        "Only logs of up to 16 MiB are replayed, in runs with one release.",
+        "Only logs of up to 16 MiB are replayed, in runs with one release. The checker takes "
+        "snapshots of its own at quiescence and, for `current`, after a sample of the commands "
+        "while the manifest has up to 512 entries.",
     [SIM_PROP_WALK_COMPLETE] = "Catch-up must announce each name that stays in the manifest "
                                "throughout, even if the file is rewritten.",
     [SIM_PROP_OUTCOME_ACCOUNTING] = "The counters of catch-up are checked only in `current`, and "
@@ -50,8 +52,8 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "orphan, and delete or report each one that is old enough. The age of a waiting merge "
         "output, or of a file that appears during the run, is not checked.",
     [SIM_PROP_CRASH_DURABLE] =
-        "For `current` the simulated medium is inspected, whatever the store replied. A node's own "
-        "notes, and the files of Arc's releases, are checked only by what a crash destroys. "
+        "For `current` the simulated medium is inspected, whatever the store replied, also for the "
+        "node's own notes. The files of Arc's releases are checked only by what a crash destroys. "
         "`lie_about_sync` is excused.",
     [SIM_PROP_MAC_BINDS_ALL] =
         "A request that a member signs in another's name counts as that node's (wire.md 8.11). "
@@ -84,7 +86,8 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
                                "for each worker, may begin before it.",
     [SIM_PROP_CONVERGES] =
         "`replisim describe converges` shows the time limit. A rescan must follow when the queue "
-        "has room again, when a peer arrives after a failed pull, and after the longest pause.",
+        "has room again, when a peer arrives after a failed pull, and after the longest pause. One "
+        "must be scheduled while a failed file is missing.",
     [SIM_PROP_BECOMES_READY] =
         "After its last download a node has a minute, plus the time for its attempts at lost "
         "files. It may wait longer while two running pods advertise one address.",
@@ -119,7 +122,8 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "some volumes were restored and a leader lacks committed entries. A restored voter may "
         "vote again in terms that it has forgotten. Durability is checked for up to 16 nodes that "
         "kept their volumes. A double vote by a data folder and its copy is seen only in their "
-        "latest term.",
+        "latest term. A node of `current` must have synced each term, vote and entry that its "
+        "messages vouch for.",
     [SIM_PROP_ROWS_STAY] =
         "Arc's releases answer from all files on the disk, and `current` by its manifest. A node "
         "may drop rows to make room while it is unready. Unrelated flushes with equal bytes under "
@@ -147,7 +151,8 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "are the limits of recovery (2), and a flush whose writer has registered a later one of "
         "that path. A file whose registration a forced or restored cluster undid must be kept, and "
         "registered again by a node other than a reader, unless the log has another version or a "
-        "deletion of it.",
+        "deletion of it. Even without a crash, the disk of `current` must let a restart make the "
+        "same registration.",
     [SIM_PROP_STAYS_COMPLETE] =
         "The limit is ten minutes plus that of `converges`, counted while no fault prevents the "
         "fetch. Damage that keeps the size is left to the scrub. With `max_staleness`, a node that "
@@ -189,7 +194,8 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "`shutdown_timeout` and `flush_leader_timeout`. A node without replication still serves "
         "its files, and one without catch-up may rescan after a failed download.",
     [SIM_PROP_STAYS_DELETED] = "This applies to `current` under a leader of `current`, for the "
-                               "deletions that the manifest still remembers (1.7).",
+                               "deletions that the manifest still remembers (1.7). A node must not "
+                               "record that its disk is free of deleted files while it has one.",
     [SIM_PROP_SAME_SEED_SAME_TRACE] =
         "Only `replisim run --check-determinism` checks it, by running twice.",
 };

@@ -42,6 +42,7 @@
     X(INTAKE, intake)         /* bytes received by pulls */                                        \
     X(ANSWER, answer)         /* bytes sent for served fetches */                                  \
     X(ENTRY, entry)           /* manifest entries, callbacks, refusals, snapshots */               \
+    X(SNAPSHOT, snapshot)     /* what a snapshot taken now would restore */                        \
     X(MODEL, model)           /* compares file manifests with an independent model */              \
     X(CONVERGE, converge)     /* convergence and eventual readiness */                             \
     X(WALK, walk)             /* the scan of the file manifest during catch-up */                  \
@@ -121,6 +122,8 @@ struct check_idle {
     X(votes_forgotten, (pod), CHECK_POD)                                                           \
     X(voted, (pod, raft_id, term, vote), CHECK_POD, uint64_t raft_id, uint64_t term,               \
       uint64_t vote)                                                                               \
+    X(promised, (pod, promise, stored), CHECK_POD, const struct sim_raft_promise *promise,         \
+      const struct sim_raft_promise *stored)                                                       \
     X(consensus, (pod, seen), CHECK_POD, const struct sim_check_consensus *seen)                   \
     X(consensus_recorded, (pod, identity), CHECK_POD, const uint64_t identity[3])                  \
     X(consensus_shown, (pod, bytes_hash), CHECK_POD, uint64_t bytes_hash)

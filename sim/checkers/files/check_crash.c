@@ -30,6 +30,10 @@ static void on_published(struct check_pod *pod, struct rp_view path, struct rp_v
         const uint8_t count = check_marks_get(pod, &syncs->untold, path);
         check_marks_set(pod, &syncs->untold, path,
                         count == UINT8_MAX ? count : (uint8_t)(count + 1));
+    } else if (check_is_current(pod) && memchr(path.bytes, ':', path.length_bytes) != NULL) {
+        /* Only the node's notes have a colon in their names, and it relies on them without reporting them. */
+        check_violate(pod, SIM_PROP_CRASH_DURABLE, "note/not-durable",
+                      "the note %.*s would not survive a power loss", CHECK_TEXT(path));
     }
 }
 

@@ -1,21 +1,40 @@
-/* Checks the notes that a process of `current` keeps on its disk for the next one (behaviour.md 2, 7.3, 12.2). A note must
- * exist for as long as a crash would make it necessary, whether or not one follows, and must not stay afterwards. */
+/* Checks the notes that a process of `current` keeps on its disk for the next one (behaviour.md 2, 7.3, 12.2). Whenever a
+ * note or its file changes, this asks what a restart would make of the disk, whether or not one follows. It must register
+ * each pending flush as this process would, and must register neither a merge's output nor a deleted file. */
 #include "protocol/base/error.h"
 #include "protocol/maintenance/completion.h"
 #include "protocol/registration/flush_note.h"
+#include "protocol/registration/partition.h"
+#include "protocol/registration/registrar.h"
 #include "protocol/replication/progress.h"
 #include "sim/checkers/files/files.h"
 
-/* State for the cluster: a table of these. */
-struct flush_note {
-    struct rp_view name;
+#define CLEAN_INDEX_NAME "recovery:clean"
+
+/* A version that needs a note. Its key is the name of its flush note, also if it is the output of a merge. */
+struct noted_version {
+    struct rp_view key;
     const struct sim_version *version;
+    struct rp_view completion_name; /* interned; empty for a flush */
+    bool is_finished;               /* the registrar is done with it */
+    /* It has lost its note to forgotten deletions, even if recovery then finds it as a new file. */
+    bool is_given_up;
+};
+
+/* State for the cluster, since notes move with their disks. */
+struct notes {
+    struct rp_table versions; /* -> struct noted_version */
+    /* Paths that a node has stored after their deletion -> struct rp_view. */
+    struct rp_table late_copies;
 };
 
 /* State for one process. */
-struct last_merge {
-    const struct sim_version *output; /* the last that the process has stored, or NULL */
+struct recovery {
+    const struct sim_version *queued; /* its registration is compared before the next step */
+    struct check_marks compared;      /* the paths for which that was done */
 };
+
+/* ---- Reading the disk ------------------------------------------------------------------------- */
 
 static bool keeps_notes(struct check_pod *pod)
 {
@@ -23,19 +42,35 @@ static bool keeps_notes(struct check_pod *pod)
            check_manifest_of(pod) != NULL;
 }
 
-static bool has_completion_file(const struct check_pod *pod)
+/* Returns a copy of the content, which may be NULL. */
+static struct rp_view read_text(const struct sim_content *content, struct rp_arena *arena)
 {
-    struct rp_view prefix = rp_view_text(RP_COMPLETION_PREFIX), name;
-    return sim_store_names(sim_pod_store(pod->pod), prefix, &name, 1) == 1 &&
-           rp_view_starts_with(name, prefix);
+    struct rp_view text = rp_view_make(NULL, 0);
+    if (content != NULL && content->length_bytes != 0) {
+        struct rp_chunk chunk;
+        sim_must_succeed(
+            sim_content_read_joined(content, 0, (size_t)content->length_bytes, &chunk));
+        sim_must_succeed(rp_arena_copy(arena, rp_chunk_view(chunk), &text));
+        rp_block_release(chunk.block);
+    }
+    return text;
 }
 
-/* Returns true if a later process could take the version for an old copy. */
-static bool needs_flush_note(const struct check_pod *pod, const struct sim_version *version)
+/* A missing or malformed note counts as index 0. */
+static uint64_t read_clean_index(const struct check_pod *pod)
 {
-    return version->repeat_count == 0 &&
-           (version->listed_lsn != 0 ||
-            (!pod->process.has_barrier && check_has_catchup(pod) && !pod->process.is_stopping));
+    struct clean_note {
+        uint64_t index;
+    } note = {0};
+    static const struct rp_json_field FIELDS[] = {
+        {RP_JSON_FIELD(struct clean_note, index, "clean_index", RP_JSON_UINT)}};
+    static const struct rp_json_shape SHAPE = RP_JSON_SHAPE(struct clean_note, FIELDS);
+    struct rp_arena arena;
+    rp_arena_init(&arena, pod->checks->alloc);
+    struct rp_view text = read_text(check_stored(pod, rp_view_text(CLEAN_INDEX_NAME)), &arena);
+    int error = rp_json_decode_object(&SHAPE, 0, text, &arena, &note);
+    rp_arena_clear(&arena);
+    return error == 0 ? note.index : 0;
 }
 
 static struct rp_view name_note(struct rp_view path, struct rp_view sha256,
@@ -45,67 +80,324 @@ static struct rp_view name_note(struct rp_view path, struct rp_view sha256,
     return rp_view_make(bytes, RP_FLUSH_NOTE_NAME_BYTES);
 }
 
-static void on_published(struct check_pod *pod, const struct rp_observation *seen)
+static struct noted_version *find_noted(const struct check_pod *pod, struct rp_view path,
+                                        struct rp_view sha256)
+{
+    const struct notes *notes = pod->checks->state[CHECK_NOTES];
+    char bytes[RP_FLUSH_NOTE_NAME_BYTES];
+    return rp_table_count(&notes->versions) == 0
+               ? NULL
+               : rp_table_get(&notes->versions, name_note(path, sha256, bytes));
+}
+
+static struct noted_version *record_noted(struct check_pod *pod, const struct sim_version *version)
+{
+    struct notes *notes = pod->checks->state[CHECK_NOTES];
+    char bytes[RP_FLUSH_NOTE_NAME_BYTES];
+    struct noted_version *noted =
+        check_record(&notes->versions, pod->checks->alloc,
+                     name_note(version->path, version->sha256, bytes), sizeof *noted);
+    noted->version = version;
+    return noted;
+}
+
+/* Returns true if the note is on the disk, or a fault has taken it away. */
+static bool has_note(const struct check_pod *pod, struct rp_view name)
+{
+    return check_stored(pod, name) != NULL || check_store_damage(pod, name) != NULL;
+}
+
+/* ---- Merges ----------------------------------------------------------------------------------- */
+
+static bool is_output(const struct noted_version *noted)
+{
+    return noted != NULL && noted->completion_name.length_bytes != 0;
+}
+
+/* Reports an output that a restart would take for a flush: the manifest and the disk know nothing else of its path. */
+static void check_output_is_explained(struct check_pod *pod, const struct sim_version *output,
+                                      const char *what)
+{
+    const struct rp_manifest *manifest = check_manifest_of(pod);
+    const struct noted_version *noted = find_noted(pod, output->path, output->sha256);
+    if ((!is_output(noted) || !has_note(pod, noted->completion_name)) && check_is_current(pod) &&
+        !output->was_registered && !output->was_undone && output->repeat_count == 0 &&
+        check_store_holds(pod, output->path, output->sha256) &&
+        check_entry(pod, output->path) == NULL && rp_manifest_forgotten_index(manifest) == 0 &&
+        rp_manifest_last_deletion(manifest, output->path) == NULL) {
+        check_violate(pod, SIM_PROP_ROWS_STAY, what,
+                      "the merge output %.*s has no completion file, so a restart would register "
+                      "it in addition to its inputs",
+                      CHECK_TEXT(output->path));
+    }
+}
+
+static void on_completion_changed(struct check_pod *pod, struct rp_view name,
+                                  const struct sim_content *content, bool is_removed)
+{
+    struct rp_arena arena;
+    struct rp_completion job;
+    rp_arena_init(&arena, pod->checks->alloc);
+    int error = rp_completion_decode(read_text(content, &arena), &arena, &job);
+    for (size_t row = 0; error == 0 && row < job.output_count; row += 1) {
+        const struct sim_version *output =
+            CHECK_VERSION(pod, job.outputs[row].path, job.outputs[row].sha256);
+        if (output != NULL && is_removed) {
+            check_output_is_explained(pod, output, "completion/removed");
+        } else if (output != NULL) {
+            record_noted(pod, output)->completion_name =
+                sim_paths_get(pod->checks->paths, name)->text;
+        }
+    }
+    rp_arena_clear(&arena);
+}
+
+/* Returns true if a completion file on the disk names an earlier version of the path as its output. */
+static bool overwrites_output(const struct check_pod *pod, const struct sim_version *version)
+{
+    while ((version = version->older) != NULL) {
+        const struct noted_version *noted = find_noted(pod, version->path, version->sha256);
+        if (is_output(noted) && check_stored(pod, noted->completion_name) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- Flushes ---------------------------------------------------------------------------------- */
+
+/* Returns true if another flush of this process has stored the path first. */
+static bool follows_own_flush(struct check_pod *pod, const struct sim_version *version)
+{
+    const struct rp_file_entry *entry = check_entry(pod, version->path);
+    const struct sim_version *listed =
+        entry == NULL ? NULL : CHECK_VERSION(pod, entry->path, entry->sha256);
+    return rp_node_unregistered(sim_pod_node(pod->pod), version->path) != NULL ||
+           (listed != NULL && listed->origin_pod == version->origin_pod &&
+            listed->repeat_count == 0 && listed->flushed_ns > sim_pod_life_began(pod->pod));
+}
+
+/* Returns what a later process would take the version for without a note, or NULL if it would find a new file. */
+static const char *mistake_without_note(struct check_pod *pod, const struct sim_version *version)
+{
+    if (version->listed_lsn != 0 || (check_is_current(pod) && follows_own_flush(pod, version)) ||
+        (!pod->process.has_barrier && check_has_catchup(pod) && !pod->process.is_stopping)) {
+        return "a damaged copy of another version";
+    }
+    if ((version->unused_until_index == 0 &&
+         rp_manifest_deletion(check_manifest_of(pod), version->path) != 0) ||
+        (version->forgotten_index != 0 && version->forgotten_index > read_clean_index(pod) &&
+         check_store_damage(pod, rp_view_text(CLEAN_INDEX_NAME)) == NULL)) {
+        return "the copy of a deleted file";
+    }
+    return overwrites_output(pod, version) ? "the output of a merge" : NULL;
+}
+
+static void on_stored(struct check_pod *pod, const struct rp_observation *seen)
 {
     bool is_flush = seen->error == 0 && seen->value == 1 && keeps_notes(pod);
     const struct sim_version *version = is_flush ? check_stored_version(pod, seen->path) : NULL;
     if (version == NULL || !rp_view_equal(version->sha256, seen->sha256)) {
         return;
     }
-    if (sim_version_is_merge(version)) {
-        ((struct last_merge *)pod->process_state[CHECK_NOTES])->output = version;
+    if (sim_version_is_merge(version) || is_output(find_noted(pod, seen->path, seen->sha256))) {
+        check_output_is_explained(pod, version, "output/no-completion");
         return;
     }
     char bytes[RP_FLUSH_NOTE_NAME_BYTES];
-    struct rp_view name = name_note(version->path, version->sha256, bytes);
-    if (check_stored(pod, name) != NULL) {
-        struct flush_note *note =
-            check_record(pod->checks->state[CHECK_NOTES], pod->checks->alloc, name, sizeof *note);
-        note->version = version;
-    } else if (needs_flush_note(pod, version)) {
+    const char *mistake = NULL;
+    if (has_note(pod, name_note(version->path, version->sha256, bytes))) {
+        struct noted_version *noted = record_noted(pod, version);
+        noted->is_finished = noted->is_given_up = false;
+    } else if (version->repeat_count == 0 && (mistake = mistake_without_note(pod, version))) {
         check_violate(pod, SIM_PROP_NOTHING_FORGOTTEN, "flush/no-note",
-                      "%.*s is stored without a flush note, so a crash would lose it",
-                      CHECK_TEXT(version->path));
+                      "%.*s is stored without a flush note, so a restart would take it for %s",
+                      CHECK_TEXT(version->path), mistake);
+    }
+    ((struct recovery *)pod->process_state[CHECK_NOTES])->queued = version;
+}
+
+/* A starting process verifies the file of each note, and then queues its registration. */
+static void on_present(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct recovery *recovery = pod->process_state[CHECK_NOTES];
+    const struct rp_file_entry *entry = check_entry(pod, seen->path);
+    const bool is_listed = entry != NULL && rp_view_equal(entry->sha256, seen->sha256);
+    const struct noted_version *noted =
+        is_listed ? NULL : find_noted(pod, seen->path, seen->sha256);
+    if (noted != NULL && !noted->is_finished && keeps_notes(pod) &&
+        check_marks_get(pod, &recovery->compared, seen->path) == 0) {
+        recovery->queued = noted->version;
     }
 }
 
-/* A version that the node gives up loses its note, even if recovery then finds it as a new file. */
-static void on_register_done(struct check_pod *pod, const struct rp_observation *seen)
+/* Derives the registration from the note, or else from the path. Returns false if neither gives one. */
+static bool recover(const struct sim_version *version, const struct sim_content *content,
+                    struct rp_arena *arena, struct rp_flush_note *note_out)
+{
+    if (content != NULL) {
+        return rp_flush_note_decode(read_text(content, arena), arena, note_out) == 0 &&
+               rp_view_equal(note_out->file.path, version->path) &&
+               rp_view_equal(note_out->file.sha256, version->sha256) &&
+               note_out->file.size_bytes == (int64_t)version->length_bytes;
+    }
+    struct rp_partition partition = {0};
+    const bool is_parsed = rp_partition_parse_path(version->path, &partition);
+    *note_out = (struct rp_flush_note){.file = {.database = partition.database,
+                                                .measurement = partition.measurement,
+                                                .partition_time = partition.time}};
+    return is_parsed;
+}
+
+/* Returns the field in which the pending registration differs from what the disk says, or NULL. Without a note, a rewrite
+ * counts as a plain flush, because the manifest does not know its path. */
+static const char *differing_field(struct check_pod *pod, const struct sim_version *version,
+                                   const struct rp_file_record *file,
+                                   const struct rp_flush_note *note, bool is_noted)
+{
+    const struct rp_lineage *lineage = &note->file.lineage;
+    const int64_t mtime_unix_ns = sim_store_stat(sim_pod_store(pod->pod), file->path).mtime_unix_ns;
+    if (!rp_view_equal(file->database, note->file.database) ||
+        !rp_view_equal(file->measurement, note->file.measurement) ||
+        file->partition_time.unix_s != note->file.partition_time.unix_s) {
+        return "partition";
+    }
+    if (is_noted && (!rp_view_equal(file->lineage.hashes, lineage->hashes) ||
+                     !rp_view_equal(file->lineage.identities.view, lineage->identities.view))) {
+        return "base version";
+    }
+    if (is_noted && (note->known_index < version->listed_lsn ||
+                     (version->flushed_ns > sim_pod_life_began(pod->pod) &&
+                      note->known_index > rp_manifest_applied_index(check_manifest_of(pod))))) {
+        return "log index";
+    }
+    if (mtime_unix_ns != 0 && mtime_unix_ns != rp_wall_time_unix_ns(file->created_at)) {
+        return "creation time"; /* by which the manifest recognises a repetition */
+    }
+    return file->request_id != note->file.request_id ? "request id" : NULL;
+}
+
+static void compare_registration(struct check_pod *pod, const struct sim_version *version)
 {
     char bytes[RP_FLUSH_NOTE_NAME_BYTES];
-    if (seen->error == RP_ERR_FORGOTTEN) {
-        check_forget(pod->checks->state[CHECK_NOTES], name_note(seen->path, seen->sha256, bytes));
+    const struct rp_view name = name_note(version->path, version->sha256, bytes);
+    const struct rp_file_record *file = rp_node_unregistered(sim_pod_node(pod->pod), version->path);
+    const bool is_noted = find_noted(pod, version->path, version->sha256) != NULL;
+    const struct sim_content *content = is_noted ? check_stored(pod, name) : NULL;
+    if (file == NULL || !rp_view_equal(file->sha256, version->sha256) ||
+        version->repeat_count != 0 || version->was_registered ||
+        !check_store_holds(pod, version->path, version->sha256) ||
+        (is_noted && (content == NULL || check_store_is_exempt(pod, name)))) {
+        return;
+    }
+    struct rp_arena arena;
+    struct rp_flush_note note;
+    rp_arena_init(&arena, pod->checks->alloc);
+    const char *field = recover(version, content, &arena, &note)
+                            ? differing_field(pod, version, file, &note, is_noted)
+                            : "entry";
+    rp_arena_clear(&arena);
+    check_require(pod, SIM_PROP_NOTHING_FORGOTTEN, field == NULL, "flush/recovery",
+                  "a restart would not register %.*s with the same %s as this process",
+                  CHECK_TEXT(version->path), field);
+}
+
+static void on_step(struct check_pod *pod)
+{
+    struct recovery *recovery = pod->process_state[CHECK_NOTES];
+    const struct sim_version *version = recovery->queued;
+    if (version != NULL && sim_pod_node(pod->pod) != NULL && check_is_current(pod)) {
+        recovery->queued = NULL;
+        check_marks_set(pod, &recovery->compared, version->path, 1);
+        compare_registration(pod, version);
     }
 }
 
-/* Returns true if the disk has the version, and the manifest knows nothing of its path. */
-static bool looks_like_new_flush(struct check_pod *pod, const struct sim_version *version)
+static void on_register_done(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct rp_manifest *manifest = check_manifest_of(pod);
-    return check_store_holds(pod, version->path, version->sha256) &&
-           check_entry(pod, version->path) == NULL && rp_manifest_forgotten_index(manifest) == 0 &&
-           rp_manifest_last_deletion(manifest, version->path) == NULL;
+    struct noted_version *noted = find_noted(pod, seen->path, seen->sha256);
+    if (noted != NULL && seen->value != RP_REGISTER_ABANDONED) {
+        noted->is_finished = true;
+        noted->is_given_up |= seen->error == RP_ERR_FORGOTTEN;
+    }
+}
+
+/* A rewrite may be refused, so it needs its note only until the registrar is done with it. A damaged note is of no use. */
+static void on_flush_note_removed(struct check_pod *pod, const struct noted_version *noted,
+                                  const struct sim_content *content)
+{
+    const struct sim_version *version = noted->version;
+    const bool is_open_rewrite = version->source_count != 0 && !noted->is_finished &&
+                                 !version->was_registered && version->repeat_count == 0;
+    if (noted->is_given_up || !(is_open_rewrite || check_forgotten_is_owed(pod, version)) ||
+        !check_store_holds(pod, version->path, version->sha256)) {
+        return;
+    }
+    struct rp_arena arena;
+    struct rp_flush_note note;
+    rp_arena_init(&arena, pod->checks->alloc);
+    if (recover(version, content, &arena, &note)) {
+        check_violate(pod, SIM_PROP_NOTHING_FORGOTTEN, "note/removed",
+                      "the node removes the flush note of the unregistered file %.*s",
+                      CHECK_TEXT(version->path));
+    }
+    rp_arena_clear(&arena);
+}
+
+/* ---- Deleted files ---------------------------------------------------------------------------- */
+
+/* The clean index vouches that the disk has no copy of a file that was deleted up to it. Once the manifest has forgotten
+ * that deletion, a restart would register the copy. A copy that arrived after the deletion may have escaped the listing. */
+static void on_clean_index_saved(struct check_pod *pod)
+{
+    const struct notes *notes = pod->checks->state[CHECK_NOTES];
+    const uint64_t clean_index = read_clean_index(pod);
+    size_t cursor = 0;
+    for (const struct sim_truth_file *file;
+         (file = sim_truth_deleted(CHECK_TRUTH(pod), &cursor)) != NULL;) {
+        const struct sim_version *version = file->version;
+        const uint64_t index = rp_manifest_deletion(check_manifest_of(pod), file->path);
+        struct rp_partition partition;
+        if (index != 0 && index <= clean_index && version != NULL && !version->has_others &&
+            version->repeat_count == 0 && !version->was_undone &&
+            sim_content_is_version(check_stored(pod, file->path), version) &&
+            rp_partition_parse_path(file->path, &partition) &&
+            rp_table_get(&notes->late_copies, file->path) == NULL) {
+            check_violate(pod, SIM_PROP_STAYS_DELETED, "clean-index/copy",
+                          "the node records that its disk has no file deleted up to log entry "
+                          "%llu, but it has %.*s",
+                          (unsigned long long)clean_index, CHECK_TEXT(file->path));
+            return;
+        }
+    }
+}
+
+/* ---- Events of the disk ----------------------------------------------------------------------- */
+
+static void on_published(struct check_pod *pod, struct rp_view name, struct rp_view sha256,
+                         const struct sim_content *content)
+{
+    (void)sha256;
+    struct notes *notes = pod->checks->state[CHECK_NOTES];
+    const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, name);
+    if (file != NULL && !file->is_registered) {
+        (void)check_record(&notes->late_copies, pod->checks->alloc, name, sizeof name);
+    } else if (rp_view_starts_with(name, rp_view_text(RP_COMPLETION_PREFIX)) && keeps_notes(pod)) {
+        on_completion_changed(pod, name, content, false);
+    } else if (rp_view_is(name, CLEAN_INDEX_NAME) && keeps_notes(pod)) {
+        on_clean_index_saved(pod);
+    }
 }
 
 static void on_removed(struct check_pod *pod, struct rp_view name,
                        const struct sim_content *content)
 {
-    (void)content;
-    const struct sim_version *output =
-        ((const struct last_merge *)pod->process_state[CHECK_NOTES])->output;
-    const struct flush_note *note = rp_table_get(pod->checks->state[CHECK_NOTES], name);
-    if (note != NULL && keeps_notes(pod) && check_forgotten_is_owed(pod, note->version) &&
-        check_store_holds(pod, note->version->path, note->version->sha256)) {
-        check_violate(pod, SIM_PROP_NOTHING_FORGOTTEN, "note/removed",
-                      "the node removes the flush note of the unregistered file %.*s",
-                      CHECK_TEXT(note->version->path));
-    }
-    if (output != NULL && rp_view_starts_with(name, rp_view_text(RP_COMPLETION_PREFIX)) &&
-        !has_completion_file(pod) && !output->was_registered && looks_like_new_flush(pod, output)) {
-        check_violate(pod, SIM_PROP_ROWS_STAY, "completion/removed",
-                      "the merge output %.*s has no completion file, so a restart would register "
-                      "it in addition to its inputs",
-                      CHECK_TEXT(output->path));
+    const struct notes *notes = pod->checks->state[CHECK_NOTES];
+    const struct noted_version *noted = rp_table_get(&notes->versions, name);
+    if (noted != NULL && keeps_notes(pod)) {
+        on_flush_note_removed(pod, noted, content);
+    } else if (rp_view_starts_with(name, rp_view_text(RP_COMPLETION_PREFIX)) && keeps_notes(pod)) {
+        on_completion_changed(pod, name, content, true);
     }
 }
 
@@ -121,10 +413,13 @@ static void on_idle(struct check_pod *pod, struct check_idle *idle)
 }
 
 const struct checker checker_notes = {
-    .cluster_bytes = sizeof(struct rp_table),
-    .process_bytes = sizeof(struct last_merge),
-    .on[RP_SEE_PUBLISHED] = on_published,
+    .cluster_bytes = sizeof(struct notes),
+    .process_bytes = sizeof(struct recovery),
+    .on[RP_SEE_PUBLISHED] = on_stored,
+    .on[RP_SEE_PRESENT] = on_present,
     .on[RP_SEE_REGISTER_DONE] = on_register_done,
+    .step = on_step,
+    .published = on_published,
     .removed = on_removed,
     .idle = on_idle,
 };

@@ -1,10 +1,8 @@
 /* The manifest from inside: manifest-clean, callback-order, all-or-nothing, index-consistent,
- * and at rest apply-deterministic. Callbacks come after the whole command took effect, so
+ * and when to check a whole snapshot. Callbacks come after the whole command took effect, so
  * the manifest can be asked at each. */
-#include <xxhash.h>
-
 #include "protocol/base/error.h"
-#include "sim/checkers/common/checker.h"
+#include "sim/checkers/log/log.h"
 #include "sim/checkers/model/model.h"
 
 struct database {
@@ -273,39 +271,6 @@ static void on_applied(struct check_pod *pod, const struct rp_observation *seen)
 
 /* ---- At rest ---------------------------------------------------------------------------------- */
 
-/* Releases the snapshot, and returns a 128-bit hash of its bytes. */
-static struct rp_digest hash_and_release(struct rp_block *snapshot)
-{
-    const XXH128_hash_t hash = XXH3_128bits(snapshot->bytes, snapshot->length_bytes);
-    rp_block_release(snapshot);
-    return (struct rp_digest){hash.low64, hash.high64};
-}
-
-/* Returns true if a snapshot restores an equal manifest, which writes the same snapshot. The restored manifest has a
- * pool of its own, so that nothing is shared. The two snapshots are large, so only one exists at a time. */
-static bool is_brought_back(struct check_pod *pod, const struct rp_manifest *manifest)
-{
-    struct rp_block *snapshot = NULL;
-    sim_must_succeed(rp_manifest_snapshot(manifest, &snapshot));
-    const struct rp_alloc *alloc = pod->checks->alloc;
-    struct rp_entry_pool *pool = NULL;
-    struct rp_manifest *fresh = NULL;
-    struct rp_manifest_events events = {0};
-    sim_must_succeed(rp_entry_pool_new(alloc, &pool));
-    sim_must_succeed(rp_manifest_new(check_traits(pod), alloc, pool, &events, &fresh));
-    int error =
-        rp_manifest_restore(fresh, rp_view_make(snapshot->bytes, snapshot->length_bytes), 0);
-    const struct rp_digest first_hash = hash_and_release(snapshot);
-    bool is_same = error == 0 &&
-                   check_is_same_digest(rp_manifest_digest(manifest), rp_manifest_digest(fresh)) &&
-                   rp_manifest_applied_index(fresh) == rp_manifest_applied_index(manifest);
-    sim_must_succeed(rp_manifest_snapshot(fresh, &snapshot));
-    is_same = check_is_same_digest(first_hash, hash_and_release(snapshot)) && is_same;
-    rp_manifest_free(fresh);
-    rp_entry_pool_free(pool);
-    return is_same;
-}
-
 /* Equal manifests are one state that their nodes share, so the first of them speaks for all. */
 static bool is_looked_at(struct check_pod *pod, const struct rp_manifest *manifest)
 {
@@ -328,8 +293,7 @@ static void rest(struct check_pod *pod, struct check_idle *rest)
     }
     rest->entry_budget -= rp_manifest_file_count(manifest);
     if (check_index(pod, manifest, "rest/index")) {
-        check_require(pod, SIM_PROP_APPLY_DETERMINISTIC, is_brought_back(pod, manifest),
-                      "rest/snapshot", "the node's snapshot does not restore its current manifest");
+        check_snapshot_whole(pod);
     }
 }
 

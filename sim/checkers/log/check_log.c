@@ -5,6 +5,7 @@
 #include "protocol/release_description.h"
 #include "sim/base/arena.h"
 #include "sim/checkers/log/log.h"
+#include "sim/consensus/consensus_raft.h"
 
 /* Commands kept for the replay; a longer log is not replayed. */
 #define LOG_BYTES_MAX ((size_t)16 << 20)
@@ -139,6 +140,26 @@ static void on_votes_forgotten(struct check_pod *pod)
     struct sim_pod_log own;
     if (sim_pod_log(pod->pod, &own)) {
         check_forget(&log->votes, CHECK_KEY(own.raft_id));
+    }
+}
+
+/* A member must not act in a term, vote or confirm an entry that a power loss would make it forget. Confirming an entry
+ * that is committed already is harmless. */
+static void on_promised(struct check_pod *pod, const struct sim_raft_promise *promise,
+                        const struct sim_raft_promise *stored)
+{
+    const struct log *log = pod->checks->state[CHECK_LOG];
+    const char *lost = promise->term > stored->term ? "term" : NULL;
+    if (promise->term == stored->term && promise->vote != 0 && promise->vote != stored->vote) {
+        lost = "vote";
+    } else if (promise->term == stored->term && promise->index > stored->index &&
+               promise->index > log->applied_first) {
+        lost = "log entry";
+    }
+    if (lost != NULL && check_is_current(pod)) {
+        check_violate(pod, SIM_PROP_CONSENSUS_SAFE, "sent/not-durable",
+                      "a message of term %llu vouches for a %s that a power loss would erase",
+                      (unsigned long long)promise->term, lost);
     }
 }
 
@@ -406,4 +427,5 @@ const struct checker checker_log = {
     .command = on_command,
     .history_changed = on_history_changed,
     .voted = on_voted,
+    .promised = on_promised,
 };

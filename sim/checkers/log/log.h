@@ -22,6 +22,8 @@ struct check_digest {
 const struct check_digest *check_manifest_digest(const struct sim_checks *checks, uint64_t index);
 /* Returns true if an honest node has the file, and is running or has only just gone down. */
 bool check_manifest_is_to_be_had(struct check_pod *pod, const struct rp_file_entry *entry);
+/* Checks that a snapshot of the pod's manifest, however large, restores it and is written again with the same bytes. */
+void check_snapshot_whole(struct check_pod *pod);
 /* Checks that a ready node, which is about to become unready without stopping, has a valid reason. */
 void check_stale_unready(struct check_pod *pod);
 /* Records that a member may stand for election, because it won a pre-vote or the leader asked it to. */

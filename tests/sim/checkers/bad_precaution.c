@@ -1,6 +1,7 @@
 /* Nodes that skip a precaution, although no harm follows in the scenario. test_property.c runs them. */
 #include "protocol/maintenance/completion.h"
 #include "protocol/replication/progress.h"
+#include "sim/consensus/consensus_raft.h"
 #include "tests/lib/chunk_of.h"
 #include "tests/sim/checkers/bad_story.h"
 
@@ -130,14 +131,115 @@ static void note_removed_before_registration(struct sim_world *world)
     remove_by_node(world, note);
 }
 
+static void pass_barrier(struct sim_world *world)
+{
+    fake_see_value(world, WRITER, RP_SEE_BARRIER_END, world->truth.last_index, 0);
+}
+
+static void flush_over_a_pending_one_without_note(struct sim_world *world)
+{
+    pass_barrier(world);
+    const struct fake_file *first = fake_version(world, "db/cpu/a");
+    store_flush(world, first);
+    assert_quiet(world);
+    world->pods[WRITER].node.unregistered = story_record(first);
+    store_flush(world, fake_version(world, "db/cpu/a"));
+}
+
+static void flush_after_a_deletion_without_note(struct sim_world *world)
+{
+    (void)story_flushed(world, "db/cpu/a");
+    fake_delete(world, "db/cpu/a");
+    pass_barrier(world);
+    assert_quiet(world);
+    store_flush(world, fake_version(world, "db/cpu/a"));
+}
+
+static void flush_beyond_the_clean_index_without_note(struct sim_world *world)
+{
+    pass_barrier(world);
+    story_publish_text(world, rp_view_text("recovery:clean"), rp_view_text("{\"clean_index\":5}"));
+    for (uint64_t index = 5; index <= 6; index += 1) {
+        assert_quiet(world);
+        const struct fake_file *file = fake_version(world, index == 5 ? "db/cpu/a" : "db/cpu/b");
+        world->truth.versions[index - 5].version.forgotten_index = index;
+        store_flush(world, file);
+    }
+}
+
+static void note_lacks_the_request_id(struct sim_world *world)
+{
+    char name[RP_FLUSH_NOTE_NAME_BYTES];
+    for (uint64_t id = 0; id <= 1; id += 1) {
+        assert_quiet(world);
+        const struct fake_file *file = fake_version(world, id == 0 ? "db/cpu/a" : "db/cpu/b");
+        (void)story_write_note(world, file, name);
+        store_flush(world, file);
+        world->pods[WRITER].node.unregistered = story_record(file);
+        world->pods[WRITER].node.unregistered.request_id = id;
+        SIM_CHECK_PORT.step(world->pods[WRITER].checked);
+    }
+}
+
+static void odd_name_without_note(struct sim_world *world)
+{
+    const struct fake_file *file = fake_version(world, "db/cpu/a");
+    pass_barrier(world);
+    store_flush(world, file);
+    assert_quiet(world);
+    world->pods[WRITER].node.unregistered = story_record(file);
+    SIM_CHECK_PORT.step(world->pods[WRITER].checked);
+}
+
+static void note_of_a_rewrite_removed(struct sim_world *world)
+{
+    char name[RP_FLUSH_NOTE_NAME_BYTES];
+    const struct fake_file *file =
+        fake_made_from(world, "db/cpu/a", story_flushed(world, "db/cpu/a"));
+    struct rp_view note = story_write_note(world, file, name);
+    store_flush(world, file);
+    remove_by_node(world, note);
+}
+
+static void clean_index_passes_a_deleted_copy(struct sim_world *world)
+{
+    const char *path = "db/cpu/2026/01/01/00/a.parquet";
+    (void)story_flushed(world, path);
+    fake_delete(world, path);
+    story_publish_text(world, rp_view_text("recovery:clean"), rp_view_text("{\"clean_index\":1}"));
+    assert_quiet(world);
+    story_publish_text(world, rp_view_text("recovery:clean"), rp_view_text("{\"clean_index\":2}"));
+}
+
+static void write_completion_file(struct sim_world *world, const char *name,
+                                  const struct fake_file *output)
+{
+    struct rp_file_record record = story_record(output);
+    const struct rp_completion job = {
+        .job_id = rp_view_text("job"), .outputs = &record, .output_count = 1};
+    struct rp_buffer json;
+    rp_buffer_init(&json, &world->memory.alloc, RP_FRAME_LENGTH_MAX);
+    ck_assert_int_eq(rp_completion_encode(&json, &job), 0);
+    story_publish_text(world, rp_view_text(name), rp_buffer_view(&json));
+    rp_buffer_clear(&json);
+}
+
+/* The completion file of another job explains nothing. */
 static void completion_file_removed_before_output(struct sim_world *world)
 {
     const struct fake_file *source = story_flushed(world, "db/cpu/a");
     const struct fake_file *output = fake_made_from(world, "db/cpu/merged", source);
-    put_object(world, rp_view_text(RP_COMPLETION_PREFIX "job"));
+    write_completion_file(world, RP_COMPLETION_PREFIX "other",
+                          fake_made_from(world, "db/cpu/other", source));
+    write_completion_file(world, RP_COMPLETION_PREFIX "job", output);
     fake_see_file(world, WRITER, RP_SEE_COMPACTION, output, 1, 0);
     store_flush(world, output);
     remove_by_node(world, rp_view_text(RP_COMPLETION_PREFIX "job"));
+}
+
+static void output_stored_before_completion_file(struct sim_world *world)
+{
+    store_flush(world, fake_made_from(world, "db/cpu/merged", story_flushed(world, "db/cpu/a")));
 }
 
 static void progress_kept_when_ready(struct sim_world *world)
@@ -161,6 +263,59 @@ static void registered_with_a_new_time(struct sim_world *world)
                                       .sha256 = file->version.sha256,
                                       .peer_id = rp_view_text("writer-1"),
                                       .stamp_unix_ns = 6});
+}
+
+/* ---- Votes ------------------------------------------------------------------------------------ */
+
+static void promise(struct sim_world *world, struct sim_raft_promise broken)
+{
+    const struct sim_raft_promise stored = {.term = 3, .vote = 1, .index = 7};
+    SIM_CHECK_PORT.promised(world->pods[WRITER].checked, &stored, &stored);
+    assert_quiet(world);
+    SIM_CHECK_PORT.promised(world->pods[WRITER].checked, &broken, &stored);
+}
+
+static void term_sent_before_it_is_stored(struct sim_world *world)
+{
+    promise(world, (struct sim_raft_promise){.term = 4});
+}
+
+static void vote_sent_before_it_is_stored(struct sim_world *world)
+{
+    promise(world, (struct sim_raft_promise){.term = 3, .vote = 2});
+}
+
+static void entry_confirmed_before_it_is_synced(struct sim_world *world)
+{
+    promise(world, (struct sim_raft_promise){.term = 3, .index = 8});
+}
+
+/* ---- Rescans ---------------------------------------------------------------------------------- */
+
+/* The file is refused after a rescan has passed it, and that rescan ends. */
+static void miss_file_during_rescan(struct sim_world *world)
+{
+    story_become_ready(world, READER);
+    fake_see_file(world, READER, RP_SEE_ANNOUNCED, story_flushed(world, "db/cpu/a"),
+                  RP_ANNOUNCE_DROPPED, 0);
+    fake_see_value(world, READER, RP_SEE_RESCAN, 0, 0);
+    assert_quiet(world);
+}
+
+static void no_rescan_scheduled_after_a_rescan(struct sim_world *world)
+{
+    miss_file_during_rescan(world);
+    fake_see_value(world, READER, RP_SEE_HEARTBEAT, 0, 0);
+}
+
+static void rescan_late_after_a_rescan(struct sim_world *world)
+{
+    miss_file_during_rescan(world);
+    world->pods[READER].node.inspection.is_rescan_due = true;
+    fake_see_value(world, READER, RP_SEE_HEARTBEAT, 0, 0);
+    assert_quiet(world);
+    fake_pass(world, 3 * RP_NS_PER_S);
+    fake_see_value(world, READER, RP_SEE_HEARTBEAT, 0, 0);
 }
 
 /* ---- Pulls ------------------------------------------------------------------------------------ */
@@ -232,6 +387,25 @@ const struct bad_story bad_of_precautions[] = {
      note_removed_before_registration},
     {"completion file removed before output", SIM_PROP_ROWS_STAY,
      completion_file_removed_before_output},
+    {"flush over a pending one without note", SIM_PROP_NOTHING_FORGOTTEN,
+     flush_over_a_pending_one_without_note},
+    {"flush after a deletion without note", SIM_PROP_NOTHING_FORGOTTEN,
+     flush_after_a_deletion_without_note},
+    {"flush beyond the clean index without note", SIM_PROP_NOTHING_FORGOTTEN,
+     flush_beyond_the_clean_index_without_note},
+    {"note lacks the request id", SIM_PROP_NOTHING_FORGOTTEN, note_lacks_the_request_id},
+    {"odd name without note", SIM_PROP_NOTHING_FORGOTTEN, odd_name_without_note},
+    {"note of a rewrite removed", SIM_PROP_NOTHING_FORGOTTEN, note_of_a_rewrite_removed},
+    {"clean index passes a deleted copy", SIM_PROP_STAYS_DELETED,
+     clean_index_passes_a_deleted_copy},
+    {"output stored before completion file", SIM_PROP_ROWS_STAY,
+     output_stored_before_completion_file},
+    {"term sent before it is stored", SIM_PROP_CONSENSUS_SAFE, term_sent_before_it_is_stored},
+    {"vote sent before it is stored", SIM_PROP_CONSENSUS_SAFE, vote_sent_before_it_is_stored},
+    {"entry confirmed before it is synced", SIM_PROP_CONSENSUS_SAFE,
+     entry_confirmed_before_it_is_synced},
+    {"no rescan scheduled after a rescan", SIM_PROP_CONVERGES, no_rescan_scheduled_after_a_rescan},
+    {"rescan late after a rescan", SIM_PROP_CONVERGES, rescan_late_after_a_rescan},
     {"progress kept when ready", SIM_PROP_NO_LEAKS, progress_kept_when_ready},
     {"registered with a new time", SIM_PROP_STAYS_DELETED, registered_with_a_new_time},
     {"sender of wrong bytes asked first", SIM_PROP_ASKS_EVERY_PEER,

@@ -461,6 +461,11 @@ uint64_t rp_node_heard_count(const struct rp_node *node)
     return node->heard_count;
 }
 
+const struct rp_file_record *rp_node_unregistered(const struct rp_node *node, struct rp_view path)
+{
+    return rp_view_equal(node->unregistered.path, path) ? &node->unregistered : NULL;
+}
+
 void rp_node_inspect(struct rp_node *node, struct rp_node_inspection *inspection_out)
 {
     *inspection_out = node->inspection;

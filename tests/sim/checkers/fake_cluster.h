@@ -30,7 +30,8 @@ enum { WRITER, READER, OTHER };
 struct rp_node {
     struct rp_manifest *manifest;
     struct rp_node_inspection inspection;
-    bool has_tally; /* the story keeps `tally` in step */
+    struct rp_file_record unregistered; /* without a path: none */
+    bool has_tally;                     /* the story keeps `tally` in step */
     struct rp_node_tally tally;
     const struct sim_pod *pod;
     struct rp_peer peer; /* the only one that it lists in full; without an id: none */

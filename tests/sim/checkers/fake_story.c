@@ -130,14 +130,34 @@ void story_pull(struct sim_world *world, int pod, const struct fake_file *file)
     story_finish_pull(world, pod, file, 1);
 }
 
+void story_publish_text(struct sim_world *world, struct rp_view name, struct rp_view text)
+{
+    world->is_by_node = true;
+    ck_assert_int_eq(sim_store_put(world->pods[WRITER].store, name,
+                                   sim_bodies_literal(world->bodies, text), text.length_bytes, 0),
+                     0);
+    world->is_by_node = false;
+}
+
+struct rp_file_record story_record(const struct fake_file *file)
+{
+    return (struct rp_file_record){.path = file->version.path,
+                                   .sha256 = file->version.sha256,
+                                   .size_bytes = (int64_t)file->version.length_bytes,
+                                   .created_at = {.nsec = 1}};
+}
+
 struct rp_view story_write_note(struct sim_world *world, const struct fake_file *file,
                                 char name_out[RP_FLUSH_NOTE_NAME_BYTES])
 {
+    const struct rp_flush_note note = {.file = story_record(file)};
     struct rp_view name = rp_view_make(name_out, RP_FLUSH_NOTE_NAME_BYTES);
-    rp_flush_note_name(
-        &(struct rp_file_record){.path = file->version.path, .sha256 = file->version.sha256},
-        name_out);
-    ck_assert_int_eq(sim_store_put(world->pods[WRITER].store, name, 1, 0, 0), 0);
+    struct rp_buffer json;
+    rp_flush_note_name(&note.file, name_out);
+    rp_buffer_init(&json, &world->memory.alloc, RP_FRAME_LENGTH_MAX);
+    ck_assert_int_eq(rp_flush_note_encode(&note, &json), 0);
+    story_publish_text(world, name, rp_buffer_view(&json));
+    rp_buffer_clear(&json);
     return name;
 }
 

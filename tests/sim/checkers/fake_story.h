@@ -35,6 +35,10 @@ void story_fail_at_writer(struct sim_world *world, const struct fake_file *file,
                           enum rp_fetch_outcome outcome, uint32_t attempt_count);
 /* From announcement to outcome, at the first try. */
 void story_pull(struct sim_world *world, int pod, const struct fake_file *file);
+/* The writer stores one of its own notes. */
+void story_publish_text(struct sim_world *world, struct rp_view name, struct rp_view text);
+/* Returns the registration that story_write_note describes. */
+struct rp_file_record story_record(const struct fake_file *file);
 /* Puts the note of a flush on the writer's disk, and returns a view of `name_out`. */
 struct rp_view story_write_note(struct sim_world *world, const struct fake_file *file,
                                 char name_out[RP_FLUSH_NOTE_NAME_BYTES]);
