@@ -7,8 +7,6 @@
 #include "sim/cluster/recover.h"
 
 #define CHECK_INTERVAL_NS (60 * RP_NS_PER_S)
-/* Within this time a node notices by itself that a file is gone from its disk. */
-#define NOTICED_NS (RP_NS_PER_S * 60 * 10)
 /* At most this many missing files are tracked when a node becomes ready. */
 #define MISSING_MAX 256u
 
@@ -62,6 +60,16 @@ static bool is_ready_but_missing_file(struct check_pod *pod, const struct sim_tr
            !sim_truth_holds(CHECK_TRUTH(pod), pod->pod, file) && !is_silently_corrupt(pod, file);
 }
 
+/* Returns the time within which a node notices by itself that it lacks a file: two comparisons of names, since one may
+ * fail, or the longest pause between rescans. That is ten minutes by default. */
+static rp_time_ns notice_time_ns(const struct check_pod *pod)
+{
+    const struct rp_limits *limits = &check_traits(pod)->limits;
+    const uint32_t names_s = 2 * limits->names_s + 20,
+                   rescan_s = RP_RESCAN_GROWTH * limits->rescan_s;
+    return (names_s > rescan_s ? names_s : rescan_s) * RP_NS_PER_S;
+}
+
 /* Reports a file that has been missing for too long while it could have been fetched. */
 static void check_missing_file_duration(struct missing_file_watch *watch)
 {
@@ -79,7 +87,8 @@ static void check_missing_file_duration(struct missing_file_watch *watch)
     }
     watch->since_ns = watch->since_ns == RP_TIME_NEVER ? now_ns : watch->since_ns;
     rp_time_ns passed_ns = now_ns - watch->since_ns;
-    if (passed_ns > NOTICED_NS && passed_ns > NOTICED_NS + sim_world_converge_at(world, rate)) {
+    rp_time_ns notice_ns = notice_time_ns(pod);
+    if (passed_ns > notice_ns && passed_ns > notice_ns + sim_world_converge_at(world, rate)) {
         check_violate(pod, SIM_PROP_STAYS_COMPLETE, "missing",
                       "the node has served queries for %llu min without fetching %.*s",
                       (unsigned long long)(passed_ns / CHECK_INTERVAL_NS), CHECK_TEXT(file->path));
