@@ -6,6 +6,7 @@ local themes = require "_themes"
 local workload = {}
 
 local HOUR = "db/cpu/2026/01/01/00/"
+local MERGE_FILE_COUNT = 4 -- the most inputs of a merge
 local EMPTY_SHA256 = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"
 local ODD_PATHS = { "db/a..b", "db/a_b", "db/x.parquet.part", "db/x.parquet", "db/quote\"\\\t\u{65e5}", "DB/a",
   "db/" .. ("n"):rep(250), "/absolute", "db/../up", "no-folder", HOUR .. "named.parquet",
@@ -118,7 +119,7 @@ local OPERATIONS = {
     flush(c, state, { path = HOUR .. name .. ".parquet", request_id = id, bytes = 1000 })
   end },
   { "merge", 0.5, function(c, state)
-    if #c:manifest() < 4 then return end
+    if #c:manifest() < MERGE_FILE_COUNT then return end
     remember(state, unless_refused({ "files of one measurement" }, c.compact, c,
       { inputs = c.rng:int(1, 4), timeout = 10 * c.drawn.pace }))
   end },
@@ -170,17 +171,30 @@ function workload.draw_operations(rng, theme)
   return enabled
 end
 
---- Returns the enabled operations by name. Each takes the path to work on, or nil, and may wait.
+-- These operations change a file, so that they can conflict with each other and with a pull.
+local CHANGES_FILE = { delete = true, rewrite = true, reuse_name = true, merge = true }
+
+--- Returns the operations of a tiny run, each of which takes a path or nil, and may wait. A repeated one is drawn more
+--- often. The second result flushes until there are enough files for a merge.
 ---@param c replisim.Cluster
 ---@param sizes (integer|string)[] the sizes of new files
----@return table<string, fun(path: string?)>
-function workload.bind(c, sizes)
+---@return (fun(path: string?))[] operations
+---@return fun() top_up
+function workload.list_operations(c, sizes)
   local state = { paths = {}, sizes = sizes }
-  local bound = { flush = function() flush(c, state, {}) end }
+  local function flush_one() flush(c, state, {}) end
+  local operations = { flush_one, flush_one }
   for _, row in ipairs(OPERATIONS) do
-    if c.drawn.operations[row[1]] then bound[row[1]] = function(path) row[3](c, state, path) end end
+    local function perform(path) row[3](c, state, path) end
+    local is_enabled = c.drawn.operations[row[1]]
+    if is_enabled then table.insert(operations, perform) end
+    if CHANGES_FILE[row[1]] and (is_enabled or c.rng:chance(0.4)) then
+      table.insert(operations, perform)
+    end
   end
-  return bound
+  return operations, function()
+    for _ = #c:manifest() + 1, MERGE_FILE_COUNT do flush_one() end
+  end
 end
 
 --- Starts the workload, which ends at `c.drawn.until_s`, apart from one last round in the calm after the faults.
