@@ -48,7 +48,7 @@
     X(RP_SEE_REQUEST_REFUSED, "refused", "A request that names `peer` as its sender was refused; `TIME` means stale", \
       CODE("request"), PEER, ERROR, \
       ENUM_FOR("fetch", value, "reason", "none no_secret auth_expired auth auth_binding auth_replay path no_raft " \
-               "no_fsm manifest no_backend backend_error not_found offset"), \
+               "no_fsm manifest no_backend backend_error not_found offset busy"), \
       ENUM_FOR("forward", value, "reason", "none no_secret auth auth_replay"), \
       NUMBER_FOR("fetch", value2, "connection"), OPTIONAL(lsn, "signed_unix_s")) \
     X(RP_SEE_SERVE_BEGIN, "serve-begin", "The node began to send a file", VERSION, VALUE("offset"), \

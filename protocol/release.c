@@ -434,7 +434,7 @@ static const struct rp_key_use CURRENT_KEYS[] = {
     {"reconciliation.", USED, "asks the other nodes before it deletes"},
     {"replication_retry_max_attempts", USED, "each attempt asks all peers in turn"},
     {"replication_queue_size", USED, "files that do not fit are fetched later"},
-    {"shutdown_timeout", USED, "in a simulation it follows the grace period unless it is set"},
+    {"shutdown_timeout", USED, "if it is not set, it follows the grace period, but only in a simulation without a controller"},
     {"raft_pre_vote", IGNORED, NULL},
     {"ingest_fence_after_ms", IGNORED, NULL},
     {"write_forward_timeout_ms", IGNORED, NULL},

@@ -162,6 +162,7 @@ static void offer_unsent(struct rp_fetch_server *server)
     struct rp_serve_action *action = push(server, RP_SERVE_DO_SEND);
     action->chunk = server->unsent;
     action->body_bytes = server->state == SERVER_SENDING ? server->unsent.length_bytes : 0;
+    action->left_bytes = server->remaining + action->body_bytes;
     server->is_send_outstanding = true;
 }
 
@@ -198,6 +199,7 @@ static const struct {
     [RP_SERVE_REFUSED_BACKEND_ERROR] = {"backend", "backend error"},
     [RP_SERVE_REFUSED_NOT_FOUND] = {"not_found", "file not found on local backend"},
     [RP_SERVE_REFUSED_OFFSET] = {"bad_offset", NULL},
+    [RP_SERVE_REFUSED_BUSY] = {"backend", "busy with files that have no other copy"},
 };
 
 static void refuse_with_text(struct rp_fetch_server *server, enum rp_serve_refusal refusal,
@@ -494,6 +496,8 @@ static void on_opened_before_ack(struct rp_fetch_server *server, const struct rp
                event->now_ns);
     } else if (!is_offset_fine(server, (int64_t)server->offset_bytes)) {
         refuse_offset(server, (int64_t)server->offset_bytes, event->now_ns);
+    } else if (event->is_busy) {
+        refuse(server, RP_SERVE_REFUSED_BUSY, event->now_ns);
     } else {
         accept(server, event->now_ns);
     }

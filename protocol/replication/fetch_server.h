@@ -77,6 +77,7 @@ struct rp_serve_event {
     uint64_t size_bytes;
     bool is_other_version; /* the object is known not to be the manifest's version */
     bool is_unregistered;  /* it was flushed here, and the own manifest does not show it yet */
+    bool is_busy;          /* a handover has more urgent files to send */
     size_t taken_bytes;
     struct rp_chunk chunk;
 };
@@ -110,7 +111,8 @@ enum rp_serve_action_kind {
     X(RP_SERVE_REFUSED_NO_BACKEND, "no_backend")                                                   \
     X(RP_SERVE_REFUSED_BACKEND_ERROR, "backend_error")                                             \
     X(RP_SERVE_REFUSED_NOT_FOUND, "not_found")                                                     \
-    X(RP_SERVE_REFUSED_OFFSET, "offset")
+    X(RP_SERVE_REFUSED_OFFSET, "offset")                                                           \
+    X(RP_SERVE_REFUSED_BUSY, "busy")
 
 #define RP_SERVE_REFUSAL_ENUM(name, text) name,
 enum rp_serve_refusal { RP_SERVE_REFUSAL_TABLE(RP_SERVE_REFUSAL_ENUM) RP_SERVE_REFUSAL_COUNT };
@@ -130,8 +132,8 @@ struct rp_serve_action {
     enum rp_serve_action_kind kind;
     struct rp_view path; /* borrowed from the server */
     uint64_t offset_bytes;
-    size_t length_bytes;   /* DO_READ: a shorter result means the end of the object */
-    uint64_t left_bytes;   /* DO_READ: the result may be as long as this */
+    size_t length_bytes; /* DO_READ: a shorter result means the end of the object */
+    uint64_t left_bytes; /* DO_READ: the result may be as long as this; DO_SEND: the unsent body */
     struct rp_chunk chunk; /* DO_SEND: borrowed until the next step; retain to keep */
     uint64_t body_bytes;
     enum rp_serve_outcome outcome;

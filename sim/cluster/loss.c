@@ -26,6 +26,8 @@ static void record_loss(struct sim_copies *copies, const struct sim_pod *pod, rp
     copies->lost_ns = now_ns;
     copies->pod = pod;
     copies->was_stopped = pod != NULL && pod->was_stopped;
+    const bool is_left_behind = copies->was_stopped && cause == SIM_LOSS_VOLUME;
+    copies->handover = is_left_behind ? pod->handover : (struct sim_handover_limit){0};
     bool is_disk_fault = cause == SIM_LOSS_DAMAGED || cause == SIM_LOSS_REMOVED;
     copies->fault_ns = is_disk_fault ? now_ns : pod != NULL ? pod->crashed_ns : 0;
 }
@@ -104,6 +106,20 @@ static void format_duration(rp_time_ns duration_ns, char text_out[32])
     }
 }
 
+/* Formats the clause that names `shutdown_timeout`, or nothing if that was not the cause. */
+static void format_handover(const struct sim_handover_limit *limit, char text_out[128])
+{
+    if (!limit->was_reached) {
+        text_out[0] = '\0';
+    } else if (limit->timeout_ns == 0 && !limit->is_fitted) {
+        (void)snprintf(text_out, 128, "; shutdown_timeout is 0, which disables the handover");
+    } else {
+        (void)snprintf(text_out, 128, "; shutdown_timeout (%g s%s) ended the handover",
+                       (double)limit->timeout_ns / 1e9,
+                       limit->is_fitted ? ", derived from `grace`" : "");
+    }
+}
+
 /* Returns the cause of a loss, followed by `when` and `rest`. */
 static char *explain(const struct sim_copies *copies, const char *when, const char *rest)
 {
@@ -124,8 +140,10 @@ static char *explain(const struct sim_copies *copies, const char *when, const ch
     const char *after = copies->cause == SIM_LOSS_VOLUME && copies->was_stopped
                             ? " was stopped gracefully and lost its volume"
                             : PHRASES[copies->cause].after;
-    return sim_format("%s%s%s %s %s", PHRASES[copies->cause].before, copies->pod->label, after,
-                      when, rest);
+    char handover[128];
+    format_handover(&copies->handover, handover);
+    return sim_format("%s%s%s %s %s%s", PHRASES[copies->cause].before, copies->pod->label, after,
+                      when, rest, handover);
 }
 
 char *sim_loss_explain_unregistered(const struct sim_copies *copies)

@@ -39,6 +39,13 @@ struct sim_pod;
 struct sim_truth_file;
 struct sim_world;
 
+/* How long a graceful stop could hand files over. */
+struct sim_handover_limit {
+    rp_time_ns timeout_ns; /* the effective `shutdown_timeout` */
+    bool is_fitted;        /* the key is not set, and the simulator derived it from `grace` */
+    bool was_reached;      /* it ended the handover, although a peer could have taken files */
+};
+
 /* The copies of one version of a file. */
 struct sim_copies {
     size_t count;              /* disks that have the version now */
@@ -47,7 +54,8 @@ struct sim_copies {
     rp_time_ns lost_ns;        /* when the last copy was lost, in simulator time */
     /* The pod with the last copy, the writer for SIM_LOSS_ABSENT, or NULL. */
     const struct sim_pod *pod;
-    bool was_stopped; /* that pod had stopped gracefully before */
+    bool was_stopped;                   /* that pod had stopped gracefully before */
+    struct sim_handover_limit handover; /* of that stop, if the pod then lost its volume */
     /* When the crash or disk fault happened that led to the loss; 0 if there was none. */
     rp_time_ns fault_ns;
 };

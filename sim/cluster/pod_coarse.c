@@ -54,6 +54,9 @@ static bool complete_route(struct sim_pod *pod, rp_conn destination, struct sim_
 bool sim_pod_complete_route(void *owner, rp_conn destination, struct sim_coarse *transfer)
 {
     struct sim_pod *pod = owner;
+    if (destination != 0 && pod->is_handing_over) {
+        return false; /* the node measures and pauses its transfers, so it must see each piece */
+    }
     if (complete_route(pod, destination, transfer)) {
         return true;
     }

@@ -6,6 +6,7 @@
 #include "sim/cluster/history.h"
 #include "sim/cluster/pod_memory.h"
 #include "sim/cluster/reads.h"
+#include "sim/cluster/recover.h"
 #include "sim/cluster/world_internal.h"
 #include "sim/engine/heap.h"
 
@@ -233,6 +234,17 @@ static void observe(void *context, const struct rp_observation *observation)
         (void)snprintf(advice, sizeof advice, "%.*s", (int)observation->code.length_bytes,
                        (const char *)observation->code.bytes);
         on_consensus_failed(pod, advice);
+    }
+    if (observation->kind == RP_SEE_HANDOVER_BEGIN) {
+        pod->handover.timeout_ns = observation->value;
+        pod->is_handing_over = observation->value != 0;
+        if (pod->is_handing_over) {
+            sim_coarse_interrupt_all(&pod->world->run->coarse);
+        }
+    }
+    if (observation->kind == RP_SEE_HANDOVER_END) {
+        pod->handover.was_reached = (observation->error != 0 || !pod->is_handing_over) &&
+                                    sim_recover_has_taker(pod->world, pod);
     }
     if (observation->kind == RP_SEE_CRASHED && pod->crash_event == 0) {
         pod->is_frozen = true; /* no event reaches a process that is gone */
@@ -511,6 +523,7 @@ static void end_life(struct sim_pod *pod, bool is_kill, bool is_host)
             world, "a stop depends on `grace`, which a real node cannot see; set shutdown_timeout");
     }
     pod->misfit_ns = 0;
+    pod->is_handing_over = false;
     pod->was_stopped = !is_kill;
     pod->life_ended_ns = sim_world_true_now(world);
     sim_clock_detach(pod->clock);
@@ -595,7 +608,9 @@ static void boot(void *context, uint64_t argument)
     pod->life_release = pod->release;
     pod->life_ingest = *rp_release_ingest(pod->release, pod->version);
     rp_defects_fix_ingest(world->spec.cluster.without, pod->release, &pod->life_ingest);
-    pod->has_shutdown_timeout = pod->config.shutdown_timeout_ns != RP_SHUTDOWN_TIMEOUT_NS;
+    pod->has_shutdown_timeout = pod->config.shutdown_timeout_ns != RP_SHUTDOWN_TIMEOUT_NS ||
+                                pod->config.given_shutdown_timeout_ns != 0;
+    pod->handover = (struct sim_handover_limit){0};
     pod->life_secrets = sim_pod_secrets(pod);
     pod->life_began_ns = sim_event_queue_now(world->queue);
     world->run->result.releases |= 1U << pod->life_release;
@@ -725,6 +740,7 @@ static void begin_stop(struct sim_pod *pod)
         pod->world->run->live->signal(pod, SIM_LIVE_TERMINATE);
         return;
     }
+    pod->handover.is_fitted = is_fitted;
     if (is_fitted) {
         rp_node_limit_handover(pod->node, limit_ns);
     }

@@ -202,8 +202,10 @@ struct sim_pod {
     bool is_damaged_unseen; /* stored files were damaged, unknown to this process */
     bool
         has_shutdown_timeout; /* the running process has set that key; `config` may be the next one's */
-    bool is_name_withdrawn; /* it advertises a DNS name that has no record */
-    bool was_stopped;       /* the last process stopped gracefully */
+    bool is_name_withdrawn;             /* it advertises a DNS name that has no record */
+    bool is_handing_over;               /* the process is stopping, and its handover is enabled */
+    bool was_stopped;                   /* the last process stopped gracefully */
+    struct sim_handover_limit handover; /* of the current or last process */
     /* The cause to record for lost copies while a volume fault is being applied. */
     enum sim_loss_cause harm;
     /* While the pod is down: when it was killed outside a graceful stop. Otherwise 0. */

@@ -159,6 +159,8 @@ enum sim_rank {
       "a download fails only after the node has asked every healthy peer for the file")            \
     X(SIM_PROP_STAYS_OFF, "stays-off", SIM_RANK_HYGIENE,                                           \
       "a node does no work that its configuration disables")                                       \
+    X(SIM_PROP_FIRST_COPY_FIRST, "first-copy-first", SIM_RANK_HYGIENE,                             \
+      "a stopping node does not keep sending a file to several peers while one has no other copy") \
     X(SIM_PROP_STAYS_DELETED, "stays-deleted", SIM_RANK_WRONG_RESULTS,                             \
       "a file that was deleted or replaced is not registered again, unless it is flushed again")   \
     X(SIM_PROP_LIVENESS, "liveness", SIM_RANK_UNAVAILABLE,                                         \

@@ -133,6 +133,11 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
     [SIM_PROP_MERGE_IS_CURRENT] =
         "A rewrite may also replace an earlier version of its own chain. The rewrite of a version "
         "that a forced or restored cluster undid is ignored.",
+    [SIM_PROP_FIRST_COPY_FIRST] =
+        "This is checked in clusters of `current`, during a handover (13.4). A second transfer of "
+        "a file "
+        "may last 2 s, or longer while it gains on the first. Shorter transfers, and a single "
+        "transfer of a file that a peer already has, are not judged.",
     [SIM_PROP_LAST_COPY] =
         "A graceful stop of `current` violates it by ending before `shutdown_timeout` with the "
         "only copy, even if the volume survives. So does a stop that uses all its time although a "

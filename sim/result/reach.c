@@ -85,6 +85,7 @@ static enum rp_ack_code code_of_refusal(uint64_t refusal)
     case RP_SERVE_REFUSED_NO_FSM: return RP_ACK_CODE_RAFT;
     case RP_SERVE_REFUSED_MANIFEST: return RP_ACK_CODE_MANIFEST;
     case RP_SERVE_REFUSED_NO_BACKEND:
+    case RP_SERVE_REFUSED_BUSY:
     case RP_SERVE_REFUSED_BACKEND_ERROR: return RP_ACK_CODE_BACKEND;
     case RP_SERVE_REFUSED_NOT_FOUND: return RP_ACK_CODE_NOT_FOUND;
     case RP_SERVE_REFUSED_OFFSET: return RP_ACK_CODE_BAD_OFFSET;

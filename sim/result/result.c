@@ -158,6 +158,9 @@ static json_t *make_lost(const struct sim_result *result)
             json_object_set_new(file, "pod", sim_json_text(lost->pod));
             json_object_set_new(file, "had_time", json_boolean(lost->had_time));
         }
+        if (lost->is_timed_out) {
+            json_object_set_new(file, "shutdown_timeout_s", json_real(lost->shutdown_timeout_s));
+        }
         if (lost->write_count != 0) {
             json_object_set_new(file, "writes", sim_json_count(lost->write_count));
         }

@@ -104,14 +104,16 @@ struct sim_lost {
     char *path;
     char *cluster; /* name of a further cluster; "": the scenario's own */
     uint64_t size_bytes;
-    double committed_s;   /* virtual time of the commit; NAN: it was never registered */
-    double time_s;        /* when the last copy went */
-    char *node;           /* whose disk had that one; "": nobody's */
-    const char *cause;    /* constant memory */
-    char *reason;         /* the same in a sentence */
-    char *pod;            /* the Kubernetes pod of `node`, or NULL */
-    bool had_time;        /* the file had time to be copied */
-    uint64_t write_count; /* of a buffer that was lost before it became a file; else 0 */
+    double committed_s;        /* virtual time of the commit; NAN: it was never registered */
+    double time_s;             /* when the last copy went */
+    char *node;                /* whose disk had that one; "": nobody's */
+    const char *cause;         /* constant memory */
+    char *reason;              /* the same in a sentence */
+    char *pod;                 /* the Kubernetes pod of `node`, or NULL */
+    bool had_time;             /* the file had time to be copied */
+    uint64_t write_count;      /* of a buffer that was lost before it became a file; else 0 */
+    bool is_timed_out;         /* `shutdown_timeout` kept the node from handing the file over */
+    double shutdown_timeout_s; /* valid if `is_timed_out` */
 };
 /* More are counted, and not listed. */
 #define SIM_LOST_LISTED_MAX 1000

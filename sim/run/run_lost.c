@@ -298,6 +298,8 @@ static struct sim_lost describe_loss(const struct lost_file *lost)
         .cause = sim_loss_cause_name(copies->cause),
         .pod = pod_name == NULL ? NULL : sim_copy_text(pod_name),
         .had_time = had_time_to_be_copied(lost),
+        .is_timed_out = copies->handover.was_reached,
+        .shutdown_timeout_s = (double)copies->handover.timeout_ns / 1e9,
     };
     if (lost->buffer != NULL) {
         described.write_count = lost->buffer->write_count;

@@ -59,6 +59,47 @@ lacks out.txt 'lost|no recovery.*copy' "nothing is named where nothing was lost"
 has kept/result.json '"lost":\{"count":0,"bytes":0,"files":\[\]\}' "nothing lost"
 lacks kept/index.html 'Lost files' "nothing lost"
 
+# ---- shutdown_timeout is named when it was the cause ----
+# The writer needs 34 s to send its file. `timeout` is the value of the key, and -1 leaves it unset.
+cat >late.lua <<'LUA'
+return { name = "late", closing = "short", network = { bandwidth = "1Mbit/s" },
+  params = { timeout = -1, grace = "2m", reader = "up", controller = false },
+  cluster = function(p)
+    return { writers = 1, readers = 1, voters = 1, config = { shutdown_timeout = p.timeout } }
+  end,
+  run = function(c)
+    local p, writer = c.params, c:node("writer-1")
+    if p.reader == "down" then c:node("reader-1"):kill{} end
+    if p.controller then
+      c:statefulset{ name = "writer", role = "writer", emptyDir = {}, terminationGracePeriodSeconds = 120 }
+    end
+    writer:flush{ bytes = "4MiB" }
+    c:sleep("100ms")
+    if p.controller then
+      writer:delete_pod()
+      c:sleep("1m")
+    else
+      writer:stop{ grace = p.grace, volume = "lost" }
+    end
+  end }
+LUA
+run run late.lua
+lacks out.txt 'on no disk' "an unset timeout follows the grace period"
+run run late.lua --set timeout=25 --out late
+has out.txt 'never replicated; shutdown_timeout \(25 s\) ended the handover' "a timeout that is set to its default"
+has late/result.json '"shutdown_timeout_s":25' "the timeout in result.json"
+run run late.lua --set controller=true
+has out.txt 'shutdown_timeout \(25 s\) ended' "under a controller it does not follow the grace period"
+run run late.lua --set grace=15s
+has out.txt 'shutdown_timeout \(10 s, derived from .grace.\) ended' "a short grace period"
+run run late.lua --set timeout=0
+has out.txt 'shutdown_timeout is 0' "a disabled handover"
+for cause in reader=down grace=5s; do
+    run run late.lua --set timeout=25 --set $cause
+    has out.txt 'on no disk' "$cause"
+    lacks out.txt '; shutdown_timeout' "$cause is the cause"
+done
+
 # ---- A loss fails the run ----
 run run lost.lua --no-loss
 expect 1 '' "--no-loss"

@@ -10,6 +10,7 @@
 #include "protocol/node/propose/node_propose.h"
 #include "protocol/node/transfer/node_catchup.h"
 #include "protocol/node/transfer/node_pull.h"
+#include "protocol/node/transfer/node_serve.h"
 #include "protocol/stop_budget.h"
 
 /* An ordered stop is a row of steps, one after another; trait `stop_order` chooses the row
@@ -72,6 +73,7 @@ static void close_intake(struct rp_node *node)
     node_reconcile_stop(node);
     node_scrub_stop(node);
     node_pull_stop(node);
+    node_serve_hand_over(node, node->config.shutdown_timeout_ns);
     rp_time_ns drain_ns = node_compact_stop(node);
     drain_ns = drain_ns > RP_REGISTRAR_DRAIN_NS ? drain_ns : RP_REGISTRAR_DRAIN_NS;
     node_arm_after(node, &node->stop->timer, drain_ns + RP_NS_PER_MS);
@@ -114,6 +116,7 @@ static void end_service(struct rp_node *node)
     node_discovery_stop(node);
     node->ports.net.listen_stop(node->ports.net.state);
     node_inbound_end_all(node, false);
+    node_serve_hand_over(node, 0);
     node_delete_stop(node);
     node_leftovers_stop(node);
     node_progress_stop(node);

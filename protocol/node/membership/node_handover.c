@@ -14,7 +14,7 @@
  * The question is a heartbeat that names files to verify. The answer also lists the files that the peer
  * lacks, so one short answer covers any number of files. In each round the node asks two peers, and then
  * all others if some file does not have two holders.
- * node_vouch.c answers. */
+ * node_vouch.c answers, and node_serve.c sends the files that no peer has before all others. */
 
 #define PAUSE_FIRST_NS (10 * RP_NS_PER_MS)
 #define PAGE_MAX       128
@@ -29,14 +29,15 @@ struct local_file {
     uint64_t verifier;     /* the peer that is asked to verify its copy */
     uint64_t voucher;      /* the peer whose answer made the file safe */
     rp_time_ns trusted_ns; /* when two unverified copies start to suffice; 0 until two are seen */
+    rp_time_ns copied_until_ns; /* see rp_node.find_copied_until */
     bool is_safe;
 };
 
 struct node_handover {
     struct rp_node *node;
     rp_time_ns began_ns, pause_ns;
-    struct local_file *files; /* owned */
-    size_t file_count, unsafe_count;
+    struct local_file *files; /* owned; the first `sorted_count` are in the order of their paths */
+    size_t file_count, unsafe_count, sorted_count;
     size_t stated_count;    /* how many files were checked on disk with stat */
     uint64_t listed_index;  /* the manifest's index when `files` was made */
     uint64_t barrier_index; /* the leader's read index; 0 until it has answered */
@@ -64,6 +65,7 @@ static void mark_file_handed_over(struct node_handover *handover, struct local_f
 {
     handover->unsafe_count -= !file->is_safe;
     file->is_safe = true;
+    file->copied_until_ns = RP_TIME_NEVER;
 }
 #define mark_file_handed_over(handover, local)                                                     \
     (RP_DECIDE_IF((handover)->node->observer, !(local)->is_safe,                                   \
@@ -103,6 +105,7 @@ static void build_handover_file_list(struct node_handover *handover)
             cursor = page[row]->path;
         }
     }
+    handover->sorted_count = handover->file_count;
     for (const struct rp_file_entry *source = NULL;
          (source = node_file_next_stand_in(node, source)) != NULL;) {
         handover->files[handover->file_count++].entry = rp_file_entry_retain(source);
@@ -110,6 +113,20 @@ static void build_handover_file_list(struct node_handover *handover)
     handover->unsafe_count = handover->file_count;
     handover->listed_index = rp_manifest_applied_index(node->manifest);
     handover->is_list_final = node_is_manifest_current(node) && node_flush_are_all_registered(node);
+}
+
+static int compare_local_path(const void *path, const void *file)
+{
+    return rp_view_compare(*(const struct rp_view *)path,
+                           ((const struct local_file *)file)->entry->path);
+}
+
+static rp_time_ns *find_copied_until(struct rp_node *node, struct rp_view path)
+{
+    struct local_file *file = node->handover->files;
+    size_t count = node->handover->sorted_count;
+    file = file == NULL ? NULL : bsearch(&path, file, count, sizeof *file, compare_local_path);
+    return file == NULL ? NULL : &file->copied_until_ns;
 }
 
 static void on_stat_done(void *owner, int error);
@@ -237,6 +254,7 @@ static void record_peer_has_file(struct node_handover *handover, struct local_fi
         }
     }
     file->holder = peer;
+    file->copied_until_ns = RP_TIME_NEVER;
 }
 
 /* Applies a peer's answer. The peer lists verified files in the order of the request, which is the order of `files`. */
@@ -265,6 +283,7 @@ static void apply_heartbeat_ack(struct node_handover *handover, const struct rp_
             record_peer_has_file(handover, file, peer, ack->is_verifying);
         } else if (file->verifier == peer) {
             file->verifier = 0;
+            file->copied_until_ns = file->is_safe ? RP_TIME_NEVER : 0;
         }
     }
     /* After a full question, more files may wait for the places that this answer frees. */
@@ -546,6 +565,7 @@ static int init_part(struct rp_node *node, void *state)
     struct node_handover *handover = state;
     node->handover = handover;
     handover->node = node;
+    node->find_copied_until = find_copied_until;
     node_timer_init(&handover->timer, on_timer, handover);
     node_call_init(&handover->disk_call, node, handover);
     node_consensus_call_init(&handover->index_call, node, on_read_index, handover);

@@ -25,7 +25,7 @@ static void on_peer_changed(void *context, const struct rp_peer *peer, enum rp_p
     NODE_SEE(node, .kind = RP_SEE_PEER, .peer_id = peer->id, .peer_address = peer->address,
              .code = rp_view_text(rp_peer_state_name(peer->state)), .value = (uint64_t)change);
     if (change == RP_PEER_RESTARTED || peer->state == RP_PEER_LEAVING) {
-        node_pull_peer_ended(node, peer->id);
+        node_pull_watch(node, peer->id, false);
     }
     if (!peer->is_self && peer->state != RP_PEER_LEAVING && rp_peer_change_is_hopeful(change)) {
         node->membership->has_new_peer |= change != RP_PEER_RECOVERED;

@@ -170,6 +170,7 @@ static void list_verified_files(struct rp_node *node, const struct rp_heartbeat 
             ack->verified[ack->verified_count++] = question->verify[row];
         } else if (!rp_presence_holds(node->presence, entry)) {
             node_pull_stand_in(node, entry);
+            node_pull_watch(node, question->node_id, true); /* no silent peer may hold a worker */
         } else if (vouch->queue != NULL && entry != vouch->verifying) {
             vouch->queue[vouch->queue_count++] = rp_file_entry_retain(entry);
         }
@@ -272,6 +273,7 @@ void node_handover_verifier_stop(struct rp_node *node)
 void node_vouch_peer_left(struct rp_node *node)
 {
     clear_verify_queue(node->vouch);
+    node_pull_hope(node); /* the peer may have refused files that others have by now */
 }
 
 bool node_vouch_is_idle(const struct rp_node *node)

@@ -420,12 +420,12 @@ static void carry_out(struct rp_node *node, const struct rp_pull_action *action)
     }
 }
 
-void node_pull_peer_ended(struct rp_node *node, struct rp_view peer_id)
+void node_pull_watch(struct rp_node *node, struct rp_view peer_id, bool is_excluded)
 {
     for (uint32_t row = 0; row < node->pulls->worker_count; row += 1) {
         struct node_worker *worker = &node->pulls->workers[row];
-        if (worker->state == NODE_WORKER_FETCHING &&
-            rp_view_equal(node_try_peer(worker), peer_id)) {
+        if (worker->state == NODE_WORKER_FETCHING && !rp_timer_is_armed(&worker->watch_timer) &&
+            rp_view_equal(node_try_peer(worker), peer_id) != is_excluded) {
             node_try_watch(worker);
         }
     }

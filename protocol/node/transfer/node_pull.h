@@ -35,9 +35,9 @@ void node_pull_stand_in(struct rp_node *node, const struct rp_file_entry *source
 void node_pull_deleted(struct rp_node *node, struct rp_view path);
 /* Cancels a pull that a snapshot has made obsolete without a deletion (behaviour.md 12.1, 15.5). */
 void node_pull_undone(struct rp_node *node, struct rp_view path);
-/* Ends transfers from a peer that has left or joined again, since its former process may never close them. May be
- * called from within apply. */
-void node_pull_peer_ended(struct rp_node *node, struct rp_view peer_id);
+/* Ends the running fetches from this peer, or with `is_excluded` from all others, unless they bring data within
+ * RP_FETCH_SILENCE_NS. May be called from within apply. */
+void node_pull_watch(struct rp_node *node, struct rp_view peer_id, bool is_excluded);
 /* Looks for missing files at once, because a peer has joined or become healthy. */
 void node_pull_hope(struct rp_node *node);
 #define node_pull_hope(node)                                                                       \

@@ -13,10 +13,14 @@
 struct node_serving {
     uint64_t number;             /* of the latest session */
     size_t count;                /* sessions that exist */
-    struct node_serve *awaiting; /* list: sessions that wait for a registration */
+    struct node_serve *sessions; /* list: those that have a connection */
     uint64_t credit_bytes;       /* sent, less those read again because of reports */
     /* The WAL stream began in this life, and with it the context of fetch handlers. */
     bool has_stream;
+    struct rp_timer review_timer; /* armed during a handover */
+    rp_time_ns deadline_ns;       /* of the handover */
+    rp_time_ns first_copy_ns;     /* when a part of a file that no peer has was last sent */
+    bool is_busy;                 /* at the last review, that was less than a second ago */
 };
 
 struct node_serve {
@@ -26,28 +30,22 @@ struct node_serve {
     struct node_call call;
     struct rp_timer timer;
     rp_store_handle reader;
-    struct node_serve *previous, *next; /* while it is in `awaiting` */
-    bool is_awaiting;
-    uint64_t number;   /* names the connection for observers */
-    int64_t timestamp; /* of the request */
+    struct node_serve *previous, *next;
+    uint64_t number;                     /* names the connection for observers */
+    int64_t timestamp;                   /* of the request */
+    uint64_t left_bytes, reviewed_bytes; /* of the body: unsent now, and at the last review */
+    rp_time_ns need_ns;   /* the time to finish at the last measured rate; 0 before that */
+    rp_time_ns paused_ns; /* when a review paused the body; 0 while it flows */
+    uint32_t late_count;  /* consecutive reviews that let it flow although it was late */
+    bool can_retry;       /* the peer runs `current`, so a handover makes it ask again */
 };
 
-static bool run(struct node_serve *serve, const struct rp_fetch_file *request);
-
-static void set_awaiting(struct node_serve *serve, bool is_awaiting)
-{
-    if (is_awaiting && !serve->is_awaiting) {
-        RP_LIST_ADD(serve->node->serving->awaiting, serve);
-    } else if (!is_awaiting && serve->is_awaiting) {
-        RP_LIST_REMOVE(serve->node->serving->awaiting, serve);
-    }
-    serve->is_awaiting = is_awaiting;
-}
+static void run(struct node_serve *serve, const struct rp_fetch_file *request);
 
 static void destroy(struct node_serve *serve)
 {
     struct rp_node *node = serve->node;
-    RP_ASSERT(!serve->call.is_in_flight && !serve->is_awaiting);
+    RP_ASSERT(!serve->call.is_in_flight);
     node_disarm(node, &serve->timer);
     node_read_close(node, &serve->reader);
     rp_fetch_server_free(serve->server);
@@ -59,7 +57,7 @@ static void destroy(struct node_serve *serve)
 static void let_go(struct node_serve *serve)
 {
     serve->inbound = NULL;
-    set_awaiting(serve, false);
+    RP_LIST_REMOVE(serve->node->serving->sessions, serve);
     node_disarm(serve->node, &serve->timer);
     if (serve->call.is_in_flight) {
         node_call_cancel(&serve->call);
@@ -77,13 +75,112 @@ static void step(struct node_serve *serve, struct rp_serve_event *event)
     }
     event->now_ns = node_now(serve->node);
     rp_fetch_server_step(serve->server, event);
-    (void)run(serve, NULL);
+    run(serve, NULL);
 }
 
 static void on_timer(void *context)
 {
-    struct rp_serve_event event = {.kind = RP_SERVE_EV_TIMER};
-    step(context, &event);
+    step(context, &(struct rp_serve_event){.kind = RP_SERVE_EV_TIMER});
+}
+
+/* ---- A handover sends first copies first (behaviour.md 13.4) ---------------------------------- */
+
+#define REVIEW_NS    (250 * RP_NS_PER_MS)
+#define PROBE_PERIOD 8 /* one of this many reviews measures the longest paused transfer again */
+
+/* Returns true if the transfer was measured, and would not finish in seven eighths of the remaining time. */
+static bool is_late(const struct node_serve *serve)
+{
+    rp_time_ns end_ns = node_now(serve->node) + serve->need_ns / 7 * 8;
+    return serve->need_ns > 0 && end_ns > serve->node->serving->deadline_ns;
+}
+
+/* Returns true if first copies are under way, and a peer has this file or another transfer of it is ahead. A transfer
+ * may overtake a late one, unless it is late itself. A new request competes only with one that stays late while the
+ * other late ones wait, since its peer is then the likely cause. */
+static bool must_yield(const struct node_serve *serve)
+{
+    struct rp_node *node = serve->node;
+    const struct rp_file_entry *entry = rp_fetch_server_entry(serve->server);
+    bool is_busy = node->serving->is_busy, is_new = serve->left_bytes == 0;
+    for (const struct node_serve *rival = node->serving->sessions; is_busy && rival != NULL;
+         rival = rival->next) {
+        bool is_ahead = is_new || rival->left_bytes < serve->left_bytes ||
+                        (rival->left_bytes == serve->left_bytes && rival->number < serve->number);
+        if (rival->left_bytes > 0 && rp_fetch_server_entry(rival->server) == entry && is_ahead &&
+            (is_new ? rival->late_count < 2 : !is_late(rival) || is_late(serve))) {
+            return true;
+        }
+    }
+    const rp_time_ns *copied_until_ns = is_busy ? node->find_copied_until(node, entry->path) : NULL;
+    return copied_until_ns != NULL && node_now(node) < *copied_until_ns;
+}
+
+/* A file that was sent counts as copied until the peer has had time to report it. That happens only once, or a peer
+ * with a full disk could keep the others from it. */
+static void note_sent(struct node_serve *serve, struct rp_view path)
+{
+    struct rp_node *node = serve->node;
+    rp_time_ns *copied_until_ns = node->find_copied_until(node, path);
+    if (copied_until_ns == NULL || node_now(node) >= *copied_until_ns) {
+        node->serving->first_copy_ns = node_now(node);
+    }
+    if (copied_until_ns != NULL && *copied_until_ns == 0 && serve->left_bytes == 0) {
+        *copied_until_ns = node_now(node) + RP_HEARTBEAT_TIMEOUT_NS;
+    }
+}
+
+/* Measures the transfers, and returns the late one that may flow, or NULL. The others wait, because a whole file is
+ * worth more than parts of several. */
+static const struct node_serve *choose_late_transfer(struct rp_node *node)
+{
+    const struct node_serve *fastest = NULL, *oldest = NULL;
+    for (struct node_serve *serve = node->serving->sessions; serve != NULL; serve = serve->next) {
+        if (serve->paused_ns == 0 && serve->reviewed_bytes > 0) {
+            uint64_t count = serve->left_bytes / (serve->reviewed_bytes - serve->left_bytes + 1);
+            serve->need_ns = (count < UINT32_MAX ? count + 1 : UINT32_MAX) * REVIEW_NS;
+        }
+        serve->reviewed_bytes = serve->left_bytes;
+        if (is_late(serve) && !must_yield(serve)) {
+            bool is_older = oldest == NULL || serve->paused_ns < oldest->paused_ns;
+            oldest = serve->paused_ns != 0 && is_older ? serve : oldest;
+            fastest = fastest == NULL || serve->need_ns < fastest->need_ns ? serve : fastest;
+        }
+    }
+    return oldest != NULL && node_now(node) / REVIEW_NS % PROBE_PERIOD == 0 ? oldest : fastest;
+}
+
+/* Ends the transfers that must yield, which frees their peers' workers for other files. An Arc peer may never ask again,
+ * so its transfer is only paused. */
+static void review(void *context)
+{
+    struct rp_node *node = context;
+    struct node_serving *serving = node->serving;
+    serving->is_busy = node_now(node) < serving->first_copy_ns + RP_NS_PER_S;
+    const struct node_serve *chosen = choose_late_transfer(node);
+    for (struct node_serve *serve = serving->sessions, *next; serve != NULL; serve = next) {
+        next = serve->next;
+        bool is_yielding = serve->left_bytes > 0 && must_yield(serve);
+        bool is_paused = is_yielding || (is_late(serve) && serve != chosen);
+        serve->late_count = serve == chosen ? serve->late_count + 1 : 0;
+        if (is_yielding && serve->can_retry) {
+            RP_DECIDE(node->observer, .explains = RP_SEE_SERVE_END, .number = serve->number);
+            node_link_abort(&serve->inbound->link);
+            step(serve, &(struct rp_serve_event){.kind = RP_SERVE_EV_CANCEL});
+        } else if (is_paused != (serve->paused_ns != 0)) {
+            serve->paused_ns = is_paused ? node_now(node) : 0;
+            step(serve, &(struct rp_serve_event){.kind = RP_SERVE_EV_WRITABLE});
+        }
+    }
+    node_arm_after(node, &serving->review_timer, REVIEW_NS);
+}
+
+void node_serve_hand_over(struct rp_node *node, rp_time_ns timeout_ns)
+{
+    node->serving->deadline_ns = node_now(node) + timeout_ns;
+    node->serving->first_copy_ns = 0;
+    node_arm_at(node, &node->serving->review_timer,
+                timeout_ns == 0 ? RP_TIME_NEVER : node_now(node) + REVIEW_NS);
 }
 
 /* ---- Store answers ---------------------------------------------------------------------------- */
@@ -112,6 +209,7 @@ static void on_opened(void *owner, int error)
         .size_bytes = serve->call.request.size_bytes,
         .is_other_version = rp_presence_holds_other(serve->node->presence, entry),
         .is_unregistered = serve->node->file_facts[NODE_FILE_IS_FLUSHED](serve->node, entry->path),
+        .is_busy = serve->can_retry && must_yield(serve),
     };
     step(serve, &event);
 }
@@ -204,9 +302,12 @@ static void send_chunk(struct node_serve *serve, const struct rp_serve_action *a
         rp_fetch_server_step(serve->server, &event);
         return;
     }
-    event.taken_bytes = node_link_send_some(&serve->inbound->link, action->chunk);
+    event.taken_bytes =
+        serve->paused_ns != 0 ? 0 : node_link_send_some(&serve->inbound->link, action->chunk);
+    serve->left_bytes = action->left_bytes - (action->body_bytes != 0 ? event.taken_bytes : 0);
     if (action->body_bytes != 0) {
         serve->node->serving->credit_bytes += event.taken_bytes;
+        note_sent(serve, action->path);
         see(serve, RP_SEE_SERVE_BYTES, action);
     }
     rp_fetch_server_step(serve->server, &event);
@@ -265,17 +366,16 @@ static bool carry_out(struct node_serve *serve, const struct rp_serve_action *ac
     return true;
 }
 
-/* `request` is NULL after the first step, since its texts are gone. Returns false as carry_out does. */
-static bool run(struct node_serve *serve, const struct rp_fetch_file *request)
+/* `request` is NULL after the first step, since its texts are gone. The session may be freed. */
+static void run(struct node_serve *serve, const struct rp_fetch_file *request)
 {
     struct rp_serve_action action;
     while (rp_fetch_server_next(serve->server, &action)) {
         if (!carry_out(serve, &action, request)) {
-            return false;
+            return;
         }
     }
     node_arm_at(serve->node, &serve->timer, rp_fetch_server_deadline(serve->server));
-    return true;
 }
 
 /* ---- Facts ------------------------------------------------------------------------------------ */
@@ -303,15 +403,11 @@ static bool is_flushed(void *context, struct rp_view path)
 
 void node_serve_registered(struct rp_node *node)
 {
-    struct node_serve *next;
-    for (struct node_serve *serve = node->serving->awaiting; serve != NULL; serve = next) {
+    for (struct node_serve *serve = node->serving->sessions, *next; serve != NULL; serve = next) {
         next = serve->next;
-        struct rp_serve_event event = {
-            .kind = RP_SERVE_EV_REGISTERED,
-            .entry = find_entry(node, rp_fetch_server_awaited(serve->server)),
-        };
-        if (event.entry != NULL) {
-            set_awaiting(serve, false);
+        struct rp_view path = rp_fetch_server_awaited(serve->server);
+        struct rp_serve_event event = {.kind = RP_SERVE_EV_REGISTERED};
+        if (path.length_bytes > 0 && (event.entry = find_entry(node, path)) != NULL) {
             step(serve, &event);
         }
     }
@@ -343,23 +439,19 @@ static void start(struct node_serve *serve, const struct rp_fetch_file *request)
         .facts = &facts,
     };
     rp_fetch_server_step(serve->server, &event);
-    if (run(serve, request)) {
-        set_awaiting(serve, rp_fetch_server_awaited(serve->server).length_bytes > 0);
-    }
+    run(serve, request);
 }
 
 /* ---- From the connection ---------------------------------------------------------------------- */
 
 static void on_drained(void *session)
 {
-    struct rp_serve_event event = {.kind = RP_SERVE_EV_WRITABLE};
-    step(session, &event);
+    step(session, &(struct rp_serve_event){.kind = RP_SERVE_EV_WRITABLE});
 }
 
 static void on_ended(void *session, int error)
 {
-    struct rp_serve_event event = {.kind = RP_SERVE_EV_ENDED, .error = error};
-    step(session, &event);
+    step(session, &(struct rp_serve_event){.kind = RP_SERVE_EV_ENDED, .error = error});
 }
 
 static void cancel(void *session)
@@ -394,6 +486,8 @@ void node_serve_begin(struct node_inbound *inbound, const struct rp_fetch_file *
     serve->number = ++node->serving->number;
     node->serving->count += 1;
     serve->timestamp = request->timestamp;
+    serve->can_retry = request->bound_hmac.length_bytes > 0;
+    RP_LIST_ADD(node->serving->sessions, serve);
     node_call_init(&serve->call, node, serve);
     node_timer_init(&serve->timer, on_timer, serve);
     node_inbound_attach(inbound, &SESSION, serve);
@@ -408,6 +502,7 @@ size_t node_serve_count(const struct rp_node *node)
 static int init_part(struct rp_node *node, void *state)
 {
     node->serving = state;
+    node_timer_init(&node->serving->review_timer, review, node);
     return 0;
 }
 

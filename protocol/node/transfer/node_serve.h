@@ -10,6 +10,8 @@ size_t node_serve_count(const struct rp_node *node);
 void node_serve_begin(struct node_inbound *inbound, const struct rp_fetch_file *request);
 /* Wakes requests that wait for a file to appear in the manifest. */
 void node_serve_registered(struct rp_node *node);
+/* Gives first copies priority, for a handover that may last `timeout_ns`. 0 ends that. */
+void node_serve_hand_over(struct rp_node *node, rp_time_ns timeout_ns);
 /* Starts the node's WAL stream once the node is a member of the cluster. */
 void node_serve_check_stream(struct rp_node *node);
 

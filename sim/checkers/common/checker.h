@@ -78,6 +78,7 @@
     X(REFUSAL, refusal)       /* reasons for refusing a flush */                                   \
     X(RESCAN, rescan)         /* when a node looks for missing files again */                      \
     X(HANDOVER, handover)     /* how long a stop waits beside healthy peers */                     \
+    X(FIRST_COPY, first_copy) /* the order in which a handover sends files */                      \
     X(BARRIER, barrier)       /* what a barrier covers, and what must wait for it */               \
     X(FORWARDED, forwarded)   /* forwarded commands that arrive too late */                        \
     X(LOST, lost)             /* when a node may give a file up */                                 \
@@ -157,6 +158,9 @@ struct check_idle {
       struct rp_view bytes)                                                                        \
     X(idle, (pod, idle), CHECK_POD, struct check_idle *idle)                                       \
     X(finish, (pod), CHECK_POD) /* raised after all nodes were asked to stop */                    \
+    /* check_answer.c raises this when a node has sent a part of a known file. */                  \
+    X(body_sent, (pod, conn, version, left_bytes), CHECK_POD, uint64_t conn,                       \
+      const struct sim_version *version, uint64_t left_bytes)                                      \
     /* check_role.c raises this when a leader proposes a command that `sender` has forwarded. */   \
     X(forward_proposed, (pod, sender), CHECK_POD, struct rp_view sender)                           \
     /* check_store.c raises these when a pulled file appears, and when its bytes are wrong. */     \

@@ -104,6 +104,7 @@ static const char *expected_ack_code(enum rp_serve_refusal refusal)
     case RP_SERVE_REFUSED_NO_FSM: return "raft";
     case RP_SERVE_REFUSED_MANIFEST: return "manifest";
     case RP_SERVE_REFUSED_NO_BACKEND:
+    case RP_SERVE_REFUSED_BUSY:
     case RP_SERVE_REFUSED_BACKEND_ERROR: return "backend";
     case RP_SERVE_REFUSED_NOT_FOUND: return "not_found";
     case RP_SERVE_REFUSED_OFFSET: return "bad_offset";
@@ -178,7 +179,7 @@ static void check_chunk_matches_disk(struct check_pod *pod, const struct respons
     }
 }
 
-static void check_body(struct check_pod *pod, struct response_body_range *body,
+static void check_body(struct check_pod *pod, uint64_t conn, struct response_body_range *body,
                        struct rp_chunk bytes)
 {
     if (body->next_bytes + bytes.length_bytes > body->end_bytes) {
@@ -186,6 +187,8 @@ static void check_body(struct check_pod *pod, struct response_body_range *body,
                       "the node sends more bytes than its ack announced");
     } else if (body->version != NULL) {
         check_chunk_matches_disk(pod, body, bytes);
+        check_raise_body_sent(pod, conn, body->version,
+                              body->end_bytes - body->next_bytes - bytes.length_bytes);
     }
     body->next_bytes += bytes.length_bytes;
 }
@@ -206,7 +209,7 @@ static void on_conn_sent(struct check_pod *pod, uint64_t conn, struct rp_chunk b
         bytes.length_bytes < answer->ack_left_bytes ? bytes.length_bytes : answer->ack_left_bytes;
     answer->ack_left_bytes -= ack_bytes;
     if (ack_bytes < bytes.length_bytes) {
-        check_body(pod, &answer->body,
+        check_body(pod, conn, &answer->body,
                    rp_chunk_slice(bytes, ack_bytes, bytes.length_bytes - ack_bytes));
     }
 }

@@ -132,6 +132,8 @@ lost: accepted files that no disk has any more: `{count, bytes, files}`. The fir
   had_time}`. `cause` is `volume`, `restored`, `power`, `damaged`, `removed` (by the scenario),
   `deleted` (by the node), `overwritten`, `absent` (gone before the commit), `undone` (by a forced
   or restored cluster) or `unregistered`
+lost.files.shutdown_timeout_s: present if that limit ended the handover of `current` although a peer
+  could have taken the file
 lost.files.writes: the number of writes in a lost buffer, which counts as one file. Its `cause` is
   `buffer` (a crash without a write-ahead log), `shutdown` (no last flush), `flush-failed`,
   `wal-discarded` (by recovery), `wal-unsynced` or `wal-volume`

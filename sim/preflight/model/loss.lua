@@ -112,6 +112,19 @@ local function describe_buffers(buffers, subject, workload)
     advice
 end
 
+--- Returns the clause that explains why files had no other copy, or "".
+---@param result table
+---@return string
+local function explain_files(result)
+  for _, entry in ipairs(result.lost.files) do
+    if entry.shutdown_timeout_s then
+      return (", because shutdown_timeout (%g s) ended the handover"):format(
+        entry.shutdown_timeout_s)
+    end
+  end
+  return result.service.avoidable_loss.count == 0 and ", before there was time to make a copy" or ""
+end
+
 --- Returns the clause of the symptom "lost", and advice if there is any.
 ---@param result table a run that lost something
 ---@param subject? string the pod that the symptom names
@@ -126,7 +139,7 @@ function loss.describe(result, subject, workload)
   for _, buffer in ipairs(buffers) do bytes = bytes - buffer.size_bytes end
   return ("%s (%s) %s lost%s%s%s"):format(words.counted(count, "file"), format.bytes(bytes),
     count == 1 and "is" or "are", subject and " with " .. subject or "",
-    result.service.avoidable_loss.count == 0 and ", before there was time to make a copy" or "",
+    explain_files(result),
     clause and (". So are the rows in %s"):format(words.counted(#buffers, "write buffer")) or ""),
     advice
 end

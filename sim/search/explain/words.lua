@@ -223,7 +223,7 @@ for topics, properties in pairs {
     manifest-clean index-consistent callback-order roles-hold stays-deleted merge-is-current",
   ["files start"] = "walk-complete query-complete crash-durable stays-ready stays-complete",
   ["files start votes"] = "becomes-ready walk-ends liveness",
-  ["files stop"] = "last-copy registers-all nothing-forgotten",
+  ["files stop"] = "last-copy registers-all nothing-forgotten first-copy-first",
   ["files stop votes members"] = "stops-in-time",
   ["files members"] = "asks-every-peer retry-budget",
   ["requests members"] = "auth-before-effect mac-binds-all no-replay freshness-window \z

@@ -712,7 +712,7 @@ TEST(current_goes_on_beside_an_object_of_its_size)
 
 static const char *peer_restarts(struct pull_bench *asked, size_t peer_index)
 {
-    node_pull_peer_ended(asked->node, rp_view_text(asked->peers[peer_index]));
+    node_pull_watch(asked->node, rp_view_text(asked->peers[peer_index]), false);
     return "ok";
 }
 

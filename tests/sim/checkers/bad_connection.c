@@ -200,6 +200,39 @@ static void sent_a_byte_beyond_the_end(struct sim_world *world)
     send_body_range(world, 1000, FAKE_LENGTH_BYTES - 1000 + 1);
 }
 
+static void send_part(struct sim_world *world, const struct fake_file *file, uint64_t conn,
+                      uint64_t offset_bytes)
+{
+    struct rp_chunk chunk;
+    ck_assert_int_eq(sim_body_chunk(world->bodies, file->version.key, offset_bytes, 100, &chunk),
+                     0);
+    SIM_CHECK_PORT.conn_sent(world->pods[WRITER].checked, conn, chunk);
+    rp_block_release(chunk.block);
+}
+
+/* A stopping writer sends its only copy of a file on two connections. The second resumes at byte 500, so it stays ahead. */
+static void handover_sends_a_file_twice(struct sim_world *world)
+{
+    const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    uint8_t ack[FRAME_BYTES_MAX];
+    fake_see_value(world, WRITER, RP_SEE_HANDOVER_BEGIN, RP_SHUTDOWN_TIMEOUT_NS, 0);
+    for (uint64_t row = 0; row < 2; row += 1) {
+        story_message(world, WRITER, CONN + row, RP_MSG_FETCH_FILE);
+        fake_see_request(world, WRITER, "fetch", (char)('a' + row), FAKE_WALL_S);
+        SIM_CHECK_PORT.call_ends(world->pods[WRITER].checked);
+        fake_see_file(world, WRITER, RP_SEE_SERVE_BEGIN, file, 500 * row, 1 + row);
+        SIM_CHECK_PORT.conn_sent(
+            world->pods[WRITER].checked, CONN + row,
+            CHUNK_OF(
+                encode_ack_frame("{\"status\":\"ok\",\"size_bytes\":5000,\"sha256\":\"\"}", ack)));
+    }
+    for (uint64_t offset_bytes = 0; offset_bytes < 2000; offset_bytes += 100) {
+        send_part(world, file, CONN, offset_bytes);
+        send_part(world, file, CONN + 1, offset_bytes + 500);
+        fake_pass(world, 250 * RP_NS_PER_MS);
+    }
+}
+
 static void sent_after_a_rewrite(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
@@ -313,6 +346,7 @@ const struct bad_story bad_of_connections[] = {
     {"intact bytes count as wrong", SIM_PROP_OUTCOME_ACCOUNTING, intact_body_fails_checksum},
     {"sent from another place", SIM_PROP_EXACT_STREAM, body_sent_from_wrong_offset},
     {"sent a byte beyond the end", SIM_PROP_EXACT_STREAM, sent_a_byte_beyond_the_end},
+    {"handover sends a file twice", SIM_PROP_FIRST_COPY_FIRST, handover_sends_a_file_twice},
     {"sent after a rewrite", SIM_PROP_SERVE_MANIFEST_ONLY, sent_after_a_rewrite},
     {"granted from the end on", SIM_PROP_EXACT_STREAM, fetch_granted_at_end_of_file},
     {"refused with another code", SIM_PROP_ACK_CODE_FIXED, refused_with_wrong_ack_code},
