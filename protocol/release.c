@@ -530,6 +530,7 @@ static const struct rp_release_description CURRENT = {
     .traits.leave_rule = RP_LEAVE_MARKS,
     .traits.join_order = RP_JOIN_AT_ONCE,
     .traits.promotion = RP_PROMOTION_REGISTERS,
+    .traits.role_holder = RP_ROLE_HOLDER_FITTEST,
     .traits.undialled_leader = RP_UNDIALLED_HANDS_OVER,
     .traits.node_memory = RP_NODES_FORGOTTEN,
     .traits.shared_name = RP_SHARED_NAME_ALIAS,

@@ -215,6 +215,8 @@ enum rp_promotion { RP_PROMOTION_KEEPS_HEALTH, RP_PROMOTION_REGISTERS };
 /* How the primary writer is chosen: like the active compactor, or as in node_failover.c. With HANDED_OVER, a primary
  * that leads also promotes another writer before it stops. */
 enum rp_failover { RP_FAILOVER_AT_HEALTH_CHECK, RP_FAILOVER_COUNTED, RP_FAILOVER_HANDED_OVER };
+/* behaviour.md 4: a role may be held by any healthy node, or belongs to the fittest according to its heartbeats. */
+enum rp_role_holder { RP_ROLE_HOLDER_HEALTHY, RP_ROLE_HOLDER_FITTEST };
 /* behaviour.md 9.3: heartbeats carry and need a MAC. */
 enum rp_heartbeat_auth { RP_HEARTBEAT_OPEN, RP_HEARTBEAT_SIGNED };
 /* Is a peer what its heartbeat says of it? The text is under no MAC; who leaves says so in a notice. */
@@ -398,6 +400,7 @@ struct rp_traits {
     enum rp_join_order join_order;
     enum rp_promotion promotion;
     enum rp_failover failover;
+    enum rp_role_holder role_holder;
     enum rp_undialled_leader undialled_leader;
     enum rp_node_memory node_memory;
     enum rp_shared_name shared_name;

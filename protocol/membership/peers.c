@@ -205,6 +205,7 @@ static struct slot *make_slot(const struct rp_peers *peers, const struct rp_peer
     slot->peer.recorded_index = record->recorded_index;
     slot->peer.joined_unix_s = record->joined_unix_s;
     slot->peer.is_bound_fetch = record->is_bound_fetch;
+    slot->peer.unfitness = record->unfitness;
     slot->peer.forward_connection = peers->accepted_count + 1;
     slot->peer.is_self = rp_view_equal(record->id, peers->self_id);
     return slot;
@@ -248,9 +249,13 @@ int rp_peers_register(struct rp_peers *peers, const struct rp_peer_record *recor
     enum rp_peer_change change = RP_PEER_ADDED;
     if (former != NULL) {
         bool has_moved = !rp_view_equal(former->peer.address, slot->peer.address);
-        bool is_restarted = !is_same_life(&former->peer, &slot->peer);
+        /* Two joins may have the same timestamp, but not the same index. */
+        bool is_restarted =
+            !is_same_life(&former->peer, &slot->peer) ||
+            (former->peer.is_leave_marked && former->peer.recorded_index != record->recorded_index);
         change = is_restarted ? RP_PEER_RESTARTED : RP_PEER_REPLACED;
         slot->peer.born_sequence = former->peer.born_sequence;
+        slot->peer.unfit_check_count = former->peer.unfit_check_count;
         slot->peer.former_raft_id = former->peer.raft_id != slot->peer.raft_id
                                         ? former->peer.raft_id
                                         : former->peer.former_raft_id;
@@ -263,7 +268,9 @@ int rp_peers_register(struct rp_peers *peers, const struct rp_peer_record *recor
         if (!is_restarted) {
             slot->peer.forward_connection = former->peer.forward_connection;
             slot->peer.is_greeted = former->peer.is_greeted;
+            slot->peer.unfitness = former->peer.unfitness;
             slot->peer.left_unix_s = former->peer.left_unix_s;
+            slot->peer.is_leave_marked = former->peer.is_leave_marked;
             slot->has_left = former->has_left;
             slot->peer.stalled_ns = former->peer.stalled_ns;
         }
@@ -374,13 +381,19 @@ void rp_peers_located(struct rp_peers *peers, struct rp_view id, struct rp_view 
     }
 }
 
-void rp_peers_set_unwritable(struct rp_peers *peers, struct rp_view id, bool is_unwritable,
-                             uint64_t connection)
+void rp_peers_set_fitness(struct rp_peers *peers, struct rp_view id, bool is_unwritable,
+                          uint64_t unfitness, uint64_t connection)
 {
     struct slot *slot = slot_of(peers, id);
     if (slot != NULL && connection >= slot->peer.heartbeat_connection) {
         slot->peer.heartbeat_connection = connection;
         slot->peer.is_unwritable = is_unwritable;
+        slot->peer.unfitness = is_unwritable || unfitness > RP_UNFIT_REFUSING
+                                   ? RP_UNFIT_REFUSING
+                                   : (enum rp_unfitness)unfitness;
+        if (slot->peer.unfitness == RP_FIT) {
+            slot->peer.unfit_check_count = 0;
+        }
     }
 }
 
@@ -439,6 +452,7 @@ void rp_peers_check(struct rp_peers *peers, rp_time_ns now_ns, rp_time_ns interv
     size_t cursor = 0;
     for (struct slot *slot; (slot = rp_table_next(&peers->by_id, &cursor)) != NULL;) {
         const struct rp_peer *peer = &slot->peer;
+        slot->peer.unfit_check_count += peer->unfitness != RP_FIT && peer->state == RP_PEER_HEALTHY;
         if (peer->is_self) {
             continue;
         }
@@ -460,11 +474,12 @@ bool rp_peers_is_former_life(const struct rp_peers *peers, struct rp_view id, in
            signed_unix_s < slot->peer.joined_unix_s;
 }
 
-void rp_peers_left(struct rp_peers *peers, struct rp_view id, int64_t signed_unix_s)
+void rp_peers_left(struct rp_peers *peers, struct rp_view id, int64_t signed_unix_s, bool is_marked)
 {
     struct slot *slot = slot_of(peers, id);
     if (slot != NULL) {
         slot->peer.left_unix_s = signed_unix_s;
+        slot->peer.is_leave_marked = is_marked;
         slot->has_left = true;
     }
 }

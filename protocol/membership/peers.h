@@ -32,6 +32,16 @@ enum rp_peer_state {
     RP_PEER_OTHER /* a text that a heartbeat brought and that is none of these */
 };
 
+/* Why a node should not hold a role, from the mildest reason to the worst (behaviour.md 4). Heartbeats carry these
+ * numbers. An unreachable node is worse than an unready one, because its files keep all the others unready. */
+enum rp_unfitness {
+    RP_FIT,
+    RP_UNFIT_UNREADY,     /* it is catching up, or stale */
+    RP_UNFIT_UNREACHABLE, /* no peer can fetch from it */
+    RP_UNFIT_REFUSING,    /* it stores no files: it is stopping, on hold, or cannot write */
+    RP_UNFIT_DOWN         /* it is not healthy; no heartbeat says this */
+};
+
 /* Longer self-reported texts are cut; none of the known ones is longer. */
 #define RP_PEER_STATE_TEXT_MAX 32
 
@@ -44,6 +54,7 @@ struct rp_peer_record {
     int64_t joined_unix_s;            /* when this life joined; 0: unknown */
     bool is_bound_fetch;              /* signs fetches and forwards with the second MAC */
     bool keeps_heartbeat; /* a heartbeat of the same member at the same address stays valid */
+    enum rp_unfitness unfitness; /* of a new process, until its next heartbeat */
 };
 
 /* A known node. Lent: valid until the next change of this node's record. What each heartbeat needs comes last,
@@ -62,12 +73,16 @@ struct rp_peer {
     rp_time_ns stalled_ns;
     char state_text[RP_PEER_STATE_TEXT_MAX + 1]; /* as last set, terminated */
     bool is_bound_fetch;
+    bool is_leave_marked; /* its leave notice had a marked nonce (wire/nonce.h) */
     bool is_self;
     bool is_greeted; /* this life, at this address (node_health.c) */
     bool is_reached; /* we talked with it at its present address, and the last dial was answered */
     bool is_near;    /* in our own zone, as its present address says */
     bool has_heartbeat;
     bool is_unwritable; /* the node cannot write to its volume, according to its last heartbeat */
+    enum rp_unfitness unfitness; /* likewise */
+    uint32_t
+        unfit_check_count; /* health checks at which it was up, since a heartbeat last said RP_FIT */
     enum rp_peer_state state;
     uint32_t failed_check_count;
     rp_time_ns last_heartbeat_ns; /* monotonic, of the receiving node */
@@ -131,10 +146,10 @@ uint64_t rp_peers_heard_count(const struct rp_peers *peers);
  * as not. Unknown id, or an address that it has no more: nothing. */
 void rp_peers_reached(struct rp_peers *peers, struct rp_view id, struct rp_view address,
                       bool is_reached);
-/* Records whether the node can write to its volume (behaviour.md 9.6). An unknown id is ignored, and so is a report
- * that one on a later connection has overtaken. */
-void rp_peers_set_unwritable(struct rp_peers *peers, struct rp_view id, bool is_unwritable,
-                             uint64_t connection);
+/* Records what the node says of its volume and its fitness (behaviour.md 4, 9.6). An unknown id is ignored, and so is a
+ * report that one on a later connection has overtaken. */
+void rp_peers_set_fitness(struct rp_peers *peers, struct rp_view id, bool is_unwritable,
+                          uint64_t unfitness, uint64_t connection);
 /* Whether who answers at `address` is in our own zone. Only the order of candidates depends on it. Unknown
  * id, or an address that it has no more: nothing. */
 void rp_peers_located(struct rp_peers *peers, struct rp_view id, struct rp_view address,
@@ -171,7 +186,8 @@ void rp_peers_gone(struct rp_peers *peers, struct rp_view id);
 
 /* It said goodbye, with a MAC that held and that this time is of; kept until another life joins,
  * whatever its heartbeats and records say meanwhile. Unknown id: nothing. */
-void rp_peers_left(struct rp_peers *peers, struct rp_view id, int64_t signed_unix_s);
+void rp_peers_left(struct rp_peers *peers, struct rp_view id, int64_t signed_unix_s,
+                   bool is_marked);
 
 /* NULL: unknown. */
 const struct rp_peer *rp_peers_get(const struct rp_peers *peers, struct rp_view id);

@@ -1,6 +1,7 @@
 #include "protocol/node/node_context.h"
 
 #include "protocol/base/digits.h"
+#include "protocol/wire/nonce.h"
 
 int64_t node_wall_s(const struct rp_node *node)
 {
@@ -43,12 +44,25 @@ void node_arm_after(struct rp_node *node, struct rp_timer *timer, rp_time_ns del
     }
 }
 
-void node_nonce(struct rp_node *node, char nonce_hex_out[RP_NONCE_HEX])
+static bool marks_nonces(const struct rp_node *node)
+{
+    return node->traits->fetch_binding == RP_FETCH_BINDING_ADDRESSEE;
+}
+
+static void draw_nonce(struct rp_node *node, uint64_t index, char nonce_hex_out[RP_NONCE_HEX])
 {
     _Static_assert(RP_NONCE_HEX == RP_SHA256_HEX, "a nonce is written like a digest");
-    uint8_t bytes[RP_NONCE_HEX / 2];
+    uint8_t bytes[RP_NONCE_BYTES];
     node->ports.random.fill(node->ports.random.state, RP_RANDOM_NONCE, bytes, sizeof bytes);
+    if (marks_nonces(node)) {
+        rp_nonce_mark(bytes, index);
+    }
     rp_hex_write(bytes, nonce_hex_out);
+}
+
+void node_nonce(struct rp_node *node, char nonce_hex_out[RP_NONCE_HEX])
+{
+    draw_nonce(node, 0, nonce_hex_out);
 }
 
 uint64_t node_random_u64(struct rp_node *node, enum rp_random_purpose purpose)
@@ -119,6 +133,19 @@ bool node_authenticate(struct rp_node *node, const struct rp_auth_tuple *tuple, 
     return is_authentic;
 }
 
+/* behaviour.md 5.3: returns the log index of this node's latest join, or 0 if that is not applied yet. Receivers without
+ * the index compare timestamps, so the notice is also dated no earlier than the join, unless that would make it stale. */
+static uint64_t order_leave_notice(const struct rp_node *node, int64_t *timestamp)
+{
+    const struct rp_node_record *own = rp_manifest_node(node->manifest, node_id(node));
+    const int64_t joined_s =
+        node->joined_unix_s == 0 && own != NULL ? own->joined_unix_s : node->joined_unix_s;
+    if (joined_s > *timestamp && joined_s <= *timestamp + node->traits->limits.freshness_s) {
+        *timestamp = joined_s;
+    }
+    return own != NULL && own->joined_unix_s == node->joined_unix_s ? own->index : 0;
+}
+
 int node_sign(struct rp_node *node, enum rp_auth_kind kind, const struct rp_message *message,
               char nonce[RP_NONCE_HEX], int64_t *timestamp, char mac[RP_SHA256_HEX])
 {
@@ -126,8 +153,9 @@ int node_sign(struct rp_node *node, enum rp_auth_kind kind, const struct rp_mess
         *timestamp = 0;
         return 0;
     }
-    node_nonce(node, nonce);
     *timestamp = node_wall_s(node);
+    const bool is_ordered = kind == RP_AUTH_LEAVE && marks_nonces(node);
+    draw_nonce(node, is_ordered ? order_leave_notice(node, timestamp) : 0, nonce);
     NODE_SEE(node, .kind = RP_SEE_SIGNED, .code = rp_view_text(auth_kind_name(kind)),
              .sha256 = rp_view_make(nonce, RP_NONCE_HEX), .value = (uint64_t)*timestamp);
     struct rp_auth_tuple tuple = {
@@ -164,8 +192,12 @@ int node_decode(struct rp_node *node, const struct rp_frame *frame, struct rp_me
 bool node_is_bound_sender(void *context, struct rp_view sender)
 {
     const struct rp_node *node = context;
-    const struct rp_peer *peer = rp_peers_get(node->peers, sender);
-    return peer != NULL && peer->is_bound_fetch;
+    const struct rp_node_record *record = rp_manifest_node(node->manifest, sender);
+    if (record != NULL) {
+        return record->is_bound_fetch;
+    }
+    const struct rp_consensus_status status = node_consensus_status(node);
+    return !status.has_leader || status.applied_index < status.commit_index;
 }
 
 void node_read_close(struct rp_node *node, rp_store_handle *reader)

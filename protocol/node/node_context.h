@@ -70,6 +70,7 @@ struct rp_node {
     struct rp_manifest *manifest;
     struct rp_peers *peers; /* kept by membership */
     bool is_joined;
+    int64_t joined_unix_s; /* timestamp of the latest join that a leader may have recorded, or 0 */
     struct rp_view name, cluster, zone; /* borrowed from `config` */
     struct rp_view alias;           /* empty, or its name from now on; borrowed from membership */
     struct rp_presence *presence;   /* which files are here */
@@ -240,7 +241,8 @@ RP_MUST_USE int node_encode(struct rp_node *node, const struct rp_message *messa
 /* Decodes into node->scratch, which is reset first. Errors: as rp_message_decode. */
 RP_MUST_USE int node_decode(struct rp_node *node, const struct rp_frame *frame,
                             struct rp_message *message_out);
-/* Returns true if the sender is known to sign second MACs. `context` is the node. */
+/* wire.md 8.7: returns true if the sender joined with `bound_fetch`, or may have done so in a part of the log that this
+ * node lacks. `context` is the node. */
 bool node_is_bound_sender(void *context, struct rp_view sender);
 
 /* behaviour.md 6.2, 5.1: does a transfer in progress, at either end, hear that it is cancelled? If

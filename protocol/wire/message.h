@@ -85,6 +85,7 @@ struct rp_heartbeat {
     int64_t auth_timestamp;
     struct rp_view auth_hmac;
     bool is_unwritable; /* ours, key "unwritable": the sender cannot write to its volume */
+    uint64_t unfitness; /* ours, key "unfit": enum rp_unfitness */
     bool is_leaving; /* ours, key "leaving": the sender stops, and asks what the receiver lacks */
     /* Ours, keys "verify", "stopping_ns": the receiver is to hash its copies of these files, unless it
      * has done so since the sender began to stop, this long ago. */

@@ -100,6 +100,7 @@ static const struct rp_json_field HEARTBEAT_FIELDS[] = {
     {BOOL(struct rp_heartbeat, is_leaving, "leaving"), .omit_zero = true, .needs = RP_HAS_BINDING},
     {BOOL(struct rp_heartbeat, is_unwritable, "unwritable"), .omit_zero = true,
      .needs = RP_HAS_BINDING},
+    {UINT(struct rp_heartbeat, unfitness, "unfit"), .omit_zero = true, .needs = RP_HAS_BINDING},
     {RP_JSON_LIST_FIELD(struct rp_heartbeat, verify, verify_count, has_verify, "verify"),
      .omit_zero = true, .needs = RP_HAS_BINDING, .item_count_max = RP_LACKING_MAX,
      .shape = &LACKING_FILE_SHAPE},

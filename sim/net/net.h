@@ -207,6 +207,7 @@ bool sim_net_is_clear(struct sim_net *net, sim_site from, sim_site to);
 
 enum sim_net_inbound { SIM_NET_ANSWERS, SIM_NET_REFUSES, SIM_NET_BLACKHOLE };
 void sim_net_set_inbound(struct sim_net *net, sim_site site, enum sim_net_inbound inbound);
+enum sim_net_inbound sim_net_inbound(const struct sim_net *net, sim_site site);
 /* The lowest free connection handle of a node is reused at once. Not a fault of a link: stays until
  * set to false or healed. */
 void sim_net_reuse_handles(struct sim_net *net, bool is_reused);

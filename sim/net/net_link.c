@@ -425,6 +425,11 @@ void sim_net_end_isolation(struct sim_net *net, sim_site site)
     }
 }
 
+enum sim_net_inbound sim_net_inbound(const struct sim_net *net, sim_site site)
+{
+    return net->sites[site].inbound;
+}
+
 void sim_net_set_inbound(struct sim_net *net, sim_site site, enum sim_net_inbound inbound)
 {
     net->sites[site].inbound = inbound;

@@ -152,7 +152,7 @@ enum sim_rank {
     X(SIM_PROP_KEEPS_MAJORITY, "keeps-majority", SIM_RANK_UNAVAILABLE,                             \
       "graceful stops do not leave the cluster without a leader while most nodes kept their logs") \
     X(SIM_PROP_FAILS_OVER, "fails-over", SIM_RANK_UNAVAILABLE,                                     \
-      "leadership and roles pass from a node that is down or cannot write to one that can")        \
+      "leadership and roles pass from a node that cannot do their work to one that can")           \
     X(SIM_PROP_OWN_FOLDER, "own-folder", SIM_RANK_DATA_LOST,                                       \
       "a data folder is refused exactly when it is another cluster's or a copy of one in use")     \
     X(SIM_PROP_ASKS_EVERY_PEER, "asks-every-peer", SIM_RANK_HYGIENE,                               \

@@ -57,8 +57,11 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "`lie_about_sync` is excused.",
     [SIM_PROP_MAC_BINDS_ALL] =
         "A request that a member signs in another's name counts as that node's (wire.md 8.11). "
-        "MACs are recomputed only for `current`, and not for strings with escapes. Addressee and "
-        "offset are ignored while an Arc leader wrote the sender's record (wire.md 8.7).",
+        "MACs are recomputed only for `current`, and not for strings with escapes. A request whose "
+        "second MAC was removed must be refused, and so must an unbound fetch from an unknown "
+        "sender "
+        "while there is no leader (wire.md 8.7). A leave notice must not act on a later join, "
+        "whatever the clocks say, if its sender had applied its own join.",
     [SIM_PROP_NO_REPLAY] =
         "A `request_id` must also take effect only once, and a forwarded command must come on a "
         "connection newer than the leadership (3). The check remembers requests by kind, sender "
@@ -182,7 +185,11 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
     [SIM_PROP_FAILS_OVER] =
         "`current` has 18 health intervals plus 30 s from the first failed write, counted while "
         "the other nodes are healthy and a majority. In an idle cluster no role may lack a holder "
-        "for four health intervals while a candidate is ready.",
+        "for four health intervals while a candidate is ready. While a fitter node of its kind is "
+        "there "
+        "and the others are healthy, a node that is unready, takes no connections or cannot read "
+        "must not get a role after 5 health intervals, nor keep one after 15. Both limits grow by "
+        "`unhealthy_threshold` intervals and 10 s.",
     [SIM_PROP_OWN_FOLDER] =
         "A node on another cluster's volume must not become ready or receive consensus messages, "
         "and a copy must not be ready beside its original. Only peers can refuse a folder, so with "

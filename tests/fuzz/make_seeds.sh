@@ -37,7 +37,7 @@ put message heartbeat_zero '\007' '{"NODE_ID":"n","\u0053TATE":"h","i\u017f_lead
 put message heartbeat_ack '\010' '{"node_id":"n","timestamp":"9999-12-31T23:59:59-23:59"}'
 put message heartbeat_ack_zone '\010' '{"node_id":"n","timestamp":"'$time'","zone":"b"}'
 put message heartbeat_leaving '\007' '{"node_id":"n","state":"healthy","is_leader":false,"timestamp":"'$time'","leaving":true}'
-put message heartbeat_unwritable '\007' '{"node_id":"n","timestamp":"'$time'","unwritable":true}'
+put message heartbeat_unwritable '\007' '{"node_id":"n","timestamp":"'$time'","unwritable":true,"unfit":3}'
 put message heartbeat_verify '\007' '{"node_id":"n","timestamp":"'$time'","leaving":true,"verify":[{"path":"cpu/a"}],"stopping_ns":5}'
 put message heartbeat_ack_verified '\010' '{"node_id":"n","timestamp":"'$time'","applied_index":9,"verifies":true,"verified":[{"path":"cpu/a"}]}'
 put message heartbeat_ack_lacking '\010' '{"node_id":"n","timestamp":"'$time'","applied_index":9,"lacking":[{"path":"cpu/a"},{"path":"cpu/b"}],"lacking_more":true}'

@@ -32,6 +32,7 @@ replisim_add_test(protocol.node_health SOURCES node/test_node_health.c ../lib/no
 replisim_add_test(protocol.node_join SOURCES node/test_node_join.c ../lib/node_bench.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.node_known SOURCES node/test_node_known.c ../lib/node_bench.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.node_try SOURCES node/test_node_try.c ../lib/pull_bench.c LINK replisim_sim LABELS unit)
+replisim_add_test(protocol.nonce SOURCES wire/test_nonce.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.nonce_cache SOURCES wire/test_nonce_cache.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.observe SOURCES test_observe.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.partition SOURCES registration/test_partition.c LINK replisim_protocol LABELS unit)

@@ -78,6 +78,7 @@ int node_heartbeat_encode(struct rp_node *node, const struct rp_heartbeat *quest
     message.as.heartbeat.state = rp_view_text("healthy");
     message.as.heartbeat.is_leader = status.is_leader;
     message.as.heartbeat.is_unwritable = is_unwritable(node);
+    message.as.heartbeat.unfitness = node->membership->unfitness;
     message.as.heartbeat.timestamp = node_wall_time(node);
     if (node->traits->heartbeat_auth == RP_HEARTBEAT_SIGNED) {
         int error = node_sign(node, RP_AUTH_HEARTBEAT, &message, nonce,
@@ -125,7 +126,7 @@ static void send_heartbeat(struct rp_node *node, const struct rp_peer *peer, boo
 static bool is_known_as_healthy(const struct rp_peer *peer)
 {
     return peer != NULL && peer->state == RP_PEER_HEALTHY && peer->has_heartbeat &&
-           peer->is_reached && !peer->is_unwritable;
+           peer->is_reached && peer->unfitness == RP_FIT;
 }
 
 /* A heartbeat between two nodes that know each other as healthy changes only the time of the last one. Where the network
@@ -134,7 +135,8 @@ static bool is_known_as_healthy(const struct rp_peer *peer)
 static bool repeat_heartbeat(struct rp_node *node, const struct rp_peer *peer)
 {
     const struct rp_neighbour_port *port = &node->ports.neighbour;
-    if (port->find == NULL || !is_known_as_healthy(peer) || is_unwritable(node)) {
+    if (port->find == NULL || !is_known_as_healthy(peer) || is_unwritable(node) ||
+        node->membership->unfitness != RP_FIT) {
         return false;
     }
     struct rp_node *other = port->find(port->state, peer->address);
@@ -175,15 +177,63 @@ void node_health_greet(struct rp_node *node)
     }
 }
 
-/* ---- A volume that refuses writes --------------------------------------------------------------- */
+/* ---- Fitness for a role ------------------------------------------------------------------------- */
+
+/* behaviour.md 4: only the node itself can know that no peer reaches it. Readers hold no role, and report nothing. */
+static enum rp_unfitness own_unfitness(struct rp_node *node)
+{
+    if (node->traits->role_holder != RP_ROLE_HOLDER_FITTEST || node_is_reader(node)) {
+        return RP_FIT;
+    }
+    if (!node->is_flush_open || node_folder_is_in_doubt(node)) {
+        return RP_UNFIT_REFUSING;
+    }
+    if (node->membership->undialled_count >= RP_HEARTBEAT_INTERVALS ||
+        node->membership->unread_probe_count >= UNWRITABLE_CHECKS) {
+        return RP_UNFIT_UNREACHABLE;
+    }
+    return rp_node_is_ready(node) ? RP_FIT : RP_UNFIT_UNREADY;
+}
+
+static void update_fitness(struct rp_node *node)
+{
+    node->membership->unfitness = own_unfitness(node);
+    rp_peers_set_fitness(node->peers, node_id(node), is_unwritable(node),
+                         node->membership->unfitness, UINT64_MAX);
+}
+
+void node_fitness_check(struct rp_node *node)
+{
+    const enum rp_unfitness former = node->membership->unfitness;
+    update_fitness(node);
+    if (former != RP_FIT && node->membership->unfitness == RP_FIT) {
+        const struct rp_peer *leader =
+            rp_peers_get_by_raft_id(node->peers, node_consensus_status(node).leader_raft_id);
+        if (leader != NULL && !leader->is_self) {
+            send_heartbeat(node, leader, false);
+        }
+    }
+}
+
+/* ---- A failing volume --------------------------------------------------------------------------- */
 
 static void end_probe(void *owner, int error)
 {
     struct rp_node *node = owner;
-    node->has_store_error = error != 0;
+    node->has_store_error = error != 0 || node->membership->unread_probe_count != 0;
     node->membership->failed_probe_count =
         error != 0 ? node->membership->failed_probe_count + 1 : 0;
     node->refused_bytes = error != 0 ? node->refused_bytes : 0;
+}
+
+static void on_probe_read(void *owner, int error)
+{
+    struct rp_node *node = owner;
+    node->membership->unread_probe_count =
+        error == RP_ERR_IO ? node->membership->unread_probe_count + 1 : 0;
+    if (!node_is_ended(node)) {
+        NODE_STORE(remove, &node->membership->probe_call, end_probe, rp_view_text(PROBE_NAME));
+    }
 }
 
 static void on_probe_written(void *owner, int error)
@@ -193,7 +243,7 @@ static void on_probe_written(void *owner, int error)
         end_probe(node, error);
         return;
     }
-    NODE_STORE(remove, &node->membership->probe_call, end_probe, rp_view_text(PROBE_NAME));
+    node_note_read(&node->membership->probe, rp_view_text(PROBE_NAME), on_probe_read);
 }
 
 static void on_space(void *owner, int error)
@@ -211,7 +261,7 @@ static void on_space(void *owner, int error)
 }
 
 /* behaviour.md 9.6: one failed call proves little, and a node without duties may write nothing that shows its
- * recovery. So after an error the volume is probed at each check, until it accepts a file again. */
+ * recovery. So after an error the volume is probed at each check, until it stores and reads a file again. */
 static void check_volume(struct rp_node *node)
 {
     struct node_membership *membership = node->membership;
@@ -225,7 +275,6 @@ static void check_volume(struct rp_node *node)
         node->ports.store.space(node->ports.store.state,
                                 node_call_begin(&membership->probe_call, on_space));
     }
-    rp_peers_set_unwritable(node->peers, node_id(node), is_unwritable(node), UINT64_MAX);
     if (is_unwritable(node) != membership->was_unwritable) {
         membership->was_unwritable = is_unwritable(node);
         node_log(node, is_unwritable(node) ? RP_LOG_ERROR : RP_LOG_INFO,
@@ -257,6 +306,7 @@ static bool is_shut_out_for_long(struct rp_node *node)
 {
     struct rp_consensus_status status = node_consensus_status(node);
     struct node_membership *membership = node->membership;
+    membership->undialled_count = is_shut_out(membership) ? membership->undialled_count + 1 : 0;
     bool counts = status.is_leader && is_shut_out(membership);
     membership->shut_out_count = counts ? membership->shut_out_count + 1 : 0;
     membership->is_dial_answered = membership->is_dialled = membership->has_two_refusers = false;
@@ -296,6 +346,7 @@ static void on_health_timer(void *context)
     node_roles_check(node);
     node_registry_check(node);
     check_leadership(node);
+    update_fitness(node);
     send_heartbeats(node);
     node_arm_after(node, &node->membership->health_timer, node->config.health_check_interval_ns);
 }
@@ -306,6 +357,7 @@ void node_health_start(struct rp_node *node)
     node_consensus_call_init(&node->membership->hand_over_call, node, on_handed_over, node);
     node_arm_after(node, &node->membership->health_timer, node->config.health_check_interval_ns);
     node_failover_start(node);
+    update_fitness(node);
     send_heartbeats(node);
 }
 
@@ -357,8 +409,8 @@ void node_heartbeat_received(struct node_inbound *inbound, const struct rp_messa
             (void)rp_peers_heartbeat(node->peers, heartbeat->node_id,
                                      reported_state(node, heartbeat), node_now(node));
         }
-        rp_peers_set_unwritable(node->peers, heartbeat->node_id, heartbeat->is_unwritable,
-                                inbound->number);
+        rp_peers_set_fitness(node->peers, heartbeat->node_id, heartbeat->is_unwritable,
+                             heartbeat->unfitness, inbound->number);
         struct rp_message message = {.type = RP_MSG_HEARTBEAT_ACK};
         message.as.heartbeat_ack.node_id = node_id(node);
         message.as.heartbeat_ack.timestamp = node_wall_time(node);

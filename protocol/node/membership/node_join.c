@@ -1,4 +1,5 @@
 #include "protocol/node/membership/node_membership_internal.h"
+#include "protocol/wire/nonce.h"
 #include "protocol/wire/probe.h"
 
 /* Keeps this node's own record in the node table: discovers the leader and asks it to join (wire.md 5.1,
@@ -29,14 +30,6 @@ static struct rp_node_record own_record(const struct rp_node *node)
     };
 }
 
-/* A node that joined with a fast clock, since set right, would sign leave notices that are older than
- * its record, and no peer would believe them (node_leave.c). Only nodes that sign second MACs depend on
- * being believed. */
-static bool is_from_the_future(const struct rp_node_record *known, const struct rp_node_record *own)
-{
-    return own->is_bound_fetch && known->joined_unix_s > own->joined_unix_s;
-}
-
 /* Others find a leader by the latest record with its raft id, which may be that of a name that it has given up. */
 static bool is_overlaid(const struct rp_node *node, const struct rp_node_record *known)
 {
@@ -48,8 +41,8 @@ bool node_own_record_holds(const struct rp_node *node)
 {
     const struct rp_node_record *known = rp_manifest_node(node->manifest, node_id(node));
     struct rp_node_record own = own_record(node);
-    return known != NULL && !is_from_the_future(known, &own) && !node_record_has_left(known) &&
-           known->raft_id == own.raft_id && known->is_bound_fetch == own.is_bound_fetch &&
+    return known != NULL && !node_record_has_left(known) && known->raft_id == own.raft_id &&
+           known->is_bound_fetch == own.is_bound_fetch &&
            rp_view_equal(known->address, own.address) &&
            rp_view_equal(known->raft_address, own.raft_address) && !is_overlaid(node, known);
 }
@@ -109,21 +102,23 @@ static bool is_bound_to(const struct rp_node *node, const struct rp_join_request
                          RP_MAC_TOLERANCE_S) == RP_AUTH_OK;
 }
 
-/* A node may return to an older release, which signs no second MACs. Before that it left: whoever signs
- * second MACs sends a leave notice at its stop, and a join that is signed later is of another life, of
- * any release. Its addresses and its raft id may be new, but not its role. */
+/* behaviour.md 5.4: after its leave notice a node may return as an older release, which signs no second MACs. Its
+ * addresses and raft id may be new, but not its role. The join must not be a stripped copy of one from before the
+ * notice. It cannot be if only the notice has a marked nonce, whatever the clocks say. */
 static bool may_be_older_now(const struct rp_node *node, const struct rp_join_request *request,
                              const struct rp_node_record *record)
 {
     const struct rp_peer *peer = rp_peers_get(node->peers, request->node_id);
-    return peer != NULL && peer->left_unix_s != 0 && request->auth_timestamp > peer->left_unix_s &&
-           rp_view_equal(request->role, record->role);
+    if (peer == NULL || peer->left_unix_s == 0 || !rp_view_equal(request->role, record->role)) {
+        return false;
+    }
+    return request->auth_timestamp > peer->left_unix_s ||
+           (peer->is_leave_marked && !rp_nonce_is_marked(request->auth_nonce));
 }
 
-/* As for a fetch: a second MAC is required of a node whose record says that it signs them. It must be
- * right wherever it is present or announced, so that nobody can strip it. */
-enum node_join_proof node_join_prove(const struct rp_node *node,
-                                     const struct rp_join_request *request)
+/* As for a fetch, a second MAC is required if the sender's record or nonce says that it signs one. It must be right
+ * wherever it is present or announced. */
+enum node_join_proof node_join_prove(struct rp_node *node, const struct rp_join_request *request)
 {
     const struct rp_node_record *record = rp_manifest_node(node->manifest, request->node_id);
     if (!is_binding(node)) {
@@ -134,9 +129,10 @@ enum node_join_proof node_join_prove(const struct rp_node *node,
                : is_bound_to(node, request, rp_view_make(NULL, 0)) ? NODE_JOIN_FOR_ANYBODY
                                                                    : NODE_JOIN_UNPROVEN;
     }
-    bool is_free = record == NULL || !record->is_bound_fetch;
-    return is_free || may_be_older_now(node, request, record) ? NODE_JOIN_FOR_US
-                                                              : NODE_JOIN_UNPROVEN;
+    const bool is_required =
+        rp_nonce_is_marked(request->auth_nonce) || node_is_bound_sender(node, request->node_id);
+    const bool is_excused = record != NULL && may_be_older_now(node, request, record);
+    return is_required && !is_excused ? NODE_JOIN_UNPROVEN : NODE_JOIN_FOR_US;
 }
 
 /* Is the record of this node wrong, though the present leader would understand a correct one? Somebody
@@ -211,6 +207,8 @@ void node_self_record_check(struct rp_node *node)
     }
     node->is_joined = true;
     if (is_listed(node, &status)) {
+        const struct rp_node_record *known = rp_manifest_node(node->manifest, node_id(node));
+        node->joined_unix_s = known == NULL ? 0 : known->joined_unix_s;
         return;
     }
     char version[RP_FOLDER_VERSION_BYTES];
@@ -220,6 +218,7 @@ void node_self_record_check(struct rp_node *node)
     rp_buffer_reset(&node->command);
     if (rp_command_encode_node(&node->command, RP_CMD_ADD_NODE, &record) == 0) {
         membership->has_proposed = true;
+        node->joined_unix_s = record.joined_unix_s;
         node_membership_propose(node, &membership->self);
     }
 }
@@ -479,6 +478,9 @@ static int encode_request(struct rp_node *node, struct rp_view *frame_out)
     request->auth_nonce = node_mac_view(node, nonce, RP_NONCE_HEX);
     request->auth_hmac = node_mac_view(node, mac, RP_SHA256_HEX);
     struct rp_view asked_id = rp_buffer_view(&node->membership->asked_id);
+    if (asked_id.length_bytes != 0) {
+        node->joined_unix_s = request->auth_timestamp;
+    }
     error = node_join_bind(node, request, asked_id, bound_mac);
     node_join_see(node, RP_SEE_JOIN_SAID, request, asked_id, false);
     return error != 0 ? error : node_encode(node, &message, frame_out);

@@ -1,4 +1,5 @@
 #include "protocol/node/membership/node_membership_internal.h"
+#include "protocol/wire/nonce.h"
 
 /* Leave notices: sent by a node that stops, and what the others make of them (wire.md 5.3, behaviour.md
  * 5.3). */
@@ -92,20 +93,28 @@ static bool is_of_namesake(const struct rp_peer *peer, const struct rp_leave_not
            leave->raft_id != peer->raft_id;
 }
 
-/* behaviour.md 5.3: a leave notice changes the health of a peer, never the configuration of
- * consensus. One that was signed before the registered life joined is about an earlier life. */
+/* Returns true if the sender has joined again since the notice. The log decides that if the notice names a record. */
+static bool is_outdated(const struct rp_node *node, const struct rp_peer *peer,
+                        const struct rp_leave_notify *leave)
+{
+    const uint64_t index = rp_nonce_index(leave->auth_nonce);
+    return index != 0 ? peer != NULL && peer->recorded_index > index
+                      : rp_peers_is_former_life(node->peers, leave->node_id, leave->auth_timestamp);
+}
+
+/* behaviour.md 5.3: a leave notice changes the health of a peer, never the configuration of consensus. */
 static void mark(struct rp_node *node, const struct rp_leave_notify *leave)
 {
     const struct rp_peer *peer = rp_peers_get(node->peers, leave->node_id);
-    if (rp_peers_is_former_life(node->peers, leave->node_id, leave->auth_timestamp) ||
-        is_of_namesake(peer, leave)) {
+    if (is_outdated(node, peer, leave) || is_of_namesake(peer, leave)) {
         return;
     }
     if (peer != NULL && peer->raft_id != 0) {
         node->ports.consensus.departed(node->ports.consensus.state, peer->raft_id);
     }
     (void)rp_peers_heartbeat(node->peers, leave->node_id, rp_view_text("leaving"), node_now(node));
-    rp_peers_left(node->peers, leave->node_id, leave->auth_timestamp);
+    rp_peers_left(node->peers, leave->node_id, leave->auth_timestamp,
+                  rp_nonce_is_marked(leave->auth_nonce));
     node_vouch_peer_left(node);
 }
 

@@ -60,8 +60,8 @@ void(node_membership_propose)(struct rp_node *node, struct membership_proposal *
 
 /* ---- Roles ------------------------------------------------------------------------------------- */
 
-/* Assigns the roles of primary writer and active compactor. The leader gives a role
- * that is vacant, or whose holder is down or cannot write, to the next healthy node of that kind, through the log.
+/* Assigns the roles of primary writer and active compactor. The leader gives a role that is vacant, or whose holder is
+ * unfit, to the fittest node of that kind, through the log. A role never moves between equally fit nodes.
  * Every node warns when compactors are known and not exactly one is elected. A cluster without
  * compactors, and one with a single writer, stay quiet. */
 
@@ -70,22 +70,31 @@ static bool is_peer_healthy(const struct rp_peer *peer)
     return peer != NULL && (peer->is_self || peer->state == RP_PEER_HEALTHY);
 }
 
-static bool is_healthy_and_writable(const struct rp_peer *peer)
+static enum rp_unfitness unfitness_of(const struct rp_peer *peer)
 {
-    return is_peer_healthy(peer) && !peer->is_unwritable;
+    return is_peer_healthy(peer) ? peer->unfitness : RP_UNFIT_DOWN;
 }
 
-/* Returns the first node of that role, in the order in which they became known, that `is_fit` accepts. */
-static const struct rp_peer *find_role_successor(const struct rp_node *node, const char *role,
-                                                 bool (*is_fit)(const struct rp_peer *peer))
+/* No MAC covers a heartbeat's report, and anybody can relay a changed copy to the leader. So a holder fails a check only
+ * if no heartbeat of a whole interval has called it fit. */
+static bool passes_role_check(const struct rp_peer *holder)
 {
+    return is_peer_healthy(holder) && holder->unfit_check_count < 2;
+}
+
+/* Returns the fittest node of that role, or NULL if none is fitter than `bound`. Ties go to the one known longest. */
+static const struct rp_peer *find_role_successor(const struct rp_node *node, const char *role,
+                                                 enum rp_unfitness bound)
+{
+    const struct rp_peer *found = NULL;
     size_t cursor = 0;
     for (const struct rp_peer *peer; (peer = rp_peers_next(node->peers, &cursor)) != NULL;) {
-        if (rp_view_is(peer->role, role) && is_fit(peer)) {
-            return peer;
+        if (rp_view_is(peer->role, role) && unfitness_of(peer) < bound) {
+            found = peer;
+            bound = unfitness_of(peer);
         }
     }
-    return NULL;
+    return found;
 }
 
 static size_t count_healthy_with_role(const struct rp_node *node, const char *role)
@@ -132,7 +141,7 @@ static void propose_role_assignment(struct rp_node *node, enum rp_command_type t
     }
 }
 
-/* Reassigns a role that is vacant or whose holder is unhealthy. Does nothing if fewer than `count_min` nodes are of the
+/* Reassigns a role that is vacant or whose holder is unfit. Does nothing if fewer than `count_min` nodes are of the
  * kind that can hold it. */
 static void fail_over_role_if_needed(struct rp_node *node, enum rp_command_type type,
                                      const char *role, size_t count_min)
@@ -142,18 +151,15 @@ static void fail_over_role_if_needed(struct rp_node *node, enum rp_command_type 
         is_writer ? &node->membership->writer : &node->membership->compactor;
     const struct rp_node_record *holder = is_writer ? rp_manifest_primary_writer(node->manifest)
                                                     : rp_manifest_active_compactor(node->manifest);
-    bool is_holder_able =
-        holder != NULL && is_healthy_and_writable(rp_peers_get(node->peers, holder->id));
+    const struct rp_peer *peer = holder == NULL ? NULL : rp_peers_get(node->peers, holder->id);
     if (rp_peers_role_count(node->peers, rp_view_text(role)) < count_min ||
-        !rp_role_vacancy_look(vacancy, holder != NULL, is_holder_able)) {
+        !rp_role_vacancy_look(vacancy, holder != NULL, passes_role_check(peer))) {
         return;
     }
-    const struct rp_peer *heir = find_role_successor(node, role, is_healthy_and_writable);
-    if (heir == NULL && !is_role_holder_healthy(node, holder)) {
-        heir = find_role_successor(node, role, is_peer_healthy);
-    }
-    bool is_other = heir != NULL && (holder == NULL || !rp_view_equal(heir->id, holder->id));
-    if (is_other && !node->membership->role.is_pending) {
+    const struct rp_peer *heir = find_role_successor(node, role, unfitness_of(peer));
+    if (heir != NULL && !node->membership->role.is_pending) {
+        RP_DECIDE_IF(node->observer, is_peer_healthy(peer),
+                     .text = "finds $peer unfit for its role", .raft_id = peer->raft_id);
         vacancy->absent_count = 0; /* the new holder starts with no failed checks */
         propose_role_assignment(node, type, heir, holder);
     }
@@ -201,7 +207,7 @@ static int init_part(struct rp_node *node, void *state)
     const struct rp_alloc *alloc = node->ports.alloc;
     struct rp_peer_events events = {.context = node, .changed = on_peer_changed};
     node->on_request = on_request;
-    node_note_init(&membership->probe, node, 0, node);
+    node_note_init(&membership->probe, node, RP_BODY_CHUNK_BYTES, node);
     node_call_init(&membership->probe_call, node, node);
     rp_buffer_init(&membership->asked_address, alloc, RP_FRAME_LENGTH_MAX);
     rp_buffer_init(&membership->asked_id, alloc, RP_FRAME_LENGTH_MAX);

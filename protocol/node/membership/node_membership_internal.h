@@ -65,10 +65,13 @@ struct node_membership {
     bool has_two_refusers;
     /* Consecutive health checks in which this node led, but no peer reached it or all peers refused its heartbeats. */
     uint32_t shut_out_count;
+    uint32_t undialled_count;    /* likewise, whether or not it led */
+    enum rp_unfitness unfitness; /* as this node reports it */
     struct node_consensus_call hand_over_call;
     struct node_note probe;
     struct node_call probe_call;  /* store calls before and after the disk's write probe */
     uint32_t failed_probe_count;  /* consecutive failures */
+    uint32_t unread_probe_count;  /* consecutive probes that were written and could not be read */
     uint32_t stalled_check_count; /* checks in a row without progress of log or store */
     uint64_t unstored_index;
     bool was_unwritable; /* the disk was unwritable at the last health check */
@@ -153,8 +156,7 @@ enum node_join_proof {
     NODE_JOIN_FOR_ANYBODY, /* signed by a node that did not know its addressee */
     NODE_JOIN_UNPROVEN     /* the MAC is wrong, missing, or signed for another node */
 };
-enum node_join_proof node_join_prove(const struct rp_node *node,
-                                     const struct rp_join_request *request);
+enum node_join_proof node_join_prove(struct rp_node *node, const struct rp_join_request *request);
 /* Adds the second MAC, which binds a join to its addressee, if this release uses one. All other fields must be set
  * already. `mac` must outlive the request. Errors: as rp_auth_sign. */
 RP_MUST_USE int node_join_bind(const struct rp_node *node, struct rp_join_request *request,

@@ -77,6 +77,8 @@ static int add_peer(struct rp_node *node, const struct rp_node_record *record)
         .joined_unix_s = record->joined_unix_s,
         .is_bound_fetch = record->is_bound_fetch,
         .keeps_heartbeat = node->traits->heartbeat_state == RP_HEARTBEAT_STATE_HEALTHY,
+        .unfitness =
+            node->traits->role_holder == RP_ROLE_HOLDER_FITTEST ? RP_UNFIT_UNREADY : RP_FIT,
     };
     int error = rp_peers_register(node->peers, &peer);
     if (error == 0 && node_record_has_left(record)) {

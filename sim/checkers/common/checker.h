@@ -74,6 +74,7 @@
     X(SCRUB, scrub)           /* the background verification of files */                           \
     X(DELETED, deleted)       /* deleted files that are registered again */                        \
     X(STANDBY, standby)       /* roles and votes of nodes that are gone */                         \
+    X(HOLDER, holder)         /* roles of nodes that are unready or unreachable */                 \
     X(ORPHANS, orphans)       /* the counts that a reconciliation reports */                       \
     X(REFUSAL, refusal)       /* reasons for refusing a flush */                                   \
     X(RESCAN, rescan)         /* when a node looks for missing files again */                      \

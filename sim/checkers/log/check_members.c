@@ -257,6 +257,25 @@ static void check_peer_records(struct check_pod *pod)
     }
 }
 
+/* wire.md 8.7: a leader of Arc records a node without `bound_fetch`. Peers then take it for an older release, and do not
+ * hand files over to it. So the node must ask the first leader of `current` for a new record. */
+static void check_own_record(struct check_pod *pod, const struct check_pod *leader)
+{
+    const struct rp_node_record *own =
+        rp_manifest_node(check_manifest_of(pod), sim_pod_goes_by(pod->pod));
+    if (leader == NULL || own == NULL || own->is_bound_fetch || !check_is_current(pod) ||
+        !check_is_current(leader) || sim_pod_has_twin(pod->pod) || !pod->process.is_ready) {
+        return;
+    }
+    const rp_time_ns now_ns = check_now(pod->checks);
+    check_require(pod, SIM_PROP_LISTS_MEMBERS,
+                  now_ns - pod->process.observed[RP_SEE_LEADER].at_ns < SPREAD_NS ||
+                      now_ns - pod->process.observed[RP_SEE_JOIN_BEGIN].at_ns < SPREAD_NS ||
+                      pod->process.observed[RP_SEE_JOIN_BEGIN].count == 0,
+                  "rest/unbound",
+                  "the node is recorded as an older release, and does not join again");
+}
+
 /* Large clusters are skipped, because a full registry omits some nodes (behaviour.md 9.2). */
 static void on_idle(struct check_pod *pod, struct check_idle *idle)
 {
@@ -273,6 +292,9 @@ static void on_idle(struct check_pod *pod, struct check_idle *idle)
                   "rest/left-out",
                   "the node tracks only %zu of the %zu nodes in its table, although all fit",
                   idle->inspection.peer_count, record_count);
+    if (!idle->is_late) {
+        check_own_record(pod, leader);
+    }
     if (!idle->is_late && check_are_all_current(pod)) {
         check_peer_records(pod);
     }

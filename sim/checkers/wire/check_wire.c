@@ -8,6 +8,7 @@
 #include "protocol/limits.h"
 #include "protocol/release.h"
 #include "protocol/wire/message.h"
+#include "protocol/wire/nonce.h"
 #include "sim/base/hash_set.h"
 #include "sim/checkers/wire/wire.h"
 #include "sim/consensus/secrets.h"
@@ -33,11 +34,15 @@ struct requests {
 struct server {
     struct sim_secrets secrets;
     struct remembered accepted;
+    int64_t joined_unix_s; /* the stamp of the last join that it addressed to a leader */
+    bool has_leader;
 };
 
 /* State for a pod, over all its lives. */
 struct goodbye {
     int64_t left_unix_s; /* the stamp of its last one; 0: none */
+    uint64_t
+        record_index; /* the highest log index of its own record that it had applied at a leave notice */
 };
 
 /* ---- Generations ------------------------------------------------------------------------------ */
@@ -208,14 +213,38 @@ static bool has_alias(const struct check_pod *pod)
     return !rp_view_equal(sim_pod_goes_by(pod->pod), sim_pod_id(pod->pod));
 }
 
+static const struct rp_node_record *find_record(struct check_pod *pod, struct rp_view id)
+{
+    const struct rp_manifest *manifest = check_manifest_of(pod);
+    return manifest == NULL ? NULL : rp_manifest_node(manifest, id);
+}
+
+/* The hash of a leave notice whose sender had applied its own join, and of a join that had a second MAC. */
+static uint64_t anchored_of(struct rp_view nonce)
+{
+    return mix(nonce, RP_MSG_JOIN_REQUEST);
+}
+
+static void note_leave(struct check_pod *pod, const struct rp_observation *seen)
+{
+    const struct server *server = pod->process_state[CHECK_WIRE];
+    const struct rp_node_record *own = find_record(pod, sim_pod_goes_by(pod->pod));
+    struct goodbye *goodbye = pod->state[CHECK_WIRE];
+    goodbye->left_unix_s = (int64_t)seen->value;
+    if (check_is_current(pod) && own != NULL && own->joined_unix_s == server->joined_unix_s) {
+        goodbye->record_index =
+            own->index > goodbye->record_index ? own->index : goodbye->record_index;
+        note_signed(pod->checks, anchored_of(seen->sha256));
+    }
+}
+
 static void on_signed(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct sim_checks *checks = pod->checks;
-    if (is_leave(seen)) {
-        struct goodbye *goodbye = pod->state[CHECK_WIRE];
-        goodbye->left_unix_s = (int64_t)seen->value;
-    }
     rotate(checks);
+    if (is_leave(seen)) {
+        note_leave(pod, seen);
+    }
     if (!is_kept(checks, seen)) {
         return;
     }
@@ -252,31 +281,45 @@ static enum signature signature_of(const struct check_pod *pod, const struct rp_
     return own > second ? own : second;
 }
 
-static const struct rp_node_record *find_record(struct check_pod *pod, struct rp_view id)
+/* wire.md 8.7: a leader of Arc records a node without `bound_fetch`, so only a marked nonce shows that it signs a second
+ * MAC. The requests of attackers have none. */
+static bool is_recorded_unbound(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct rp_manifest *manifest = check_manifest_of(pod);
-    return manifest == NULL ? NULL : rp_manifest_node(manifest, id);
+    const struct rp_node_record *record = find_record(pod, seen->peer_id);
+    return !check_are_all_current(pod) && record != NULL && !record->is_bound_fetch &&
+           !rp_nonce_is_marked(seen->sha256);
 }
 
-/* wire.md 8.7: a leader of Arc records a node without `bound_fetch`, so its peers cannot demand a second MAC. */
-static bool is_recorded_unbound(struct check_pod *pod, struct rp_view id)
+/* Returns true if the record is of a join that followed the notice. The log shows that if the sender knew its place in
+ * the log. Otherwise only the timestamps do, unless the notice names a record. */
+static bool is_newer_than_notice(struct check_pod *pod, const struct rp_node_record *record,
+                                 const struct rp_observation *seen)
 {
-    const struct rp_node_record *record = find_record(pod, id);
-    return !check_are_all_current(pod) && record != NULL && !record->is_bound_fetch;
+    if (was_signed(pod->checks, anchored_of(seen->sha256))) {
+        uint64_t index = 0; /* several pods may have had the name */
+        for (const struct check_pod *other = pod->checks->pods; other != NULL;
+             other = other->next) {
+            const struct goodbye *goodbye = other->state[CHECK_WIRE];
+            if (sim_pod_went_by(other->pod, record->id).length_bytes != 0 &&
+                goodbye->record_index > index) {
+                index = goodbye->record_index;
+            }
+        }
+        return record->index > index;
+    }
+    return rp_nonce_index(seen->sha256) == 0 && record->joined_unix_s > (int64_t)seen->value;
 }
 
-/* properties.md, mac-binds-all: messages about a node's life act only on that life. Whether this one
- * acts shows when the server is done with it (check_message.c). */
+/* properties.md, mac-binds-all: a leave notice acts only on the process that sent it. Whether this one acts shows when
+ * the server is done with it (check_message.c). Arc's releases go on with the record that they have. */
 static void look_at_goodbye(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct sim_pod *signer = sim_pod_means(pod->pod, seen->peer_id);
     const struct rp_node_record *record = find_record(pod, seen->peer_id);
-    /* Is the life that runs now the one that the server has registered? `current` registers each anew, with
-     * its time; older releases go on with the record that they have. */
-    bool is_registered = record != NULL && (check_traits(pod)->leave_rule == RP_LEAVE_REMOVES ||
-                                            record->joined_unix_s > (int64_t)seen->value);
-    if (is_registered && signer != NULL && sim_pod_is_up(signer) &&
-        !was_signed(pod->checks, goodbye_of(signer, seen))) {
+    if (record != NULL && signer != NULL && sim_pod_is_up(signer) &&
+        !was_signed(pod->checks, goodbye_of(signer, seen)) &&
+        (check_traits(pod)->leave_rule == RP_LEAVE_REMOVES ||
+         is_newer_than_notice(pod, record, seen))) {
         check_message_late_leave(pod);
     }
 }
@@ -297,10 +340,18 @@ static void check_binding(struct check_pod *pod, const struct rp_observation *se
     } else if (is_leave(seen)) {
         look_at_goodbye(pod, seen);
     } else if (signature == SIGNED_BOUND && binds_addressee(pod, seen) &&
-               !is_recorded_unbound(pod, seen->peer_id)) {
+               !is_recorded_unbound(pod, seen)) {
         check_violate(pod, SIM_PROP_MAC_BINDS_ALL, "accepted/binding",
                       "a %.*s request from %.*s is accepted with a changed recipient or offset",
                       CHECK_TEXT(seen->code), CHECK_TEXT(seen->peer_id));
+    } else if (signature == SIGNED && !rp_nonce_is_marked(seen->sha256) &&
+               rp_view_is(seen->code, "fetch") && binds_addressee(pod, seen) &&
+               find_record(pod, seen->peer_id) == NULL &&
+               !((const struct server *)pod->process_state[CHECK_WIRE])->has_leader) {
+        check_violate(pod, SIM_PROP_MAC_BINDS_ALL, "accepted/unknown-sender",
+                      "a fetch from %.*s is accepted without a second MAC, although the node has "
+                      "no leader and cannot know whether one is due",
+                      CHECK_TEXT(seen->peer_id));
     }
 }
 
@@ -333,6 +384,11 @@ static void on_join_said(struct check_pod *pod, const struct rp_observation *see
     note_signed(checks, statement_of(seen->join, NULL));
     if (binds_joins(pod)) {
         note_signed(checks, statement_of(seen->join, &seen->peer_id));
+        note_signed(checks, anchored_of(seen->join->auth_nonce));
+    }
+    if (seen->peer_id.length_bytes != 0) {
+        struct server *server = pod->process_state[CHECK_WIRE];
+        server->joined_unix_s = seen->join->auth_timestamp;
     }
 }
 
@@ -344,20 +400,24 @@ static bool has_left(const struct sim_checks *checks, const struct rp_node_recor
     for (const struct check_pod *pod = checks->pods; pod != NULL; pod = pod->next) {
         const struct goodbye *goodbye = pod->state[CHECK_WIRE];
         if (sim_pod_went_by(pod->pod, record->id).length_bytes != 0 && goodbye->left_unix_s != 0 &&
-            goodbye->left_unix_s >= record->joined_unix_s &&
-            goodbye->left_unix_s < join->auth_timestamp) {
+            (goodbye->left_unix_s >= record->joined_unix_s ||
+             goodbye->record_index >= record->index) &&
+            (goodbye->left_unix_s < join->auth_timestamp ||
+             !was_signed(checks, anchored_of(join->auth_nonce)))) {
             return true;
         }
     }
     return false;
 }
 
-/* What wire.md 8.7 leaves open is not owed: a join without any second MAC, of a node that is not
- * known to make them, says what whoever passed it on wrote. */
+/* wire.md 8.7: whoever passes on a join can change it, if it never had a second MAC and its sender is not known to sign
+ * one, or if its sender has left. */
 static bool is_open(struct check_pod *pod, const struct rp_join_request *join)
 {
     const struct rp_node_record *record = find_record(pod, join->node_id);
-    return record == NULL || !record->is_bound_fetch || has_left(pod->checks, record, join);
+    const bool was_bound = was_signed(pod->checks, anchored_of(join->auth_nonce));
+    return (!was_bound && (record == NULL || !record->is_bound_fetch)) ||
+           (record != NULL && has_left(pod->checks, record, join));
 }
 
 /* properties.md, mac-binds-all: role, addresses and raft id too, and for whom they were said. */
@@ -443,6 +503,12 @@ static void on_accepted(struct check_pod *pod, const struct rp_observation *seen
     }
 }
 
+static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct server *server = pod->process_state[CHECK_WIRE];
+    server->has_leader = seen->value != 0;
+}
+
 static void life_begins(struct check_pod *pod)
 {
     struct requests *requests = pod->checks->state[CHECK_WIRE];
@@ -456,6 +522,7 @@ const struct checker checker_wire = {
     .cluster_bytes = sizeof(struct requests),
     .pod_bytes = sizeof(struct goodbye),
     .on[RP_SEE_SIGNED] = on_signed,
+    .on[RP_SEE_LEADER] = on_leader,
     .on[RP_SEE_JOIN_SAID] = on_join_said,
     .on[RP_SEE_JOIN_BELIEVED] = on_join_believed,
     .on[RP_SEE_REQUEST_REFUSED] = on_refused,

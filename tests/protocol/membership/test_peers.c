@@ -125,7 +125,7 @@ static void change_at_random(uint64_t *state, uint64_t step)
     case 3: rp_peers_reached(peers, record.id, record.address, false); break;
     case 4: rp_peers_greeted(peers, record.id); break;
     case 5: rp_peers_gone(peers, record.id); break;
-    case 6: rp_peers_left(peers, record.id, 1); break;
+    case 6: rp_peers_left(peers, record.id, 1, false); break;
     case 7: rp_peers_rename_self(peers, record.id); break;
     case 8: tick(step); break;
     default: ck_assert_int_eq(rp_peers_register(peers, &record), 0);
@@ -303,9 +303,25 @@ TEST(a_new_record_of_the_same_member_may_keep_its_heartbeat)
 TEST(an_overtaken_report_of_the_disk_is_ignored)
 {
     add("a", "a:1", "healthy");
-    rp_peers_set_unwritable(peers, rp_view_text("a"), false, 2);
-    rp_peers_set_unwritable(peers, rp_view_text("a"), true, 1);
+    rp_peers_set_fitness(peers, rp_view_text("a"), false, RP_FIT, 2);
+    rp_peers_set_fitness(peers, rp_view_text("a"), true, RP_FIT, 1);
     ck_assert(!rp_peers_get(peers, rp_view_text("a"))->is_unwritable);
+}
+
+/* No number from the wire makes a healthy node count as down. A restart does not forgive earlier checks. */
+TEST(unfit_checks_add_up_until_a_fit_report)
+{
+    const struct rp_view id = rp_view_text("a");
+    add("a", "a:1", "healthy");
+    beat("a", "healthy", 0);
+    rp_peers_set_fitness(peers, id, false, UINT64_MAX, 1);
+    ck_assert_int_eq(rp_peers_get(peers, id)->unfitness, RP_UNFIT_REFUSING);
+    tick(5);
+    tick(10);
+    add("a", "a:2", "healthy");
+    ck_assert_uint_eq(rp_peers_get(peers, id)->unfit_check_count, 2);
+    rp_peers_set_fitness(peers, id, false, RP_FIT, 2);
+    ck_assert_uint_eq(rp_peers_get(peers, id)->unfit_check_count, 0);
 }
 
 /* The record to register may be the one that is registered already. */
@@ -407,7 +423,7 @@ TEST(update_of_a_record_after_a_leave_notice, .end = 2)
 {
     add("a", "a:1", "healthy");
     beat("a", "leaving", 0);
-    rp_peers_left(peers, rp_view_text("a"), 1001);
+    rp_peers_left(peers, rp_view_text("a"), 1001, true);
     if (_i == 1) {
         beat("a", "healthy", 5);
     }

@@ -112,6 +112,7 @@ TEST(stripped_join_needs_a_goodbye, .end = 9)
          NODE_JOIN_UNPROVEN},
     };
     begin(RP_RELEASE_CURRENT);
+    bench.is_leader = true;
     struct rp_join_request request = request_of();
     strip(&request);
     request.is_bound_fetch = rows[_i].claims;
@@ -120,8 +121,8 @@ TEST(stripped_join_needs_a_goodbye, .end = 9)
         record(1, request.auth_timestamp - 100, rows[_i].is_bound);
     }
     if (rows[_i].has_left) {
-        rp_peers_left(bench.node->peers, request.node_id,
-                      request.auth_timestamp - rows[_i].after_s);
+        rp_peers_left(bench.node->peers, request.node_id, request.auth_timestamp - rows[_i].after_s,
+                      false);
     }
     ck_assert_msg(node_join_prove(bench.node, &request) == rows[_i].proof, "%s", rows[_i].name);
     node_bench_end(&bench);
@@ -134,11 +135,24 @@ TEST(goodbye_ends_with_the_next_join)
     struct rp_join_request request = request_of();
     strip(&request);
     record(1, request.auth_timestamp - 100, true);
-    rp_peers_left(bench.node->peers, request.node_id, request.auth_timestamp - 1);
+    rp_peers_left(bench.node->peers, request.node_id, request.auth_timestamp - 1, false);
     record(2, request.auth_timestamp - 100, true);
     ck_assert_int_eq(node_join_prove(bench.node, &request), NODE_JOIN_FOR_US);
     record(3, request.auth_timestamp, true);
     ck_assert_int_eq(node_join_prove(bench.node, &request), NODE_JOIN_UNPROVEN);
+    node_bench_end(&bench);
+}
+
+/* A clock that was set back can give the next join the timestamp of the last one. */
+TEST(a_join_with_the_same_timestamp_ends_a_leave)
+{
+    begin(RP_RELEASE_CURRENT);
+    const struct rp_view id = rp_view_text("reader-1");
+    record(1, 1000, true);
+    ck_assert(rp_peers_heartbeat(bench.node->peers, id, rp_view_text("leaving"), 0));
+    rp_peers_left(bench.node->peers, id, 1060, true);
+    record(2, 1000, true);
+    ck_assert_int_eq(rp_node_lists(bench.node, id), RP_PEER_HEALTHY);
     node_bench_end(&bench);
 }
 
@@ -177,23 +191,12 @@ static void record_self(int64_t joined_unix_s)
     rp_buffer_clear(&command);
 }
 
-/* The clock was fast when it joined, and was set right: its goodbye would be taken for one of an earlier
- * life, so it joins again. Older releases look at no time. */
-TEST(record_from_the_future_does_not_hold, .end = 4)
+/* A leave notice names the record, so a clock that was set back is no reason to join again. */
+TEST(record_from_the_future_holds)
 {
-    static const struct {
-        enum rp_release release;
-        int64_t ahead_s;
-        bool holds;
-    } rows[] = {
-        {RP_RELEASE_CURRENT, -100, true},
-        {RP_RELEASE_CURRENT, 0, true},
-        {RP_RELEASE_CURRENT, 1, false},
-        {RP_RELEASE_ARC, 1, true},
-    };
-    begin(rows[_i].release);
-    record_self(node_wall_s(bench.node) + rows[_i].ahead_s);
-    ck_assert_int_eq(node_own_record_holds(bench.node), rows[_i].holds);
+    begin(RP_RELEASE_CURRENT);
+    record_self(node_wall_s(bench.node) + 3600);
+    ck_assert(node_own_record_holds(bench.node));
     node_bench_end(&bench);
 }
 

@@ -129,6 +129,10 @@ static const struct {
       {.heartbeat = {.timestamp = {RP_TIME_ZERO_UNIX_S, 0, 0}, .is_unwritable = true}}},
      "{\"node_id\":\"\",\"state\":\"\",\"is_leader\":false,"
      "\"timestamp\":\"0001-01-01T00:00:00Z\",\"unwritable\":true}"},
+    {"heartbeat, unfit",
+     {RP_MSG_HEARTBEAT, {.heartbeat = {.timestamp = {RP_TIME_ZERO_UNIX_S, 0, 0}, .unfitness = 2}}},
+     "{\"node_id\":\"\",\"state\":\"\",\"is_leader\":false,"
+     "\"timestamp\":\"0001-01-01T00:00:00Z\",\"unfit\":2}"},
     {"heartbeat ack, lacking",
      {RP_MSG_HEARTBEAT_ACK,
       {.heartbeat_ack = {.timestamp = {RP_TIME_ZERO_UNIX_S, 0, 0},

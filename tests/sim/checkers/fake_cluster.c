@@ -3,6 +3,7 @@
 #include "sim/cluster/volume_snapshot.h"
 
 #include "sim/cluster/recover.h"
+#include "sim/net/net.h"
 
 #include <stdio.h>
 
@@ -233,6 +234,11 @@ enum sim_pod_state sim_pod_state(const struct sim_pod *pod)
 bool sim_pod_is_up(const struct sim_pod *pod)
 {
     return pod->state != SIM_POD_DOWN;
+}
+
+uint32_t sim_pod_site(const struct sim_pod *pod)
+{
+    return (uint32_t)pod->number;
 }
 
 bool sim_pod_is_foreign(const struct sim_pod *pod)
@@ -921,4 +927,30 @@ void fake_see_request(struct sim_world *world, int pod, const char *kind, char n
     seen.peer_id = rp_view_text("reader-2");
     seen.value2 = world->accepted_offset;
     fake_see(world, pod, &seen);
+}
+
+/* ---- sim/net/net.h: a network without faults ---------------------------------------------------------- */
+
+struct sim_net *sim_world_net(struct sim_world *world)
+{
+    (void)world;
+    return NULL;
+}
+
+enum sim_net_inbound sim_net_inbound(const struct sim_net *net, sim_site site)
+{
+    (void)net, (void)site;
+    return SIM_NET_ANSWERS;
+}
+
+bool sim_net_is_clear(struct sim_net *net, sim_site from, sim_site to)
+{
+    (void)net, (void)from, (void)to;
+    return true;
+}
+
+bool sim_net_is_attacked(const struct sim_net *net, sim_site from, sim_site to)
+{
+    (void)net, (void)from, (void)to;
+    return false;
 }

@@ -274,8 +274,10 @@ local function rotation(row)
     return c:node("reader-2").addr == before
   end)
   rotated("nodes", "10.0.0.3:9100", "10.0.0.5:9100", { nodes = "reader-1" }, address("reader-2"))
-  rotated("max_unavailable", true, false, { max_unavailable = 2 }, function(c) return c:now() < 2 end,
-    { cluster = { writers = 3, readers = 2 } })
+  row("c:rotate max_unavailable", true, false, function(c, with)
+    c:rotate{ nodes = c:readers(), start_delay = "20s", max_unavailable = with and 2 or nil }
+    return c:now() < 40
+  end, { cluster = { writers = 3, readers = 2 } })
   row("c:rotate grace", false, true, function(c, with)
     local seen = false
     local a = c:attacker{ on_path = { "reader-1", "writer-1" } }
