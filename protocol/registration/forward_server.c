@@ -7,6 +7,7 @@
 #include "protocol/membership/alias.h"
 #include "protocol/role.h"
 #include "protocol/wire/frame.h"
+#include "protocol/wire/nonce.h"
 
 /* ---- The order of checks (behaviour.md 3) ---------------------------------------------------- */
 
@@ -45,7 +46,7 @@ static bool needs_binding(const struct rp_forward_host *host,
     if (host->traits->forward_binding != RP_FORWARD_BINDING_ADDRESSEE) {
         return false;
     }
-    return request->bound_hmac.length_bytes > 0 ||
+    return request->bound_hmac.length_bytes > 0 || rp_nonce_is_marked(request->nonce) ||
            (host->is_bound_sender != NULL &&
             host->is_bound_sender(host->context, request->node_id));
 }

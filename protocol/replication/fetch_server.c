@@ -2,6 +2,7 @@
 
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
+#include "protocol/wire/nonce.h"
 #include "protocol/wire/path.h"
 
 enum server_state {
@@ -320,7 +321,7 @@ static bool needs_binding(const struct rp_fetch_server *server, const struct rp_
     if (server->traits->fetch_binding != RP_FETCH_BINDING_ADDRESSEE) {
         return false;
     }
-    return message->bound_hmac.length_bytes > 0 ||
+    return message->bound_hmac.length_bytes > 0 || rp_nonce_is_marked(message->nonce) ||
            (facts->is_bound_sender != NULL &&
             facts->is_bound_sender(facts->context, message->node_id));
 }

@@ -38,6 +38,7 @@ static void work_once(struct rp_node *node)
         node_vote_check(node);
         node_lost_run(node);
         node_ready_check(node);
+        node_fitness_check(node);
         node_progress_run(node);
         node_reconcile_run(node);
     }
