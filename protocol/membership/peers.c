@@ -467,13 +467,6 @@ void rp_peers_check(struct rp_peers *peers, rp_time_ns now_ns, rp_time_ns interv
 
 /* ---- Looking --------------------------------------------------------------------------------- */
 
-bool rp_peers_is_former_life(const struct rp_peers *peers, struct rp_view id, int64_t signed_unix_s)
-{
-    const struct slot *slot = slot_of(peers, id);
-    return slot != NULL && slot->peer.joined_unix_s != 0 &&
-           signed_unix_s < slot->peer.joined_unix_s;
-}
-
 void rp_peers_left(struct rp_peers *peers, struct rp_view id, int64_t signed_unix_s, bool is_marked)
 {
     struct slot *slot = slot_of(peers, id);

@@ -174,12 +174,6 @@ void rp_peers_forwarded(struct rp_peers *peers, struct rp_view id, uint64_t conn
 void rp_peers_check(struct rp_peers *peers, rp_time_ns now_ns, rp_time_ns interval_ns,
                     uint32_t threshold);
 
-/* What a node says about its life may be about the life before this one: true when the message was
- * signed before the registered life joined, so that a delayed leave cannot remove the new life.
- * False for unknown nodes and unknown join times. */
-bool rp_peers_is_former_life(const struct rp_peers *peers, struct rp_view id,
-                             int64_t signed_unix_s);
-
 /* The node table says that it has left. Unlike a registration this forgets nothing of it. Unknown id:
  * nothing. */
 void rp_peers_gone(struct rp_peers *peers, struct rp_view id);

@@ -27,7 +27,7 @@ return {
     c:check(second ~= first, "the writer that takes no connections is still the primary")
     ingest(70)
 
-    second:disk{ read_error = 1 }
+    second:disk{ [c.rng:pick{ "read_error", "stat_error" }] = 1 }
     ingest(50)
     local third = c:primary()
     c:check(third ~= first and third ~= second, "the role is not with the only writer that can serve files")

@@ -236,6 +236,17 @@ static void on_probe_read(void *owner, int error)
     }
 }
 
+/* The probe makes the calls that serving a file needs. */
+static void on_probe_found(void *owner, int error)
+{
+    struct rp_node *node = owner;
+    if (error != 0 || node_is_ended(node)) {
+        on_probe_read(node, error);
+        return;
+    }
+    node_note_read(&node->membership->probe, rp_view_text(PROBE_NAME), on_probe_read);
+}
+
 static void on_probe_written(void *owner, int error)
 {
     struct rp_node *node = owner;
@@ -243,7 +254,7 @@ static void on_probe_written(void *owner, int error)
         end_probe(node, error);
         return;
     }
-    node_note_read(&node->membership->probe, rp_view_text(PROBE_NAME), on_probe_read);
+    NODE_STORE(stat, &node->membership->probe_call, on_probe_found, rp_view_text(PROBE_NAME));
 }
 
 static void on_space(void *owner, int error)

@@ -94,19 +94,18 @@ static bool is_of_namesake(const struct rp_peer *peer, const struct rp_leave_not
 }
 
 /* Returns true if the sender has joined again since the notice. The log decides that if the notice names a record. */
-static bool is_outdated(const struct rp_node *node, const struct rp_peer *peer,
-                        const struct rp_leave_notify *leave)
+static bool is_outdated(const struct rp_peer *peer, const struct rp_leave_notify *leave)
 {
     const uint64_t index = rp_nonce_index(leave->auth_nonce);
-    return index != 0 ? peer != NULL && peer->recorded_index > index
-                      : rp_peers_is_former_life(node->peers, leave->node_id, leave->auth_timestamp);
+    return peer != NULL && (index != 0 ? peer->recorded_index > index
+                                       : peer->joined_unix_s > leave->auth_timestamp);
 }
 
 /* behaviour.md 5.3: a leave notice changes the health of a peer, never the configuration of consensus. */
 static void mark(struct rp_node *node, const struct rp_leave_notify *leave)
 {
     const struct rp_peer *peer = rp_peers_get(node->peers, leave->node_id);
-    if (is_outdated(node, peer, leave) || is_of_namesake(peer, leave)) {
+    if (is_outdated(peer, leave) || is_of_namesake(peer, leave)) {
         return;
     }
     if (peer != NULL && peer->raft_id != 0) {

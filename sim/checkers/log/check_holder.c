@@ -46,7 +46,8 @@ static const char *title_of(const struct check_pod *pod)
 
 static bool fails_all_reads(const struct check_pod *pod)
 {
-    return check_disk_faults(pod).read_error >= FAULT_CHANCE_ALWAYS;
+    const struct fault_disk_spec faults = check_disk_faults(pod);
+    return faults.read_error >= FAULT_CHANCE_ALWAYS || faults.stat_error >= FAULT_CHANCE_ALWAYS;
 }
 
 static bool takes_no_connections(const struct check_pod *pod)

@@ -337,18 +337,6 @@ TEST(a_record_may_be_registered_from_itself)
     ck_assert_int_eq(state_of("a"), RP_PEER_HEALTHY);
 }
 
-/* resolver-late-leave: a leave signed before this life joined is of the life before. */
-TEST(late_leave_is_of_a_former_life)
-{
-    add("a", "a:1", "healthy");
-    ck_assert(rp_peers_is_former_life(peers, rp_view_text("a"), 999));
-    ck_assert(!rp_peers_is_former_life(peers, rp_view_text("a"), 1000));
-    ck_assert(!rp_peers_is_former_life(peers, rp_view_text("b"), 1));
-    struct rp_peer_record unknown = {.id = rp_view_text("c"), .state = rp_view_text("healthy")};
-    ck_assert_int_eq(rp_peers_register(peers, &unknown), 0);
-    ck_assert(!rp_peers_is_former_life(peers, rp_view_text("c"), -5));
-}
-
 /* The k-th allocation fails: nothing changed, and the next try works. */
 TEST(failed_register_changes_nothing)
 {
