@@ -272,7 +272,7 @@ int rp_peers_register(struct rp_peers *peers, const struct rp_peer_record *recor
             slot->peer.left_unix_s = former->peer.left_unix_s;
             slot->peer.is_leave_marked = former->peer.is_leave_marked;
             slot->has_left = former->has_left;
-            slot->peer.stalled_ns = former->peer.stalled_ns;
+            slot->peer.source = former->peer.source;
         }
         forget_holder(peers, former);
         unlist(peers, former);
@@ -406,17 +406,10 @@ void rp_peers_greeted(struct rp_peers *peers, struct rp_view id)
     }
 }
 
-void rp_peers_stalled(struct rp_peers *peers, struct rp_view id, rp_time_ns now_ns)
+struct rp_peer_source *rp_peers_source(struct rp_peers *peers, struct rp_view id)
 {
     struct slot *slot = slot_of(peers, id);
-    if (slot != NULL) {
-        slot->peer.stalled_ns = now_ns;
-    }
-}
-
-void rp_peers_delivered(struct rp_peers *peers, struct rp_view id)
-{
-    rp_peers_stalled(peers, id, 0);
+    return slot == NULL ? NULL : &slot->peer.source;
 }
 
 /* A node that said it leaves is believed until it joins again or speaks up itself. */
@@ -598,8 +591,9 @@ static rp_time_ns lateness(const struct candidate_list *list, const struct rp_pe
     if (!list->prefers_responsive) {
         return NOT_LATE;
     }
-    if (peer->stalled_ns != 0 && list->query->now_ns - peer->stalled_ns < RP_STALLED_NS) {
-        return LATE_UNREACHED + peer->stalled_ns;
+    if (peer->source.stalled_ns != 0 &&
+        list->query->now_ns - peer->source.stalled_ns < RP_STALLED_NS) {
+        return LATE_UNREACHED + peer->source.stalled_ns;
     }
     return peer->is_reached ? NOT_LATE : LATE_UNREACHED;
 }
@@ -706,8 +700,7 @@ static void add_drawn(struct candidate_draw *draw, size_t begin, size_t end)
     }
 }
 
-/* behaviour.md 9.1: the origin, our own zone, the others; who is late waits for the end. Of a file that is
- * not fresh our own zone has copies, so a distant origin comes after it. */
+/* behaviour.md 9.1: the origin, our own zone, the others; who is late waits for the end. */
 static void add_healthy(const struct rp_peers *peers, const struct rp_peer *origin,
                         struct candidate_list *list)
 {
@@ -717,15 +710,10 @@ static void add_healthy(const struct rp_peers *peers, const struct rp_peer *orig
     draw.origin = origin;
     draw.key = list->query->shuffle_key;
     order_by_zone(&draw, &peers->lists[LIST_HEALTHY]);
-    bool is_origin_first =
-        list->query->is_fresh || draw.near_count == 0 || (origin != NULL && origin->is_near);
-    if (origin != NULL && is_origin_first) {
+    if (origin != NULL) {
         add_or_put_off(&draw, origin);
     }
     add_drawn(&draw, 0, draw.near_count);
-    if (origin != NULL && !is_origin_first) {
-        add_or_put_off(&draw, origin);
-    }
     add_drawn(&draw, draw.near_count, draw.count);
     for (size_t index = 0; index < draw.late_count; index += 1) {
         add_candidate(list, draw.late[index]);

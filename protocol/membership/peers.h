@@ -57,6 +57,17 @@ struct rp_peer_record {
     enum rp_unfitness unfitness; /* of a new process, until its next heartbeat */
 };
 
+/* What this node's pulls have learned about a peer (node_pull_source.c). */
+struct rp_peer_source {
+    uint32_t fetch_count; /* fetches that are running */
+    uint64_t
+        sample_kib; /* the size of the measured fetch; 0 if there is none, or the last fetch failed */
+    rp_time_ns wait_ns, body_ns; /* its time until the ack, and after it */
+    rp_time_ns expiry_ns;        /* from then on, the peer is worth another try */
+    /* When a fetch last timed out; 0: delivered since, or never. The peer is asked last for RP_STALLED_NS. */
+    rp_time_ns stalled_ns;
+};
+
 /* A known node. Lent: valid until the next change of this node's record. What each heartbeat needs comes last,
  * beside the texts. */
 struct rp_peer {
@@ -69,8 +80,7 @@ struct rp_peer {
     uint64_t born_sequence;        /* order of first registration; never reused */
     uint64_t forward_connection;   /* earlier ones bring no command of it any more */
     uint64_t heartbeat_connection; /* the latest one that brought a heartbeat */
-    /* When a pull last ran into a time-out there; 0: delivered since, or never. */
-    rp_time_ns stalled_ns;
+    struct rp_peer_source source;
     char state_text[RP_PEER_STATE_TEXT_MAX + 1]; /* as last set, terminated */
     bool is_bound_fetch;
     bool is_leave_marked; /* its leave notice had a marked nonce (wire/nonce.h) */
@@ -157,11 +167,8 @@ void rp_peers_located(struct rp_peers *peers, struct rp_view id, struct rp_view 
 /* Its first heartbeat to this address is on its way. Unknown id: nothing. */
 void rp_peers_greeted(struct rp_peers *peers, struct rp_view id);
 
-/* A pull ran into a time-out there. For RP_STALLED_NS the peer is asked after all others, for every
- * path and whatever its heartbeats say; a transfer that succeeds, or another life, ends that. Unknown id:
- * nothing. */
-void rp_peers_stalled(struct rp_peers *peers, struct rp_view id, rp_time_ns now_ns);
-void rp_peers_delivered(struct rp_peers *peers, struct rp_view id);
+/* Returns NULL for an unknown id. The record is reset when the peer restarts. */
+struct rp_peer_source *rp_peers_source(struct rp_peers *peers, struct rp_view id);
 
 /* The number of the latest connection that was accepted: a life that is registered from now on sends its
  * commands on later ones. */
@@ -214,17 +221,15 @@ struct rp_candidate_query {
     /* Order among equals: one 64-bit draw per call from the purpose RP_RANDOM_CANDIDATES. */
     uint64_t shuffle_key;
     rp_time_ns now_ns;
-    /* The file is so new that its origin may be the only one to have it. */
-    bool is_fresh;
 };
 
 /* behaviour.md 9.1 by trait `candidates`: whom to ask, best first, into `candidates_out`, at most
  * `max` of them; returns how many. Never self, and no empty address. Arc's releases list each address once.
  * - origin: only the origin, whatever its health.
  * - origin of any health, then every healthy node in random order.
- * - origin if healthy, then every other healthy node in random order, those of our own zone first. Unless
- *   the file is fresh, a distant origin comes after our own zone. Those that were never reached come after those that were, the origin first among them; then those that stalled, the one
- *   that did so longest ago first.
+ * - origin if healthy, then every other healthy node in random order, those of our own zone first. Those that were
+ *   never reached come after those that were, the origin first among them; then those that stalled, the one that did
+ *   so longest ago first.
  * Costs O(healthy nodes), independent of dead ones. The peers are lent until the registry's next change. */
 size_t rp_peers_candidates(const struct rp_peers *peers, const struct rp_traits *traits,
                            const struct rp_candidate_query *query,

@@ -72,6 +72,16 @@ void rp_puller_list_remove(struct job *job)
 
 /* ---- Jobs ------------------------------------------------------------------------------------- */
 
+static uint32_t size_class_of(const struct rp_puller *puller, int64_t size_bytes)
+{
+    uint32_t size_class = 0;
+    while (puller->traits->pull_queues == RP_PULL_QUEUES_BY_SIZE &&
+           size_class + 1 < SIZE_CLASS_COUNT && size_bytes > INT64_C(65536) << 2 * size_class) {
+        size_class += 1;
+    }
+    return size_class;
+}
+
 static struct job *job_new(struct rp_puller *puller, const struct rp_file_entry *entry,
                            enum rp_announce_source source, bool is_suspect)
 {
@@ -79,6 +89,7 @@ static struct job *job_new(struct rp_puller *puller, const struct rp_file_entry 
     if (job != NULL) {
         job->entry = rp_file_entry_retain(entry);
         job->worker = RP_PULL_NO_WORKER;
+        job->size_class = size_class_of(puller, entry->size_bytes);
         job->source = source;
         job->is_suspect = is_suspect;
     }
@@ -242,7 +253,7 @@ void rp_puller_peer_started(struct rp_puller *puller, rp_time_ns now_ns)
 /* Half of it: the rescan fills the queue again before the workers run out of jobs. */
 void rp_puller_note_room(struct rp_puller *puller, rp_time_ns now_ns)
 {
-    if (puller->has_refused && puller->queue.count <= puller->queue_max / 2) {
+    if (puller->has_refused && rp_puller_queue_depth(puller) <= puller->queue_max / 2) {
         puller->has_refused = false;
         rp_puller_hasten_rescan(puller, now_ns);
     }
@@ -280,7 +291,9 @@ int rp_puller_new(const struct rp_puller_settings *settings, const struct rp_all
     puller->self_id = rp_view_make(puller + 1, id_length);
     puller->traits = settings->traits;
     puller->observer = settings->observer;
-    puller->worker_count = settings->worker_count;
+    puller->spare_count =
+        puller->traits->pull_queues == RP_PULL_QUEUES_BY_SIZE ? SPARE_WORKER_COUNT : 0;
+    puller->worker_count = settings->worker_count + puller->spare_count;
     puller->queue_max = settings->queue_max;
     puller->attempt_max = settings->attempt_max;
     puller->fetch_timeout_ns = settings->fetch_timeout_ns;
@@ -316,7 +329,9 @@ void rp_puller_free(struct rp_puller *puller)
         rp_puller_job_free(puller, puller->workers[i].job);
         rp_arena_clear(&puller->workers[i].arena);
     }
-    free_list(puller, &puller->queue);
+    for (uint32_t i = 0; i < SIZE_CLASS_COUNT; i += 1) {
+        free_list(puller, &puller->queues[i]);
+    }
     free_list(puller, &puller->pausing);
     free_list(puller, &puller->paused);
     free_list(puller, &puller->ended);
@@ -363,7 +378,9 @@ void rp_puller_stop(struct rp_puller *puller, rp_time_ns now_ns)
     puller->is_stopped = true;
     puller->rescan_deadline_ns = RP_TIME_NEVER;
     puller->has_rescan = false;
-    cancel_list(puller, &puller->queue, now_ns);
+    for (uint32_t i = 0; i < SIZE_CLASS_COUNT; i += 1) {
+        cancel_list(puller, &puller->queues[i], now_ns);
+    }
     cancel_list(puller, &puller->pausing, now_ns);
     cancel_list(puller, &puller->paused, now_ns);
     for (uint32_t i = 0; i < puller->worker_count; i += 1) {
@@ -419,10 +436,11 @@ static bool is_successor(const struct job *job, const struct rp_file_entry *entr
     return is_newer || (is_suspect && !latest->is_suspect);
 }
 
-/* In the queue that of the older version; one that paused has none there. */
+/* The new version takes the place of the older one if that is in the same queue, and otherwise goes to the end. */
 static void take_place(struct rp_puller *puller, struct job *old, struct job *fresh)
 {
-    list_insert(&puller->queue, old->list == &puller->queue ? old : puller->queue.last, fresh);
+    struct job_list *queue = &puller->queues[fresh->size_class];
+    list_insert(queue, old->list == queue ? old : queue->last, fresh);
     rp_puller_list_remove(old);
 }
 
@@ -457,10 +475,18 @@ static enum rp_announce_result replace(struct rp_puller *puller, struct job *job
     return RP_ANNOUNCE_REPLACED;
 }
 
-/* A file that failed before gives its place to a new one: a rescan finds it again. */
-static bool make_room(struct rp_puller *puller, rp_time_ns now_ns)
+/* A new file displaces one that failed before, or else the last one of a longer queue. A rescan finds that again. */
+static bool make_room(struct rp_puller *puller, uint32_t size_class, rp_time_ns now_ns)
 {
     struct job *job = puller->paused.last;
+    size_t longest_count = puller->queues[size_class].count + 1;
+    for (uint32_t i = 0; i < SIZE_CLASS_COUNT && puller->paused.count == 0; i += 1) {
+        if (puller->queues[i].count > longest_count) {
+            longest_count = puller->queues[i].count;
+            job = puller->queues[i].last;
+            puller->has_refused = true;
+        }
+    }
     if (job == NULL) {
         return false;
     }
@@ -477,7 +503,8 @@ static enum rp_announce_result enqueue(struct rp_puller *puller, const struct rp
     const bool has_backlog = now_ns < puller->backlog.end_ns;
     const size_t depth =
         rp_puller_waiting_count(puller) + (has_backlog ? puller->backlog.depth : 0);
-    if (depth >= puller->queue_max && !make_room(puller, now_ns)) {
+    if (depth >= puller->queue_max &&
+        !make_room(puller, size_class_of(puller, entry->size_bytes), now_ns)) {
         puller->has_refused = true;
         return drop(puller, now_ns);
     }
@@ -494,7 +521,7 @@ static enum rp_announce_result enqueue(struct rp_puller *puller, const struct rp
         const rp_time_ns due_ns = now_ns + puller->backlog.wait_ns;
         job->due_ns = due_ns < puller->backlog.end_ns ? due_ns : puller->backlog.end_ns;
     }
-    rp_puller_list_append(&puller->queue, job);
+    rp_puller_list_append(&puller->queues[job->size_class], job);
     puller->counters.enqueued += 1;
     rp_puller_employ(puller, now_ns);
     return RP_ANNOUNCE_QUEUED;
@@ -612,14 +639,18 @@ void rp_puller_deleted(struct rp_puller *puller, struct rp_view path, rp_time_ns
 
 const struct rp_pull_counters *rp_puller_counters(struct rp_puller *puller)
 {
-    puller->counters.queue_depth = puller->queue.count;
+    puller->counters.queue_depth = rp_puller_queue_depth(puller);
     puller->counters.inflight_count = rp_table_count(&puller->in_flight);
     return &puller->counters;
 }
 
 size_t rp_puller_queue_depth(const struct rp_puller *puller)
 {
-    return puller->queue.count;
+    size_t count = 0;
+    for (uint32_t i = 0; i < SIZE_CLASS_COUNT; i += 1) {
+        count += puller->queues[i].count;
+    }
+    return count;
 }
 
 bool rp_puller_is_full(const struct rp_puller *puller)
@@ -669,9 +700,11 @@ struct rp_pull_progress rp_puller_progress(const struct rp_puller *puller, struc
             return progress;
         }
     }
-    const struct job_list *const lists[] = {&puller->queue, &puller->pausing, &puller->paused};
-    for (size_t row = 0; row < sizeof lists / sizeof lists[0]; row += 1) {
-        for (const struct job *job = lists[row]->first; job != NULL; job = job->next) {
+    const struct job_list *const others[] = {&puller->pausing, &puller->paused};
+    for (size_t row = 0; row < SIZE_CLASS_COUNT + 2; row += 1) {
+        const struct job_list *list =
+            row < SIZE_CLASS_COUNT ? &puller->queues[row] : others[row - SIZE_CLASS_COUNT];
+        for (const struct job *job = list->first; job != NULL; job = job->next) {
             if (rp_view_equal(job->entry->path, path)) {
                 return (struct rp_pull_progress){.step = job->attempt == 0 ? "queued" : "backoff",
                                                  .attempt = job->attempt};

@@ -15,6 +15,9 @@
  * gone on with. When its time has come it takes turns with the queue, and such jobs never have more
  * than half of the workers: files that cannot be had do not hold up those that can.
  *
+ * Under RP_PULL_QUEUES_BY_SIZE each size class has a queue, and the classes share the workers evenly. If all workers are
+ * busy with much larger files, a spare worker takes the small one (behaviour.md 7.2).
+ *
  * What the node does, and when: after every call of a function that changes the puller it takes all
  * actions out (rp_puller_next), carries them out and answers by the function named with each. One
  * answer per action, later or at once (the answer may be given from within the loop over actions).
@@ -272,8 +275,8 @@ uint64_t rp_pull_counter_value(const struct rp_pull_counters *counters, size_t i
 size_t rp_puller_queue_depth(const struct rp_puller *puller);
 /* Returns true if another file would be dropped, or would displace one that is between two attempts. */
 bool rp_puller_is_full(const struct rp_puller *puller);
-uint32_t rp_puller_worker_count(const struct rp_puller *puller);
-uint32_t rp_puller_idle_count(const struct rp_puller *puller); /* workers without a job */
+uint32_t rp_puller_worker_count(const struct rp_puller *puller); /* including the spare ones */
+uint32_t rp_puller_idle_count(const struct rp_puller *puller);   /* workers without a job */
 /* Queued or with a worker. */
 bool rp_puller_is_in_flight(const struct rp_puller *puller, struct rp_view path);
 struct rp_pull_progress {

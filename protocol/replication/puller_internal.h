@@ -9,6 +9,11 @@
 #include "protocol/replication/puller.h"
 #include "protocol/replication/puller_demotion.h"
 
+/* Class 0 has the files up to 64 KiB, and each further class those up to four times as large. */
+#define SIZE_CLASS_COUNT 10u
+/* Each spare worker has a file at least two classes below those of all earlier workers, so this many suffice. */
+#define SPARE_WORKER_COUNT ((SIZE_CLASS_COUNT - 1) / 2)
+
 /* One accepted announcement, until its DO_END was taken out. */
 struct job {
     struct job *next, *previous;       /* in `list` */
@@ -17,7 +22,7 @@ struct job {
     struct job *successor;             /* owned: a newer version that waits for this one to end */
     uint32_t worker;                   /* RP_PULL_NO_WORKER while queued */
     uint32_t left_worker;              /* whose it was before its last pause */
-    uint32_t attempt;
+    uint32_t attempt, size_class;
     bool is_suspect;   /* see rp_puller_announce_suspect */
     bool is_retry;     /* it came back from a pause */
     bool has_sunk;     /* bytes of it may wait at its worker */
@@ -64,15 +69,16 @@ struct worker {
 struct rp_puller {
     const struct rp_alloc *alloc; /* borrowed */
     const struct rp_traits *traits;
-    const struct rp_observer *observer; /* borrowed; may be NULL */
-    struct rp_view self_id;             /* owned bytes */
-    uint32_t worker_count, attempt_max;
+    const struct rp_observer *observer;              /* borrowed; may be NULL */
+    struct rp_view self_id;                          /* owned bytes */
+    uint32_t worker_count, spare_count, attempt_max; /* the workers include the spare ones */
     size_t queue_max;
     rp_time_ns fetch_timeout_ns;
     bool is_started, is_stopped;
-    struct job_list queue;
-    struct job_list pausing; /* the node has not been told yet */
-    struct job_list paused;  /* by due_ns */
+    struct job_list queues[SIZE_CLASS_COUNT];
+    uint64_t turns[SIZE_CLASS_COUNT], turn_count; /* when each class last got a worker */
+    struct job_list pausing;                      /* the node has not been told yet */
+    struct job_list paused;                       /* by due_ns */
     struct job_list ended;
     struct rp_pull_backlog backlog;
     bool was_retry;            /* the last job that a worker took */

@@ -100,29 +100,57 @@ static void begin_attempt(struct rp_puller *puller, struct worker *worker, rp_ti
 
 size_t rp_puller_waiting_count(const struct rp_puller *puller)
 {
-    return puller->queue.count + puller->pausing.count + puller->paused.count;
+    return rp_puller_queue_depth(puller) + puller->pausing.count + puller->paused.count;
+}
+
+/* What the busy workers have. */
+struct load {
+    uint32_t retry_count, first_attempt_counts[SIZE_CLASS_COUNT];
+    uint32_t class_end; /* only the size classes below this one may get a worker */
+};
+
+static struct load load_of(const struct rp_puller *puller)
+{
+    const bool is_full = puller->busy_count >= puller->worker_count - puller->spare_count;
+    struct load load = {.class_end = SIZE_CLASS_COUNT};
+    for (uint32_t i = 0; i < puller->busy_end && load.class_end > 0; i += 1) {
+        const struct job *job = puller->workers[i].job;
+        if (job != NULL) {
+            load.retry_count += job->is_retry;
+            load.first_attempt_counts[job->size_class] += !job->is_retry;
+            if (is_full && job->size_class <= load.class_end) {
+                load.class_end = job->size_class > 0 ? job->size_class - 1 : 0;
+            }
+        }
+    }
+    return load;
 }
 
 /* Jobs that failed before never have more than half of the workers: most of them will fail again, and
  * take their time. */
-static bool has_place_for_retry(const struct rp_puller *puller)
+static bool has_place_for_retry(const struct rp_puller *puller, struct load load)
 {
-    uint32_t retry_count = 0;
-    for (uint32_t i = 0; i < puller->busy_end; i += 1) {
-        const struct job *job = puller->workers[i].job;
-        retry_count += job != NULL && job->is_retry;
-    }
-    return puller->busy_count < puller->worker_count &&
-           retry_count < (puller->worker_count + 1) / 2;
+    return puller->paused.first->size_class < load.class_end &&
+           load.retry_count < (puller->worker_count - puller->spare_count + 1) / 2;
 }
 
-/* Retries and the queue take turns. NULL: nothing to do now. */
+/* The size class with the fewest workers is next, and among equals the one that has waited longest. Retries and the
+ * queues take turns. Returns NULL if no job may begin now. */
 static struct job *next_job(const struct rp_puller *puller, rp_time_ns now_ns)
 {
-    struct job *retry = puller->paused.first;
-    struct job *first = puller->queue.first;
-    first = first != NULL && first->due_ns <= now_ns ? first : NULL;
-    if (retry == NULL || retry->due_ns > now_ns || !has_place_for_retry(puller)) {
+    const struct load load = load_of(puller);
+    const uint32_t *counts = load.first_attempt_counts;
+    struct job *retry = puller->paused.first, *first = NULL;
+    for (uint32_t i = 0, best = 0; i < load.class_end; i += 1) {
+        struct job *head = puller->queues[i].first;
+        if (head != NULL && head->due_ns <= now_ns &&
+            (first == NULL || counts[i] < counts[best] ||
+             (counts[i] == counts[best] && puller->turns[i] < puller->turns[best]))) {
+            first = head;
+            best = i;
+        }
+    }
+    if (retry == NULL || retry->due_ns > now_ns || !has_place_for_retry(puller, load)) {
         return first;
     }
     return puller->was_retry && first != NULL ? first : retry;
@@ -132,6 +160,13 @@ static void take_job(struct rp_puller *puller, uint32_t index, struct job *job, 
 {
     struct worker *worker = &puller->workers[index];
     rp_puller_list_remove(job);
+    RP_DECIDE_IF(puller->observer, puller->busy_count >= puller->worker_count - puller->spare_count,
+                 .text =
+                     "gives $file a spare worker, because only much larger files are being pulled",
+                 .path = job->entry->path);
+    if (!job->is_retry) {
+        puller->turns[job->size_class] = ++puller->turn_count;
+    }
     puller->was_retry = job->is_retry;
     job->worker = index;
     worker->job = job;
@@ -168,7 +203,7 @@ static void promote_successor(struct rp_puller *puller, struct job *successor, u
 {
     int error = rp_table_put(&puller->in_flight, successor->entry->path, successor, NULL);
     RP_ASSERT(error == 0); /* replaces an equal key: needs no memory */
-    rp_puller_list_append(&puller->queue, successor);
+    rp_puller_list_append(&puller->queues[successor->size_class], successor);
     if (puller->traits->dedup == RP_DEDUP_SUCCESSOR) {
         take_job(puller, index, successor, now_ns);
     }
@@ -615,10 +650,10 @@ rp_time_ns rp_puller_deadline(const struct rp_puller *puller)
         }
     }
     const struct job *retry = puller->paused.first;
-    if (retry != NULL && retry->due_ns < earliest && has_place_for_retry(puller)) {
+    if (retry != NULL && retry->due_ns < earliest && has_place_for_retry(puller, load_of(puller))) {
         earliest = retry->due_ns;
     }
-    const struct job *first = puller->queue.first;
+    const struct job *first = puller->queues[0].first; /* Only Arc's releases have a backlog. */
     if (first != NULL && first->due_ns != 0 && first->due_ns < earliest &&
         puller->busy_count < puller->worker_count) {
         earliest = first->due_ns;

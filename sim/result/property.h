@@ -102,7 +102,8 @@ enum sim_rank {
     X(SIM_PROP_USES_WORKERS, "uses-workers", SIM_RANK_HYGIENE,                                     \
       "no download worker is idle while a file waits in the queue")                                \
     X(SIM_PROP_NO_STARVATION, "no-starvation", SIM_RANK_UNAVAILABLE,                               \
-      "later files do not overtake a queued download indefinitely")                                \
+      "small files do not wait behind bulk transfers, and later files do not overtake a queued "   \
+      "download indefinitely")                                                                     \
     X(SIM_PROP_CONVERGES, "converges", SIM_RANK_WRONG_RESULTS,                                     \
       "every file with an intact copy on a running node reaches all nodes in bounded time")        \
     X(SIM_PROP_BECOMES_READY, "becomes-ready", SIM_RANK_UNAVAILABLE,                               \
@@ -157,6 +158,8 @@ enum sim_rank {
       "a data folder is refused exactly when it is another cluster's or a copy of one in use")     \
     X(SIM_PROP_ASKS_EVERY_PEER, "asks-every-peer", SIM_RANK_HYGIENE,                               \
       "a download fails only after the node has asked every healthy peer for the file")            \
+    X(SIM_PROP_BEST_SOURCE, "best-source", SIM_RANK_HYGIENE,                                       \
+      "a node does not keep downloading from a busy or slow peer while a better one has the file") \
     X(SIM_PROP_STAYS_OFF, "stays-off", SIM_RANK_HYGIENE,                                           \
       "a node does no work that its configuration disables")                                       \
     X(SIM_PROP_FIRST_COPY_FIRST, "first-copy-first", SIM_RANK_HYGIENE,                             \

@@ -85,8 +85,12 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "The limit is 100,000 calls into a node for each virtual second, plus eight for each "
         "received piece. Catch-up must read the manifest in pages and offer each entry once. Work "
         "that needs neither calls nor memory is invisible.",
-    [SIM_PROP_NO_STARVATION] = "Only downloads that were open when the file was announced, and one "
-                               "for each worker, may begin before it.",
+    [SIM_PROP_NO_STARVATION] =
+        "Only downloads that were open when the file was announced, and one for each worker, may "
+        "begin before it. "
+        "For `current` this holds within each size class (7.2). There, every class gets a worker "
+        "in turn, no file waits only for downloads two classes above it, and other classes do not "
+        "keep a file out of a long queue.",
     [SIM_PROP_CONVERGES] =
         "`replisim describe converges` shows the time limit. A rescan must follow when the queue "
         "has room again, when a peer arrives after a failed pull, and after the longest pause. One "
@@ -199,6 +203,10 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "wrong checksum, a timeout or an interrupted body. A pull is excused if the peers changed "
         "or the node could not store the file. An attempt must not begin with the peer that last "
         "sent wrong bytes (7.4).",
+    [SIM_PROP_BEST_SOURCE] =
+        "This applies to `current`, for files older than 10 s. A holder is better if it was never "
+        "asked while the chosen peer is busy, or if all its transfers were many times faster. It "
+        "must be healthy, and not in a more distant zone. A few poor choices are allowed.",
     [SIM_PROP_STAYS_OFF] =
         "This covers `replication_enabled`, `replication_catchup_enabled`, "
         "`query_gate_on_catchup`, `reconciliation.enabled`, "

@@ -75,13 +75,6 @@ static void begin_check(struct node_worker *worker, const struct rp_pull_action 
     }
 }
 
-/* The peer is known to answer, and has not stalled a pull lately. */
-static bool is_responsive(const struct rp_peer *peer, rp_time_ns now_ns)
-{
-    bool has_stalled = peer->stalled_ns != 0 && now_ns - peer->stalled_ns < RP_STALLED_NS;
-    return peer->is_reached && !has_stalled;
-}
-
 /* The peer sent a part of the file, and is worth waiting for. */
 static bool is_promising(const struct node_worker *worker, struct rp_view peer_id)
 {
@@ -107,13 +100,6 @@ static bool drops_unresponsive(const struct node_worker *worker, bool is_any_res
     return node_pull_minds_peers(node) && is_any_responsive && !is_last;
 }
 
-/* By the clocks of two nodes: when they differ, some peers are asked in vain, or some files come from far
- * away. */
-static bool is_fresh(const struct rp_node *node, const struct rp_file_entry *entry)
-{
-    return entry->created_at.unix_s > node_wall_s(node) - RP_FRESH_FILE_S;
-}
-
 /* Fills node->pulls->candidates, and returns how many there are. */
 static size_t list_candidates(struct node_worker *worker, bool *is_any_responsive_out)
 {
@@ -126,18 +112,15 @@ static size_t list_candidates(struct node_worker *worker, bool *is_any_responsiv
         .origin_node_id = entry->origin_node_id,
         .shuffle_key = node_random_u64(node, RP_RANDOM_CANDIDATES),
         .now_ns = node_now(node),
-        .is_fresh = is_fresh(node, entry),
     };
     const struct rp_peer **peers = node->pulls->peers;
     size_t count = rp_peers_candidates(node->peers, node->traits, &query, peers, RP_PEER_COUNT_MAX);
-    *is_any_responsive_out = false;
-    for (size_t row = 0; row < count && !*is_any_responsive_out; row += 1) {
-        *is_any_responsive_out = is_responsive(peers[row], query.now_ns);
-    }
+    node_source_rank(worker, count);
+    *is_any_responsive_out = count > 0 && node_source_is_responsive(peers[0], query.now_ns);
     bool is_choosy = drops_unresponsive(worker, *is_any_responsive_out);
     size_t kept = 0;
     for (size_t row = 0; row < count; row += 1) {
-        if (!is_choosy || is_responsive(peers[row], query.now_ns) ||
+        if (!is_choosy || node_source_is_responsive(peers[row], query.now_ns) ||
             is_promising(worker, peers[row]->id)) {
             node->pulls->candidates[kept++] =
                 (struct rp_pull_candidate){peers[row]->id, peers[row]->address};
@@ -185,8 +168,8 @@ static void answer_resolve(struct node_worker *worker, size_t count)
                        node_now(node));
 }
 
-/* A new node learns of all peers at once, including those that are gone. It waits a moment for
- * answers to its greetings, or each file of a departed origin would cost a dial time-out. */
+/* A new node learns of all peers at once, including those that are gone. It waits a moment for answers to its
+ * greetings, or each file of a departed origin would cost a dial time-out, and all workers would ask the first peer. */
 static void resolve(struct node_worker *worker, const struct rp_pull_action *action)
 {
     struct rp_node *node = worker->node;
@@ -197,9 +180,11 @@ static void resolve(struct node_worker *worker, const struct rp_pull_action *act
     worker->was_denied = false;
     node_partial_take(worker);
     size_t count = list_candidates(worker, &is_any_responsive);
-    bool is_worth_waiting = node_pull_minds_peers(node) && count > 1 && !is_any_responsive &&
-                            node->pulls->greeting_count > 0;
-    if (!is_worth_waiting || !rp_timer_is_armed(&node->pulls->greeting_timer)) {
+    bool is_worth_waiting = is_any_responsive ? !rp_readiness_has_caught_up(node->readiness) &&
+                                                    node->pulls->peers[0]->source.fetch_count > 0
+                                              : count > 1;
+    if (!is_worth_waiting || !node_pull_minds_peers(node) || node->pulls->greeting_count == 0 ||
+        !rp_timer_is_armed(&node->pulls->greeting_timer)) {
         answer_resolve(worker, count);
     }
 }
@@ -211,6 +196,7 @@ static void resolve_waiting(struct rp_node *node)
         struct node_worker *worker = &node->pulls->workers[index];
         if (worker->state == NODE_WORKER_RESOLVING) {
             answer_resolve(worker, list_candidates(worker, &is_any_responsive));
+            node_pull_run(node); /* The next worker must see which peer this one asks. */
         }
     }
 }

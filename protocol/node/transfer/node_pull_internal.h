@@ -5,6 +5,7 @@
  *                      [stored prefix hashed] -> staging opened -> transfer
  *                        -> ok: the manifest is asked, published
  *                        -> else: what was staged goes, or stays for a try that may go on with it
+ *   node_pull_source.c the speed of peers, and the choice among them
  *   node_partial.c     partial downloads, kept for the next pull; room for files */
 #ifndef REPLISIM_PROTOCOL_NODE_TRANSFER_NODE_PULL_INTERNAL_H
 #define REPLISIM_PROTOCOL_NODE_TRANSFER_NODE_PULL_INTERNAL_H
@@ -38,6 +39,7 @@ struct node_download {
     uint64_t empty_try_count; /* consecutive tries that brought no byte */
     bool has_moved;           /* in this pull: the next one may begin at once */
     bool was_broken_off;      /* a peer has ended a body early */
+    uint32_t outrun_count;    /* fetches that were abandoned for a faster peer */
     uint64_t rival_bytes; /* what the peer that was left before it sent in one try; 0: none was */
 };
 
@@ -68,6 +70,7 @@ struct node_worker {
     bool is_cancelled;
     bool has_io_error; /* the last write failed, and not for lack of space */
     bool is_yielding;  /* see node_try_yield */
+    bool is_outrun;    /* it is abandoned, because another peer would finish sooner */
     bool has_run_out;  /* set by the transfer: its time was over */
 
     struct rp_timer watch_timer; /* the peer has left or joined again: does it go on sending? */
@@ -80,8 +83,8 @@ struct node_worker {
 
     /* The network's. */
     struct node_fetch fetch;
-    rp_time_ns began_ns;
-    struct node_ask report; /* of a wrong checksum */
+    rp_time_ns began_ns, acked_ns, review_ns; /* `review_ns` delays the next node_source_review */
+    struct node_ask report;                   /* of a wrong checksum */
 };
 
 /* Where candidates and bytes come from. */
@@ -108,6 +111,7 @@ struct node_pulls {
     struct rp_timer timer;
     struct rp_timer greeting_timer; /* armed while answers to greetings are waited for */
     size_t greeting_count;
+    rp_time_ns probe_ns; /* until then, no peer is asked on the chance that it has the file */
     const struct rp_peer **peers;         /* scratch, RP_PEER_COUNT_MAX */
     struct rp_pull_candidate *candidates; /* scratch, as many */
 
@@ -129,6 +133,20 @@ struct node_pulls {
 /* ---- node_pull.c ---- */
 
 bool node_pull_minds_peers(const struct rp_node *node);
+
+/* ---- node_pull_source.c ---- */
+
+/* Returns true if the peer is known to answer, and has not stalled a pull lately. */
+bool node_source_is_responsive(const struct rp_peer *peer, rp_time_ns now_ns);
+/* Moves the best sources to the front of the `count` peers in pulls->peers. */
+void node_source_rank(const struct node_worker *worker, size_t count);
+/* Counts the beginning or the end of the worker's try. */
+void node_source_count(const struct node_worker *worker, bool is_beginning);
+/* Records the end of the worker's fetch. */
+void node_source_measure(const struct node_worker *worker, struct rp_peer_source *source,
+                         enum rp_fetch_outcome outcome);
+/* Abandons the running fetch if another peer would finish much sooner, even from the first byte. */
+void node_source_review(struct node_worker *worker);
 
 /* ---- node_pull_try.c ---- */
 

@@ -7,6 +7,7 @@ static void answer(struct node_worker *worker, enum rp_pull_try result)
 {
     struct rp_node *node = worker->node;
     node->pulls->transfer->end(worker);
+    node_source_count(worker, false);
     rp_file_entry_release(worker->entry);
     worker->entry = NULL;
     worker->state = NODE_WORKER_IDLE;
@@ -327,7 +328,7 @@ static void on_watch_timer(void *context)
     if (worker->state != NODE_WORKER_FETCHING) {
         return;
     }
-    if (worker->sunk_bytes == worker->watched_bytes) {
+    if (worker->is_outrun || worker->sunk_bytes == worker->watched_bytes) {
         node_fetch_break(&worker->fetch);
         node_work(worker->node);
     } else {
@@ -418,11 +419,12 @@ void node_try_begin(struct node_worker *worker, const struct rp_pull_action *act
     worker->class = RP_FETCH_CLASS_CANCELLED;
     worker->is_body_begun = false;
     worker->is_cancelled = false;
-    worker->has_run_out = false;
+    worker->has_run_out = worker->is_outrun = false;
     struct rp_view peer_id = action->candidate.node_id;
     worker->peer_id_bytes = peer_id.length_bytes < sizeof worker->peer_id ? peer_id.length_bytes
                                                                           : sizeof worker->peer_id;
     rp_view_copy(worker->peer_id, rp_view_make(peer_id.bytes, worker->peer_id_bytes));
+    node_source_count(worker, true);
     if (worker->resume != RP_RESUME_NEVER && worker->resume != RP_RESUME_SAME_PEER) {
         node_prefix_begin(&worker->prefix, worker->entry, worker->resume == RP_RESUME_PART);
         return;
@@ -465,6 +467,8 @@ static void see_ack(struct node_worker *worker)
     NODE_SEE(worker->node, .kind = RP_SEE_ACK, .path = worker->entry->path,
              .peer_id = node_try_peer(worker), .code = rp_view_text(rp_ack_code_name(ack->code)),
              .value = (uint64_t)ack->size_bytes, .value2 = ack->is_ok ? 1 : 0);
+    worker->acked_ns = node_now(worker->node);
+    worker->review_ns = 0;
     if (ack->is_version_asked) {
         rp_readiness_offered(worker->node->readiness, worker->entry->path);
     }
@@ -491,13 +495,18 @@ static bool is_out_of_time(const struct node_worker *worker, const struct rp_fet
 static void judge_peer(struct node_worker *worker, const struct rp_fetch_action *action)
 {
     struct rp_peers *peers = worker->node->peers;
+    struct rp_peer_source *source = rp_peers_source(peers, node_try_peer(worker));
     if (action->class == RP_FETCH_CLASS_DIAL) {
         rp_peers_reached(peers, node_try_peer(worker), worker->candidate.address, false);
     }
+    if (source == NULL) {
+        return;
+    }
+    node_source_measure(worker, source, action->outcome);
     if (action->outcome == RP_FETCH_OK && worker->byte_offset == 0) {
-        rp_peers_delivered(peers, node_try_peer(worker));
+        source->stalled_ns = 0;
     } else if (is_out_of_time(worker, action)) {
-        rp_peers_stalled(peers, node_try_peer(worker), node_now(worker->node));
+        source->stalled_ns = node_now(worker->node);
     }
 }
 
@@ -505,7 +514,8 @@ static void judge_peer(struct node_worker *worker, const struct rp_fetch_action 
  * likely cause is the peers' replication_serve_timeout_ms, and starting again at each peer would never finish. */
 static bool is_broken_off_again(struct node_worker *worker, const struct rp_fetch_action *action)
 {
-    bool is_broken_off = action->class == RP_FETCH_CLASS_BODY_STREAM && action->sunk_bytes > 0;
+    bool is_broken_off =
+        action->class == RP_FETCH_CLASS_BODY_STREAM && action->sunk_bytes > 0 && !worker->is_outrun;
     bool is_again = is_broken_off && worker->progress.was_broken_off;
     worker->progress.was_broken_off = worker->progress.was_broken_off || is_broken_off;
     return is_again;
@@ -555,6 +565,7 @@ static void on_sunk(struct node_worker *worker, int error, size_t taken_bytes)
 {
     struct rp_fetch_event event = {
         .kind = RP_FETCH_EV_SUNK, .error = error, .taken_bytes = taken_bytes};
+    node_source_review(worker);
     node_fetch_step(&worker->fetch, &event);
 }
 
@@ -587,7 +598,7 @@ static void begin(struct node_worker *worker)
     };
     /* The last write of a try may end after its deadline. */
     request.is_prefix_whole = request.is_prefix_hashed && is_whole(worker);
-    worker->began_ns = node_now(worker->node);
+    worker->began_ns = worker->acked_ns = node_now(worker->node);
     node_fetch_init(&worker->fetch, worker->node, &OWNER, worker);
     if (node_fetch_prepare(&worker->fetch, &request, worker->candidate.node_id) != 0) {
         node_try_finished(worker, RP_FETCH_FAILED, RP_FETCH_CLASS_DIAL, false);

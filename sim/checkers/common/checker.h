@@ -23,7 +23,7 @@
 /* All checkers, in the order in which they receive each observation and event. That order decides the order of
  * violations, and these checkers depend on it:
  *   END and MANIFEST come first, because they maintain struct check_process;
- *   HOSTILE precedes WAIT, which forgets the start of a fetch when the fetch ends;
+ *   HOSTILE and SOURCE precede WAIT, which forgets the start of a fetch when the fetch ends;
  *   MESSAGE and NONCE precede AUTH, which asks them about a refused request;
  *   PULL follows all that read a pull, because it frees the pull at its end;
  *   QUEUE and OWED follow PULL, whose counts they compare. */
@@ -34,6 +34,7 @@
     X(STORE, store)           /* files that appear on disks or are served */                       \
     X(STOP, stop)             /* work that continues after its cancellation */                     \
     X(HOSTILE, hostile)       /* bytes and time that a hostile peer can cost a pull */             \
+    X(SOURCE, source)         /* the peer that a pull asks first */                                \
     X(DELETE, delete)         /* files deleted wrongly, or not deleted when due */                 \
     X(CRASH, crash)           /* durability across crashes */                                      \
     X(WAIT, wait)             /* the node's timeouts */                                            \
@@ -258,9 +259,10 @@ struct check_pull {
 struct check_path {
     struct rp_view path; /* borrowed from sim_checks.paths */
     uint64_t owed_count; /* accepted announcements of this file that have no outcome yet */
-    /* The process's begun_count and waiting_count at the time when this path was queued. */
+    uint32_t size_class; /* of the version that waits, or waited last */
+    /* The pulls begun in its size class, and the process's waiting_count, when this path was queued. */
     uint64_t begun_before, waiting_before;
-    /* The path counts as starved if the process's begun_count exceeds this before its pull begins. */
+    /* The path counts as starved if more pulls than this have begun in its size class before its own. */
     uint64_t begun_max;
     struct check_pull *pulls;
     bool has_successor; /* the next pull of the path begins without queueing (RP_DEDUP_SUCCESSOR) */

@@ -60,9 +60,7 @@ static uint64_t waiting_of(const struct check_path *record)
 static void recount(struct check_pod *pod, struct check_path *record, uint64_t waited)
 {
     uint64_t waiting = waiting_of(record);
-    if (waited == 0 && waiting != 0) {
-        check_queue_accepted(pod, record);
-    }
+    check_queue_recount(pod, record, waited, waiting);
     pod->process.waiting_count += waiting - waited;
 }
 
@@ -88,6 +86,7 @@ static void on_announced(struct check_pod *pod, const struct rp_observation *see
     if (seen->value == RP_ANNOUNCE_QUEUED || seen->value == RP_ANNOUNCE_REPLACED) {
         struct check_path *record = path_open(pod, seen->path);
         uint64_t waited = waiting_of(record);
+        check_queue_resized(pod, record, seen->size_bytes, waited);
         record->owed_count += 1;
         pod->process.owed_count += 1;
         recount(pod, record, waited);
@@ -119,7 +118,7 @@ static void on_pull_paused(struct check_pod *pod, const struct rp_observation *s
                       "a download of %.*s pauses, but none is in progress", CHECK_TEXT(seen->path));
         return;
     }
-    check_queue_changes(pod);
+    check_queue_changes(pod, pull, -1);
     pod->process.active_count -= 1;
     pod->process.retry_count -= pull->is_retry;
     /* The backoff begins once the partial file is discarded. */
@@ -137,7 +136,7 @@ static void on_pull_goes_on(struct check_pod *pod, const struct rp_observation *
                       "a download of %.*s resumes without having paused", CHECK_TEXT(seen->path));
         return;
     }
-    check_queue_changes(pod);
+    check_queue_changes(pod, pull, 1);
     pod->process.active_count += 1;
     pod->process.retry_count += 1;
     pull->is_paused = false;
@@ -191,12 +190,12 @@ static void on_pull_begin(struct check_pod *pod, const struct rp_observation *se
     const bool has_turn =
         !record->has_successor; /* A successor continues the turn of its predecessor. */
     record->has_successor = false;
-    if (waited != 0 && has_turn) {
-        check_queue_begins(pod, record);
+    if (has_turn) {
+        check_queue_begins(pod, record, waited != 0);
     }
     pull->next = record->pulls;
     record->pulls = pull;
-    check_queue_changes(pod);
+    check_queue_changes(pod, pull, 1);
     pod->process.begun_count += has_turn;
     pod->process.active_count += 1;
     recount(pod, record, waited);
@@ -209,7 +208,7 @@ static void pull_unlink(struct check_pod *pod, struct check_path *record, struct
         link = &(*link)->next;
     }
     *link = pull->next;
-    check_queue_changes(pod);
+    check_queue_changes(pod, pull, pull->is_paused ? 0 : -1);
     pod->process.active_count -= !pull->is_paused;
     pod->process.retry_count -= pull->is_retry;
     rp_release(&pod->memory.alloc, pull->dialed);

@@ -3,8 +3,20 @@
 #include "sim/checkers/transfer/transfer.h"
 #include "sim/cluster/pod_memory.h"
 
+/* behaviour.md 7.2. Arc's releases have only class 0. */
+#define CLASS_COUNT 10u
+
+struct size_class {
+    uint64_t waiting_count, active_count, begun_count;
+    uint64_t passed_count; /* pulls of other classes that began while this one had no worker */
+};
+
 /* State for a life of a pod. */
 struct queue {
+    struct size_class classes[CLASS_COUNT];
+    uint32_t
+        class_max; /* the largest class so far; each spare worker is two classes below the others */
+    rp_time_ns blocked_ns;     /* since when a small file has waited behind large ones, or 0 */
     bool has_overrun;          /* the last announcement of a walk or rescan went beyond the mark */
     rp_time_ns overrun_ns;     /* when it did */
     rp_time_ns backlog_end_ns; /* until then, files that were passed over occupy the workers */
@@ -19,48 +31,161 @@ static uint64_t queue_max(struct check_pod *pod)
     return max == 0 ? 1024 : max;
 }
 
-static uint64_t worker_count(struct check_pod *pod)
+static uint64_t worker_count(const struct check_pod *pod)
 {
     uint64_t count = pod->config->replication_pull_workers;
     return count == 0 ? 4 : count;
 }
 
-/* Before a pull gets a worker or gives it back. Retries have half of the workers. */
-void check_queue_changes(struct check_pod *pod)
+static bool has_size_classes(const struct check_pod *pod)
 {
+    return check_traits(pod)->pull_queues == RP_PULL_QUEUES_BY_SIZE;
+}
+
+uint64_t check_pull_count_max(const struct check_pod *pod)
+{
+    const struct queue *queue = pod->process_state[CHECK_QUEUE];
+    return worker_count(pod) + queue->class_max / 2;
+}
+
+static uint32_t size_class_of(const struct check_pod *pod, uint64_t size_bytes)
+{
+    uint32_t size_class = 0;
+    for (uint64_t max_bytes = 65536; size_bytes > max_bytes && size_class + 1 < CLASS_COUNT;
+         max_bytes *= 4) {
+        size_class += 1;
+    }
+    return has_size_classes(pod) ? size_class : 0;
+}
+
+/* Retries have half of the workers. */
+void check_queue_changes(struct check_pod *pod, const struct check_pull *pull, int change)
+{
+    struct queue *queue = pod->process_state[CHECK_QUEUE];
     const struct check_process *life = &pod->process;
     if (life->active_count >= worker_count(pod) ||
         life->retry_count >= (worker_count(pod) + 1) / 2) {
         pod->process.taken_ns = check_clock(pod);
     }
+    queue->classes[size_class_of(pod, pull->size_bytes)].active_count += (uint64_t)change;
 }
 
-/* behaviour.md 7.2: no more pulls begin before it than are open now. Workers that take files in one moment may tell
- * of them in any order. */
+/* behaviour.md 7.2: no more pulls of its size class begin before it than are open now. Workers that take files in one
+ * moment may report them in any order. */
 static void take_turn(struct check_pod *pod, struct check_path *record)
 {
-    record->begun_max = pod->process.begun_count + pod->process.owed_count + worker_count(pod);
+    const struct queue *queue = pod->process_state[CHECK_QUEUE];
+    record->begun_max = queue->classes[record->size_class].begun_count + pod->process.owed_count +
+                        worker_count(pod);
 }
 
-/* The path waits from now on. */
-void check_queue_accepted(struct check_pod *pod, struct check_path *record)
+void check_queue_recount(struct check_pod *pod, struct check_path *record, uint64_t waited,
+                         uint64_t waiting)
 {
-    record->begun_before = pod->process.begun_count;
-    record->waiting_before = pod->process.waiting_count;
-    take_turn(pod, record);
+    struct queue *queue = pod->process_state[CHECK_QUEUE];
+    struct size_class *class = &queue->classes[record->size_class];
+    class->waiting_count += waiting - waited;
+    class->passed_count = waiting < waited ? 0 : class->passed_count;
+    if (waited == 0 && waiting != 0) {
+        record->begun_before = class->begun_count;
+        record->waiting_before = pod->process.waiting_count;
+        take_turn(pod, record);
+    }
 }
 
-/* properties.md, no-starvation: of the pulls that began since, those that waited before it are no
- * overtakers. A new version may go to the end of the queue, but not again and again. */
-void check_queue_begins(struct check_pod *pod, struct check_path *record)
+void check_queue_resized(struct check_pod *pod, struct check_path *record, int64_t size_bytes,
+                         uint64_t waiting)
 {
-    uint64_t begun = pod->process.begun_count - record->begun_before;
+    const uint32_t size_class = size_class_of(pod, size_bytes < 0 ? 0 : (uint64_t)size_bytes);
+    struct queue *queue = pod->process_state[CHECK_QUEUE];
+    queue->class_max = size_class > queue->class_max ? size_class : queue->class_max;
+    if (size_class != record->size_class) {
+        check_queue_recount(pod, record, waiting, 0);
+        record->size_class = size_class;
+        check_queue_recount(pod, record, 0, waiting);
+    }
+}
+
+/* A size class with waiting files and no worker gets one after each other class has had its turn. Spare workers take
+ * nothing from it. */
+static void check_other_classes(struct check_pod *pod, const struct check_path *record)
+{
+    struct queue *queue = pod->process_state[CHECK_QUEUE];
+    for (uint32_t row = 0; row < CLASS_COUNT && pod->process.active_count < worker_count(pod);
+         row += 1) {
+        struct size_class *class = &queue->classes[row];
+        if (row != record->size_class && class->waiting_count > 0 && class->active_count == 0) {
+            class->passed_count += 1;
+            check_require(pod, SIM_PROP_NO_STARVATION,
+                          class->passed_count <= 2 * (CLASS_COUNT + check_pull_count_max(pod)),
+                          "pull-begin/size",
+                          "%.*s is the last of %llu downloads that began while files of another "
+                          "size got no worker",
+                          CHECK_TEXT(record->path), (unsigned long long)class->passed_count);
+        }
+    }
+}
+
+/* properties.md, no-starvation: pulls that waited before this one do not overtake it. A new version may go to the end of
+ * the queue, but not again and again. */
+void check_queue_begins(struct check_pod *pod, struct check_path *record, bool has_waited)
+{
+    struct queue *queue = pod->process_state[CHECK_QUEUE];
+    struct size_class *class = &queue->classes[record->size_class];
+    uint64_t begun = class->begun_count - record->begun_before;
     uint64_t bound = record->waiting_before + queue_max(pod) + worker_count(pod);
-    check_require(pod, SIM_PROP_NO_STARVATION,
-                  begun <= bound && pod->process.begun_count <= record->begun_max, "pull-begin",
-                  "%llu downloads began while %.*s was queued behind only %llu",
-                  (unsigned long long)begun, CHECK_TEXT(record->path),
-                  (unsigned long long)record->waiting_before);
+    if (has_waited) {
+        check_require(pod, SIM_PROP_NO_STARVATION,
+                      begun <= bound && class->begun_count <= record->begun_max, "pull-begin",
+                      "%llu downloads began while %.*s was queued behind only %llu",
+                      (unsigned long long)begun, CHECK_TEXT(record->path),
+                      (unsigned long long)record->waiting_before);
+    }
+    class->begun_count += 1;
+    check_other_classes(pod, record);
+}
+
+/* Returns true if a file waits although all running pulls are at least two size classes above it. */
+static bool is_small_file_blocked(const struct queue *queue)
+{
+    uint32_t row = 0;
+    while (row + 2 < CLASS_COUNT &&
+           queue->classes[row].waiting_count + queue->classes[row].active_count == 0) {
+        row += 1;
+    }
+    return row + 2 < CLASS_COUNT &&
+           queue->classes[row].active_count + queue->classes[row + 1].active_count == 0;
+}
+
+static void check_small_files(struct check_pod *pod)
+{
+    struct queue *queue = pod->process_state[CHECK_QUEUE];
+    const struct check_process *life = &pod->process;
+    if (life->waiting_count == 0 || life->active_count == 0 || life->is_stopping ||
+        !is_small_file_blocked(queue)) {
+        queue->blocked_ns = 0;
+    } else if (queue->blocked_ns == 0) {
+        queue->blocked_ns = check_clock(pod);
+    } else if (check_elapsed(pod, queue->blocked_ns) > TICK_NS) {
+        queue->blocked_ns = 0;
+        check_violate(pod, SIM_PROP_NO_STARVATION, "behind-bulk",
+                      "a small file waits while all %llu running downloads are much larger",
+                      (unsigned long long)life->active_count);
+    }
+}
+
+/* A long queue that is full has many files of some size class, and one of those can make room. */
+static void check_dropped(struct check_pod *pod, const struct rp_observation *seen)
+{
+    const struct queue *queue = pod->process_state[CHECK_QUEUE];
+    if (has_size_classes(pod) && pod->process.waiting_count >= queue_max(pod) / 2 &&
+        queue_max(pod) >= 16 * check_pull_count_max(pod) && !sim_pod_lacked_memory(pod->pod)) {
+        check_require(pod, SIM_PROP_NO_STARVATION,
+                      queue->classes[size_class_of(pod, (uint64_t)seen->size_bytes)].waiting_count >
+                          0,
+                      "dropped", "%.*s is dropped because files of other sizes fill the queue",
+                      CHECK_TEXT(seen->path));
+    }
 }
 
 /* Before the first pull the workers may not have been started. */
@@ -73,6 +198,7 @@ static void check_workers(struct check_pod *pod, const struct rp_observation *se
                            life->begun_count > 0 && !life->is_stopping &&
                            check_clock(pod) >= queue->backlog_end_ns;
     rp_time_ns now_ns = is_idle_in_vain ? check_clock(pod) : 0;
+    check_small_files(pod);
     if (life->waiting_count > 0) {
         check_reached(pod, SIM_PROP_USES_WORKERS);
     }
@@ -139,6 +265,8 @@ static void on_announced(struct check_pod *pod, const struct rp_observation *see
     check_workers(pod, seen);
     if (seen->value == RP_ANNOUNCE_QUEUED || seen->value == RP_ANNOUNCE_REPLACED) {
         take_turn(pod, check_path_find(pod, seen->path));
+    } else if (seen->value == RP_ANNOUNCE_DROPPED) {
+        check_dropped(pod, seen);
     }
     if (seen->value2 == RP_ANNOUNCE_WALK || seen->value2 == RP_ANNOUNCE_RESCAN) {
         check_back_pressure(pod, seen);
@@ -150,7 +278,7 @@ static void on_announced(struct check_pod *pod, const struct rp_observation *see
 static void on_pull_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
     check_workers(pod, seen);
-    uint64_t bound = queue_max(pod) + 2 * worker_count(pod);
+    uint64_t bound = queue_max(pod) + 2 * check_pull_count_max(pod);
     check_require(pod, SIM_PROP_BOUNDED_STATE, pod->process.owed_count <= bound, "queue",
                   "%llu announcements are pending; the limit is %llu",
                   (unsigned long long)pod->process.owed_count, (unsigned long long)bound);

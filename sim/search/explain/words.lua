@@ -225,7 +225,7 @@ for topics, properties in pairs {
   ["files start votes"] = "becomes-ready walk-ends liveness",
   ["files stop"] = "last-copy registers-all nothing-forgotten first-copy-first",
   ["files stop votes members"] = "stops-in-time",
-  ["files members"] = "asks-every-peer retry-budget",
+  ["files members"] = "asks-every-peer best-source retry-budget",
   ["requests members"] = "auth-before-effect mac-binds-all no-replay freshness-window \z
     uniform-refusal stays-available bounded-allocation fail-closed-start",
   ["votes log start stop"] = "consensus-safe consensus-authenticated no-vain-election \z

@@ -569,6 +569,11 @@ TEST(those_never_reached_come_after_those_that_were)
     ck_assert(is_found(0, "w"));
 }
 
+static void set_stalled(const char *id, rp_time_ns stalled_ns)
+{
+    rp_peers_source(peers, rp_view_text(id))->stalled_ns = stalled_ns;
+}
+
 static void expect_order(enum rp_release release, uint64_t second, const char *const ids[4])
 {
     struct rp_candidate_query query = {.origin_node_id = rp_view_text("w"),
@@ -595,17 +600,17 @@ TEST(those_that_stalled_come_last_for_a_while)
     add("new", "new:1", "healthy");
     reach_all();
     rp_peers_reached(peers, rp_view_text("new"), rp_view_text("new:1"), false);
-    rp_peers_stalled(peers, rp_view_text("w"), 10 * RP_NS_PER_S);
-    rp_peers_stalled(peers, rp_view_text("r1"), 20 * RP_NS_PER_S);
-    rp_peers_stalled(peers, rp_view_text("nobody"), 20 * RP_NS_PER_S);
+    set_stalled("w", 10 * RP_NS_PER_S);
+    set_stalled("r1", 20 * RP_NS_PER_S);
+    ck_assert_ptr_null(rp_peers_source(peers, rp_view_text("nobody")));
     beat("w", "healthy", 21);
     add("w", "w:1", "healthy"); /* the same life, registered again */
     expect_order(RP_RELEASE_CURRENT, 21, (const char *const[]){"r2", "new", "w", "r1"});
     expect_order(RP_RELEASE_ARC, 21, (const char *const[]){"w", NULL, NULL, NULL});
-    rp_peers_stalled(peers, rp_view_text("w"), 30 * RP_NS_PER_S);
+    set_stalled("w", 30 * RP_NS_PER_S);
     expect_order(RP_RELEASE_CURRENT, 31, (const char *const[]){"r2", "new", "r1", "w"});
     expect_order(RP_RELEASE_CURRENT, 20 + lasts_s, (const char *const[]){NULL, NULL, "new", "w"});
-    rp_peers_delivered(peers, rp_view_text("w"));
+    set_stalled("w", 0);
     expect_order(RP_RELEASE_CURRENT, 31, (const char *const[]){"w", "r2", "new", "r1"});
     add("r1", "r1:2", "healthy"); /* another life */
     rp_peers_reached(peers, rp_view_text("r1"), rp_view_text("r1:1"),
@@ -623,23 +628,19 @@ static void locate(const char *id, const char *address, bool is_near)
 static const struct {
     const char *name;
     enum rp_release release;
-    bool is_fresh;
     const char *near[2];
     const char *order[4]; /* NULL: any */
 } ZONES[] = {
-    {"fresh: origin first", RP_RELEASE_CURRENT, true, {"r1", "r2"}, {"w", NULL, NULL, "r3"}},
-    {"old: own zone first", RP_RELEASE_CURRENT, false, {"r1", "r2"}, {NULL, NULL, "w", "r3"}},
-    {"old: one neighbour", RP_RELEASE_CURRENT, false, {"r3", "r3"}, {"r3", "w", NULL, NULL}},
-    {"old: origin is near", RP_RELEASE_CURRENT, false, {"r1", "w"}, {"w", "r1", NULL, NULL}},
-    {"old: nobody is near", RP_RELEASE_CURRENT, false, {"x", "x"}, {"w", NULL, NULL, NULL}},
-    {"arc knows no zones", RP_RELEASE_ARC, false, {"r1", "r2"}, {"w", NULL, NULL, NULL}},
+    {"two neighbours", RP_RELEASE_CURRENT, {"r1", "r2"}, {"w", NULL, NULL, "r3"}},
+    {"one neighbour", RP_RELEASE_CURRENT, {"r3", "r3"}, {"w", "r3", NULL, NULL}},
+    {"origin is near", RP_RELEASE_CURRENT, {"r1", "w"}, {"w", "r1", NULL, NULL}},
+    {"nobody is near", RP_RELEASE_CURRENT, {"x", "x"}, {"w", NULL, NULL, NULL}},
+    {"arc knows no zones", RP_RELEASE_ARC, {"r1", "r2"}, {"w", NULL, NULL, NULL}},
 };
 
-/* A file that all have comes from the own zone; a new one from its origin, as neighbours would refuse. */
-TEST(own_zone_comes_before_a_distant_origin, .end = ROWS(ZONES))
+TEST(own_zone_follows_the_origin, .end = ROWS(ZONES))
 {
-    struct rp_candidate_query query = {.origin_node_id = rp_view_text("w"),
-                                       .is_fresh = ZONES[_i].is_fresh};
+    struct rp_candidate_query query = {.origin_node_id = rp_view_text("w")};
     add("w", "w", "healthy");
     add("r1", "r1", "healthy");
     add("r2", "r2", "healthy");
@@ -660,14 +661,14 @@ TEST(own_zone_comes_before_a_distant_origin, .end = ROWS(ZONES))
 
 static bool is_first(const char *id)
 {
-    struct rp_candidate_query query = {.origin_node_id = rp_view_text("w"), .now_ns = RP_NS_PER_S};
+    struct rp_candidate_query query = {.now_ns = RP_NS_PER_S};
     ck_assert_uint_eq(rp_peers_candidates(peers, rp_release_traits(RP_RELEASE_CURRENT), &query,
                                           found, RP_PEER_COUNT_MAX),
                       2);
     return is_found(0, id);
 }
 
-/* A neighbour that stalled or does not answer is asked after a distant origin. */
+/* A neighbour that stalled or does not answer is asked after a distant peer. */
 TEST(own_zone_does_not_excuse_a_late_peer)
 {
     add("w", "w:1", "healthy");
@@ -675,9 +676,9 @@ TEST(own_zone_does_not_excuse_a_late_peer)
     reach_all();
     locate("r1", "r1:1", true);
     ck_assert(is_first("r1"));
-    rp_peers_stalled(peers, rp_view_text("r1"), 1);
+    set_stalled("r1", 1);
     ck_assert(is_first("w"));
-    rp_peers_delivered(peers, rp_view_text("r1"));
+    set_stalled("r1", 0);
     ck_assert(is_first("r1"));
     rp_peers_reached(peers, rp_view_text("r1"), rp_view_text("r1:1"), false);
     ck_assert(is_first("w"));
@@ -705,8 +706,8 @@ TEST(short_list_holds_the_best)
     add("a", "a:1", "healthy");
     add("b", "b:1", "healthy");
     reach_all();
-    rp_peers_stalled(peers, rp_view_text("w"), 1);
-    rp_peers_stalled(peers, rp_view_text("a"), 1);
+    set_stalled("w", 1);
+    set_stalled("a", 1);
     struct rp_candidate_query query = {.origin_node_id = rp_view_text("w"), .now_ns = RP_NS_PER_S};
     for (query.shuffle_key = 0; query.shuffle_key < 20; query.shuffle_key += 1) {
         ck_assert_uint_eq(

@@ -888,6 +888,52 @@ TEST(resumed_try_with_a_wrong_checksum_starts_over_at_the_same_peer)
     teardown();
 }
 
+static enum rp_announce_result announce_sized(struct rp_file_entry *entry, const char *path,
+                                              int64_t size_bytes)
+{
+    *entry = make_entry(path, "h", 1);
+    entry->size_bytes = size_bytes;
+    enum rp_announce_result result = announce(entry);
+    drain();
+    return result;
+}
+
+/* Each file is four times smaller than the one before, so every second one gets a spare worker. */
+TEST(much_smaller_files_get_spare_workers, .end = 2)
+{
+    static const char *const PATHS[] = {"d/9", "d/8", "d/7", "d/6", "d/5",
+                                        "d/4", "d/3", "d/2", "d/1", "d/0"};
+    struct rp_file_entry entries[10];
+    const bool is_current = _i == 0;
+    setup(is_current ? RP_RELEASE_CURRENT : RP_RELEASE_ARC,
+          (struct rp_puller_settings){.worker_count = 1});
+    bench.is_silent = true;
+    rp_puller_start(bench.puller, 0);
+    for (size_t row = 0; row < 10; row += 1) {
+        announce_sized(&entries[row], PATHS[row], INT64_C(16) << (30 - 2 * row));
+        ck_assert_uint_eq(bench.waiting_count, is_current ? row / 2 + 1 : 1);
+    }
+    teardown();
+}
+
+/* A full queue keeps a place for each size, whether large or small files have filled it. */
+TEST(longest_queue_makes_room, .end = 2)
+{
+    const int64_t many_bytes = _i == 0 ? 1 << 30 : 100, other_bytes = _i == 0 ? 100 : 1 << 30;
+    struct rp_file_entry entries[6];
+    setup(RP_RELEASE_CURRENT, (struct rp_puller_settings){.queue_max = 3});
+    announce_sized(&entries[0], "d/0", many_bytes);
+    announce_sized(&entries[1], "d/1", many_bytes);
+    announce_sized(&entries[2], "d/2", many_bytes);
+    ck_assert_int_eq(announce_sized(&entries[3], "d/3", other_bytes), RP_ANNOUNCE_QUEUED);
+    ck_assert_str_eq(bench.log, "=dropped ");
+    ck_assert(!rp_puller_is_in_flight(bench.puller, rp_view_text("d/2")));
+    ck_assert_int_eq(announce_sized(&entries[4], "d/4", other_bytes), RP_ANNOUNCE_DROPPED);
+    ck_assert_int_eq(announce_sized(&entries[5], "d/5", many_bytes), RP_ANNOUNCE_DROPPED);
+    ck_assert(rp_puller_is_rescan_due(bench.puller));
+    teardown();
+}
+
 /* Whichever allocation fails, the entry has one outcome and nothing leaks. */
 TEST(every_failing_allocation_is_survived)
 {

@@ -97,6 +97,76 @@ static void newer_pulls_starve_oldest(struct sim_world *world)
     story_pull_begin(world, READER, first);
 }
 
+static void see_sized(struct sim_world *world, enum rp_observation_kind kind, const char *path,
+                      int64_t size_bytes)
+{
+    const struct fake_file *file = story_flushed(world, path);
+    struct rp_observation seen = {.kind = RP_SEE_ANNOUNCED,
+                                  .path = file->version.path,
+                                  .sha256 = rp_view_make(file->sha256, RP_SHA256_HEX),
+                                  .lsn = file->lsn,
+                                  .size_bytes = size_bytes};
+    fake_see(world, READER, &seen);
+    if (kind == RP_SEE_PULL_BEGIN) {
+        seen.kind = kind;
+        fake_see(world, READER, &seen);
+    }
+}
+
+static void small_file_waits_behind_bulk(struct sim_world *world)
+{
+    world->pods[READER].config.replication_pull_workers = 1;
+    see_sized(world, RP_SEE_PULL_BEGIN, "db/cpu/large", 1 << 30);
+    see_sized(world, RP_SEE_ANNOUNCED, "db/cpu/a", 100);
+    fake_pass(world, RP_NS_PER_S);
+    see_sized(world, RP_SEE_ANNOUNCED, "db/cpu/b", 100);
+}
+
+static void fetch_from(struct sim_world *world, const struct fake_file *file, const char *peer,
+                       rp_time_ns took_ns)
+{
+    story_first_attempt(world, READER, file);
+    fake_see_peer(world, READER, RP_SEE_DIAL, file, peer, 1);
+    fake_pass(world, took_ns);
+    fake_see(world, READER,
+             &(struct rp_observation){.kind = RP_SEE_FETCH_END,
+                                      .path = file->version.path,
+                                      .peer_id = rp_view_text(peer),
+                                      .value = RP_FETCH_OK,
+                                      .value2 = FAKE_LENGTH_BYTES});
+    story_pull_end(world, READER, file, RP_PULL_CANCELLED, 1);
+}
+
+/* Returns a file that is an hour old, and that reader-2 has too. */
+static const struct fake_file *old_file_with_two_holders(struct sim_world *world)
+{
+    const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    story_pull(world, OTHER, file);
+    story_list_peer(world, READER, "reader-2")->is_reached = true;
+    world->pods[READER].wall_s += 3600;
+    return file;
+}
+
+static void busy_origin_asked_alone(struct sim_world *world)
+{
+    const struct fake_file *file = old_file_with_two_holders(world);
+    const struct fake_file *running = story_flushed(world, "db/cpu/b");
+    story_first_attempt(world, READER, running);
+    fake_see_peer(world, READER, RP_SEE_DIAL, running, "writer-1", 1);
+    for (int row = 0; row < 20; row += 1) {
+        fetch_from(world, file, "writer-1", RP_NS_PER_MS);
+    }
+}
+
+static void slow_origin_preferred(struct sim_world *world)
+{
+    const struct fake_file *file = old_file_with_two_holders(world);
+    fetch_from(world, file, "reader-2", RP_NS_PER_MS);
+    for (int row = 0; row < 20; row += 1) {
+        fetch_from(world, file, "writer-1", RP_NS_PER_S);
+    }
+}
+
 static void another_peer_tried_after_success(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
@@ -141,6 +211,9 @@ const struct bad_story bad_of_catchup[] = {
     {"walk beyond the mark", SIM_PROP_BOUNDED_STATE, walk_exceeds_queue_high_water},
     {"manifest copied for each page", SIM_PROP_STEP_BUDGET, manifest_copied_for_each_page},
     {"newest first", SIM_PROP_NO_STARVATION, newer_pulls_starve_oldest},
+    {"small file behind bulk", SIM_PROP_NO_STARVATION, small_file_waits_behind_bulk},
+    {"busy origin asked alone", SIM_PROP_BEST_SOURCE, busy_origin_asked_alone},
+    {"slow origin preferred", SIM_PROP_BEST_SOURCE, slow_origin_preferred},
     {"next peer after a success", SIM_PROP_TRANSFER_BUDGET, another_peer_tried_after_success},
     {"former version pulled", SIM_PROP_CANCEL_STOPS_WORK, outdated_version_pulled},
     {"peer asked for a deleted file", SIM_PROP_CANCEL_STOPS_WORK, peer_asked_for_a_deleted_file},

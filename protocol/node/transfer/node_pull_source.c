@@ -1,0 +1,157 @@
+#include "protocol/node/transfer/node_pull_internal.h"
+
+/* Chooses the source of a file by how long the download would take (behaviour.md 9.1).
+ *
+ * A node knows only its own fetches; the load that other nodes cause shows in their speed. Nor does it know which peers
+ * have a file, so it probes: it first asks idle peers of which it has no recent result. */
+
+#define SAMPLE_BYTES_MIN 65536u                /* below this size, fixed costs hide the bandwidth */
+#define PROBE_PAUSE_NS   (10 * RP_NS_PER_S)    /* after a peer did not deliver */
+#define REVIEW_NS        (2 * RP_NS_PER_S)     /* a younger body is not compared with other peers */
+#define PROBE_COUNT_MAX  4u                    /* for one attempt */
+#define RANKED_COUNT_MAX (PROBE_COUNT_MAX + 2) /* the origin follows these at the latest */
+/* A result is kept for this many times as long as it took, so poor peers cost about a tenth of a worker each. */
+#define MEMORY_FACTOR 10u
+
+static rp_time_ns clamp(rp_time_ns span_ns, rp_time_ns min_ns, rp_time_ns max_ns)
+{
+    return span_ns < min_ns ? min_ns : span_ns > max_ns ? max_ns : span_ns;
+}
+
+static uint64_t kib_of(uint64_t size_bytes)
+{
+    return (size_bytes < SAMPLE_BYTES_MIN ? SAMPLE_BYTES_MIN : size_bytes) / 1024;
+}
+
+/* A peer that was not measured is assumed to send 32 MiB/s. */
+static rp_time_ns duration(const struct rp_peer_source *source, uint64_t kib)
+{
+    return source->sample_kib == 0 ? kib * (RP_NS_PER_S / 32768)
+                                   : source->wait_ns + source->body_ns / source->sample_kib * kib;
+}
+
+/* Traffic between zones is scarce and often billed, so it counts as a further 250 ms, and 1 s for every 4 MiB. */
+static rp_time_ns zone_cost(const struct rp_peer *peer, uint64_t kib)
+{
+    return peer->is_near ? 0 : (1024 + kib) * (RP_NS_PER_S / 4096);
+}
+
+/* Returns RP_TIME_NEVER for a peer that is not expected to deliver. */
+static rp_time_ns cost(const struct rp_peer *peer, uint64_t kib, bool may_probe, rp_time_ns now_ns)
+{
+    const struct rp_peer_source *source = &peer->source;
+    const bool is_probe = may_probe && now_ns >= source->expiry_ns;
+    if (is_probe && source->fetch_count == 0) {
+        return zone_cost(peer, kib);
+    }
+    return source->sample_kib == 0 && !is_probe
+               ? RP_TIME_NEVER
+               : zone_cost(peer, kib) + duration(source, kib) * (source->fetch_count + 1);
+}
+
+bool node_source_is_responsive(const struct rp_peer *peer, rp_time_ns now_ns)
+{
+    bool has_stalled =
+        peer->source.stalled_ns != 0 && now_ns - peer->source.stalled_ns < RP_STALLED_NS;
+    return peer->is_reached && !has_stalled;
+}
+
+/* Returns true if only the origin is expected to have the file: it is new, and was registered after this node joined. A
+ * wrong clock only makes the choice worse. */
+static bool is_fresh(const struct rp_node *node, const struct rp_file_entry *entry)
+{
+    const struct rp_peer *self = rp_peers_get(node->peers, node_id(node));
+    return entry->created_at.unix_s > node_wall_s(node) - RP_FRESH_FILE_S &&
+           (self == NULL || entry->lsn > self->recorded_index);
+}
+
+void node_source_rank(const struct node_worker *worker, size_t count)
+{
+    const struct rp_node *node = worker->node;
+    const struct rp_peer **peers = node->pulls->peers;
+    const struct rp_peer *origin = rp_peers_get(node->peers, worker->entry->origin_node_id);
+    if (node->traits->source_choice != RP_SOURCE_FASTEST_FIRST || count == 0 ||
+        (peers[0] == origin && is_fresh(node, worker->entry))) {
+        return;
+    }
+    const rp_time_ns now_ns = node_now(node);
+    const uint64_t kib = kib_of((uint64_t)worker->entry->size_bytes);
+    for (size_t place = 0; place < RANKED_COUNT_MAX && place < count; place += 1) {
+        const bool may_probe = place < PROBE_COUNT_MAX && now_ns >= node->pulls->probe_ns;
+        size_t best_row = place;
+        rp_time_ns best_ns = RP_TIME_NEVER;
+        for (size_t row = place; row < count && node_source_is_responsive(peers[row], now_ns);
+             row += 1) {
+            rp_time_ns cost_ns = cost(peers[row], kib, may_probe || peers[row] == origin, now_ns);
+            best_row = cost_ns < best_ns ? row : best_row;
+            best_ns = cost_ns < best_ns ? cost_ns : best_ns;
+        }
+        const struct rp_peer *best = peers[best_row];
+        memmove(&peers[place + 1], &peers[place], (best_row - place) * sizeof(void *));
+        peers[place] = best;
+    }
+}
+
+void node_source_count(const struct node_worker *worker, bool is_beginning)
+{
+    struct rp_peer_source *source = rp_peers_source(worker->node->peers, node_try_peer(worker));
+    if (source != NULL && (is_beginning || source->fetch_count > 0)) {
+        source->fetch_count = is_beginning ? source->fetch_count + 1 : source->fetch_count - 1;
+    }
+}
+
+void node_source_measure(const struct node_worker *worker, struct rp_peer_source *source,
+                         enum rp_fetch_outcome outcome)
+{
+    struct node_pulls *pulls = worker->node->pulls;
+    const rp_time_ns now_ns = node_now(worker->node);
+    const rp_time_ns memory_ns =
+        clamp(MEMORY_FACTOR * (now_ns - worker->began_ns), 0, RP_STALLED_NS);
+    const uint64_t kib = kib_of(worker->sunk_bytes);
+    /* Vain probes must not slow a backlog that only the origin has. */
+    if (outcome == RP_FETCH_NOT_ON_PEER) {
+        pulls->probe_ns = clamp(pulls->probe_ns, now_ns, now_ns + PROBE_PAUSE_NS) + memory_ns;
+    }
+    if (outcome != RP_FETCH_OK && !worker->is_outrun) {
+        source->sample_kib = 0;
+        source->expiry_ns = now_ns + clamp(memory_ns, PROBE_PAUSE_NS, RP_STALLED_NS);
+    } else if (now_ns + memory_ns >= source->expiry_ns || 4 * kib >= source->sample_kib) {
+        /* A small and short fetch says little about bandwidth, so it does not replace a recent large one. */
+        source->sample_kib = kib;
+        source->wait_ns = worker->acked_ns - worker->began_ns;
+        source->body_ns = now_ns - worker->acked_ns;
+        source->expiry_ns = now_ns + memory_ns;
+    }
+}
+
+/* The faster peer may lack the file. So only a first attempt is reviewed, and the second can resume what it left. */
+void node_source_review(struct node_worker *worker)
+{
+    struct rp_node *node = worker->node;
+    const rp_time_ns now_ns = node_now(node), body_ns = now_ns - worker->acked_ns;
+    if (body_ns < REVIEW_NS + worker->review_ns ||
+        node->traits->source_choice != RP_SOURCE_FASTEST_FIRST || worker->attempt > 1 ||
+        node->config.replication_retry_max_attempts == 1 || worker->byte_offset > 0 ||
+        worker->sunk_bytes < SAMPLE_BYTES_MIN || worker->progress.outrun_count == PROBE_COUNT_MAX) {
+        return;
+    }
+    worker->review_ns = 2 * body_ns;
+    const uint64_t size_bytes = (uint64_t)worker->entry->size_bytes, kib = kib_of(size_bytes);
+    const rp_time_ns left_ns = body_ns / worker->sunk_bytes * (size_bytes - worker->sunk_bytes);
+    const struct rp_peer *peer, *slow = rp_peers_get(node->peers, node_try_peer(worker));
+    size_t cursor = 0;
+    while (slow != NULL && !worker->is_outrun &&
+           (peer = rp_peers_next(node->peers, &cursor)) != NULL) {
+        if (peer != slow && peer->state == RP_PEER_HEALTHY && peer->source.sample_kib > 0 &&
+            node_source_is_responsive(peer, now_ns) &&
+            zone_cost(peer, kib) + 4 * duration(&peer->source, kib) + REVIEW_NS <
+                zone_cost(slow, kib) + left_ns) {
+            RP_DECIDE(node->observer,
+                      .text = "abandons a slow download of $file, because $peer has been faster",
+                      .path = worker->entry->path, .raft_id = peer->raft_id);
+            worker->is_outrun = true;
+            worker->progress.outrun_count += 1;
+            node_arm_after(node, &worker->watch_timer, 0);
+        }
+    }
+}
