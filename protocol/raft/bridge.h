@@ -68,7 +68,6 @@ struct rp_bridge_params {
     uint32_t snapshot_trailing;      /* log entries kept before it */
     uint32_t snapshot_timeout_ms; /* before the leader sends one again; 0: two election time-outs */
     bool is_candidate_at_once;    /* it does not ask others first whether they would vote for it */
-    bool repeats_pre_vote;        /* it asks again after each failed election */
     uint32_t voter_max;           /* reachable voters that the leader keeps */
     bool is_vote_by_join;         /* voters_by_join.c decides who votes, and voter_max is ignored */
     struct rp_bridge_force force;

@@ -28,7 +28,7 @@
  *    has the lowest term, nobody is ever elected. So the answer names the term of its sender.
  * 14 A leader sends all entries that a member has not confirmed yet with each heartbeat, and with each new one. On a
  *    slow link the resends delay the answers indefinitely. So a request skips the entries already sent, until
- *    the member says that it lacks something, or an election time-out is over. (Its test: the slow links of sim.world.)
+ *    the member says that it lacks something. (Its tests: sim.world, regressions/log_on_a_slow_link.)
  * 15 A follower that gets a late vote reply reads its election round from memory that by then holds its
  *    leader's address: one time in 256 it adopts the reply's term. So vote replies reach candidates only.
  * 16 A start writes the first and the last entry's index and term into 64 bytes, and aborts when they do not fit. So a
@@ -46,6 +46,8 @@
  *    its only voter: an entry that this voter lacks is not committed (its test: regressions/last_voter_lacks_a_demotion).
  * 21 The answer to entries or a snapshot of an earlier term has an uninitialised `last_log_index`. A sender that leads
  *    again by then takes it for the end of the member's log. So it is set as in any other refusal.
+ * 22 A candidate asks for pre-votes only once. If it is cut off after that, it raises its term at each time-out, and
+ *    deposes the leader when it returns. So it asks before each election (its test: regressions/candidate_is_cut_off).
  *
  * Besides, completed requests are called back by the library's own io alone, and proposals are refused unless the io
  * reports its free space; rp_guards_call_back and rp_guards_init do the same for any other io. */
@@ -127,7 +129,7 @@ int rp_guards_started(const struct rp_guards *guards, bool is_forced)
 void rp_guards_tick(const struct rp_guards *guards)
 {
     struct raft *raft = guards->raft;
-    if (guards->repeats_pre_vote && raft->state == RAFT_CANDIDATE &&
+    if (raft->pre_vote && raft->state == RAFT_CANDIDATE &&
         raft->io->time(raft->io) >= raft_timeout(raft)) {
         raft->candidate_state.in_pre_vote = true;
     }
@@ -174,7 +176,7 @@ void rp_guards_call_back(const struct rp_guards *guards)
 
 /* ---- Sending ------------------------------------------------------------------------------- */
 
-/* Omits the entries that the member was sent a moment ago, so that the request continues after them. */
+/* Omits the entries that the member was sent already. If they were lost, it refuses the request that continues after them. */
 static void skip_recently_sent_entries(struct rp_guards *guards, raft_id id,
                                        struct raft_append_entries *request)
 {
@@ -182,8 +184,10 @@ static void skip_recently_sent_entries(struct rp_guards *guards, raft_id id,
     const raft_time now = guards->raft->io->time(guards->raft->io);
     const size_t place = id % RP_GUARDS_SENT_MAX;
     const raft_index sent_index = guards->sent[place].last_index;
+    const bool is_overdue = guards->resends_on_timeout &&
+                            now - guards->sent[place].at >= guards->raft->election_timeout;
     if (guards->sent[place].id == id && sent_index > request->prev_log_index &&
-        sent_index <= last_index && now - guards->sent[place].at < guards->raft->election_timeout) {
+        sent_index <= last_index && !is_overdue) {
         const unsigned count = (unsigned)(sent_index - request->prev_log_index);
         request->prev_log_index = sent_index;
         request->prev_log_term = request->entries[count - 1].term;

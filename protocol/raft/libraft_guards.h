@@ -17,7 +17,7 @@ struct rp_guards {
     } sent[RP_GUARDS_SENT_MAX];
     raft_time leader_heard_at; /* when a current leader last sent a message */
     bool votes_without_log;    /* vote even with an empty log, as Arc does (behaviour.md 15.1) */
-    bool repeats_pre_vote;     /* a failed election is followed by a pre-vote, as in Arc */
+    bool resends_on_timeout;   /* Arc's models resend entries after an election timeout */
     bool is_request_outdated;  /* libraft is answering a leader of an earlier term */
     raft_io_tick_cb tick;      /* the library's tick callback */
     raft_io_recv_cb receive;

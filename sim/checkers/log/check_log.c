@@ -46,7 +46,6 @@ struct vote {
     struct check_pod *by; /* the pod that cast this vote */
     uint64_t stood_term;  /* the last in which it voted for itself */
     bool is_called;       /* since then it asked others beforehand, or a leader told it to stand */
-    bool was_called;      /* before it began to stand */
     uint32_t unheard_count; /* such terms in a row of which nobody else has heard */
 };
 
@@ -78,8 +77,7 @@ static bool is_pre_vote_off(const struct check_pod *pod)
            !rp_release_key_use(sim_pod_release(pod->pod), "raft_pre_vote").is_ignored;
 }
 
-/* properties.md, no-vain-election. A candidate that had a reason to stand may continue in the following terms without a
- * new one, as libraft does until it hears of a leader. It makes no difference whether some of these terms were heard. */
+/* properties.md, no-vain-election: a pre-vote or a leader's request excuses only the next election. */
 static void check_candidate(struct check_pod *pod, struct vote *candidate, uint64_t term)
 {
     const struct log *log = pod->checks->state[CHECK_LOG];
@@ -88,10 +86,8 @@ static void check_candidate(struct check_pod *pod, struct vote *candidate, uint6
     }
     check_reached(pod, SIM_PROP_NO_VAIN_ELECTION);
     bool is_vain = candidate->stood_term != 0 && !was_heard(log, candidate);
-    bool is_same_candidacy = is_vain || term == candidate->stood_term + 1;
-    candidate->was_called = candidate->is_called || (is_same_candidacy && candidate->was_called);
+    candidate->unheard_count = is_vain && !candidate->is_called ? candidate->unheard_count + 1 : 0;
     candidate->is_called = false;
-    candidate->unheard_count = is_vain && !candidate->was_called ? candidate->unheard_count + 1 : 0;
     candidate->stood_term = term;
     if (candidate->unheard_count == UNHEARD_MAX) {
         check_violate(
