@@ -55,6 +55,7 @@ struct node_handover {
     struct rp_lacking_file named[RP_LACKING_MAX]; /* borrows the paths of `files` */
     uint64_t born_sequence; /* the next peer to ask has at least this born_sequence */
     size_t asked_count, open_count;
+    size_t first_row, next_row; /* where questions begin, and where the last full one ended */
     /* The number of peers that accept files from this node, in this query round and in the previous one. */
     size_t taker_count, former_taker_count;
 };
@@ -80,6 +81,7 @@ static void free_file_list(struct node_handover *handover)
     rp_release(handover->node->ports.alloc, handover->files);
     handover->files = NULL;
     handover->file_count = handover->unsafe_count = handover->stated_count = 0;
+    handover->first_row = handover->next_row = 0;
     handover->is_list_final = handover->is_stating = false;
 }
 
@@ -131,7 +133,7 @@ static rp_time_ns *find_copied_until(struct rp_node *node, struct rp_view path)
 
 static void on_stat_done(void *owner, int error);
 
-/* Finds the files that are not on this disk: the node cannot hand them over. */
+/* Finds the files that this disk lacks, or is known to have with other content: the node cannot hand them over. */
 static void stat_next_file(struct node_handover *handover)
 {
     while (handover->stated_count < handover->file_count &&
@@ -153,8 +155,9 @@ static void on_stat_done(void *owner, int error)
         return;
     }
     struct local_file *file = &handover->files[handover->stated_count++];
-    if (error == 0 && rp_presence_judge(node->presence, file->entry,
-                                        &handover->disk_call.request.stat) == RP_PRESENCE_ABSENT) {
+    const struct rp_store_stat *stat = &handover->disk_call.request.stat;
+    if (error == 0 && (rp_presence_judge(node->presence, file->entry, stat) == RP_PRESENCE_ABSENT ||
+                       rp_presence_holds_other(node->presence, file->entry))) {
         mark_file_handed_over(handover, file);
     }
     stat_next_file(handover);
@@ -264,7 +267,13 @@ static void apply_heartbeat_ack(struct node_handover *handover, const struct rp_
     uint64_t peer = hash_peer(ack->node_id);
     bool is_usable = is_missing_list_complete(manifest, ack);
     size_t verified = 0;
-    handover->has_found_damage = handover->has_found_damage || ack->has_found_damage;
+    /* The report does not name the damaged file, so no earlier answer counts. */
+    if (ack->has_found_damage && !handover->has_found_damage &&
+        !node_handover_is_over(handover->node)) {
+        handover->has_found_damage = true;
+        build_handover_file_list(handover);
+        return;
+    }
     for (size_t row = 0; row < handover->file_count; row += 1) {
         struct local_file *file = &handover->files[row];
         if (verified < ack->verified_count &&
@@ -347,9 +356,11 @@ static void select_files_to_verify(struct node_handover *handover, uint64_t peer
     struct rp_heartbeat *question = &handover->question;
     size_t paths_bytes = 0;
     question->verify_count = 0;
-    for (size_t row = 0; row < handover->file_count &&
-                         question->verify_count < handover->node->traits->limits.handover_files;
-         row += 1) {
+    for (size_t row = handover->first_row; row < handover->file_count; row += 1) {
+        if (question->verify_count == handover->node->traits->limits.handover_files) {
+            handover->next_row = row;
+            return;
+        }
         const struct local_file *file = &handover->files[row];
         struct rp_view path = file->entry->path;
         if (!file->is_safe && (file->verifier == 0 || file->verifier == peer) &&
@@ -404,6 +415,12 @@ static void schedule_next_query_round(struct node_handover *handover)
     if (handover->is_list_final && !handover->disk_call.is_in_flight) {
         stat_next_file(handover);
     }
+    /* Files that make no progress must not fill the questions for ever, so the next ones get a turn. */
+    if (handover->pause_ns == HANDOVER_PAUSE_MAX_NS && handover->first_row != handover->next_row) {
+        handover->first_row = handover->next_row;
+        handover->pause_ns = 2 * PAUSE_FIRST_NS;
+    }
+    handover->next_row = 0;
     node_arm_after(handover->node, &handover->timer, handover->pause_ns);
     handover->pause_ns = handover->pause_ns < HANDOVER_PAUSE_MAX_NS / 2 ? handover->pause_ns * 2
                                                                         : HANDOVER_PAUSE_MAX_NS;

@@ -107,6 +107,8 @@ struct graceful_stop_state {
     bool had_taker; /* when the stop began, a peer could take the files */
     /* The paths whose removal began while a merged file was damaged unnoticed. */
     struct check_marks misled;
+    /* The paths of which a fault has damaged or removed a running peer's copy during this stop. */
+    struct check_marks damaged_meanwhile;
     bool has_lost_a_peer; /* a peer that may have confirmed copies has exited during this stop */
 };
 
@@ -146,27 +148,40 @@ static void record_peer_process_end(const struct check_pod *ended)
     }
 }
 
-/* Returns a weight for a damaged copy of the rows on `other`. A total of 2 over all peers excuses the stopping node
- * for a loss (behaviour.md 13.4). Damage after the stop began weighs 2, because verification cannot foresee it.
- * Earlier unnoticed damage weighs 1 after the verification period, when the node trusts two unverified copies. Only
- * a running process can have confirmed a copy, so a peer that left earlier, or whose volume was wiped before its
- * start, weighs 0. */
-static unsigned damaged_copy_weight(const struct check_pod *pod, const struct check_pod *other,
-                                    const struct sim_rows *rows)
+/* No verification can foresee this damage. The peer may notice it too late for its last answer, so the mark outlasts that. */
+static void on_damaged(struct check_pod *holder, struct rp_view path)
 {
-    const struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
-    unsigned weight = 0;
-    for (size_t row = 0; other->process.is_open && row < rows->holder_count && weight == 0;
-         row += 1) {
-        struct rp_view path = rows->holders[row]->path;
-        const struct check_damage *damage = check_store_damage(other, path);
-        if (damage != NULL && damage->at_ns >= started_ns(other)) {
-            weight = damage->at_ns > stop_began_ns(pod)
-                         ? 2
-                         : stop->has_given_time && check_store_is_exempt(other, path);
+    for (struct check_pod *pod = holder->checks->pods; pod != NULL; pod = pod->next) {
+        if (pod != holder && holder->process.is_open && pod->process.is_open &&
+            pod->process.is_stopping && !began_stopping_earlier(holder, pod)) {
+            struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
+            check_marks_set(pod, &stop->damaged_meanwhile, path, 1);
         }
     }
-    return weight;
+}
+
+static bool was_copy_damaged_meanwhile(const struct check_pod *pod, const struct sim_rows *rows)
+{
+    const struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
+    size_t row = 0;
+    while (row < rows->holder_count &&
+           check_marks_get(pod, &stop->damaged_meanwhile, rows->holders[row]->path) == 0) {
+        row += 1;
+    }
+    return row < rows->holder_count;
+}
+
+/* Returns true if a running process would report a copy of the rows, because it has not noticed the damage. */
+static bool claims_damaged_copy(const struct check_pod *pod, const struct sim_rows *rows)
+{
+    for (size_t row = 0; pod->process.is_open && row < rows->holder_count; row += 1) {
+        struct rp_view path = rows->holders[row]->path;
+        if (check_store_is_exempt(pod, path) &&
+            check_store_damage(pod, path)->at_ns >= started_ns(pod)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* Returns true if a client has flushed other rows over the copy on `other` since the stop began. That flush is about to
@@ -188,11 +203,12 @@ static bool was_copy_flushed_over(struct check_pod *pod, struct check_pod *other
 }
 
 /* Returns true if the node may stop although it holds these rows. A node that hands over its files must not rely on
- * a copy on a peer that began to stop earlier. */
+ * a copy on a peer that began to stop earlier. After the verification period it may trust two unverified copies
+ * (behaviour.md 13.4). */
 static bool may_stop_while_holding_rows(struct check_pod *pod, const struct sim_rows *rows)
 {
     const struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
-    unsigned damage_weight = 0;
+    unsigned claim_count = 0;
     if (!release_hands_over_files(pod)) {
         return exists_on_any_disk(pod->checks, rows, pod);
     }
@@ -203,9 +219,10 @@ static bool may_stop_while_holding_rows(struct check_pod *pod, const struct sim_
         if (disk_has_rows(other, rows) || was_copy_flushed_over(pod, other, rows)) {
             return true;
         }
-        damage_weight += damaged_copy_weight(pod, other, rows);
+        claim_count += claims_damaged_copy(other, rows);
     }
-    return damage_weight >= 2 || stop->has_lost_a_peer;
+    return (claim_count >= 2 && stop->has_given_time) || stop->has_lost_a_peer ||
+           was_copy_damaged_meanwhile(pod, rows);
 }
 
 /* Nobody fetches a version that a rewrite has replaced, or a merge source that the manifest has forgotten. If such
@@ -580,5 +597,6 @@ const struct checker checker_copies = {
     .process_ends = process_ends,
     .disk_restored = on_disk_restored,
     .disk_moved = on_disk_moved,
+    .damaged = on_damaged,
     .removed = on_removed,
 };
