@@ -136,12 +136,12 @@ enum node_join_proof node_join_prove(struct rp_node *node, const struct rp_join_
 }
 
 /* Is the record of this node wrong, though the present leader would understand a correct one? Somebody
- * else may have written it, or a leader of an older release. Then this node joins again. */
+ * else may have written or removed it, or a leader of an older release. Then this node joins again. */
 static bool is_misrecorded(const struct rp_node *node)
 {
     const struct rp_node_record *own = rp_manifest_node(node->manifest, node_id(node));
-    if (own == NULL) {
-        return node->alias.length_bytes != 0;
+    if (own == NULL && node->alias.length_bytes != 0) {
+        return true;
     }
     if (!is_binding(node) || node_own_record_holds(node)) {
         return false;
@@ -150,8 +150,9 @@ static bool is_misrecorded(const struct rp_node *node)
     /* A snapshot does not show that the name was this node's before a namesake took it. */
     bool is_caught_up = node->membership->has_joined && status.commit_index != 0 &&
                         status.applied_index >= status.commit_index;
-    bool is_about_us = is_caught_up || own->raft_id == status.raft_id ||
-                       node_had_name(node, node_id(node), status.raft_id);
+    bool is_about_us =
+        is_caught_up || (own != NULL && (own->raft_id == status.raft_id ||
+                                         node_had_name(node, node_id(node), status.raft_id)));
     const struct rp_peer *leader = rp_peers_get_by_raft_id(node->peers, status.leader_raft_id);
     return is_about_us && leader != NULL && leader->is_bound_fetch;
 }
@@ -603,7 +604,8 @@ static void ask_if_ignored(struct rp_node *node, const struct rp_consensus_statu
 }
 
 /* behaviour.md 13.3: at once, then until the node is listed. Arc asks every five seconds. In `current` the
- * pauses double from half a second to five, because an election takes about one. */
+ * pauses double from half a second to five, because an election takes about one. A follower's pause is
+ * at most one health interval. */
 static void on_discovery_timer(void *context)
 {
     struct rp_node *node = context;
@@ -620,11 +622,13 @@ static void on_discovery_timer(void *context)
     node_folder_release_readiness(node);
     bool is_settled = status.is_leader || is_listed(node, &status);
     node->is_joined = node->is_joined || is_settled;
-    bool is_eager = !is_settled && node->traits->discovery == RP_DISCOVERY_UNTIL_RECORDED;
+    bool is_eager = !status.is_leader && node->traits->discovery == RP_DISCOVERY_UNTIL_RECORDED;
+    rp_time_ns max_ns = node->config.health_check_interval_ns;
+    max_ns = is_eager && max_ns < RP_DISCOVERY_INTERVAL_NS ? max_ns : RP_DISCOVERY_INTERVAL_NS;
     rp_time_ns pause_ns =
-        is_eager ? node->membership->discovery_pause_ns * 2 : RP_DISCOVERY_INTERVAL_NS;
+        is_eager && !is_settled ? node->membership->discovery_pause_ns * 2 : max_ns;
+    pause_ns = pause_ns > max_ns ? max_ns : pause_ns;
     pause_ns = pause_ns < RP_DISCOVERY_FIRST_NS ? RP_DISCOVERY_FIRST_NS : pause_ns;
-    pause_ns = pause_ns > RP_DISCOVERY_INTERVAL_NS ? RP_DISCOVERY_INTERVAL_NS : pause_ns;
     node->membership->discovery_pause_ns = is_settled ? 0 : pause_ns;
     node_arm_after(node, &node->membership->discovery_timer, pause_ns);
     if (status.is_leader) {
