@@ -173,14 +173,15 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
     [SIM_PROP_LISTS_MEMBERS] =
         "A node must not count as healthy after a silence of `unhealthy_threshold` plus four "
         "health intervals. It must be gone or `leaving` 30 s after its stop, if the leader "
-        "received its leave notice. A graceful stop of `current` must send that notice to each "
+        "received its leave notice and no delayed heartbeat followed. A graceful stop of `current` "
+        "must send that notice to each "
         "healthy peer. Twins must be listed under different names.",
     [SIM_PROP_ROLES_HOLD] =
         "The check misses commands that a new leader holds back, and the leader's own for 10 s "
         "after that. It checks a leader's own commands only in `current`.",
     [SIM_PROP_REFUSES_ALONE] = "A file that was offered in time may take any time to store.",
     [SIM_PROP_NO_VAIN_ELECTION] =
-        "A node is excused if others received its pre-vote request, or a leader asked it to stand.",
+        "An election is excused if a peer received its pre-vote request, or a leader asked for it.",
     [SIM_PROP_KEEPS_MAJORITY] =
         "It is violated if all absent voters stopped gracefully, one of them while its vote was "
         "needed, and they are fewer than half of the nodes (15.3). A voter that was killed or had "

@@ -17,6 +17,7 @@
 struct membership_check_state {
     struct rp_table leave_notices; /* maps a node id to its struct leave_notice */
     struct rp_table silences;      /* maps a node id to its struct silent_peer */
+    struct rp_table revivals;      /* maps a node id to its struct revival */
     size_t notices_owed_count; /* peers that were healthy and reachable when the handover ended */
 };
 
@@ -24,6 +25,12 @@ struct membership_check_state {
 struct silent_peer {
     struct rp_view id;
     rp_time_ns since_ns; /* when the silence began, by the node's clock (check_clock) */
+};
+
+/* When a heartbeat last made a peer healthy again. */
+struct revival {
+    struct rp_view id;
+    rp_time_ns at_ns, clock_ns; /* in true time, and by check_clock */
 };
 
 struct leave_notice {
@@ -35,6 +42,7 @@ struct leave_notice {
  * arrive, and do not count. */
 struct sent_leave_notices {
     struct rp_table nonces; /* a set of struct rp_view */
+    rp_time_ns sent_ns;
 };
 
 static void process_begins(struct check_pod *pod)
@@ -107,6 +115,12 @@ static void on_peer(struct check_pod *pod, const struct rp_observation *seen)
         /* A leave notice that overtook the record of its sender had no peer to mark. */
         check_forget(&members->leave_notices, seen->peer_id);
     }
+    if (seen->value == RP_PEER_RECOVERED) {
+        struct revival *revival =
+            check_record(&members->revivals, &pod->memory.alloc, seen->peer_id, sizeof *revival);
+        revival->at_ns = check_now(pod->checks);
+        revival->clock_ns = check_clock(pod);
+    }
     if (seen->value == RP_PEER_FAILED) {
         check_not_failed_early(pod, seen->peer_id);
     }
@@ -125,6 +139,7 @@ static void on_signed(struct check_pod *pod, const struct rp_observation *seen)
         struct sent_leave_notices *sent_notices = pod->state[CHECK_MEMBERS];
         (void)check_record(&sent_notices->nonces, pod->checks->alloc, seen->sha256,
                            sizeof(struct rp_view));
+        sent_notices->sent_ns = check_now(pod->checks);
     }
 }
 
@@ -188,6 +203,17 @@ static bool has_left_gracefully(const struct check_pod *leader, const struct che
                NULL;
 }
 
+/* behaviour.md 5.3: returns true if a heartbeat of `gone` reached the node after the leave notices were sent. The node
+ * cannot tell that it was delayed, and takes it for a new process until that would count as dead (9.4). */
+static bool was_revived(const struct check_pod *pod, const struct check_pod *gone)
+{
+    const struct membership_check_state *members = pod->process_state[CHECK_MEMBERS];
+    const struct sent_leave_notices *sent_notices = gone->state[CHECK_MEMBERS];
+    const struct revival *revival = rp_table_get(&members->revivals, sim_pod_goes_by(gone->pod));
+    return revival != NULL && revival->at_ns >= sent_notices->sent_ns &&
+           check_clock(pod) - revival->clock_ns < 2 * max_healthy_silence_ns(pod);
+}
+
 /* ---- Idle nodes ------------------------------------------------------------------------------ */
 
 static bool is_reachable(struct check_pod *pod, struct check_pod *other)
@@ -216,14 +242,15 @@ static void check_peer_membership_status(struct check_pod *pod, const struct che
                !sim_pod_shares_address(pod->pod)) {
         check_violate(pod, SIM_PROP_LISTS_MEMBERS, "rest/unhealthy",
                       "%.*s is running but is not considered healthy", CHECK_TEXT(id));
-    } else if (is_listed && has_left_gracefully(leader, other)) {
+    } else if (is_listed && has_left_gracefully(leader, other) && !was_revived(pod, other) &&
+               !was_revived(leader, other)) {
         check_violate(pod, SIM_PROP_LISTS_MEMBERS, "rest/listed",
                       "%.*s has left gracefully but is still in the member list", CHECK_TEXT(id));
     }
 }
 
 /* Returns the field of a healthy peer's record that is not true of that peer, or NULL. A peer with little free space may
- * be unable to write. */
+ * be unable to write. The heartbeats that report this may all go to a twin that has the node's address. */
 static const char *false_field_of(const struct check_pod *pod, const struct rp_peer *peer,
                                   const struct check_pod *other)
 {
@@ -236,7 +263,8 @@ static const char *false_field_of(const struct check_pod *pod, const struct rp_p
         return "zone";
     }
     bool has_room = sim_store_capacity(store) > sim_store_used_bytes(store) + AMPLE_BYTES;
-    return peer->is_unwritable && has_room && sim_store_is_healthy(store) ? "disk state" : NULL;
+    bool is_outdated = peer->is_unwritable && has_room && sim_store_is_healthy(store);
+    return is_outdated && !sim_pod_shares_address(pod->pod) ? "disk state" : NULL;
 }
 
 static void check_peer_records(struct check_pod *pod)

@@ -1,5 +1,6 @@
 /* Checks no-leaks on idle and stopped nodes. Also checks atomic-publish for their staging files, and
  * outcome-accounting for the downloads that they accepted. */
+#include "protocol/limits.h"
 #include "sim/checkers/wire/wire.h"
 
 /* State for a pod, across its processes. */
@@ -131,6 +132,17 @@ static void process_ends(struct check_pod *pod, bool is_crash)
     }
 }
 
+/* Returns how many joins a leader may still be admitting. Each waits for the previous change of the members, up to its
+ * time limit. */
+static size_t max_joins_in_flight(const struct check_pod *pod)
+{
+    const rp_time_ns limit_ns = RP_PROPOSE_TIMEOUT_NS + RP_JOIN_MEMBER_TIMEOUT_NS;
+    const bool is_recent =
+        pod->process.was_leader && pod->process.observed[RP_SEE_JOIN_BELIEVED].count != 0 &&
+        check_now(pod->checks) - pod->process.observed[RP_SEE_JOIN_BELIEVED].at_ns < limit_ns;
+    return is_recent ? sim_world_pod_count(pod->checks->world) - 1 : 0;
+}
+
 /* A partial download is not a leak as long as its file is missing. */
 static void on_idle(struct check_pod *pod, struct check_idle *idle)
 {
@@ -147,8 +159,9 @@ static void on_idle(struct check_pod *pod, struct check_idle *idle)
     check_leaked_staging_files(pod, "rest/staging",
                                kept_count < idle->missing_count ? kept_count : idle->missing_count);
     check_staging_hidden(pod);
-    /* An idle node may be serving its peers, with one call for each fetch or forwarded command. */
-    if (inspection->request_count > inspection->serve_count + inspection->forwarded_count) {
+    /* An idle node may be serving its peers, with one call for each fetch, forwarded command or join. */
+    if (inspection->request_count >
+        inspection->serve_count + inspection->forwarded_count + max_joins_in_flight(pod)) {
         check_violate(pod, SIM_PROP_NO_LEAKS, "rest/requests",
                       "%zu requests are in flight on an idle node", inspection->request_count);
     }

@@ -2,6 +2,7 @@
  * The connection must be newer than the leadership, the sender's process, and the sender's other connections that
  * have brought a command. A late command may undo a later change, so this counts under no-replay. */
 #include "sim/checkers/wire/wire.h"
+#include "sim/cluster/world_state.h"
 
 /* A node may learn of its leadership a moment before it reports it. */
 #define REPORT_NS RP_NS_PER_MS
@@ -26,12 +27,26 @@ static struct sender *sender_of(struct check_pod *pod, struct rp_view id)
     return check_record(&leadership->senders, &pod->memory.alloc, id, sizeof(struct sender));
 }
 
-static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
+static void note_leadership(struct check_pod *pod, uint64_t term)
 {
     struct leadership *leadership = pod->process_state[CHECK_FORWARDED];
-    if (seen->value2 != 0 && seen->value2 != leadership->term) {
-        leadership->term = seen->value2;
+    if (term != 0 && term != leadership->term) {
+        leadership->term = term;
         leadership->began_ns = check_clock(pod);
+    }
+}
+
+static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
+{
+    note_leadership(pod, seen->value2);
+}
+
+/* A sole voter leads as soon as its hold ends (behaviour.md 17.3), and may get commands before it reports that. */
+static void on_accepted(struct check_pod *pod, const struct rp_observation *seen)
+{
+    if (rp_view_is(seen->code, "forward")) {
+        const struct rp_consensus_status status = sim_pod_consensus_status(pod->pod);
+        note_leadership(pod, status.is_leader ? status.term : 0);
     }
 }
 
@@ -67,6 +82,7 @@ static void on_forward_proposed(struct check_pod *pod, struct rp_view sender_id)
 const struct checker checker_forwarded = {
     .process_bytes = sizeof(struct leadership),
     .on[RP_SEE_LEADER] = on_leader,
+    .on[RP_SEE_REQUEST_ACCEPTED] = on_accepted,
     .on[RP_SEE_PEER] = on_peer,
     .forward_proposed = on_forward_proposed,
 };

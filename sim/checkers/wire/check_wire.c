@@ -199,11 +199,18 @@ static void note_signed_as(struct check_pod *pod, const struct rp_observation *s
                  seen->peer_id.length_bytes != 0 && binds_addressee(pod, seen));
 }
 
+/* The hash of a request that an attacker has signed with a member's secret. */
+static uint64_t impersonated_of(struct rp_view nonce)
+{
+    return mix(nonce, RP_MSG_FETCH_FILE);
+}
+
 /* wire.md 8.11: no node can tell this from a request of `signer`, so none is blamed for accepting it. */
 static void on_signed_as(struct check_pod *pod, struct rp_view signer, uint64_t secret,
                          const struct rp_observation *seen)
 {
     rotate(pod->checks);
+    note_signed(pod->checks, impersonated_of(seen->sha256));
     note_request(pod, seen, signed_of(pod, seen, signer, secret), seen->peer_id.length_bytes != 0);
 }
 
@@ -282,12 +289,13 @@ static enum signature signature_of(const struct check_pod *pod, const struct rp_
 }
 
 /* wire.md 8.7: a leader of Arc records a node without `bound_fetch`, so only a marked nonce shows that it signs a second
- * MAC. The requests of attackers have none. */
+ * MAC. The requests of attackers have none, and may name a sender that has no record at all. */
 static bool is_recorded_unbound(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct rp_node_record *record = find_record(pod, seen->peer_id);
-    return !check_are_all_current(pod) && record != NULL && !record->is_bound_fetch &&
-           !rp_nonce_is_marked(seen->sha256);
+    return !rp_nonce_is_marked(seen->sha256) &&
+           (record == NULL ? was_signed(pod->checks, impersonated_of(seen->sha256))
+                           : !check_are_all_current(pod) && !record->is_bound_fetch);
 }
 
 /* Returns true if the record is of a join that followed the notice. The log shows that if the sender knew its place in

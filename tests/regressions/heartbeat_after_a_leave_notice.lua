@@ -1,0 +1,18 @@
+-- A heartbeat arrives after its sender has left, and after the leader has recorded that. The receiver takes it for a
+-- new process, and the final checks come before it has given that up.
+return {
+  name = "heartbeat-after-a-leave-notice",
+  about = "lists-members does not blame a node that a late heartbeat has misled.",
+  cluster = { writers = 3, readers = 1, voters = 3, config = { health_check_interval = 1 } },
+  closing = "short",
+  run = function(c)
+    local reader, writer = c:node("reader-1"), c:node("writer-2")
+    local attacker = c:attacker{ on_path = "all" }
+    local heartbeat = attacker:capture{ type = "Heartbeat", from = reader, to = "writer-3" }
+    reader:stop{ volume = "lost" }
+    c:sleep("30s")
+    attacker:replay(heartbeat, { to = writer })
+    attacker:stop()
+    c:check(writer:members()["reader-1"] == "healthy", "the heartbeat has had no effect")
+  end,
+}
