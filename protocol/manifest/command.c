@@ -13,10 +13,9 @@ static bool same_instant(struct rp_wall_time left, struct rp_wall_time right)
     return left.unix_s == right.unix_s && left.nsec == right.nsec;
 }
 
-bool rp_file_entry_is_of(const struct rp_file_entry *entry, const struct rp_file_record *file)
+bool rp_file_entry_is_flush(const struct rp_file_entry *entry, const struct rp_file_record *file)
 {
     return rp_view_equal(entry->path, file->path) && rp_view_equal(entry->sha256, file->sha256) &&
-           rp_view_equal(entry->origin_node_id, file->origin_node_id) &&
            same_instant(entry->created_at, file->created_at);
 }
 
@@ -24,7 +23,8 @@ bool rp_file_entry_same_registration(const struct rp_file_entry *left,
                                      const struct rp_file_entry *right)
 {
     struct rp_file_record file = rp_file_entry_record(right);
-    return rp_file_entry_is_of(left, &file);
+    return rp_file_entry_is_flush(left, &file) &&
+           rp_view_equal(left->origin_node_id, right->origin_node_id);
 }
 
 static void mix_time(struct rp_mixer *mixer, struct rp_wall_time time)

@@ -126,7 +126,9 @@ static inline bool rp_file_entry_same_content(const struct rp_file_entry *left,
 /* Same path, hash, origin and created_at: the identity of a registration (behaviour.md 2). */
 bool rp_file_entry_same_registration(const struct rp_file_entry *left,
                                      const struct rp_file_entry *right);
-bool rp_file_entry_is_of(const struct rp_file_entry *entry, const struct rp_file_record *file);
+/* Returns true if path, hash and created_at are the same. The origin is ignored: a node with another name may recover
+ * the flush from the same volume, or from a copy of it. */
+bool rp_file_entry_is_flush(const struct rp_file_entry *entry, const struct rp_file_record *file);
 
 /* A node's record. Immutable and shared like an entry. */
 struct rp_node_record {

@@ -271,8 +271,15 @@ bool rp_manifest_was_registered(const struct rp_manifest *manifest,
                                 const struct rp_file_record *file)
 {
     const struct rp_file_entry *entry = rp_manifest_file(manifest, file->path);
-    return (entry != NULL && rp_file_entry_is_of(entry, file)) ||
-           rp_state_had(manifest->state, file);
+    bool is_known = (entry != NULL && rp_file_entry_is_flush(entry, file)) ||
+                    rp_state_had(manifest->state, file);
+    /* The identity of a former registration includes its origin. */
+    struct rp_file_record renamed = *file;
+    for (size_t row = 0; !is_known && row < rp_manifest_node_count(manifest); row += 1) {
+        renamed.origin_node_id = manifest->state->nodes->records[row]->id;
+        is_known = rp_state_had(manifest->state, &renamed);
+    }
+    return is_known;
 }
 
 bool rp_manifest_has_replaced_any(const struct rp_manifest *manifest, struct rp_view path)
@@ -407,12 +414,8 @@ static bool deletes_older(const struct rp_manifest *manifest, const struct rp_co
     return false;
 }
 
-bool rp_manifest_is_repetition(const struct rp_manifest *manifest, struct rp_view bytes)
+bool rp_manifest_is_repetition(const struct rp_manifest *manifest, const struct rp_command *command)
 {
-    const struct rp_command *command;
-    if (rp_command_decode(manifest->alloc, 0, bytes, &command) != 0) {
-        return false; /* no memory: proposed once more */
-    }
     bool is_repetition = command->operation_count == 1 &&
                          rp_manifest_has_request(manifest, command->operations[0].request_id);
     if (command->error == 0 && !is_repetition) {
@@ -422,7 +425,6 @@ bool rp_manifest_is_repetition(const struct rp_manifest *manifest, struct rp_vie
             (registered.former_count > 0 ||
              (registered.here_count > 0 && !deletes_older(manifest, command, registered.lsn)));
     }
-    rp_command_release(command);
     return is_repetition;
 }
 
@@ -434,12 +436,8 @@ static bool is_deletion_of_version(const struct rp_command_operation *operation)
 }
 
 enum rp_rewrite_verdict rp_manifest_judge_rewrite(const struct rp_manifest *manifest,
-                                                  struct rp_view bytes)
+                                                  const struct rp_command *command)
 {
-    const struct rp_command *command;
-    if (rp_command_decode(manifest->alloc, 0, bytes, &command) != 0) {
-        return RP_REWRITE_NONE; /* apply decides */
-    }
     const struct rp_command_operation *only = command->operations;
     enum rp_rewrite_verdict verdict = RP_REWRITE_NONE;
     if (!command->is_batch && command->operation_count == 1 &&
@@ -455,7 +453,6 @@ enum rp_rewrite_verdict rp_manifest_judge_rewrite(const struct rp_manifest *mani
             verdict = is_current ? RP_REWRITE_CURRENT : RP_REWRITE_STALE;
         }
     }
-    rp_command_release(command);
     return verdict;
 }
 

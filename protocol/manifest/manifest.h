@@ -12,6 +12,7 @@
 #include "protocol/manifest/entry_pool.h"
 #include "protocol/release.h"
 
+struct rp_command;
 struct rp_manifest;
 
 /* behaviour.md 1.3: called after the whole command took effect, in the order of its operations, for
@@ -129,20 +130,21 @@ RP_MUST_USE int rp_manifest_covered(const struct rp_manifest *manifest, rp_manif
 bool rp_manifest_is_overtaken(const struct rp_manifest *manifest,
                               const struct rp_file_record *file);
 
-/* Trait deletion_memory: was this very registration (same path, hash, origin and created_at) applied
- * once, whatever became of it? Of those that were replaced or deleted the oldest are forgotten. */
+/* Trait deletion_memory: returns true if this flush (rp_file_entry_is_flush) was ever registered, by its origin or by
+ * a node of the node table. Of those that were replaced or deleted the oldest are forgotten. */
 bool rp_manifest_was_registered(const struct rp_manifest *manifest,
                                 const struct rp_file_record *file);
 /* behaviour.md 1.10: returns true if the signed request with this id has taken effect; false for 0. */
 bool rp_manifest_has_request(const struct rp_manifest *manifest, uint64_t request_id);
 /* Returns true if the command has taken effect before: all of its registrations, or the signed request that it carries
  * out. Returns false for other commands. */
-bool rp_manifest_is_repetition(const struct rp_manifest *manifest, struct rp_view command);
+bool rp_manifest_is_repetition(const struct rp_manifest *manifest,
+                               const struct rp_command *command);
 /* Returns whether the command is a single rewrite or deletes particular versions, and if so whether the manifest would
  * refuse it now. */
 enum rp_rewrite_verdict { RP_REWRITE_NONE, RP_REWRITE_CURRENT, RP_REWRITE_STALE };
 enum rp_rewrite_verdict rp_manifest_judge_rewrite(const struct rp_manifest *manifest,
-                                                  struct rp_view command);
+                                                  const struct rp_command *command);
 /* Returns true if the node table has a node of an older release. */
 bool rp_manifest_has_older_node(const struct rp_manifest *manifest);
 

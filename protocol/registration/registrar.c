@@ -482,7 +482,7 @@ static void take_seen(struct rp_registrar *registrar, const struct rp_file_entry
     for (struct item *item = latest_of(registrar, entry->path), *older; item != NULL;
          item = older) {
         older = older_than(item);
-        if (item->state != RESERVED && rp_file_entry_is_of(entry, &item->file)) {
+        if (item->state != RESERVED && rp_file_entry_is_flush(entry, &item->file)) {
             registrar->quiet_ns = 0;       /* somebody leads */
             if (item->state == PROPOSED) { /* a leader sees its own before it gets the answer */
                 widen_window(registrar);

@@ -51,9 +51,8 @@ static const struct {
     {NODE_USE_REMOVE_OUTPUT, NODE_FILE_IS_STORED, NODE_FILE_LATER}, /* that flush may still fail */
     {NODE_USE_REMOVE_OUTPUT, NODE_FILE_IS_FLUSHED, NODE_FILE_NEVER},
 
-    /* Recovery waits until the manifest, flush notes and compaction completion files are read, since any of them may
-     * explain the file. A compaction output is not recovered: it only duplicates the rows of its sources. */
-    {NODE_USE_REGISTER, NODE_FILE_IS_UNCERTAIN, NODE_FILE_LATER},
+    /* Recovery waits until flush notes and compaction completion files are read, since either may explain the file.
+     * A compaction output is not recovered: it only duplicates the rows of its sources. */
     {NODE_USE_REGISTER, NODE_FILE_IS_UNLISTED, NODE_FILE_LATER},
     {NODE_USE_REGISTER, NODE_FILE_IS_OUTPUT, NODE_FILE_LATER},
     {NODE_USE_REGISTER, NODE_FILE_IS_FLUSHED, NODE_FILE_NEVER},

@@ -362,12 +362,13 @@ static void account_for_copy(struct node_recovery *recovery, struct rp_view path
     }
 }
 
-/* Returns true if the file at a path that the manifest does not know is being overwritten, or is a rewrite. It may
- * descend from a deleted file, and would look like a new one once its flush has failed or is refused. */
+/* Returns true if the file at a path that the manifest does not know is being overwritten, or is a rewrite or the
+ * output of a merge. It may be a deleted file or descend from one, and would look like a new one afterwards. */
 static bool may_become_unregistered(const struct rp_node *node, struct rp_view path)
 {
     const struct rp_file_record *pending = rp_registrar_pending(node->flushes->registrar, path);
-    return (pending == NULL ? node->file_facts[NODE_FILE_IS_STORED](node, path)
+    return (pending == NULL ? node->file_facts[NODE_FILE_IS_STORED](node, path) ||
+                                  node->file_facts[NODE_FILE_IS_OUTPUT](node, path)
                             : pending->lineage.hashes.length_bytes != 0) &&
            node->file_facts[NODE_FILE_IS_UNHEARD_OF](node, path);
 }
@@ -485,6 +486,7 @@ void node_recovery_run(struct rp_node *node)
     struct node_recovery *recovery = node->flushes->recovery;
     if (recovery->phase != WAITING || is_done_or_stopped(recovery) ||
         rp_timer_is_armed(&recovery->retry_timer) ||
+        node->file_facts[NODE_FILE_IS_UNCERTAIN](node, rp_view_make(NULL, 0)) ||
         node_file_ask(node, NODE_USE_REGISTER, rp_view_make(NULL, 0)) != NODE_FILE_FREE) {
         return;
     }

@@ -1,4 +1,5 @@
 #include "protocol/base/list.h"
+#include "protocol/manifest/command_decode.h"
 #include "protocol/node/propose/node_propose_internal.h"
 #include "protocol/registration/forward_server.h"
 
@@ -10,15 +11,23 @@ static void await_log(struct rp_node *node, struct node_consensus_call *call)
 }
 
 /* A registration that the manifest already has is committed. A stale rewrite stays out of the log, because older
- * releases would apply it. Reading the log index instead of proposing either only makes `done` come from an event. */
+ * releases would apply it. So does a command that may be either, if memory is too short to decode it. Reading the log
+ * index instead of proposing only makes `done` come from an event. */
 static void propose_once(struct node_commit *commit, struct rp_view command)
 {
     struct rp_node *node = commit->call.node;
-    bool is_repetition = node->traits->repeated_registration == RP_REPETITION_ACKNOWLEDGED &&
-                         rp_manifest_is_repetition(node->manifest, command);
-    commit->is_stale = commit->is_guarded && !is_repetition &&
-                       rp_manifest_judge_rewrite(node->manifest, command) == RP_REWRITE_STALE;
-    if (is_repetition || commit->is_stale) {
+    const struct rp_command *decoded = NULL;
+    commit->refusal = node->traits->repeated_registration == RP_REPETITION_ACKNOWLEDGED
+                          ? rp_command_decode(node->ports.alloc, 0, command, &decoded)
+                          : 0;
+    const bool is_repetition =
+        decoded != NULL && rp_manifest_is_repetition(node->manifest, decoded);
+    if (decoded != NULL && commit->is_guarded && !is_repetition &&
+        rp_manifest_judge_rewrite(node->manifest, decoded) == RP_REWRITE_STALE) {
+        commit->refusal = RP_ERR_OVERTAKEN;
+    }
+    rp_command_release(decoded);
+    if (is_repetition || commit->refusal != 0) {
         await_log(node, &commit->call);
         return;
     }
@@ -28,7 +37,7 @@ static void propose_once(struct node_commit *commit, struct rp_view command)
 static void on_call_done(void *owner, int error)
 {
     struct node_commit *commit = owner;
-    int refusal = commit->is_stale ? RP_ERR_OVERTAKEN : commit->call.request.apply_error;
+    int refusal = commit->refusal != 0 ? commit->refusal : commit->call.request.apply_error;
     commit->done(commit->owner, error != 0 ? error : refusal);
 }
 
@@ -98,15 +107,16 @@ static int wait_for_log(struct node_commit *commit, struct rp_view command, uint
     return 0;
 }
 
-static bool is_about_files(const struct rp_node *node, struct rp_view command)
+/* Also returns true if memory is too short to tell. */
+static bool may_be_about_files(const struct rp_node *node, struct rp_view command)
 {
     struct rp_arena arena;
     uint8_t type = 0;
     rp_arena_init(&arena, node->ports.alloc);
     int error = rp_command_peek_type(command, &arena, &type);
     rp_arena_clear(&arena);
-    return error == 0 && (type == RP_CMD_REGISTER_FILE || type == RP_CMD_UPDATE_FILE ||
-                          type == RP_CMD_DELETE_FILE || type == RP_CMD_BATCH_FILE_OPS);
+    return error == RP_ERR_NOMEM || type == RP_CMD_REGISTER_FILE || type == RP_CMD_UPDATE_FILE ||
+           type == RP_CMD_DELETE_FILE || type == RP_CMD_BATCH_FILE_OPS;
 }
 
 /* ---- The owner's side --------------------------------------------------------------------------- */
@@ -137,10 +147,14 @@ int node_commit_begin(struct node_commit *commit, struct rp_view command)
 {
     struct rp_node *node = commit->call.node;
     struct rp_consensus_status status = node_consensus_status(node);
-    commit->is_guarded = rp_manifest_knows_merges(node->manifest) &&
-                         rp_manifest_judge_rewrite(node->manifest, command) != RP_REWRITE_NONE &&
-                         rp_manifest_has_older_node(node->manifest);
-    if (commit->is_guarded || (!knows_log(node, &status) && is_about_files(node, command))) {
+    commit->is_guarded =
+        rp_manifest_knows_merges(node->manifest) && rp_manifest_has_older_node(node->manifest);
+    const struct rp_command *decoded;
+    if (commit->is_guarded && rp_command_decode(node->ports.alloc, 0, command, &decoded) == 0) {
+        commit->is_guarded = rp_manifest_judge_rewrite(node->manifest, decoded) != RP_REWRITE_NONE;
+        rp_command_release(decoded);
+    }
+    if (commit->is_guarded || (!knows_log(node, &status) && may_be_about_files(node, command))) {
         return wait_for_log(commit, command, status.term);
     }
     propose_once(commit, command);

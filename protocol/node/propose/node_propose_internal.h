@@ -52,7 +52,7 @@ struct node_commit {
     /* True for a file rewrite in a mixed-version cluster, which is checked for staleness only after all earlier
      * commands are applied. */
     bool is_guarded;
-    bool is_stale; /* the check of `is_guarded` found the rewrite stale; it is not proposed */
+    int refusal; /* why the command is not proposed, or 0 */
     node_done_fn *done;
     void *owner;
 };

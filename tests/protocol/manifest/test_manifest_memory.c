@@ -5,6 +5,7 @@
 
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
+#include "protocol/manifest/command_decode.h"
 #include "protocol/manifest/manifest.h"
 #include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
@@ -307,6 +308,15 @@ static void set_version(struct rp_manifest *manifest, uint64_t index, int versio
     ck_assert_int_eq(apply_buffer(manifest, index, &command), 0);
 }
 
+static bool is_repetition(const struct rp_manifest *manifest, struct rp_view bytes)
+{
+    const struct rp_command *command;
+    ck_assert_int_eq(rp_command_decode(&memory.alloc, 0, bytes, &command), 0);
+    const bool is_repeated = rp_manifest_is_repetition(manifest, command);
+    rp_command_release(command);
+    return is_repeated;
+}
+
 static bool had_version(const struct rp_manifest *manifest, int version)
 {
     struct rp_file_record file = record_of("db/a");
@@ -364,17 +374,17 @@ TEST(repetition_is_told_by_what_it_registers)
     for (size_t count = 1; count <= 3; count++) {
         rp_buffer_reset(&command);
         ck_assert_int_eq(rp_command_encode_batch(&command, operations, count), 0);
-        ck_assert(!rp_manifest_is_repetition(manifest, rp_buffer_view(&command)));
+        ck_assert(!is_repetition(manifest, rp_buffer_view(&command)));
         ck_assert_int_eq(rp_manifest_apply(manifest, count, 1, rp_buffer_view(&command)), 0);
-        ck_assert_int_eq(rp_manifest_is_repetition(manifest, rp_buffer_view(&command)), count > 1);
+        ck_assert_int_eq(is_repetition(manifest, rp_buffer_view(&command)), count > 1);
     }
     files[0].size_bytes += 1; /* the same registration says something else */
     rp_buffer_reset(&command);
     ck_assert_int_eq(rp_command_encode_batch(&command, operations, 3), 0);
-    ck_assert(!rp_manifest_is_repetition(manifest, rp_buffer_view(&command)));
+    ck_assert(!is_repetition(manifest, rp_buffer_view(&command)));
     ck_assert_int_eq(drop(manifest, 4, "db/a"), 0);
-    ck_assert(rp_manifest_is_repetition(manifest, rp_buffer_view(&command)));
-    ck_assert(!rp_manifest_is_repetition(manifest, rp_view_text("{}")));
+    ck_assert(is_repetition(manifest, rp_buffer_view(&command)));
+    ck_assert(!is_repetition(manifest, rp_view_text("{}")));
     rp_buffer_clear(&command);
     rp_manifest_free(manifest);
 }
@@ -396,9 +406,9 @@ TEST(batch_that_deletes_what_is_older_says_more)
     ck_assert_int_eq(rp_manifest_apply(manifest, 2, 1, rp_buffer_view(&command)), 0);
     rp_buffer_reset(&command);
     ck_assert_int_eq(rp_command_encode_batch(&command, operations, 2), 0);
-    ck_assert(!rp_manifest_is_repetition(manifest, rp_buffer_view(&command)));
+    ck_assert(!is_repetition(manifest, rp_buffer_view(&command)));
     ck_assert_int_eq(put(manifest, 3, "db/source"), 0);
-    ck_assert(rp_manifest_is_repetition(manifest, rp_buffer_view(&command)));
+    ck_assert(is_repetition(manifest, rp_buffer_view(&command)));
     rp_buffer_clear(&command);
     rp_manifest_free(manifest);
 }
