@@ -249,9 +249,9 @@ void rp_readiness_tag(struct rp_readiness *readiness, struct rp_view path)
     set_tagged(readiness, mark, true);
 }
 
-bool rp_readiness_has_untagged(const struct rp_readiness *readiness)
+uint64_t rp_readiness_untagged_count(const struct rp_readiness *readiness)
 {
-    return readiness->unmarked_drops != 0;
+    return readiness->unmarked_drops;
 }
 
 void rp_readiness_dropped(struct rp_readiness *readiness, struct rp_view path)
@@ -348,10 +348,12 @@ struct rp_view rp_readiness_next_failure(const struct rp_readiness *readiness, s
     return next;
 }
 
-void rp_readiness_all_present(struct rp_readiness *readiness)
+void rp_readiness_rescanned(struct rp_readiness *readiness, uint64_t untagged_count,
+                            bool is_all_present)
 {
-    readiness->unmarked_drops = 0;
-    readiness->untracked_ns = 0;
+    const uint64_t found_count = is_all_present ? readiness->unmarked_drops : 0;
+    readiness->unmarked_drops -= is_careful(readiness) ? untagged_count : found_count;
+    readiness->untracked_ns = is_all_present ? 0 : readiness->untracked_ns;
 }
 
 /* ---- Staleness -------------------------------------------------------------------------------- */
@@ -412,11 +414,18 @@ void rp_readiness_inherit(struct rp_readiness *readiness, struct rp_view source,
     }
 }
 
-rp_time_ns rp_readiness_expire(struct rp_readiness *readiness, rp_time_ns cutoff_ns)
+rp_time_ns rp_readiness_expire(struct rp_readiness *readiness, rp_time_ns cutoff_ns,
+                               bool (*is_covered)(void *context, struct rp_view path),
+                               void *context)
 {
     rp_time_ns oldest_ns = RP_TIME_NEVER;
     size_t cursor = 0;
     for (struct mark *mark; (mark = rp_table_next(&readiness->marks, &cursor)) != NULL;) {
+        if (mark->since_ns < cutoff_ns && !mark->is_overdue &&
+            is_covered(context, rp_view_make(mark->path, mark->path_length_bytes))) {
+            mark->since_ns = readiness->current_ns > cutoff_ns ? readiness->current_ns : cutoff_ns;
+            set(&mark->is_sought, &readiness->sought_count, false);
+        }
         set(&mark->is_overdue, &readiness->overdue_count, mark->since_ns < cutoff_ns);
         oldest_ns = mark->since_ns < oldest_ns ? mark->since_ns : oldest_ns;
     }

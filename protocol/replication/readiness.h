@@ -10,7 +10,7 @@
  *   rp_readiness_dropped.
  * - the node, for every DO_END of the puller: rp_readiness_pull_ended.
  * - the node, from the manifest's file_deleted: rp_readiness_deleted.
- * - the node, from a rescan: rp_readiness_present, rp_readiness_all_present.
+ * - the node, from a rescan: rp_readiness_present, rp_readiness_rescanned.
  * - the node, after the barrier, when it does not await a vote (any more): rp_readiness_vote_settled.
  * - the node, when it has asked everybody for what failed: rp_readiness_give_up.
  * - the node: rp_readiness_start when the life begins, rp_readiness_stop when the stop begins, and
@@ -35,10 +35,10 @@ void rp_readiness_observe(struct rp_readiness *readiness, const struct rp_observ
 void rp_readiness_start(struct rp_readiness *readiness, bool has_puller);
 void rp_readiness_stop(struct rp_readiness *readiness); /* not ready from here on */
 
-/* Catch-up waits for this path. Idempotent. Without memory the gate stays shut until a rescan finds
- * nothing missing. */
+/* Catch-up waits for this path. Idempotent. Without memory the path is only counted, and the gate stays shut until a
+ * rescan has tagged every missing file. */
 void rp_readiness_tag(struct rp_readiness *readiness, struct rp_view path);
-bool rp_readiness_has_untagged(const struct rp_readiness *readiness);
+uint64_t rp_readiness_untagged_count(const struct rp_readiness *readiness);
 /* The queue refused a path: untag it and, if it was tagged, record the drop. */
 void rp_readiness_dropped(struct rp_readiness *readiness, struct rp_view path);
 /* A reactive announcement: tagged as long as the barrier of this life has not passed, as the file
@@ -64,8 +64,9 @@ bool rp_readiness_next_failed(const struct rp_readiness *readiness, size_t *curs
                               struct rp_view *path_out);
 /* Nobody has them: they are missed, and not waited for. Only where nothing else is in the way. */
 void rp_readiness_give_up(struct rp_readiness *readiness);
-/* A rescan found nothing missing. */
-void rp_readiness_all_present(struct rp_readiness *readiness);
+/* A rescan has ended. `untagged_count` is from its beginning; unless that is 0, it has tagged each missing file. */
+void rp_readiness_rescanned(struct rp_readiness *readiness, uint64_t untagged_count,
+                            bool is_all_present);
 /* Returns the first path after `after` whose pull has failed or was dropped, borrowed, or an empty view. */
 struct rp_view rp_readiness_next_failure(const struct rp_readiness *readiness,
                                          struct rp_view after);
@@ -100,8 +101,11 @@ void rp_readiness_offered(struct rp_readiness *readiness, struct rp_view path);
 void rp_readiness_inherit(struct rp_readiness *readiness, struct rp_view source,
                           struct rp_view output);
 /* Files that have been missing since before `cutoff_ns` make the node stale. Returns the earliest time of all tracked
- * files, or RP_TIME_NEVER. Linear in their number. */
-rp_time_ns rp_readiness_expire(struct rp_readiness *readiness, rp_time_ns cutoff_ns);
+ * files, or RP_TIME_NEVER. Linear in their number. The time of a file begins again instead if `is_covered` says that
+ * queries read all its rows from stand-ins. */
+rp_time_ns rp_readiness_expire(struct rp_readiness *readiness, rp_time_ns cutoff_ns,
+                               bool (*is_covered)(void *context, struct rp_view path),
+                               void *context);
 /* The stand-ins of this merged file are to make room for it, so the node is stale until the file is here. Without
  * memory nothing changes. */
 void rp_readiness_evict(struct rp_readiness *readiness, struct rp_view output);

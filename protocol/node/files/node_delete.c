@@ -77,30 +77,39 @@ static void clear_outdated(struct rp_node *node, struct rp_view path)
     }
 }
 
-/* Returns true if the output of a merge may lie at this path. If a flush takes the name before the merge is in force,
- * that copy duplicates the rows of the sources. */
-static bool may_hold_output(const struct rp_node *node, struct rp_view path)
+/* Returns true if a copy under the name of a new entry may be read as the wrong rows. The output of a merge that is not
+ * in force duplicates its sources, and an unregistered flush under the name of a merged file lacks their rows. */
+static bool may_hold_other_rows(const struct rp_node *node, struct rp_view path,
+                                const struct rp_file_entry *replaced)
 {
+    const bool is_output = rp_manifest_knows_merges(node->manifest) &&
+                           node_is_manifest_current(node) &&
+                           node->file_facts[NODE_FILE_IS_OUTPUT](node, path);
     return rp_manifest_is_waiting(node->manifest, path) ||
-           (rp_manifest_knows_merges(node->manifest) && node_is_manifest_current(node) &&
-            node->file_facts[NODE_FILE_IS_OUTPUT](node, path));
+           (is_output && (replaced == NULL || !node_file_is_here(node, replaced))) ||
+           (replaced == NULL && node->file_facts[NODE_FILE_IS_NEWER](node, path) &&
+            rp_manifest_has_replaced_any(node->manifest, path));
 }
 
-/* Returns true if an unregistered flush lies under the name of a merged file, whose rows it lacks. */
-static bool is_flush_in_place_of_output(const struct rp_node *node, struct rp_view path)
+/* Returns true if the copy of a deleted file may lie under the name of a new entry. A snapshot may show a deletion and
+ * a new file as one replacement. Once the manifest has forgotten deletions, any new name may have been used before;
+ * catch-up verifies the files that precede it. */
+static bool may_be_reused(const struct rp_node *node, const struct rp_file_entry *entry,
+                          const struct rp_file_entry *replaced)
 {
-    return node->file_facts[NODE_FILE_IS_NEWER](node, path) &&
-           rp_manifest_has_replaced_any(node->manifest, path);
+    const struct rp_file_entry *deletion = rp_manifest_last_deletion(node->manifest, entry->path);
+    if (deletion != NULL) {
+        return replaced == NULL || replaced->lsn < deletion->lsn;
+    }
+    return replaced == NULL && rp_manifest_knows_merges(node->manifest) &&
+           rp_manifest_forgotten_index(node->manifest) != 0 && node_is_manifest_current(node);
 }
 
-/* A snapshot may show a deletion and a new file as one replacement, and an output that never waited. */
+/* A snapshot may show an output that never waited. */
 void node_delete_registered(struct rp_node *node, const struct rp_file_entry *entry,
                             const struct rp_file_entry *replaced)
 {
-    const struct rp_file_entry *deletion = rp_manifest_last_deletion(node->manifest, entry->path);
-    bool is_reused = deletion != NULL && (replaced == NULL || replaced->lsn < deletion->lsn);
-    if (is_reused || may_hold_output(node, entry->path) ||
-        (replaced == NULL && is_flush_in_place_of_output(node, entry->path))) {
+    if (may_be_reused(node, entry, replaced) || may_hold_other_rows(node, entry->path, replaced)) {
         node_delete_doubt(node, entry);
     }
     node_delete_cancel(node, entry->path); /* the copy may have the same bytes */

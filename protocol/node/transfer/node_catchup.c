@@ -35,8 +35,9 @@ struct node_catchup {
     struct rp_timer rescan_timer;
     struct rp_buffer rescan_cursor;
     bool is_rescanning;
-    bool is_passing_over;   /* the rescan waits for the end of a run of unchanged files */
-    uint64_t missing_count; /* found by the rescan */
+    bool is_passing_over;    /* the rescan waits for the end of a run of unchanged files */
+    uint64_t missing_count;  /* found by the rescan */
+    uint64_t untagged_count; /* when the rescan began */
     struct rp_query_gate query_gate;
     struct rp_timer staleness_timer;
     rp_time_ns current_ns;  /* the manifest has all that was committed by then */
@@ -421,9 +422,8 @@ static void end_rescan(struct rp_node *node)
 {
     node->catchup->is_rescanning = false;
     rp_puller_rescanned(node_puller(node), node->catchup->missing_count, node_now(node));
-    if (!rp_puller_is_missing_any(node_puller(node))) {
-        rp_readiness_all_present(node->readiness);
-    }
+    rp_readiness_rescanned(node->readiness, node->catchup->untagged_count,
+                           !rp_puller_is_missing_any(node_puller(node)));
     NODE_SEE(node, .kind = RP_SEE_RESCAN, .value = node->catchup->missing_count);
 }
 
@@ -436,7 +436,12 @@ static bool rescan_page(struct rp_node *node)
                                     node->catchup->page, page_size);
     size_t taken = 0;
     for (; taken < count; taken += 1) {
-        if (!may_be_missing(node, node->catchup->page[taken])) {
+        const struct rp_file_entry *entry = node->catchup->page[taken];
+        if (node->catchup->untagged_count != 0 && !is_known_here(node, entry) &&
+            !rp_manifest_is_waiting(node->manifest, entry->path)) {
+            rp_readiness_lost(node->readiness, entry->path); /* also if it is being pulled */
+        }
+        if (!may_be_missing(node, entry)) {
             continue;
         }
         /* The walk goes first: both poll at one interval, so a rescan could take every free place. A rescan
@@ -446,7 +451,7 @@ static bool rescan_page(struct rp_node *node)
             break;
         }
         node->catchup->missing_count += 1;
-        node_pull_announce(node, node->catchup->page[taken], RP_ANNOUNCE_RESCAN);
+        node_pull_announce(node, entry, RP_ANNOUNCE_RESCAN);
     }
     if (taken > 0 &&
         rp_buffer_set(&node->catchup->rescan_cursor, node->catchup->page[taken - 1]->path) != 0) {
@@ -494,6 +499,7 @@ static void begin_rescan(struct rp_node *node)
 {
     node->catchup->is_rescanning = true;
     node->catchup->missing_count = 0;
+    node->catchup->untagged_count = rp_readiness_untagged_count(node->readiness);
     rp_buffer_reset(&node->catchup->rescan_cursor);
     node_arm_after(node, &node->catchup->rescan_timer, 0);
 }
@@ -538,6 +544,25 @@ static void follow_leader(struct rp_node *node, const struct rp_consensus_status
     }
 }
 
+/* The merged files whose rows are all in stand-ins (behaviour.md 12.1). The table is filled on first use. */
+struct coverage {
+    const struct rp_node *node;
+    struct rp_table paths;
+    bool is_filled;
+};
+
+/* Without memory nothing is covered. */
+static bool is_covered(void *context, struct rp_view path)
+{
+    struct coverage *coverage = context;
+    const struct rp_node *node = coverage->node;
+    if (!coverage->is_filled) {
+        rp_ignore(rp_manifest_covered(node->manifest, node_file_is_here, node, &coverage->paths));
+        coverage->is_filled = true;
+    }
+    return rp_table_get(&coverage->paths, path) != NULL;
+}
+
 /* behaviour.md 11: max_staleness. Rescans are minutes apart, so they come sooner when half of the time is over. */
 static void on_staleness_timer(void *context)
 {
@@ -552,7 +577,10 @@ static void on_staleness_timer(void *context)
     follow_leader(node, &status);
     rp_readiness_set_manifest(node->readiness, catchup->current_ns,
                               catchup->current_ns < cutoff_ns ? reason : NULL);
-    rp_time_ns oldest_ns = rp_readiness_expire(node->readiness, cutoff_ns);
+    struct coverage coverage = {.node = node};
+    rp_table_init(&coverage.paths, node->ports.alloc);
+    rp_time_ns oldest_ns = rp_readiness_expire(node->readiness, cutoff_ns, is_covered, &coverage);
+    rp_table_clear(&coverage.paths);
     if (now_ns - catchup->hastened_ns > bound_ns / 4 + RP_NS_PER_S &&
         (rp_readiness_take_untracked(node->readiness) || oldest_ns < cutoff_ns + bound_ns / 2)) {
         catchup->hastened_ns = now_ns;
@@ -578,32 +606,22 @@ bool rp_node_is_query_gated(const struct rp_node *node)
            !rp_node_is_ready(node);
 }
 
-/* behaviour.md 12.1: what has not arrived is read in the files that it was made of, and what waits not at
- * all. `covered` is filled when it is needed first. */
-static bool is_unread(const struct rp_node *node, const struct rp_file_entry *entry,
-                      struct rp_table *covered, bool *is_filled)
+/* Queries do not miss a waiting output, nor a merged file whose sources they read. */
+static bool is_unread(struct coverage *coverage, const struct rp_file_entry *entry)
 {
-    if (rp_presence_holds(node->presence, entry) ||
-        rp_manifest_is_waiting(node->manifest, entry->path)) {
-        return false;
-    }
-    if (!*is_filled) {
-        rp_ignore(rp_manifest_covered(node->manifest, node_file_is_here, node,
-                                      covered)); /* then it is empty */
-        *is_filled = true;
-    }
-    return rp_table_get(covered, entry->path) == NULL;
+    return !node_file_is_here(coverage->node, entry) &&
+           !rp_manifest_is_waiting(coverage->node->manifest, entry->path) &&
+           !is_covered(coverage, entry->path);
 }
 
 /* Paths with the same prefix follow each other in the manifest. */
 static uint64_t count_missing(struct rp_node *node, struct rp_view prefix)
 {
-    struct rp_table covered;
-    bool is_filled = false;
-    rp_table_init(&covered, node->ports.alloc);
+    struct coverage coverage = {.node = node};
+    rp_table_init(&coverage.paths, node->ports.alloc);
     struct rp_view cursor = prefix;
     const struct rp_file_entry *exact = rp_manifest_file(node->manifest, prefix);
-    uint64_t missing_count = exact != NULL && is_unread(node, exact, &covered, &is_filled);
+    uint64_t missing_count = exact != NULL && is_unread(&coverage, exact);
     for (bool has_more = true; has_more;) {
         size_t count = rp_manifest_page(node->manifest, cursor, node->catchup->page,
                                         node->traits->limits.page_size);
@@ -611,13 +629,13 @@ static uint64_t count_missing(struct rp_node *node, struct rp_view prefix)
         for (size_t row = 0; row < count; row += 1) {
             const struct rp_file_entry *entry = node->catchup->page[row];
             has_more = has_more && rp_view_starts_with(entry->path, prefix);
-            missing_count += rp_view_starts_with(entry->path, prefix) &&
-                             is_unread(node, entry, &covered, &is_filled);
+            missing_count +=
+                rp_view_starts_with(entry->path, prefix) && is_unread(&coverage, entry);
             cursor = entry->path; /* the manifest keeps it through this call */
             rp_file_entry_release(entry);
         }
     }
-    rp_table_clear(&covered);
+    rp_table_clear(&coverage.paths);
     return missing_count;
 }
 

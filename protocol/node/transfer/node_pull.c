@@ -423,7 +423,7 @@ void node_pull_run(struct rp_node *node)
     while (rp_puller_next(node->pulls->puller, &action)) {
         carry_out(node, &action);
     }
-    if (rp_readiness_has_untagged(node->readiness) &&
+    if (rp_readiness_untagged_count(node->readiness) != 0 &&
         !rp_puller_is_missing_any(node->pulls->puller)) {
         /* Only a rescan opens the gate. */
         rp_puller_note_missing(node->pulls->puller, node_now(node));
@@ -473,8 +473,9 @@ void(node_pull_announce)(struct rp_node *node, const struct rp_file_entry *entry
         return;
     }
     bool is_waiting = rp_manifest_is_waiting(node->manifest, entry->path);
-    if (source == RP_ANNOUNCE_APPLIED ? is_timed(node, entry->path)
-                                      : source == RP_ANNOUNCE_SCRUB && !is_waiting) {
+    if (source == RP_ANNOUNCE_APPLIED || source == RP_ANNOUNCE_IN_FORCE
+            ? is_timed(node, entry->path)
+            : source == RP_ANNOUNCE_SCRUB && !is_waiting) {
         rp_readiness_track(node->readiness, entry->path);
     }
     /* The rows of a waiting output are all in other files. It may take the name of an awaited stand-in. */

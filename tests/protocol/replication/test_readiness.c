@@ -156,7 +156,7 @@ TEST(without_a_puller_it_is_ready)
     teardown();
 }
 
-/* Memory that fails never opens the gate early: only a rescan that found nothing missing does. */
+/* Memory that fails never opens the gate early: only a rescan that began after the failure does. */
 TEST(untaggable_path_keeps_the_gate_shut)
 {
     setup(RP_RELEASE_CURRENT);
@@ -166,7 +166,9 @@ TEST(untaggable_path_keeps_the_gate_shut)
     pass_barrier();
     rp_readiness_walk_ended(readiness, true, 5);
     ck_assert(!rp_readiness_is_ready(readiness));
-    rp_readiness_all_present(readiness);
+    rp_readiness_rescanned(readiness, 0, true);
+    ck_assert(!rp_readiness_is_ready(readiness));
+    rp_readiness_rescanned(readiness, 1, false);
     ck_assert(rp_readiness_is_ready(readiness));
     teardown();
 }
