@@ -44,13 +44,15 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "`current` must also count its missing files correctly where it can know them, pass a "
         "barrier before it is ready (10.1), and wait five minutes for a dead peer before it gives "
         "up a file (11). With the query gate, a node must refuse queries until it is ready.\nA "
-        "node may lack a file that only hostile nodes, replaced twins or nodes down for five "
+        "node may lack a file that only hostile nodes, replaced twins or nodes silent for five "
         "minutes hold. Files that go missing after catch-up are left to `stays-complete`. Queries "
         "on a paused process are ignored.",
     [SIM_PROP_RECONCILE_CONSERVATIVE] =
         "If disk and manifest did not change meanwhile, a reconciliation must also count every "
         "orphan, and delete or report each one that is old enough. The age of a waiting merge "
-        "output, or of a file that appears during the run, is not checked.",
+        "output, or of a file that appears during the run, is not checked. A twin without a record "
+        "of its own does not count as a holder. Once `current` has rightly deleted the entry of a "
+        "lost file, no property demands its rows.",
     [SIM_PROP_CRASH_DURABLE] =
         "For `current` the simulated medium is inspected, whatever the store replied, also for the "
         "node's own notes. The files of Arc's releases are checked only by what a crash destroys. "
@@ -157,7 +159,8 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "the file. A destroyed volume is not a violation; the result lists its files as `lost`.\nA "
         "stale rewrite must not overwrite the last copy. A node must not drop a merge source to "
         "make room if all other holders have been handing over for 10 s, or if only one of several "
-        "peers holds the rows and the merge is less than 150 s old.",
+        "peers holds the rows and the merge is less than 150 s old. It may remove a source that "
+        "the manifest has forgotten.",
     [SIM_PROP_NOTHING_FORGOTTEN] =
         "It applies to files that were complete and synced at a kill, or that a stop left. Excused "
         "are the limits of recovery (2), and a flush whose writer has registered a later one of "

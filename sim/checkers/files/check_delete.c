@@ -47,6 +47,20 @@ bool check_delete_is_forgotten(struct check_pod *pod, const struct sim_truth_fil
            rp_manifest_last_deletion(manifest, file->path) == NULL;
 }
 
+bool check_delete_is_untraced(struct check_pod *pod, const struct sim_version *version)
+{
+    const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, version->path);
+    if (file == NULL || !version->was_registered || file->departure == SIM_UNDONE ||
+        check_traits(pod)->deletion_memory != RP_DELETIONS_TOMBSTONES) {
+        return false;
+    }
+    if (file->version == version) {
+        return file->departure == SIM_MERGED && check_delete_is_forgotten(pod, file);
+    }
+    return !file->is_registered && file->lsn > version->lsn &&
+           (file->version == NULL || file->version->parts[0] != version->parts[0]);
+}
+
 /* ---- Removals --------------------------------------------------------------------------------- */
 
 /* Records whether a removal can be cancelled. Publishing the path clears the record. */

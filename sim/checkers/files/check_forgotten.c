@@ -5,7 +5,7 @@
 
 /* ---- Versions that a node cannot recover ---------------------------------------------------------- */
 
-/* The state for the cluster is a table of these, keyed by the address of the version. Most versions have none. */
+/* Most versions have none of these. */
 struct version_facts {
     struct rp_view key;
     /* A node has rightly reported that it cannot tell whether the version was deleted. */
@@ -18,16 +18,33 @@ struct version_facts {
     uint64_t recovered_index;
 };
 
+/* The last registration of a path with bytes that no flush made, such as a damaged file that recovery has found. */
+struct stray_registration {
+    struct rp_view path;
+    uint64_t lsn;
+};
+
+/* State for the cluster. */
+struct forgotten {
+    struct rp_table facts;  /* the address of a version -> struct version_facts */
+    struct rp_table strays; /* -> struct stray_registration */
+};
+
+static struct forgotten *state_of(const struct check_pod *pod)
+{
+    return pod->checks->state[CHECK_FORGOTTEN];
+}
+
 static struct version_facts *find_facts(struct check_pod *pod, const struct sim_version *version)
 {
     uintptr_t key = (uintptr_t)version;
-    return rp_table_get(pod->checks->state[CHECK_FORGOTTEN], CHECK_KEY(key));
+    return rp_table_get(&state_of(pod)->facts, CHECK_KEY(key));
 }
 
 static struct version_facts *record_facts(struct check_pod *pod, const struct sim_version *version)
 {
     uintptr_t key = (uintptr_t)version;
-    return check_record(pod->checks->state[CHECK_FORGOTTEN], pod->checks->alloc, CHECK_KEY(key),
+    return check_record(&state_of(pod)->facts, pod->checks->alloc, CHECK_KEY(key),
                         sizeof(struct version_facts));
 }
 
@@ -57,8 +74,7 @@ static void on_register_done(struct check_pod *pod, const struct rp_observation 
 static void on_flush_queued(struct check_pod *pod, const struct rp_observation *seen)
 {
     bool is_early = !pod->process.has_barrier;
-    if (seen->error != 0 ||
-        (!is_early && rp_table_count(pod->checks->state[CHECK_FORGOTTEN]) == 0)) {
+    if (seen->error != 0 || (!is_early && rp_table_count(&state_of(pod)->facts) == 0)) {
         return;
     }
     const struct sim_version *version = CHECK_VERSION(pod, seen->path, seen->sha256);
@@ -78,6 +94,16 @@ static void on_output_waits(struct check_pod *pod, const struct rp_observation *
     const struct sim_version *version = CHECK_VERSION(pod, seen->path, seen->sha256);
     if (version != NULL) {
         record_facts(pod, version)->waiting_lsn = seen->lsn;
+    }
+}
+
+static void on_registered(struct check_pod *pod, const struct rp_observation *seen)
+{
+    if (check_is_first_callback(pod, seen) &&
+        CHECK_VERSION(pod, seen->path, seen->sha256) == NULL) {
+        struct stray_registration *stray =
+            check_record(&state_of(pod)->strays, pod->checks->alloc, seen->path, sizeof *stray);
+        stray->lsn = seen->lsn;
     }
 }
 
@@ -110,6 +136,10 @@ static bool has_lost_its_name(struct check_pod *pod, const struct sim_version *v
     if (unused_index == 0 || version->source_count != 0) {
         return false;
     }
+    const struct stray_registration *stray = rp_table_get(&state_of(pod)->strays, version->path);
+    if (stray != NULL && stray->lsn > unused_index) {
+        return true;
+    }
     const struct sim_version *other = NULL;
     do {
         other = sim_truth_older(CHECK_TRUTH(pod), version->path, other);
@@ -127,7 +157,7 @@ bool check_forgotten_is_excused(struct check_pod *pod, const struct sim_version 
         return true;
     }
     const struct version_facts *facts = find_facts(pod, version);
-    if (facts != NULL && facts->is_refused && version->part_count > 0) {
+    if (facts != NULL && facts->is_refused && !facts->is_in_doubt && version->part_count > 0) {
         if (version->parts[0]->is_untraceable) {
             return true; /* it may be a stale rewrite */
         }
@@ -257,7 +287,8 @@ static void on_all_idle(struct sim_checks *checks, bool is_live)
 
 const struct checker checker_forgotten = {
     .pod_bytes = sizeof(bool),
-    .cluster_bytes = sizeof(struct rp_table),
+    .cluster_bytes = sizeof(struct forgotten),
+    .on[RP_SEE_FILE_REGISTERED] = on_registered,
     .on[RP_SEE_FILE_WAITS] = on_output_waits,
     .on[RP_SEE_FLUSH_QUEUED] = on_flush_queued,
     .on[RP_SEE_REGISTER_DONE] = on_register_done,

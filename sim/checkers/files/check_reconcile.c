@@ -23,6 +23,7 @@ struct dropped {
 struct orphan {
     struct rp_view path;
     const struct sim_version *version;
+    bool is_lost; /* no node that the reconciliation could ask had its rows */
 };
 
 /* State for a life of a pod: the run of anti-entropy. */
@@ -112,25 +113,41 @@ static void check_mode(struct check_pod *pod, const struct rp_observation *seen)
 
 /* ---- The second look -------------------------------------------------------------------------------- */
 
-/* A liar's copy is worth nothing to anybody who asks it. `current` also waits for the nodes that its manifest lists,
- * but cannot tell a twin from a lost disk. */
-static bool is_to_be_asked(struct check_pod *pod, const struct sim_pod *other)
+/* A liar's copy is worth nothing to anybody who asks it. `current` also waits for the nodes that its manifest lists.
+ * It cannot tell a twin from a lost disk if that is down, or has no record of its own yet (behaviour.md 16). */
+static bool is_to_be_asked(struct check_pod *pod, const struct check_pod *other)
 {
-    const struct rp_manifest *manifest = check_manifest_of(pod);
-    bool is_awaited = check_traits(pod)->reconciliation == RP_RECONCILE_HELD_NOWHERE &&
-                      !sim_pod_is_gone(other) && !sim_pod_has_twin(other) &&
-                      rp_manifest_node(manifest, sim_pod_goes_by(other)) != NULL;
-    return (sim_pod_is_up(other) || is_awaited) && !sim_pod_is_hostile(other);
+    const bool asks = check_traits(pod)->reconciliation == RP_RECONCILE_HELD_NOWHERE;
+    const bool is_awaited =
+        asks && !sim_pod_is_gone(other->pod) && !sim_pod_has_twin(other->pod) &&
+        rp_manifest_node(check_manifest_of(pod), sim_pod_goes_by(other->pod)) != NULL;
+    return (sim_pod_is_up(other->pod) || is_awaited) && !sim_pod_is_hostile(other->pod) &&
+           !(asks && other != pod && check_lost_is_displaced(pod, other));
 }
 
-static void check_held(struct check_pod *pod, const struct rp_observation *seen)
+static bool is_held(struct check_pod *pod, const struct rp_observation *seen)
 {
-    for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
-        if (is_to_be_asked(pod, other->pod) && check_store_holds(other, seen->path, seen->sha256)) {
-            VIOLATE(pod, "held", "from the manifest although a node has it", seen);
-            return;
-        }
+    struct check_pod *other = pod->checks->pods;
+    while (other != NULL &&
+           !(is_to_be_asked(pod, other) && check_store_holds(other, seen->path, seen->sha256))) {
+        other = other->next;
     }
+    return other != NULL;
+}
+
+bool check_reconcile_has_written_off(const struct check_pod *pod, const struct sim_rows *rows)
+{
+    bool is_lost = false;
+    for (size_t row = 0; row < rows->holder_count; row += 1) {
+        const struct sim_version *holder = rows->holders[row];
+        const struct orphan *orphan =
+            rp_table_get(pod->checks->state[CHECK_RECONCILE], holder->path);
+        if (check_is_committed(pod, holder)) {
+            return false;
+        }
+        is_lost = is_lost || (orphan != NULL && orphan->version == holder && orphan->is_lost);
+    }
+    return is_lost;
 }
 
 static void check_entry_gone(struct check_pod *pod, const struct rp_observation *seen)
@@ -142,7 +159,9 @@ static void check_entry_gone(struct check_pod *pod, const struct rp_observation 
                sim_pod_went_by(pod->pod, entry->origin_node_id).length_bytes == 0) {
         VIOLATE(pod, "foreign", "from the manifest by a node other than its origin", seen);
     }
-    check_held(pod, seen);
+    if (is_held(pod, seen)) {
+        VIOLATE(pod, "held", "from the manifest although a node has it", seen);
+    }
 }
 
 /* 0: it is not in the committed manifest. */
@@ -193,6 +212,8 @@ static void on_delete(struct check_pod *pod, const struct rp_observation *seen)
         struct orphan *orphan = check_record(pod->checks->state[CHECK_RECONCILE],
                                              pod->checks->alloc, seen->path, sizeof *orphan);
         orphan->version = CHECK_VERSION(pod, seen->path, seen->sha256);
+        orphan->is_lost = check_is_current(pod) && !is_held(pod, seen) &&
+                          !rp_manifest_has_replaced_any(check_manifest_of(pod), seen->path);
     } else if (check_entry(pod, seen->path) != NULL) {
         VIOLATE(pod, "confirm/file", "from disk although it is in the manifest", seen);
     } else if (check_is_current(pod) && CHECK_TRUE_FILE(pod, seen->path) == NULL) {

@@ -152,20 +152,30 @@ static bool warn_if_forgotten(struct check_pod *pod, struct rp_view path)
     return is_forgotten;
 }
 
-static void check_rows_still_readable(struct check_pod *pod, struct rp_view path,
-                                      const struct sim_version *version)
+/* Returns rows of the version at `path` that queries must return and do not, or NULL. The version may be NULL. */
+static const struct sim_rows *find_unread_rows(struct check_pod *pod, struct rp_view path,
+                                               const struct sim_version *version)
 {
-    for (size_t part = 0; version != NULL && is_serving_queries(pod) && part < version->part_count;
-         part += 1) {
+    for (size_t part = 0; version != NULL && part < version->part_count; part += 1) {
         const struct sim_rows *rows = version->parts[part];
         check_reached(pod, SIM_PROP_ROWS_STAY);
         if (sim_rows_must_be_retained(rows) && sim_pod_read_count(pod->pod, rows) == 0 &&
-            !were_rows_lost_to_fault(pod, path, rows) && !warn_if_forgotten(pod, path)) {
-            check_violate(pod_to_blame_for_rows(pod, rows), SIM_PROP_ROWS_STAY, "gone",
-                          "queries miss the rows of %.*s, which were never deleted",
-                          CHECK_TEXT(path));
-            return;
+            !were_rows_lost_to_fault(pod, path, rows) &&
+            !check_reconcile_has_written_off(pod, rows)) {
+            return rows;
         }
+    }
+    return NULL;
+}
+
+static void check_rows_still_readable(struct check_pod *pod, struct rp_view path,
+                                      const struct sim_version *version)
+{
+    const struct sim_rows *rows =
+        is_serving_queries(pod) ? find_unread_rows(pod, path, version) : NULL;
+    if (rows != NULL && !warn_if_forgotten(pod, path)) {
+        check_violate(pod_to_blame_for_rows(pod, rows), SIM_PROP_ROWS_STAY, "gone",
+                      "queries miss the rows of %.*s, which were never deleted", CHECK_TEXT(path));
     }
 }
 
@@ -236,14 +246,27 @@ static bool substitutes_for_merge_output(struct check_pod *pod, struct rp_view p
     }
     const struct sim_version *version = CHECK_SHOWN(pod, path, content);
     return version != NULL && version->part_count != 0 &&
+           (version == file->version || !check_delete_is_untraced(pod, version)) &&
            is_only_file_with_rows(pod, path, version->parts[0]);
+}
+
+static bool was_read(struct check_pod *pod, struct rp_view path, const struct sim_content *content)
+{
+    return sim_pod_reads(pod->pod, path) || substitutes_for_merge_output(pod, path, content);
+}
+
+bool check_rows_are_lost_by_removal(struct check_pod *pod, struct rp_view path,
+                                    const struct sim_content *content)
+{
+    return was_read(pod, path, content) &&
+           find_unread_rows(pod, path, CHECK_SHOWN(pod, path, content)) != NULL &&
+           !check_delete_is_forgotten(pod, CHECK_TRUE_FILE(pod, path));
 }
 
 static void on_removed(struct check_pod *pod, struct rp_view path,
                        const struct sim_content *content)
 {
-    if (is_serving_queries(pod) &&
-        (sim_pod_reads(pod->pod, path) || substitutes_for_merge_output(pod, path, content))) {
+    if (is_serving_queries(pod) && was_read(pod, path, content)) {
         check_rows_still_readable(pod, path, CHECK_SHOWN(pod, path, content));
     }
 }
@@ -266,44 +289,21 @@ static void on_entry_changed(struct check_pod *pod, const struct rp_observation 
     }
 }
 
-/* Returns true if the version may stand in for a merged file whose rows are deleted. Either the node has not applied that
- * deletion yet, or a flush has replaced the merged file and has not arrived. */
-static bool may_still_stand_in(struct check_pod *pod, const struct sim_version *version,
-                               bool is_lagging)
-{
-    const struct sim_rows *rows = version->parts[0];
-    for (size_t row = 0; row < rows->holder_count; row += 1) {
-        const struct sim_version *holder = rows->holders[row];
-        const struct rp_file_entry *entry = check_entry(pod, holder->path);
-        if (entry == NULL || rp_view_equal(holder->path, version->path)) {
-            continue;
-        }
-        const struct rp_file_entry *deletion =
-            rp_manifest_last_deletion(check_manifest_of(pod), holder->path);
-        bool is_replaced = holder->was_registered &&
-                           (deletion == NULL || deletion->lsn < holder->lsn) &&
-                           !check_store_holds(pod, entry->path, entry->sha256);
-        if (rp_view_equal(entry->sha256, holder->sha256) ? is_lagging : is_replaced) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Checks that registering a reused path does not make queries read deleted rows from an old copy on the disk. The
- * path was unregistered before, so queries did not read that copy; a snapshot of an older release does not record
- * this. A rewrite of the registered version is not an old copy, even if a later entry deletes its rows. */
+/* Checks that registering a reused path does not make queries read deleted rows from an old copy on the disk. A copy
+ * that stands in for a merged file was read before too, and its rows go when that file arrives or is deleted. A rewrite
+ * of the registered version is not an old copy, even if a later entry deletes its rows. A snapshot that has forgotten
+ * the deletion shows the new file as a rewrite. */
 static void check_not_resurrected(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, seen->path);
     if (file == NULL || file->version == NULL || !file->version->has_others ||
         file->former != NULL || file->lsn != seen->lsn || !is_serving_queries(pod) ||
-        !check_is_current(pod) || rp_manifest_forgotten_index(check_manifest_of(pod)) != 0) {
+        !check_is_current(pod) ||
+        rp_manifest_forgotten_index(check_manifest_of(pod)) > pod->process.applied_index) {
         return;
     }
     const struct sim_version *shown = check_stored_version(pod, seen->path);
-    if (shown != NULL && file->departure == SIM_MERGED &&
-        may_still_stand_in(pod, shown, seen->value < sim_truth_last_index(CHECK_TRUTH(pod)))) {
+    if (file->departure == SIM_MERGED && rp_node_has_outdated(sim_pod_node(pod->pod), seen->path)) {
         return;
     }
     if (shown != NULL && shown->parts[0] != file->version->parts[0] &&

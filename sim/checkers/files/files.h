@@ -27,7 +27,22 @@ bool check_forgotten_is_excused(struct check_pod *pod, const struct sim_version 
 bool check_forgotten_is_owed(struct check_pod *pod, const struct sim_version *version);
 /* Returns true if the file has left the manifest, and the pod's manifest no longer records that. */
 bool check_delete_is_forgotten(struct check_pod *pod, const struct sim_truth_file *file);
+/* Returns true if the version was registered, and the pod's manifest can no longer name it as the source of a merge:
+ * its deletion is forgotten, or a later file of its name was deleted too. No query reads it, and no peer fetches it. */
+bool check_delete_is_untraced(struct check_pod *pod, const struct sim_version *version);
+
+/* Returns true if queries on the pod lose rows that they must return through the removal of this content. */
+bool check_rows_are_lost_by_removal(struct check_pod *pod, struct rp_view path,
+                                    const struct sim_content *content);
+
+/* Returns true if `other` is a twin whose record was replaced. The pod cannot tell it from a volume that is lost. */
+bool check_lost_is_displaced(struct check_pod *pod, const struct check_pod *other);
+/* Returns true if the pod has had no heartbeat from `other` for as long as it must wait for a holder of a file. */
+bool check_lost_has_waited_for(struct check_pod *pod, const struct check_pod *other);
 
 bool check_reconcile_is_running(const struct check_pod *pod);
+/* Returns true if a reconciliation of `current` has rightly deleted the entry of these rows, because no node that it
+ * could ask had them. A copy that turns up later is that of a deleted file (behaviour.md 12.3). */
+bool check_reconcile_has_written_off(const struct check_pod *pod, const struct sim_rows *rows);
 
 #endif

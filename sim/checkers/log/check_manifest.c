@@ -165,15 +165,6 @@ static bool is_in_force_by(struct check_pod *pod, const struct rp_file_entry *en
            (file == NULL || file->lsn <= index);
 }
 
-/* A twin whose record was replaced cannot be told from a volume that is lost. */
-static bool is_displaced(struct check_pod *pod, const struct check_pod *other)
-{
-    const struct rp_node_record *record =
-        rp_manifest_node(check_manifest_of(pod), sim_pod_goes_by(other->pod));
-    return sim_pod_has_twin(other->pod) &&
-           (record == NULL || !rp_view_equal(record->address, sim_pod_address(other->pod)));
-}
-
 /* Returns true if the pod's disk has the bytes of the entry. A version that no flush made, such as a damaged file that
  * recovery has registered, is known only by its hash. */
 static bool has_exact_bytes(struct check_pod *pod, const struct rp_file_entry *entry)
@@ -197,7 +188,8 @@ bool check_manifest_is_to_be_had(struct check_pod *pod, const struct rp_file_ent
         if (other != pod && is_awaited && !sim_pod_is_gone(other->pod) &&
             !sim_pod_is_hostile(other->pod) && sim_world_can_talk(pod->pod, other->pod) &&
             !sim_world_is_cut(pod->checks->world, pod->pod, other->pod) &&
-            has_exact_bytes(other, entry) && !is_displaced(pod, other)) {
+            has_exact_bytes(other, entry) && !check_lost_is_displaced(pod, other) &&
+            !check_lost_has_waited_for(pod, other)) {
             return true;
         }
     }

@@ -250,30 +250,16 @@ void check_stale_unready(struct check_pod *pod)
 
 /* ---- Rows that are removed to make room ------------------------------------------------------ */
 
-static bool reads_all_rows(struct check_pod *pod, const struct sim_version *version)
-{
-    for (size_t part = 0; version != NULL && part < version->part_count; part += 1) {
-        if (sim_pod_read_count(pod->pod, version->parts[part]) == 0) {
-            return false;
-        }
-    }
-    return true;
-}
-
-/* A removal costs no rows if queries read them from another file. If a fault takes that file, stays-complete applies. */
 static void on_removed(struct check_pod *pod, struct rp_view path,
                        const struct sim_content *content)
 {
     struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
-    if (!pod->process.has_caught_up || pod->process.is_ready) {
-        return;
-    }
-    const struct sim_version *version = CHECK_SHOWN(pod, path, content);
-    if (sim_pod_node(pod->pod) == NULL || reads_all_rows(pod, version)) {
+    if (!pod->process.has_caught_up || pod->process.is_ready || pod->process.is_stopping ||
+        sim_pod_node(pod->pod) == NULL || !check_rows_are_lost_by_removal(pod, path, content)) {
         return;
     }
     struct removal_while_stale *removal = sim_allocate(&pod->memory.alloc, sizeof *removal);
-    removal->version = version;
+    removal->version = CHECK_SHOWN(pod, path, content);
     removal->next = staleness->removals;
     staleness->removals = removal;
 }

@@ -20,7 +20,7 @@ struct check_digest {
 };
 /* Returns the manifest's digest at this log index, or NULL if no node has applied the index or it is too old. */
 const struct check_digest *check_manifest_digest(const struct sim_checks *checks, uint64_t index);
-/* Returns true if an honest node has the file, and is running or has only just gone down. */
+/* Returns true if an honest node has the file, and has not been down or silent for five minutes. */
 bool check_manifest_is_to_be_had(struct check_pod *pod, const struct rp_file_entry *entry);
 /* Checks that a snapshot of the pod's manifest, however large, restores it and is written again with the same bytes. */
 void check_snapshot_whole(struct check_pod *pod);

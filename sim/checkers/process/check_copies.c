@@ -116,7 +116,6 @@ struct graceful_stop_state {
 struct volume_state {
     /* A last copy that the stop could not hand over, because no successor could join; or NULL. The next process resets it. */
     const struct sim_version *version;
-    rp_time_ns restored_ns; /* when a snapshot last replaced the volume; kept across processes */
 };
 
 static rp_time_ns started_ns(const struct check_pod *pod)
@@ -436,11 +435,6 @@ static void process_begins(struct check_pod *pod)
     ((struct volume_state *)pod->state[CHECK_COPIES])->version = NULL;
 }
 
-static void on_disk_restored(struct check_pod *pod)
-{
-    ((struct volume_state *)pod->state[CHECK_COPIES])->restored_ns = check_now(pod->checks);
-}
-
 /* A node that has waited in vain for a majority could do no more, so its rows count only if its volume then goes. */
 static void on_disk_moved(struct check_pod *pod, struct check_pod *successor)
 {
@@ -546,14 +540,6 @@ static void on_removal_requested(struct check_pod *pod, const struct rp_observat
     check_marks_set(pod, &state->misled, seen->path, is_misled);
 }
 
-/* Returns true if the volume was restored after a reconciliation had deleted the file's entry. */
-static bool was_restored_too_late(const struct check_pod *pod, const struct sim_truth_file *file)
-{
-    const struct volume_state *volume = pod->state[CHECK_COPIES];
-    return file != NULL && !file->is_registered && file->departure == SIM_TIDIED_AWAY &&
-           volume->restored_ns >= file->delete_ns;
-}
-
 static void on_removed(struct check_pod *pod, struct rp_view path,
                        const struct sim_content *content)
 {
@@ -561,7 +547,8 @@ static void on_removed(struct check_pod *pod, struct rp_view path,
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, path);
     const bool is_source = file != NULL && file->version == version && !file->is_registered &&
                            file->departure == SIM_MERGED;
-    if (version == NULL || !counts_as_copy(pod, version) || was_restored_too_late(pod, file)) {
+    if (version == NULL || !counts_as_copy(pod, version) ||
+        check_delete_is_untraced(pod, version)) {
         return;
     }
     struct graceful_stop_state *state = pod->process_state[CHECK_COPIES];
@@ -571,7 +558,8 @@ static void on_removed(struct check_pod *pod, struct rp_view path,
         const struct sim_rows *rows = version->parts[part];
         check_reached(pod, SIM_PROP_LAST_COPY);
         if (sim_rows_must_be_retained(rows) && !exists_on_any_disk(pod->checks, rows, NULL) &&
-            !was_misled && !is_successor_damaged_unnoticed(pod, path, version)) {
+            !check_reconcile_has_written_off(pod, rows) && !was_misled &&
+            !is_successor_damaged_unnoticed(pod, path, version)) {
             check_violate(pod, SIM_PROP_LAST_COPY, "vanished",
                           "the node removes %.*s although no other node has its rows",
                           CHECK_TEXT(path));
@@ -595,7 +583,6 @@ const struct checker checker_copies = {
     .effect = on_effect,
     .process_begins = process_begins,
     .process_ends = process_ends,
-    .disk_restored = on_disk_restored,
     .disk_moved = on_disk_moved,
     .damaged = on_damaged,
     .removed = on_removed,
