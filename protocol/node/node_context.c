@@ -140,10 +140,12 @@ static uint64_t order_leave_notice(const struct rp_node *node, int64_t *timestam
     const struct rp_node_record *own = rp_manifest_node(node->manifest, node_id(node));
     const int64_t joined_s =
         node->joined_unix_s == 0 && own != NULL ? own->joined_unix_s : node->joined_unix_s;
+    /* In the first second the record may still be that of an earlier process with the same timestamp. */
+    const bool is_recent = *timestamp == joined_s || *timestamp - 1 == joined_s;
     if (joined_s > *timestamp && joined_s <= *timestamp + node->traits->limits.freshness_s) {
         *timestamp = joined_s;
     }
-    return own != NULL && own->joined_unix_s == node->joined_unix_s ? own->index : 0;
+    return own != NULL && own->joined_unix_s == node->joined_unix_s && !is_recent ? own->index : 0;
 }
 
 int node_sign(struct rp_node *node, enum rp_auth_kind kind, const struct rp_message *message,

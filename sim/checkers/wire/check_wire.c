@@ -238,7 +238,11 @@ static void note_leave(struct check_pod *pod, const struct rp_observation *seen)
     const struct rp_node_record *own = find_record(pod, sim_pod_goes_by(pod->pod));
     struct goodbye *goodbye = pod->state[CHECK_WIRE];
     goodbye->left_unix_s = (int64_t)seen->value;
-    if (check_is_current(pod) && own != NULL && own->joined_unix_s == server->joined_unix_s) {
+    /* Just after a join, a node cannot tell its record from an earlier one of the same second. */
+    const int64_t age_s = goodbye->left_unix_s - server->joined_unix_s;
+    const bool is_known = rp_nonce_index(seen->sha256) != 0 || age_s < 0 || age_s > 1;
+    if (check_is_current(pod) && own != NULL && own->joined_unix_s == server->joined_unix_s &&
+        is_known) {
         goodbye->record_index =
             own->index > goodbye->record_index ? own->index : goodbye->record_index;
         note_signed(pod->checks, anchored_of(seen->sha256));
