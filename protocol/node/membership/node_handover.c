@@ -156,10 +156,13 @@ static void on_stat_done(void *owner, int error)
     }
     struct local_file *file = &handover->files[handover->stated_count++];
     const struct rp_store_stat *stat = &handover->disk_call.request.stat;
+    const uint64_t loss_count = rp_presence_loss_count(node->presence);
     if (error == 0 && (rp_presence_judge(node->presence, file->entry, stat) == RP_PRESENCE_ABSENT ||
                        rp_presence_holds_other(node->presence, file->entry))) {
         mark_file_handed_over(handover, file);
     }
+    /* If a merged file has just turned out to be gone, its sources have become stand-ins. */
+    handover->is_list_final &= loss_count == rp_presence_loss_count(node->presence);
     stat_next_file(handover);
     node_stop_advance(node);
 }
