@@ -71,6 +71,10 @@ static void on_registered(struct check_pod *pod, const struct rp_observation *se
                       CHECK_TEXT(seen->path), (unsigned long long)departure->index);
         departure->queued_by = NULL;
     }
+    /* A registration that no flush accounts for must not use up a later flush. */
+    if (departure != NULL && departure->count > file->version->repeat_count) {
+        departure->count = file->version->repeat_count;
+    }
 }
 
 /* Reconciliation deletes the entry of a file that seems lost, which is welcome back. A snapshot also reports files that

@@ -16,6 +16,8 @@
 /* At most this many missing files are examined. */
 #define MISSING_MAX 256u
 
+enum given_up { GIVEN_UP = 1, GIVEN_UP_AND_ASKED_AGAIN };
+
 /* Rows that the node removed from its disk while it was stale. */
 struct removal_while_stale {
     struct removal_while_stale *next;
@@ -34,8 +36,8 @@ struct staleness_check_state {
     rp_time_ns missing_clock_ns;
     /* The first and the last sample of the latest period in which a fault may have kept the node behind. */
     rp_time_ns hindered_first_ns, hindered_last_ns;
-    struct check_marks given_up;
-    struct check_marks dropped; /* files whose last announcement found the queue full */
+    struct check_marks given_up; /* -> enum given_up */
+    struct check_marks dropped;  /* files whose last announcement found the queue full */
     struct removal_while_stale *removals;
 };
 
@@ -328,7 +330,7 @@ static void on_pull_given_up(struct check_pod *pod, const struct rp_observation 
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, seen->path);
     if (entry == NULL || file == NULL || !check_manifest_is_to_be_had(pod, entry) ||
         sim_recover_file_for(pod->checks->world, pod->pod, file) != SIM_RECOVER_FILE_HELD) {
-        check_marks_set(pod, &staleness->given_up, seen->path, 1);
+        check_marks_set(pod, &staleness->given_up, seen->path, GIVEN_UP);
         /* A peer may offer the file again before the next sample, which restarts its age. */
         if (staleness->missing_rows != NULL) {
             track_oldest_missing_rows(pod, staleness);
@@ -336,12 +338,21 @@ static void on_pull_given_up(struct check_pod *pod, const struct rp_observation 
     }
 }
 
-/* A file that the node gave up on counts as missing again once a peer sends bytes of it. */
+static void on_dial(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
+    if (check_marks_get(pod, &staleness->given_up, seen->path) == GIVEN_UP) {
+        check_marks_set(pod, &staleness->given_up, seen->path, GIVEN_UP_AND_ASKED_AGAIN);
+    }
+}
+
+/* A file that the node gave up on counts as missing again once a peer sends bytes of it for a later request. */
 static void on_fetch_end(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
     staleness->was_full = staleness->was_full || seen->error == RP_ERR_NO_SPACE;
-    if (seen->value2 > 0) {
+    if (seen->value2 > 0 &&
+        check_marks_get(pod, &staleness->given_up, seen->path) == GIVEN_UP_AND_ASKED_AGAIN) {
         check_marks_set(pod, &staleness->given_up, seen->path, 0);
     }
 }
@@ -351,6 +362,7 @@ const struct checker checker_stale = {
     .on[RP_SEE_READY] = on_ready,
     .on[RP_SEE_LEADER] = on_leader,
     .on[RP_SEE_ANNOUNCED] = on_file_announced,
+    .on[RP_SEE_DIAL] = on_dial,
     .on[RP_SEE_FETCH_END] = on_fetch_end,
     .on[RP_SEE_STORE_FAILED] = on_store_failed,
     .on[RP_SEE_GIVEN_UP] = on_pull_given_up,
