@@ -211,6 +211,14 @@ struct sim_pod *sim_world_origin(struct sim_world *world, const struct rp_observ
     return sim_pod_means(&world->pods[0], seen->peer_id);
 }
 
+/* Its header, world_state.h, defines the real struct sim_pod. */
+struct rp_consensus_status sim_pod_consensus_status(const struct sim_pod *pod);
+struct rp_consensus_status sim_pod_consensus_status(const struct sim_pod *pod)
+{
+    (void)pod;
+    return (struct rp_consensus_status){.has_leader = false};
+}
+
 struct rp_view sim_pod_address(const struct sim_pod *pod)
 {
     return sim_pod_id(pod);
