@@ -196,9 +196,9 @@ enum rp_member_address { RP_MEMBER_KEEPS_CONNECTION, RP_MEMBER_REDIALLED };
 /* behaviour.md 10.1: how the catch-up learns that there is a leader. */
 enum rp_leader_wait { RP_LEADER_POLLED, RP_LEADER_NOTIFIED };
 /* behaviour.md 15.4: does a node that hears no leader ask the others first whether they would vote for it?
- * If not, each of its tries is a new term, and the leader steps down when it hears of that. With ASKS_EACH_TERM it asks
- * again after each failed election, and never asks if `raft_pre_vote` is off. */
-enum rp_candidacy { RP_CANDIDACY_AT_ONCE, RP_CANDIDACY_ASKS_FIRST, RP_CANDIDACY_ASKS_EACH_TERM };
+ * If not, each of its tries is a new term, and the leader steps down when it hears of that. With CONFIGURED it asks
+ * unless `raft_pre_vote` is off. */
+enum rp_candidacy { RP_CANDIDACY_AT_ONCE, RP_CANDIDACY_ASKS_FIRST, RP_CANDIDACY_CONFIGURED };
 /* The form of a pre-vote request. A node with OWN_RPC sends a type of request on which a node with UNKNOWN closes the
  * connection, which counts as a refusal. Every node answers a VOTE_FLAG request. */
 enum rp_pre_vote_form { RP_PRE_VOTE_UNKNOWN, RP_PRE_VOTE_OWN_RPC, RP_PRE_VOTE_VOTE_FLAG };

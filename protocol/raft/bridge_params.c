@@ -28,7 +28,7 @@ void rp_bridge_params_configure(struct rp_bridge_params *params, const struct rp
     params->snapshot_interval_ns = config->raft_snapshot_interval_ns;
     params->snapshot_threshold = config->raft_snapshot_threshold;
     params->snapshot_trailing = trailing_log_entry_count(config, traits);
-    if (traits->candidacy == RP_CANDIDACY_ASKS_EACH_TERM) {
+    if (traits->candidacy == RP_CANDIDACY_CONFIGURED) {
         params->is_candidate_at_once = !config->is_raft_pre_vote;
     }
     params->voter_max = config->voter_max;

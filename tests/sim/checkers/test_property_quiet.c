@@ -486,7 +486,7 @@ static void consensus_messages_of_members(struct sim_world *world)
     close_down(world);
 }
 
-/* The node asked whether others would vote for it, before it had ever voted; then all connections broke. */
+/* A peer receives the node's pre-vote request before each election, but none of its vote requests. */
 static void new_candidate_that_asked_first(struct sim_world *world)
 {
     struct sim_check_consensus seen = {
@@ -498,8 +498,8 @@ static void new_candidate_that_asked_first(struct sim_world *world)
         .is_addressed_here = true,
         .is_of_session = true,
     };
-    SIM_CHECK_PORT.consensus(world->pods[WRITER].checked, &seen);
     for (uint64_t term = 4; term <= 9; term += 1) {
+        SIM_CHECK_PORT.consensus(world->pods[WRITER].checked, &seen);
         SIM_CHECK_PORT.voted(world->pods[READER].checked, 12, term, 12);
     }
     close_down(world);
