@@ -176,10 +176,15 @@ bool node_partial_put(struct node_worker *worker, const struct rp_file_entry *en
     RP_ASSERT(partial != NULL);
     if (!partial->has_place && node->pulls->partial_count >= node->traits->limits.partial_files) {
         node->pulls->was_place_refused = true;
+        node->pulls->refused_bytes = entry->size_bytes;
         return false;
     }
     node->pulls->partial_count += !partial->has_place;
     partial->has_place = true;
+    if (worker->progress.has_moved) {
+        const rp_time_ns try_ns = node->config.replication_fetch_timeout_ns + RP_NS_PER_S;
+        node->pulls->moving_ns = rp_time_add(node_now(node), try_ns * (worker->attempt + 1));
+    }
     RP_ASSERT(worker->sink.size_bytes == worker->progress.kept_bytes);
     worker->partial = NULL;
     rp_file_entry_release(partial->entry);

@@ -59,7 +59,10 @@ static bool turn_to_newer(struct rp_node *node, const struct rp_pull_action *act
 static void begin_check(struct node_worker *worker, const struct rp_pull_action *action)
 {
     struct rp_node *node = worker->node;
-    bool is_obsolete = node_try_is_unlisted(node, action->entry) ||
+    /* Nothing cancels the pull of a stand-in when its merged file arrives, or the merge is forgotten. */
+    const bool is_unwanted = action->source == RP_ANNOUNCE_IN_FORCE &&
+                             node_file_wanted(node, action->entry->path) == NULL;
+    bool is_obsolete = is_unwanted || node_try_is_unlisted(node, action->entry) ||
                        turn_to_newer(node, action, action->is_suspect);
     if (is_obsolete || is_unusable(node, action->entry)) {
         rp_puller_settled(node->pulls->puller, worker->index,

@@ -338,6 +338,17 @@ static void on_watch_timer(void *context)
 
 /* ---- The beginning -------------------------------------------------------------------------------- */
 
+/* behaviour.md 7.6: bytes that cannot be kept would only take time from the downloads that can. */
+static bool waits_for_place(const struct node_worker *worker)
+{
+    const struct node_pulls *pulls = worker->node->pulls;
+    const rp_time_ns now_ns = node_now(worker->node);
+    const struct rp_peer *peer = rp_peers_get(worker->node->peers, node_try_peer(worker));
+    return pulls->was_place_refused && now_ns < pulls->moving_ns && worker->partial == NULL &&
+           worker->entry->size_bytes >= pulls->refused_bytes && peer != NULL &&
+           peer->source.stalled_ns != 0;
+}
+
 static bool may_fetch(const struct node_worker *worker)
 {
     if (rp_readiness_is_room_reserved(worker->node->readiness, worker->entry->path)) {
@@ -358,7 +369,7 @@ static void start_transfer(struct node_worker *worker)
         fail(worker, RP_TRY_CANCELLED);
     } else if (error == RP_ERR_UNSUPPORTED && worker->byte_offset > 0) {
         fail(worker, RP_TRY_BAD_OFFSET_BACKEND);
-    } else if (!may_fetch(worker)) {
+    } else if (!may_fetch(worker) || waits_for_place(worker)) {
         fail(worker, RP_TRY_FAILED); /* again, later */
     } else {
         worker->state = NODE_WORKER_FETCHING;

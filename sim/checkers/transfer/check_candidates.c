@@ -10,6 +10,7 @@
 /* State for one process. */
 struct candidates_state {
     bool is_short_of_space; /* the disk was full, or the node removed a file that others replace */
+    bool has_timed_out;     /* a fetch has run out of time */
     rp_time_ns io_error_ns; /* when the disk last reported an I/O error */
     struct rp_table mismatches; /* by path -> struct mismatch */
 };
@@ -39,6 +40,12 @@ static bool is_fetch_deferred(const struct check_pod *pod, struct rp_view path,
 {
     const struct candidates_state *state = pod->process_state[CHECK_CANDIDATES];
     if (state->is_short_of_space && !pod->process.is_ready) {
+        return true;
+    }
+    /* behaviour.md 7.6: the node could not keep the bytes of another slow download. */
+    if (state->has_timed_out && check_traits(pod)->resume == RP_RESUME_SAME_PEER &&
+        sim_store_staged_count(sim_pod_store(pod->pod)) >=
+            check_traits(pod)->limits.partial_files) {
         return true;
     }
     if (check_traits(pod)->staging == RP_STAGING_PART_FILE &&
@@ -107,11 +114,12 @@ static void on_fetch_end(struct check_pod *pod, const struct rp_observation *see
     }
     const struct rp_traits *traits = check_traits(pod);
     uint64_t peer = rp_table_hash(seen->peer_id);
+    struct candidates_state *state = pod->process_state[CHECK_CANDIDATES];
+    state->has_timed_out |= seen->error == RP_ERR_TIMEOUT || seen->error == RP_ERR_CANCELLED;
     if (seen->value == RP_FETCH_CHECKSUM_MISMATCH) {
         pull->may_skip_peers |=
             traits->after_mismatch != RP_MISMATCH_DEMOTES_PEER || peer != pull->mismatch_sender;
         pull->mismatch_sender = peer;
-        struct candidates_state *state = pod->process_state[CHECK_CANDIDATES];
         if (traits->after_mismatch == RP_MISMATCH_DEMOTES_PEER) {
             struct mismatch *last =
                 check_record(&state->mismatches, &pod->memory.alloc, seen->path, sizeof *last);
