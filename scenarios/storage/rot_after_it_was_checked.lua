@@ -15,9 +15,12 @@ return {
     c.net:link(reader, "all", { bandwidth = "500kbit/s" })
     reader:start()
     c:sleep("1m")
+    local holders = { c:node("writer-1"), c:node("reader-1") }
+    for _, holder in ipairs(holders) do holder:hostile{ kind = "not-found-lie", paths = { path } } end
     reader:corrupt(path)
     c:sleep("2m")
     reader:kill{ host = false }
+    for _, holder in ipairs(holders) do holder:hostile(nil) end
     reader:start()
     c:sleep("10s")
     c.net:heal()

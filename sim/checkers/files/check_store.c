@@ -84,12 +84,14 @@ static bool is_note_being_removed(const struct check_pod *pod)
     return *is_removal_asked && check_stored(pod, rp_view_text(RP_PROGRESS_NAME)) != NULL;
 }
 
-/* Returns true if the node has found a copy wrong while its disk may refuse to remove the note. */
+/* Returns true if the node has found a copy wrong, but cannot remove the note at once: the disk may refuse that, or is
+ * still writing the note. */
 static bool may_note_outlive(const struct check_pod *pod, const struct rp_observation *seen)
 {
+    const struct rp_view note = rp_view_text(RP_PROGRESS_NAME);
     return seen->kind == RP_SEE_ABSENT && seen->value2 != 0 &&
-           check_disk_faults(pod).write_error != 0 &&
-           check_stored(pod, rp_view_text(RP_PROGRESS_NAME)) != NULL;
+           ((check_disk_faults(pod).write_error != 0 && check_stored(pod, note) != NULL) ||
+            sim_store_is_staged(sim_pod_store(pod->pod), note));
 }
 
 /* What was damaged before a life is judged by its catch-up, so it is exempt no longer. An instant is
@@ -122,12 +124,16 @@ static bool is_from_memory(const struct check_pod *pod, const struct rp_observat
            check_traits(pod)->presence == RP_PRESENT_VERIFIED;
 }
 
-/* A failed call also gives the verdict "absent", as does a read that a kill ends. A slow disk does not: a check that times
- * out has no verdict. */
+/* A check that a disk error, a kill or a lack of memory ends also gives the verdict "absent". If the size is right, only
+ * the whole content can show damage. A check that times out has no verdict. */
 static bool may_have_failed(const struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct fault_disk_spec faults = check_disk_faults(pod);
-    bool is_read_in_part = seen->value2 != 0 && seen->value2 < (uint64_t)seen->size_bytes;
+    const struct sim_content *content = check_stored(pod, seen->path);
+    const bool needs_hash = check_traits(pod)->presence == RP_PRESENT_VERIFIED && content != NULL &&
+                            content->length_bytes == (uint64_t)seen->size_bytes;
+    bool is_read_in_part =
+        (needs_hash || seen->value2 != 0) && seen->value2 < (uint64_t)seen->size_bytes;
     return seen->kind == RP_SEE_ABSENT && seen->value == 0 &&
            (is_read_in_part || faults.stat_error != 0 || faults.read_error != 0);
 }
@@ -185,6 +191,17 @@ bool check_store_holds(struct check_pod *pod, struct rp_view path, struct rp_vie
     return version == NULL || sim_content_is_version(content, version);
 }
 
+/* The state for a process marks these paths. */
+bool check_store_is_overtaken(const struct check_pod *pod, struct rp_view path)
+{
+    return check_marks_get(pod, pod->process_state[CHECK_STORE], path) != 0;
+}
+
+static void on_published(struct check_pod *pod, const struct rp_observation *seen)
+{
+    check_marks_set(pod, pod->process_state[CHECK_STORE], seen->path, 0);
+}
+
 /* properties.md, outcome-accounting: pulled and present imply the right bytes, now. */
 static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen)
 {
@@ -194,6 +211,9 @@ static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen
         return;
     }
     bool is_pulled = seen->value == RP_PULL_PULLED;
+    if (!is_pulled && check_store_is_overtaken(pod, seen->path)) {
+        return;
+    }
     check_violate(pod, SIM_PROP_INTACT_BYTES, is_pulled ? "pulled" : "judged-present",
                   "%.*s is reported as present, but its content is wrong", CHECK_TEXT(seen->path));
 }
@@ -307,6 +327,8 @@ static void on_visible(struct check_pod *pod, struct rp_view path, struct rp_vie
     bool is_pulled = !is_own_flush(pod, version) && sha256.length_bytes != 0;
     if (is_pulled) {
         check_raise_pull_visible(pod, path);
+    } else if (version != NULL && check_pulls(pod, path) != NULL) {
+        check_marks_set(pod, pod->process_state[CHECK_STORE], path, 1);
     }
     if (record != NULL && rp_view_equal(asked, sha256)) {
         record->is_publishing = false;
@@ -353,7 +375,9 @@ static void on_serve_bytes(struct check_pod *pod, const struct rp_observation *s
 }
 
 const struct checker checker_store = {
+    .process_bytes = sizeof(struct check_marks),
     .pod_bytes = sizeof(bool),
+    .on[RP_SEE_PUBLISHED] = on_published,
     .on[RP_SEE_READY] = on_ready,
     .on[RP_SEE_PRESENT] = on_judged,
     .on[RP_SEE_ABSENT] = on_judged,

@@ -244,8 +244,8 @@ static bool is_owed(struct check_pod *pod, const struct rp_file_entry *entry, ui
 {
     return is_in_force_by(pod, entry, index) && !check_store_is_exempt(pod, entry->path) &&
            !check_store_holds(pod, entry->path, entry->sha256) &&
-           !check_flush_is_here(pod, entry->path) && !is_lost_after_catchup(pod, entry->path) &&
-           !is_excused(pod, entry);
+           !check_store_is_overtaken(pod, entry->path) && !check_flush_is_here(pod, entry->path) &&
+           !is_lost_after_catchup(pod, entry->path) && !is_excused(pod, entry);
 }
 
 static void check_entry_is_here(struct check_pod *pod, const struct rp_file_entry *entry,

@@ -188,7 +188,9 @@ static bool is_excused_by_missing_file(struct check_pod *pod)
         const struct sim_truth_file *file = files[row];
         bool is_merge = file->version != NULL && file->version->source_count > 0;
         bool is_old = check_now(pod->checks) - file->commit_ns + SLACK_NS > max_staleness_of(pod);
-        bool replaces_any = is_merge || check_stored(pod, file->path) != NULL;
+        /* A rewritten merge output still takes the place of the sources. */
+        bool replaces_any = is_merge || check_stored(pod, file->path) != NULL ||
+                            rp_manifest_has_replaced_any(check_manifest_of(pod), file->path);
         if ((replaces_any && (staleness->was_full || sim_pod_lacks_disk_space(pod->pod))) ||
             (max_staleness_of(pod) != 0 && (is_old || is_merge || file->former != NULL))) {
             return true;
@@ -357,6 +359,17 @@ static void on_fetch_end(struct check_pod *pod, const struct rp_observation *see
     }
 }
 
+/* After a failed pull the node reads the free space, whatever the error was. */
+static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
+    const struct sim_store *store = sim_pod_store(pod->pod);
+    staleness->was_full |=
+        seen->value == RP_PULL_FAILED &&
+        (check_disk_faults(pod).has_free_bytes ||
+         sim_store_used_bytes(store) + (uint64_t)seen->size_bytes > sim_store_capacity(store));
+}
+
 const struct checker checker_stale = {
     .process_bytes = sizeof(struct staleness_check_state),
     .on[RP_SEE_READY] = on_ready,
@@ -364,6 +377,7 @@ const struct checker checker_stale = {
     .on[RP_SEE_ANNOUNCED] = on_file_announced,
     .on[RP_SEE_DIAL] = on_dial,
     .on[RP_SEE_FETCH_END] = on_fetch_end,
+    .on[RP_SEE_PULL_END] = on_pull_end,
     .on[RP_SEE_STORE_FAILED] = on_store_failed,
     .on[RP_SEE_GIVEN_UP] = on_pull_given_up,
     .process_begins = process_begins,

@@ -151,11 +151,12 @@ static void check_wanted(struct check_pod *pod, const struct check_pull *pull, s
     }
     /* behaviour.md 12.1: a pull of a merged source carries the index of the merge. No callback ends it when the
      * manifest forgets that merge. */
-    const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, path);
-    if (check_delete_is_forgotten(pod, file) && pull->lsn > file->lsn) {
+    const struct rp_manifest *manifest = check_manifest_of(pod);
+    if (rp_manifest_forgotten_index(manifest) >= pull->lsn && check_entry(pod, path) == NULL &&
+        rp_manifest_last_deletion(manifest, path) == NULL) {
         return;
     }
-    const struct rp_file_entry *source = rp_manifest_replaced(check_manifest_of(pod), path);
+    const struct rp_file_entry *source = rp_manifest_replaced(manifest, path);
     const struct rp_file_entry *entry =
         source != NULL && source->lsn == pull->lsn ? source : check_entry(pod, path);
     if (entry == NULL || !has_hash(pull, entry->sha256)) {

@@ -48,6 +48,18 @@ static void on_absent(struct check_pod *pod, const struct rp_observation *seen)
     }
 }
 
+/* The node's own flush may store the file between the check of the disk and the attempt. */
+static void on_visible(struct check_pod *pod, struct rp_view path, struct rp_view sha256,
+                       const struct sim_content *content)
+{
+    (void)sha256;
+    (void)content;
+    struct check_pull *pull = check_pull_of(pod, path);
+    if (pull != NULL && !pull->is_verified && !pull->is_paused) {
+        pull->is_doubtful = true;
+    }
+}
+
 /* properties.md, transfer-budget: present files cost nothing. Of what a hand did to the file, the
  * node may not know. */
 static void on_attempt(struct check_pod *pod, const struct rp_observation *seen)
@@ -328,4 +340,5 @@ const struct checker checker_transfer = {
     .on[RP_SEE_ACK] = on_ack,
     .on[RP_SEE_FETCH_END] = on_fetch_end,
     .on[RP_SEE_PULL_END] = on_pull_end,
+    .published = on_visible,
 };
