@@ -96,7 +96,8 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
     [SIM_PROP_CONVERGES] =
         "`replisim describe converges` shows the time limit. A rescan must follow when the queue "
         "has room again, when a peer arrives after a failed pull, and after the longest pause. One "
-        "must be scheduled while a failed file is missing.",
+        "must be scheduled while a failed file is missing. The limit begins anew, for up to two "
+        "hours, while every holder of a missing file shares its address with another process.",
     [SIM_PROP_BECOMES_READY] =
         "After its last download a node has a minute, plus the time for its attempts at lost "
         "files. It may wait longer while two running pods advertise one address.",
@@ -205,8 +206,8 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
     [SIM_PROP_ASKS_EVERY_PEER] =
         "This applies to the last attempt, except in `phase2`. The attempt may end early after a "
         "wrong checksum, a timeout or an interrupted body. A pull is excused if the peers changed "
-        "or the node could not store the file. An attempt must not begin with the peer that last "
-        "sent wrong bytes (7.4).",
+        "or the node could not store the file or keep a part of it. An attempt must not begin with "
+        "the peer that last sent wrong bytes (7.4).",
     [SIM_PROP_BEST_SOURCE] =
         "This applies to `current`, for files older than 10 s. A holder is better if it was never "
         "asked while the chosen peer is busy, or if all its transfers were many times faster. It "

@@ -11,7 +11,8 @@
 /* How a run ends (invariants.md, When): all faults end, quiescence, check; a rolling restart, quiescence, check
  * again, because a restart hides many defects of liveness; stop of all, check. */
 
-#define REST_POLL_NS RP_NS_PER_S
+#define REST_POLL_NS    RP_NS_PER_S
+#define ADDRESS_POLL_NS (30 * RP_NS_PER_S)
 /* A scrub pauses for at least this long between two files. */
 #define PAUSE_POLL_NS RP_NS_PER_MS
 /* T_conv grows with the square of what can go wrong in a big cluster; nobody waits for days. */
@@ -125,6 +126,8 @@ struct rest {
     rp_time_ns end_ns;     /* when it should be by now */
     rp_time_ns in_vain_ns; /* from when on whoever looks for what is gone counts as quiet */
     rp_time_ns since_ns;   /* when it became quiet */
+    rp_time_ns began_ns;
+    rp_time_ns counted_ns; /* from when the limit counts */
 };
 
 static bool is_liveness_tolerated(const struct sim_run *run)
@@ -179,6 +182,8 @@ static struct rest begin_rest(struct sim_run *run)
         .end_ns = sim_run_now(run) + (bound_ns < longest_ns ? bound_ns : longest_ns),
         .in_vain_ns = sim_run_now(run) + (run->live != NULL ? 1 : 3) * RP_RESCAN_FIRST_NS,
         .since_ns = RP_TIME_NEVER,
+        .began_ns = sim_run_now(run),
+        .counted_ns = sim_run_now(run),
     };
 }
 
@@ -226,15 +231,53 @@ static bool has_waiting_output(const struct sim_run *run)
     return false;
 }
 
+static bool awaits_file_behind_shared_address(const struct sim_run *run)
+{
+    bool is_any_shared = false;
+    for (size_t index = 0; index < run->pod_count && !is_any_shared; index += 1) {
+        is_any_shared = sim_pod_is_up(run->pods[index]) && sim_pod_shares_address(run->pods[index]);
+    }
+    for (size_t index = 0; index < run->pod_count && is_any_shared; index += 1) {
+        struct sim_pod *pod = run->pods[index];
+        const struct sim_truth_file *file;
+        size_t place = 0;
+        while (sim_pod_is_up(pod) && pod->config.is_replication_enabled &&
+               (file = sim_truth_next_missing(pod->world->truth, pod, &place)) != NULL) {
+            if (sim_converge_is_unbounded(pod->world, file)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* Revises the limit when it is reached, and returns true if there is time left. Writers may have registered their
+ * backlog only after the faults ended. Runs of Arc's releases keep their limit, which is part of their fingerprints. */
+static bool extend_rest(struct sim_run *run, struct rest *rest)
+{
+    const rp_time_ns now_ns = sim_run_now(run);
+    if (run->result.releases != 1U << RP_RELEASE_CURRENT || run->live != NULL ||
+        now_ns - rest->began_ns >= REST_BOUND_NS) {
+        return false;
+    }
+    rest->end_ns = rest->counted_ns + (begin_rest(run).end_ns - now_ns);
+    return now_ns < rest->end_ns;
+}
+
 static bool come_to_rest(struct sim_run *run)
 {
     struct rest rest = begin_rest(run);
     /* behaviour.md 12.2: a merge waits five minutes for an absent peer, five more for any peer to take its output, and
      * asks ever less often. */
     const rp_time_ns merge_end_ns = sim_run_now(run) + 3 * RP_ABSENT_NS;
-    while (sim_run_now(run) < rest.end_ns) {
+    while (sim_run_now(run) < rest.end_ns || extend_rest(run, &rest)) {
         if (rest.end_ns < merge_end_ns && !is_liveness_tolerated(run) && has_waiting_output(run)) {
             rest.end_ns = merge_end_ns;
+        }
+        const rp_time_ns waited_ns = sim_run_now(run) - rest.began_ns;
+        if (waited_ns > 0 && waited_ns % ADDRESS_POLL_NS < REST_POLL_NS &&
+            awaits_file_behind_shared_address(run)) {
+            rest.counted_ns = sim_run_now(run) + ADDRESS_POLL_NS;
         }
         if (run->worlds[0]->buffered_count > 0) { /* The wait begins after the last flush. */
             rest = begin_rest(run);

@@ -86,6 +86,21 @@ bool sim_run_for(struct sim_run *run, rp_time_ns duration_ns)
 #define QUICK_ANSWER_NS            (50 * RP_NS_PER_MS)
 #define QUICK_BYTES_PER_S_AND_NODE UINT64_C(100000)
 
+/* What the leader sends to each peer for one preloaded file, including its share of snapshots. */
+#define FILL_BYTES_PER_FILE UINT64_C(2048)
+
+/* Returns true if registering the preloaded files may saturate the leader's link. A rehearsal would cost a large
+ * cluster too much, and would change the fingerprints of Arc's releases. */
+static bool is_fill_slow(const struct sim_world_spec *spec)
+{
+    const uint64_t node_count = sim_cluster_node_count(&spec->cluster);
+    const uint64_t bytes_per_s = spec->network.bandwidth_bytes_per_s;
+    return spec->cluster.release == RP_RELEASE_CURRENT && node_count <= SIM_SMALL_NODE_COUNT_MAX &&
+           bytes_per_s != 0 &&
+           spec->cluster.file_count * FILL_BYTES_PER_FILE * node_count / bytes_per_s >
+               sim_fill_length(&spec->cluster) / RP_NS_PER_S;
+}
+
 static bool is_quick(const struct sim_world_spec *spec)
 {
     uint64_t node_count = sim_cluster_node_count(&spec->cluster);
@@ -95,7 +110,8 @@ static bool is_quick(const struct sim_world_spec *spec)
     const char *leader = spec->cluster.leader;
     bool forwards_files =
         spec->cluster.file_count > 0 && leader != NULL && strcmp(leader, "writer-1") != 0;
-    return !forwards_files && spec->network.latency_ns.high + disk_ns <= QUICK_ANSWER_NS &&
+    return !forwards_files && !is_fill_slow(spec) &&
+           spec->network.latency_ns.high + disk_ns <= QUICK_ANSWER_NS &&
            spec->cluster.file_count * disk_ns <= sim_fill_length(&spec->cluster) &&
            (converge.slowest_bytes_per_s == 0 ||
             converge.slowest_bytes_per_s >= node_count * QUICK_BYTES_PER_S_AND_NODE);

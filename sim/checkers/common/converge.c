@@ -139,3 +139,18 @@ rp_time_ns sim_world_converge_at(struct sim_world *world, uint64_t bytes_per_s)
 {
     return converge_of(world, bytes_per_s).total_ns;
 }
+
+bool sim_converge_is_unbounded(struct sim_world *world, const struct sim_truth_file *file)
+{
+    bool is_held = false;
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        struct sim_pod *pod = world->pods[index];
+        if (sim_pod_is_up(pod) && sim_truth_holds(world->truth, pod, file)) {
+            if (!sim_pod_shares_address(pod)) {
+                return false;
+            }
+            is_held = true;
+        }
+    }
+    return is_held;
+}

@@ -12,6 +12,7 @@
 #ifndef REPLISIM_SIM_CHECKERS_COMMON_CONVERGE_H
 #define REPLISIM_SIM_CHECKERS_COMMON_CONVERGE_H
 
+#include "sim/cluster/truth.h"
 #include "sim/cluster/world.h"
 
 struct sim_converge {
@@ -37,5 +38,8 @@ void sim_converge_finish(struct sim_converge *converge, uint64_t node_count, uin
 void sim_world_converge(struct sim_world *world, struct sim_converge *converge_out);
 /* T_conv of a node whose link is that slow (0: no slower than the network). Costs a look at each file. */
 rp_time_ns sim_world_converge_at(struct sim_world *world, uint64_t bytes_per_s);
+/* Returns true if running nodes have the file, but each shares its address with another process. A fetch then reaches
+ * a holder only at random (behaviour.md 16), so T_conv does not apply. */
+bool sim_converge_is_unbounded(struct sim_world *world, const struct sim_truth_file *file);
 
 #endif

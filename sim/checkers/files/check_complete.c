@@ -81,7 +81,8 @@ static void check_missing_file_duration(struct missing_file_watch *watch)
     check_reached(pod, SIM_PROP_STAYS_COMPLETE);
     bool can_know = pod->process.applied_index >= file->lsn ||
                     sim_recover_leader(world) == SIM_RECOVER_LEADER_POSSIBLE;
-    if (!can_know || !sim_recover_is_within_reach(world, pod->pod, file, &rate)) {
+    if (!can_know || !sim_recover_is_within_reach(world, pod->pod, file, &rate) ||
+        sim_converge_is_unbounded(world, file)) {
         watch->since_ns = RP_TIME_NEVER;
         return;
     }

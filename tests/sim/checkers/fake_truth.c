@@ -236,3 +236,10 @@ void sim_room_explain_all(struct sim_world *world, char *text, size_t text_bytes
     (void)text;
     (void)text_bytes;
 }
+
+bool sim_converge_is_unbounded(struct sim_world *world, const struct sim_truth_file *file)
+{
+    (void)world;
+    (void)file;
+    return false;
+}
