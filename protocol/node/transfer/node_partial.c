@@ -21,9 +21,9 @@ void node_partial_free(struct node_partial *partial)
     struct rp_node *node = partial->node;
     const struct rp_alloc *alloc = node->ports.alloc;
     node->pulls->partial_count -= partial->has_place;
-    if (partial->has_place && node->pulls->was_place_refused && !node->is_dead &&
+    if (partial->has_place && node->pulls->refused_bytes > 0 && !node->is_dead &&
         !node->is_stopping) {
-        node->pulls->was_place_refused = false;
+        node->pulls->refused_bytes = 0;
         node_pull_hope(node); /* a file that could not keep its progress can do so now */
     }
     rp_file_entry_release(partial->entry);
@@ -175,16 +175,12 @@ bool node_partial_put(struct node_worker *worker, const struct rp_file_entry *en
     struct node_partial *partial = worker->partial;
     RP_ASSERT(partial != NULL);
     if (!partial->has_place && node->pulls->partial_count >= node->traits->limits.partial_files) {
-        node->pulls->was_place_refused = true;
         node->pulls->refused_bytes = entry->size_bytes;
         return false;
     }
     node->pulls->partial_count += !partial->has_place;
     partial->has_place = true;
-    if (worker->progress.has_moved) {
-        const rp_time_ns try_ns = node->config.replication_fetch_timeout_ns + RP_NS_PER_S;
-        node->pulls->moving_ns = rp_time_add(node_now(node), try_ns * (worker->attempt + 1));
-    }
+    node->pulls->moved_ns = worker->progress.has_moved ? node_now(node) : node->pulls->moved_ns;
     RP_ASSERT(worker->sink.size_bytes == worker->progress.kept_bytes);
     worker->partial = NULL;
     rp_file_entry_release(partial->entry);

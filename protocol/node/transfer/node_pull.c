@@ -291,7 +291,7 @@ static bool keep_partial(struct node_worker *worker, const struct rp_file_entry 
 /* The partial download of a file that may be lost must not hold a place that another one needs. */
 static bool blocks_place(const struct node_worker *worker)
 {
-    return worker->node->pulls->was_place_refused && worker->was_denied &&
+    return worker->node->pulls->refused_bytes > 0 && worker->was_denied &&
            !worker->progress.has_moved;
 }
 
@@ -313,7 +313,7 @@ static void pull_sources(struct rp_node *node, struct rp_view merged)
 /* The sources of a merged file that a peer has are not pulled again, so they must not hold places that others need. */
 static void release_places_of_sources(struct rp_node *node, struct rp_view merged)
 {
-    if (!node->pulls->was_place_refused || !rp_manifest_has_replaced_any(node->manifest, merged)) {
+    if (node->pulls->refused_bytes == 0 || !rp_manifest_has_replaced_any(node->manifest, merged)) {
         return;
     }
     for (const struct rp_file_entry *source = NULL;

@@ -118,9 +118,8 @@ struct node_pulls {
     /* node_partial.c */
     struct node_partial *partials; /* owned list */
     size_t partial_count;          /* those that a pull has taken included */
-    bool was_place_refused;        /* a partial download was discarded because of their limit */
-    int64_t refused_bytes;         /* the size of the last such file */
-    rp_time_ns moving_ns;          /* until then, the kept downloads count as making progress */
+    int64_t refused_bytes;         /* size of the last file that their limit left no place, or 0 */
+    rp_time_ns moved_ns;           /* when a pull last kept one that had made progress */
     uint64_t partial_index;        /* of the manifest when they were last looked at */
     const struct rp_file_entry
         *room_entry;          /* owned reference: the file that may lack room, or NULL */

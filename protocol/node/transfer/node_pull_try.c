@@ -341,12 +341,13 @@ static void on_watch_timer(void *context)
 /* behaviour.md 7.6: bytes that cannot be kept would only take time from the downloads that can. */
 static bool waits_for_place(const struct node_worker *worker)
 {
-    const struct node_pulls *pulls = worker->node->pulls;
-    const rp_time_ns now_ns = node_now(worker->node);
-    const struct rp_peer *peer = rp_peers_get(worker->node->peers, node_try_peer(worker));
-    return pulls->was_place_refused && now_ns < pulls->moving_ns && worker->partial == NULL &&
-           worker->entry->size_bytes >= pulls->refused_bytes && peer != NULL &&
-           peer->source.stalled_ns != 0;
+    const struct rp_node *node = worker->node;
+    const struct rp_peer *peer = rp_peers_get(node->peers, node_try_peer(worker));
+    const rp_time_ns try_ns = node->config.replication_fetch_timeout_ns + RP_NS_PER_S;
+    const rp_time_ns idle_ns = node_now(node) - node->pulls->moved_ns;
+    return node->pulls->refused_bytes > 0 && peer != NULL && peer->source.stalled_ns != 0 &&
+           worker->partial == NULL && worker->entry->size_bytes >= node->pulls->refused_bytes &&
+           idle_ns / try_ns <= node->config.replication_retry_max_attempts;
 }
 
 static bool may_fetch(const struct node_worker *worker)
