@@ -176,13 +176,21 @@ void rp_guards_call_back(const struct rp_guards *guards)
 
 /* ---- Sending ------------------------------------------------------------------------------- */
 
+/* Members get separate slots, since two that shared one would be sent their whole backlog with every request. */
+static size_t sent_slot(const struct rp_guards *guards, raft_id id)
+{
+    const struct raft_server *member = rp_guards_server(guards->raft, id);
+    const size_t row = member == NULL ? id : (size_t)(member - guards->raft->configuration.servers);
+    return (guards->resends_on_timeout ? id : row) % RP_GUARDS_SENT_MAX;
+}
+
 /* Omits the entries that the member was sent already. If they were lost, it refuses the request that continues after them. */
 static void skip_recently_sent_entries(struct rp_guards *guards, raft_id id,
                                        struct raft_append_entries *request)
 {
     const raft_index last_index = request->prev_log_index + request->n_entries;
     const raft_time now = guards->raft->io->time(guards->raft->io);
-    const size_t place = id % RP_GUARDS_SENT_MAX;
+    const size_t place = sent_slot(guards, id);
     const raft_index sent_index = guards->sent[place].last_index;
     const bool is_overdue = guards->resends_on_timeout &&
                             now - guards->sent[place].at >= guards->raft->election_timeout;
@@ -479,7 +487,7 @@ void rp_guards_receive(struct rp_guards *guards, struct raft_message *message)
     } else if (message->type != RAFT_REQUEST_VOTE_RESULT || guards->raft->state == RAFT_CANDIDATE) {
         if (message->type == RAFT_APPEND_ENTRIES_RESULT &&
             message->append_entries_result.rejected > 0) {
-            guards->sent[message->server_id % RP_GUARDS_SENT_MAX].last_index = 0;
+            guards->sent[sent_slot(guards, message->server_id)].last_index = 0;
         }
         guards->receive(guards->raft->io, message);
     }

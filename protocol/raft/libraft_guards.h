@@ -9,7 +9,7 @@
 
 struct rp_guards {
     struct raft *raft; /* borrowed */
-    /* The latest entries sent to each member, and when. A slot collision between two ids only causes a resend. */
+    /* The latest entries sent to each member, and when. A member whose slot changes is sent them once more. */
     struct {
         raft_id id;
         raft_index last_index;
