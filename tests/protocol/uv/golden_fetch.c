@@ -120,6 +120,10 @@ static void open_node_and_listener(struct golden_fetching *fetching,
     close_node_and_listener(fetching);
     golden_node_open(&fetching->golden, &spec);
     fetching->traits = recorded->request.traits;
+    /* Arc's recorded requests have neither a second MAC nor a marked nonce (wire.md 8.3, 8.7). */
+    fetching->unbound_traits = *fetching->traits;
+    fetching->unbound_traits.fetch_binding = RP_FETCH_BINDING_NONE;
+    fetching->golden.node->traits = &fetching->unbound_traits;
     listen_for_node(fetching);
 }
 

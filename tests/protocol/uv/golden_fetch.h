@@ -9,7 +9,8 @@
 struct golden_fetching {
     struct scratch scratch;
     struct golden_node golden;
-    const struct rp_traits *traits; /* NULL until a node exists */
+    const struct rp_traits *traits;  /* NULL until a node exists */
+    struct rp_traits unbound_traits; /* the node's traits */
     uv_tcp_t listener, socket;
     uv_write_t writing;
     bool is_listening, is_socket_open;

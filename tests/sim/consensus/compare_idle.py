@@ -42,8 +42,10 @@ def run(seed: int, settings: list[str]) -> Run:
 
 def compare(seed: int, settings: list[str], is_skipping: bool) -> bool:
     exact, short = (run(seed, [*settings, f"shortcuts={flag}"]) for flag in ("false", "true"))
+    # Set-up always skips, so the runs draw different latencies, which can add an exchange to either of them.
     is_right = abs(exact.seconds - short.seconds) < LATENCY_S and all(
-        0 <= 5 * few < many if is_skipping else 0 < few == many for few, many in zip(short[1:], exact[1:]))
+        0 <= 5 * few < many if is_skipping else 100 * abs(few - many) < many
+        for few, many in zip(short[1:], exact[1:]))
     print("ok  " if is_right else "FAIL", *settings, exact, short)
     return is_right
 
