@@ -131,10 +131,13 @@ run check edited.yaml --only scale --seeds 1 --data 40GiB --file-size 256MiB --d
     --at-most incomplete=1h --no-fixes --out out
 expect 0 "" "a long refill"
 
-# Rollouts that Kubernetes holds back are completed: the leader, which has ordinal 0, is replaced.
+# Rollouts that Kubernetes holds back are completed: the pod with ordinal 0 is replaced.
 for strategy in '{type: OnDelete}' '{rollingUpdate: {partition: 2}}'; do
     edit sound.yaml "s/^  replicas: 3/&\\n  updateStrategy: $strategy/"
-    check 1 rolling-restart edited.yaml --at-most no_leader=1us
+    check 0 rolling-restart edited.yaml
+    run run out/rolling-restart.lua --json
+    python3 -c 'import json; assert json.load(open("out.txt"))["staleness"]["writer-1"]["down"] > 1' ||
+        fail "with $strategy, the first pod is not replaced"
 done
 
 # ---- --to ----

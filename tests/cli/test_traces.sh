@@ -153,7 +153,9 @@ run report "odd 'names' <b>" --out odd
 expect 0 '' "odd names"
 ! grep -q '<i>' odd/*.html || fail "a name is markup"
 mkdir without
-cp real/night-1/reader-*.jsonl without
+for node in reader-1 reader-2; do
+    grep -v '"name":"serve-begin"' real/night-1/$node.jsonl >without/$node.jsonl
+done
 run report without
 expect 0 '' "a node without a trace"
 says 'writer-1 ran too, but has no trace here' "a node without a trace"

@@ -35,6 +35,8 @@ local CASES = {
     end,
   },
   resets = {
+    -- New files queue behind the refill. Smaller ones would overtake it, and leave the p99 to a single random reset.
+    new_bytes = "20MiB",
     fault = function(c)
       c:every("4s", function()
         c.net:link("writer-1", "reader-1", { reset = 0.01 })
