@@ -9,7 +9,7 @@ unset JOB_COMPLETION_INDEX REPLISIM_SHARDS GITHUB_ACTIONS
 # ---- Options ----
 for file in README.md docs/running.md docs/check.md docs/ci/Dockerfile docs/ci/parallel.sh \
     docs/ci/kubernetes.sh docs/ci/sweep-job.yaml docs/ci/sweep-merge.yaml docs/ci/nightly.yaml docs/ci/scenarios.yml \
-    .github/workflows/nightly.yml; do
+    docs/ci/lag.yml .github/workflows/nightly.yml; do
     [ -f "$sources/$file" ] || fail "$file is not there"
     # shellcheck disable=SC2016 # "$program" as it stands in scripts
     # Lines that go on behind a backslash are one; a command ends at the first separator.

@@ -117,7 +117,7 @@ for set in good failing wrong; do
 done
 
 # A pull request is compared with main; the comment is written also when a gate fails.
-script docs/running.md compare
+script docs/ci/lag.yml compare
 cat >bin/gh <<'END'
 #!/bin/sh
 echo "$*" >gh.txt

@@ -17,15 +17,15 @@ local releases = {}
 ---@field is_arc boolean the release is a model of Arc
 ---@field honours_server_host boolean all of its versions listen on the address in `server.host`
 ---@field refuses_unknown_roles boolean a node with an unknown role does not start
----@field all_nodes_vote boolean
----@field only_writers_vote boolean
+---@field all_nodes_vote boolean every member votes
+---@field only_writers_vote boolean readers and compactors never vote
 ---@field manages_votes boolean the leader moves votes from absent nodes to reachable ones
 ---@field empty_volume_votes boolean a voter that returns on an empty volume is still a voter
 ---@field uses_pre_vote boolean a voter asks the others before it starts an election
 ---@field hashes_unknown_copies boolean a node hashes the files that an older release has left, at its first start
 ---@field verifies_files boolean a node checks the contents of its files when it starts
 ---@field hands_over_files boolean a stopping node waits until others have its files
----@field retries_registrations boolean
+---@field retries_registrations boolean a writer retries a registration that has failed
 ---@field recovers_flushes boolean a starting node registers what an earlier process left unregistered
 ---@field merges_atomically boolean a merged file replaces its sources in one step
 ---@field stages_compaction boolean once all nodes can stage compaction, the cluster refuses nodes that cannot
