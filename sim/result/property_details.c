@@ -130,8 +130,10 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
     [SIM_PROP_CONSENSUS_SAFE] =
         "It is also violated if a former cluster changes files beside a forced one, or if only "
         "some volumes were restored and a leader lacks committed entries. A restored voter may "
-        "vote again in terms that it has forgotten. Durability is checked for up to 16 nodes that "
-        "kept their volumes. A double vote by a data folder and its copy is seen only in their "
+        "vote again in terms that it has forgotten. Durability is checked for up to 16 nodes, "
+        "except "
+        "for entries older than the loss of a volume. A double vote by a data folder and its copy "
+        "is seen only in their "
         "latest term. A node of `current` must have synced each term, vote and entry that its "
         "messages vouch for.",
     [SIM_PROP_ROWS_STAY] =

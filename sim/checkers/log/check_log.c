@@ -23,9 +23,9 @@ struct log {
     struct rp_table votes;  /* by raft id -> struct vote */
     uint64_t applied_first; /* the highest index that was applied anywhere */
     uint64_t lead_term;     /* the highest in which somebody led */
-    bool has_lost_disks;
-    uint64_t history;    /* that the cluster follows */
-    uint64_t left_index; /* the highest that was applied before it began */
+    uint64_t lost_index;    /* a volume that is lost may have confirmed entries up to this one */
+    uint64_t history;       /* that the cluster follows */
+    uint64_t left_index;    /* the highest that was applied before it began */
     /* The manifest with which it began (empty: none), and commands as they were applied first. */
     struct rp_view beginning;
     struct command *first, *last;
@@ -209,13 +209,13 @@ static bool has_majority(const struct sim_checks *checks, uint64_t index,
 /* properties.md, consensus-safe: nothing is acknowledged before it is durable: what is applied
  * anywhere is on the disks of a majority. While the voters change, the leader may count by the new ones, and
  * some or all disks that have the entry tell of the old ones still: a majority of either will do. A volume
- * that was lost since takes its share along, so one missing disk is none. */
+ * that was lost since may have confirmed the entries that existed then, so those are not judged. */
 static void check_durable(struct check_pod *pod, uint64_t index)
 {
     const struct log *log = pod->checks->state[CHECK_LOG];
     struct sim_pod_log own;
     struct check_voters voters;
-    if (log->has_lost_disks || !sim_pod_log(pod->pod, &own)) {
+    if (index <= log->lost_index || !sim_pod_log(pod->pod, &own)) {
         return;
     }
     check_reached(pod, SIM_PROP_CONSENSUS_SAFE);
@@ -250,7 +250,13 @@ static void on_applied(struct check_pod *pod, const struct rp_observation *seen)
 static void on_disk_moved(struct check_pod *pod, struct check_pod *successor)
 {
     struct log *log = pod->checks->state[CHECK_LOG];
-    log->has_lost_disks |= successor == NULL;
+    for (const struct check_pod *each = pod->checks->pods; successor == NULL && each != NULL;
+         each = each->next) {
+        struct sim_pod_log own;
+        if (sim_pod_log(each->pod, &own) && own.last_index > log->lost_index) {
+            log->lost_index = own.last_index;
+        }
+    }
 }
 
 /* properties.md, consensus-safe: once a new cluster is forced, no other goes on beside it. Its own first snapshot does
@@ -318,12 +324,12 @@ static void note_latest(struct check_pod *pod, const struct rp_observation *seen
     }
 }
 
-/* Where the entry is applied first. A cluster that has gone back to an earlier log may well repeat what it lacks. */
+/* Where the entry is applied first. Only the history that the cluster follows counts. */
 static void on_file_changed(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct log *log = pod->checks->state[CHECK_LOG];
     check_one_cluster(pod, seen);
-    if (seen->value > log->applied_first && log->beginning.length_bytes == 0) {
+    if (seen->value > log->applied_first && rp_history_of(seen->value) == log->history) {
         note_latest(pod, seen, seen->kind == RP_SEE_FILE_DELETED ? 0 : identity_of(seen));
     }
 }
@@ -366,6 +372,11 @@ static void on_history_changed(struct check_pod *pod, const struct rp_manifest *
     rp_block_release(snapshot);
     drop_commands(log);
     log->used_bytes = 0;
+    /* A cluster that has gone back to an earlier log may repeat the registrations that it lacks. */
+    check_forget_all(&log->past);
+    for (size_t number = 0; number < log->latest_max; number += 1) {
+        log->latest[number] = 0;
+    }
     log->left_index = log->applied_first;
     log->applied_first = log->last_index = rp_manifest_applied_index(manifest);
     log->history = rp_history_of(log->last_index);

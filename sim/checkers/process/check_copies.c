@@ -1,5 +1,6 @@
 /* Checks last-copy: committed rows stay on at least one disk. Also checks registers-all for the files that a stop
  * leaves unregistered. */
+#include "protocol/registration/flush_note.h"
 #include "protocol/limits.h"
 #include "protocol/manifest/manifest_staging.h"
 #include "sim/checkers/files/files.h"
@@ -109,13 +110,20 @@ struct graceful_stop_state {
     struct check_marks misled;
     /* The paths of which a fault has damaged or removed a running peer's copy during this stop. */
     struct check_marks damaged_meanwhile;
-    bool has_lost_a_peer; /* a peer that may have confirmed copies has exited during this stop */
+};
+
+/* Rows that a process could confirm when it ended. The state for the cluster is a table of them, by their address. */
+struct confirmable_rows {
+    struct rp_view key;
+    rp_time_ns until_ns; /* a stop that began before this time may rely on that copy */
 };
 
 /* State for a pod's volume. */
 struct volume_state {
     /* A last copy that the stop could not hand over, because no successor could join; or NULL. The next process resets it. */
     const struct sim_version *version;
+    rp_time_ns
+        changed_ns; /* when a fault last damaged it, or it was replaced; kept across processes */
 };
 
 static rp_time_ns started_ns(const struct check_pod *pod)
@@ -135,24 +143,24 @@ static bool began_stopping_earlier(const struct check_pod *other, const struct c
            stop_began_ns(other) <= stop_began_ns(pod);
 }
 
-/* Marks the stopping nodes that may have relied on the copies of the pod that has ended. */
-static void record_peer_process_end(const struct check_pod *ended)
+/* behaviour.md 13.4: returns true if the stopping `pod` may rely on what `peer` says of its copies. */
+static bool can_confirm_copies(const struct check_pod *peer, const struct check_pod *pod)
 {
-    for (struct check_pod *pod = ended->checks->pods; pod != NULL; pod = pod->next) {
-        if (pod != ended && pod->process.is_open && pod->process.is_stopping &&
-            !began_stopping_earlier(ended, pod)) {
-            struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
-            stop->has_lost_a_peer = true;
-        }
-    }
+    return peer != pod && peer->process.is_open && release_hands_over_files(peer) &&
+           peer->config->is_replication_enabled && !began_stopping_earlier(peer, pod);
+}
+
+static void record_volume_change(struct check_pod *pod)
+{
+    ((struct volume_state *)pod->state[CHECK_COPIES])->changed_ns = check_now(pod->checks);
 }
 
 /* No verification can foresee this damage. The peer may notice it too late for its last answer, so the mark outlasts that. */
 static void on_damaged(struct check_pod *holder, struct rp_view path)
 {
+    record_volume_change(holder);
     for (struct check_pod *pod = holder->checks->pods; pod != NULL; pod = pod->next) {
-        if (pod != holder && holder->process.is_open && pod->process.is_open &&
-            pod->process.is_stopping && !began_stopping_earlier(holder, pod)) {
+        if (pod->process.is_open && pod->process.is_stopping && can_confirm_copies(holder, pod)) {
             struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
             check_marks_set(pod, &stop->damaged_meanwhile, path, 1);
         }
@@ -201,6 +209,52 @@ static bool was_copy_flushed_over(struct check_pod *pod, struct check_pod *other
     return false;
 }
 
+/* Returns the node with the oldest running stop that may have relied on the pod's copies, or NULL. */
+static struct check_pod *find_relying_node(const struct check_pod *peer)
+{
+    struct check_pod *first = NULL;
+    for (struct check_pod *pod = peer->checks->pods; pod != NULL; pod = pod->next) {
+        if (pod->process.is_open && pod->process.is_stopping && can_confirm_copies(peer, pod) &&
+            (first == NULL || stop_began_ns(pod) < stop_began_ns(first))) {
+            first = pod;
+        }
+    }
+    return first;
+}
+
+/* Records the rows that an ending process may have confirmed to a stopping node, since its volume may go with it. */
+static void record_confirmable_rows(struct check_pod *ended)
+{
+    struct sim_checks *checks = ended->checks;
+    struct check_pod *pod = find_relying_node(ended);
+    const rp_time_ns until_ns =
+        ended->process.is_stopping ? stop_began_ns(ended) : check_now(checks) + 1;
+    const struct sim_version *version;
+    size_t cursor = 0;
+    while (pod != NULL && (version = sim_truth_next_version(CHECK_TRUTH(pod), &cursor)) != NULL) {
+        for (size_t part = 0; part < version->part_count; part += 1) {
+            const struct sim_rows *rows = version->parts[part];
+            uintptr_t key = (uintptr_t)rows;
+            if (rows->holders[0] == version &&
+                (disk_has_rows(ended, rows) || claims_damaged_copy(ended, rows) ||
+                 was_copy_flushed_over(pod, ended, rows))) {
+                struct confirmable_rows *known = check_record(
+                    checks->state[CHECK_COPIES], checks->alloc, CHECK_KEY(key), sizeof *known);
+                known->until_ns = until_ns > known->until_ns ? until_ns : known->until_ns;
+            }
+        }
+    }
+}
+
+/* Returns true if a peer that had the rows has exited during this stop. */
+static bool has_holder_exited(const struct check_pod *pod, const struct sim_rows *rows)
+{
+    uintptr_t key = (uintptr_t)rows;
+    const struct confirmable_rows *known =
+        rp_table_get(pod->checks->state[CHECK_COPIES], CHECK_KEY(key));
+    return known != NULL && known->until_ns > stop_began_ns(pod);
+}
+
 /* Returns true if the node may stop although it holds these rows. A node that hands over its files must not rely on
  * a copy on a peer that began to stop earlier. After the verification period it may trust two unverified copies
  * (behaviour.md 13.4). */
@@ -218,9 +272,9 @@ static bool may_stop_while_holding_rows(struct check_pod *pod, const struct sim_
         if (disk_has_rows(other, rows) || was_copy_flushed_over(pod, other, rows)) {
             return true;
         }
-        claim_count += claims_damaged_copy(other, rows);
+        claim_count += can_confirm_copies(other, pod) && claims_damaged_copy(other, rows);
     }
-    return (claim_count >= 2 && stop->has_given_time) || stop->has_lost_a_peer ||
+    return (claim_count >= 2 && stop->has_given_time) || has_holder_exited(pod, rows) ||
            was_copy_damaged_meanwhile(pod, rows);
 }
 
@@ -247,10 +301,24 @@ static bool holds_last_copy(struct check_pod *pod, const struct sim_version *ver
     return part < version->part_count;
 }
 
+/* Only its note tells a flush under a reused name from an outdated copy (behaviour.md 2). */
+static bool is_owed_with_note(struct check_pod *pod, const struct sim_version *version)
+{
+    char bytes[RP_FLUSH_NOTE_NAME_BYTES];
+    if (!check_forgotten_is_owed(pod, version)) {
+        return false;
+    }
+    rp_flush_note_name(&(struct rp_file_record){.path = version->path, .sha256 = version->sha256},
+                       bytes);
+    const struct rp_view name = rp_view_make(bytes, sizeof bytes);
+    return check_stored(pod, name) != NULL && check_store_damage(pod, name) == NULL;
+}
+
 static bool is_flushed_but_unregistered(struct check_pod *pod, const struct sim_version *version)
 {
     return version != NULL && version->source_count == 0 && version->part_count == 1 &&
-           !version->has_others && !version->parts[0]->is_committed &&
+           !version->parts[0]->is_committed &&
+           (!version->has_others || is_owed_with_note(pod, version)) &&
            !rp_view_is(sim_pod_role(pod->pod), "reader") &&
            !check_store_is_exempt(pod, version->path) && !check_forgotten_is_excused(pod, version);
 }
@@ -421,9 +489,7 @@ static void on_effect(struct check_pod *pod, enum sim_effect effect)
 
 static void process_ends(struct check_pod *pod, bool is_crash)
 {
-    if (pod->process.is_open) {
-        record_peer_process_end(pod);
-    }
+    record_confirmable_rows(pod);
     if (!is_crash && pod->process.is_stopped &&
         (stopped_before_deadline(pod) || reached_deadline_needlessly(pod))) {
         check_files_left_behind(pod);
@@ -447,21 +513,28 @@ static void on_disk_moved(struct check_pod *pod, struct check_pod *successor)
                       CHECK_TEXT(stranded->version->path));
     }
     stranded->version = NULL;
+    record_volume_change(pod);
 }
 
 /* ---- Removals ------------------------------------------------------------------------------------- */
 
-/* Returns true if other nodes may believe that this pod has the rows. That includes a copy that the scenario has
- * damaged and a process that has only just ended, because no node can know of either. */
+/* Returns true if other nodes may believe that this pod has the rows. That includes a damaged copy of a running process,
+ * and the former contents of a volume whose process has only just ended, because no node can know of either. */
 static bool may_have_copy(struct check_pod *pod, const struct sim_rows *rows)
 {
+    const struct volume_state *volume = pod->state[CHECK_COPIES];
+    const bool has_just_ended =
+        pod->ended_ns != 0 && check_now(pod->checks) < pod->ended_ns + NOTICE_NS;
     for (size_t row = 0; row < rows->holder_count; row += 1) {
-        if (check_store_is_exempt(pod, rows->holders[row]->path)) {
+        if ((pod->process.is_open || has_just_ended) &&
+            check_store_is_exempt(pod, rows->holders[row]->path)) {
             return true;
         }
     }
-    return (pod->ended_ns != 0 && check_now(pod->checks) < pod->ended_ns + NOTICE_NS) ||
-           (!sim_pod_is_gone(pod->pod) && disk_has_rows(pod, rows));
+    if (sim_pod_is_gone(pod->pod)) {
+        return has_just_ended;
+    }
+    return (has_just_ended && volume->changed_ns >= pod->ended_ns) || disk_has_rows(pod, rows);
 }
 
 static bool do_peers_know_it_is_stopping(const struct check_pod *pod)
@@ -573,6 +646,7 @@ static void on_removed(struct check_pod *pod, struct rp_view path,
 
 const struct checker checker_copies = {
     .process_bytes = sizeof(struct graceful_stop_state),
+    .cluster_bytes = sizeof(struct rp_table),
     .pod_bytes = sizeof(struct volume_state),
     .on[RP_SEE_STOP_BEGIN] = on_stop_begin,
     .on[RP_SEE_HANDOVER_BEGIN] = on_handover_begin,
@@ -583,6 +657,7 @@ const struct checker checker_copies = {
     .effect = on_effect,
     .process_begins = process_begins,
     .process_ends = process_ends,
+    .disk_restored = record_volume_change,
     .disk_moved = on_disk_moved,
     .damaged = on_damaged,
     .removed = on_removed,

@@ -10,12 +10,17 @@ struct staging_file_counts {
     size_t leftover_count;  /* staging objects left by earlier processes */
 };
 
-/* State for one process: the lowest number of open connections. */
+/* State for one process: the lowest number of open connections, and the joins that may hold a request. */
 struct connection_samples {
     bool has_low;
     rp_time_ns since_ns;    /* when the current sampling interval began */
     size_t low, low_before; /* the minimum in this interval and in the previous one */
+    size_t join_count;      /* accepted since the last pause of JOIN_LIMIT_NS */
+    rp_time_ns joined_ns;   /* when the last of them was accepted */
 };
+
+/* A join waits for the previous change of the members, up to this time. */
+#define JOIN_LIMIT_NS (RP_PROPOSE_TIMEOUT_NS + RP_JOIN_MEMBER_TIMEOUT_NS)
 
 static void process_begins(struct check_pod *pod)
 {
@@ -132,15 +137,26 @@ static void process_ends(struct check_pod *pod, bool is_crash)
     }
 }
 
-/* Returns how many joins a leader may still be admitting. Each waits for the previous change of the members, up to its
- * time limit. */
+static size_t count_recent_joins(const struct check_pod *pod)
+{
+    const struct connection_samples *state = pod->process_state[CHECK_LEAKS];
+    return check_now(pod->checks) - state->joined_ns < JOIN_LIMIT_NS ? state->join_count : 0;
+}
+
+static void on_join_believed(struct check_pod *pod, const struct rp_observation *seen)
+{
+    (void)seen;
+    struct connection_samples *state = pod->process_state[CHECK_LEAKS];
+    state->join_count = count_recent_joins(pod) + 1;
+    state->joined_ns = check_now(pod->checks);
+}
+
+/* Returns how many joins a leader may still be admitting. */
 static size_t max_joins_in_flight(const struct check_pod *pod)
 {
-    const rp_time_ns limit_ns = RP_PROPOSE_TIMEOUT_NS + RP_JOIN_MEMBER_TIMEOUT_NS;
-    const bool is_recent =
-        pod->process.was_leader && pod->process.observed[RP_SEE_JOIN_BELIEVED].count != 0 &&
-        check_now(pod->checks) - pod->process.observed[RP_SEE_JOIN_BELIEVED].at_ns < limit_ns;
-    return is_recent ? sim_world_pod_count(pod->checks->world) - 1 : 0;
+    const size_t count = pod->process.was_leader ? count_recent_joins(pod) : 0;
+    const size_t peer_count = sim_world_pod_count(pod->checks->world) - 1;
+    return count < peer_count ? count : peer_count;
 }
 
 /* A partial download is not a leak as long as its file is missing. */
@@ -187,6 +203,7 @@ const struct checker checker_leaks = {
     .pod_bytes = sizeof(struct staging_file_counts),
     .process_bytes = sizeof(struct connection_samples),
     .on[RP_SEE_HEARTBEAT] = sample_connections,
+    .on[RP_SEE_JOIN_BELIEVED] = on_join_believed,
     .process_begins = process_begins,
     .process_ends = process_ends,
     .idle = on_idle,

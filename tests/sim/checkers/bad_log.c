@@ -97,6 +97,13 @@ static void applied_before_it_was_durable(struct sim_world *world)
     (void)story_flushed(world, "db/cpu/a");
 }
 
+/* The volume is lost before the entry exists, so it cannot have confirmed it. */
+static void applied_too_early_after_a_lost_volume(struct sim_world *world)
+{
+    SIM_CHECK_PORT.disk_moved(world->pods[OTHER].checked, NULL);
+    applied_before_it_was_durable(world);
+}
+
 /* What the first node was told to apply is not what all of them applied. */
 static void state_that_the_log_does_not_give(struct sim_world *world)
 {
@@ -226,7 +233,29 @@ static void replaced_registration_committed_again(struct sim_world *world)
     fake_commit(world, file);
 }
 
+static void registration_repeated_in_a_restored_cluster(struct sim_world *world)
+{
+    SIM_CHECK_PORT.history_changed(world->pods[WRITER].checked, world->pods[WRITER].node.manifest);
+    deleted_registration_committed_again(world);
+}
+
+static void two_requests_open_for_one_join(struct sim_world *world)
+{
+    const struct rp_join_request join = story_join(true);
+    story_all_ready(world);
+    fake_see_value(world, WRITER, RP_SEE_LEADER, 1, 2);
+    story_join_said(world, &join, "writer-1");
+    story_join_believed(world, WRITER, &join, true);
+    world->pods[WRITER].node.inspection.request_count = 2;
+    story_rest(world);
+}
+
 const struct bad_story bad_of_logs[] = {
+    {"applied too early after a lost volume", SIM_PROP_CONSENSUS_SAFE,
+     applied_too_early_after_a_lost_volume},
+    {"registration repeated in a restored cluster", SIM_PROP_STAYS_DELETED,
+     registration_repeated_in_a_restored_cluster},
+    {"two requests open for one join", SIM_PROP_NO_LEAKS, two_requests_open_for_one_join},
     {"deleted registration committed again", SIM_PROP_STAYS_DELETED,
      deleted_registration_committed_again},
     {"replaced registration committed again", SIM_PROP_STAYS_DELETED,

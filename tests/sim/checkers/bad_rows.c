@@ -149,6 +149,68 @@ static void handed_over_to_stopping_peer(struct sim_world *world)
     end_handover(world, WRITER);
 }
 
+static void peer_without_the_file_exits(struct sim_world *world)
+{
+    (void)story_flushed(world, "db/cpu/a");
+    begin_handover(world, WRITER);
+    story_crash(world, OTHER);
+    end_handover(world, WRITER);
+}
+
+static void relied_on_a_peer_that_does_not_replicate(struct sim_world *world)
+{
+    const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    story_pull(world, READER, file);
+    world->pods[READER].config.is_replication_enabled = false;
+    begin_handover(world, WRITER);
+    ck_assert_int_eq(sim_store_remove(world->pods[READER].store, file->version.path), 0);
+    end_handover(world, WRITER);
+}
+
+/* Returns a source that reader-1 has. Its merged file is only on the writer, which is known to be stopping. */
+static const struct fake_file *merge_on_stopping_writer(struct sim_world *world,
+                                                        const struct fake_file *file)
+{
+    story_pull(world, READER, file);
+    const struct fake_file *output = fake_made_from(world, "db/cpu/merged", file);
+    fake_publish(world, WRITER, output);
+    fake_merge_into(world, "db/cpu/a", output);
+    begin_handover(world, WRITER);
+    fake_pass(world, 11 * RP_NS_PER_S);
+    return file;
+}
+
+static void source_removed_after_a_peer_without_it_exits(struct sim_world *world)
+{
+    const struct fake_file *file =
+        merge_on_stopping_writer(world, story_flushed(world, "db/cpu/a"));
+    story_crash(world, OTHER);
+    fake_remove_by_node(world, READER, file);
+}
+
+static void source_removed_long_after_a_peer_lost_it(struct sim_world *world)
+{
+    const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    story_pull(world, OTHER, file);
+    story_crash(world, OTHER);
+    ck_assert_int_eq(sim_store_remove(world->pods[OTHER].store, file->version.path), 0);
+    fake_remove_by_node(world, READER, merge_on_stopping_writer(world, file));
+}
+
+static void stopped_before_the_recovery_of_a_reused_name(struct sim_world *world)
+{
+    char name[RP_FLUSH_NOTE_NAME_BYTES];
+    story_pull(world, READER, story_flushed(world, "db/cpu/a"));
+    const struct fake_file *file = story_flush(world, "db/cpu/a");
+    world->truth.versions[1].version.has_others = true;
+    file->version.parts[0]->is_accepted = true;
+    (void)story_write_note(world, file, name);
+    story_crash(world, WRITER);
+    fake_life_begins(world, WRITER);
+    begin_handover(world, WRITER);
+    end_handover(world, WRITER);
+}
+
 static void stopped_before_the_recovery(struct sim_world *world)
 {
     (void)story_flush(world, "db/cpu/a");
@@ -226,6 +288,15 @@ const struct bad_story bad_of_rows[] = {
     {"stopped with the last copy", SIM_PROP_LAST_COPY, stopped_with_the_last_copy},
     {"left early without a peer", SIM_PROP_LAST_COPY, handover_ended_without_a_peer},
     {"relied on a stopping peer", SIM_PROP_LAST_COPY, handed_over_to_stopping_peer},
+    {"peer without the file exits", SIM_PROP_LAST_COPY, peer_without_the_file_exits},
+    {"relied on a peer that does not replicate", SIM_PROP_LAST_COPY,
+     relied_on_a_peer_that_does_not_replicate},
+    {"source removed after a peer without it exits", SIM_PROP_LAST_COPY,
+     source_removed_after_a_peer_without_it_exits},
+    {"source removed long after a peer lost it", SIM_PROP_LAST_COPY,
+     source_removed_long_after_a_peer_lost_it},
+    {"stopped before the recovery of a reused name", SIM_PROP_NOTHING_FORGOTTEN,
+     stopped_before_the_recovery_of_a_reused_name},
     {"stopped before the recovery", SIM_PROP_NOTHING_FORGOTTEN, stopped_before_the_recovery},
     {"unregistered file removed", SIM_PROP_NOTHING_FORGOTTEN, unregistered_file_removed},
     {"unregistered file at rest", SIM_PROP_NOTHING_FORGOTTEN, unregistered_file_when_idle},

@@ -517,15 +517,16 @@ static void on_damaged(void *context, struct sim_store *store, struct rp_view pa
 }
 
 static void see_entry(struct sim_pod *pod, enum rp_observation_kind kind,
-                      const struct rp_file_entry *entry)
+                      const struct rp_file_entry *entry, bool has_waited)
 {
     struct rp_observation seen = {
         .kind = kind,
         .path = entry->path,
         .sha256 = entry->sha256,
         .size_bytes = entry->size_bytes,
-        .lsn = entry->lsn,
+        .lsn = has_waited ? rp_manifest_applied_index(pod->node.manifest) : entry->lsn,
         .value = rp_manifest_applied_index(pod->node.manifest),
+        .value2 = has_waited,
     };
     for (int time = 0; time < 1 + pod->world->extra_callbacks; time += 1) {
         SIM_CHECK_PORT.observe(pod->checked, &seen);
@@ -535,21 +536,20 @@ static void see_entry(struct sim_pod *pod, enum rp_observation_kind kind,
 static void on_registered(void *context, const struct rp_file_entry *entry,
                           const struct rp_file_entry *replaced)
 {
-    (void)replaced;
-    see_entry(context, RP_SEE_FILE_REGISTERED, entry);
+    see_entry(context, RP_SEE_FILE_REGISTERED, entry, replaced == entry);
 }
 
 static void on_waits(void *context, const struct rp_file_entry *entry,
                      const struct rp_file_entry *replaced)
 {
     (void)replaced;
-    see_entry(context, RP_SEE_FILE_WAITS, entry);
+    see_entry(context, RP_SEE_FILE_WAITS, entry, false);
 }
 
 static void on_deleted(void *context, const struct rp_file_entry *removed, struct rp_view reason)
 {
     (void)reason;
-    see_entry(context, RP_SEE_FILE_DELETED, removed);
+    see_entry(context, RP_SEE_FILE_DELETED, removed, false);
 }
 
 static void manifest_make(struct sim_pod *pod)
@@ -803,7 +803,7 @@ static struct sim_truth_file *truth_file(struct sim_truth *truth, struct rp_view
     return &truth->files[truth->file_count - 1];
 }
 
-void fake_commit(struct sim_world *world, const struct fake_file *file)
+static void commit(struct sim_world *world, const struct fake_file *file, uint64_t replaces)
 {
     struct sim_truth *truth = &world->truth;
     truth->last_index += 1;
@@ -824,8 +824,13 @@ void fake_commit(struct sim_world *world, const struct fake_file *file)
         .former = former,
     };
     for (int pod = 0; pod < FAKE_POD_COUNT; pod += 1) {
-        fake_apply(world, pod, truth->last_index, file);
+        apply_file(world, pod, truth->last_index, file, replaces);
     }
+}
+
+void fake_commit(struct sim_world *world, const struct fake_file *file)
+{
+    commit(world, file, 0);
 }
 
 void fake_remove_by_node(struct sim_world *world, int pod, const struct fake_file *file)
@@ -841,12 +846,22 @@ void fake_delete(struct sim_world *world, const char *path)
 }
 
 static void depart(struct sim_world *world, const char *path, enum sim_departure departure,
-                   int absent_pod)
+                   int absent_pod, const struct fake_file *output)
 {
     struct rp_buffer command;
     rp_buffer_init(&command, &world->memory.alloc, 1 << 20);
-    ck_assert_int_eq(rp_command_encode_delete(&command, rp_view_text(path), rp_view_text("")), 0);
     struct sim_truth_file *file = truth_file(&world->truth, rp_view_text(path));
+    if (output == NULL) {
+        ck_assert_int_eq(rp_command_encode_delete(&command, rp_view_text(path), rp_view_text("")),
+                         0);
+    } else {
+        const struct rp_batch_operation operation = {.type = RP_CMD_DELETE_FILE,
+                                                     .delete_path = file->path,
+                                                     .delete_sha256 = file->sha256,
+                                                     .replaced_by = output->version.path,
+                                                     .replaced_by_sha256 = output->version.sha256};
+        ck_assert_int_eq(rp_command_encode_batch(&command, &operation, 1), 0);
+    }
     world->truth.last_index += 1;
     file->is_registered = false;
     file->delete_ns = world->now_ns;
@@ -864,12 +879,18 @@ static void depart(struct sim_world *world, const char *path, enum sim_departure
 
 void fake_delete_but(struct sim_world *world, const char *path, int absent_pod)
 {
-    depart(world, path, SIM_DELETED, absent_pod);
+    depart(world, path, SIM_DELETED, absent_pod, NULL);
 }
 
 void fake_merge_away(struct sim_world *world, const char *path)
 {
-    depart(world, path, SIM_MERGED, -1);
+    depart(world, path, SIM_MERGED, -1, NULL);
+}
+
+void fake_merge_into(struct sim_world *world, const char *path, const struct fake_file *output)
+{
+    commit(world, output, 1);
+    depart(world, path, SIM_MERGED, -1, output);
 }
 
 /* ---- Observations ----------------------------------------------------------------------------- */

@@ -145,6 +145,8 @@ void fake_apply_node(struct sim_world *world, int pod, uint64_t index,
 void fake_delete(struct sim_world *world, const char *path); /* likewise, everywhere */
 void fake_delete_but(struct sim_world *world, const char *path, int absent_pod);
 void fake_merge_away(struct sim_world *world, const char *path); /* by a merge, everywhere */
+/* Commits the output, and then a deletion of its only source that names it. */
+void fake_merge_into(struct sim_world *world, const char *path, const struct fake_file *output);
 /* The pod's node takes the file from its disk. */
 void fake_remove_by_node(struct sim_world *world, int pod, const struct fake_file *file);
 
