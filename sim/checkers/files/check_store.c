@@ -4,6 +4,23 @@
 #include "protocol/replication/progress.h"
 #include "sim/checkers/files/files.h"
 
+/* The time at which the node's latest removal of a file took effect, by check_clock. */
+struct removal {
+    struct rp_view path;
+    rp_time_ns at_ns;
+};
+
+/* State for a process. */
+struct store_state {
+    struct check_marks overtaken; /* see check_store_is_overtaken */
+    struct rp_table removals;     /* -> struct removal */
+};
+
+static struct store_state *state_of(const struct check_pod *pod)
+{
+    return pod->process_state[CHECK_STORE];
+}
+
 /* ---- Damage on purpose ------------------------------------------------------------------------ */
 
 struct check_damage *check_store_damage(const struct check_pod *pod, struct rp_view path)
@@ -191,15 +208,14 @@ bool check_store_holds(struct check_pod *pod, struct rp_view path, struct rp_vie
     return version == NULL || sim_content_is_version(content, version);
 }
 
-/* The state for a process marks these paths. */
 bool check_store_is_overtaken(const struct check_pod *pod, struct rp_view path)
 {
-    return check_marks_get(pod, pod->process_state[CHECK_STORE], path) != 0;
+    return check_marks_get(pod, &state_of(pod)->overtaken, path) != 0;
 }
 
 static void on_published(struct check_pod *pod, const struct rp_observation *seen)
 {
-    check_marks_set(pod, pod->process_state[CHECK_STORE], seen->path, 0);
+    check_marks_set(pod, &state_of(pod)->overtaken, seen->path, 0);
 }
 
 /* properties.md, outcome-accounting: pulled and present imply the right bytes, now. */
@@ -328,7 +344,7 @@ static void on_visible(struct check_pod *pod, struct rp_view path, struct rp_vie
     if (is_pulled) {
         check_raise_pull_visible(pod, path);
     } else if (version != NULL && check_pulls(pod, path) != NULL) {
-        check_marks_set(pod, pod->process_state[CHECK_STORE], path, 1);
+        check_marks_set(pod, &state_of(pod)->overtaken, path, 1);
     }
     if (record != NULL && rp_view_equal(asked, sha256)) {
         record->is_publishing = false;
@@ -344,6 +360,26 @@ static void on_visible(struct check_pod *pod, struct rp_view path, struct rp_vie
 
 /* ---- Serving ---------------------------------------------------------------------------------- */
 
+static void on_removed(struct check_pod *pod, struct rp_view path,
+                       const struct sim_content *content)
+{
+    (void)content;
+    if (pod->process.is_open) {
+        struct removal *removal =
+            check_record(&state_of(pod)->removals, &pod->memory.alloc, path, sizeof *removal);
+        removal->at_ns = check_clock(pod);
+    }
+}
+
+/* Returns true if the disk had the file when the node last ran. A node that was frozen acts on the disk's answers in
+ * their order, so it may offer a file that it has opened before it learns of the removal. */
+static bool was_just_stored(struct check_pod *pod, struct rp_view path)
+{
+    const struct removal *removal = rp_table_get(&state_of(pod)->removals, path);
+    return check_stored(pod, path) != NULL ||
+           (removal != NULL && removal->at_ns == check_clock(pod));
+}
+
 /* A staged output is served beyond its commit, and so is checked only here. */
 static void on_serve_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
@@ -353,7 +389,7 @@ static void on_serve_begin(struct check_pod *pod, const struct rp_observation *s
                       "the node serves %.*s, which no merge has made", CHECK_TEXT(seen->path));
     }
     check_require(pod, SIM_PROP_SERVE_MANIFEST_ONLY,
-                  check_stored(pod, seen->path) != NULL || check_store_is_exempt(pod, seen->path),
+                  was_just_stored(pod, seen->path) || check_store_is_exempt(pod, seen->path),
                   "serve-begin/not-visible", "%.*s is offered to a peer, but is not on the disk",
                   CHECK_TEXT(seen->path));
 }
@@ -375,7 +411,7 @@ static void on_serve_bytes(struct check_pod *pod, const struct rp_observation *s
 }
 
 const struct checker checker_store = {
-    .process_bytes = sizeof(struct check_marks),
+    .process_bytes = sizeof(struct store_state),
     .pod_bytes = sizeof(bool),
     .on[RP_SEE_PUBLISHED] = on_published,
     .on[RP_SEE_READY] = on_ready,
@@ -388,6 +424,7 @@ const struct checker checker_store = {
     .process_begins = life_begins,
     .called = on_called,
     .put = on_put,
+    .removed = on_removed,
     .published = on_visible,
     .damaged = on_damaged,
     .disk_restored = on_disk_restored,
