@@ -206,13 +206,22 @@ static bool is_undone_and_seems_deleted(struct check_pod *pod, const struct sim_
            rp_manifest_forgotten_index(manifest) >= version->lsn;
 }
 
+/* Returns true for the output of a merge that is not the only place of its rows: it never replaced its source, or the
+ * disk still has that. The removal of the source is checked by itself. */
+static bool is_spare_output(struct check_pod *pod, const struct sim_version *version)
+{
+    return sim_version_is_merge(version) &&
+           (!version->was_registered ||
+            check_stored_version(pod, version->sources[0]->path) == version->sources[0]);
+}
+
 static void on_file_removed(struct check_pod *pod, struct rp_view path,
                             const struct sim_content *content)
 {
     const struct sim_version *version = CHECK_SHOWN(pod, path, content);
     if (version != NULL && version->part_count == 1 && are_rows_unregistered(version->parts[0]) &&
         !is_undone_and_superseded(pod, version) && !is_undone_and_seems_deleted(pod, version) &&
-        !check_forgotten_is_excused(pod, version)) {
+        !is_spare_output(pod, version) && !check_forgotten_is_excused(pod, version)) {
         check_violate(pod, SIM_PROP_NOTHING_FORGOTTEN, "vanished",
                       "the node removes %.*s, which was flushed and never registered",
                       CHECK_TEXT(path));
