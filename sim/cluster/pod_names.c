@@ -177,10 +177,19 @@ struct sim_pod *sim_world_origin(struct sim_world *world, const struct rp_observ
 {
     const struct sim_version *version =
         world->has_namesakes ? sim_truth_version(world->truth, seen->path, seen->sha256) : NULL;
-    struct sim_pod *maker = version == NULL ? NULL : world->run->pods[version->origin_pod];
-    return maker != NULL && has_ever_used_name(maker, seen->peer_id)
-               ? maker
-               : sim_world_pod(world, seen->peer_id);
+    if (version != NULL &&
+        has_ever_used_name(world->run->pods[version->origin_pod], seen->peer_id)) {
+        return world->run->pods[version->origin_pod];
+    }
+    /* Another pod may have flushed the same bytes under the path since. */
+    for (size_t index = version == NULL ? 0 : world->pod_count; index-- > 0;) {
+        struct sim_pod *pod = world->pods[index];
+        if ((version->flusher_bits >> (pod->number % 64) & 1) != 0 &&
+            has_ever_used_name(pod, seen->peer_id)) {
+            return pod;
+        }
+    }
+    return sim_world_pod(world, seen->peer_id);
 }
 
 struct rp_view sim_pod_peer_label(struct sim_pod *pod, const struct rp_observation *seen)

@@ -69,10 +69,12 @@ static bool is_registration_of(const struct flush *flush, const struct rp_observ
     if (version == NULL || !version->parts[0]->is_untraceable || !is_recoverable(flush)) {
         return true;
     }
-    /* A pod that is gone may have left its volume to the one that owes the flush now. */
+    /* Several pods may have had the origin's name. One that is gone may have left its volume to the pod that owes the
+     * flush now. */
     const struct sim_pod *origin = sim_world_origin(flush->by->checks->world, seen);
     return seen->lsn > flush->former_lsn &&
-           (origin == NULL || origin == flush->by->pod || sim_pod_is_gone(origin));
+           (origin == NULL || sim_pod_is_gone(origin) ||
+            sim_pod_went_by(flush->by->pod, seen->peer_id).length_bytes != 0);
 }
 
 /* ---- Versions that another writer overtook ------------------------------------------------------ */
