@@ -22,8 +22,10 @@ struct access {
     size_t changers[CHANGER_COUNT]; /* their places in struct sim_reach */
 };
 
-/* State for a process: how it learned of a path. */
-enum { MARK_REQUESTED = 1, MARK_MERGE_OUTPUT = 2 };
+/* A path that a log has announced as the output of a merge. The state for the cluster is a table of these. */
+struct announced_output {
+    struct rp_view path;
+};
 
 static bool ends_in(struct rp_view path, const char *ending)
 {
@@ -52,8 +54,16 @@ static bool is_note(struct rp_view path)
            memchr(path.bytes, '/', path.length_bytes) == NULL;
 }
 
-/* A name that the log brought once, or that the pod itself produced. Reconciliation finds its names
- * on the disk. */
+/* A compaction's record has a name that is never registrable; whoever keeps one has outputs that are
+ * not registered yet. */
+static bool is_record(struct rp_view path)
+{
+    struct rp_view prefix = rp_view_text("compaction:");
+    return path.length_bytes > prefix.length_bytes && rp_view_starts_with(path, prefix);
+}
+
+/* Returns true for a name that a log has brought, or that the pod has produced. Merges and reconciliation also find
+ * names on the disk. */
 static bool is_known(struct check_pod *pod, struct rp_view path)
 {
     const struct sim_truth *truth = CHECK_TRUTH(pod);
@@ -62,9 +72,14 @@ static bool is_known(struct check_pod *pod, struct rp_view path)
     if (staged.path.length_bytes != 0 && CHECK_VERSION(pod, staged.path, staged.sha256) != NULL) {
         return true;
     }
-    return access->has_compacted || sim_truth_file(truth, path) != NULL || is_note(path) ||
-           check_entry(pod, path) != NULL || check_reconcile_is_running(pod) ||
-           check_marks_get(pod, pod->process_state[CHECK_ACCESS], path) == MARK_MERGE_OUTPUT;
+    if (sim_truth_file(truth, path) != NULL || is_note(path) || is_record(path) ||
+        check_entry(pod, path) != NULL ||
+        rp_table_get(pod->checks->state[CHECK_ACCESS], path) != NULL) {
+        return true;
+    }
+    return (access->has_compacted || check_reconcile_is_running(pod)) &&
+           (sim_truth_was_flushed(truth, path) || sim_truth_was_put(truth, path) ||
+            check_stored(pod, path) != NULL);
 }
 
 /* Returns true for database/measurement/year/month/day/hour/name.parquet. */
@@ -91,14 +106,6 @@ static bool is_looked_for(const struct check_pod *pod, enum sim_store_call call,
     return call != SIM_STORE_CALL_REMOVE && looks_again &&
            (sim_truth_was_flushed(CHECK_TRUTH(pod), path) ||
             (sim_truth_was_put(CHECK_TRUTH(pod), path) && has_flush_layout(path)));
-}
-
-/* A compaction's record has a name that is never registrable; whoever keeps one has outputs that are
- * not registered yet. */
-static bool is_record(struct rp_view path)
-{
-    struct rp_view prefix = rp_view_text("compaction:");
-    return path.length_bytes > prefix.length_bytes && rp_view_starts_with(path, prefix);
 }
 
 /* ---- One name for two ------------------------------------------------------------------------- */
@@ -179,15 +186,14 @@ static void check_distinct(struct check_pod *pod, struct rp_view path)
 
 static void on_request_received(struct check_pod *pod, struct rp_view path)
 {
-    if (check_marks_get(pod, pod->process_state[CHECK_ACCESS], path) == 0) {
-        check_marks_set(pod, pod->process_state[CHECK_ACCESS], path, MARK_REQUESTED);
-    }
+    check_marks_set(pod, pod->process_state[CHECK_ACCESS], path, 1);
 }
 
-/* After all volumes were restored, the truth lacks an output that the replayed log announces and withdraws. */
+/* The truth lacks an output whose announcement was undone, but its copies outlive the processes that pulled them. */
 static void on_file_waits(struct check_pod *pod, const struct rp_observation *seen)
 {
-    check_marks_set(pod, pod->process_state[CHECK_ACCESS], seen->path, MARK_MERGE_OUTPUT);
+    (void)check_record(pod->checks->state[CHECK_ACCESS], pod->checks->alloc, seen->path,
+                       sizeof(struct announced_output));
 }
 
 static void on_called(struct check_pod *pod, enum sim_store_call call, struct rp_view path)
@@ -292,7 +298,8 @@ static void life_begins(struct check_pod *pod)
 
 const struct checker checker_access = {
     .pod_bytes = sizeof(struct access),
-    .process_bytes = sizeof(struct check_marks), /* the paths of requests and merge outputs */
+    .process_bytes = sizeof(struct check_marks), /* the paths of requests */
+    .cluster_bytes = sizeof(struct rp_table),
     .request_received = on_request_received,
     .on[RP_SEE_DIAL] = on_dial,
     .on[RP_SEE_COMPACTION] = on_compaction,
