@@ -69,9 +69,7 @@ static void on_consensus(struct check_pod *pod, const struct sim_check_consensus
         check_log_called(pod, seen->identity[1]);
     }
     if (seen->is_across_folders) {
-        check_violate(pod, SIM_PROP_OWN_FOLDER, "foreign/consensus",
-                      "consensus accepts %s, although the volume belongs to another cluster",
-                      seen->kind);
+        check_folder_crossed(pod, seen);
     }
     struct recording *recording = rp_table_get(&tapped->recordings, key_of(seen->identity));
     if (fault == NULL && recording != NULL && !seen->is_resent && ++recording->taken_count > 1) {

@@ -1,6 +1,5 @@
 /* Checks the own-folder property. A node must not join the cluster if its volume comes from another cluster, or is a
- * copy of a running node's volume. A node must not refuse any other data folder. check_consensus.c checks the Raft
- * messages of such nodes. */
+ * copy of a running node's volume. A node must not refuse any other data folder. */
 #include "protocol/membership/folder_check.h"
 #include "sim/checkers/log/log.h"
 #include "sim/cluster/recover.h"
@@ -13,6 +12,15 @@ struct copied_volume_state {
     bool began_foreign;  /* otherwise a foreign node may have admitted this one since */
     bool had_double;     /* a clone of the volume existed at some time during this process */
     bool missed_verdict; /* when the node asked for a verdict, its peers could not give one */
+    uint64_t
+        blank_raft_id; /* of its latest join, if the folder belonged to no cluster then; otherwise 0 */
+};
+
+/* The clusters that have accepted a join which a node sent before its folder belonged to any. The state for the cluster
+ * is a table of these, by raft id. */
+struct admissions {
+    struct rp_view key;
+    bool is_by_own, is_by_foreign;
 };
 
 static void on_foreign_ready(struct check_pod *pod)
@@ -101,6 +109,54 @@ static void on_join(struct check_pod *pod, const struct rp_observation *seen)
     }
 }
 
+static void on_join_sent(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct copied_volume_state *copied = pod->process_state[CHECK_FOLDER];
+    struct sim_pod_log log = {0};
+    (void)sim_pod_log(pod->pod, &log);
+    bool is_blank = log.last_index == 0 && !sim_pod_is_foreign(pod->pod);
+    copied->blank_raft_id = is_blank ? seen->join->raft_id : 0;
+}
+
+static void on_join_accepted(struct check_pod *pod, const struct rp_observation *seen)
+{
+    const uint64_t raft_id = seen->join->raft_id;
+    for (struct check_pod *each = pod->checks->pods; each != NULL; each = each->next) {
+        const struct copied_volume_state *copied = each->process_state[CHECK_FOLDER];
+        if (raft_id != 0 && copied->blank_raft_id == raft_id) {
+            struct admissions *admissions =
+                check_record(pod->checks->state[CHECK_FOLDER], pod->checks->alloc,
+                             CHECK_KEY(raft_id), sizeof *admissions);
+            admissions->is_by_own |= !sim_pod_is_foreign(pod->pod);
+            admissions->is_by_foreign |= sim_pod_is_foreign(pod->pod);
+        }
+    }
+}
+
+static bool has_joined_both(const struct sim_checks *checks, uint64_t raft_id)
+{
+    const struct admissions *admissions =
+        rp_table_get(checks->state[CHECK_FOLDER], CHECK_KEY(raft_id));
+    return admissions != NULL && admissions->is_by_own && admissions->is_by_foreign;
+}
+
+/* behaviour.md 17.3: a node without a log can join two clusters, since neither has a reason to refuse it. */
+void check_folder_crossed(struct check_pod *pod, const struct sim_check_consensus *seen)
+{
+    struct sim_pod_log log = {0};
+    (void)sim_pod_log(pod->pod, &log);
+    if (has_joined_both(pod->checks, log.raft_id) || has_joined_both(pod->checks, seen->source)) {
+        sim_world_warn(
+            pod->checks->world,
+            "A node with an empty volume joined two clusters, because its seeds also led "
+            "to a node on another cluster's volume.");
+    } else {
+        check_violate(pod, SIM_PROP_OWN_FOLDER, "foreign/consensus",
+                      "consensus accepts %s, although the volume belongs to another cluster",
+                      seen->kind);
+    }
+}
+
 static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct copied_volume_state *copied = pod->process_state[CHECK_FOLDER];
@@ -144,6 +200,9 @@ static void on_refused(struct check_pod *pod, const struct rp_observation *seen)
 
 const struct checker checker_folder = {
     .process_bytes = sizeof(struct copied_volume_state),
+    .cluster_bytes = sizeof(struct rp_table),
+    .on[RP_SEE_JOIN_SAID] = on_join_sent,
+    .on[RP_SEE_JOIN_BELIEVED] = on_join_accepted,
     .on[RP_SEE_STARTED] = on_started,
     .on[RP_SEE_JOIN_BEGIN] = on_join,
     .on[RP_SEE_JOIN_END] = on_join,

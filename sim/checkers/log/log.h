@@ -33,5 +33,7 @@ bool check_consensus_is_lost_gracefully(const struct sim_checks *checks);
 /* Checks an event observed on a pod whose volume comes from another cluster. Returns true if the other checkers must
  * not see the event. */
 bool check_folder_takes_foreign(struct check_pod *pod, const struct rp_observation *seen);
+/* Checks a Raft message that a pod on another cluster's volume has accepted from a member of this cluster. */
+void check_folder_crossed(struct check_pod *pod, const struct sim_check_consensus *seen);
 
 #endif
