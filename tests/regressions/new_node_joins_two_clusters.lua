@@ -1,5 +1,5 @@
--- A node runs on another cluster's volume, and is the seed of a new node. The real leader has admitted the new node too,
--- but its answer was lost (behaviour.md 17.3).
+-- A node runs on another cluster's volume, and is the seed of a new node. The real leader has admitted the new node
+-- too, but its answer was lost (behaviour.md 17.3).
 return {
   name = "new-node-joins-two-clusters",
   about = "Neither cluster can refuse a node that has no log yet.",

@@ -22,7 +22,7 @@ struct access {
     size_t changers[CHANGER_COUNT]; /* their places in struct sim_reach */
 };
 
-/* A path that a log has announced as the output of a merge. The state for the cluster is a table of these. */
+/* A path that a log or a merging node has announced as an output. The state for the cluster is a table of these. */
 struct announced_output {
     struct rp_view path;
 };
@@ -190,7 +190,7 @@ static void on_request_received(struct check_pod *pod, struct rp_view path)
 }
 
 /* The truth lacks an output whose announcement was undone, but its copies outlive the processes that pulled them. */
-static void on_file_waits(struct check_pod *pod, const struct rp_observation *seen)
+static void on_output_announced(struct check_pod *pod, const struct rp_observation *seen)
 {
     (void)check_record(pod->checks->state[CHECK_ACCESS], pod->checks->alloc, seen->path,
                        sizeof(struct announced_output));
@@ -284,8 +284,8 @@ static void on_dial(struct check_pod *pod, const struct rp_observation *seen)
 static void on_compaction(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct access *access = pod->state[CHECK_ACCESS];
-    (void)seen;
     access->has_compacted = true;
+    on_output_announced(pod, seen);
 }
 
 static void life_begins(struct check_pod *pod)
@@ -306,5 +306,5 @@ const struct checker checker_access = {
     .process_begins = life_begins,
     .called = on_called,
     .staged = on_staged,
-    .on[RP_SEE_FILE_WAITS] = on_file_waits,
+    .on[RP_SEE_FILE_WAITS] = on_output_announced,
 };
