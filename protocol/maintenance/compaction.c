@@ -168,6 +168,10 @@ static struct sight look_up(const struct rp_compaction_watcher *compaction, cons
         bool is_there = is_left(source, manifest);
         sight.left_count += is_there;
         sight.is_outdated = sight.is_outdated || (source->sha256.length_bytes != 0 && !is_there);
+        /* Two merges that each hold a source of the other would deadlock, so the later name gives way. */
+        const struct rp_view rival = rp_manifest_successor(manifest, source->path);
+        sight.is_outdated |= is_there && rival.length_bytes != 0 &&
+                             rp_view_compare(rival, output_of(job, i)->path) < 0;
         sight.is_merged = sight.is_merged || (has_named(job, i, manifest) &&
                                               rp_manifest_replaced(manifest, source->path) != NULL);
     }

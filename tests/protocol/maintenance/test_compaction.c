@@ -21,6 +21,7 @@ static struct rp_compaction_watcher *compaction;
 static uint64_t log_index;
 static rp_time_ns now_ns;
 static struct rp_view read_hash; /* what jobs say of their sources' versions */
+static bool is_reversed;         /* do jobs list their sources in descending order? */
 static bool is_held;             /* does another node have the output? */
 
 static void begin(enum rp_release release)
@@ -30,6 +31,7 @@ static void begin(enum rp_release release)
     now_ns = 0;
     read_hash = rp_view_make(NULL, 0);
     is_held = true;
+    is_reversed = false;
     ck_assert_int_eq(rp_entry_pool_new(&memory.alloc, &pool), 0);
     ck_assert_int_eq(
         rp_manifest_new(rp_release_traits(release), &memory.alloc, pool, NULL, &manifest), 0);
@@ -71,7 +73,7 @@ static void put_job(const char *job_id, enum rp_completion_state state, const ch
         .created_at = {1775923300, 0, 0},
     }};
     for (size_t i = 0; i < source_count; i++) {
-        snprintf(names[i], sizeof names[i], "db/cpu/%04zu", i);
+        snprintf(names[i], sizeof names[i], "db/cpu/%04zu", is_reversed ? source_count - 1 - i : i);
         sources[i] = (struct rp_completion_source){rp_view_text(names[i]), read_hash};
     }
     struct rp_completion completion = {rp_view_text(job_id), state, outputs, 1, sources,
@@ -182,7 +184,8 @@ static void carry_out(const struct rp_compaction_action *action, int error)
     case RP_COMPACTION_DO_PROPOSE:
         tell_batch(action->command);
         if (error == 0) {
-            commit(action->command);
+            error = rp_manifest_apply(manifest, ++log_index, 1, action->command);
+            ck_assert_msg(error == 0 || is_reversed, "only a rival merge causes a refusal");
         }
         rp_compaction_answered(compaction, ticket, error, now_ns);
         break;
@@ -576,6 +579,29 @@ TEST(large_batch_is_cut, .end = 2)
     ck_assert_int_gt(part_count, 1);
     ck_assert_int_lt(part_count, 20);
     ck_assert_str_eq(told, "file ");
+    ck_assert_uint_eq(rp_manifest_file_count(manifest), 1);
+    end();
+}
+
+/* Two merges name the same sources one by one, in opposite orders. Exactly one of them completes. */
+TEST(merges_of_the_same_sources_do_not_deadlock)
+{
+    begin(RP_RELEASE_CURRENT);
+    struct rp_traits traits = *rp_release_traits(RP_RELEASE_CURRENT);
+    traits.limits.merge_batch = 1;
+    rp_compaction_free(compaction);
+    ck_assert_int_eq(
+        rp_compaction_new(&traits, &memory.alloc, rp_view_text("compactor-1"), &compaction), 0);
+    read_hash = rp_view_text(HASH);
+    register_sources(2);
+    put_job("a", RP_COMPLETION_OUTPUT_WRITTEN, "db/cpu/a", 2, false);
+    is_reversed = true;
+    put_job("b", RP_COMPLETION_OUTPUT_WRITTEN, "db/cpu/b", 2, false);
+    for (int count = 0; count < 60; count++) {
+        (void)look(true, 0);
+    }
+    ck_assert_uint_eq(rp_compaction_job_count(compaction), 0);
+    ck_assert(has("db/cpu/a"));
     ck_assert_uint_eq(rp_manifest_file_count(manifest), 1);
     end();
 }
