@@ -263,6 +263,7 @@ static void on_file_verified(void *owner, bool is_present)
     }
     if (!is_present) {
         discard_current_note(notes);
+        notes->node->pull_if_missing(notes->node, notes->left.file.path); /* the file may be gone */
     } else if (queue_file_for_registration(notes) == RP_ERR_NOMEM) {
         retry_reading_notes(notes);
         return;
