@@ -349,6 +349,11 @@ static void on_grace(void *context)
     }
     struct rp_view merged = missing_output_of(deletion);
     if (merged.length_bytes > 0 && stand_in(deletion, merged)) {
+        /* A damaged copy of the merged file must not hide its stand-ins. After a rewrite, the copy may be intact. */
+        const struct rp_file_entry *output = rp_manifest_file(node->manifest, merged);
+        if (deletion->record != NULL && output->lsn <= deletion->record->lsn) {
+            node_delete_doubt(node, output);
+        }
         return;
     }
     if (merged.length_bytes > 0 || answer == NODE_FILE_LATER || !has_replayed_log(node)) {
