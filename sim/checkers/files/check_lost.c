@@ -23,12 +23,28 @@ static void on_started_or_led(struct check_pod *pod, const struct rp_observation
     contact->leaderless_ns = seen->value == 0 && pod->process.has_caught_up ? now_ns : 0;
 }
 
+/* Returns the entry for `other` in the registry of a pod of `current`, or NULL. */
+static const struct rp_peer *listed_peer(struct check_pod *pod, const struct check_pod *other)
+{
+    size_t cursor = 0;
+    const struct rp_node *node = check_is_current(pod) ? sim_pod_node(pod->pod) : NULL;
+    for (const struct rp_peer *peer;
+         node != NULL && (peer = rp_node_next_listed(node, &cursor)) != NULL;) {
+        if (rp_view_equal(peer->id, sim_pod_goes_by(other->pod))) {
+            return peer;
+        }
+    }
+    return NULL;
+}
+
 bool check_lost_is_displaced(struct check_pod *pod, const struct check_pod *other)
 {
     const struct rp_node_record *record =
         rp_manifest_node(check_manifest_of(pod), sim_pod_goes_by(other->pod));
-    return sim_pod_has_twin(other->pod) &&
-           (record == NULL || !rp_view_equal(record->address, sim_pod_address(other->pod)));
+    if (sim_pod_has_twin(other->pod)) {
+        return record == NULL || !rp_view_equal(record->address, sim_pod_address(other->pod));
+    }
+    return record == NULL && check_is_current(pod) && listed_peer(pod, other) == NULL;
 }
 
 static rp_time_ns waited_ns(const struct check_pod *pod, const struct rp_peer *peer)
@@ -48,15 +64,8 @@ static bool has_waited(const struct check_pod *pod, const struct rp_peer *peer)
 /* A node cannot tell a peer that is down from one behind a firewall, or one whose name DNS does not resolve. */
 bool check_lost_has_waited_for(struct check_pod *pod, const struct check_pod *other)
 {
-    size_t cursor = 0;
-    const struct rp_node *node = check_is_current(pod) ? sim_pod_node(pod->pod) : NULL;
-    for (const struct rp_peer *peer;
-         node != NULL && (peer = rp_node_next_listed(node, &cursor)) != NULL;) {
-        if (rp_view_equal(peer->id, sim_pod_goes_by(other->pod))) {
-            return peer->state != RP_PEER_HEALTHY && has_waited(pod, peer);
-        }
-    }
-    return false;
+    const struct rp_peer *peer = listed_peer(pod, other);
+    return peer != NULL && peer->state != RP_PEER_HEALTHY && has_waited(pod, peer);
 }
 
 static void on_given_up(struct check_pod *pod, const struct rp_observation *seen)
