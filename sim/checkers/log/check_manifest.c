@@ -25,10 +25,11 @@ struct agreement {
 struct applied {
     uint64_t commit_index; /* of the cluster when this life began */
     uint64_t barrier_index;
-    bool has_registered;       /* since the last apply */
-    uint64_t registered_lsn;   /* of these registrations; 0 if they differ */
-    struct rp_table given_up;  /* -> struct given_up: what it says that nobody has */
-    struct check_marks harmed; /* files that a fault has damaged or removed during this process */
+    bool has_registered;      /* since the last apply */
+    uint64_t registered_lsn;  /* of these registrations; 0 if they differ */
+    struct rp_table given_up; /* -> struct given_up: what it says that nobody has */
+    struct check_marks
+        harmed; /* files that a fault has damaged or removed, until they are pulled */
 };
 
 struct given_up {
@@ -201,6 +202,16 @@ static void on_harmed(struct check_pod *pod, struct rp_view path)
     struct applied *applied = pod->process_state[CHECK_MANIFEST];
     if (pod->process.is_open) {
         check_marks_set(pod, &applied->harmed, path, 1);
+    }
+}
+
+/* A repair ends the excuse. */
+static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct applied *applied = pod->process_state[CHECK_MANIFEST];
+    if (seen->value == RP_PULL_PULLED && check_marks_get(pod, &applied->harmed, seen->path) != 0 &&
+        check_store_holds(pod, seen->path, seen->sha256)) {
+        check_marks_set(pod, &applied->harmed, seen->path, 0);
     }
 }
 
@@ -378,6 +389,7 @@ const struct checker checker_manifest = {
     .on[RP_SEE_APPLIED] = on_applied,
     .on[RP_SEE_RESTORED] = on_restored,
     .on[RP_SEE_GIVEN_UP] = on_given_up,
+    .on[RP_SEE_PULL_END] = on_pull_end,
     .on[RP_SEE_FILE_REGISTERED] = on_registered,
     .on[RP_SEE_LEADER] = on_leader,
     .on[RP_SEE_BARRIER_END] = on_barrier_end,

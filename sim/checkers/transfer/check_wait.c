@@ -43,10 +43,11 @@ static rp_time_ns least(rp_time_ns left, rp_time_ns right)
     return left < right ? left : right;
 }
 
-/* With the time that the process has been frozen since then. */
+/* Adds the time for which the process has been frozen during a wait, because its timers ran on. That time counts twice,
+ * since the simulator measures it and the node's clock may run faster. */
 static rp_time_ns with_frozen(const struct check_pod *pod, rp_time_ns took_ns, rp_time_ns frozen_ns)
 {
-    return took_ns + (sim_pod_frozen_ns(pod->pod) - frozen_ns);
+    return took_ns + 2 * (sim_pod_frozen_ns(pod->pod) - frozen_ns);
 }
 
 static void check_not_longer(struct check_pod *pod, const char *what, const char *wait,
@@ -60,11 +61,9 @@ static void check_not_longer(struct check_pod *pod, const char *what, const char
 static void check_not_shorter(struct check_pod *pod, const char *what, const char *wait,
                               rp_time_ns took_ns, rp_time_ns limit_ns)
 {
-    /* Timers go on while the process is frozen. */
-    check_require(pod, SIM_PROP_TIMEOUTS_AS_CONFIGURED,
-                  took_ns + sim_pod_frozen_ns(pod->pod) + CHECK_TIMER_SLACK_NS >= limit_ns, what,
-                  "%s timed out after only %llu ms; the timeout is %llu", wait, CHECK_MS(took_ns),
-                  CHECK_MS(limit_ns));
+    check_require(pod, SIM_PROP_TIMEOUTS_AS_CONFIGURED, took_ns + CHECK_TIMER_SLACK_NS >= limit_ns,
+                  what, "%s timed out after only %llu ms; the timeout is %llu", wait,
+                  CHECK_MS(took_ns), CHECK_MS(limit_ns));
 }
 
 /* ---- Fetches ---------------------------------------------------------------------------------- */
