@@ -44,7 +44,7 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "`current` must also count its missing files correctly where it can know them, pass a "
         "barrier before it is ready (10.1), and wait five minutes for a dead peer before it gives "
         "up a file (11). With the query gate, a node must refuse queries until it is ready.\nA "
-        "node may lack a file that only hostile nodes, replaced twins or nodes silent for five "
+        "node may lack a file that only hostile nodes, non-members or nodes silent for five "
         "minutes hold. Files that go missing after catch-up are left to `stays-complete`. Queries "
         "on a paused process are ignored.",
     [SIM_PROP_RECONCILE_CONSERVATIVE] =

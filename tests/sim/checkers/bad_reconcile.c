@@ -142,6 +142,7 @@ static void entry_deleted_that_is_gone(struct sim_world *world)
 static void held_entry_deleted(struct sim_world *world)
 {
     const struct fake_file *file = orphan(world, false);
+    (void)story_list_peer(world, WRITER, "reader-1");
     story_pull(world, READER, file);
     begin(world, true);
     delete_entry(world, file);

@@ -194,6 +194,7 @@ static void ready_without_a_file(struct sim_world *world)
 static void queried_without_a_file(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    (void)story_list_peer(world, READER, "writer-1");
     story_pull(world, READER, file);
     story_become_ready(world, READER);
     SIM_CHECK_PORT.disable(world->checks, SIM_PROP_NO_WRONG_DELETE);
@@ -229,6 +230,7 @@ static void ready_without_an_own_file(struct sim_world *world)
 static void given_up_though_it_is_there(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    (void)story_list_peer(world, READER, "writer-1");
     fake_see_file(world, READER, RP_SEE_GIVEN_UP, file, 0, 0);
     story_become_ready(world, READER);
 }
@@ -236,6 +238,7 @@ static void given_up_though_it_is_there(struct sim_world *world)
 static void ready_without_a_later_version_of_a_lost_file(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    (void)story_list_peer(world, READER, "writer-1");
     ck_assert_int_eq(sim_store_remove(world->pods[WRITER].store, file->version.path), 0);
     fake_see_file(world, READER, RP_SEE_GIVEN_UP, file, 0, 0);
     (void)story_flushed(world, "db/cpu/a");
