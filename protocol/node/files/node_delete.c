@@ -600,8 +600,10 @@ void node_delete_replaced(struct rp_node *node, struct rp_view path)
 bool node_delete_is_pending(const struct rp_node *node, struct rp_view path, struct rp_view sha256)
 {
     const struct node_delete *deletion = rp_multimap_latest(&node->deletes->by_path, path);
+    /* The copy may be of an earlier version, if the deleted one never arrived. */
     while (deletion != NULL &&
-           (deletion->is_replaced || !rp_view_equal(deletion->entry->sha256, sha256))) {
+           (deletion->is_replaced || !(rp_view_equal(deletion->entry->sha256, sha256) ||
+                                       rp_presence_holds_other(node->presence, deletion->entry)))) {
         deletion = rp_multimap_older(&deletion->by_path);
     }
     return deletion != NULL;
