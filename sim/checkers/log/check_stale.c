@@ -6,6 +6,7 @@
 #include "sim/checkers/log/log.h"
 #include "sim/cluster/reads.h"
 #include "sim/cluster/recover.h"
+#include "sim/cluster/world_state.h"
 #include "sim/checkers/common/room.h"
 
 #define SAMPLE_NS RP_NS_PER_S
@@ -148,8 +149,10 @@ static void on_step(struct check_pod *pod)
     bool is_behind = pod->process.applied_index < staleness->awaited_index &&
                      staleness->awaited_index <= last_index;
     const struct check_pod *leader = check_pod_of(pod, sim_world_leader(pod->checks->world));
-    /* A follower still names its leader for three election timeouts after the last message. */
+    /* A follower still names its leader for three election timeouts after the last message. A new leader does not know
+     * what is committed until it has committed an entry of its own term. */
     bool is_led = staleness->has_leader && leader != NULL &&
+                  sim_pod_consensus_status(leader->pod).commit_index != 0 &&
                   sim_recover_reaches_leader(pod->checks->world, pod->pod);
     if (is_behind || was_frozen || !is_led || check_has_disk_fault(pod)) {
         record_possible_fault_delay(pod, staleness->sampled_ns);
@@ -299,10 +302,11 @@ static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
     if (staleness->has_leader) {
         staleness->leader_clock_ns = check_clock(pod); /* A sample may have missed this leader. */
     }
-    staleness->has_leader = seen->value != 0;
-    if (!staleness->has_leader) {
+    /* A transfer of leadership interrupts the log too, although the node always has a leader. */
+    if (staleness->has_leader || seen->value == 0) {
         record_possible_fault_delay(pod, check_now(pod->checks));
     }
+    staleness->has_leader = seen->value != 0;
 }
 
 /* A disk fault may be over before the next sample, but the node counts the file as missing until it tries again. */
