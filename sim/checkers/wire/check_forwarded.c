@@ -41,10 +41,11 @@ static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
     note_leadership(pod, seen->value2);
 }
 
-/* A sole voter leads as soon as its hold ends (behaviour.md 17.3), and may get commands before it reports that. */
+/* A sole voter leads as soon as its hold ends (behaviour.md 17.3), and may get commands before it reports that.
+ * The reports of a node on another cluster's volume are hidden, so the start of its leadership is unknown. */
 static void on_accepted(struct check_pod *pod, const struct rp_observation *seen)
 {
-    if (rp_view_is(seen->code, "forward")) {
+    if (rp_view_is(seen->code, "forward") && !sim_pod_is_foreign(pod->pod)) {
         const struct rp_consensus_status status = sim_pod_consensus_status(pod->pod);
         note_leadership(pod, status.is_leader ? status.term : 0);
     }
