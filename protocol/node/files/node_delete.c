@@ -40,7 +40,7 @@ struct node_deletes {
     struct queued_delete *queue, **queue_end;
     size_t queue_count;
     bool is_closed;    /* by the stop */
-    bool has_replayed; /* see has_replayed_log */
+    bool has_replayed; /* see node_has_replayed_log */
 };
 
 /* ---- Names that are used again (behaviour.md 12.1) --------------------------------------------- */
@@ -295,7 +295,7 @@ static void on_removed(void *owner, int error)
 
 /* A starting node applies old deletions again. An earlier process may have seen the name registered anew, and the copy
  * may be the only one of that file. A node without catch-up has no barrier, and goes by the leader's commit index. */
-static bool has_replayed_log(struct rp_node *node)
+bool node_has_replayed_log(const struct rp_node *node)
 {
     if (!node->deletes->has_replayed && node_is_manifest_current(node)) {
         struct rp_consensus_status status = node_consensus_status(node);
@@ -356,7 +356,7 @@ static void on_grace(void *context)
         }
         return;
     }
-    if (merged.length_bytes > 0 || answer == NODE_FILE_LATER || !has_replayed_log(node)) {
+    if (merged.length_bytes > 0 || answer == NODE_FILE_LATER || !node_has_replayed_log(node)) {
         node_arm_after(node, &deletion->timer, RP_DELETE_GRACE_NS);
         return;
     }

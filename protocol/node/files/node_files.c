@@ -139,12 +139,13 @@ bool node_is_manifest_current(const struct rp_node *node)
     return rp_readiness_has_barrier(node->readiness) || rp_readiness_has_caught_up(node->readiness);
 }
 
-/* Only the read index is retried until it passes. Waiting for another barrier could block all pulls forever. */
+/* Only the read index is retried until it passes. Waiting for another barrier could block all pulls forever.
+ * Recovery, which names no path, asks the leader itself if there is no catch-up. */
 static bool may_manifest_be_stale(const struct rp_node *node, struct rp_view path)
 {
-    (void)path;
     return node->traits->flush_recovery == RP_FLUSH_RECOVERY_FROM_DISK &&
-           node->traits->barrier == RP_BARRIER_READ_INDEX && !node_is_manifest_current(node);
+           node->traits->barrier == RP_BARRIER_READ_INDEX &&
+           !(path.length_bytes == 0 ? node_is_manifest_current(node) : node_has_replayed_log(node));
 }
 
 void node_see_entry(struct rp_node *node, enum rp_observation_kind kind,
