@@ -6,7 +6,8 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
     [SIM_PROP_INTACT_BYTES] =
         "Damage by the scenario counts once the node has verified the path, has restarted, or "
         "(`current`) has received a report of it. The scrub must find damage within three passes. "
-        "A bad copy may stay if no other node has the file and the node knows that it lacks it.",
+        "A bad copy may stay if no other node has the file and the node knows that it lacks it. At "
+        "quiescence, any bytes pass for an entry that no flush made.",
     [SIM_PROP_SERVE_MANIFEST_ONLY] =
         "`current` must stop sending a version once its manifest has replaced it. The source of a "
         "merge counts as listed while it is fetched in place of the merged file.",
@@ -18,13 +19,16 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "Served bytes are compared only while the disk has the file intact. Received acks are read "
         "only for resumed fetches or hostile members, up to 384 bytes. Keys are checked in the "
         "first frame of each release, type and length.",
+    [SIM_PROP_PATH_CONFINED] = "After a compaction and during a reconciliation, a node may access "
+                               "any file that was flushed or is on its disk.",
     [SIM_PROP_NO_RESURRECTION] =
         "The source of a merge may stay until the merged file arrives. After the manifest has "
         "forgotten a deletion (1.7), a process that never applied it, lacked the memory to act on "
         "it, or flushed the path again is excused.",
     [SIM_PROP_NO_WRONG_DELETE] =
         "Before its barrier, `current` must not remove a deleted file or replace one by an older "
-        "version (7.3, 12.1). A removal that an `uninterruptible` disk completes late is excused.",
+        "version (7.3, 12.1). A removal that an `uninterruptible` disk completes late is excused. "
+        "In Arc's releases, so is a later removal of that path by a failed pull.",
     [SIM_PROP_MANIFEST_AGREEMENT] =
         "An independent model applies the same log. It trusts a node's manifest after a snapshot "
         "of another release and in a forced or restored cluster. From then on, and after "
@@ -36,8 +40,9 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "while the manifest has up to 512 entries.",
     [SIM_PROP_WALK_COMPLETE] = "Catch-up must announce each name that stays in the manifest "
                                "throughout, even if the file is rewritten.",
-    [SIM_PROP_OUTCOME_ACCOUNTING] = "The counters of catch-up are checked only in `current`, and "
-                                    "not after a failed allocation.",
+    [SIM_PROP_OUTCOME_ACCOUNTING] =
+        "The counters of catch-up are checked only in `current`, and not after a failed "
+        "allocation. A stop that leaves a request open may also leave downloads unfinished.",
     [SIM_PROP_CANCEL_STOPS_WORK] =
         "A file that an `uninterruptible` disk was already publishing is excused.",
     [SIM_PROP_QUERY_COMPLETE] =
@@ -50,9 +55,9 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
     [SIM_PROP_RECONCILE_CONSERVATIVE] =
         "If disk and manifest did not change meanwhile, a reconciliation must also count every "
         "orphan, and delete or report each one that is old enough. The age of a waiting merge "
-        "output, or of a file that appears during the run, is not checked. A twin without a record "
-        "of its own does not count as a holder. Once `current` has rightly deleted the entry of a "
-        "lost file, no property demands its rows.",
+        "output, or of a file that appears during the run, is not checked. A twin that is down, or "
+        "has no record of its own, does not count as a holder. Once `current` has rightly deleted "
+        "the entry of a lost file, no property demands its rows.",
     [SIM_PROP_CRASH_DURABLE] =
         "For `current` the simulated medium is inspected, whatever the store replied, also for the "
         "node's own notes. The files of Arc's releases are checked only by what a crash destroys. "
@@ -97,21 +102,24 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "`replisim describe converges` shows the time limit. A rescan must follow when the queue "
         "has room again, when a peer arrives after a failed pull, and after the longest pause. One "
         "must be scheduled while a failed file is missing. The limit begins anew, for up to two "
-        "hours, while every holder of a missing file shares its address with another process.",
+        "hours, while every holder of a missing file shares its address with another process. "
+        "Attempts at such a holder are not required.",
     [SIM_PROP_BECOMES_READY] =
         "After its last download a node has a minute, plus the time for its attempts at lost "
         "files. It may wait longer while two running pods advertise one address.",
     [SIM_PROP_STAYS_READY] =
-        "A node may become unready if it lacks room for a file that replaces others. With "
-        "`max_staleness` it also may if a missing file, or a fault that keeps it from the leader, "
-        "the log or its disk, is that old. With a `max_staleness` of up to 10 s or a full disk, a "
-        "file whose deletion it has not applied counts as missing. Without catch-up, it may be "
-        "unready while it verifies its copies.",
+        "A node may become unready if it lacks room for a file that replaces others, or if its "
+        "disk was ever full and such a file is missing. With `max_staleness` it also may if a "
+        "missing file, or a fault that keeps it from the leader, the log or its disk, is that old. "
+        "With a `max_staleness` of up to 10 s or a full disk, a file whose deletion it has not "
+        "applied counts as missing. Without catch-up, it may be unready while it verifies its "
+        "copies. A scrub counts as a fault.",
     [SIM_PROP_STAYS_AVAILABLE] =
-        "`current` may refuse if its nonce memory is full or its clock was set back. A ready, idle "
-        "node must not defer a flush, and must drop partial downloads before it refuses one for "
-        "lack of space. Only the first 200 refusals of a process are checked, and none of a node "
-        "with an alias or a shared address, or after a failed allocation.",
+        "`current` may refuse if its nonce memory is full or until a clock that was set back has "
+        "caught up, plus the tolerance for timestamps. A ready, idle node must not defer a flush, "
+        "and must drop partial downloads before it refuses one for lack of space. Only the first "
+        "200 refusals of a process are checked, and none of a node with an alias or a shared "
+        "address, or after a failed allocation.",
     [SIM_PROP_REGISTERS_ALL] =
         "A node that lost its disk or the file is excused, and so are the limits of recovery (2) "
         "and the rewrite of a damaged copy. A graceful stop of `current` must register its flushes "
@@ -121,10 +129,12 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
     [SIM_PROP_STOPS_IN_TIME] =
         "The handover of `current` may take `shutdown_timeout` plus 3 s. While all voters run and "
         "healthy peers have every file, it may take only 7 s, four election timeouts and the time "
-        "to verify its files. A failed allocation restarts these limits.",
+        "to verify its files. A failed allocation restarts these limits. After the loss of a "
+        "volume, the shorter limit needs two healthy peers.",
     [SIM_PROP_NO_LEAKS] =
         "Partial files that a crash left are excused. After the final stop all memory must be "
-        "freed, except shared manifest entries, and a graceful stop must leave no timer.",
+        "freed, except shared manifest entries, and a graceful stop must leave no timer. A request "
+        "that is still open then is not reported, and excuses the timers.",
     [SIM_PROP_TIMEOUTS_AS_CONFIGURED] = "This includes `flush_leader_timeout`, and "
                                         "`unhealthy_threshold` for a node's first 64 peers.",
     [SIM_PROP_CONSENSUS_SAFE] =
@@ -141,7 +151,8 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "may drop rows to make room while it is unready. Unrelated flushes with equal bytes under "
         "one path are ignored. Duplicates after a disk lied about a sync, or after a merge was "
         "undone, only cause a warning, and so does a gap after the deletion of a merge source was "
-        "forgotten.",
+        "forgotten. Such a warning covers all later duplicates of those rows. A gap is excused if "
+        "a fault has damaged any other file with its rows on that node.",
     [SIM_PROP_MERGE_IS_CURRENT] =
         "A rewrite may also replace an earlier version of its own chain. The rewrite of a version "
         "that a forced or restored cluster undid is ignored.",
@@ -152,30 +163,36 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "transfer of a file that a peer already has, are not judged.",
     [SIM_PROP_LAST_COPY] =
         "A graceful stop of `current` violates it by ending before `shutdown_timeout` with the "
-        "only copy, even if the volume survives. So does a stop that uses all its time although a "
-        "peer, the leader and the network were healthy and idle for the last 20 s, or whose "
-        "successor cannot join because graceful stops took the majority's logs. Disks of stopped "
-        "nodes count as copies; nodes that began to stop earlier, uncommitted merge outputs and "
-        "replaced versions do not.\nA stop is excused if a peer that may have confirmed the file "
-        "exited or lost its copy meanwhile, if DNS has withdrawn the node's name, or if two peers "
+        "only copy, even if the volume survives. So does a stop that uses all its time although "
+        "all nodes and the network were healthy and idle for the last 20 s, or whose successor "
+        "cannot join because graceful stops took the majority's logs. Disks of stopped nodes count "
+        "as copies; nodes that began to stop earlier, uncommitted merge outputs and replaced "
+        "versions do not.\nA stop is excused if a peer that may have confirmed the file exited or "
+        "lost any version of it meanwhile, if DNS has withdrawn the node's name, or if two peers "
         "held damaged copies (13.4). Arc's releases are checked only while a peer could have taken "
         "the file. A destroyed volume is not a violation; the result lists its files as `lost`.\nA "
         "stale rewrite must not overwrite the last copy. A node must not drop a merge source to "
         "make room if all other holders have been handing over for 10 s, or if only one of several "
-        "peers holds the rows and the merge is less than 150 s old. It may remove a source that "
-        "the manifest has forgotten.",
+        "peers holds the rows and the merge is less than 150 s old. It may remove even the last "
+        "copy of a source if the manifest has forgotten it, or if any node has not noticed damage "
+        "to the merged file.",
     [SIM_PROP_NOTHING_FORGOTTEN] =
         "It applies to files that were complete and synced at a kill, or that a stop left. Excused "
         "are the limits of recovery (2), and a flush whose writer has registered a later one of "
         "that path. A file whose registration a forced or restored cluster undid must be kept, and "
         "registered again by a node other than a reader, unless the log has another version or a "
         "deletion of it. Even without a crash, the disk of `current` must let a restart make the "
-        "same registration.",
+        "same registration. A flush may be dropped if another node's merge output held its name, "
+        "even briefly, or if it is refused and its rows cannot be traced. It may be overwritten if "
+        "the disk has ignored any sync since. The removal of an undone merge of several files is "
+        "not checked.",
     [SIM_PROP_STAYS_COMPLETE] =
         "The limit is ten minutes plus that of `converges`, counted while no fault prevents the "
         "fetch. Damage that keeps the size is left to the scrub. With `max_staleness`, a node that "
         "has no leader, is behind the log or lacks rows must be unready within that time plus 10 "
-        "s. If a node becomes ready with more than 256 files missing, only 256 of them are timed.",
+        "s. If a node becomes ready with more than 256 files missing, only 256 of them are timed. "
+        "A merge or rewrite of a file that the node gave up is exempt from `max_staleness` until a "
+        "peer sends that file.",
     [SIM_PROP_LISTS_MEMBERS] =
         "A node must not count as healthy after a silence of `unhealthy_threshold` plus four "
         "health intervals. It must be gone or `leaving` 30 s after its stop, if the leader "
@@ -185,22 +202,24 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
     [SIM_PROP_ROLES_HOLD] =
         "The check misses commands that a new leader holds back, and the leader's own for 10 s "
         "after that. It checks a leader's own commands only in `current`.",
-    [SIM_PROP_REFUSES_ALONE] = "A file that was offered in time may take any time to store.",
+    [SIM_PROP_REFUSES_ALONE] = "A file that was offered in time may take any time to store. If "
+                               "that flush fails, it excuses one later flush of its path.",
     [SIM_PROP_NO_VAIN_ELECTION] =
         "An election is excused if a peer received its pre-vote request, or a leader asked for it.",
     [SIM_PROP_KEEPS_MAJORITY] =
         "It is violated if all absent voters stopped gracefully, one of them while its vote was "
         "needed, and they are fewer than half of the nodes (15.3). A voter that was killed or had "
         "waited for `shutdown_timeout` excuses the loss, and so does a stop of all nodes. An idle "
-        "cluster of `current` must also have as many voters as `voters` says, or all ready nodes.",
+        "cluster of `current` must also have as many voters as `voters` says, or all ready nodes. "
+        "A vote counts as needed only if no former leader's configuration can spare it.",
     [SIM_PROP_FAILS_OVER] =
         "`current` has 18 health intervals plus 30 s from the first failed write, counted while "
         "the other nodes are healthy and a majority. In an idle cluster no role may lack a holder "
         "for four health intervals while a candidate is ready. While a fitter node of its kind is "
-        "there "
-        "and the others are healthy, a node that is unready, takes no connections or cannot read "
-        "must not get a role after 5 health intervals, nor keep one after 15. Both limits grow by "
-        "`unhealthy_threshold` intervals and 10 s.",
+        "there and the others are healthy, a node that is unready, takes no connections or cannot "
+        "read must not get a role after 5 health intervals, nor keep one after 15. Both limits "
+        "grow by `unhealthy_threshold` intervals and 10 s. They do not apply once a node has been "
+        "hostile, and a node whose disk has ever failed is not fitter.",
     [SIM_PROP_OWN_FOLDER] =
         "A node on another cluster's volume must not become ready or receive consensus messages, "
         "and a copy must not be ready beside its original. Only peers can refuse a folder, so with "
@@ -208,8 +227,9 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
     [SIM_PROP_ASKS_EVERY_PEER] =
         "This applies to the last attempt, except in `phase2`. The attempt may end early after a "
         "wrong checksum, a timeout or an interrupted body. A pull is excused if the peers changed "
-        "or the node could not store the file or keep a part of it. An attempt must not begin with "
-        "the peer that last sent wrong bytes (7.4).",
+        "or the node could not store the file or keep a part of it. So are all pulls of an unready "
+        "process that has ever lacked space. An attempt must not begin with the peer that last "
+        "sent wrong bytes (7.4).",
     [SIM_PROP_BEST_SOURCE] =
         "This applies to `current`, for files older than 10 s. A holder is better if it was never "
         "asked while the chosen peer is busy, or if all its transfers were many times faster. It "

@@ -10,7 +10,7 @@ struct syncs {
 
 /* State for a pod. */
 struct medium {
-    bool has_lied;
+    rp_time_ns lied_ns; /* when it last ignored a sync, or 0 */
 };
 
 /* ---- Syncs ------------------------------------------------------------------------------------ */
@@ -25,7 +25,7 @@ static void on_published(struct check_pod *pod, struct rp_view path, struct rp_v
     struct medium *medium = pod->state[CHECK_CRASH];
     const bool is_durable = sim_store_is_durable(store, path);
     const bool is_lie = !is_durable && sim_store_faults(store).lies_about_sync;
-    medium->has_lied = medium->has_lied || is_lie;
+    medium->lied_ns = is_lie ? check_now(pod->checks) : medium->lied_ns;
     if (is_durable || is_lie) {
         const uint8_t count = check_marks_get(pod, &syncs->untold, path);
         check_marks_set(pod, &syncs->untold, path,
@@ -92,20 +92,26 @@ static bool shows_rewrite_of(struct check_pod *pod, const struct sim_version *sh
            shown->origin_pod == sim_pod_number(pod->pod);
 }
 
+/* Returns true if the disk has ignored a sync since the version was offered, which precedes its note. */
+static bool has_lied_since(const struct check_pod *pod, const struct sim_version *version)
+{
+    const struct medium *medium = pod->state[CHECK_CRASH];
+    return medium->lied_ns != 0 && medium->lied_ns >= version->flushed_ns;
+}
+
 /* properties.md, nothing-forgotten: whatever became of the life that made a rewrite, the version that it was made of does
  * not come back over it. Only a note tells the next life of it, which older releases do not write and a disk that lies may
  * lose. */
 static void on_publish_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct medium *medium = pod->state[CHECK_CRASH];
-    if (!check_are_all_current(pod) || medium->has_lied) {
+    if (!check_are_all_current(pod)) {
         return;
     }
     const struct sim_truth_file *file = check_committed(pod, seen->path);
     const struct sim_version *shown = check_stored_version(pod, seen->path);
     /* A node that recovers a copy of an undone version does not know of a rewrite that was made before. */
     if (file != NULL && rp_view_equal(file->sha256, seen->sha256) &&
-        shows_rewrite_of(pod, shown, file) &&
+        shows_rewrite_of(pod, shown, file) && !has_lied_since(pod, file->version) &&
         !(file->version->was_recovered && shown->flushed_ns < file->commit_ns)) {
         check_violate(pod, SIM_PROP_NOTHING_FORGOTTEN, "publish-begin/rewrite",
                       "a pull overwrites the rewrite of %.*s with the version that it was based on",
@@ -113,7 +119,8 @@ static void on_publish_begin(struct check_pod *pod, const struct rp_observation 
     }
     /* While the process that made the flush runs, registers-all judges this. */
     if (shown != NULL && !rp_view_equal(shown->sha256, seen->sha256) &&
-        check_forgotten_is_owed(pod, shown) && !check_flush_is_owed(pod, seen->path)) {
+        !has_lied_since(pod, shown) && check_forgotten_is_owed(pod, shown) &&
+        !check_flush_is_owed(pod, seen->path)) {
         check_violate(pod, SIM_PROP_NOTHING_FORGOTTEN, "publish-begin/flush",
                       "a pull replaces %.*s, which an earlier process flushed and never registered",
                       CHECK_TEXT(seen->path));

@@ -37,6 +37,7 @@ struct staleness_check_state {
     rp_time_ns missing_clock_ns;
     /* The first and the last sample of the latest period in which a fault may have kept the node behind. */
     rp_time_ns hindered_first_ns, hindered_last_ns;
+    rp_time_ns given_up_ns;      /* when a mark was last added to `given_up` */
     struct check_marks given_up; /* -> enum given_up */
     struct check_marks dropped;  /* files whose last announcement found the queue full */
     struct removal_while_stale *removals;
@@ -337,10 +338,23 @@ static void on_pull_given_up(struct check_pod *pod, const struct rp_observation 
     if (entry == NULL || file == NULL || !check_manifest_is_to_be_had(pod, entry) ||
         sim_recover_file_for(pod->checks->world, pod->pod, file) != SIM_RECOVER_FILE_HELD) {
         check_marks_set(pod, &staleness->given_up, seen->path, GIVEN_UP);
+        staleness->given_up_ns = check_now(pod->checks);
         /* A peer may offer the file again before the next sample, which restarts its age. */
         if (staleness->missing_rows != NULL) {
             track_oldest_missing_rows(pod, staleness);
         }
+    }
+}
+
+/* Giving a file up does not excuse rows that are flushed under its name later. */
+static void on_registered(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
+    const struct sim_version *version =
+        staleness->given_up_ns == 0 ? NULL : CHECK_VERSION(pod, seen->path, seen->sha256);
+    if (version != NULL && version->source_count == 0 &&
+        version->flushed_ns > staleness->given_up_ns) {
+        check_marks_set(pod, &staleness->given_up, seen->path, 0);
     }
 }
 
@@ -379,6 +393,7 @@ const struct checker checker_stale = {
     .on[RP_SEE_READY] = on_ready,
     .on[RP_SEE_LEADER] = on_leader,
     .on[RP_SEE_ANNOUNCED] = on_file_announced,
+    .on[RP_SEE_FILE_REGISTERED] = on_registered,
     .on[RP_SEE_DIAL] = on_dial,
     .on[RP_SEE_FETCH_END] = on_fetch_end,
     .on[RP_SEE_PULL_END] = on_pull_end,

@@ -339,11 +339,16 @@ static void on_handover_begin(struct check_pod *pod, const struct rp_observation
                         (half_ns < RP_HANDOVER_VERIFY_NS ? half_ns : RP_HANDOVER_VERIFY_NS);
 }
 
-/* Returns true if all nodes would fetch any file at once: they run `current`, reach a leader, and are idle. */
+/* Returns true if all nodes would fetch any file at once: they run `current`, reach a leader, and are idle.
+ * A hostile node that has run during this stop may have misled the handover. */
 static bool can_peers_fetch_at_once(struct check_pod *pod)
 {
     struct sim_world *world = pod->checks->world;
     for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
+        if (sim_pod_was_hostile(other->pod) &&
+            (other->process.is_open || other->ended_ns >= stop_began_ns(pod))) {
+            return false;
+        }
         if (other->process.is_open &&
             (other->process.active_count > 0 || !release_hands_over_files(other) ||
              !check_has_catchup(other) ||
@@ -352,8 +357,7 @@ static bool can_peers_fetch_at_once(struct check_pod *pod)
             return false;
         }
     }
-    return !pod->checks->has_hostile && sim_world_leader(world) != NULL &&
-           sim_recover_has_joined_taker(world, pod->pod);
+    return sim_world_leader(world) != NULL && sim_recover_has_joined_taker(world, pod->pod);
 }
 
 /* Samples at each heartbeat whether the handover is blocked. A fault between two samples only delays a fetch. */

@@ -7,7 +7,7 @@
 struct staging_file_counts {
     enum rp_release last_release;
     size_t inherited_count; /* visible staging files left by another release */
-    size_t leftover_count;  /* staging objects left by earlier processes */
+    size_t leftover_count;  /* the most staging objects that earlier processes can have left */
 };
 
 /* State for one process: the lowest number of open connections, and the joins that may hold a request. */
@@ -91,6 +91,17 @@ static void check_connections(struct check_pod *pod, size_t serve_count)
 }
 
 /* ---- Staging ---------------------------------------------------------------------------------- */
+
+/* An inherited partial file excuses nothing once the node has removed it. */
+static void on_heartbeat(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct staging_file_counts *staging = pod->state[CHECK_LEAKS];
+    if (staging->leftover_count != 0) {
+        const size_t count = sim_store_staged_count(sim_pod_store(pod->pod));
+        staging->leftover_count = count < staging->leftover_count ? count : staging->leftover_count;
+    }
+    sample_connections(pod, seen);
+}
 
 /* `kept_count` is the number of partial files that the node keeps on purpose. */
 static void check_leaked_staging_files(struct check_pod *pod, const char *what, uint64_t kept_count)
@@ -202,7 +213,7 @@ static void check_leaks_at_end_of_run(struct check_pod *pod)
 const struct checker checker_leaks = {
     .pod_bytes = sizeof(struct staging_file_counts),
     .process_bytes = sizeof(struct connection_samples),
-    .on[RP_SEE_HEARTBEAT] = sample_connections,
+    .on[RP_SEE_HEARTBEAT] = on_heartbeat,
     .on[RP_SEE_JOIN_BELIEVED] = on_join_believed,
     .process_begins = process_begins,
     .process_ends = process_ends,

@@ -21,7 +21,8 @@ struct nonce_cache_model {
     size_t run_count, run_max;
     uint64_t due_count;    /* requests left until the nonces are counted again */
     int64_t latest_wall_s; /* the latest time that the node's clock showed at a request */
-    bool was_set_back;
+    /* A clock that was set back excuses refusals until it is a tolerance past its former time. */
+    int64_t excused_until_s;
 };
 
 static int64_t sample_wall_clock(struct check_pod *pod)
@@ -29,7 +30,7 @@ static int64_t sample_wall_clock(struct check_pod *pod)
     struct nonce_cache_model *nonces = pod->process_state[CHECK_NONCE];
     int64_t wall_s = sim_pod_wall_s(pod->pod);
     if (wall_s < nonces->latest_wall_s) {
-        nonces->was_set_back = true;
+        nonces->excused_until_s = nonces->latest_wall_s + check_tolerance_s(pod);
     } else {
         nonces->latest_wall_s = wall_s;
     }
@@ -117,7 +118,7 @@ static void on_refused(struct check_pod *pod, const struct rp_observation *seen)
 bool check_nonce_may_refuse(const struct check_pod *pod)
 {
     const struct nonce_cache_model *nonces = pod->process_state[CHECK_NONCE];
-    return nonces->was_set_back ||
+    return sim_pod_wall_s(pod->pod) < nonces->excused_until_s ||
            count_requests_since(nonces, nonces->latest_wall_s - check_tolerance_s(pod) - SWEEP_S) >=
                pod->config->nonce_count_max;
 }

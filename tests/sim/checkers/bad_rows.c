@@ -211,6 +211,110 @@ static void stopped_before_the_recovery_of_a_reused_name(struct sim_world *world
     end_handover(world, WRITER);
 }
 
+static void idle_handover_after_a_hostile_peer_is_gone(struct sim_world *world)
+{
+    (void)story_flushed(world, "db/cpu/a");
+    world->pods[OTHER].is_hostile = true;
+    SIM_CHECK_PORT.turns_hostile(world->pods[OTHER].checked);
+    story_crash(world, OTHER);
+    fake_pass(world, RP_NS_PER_S);
+    begin_handover(world, WRITER);
+    fake_pass(world, 25 * RP_NS_PER_S);
+    fake_see_value(world, WRITER, RP_SEE_HEARTBEAT, 0, 0);
+    end_handover(world, WRITER);
+}
+
+/* Returns a new version, and records the present time as that of its flush. */
+static const struct fake_file *flush_now(struct sim_world *world, const char *path)
+{
+    const struct fake_file *file = story_flush(world, path);
+    world->truth.versions[world->truth.version_count - 1].version.flushed_ns = world->now_ns;
+    file->version.parts[0]->is_accepted = true;
+    return file;
+}
+
+static void on_stored(struct rp_store_request *request, int error)
+{
+    (void)request;
+    ck_assert_int_eq(error, 0);
+}
+
+static void run_disks(struct sim_world *world)
+{
+    while (sim_event_queue_step(world->queue)) {
+    }
+}
+
+/* The writer stores the file again, and its disk ignores the sync. */
+static void publish_without_sync(struct sim_world *world, const struct sim_version *version)
+{
+    struct sim_store *store = world->pods[WRITER].store;
+    const struct rp_store_port *port = sim_store_attach(store, NULL, NULL);
+    struct rp_store_request request = {.done = on_stored};
+    struct rp_chunk chunk;
+    sim_store_set_faults(store, &(struct fault_disk_spec){.lies_about_sync = true});
+    port->stage_open(port->state, &request, version->path, version->sha256, RP_STAGE_TRUNCATE);
+    run_disks(world);
+    const rp_store_handle writer = request.handle;
+    ck_assert_int_eq(sim_body_chunk(world->bodies, version->key, 0, FAKE_LENGTH_BYTES, &chunk), 0);
+    port->stage_write(port->state, &request, writer, chunk);
+    run_disks(world);
+    rp_block_release(chunk.block);
+    port->stage_publish(port->state, &request, writer);
+    run_disks(world);
+    ck_assert(!sim_store_is_durable(store, version->path));
+    sim_store_set_faults(store, &(struct fault_disk_spec){0});
+    sim_store_detach(store);
+}
+
+static void flush_overwritten_after_an_earlier_ignored_sync(struct sim_world *world)
+{
+    const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    publish_without_sync(world, &story_flushed(world, "db/cpu/b")->version);
+    fake_pass(world, RP_NS_PER_S);
+    (void)flush_now(world, "db/cpu/a");
+    story_crash(world, WRITER);
+    fake_life_begins(world, WRITER);
+    fake_apply(world, WRITER, file->lsn, file);
+    story_first_attempt(world, WRITER, file);
+    story_try_peer(world, WRITER, file, "reader-1", 1, RP_FETCH_OK);
+    fake_see_file(world, WRITER, RP_SEE_PUBLISH_BEGIN, file, 0, 0);
+}
+
+static void stale_for_a_new_file_under_a_given_up_name(struct sim_world *world)
+{
+    const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    world->pods[READER].config.max_staleness_ns = 30 * RP_NS_PER_S;
+    fake_see_value(world, READER, RP_SEE_LEADER, 1, 0);
+    ck_assert_int_eq(sim_store_remove(world->pods[WRITER].store, file->version.path), 0);
+    fake_see_file(world, READER, RP_SEE_GIVEN_UP, file, 0, 0);
+    story_become_ready(world, READER);
+    fake_pass(world, RP_NS_PER_S);
+    fake_commit(world, flush_now(world, "db/cpu/a"));
+    for (int second = 0; second < 42; second += 1) {
+        SIM_CHECK_PORT.step(world->pods[READER].checked);
+        fake_pass(world, RP_NS_PER_S);
+    }
+}
+
+static void partial_file_leaked_after_an_inherited_one(struct sim_world *world)
+{
+    struct sim_store *store = world->pods[READER].store;
+    struct rp_store_request request = {.done = on_stored};
+    story_stage_one(world, READER);
+    story_crash(world, READER);
+    fake_life_begins(world, READER);
+    const struct rp_store_port *port = sim_store_attach(store, NULL, NULL);
+    port->stage_sweep(port->state, &request);
+    run_disks(world);
+    sim_store_detach(store);
+    ck_assert_uint_eq(sim_store_staged_count(store), 0);
+    story_all_ready(world);
+    fake_see_value(world, READER, RP_SEE_HEARTBEAT, 0, 0);
+    story_stage_one(world, READER);
+    story_rest(world);
+}
+
 static void stopped_before_the_recovery(struct sim_world *world)
 {
     (void)story_flush(world, "db/cpu/a");
@@ -297,6 +401,14 @@ const struct bad_story bad_of_rows[] = {
      source_removed_long_after_a_peer_lost_it},
     {"stopped before the recovery of a reused name", SIM_PROP_NOTHING_FORGOTTEN,
      stopped_before_the_recovery_of_a_reused_name},
+    {"idle handover after a hostile peer is gone", SIM_PROP_LAST_COPY,
+     idle_handover_after_a_hostile_peer_is_gone},
+    {"flush overwritten after an earlier ignored sync", SIM_PROP_NOTHING_FORGOTTEN,
+     flush_overwritten_after_an_earlier_ignored_sync},
+    {"stale for a new file under a given-up name", SIM_PROP_STAYS_COMPLETE,
+     stale_for_a_new_file_under_a_given_up_name},
+    {"partial file leaked after an inherited one", SIM_PROP_NO_LEAKS,
+     partial_file_leaked_after_an_inherited_one},
     {"stopped before the recovery", SIM_PROP_NOTHING_FORGOTTEN, stopped_before_the_recovery},
     {"unregistered file removed", SIM_PROP_NOTHING_FORGOTTEN, unregistered_file_removed},
     {"unregistered file at rest", SIM_PROP_NOTHING_FORGOTTEN, unregistered_file_when_idle},

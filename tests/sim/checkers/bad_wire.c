@@ -156,6 +156,19 @@ static void nonces_never_forgotten(struct sim_world *world)
     accept_sixteen_requests(world, 30, 16);
 }
 
+static void valid_fetch_refused_long_after_the_clock_was_set_back(struct sim_world *world)
+{
+    for (int pod = 0; pod < FAKE_POD_COUNT; pod += 1) {
+        for (int step = 0; step < 2; step += 1) {
+            world->pods[pod].wall_s = FAKE_WALL_S - 1000 - step;
+            fake_see_request(world, pod, "heartbeat", (char)('p' + 2 * pod + step),
+                             world->pods[pod].wall_s);
+        }
+        world->pods[pod].wall_s = FAKE_WALL_S;
+    }
+    valid_fetch_refused(world);
+}
+
 const struct bad_story bad_of_wire[] = {
     {"length without the type", SIM_PROP_EXACT_STREAM, frame_length_omits_type},
     {"length with itself", SIM_PROP_EXACT_STREAM, frame_length_includes_prefix},
@@ -171,6 +184,8 @@ const struct bad_story bad_of_wire[] = {
     {"too long a frame awaited", SIM_PROP_NO_LEAKS, oversized_frame_not_refused},
     {"room for what is announced", SIM_PROP_BOUNDED_ALLOCATION, declared_length_preallocated},
     {"true fetch refused", SIM_PROP_STAYS_AVAILABLE, valid_fetch_refused},
+    {"fetch refused long after the clock was set back", SIM_PROP_STAYS_AVAILABLE,
+     valid_fetch_refused_long_after_the_clock_was_set_back},
     {"nonce forgotten a second early", SIM_PROP_NO_REPLAY, nonce_forgotten_a_second_early},
     {"nonces never forgotten", SIM_PROP_BOUNDED_STATE, nonces_never_forgotten},
 };

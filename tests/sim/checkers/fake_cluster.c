@@ -499,8 +499,8 @@ static void on_visible(void *context, struct sim_store *store, struct rp_view pa
                        bool is_by_node)
 {
     struct sim_world *world = context;
-    ck_assert(!is_by_node && sha256_hex.length_bytes == 0); /* only sim_store_put is used */
-    SIM_CHECK_PORT.visible(checked(store), path, world->staged_sha256, content, world->is_by_node);
+    SIM_CHECK_PORT.visible(checked(store), path, is_by_node ? sha256_hex : world->staged_sha256,
+                           content, is_by_node || world->is_by_node);
 }
 
 static void on_vanished(void *context, struct sim_store *store, struct rp_view path,
