@@ -11,6 +11,7 @@
 #include "protocol/wire/nonce.h"
 #include "sim/base/hash_set.h"
 #include "sim/checkers/wire/wire.h"
+#include "sim/cluster/world_state.h"
 #include "sim/consensus/secrets.h"
 
 /* Clusters up to this size have their heartbeats' signatures kept. */
@@ -35,7 +36,6 @@ struct server {
     struct sim_secrets secrets;
     struct remembered accepted;
     int64_t joined_unix_s; /* the stamp of the last join that it addressed to a leader */
-    bool has_leader;
 };
 
 /* State for a pod, over all its lives. */
@@ -359,7 +359,7 @@ static void check_binding(struct check_pod *pod, const struct rp_observation *se
     } else if (signature == SIGNED && !rp_nonce_is_marked(seen->sha256) &&
                rp_view_is(seen->code, "fetch") && binds_addressee(pod, seen) &&
                find_record(pod, seen->peer_id) == NULL &&
-               !((const struct server *)pod->process_state[CHECK_WIRE])->has_leader) {
+               !sim_pod_consensus_status(pod->pod).has_leader) {
         check_violate(pod, SIM_PROP_MAC_BINDS_ALL, "accepted/unknown-sender",
                       "a fetch from %.*s is accepted without a second MAC, although the node has "
                       "no leader and cannot know whether one is due",
@@ -515,12 +515,6 @@ static void on_accepted(struct check_pod *pod, const struct rp_observation *seen
     }
 }
 
-static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
-{
-    struct server *server = pod->process_state[CHECK_WIRE];
-    server->has_leader = seen->value != 0;
-}
-
 static void life_begins(struct check_pod *pod)
 {
     struct requests *requests = pod->checks->state[CHECK_WIRE];
@@ -534,7 +528,6 @@ const struct checker checker_wire = {
     .cluster_bytes = sizeof(struct requests),
     .pod_bytes = sizeof(struct goodbye),
     .on[RP_SEE_SIGNED] = on_signed,
-    .on[RP_SEE_LEADER] = on_leader,
     .on[RP_SEE_JOIN_SAID] = on_join_said,
     .on[RP_SEE_JOIN_BELIEVED] = on_join_believed,
     .on[RP_SEE_REQUEST_REFUSED] = on_refused,

@@ -215,8 +215,7 @@ struct sim_pod *sim_world_origin(struct sim_world *world, const struct rp_observ
 struct rp_consensus_status sim_pod_consensus_status(const struct sim_pod *pod);
 struct rp_consensus_status sim_pod_consensus_status(const struct sim_pod *pod)
 {
-    (void)pod;
-    return (struct rp_consensus_status){.has_leader = false};
+    return (struct rp_consensus_status){.has_leader = pod->has_leader};
 }
 
 struct rp_view sim_pod_address(const struct sim_pod *pod)
@@ -569,6 +568,7 @@ void fake_life_begins(struct sim_world *world, int number)
 {
     struct sim_pod *pod = pod_of(world, number);
     pod->life += 1;
+    pod->has_leader = false;
     pod->life_began_ns = world->now_ns;
     pod->state = SIM_POD_UP;
     manifest_make(pod);
@@ -897,6 +897,9 @@ void fake_merge_into(struct sim_world *world, const char *path, const struct fak
 
 void fake_see(struct sim_world *world, int pod, const struct rp_observation *seen)
 {
+    if (seen->kind == RP_SEE_LEADER) {
+        pod_of(world, pod)->has_leader = seen->value != 0;
+    }
     SIM_CHECK_PORT.observe(pod_of(world, pod)->checked, seen);
 }
 

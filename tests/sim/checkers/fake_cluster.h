@@ -54,6 +54,7 @@ struct sim_pod {
     rp_time_ns life_began_ns, frozen_ns;
     rp_time_ns lacked_memory_ns; /* when an allocation last failed, or 0 */
     bool is_hostile;
+    bool has_leader;                /* by its last RP_SEE_LEADER */
     bool is_foreign;                /* its volume is of another cluster */
     const struct sim_pod *original; /* of whose volume its own is a copy; or NULL */
     bool has_twin;                  /* that is none of these pods */

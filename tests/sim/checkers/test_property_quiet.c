@@ -753,6 +753,15 @@ static void first_join_that_was_stripped(struct sim_world *world)
     story_join_believed(world, WRITER, &join, true);
 }
 
+/* The checkers do not receive the changes of leader of a node on another cluster's volume. */
+static void unbound_fetch_at_a_foreign_node_with_a_leader(struct sim_world *world)
+{
+    world->pods[READER].is_foreign = true;
+    world->pods[OTHER].release = RP_RELEASE_ARC;
+    fake_see_value(world, READER, RP_SEE_LEADER, 11, 0);
+    fake_see_request(world, READER, "fetch", 'a', FAKE_WALL_S);
+}
+
 /* The name of the only holder stands for another pod by now. */
 static void ready_without_what_an_unlisted_twin_has(struct sim_world *world)
 {
@@ -914,6 +923,8 @@ static const struct good_story good[] = {
     {"leader of a former term", leader_of_a_former_term},
     {"committed by the new voters", committed_by_the_new_voters},
     {"committed by voters on no disk", committed_by_voters_on_no_disk},
+    {"unbound fetch at a foreign node with a leader",
+     unbound_fetch_at_a_foreign_node_with_a_leader},
     {"joins of a member", joins_of_a_member},
     {"first join that was stripped", first_join_that_was_stripped},
     {"failed after one wrong checksum", failed_after_one_wrong_checksum},
