@@ -28,7 +28,7 @@ struct rescan_state {
 
 static rp_time_ns backoff_max_ns(const struct check_pod *pod)
 {
-    return RP_RESCAN_GROWTH * check_traits(pod)->limits.rescan_s * RP_NS_PER_S;
+    return check_traits(pod)->limits.rescan_s * RP_NS_PER_S * RP_RESCAN_GROWTH;
 }
 
 static void expect_rescan(struct check_pod *pod, rp_time_ns delay_ns, const char *cause)

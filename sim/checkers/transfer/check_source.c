@@ -8,7 +8,7 @@
 
 /* behaviour.md 9.1: a failure counts against a peer for at most this long, and may pause the search for others. */
 #define FAILURE_MEMORY_NS (320 * RP_NS_PER_S)
-#define FRESH_S           10
+#define FRESH_S           INT64_C(10)
 #define SMALL_BYTES       UINT64_C(65536) /* smaller files take about as long as this */
 
 /* The fetches of one process from one peer. */
