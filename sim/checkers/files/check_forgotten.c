@@ -12,6 +12,8 @@ struct version_facts {
     bool is_in_doubt;
     /* It was flushed before the barrier, so its writer knew that the name might be in use. */
     bool is_early;
+    /* A node had it intact on its disk, but queued the path with a hash that no flush made. */
+    bool is_misread;
     bool is_refused;      /* its writer has dropped it as a stale rewrite or a repeated request */
     uint64_t waiting_lsn; /* of its registration as the output of a merge, or 0 */
     /* The log index at which recovery took the version, after it was given up, for a flush of a new name; or 0. */
@@ -73,11 +75,16 @@ static void on_register_done(struct check_pod *pod, const struct rp_observation 
 
 static void on_flush_queued(struct check_pod *pod, const struct rp_observation *seen)
 {
-    bool is_early = !pod->process.has_barrier;
-    if (seen->error != 0 || (!is_early && rp_table_count(&state_of(pod)->facts) == 0)) {
+    if (seen->error != 0) {
         return;
     }
+    const bool is_early = !pod->process.has_barrier;
     const struct sim_version *version = CHECK_VERSION(pod, seen->path, seen->sha256);
+    const struct sim_version *intact =
+        version == NULL ? check_stored_version(pod, seen->path) : NULL;
+    if (intact != NULL) {
+        record_facts(pod, intact)->is_misread = true;
+    }
     struct version_facts *facts = is_early ? record_facts(pod, version) : find_facts(pod, version);
     if (facts != NULL) {
         const struct rp_manifest *manifest = check_manifest_of(pod);
@@ -137,7 +144,7 @@ static bool has_lost_its_name(struct check_pod *pod, const struct sim_version *v
         return false;
     }
     const struct stray_registration *stray = rp_table_get(&state_of(pod)->strays, version->path);
-    if (stray != NULL && stray->lsn > unused_index) {
+    if (stray != NULL && stray->lsn > unused_index && (facts == NULL || !facts->is_misread)) {
         return true;
     }
     const struct sim_version *other = NULL;
