@@ -17,8 +17,14 @@ return {
     local writer, reader, neighbour = c:node("writer-1"), c:node("reader-1"), c:node("reader-2")
     local path = writer:flush{ bytes = "512KiB" }[1]
     c:settle("1m")
+    -- A process that has not measured its peers asks the origin first, and then the other node of its zone.
+    reader:restart{}
+    c:settle("1m")
+    c:sleep("10s")
     reader:remove(path)
-    reader:query{}
+    c:go(function() reader:query{} end)
+    local source = c:wait_event("serve-begin", { timeout = "5s" })
+    c:check(source == writer, "the reader asks the writer first")
     c:sleep("1s")
     neighbour:stop{}
     c.net:blackhole(neighbour)
@@ -27,7 +33,15 @@ return {
     c:sleep("300ms")
     writer:replace{ identity = "new", volume = "keep", start_delay = "20s" }
     c:wait(function() return reader:members()[writer.id] == "leaving" end, "1s", "the reader has received the leave notice")
-    c:wait(function() return reader:has(path) end, "10s", "the reader gets the file without waiting for departed peers")
+    local function check_next_try(min_s, max_s, claim)
+      local began = c:now()
+      local node = c:wait_event("download-begin", { node = reader, timeout = max_s })
+      c:check(node ~= nil and c:now() - began > min_s, claim)
+    end
+    check_next_try(1.5, 3.5, "the reader leaves the writer, but only after its last bytes")
+    check_next_try(0.5, 1.5, "the reader waits about a second for the silent neighbour")
+    c:wait(function() return reader:has(path) end, "6s",
+      "the reader gets the file without waiting for departed peers")
     c.net:heal()
     neighbour:start()
   end,

@@ -20,8 +20,20 @@ return {
     c:check(fresh:holds_all(), "the reader is ready, but files are missing")
     c:check(fresh:stats().checksum_mismatch == 0, "wrong bytes were served in place of unreadable ones")
 
-    writer:disk{ read_error = 1 }
+    -- The disk fails for good after the origin has opened a file and announced its size.
+    writer:disk{}
+    c:settle("12m")
+    local begun
+    c:go(function()
+      local _, path = c:wait_event("serve-begin", { node = writer })
+      begun = path
+      writer:disk{ read_error = 1 }
+    end)
+    local large = c:flush{ bytes = "1MiB" }[1]
+    c:wait(function() return begun ~= nil end, "1m", "the origin begins to send a file")
+    c:check(begun == large, "the disk fails during the transfer of the new file")
     local only = c:flush{ files = 3, bytes = "100KiB" }
+    table.insert(only, large)
     c:sleep("30s")
     for _, path in ipairs(only) do
       c:check(not fresh:has(path), "a file came from a disk that cannot be read")
