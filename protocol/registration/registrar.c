@@ -20,8 +20,6 @@
 #define BATCH_BYTES_MAX 262144
 #define BATCH_PAUSE_NS  (100 * RP_NS_PER_MS)
 
-#define NEVER UINT64_MAX
-
 enum state {
     QUEUED,   /* waits for its first proposal */
     DUE,      /* waits for a repetition that may go at once */
@@ -50,10 +48,6 @@ struct item {
     enum rp_register_outcome outcome;
     bool is_superseded; /* not to be proposed again */
     bool is_recovered;
-    bool is_rewrite;
-    /* A deletion of the path after this index counts as one of this version, if the manifest may have forgotten
-     * its registration. NEVER: there may be several versions of that path. */
-    uint64_t deletable_after;
     uint64_t known_index; /* recovered: it cannot have been registered before */
     uint8_t texts[];
 };
@@ -73,7 +67,6 @@ struct rp_registrar {
     struct item *told; /* owned: the record of the last action, freed at the next call */
     uint64_t last_sequence, last_ticket;
     size_t window;
-    uint64_t applied_index;
     rp_time_ns now_ns;
     int64_t wall_unix_ns;
     rp_time_ns wake_ns;  /* not above the first `until_ns` of any item */
@@ -328,23 +321,20 @@ static struct item *new_item(struct rp_registrar *registrar, const struct rp_fil
 }
 
 /* What has not been proposed, or rests, ends at once; what is under way ends with its answer, and
- * the newer one waits for that. True: there was any. */
-static bool supersede(struct rp_registrar *registrar, const struct item *newer)
+ * the newer one waits for that. */
+static void supersede(struct rp_registrar *registrar, const struct item *newer)
 {
-    bool was_any = false;
     for (struct item *item = latest_of(registrar, newer->file.path), *older; item != NULL;
          item = older) {
         older = older_than(item);
         if (item == newer || item->state == RESERVED) {
             continue;
         }
-        was_any = true;
         item->is_superseded = true;
         if (!is_under_way(item)) {
             finish(registrar, item, RP_REGISTER_SUPERSEDED);
         }
     }
-    return was_any;
 }
 
 static void add_item(struct rp_registrar *registrar, struct item *item, enum state state)
@@ -410,9 +400,9 @@ static int take_flushed(struct rp_registrar *registrar, const struct rp_registra
     if (item == NULL) {
         return RP_ERR_NOMEM;
     }
-    bool was_pending = keeps_until_seen(registrar) && supersede(registrar, item);
-    item->is_rewrite = event->is_rewrite || was_pending;
-    item->deletable_after = NEVER;
+    if (keeps_until_seen(registrar)) {
+        supersede(registrar, item);
+    }
     item->command_type = event->command_type;
     add_item(registrar, item, QUEUED);
     return 0;
@@ -430,8 +420,7 @@ static int take_recovered(struct rp_registrar *registrar, const struct rp_regist
     if (item == NULL) {
         return RP_ERR_NOMEM;
     }
-    item->is_recovered = item->is_rewrite = true;
-    item->deletable_after = NEVER;
+    item->is_recovered = true;
     item->known_index = event->known_index;
     item->command_type = RP_CMD_REGISTER_FILE;
     add_item(registrar, item, HELD);
@@ -508,12 +497,10 @@ static bool is_surely_new(const struct item *item, const struct rp_manifest *man
 static void compare_item(struct rp_registrar *registrar, struct item *item,
                          const struct rp_manifest *manifest)
 {
-    /* While the manifest remembers all registrations, a deletion without this one is that of another writer's file. */
-    bool is_deleted = rp_manifest_deletion(manifest, item->file.path) > item->deletable_after &&
-                      rp_manifest_forgotten_index(manifest) > item->deletable_after;
+    /* A deletion of the path proves nothing: it may be that of another writer's file, and this copy the only one. */
     bool is_forgotten =
         item->is_recovered && rp_manifest_forgotten_index(manifest) > item->known_index;
-    if (rp_manifest_was_registered(manifest, &item->file) || is_deleted) {
+    if (rp_manifest_was_registered(manifest, &item->file)) {
         finish(registrar, item, RP_REGISTER_DONE);
     } else if (is_forgotten && item->try_count == 0 && !is_surely_new(item, manifest)) {
         refuse(registrar, item, RP_ERR_FORGOTTEN);
@@ -583,14 +570,6 @@ static void stamp(const struct rp_registrar *registrar, struct item *item)
     *time = rp_wall_time_of(registrar->wall_unix_ns);
 }
 
-/* From here on the log may bring it, and its deletion. */
-static void note_index(const struct rp_registrar *registrar, struct item *item)
-{
-    if (!item->is_rewrite && item->deletable_after == NEVER) {
-        item->deletable_after = registrar->applied_index;
-    }
-}
-
 /* behaviour.md 2: the drain time is looked at between entries; `current` does not wait for more. */
 static void abandon_rest(struct rp_registrar *registrar)
 {
@@ -650,7 +629,6 @@ int rp_registrar_step(struct rp_registrar *registrar, const struct rp_registrar_
     RP_ASSERT(event->now_ns >= registrar->now_ns);
     registrar->now_ns = event->now_ns;
     registrar->wall_unix_ns = event->wall_unix_ns;
-    registrar->applied_index = event->applied_index;
     int error = 0;
     switch (event->kind) {
     case RP_REGISTRAR_EV_FLUSHED: error = take_flushed(registrar, event); break;
@@ -797,7 +775,6 @@ static bool propose(struct rp_registrar *registrar, struct rp_registrar_action *
     struct item *item;
     while ((item = first_proposable(registrar)) != NULL) {
         stamp(registrar, item);
-        note_index(registrar, item);
         item->try_count += 1;
         rp_buffer_reset(&registrar->command);
         int error =

@@ -56,11 +56,9 @@ struct rp_registrar_event {
     const struct rp_file_record *file;
     /* EV_FLUSHED: NULL, or the reservation for this file. The step consumes it unless it returns an error. */
     struct rp_registrar_reservation *reservation;
-    uint64_t applied_index; /* of the own manifest */
-    bool is_rewrite;        /* EV_FLUSHED: an older version of that path is registered, or may be */
-    uint64_t known_index;   /* EV_RECOVERED: what the log had told when the file was flushed */
-    uint64_t ticket;        /* of the proposal; one that is no longer waited for is ignored */
-    int error;              /* 0: committed and applied; RP_ERR_*, of proposing or of applying */
+    uint64_t known_index; /* EV_RECOVERED: what the log had told when the file was flushed */
+    uint64_t ticket;      /* of the proposal; one that is no longer waited for is ignored */
+    int error;            /* 0: committed and applied; RP_ERR_*, of proposing or of applying */
     /* The answer is the own consensus port's and not a peer's: a refusal of the entry
      * (RP_ERR_INVALID, _SYNTAX, _TYPE, _UNKNOWN_TYPE, _OVERTAKEN) is then final; so is RP_ERR_NOT_FOUND, when
      * the file is not on the disk any more. */
@@ -78,7 +76,7 @@ enum rp_registrar_action_kind {
 };
 
 enum rp_register_outcome {
-    RP_REGISTER_DONE, /* seen in the own manifest, or its deletion; RP_REGISTER_ONCE: answered ok */
+    RP_REGISTER_DONE,       /* the own manifest has or had it; RP_REGISTER_ONCE: answered ok */
     RP_REGISTER_REFUSED,    /* can never be admitted */
     RP_REGISTER_LOST,       /* RP_REGISTER_ONCE: its only try failed */
     RP_REGISTER_SUPERSEDED, /* a newer record of the path took its place */
@@ -126,7 +124,7 @@ void rp_registrar_unreserve(struct rp_registrar *registrar,
  * that count is a power of two), RP_ERR_NOMEM, RP_ERR_STOPPED (counted as dropped after STOP_BATCHED). */
 RP_MUST_USE int rp_registrar_step(struct rp_registrar *registrar,
                                   const struct rp_registrar_event *event);
-/* Finishes what the manifest shows to be registered, or deleted since; after a restore, which does not tell
+/* Finishes what the manifest lists or remembers as registered; after a restore, which does not tell
  * of what came and went. `is_current`: it is known to be no older than this life, so that what was recovered
  * and is still open may be proposed. Refuses a repeated signed request. RP_REGISTER_ONCE: nothing. */
 void rp_registrar_compare(struct rp_registrar *registrar, const struct rp_manifest *manifest,

@@ -12,21 +12,12 @@ static struct rp_registrar_event make_registrar_event(const struct rp_node *node
         .kind = kind,
         .now_ns = node_now(node),
         .wall_unix_ns = node_wall_ns(node),
-        .applied_index = rp_manifest_applied_index(node->manifest),
     };
 }
 
 static bool retries_until_in_manifest(const struct rp_node *node)
 {
     return node->traits->registration == RP_REGISTER_UNTIL_SEEN;
-}
-
-/* Returns true if the log has, or may still bring, an older version of this path, as it may until the startup read
- * barrier has passed. A deletion of that older version must not affect the new one. */
-static bool may_have_older_versions(const struct rp_node *node, struct rp_view path)
-{
-    return !rp_readiness_has_barrier(node->readiness) ||
-           rp_manifest_file(node->manifest, path) != NULL;
 }
 
 int node_registrar_queue(struct rp_node *node, const struct rp_file_record *record, bool is_update,
@@ -36,7 +27,6 @@ int node_registrar_queue(struct rp_node *node, const struct rp_file_record *reco
     event.command_type = is_update ? RP_CMD_UPDATE_FILE : RP_CMD_REGISTER_FILE;
     event.file = record;
     event.reservation = reservation;
-    event.is_rewrite = may_have_older_versions(node, record->path);
     int error = node->flushes->outbox != NULL ? node_outbox_add(node->flushes->outbox, record)
                                               : rp_registrar_step(node->flushes->registrar, &event);
     if (error == RP_ERR_STOPPED && retries_until_in_manifest(node)) {
