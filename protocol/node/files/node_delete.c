@@ -351,7 +351,13 @@ static void on_grace(void *context)
     if (merged.length_bytes > 0 && stand_in(deletion, merged)) {
         /* A damaged copy of the merged file must not hide its stand-ins. After a rewrite, the copy may be intact. */
         const struct rp_file_entry *output = rp_manifest_file(node->manifest, merged);
-        if (deletion->record != NULL && output->lsn <= deletion->record->lsn) {
+        const struct rp_file_entry *merge = deletion->record, *next;
+        while (merge != NULL &&
+               (next = rp_manifest_last_deletion(node->manifest, merge->origin_node_id)) != NULL &&
+               next->lsn > merge->lsn) {
+            merge = next; /* follow a chain to its last merge */
+        }
+        if (merge != NULL && output->lsn <= merge->lsn) {
             node_delete_doubt(node, output);
         }
         return;
