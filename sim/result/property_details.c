@@ -106,7 +106,8 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "Attempts at such a holder are not required.",
     [SIM_PROP_BECOMES_READY] =
         "After its last download a node has a minute, plus the time for its attempts at lost "
-        "files. It may wait longer while two running pods advertise one address.",
+        "files, which begin again once for each pull that a full queue has displaced. It may wait "
+        "longer while two running pods advertise one address.",
     [SIM_PROP_STAYS_READY] =
         "A node may become unready if it lacks room for a file that replaces others, or if its "
         "disk was ever full and such a file is missing. With `max_staleness` it also may if a "
@@ -240,9 +241,10 @@ static const char *const DETAILS[SIM_PROPERTY_COUNT] = {
         "`reconciliation.delete_pre_manifest_orphans`, and 0 for `scrub_interval`, "
         "`shutdown_timeout` and `flush_leader_timeout`. A node without replication still serves "
         "its files, and one without catch-up may rescan after a failed download.",
-    [SIM_PROP_STAYS_DELETED] = "This applies to `current` under a leader of `current`, for the "
-                               "deletions that the manifest still remembers (1.7). A node must not "
-                               "record that its disk is free of deleted files while it has one.",
+    [SIM_PROP_STAYS_DELETED] =
+        "This applies to `current` under a leader of `current`, for the "
+        "deletions and registrations that the manifest still remembers (1.7). A node must not "
+        "record that its disk is free of deleted files while it has one.",
     [SIM_PROP_SAME_SEED_SAME_TRACE] =
         "Only `replisim run --check-determinism` checks it, by running twice.",
 };

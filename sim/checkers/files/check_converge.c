@@ -14,7 +14,9 @@ enum damage_state { DAMAGE_UNKNOWN, DAMAGE_REPORTED, DAMAGE_UNVERIFIED, DAMAGE_F
 /* This checker's state for one process of a node. */
 struct converge_process_state {
     struct check_marks damages; /* enum damage_state */
-    rp_time_ns published_ns;    /* when it last received a file */
+    struct check_marks
+        displaced; /* files whose pull was dropped from a full queue between two attempts */
+    rp_time_ns published_ns; /* when it last received a file */
 };
 
 static enum damage_state damage_state_of_path(const struct check_pod *pod, struct rp_view path)
@@ -71,6 +73,14 @@ static void on_file_published(struct check_pod *pod, const struct rp_observation
     if (seen->error == 0) {
         state->published_ns = check_now(pod->checks);
         set_damage_state(pod, seen->path, DAMAGE_UNKNOWN);
+    }
+}
+
+static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct converge_process_state *state = pod->process_state[CHECK_CONVERGE];
+    if (seen->value == RP_PULL_DROPPED) {
+        check_marks_set(pod, &state->displaced, seen->path, 1);
     }
 }
 
@@ -212,7 +222,8 @@ static rp_time_ns absent_peer_wait_start_ns(const struct check_pod *pod)
 }
 
 /* properties.md, becomes-ready: a node waits only a limited time for files that no node has. It asks for them
- * when it has all others, and a failed pull of a merged file is followed by pulls of its sources. */
+ * when it has all others, and a failed pull of a merged file is followed by pulls of its sources. A pull that was
+ * dropped from a full queue begins its attempts again. */
 static bool has_all_existing_files(struct check_pod *pod, const struct check_idle *idle)
 {
     const struct converge_process_state *state = pod->process_state[CHECK_CONVERGE];
@@ -221,7 +232,7 @@ static bool has_all_existing_files(struct check_pod *pod, const struct check_idl
     if (idle->missing_count == 0) {
         return true;
     }
-    uint64_t pull_count = 1;
+    uint64_t pull_count = 1, repeat_count = 0;
     for (size_t place = 0; (file = check_next_missing(pod, &place)) != NULL;) {
         if (may_any_pod_have_file(pod, file)) {
             return false;
@@ -229,11 +240,12 @@ static bool has_all_existing_files(struct check_pod *pod, const struct check_idl
         if (rp_manifest_has_replaced_any(check_manifest_of(pod), file->path)) {
             pull_count = 2;
         }
+        repeat_count += check_marks_get(pod, &state->displaced, file->path);
     }
     struct sim_converge converge;
     sim_world_converge(pod->checks->world, &converge);
     const rp_time_ns absent_ns = check_traits(pod)->limits.absent_peer_s * RP_NS_PER_S;
-    return age_ns > absent_ns + SLACK_NS + pull_count * converge.backoffs_ns &&
+    return age_ns > absent_ns + SLACK_NS + (pull_count + repeat_count) * converge.backoffs_ns &&
            check_now(pod->checks) - state->published_ns > SLACK_NS &&
            check_traits(pod)->ready_rule == RP_READY_BARRIER_SETTLED;
 }
@@ -264,5 +276,6 @@ const struct checker checker_converge = {
     .on[RP_SEE_ABSENT] = on_file_absent,
     .on[RP_SEE_PRESENT] = on_file_present,
     .on[RP_SEE_PUBLISHED] = on_file_published,
+    .on[RP_SEE_PULL_END] = on_pull_end,
     .idle = on_idle,
 };
