@@ -60,8 +60,7 @@ struct rp_peer_record {
 /* What this node's pulls have learned about a peer (node_pull_source.c). */
 struct rp_peer_source {
     uint32_t fetch_count; /* fetches that are running */
-    uint64_t
-        sample_kib; /* the size of the measured fetch; 0 if there is none, or the last fetch failed */
+    uint64_t sample_kib;  /* size of the measured fetch; 0 if there is none, or the last failed */
     rp_time_ns wait_ns, body_ns; /* its time until the ack, and after it */
     rp_time_ns expiry_ns;        /* from then on, the peer is worth another try */
     /* When a fetch last timed out; 0: delivered since, or never. The peer is asked last for RP_STALLED_NS. */
@@ -91,8 +90,7 @@ struct rp_peer {
     bool has_heartbeat;
     bool is_unwritable; /* the node cannot write to its volume, according to its last heartbeat */
     enum rp_unfitness unfitness; /* likewise */
-    uint32_t
-        unfit_check_count; /* health checks at which it was up, since a heartbeat last said RP_FIT */
+    uint32_t unfit_check_count;  /* health checks at which it was up since it last said RP_FIT */
     enum rp_peer_state state;
     uint32_t failed_check_count;
     rp_time_ns last_heartbeat_ns; /* monotonic, of the receiving node */

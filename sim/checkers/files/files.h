@@ -38,7 +38,7 @@ bool check_rows_are_lost_by_removal(struct check_pod *pod, struct rp_view path,
                                     const struct sim_content *content);
 
 /* Returns true if the pod has no record of `other`: that has not joined, its record was removed, or a twin has replaced
- * it. The pod cannot tell it from a volume that is lost. */
+ * it. To the pod, that volume looks lost. */
 bool check_lost_is_displaced(struct check_pod *pod, const struct check_pod *other);
 /* Returns true if the pod has had no heartbeat from `other` for as long as it must wait for a holder of a file. */
 bool check_lost_has_waited_for(struct check_pod *pod, const struct check_pod *other);
