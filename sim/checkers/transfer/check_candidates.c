@@ -5,6 +5,7 @@
 #include "protocol/replication/fetch_client.h"
 #include "sim/checkers/files/files.h"
 #include "sim/checkers/transfer/transfer.h"
+#include "sim/cluster/world_state.h"
 #include "sim/cluster/pod_memory.h"
 
 /* State for one process. */
@@ -33,6 +34,18 @@ static bool has_flushed(const struct check_pod *pod, struct rp_view path)
     return version != NULL;
 }
 
+/* A node without catch-up has no barrier, so only a leader's commit index shows that it has replayed its log. */
+static bool is_manifest_current(const struct check_pod *pod)
+{
+    if (pod->process.has_barrier || pod->config->is_replication_catchup_enabled ||
+        check_traits(pod)->barrier != RP_BARRIER_READ_INDEX) {
+        return pod->process.has_barrier || pod->process.has_caught_up;
+    }
+    const struct rp_consensus_status status = sim_pod_consensus_status(pod->pod);
+    return pod->process.has_caught_up && status.has_leader && status.commit_index != 0 &&
+           status.applied_index >= status.commit_index;
+}
+
 /* Returns true if the node may be unable to store the file now. It reserves space for another file (behaviour.md 12.1),
  * its copy may be newer than the version in its manifest (1.9, 7.3), or Arc cannot append to its part file (7.6). */
 static bool is_fetch_deferred(const struct check_pod *pod, struct rp_view path,
@@ -54,8 +67,7 @@ static bool is_fetch_deferred(const struct check_pod *pod, struct rp_view path,
     }
     bool may_have_copy =
         has_check_failed || check_stored(pod, path) != NULL || check_store_is_exempt(pod, path);
-    bool is_manifest_current = pod->process.has_barrier || pod->process.has_caught_up;
-    return may_have_copy && (!is_manifest_current || has_flushed(pod, path));
+    return may_have_copy && (!is_manifest_current(pod) || has_flushed(pod, path));
 }
 
 /* The fetch timeout also runs while the node opens its staging file, so a try can end before its dial. */
