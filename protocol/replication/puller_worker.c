@@ -103,7 +103,7 @@ size_t rp_puller_waiting_count(const struct rp_puller *puller)
     return rp_puller_queue_depth(puller) + puller->pausing.count + puller->paused.count;
 }
 
-/* What the busy workers have. */
+/* The load counts the jobs of the busy workers. */
 struct load {
     uint32_t retry_count, first_attempt_counts[SIZE_CLASS_COUNT];
     uint32_t class_end; /* only the size classes below this one may get a worker */

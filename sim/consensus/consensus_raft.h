@@ -68,8 +68,8 @@ uint64_t sim_raft_folder_first_index(const struct sim_raft_folder *folder);
 uint64_t sim_raft_folder_last_index(const struct sim_raft_folder *folder);
 uint64_t sim_raft_folder_snapshot_index(const struct sim_raft_folder *folder); /* 0: none */
 uint64_t sim_raft_folder_synced_index(const struct sim_raft_folder *folder);
-/* What a member must still know after a power loss: a term, its vote in that term, and its log up to an index. Each is 0
- * if there is none. */
+/* A promise is the state that a member must keep across a power loss: a term, its vote in that term, and its log up to
+ * an index. Each is 0 if there is none. */
 struct sim_raft_promise {
     uint64_t term, vote, index;
 };

@@ -107,7 +107,7 @@ static int wait_for_log(struct node_commit *commit, struct rp_view command, uint
     return 0;
 }
 
-/* Also returns true if memory is too short to tell. */
+/* Returns true if the command changes files, or if there is no memory to decode it. */
 static bool may_be_about_files(const struct rp_node *node, struct rp_view command)
 {
     struct rp_arena arena;

@@ -17,7 +17,7 @@ struct noted_version {
     const struct sim_version *version;
     struct rp_view completion_name; /* interned; empty for a flush */
     bool is_finished;               /* the registrar is done with it */
-    /* It has lost its note to forgotten deletions, even if recovery then finds it as a new file. */
+    /* The flush lost its note to forgotten deletions, even if recovery finds it as a new file. */
     bool is_given_up;
 };
 

@@ -170,7 +170,7 @@ static uint64_t take_snapshot(struct check_pod *pod, const struct rp_manifest *m
 
 /* ---- Checks ----------------------------------------------------------------------------------- */
 
-/* Of Arc's releases only the digest is compared. */
+/* Compares the restored state with the original. For Arc's releases, it compares only the digest. */
 static void check_restored(struct check_pod *pod, const struct replica *replica, const char *what)
 {
     const struct rp_manifest *manifest = check_manifest_of(pod);

@@ -211,7 +211,7 @@ struct sim_pod *sim_world_origin(struct sim_world *world, const struct rp_observ
     return sim_pod_means(&world->pods[0], seen->peer_id);
 }
 
-/* Its header, world_state.h, defines the real struct sim_pod. */
+/* The prototype is repeated here, because world_state.h also defines the real struct sim_pod. */
 struct rp_consensus_status sim_pod_consensus_status(const struct sim_pod *pod);
 struct rp_consensus_status sim_pod_consensus_status(const struct sim_pod *pod)
 {
