@@ -34,8 +34,7 @@ static bool is_over(const struct rp_bridge *bridge)
 static int fsm_apply(struct raft_fsm *fsm, const struct raft_buffer *buffer, void **result)
 {
     struct rp_bridge *bridge = fsm->data;
-    *result = &bridge->apply_error;
-    bridge->apply_error = 0;
+    *result = NULL;
     if (is_over(bridge)) {
         return 0;
     }
@@ -44,10 +43,12 @@ static int fsm_apply(struct raft_fsm *fsm, const struct raft_buffer *buffer, voi
                                                           : rp_view_make(buffer->base, buffer->len);
     uint64_t index = raft_last_applied(&bridge->raft) + 1;
     bridge->is_in_event = true;
-    bridge->apply_error = bridge->events.apply(bridge->events.context, index,
-                                               rp_guards_term_of(&bridge->raft, index), command);
+    int error = bridge->events.apply(bridge->events.context, index,
+                                     rp_guards_term_of(&bridge->raft, index), command);
     bridge->is_in_event = false;
-    if (bridge->apply_error == RP_ERR_NOMEM) {
+    /* The pointer holds the value itself, because libraft applies further commands before it calls the proposer. */
+    *result = (void *)(intptr_t)error;
+    if (error == RP_ERR_NOMEM) {
         /* Other members apply the command, so skipping it would leave this manifest different for good. */
         rp_bridge_fail(bridge, "no memory to apply a command of the log");
         return 0;

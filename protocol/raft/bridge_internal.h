@@ -88,7 +88,6 @@ struct rp_bridge {
     rp_time_ns leader_commit_until_ns; /* a deposed leader still sends other messages */
     uint64_t command_index;            /* of the last command applied */
     uint64_t restored_index;
-    int apply_error;
     rp_time_ns snapshot_last_ns;
     bool is_snapshot_forced; /* at the next applied command */
     uint32_t forced_trailing;

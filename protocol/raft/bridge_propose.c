@@ -7,7 +7,7 @@ static void on_applied(struct raft_apply *apply, int status, void *result)
     struct rp_bridge *bridge = proposal->bridge;
     if (!bridge->is_abandoned) {
         proposal->request->index = apply->index;
-        proposal->request->apply_error = status == 0 && result != NULL ? *(const int *)result : 0;
+        proposal->request->apply_error = status == 0 ? (int)(intptr_t)result : 0;
         rp_bridge_finish(bridge, proposal->request, rp_bridge_error_of(bridge, status));
     }
     rp_release(bridge->alloc, proposal);

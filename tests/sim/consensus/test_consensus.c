@@ -61,6 +61,33 @@ TEST(refused_command_is_an_outcome)
     cluster_close(&cluster);
 }
 
+/* Commands that are committed together are all applied before the first proposer is answered. */
+TEST(commands_of_one_commit_have_their_own_outcomes)
+{
+    struct cluster cluster;
+    cluster_open(&cluster, 2, 5);
+    cluster_boot(&cluster, 3);
+    /* The followers' answers are lost for a while, so that one later answer commits all commands. */
+    for (unsigned row = 0; row < 3; row += 1) {
+        cluster.nodes[row].is_mute = &cluster.nodes[row] != cluster_leader(&cluster);
+    }
+    struct outcome outcomes[8];
+    for (size_t row = 0; row < 8; row += 1) {
+        outcome_propose(cluster_leader(&cluster), &outcomes[row],
+                        row % 2 == 0 ? "refuse me" : "file");
+    }
+    cluster_run(&cluster, 50 * RP_NS_PER_MS);
+    for (unsigned row = 0; row < 3; row += 1) {
+        cluster.nodes[row].is_mute = false;
+    }
+    for (size_t row = 0; row < 8; row += 1) {
+        ck_assert(cluster_await(&cluster, &outcomes[row], RP_NS_PER_S));
+        ck_assert_int_eq(outcomes[row].error, 0);
+        ck_assert_int_eq(outcomes[row].request.apply_error, row % 2 == 0 ? RP_ERR_INVALID : 0);
+    }
+    cluster_close(&cluster);
+}
+
 TEST(follower_refuses_a_proposal)
 {
     struct cluster cluster;
