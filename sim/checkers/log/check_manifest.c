@@ -205,6 +205,13 @@ static void on_harmed(struct check_pod *pod, struct rp_view path)
     }
 }
 
+static void on_put(struct check_pod *pod, struct rp_view path)
+{
+    if (check_stored_version(pod, path) == NULL) {
+        on_harmed(pod, path);
+    }
+}
+
 /* A repair ends the excuse. */
 static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen)
 {
@@ -399,5 +406,6 @@ const struct checker checker_manifest = {
     .idle_all = rest_all,
     .query = on_query,
     .damaged = on_harmed,
+    .put = on_put,
     .history_changed = on_history_changed,
 };

@@ -167,6 +167,13 @@ static void on_damaged(struct check_pod *holder, struct rp_view path)
     }
 }
 
+static void on_put(struct check_pod *holder, struct rp_view path)
+{
+    if (check_stored_version(holder, path) == NULL) {
+        on_damaged(holder, path);
+    }
+}
+
 static bool was_copy_damaged_meanwhile(const struct check_pod *pod, const struct sim_rows *rows)
 {
     const struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
@@ -664,5 +671,6 @@ const struct checker checker_copies = {
     .disk_restored = record_volume_change,
     .disk_moved = on_disk_moved,
     .damaged = on_damaged,
+    .put = on_put,
     .removed = on_removed,
 };
