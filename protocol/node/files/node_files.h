@@ -66,7 +66,7 @@ bool node_file_make_room(struct rp_node *node, int error, uint64_t needed_bytes)
 
 /* Returns true if the manifest is known to be at least as new as the start of this process. */
 bool node_is_manifest_current(const struct rp_node *node);
-/* The same, but a node without catch-up must also have reached a leader's commit index. */
+/* The same, but a node without catch-up must also have reached a leader's commit index at some call. */
 bool node_has_replayed_log(const struct rp_node *node);
 
 /* Returns `<path>.part`, valid until the next call. The view is empty if memory is short or the release has no part

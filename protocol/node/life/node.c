@@ -27,6 +27,10 @@ static void work_once(struct rp_node *node)
         node_commits_leader_changed(node);
         node_registrar_leader_changed(node);
     }
+    if (node->traits->barrier == RP_BARRIER_READ_INDEX &&
+        !node->config.is_replication_catchup_enabled) {
+        (void)node_has_replayed_log(node); /* The leader may be gone when a repair asks. */
+    }
     node_membership_run(node);
     node_serve_check_stream(node);
     node_serve_registered(node);
