@@ -550,9 +550,29 @@ static void print_summary(json_t *summary, const struct sweep_state *state, int 
     }
 }
 
-static bool write_junit(json_t *document, enum sweep_stop stop)
+/* Names the reason for a failed verdict that no single run shows, or returns NULL. */
+static const char *find_problem(const json_t *summary, enum sweep_stop stop)
 {
-    json_object_set_new(document, "stop", json_string(stop_names[stop]));
+    const json_t *document = json_object_get(summary, "document");
+    if (stop == SWEEP_STOP_INTERRUPTED || stop == SWEEP_STOP_BROKEN) {
+        return stop_names[stop];
+    }
+    if (sim_json_get_count(document, "missing_shards") > 0) {
+        return "missing_shards";
+    }
+    if (sim_json_get_count(document, "runs") == 0 && has_rows(summary, "not_reached")) {
+        return "no_runs";
+    }
+    return given.is_reach_demanded && has_rows(summary, "under_floor") ? "under_floor" : NULL;
+}
+
+static bool write_junit(const json_t *summary, enum sweep_stop stop)
+{
+    json_t *document = json_object_get(summary, "junit");
+    const char *problem = find_problem(summary, stop);
+    if (problem != NULL) {
+        json_object_set_new(document, "problem", json_string(problem));
+    }
     cli_view(given.junit_file.file, "junit.sweep", json_incref(document));
     if (ferror(given.junit_file.file)) {
         cli_error("%s: cannot be written", given.junit_path);
@@ -593,8 +613,7 @@ static int sum_up(struct sweep_db *db, const struct sweep_state *state)
     const int verdict = judge(summary, stop);
     const bool is_complete = stop != SWEEP_STOP_INTERRUPTED && stop != SWEEP_STOP_BROKEN;
     int code = given.is_unjudged && is_complete ? CLI_EXIT_PASS : verdict;
-    if (given.junit_path != NULL && !write_junit(json_object_get(summary, "junit"), stop) &&
-        code == CLI_EXIT_PASS) {
+    if (given.junit_path != NULL && !write_junit(summary, stop) && code == CLI_EXIT_PASS) {
         code = CLI_EXIT_WRONG;
     }
     print_summary(summary, state, verdict, code);

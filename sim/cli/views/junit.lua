@@ -116,14 +116,19 @@ local function system_out(case)
     list_runs(case.losses, case.lost_runs, describe_loss))
 end
 
-local STOPS = {
-  interrupted = "The sweep was interrupted.", broken = "The sweep stopped after an internal error.",
+local PARTIAL = " This report covers only the runs that had finished."
+local PROBLEMS = {
+  interrupted = "The sweep was interrupted." .. PARTIAL,
+  broken = "The sweep stopped after an internal error." .. PARTIAL,
+  missing_shards = "A required shard is absent or was interrupted." .. PARTIAL,
+  no_runs = "No run finished.",
+  under_floor = "The runs reached some checks, faults or states too rarely for --reach.",
 }
 
---- Prints a sweep, with one test case for each scenario. A sweep that was cut off gets a further test case with an
---- error, so that CI cannot show it as passed.
+--- Prints a sweep, with one test case for each scenario. A sweep that fails as a whole gets a further test case with
+--- an error, so that CI cannot show it as passed.
 ---@param out terminal.Output
----@param sweep { name: string, remarks: remarks.Remarks, cases: table[], stop: string } see summary.Result
+---@param sweep { name: string, remarks: remarks.Remarks, cases: table[], problem: string? } see summary.Result
 function junit.sweep(out, sweep)
   local suite = {
     name = sweep.name, is_root_named = true, failures = 0, errors = 0, skipped = 0, seconds = 0,
@@ -148,11 +153,10 @@ function junit.sweep(out, sweep)
       .. outcome .. "      <system-out>" .. text(system_out(case))
       .. "</system-out>\n    </testcase>"
   end
-  if STOPS[sweep.stop] then
+  if sweep.problem then
     suite.errors = suite.errors + 1
     table.insert(suite.cases, 1, tag('<testcase name="sweep" classname="replisim">\z
-      <error message="%s This report covers only the runs that had finished." type="%s"/>\z
-      </testcase>', STOPS[sweep.stop], sweep.stop))
+      <error message="%s" type="%s"/></testcase>', PROBLEMS[sweep.problem], sweep.problem))
   end
   print_suite(out, suite)
 end
