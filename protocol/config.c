@@ -132,8 +132,8 @@ static const struct row ROWS[] = {
              "whether a node looks for missing files at its start (catch-up)"),
     {{"replication_catchup_barrier_timeout_ms", RP_CONFIG_INTEGER, "ms", "0",
       "<= 0: the release's default",
-      "time limit for getting the current manifest before catch-up begins; 0 means 10000, in "
-      "arc-26.09 for 30000"},
+      "time limit for getting the current manifest before catch-up begins; 0 means 10000, or "
+      "30000 in arc-26.09 and arc-27.01"},
      .type = FIELD_DURATION_OFF,
      .offset = AT(replication_catchup_barrier_timeout_ns),
      .unit_ns = RP_NS_PER_MS},

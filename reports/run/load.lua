@@ -144,7 +144,8 @@ local function describe_window(window, lines)
     add("limit", load.limit(window))
     add("advice", load.advice(window))
   elseif window.backlog == "unsettled" then
-    add("load", ("%s%s; not judged, because a node was down or catching up"):format(rate, subject))
+    add("load", ("%s%s; not judged, because a node was down or catching up on a backlog")
+      :format(rate, subject))
   elseif window.resources[1] then
     add("load", ("%s%s, %s; the busiest resource was %s, at %s"):format(rate, subject,
       load.is_full(window.resources[1]) and "without any room" or "sustained",
