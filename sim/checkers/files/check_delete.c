@@ -86,11 +86,29 @@ static void on_removed(struct check_pod *pod, struct rp_view path,
                   "the node removes %.*s, which is intact and in the manifest", CHECK_TEXT(path));
 }
 
-/* Ignore files that the scenario put back by hand after their deletion. */
+/* When the scenario last put a file at a path. The state for the cluster is a table of them. */
+struct last_put {
+    struct rp_view path;
+    rp_time_ns at_ns;
+};
+
+static void on_put(struct check_pod *pod, struct rp_view path)
+{
+    struct last_put *put =
+        check_record(pod->checks->state[CHECK_DELETE], pod->checks->alloc, path, sizeof *put);
+    put->at_ns = check_now(pod->checks);
+}
+
+/* Returns true if the scenario has put a file there after the deletion. Its record of damage ends when the node looks at
+ * the file, but its bytes still show that it is not the deleted one. */
 static bool is_put_back(const struct check_pod *pod, const struct sim_truth_file *file)
 {
+    const struct last_put *put = rp_table_get(pod->checks->state[CHECK_DELETE], file->path);
     const struct check_damage *damage = check_store_damage(pod, file->path);
-    return damage != NULL && damage->is_put && damage->at_ns >= file->delete_ns;
+    const bool is_foreign =
+        check_stored(pod, file->path) != NULL && check_stored_version(pod, file->path) == NULL;
+    return put != NULL && put->at_ns >= file->delete_ns &&
+           (is_foreign || (damage != NULL && damage->is_put));
 }
 
 static bool is_held(const void *context, const struct rp_file_entry *version)
@@ -172,6 +190,7 @@ static void rest(struct check_pod *pod, struct check_idle *rest)
 
 const struct checker checker_delete = {
     .process_bytes = sizeof(struct deletions),
+    .cluster_bytes = sizeof(struct rp_table),
     .on[RP_SEE_FLUSH_QUEUED] = on_queued_or_deleted,
     .on[RP_SEE_FILE_DELETED] = on_queued_or_deleted,
     .on[RP_SEE_APPLIED] = on_applied,
@@ -179,5 +198,6 @@ const struct checker checker_delete = {
     .on[RP_SEE_REMOVED] = on_removal_begins,
     .on[RP_SEE_PUBLISHED] = on_removal_begins,
     .idle = rest,
+    .put = on_put,
     .removed = on_removed,
 };
