@@ -3,8 +3,8 @@
  * (behaviour.md 2, properties.md registers-all).
  *
  * JSON {"path","sha256","size_bytes","database","measurement","partition_time","known_index",
- * "rewrites","unregistered","request_id"}, one file per version in the node's store, under a name that cannot enter
- * the manifest (it has a colon and no "/"). Its content is untrusted, and invalid notes are refused. */
+ * "rewrites","unregistered","request_id","began_unix_ns"}, one file per version in the node's store, under a name that
+ * cannot enter the manifest (it has a colon and no "/"). Its content is untrusted, and invalid notes are refused. */
 #ifndef REPLISIM_PROTOCOL_REGISTRATION_FLUSH_NOTE_H
 #define REPLISIM_PROTOCOL_REGISTRATION_FLUSH_NOTE_H
 
@@ -20,6 +20,7 @@ struct rp_flush_note {
     struct rp_file_record file; /* its origin, tier and creation time are not saved */
     /* The log index at the time of the flush; the registration has a later one. */
     uint64_t known_index;
+    int64_t began_unix_ns; /* when the flush began, or 0; see node_flush_creation_time */
 };
 
 /* Writes the note's name, which is derived from path and hash. It is not NUL-terminated. */

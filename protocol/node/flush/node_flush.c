@@ -16,6 +16,7 @@ struct node_flush {
     rp_store_handle writer;
     char stage_key[RP_SHA256_HEX + 1];
     uint64_t offset_bytes;
+    int64_t began_unix_ns;
     bool needs_note, has_note; /* node_flush_note.c */
     struct node_note note;
     int error;            /* why it is being discarded */
@@ -199,8 +200,8 @@ static void on_noted(void *owner, int error)
 static void write_note(struct node_flush *flush)
 {
     char name[RP_FLUSH_NOTE_NAME_BYTES];
-    struct rp_flush_note note = {record_of(flush),
-                                 rp_manifest_applied_index(flush->node->manifest)};
+    struct rp_flush_note note = {record_of(flush), rp_manifest_applied_index(flush->node->manifest),
+                                 flush->began_unix_ns};
     struct rp_buffer json;
     rp_flush_note_name(&note.file, name);
     node_flush_note_keep(flush->node, name);
@@ -229,6 +230,12 @@ static void restart_pull(struct node_flush *flush)
         node->drop_pull(node, entry->path);
         node->pull_again(node, entry);
     }
+}
+
+struct rp_wall_time node_flush_creation_time(const struct rp_store_stat *stat,
+                                             int64_t fallback_unix_ns)
+{
+    return rp_wall_time_of(stat->mtime_unix_ns != 0 ? stat->mtime_unix_ns : fallback_unix_ns);
 }
 
 static void queue_registration(struct node_flush *flush, const struct rp_file_record *record)
@@ -272,8 +279,8 @@ static void on_published(void *owner, int error)
         return;
     }
     if (node->traits->flush_recovery == RP_FLUSH_RECOVERY_FROM_DISK) {
-        /* As a later life would tell it (node_recovery.c). */
-        record.created_at = rp_wall_time_of(flush->call.request.stat.mtime_unix_ns);
+        record.created_at =
+            node_flush_creation_time(&flush->call.request.stat, flush->began_unix_ns);
     }
     if (node->flushes->outbox != NULL) {
         /* Arc syncs the folder before it appends to the journal, so a crash can come in between. A stat stands for
@@ -532,6 +539,7 @@ static void begin_flush(struct rp_node *node, struct rp_flush_request *request,
         return;
     }
     flush->is_unregistered = is_unregistered;
+    flush->began_unix_ns = node_wall_ns(node);
     const bool follows_flush = find_flush(node->flushes->first, request->path) != NULL;
     flush->needs_note = !is_unregistered && node_flush_needs_note(node, request, follows_flush);
     RP_LIST_ADD(node->flushes->first, flush);

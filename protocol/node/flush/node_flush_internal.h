@@ -29,6 +29,11 @@ bool node_flush_is_path_busy(const struct rp_node *node, struct rp_view path);
 /* Returns true if these bytes are being stored at this path, or wait for their registration. */
 bool node_flush_has_version(const struct rp_node *node, const struct rp_file_record *record);
 
+/* Returns the file's mtime, or the fallback on a disk without timestamps. The creation time identifies a flush, so it is
+ * fixed before a rewrite can refer to it, and every process must arrive at the same one. */
+struct rp_wall_time node_flush_creation_time(const struct rp_store_stat *stat,
+                                             int64_t fallback_unix_ns);
+
 /* ---- node_request.c ---- */
 
 /* Ends all waiting requests. One that waits for a port ends with the port's answer. */

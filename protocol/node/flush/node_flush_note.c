@@ -225,7 +225,7 @@ static int queue_file_for_registration(struct node_flush_notes *notes)
     struct rp_file_record record = left->file;
     record.origin_node_id = node_id(notes->node);
     record.tier = rp_view_text("hot");
-    record.created_at = rp_wall_time_of(notes->check.stat.mtime_unix_ns);
+    record.created_at = node_flush_creation_time(&notes->check.stat, left->began_unix_ns);
     RP_DECIDE(notes->node->observer, .text = "recovers $file from its flush note",
               .path = record.path);
     int error = node_registrar_queue_recovered(notes->node, &record, left->known_index);

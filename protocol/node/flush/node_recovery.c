@@ -178,7 +178,6 @@ static bool is_unregistered(const struct rp_node *node, struct rp_view path)
 
 static void open_next_unregistered_file(struct node_recovery *recovery);
 
-/* Uses the file's mtime as its creation time, so that every process would send the same registration. */
 static int register_file(struct node_recovery *recovery)
 {
     struct rp_node *node = recovery->node;
@@ -202,7 +201,7 @@ static int register_file(struct node_recovery *recovery)
         .partition_time = partition.time,
         .origin_node_id = node_id(node),
         .tier = rp_view_text("hot"),
-        .created_at = rp_wall_time_of(recovery->stat.mtime_unix_ns),
+        .created_at = node_flush_creation_time(&recovery->stat, node_wall_ns(node)),
     };
     node_presence_stored(node, &record, &recovery->stat);
     return node_registrar_queue(node, &record, false, NULL);
