@@ -271,6 +271,25 @@ static void on_removed(struct check_pod *pod, struct rp_view path,
     }
 }
 
+/* Returns true if queries read a damaged copy of another file with the rows of this version, which may be NULL, on a node
+ * without catch-up. Such a node is ready before it has verified the files that an earlier process left. */
+static bool reads_unverified_damage(struct check_pod *pod, const struct sim_version *version)
+{
+    if (check_has_catchup(pod) || version == NULL || version->part_count == 0) {
+        return false;
+    }
+    const struct sim_rows *rows = version->parts[0];
+    for (size_t row = 0; row < rows->holder_count; row += 1) {
+        struct rp_view other = rows->holders[row]->path;
+        const struct sim_content *content = check_stored(pod, other);
+        if (!rp_view_equal(other, version->path) && content != NULL &&
+            CHECK_SHOWN(pod, other, content) == NULL && sim_pod_reads(pod->pod, other)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Checks for duplicated or lost rows after a manifest entry changes, which makes queries read other files. Three
  * cases do not count as lost rows: a merge output that never took effect was never read; a lagging node may apply an
  * old deletion of a path that it has flushed again; and a merge undone by --force-new-cluster loses its rows until
@@ -284,7 +303,8 @@ static void on_entry_changed(struct check_pod *pod, const struct rp_observation 
         state->suspect = version;
     }
     if (seen->kind == RP_SEE_FILE_DELETED && file != NULL && file->version == version &&
-        file->lsn <= seen->value && file->departure != SIM_UNDONE) {
+        file->lsn <= seen->value && file->departure != SIM_UNDONE &&
+        !reads_unverified_damage(pod, version)) {
         check_rows_still_readable(pod, seen->path, version);
     }
 }
