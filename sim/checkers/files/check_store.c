@@ -343,7 +343,7 @@ static void on_visible(struct check_pod *pod, struct rp_view path, struct rp_vie
     bool is_pulled = !is_own_flush(pod, version) && sha256.length_bytes != 0;
     if (is_pulled) {
         check_raise_pull_visible(pod, path);
-    } else if (version != NULL && check_pulls(pod, path) != NULL) {
+    } else if (version != NULL) {
         check_marks_set(pod, &state_of(pod)->overtaken, path, 1);
     }
     if (record != NULL && rp_view_equal(asked, sha256)) {

@@ -11,7 +11,7 @@ struct check_damage *check_store_damage(const struct check_pod *pod, struct rp_v
 bool check_store_is_exempt(const struct check_pod *pod, struct rp_view path);
 /* Returns true if the disk holds this version. Any content counts if the version's bytes are unknown. */
 bool check_store_holds(struct check_pod *pod, struct rp_view path, struct rp_view sha256);
-/* Returns true if the node's own flush has replaced the file during a pull, and the disk has not reported that yet. */
+/* Returns true if the node's own flush has replaced the file, and the disk has not reported that yet. */
 bool check_store_is_overtaken(const struct check_pod *pod, struct rp_view path);
 
 /* Returns true if the disk holds the pod's latest flush of the path, and the pod has not seen its registration. */
