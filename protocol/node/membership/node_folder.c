@@ -16,6 +16,9 @@
 
 /* A data folder is refused only after this many election timeouts, in which its own cluster would make contact. */
 #define VERDICT_PATIENCE_COUNT 3u
+/* A peer reports a process that has ended as running for one of its own election timeouts. A node whose timeout is
+ * shorter than the default therefore waits as long as one with the default. */
+#define IN_USE_PATIENCE_MIN_NS (VERDICT_PATIENCE_COUNT * RP_NS_PER_S)
 
 bool node_folder_is_checked(const struct rp_node *node)
 {
@@ -219,9 +222,13 @@ bool node_folder_take_verdict(struct rp_node *node, struct rp_view nonce,
     node->membership->folder.has_met_original |=
         verdict == RP_FOLDER_IN_USE &&
         rp_view_is(peer, node->membership->folder.members[0].address);
-    if (rp_folder_check_apply_verdict(
-            &node->membership->folder, verdict, status.has_contact || status.is_leader,
-            node_now(node), VERDICT_PATIENCE_COUNT * node->config.raft_election_timeout_ns)) {
+    rp_time_ns patience_ns = VERDICT_PATIENCE_COUNT * node->config.raft_election_timeout_ns;
+    if (verdict == RP_FOLDER_IN_USE && patience_ns < IN_USE_PATIENCE_MIN_NS) {
+        patience_ns = IN_USE_PATIENCE_MIN_NS;
+    }
+    if (rp_folder_check_apply_verdict(&node->membership->folder, verdict,
+                                      status.has_contact || status.is_leader, node_now(node),
+                                      patience_ns)) {
         NODE_SEE(node, .kind = RP_SEE_FOLDER_REFUSED, .peer_address = peer,
                  .code = rp_view_text(rp_folder_verdict_advice(verdict)));
     }
