@@ -73,8 +73,8 @@ static bool has_displaced(struct check_pod *pod, const struct sim_pod *other)
     }
     const struct rp_node_record *record =
         rp_manifest_node_by_raft_id(rp_node_manifest(sim_pod_node(leader)), log.raft_id);
-    return record != NULL && rp_view_equal(record->address, sim_pod_address(pod->pod)) &&
-           !rp_view_equal(record->address, sim_pod_address(other));
+    return record != NULL && rp_view_is(record->address, pod->config->advertise_addr) &&
+           !rp_view_is(record->address, sim_pod_config(other)->advertise_addr);
 }
 
 static void on_started(struct check_pod *pod, const struct rp_observation *seen)

@@ -25,7 +25,7 @@ struct log {
     uint64_t lead_term;     /* the highest in which somebody led */
     uint64_t lost_index;    /* a volume that is lost may have confirmed entries up to this one */
     uint64_t history;       /* that the cluster follows */
-    uint64_t left_index;    /* the highest that was applied before it began */
+    uint64_t left_index;    /* the highest that was committed before it began */
     /* The manifest with which it began (empty: none), and commands as they were applied first. */
     struct rp_view beginning;
     struct command *first, *last;
@@ -362,6 +362,24 @@ static void on_command(struct check_pod *pod, uint64_t index, uint64_t term, str
     log->last = command;
 }
 
+/* Returns the highest committed index of the former clusters. An entry in the log of a sole voter is committed, even if
+ * the voter applies it only at its next start. */
+static uint64_t former_commit_index(const struct sim_checks *checks, uint64_t history)
+{
+    const struct log *log = checks->state[CHECK_LOG];
+    uint64_t index = log->applied_first;
+    for (const struct check_pod *pod = checks->pods; pod != NULL; pod = pod->next) {
+        struct sim_pod_log own;
+        uint64_t voter = 0;
+        if (sim_pod_log(pod->pod, &own) && own.last_index > index &&
+            rp_history_of(own.last_index) < history && sim_pod_voters(pod->pod, &voter, 1) == 1 &&
+            voter == own.raft_id) {
+            index = own.last_index;
+        }
+    }
+    return index;
+}
+
 static void on_history_changed(struct check_pod *pod, const struct rp_manifest *manifest)
 {
     struct log *log = pod->checks->state[CHECK_LOG];
@@ -377,7 +395,8 @@ static void on_history_changed(struct check_pod *pod, const struct rp_manifest *
     for (size_t number = 0; number < log->latest_max; number += 1) {
         log->latest[number] = 0;
     }
-    log->left_index = log->applied_first;
+    log->left_index =
+        former_commit_index(pod->checks, rp_history_of(rp_manifest_applied_index(manifest)));
     log->applied_first = log->last_index = rp_manifest_applied_index(manifest);
     log->history = rp_history_of(log->last_index);
     log->lead_term = log->history * RP_HISTORY_TERMS;
