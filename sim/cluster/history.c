@@ -55,6 +55,7 @@ static void adopt_manifest_as_history(struct sim_pod *pod, const struct rp_manif
 {
     struct sim_world *world = pod->world;
     world->history = rp_history_of(rp_manifest_applied_index(manifest));
+    world->applied_end = world->applied_end_at_restore = (struct sim_raft_end){0, 0};
     sim_pod_mark(pod, mark, rp_view_text(""));
     sim_truth_follow(world->truth, pod, manifest);
     world->check->history_changed(pod->checked, manifest);
@@ -69,6 +70,28 @@ static bool are_all_volumes_restored(const struct sim_world *world)
         }
     }
     return true;
+}
+
+/* Returns true if a log that ends at `end` cannot contain the entry. */
+static bool lacks_entry(struct sim_raft_end end, struct sim_raft_end entry)
+{
+    return end.index < entry.index || (end.index == entry.index && end.term != entry.term);
+}
+
+/* Returns true if the leader lacks an entry that was committed before a restore, and no other log goes beyond the
+ * leader's. The other copies were then on volumes that are lost, so no protocol could have kept the entry. */
+static bool has_restore_erased_entries(const struct sim_pod *leader)
+{
+    const struct sim_world *world = leader->world;
+    const struct sim_raft_end end = sim_raft_folder_end(leader->folder);
+    bool is_erased = world->applied_end_at_restore.index != 0 && has_own_cluster_log(leader) &&
+                     lacks_entry(end, world->applied_end_at_restore);
+    for (size_t index = 0; is_erased && index < world->pod_count; index += 1) {
+        const struct sim_pod *pod = world->pods[index];
+        is_erased =
+            !has_own_cluster_log(pod) || !lacks_entry(end, sim_raft_folder_end(pod->folder));
+    }
+    return is_erased;
 }
 
 /* Makes the leader's whole log the new ground truth, because a leader will commit every entry of its log. */
@@ -99,18 +122,44 @@ static struct sim_pod *find_member(const struct sim_world *world, uint64_t raft_
     return NULL;
 }
 
-/* A pod restored from a volume snapshot stops counting as restored once it has seen a leader. A follower may see it
- * first, because an only voter reports its leadership only after its hold (behaviour.md 17.3). */
+/* Follows the leader's log if restores have left no volume with the newer entries. `pod` has seen that leader, and
+ * therefore no longer counts as restored. */
+static void follow_leader(struct sim_pod *pod, struct sim_pod *leader)
+{
+    if (leader != NULL && pod->is_restored && are_all_volumes_restored(pod->world)) {
+        adopt_leader_log_as_history(leader);
+    } else if (leader != NULL && has_restore_erased_entries(leader)) {
+        sim_world_warn(pod->world,
+                       "Committed changes of the manifest were undone: a volume was restored from "
+                       "a snapshot, and all other volumes that had them were lost.");
+        adopt_leader_log_as_history(leader);
+    }
+    pod->is_restored = false;
+}
+
+/* A follower may see the leader first, because a sole voter reports its leadership only after its hold
+ * (behaviour.md 17.3). */
 static void on_leader(struct sim_pod *pod, const struct rp_observation *seen)
 {
-    if (pod->is_restored && seen->value != 0 && are_all_volumes_restored(pod->world)) {
-        struct sim_pod *leader = seen->value2 != 0 ? pod : find_member(pod->world, seen->value);
-        if (leader != NULL) {
-            adopt_leader_log_as_history(leader);
-        }
+    if (seen->value != 0) {
+        follow_leader(pod, seen->value2 != 0 ? pod : find_member(pod->world, seen->value));
     }
-    pod->is_restored = pod->is_restored && seen->value == 0;
     pod->has_led = pod->has_led || seen->value2 != 0;
+}
+
+void sim_history_before_apply(struct sim_pod *pod, struct sim_raft_end entry)
+{
+    struct sim_world *world = pod->world;
+    if (sim_pod_is_foreign(pod)) {
+        return;
+    }
+    /* A sole voter may commit an entry before it reports its leadership. */
+    if (pod->is_restored && sim_pod_consensus_status(pod).is_leader) {
+        follow_leader(pod, pod);
+    }
+    if (entry.index > world->applied_end.index) {
+        world->applied_end = entry;
+    }
 }
 
 /* Makes the node's manifest the new ground truth if `index` belongs to a newly forced cluster. The manifest is

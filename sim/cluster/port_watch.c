@@ -6,13 +6,14 @@
  * It lies next to the node, so it sees what the node itself does, not what faults make of it. */
 #include "protocol/decision.h"
 #include "protocol/raft/bridge.h"
+#include "sim/cluster/history.h"
 #include "sim/cluster/world_internal.h"
 
 struct sim_port_watch {
     struct sim_alloc_watch *memory;     /* borrowed */
     const struct sim_check_port *check; /* borrowed */
     struct check_pod *pod;
-    struct sim_truth *truth; /* borrowed */
+    struct sim_pod *owner; /* borrowed */
     struct rp_net_port net;
     struct rp_consensus_port consensus;
     struct rp_net_events node_events;
@@ -223,10 +224,11 @@ static int on_apply(void *context, uint64_t index, uint64_t term, struct rp_view
     struct sim_port_watch *watch = context;
     RP_DECIDE(watch->node_log.observer, .explains = RP_SEE_APPLIED, .number = index,
               .command = command);
+    sim_history_before_apply(watch->owner, (struct sim_raft_end){term, index});
     watch->check->command(watch->pod, index, term, command);
-    sim_truth_command(watch->truth, command);
+    sim_truth_command(watch->owner->world->truth, command);
     int error = watch->node_log.apply(watch->node_log.context, index, term, command);
-    sim_truth_command(watch->truth, rp_view_make(NULL, 0));
+    sim_truth_command(watch->owner->world->truth, rp_view_make(NULL, 0));
     return error;
 }
 
@@ -292,9 +294,9 @@ void sim_pod_watch_ports(struct sim_pod *pod)
     struct rp_ports *ports = &pod->ports;
     struct sim_port_watch *watch =
         pod->watch != NULL ? pod->watch : sim_world_hold(world, sizeof *watch);
-    *watch =
-        (struct sim_port_watch){&world->run->memory, world->check, pod->checked,
-                                world->truth,        ports->net,   .consensus = ports->consensus};
+    *watch = (struct sim_port_watch){&world->run->memory, world->check,
+                                     pod->checked,        pod,
+                                     ports->net,          .consensus = ports->consensus};
     pod->watch = watch;
     ports->alloc = &watch->memory->alloc;
     ports->net = (struct rp_net_port){watch,     net_listen, net_listen_stop, net_dial,  net_send,

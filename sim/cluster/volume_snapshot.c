@@ -135,6 +135,7 @@ int sim_pod_restore_volume(struct sim_pod *pod, const struct sim_pod *source, st
     pod->folder = folder;
     pod->ideal_raft_id = source == pod ? snapshot->ideal_raft_id : pod->ideal_raft_id;
     pod->is_restored = true;
+    world->applied_end_at_restore = world->applied_end;
     pod->harm = SIM_LOSS_RESTORED;
     int error = 0;
     if (sim_pod_live_volumes(pod) != NULL) {

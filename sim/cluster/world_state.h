@@ -311,6 +311,8 @@ struct sim_world {
     struct sim_truth *truth;
     /* Identifies the Raft log history that the ground truth follows (protocol/raft/generation.h). */
     uint64_t history;
+    /* The last log entry that any node has applied: now, and when a volume was last restored. */
+    struct sim_raft_end applied_end, applied_end_at_restore;
     struct sim_checks *checks; /* owned by the run */
     struct sim_rng identities; /* the random generator for Raft ids */
     struct rp_table cut_offs;  /* see world_cut_off.c */

@@ -90,6 +90,19 @@ TEST(undone_merge_that_is_registered_again_gives_a_warning)
     script_outcome_clear(&outcome);
 }
 
+/* No protocol can keep entries that are on no volume, so the run continues from the leader's log and says so. */
+TEST(restore_that_erases_the_last_copy_of_entries_gives_a_warning)
+{
+    struct script_outcome outcome;
+    run_history_case(&(struct history_case){"restored_and_lost", {NULL}}, &outcome);
+    ck_assert_msg(outcome.result != NULL, "%s", outcome.error);
+    ck_assert_int_eq(outcome.end, SCRIPT_END_PASS);
+    ck_assert_uint_eq(outcome.result->lost_count, 3);
+    ck_assert_uint_eq(outcome.result->warnings.count, 1);
+    ck_assert_ptr_nonnull(strstr(outcome.result->warnings.texts[0], "were undone"));
+    script_outcome_clear(&outcome);
+}
+
 /* ---- What stays a violation -------------------------------------------------------------------- */
 
 static const struct {

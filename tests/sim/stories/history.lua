@@ -252,6 +252,23 @@ function stories.majority_restored(c, remedy)
   c:sleep("10s")
 end
 
+-- Two of three voters commit a file. One of them is then restored, and the other loses its volume.
+function stories.restored_and_lost(c)
+  local behind, restored, lost = c:node("writer-2"), c:node("writer-1"), c:node("reader-1")
+  c:node("compactor-1"):stop{ volume = "lost" }
+  c:sleep("5s")
+  snapshot_all_volumes(c)
+  behind:kill()
+  restored:flush{ files = 3, bytes = "4KiB" }
+  c:wait(function() return #c:manifest() == 3 end, "1m", "the files are committed")
+  kill_and_restore_volumes(c, { restored }, "monday")
+  lost:replace(LOST)
+  restored:start()
+  behind:start()
+  c:sleep("10s")
+  flush_and_settle(c, { files = 4, bytes = "4KiB" })
+end
+
 function stories.all_restored(c)
   snapshot_all_volumes(c)
   flush_and_settle(c)
