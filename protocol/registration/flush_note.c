@@ -20,8 +20,7 @@ static const struct rp_json_field FIELDS[] = {
      .omit_zero = true},
     {RP_JSON_FIELD(struct rp_flush_note, file.request_id, "request_id", RP_JSON_UINT),
      .omit_zero = true},
-    {RP_JSON_FIELD(struct rp_flush_note, began_unix_ns, "began_unix_ns", RP_JSON_INT),
-     .omit_zero = true},
+    {RP_JSON_FIELD(struct rp_flush_note, began_unix_ns, "began_unix_ns", RP_JSON_INT)},
 };
 static const struct rp_json_shape SHAPE = RP_JSON_SHAPE(struct rp_flush_note, FIELDS);
 

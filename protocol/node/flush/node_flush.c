@@ -232,12 +232,6 @@ static void restart_pull(struct node_flush *flush)
     }
 }
 
-struct rp_wall_time node_flush_creation_time(const struct rp_store_stat *stat,
-                                             int64_t fallback_unix_ns)
-{
-    return rp_wall_time_of(stat->mtime_unix_ns != 0 ? stat->mtime_unix_ns : fallback_unix_ns);
-}
-
 static void queue_registration(struct node_flush *flush, const struct rp_file_record *record)
 {
     struct rp_node *node = flush->node;

@@ -31,8 +31,11 @@ bool node_flush_has_version(const struct rp_node *node, const struct rp_file_rec
 
 /* Returns the file's mtime, or the fallback on a disk without timestamps. The creation time identifies a flush, so it is
  * fixed before a rewrite can refer to it, and every process must arrive at the same one. */
-struct rp_wall_time node_flush_creation_time(const struct rp_store_stat *stat,
-                                             int64_t fallback_unix_ns);
+static inline struct rp_wall_time node_flush_creation_time(const struct rp_store_stat *stat,
+                                                           int64_t fallback_unix_ns)
+{
+    return rp_wall_time_of(stat->mtime_unix_ns != 0 ? stat->mtime_unix_ns : fallback_unix_ns);
+}
 
 /* ---- node_request.c ---- */
 
