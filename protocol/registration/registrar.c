@@ -274,8 +274,9 @@ static void fail_try(struct rp_registrar *registrar, struct item *item, int erro
         wait_until(registrar, item, RESTING, registrar->now_ns + backoff_ns(item->try_count));
         if (error == RP_ERR_NO_LEADER) { /* nor for any other: they stay where they are */
             registrar->quiet_ns = item->until_ns;
-            registrar->window = 1;
         }
+        registrar->window =
+            error == RP_ERR_NO_LEADER || error == RP_ERR_FULL ? 1 : registrar->window;
     }
 }
 #define fail_try(registrar, item, failure)                                                         \
