@@ -208,7 +208,9 @@ static void on_opened(void *owner, int error)
         .error = error,
         .size_bytes = serve->call.request.size_bytes,
         .is_other_version = rp_presence_holds_other(serve->node->presence, entry),
-        .is_unregistered = serve->node->file_facts[NODE_FILE_IS_FLUSHED](serve->node, entry->path),
+        .is_unregistered =
+            serve->node->file_facts[NODE_FILE_IS_FLUSHED](serve->node, entry->path) ||
+            serve->node->file_facts[NODE_FILE_IS_UNCERTAIN](serve->node, entry->path),
         .is_busy = serve->can_retry && must_yield(serve),
     };
     step(serve, &event);
