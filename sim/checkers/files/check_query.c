@@ -10,7 +10,8 @@ struct query_state {
     bool is_due;          /* query the node before its next step */
     uint64_t ready_index; /* the applied index when the node first became ready */
     uint32_t damage_rank; /* the number of damaged files recorded for the pod by that time */
-    struct check_marks unverified; /* 1: the node's last look at the path did not find the file */
+    struct check_marks
+        unverified; /* 1: the node's last look did not find the file, or another is queued */
 };
 
 struct missing_count_bounds {
@@ -49,7 +50,7 @@ static bool is_intact_and_not_queued(struct check_pod *pod, const struct sim_ver
 /* Returns true if the node must have a copy of this merge source to read in place of the merge output. That is not
  * certain for a source merged before catch-up ended, which catch-up skips, nor after disk damage, when the node may
  * have dropped the source in favour of a merge output that is now gone. Nor does it rely on a copy that it could not
- * read. */
+ * read, or that it was about to check again. */
 static bool must_have_merge_source(struct check_pod *pod, const struct sim_version *source)
 {
     const struct query_state *query_state = pod->process_state[CHECK_QUERY];
@@ -198,7 +199,8 @@ static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
 static void on_verdict(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct query_state *query_state = pod->process_state[CHECK_QUERY];
-    const bool is_unverified = seen->kind == RP_SEE_ABSENT || seen->error != 0;
+    const bool is_unverified =
+        seen->kind == RP_SEE_ABSENT || seen->kind == RP_SEE_ANNOUNCED || seen->error != 0;
     check_marks_set(pod, &query_state->unverified, seen->path, is_unverified);
 }
 
@@ -212,6 +214,7 @@ const struct checker checker_query = {
     .process_bytes = sizeof(struct query_state),
     .on[RP_SEE_WALK_END] = on_catchup_walk_end,
     .on[RP_SEE_READY] = on_ready,
+    .on[RP_SEE_ANNOUNCED] = on_verdict,
     .on[RP_SEE_ABSENT] = on_verdict,
     .on[RP_SEE_PRESENT] = on_verdict,
     .on[RP_SEE_PUBLISHED] = on_verdict,
