@@ -624,6 +624,15 @@ static void on_removal_requested(struct check_pod *pod, const struct rp_observat
     check_marks_set(pod, &state->misled, seen->path, is_misled);
 }
 
+/* Returns true if a rollback has made the output of a merge wait again, and the merge was then given up. */
+static bool is_output_taken_back(struct check_pod *pod, const struct sim_truth_file *file)
+{
+    const struct rp_manifest *manifest = check_manifest_of(pod);
+    return file != NULL && !file->is_registered && file->departure == SIM_UNDONE &&
+           file->version != NULL && sim_version_is_merge(file->version) && manifest != NULL &&
+           rp_manifest_deletion(manifest, file->path) != 0;
+}
+
 static void on_removed(struct check_pod *pod, struct rp_view path,
                        const struct sim_content *content)
 {
@@ -632,7 +641,7 @@ static void on_removed(struct check_pod *pod, struct rp_view path,
     const bool is_source = file != NULL && file->version == version && !file->is_registered &&
                            file->departure == SIM_MERGED;
     if (version == NULL || !counts_as_copy(pod, version) ||
-        check_delete_is_untraced(pod, version)) {
+        check_delete_is_untraced(pod, version) || is_output_taken_back(pod, file)) {
         return;
     }
     struct graceful_stop_state *state = pod->process_state[CHECK_COPIES];
