@@ -1,5 +1,6 @@
 /* Checks the property `nothing-forgotten`: reports files that were flushed to disk but that no manifest lists. */
 #include "protocol/base/error.h"
+#include "protocol/raft/generation.h"
 #include "protocol/registration/partition.h"
 #include "sim/checkers/files/files.h"
 
@@ -14,7 +15,9 @@ struct version_facts {
     bool is_early;
     /* A node had it intact on its disk, but queued the path with a hash that no flush made. */
     bool is_misread;
-    bool is_refused;      /* its writer has dropped it as a stale rewrite or a repeated request */
+    bool is_refused; /* its writer has dropped it as a stale rewrite or a repeated request */
+    /* The log that a restore left has registered and replaced it. The truth knows only that log's result. */
+    bool is_replaced_in_log;
     uint64_t waiting_lsn; /* of its registration as the output of a merge, or 0 */
     /* The log index at which recovery took the version, after it was given up, for a flush of a new name; or 0. */
     uint64_t recovered_index;
@@ -78,8 +81,11 @@ static void on_flush_queued(struct check_pod *pod, const struct rp_observation *
     if (seen->error != 0) {
         return;
     }
-    const bool is_early = !pod->process.has_barrier;
     const struct sim_version *version = CHECK_VERSION(pod, seen->path, seen->sha256);
+    /* Recovery queues files too, which an earlier process or the scenario has stored. It needs no barrier. */
+    const bool is_early = !pod->process.has_barrier && version != NULL &&
+                          version->flushed_ns >= sim_pod_life_began(pod->pod) &&
+                          !sim_truth_was_put(CHECK_TRUTH(pod), seen->path);
     const struct sim_version *intact =
         version == NULL ? check_stored_version(pod, seen->path) : NULL;
     if (intact != NULL) {
@@ -106,11 +112,16 @@ static void on_output_waits(struct check_pod *pod, const struct rp_observation *
 
 static void on_registered(struct check_pod *pod, const struct rp_observation *seen)
 {
-    if (check_is_first_callback(pod, seen) &&
-        CHECK_VERSION(pod, seen->path, seen->sha256) == NULL) {
+    const struct sim_version *version = CHECK_VERSION(pod, seen->path, seen->sha256);
+    if (version == NULL && check_is_first_callback(pod, seen)) {
         struct stray_registration *stray =
             check_record(&state_of(pod)->strays, pod->checks->alloc, seen->path, sizeof *stray);
         stray->lsn = seen->lsn;
+    }
+    const uint64_t last_index = sim_truth_last_index(CHECK_TRUTH(pod));
+    if (version != NULL && !version->was_registered && seen->value <= last_index &&
+        rp_history_of(seen->value) == rp_history_of(last_index)) {
+        record_facts(pod, version)->is_replaced_in_log = true;
     }
 }
 
@@ -160,10 +171,11 @@ bool check_forgotten_is_excused(struct check_pod *pod, const struct sim_version 
     if (version == NULL) {
         return false;
     }
-    if (!version->was_registered && is_flushed_over(pod, version)) {
+    const struct version_facts *facts = find_facts(pod, version);
+    if (!version->was_registered &&
+        ((facts != NULL && facts->is_replaced_in_log) || is_flushed_over(pod, version))) {
         return true;
     }
-    const struct version_facts *facts = find_facts(pod, version);
     if (facts != NULL && facts->is_refused && !facts->is_in_doubt && version->part_count > 0) {
         if (version->parts[0]->is_untraceable) {
             return true; /* it may be a stale rewrite */

@@ -1,0 +1,25 @@
+-- Two writers without catch-up find different files of the same new name. The first is killed before it has registered
+-- its file, and the second takes the name (behaviour.md 2).
+return {
+  name = "two-writers-recover-one-name",
+  about = "A file that recovery finds without a barrier may lose its name to another writer.",
+  cluster = { writers = 3, readers = 1, leader = "writer-1",
+    config = { replication_catchup_enabled = false } },
+  closing = "short",
+  run = function(c)
+    local first, second = c:node("writer-2"), c:node("writer-3")
+    local path = "db/cpu/2026/01/01/00/found.parquet"
+    first:put(path, 100)
+    second:put(path, 200)
+    local link = c:attacker{ on_path = { c:node("writer-1"), first } }
+    link:drop{ type = "ForwardApply", from = first }
+    first:restart()
+    c:wait_event("flush-queued", { node = first })
+    first:kill()
+    second:restart()
+    c:wait(function() return #c:manifest() == 1 end)
+    first:start()
+    c:wait(function() return first:has(path) end)
+    c:sleep("2s")
+  end,
+}
