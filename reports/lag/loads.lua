@@ -19,6 +19,7 @@ local loads = {}
 ---@field hardware load.Resource?
 ---@field next load.Resource? the busiest disk if `hardware` is a link, or the reverse
 ---@field wasted number
+---@field failed number
 
 ---@class lag.Recovery
 ---@field seconds lag.Estimate of the runs that recovered under load
@@ -34,7 +35,7 @@ local WINDOWS = [[
   SELECT run, json_extract(value, '$.window'), json_extract(value, '$.backlog'),
     json_extract(value, '$.files'), json_extract(value, '$.files_per_s'),
     json_extract(value, '$.bytes_per_s'), json_extract(value, '$.carried'),
-    json_extract(value, '$.wasted')
+    json_extract(value, '$.wasted'), json_extract(value, '$.failed')
   FROM document, json_each(result, '$.load')
   WHERE instr(result, '"files_per_s"') AND type = 'object' ORDER BY run, key]]
 local MEMBERS = { ["$.limit"] = "limit", ["$.hardware"] = "hardware", ["$.next"] = "next",
@@ -61,13 +62,13 @@ end
 --- Returns the windows of each run, by id.
 local function read_windows(runs)
   local windows = {}
-  for id, name, backlog, files, files_per_s, bytes_per_s, carried, wasted in
-    native.rows("ittnnnnn", WINDOWS) do
+  for id, name, backlog, files, files_per_s, bytes_per_s, carried, wasted, failed in
+    native.rows("ittnnnnnn", WINDOWS) do
     if runs[id] then
       windows[id] = windows[id] or {}
       windows[id][name] = { window = name, backlog = backlog, files = files,
         files_per_s = files_per_s, bytes_per_s = bytes_per_s, carried = carried or 1,
-        wasted = wasted or 0 }
+        wasted = wasted or 0, failed = failed or 0 }
       table.insert(windows[id], windows[id][name])
     end
   end
@@ -130,6 +131,7 @@ function loads.summarize(runs)
     files_per_s = median(windows, "files_per_s"), bytes_per_s = median(windows, "bytes_per_s"),
     busiest = usual_resource(windows, "busiest"), hardware = usual_resource(judged, "hardware"),
     next = usual_resource(judged, "next"), wasted = median(windows, "wasted"),
+    failed = median(windows, "failed"),
   }
   summary.backlog = judge(summary, #runs)
   if summary.backlog == "overloaded" then

@@ -25,6 +25,7 @@ local varied = {}
 ---@field hardware load.Resource?
 ---@field next load.Resource? one that is nearly as busy as the limit
 ---@field wasted number
+---@field failed number
 
 ---@class lag.Choice The conclusion from the points along another key.
 ---@field key string
@@ -157,7 +158,7 @@ local function find_capacity(points, key)
       return (load_of(point, "backlog") or "unknown") == "unknown" and point.values[key]
     end),
     limit = load.limit or load.growing_runs == 0 and load.busiest or nil,
-    hardware = load.hardware, wasted = load.wasted,
+    hardware = load.hardware, wasted = load.wasted, failed = load.failed,
   }
   -- What left the lower loads unsettled also distorts the throughput of the overloaded ones.
   if below or not capacity.unjudged[1] then add_estimate(capacity, series, key, below, above) end

@@ -20,6 +20,7 @@ local load = {}
 ---@field limit load.Resource?
 ---@field hardware load.Resource?
 ---@field wasted number?
+---@field failed number?
 ---@field resources load.Resource[]
 
 ---@class load.Recovery
@@ -106,7 +107,7 @@ function load.rate(files_per_s, bytes_per_s)
 end
 
 --- Returns what would raise a limit, or nil if nothing follows from the measurements.
----@param found { limit: load.Resource?, hardware: load.Resource?, wasted: number? }
+---@param found { limit: load.Resource?, hardware: load.Resource?, wasted: number?, failed: number? }
 ---@param quote? fun(text: string): string
 ---@return string?
 function load.advice(found, quote)
@@ -117,6 +118,10 @@ function load.advice(found, quote)
       raise replication_fetch_timeout_ms."):format(load.percent(found.wasted))
   end
   if limit.kind ~= "workers" then return (KINDS[limit.kind] or {}).advice end
+  if (found.failed or 0) >= 0.1 then
+    return ("%s of the fetches failed or timed out, which kept the workers busy. Look for a \z
+      faulty peer or link before adding workers."):format(load.percent(found.failed))
+  end
   return "Raise replication_pull_workers." .. (hardware and hardware.busy >= 0.01
     and (" That helps only until %s is full, which is %s busy.")
       :format(load.resource(hardware, quote), load.percent(hardware.busy)) or "")

@@ -64,7 +64,7 @@ local RESOURCE = record { kind = text("?"), name = text("?"), size = NUMBER, bus
 result.load = list(record { window = TEXT, backlog = text("unknown"), files = NUMBER,
   files_per_s = NUMBER, bytes_per_s = NUMBER, carried = number(1), node = OPTIONAL_TEXT,
   limit = optional(RESOURCE), hardware = optional(RESOURCE), wasted = NUMBER,
-  resources = list(RESOURCE) })
+  failed = NUMBER, resources = list(RESOURCE) })
 result.recovery = optional(record { node = text("?"), bytes = NUMBER, seconds = OPTIONAL_NUMBER,
   load_ended_s = OPTIONAL_NUMBER })
 

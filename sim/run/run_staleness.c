@@ -27,18 +27,23 @@ static struct rp_view *list_pod_labels(const struct sim_run *run)
     return names;
 }
 
-/* Adds to each member of `load` the share of the run's received bytes that were discarded. */
+/* Adds to each member of `load` the share of the run's received bytes that were discarded, and of its fetches that
+ * failed. Refusals do not count, since they take a worker no time. */
 static void note_waste(const struct sim_result *result)
 {
-    double bytes = 0, wasted_bytes = 0;
+    double bytes = 0, wasted_bytes = 0, files = 0, broken = 0;
     for (size_t row = 0; row < json_array_size(result->lag.transfers); row += 1) {
         const json_t *transfer = json_array_get(result->lag.transfers, row);
         bytes += (double)sim_json_get_count(transfer, "bytes");
         wasted_bytes += (double)sim_json_get_count(transfer, "wasted_bytes");
+        files += (double)sim_json_get_count(transfer, "files");
+        broken += (double)sim_json_get_count(transfer, "broken");
     }
     for (size_t row = 0; row < json_array_size(result->load); row += 1) {
         json_object_set_new(json_array_get(result->load, row), "wasted",
                             json_real(bytes > 0 ? wasted_bytes / bytes : 0));
+        json_object_set_new(json_array_get(result->load, row), "failed",
+                            json_real(broken > 0 ? broken / (files + broken) : 0));
     }
 }
 

@@ -132,6 +132,14 @@ says '^These runs cannot tell whether link=100Mbit/s is better than 50Mbit/s; tr
 # shellcheck disable=SC2086
 run run capacity $far --config replication_pull_workers=1
 says 'advice +Raise replication_pull_workers' "too few workers"
+cat > dropped.lua <<'EOF'
+return { name = "dropped", closing = "short", cluster = { writers = 1, readers = 1 }, run = function(c)
+  c:attacker{ on_path = "all" }:drop{ type = "FetchFile" }
+  c:flush{ files = 30, every = "2s" }
+end }
+EOF
+run run dropped.lua
+says 'advice +[0-9]+ % of the fetches failed' "workers that wait for dropped requests"
 
 run run capacity --set file_size=100MiB --set link=100Mbit/s --set rate=3/min --set release=arc-26.09 \
     --config replication_fetch_timeout_ms=30000
