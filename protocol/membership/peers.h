@@ -63,6 +63,7 @@ struct rp_peer_source {
     uint64_t sample_kib;  /* size of the measured fetch; 0 if there is none, or the last failed */
     rp_time_ns wait_ns, body_ns; /* its time until the ack, and after it */
     rp_time_ns expiry_ns;        /* from then on, the peer is worth another try */
+    rp_time_ns next_sample_ns;   /* until then, it is not compared with running downloads */
     /* When a fetch last timed out; 0: delivered since, or never. The peer is asked last for RP_STALLED_NS. */
     rp_time_ns stalled_ns;
 };

@@ -590,12 +590,10 @@ void rp_puller_fetched(struct rp_puller *puller, uint32_t index, enum rp_pull_tr
     puller->counters.bad_offset_server += result == RP_TRY_BAD_OFFSET;
     puller->counters.bad_offset_backend += result == RP_TRY_BAD_OFFSET_BACKEND;
     /* Under RP_DEDUP_SUCCESSOR a doubt outlives the pull, so the next check downloads the file once more. */
-    if (result == RP_TRY_OK && puller->traits->dedup == RP_DEDUP_SUCCESSOR) {
-        end_worker(puller, worker, RP_PULL_PULLED, now_ns);
-        return;
+    if (result == RP_TRY_OK && puller->traits->dedup != RP_DEDUP_SUCCESSOR) {
+        (void)rp_demotions_forget(&puller->demotions, worker->job->entry->path);
     }
     if (result == RP_TRY_OK) {
-        (void)rp_demotions_forget(&puller->demotions, worker->job->entry->path);
         end_worker(puller, worker, RP_PULL_PULLED, now_ns);
         return;
     }

@@ -18,7 +18,9 @@ void node_ask_end(struct node_ask *ask)
 static void finish_query_with_answer(struct node_ask *ask, enum node_ask_answer answer)
 {
     node_ask_end(ask);
-    ask->answered(ask->owner, answer);
+    if (ask->answered != NULL) {
+        ask->answered(ask->owner, answer);
+    }
 }
 
 /* Returns the next peer, in the order in which they became known. */
@@ -47,6 +49,7 @@ static bool send_request(struct node_ask *ask, const struct rp_peer *peer, int64
         .size_bytes = ask->entry->size_bytes,
         .byte_offset = byte_offset,
         .is_prefix_hashed = byte_offset > 0,
+        .fetch_timeout_ns = ask->sampled != NULL && !ask->is_reporting ? NODE_SAMPLE_NS : 0,
     };
     end_fetch(ask);
     if (peer->address.length_bytes == 0 ||
@@ -158,9 +161,12 @@ static bool on_fetch_action(void *owner, const struct rp_fetch_action *action)
     const struct rp_peer *peer = last_queried_peer(ask);
     if (ask->is_reporting) {
         node_ask_end(ask);
-    } else if (peer != NULL && (has_ack ? is_offered : action->outcome == RP_FETCH_OK)) {
+    } else if (peer != NULL && (has_ack                ? is_offered
+                                : ask->sampled != NULL ? ask->sampled(ask->owner, peer, action)
+                                                       : action->outcome == RP_FETCH_OK)) {
         finish_query_with_answer(ask, NODE_ASK_HELD);
-    } else if (peer == NULL || has_ack || !resume_or_report_bad_checksum(ask, peer, action)) {
+    } else if (peer == NULL || has_ack || ask->sampled != NULL ||
+               !resume_or_report_bad_checksum(ask, peer, action)) {
         ask->is_doubtful |= !has_ack || ack->is_ok || ack->code != RP_ACK_CODE_NOT_FOUND;
         query_next_peer(ask);
     }

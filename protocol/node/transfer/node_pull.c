@@ -78,14 +78,6 @@ static void begin_check(struct node_worker *worker, const struct rp_pull_action 
     }
 }
 
-/* The peer sent a part of the file, and is worth waiting for. */
-static bool is_promising(const struct node_worker *worker, struct rp_view peer_id)
-{
-    const struct node_download *progress = &worker->progress;
-    return progress->kept_bytes > 0 && progress->is_promising &&
-           rp_view_equal(peer_id, rp_view_make(progress->peer_id, progress->peer_id_bytes));
-}
-
 /* Are peers chosen by whether they answer, and dialled where they are by now? */
 bool node_pull_minds_peers(const struct rp_node *node)
 {
@@ -93,9 +85,7 @@ bool node_pull_minds_peers(const struct rp_node *node)
 }
 
 /* After many rotations the registry holds peers that are gone, and dialling them costs a
- * time-out each. So unresponsive peers are asked in the last attempt only, if there are others.
- * A peer that is sending a large body over a slow link may miss heartbeats, and is asked all the
- * same. */
+ * time-out each. So unresponsive peers are asked in the last attempt only, if there are others. */
 static bool drops_unresponsive(const struct node_worker *worker, bool is_any_responsive)
 {
     const struct rp_node *node = worker->node;
@@ -123,8 +113,7 @@ static size_t list_candidates(struct node_worker *worker, bool *is_any_responsiv
     bool is_choosy = drops_unresponsive(worker, *is_any_responsive_out);
     size_t kept = 0;
     for (size_t row = 0; row < count; row += 1) {
-        if (!is_choosy || node_source_is_responsive(peers[row], query.now_ns) ||
-            is_promising(worker, peers[row]->id)) {
+        if (!is_choosy || node_source_is_responsive(peers[row], query.now_ns)) {
             node->pulls->candidates[kept++] =
                 (struct rp_pull_candidate){peers[row]->id, peers[row]->address};
         }
@@ -132,36 +121,41 @@ static size_t list_candidates(struct node_worker *worker, bool *is_any_responsiv
     return kept;
 }
 
-/* Lines pause, and who is behind one counts as unhealthy meanwhile. The peer that sent the beginning of
- * the file is asked all the same, since any other would begin anew. */
-static size_t put_promising_first(const struct node_worker *worker, size_t count)
+/* Makes the peer the first of `count` candidates, and returns their new number. */
+static size_t put_first(const struct rp_node *node, size_t count, struct rp_view id)
 {
-    const struct rp_node *node = worker->node;
     struct rp_pull_candidate *candidates = node->pulls->candidates;
-    const struct rp_peer *peer = rp_peers_get(
-        node->peers, rp_view_make(worker->progress.peer_id, worker->progress.peer_id_bytes));
+    const struct rp_peer *peer = rp_peers_get(node->peers, id);
     size_t place = 0;
-    while (place < count && !is_promising(worker, candidates[place].node_id)) {
+    while (place < count && !rp_view_equal(candidates[place].node_id, id)) {
         place += 1;
     }
-    if (place == count) {
-        if (peer == NULL || !is_promising(worker, peer->id) || peer->address.length_bytes == 0 ||
-            count == RP_PEER_COUNT_MAX) {
-            return count;
-        }
-        candidates[count++] = (struct rp_pull_candidate){peer->id, peer->address};
+    if (place == count && (peer == NULL || peer->address.length_bytes == 0)) {
+        return count;
     }
-    struct rp_pull_candidate first = candidates[place];
+    RP_ASSERT(place < RP_PEER_COUNT_MAX);
+    struct rp_pull_candidate first =
+        place < count ? candidates[place] : (struct rp_pull_candidate){peer->id, peer->address};
     memmove(&candidates[1], &candidates[0], place * sizeof first);
     candidates[0] = first;
-    return count;
+    return count + (place == count);
 }
 
+/* A stalled link makes a peer look unhealthy. The one that sent the beginning of the file is still asked, since any
+ * other would start again. Only a holder that has proved faster precedes it. */
 static void answer_resolve(struct node_worker *worker, size_t count)
 {
     struct rp_node *node = worker->node;
-    if (worker->progress.kept_bytes > 0) {
-        count = put_promising_first(worker, count);
+    const struct node_download *progress = &worker->progress;
+    const struct rp_peer *peer;
+    if (progress->kept_bytes > 0 && progress->is_promising) {
+        count = put_first(node, count, rp_view_make(progress->peer_id, progress->peer_id_bytes));
+    }
+    for (size_t cursor = 0;
+         progress->faster_peer != 0 && (peer = rp_peers_next(node->peers, &cursor)) != NULL;) {
+        if (peer->born_sequence == progress->faster_peer && peer->state == RP_PEER_HEALTHY) {
+            count = put_first(node, count, peer->id);
+        }
     }
     node_see_entry(node, RP_SEE_ATTEMPT_BEGIN, worker->entry, worker->attempt, count, 0);
     rp_file_entry_release(worker->entry);
@@ -213,12 +207,11 @@ static void on_greeting_timer(void *context)
 
 static bool is_any_resolving(const struct rp_node *node)
 {
-    uint32_t index = 0;
-    while (index < node->pulls->worker_count &&
-           node->pulls->workers[index].state != NODE_WORKER_RESOLVING) {
-        index += 1;
+    bool is_any = false;
+    for (uint32_t index = 0; index < node->pulls->worker_count; index += 1) {
+        is_any |= node->pulls->workers[index].state == NODE_WORKER_RESOLVING;
     }
-    return index < node->pulls->worker_count;
+    return is_any;
 }
 
 /* A stopping node has no pull that could wait. One that waits already keeps its deadline, or a peer that joins again
@@ -295,31 +288,21 @@ static bool blocks_place(const struct node_worker *worker)
            !worker->progress.has_moved;
 }
 
-/* behaviour.md 12.1: a peer that lacks a merged file may have its sources. */
-static void pull_sources(struct rp_node *node, struct rp_view merged)
+/* behaviour.md 12.1: a peer that lacks a merged file may have its sources. If no peer lacked it, they are not pulled
+ * again, so they must not hold places that others need. */
+static void pull_or_release_sources(struct rp_node *node, struct rp_view merged, bool was_denied)
 {
-    if (rp_manifest_file(node->manifest, merged) == NULL ||
+    if ((was_denied ? rp_manifest_file(node->manifest, merged) == NULL
+                    : node->pulls->refused_bytes == 0) ||
         !rp_manifest_has_replaced_any(node->manifest, merged)) {
         return;
     }
     for (const struct rp_file_entry *source = NULL;
          (source = node_file_next_stand_in(node, source)) != NULL;) {
-        if (rp_view_equal(node_file_stands_in_for(node, source->path), merged)) {
+        bool is_source = rp_view_equal(node_file_stands_in_for(node, source->path), merged);
+        if (is_source && was_denied) {
             node_pull_stand_in(node, source);
-        }
-    }
-}
-
-/* The sources of a merged file that a peer has are not pulled again, so they must not hold places that others need. */
-static void release_places_of_sources(struct rp_node *node, struct rp_view merged)
-{
-    if (node->pulls->refused_bytes == 0 || !rp_manifest_has_replaced_any(node->manifest, merged)) {
-        return;
-    }
-    for (const struct rp_file_entry *source = NULL;
-         (source = node_file_next_stand_in(node, source)) != NULL;) {
-        if (rp_view_equal(node_file_stands_in_for(node, source->path), merged) &&
-            !is_pulled(node, source->path)) {
+        } else if (is_source && !is_pulled(node, source->path)) {
             node_partial_forget(node, source);
         }
     }
@@ -375,10 +358,8 @@ static void end_pull(struct rp_node *node, struct node_worker *worker,
     if (is_pulled(node, entry->path) && is_timed(node, entry->path)) {
         rp_readiness_track(node->readiness, entry->path); /* a newer version is still missing */
     }
-    if (action->outcome == RP_PULL_FAILED && worker != NULL && worker->was_denied) {
-        pull_sources(node, entry->path);
-    } else if (action->outcome == RP_PULL_FAILED) {
-        release_places_of_sources(node, entry->path);
+    if (action->outcome == RP_PULL_FAILED) {
+        pull_or_release_sources(node, entry->path, worker != NULL && worker->was_denied);
     } else if (action->outcome == RP_PULL_PULLED &&
                entry == rp_manifest_replaced(node->manifest, entry->path)) {
         node_delete_take(node, entry); /* the source goes when the merged file arrives */
@@ -660,7 +641,7 @@ void node_pull_stop(struct rp_node *node)
     node_partial_drop_all(node);
     node_room_end(node);
     for (uint32_t index = 0; index < node->pulls->worker_count; index += 1) {
-        node_ask_end(&node->pulls->workers[index].report);
+        node_ask_end(&node->pulls->workers[index].ask);
     }
 }
 
@@ -668,7 +649,7 @@ bool node_pull_is_idle(const struct rp_node *node)
 {
     bool is_idle = rp_puller_is_idle(node->pulls->puller) && node->pulls->room_entry == NULL;
     for (uint32_t index = 0; is_idle && index < node->pulls->worker_count; index += 1) {
-        is_idle = !node_ask_is_open(&node->pulls->workers[index].report);
+        is_idle = !node_ask_is_open(&node->pulls->workers[index].ask);
     }
     return is_idle;
 }

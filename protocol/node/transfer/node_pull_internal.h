@@ -39,6 +39,7 @@ struct node_download {
     uint64_t empty_try_count; /* consecutive tries that brought no byte */
     bool has_moved;           /* in this pull: the next one may begin at once */
     bool was_broken_off;      /* a peer has ended a body early */
+    uint64_t faster_peer;     /* born_sequence of a holder that the next attempt asks first, or 0 */
     uint32_t outrun_count;    /* fetches that were abandoned for a faster peer */
     uint64_t rival_bytes; /* what the peer that was left before it sent in one try; 0: none was */
 };
@@ -70,7 +71,6 @@ struct node_worker {
     bool is_cancelled;
     bool has_io_error; /* the last write failed, and not for lack of space */
     bool is_yielding;  /* see node_try_yield */
-    bool is_outrun;    /* it is abandoned, because another peer would finish sooner */
     bool has_run_out;  /* set by the transfer: its time was over */
 
     struct rp_timer watch_timer; /* the peer has left or joined again: does it go on sending? */
@@ -84,7 +84,8 @@ struct node_worker {
     /* The network's. */
     struct node_fetch fetch;
     rp_time_ns began_ns, acked_ns, review_ns; /* `review_ns` delays the next node_source_review */
-    struct node_ask report;                   /* of a wrong checksum */
+    rp_time_ns write_ns, disk_ns; /* when the last write began; the total of this try's writes */
+    struct node_ask ask;          /* samples other holders, or reports a wrong checksum */
 };
 
 /* Where candidates and bytes come from. */
@@ -146,8 +147,11 @@ void node_source_count(const struct node_worker *worker, bool is_beginning);
 /* Records the end of the worker's fetch. */
 void node_source_measure(const struct node_worker *worker, struct rp_peer_source *source,
                          enum rp_fetch_outcome outcome);
-/* Abandons the running fetch if another peer would finish much sooner, even from the first byte. */
+/* Samples other holders beside a long fetch, and abandons it if one would finish much sooner from the first byte. */
 void node_source_review(struct node_worker *worker);
+bool node_source_may_sample(void *worker, const struct rp_peer *peer);
+bool node_source_sampled(void *worker, const struct rp_peer *peer,
+                         const struct rp_fetch_action *end);
 
 /* ---- node_pull_try.c ---- */
 

@@ -51,9 +51,8 @@ static rp_time_ns cost(const struct rp_peer *peer, uint64_t kib, bool may_probe,
 
 bool node_source_is_responsive(const struct rp_peer *peer, rp_time_ns now_ns)
 {
-    bool has_stalled =
-        peer->source.stalled_ns != 0 && now_ns - peer->source.stalled_ns < RP_STALLED_NS;
-    return peer->is_reached && !has_stalled;
+    const rp_time_ns stalled_ns = peer->source.stalled_ns;
+    return peer->is_reached && (stalled_ns == 0 || now_ns - stalled_ns >= RP_STALLED_NS);
 }
 
 /* Returns true if only the origin is expected to have the file: it is new, and was registered after this node joined. A
@@ -112,7 +111,7 @@ void node_source_measure(const struct node_worker *worker, struct rp_peer_source
     if (outcome == RP_FETCH_NOT_ON_PEER) {
         pulls->probe_ns = clamp(pulls->probe_ns, now_ns, now_ns + PROBE_PAUSE_NS) + memory_ns;
     }
-    if (outcome != RP_FETCH_OK && !worker->is_outrun) {
+    if (outcome != RP_FETCH_OK && worker->progress.faster_peer == 0) {
         source->sample_kib = 0;
         source->expiry_ns = now_ns + clamp(memory_ns, PROBE_PAUSE_NS, RP_STALLED_NS);
     } else if (now_ns + memory_ns >= source->expiry_ns || 4 * kib >= source->sample_kib) {
@@ -124,34 +123,61 @@ void node_source_measure(const struct node_worker *worker, struct rp_peer_source
     }
 }
 
-/* The faster peer may lack the file. So only a first attempt is reviewed, and the second can resume what it left. */
+/* Returns true if a download that took `anew_ns` at this peer would end four times sooner than the running one. */
+static bool is_sooner(const struct node_worker *worker, const struct rp_peer *peer,
+                      rp_time_ns anew_ns)
+{
+    const struct rp_peer *slow = rp_peers_get(worker->node->peers, node_try_peer(worker));
+    const uint64_t size_bytes = (uint64_t)worker->entry->size_bytes, kib = kib_of(size_bytes);
+    const uint64_t sunk_kib = kib_of(worker->sunk_bytes);
+    const rp_time_ns left_ns = (node_now(worker->node) - worker->acked_ns) / sunk_kib *
+                               kib_of(size_bytes - worker->byte_offset - worker->sunk_bytes);
+    return slow != NULL && peer != slow &&
+           zone_cost(peer, kib) + 4 * (anew_ns + worker->disk_ns / sunk_kib * kib) <
+               zone_cost(slow, kib) + left_ns;
+}
+
+bool node_source_may_sample(void *owner, const struct rp_peer *peer)
+{
+    const struct node_worker *worker = owner;
+    const rp_time_ns now_ns = node_now(worker->node);
+    const uint64_t kib = kib_of((uint64_t)worker->entry->size_bytes);
+    const bool is_known = peer->source.sample_kib > 0 && now_ns < peer->source.expiry_ns;
+    return now_ns >= peer->source.next_sample_ns && node_source_is_responsive(peer, now_ns) &&
+           is_sooner(worker, peer, is_known ? duration(&peer->source, kib) : NODE_SAMPLE_NS);
+}
+
+/* A holder that is not faster gets a pause, so that all of them together cost about a tenth of a worker. */
+bool node_source_sampled(void *owner, const struct rp_peer *peer, const struct rp_fetch_action *end)
+{
+    struct node_worker *worker = owner;
+    struct rp_node *node = worker->node;
+    const uint64_t kib = kib_of((uint64_t)worker->entry->size_bytes);
+    if (end->sunk_bytes < SAMPLE_BYTES_MIN || end->outcome == RP_FETCH_CHECKSUM_MISMATCH ||
+        !is_sooner(worker, peer, NODE_SAMPLE_NS / kib_of(end->sunk_bytes) * kib)) {
+        rp_peers_source(node->peers, peer->id)->next_sample_ns =
+            node_now(node) + MEMORY_FACTOR * NODE_SAMPLE_NS * rp_peers_count(node->peers);
+        return false;
+    }
+    RP_DECIDE(node->observer,
+              .text = "abandons a slow download of $file, because $peer has been faster",
+              .path = worker->entry->path, .raft_id = peer->raft_id);
+    worker->progress.faster_peer = peer->born_sequence;
+    worker->progress.outrun_count += 1;
+    node_arm_after(node, &worker->watch_timer, 0);
+    return true;
+}
+
+/* A download without a place (behaviour.md 7.6) would lose its `outrun_count`, and might change its source for ever. */
 void node_source_review(struct node_worker *worker)
 {
     struct rp_node *node = worker->node;
-    const rp_time_ns now_ns = node_now(node), body_ns = now_ns - worker->acked_ns;
-    if (body_ns < REVIEW_NS + worker->review_ns ||
-        node->traits->source_choice != RP_SOURCE_FASTEST_FIRST || worker->attempt > 1 ||
-        node->config.replication_retry_max_attempts == 1 || worker->byte_offset > 0 ||
-        worker->sunk_bytes < SAMPLE_BYTES_MIN || worker->progress.outrun_count == PROBE_COUNT_MAX) {
-        return;
-    }
-    worker->review_ns = 2 * body_ns;
-    const uint64_t size_bytes = (uint64_t)worker->entry->size_bytes, kib = kib_of(size_bytes);
-    const rp_time_ns left_ns = body_ns / worker->sunk_bytes * (size_bytes - worker->sunk_bytes);
-    const struct rp_peer *peer, *slow = rp_peers_get(node->peers, node_try_peer(worker));
-    size_t cursor = 0;
-    while (slow != NULL && !worker->is_outrun &&
-           (peer = rp_peers_next(node->peers, &cursor)) != NULL) {
-        if (peer != slow && peer->state == RP_PEER_HEALTHY && peer->source.sample_kib > 0 &&
-            node_source_is_responsive(peer, now_ns) &&
-            zone_cost(peer, kib) + 4 * duration(&peer->source, kib) + REVIEW_NS <
-                zone_cost(slow, kib) + left_ns) {
-            RP_DECIDE(node->observer,
-                      .text = "abandons a slow download of $file, because $peer has been faster",
-                      .path = worker->entry->path, .raft_id = peer->raft_id);
-            worker->is_outrun = true;
-            worker->progress.outrun_count += 1;
-            node_arm_after(node, &worker->watch_timer, 0);
-        }
+    const rp_time_ns body_ns = node_now(node) - worker->acked_ns;
+    if (body_ns >= worker->review_ns + REVIEW_NS && !node_ask_is_open(&worker->ask) &&
+        node->traits->source_choice == RP_SOURCE_FASTEST_FIRST && !node->is_dead &&
+        worker->sunk_bytes >= SAMPLE_BYTES_MIN && node->pulls->refused_bytes == 0 &&
+        worker->progress.outrun_count < PROBE_COUNT_MAX) {
+        worker->review_ns = body_ns + body_ns / 2;
+        node_ask_begin(&worker->ask, worker->entry);
     }
 }

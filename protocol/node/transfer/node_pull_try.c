@@ -46,20 +46,16 @@ static struct rp_view doubted_name(const struct node_worker *worker)
     return is_final ? worker->entry->path : node_part_file_name(node, worker->entry->path);
 }
 
-static void after_drop(struct node_worker *worker)
+static void on_dropped(void *owner, int error)
 {
+    (void)error; /* a staging object that could not go is the store's to tidy */
+    struct node_worker *worker = owner;
     struct rp_view doubted = doubted_name(worker);
     if (doubted.length_bytes > 0) {
         node_file_remove(&worker->call, on_removed, doubted, NULL);
     } else {
         answer(worker, worker->verdict);
     }
-}
-
-static void on_dropped(void *owner, int error)
-{
-    (void)error; /* a staging object that could not go is the store's to tidy */
-    after_drop(owner);
 }
 
 /* ---- What stays for another try ------------------------------------------------------------------ */
@@ -88,7 +84,7 @@ static void keep_for_peer(struct node_worker *worker)
     memcpy(progress->peer_id, worker->peer_id, worker->peer_id_bytes);
     progress->peer_id_bytes = worker->peer_id_bytes;
     progress->kept_bytes = worker->sink.size_bytes;
-    progress->is_promising = is_promising(worker);
+    progress->is_promising = is_promising(worker) || progress->faster_peer != 0;
     progress->empty_try_count = worker->sunk_bytes > 0 ? 0 : progress->empty_try_count + 1;
     progress->has_moved |= worker->has_run_out && progress->empty_try_count < EMPTY_TRIES_MAX;
     if (progress->is_promising) {
@@ -165,7 +161,7 @@ static void end_try(struct node_worker *worker)
         node_partial_drop_all(worker->node); /* the disk may be full of them */
     }
     if (!node_sink_drop(&worker->sink, on_dropped)) {
-        after_drop(worker);
+        on_dropped(worker, 0);
     }
 }
 
@@ -328,7 +324,7 @@ static void on_watch_timer(void *context)
     if (worker->state != NODE_WORKER_FETCHING) {
         return;
     }
-    if (worker->is_outrun || worker->sunk_bytes == worker->watched_bytes) {
+    if (worker->progress.faster_peer != 0 || worker->sunk_bytes == worker->watched_bytes) {
         node_fetch_break(&worker->fetch);
         node_work(worker->node);
     } else {
@@ -412,13 +408,6 @@ static void on_prefix(void *owner, enum node_prefix_verdict verdict)
     }
 }
 
-static bool is_kept_for(const struct node_worker *worker)
-{
-    return worker->progress.kept_bytes > 0 && is_peer_known(worker) &&
-           rp_view_equal(node_try_peer(worker),
-                         rp_view_make(worker->progress.peer_id, worker->progress.peer_id_bytes));
-}
-
 void node_try_begin(struct node_worker *worker, const struct rp_pull_action *action)
 {
     worker->state = NODE_WORKER_PREPARING;
@@ -431,7 +420,8 @@ void node_try_begin(struct node_worker *worker, const struct rp_pull_action *act
     worker->class = RP_FETCH_CLASS_CANCELLED;
     worker->is_body_begun = false;
     worker->is_cancelled = false;
-    worker->has_run_out = worker->is_outrun = false;
+    worker->has_run_out = false;
+    worker->progress.faster_peer = 0;
     struct rp_view peer_id = action->candidate.node_id;
     worker->peer_id_bytes = peer_id.length_bytes < sizeof worker->peer_id ? peer_id.length_bytes
                                                                           : sizeof worker->peer_id;
@@ -441,7 +431,9 @@ void node_try_begin(struct node_worker *worker, const struct rp_pull_action *act
         node_prefix_begin(&worker->prefix, worker->entry, worker->resume == RP_RESUME_PART);
         return;
     }
-    if (worker->resume == RP_RESUME_SAME_PEER && is_kept_for(worker)) {
+    if (worker->resume == RP_RESUME_SAME_PEER && worker->progress.kept_bytes > 0 &&
+        rp_view_equal(peer_id,
+                      rp_view_make(worker->progress.peer_id, worker->progress.peer_id_bytes))) {
         worker->byte_offset = worker->progress.kept_bytes;
     }
     open_sink(worker);
@@ -480,16 +472,10 @@ static void see_ack(struct node_worker *worker)
              .peer_id = node_try_peer(worker), .code = rp_view_text(rp_ack_code_name(ack->code)),
              .value = (uint64_t)ack->size_bytes, .value2 = ack->is_ok ? 1 : 0);
     worker->acked_ns = node_now(worker->node);
-    worker->review_ns = 0;
+    worker->review_ns = worker->disk_ns = 0;
     if (ack->is_version_asked) {
         rp_readiness_offered(worker->node->readiness, worker->entry->path);
     }
-}
-
-static bool is_body_begun(const struct node_worker *worker)
-{
-    const struct rp_fetch_ack *ack = rp_fetch_client_ack(worker->fetch.client);
-    return ack != NULL && ack->is_ok;
 }
 
 /* The client's timer and the puller's are due at the same instant. */
@@ -526,8 +512,7 @@ static void judge_peer(struct node_worker *worker, const struct rp_fetch_action 
  * likely cause is the peers' replication_serve_timeout_ms, and starting again at each peer would never finish. */
 static bool is_broken_off_again(struct node_worker *worker, const struct rp_fetch_action *action)
 {
-    bool is_broken_off =
-        action->class == RP_FETCH_CLASS_BODY_STREAM && action->sunk_bytes > 0 && !worker->is_outrun;
+    bool is_broken_off = action->class == RP_FETCH_CLASS_BODY_STREAM && action->sunk_bytes > 0;
     bool is_again = is_broken_off && worker->progress.was_broken_off;
     worker->progress.was_broken_off = worker->progress.was_broken_off || is_broken_off;
     return is_again;
@@ -540,20 +525,26 @@ static void on_client_finish(struct node_worker *worker, const struct rp_fetch_a
              .code = rp_view_text(rp_fetch_class_name(action->class)),
              .value = (uint64_t)action->outcome, .value2 = action->sunk_bytes);
     judge_peer(worker, action);
+    if (!worker->ask.is_reporting) {
+        node_ask_end(&worker->ask);
+    }
     if (action->class == RP_FETCH_CLASS_CHECKSUM && action->sunk_bytes > 0 &&
         worker->node->traits->mismatch_report == RP_MISMATCH_REPORTED &&
         !worker->node->is_stopping) {
-        node_ask_report(&worker->report, worker->entry, node_try_peer(worker));
+        node_ask_report(&worker->ask, worker->entry, node_try_peer(worker));
     }
-    worker->has_run_out = is_out_of_time(worker, action) || is_broken_off_again(worker, action);
+    worker->has_run_out = worker->progress.faster_peer != 0 || is_out_of_time(worker, action) ||
+                          is_broken_off_again(worker, action);
     node_disarm(worker->node, &worker->fetch.timer);
-    node_try_finished(worker, action->outcome, action->class, is_body_begun(worker));
+    const struct rp_fetch_ack *ack = rp_fetch_client_ack(worker->fetch.client);
+    node_try_finished(worker, action->outcome, action->class, ack != NULL && ack->is_ok);
 }
 
 /* Called from the loop over the client's actions, which carries out what follows from a refusal. */
 static void append(struct node_worker *worker, struct rp_chunk chunk)
 {
     node_link_pause(&worker->fetch.link, true);
+    worker->write_ns = node_now(worker->node);
     int error = node_sink_write(&worker->sink, chunk, node_try_sunk);
     if (error != 0) {
         struct rp_fetch_event event = {
@@ -577,6 +568,7 @@ static void on_sunk(struct node_worker *worker, int error, size_t taken_bytes)
 {
     struct rp_fetch_event event = {
         .kind = RP_FETCH_EV_SUNK, .error = error, .taken_bytes = taken_bytes};
+    worker->disk_ns += node_now(worker->node) - worker->write_ns;
     node_source_review(worker);
     node_fetch_step(&worker->fetch, &event);
 }
@@ -658,7 +650,10 @@ int node_worker_init(struct node_worker *worker, struct rp_node *node, uint32_t 
     node_call_init(&worker->call, node, worker);
     node_timer_init(&worker->watch_timer, on_watch_timer, worker);
     node_sink_init(&worker->sink, node, worker);
-    node_ask_init(&worker->report, node, NULL, NULL);
+    node_ask_init(&worker->ask, node, NULL, worker);
+    worker->ask.is_verifying = true;
+    worker->ask.may_ask = node_source_may_sample;
+    worker->ask.sampled = node_source_sampled;
     rp_buffer_init(&worker->address, node->ports.alloc, RP_FRAME_LENGTH_MAX);
     int error = node_hash_open(node, &worker->hash);
     node_prefix_init(&worker->prefix, node, worker->hash, on_prefix, worker);
@@ -671,7 +666,7 @@ void node_worker_clear(struct node_worker *worker)
     node_disarm(worker->node, &worker->watch_timer);
     worker->node->pulls->transfer->end(worker);
     node_sink_clear(&worker->sink);
-    node_ask_clear(&worker->report);
+    node_ask_clear(&worker->ask);
     node_partial_free(worker->partial);
     rp_buffer_clear(&worker->address);
     node_check_clear(&worker->check);

@@ -95,10 +95,10 @@ availability: the outages `no_reader` and `no_writer` as in `service`, also with
 primaries: `{from_s, to_s, node}` for each primary writer; in a gap there was none
 load: for each of `windows`, `{window, files, from_s, to_s, files_per_s, bytes_per_s}` of the files
   that were offered, and the next three rows. null in live runs
-load.backlog, wasted, failed: `steady`; `growing` at the end of the load; `unsettled` if a node was down or
-  catching up; or `unknown` if the load had fewer than 20 files or 20 s, and then the next two rows
-  are absent. `wasted` is the share of the run's received bytes that were discarded, and `failed`
-  that of its fetches that broke off or timed out
+load.backlog, wasted, failed: `steady`; `growing` at the end of the load; `unsettled` if a node was
+  down or catching up; or `unknown` if the load had fewer than 20 files or 20 s, and then the next
+  two rows are absent. `wasted` is the share of the run's received bytes that were discarded, and
+  `failed` that of its fetches that broke off or timed out
 carried, load.node: the throughput in the second half, as a share of the load; the node that fell
   behind fastest, or null if the files waited for their commit
 load.limit, hardware, next, resources: the full resource behind a growing backlog, or null; the
