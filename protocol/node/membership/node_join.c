@@ -377,6 +377,15 @@ static bool skips_redirect(struct rp_node *node)
     return folder->redirects == RP_FOLDER_REDIRECT_SKIPPED || folder->refusal_ns != 0;
 }
 
+/* A leader takes a join to mean that a stopping voter has restarted, and counts on its vote again (behaviour.md 15.3).
+ * A stopping node therefore does not join a leader that it has found since it began to ask. */
+static bool is_stopping_and_listed(const struct rp_node *node)
+{
+    const struct rp_consensus_status status = node_consensus_status(node);
+    return node->is_stopping && node->traits->discovery == RP_DISCOVERY_UNTIL_RECORDED &&
+           is_listed(node, &status);
+}
+
 /* A peer that knows no leader, or names one that was asked already, is no help: the next seed may be.
  * The pause between rounds grows for silent seeds and for elections. A seed that answers, while this
  * node is new, shows neither: its name may stand for many nodes, the next of which may know the leader.
@@ -387,7 +396,7 @@ static void on_redirect(struct rp_node *node, const struct rp_leader_info *info)
     if (info->leader_coord_addr.length_bytes == 0 && !node->is_joined) {
         node->membership->discovery_pause_ns = 0;
     }
-    if (info->leader_coord_addr.length_bytes == 0 || is_same ||
+    if (info->leader_coord_addr.length_bytes == 0 || is_same || is_stopping_and_listed(node) ||
         node->membership->redirect_count >= REDIRECT_MAX || skips_redirect(node)) {
         ask_next_seed(node);
         return;
