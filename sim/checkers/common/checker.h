@@ -240,6 +240,7 @@ struct check_pull {
     bool is_published; /* the node reported renaming the file into place */
     /* How often the peer registry had changed when this attempt began. */
     uint64_t peer_changes;
+    uint64_t alias_count;     /* how many aliases the process had taken by then */
     uint32_t mismatch_count;  /* checksum mismatches in this attempt */
     uint64_t mismatch_sender; /* hash of the id of the last peer that sent a wrong checksum, or 0 */
     bool may_skip_peers;      /* this attempt has a reason to leave out healthy peers */

@@ -357,6 +357,7 @@ static void on_attempt(struct check_pod *pod, const struct rp_observation *seen)
     }
     pull->attempt = seen->value;
     pull->peer_changes = pod->process.observed[RP_SEE_PEER].count;
+    pull->alias_count = pod->process.observed[RP_SEE_ALIAS].count;
     pull->candidate_count = seen->value2;
     pull->dial_count = 0;
     pull->mismatch_count = 0;
@@ -427,11 +428,14 @@ static uint32_t mismatch_max(const struct check_pod *pod)
 
 static void on_dial(struct check_pod *pod, const struct rp_observation *seen)
 {
-    if (rp_view_equal(seen->peer_id, sim_pod_goes_by(pod->pod))) {
+    struct check_pull *pull = check_pull_of(pod, seen->path);
+    /* The candidates are chosen when the attempt begins. An alias that the node takes later was a peer's name then. */
+    const bool is_renamed =
+        pull != NULL && pull->alias_count != pod->process.observed[RP_SEE_ALIAS].count;
+    if (!is_renamed && rp_view_equal(seen->peer_id, sim_pod_goes_by(pod->pod))) {
         check_violate(pod, SIM_PROP_RETRY_BUDGET, "dial/self", "the node asks itself for %.*s",
                       CHECK_TEXT(seen->path));
     }
-    struct check_pull *pull = check_pull_of(pod, seen->path);
     if (pull == NULL) {
         return;
     }
