@@ -277,13 +277,16 @@ static bool is_counted(const struct check_pod *pod, const struct rp_observation 
                check_traits(pod)->limits.partial_files;
 }
 
-/* Returns true if the try has lost the pull's partial file by no fault of the node: the disk refused a write, or the peer's
- * copy is damaged. */
+/* Returns true if the try has lost the pull's partial file by no fault of the node: the disk refused a write, the peer's
+ * copy is damaged, or the peer does not let the node resume. No other peer can continue it (behaviour.md 7.6). */
 static bool has_lost_partial(const struct check_pod *pod, const struct check_pull *pull,
                              const struct rp_observation *seen)
 {
     if (seen->value != RP_FETCH_CHECKSUM_MISMATCH) {
-        return rp_view_is(seen->code, rp_fetch_class_name(RP_FETCH_CLASS_SINK));
+        const bool is_refused =
+            (seen->value == RP_FETCH_FAILED || seen->value == RP_FETCH_NOT_ON_PEER) &&
+            pull->offset_bytes != 0 && seen->value2 == 0 && seen->error != RP_ERR_TIMEOUT;
+        return is_refused || rp_view_is(seen->code, rp_fetch_class_name(RP_FETCH_CLASS_SINK));
     }
     struct sim_pod *peer = sim_pod_means(pod->pod, seen->peer_id);
     return peer != NULL && !check_store_holds(check_pod_of(pod, peer), seen->path,
