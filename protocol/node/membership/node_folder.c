@@ -213,22 +213,21 @@ bool node_folder_take_verdict(struct rp_node *node, struct rp_view nonce,
     const bool is_related = verdict == RP_FOLDER_IN_USE || verdict == RP_FOLDER_REPLACED;
     const struct rp_consensus_status status = node_consensus_status(node);
     const struct rp_view peer = rp_buffer_view(&node->membership->asked_address);
-    if (node->membership->folder.rounds_due == 0 && !is_related) {
+    struct rp_folder_check *folder = &node->membership->folder;
+    if (folder->rounds_due == 0 && !is_related) {
         char text[RP_FOLDER_ADDRESS_BYTES_MAX + RP_FOLDER_ADVICE_BYTES_MAX];
         (void)snprintf(text, sizeof text, "peer %.*s: %s", (int)peer.length_bytes,
                        (const char *)peer.bytes, rp_folder_verdict_advice(RP_FOLDER_UNRELATED));
         node_log(node, RP_LOG_WARN, text);
     }
-    node->membership->folder.has_met_original |=
-        verdict == RP_FOLDER_IN_USE &&
-        rp_view_is(peer, node->membership->folder.members[0].address);
+    folder->has_met_original |=
+        verdict == RP_FOLDER_IN_USE && rp_view_is(peer, folder->members[0].address);
     rp_time_ns patience_ns = VERDICT_PATIENCE_COUNT * node->config.raft_election_timeout_ns;
     if (verdict == RP_FOLDER_IN_USE && patience_ns < IN_USE_PATIENCE_MIN_NS) {
         patience_ns = IN_USE_PATIENCE_MIN_NS;
     }
-    if (rp_folder_check_apply_verdict(&node->membership->folder, verdict,
-                                      status.has_contact || status.is_leader, node_now(node),
-                                      patience_ns)) {
+    if (rp_folder_check_apply_verdict(folder, verdict, status.has_contact || status.is_leader,
+                                      node_now(node), patience_ns)) {
         NODE_SEE(node, .kind = RP_SEE_FOLDER_REFUSED, .peer_address = peer,
                  .code = rp_view_text(rp_folder_verdict_advice(verdict)));
     }
